@@ -9,7 +9,7 @@ import (
 
 // TestExamplesHaveTheLatestEdition also allows only the page on upgrading to name an edition in its prose.
 func TestExamplesHaveTheLatestEdition(t *testing.T) {
-	latest := fmt.Sprint(sourceReader{t}.constant(internalDir+"edition/edition.go", "Latest"))
+	latest := fmt.Sprint(sourceReader{t}.constant(internalDir+"cases/edition/edition.go", "Latest"))
 	literal := regexp.MustCompile(`(return )?(?:scenarios\.System|programs\.Cluster)\{[\s/]*(?:Edition: +(\d+))?.*`)
 	sources := []string{"../scenarios/doc.go", "../scenarios/harness/doc.go", "../scenarios/programs/doc.go",
 		"../scenarios/programs/example_test.go", "../scenarios/services/example_test.go",

@@ -98,23 +98,25 @@ func statementsOfGuides(r sourceReader) []statement {
 		states("guides/cases.md", "up to {} further failures", r.constant("scenarios/corpus_further.go", "maxFurther")),
 		states("guides/ci.md", "ends after about {} s", r.constant(commandDir+"ci_plan.go", "earlierTime")),
 		states("guides/ci.md", "picks up to {} runs", r.constant(commandDir+"ci_plan.go", "maxShrunk")),
-		states("guides/ci.md", "after {} searches in a row", r.constant(internalDir+"result/order.go", "maxFruitless")),
+		states("guides/ci.md", "after {} searches in a row",
+			r.constant(internalDir+"hunt/result/order.go", "maxFruitless")),
 		states("guides/ci.md", "so far within about {} s.", r.constant(commandDir+"supervise.go", "cancelGrace")),
 		states("guides/properties.md", "fuzz test runs the seeds 1 to {},",
 			r.constant("scenarios/rapidtest/fuzz.go", "corpusSeeds")),
 		states("guides/steps.md", "gives up after {} s", r.constant("scenarios/steps/cluster.go", "patience")),
-		states("guides/steps.md", "may take {} minutes", r.constant(internalDir+"experiment/script.go", "MaxLength")),
+		states("guides/steps.md", "may take {} minutes",
+			r.constant(internalDir+"cases/experiment/script.go", "MaxLength")),
 		states("guides/reports.md", "up to {} steps", r.constant(internalDir+"failure/explain/choice.go", "maxSteps")),
 		states("guides/teaching.md", "at most {} servers, and lasts at most {} simulated",
 			r.constant("scenarios/lesson/lesson.go", "maxServers"),
 			r.constant("scenarios/lesson/lesson.go", "maxSeconds")),
 		states("guides/promises.md", "crashes within {} second after",
-			r.constant(internalDir+"promise/excuse.go", "dirtyTime")),
+			r.constant(internalDir+"clients/promise/excuse.go", "dirtyTime")),
 	}
 }
 
 func statementsOfHunts(r sourceReader) []statement {
-	const hunts, timescale = "guides/hunts.md", internalDir + "timescale/timescale.go"
+	const hunts, timescale = "guides/hunts.md", internalDir + "faults/timescale/timescale.go"
 	failover := r.constant(timescale, "baseFailover").(int64)
 	scales := r.list(timescale, "factors = []int{…}")
 	const life = internalDir + "plans/situations/life.go"
@@ -153,7 +155,7 @@ func statementsOfReference(r sourceReader) []statement {
 	const hosting, violations = "reference/hosting.md", "reference/violations.md"
 	const cache, maelstromServer = "scenarios/cachedir/cachedir.go", maelstromDir + "cluster/server.go"
 	const incidents = internalDir + "builtin/raftkv/incidents.go"
-	const faults, script = "reference/faults.md", internalDir + "experiment/script.go"
+	const faults, script = "reference/faults.md", internalDir + "cases/experiment/script.go"
 	return []statement{
 		states(faults, "by default is up to {} %", r.constant(harnessDir+"leftovers.go", "usualDriftPPM")),
 		states(faults, "recover {} s after the last fault, which must end within {} minutes",
@@ -172,7 +174,7 @@ func statementsOfReference(r sourceReader) []statement {
 			r.constant(cache, "maxUnused"), r.constant("scenarios/cachedir/temp.go", "maxTempSize")),
 		states("guides/hunts.md", "gets up to {} s more", r.constant("cmd/schism/command/supervise.go", "cancelGrace")),
 		states("guides/hunts.md", "After at least {} such runs",
-			r.constant(internalDir+"masking/masking.go", "leastHopelessRuns")),
+			r.constant(internalDir+"hunt/masking/masking.go", "leastHopelessRuns")),
 		states(internalsPage, "stays for up to {} days", r.constant(cache, "maxUnusedSource")),
 		states(commandPage, "terminal. The default is {}.",
 			r.constant(internalDir+"failure/explain/program.go", "programWidth")),
@@ -196,16 +198,17 @@ func statementsOfPrograms(r sourceReader) []statement {
 	const page, spin = "reference/programs.md", programsDir + "internal/guest/kernel/spin.go"
 	lags := r.list(nodeDir+"process.go", "return []time.Duration{…}")
 	return []statement{
-		states(page, "still running {} s later", r.constant(internalDir+"classify/stops.go", "GracePeriod")),
+		states(page, "still running {} s later", r.constant(internalDir+"faults/classify/stops.go", "GracePeriod")),
 		states(page, "`Limits.Goroutines` to {}.", r.literal(commandDir+"init_test.go.txt", "Goroutines: …}},")),
 		states(heuristicsPage, "from {} ms before SIGTERM", r.constant(nodeDir+"shutdown.go", "drainTime")),
-		states(upgradingPage, "the latest edition, {}.", r.constant(internalDir+"edition/edition.go", "Latest")),
+		states(upgradingPage, "the latest edition, {}.", r.constant(internalDir+"cases/edition/edition.go", "Latest")),
 		states(heuristicsPage, "avoid that server for {} s.",
 			r.constant(harnessDir+"readyclient_attempts.go", "avoidFor")),
 		states(heuristicsPage, "read again, up to {} times", r.constant(harnessDir+"lateprobes.go", "maxReprobes")),
 		states(page, "counts as ready after {} s ", r.constant(programsDir+"formation.go", "defaultPause")),
 		states(page, "reserves the first {} s ", r.constant(programsDir+"formation.go", "defaultWithin")),
-		states(page, "takes longer than {} s ", r.constant(internalDir+"maintenance/maintenance.go", "defaultWithin")),
+		states(page, "takes longer than {} s ",
+			r.constant(internalDir+"clients/maintenance/maintenance.go", "defaultWithin")),
 		states(hostPage, "each server is {} ms ahead", r.constant(nodeDir+"offset.go", "spreadStep")),
 		states(hostPage, "delays goroutines by up to {} ms", lags[len(lags)-1]),
 		states(heuristicsPage, "finds the lines in {} runs", r.constant("scenarios/usual_lines.go", "listingSeeds")),

@@ -41,9 +41,9 @@ func resultRows(t *testing.T) map[string]resultRow {
 // literals, which begin with these words.
 var wordSources = []struct{ file, pattern string }{
 	{"checker/verdict.go", `(?s)Verdict\) String\(\) string \{(.*?)\n\}`},
-	{internalDir + "result/verdict.go", `(?s)VerdictWord\(\) string \{(.*?)\n\}`},
-	{internalDir + "result/result.go", `statusNames = (.*)`},
-	{internalDir + "result/findings.go", `(?s) label\(\) string \{(.*?)\n\}`},
+	{internalDir + "hunt/result/verdict.go", `(?s)VerdictWord\(\) string \{(.*?)\n\}`},
+	{internalDir + "hunt/result/result.go", `statusNames = (.*)`},
+	{internalDir + "hunt/result/findings.go", `(?s) label\(\) string \{(.*?)\n\}`},
 	{"scenarios/hunt_result.go", `\.Label = (.*)`},
 	{"scenarios/hunt_report.go", `label :?= (.*)`},
 	{"scenarios/corpus.go", `return ("[a-z ]+: ")`},

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"schism/scenarios/internal/result"
-	"schism/scenarios/internal/survey"
+	"schism/scenarios/internal/hunt/result"
+	"schism/scenarios/internal/hunt/survey"
 )
 
 // The types of the result of a hunt, which tests, subcommands and the farm print. They are exported for schism's own

@@ -13,7 +13,7 @@ import (
 	"schism/scenarios/internal/builtin/raftkv"
 	"schism/scenarios/internal/builtin/updatedelete"
 	"schism/scenarios/internal/builtin/zabzk"
-	"schism/scenarios/internal/classify"
+	"schism/scenarios/internal/faults/classify"
 	"schism/sim/printable"
 )
 

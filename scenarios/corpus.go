@@ -12,9 +12,9 @@ import (
 
 	"schism/checker"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/casefiles"
+	"schism/scenarios/internal/cases/casefiles"
+	"schism/scenarios/internal/cases/recorded"
 	"schism/scenarios/internal/failure/caseedit"
-	"schism/scenarios/internal/recorded"
 	"schism/scenarios/wholefile"
 	"schism/sim"
 	"schism/sim/printable"

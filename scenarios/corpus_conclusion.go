@@ -9,10 +9,10 @@ import (
 
 	"schism/checker"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/brief"
+	"schism/scenarios/internal/cases/brief"
+	"schism/scenarios/internal/clients/promise"
 	"schism/scenarios/internal/failure/regression"
-	"schism/scenarios/internal/promise"
-	"schism/scenarios/internal/result"
+	"schism/scenarios/internal/hunt/result"
 	"schism/sim"
 	"schism/sim/printable"
 )

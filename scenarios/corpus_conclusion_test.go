@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"schism/scenarios/internal/brief"
+	"schism/scenarios/internal/cases/brief"
 )
 
 func TestWrongAnswerIsReadFromBrokenLines(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"schism/scenarios/internal/casefiles"
+	"schism/scenarios/internal/cases/casefiles"
 	"schism/scenarios/internal/failure/caseedit"
 )
 

@@ -7,11 +7,11 @@ import (
 
 	"schism/checker"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/clients/promise"
 	"schism/scenarios/internal/failure/caseedit"
+	"schism/scenarios/internal/hunt/result"
+	"schism/scenarios/internal/hunt/triage"
 	"schism/scenarios/internal/observe/raftrules"
-	"schism/scenarios/internal/promise"
-	"schism/scenarios/internal/result"
-	"schism/scenarios/internal/triage"
 	"schism/sim"
 )
 

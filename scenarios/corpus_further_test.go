@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"schism/nemesis"
-	"schism/scenarios/internal/result"
+	"schism/scenarios/internal/hunt/result"
 )
 
 func TestHushedRunDoesNotOverruleAPlainFailure(t *testing.T) {

@@ -4,9 +4,9 @@ import (
 	"context"
 	"time"
 
+	"schism/scenarios/internal/hunt/result"
+	"schism/scenarios/internal/hunt/triage"
 	"schism/scenarios/internal/observe/expense"
-	"schism/scenarios/internal/result"
-	"schism/scenarios/internal/triage"
 )
 
 // The files drive*.go hold the order of the work in a hunt:

@@ -12,7 +12,7 @@ import (
 	"schism/checker"
 	"schism/scenarios/inflight"
 	"schism/scenarios/internal/failure/pool"
-	"schism/scenarios/internal/result"
+	"schism/scenarios/internal/hunt/result"
 )
 
 // replayCases replays the saved cases of the plan. A regression among them is the first failure of the hunt.

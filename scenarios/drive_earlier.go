@@ -15,7 +15,7 @@ import (
 	"schism/scenarios/inflight"
 	"schism/scenarios/internal/failure/pool"
 	"schism/scenarios/internal/failure/regression"
-	"schism/scenarios/internal/result"
+	"schism/scenarios/internal/hunt/result"
 	"schism/sim"
 )
 

@@ -12,7 +12,7 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/result"
+	"schism/scenarios/internal/hunt/result"
 	"schism/scenarios/wholefile"
 )
 

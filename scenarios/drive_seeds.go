@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"schism/scenarios/internal/result"
+	"schism/scenarios/internal/hunt/result"
 	"schism/sim/printable"
 )
 

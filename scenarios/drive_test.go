@@ -9,7 +9,7 @@ import (
 
 	"schism/checker"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/classify"
+	"schism/scenarios/internal/faults/classify"
 	"schism/sim"
 )
 

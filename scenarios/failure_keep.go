@@ -13,8 +13,8 @@ import (
 
 	"schism/scenarios/cachedir"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/hunt/triage"
 	"schism/scenarios/internal/observe/expense"
-	"schism/scenarios/internal/triage"
 	"schism/scenarios/page"
 	"schism/scenarios/recording"
 	"schism/scenarios/wholefile"

@@ -9,10 +9,10 @@ import (
 	"schism/checker/model"
 	"schism/nemesis"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/attempts"
+	"schism/scenarios/internal/clients/attempts"
 	"schism/scenarios/internal/failure/caseedit"
 	"schism/scenarios/internal/failure/cost"
-	"schism/scenarios/internal/result"
+	"schism/scenarios/internal/hunt/result"
 	"schism/sim"
 )
 

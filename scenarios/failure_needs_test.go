@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"schism/checker/model"
-	"schism/scenarios/internal/attempts"
+	"schism/scenarios/internal/clients/attempts"
 	"schism/sim"
 )
 

@@ -5,9 +5,9 @@ import (
 	"testing"
 
 	"schism/nemesis"
-	"schism/scenarios/internal/maintenance"
+	"schism/scenarios/internal/clients/maintenance"
+	"schism/scenarios/internal/clients/promise"
 	"schism/scenarios/internal/observe/programio"
-	"schism/scenarios/internal/promise"
 )
 
 func TestAdviceAppearsOnlyIfItApplies(t *testing.T) {

@@ -8,11 +8,11 @@ import (
 	"schism/checker"
 	"schism/nemesis"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/classify"
-	"schism/scenarios/internal/edition"
+	"schism/scenarios/internal/cases/edition"
+	"schism/scenarios/internal/clients/promise"
+	"schism/scenarios/internal/faults/classify"
+	"schism/scenarios/internal/faults/timescale"
 	"schism/scenarios/internal/observe/lease"
-	"schism/scenarios/internal/promise"
-	"schism/scenarios/internal/timescale"
 )
 
 // This file finds the claims that a hunt has checked, for the sentence of its verdict. The word "valid" alone would

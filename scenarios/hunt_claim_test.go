@@ -8,8 +8,8 @@ import (
 
 	"schism/checker"
 	"schism/checker/model"
+	"schism/scenarios/internal/clients/promise"
 	"schism/scenarios/internal/observe/lease"
-	"schism/scenarios/internal/promise"
 	"schism/scenarios/services"
 	"schism/sim"
 )

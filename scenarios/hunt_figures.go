@@ -8,7 +8,7 @@ import (
 
 	"schism/checker"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/attempts"
+	"schism/scenarios/internal/clients/attempts"
 	"schism/scenarios/internal/observe/cover"
 	"schism/scenarios/internal/observe/overlap"
 	"schism/scenarios/internal/observe/readback"

@@ -7,8 +7,8 @@ import (
 
 	"schism/checker"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/classify"
-	"schism/scenarios/internal/promise"
+	"schism/scenarios/internal/clients/promise"
+	"schism/scenarios/internal/faults/classify"
 	"schism/sim/printable"
 )
 

@@ -8,7 +8,7 @@ import (
 	"schism/checker"
 	"schism/nemesis"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/promise"
+	"schism/scenarios/internal/clients/promise"
 	"schism/sim"
 )
 

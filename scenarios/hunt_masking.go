@@ -10,10 +10,10 @@ import (
 	"sync"
 
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/classify"
-	"schism/scenarios/internal/experiment"
-	"schism/scenarios/internal/masking"
-	"schism/scenarios/internal/result"
+	"schism/scenarios/internal/cases/experiment"
+	"schism/scenarios/internal/faults/classify"
+	"schism/scenarios/internal/hunt/masking"
+	"schism/scenarios/internal/hunt/result"
 	"schism/sim/printable"
 )
 

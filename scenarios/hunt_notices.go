@@ -9,8 +9,8 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/classify"
-	"schism/scenarios/internal/edition"
+	"schism/scenarios/internal/cases/edition"
+	"schism/scenarios/internal/faults/classify"
 	"schism/sim"
 )
 

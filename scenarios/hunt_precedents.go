@@ -5,8 +5,8 @@ import (
 	"slices"
 	"sync"
 
-	"schism/scenarios/internal/proofs"
-	"schism/scenarios/internal/result"
+	"schism/scenarios/internal/hunt/result"
+	"schism/scenarios/internal/observe/proofs"
 )
 
 // precedents spares ci most of the long waits that tell divergent servers from slow ones. It belongs to one scenario.

@@ -6,8 +6,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"schism/scenarios/internal/proofs"
-	"schism/scenarios/internal/result"
+	"schism/scenarios/internal/hunt/result"
+	"schism/scenarios/internal/observe/proofs"
 )
 
 // differing describes a run whose servers differ at the end of the usual window.

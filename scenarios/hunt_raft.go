@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/result"
+	"schism/scenarios/internal/hunt/result"
 	"schism/sim/printable"
 )
 

@@ -11,8 +11,8 @@ import (
 	"schism/checker"
 	"schism/scenarios/ending"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/edition"
-	"schism/scenarios/internal/result"
+	"schism/scenarios/internal/cases/edition"
+	"schism/scenarios/internal/hunt/result"
 	"schism/sim/printable"
 )
 

@@ -12,7 +12,7 @@ import (
 	"schism/checker"
 	"schism/scenarios/ending"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/promise"
+	"schism/scenarios/internal/clients/promise"
 )
 
 // These tests draw conclusions from summaries that are written by hand, and make no runs.

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"schism/scenarios/internal/classify"
-	"schism/scenarios/internal/result"
+	"schism/scenarios/internal/faults/classify"
+	"schism/scenarios/internal/hunt/result"
 	"schism/sim"
 	"schism/sim/printable"
 )

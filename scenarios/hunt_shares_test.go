@@ -7,7 +7,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/plans/sweep"
+	"schism/scenarios/internal/faults/sweep"
 	"schism/sim"
 )
 

@@ -7,10 +7,10 @@ import (
 
 	"schism/checker"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/clients/promise"
+	"schism/scenarios/internal/faults/sweep"
+	"schism/scenarios/internal/hunt/result"
 	"schism/scenarios/internal/observe/writegap"
-	"schism/scenarios/internal/plans/sweep"
-	"schism/scenarios/internal/promise"
-	"schism/scenarios/internal/result"
 	"schism/sim"
 )
 

@@ -16,7 +16,7 @@ import (
 	"schism/nemesis"
 	"schism/scenarios/ending"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/result"
+	"schism/scenarios/internal/hunt/result"
 	"schism/sim"
 )
 

@@ -7,7 +7,7 @@ import (
 	"reflect"
 	"slices"
 
-	"schism/scenarios/internal/promise"
+	"schism/scenarios/internal/clients/promise"
 	"schism/sim/printable"
 )
 

@@ -7,7 +7,7 @@ import (
 
 	"schism/checker"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/promise"
+	"schism/scenarios/internal/clients/promise"
 )
 
 func TestShortResultKeepsTheFiguresThatLimitAPass(t *testing.T) {

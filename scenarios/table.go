@@ -10,7 +10,7 @@ import (
 
 	"schism/scenarios/entrypoint"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/pagename"
+	"schism/scenarios/internal/cases/pagename"
 	"schism/sim/printable"
 )
 

@@ -3,7 +3,7 @@ package scenarios
 import (
 	"fmt"
 
-	"schism/scenarios/internal/pagename"
+	"schism/scenarios/internal/cases/pagename"
 	"schism/scenarios/lesson"
 )
 

@@ -13,8 +13,8 @@ import (
 	"schism/scenarios/harness"
 	"schism/scenarios/inflight"
 	"schism/scenarios/internal/failure/cost"
-	"schism/scenarios/internal/testconfig"
-	"schism/scenarios/internal/triage"
+	"schism/scenarios/internal/hunt/testconfig"
+	"schism/scenarios/internal/hunt/triage"
 	"schism/sim"
 	"schism/sim/printable"
 )

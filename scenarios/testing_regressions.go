@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"schism/scenarios/inflight"
-	"schism/scenarios/internal/brief"
-	"schism/scenarios/internal/checkout"
-	"schism/scenarios/internal/testconfig"
+	"schism/scenarios/internal/cases/brief"
+	"schism/scenarios/internal/hunt/testconfig"
+	"schism/scenarios/internal/process/checkout"
 	"schism/sim"
 	"schism/sim/printable"
 )

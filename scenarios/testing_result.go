@@ -10,9 +10,9 @@ import (
 
 	"schism/checker"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/recorded"
-	"schism/scenarios/internal/result"
-	"schism/scenarios/internal/testconfig"
+	"schism/scenarios/internal/cases/recorded"
+	"schism/scenarios/internal/hunt/result"
+	"schism/scenarios/internal/hunt/testconfig"
 	"schism/sim/printable"
 )
 

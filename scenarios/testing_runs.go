@@ -11,8 +11,8 @@ import (
 	"schism/scenarios/harness"
 	"schism/scenarios/inflight"
 	"schism/scenarios/internal/hunt"
+	"schism/scenarios/internal/hunt/testconfig"
 	"schism/scenarios/internal/observe/cover"
-	"schism/scenarios/internal/testconfig"
 	"schism/sim/printable"
 )
 

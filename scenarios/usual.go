@@ -8,10 +8,10 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/cases/recorded"
 	"schism/scenarios/internal/plans/deployment"
 	"schism/scenarios/internal/plans/faultplan"
 	"schism/scenarios/internal/plans/situations"
-	"schism/scenarios/internal/recorded"
 	"schism/sim"
 )
 

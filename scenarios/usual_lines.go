@@ -8,11 +8,11 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/calibrate"
 	"schism/scenarios/internal/failure/caseedit"
+	"schism/scenarios/internal/faults/sweep"
 	"schism/scenarios/internal/observe/programio"
+	"schism/scenarios/internal/plans/calibrate"
 	"schism/scenarios/internal/plans/situations"
-	"schism/scenarios/internal/plans/sweep"
 	"schism/sim"
 )
 

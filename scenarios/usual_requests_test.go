@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"schism/nemesis"
-	"schism/scenarios/internal/maintenance"
+	"schism/scenarios/internal/clients/maintenance"
 	"schism/sim"
 )
 

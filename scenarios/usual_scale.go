@@ -12,10 +12,10 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/calibrate"
-	"schism/scenarios/internal/edition"
+	"schism/scenarios/internal/cases/edition"
+	"schism/scenarios/internal/faults/timescale"
+	"schism/scenarios/internal/plans/calibrate"
 	"schism/scenarios/internal/plans/faultplan"
-	"schism/scenarios/internal/timescale"
 	"schism/sim"
 )
 

@@ -12,18 +12,22 @@ import (
 // are those that are type-checked.
 var deterministic = []string{"sim", "raft", "zab", "nemesis", "checker", "scenarios"}
 
-// operating lists the directories among these that may use the operating system: they build and run whole programs, or
-// are compiled into them. Tests that repeat runs check their determinism. The first three watch runs from outside,
-// and the fourth gives them workers and time. The fifth searches the source of a project.
-var operating = []string{"scenarios/inflight", "scenarios/internal/observe/stall",
-	"scenarios/internal/observe/expense", "scenarios/internal/hunt", "scenarios/internal/handover",
-	"scenarios/entrypoint", "scenarios/internal/result", "scenarios/programs/examples",
-	"scenarios/cachedir", "scenarios/gotool",
-	"scenarios/internal/ownpanic", "scenarios/internal/waiting", "scenarios/programs/internal/build",
+// operating lists the directories among these that may use the operating system; see [matches]. Tests that repeat runs
+// check their determinism.
+var operating = []string{
+	// These watch runs from outside.
+	"scenarios/inflight", "scenarios/internal/observe/stall", "scenarios/internal/observe/expense",
+	"scenarios/internal/process/debugger", "scenarios/internal/process/handover",
+	"scenarios/internal/process/ownpanic", "scenarios/internal/process/waiting",
+	// These give runs their workers and their time, and write the results.
+	"scenarios/internal/hunt", "scenarios/internal/hunt/result", "scenarios/internal/hunt/triage",
+	// These find, build and run whole programs, or are compiled into them.
+	"scenarios/entrypoint", "scenarios/cachedir", "scenarios/gotool", "scenarios/programs/examples/...",
+	"scenarios/programs/gotest/...", "scenarios/programs/maelstrom", "scenarios/programs/internal/build",
 	"scenarios/programs/internal/child", "scenarios/programs/internal/guest/boot",
 	"scenarios/programs/internal/guest/kernel", "scenarios/programs/internal/tlsclient",
-	"scenarios/programs/internal/kubernetes", "scenarios/programs/internal/solo", "scenarios/programs/gotest",
-	"scenarios/programs/maelstrom", "scenarios/internal/debugger", "scenarios/internal/triage"}
+	"scenarios/programs/internal/kubernetes", "scenarios/programs/internal/solo",
+}
 
 // exact lists the directories whose code may not use floating point, since it makes decisions or judges runs.
 // Scenarios may print such numbers.
@@ -55,7 +59,7 @@ var bannedNames = map[string]rule{
 
 // checkDeterminism checks one file against the determinism law.
 func (c *checker) checkDeterminism(f *file) {
-	if !within(f.dir, deterministic...) || within(f.dir, operating...) {
+	if !within(f.dir, deterministic...) || matches(f.dir, operating) {
 		return
 	}
 	for _, spec := range f.syntax.Imports {

@@ -252,3 +252,11 @@ func isStd(p string) bool {
 func within(dir string, roots ...string) bool {
 	return slices.ContainsFunc(roots, func(r string) bool { return dir == r || strings.HasPrefix(dir, r+"/") })
 }
+
+// matches reports whether patterns lists dir. A pattern that ends in "/..." stands for a directory and all below it.
+func matches(dir string, patterns []string) bool {
+	return slices.ContainsFunc(patterns, func(pattern string) bool {
+		root, isTree := strings.CutSuffix(pattern, "/...")
+		return dir == root || isTree && within(dir, root)
+	})
+}

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"schism/nemesis"
+	"schism/scenarios/internal/cases/recorded"
 	"schism/scenarios/internal/observe/copies"
-	"schism/scenarios/internal/recorded"
 	"schism/sim"
 )
 

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"schism/nemesis"
-	"schism/scenarios/internal/recorded"
+	"schism/scenarios/internal/cases/recorded"
 	"schism/sim"
 )
 

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"schism/scenarios/internal/casefiles"
+	"schism/scenarios/internal/cases/casefiles"
 	"schism/sim/printable"
 )
 

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"schism/checker"
-	"schism/scenarios/internal/attempts"
+	"schism/scenarios/internal/clients/attempts"
 	"schism/sim/printable"
 )
 

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strconv"
 
-	"schism/scenarios/internal/recorded"
+	"schism/scenarios/internal/cases/recorded"
 	"schism/sim"
 )
 

@@ -3,7 +3,7 @@ package harness
 import (
 	"testing"
 
-	"schism/scenarios/internal/recorded"
+	"schism/scenarios/internal/cases/recorded"
 	"schism/sim"
 	"schism/sim/recipe"
 )

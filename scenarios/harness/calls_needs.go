@@ -4,9 +4,9 @@ import (
 	"strings"
 
 	"schism/nemesis"
-	"schism/scenarios/internal/calls"
-	"schism/scenarios/internal/classify"
-	"schism/scenarios/internal/recorded"
+	"schism/scenarios/internal/cases/recorded"
+	"schism/scenarios/internal/clients/calls"
+	"schism/scenarios/internal/faults/classify"
 )
 
 // This file lets the checks of the built-in systems follow the operations that a user has written.

@@ -8,8 +8,8 @@ import (
 
 	"schism/checker"
 	"schism/checker/model"
-	"schism/scenarios/internal/calls"
-	"schism/scenarios/internal/recorded"
+	"schism/scenarios/internal/cases/recorded"
+	"schism/scenarios/internal/clients/calls"
 	"schism/sim"
 	"schism/sim/printable"
 )

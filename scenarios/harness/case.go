@@ -9,8 +9,8 @@ import (
 
 	"schism/checker"
 	"schism/nemesis"
-	"schism/scenarios/internal/failure/places"
-	"schism/scenarios/internal/recorded"
+	"schism/scenarios/internal/cases/places"
+	"schism/scenarios/internal/cases/recorded"
 	"schism/sim"
 	"schism/sim/printable"
 )

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"schism/checker"
-	"schism/scenarios/internal/promise"
+	"schism/scenarios/internal/clients/promise"
 	"schism/sim"
 )
 

@@ -8,9 +8,9 @@ import (
 	"github.com/rogpeppe/go-internal/txtar"
 
 	"schism/nemesis"
-	"schism/scenarios/internal/casefiles"
-	"schism/scenarios/internal/classify"
-	"schism/scenarios/internal/recorded"
+	"schism/scenarios/internal/cases/casefiles"
+	"schism/scenarios/internal/cases/recorded"
+	"schism/scenarios/internal/faults/classify"
 	"schism/sim"
 )
 

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"schism/checker/reference"
-	"schism/scenarios/internal/brief"
+	"schism/scenarios/internal/cases/brief"
 	"schism/sim"
 )
 

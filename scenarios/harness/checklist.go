@@ -5,7 +5,7 @@ import (
 
 	"schism/checker"
 	"schism/nemesis"
-	"schism/scenarios/internal/checklist"
+	"schism/scenarios/internal/clients/checklist"
 	"schism/sim"
 )
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"schism/checker"
-	"schism/scenarios/internal/checklist"
+	"schism/scenarios/internal/clients/checklist"
 	"schism/sim"
 )
 

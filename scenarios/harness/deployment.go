@@ -5,14 +5,14 @@ import (
 
 	"schism/checker"
 	"schism/nemesis"
-	"schism/scenarios/internal/calls"
-	"schism/scenarios/internal/failure/interruptions"
-	"schism/scenarios/internal/failure/places"
-	"schism/scenarios/internal/maintenance"
+	"schism/scenarios/internal/cases/places"
+	"schism/scenarios/internal/clients/calls"
+	"schism/scenarios/internal/clients/maintenance"
+	"schism/scenarios/internal/clients/promise"
+	"schism/scenarios/internal/faults/interruptions"
 	"schism/scenarios/internal/observe/lease"
 	"schism/scenarios/internal/observe/overlap"
-	"schism/scenarios/internal/promise"
-	"schism/scenarios/internal/proofs"
+	"schism/scenarios/internal/observe/proofs"
 	"schism/sim"
 )
 

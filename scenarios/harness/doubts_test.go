@@ -4,8 +4,8 @@ import (
 	"testing"
 
 	"schism/checker"
-	"schism/scenarios/internal/attempts"
-	"schism/scenarios/internal/promise"
+	"schism/scenarios/internal/clients/attempts"
+	"schism/scenarios/internal/clients/promise"
 	"schism/sim"
 )
 

@@ -3,7 +3,7 @@ package harness
 import (
 	"slices"
 
-	"schism/scenarios/internal/edition"
+	"schism/scenarios/internal/cases/edition"
 )
 
 // Under reports whether the run r has a change of an edition. Call it while the run is set up.

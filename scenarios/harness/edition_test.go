@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"testing"
 
-	"schism/scenarios/internal/edition"
+	"schism/scenarios/internal/cases/edition"
 	"schism/sim"
 )
 

@@ -3,8 +3,8 @@ package harness
 import (
 	"slices"
 
-	"schism/scenarios/internal/classify"
-	"schism/scenarios/internal/promise"
+	"schism/scenarios/internal/clients/promise"
+	"schism/scenarios/internal/faults/classify"
 	"schism/sim"
 )
 

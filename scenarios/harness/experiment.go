@@ -8,7 +8,7 @@ import (
 
 	"schism/checker"
 	"schism/nemesis"
-	"schism/scenarios/internal/experiment"
+	"schism/scenarios/internal/cases/experiment"
 )
 
 // This file makes the copies of a scenario that have the user's own servers or faults. A copy keeps the name of its

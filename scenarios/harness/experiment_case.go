@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"schism/scenarios/internal/classify"
-	"schism/scenarios/internal/experiment"
+	"schism/scenarios/internal/cases/experiment"
+	"schism/scenarios/internal/faults/classify"
 	"schism/sim/printable"
 )
 

@@ -8,8 +8,8 @@ import (
 	"strconv"
 	"strings"
 
-	"schism/scenarios/internal/experiment"
-	"schism/scenarios/internal/recorded"
+	"schism/scenarios/internal/cases/experiment"
+	"schism/scenarios/internal/cases/recorded"
 	"schism/sim/printable"
 )
 

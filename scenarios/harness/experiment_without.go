@@ -1,6 +1,6 @@
 package harness
 
-import "schism/scenarios/internal/classify"
+import "schism/scenarios/internal/faults/classify"
 
 // Without returns s, or a copy of it, whose runs lack exactly the given kinds of fault. A seed draws the same other
 // faults as before. Without is exported for schism's own packages only.

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"schism/scenarios/internal/checklist"
+	"schism/scenarios/internal/clients/checklist"
 	"schism/sim/printable"
 )
 

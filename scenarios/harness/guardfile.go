@@ -8,8 +8,8 @@ import (
 
 	"github.com/rogpeppe/go-internal/txtar"
 
-	"schism/scenarios/internal/casefiles"
-	"schism/scenarios/internal/checklist"
+	"schism/scenarios/internal/cases/casefiles"
+	"schism/scenarios/internal/clients/checklist"
 	"schism/sim/printable"
 )
 

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"schism/checker/model"
-	"schism/scenarios/internal/promise"
+	"schism/scenarios/internal/clients/promise"
 	"schism/sim"
 )
 

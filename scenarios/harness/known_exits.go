@@ -10,7 +10,7 @@ import (
 	"schism/checker"
 	"schism/checker/model"
 	"schism/nemesis"
-	"schism/scenarios/internal/recorded"
+	"schism/scenarios/internal/cases/recorded"
 	"schism/sim"
 )
 

@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"schism/checker"
-	"schism/scenarios/internal/proofs"
+	"schism/scenarios/internal/observe/proofs"
 	"schism/sim"
 )
 

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"schism/scenarios/internal/promise"
+	"schism/scenarios/internal/clients/promise"
 	"schism/sim"
 )
 

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"schism/nemesis"
+	"schism/scenarios/internal/cases/recorded"
 	"schism/scenarios/internal/observe/leftover"
-	"schism/scenarios/internal/recorded"
 	"schism/sim"
 )
 

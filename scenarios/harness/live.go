@@ -9,12 +9,12 @@ import (
 
 	"schism/checker"
 	"schism/nemesis"
-	"schism/scenarios/internal/calls"
-	"schism/scenarios/internal/classify"
-	"schism/scenarios/internal/experiment"
+	"schism/scenarios/internal/cases/experiment"
+	"schism/scenarios/internal/cases/recorded"
+	"schism/scenarios/internal/clients/calls"
+	"schism/scenarios/internal/faults/classify"
 	"schism/scenarios/internal/observe/expense"
 	"schism/scenarios/internal/observe/stall"
-	"schism/scenarios/internal/recorded"
 	"schism/sim"
 )
 

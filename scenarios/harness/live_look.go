@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"schism/checker"
-	"schism/scenarios/internal/calls"
-	"schism/scenarios/internal/classify"
+	"schism/scenarios/internal/clients/calls"
+	"schism/scenarios/internal/faults/classify"
 	"schism/sim"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"schism/checker"
 	"schism/nemesis"
-	"schism/scenarios/internal/classify"
+	"schism/scenarios/internal/faults/classify"
 	"schism/scenarios/internal/observe/changes"
 	"schism/sim"
 	"schism/sim/printable"

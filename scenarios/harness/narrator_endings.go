@@ -3,9 +3,9 @@ package harness
 import (
 	"fmt"
 
-	"schism/scenarios/internal/attempts"
-	"schism/scenarios/internal/calls"
-	"schism/scenarios/internal/classify"
+	"schism/scenarios/internal/clients/attempts"
+	"schism/scenarios/internal/clients/calls"
+	"schism/scenarios/internal/faults/classify"
 	"schism/sim"
 	"schism/sim/printable"
 )

@@ -2,10 +2,10 @@ package harness
 
 import (
 	"schism/nemesis"
-	"schism/scenarios/internal/classify"
+	"schism/scenarios/internal/cases/recorded"
+	"schism/scenarios/internal/clients/promise"
+	"schism/scenarios/internal/faults/classify"
 	"schism/scenarios/internal/observe/raftrules"
-	"schism/scenarios/internal/promise"
-	"schism/scenarios/internal/recorded"
 	"schism/sim"
 )
 

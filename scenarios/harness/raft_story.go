@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"schism/checker"
+	"schism/scenarios/internal/clients/promise"
 	"schism/scenarios/internal/observe/raftrules"
-	"schism/scenarios/internal/promise"
 	"schism/sim/printable"
 )
 

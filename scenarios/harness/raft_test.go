@@ -7,7 +7,7 @@ import (
 
 	"schism/checker"
 	"schism/nemesis"
-	"schism/scenarios/internal/maintenance"
+	"schism/scenarios/internal/clients/maintenance"
 	"schism/scenarios/internal/observe/raftrules"
 	"schism/sim"
 )

@@ -8,10 +8,10 @@ import (
 
 	"schism/checker"
 	"schism/nemesis"
-	"schism/scenarios/internal/attempts"
-	"schism/scenarios/internal/classify"
-	"schism/scenarios/internal/promise"
-	"schism/scenarios/internal/recorded"
+	"schism/scenarios/internal/cases/recorded"
+	"schism/scenarios/internal/clients/attempts"
+	"schism/scenarios/internal/clients/promise"
+	"schism/scenarios/internal/faults/classify"
 	"schism/sim"
 )
 

@@ -6,8 +6,8 @@ import (
 
 	"schism/checker"
 	"schism/checker/model"
-	"schism/scenarios/internal/promise"
-	"schism/scenarios/internal/recorded"
+	"schism/scenarios/internal/cases/recorded"
+	"schism/scenarios/internal/clients/promise"
 	"schism/sim"
 )
 

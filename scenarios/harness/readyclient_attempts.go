@@ -7,10 +7,10 @@ import (
 
 	"schism/checker"
 	"schism/checker/model"
-	"schism/scenarios/internal/attempts"
-	"schism/scenarios/internal/calls"
+	"schism/scenarios/internal/clients/attempts"
+	"schism/scenarios/internal/clients/calls"
+	"schism/scenarios/internal/clients/promise"
 	"schism/scenarios/internal/observe/copies"
-	"schism/scenarios/internal/promise"
 	"schism/sim"
 )
 

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"schism/checker/model"
-	"schism/scenarios/internal/calls"
-	"schism/scenarios/internal/classify"
+	"schism/scenarios/internal/clients/calls"
+	"schism/scenarios/internal/faults/classify"
 	"schism/sim"
 )
 

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"schism/scenarios/internal/promise"
-	"schism/scenarios/internal/recorded"
+	"schism/scenarios/internal/cases/recorded"
+	"schism/scenarios/internal/clients/promise"
 	"schism/sim"
 )
 

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"schism/scenarios/internal/recorded"
+	"schism/scenarios/internal/cases/recorded"
 	"schism/sim"
 )
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"schism/scenarios/internal/recorded"
+	"schism/scenarios/internal/cases/recorded"
 )
 
 // This file applies the list of package recorded to a run.

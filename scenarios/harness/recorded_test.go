@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"testing"
 
-	"schism/scenarios/internal/recorded"
+	"schism/scenarios/internal/cases/recorded"
 	"schism/sim"
 )
 

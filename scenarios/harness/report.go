@@ -7,13 +7,13 @@ import (
 
 	"schism/checker"
 	"schism/nemesis"
-	"schism/scenarios/internal/attempts"
-	"schism/scenarios/internal/calls"
-	"schism/scenarios/internal/checklist"
+	"schism/scenarios/internal/clients/attempts"
+	"schism/scenarios/internal/clients/calls"
+	"schism/scenarios/internal/clients/checklist"
+	"schism/scenarios/internal/clients/promise"
 	"schism/scenarios/internal/observe/cover"
 	"schism/scenarios/internal/observe/lease"
 	"schism/scenarios/internal/observe/writegap"
-	"schism/scenarios/internal/promise"
 	"schism/sim"
 )
 

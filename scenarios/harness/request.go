@@ -7,7 +7,7 @@ import (
 
 	"schism/checker"
 	"schism/checker/model"
-	"schism/scenarios/internal/attempts"
+	"schism/scenarios/internal/clients/attempts"
 	"schism/sim"
 )
 

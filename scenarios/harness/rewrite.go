@@ -9,7 +9,7 @@ import (
 	"github.com/rogpeppe/go-internal/txtar"
 
 	"schism/nemesis"
-	"schism/scenarios/internal/casefiles"
+	"schism/scenarios/internal/cases/casefiles"
 	"schism/sim"
 )
 

@@ -5,9 +5,9 @@ import (
 	"strconv"
 	"time"
 
+	"schism/scenarios/internal/cases/recorded"
+	"schism/scenarios/internal/faults/timescale"
 	"schism/scenarios/internal/observe/isolation"
-	"schism/scenarios/internal/recorded"
-	"schism/scenarios/internal/timescale"
 	"schism/sim"
 )
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"schism/scenarios/internal/timescale"
+	"schism/scenarios/internal/faults/timescale"
 	"schism/sim"
 )
 

@@ -6,10 +6,10 @@ import (
 	"time"
 
 	"schism/nemesis"
-	"schism/scenarios/internal/edition"
-	"schism/scenarios/internal/experiment"
-	"schism/scenarios/internal/plans/sweep"
-	"schism/scenarios/internal/timescale"
+	"schism/scenarios/internal/cases/edition"
+	"schism/scenarios/internal/cases/experiment"
+	"schism/scenarios/internal/faults/sweep"
+	"schism/scenarios/internal/faults/timescale"
 	"schism/sim"
 )
 

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"schism/nemesis"
-	"schism/scenarios/internal/recorded"
+	"schism/scenarios/internal/cases/recorded"
 )
 
 // This file has the settings that a built-in scenario never draws, and reads only at a user's request. Earlier releases

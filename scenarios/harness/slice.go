@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"schism/scenarios/internal/brief"
+	"schism/scenarios/internal/cases/brief"
 	"schism/sim"
 	"schism/sim/printable"
 )

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"schism/checker"
-	"schism/scenarios/internal/calls"
+	"schism/scenarios/internal/clients/calls"
 	"schism/scenarios/internal/observe/copies"
 	"schism/sim"
 )

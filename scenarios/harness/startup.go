@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"schism/nemesis"
-	"schism/scenarios/internal/classify"
-	"schism/scenarios/internal/timescale"
+	"schism/scenarios/internal/faults/classify"
+	"schism/scenarios/internal/faults/timescale"
 	"schism/sim"
 )
 

@@ -3,7 +3,7 @@ package harness
 import (
 	"fmt"
 
-	"schism/scenarios/internal/failure/places"
+	"schism/scenarios/internal/cases/places"
 )
 
 // fileStatements is the part of a case that holds Case.Places.

@@ -5,8 +5,8 @@ import (
 
 	"schism/checker"
 	"schism/nemesis"
-	"schism/scenarios/internal/classify"
-	"schism/scenarios/internal/recorded"
+	"schism/scenarios/internal/cases/recorded"
+	"schism/scenarios/internal/faults/classify"
 	"schism/sim"
 )
 

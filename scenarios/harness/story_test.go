@@ -7,7 +7,7 @@ import (
 
 	"schism/checker"
 	"schism/nemesis"
-	"schism/scenarios/internal/recorded"
+	"schism/scenarios/internal/cases/recorded"
 	"schism/sim"
 )
 

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"schism/nemesis"
-	"schism/scenarios/internal/edition"
-	"schism/scenarios/internal/recorded"
+	"schism/scenarios/internal/cases/edition"
+	"schism/scenarios/internal/cases/recorded"
 	"schism/sim"
 	"schism/sim/printable"
 )

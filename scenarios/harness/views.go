@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"schism/checker"
-	"schism/scenarios/internal/classify"
+	"schism/scenarios/internal/faults/classify"
 	"schism/sim"
 )
 

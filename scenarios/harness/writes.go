@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"schism/checker"
-	"schism/scenarios/internal/classify"
+	"schism/scenarios/internal/faults/classify"
 	"schism/sim"
 	"schism/sim/printable"
 )

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"schism/nemesis"
-	"schism/scenarios/internal/recorded"
+	"schism/scenarios/internal/cases/recorded"
 )
 
 // This file decides which runs have sim.Config.AsWritten and SpreadsFaults. A new run has them if a user has written

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"syscall"
 
-	"schism/scenarios/internal/handover"
+	"schism/scenarios/internal/process/handover"
 )
 
 // roleVariable tells a child its role and the directory of the record, as "role:directory".

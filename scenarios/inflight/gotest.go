@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"schism/scenarios/entrypoint"
-	"schism/scenarios/internal/checkout"
+	"schism/scenarios/internal/process/checkout"
 	"schism/sim/printable"
 )
 

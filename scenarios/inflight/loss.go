@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"schism/scenarios/internal/ownpanic"
+	"schism/scenarios/internal/process/ownpanic"
 	"schism/sim/printable"
 )
 

@@ -7,7 +7,7 @@ import (
 	"syscall"
 	"time"
 
-	"schism/scenarios/internal/waiting"
+	"schism/scenarios/internal/process/waiting"
 )
 
 // Ending is the result of [Supervise].

@@ -12,7 +12,7 @@ import (
 	"sync"
 	"time"
 
-	"schism/scenarios/internal/checkout"
+	"schism/scenarios/internal/process/checkout"
 	"schism/scenarios/wholefile"
 	"schism/sim/printable"
 )

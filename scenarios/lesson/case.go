@@ -10,7 +10,7 @@ import (
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/builtin/raftkv"
 	"schism/scenarios/internal/builtin/zabzk"
-	"schism/scenarios/internal/pagename"
+	"schism/scenarios/internal/cases/pagename"
 	"schism/scenarios/lesson/internal/cluster"
 	"schism/scenarios/recording"
 	"schism/sim"

@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"schism/nemesis"
-	"schism/scenarios/internal/classify"
+	"schism/scenarios/internal/faults/classify"
 	"schism/scenarios/lesson/internal/cluster"
 	"schism/scenarios/lesson/internal/film"
 	"schism/sim/printable"

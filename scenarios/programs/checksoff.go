@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/checklist"
+	"schism/scenarios/internal/clients/checklist"
 	"schism/scenarios/programs/internal/node"
 )
 

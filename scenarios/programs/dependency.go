@@ -14,7 +14,7 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/recorded"
+	"schism/scenarios/internal/cases/recorded"
 	"schism/scenarios/programs/internal/build"
 	"schism/scenarios/programs/internal/node"
 	"schism/sim"

@@ -3,7 +3,7 @@ package programs
 import (
 	"slices"
 
-	"schism/scenarios/internal/recorded"
+	"schism/scenarios/internal/cases/recorded"
 )
 
 // Corrections returns the corrections of package recorded, and those in the table of the host.

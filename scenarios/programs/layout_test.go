@@ -10,7 +10,7 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios"
-	"schism/scenarios/internal/recorded"
+	"schism/scenarios/internal/cases/recorded"
 	"schism/scenarios/programs"
 	"schism/sim"
 )

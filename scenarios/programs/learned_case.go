@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/recorded"
+	"schism/scenarios/internal/cases/recorded"
 	"schism/scenarios/programs/internal/shapes"
 	"schism/sim"
 )

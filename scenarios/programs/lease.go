@@ -9,9 +9,9 @@ import (
 
 	"schism/checker"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/edition"
+	"schism/scenarios/internal/cases/edition"
+	"schism/scenarios/internal/cases/recorded"
 	"schism/scenarios/internal/observe/lease"
-	"schism/scenarios/internal/recorded"
 	"schism/scenarios/programs/internal/node"
 )
 

@@ -9,7 +9,7 @@ import (
 	"sync"
 
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/calibrate"
+	"schism/scenarios/internal/plans/calibrate"
 	"schism/scenarios/internal/plans/deployment"
 	"schism/sim"
 	"schism/sim/printable"

@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/maintenance"
+	"schism/scenarios/internal/cases/recorded"
+	"schism/scenarios/internal/clients/maintenance"
 	"schism/scenarios/internal/plans/deployment"
-	"schism/scenarios/internal/recorded"
 	"schism/scenarios/programs/internal/node"
 	"schism/sim"
 )

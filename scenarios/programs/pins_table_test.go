@@ -7,7 +7,7 @@ import (
 
 	"schism/scenarios"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/recorded"
+	"schism/scenarios/internal/cases/recorded"
 	"schism/scenarios/programs"
 	"schism/scenarios/services"
 	"schism/sim"

@@ -13,7 +13,7 @@ import (
 	"schism/nemesis"
 	"schism/scenarios"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/survey"
+	"schism/scenarios/internal/hunt/survey"
 	"schism/scenarios/programs"
 	"schism/scenarios/services"
 )

@@ -9,9 +9,9 @@ import (
 
 	"schism/checker/model"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/edition"
-	"schism/scenarios/internal/padding"
-	"schism/scenarios/internal/promise"
+	"schism/scenarios/internal/cases/edition"
+	"schism/scenarios/internal/clients/padding"
+	"schism/scenarios/internal/clients/promise"
 	"schism/scenarios/programs/internal/request"
 	"schism/scenarios/services"
 )

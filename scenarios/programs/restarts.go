@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/recorded"
+	"schism/scenarios/internal/cases/recorded"
 	"schism/scenarios/programs/internal/node"
 )
 

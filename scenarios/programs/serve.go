@@ -9,7 +9,7 @@ import (
 	"os"
 
 	"schism/checker/model"
-	"schism/scenarios/internal/padding"
+	"schism/scenarios/internal/clients/padding"
 	"schism/scenarios/programs/internal/guest/wire"
 	"schism/scenarios/programs/internal/node"
 	"schism/sim"

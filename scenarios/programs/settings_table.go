@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"schism/scenarios/internal/edition"
-	"schism/scenarios/internal/recorded"
+	"schism/scenarios/internal/cases/edition"
+	"schism/scenarios/internal/cases/recorded"
 	"schism/scenarios/programs/internal/build"
 	"schism/scenarios/programs/internal/guest/wire"
 	"schism/scenarios/programs/internal/node"

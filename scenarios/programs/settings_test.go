@@ -8,7 +8,7 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/edition"
+	"schism/scenarios/internal/cases/edition"
 	"schism/sim"
 )
 

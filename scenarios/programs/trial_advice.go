@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"schism/scenarios/internal/edition"
+	"schism/scenarios/internal/cases/edition"
 	"schism/scenarios/internal/observe/copies"
 	"schism/scenarios/programs/internal/node"
 	"schism/scenarios/programs/internal/request"

@@ -7,8 +7,8 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/calibrate"
-	"schism/scenarios/internal/maintenance"
+	"schism/scenarios/internal/clients/maintenance"
+	"schism/scenarios/internal/plans/calibrate"
 	"schism/sim"
 )
 

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"schism/scenarios/internal/maintenance"
+	"schism/scenarios/internal/clients/maintenance"
 )
 
 func TestTrialSendsATransferForTwoServers(t *testing.T) {

@@ -12,7 +12,7 @@ import (
 	"schism/checker"
 	"schism/checker/model"
 	"schism/nemesis"
-	"schism/scenarios/internal/promise"
+	"schism/scenarios/internal/clients/promise"
 	"schism/scenarios/programs/internal/node"
 	"schism/scenarios/programs/internal/shapes"
 	"schism/sim"

@@ -10,7 +10,7 @@ import (
 	"pgregory.net/rapid"
 
 	"schism/scenarios"
-	"schism/scenarios/internal/testconfig"
+	"schism/scenarios/internal/hunt/testconfig"
 	"schism/sim/printable"
 )
 

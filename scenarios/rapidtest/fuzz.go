@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"schism/scenarios"
-	"schism/scenarios/internal/testconfig"
+	"schism/scenarios/internal/hunt/testconfig"
 )
 
 // Fuzz makes f a fuzz test of s. Each input is three numbers, which select a seed, so every input is a valid run.

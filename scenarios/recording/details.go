@@ -10,7 +10,7 @@ import (
 
 	"schism/checker"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/classify"
+	"schism/scenarios/internal/faults/classify"
 	"schism/scenarios/internal/observe/lease"
 	"schism/sim"
 	"schism/sim/printable"

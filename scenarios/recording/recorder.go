@@ -7,7 +7,7 @@ import (
 
 	"schism/checker"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/classify"
+	"schism/scenarios/internal/faults/classify"
 	"schism/scenarios/internal/observe/changes"
 	"schism/scenarios/internal/observe/programio"
 	"schism/sim"

@@ -7,7 +7,7 @@ import (
 	"io"
 	"slices"
 
-	"schism/scenarios/internal/brief"
+	"schism/scenarios/internal/cases/brief"
 	"schism/sim/printable"
 )
 

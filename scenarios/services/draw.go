@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"schism/checker/model"
-	"schism/scenarios/internal/padding"
-	"schism/scenarios/internal/promise"
+	"schism/scenarios/internal/clients/padding"
+	"schism/scenarios/internal/clients/promise"
 )
 
 // drawer draws the operations of one run.

@@ -9,7 +9,7 @@ import (
 	"schism/checker/model"
 	"schism/checker/txn"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/promise"
+	"schism/scenarios/internal/clients/promise"
 	"schism/sim"
 )
 

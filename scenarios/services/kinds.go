@@ -5,7 +5,7 @@ import (
 
 	"schism/checker/model"
 	"schism/checker/txn"
-	"schism/scenarios/internal/promise"
+	"schism/scenarios/internal/clients/promise"
 )
 
 // kind describes a model.

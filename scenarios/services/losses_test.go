@@ -12,7 +12,7 @@ import (
 	"schism/checker/model"
 	"schism/nemesis"
 	"schism/scenarios"
-	"schism/scenarios/internal/promise"
+	"schism/scenarios/internal/clients/promise"
 	"schism/scenarios/services"
 	"schism/sim"
 )

@@ -10,7 +10,7 @@ import (
 	"schism/checker"
 	"schism/checker/model"
 	"schism/scenarios"
-	"schism/scenarios/internal/proofs"
+	"schism/scenarios/internal/observe/proofs"
 	"schism/scenarios/services"
 	"schism/sim"
 )

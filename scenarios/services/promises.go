@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"schism/scenarios/internal/promise"
+	"schism/scenarios/internal/clients/promise"
 )
 
 // Promise is the guarantee of a system under the faults up to a class; see [Workload].Promises.

@@ -12,8 +12,8 @@ import (
 	"schism/nemesis"
 	"schism/scenarios"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/classify"
-	"schism/scenarios/internal/promise"
+	"schism/scenarios/internal/clients/promise"
+	"schism/scenarios/internal/faults/classify"
 	"schism/scenarios/services"
 	"schism/sim"
 )

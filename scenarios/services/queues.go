@@ -7,9 +7,9 @@ import (
 	"schism/checker"
 	"schism/checker/model"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/edition"
-	"schism/scenarios/internal/promise"
-	"schism/scenarios/internal/recorded"
+	"schism/scenarios/internal/cases/edition"
+	"schism/scenarios/internal/cases/recorded"
+	"schism/scenarios/internal/clients/promise"
 	"schism/sim"
 	"schism/sim/printable"
 )

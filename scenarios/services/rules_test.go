@@ -9,7 +9,7 @@ import (
 	"schism/checker"
 	"schism/checker/model"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/promise"
+	"schism/scenarios/internal/clients/promise"
 	"schism/sim"
 )
 

@@ -10,7 +10,7 @@ import (
 
 	"schism/checker/model"
 	"schism/scenarios"
-	"schism/scenarios/internal/objects"
+	"schism/scenarios/internal/clients/objects"
 	"schism/scenarios/services"
 	"schism/sim"
 )

@@ -27,9 +27,9 @@ import (
 
 	"schism/checker/model"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/checklist"
-	"schism/scenarios/internal/promise"
-	"schism/scenarios/internal/recorded"
+	"schism/scenarios/internal/cases/recorded"
+	"schism/scenarios/internal/clients/checklist"
+	"schism/scenarios/internal/clients/promise"
 	"schism/sim"
 	"schism/sim/printable"
 )

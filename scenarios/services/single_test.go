@@ -11,8 +11,8 @@ import (
 	"schism/checker/model"
 	"schism/scenarios"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/clients/promise"
 	"schism/scenarios/internal/failure/waypast"
-	"schism/scenarios/internal/promise"
 	"schism/scenarios/services"
 	"schism/sim"
 )

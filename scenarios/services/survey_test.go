@@ -11,7 +11,7 @@ import (
 	"schism/checker/model"
 	"schism/nemesis"
 	"schism/scenarios"
-	"schism/scenarios/internal/survey"
+	"schism/scenarios/internal/hunt/survey"
 	"schism/scenarios/services"
 	"schism/sim"
 )

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"schism/scenarios/internal/experiment"
+	"schism/scenarios/internal/cases/experiment"
 	"schism/sim"
 	"schism/sim/printable"
 )

@@ -8,8 +8,8 @@ import (
 	"pgregory.net/rapid"
 
 	"schism/scenarios"
-	"schism/scenarios/internal/experiment"
-	"schism/scenarios/internal/testconfig"
+	"schism/scenarios/internal/cases/experiment"
+	"schism/scenarios/internal/hunt/testconfig"
 	"schism/sim/printable"
 )
 

@@ -10,7 +10,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"schism/scenarios/internal/testconfig"
+	"schism/scenarios/internal/hunt/testconfig"
 	"schism/scenarios/steps"
 )
 

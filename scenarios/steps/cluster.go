@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"schism/nemesis"
-	"schism/scenarios/internal/calls"
-	"schism/scenarios/internal/classify"
+	"schism/scenarios/internal/clients/calls"
+	"schism/scenarios/internal/faults/classify"
 	"schism/sim"
 )
 

@@ -6,7 +6,7 @@ import (
 	"maps"
 	"slices"
 
-	"schism/scenarios/internal/experiment"
+	"schism/scenarios/internal/cases/experiment"
 	"schism/sim/printable"
 )
 

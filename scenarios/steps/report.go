@@ -11,7 +11,7 @@ import (
 
 	"schism/scenarios"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/triage"
+	"schism/scenarios/internal/hunt/triage"
 	"schism/sim/printable"
 )
 

@@ -14,8 +14,8 @@ import (
 	"schism/nemesis"
 	"schism/scenarios/harness"
 	"schism/scenarios/inflight"
-	"schism/scenarios/internal/calls"
-	"schism/scenarios/internal/experiment"
+	"schism/scenarios/internal/cases/experiment"
+	"schism/scenarios/internal/clients/calls"
 	"schism/sim"
 	"schism/sim/printable"
 )

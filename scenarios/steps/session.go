@@ -14,8 +14,8 @@ import (
 	"schism/scenarios"
 	"schism/scenarios/harness"
 	"schism/scenarios/inflight"
-	"schism/scenarios/internal/calls"
-	"schism/scenarios/internal/testconfig"
+	"schism/scenarios/internal/clients/calls"
+	"schism/scenarios/internal/hunt/testconfig"
 )
 
 // session is one call of Start, Run or Check. It judges the runs, and adds up their results.

@@ -6,7 +6,7 @@ import (
 
 	"schism/scenarios"
 	"schism/scenarios/internal/failure/cost"
-	"schism/scenarios/internal/testconfig"
+	"schism/scenarios/internal/hunt/testconfig"
 	"schism/sim/printable"
 )
 

@@ -19,7 +19,7 @@ import (
 // TestAllAdviceIsListed finds the lines in the source, and TestPastedAdviceHidesNoLoss pastes them.
 
 // pasteFile is the only file that may have advice with which a lossy store can pass.
-const pasteFile = "scenarios/internal/promise/paste.go"
+const pasteFile = "scenarios/internal/clients/promise/paste.go"
 
 // adviceKinds lists the variables and fields that advice assigns. The value is the reason why no such advice can hide a
 // lost write, or "" if it can. Advice that can hide one belongs into pasteFile, and needs an entry in `pastes`.

@@ -8,7 +8,7 @@ import (
 	"schism/checker"
 	"schism/scenarios"
 	"schism/scenarios/examples/internal/planted"
-	"schism/scenarios/internal/edition"
+	"schism/scenarios/internal/cases/edition"
 	"schism/sim"
 )
 

@@ -14,8 +14,8 @@ import (
 	"testing"
 	"time"
 
-	"schism/scenarios/internal/classify"
-	"schism/scenarios/internal/result"
+	"schism/scenarios/internal/faults/classify"
+	"schism/scenarios/internal/hunt/result"
 	"schism/sim"
 )
 

@@ -12,7 +12,7 @@ import (
 	"schism/checker/model"
 	"schism/scenarios"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/recorded"
+	"schism/scenarios/internal/cases/recorded"
 	"schism/sim"
 )
 

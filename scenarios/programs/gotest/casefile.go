@@ -11,9 +11,9 @@ import (
 
 	"github.com/rogpeppe/go-internal/txtar"
 
-	"schism/scenarios/internal/casefiles"
-	"schism/scenarios/internal/failure/interruptions"
-	"schism/scenarios/internal/sites"
+	"schism/scenarios/internal/cases/casefiles"
+	"schism/scenarios/internal/cases/sites"
+	"schism/scenarios/internal/faults/interruptions"
 	"schism/scenarios/programs/internal/node"
 	"schism/sim/printable"
 )

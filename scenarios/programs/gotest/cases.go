@@ -13,9 +13,9 @@ import (
 	"strings"
 
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/casefiles"
+	"schism/scenarios/internal/cases/casefiles"
+	"schism/scenarios/internal/cases/sites"
 	"schism/scenarios/internal/hunt"
-	"schism/scenarios/internal/sites"
 )
 
 // savedCase is a case in the folder of a package, with its results in this call.

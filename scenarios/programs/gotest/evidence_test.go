@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"schism/scenarios/internal/failure/interruptions"
+	"schism/scenarios/internal/faults/interruptions"
 	"schism/scenarios/programs/internal/solo"
 )
 

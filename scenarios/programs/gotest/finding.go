@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"schism/scenarios/internal/failure/interruptions"
+	"schism/scenarios/internal/faults/interruptions"
 	"schism/scenarios/programs/internal/guest/wire"
 	"schism/scenarios/programs/internal/solo"
 )

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"schism/scenarios/internal/sites"
+	"schism/scenarios/internal/cases/sites"
 )
 
 // mainPackage is a program that a module can build.

@@ -13,7 +13,7 @@ import (
 	"strings"
 	"sync"
 
-	"schism/scenarios/internal/sites"
+	"schism/scenarios/internal/cases/sites"
 	"schism/scenarios/programs/internal/build"
 	"schism/scenarios/programs/internal/guest/wire"
 	"schism/scenarios/programs/internal/solo"

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"schism/scenarios/internal/casefiles"
+	"schism/scenarios/internal/cases/casefiles"
 	"schism/scenarios/programs/internal/guest/wire"
 	"schism/scenarios/programs/internal/solo"
 	"schism/scenarios/wholefile"

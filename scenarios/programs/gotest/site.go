@@ -5,7 +5,7 @@ import (
 	"path"
 	"strings"
 
-	"schism/scenarios/internal/sites"
+	"schism/scenarios/internal/cases/sites"
 	"schism/scenarios/programs/internal/guest/wire"
 )
 

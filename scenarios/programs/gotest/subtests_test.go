@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"schism/scenarios/internal/failure/interruptions"
+	"schism/scenarios/internal/faults/interruptions"
 	"schism/scenarios/programs/internal/guest/wire"
 	"schism/scenarios/programs/internal/solo"
 )

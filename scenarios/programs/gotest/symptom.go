@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"schism/scenarios/internal/sites"
+	"schism/scenarios/internal/cases/sites"
 )
 
 // symptom identifies a failure of a test across edits of the code. It must not change if the user adds a check, and it

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"schism/scenarios/internal/failure/interruptions"
-	"schism/scenarios/internal/sites"
+	"schism/scenarios/internal/cases/sites"
+	"schism/scenarios/internal/faults/interruptions"
 	"schism/scenarios/programs/internal/guest/wire"
 	"schism/scenarios/programs/internal/solo"
 )

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"schism/scenarios/internal/failure/interruptions"
+	"schism/scenarios/internal/faults/interruptions"
 )
 
 // namedTests is the number of tests that a warning lists.

@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"schism/scenarios/internal/recorded"
+	"schism/scenarios/internal/cases/recorded"
 )
 
 var (

@@ -10,7 +10,7 @@ import (
 
 	"schism/checker"
 	"schism/scenarios"
-	"schism/scenarios/internal/recorded"
+	"schism/scenarios/internal/cases/recorded"
 )
 
 func TestRequestsFollowAScriptBeyondTheTimeLimit(t *testing.T) {

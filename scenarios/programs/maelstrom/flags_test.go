@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"schism/scenarios/internal/recorded"
+	"schism/scenarios/internal/cases/recorded"
 	"schism/scenarios/programs/internal/maelstrom/cluster"
 )
 

@@ -17,7 +17,7 @@ import (
 	"schism/checker"
 	"schism/nemesis"
 	"schism/scenarios"
-	"schism/scenarios/internal/recorded"
+	"schism/scenarios/internal/cases/recorded"
 	"schism/scenarios/programs/internal/node"
 )
 

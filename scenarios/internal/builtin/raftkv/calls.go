@@ -7,7 +7,7 @@ import (
 
 	"schism/raft/kvapi"
 	"schism/raft/kvserver"
-	"schism/scenarios/internal/calls"
+	"schism/scenarios/internal/clients/calls"
 	"schism/sim"
 	"schism/sim/printable"
 	"schism/sim/words"

@@ -10,8 +10,8 @@ import (
 	"schism/raft/kvapi"
 	"schism/scenarios/internal/builtin/locks"
 	"schism/scenarios/internal/builtin/tuning"
-	"schism/scenarios/internal/calls"
-	"schism/scenarios/internal/recorded"
+	"schism/scenarios/internal/cases/recorded"
+	"schism/scenarios/internal/clients/calls"
 	"schism/sim"
 )
 

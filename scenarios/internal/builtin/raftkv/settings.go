@@ -9,8 +9,8 @@ import (
 	"schism/raft/kvserver"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/builtin/tuning"
-	"schism/scenarios/internal/calls"
-	"schism/scenarios/internal/classify"
+	"schism/scenarios/internal/clients/calls"
+	"schism/scenarios/internal/faults/classify"
 	"schism/sim"
 )
 

@@ -13,10 +13,10 @@ import (
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/builtin/kvcheck"
 	"schism/scenarios/internal/builtin/tuning"
-	"schism/scenarios/internal/calls"
-	"schism/scenarios/internal/experiment"
+	"schism/scenarios/internal/cases/experiment"
+	"schism/scenarios/internal/cases/recorded"
+	"schism/scenarios/internal/clients/calls"
 	"schism/scenarios/internal/plans/faultplan"
-	"schism/scenarios/internal/recorded"
 	"schism/sim"
 	"schism/sim/recipe"
 )

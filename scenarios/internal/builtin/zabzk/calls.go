@@ -7,7 +7,7 @@ import (
 	"regexp"
 	"strings"
 
-	"schism/scenarios/internal/calls"
+	"schism/scenarios/internal/clients/calls"
 	"schism/sim"
 	"schism/sim/words"
 	"schism/zab/zkapi"

@@ -6,7 +6,7 @@ import (
 
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/builtin/tuning"
-	"schism/scenarios/internal/calls"
+	"schism/scenarios/internal/clients/calls"
 	"schism/zab"
 )
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/recorded"
+	"schism/scenarios/internal/cases/recorded"
 )
 
 // These settings make the clients of a case call its workload, no more and no less. Package harness reads them.

@@ -3,7 +3,7 @@ package caseedit
 import (
 	"schism/nemesis"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/classify"
+	"schism/scenarios/internal/faults/classify"
 )
 
 // silence is a way to keep a server from taking part, without the loss of its memory.

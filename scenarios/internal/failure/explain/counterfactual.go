@@ -10,9 +10,9 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/classify"
 	"schism/scenarios/internal/failure/caseedit"
 	"schism/scenarios/internal/failure/pool"
+	"schism/scenarios/internal/faults/classify"
 	"schism/sim"
 	"schism/sim/printable"
 )

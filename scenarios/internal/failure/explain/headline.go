@@ -7,7 +7,7 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/classify"
+	"schism/scenarios/internal/faults/classify"
 	"schism/sim"
 )
 

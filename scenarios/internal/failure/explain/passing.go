@@ -7,7 +7,7 @@ import (
 	"schism/checker"
 	"schism/nemesis"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/attempts"
+	"schism/scenarios/internal/clients/attempts"
 	"schism/scenarios/internal/failure/cost"
 	"schism/sim"
 	"schism/sim/printable"

@@ -10,7 +10,7 @@ import (
 
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/failure/caseedit"
-	"schism/scenarios/internal/failure/interruptions"
+	"schism/scenarios/internal/faults/interruptions"
 	"schism/scenarios/internal/observe/programio"
 )
 

@@ -3,7 +3,7 @@ package explain
 import (
 	"slices"
 
-	"schism/scenarios/internal/maintenance"
+	"schism/scenarios/internal/clients/maintenance"
 	"schism/sim"
 )
 

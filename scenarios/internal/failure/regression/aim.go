@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/cases/places"
 	"schism/scenarios/internal/failure/caseedit"
-	"schism/scenarios/internal/failure/places"
 	"schism/scenarios/internal/observe/programio"
 	"schism/sim"
 )

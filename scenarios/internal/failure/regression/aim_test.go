@@ -6,9 +6,9 @@ import (
 	"testing"
 
 	"schism/nemesis"
-	"schism/scenarios/internal/failure/places"
+	"schism/scenarios/internal/cases/places"
+	"schism/scenarios/internal/cases/sites"
 	"schism/scenarios/internal/observe/programio"
-	"schism/scenarios/internal/sites"
 )
 
 // targetIn returns the target of a stall in fsync, called from compact, in a program whose lines end with semicolons.

@@ -11,7 +11,7 @@ import (
 	"schism/checker"
 	"schism/nemesis"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/checklist"
+	"schism/scenarios/internal/clients/checklist"
 	"schism/scenarios/internal/failure/caseedit"
 	"schism/sim"
 )

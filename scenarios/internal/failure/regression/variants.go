@@ -6,9 +6,9 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/classify"
 	"schism/scenarios/internal/failure/caseedit"
 	"schism/scenarios/internal/failure/cost"
+	"schism/scenarios/internal/faults/classify"
 	"schism/sim"
 )
 

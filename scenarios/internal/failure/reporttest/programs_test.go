@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"schism/scenarios"
-	"schism/scenarios/internal/edition"
+	"schism/scenarios/internal/cases/edition"
 	"schism/scenarios/programs"
 )
 

@@ -3,7 +3,7 @@ package shrink
 import (
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/failure/caseedit"
-	"schism/scenarios/internal/failure/interruptions"
+	"schism/scenarios/internal/faults/interruptions"
 	"schism/scenarios/internal/observe/programio"
 )
 

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/attempts"
+	"schism/scenarios/internal/clients/attempts"
 	"schism/sim"
 )
 

@@ -9,9 +9,9 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/attempts"
-	"schism/scenarios/internal/classify"
+	"schism/scenarios/internal/clients/attempts"
 	"schism/scenarios/internal/failure/caseedit"
+	"schism/scenarios/internal/faults/classify"
 	"schism/scenarios/internal/observe/copies"
 	"schism/sim"
 )

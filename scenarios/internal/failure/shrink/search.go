@@ -8,7 +8,7 @@ import (
 
 	"schism/checker"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/attempts"
+	"schism/scenarios/internal/clients/attempts"
 	"schism/scenarios/internal/failure/cost"
 	"schism/scenarios/internal/observe/expense"
 	"schism/sim"

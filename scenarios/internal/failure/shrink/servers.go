@@ -5,8 +5,8 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/classify"
 	"schism/scenarios/internal/failure/caseedit"
+	"schism/scenarios/internal/faults/classify"
 )
 
 // fewerServers removes servers, those with the highest numbers first.

@@ -10,10 +10,10 @@ import (
 
 	"schism/checker"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/attempts"
-	"schism/scenarios/internal/classify"
+	"schism/scenarios/internal/clients/attempts"
 	"schism/scenarios/internal/failure/caseedit"
 	"schism/scenarios/internal/failure/pool"
+	"schism/scenarios/internal/faults/classify"
 	"schism/scenarios/internal/observe/expense"
 	"schism/sim/printable"
 )

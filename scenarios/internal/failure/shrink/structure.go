@@ -10,10 +10,10 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/attempts"
-	"schism/scenarios/internal/classify"
+	"schism/scenarios/internal/cases/places"
+	"schism/scenarios/internal/clients/attempts"
 	"schism/scenarios/internal/failure/caseedit"
-	"schism/scenarios/internal/failure/places"
+	"schism/scenarios/internal/faults/classify"
 	"schism/sim"
 )
 

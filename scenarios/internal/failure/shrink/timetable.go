@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/pacing"
-	"schism/scenarios/internal/recorded"
+	"schism/scenarios/internal/cases/recorded"
+	"schism/scenarios/internal/clients/pacing"
 	"schism/sim"
 )
 

@@ -21,7 +21,7 @@ import (
 	"sync"
 	"time"
 
-	"schism/scenarios/internal/brief"
+	"schism/scenarios/internal/cases/brief"
 	"schism/sim"
 	"schism/sim/printable"
 )

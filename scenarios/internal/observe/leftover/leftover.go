@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"schism/nemesis"
-	"schism/scenarios/internal/classify"
+	"schism/scenarios/internal/faults/classify"
 	"schism/sim"
 )
 

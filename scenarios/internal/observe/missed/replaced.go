@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"schism/nemesis"
-	"schism/scenarios/internal/classify"
+	"schism/scenarios/internal/faults/classify"
 	"schism/sim"
 )
 

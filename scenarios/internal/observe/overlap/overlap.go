@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"schism/scenarios/internal/classify"
+	"schism/scenarios/internal/faults/classify"
 	"schism/sim"
 )
 

@@ -6,7 +6,7 @@ import (
 	"bytes"
 	"strings"
 
-	"schism/scenarios/internal/failure/interruptions"
+	"schism/scenarios/internal/faults/interruptions"
 	"schism/sim"
 )
 

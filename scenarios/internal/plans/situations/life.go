@@ -5,7 +5,7 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/edition"
+	"schism/scenarios/internal/cases/edition"
 )
 
 // This file has the ordinary events in the life of a cluster that the other plans are too short or too abrupt for.

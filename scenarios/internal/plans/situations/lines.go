@@ -5,9 +5,9 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/maintenance"
+	"schism/scenarios/internal/clients/maintenance"
+	"schism/scenarios/internal/faults/sweep"
 	"schism/scenarios/internal/plans/faultplan"
-	"schism/scenarios/internal/plans/sweep"
 	"schism/sim"
 )
 

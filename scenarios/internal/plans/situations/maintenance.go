@@ -6,8 +6,8 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/classify"
-	"schism/scenarios/internal/maintenance"
+	"schism/scenarios/internal/clients/maintenance"
+	"schism/scenarios/internal/faults/classify"
 	"schism/sim"
 )
 

@@ -9,8 +9,8 @@ import (
 	"schism/checker"
 	"schism/nemesis"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/faults/sweep"
 	"schism/scenarios/internal/plans/faultplan"
-	"schism/scenarios/internal/plans/sweep"
 	"schism/sim"
 )
 

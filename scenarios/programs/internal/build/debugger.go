@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"schism/scenarios/internal/debugger"
+	"schism/scenarios/internal/process/debugger"
 )
 
 // GDBScript returns the commands with which gdb finds the sources of b.

@@ -6,7 +6,7 @@ import (
 	"sync"
 
 	"schism/scenarios/cachedir"
-	"schism/scenarios/internal/handover"
+	"schism/scenarios/internal/process/handover"
 	"schism/scenarios/programs/internal/newlogs"
 )
 

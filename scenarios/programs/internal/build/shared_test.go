@@ -7,7 +7,7 @@ import (
 	"reflect"
 	"testing"
 
-	"schism/scenarios/internal/handover"
+	"schism/scenarios/internal/process/handover"
 	"schism/scenarios/programs/internal/newlogs"
 )
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"schism/scenarios/internal/sites"
+	"schism/scenarios/internal/cases/sites"
 )
 
 // compiledFiles returns the files outside the standard library, as stack traces name them. The files of the main

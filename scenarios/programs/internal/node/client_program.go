@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/promise"
+	"schism/scenarios/internal/clients/promise"
 	"schism/scenarios/programs/internal/guest/wire"
 	"schism/sim"
 )

@@ -10,8 +10,8 @@ import (
 
 	"schism/checker"
 	"schism/checker/model"
-	"schism/scenarios/internal/attempts"
-	"schism/scenarios/internal/checklist"
+	"schism/scenarios/internal/clients/attempts"
+	"schism/scenarios/internal/clients/checklist"
 	"schism/sim"
 )
 

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"slices"
 
-	"schism/scenarios/internal/debugger"
+	"schism/scenarios/internal/process/debugger"
 	"schism/scenarios/programs/internal/child"
 	"schism/scenarios/programs/internal/guest/wire"
 )

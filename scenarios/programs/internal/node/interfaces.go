@@ -1,6 +1,6 @@
 package node
 
-import "schism/scenarios/internal/classify"
+import "schism/scenarios/internal/faults/classify"
 
 // Other packages find these methods by type assertions, and would silently do without one that was renamed.
 var (

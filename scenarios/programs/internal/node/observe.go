@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/failure/interruptions"
+	"schism/scenarios/internal/cases/recorded"
+	"schism/scenarios/internal/faults/interruptions"
 	"schism/scenarios/internal/observe/programio"
-	"schism/scenarios/internal/recorded"
 	"schism/scenarios/programs/internal/guest/wire"
 )
 

@@ -3,7 +3,7 @@ package node
 import (
 	"time"
 
-	"schism/scenarios/internal/recorded"
+	"schism/scenarios/internal/cases/recorded"
 	"schism/sim"
 )
 

@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	"schism/scenarios/internal/maintenance"
+	"schism/scenarios/internal/clients/maintenance"
 	"schism/sim"
 )
 

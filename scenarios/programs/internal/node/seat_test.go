@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/maintenance"
+	"schism/scenarios/internal/clients/maintenance"
 	"schism/sim"
 )
 

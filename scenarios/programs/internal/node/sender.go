@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"schism/scenarios/internal/maintenance"
+	"schism/scenarios/internal/clients/maintenance"
 	"schism/sim"
 )
 

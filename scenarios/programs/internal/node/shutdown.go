@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"schism/scenarios/internal/classify"
-	"schism/scenarios/internal/recorded"
+	"schism/scenarios/internal/cases/recorded"
+	"schism/scenarios/internal/faults/classify"
 	"schism/scenarios/programs/internal/guest/wire"
 	"schism/sim"
 )

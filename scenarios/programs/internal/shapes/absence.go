@@ -6,7 +6,7 @@ import (
 
 	"schism/checker"
 	"schism/checker/model"
-	"schism/scenarios/internal/promise"
+	"schism/scenarios/internal/clients/promise"
 	"schism/scenarios/programs/internal/node"
 	"schism/sim"
 )

@@ -12,8 +12,8 @@ import (
 	"unicode/utf8"
 
 	"schism/checker/model"
-	"schism/scenarios/internal/attempts"
-	"schism/scenarios/internal/padding"
+	"schism/scenarios/internal/clients/attempts"
+	"schism/scenarios/internal/clients/padding"
 	"schism/scenarios/programs/internal/node"
 	"schism/sim"
 )

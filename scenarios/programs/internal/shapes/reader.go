@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"schism/checker/model"
-	"schism/scenarios/internal/attempts"
-	"schism/scenarios/internal/promise"
+	"schism/scenarios/internal/clients/attempts"
+	"schism/scenarios/internal/clients/promise"
 	"schism/scenarios/programs/internal/node"
 	"schism/sim"
 )

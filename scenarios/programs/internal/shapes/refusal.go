@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"schism/checker/model"
-	"schism/scenarios/internal/attempts"
+	"schism/scenarios/internal/clients/attempts"
 	"schism/scenarios/programs/internal/node"
 	"schism/sim"
 )

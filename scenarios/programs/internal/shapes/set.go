@@ -9,7 +9,7 @@ import (
 
 	"schism/checker/model"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/promise"
+	"schism/scenarios/internal/clients/promise"
 	"schism/scenarios/programs/internal/node"
 	"schism/scenarios/programs/internal/request"
 )

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"schism/checker/model"
-	"schism/scenarios/internal/promise"
+	"schism/scenarios/internal/clients/promise"
 	"schism/scenarios/programs/internal/node"
 	"schism/sim"
 )

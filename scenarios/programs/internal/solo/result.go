@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"schism/scenarios/internal/failure/interruptions"
+	"schism/scenarios/internal/faults/interruptions"
 	"schism/scenarios/programs/internal/child"
 	"schism/scenarios/programs/internal/guest/wire"
 )

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"schism/scenarios/internal/failure/interruptions"
+	"schism/scenarios/internal/faults/interruptions"
 	"schism/scenarios/internal/observe/cover"
 	"schism/scenarios/programs/internal/build"
 	"schism/scenarios/programs/internal/child"

@@ -18,7 +18,7 @@ import (
 	"time"
 
 	"schism/checker/model"
-	"schism/scenarios/internal/objects"
+	"schism/scenarios/internal/clients/objects"
 )
 
 var (

@@ -5,7 +5,7 @@ import (
 
 	"schism/checker/model"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/pacing"
+	"schism/scenarios/internal/clients/pacing"
 	"schism/scenarios/programs/internal/maelstrom/kafka"
 	"schism/scenarios/programs/internal/maelstrom/protocol"
 	"schism/scenarios/programs/internal/maelstrom/workload"

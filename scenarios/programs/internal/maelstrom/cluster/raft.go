@@ -8,7 +8,7 @@ import (
 	"schism/checker"
 	"schism/checker/model"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/classify"
+	"schism/scenarios/internal/faults/classify"
 	"schism/scenarios/internal/observe/raftrules"
 	"schism/scenarios/programs/internal/decode"
 	"schism/scenarios/programs/internal/maelstrom/protocol"

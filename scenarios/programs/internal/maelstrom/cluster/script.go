@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/recorded"
+	"schism/scenarios/internal/cases/recorded"
 )
 
 // MaxOperations bounds the mean number of requests in the workload of a run.

@@ -3,7 +3,7 @@ package cluster
 import (
 	"slices"
 
-	"schism/scenarios/internal/pacing"
+	"schism/scenarios/internal/clients/pacing"
 	"schism/scenarios/programs/internal/maelstrom/workload"
 	"schism/sim"
 )

@@ -1,0 +1,87 @@
+package experiment
+
+import (
+	"errors"
+	"fmt"
+	"regexp"
+	"strings"
+	"time"
+
+	"schism/nemesis"
+	"schism/scenarios/internal/faults/classify"
+)
+
+// This file has the single lines of a script that a test writes step by step.
+
+// ErrTooLong is the error of a step that would end after MaxLength.
+var ErrTooLong = fmt.Errorf("the steps must end within %v of virtual time", MaxLength)
+
+// Effect is the outcome of one fault in one run.
+type Effect struct {
+	// Line is the result of [StepText]. Missed is the reason why the fault had no effect, or "" if it had one.
+	Line, Missed string
+}
+
+// StepText returns a line without the times that [StartingAt] adds, so it is the same in all runs of a step.
+func StepText(e nemesis.Entry) string {
+	e.Do, _ = classify.Fault(e.Do)
+	if !e.When.Waits() {
+		return e.Do.String()
+	}
+	e.When.Since = 0
+	return strings.TrimPrefix(e.String(), "0s ")
+}
+
+// ParseLine reads a line of a script without its time, such as "crash n2". A line that waits for a mark or a state
+// may keep its delay, as in "30ms after leader-elected crash leader".
+func ParseLine(text string, names *nemesis.Names) (nemesis.Entry, error) {
+	if !delayedTrigger.MatchString(text) {
+		text = "0s " + text
+	}
+	script, err := Parse(text, names)
+	if syntax, ok := errors.AsType[*nemesis.SyntaxError](err); ok {
+		return nemesis.Entry{}, errors.New(timeInExample.ReplaceAllString(syntax.Err.Error(), "(a valid step: "))
+	}
+	if err != nil {
+		return nemesis.Entry{}, err
+	}
+	if len(script) > 1 {
+		return nemesis.Entry{}, errors.New("want one line in each step")
+	}
+	return script[0], nil
+}
+
+var (
+	delayedTrigger = regexp.MustCompile(`(?i)^\s*\d\S*\s+(after|when)\s`)
+	timeInExample  = regexp.MustCompile(`\(a valid line: \S+ `)
+)
+
+// StartingAt returns the entry e at the given time. If e waits for a mark or a state, it waits from then on, and for
+// triggerWait unless it has a limit of its own.
+func StartingAt(e nemesis.Entry, at time.Duration) nemesis.Entry {
+	if !e.When.Waits() {
+		e.When.After = at
+		return e
+	}
+	e.When.Since = max(e.When.Since, at)
+	if _, expires := e.Do.(nemesis.Before); !expires {
+		e.Do = nemesis.Before{At: e.When.Since + triggerWait, Do: e.Do}
+	}
+	return e
+}
+
+// operand matches the parts of a line in which a semicolon or a # belongs to an operation: quoted texts, and the braces
+// of a transaction.
+var operand = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|\{(?:"(?:[^"\\]|\\.)*"|[^{}"])*\}`)
+
+// maskOperands returns a line of the same length, in which the operands of calls are replaced by letters.
+func maskOperands(line string) string {
+	at := callWord.FindStringIndex(line)
+	if at == nil {
+		return line
+	}
+	mask := func(text string) string { return strings.Repeat("x", len(text)) }
+	return line[:at[1]] + operand.ReplaceAllStringFunc(line[at[1]:], mask)
+}
+
+var callWord = regexp.MustCompile(`(?i)\scall\s`)

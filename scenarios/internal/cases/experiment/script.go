@@ -1,0 +1,178 @@
+package experiment
+
+import (
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+	"unicode/utf8"
+
+	"schism/nemesis"
+	"schism/scenarios/internal/cases/casefiles"
+	"schism/scenarios/internal/faults/classify"
+	"schism/sim"
+)
+
+const (
+	// MaxLength is the latest time at which a fault of a script may end.
+	MaxLength = 30 * time.Minute
+	// RecoverAfter is the time from the end of the last fault to the recovery.
+	RecoverAfter = 5 * time.Second
+	// triggerWait is the least time for which a fault without the word "before" waits for its mark or state.
+	triggerWait = 10 * time.Second
+)
+
+// example is a script that every scenario can run.
+const example = "2s crash n1; 5s restart n1"
+
+// Script is a schedule that a user has written. It has at least one entry, and need not undo its faults.
+type Script nemesis.Schedule
+
+// Parse reads a schedule in which a semicolon also ends a line, except in a comment. The text may be in any encoding
+// that a case file may have. If names is not nil, Parse refuses the faults that cannot happen in that run.
+func Parse(text string, names *nemesis.Names) (Script, error) {
+	if len(text) > nemesis.MaxScheduleBytes {
+		return nil, fmt.Errorf("the faults have more than %d bytes", nemesis.MaxScheduleBytes)
+	}
+
+	lines, origins := splitLines(casefiles.Text([]byte(text)))
+	schedule, err := names.ParseSchedule(strings.Join(lines, "\n"))
+	if syntax, ok := errors.AsType[*nemesis.SyntaxError](err); ok {
+		from := origins[syntax.Line-1]
+		syntax.Line = from.line
+		syntax.Column += from.skipped
+	}
+
+	script := Script(schedule)
+	switch {
+	case err != nil:
+		return nil, err
+	case len(script) == 0:
+		return nil, errors.New("there is no fault; for example: " + example)
+	case script.End() > MaxLength:
+		return nil, fmt.Errorf("the faults last until %v, and must end within %v; for example: %s", script.End(),
+			MaxLength, example)
+	}
+
+	// The checks would ignore the servers outside a core, although the recovery lets one of them lead.
+	if core := script.find(isCore); core != nil {
+		return nil, fmt.Errorf("these faults cannot have %q, since all nodes recover after them; to keep a server "+
+			"down, write for example: 2s crash n1 forever", core)
+	}
+	return script, nil
+}
+
+func isCore(f nemesis.Fault) bool {
+	_, is := f.(nemesis.Core)
+	return is
+}
+
+// find returns the first fault that matches, or nil.
+func (s Script) find(matches func(nemesis.Fault) bool) nemesis.Fault {
+	for _, e := range s {
+		if fault, _ := classify.Fault(e.Do); matches(fault) {
+			return fault
+		}
+	}
+	return nil
+}
+
+// ClientCrash returns the first fault that crashes a client, or nil.
+func (s Script) ClientCrash() nemesis.Fault {
+	return s.find(func(f nemesis.Fault) bool {
+		var target nemesis.Target
+		switch f := f.(type) {
+		case nemesis.Crash:
+			target = f.Target
+		case nemesis.CrashMidway:
+			target = f.Target
+		case nemesis.CrashForever:
+			target = f.Target
+		}
+
+		isClient := func(n sim.NodeID) bool { return n.IsClient() && !n.IsDependency() }
+		meansAllClients := strings.Contains(target.String(), "clients") || target.Role == nemesis.RoleEveryone
+		return meansAllClients || slices.ContainsFunc(target.Nodes, isClient)
+	})
+}
+
+// origin is the place of a line of a schedule in the user's text: the number of the line there, and the number of
+// characters before it.
+type origin struct{ line, skipped int }
+
+// comment matches the beginning of a comment. The # in "leader-elected#2" or "leader-elected #2" is none.
+var comment = regexp.MustCompile(`(^|[;\s\pZ\x{feff}\x{fffd}])#(\D|$)`)
+
+// splitLines divides text at newlines and semicolons. A comment stays whole, at the end of its line.
+func splitLines(text string) (lines []string, origins []origin) {
+	for i, line := range strings.Split(text, "\n") {
+		masked := maskOperands(line)
+		if at := comment.FindStringSubmatchIndex(masked); at != nil {
+			masked = masked[:at[3]]
+		}
+		parts := strings.Split(masked, ";")
+		for j := range parts[:len(parts)-1] {
+			parts[j], line = line[:len(parts[j])], line[len(parts[j])+1:]
+		}
+		parts[len(parts)-1] = line
+
+		skipped := 0
+		for _, part := range parts {
+			lines = append(lines, part)
+			origins = append(origins, origin{i + 1, skipped})
+			skipped += utf8.RuneCountInString(part) + 1
+		}
+	}
+	return lines, origins
+}
+
+// String returns the script on one line, as Parse reads it.
+func (s Script) String() string {
+	lines := make([]string, len(s))
+	for i, e := range s {
+		lines[i] = e.String()
+	}
+	return strings.Join(lines, "; ")
+}
+
+// End returns the time at which the last fault has happened, and has run out if it does so by itself.
+func (s Script) End() (end time.Duration) {
+	for _, e := range s {
+		end = max(end, endOf(e))
+	}
+	return end
+}
+
+// endOf returns the result of [Script.End] for one entry.
+func endOf(e nemesis.Entry) time.Duration {
+	fault, expiry := classify.Fault(e.Do)
+	switch {
+	case !e.When.Waits():
+		return e.When.After + classify.LengthOf(fault)
+	case expiry != sim.Never:
+		return time.Duration(expiry) + classify.LengthOf(fault)
+	}
+	return e.When.Since + triggerWait + e.When.After + classify.LengthOf(fault)
+}
+
+// Recovery returns the time at which all nodes recover.
+func (s Script) Recovery() time.Duration { return s.End() + RecoverAfter }
+
+// Schedule returns the faults of a run: those of the script, and the recovery. A fault that waits for a mark or a state
+// expires at the recovery, since nothing would undo it later. Only a turn ends with a recovery of its own.
+func (s Script) Schedule() nemesis.Schedule {
+	at := s.Recovery()
+	var all nemesis.Schedule
+	for _, e := range s {
+		_, expires := e.Do.(nemesis.Before)
+		if e.When.Waits() && !expires && e.When.Mark != nemesis.MarkTurn {
+			e.Do = nemesis.Before{At: at, Do: e.Do}
+		}
+		all = append(all, e)
+	}
+	all = append(all, nemesis.Entry{When: sim.Trigger{After: at}, Do: nemesis.Recover{}})
+	all.Sort()
+	return all
+}

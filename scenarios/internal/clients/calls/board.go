@@ -1,0 +1,197 @@
+// Package calls carries out the lines "call ..." of a schedule, with the clients that the system has anyway:
+//
+//	line ─► Board ─► Order ─► Desk ─► Dialect ─► client ─► history
+//
+// The [Board] of a run chooses a client. That client sits behind a [Desk], which holds back its probes and final reads
+// until the heal. Its [Dialect] turns the common vocabulary into the system's own operations, so the usual judges see
+// an ordinary history. After the heal, the desks read the keys that the calls have written.
+//
+// Until the heal, no event may depend on the later lines of the schedule, or on the time of the heal. Package steps
+// writes the schedule while the run is in progress, and the finished schedule must repeat that run.
+package calls
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+	"time"
+
+	"schism/nemesis"
+	"schism/scenarios/internal/faults/classify"
+	"schism/sim"
+)
+
+// Order is a call on its way to a client, and later its result.
+type Order struct {
+	Operation
+	Client sim.NodeID
+	// Server is asked first, or is 0 if the client stays with its present one. If IsPinned is set, no other is asked.
+	Server   sim.NodeID
+	IsPinned bool
+
+	// HasEnded is set once the fields below are final.
+	HasEnded bool
+	Outcome  sim.Outcome
+	// Result is the answer. Err is set if that answer is an error of the store, such as a bad version.
+	Result string
+	Err    error
+	// Refusal describes the reply with which a server has made the client give up, or is "".
+	Refusal string
+
+	// request is the input of the open operation in the history, or of the next one. first is the first of these, and
+	// isUnderWay is set once that has its answer.
+	first, request any
+	isUnderWay     bool
+	// isReadBack is set if the order is no call, but reads a key that a call has written.
+	isReadBack bool
+}
+
+// Kind implements [sim.Message].
+func (o *Order) Kind() string { return "Call" }
+
+// String implements [sim.Message].
+func (o *Order) String() string { return o.Text }
+
+// Fold implements [sim.Message].
+func (o *Order) Fold(d sim.Digest) sim.Digest { return d.MixString(o.Text).Mix(uint64(o.Server)) }
+
+// Board holds the clients and the orders of one run.
+type Board struct {
+	// IsHealed reports whether the schedule is over. Notice records a line that no client could take.
+	IsHealed func() bool
+	Notice   func(text string)
+	// View returns the world of the run.
+	View func() sim.View
+	// ReadFor is the time for which the keys that calls have written are read after the heal, until each read has an
+	// answer. If it is 0, they are not read.
+	ReadFor time.Duration
+	// IsExact makes the clients of whole programs refuse a text that they cannot send or compare exactly.
+	IsExact bool
+	// Orders has an element for each call so far.
+	Orders []*Order
+
+	// lines lists the calls that have happened. The world does not record them, since they are no faults.
+	lines []string
+	// desks lists the desk of each client's latest incarnation.
+	desks []*Desk
+	// stepping is the desk of the client that has had the latest step.
+	stepping *Desk
+	reading  reading
+}
+
+// Add adds the desk of a client that starts. The orders of its previous incarnation are lost.
+func (b *Board) Add(client sim.NodeID, d *Desk) {
+	d.board = b
+	d.id = client
+	byID := func(d *Desk, id sim.NodeID) int { return cmp.Compare(d.id, id) }
+	i, isRestart := slices.BinarySearchFunc(b.desks, client, byID)
+	if !isRestart {
+		b.desks = slices.Insert(b.desks, i, d)
+		return
+	}
+
+	for _, o := range b.desks[i].orders {
+		o.Outcome = sim.Unknown
+		o.HasEnded = true
+	}
+	b.desks[i] = d
+}
+
+// TakesCalls reports whether any client has a desk.
+func (b *Board) TakesCalls() bool { return len(b.desks) > 0 }
+
+// Check returns an error if the clients cannot perform a call.
+func (b *Board) Check(call classify.Call) error {
+	text, by, _ := call.Call()
+	switch {
+	case text == "":
+		return nil
+	case !b.TakesCalls():
+		return errors.New("this system takes no calls: they need the default client of a ServiceOf, or the Clients " +
+			"of a programs.Cluster")
+	case by != 0 && !slices.ContainsFunc(b.desks, func(d *Desk) bool { return d.id == by }):
+		return fmt.Errorf("%s takes no calls", by)
+	}
+	_, err := b.desks[0].newOrder(text)
+	return err
+}
+
+// choose returns the running client with the fewest orders, or nil. If by is not 0, only that client counts. A paused
+// client is the last resort, since it cannot begin the call.
+func (b *Board) choose(v sim.View, by sim.NodeID) (best *Desk) {
+	load := func(d *Desk) int {
+		if v.Paused(d.id) {
+			return math.MaxInt
+		}
+		return len(d.orders)
+	}
+	for _, d := range b.desks {
+		isEligible := v.Up(d.id) && !d.isClosed && (by == 0 || by == d.id)
+		if isEligible && (best == nil || load(d) < load(best)) {
+			best = d
+		}
+	}
+	return best
+}
+
+// IsBusy reports whether a call by the given client, or by any if that is 0, would have to wait for an earlier one.
+func (b *Board) IsBusy(v sim.View, by sim.NodeID) bool {
+	d := b.choose(v, by)
+	return d != nil && len(d.orders) > 0
+}
+
+// IsCalling reports whether the client of the current step works on an order.
+func (b *Board) IsCalling() bool { return b.stepping != nil && len(b.stepping.orders) > 0 }
+
+// IsPinning reports whether the client of the current step works on an order that names its server.
+func (b *Board) IsPinning() bool { return b.IsCalling() && b.stepping.orders[0].IsPinned }
+
+// HasCalled reports whether a line with the given text has happened.
+func (b *Board) HasCalled(line string) bool { return slices.Contains(b.lines, line) }
+
+// Assign implements sim.Config.Operate.
+func (b *Board) Assign(v sim.View, server sim.NodeID, line string) (_ sim.Order, isCall bool) {
+	fault, _ := nemesis.ParseFault(line)
+	call := classify.CallOf(fault)
+	if call == nil || (line == "end" && server != 0) { // a provocation may have that name too
+		return sim.Order{}, false
+	}
+	b.lines = append(b.lines, line)
+	if line == "end" {
+		return sim.Order{IsCall: true}, true
+	}
+
+	o, err := b.place(v, server, call)
+	if err != nil {
+		b.Notice(fmt.Sprintf("%q had no effect in a run: %v", line, err))
+		b.Orders = append(b.Orders, &Order{HasEnded: true, Outcome: sim.Failed, Err: err})
+		return sim.Order{IsCall: true}, true
+	}
+	b.Orders = append(b.Orders, o)
+	return sim.Order{Client: o.Client, Message: o, IsCall: true}, true
+}
+
+// place queues a call at the desk of its client. server is the one that the call names, or 0.
+func (b *Board) place(v sim.View, server sim.NodeID, call classify.Call) (*Order, error) {
+	text, by, isPinned := call.Call()
+	d := b.choose(v, by)
+	switch {
+	case d == nil:
+		return nil, errors.New("its client was not running")
+	case isPinned && server == 0:
+		return nil, errors.New("there was no such server")
+	case !isPinned:
+		server, _ = v.Leader()
+	}
+
+	o, err := d.newOrder(text)
+	if err != nil {
+		return nil, err
+	}
+	o.Server = server
+	o.IsPinned = isPinned
+	d.orders = append(d.orders, o)
+	return o, nil
+}

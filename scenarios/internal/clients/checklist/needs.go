@@ -1,0 +1,120 @@
+package checklist
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"schism/checker"
+	"schism/scenarios/internal/clients/promise"
+)
+
+// Needs returns the checks that can have found the violation of the run of l. isJudged is set if a judge has found it
+// after the run.
+func (l Log) Needs(id string, isJudged bool) []Check {
+	if own := l.exercised(func(name string) bool { return rowOf(name).canReport(id) }); own != nil {
+		return own
+	}
+
+	levels := l.exercised(isLevel)
+	switch {
+	case levels != nil && promise.IsWrongAnswer(id):
+		return levels[:1] // the first is that of the test, and implies the others
+	case isJudged:
+		return l.exercised(isJudge)
+	case isAlwaysChecked(id):
+		return nil
+	}
+	// The run does not show which of the user's observers has reported the violation.
+	return l.exercised(func(name string) bool { return name == Observers || name == Conformance })
+}
+
+// exercised returns the exercised checks whose names satisfy keep.
+func (l Log) exercised(keep func(name string) bool) (checks []Check) {
+	for _, u := range l.uses {
+		if u.isExercised && keep(u.Name) {
+			checks = append(checks, u.Check)
+		}
+	}
+	return checks
+}
+
+// Refine returns the needs of a case whose violation is fixed, given the log of its passing runs. One judge often
+// returns the reports of several checks. If the passing runs have a report with the violation's ID, the case needs that
+// report from now on. That cannot be known earlier, since a judge may also return its report only if it fails.
+func (l Log) Refine(id string, needs []Check) []Check {
+	needsJudge := slices.ContainsFunc(needs, func(c Check) bool { return isJudge(c.Name) })
+	if report := (Check{Name: id}); needsJudge && l.meets(report) {
+		return []Check{report}
+	}
+	return needs
+}
+
+// Lacks returns a sentence for each of the needs that the runs of l have not met. id is the violation of the case.
+func (l Log) Lacks(id string, needs []Check) (lines []string) {
+	for _, w := range l.waivers {
+		if w.id == id {
+			return []string{fmt.Sprintf("%s excuses %s in its runs", w.field, id)}
+		}
+	}
+
+	if len(needs) == 0 {
+		needs = l.impliedBy(id)
+	}
+	for _, need := range needs {
+		if !l.meets(need) {
+			lines = append(lines, fmt.Sprintf("it needs %s, %s", describe(need.Name), l.shortfall(need)))
+		}
+	}
+	return lines
+}
+
+// impliedBy returns the needs of a case that records none, as older cases do. Their tolerances are not known.
+func (l Log) impliedBy(id string) (needs []Check) {
+	if len(l.uses) == 0 || l.meets(Check{Name: id}) { // the runs of the built-in systems list no checks
+		return nil
+	}
+	for _, r := range table {
+		if r.isSole && r.canReport(id) {
+			needs = append(needs, Check{r.name, math.MaxInt64})
+		}
+	}
+	if id == checker.Linearizability && l.exercised(isLevel) != nil {
+		needs = append(needs, Check{Level(checker.Linearizable.String()), math.MaxInt64})
+	}
+	return needs
+}
+
+func (l Log) meets(need Check) bool {
+	return slices.ContainsFunc(l.uses, func(u use) bool {
+		return u.Name == need.Name && u.Allows <= need.Allows && (u.isExercised || rowOf(u.Name).isWitnessOptional)
+	})
+}
+
+// shortfall returns the reason why the runs of l do not meet a need, as a clause.
+func (l Log) shortfall(need Check) string {
+	i := slices.IndexFunc(l.uses, func(u use) bool { return u.Name == need.Name })
+	switch {
+	case i < 0:
+		return "which none of its runs has"
+	case l.uses[i].Allows > need.Allows && isLevel(need.Name):
+		return "under which a crash may now lose more"
+	case l.uses[i].Allows > need.Allows:
+		return fmt.Sprintf("which now allows %v instead of %v", l.uses[i].Allows, need.Allows)
+	case rowOf(need.Name).idle != "":
+		return "but " + rowOf(need.Name).idle
+	}
+	return "whose pattern has matched no line"
+}
+
+// describe returns the name of a check as a noun.
+func describe(name string) string {
+	if level, ok := strings.CutPrefix(name, levelPrefix); ok {
+		return "the level " + level
+	}
+	if noun := rowOf(name).noun; noun != "" {
+		return noun
+	}
+	return "the check " + name
+}

@@ -1,0 +1,105 @@
+package result
+
+import (
+	"slices"
+
+	"schism/scenarios/internal/clients/promise"
+)
+
+// This file compares a saved failure with one that its runs meet after a fix. The code of the saved failure is gone, so
+// only its violation and its faults are known. In doubt the two are alike, since an unfixed bug must not seem fixed.
+
+// Likeness is the degree to which a failure resembles a saved one.
+type Likeness uint8
+
+const (
+	// Distinct failures need different faults.
+	Distinct Likeness = iota
+	// SameFaults is for unrelated violations that may need the same faults.
+	SameFaults
+	// Related failures differ, but one bug often causes both.
+	Related
+	// Alike failures cannot be told apart.
+	Alike
+)
+
+// IsSameSymptom reports whether two IDs stand for the same harm. The name of a wrong answer depends on the promise of
+// its run, and a stuck system misses whichever deadline comes first.
+func IsSameSymptom(a, b string) bool {
+	areStuck := Kind{ID: a}.isAboutProgress() && Kind{ID: b}.isAboutProgress()
+	return a == b || areStuck || promise.IsWrongAnswer(a) && promise.IsWrongAnswer(b)
+}
+
+// Contrast is the difference between a failure and a saved one.
+type Contrast struct {
+	Likeness
+	// Added holds faults that only the new failure needs, and Spared faults that only the saved one needs. At most one
+	// of them is set. A run without these faults shows to which of the two a further run belongs.
+	Added, Spared Faults
+}
+
+// ContrastOf compares found with a saved failure that has the given ID and needs.
+func ContrastOf(id string, saved *Shrunk, found *Failure) Contrast {
+	c := Contrast{Likeness: Alike}
+	if found.Shrunk != nil {
+		c = contrastOfNeeds(saved, found.Shrunk)
+	}
+	if c.Likeness == Distinct || IsSameSymptom(id, found.ID) {
+		return c
+	}
+
+	// State that a restart has lost is noticed by whichever check looks first.
+	isOfState := func(k Kind) bool { return !k.hasPlace() && !k.isAboutProgress() }
+	mayLoseState := isOfState(Kind{ID: id}) && isOfState(found.Kind) && saved.triggers()[0].needsRestart()
+	// The ID of a panic names its function, so an edit can give the same bug another ID.
+	mayHaveMoved := Kind{ID: id}.hasPlace() && found.hasPlace()
+	switch s := found.Shrunk; {
+	case s != nil && slices.ContainsFunc(s.Further, func(k Kind) bool { return k.ID == id }):
+		c.Likeness = Related
+	case c.Likeness == Alike && (mayLoseState || mayHaveMoved):
+		c.Likeness = Related
+	case s == nil || !saved.isExact() || s.Needs&saved.Needs != 0,
+		s.HasRestart && saved.HasRestart, s.needsNoFault() && saved.needsNoFault():
+		c.Likeness = SameFaults
+	default:
+		c.Likeness = Distinct
+	}
+	return c
+}
+
+// contrastOfNeeds compares two shrunk runs as if they had the same violation.
+func contrastOfNeeds(saved, found *Shrunk) Contrast {
+	const disk = damage | diskError
+	// A server may exit after a disk error or a signal, so these can stand in for a crash, as a power loss can.
+	const restarts = disk | provocation | powerLoss | crash
+
+	triggers := found.triggers()
+	isCertain := len(triggers) == 1
+	switch {
+	case isCertain && triggers[0] == byDiskFault && saved.Needs&disk == 0:
+		return Contrast{Added: disk}
+	case isCertain && triggers[0] == byPowerLoss && saved.Needs&(disk|powerLoss) == 0:
+		return Contrast{Added: powerLoss}
+	case !slices.Contains(triggers, byTiming) && triggers[0].needsRestart() && saved.Needs&restarts == 0:
+		return Contrast{Added: restarts}
+	case saved.Needs == 0 && !saved.NeedsLoss && found.isExact() && found.Needs&^(delay|Interruption) != 0:
+		return Contrast{Likeness: Related, Added: found.Needs}
+	case !saved.isExact(): // it may not need the faults that it has
+	case saved.Needs&disk != 0 && found.Needs&disk == 0 && !found.HasRestart:
+		return Contrast{Spared: disk}
+	case saved.Needs&powerLoss != 0 && found.Needs&(disk|powerLoss) == 0:
+		return Contrast{Likeness: likenessToCrash(found), Spared: powerLoss}
+	case saved.Needs&crash != 0 && found.Needs&(powerLoss|crash) == 0 && !found.HasRestart:
+		return Contrast{Likeness: likenessToCrash(found), Spared: crash}
+	}
+	return Contrast{Likeness: Alike}
+}
+
+// likenessToCrash compares a run with a saved one whose crash or power loss it does not need. That crash may only have
+// made a server miss a message, and a search that ends early leaves a power loss where a plain crash would do.
+func likenessToCrash(found *Shrunk) Likeness {
+	if found.HasRestart || found.Needs&(timing|crash) != 0 || found.NeedsLoss {
+		return Related
+	}
+	return Distinct
+}
