@@ -1,6 +1,7 @@
 package scenarios
 
 import (
+	"context"
 	"fmt"
 	"io"
 	"path"
@@ -71,3 +72,11 @@ func (t Table) SurveySubject(warnings io.Writer) (s *SurveySubject, trialError, 
 	}
 	return s, nil, nil
 }
+
+// NewPlan returns an empty plan for [Table.Drive], in which names refer to the scenarios of t. It is exported for
+// schism's own packages only.
+func (t Table) NewPlan() *huntPlan { return newPlan(t) }
+
+// Drive carries out a plan, with new seeds for the scenarios of t, and returns plan.Result. If ctx ends, the result has
+// all work up to then. Drive is exported for schism's own packages only.
+func (t Table) Drive(ctx context.Context, plan *huntPlan) *Result { return runPlan(ctx, t, plan) }

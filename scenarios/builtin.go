@@ -10,8 +10,6 @@ import (
 	"schism/scenarios/internal/builtin/raftkv"
 	"schism/scenarios/internal/builtin/updatedelete"
 	"schism/scenarios/internal/builtin/zabzk"
-	"schism/scenarios/internal/failure/explain"
-	"schism/scenarios/internal/failure/waypast"
 	"schism/scenarios/internal/plans/faultplan"
 	"schism/zab"
 )
@@ -22,9 +20,6 @@ var All = listed(raftkv.RaftKVScenarios, raftkv.EtcdScenarios, raftkv.EtcdRecipe
 	zabzk.ZabZKCrowds, raftkv.EtcdTraps, zabzk.ZabZKTraps, raftkv.RaftKVElections, zabzk.ZabZKElections,
 	raftkv.AvailabilityScenarios, raftkv.Corners, zabzk.Corners, damageScenarios, raftkv.Outages, zabzk.Outages,
 	raftkv.Dense, zabzk.Dense, updatedelete.Scenarios)
-
-// allTools are the functions of this package that methods of [Case] and [Report] call.
-var allTools = harness.Tools{Explain: explain.Explain, Failure: failureOf, WayPast: waypast.Text}
 
 // listed returns one table with the scenarios of all lists.
 func listed(lists ...[]*harness.Scenario) []*harness.Scenario {
@@ -37,9 +32,6 @@ func listed(lists ...[]*harness.Scenario) []*harness.Scenario {
 	}
 	return all
 }
-
-// isBuiltIn reports whether s is a scenario of [All], or a copy of one.
-func isBuiltIn(s *Scenario) bool { return s.System.Protocol.Deployment.IsBuiltIn }
 
 // ParseCase reads a case of a scenario in [All] from the text that Case.Text writes. The text may be edited by hand.
 // The operations of the workload are read when the case is run, since only the system can parse them.
@@ -128,3 +120,10 @@ var damageScenarios = []*harness.Scenario{
 		zab.HistoryFirst, "reign-regress"),
 	mustFind(rottenDisk.On("zab/zk", zabzk.UsualZK(40)), zab.AckDurable, "committed-truncated"),
 }
+
+// ReadCorpus reads all cases in a directory, in the order of their names. If there is no such directory, it returns
+// no cases and no error.
+func ReadCorpus(dir string) ([]CorpusCase, error) { return readCorpus(dir, Table(All).findSaved) }
+
+// ReadCase reads the case in the file with the given name.
+func ReadCase(name string) (*Case, error) { return readCase(name, Table(All).findSaved) }

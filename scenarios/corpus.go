@@ -48,10 +48,6 @@ func (k *CorpusCase) Open() bool {
 	return k.Case.Expect != harness.Clean && !slices.Contains(k.Case.Scenario.Finds, k.Case.Expect)
 }
 
-// ReadCorpus reads all cases in a directory, in the order of their names. If there is no such directory, it returns
-// no cases and no error.
-func ReadCorpus(dir string) ([]CorpusCase, error) { return readCorpus(dir, Table(All).findSaved) }
-
 // readCorpus is ReadCorpus with a function that returns the scenario of a name.
 func readCorpus(dir string, find func(name string) (*Scenario, error)) ([]CorpusCase, error) {
 	files, err := CaseFiles(dir)
@@ -72,9 +68,6 @@ func readCorpus(dir string, find func(name string) (*Scenario, error)) ([]Corpus
 // CaseFiles returns the case files in a directory, sorted by name. It does not enter subdirectories, and leaves out
 // hidden files, such as the lock files of editors.
 func CaseFiles(dir string) ([]string, error) { return casefiles.List(dir) }
-
-// ReadCase reads the case in the file with the given name.
-func ReadCase(name string) (*Case, error) { return readCase(name, Table(All).findSaved) }
 
 // readCase is ReadCase with a function that returns the scenario of a name.
 func readCase(name string, find func(name string) (*Scenario, error)) (*Case, error) {
@@ -287,3 +280,6 @@ func hideLayout(c *Case) {
 		c.Settings = hidden.Settings
 	}
 }
+
+// caveatsOf lists the parts that the runs of r have not tested, although they do not weaken the case.
+func caveatsOf(r *CaseResult) []string { return r.caveats }

@@ -121,7 +121,7 @@ func (v *caseReview) concludeFromVariants(ctx context.Context, r *CaseResult) er
 	case runs.Failed != nil:
 		v.Variant = r
 		v.Conclusion = fmt.Sprintf("no verdict: in a variant of the case, with seed %d: %s", r.Run.Seed,
-			r.Report.Reasons()) + v.furtherClauses()
+			r.Report.Reasons()) + furtherClauses(v)
 		return nil
 	}
 
@@ -152,12 +152,12 @@ func (v *caseReview) concludeFromNeeds(r *CaseResult, runs *regression.Result) {
 	switch {
 	case len(v.Further) > 0 && len(doubts) > 0:
 		v.Conclusion = "fails differently: it is open whether the saved bug is fixed, since " + doubts[0] +
-			v.furtherClauses()
+			furtherClauses(v)
 	case len(v.Further) > 0:
 		v.IsGone = true
 		v.Conclusion = "the saved failure is gone: " + clearedRuns(c, runs) + ", and " +
 			printable.Count(runs.Others, "run") + " in all had other failures, which could hide it" +
-			movedLinesSuffix(c) + chanceSuffix(c) + v.furtherClauses()
+			movedLinesSuffix(c) + chanceSuffix(c) + furtherClauses(v)
 	case changed != "":
 		v.Conclusion = "no verdict: " + r.validRuns() + ", but " + changed +
 			"; if the new arguments cannot hide the bug, save the case again"
@@ -217,15 +217,15 @@ func clearedRuns(c *Case, runs *regression.Result) string {
 }
 
 // furtherClauses returns a clause for each further failure.
-func (v *caseReview) furtherClauses() (text string) {
+func furtherClauses(v *caseReview) (text string) {
 	for _, f := range v.Further {
-		text += fmt.Sprintf("; %s: %s, %s%s", f.label(), f.ID, f.where, f.caseSuffix())
+		text += fmt.Sprintf("; %s: %s, %s%s", labelOf(f), f.ID, f.where, f.caseSuffix())
 	}
 	return text
 }
 
-// label says whether f is another bug or an incomplete fix.
-func (f *furtherFailure) label() string {
+// labelOf says whether f is another bug or an incomplete fix.
+func labelOf(f *furtherFailure) string {
 	switch {
 	case f.contrast.Likeness == result.Distinct:
 		return "another bug"
@@ -251,5 +251,5 @@ func (f *furtherFailure) conclusion(c *Case, runs *regression.Result) string {
 	if runs.Cleared > 0 {
 		text += "; " + clearedRuns(c, runs)
 	}
-	return text + "; this is " + f.label() + f.caseSuffix()
+	return text + "; this is " + labelOf(f) + f.caseSuffix()
 }

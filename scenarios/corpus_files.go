@@ -15,11 +15,18 @@ import (
 // schism's own packages only.
 func CaseFilesBelow(dir string) []string { return casefiles.ListBelow(dir) }
 
+// finder has the methods of [Table] that find scenarios by their names.
+type finder interface {
+	Find(name string) (*Scenario, error)
+	Must(name string) *Scenario
+	ReadCase(name string) (*Case, error)
+}
+
 // FileIn returns the file for the accepted case in a directory. That has the name of the case's own file, unless the
 // case of another failure has taken that name. A number is then added. exists is set if the file is an earlier copy.
 //
 // Names alone do not tell failures apart: two bugs can break the same rule in the same scenario and seed.
-func (v *caseReview) FileIn(dir string, t Table) (file string, exists bool) {
+func (v *caseReview) FileIn(dir string, t finder) (file string, exists bool) {
 	source, _ := os.Stat(v.saved.File)
 	asRead, _ := t.ReadCase(v.saved.File)
 

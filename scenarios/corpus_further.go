@@ -30,6 +30,9 @@ type furtherFailure struct {
 	isOfOwnRun bool
 }
 
+// isAlike reports whether f looks like the saved failure.
+func isAlike(f *furtherFailure) bool { return f.contrast.Likeness == result.Alike }
+
 // Keep shrinks and saves the run c of the reviewed case, which has failed with the report r.
 func (v *caseReview) Keep(ctx context.Context, c *Case, r *Report) *ResultFailure {
 	f := &ResultFailure{Status: result.Failed, Kind: kindOf(r.Violations[0]), HasSeed: true, Runs: 1}

@@ -60,7 +60,7 @@ type huntPlan struct {
 	TriageTime time.Duration
 
 	// table has the scenarios of all saved cases and failures.
-	table Table
+	table finder
 }
 
 // huntWatcher follows the work of [Table.Drive].
@@ -72,16 +72,14 @@ type huntWatcher interface {
 	Pausing() (resume func())
 }
 
-// NewPlan returns an empty plan for [Table.Drive], in which names refer to the scenarios of t. It is exported for
-// schism's own packages only.
-func (t Table) NewPlan() *huntPlan {
+// newPlan implements [Table.NewPlan].
+func newPlan(t finder) *huntPlan {
 	noReplay := func(string) string { return "" }
 	return &huntPlan{Result: new(Result), Command: noCommand, Replay: noReplay, Watcher: unwatched{}, table: t}
 }
 
-// Drive carries out a plan, with new seeds for the scenarios of t, and returns plan.Result. If ctx ends, the result has
-// all work up to then. Drive is exported for schism's own packages only.
-func (t Table) Drive(ctx context.Context, plan *huntPlan) *Result {
+// runPlan implements [Table.Drive].
+func runPlan(ctx context.Context, t []*Scenario, plan *huntPlan) *Result {
 	if plan.Result.IsCI {
 		defer expense.FitNotices(result.LogWidth)()
 	}
@@ -111,7 +109,7 @@ type driver struct {
 }
 
 func newDriver(plan *huntPlan) *driver {
-	t := &triage.Triage{Budget: plan.Triage, Result: plan.Result, Keeper: failureKeeper{replay: plan.Replay},
+	t := &triage.Triage{Budget: plan.Triage, Result: plan.Result, Keeper: newKeeper(plan.Replay),
 		Watcher: plan.Watcher, Scenario: plan.table.Must, Regressed: make(map[*ResultCheck]*Case)}
 	return &driver{huntPlan: plan, triage: t, awaitsFirst: plan.OnFirst != nil}
 }
@@ -127,13 +125,7 @@ func (d *driver) reportFirst(ctx context.Context, l result.Located) {
 }
 
 // unwatched is the [huntWatcher] that does nothing.
-type unwatched struct{}
+type unwatched struct{ triage.Unwatched }
 
-func (unwatched) Counting(string, string) (func(int, int), func()) {
-	return func(int, int) {}, func() {}
-}
-func (unwatched) Shrinking(context.Context, *ShrinkOptions) func() { return func() {} }
-func (unwatched) Hunting(string, *HuntOptions) func()              { return func() {} }
-func (unwatched) Pausing() func()                                  { return func() {} }
-func (unwatched) Described(string, time.Duration)                  {}
-func (unwatched) Changed()                                         {}
+func (unwatched) Hunting(string, *HuntOptions) func() { return func() {} }
+func (unwatched) Pausing() func()                     { return func() {} }

@@ -115,7 +115,7 @@ func (d *driver) failureOfError(id string, err error, command string) ResultFail
 // compare checks a saved case, and records the result in c. The command again repeats the check. It returns the run
 // that has an unexpected violation, or nil.
 func (d *driver) compare(ctx context.Context, c *ResultCheck, review *caseReview, again string) *Case {
-	k := *review.saved
+	k := *reviewedCase(review)
 	kept := k.Case
 	review.Strict = d.Strict
 	r, err := review.Check(ctx)
@@ -129,7 +129,7 @@ func (d *driver) compare(ctx context.Context, c *ResultCheck, review *caseReview
 	}
 	c.Runs = r.Runs
 	if r.Status == CasePassed {
-		c.Caveat = strings.Join(r.caveats, "; ")
+		c.Caveat = strings.Join(caveatsOf(r), "; ")
 	}
 	f := newProblem(result.Stale, "stale", "", again)
 	f.Seed = r.Run.Seed

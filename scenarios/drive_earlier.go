@@ -45,7 +45,7 @@ type earlierCase struct {
 }
 
 // concludeEarlier concludes on the earlier failures of the chosen scenarios.
-func (d *driver) concludeEarlier(ctx context.Context, chosen Table) {
+func (d *driver) concludeEarlier(ctx context.Context, chosen []*Scenario) {
 	if d.Earlier.Time == 0 {
 		return
 	}
@@ -144,7 +144,7 @@ func (d *driver) watched(ctx context.Context, e *earlierCase, work func() error)
 // runEarlier makes the own run of an earlier failure, and reports whether that has ended the work on it.
 func (d *driver) runEarlier(ctx context.Context, e *earlierCase) (isDone bool) {
 	err := d.watched(ctx, e, func() (err error) {
-		e.own, _, err = e.review.check(ctx)
+		e.own, _, err = runCase(ctx, e.review)
 		return err
 	})
 	if err != nil {
@@ -153,7 +153,7 @@ func (d *driver) runEarlier(ctx context.Context, e *earlierCase) (isDone bool) {
 	}
 
 	r := e.own.Report
-	stillFails := r.ID() == e.review.saved.Case.Expect
+	stillFails := r.ID() == reviewedCase(e.review).Case.Expect
 	// The system still gets the value of such a setting, although the test no longer offers it.
 	withdrawn := slices.IndexFunc(r.Unread, func(lost Setting) bool {
 		return slices.ContainsFunc(r.Settings, func(s Setting) bool { return s.Name == lost.Name })
@@ -175,15 +175,15 @@ func (d *driver) runEarlier(ctx context.Context, e *earlierCase) (isDone bool) {
 func (d *driver) finishEarlier(ctx context.Context, e *earlierCase) {
 	v := e.review
 	err := d.watched(ctx, e, func() error {
-		own, err := v.concludeFrom(ctx, e.own)
+		own, err := concludeFrom(ctx, v, e.own)
 		e.own = cmp.Or(own, e.own)
 		return err
 	})
 	switch {
 	case err != nil:
 		d.remark(e.reported, d.unfinished(ctx, e, err))
-	case e.lacksFaults && v.isUnseen: // without its faults, the runs say nothing about a fix
-		d.remark(e.reported, "needs a fault that the test no longer claims"+v.furtherClauses())
+	case e.lacksFaults && isUnseen(v): // without its faults, the runs say nothing about a fix
+		d.remark(e.reported, "needs a fault that the test no longer claims"+furtherClauses(v))
 		e.IsGone = true
 		d.store(e.reported)
 	default:
@@ -215,7 +215,7 @@ func (d *driver) finishEarlier(ctx context.Context, e *earlierCase) {
 
 // addFurther adds a further failure to the check of an earlier one.
 func (d *driver) addFurther(check *ResultCheck, further *furtherFailure) {
-	if further.contrast.Likeness != result.Alike {
+	if !isAlike(further) {
 		if r := d.record(check.Scenario, further.ResultFailure); r != nil {
 			d.earlier = append(d.earlier, r)
 		}
@@ -224,7 +224,7 @@ func (d *driver) addFurther(check *ResultCheck, further *furtherFailure) {
 	f := *further.ResultFailure
 	f.Status = result.Open
 	f.Label = "VIOLATION"
-	f.Text += "this is " + further.label() + "\n"
+	f.Text += "this is " + labelOf(further) + "\n"
 	check.Fail(f)
 }
 

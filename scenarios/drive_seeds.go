@@ -11,7 +11,7 @@ import (
 )
 
 // runSeeds runs the scenarios with new seeds, and adds these runs to the result.
-func (d *driver) runSeeds(ctx context.Context, chosen Table) {
+func (d *driver) runSeeds(ctx context.Context, chosen []*Scenario) {
 	o := *d.Hunt
 	if d.ChoosesSeeds {
 		o.ofCommit = d.Shard
@@ -23,7 +23,7 @@ func (d *driver) runSeeds(ctx context.Context, chosen Table) {
 	if d.awaitsFirst {
 		o.onFailure = func(s *Scenario, found sample) {
 			defer d.Watcher.Pausing()()
-			f := found.failureWithRun(s, d.Command)
+			f := failureWithRun(found, s, d.Command)
 			d.First = result.Located{Check: &ResultCheck{Scenario: s.Name}, Failure: &f}
 			d.reportFirst(ctx, d.First)
 			o.steering.addShrunk(&found.Finding, f.Shrunk)
@@ -43,7 +43,7 @@ func (d *driver) runSeeds(ctx context.Context, chosen Table) {
 }
 
 // hunt calls [HuntAll] as a phase with the given title.
-func (d *driver) hunt(ctx context.Context, title string, chosen Table, o HuntOptions) *HuntReport {
+func (d *driver) hunt(ctx context.Context, title string, chosen []*Scenario, o HuntOptions) *HuntReport {
 	end := d.Watcher.Hunting(title, &o)
 	report := HuntAll(ctx, chosen, o)
 	end()
@@ -94,7 +94,7 @@ func (d *driver) huntMutants(ctx context.Context, report *HuntReport) (further [
 		if slices.Contains(report.Pending, name) && t.Runs < MutantRuns {
 			o := HuntOptions{Seeds: d.Hunt.Seeds.After(t.Runs, MutantRuns-t.Runs), Workers: d.Hunt.Workers,
 				KeepGoing: true, ExpectMutants: true}
-			further = append(further, d.hunt(ctx, name, Table{t.Scenario}, o))
+			further = append(further, d.hunt(ctx, name, []*Scenario{t.Scenario}, o))
 		}
 	}
 	return further

@@ -198,7 +198,7 @@ func TestOnlyPendingMutantsWithFewRunsAreHuntedFurther(t *testing.T) {
 func TestCIFoundMutantsAreFinished(t *testing.T) {
 	d := driverFor(t, Must("raft/kv/canary"))
 	d.Hunt.Seeds.Last = 100
-	report := d.hunt(t.Context(), "", d.table, HuntOptions{Seeds: d.Hunt.Seeds, ExpectMutants: true})
+	report := d.hunt(t.Context(), "", d.table.(Table), HuntOptions{Seeds: d.Hunt.Seeds, ExpectMutants: true})
 	interrupted, cancel := context.WithCancel(t.Context())
 	cancel()
 	d.addReport(interrupted, report)

@@ -5,15 +5,19 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 
 	"schism/checker"
+	"schism/nemesis"
 	"schism/scenarios/harness"
 	"schism/scenarios/inflight"
 	"schism/scenarios/internal/cases/brief"
+	"schism/scenarios/internal/clients/promise"
 	"schism/scenarios/internal/failure/shrink"
 	"schism/scenarios/internal/failure/waypast"
+	"schism/scenarios/internal/faults/classify"
 	"schism/scenarios/internal/hunt/result"
 	"schism/scenarios/internal/hunt/triage"
 	"schism/scenarios/internal/process/checkout"
@@ -37,13 +41,10 @@ type Failure struct {
 	// Test is the name of the test that has failed, and Package the import path of its package. If Package is "", the
 	// command runs the test of the built-in scenarios.
 	Test, Package string
-	// first is the case that failed, if the run was not made from a seed alone; else it is nil. kept is the case in
-	// File.
-	first, kept *Case
-	// seed is the value of SCHISM_SEED with which the test draws first, "" if there is none. noReplay is set if the
-	// test cannot replay a case file.
-	seed     string
-	noReplay bool
+	// origin is zero outside of tests.
+	origin origin
+	// kept is the case in File.
+	kept *Case
 	// replay is SaveOptions.Replay.
 	replay func(file string) string
 	// mayRun reports whether there is time for an optional run; see SaveOptions.OptionalTime. It is nil before Save.
@@ -55,6 +56,19 @@ type Failure struct {
 	// trouble has the errors that occurred while the run was shrunk and saved.
 	trouble []string
 }
+
+// origin describes how a test has made a failing run, which decides the command that repeats it.
+type origin struct {
+	// First is the case that failed, if the run was not made from a seed alone; else it is nil.
+	First *Case
+	// Seed is the value of SCHISM_SEED with which the test draws First, "" if there is none.
+	Seed string
+	// NoReplay is set if the test cannot replay a case file.
+	NoReplay bool
+}
+
+// setOrigin records the origin of the run of f.
+func setOrigin(f *Failure, o origin) { f.origin = o }
 
 // String returns the text that a failing test prints: the headline, the violation, the numbered steps and one command.
 func (f *Failure) String() string { return printable.Log(f.account(f.explained()).String()) }
@@ -148,7 +162,7 @@ func (f *Failure) replayCase() string {
 		return f.replay(f.File)
 	case f.Test == "" && f.Report.Command != "":
 		return f.Report.Command + " replay " + checkout.ShellWord(f.File)
-	case (f.noReplay || f.Package == "") && !f.listed():
+	case (f.origin.NoReplay || f.Package == "") && !f.listed():
 		return ""
 	}
 	return "SCHISM_CASE=" + checkout.ShellWord(f.File) + " " + f.goTest()
@@ -157,8 +171,8 @@ func (f *Failure) replayCase() string {
 // replaySeed returns the command that repeats the run from its seed, "" if there is none.
 func (f *Failure) replaySeed() string {
 	switch r := f.Report; {
-	case f.seed != "":
-		return "SCHISM_SEED=" + f.seed + " " + f.goTest()
+	case f.origin.Seed != "":
+		return "SCHISM_SEED=" + f.origin.Seed + " " + f.goTest()
 	case !r.Seeded:
 		return r.Replay
 	case f.Test == "" && r.Command != "":
@@ -172,15 +186,15 @@ func (f *Failure) replaySeed() string {
 
 // listed reports whether the scenario is in the built-in table.
 func (f *Failure) listed() bool {
-	if f.first != nil {
-		return f.first.Scenario.InTable() // that of the run is a copy
+	if f.origin.First != nil {
+		return f.origin.First.Scenario.InTable() // that of the run is a copy
 	}
 	return f.Report.Scenario.InTable()
 }
 
 // goTest returns the command that runs the test which can repeat the failure.
 func (f *Failure) goTest() string {
-	if f.Package == "" || f.noReplay && f.listed() {
+	if f.Package == "" || f.origin.NoReplay && f.listed() {
 		return inflight.GoTest("schism/scenarios", "TestScenarios/"+f.Report.Scenario.Name)
 	}
 	return inflight.GoTest(f.Package, f.Test)
@@ -235,4 +249,25 @@ func faultsOf(r *Report) (all result.Faults) {
 		}
 	}
 	return all
+}
+
+// isRefuted reports whether the judge of the answers has found a violation in the run r.
+func isRefuted(r *Report) bool {
+	return slices.ContainsFunc(r.Judgements, func(j harness.Judgement) bool {
+		return j.Verdict == checker.Invalid && promise.IsWrongAnswer(j.Check)
+	})
+}
+
+// hasFired reports whether the fault of e was applied in the run with the result r.
+func hasFired(e nemesis.Entry, r *sim.Result) bool {
+	at := sim.Time(e.When.After)
+	if e.When.Waits() {
+		i := slices.IndexFunc(r.Applied, func(a sim.AppliedFault) bool { return a.When == e.When })
+		if i < 0 {
+			return false
+		}
+		at = r.Applied[i].At
+	}
+	_, expiry := classify.Fault(e.Do)
+	return at <= r.End && at < expiry
 }

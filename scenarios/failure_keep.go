@@ -5,6 +5,8 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"slices"
@@ -54,7 +56,7 @@ func (f *Failure) Save(ctx context.Context, c *Case, o SaveOptions) error {
 	}
 	if err != nil {
 		f.File = ""
-		f.note("no case was kept", err)
+		note(f, "no case was kept", err)
 		return err
 	}
 	if o.Written != nil {
@@ -73,6 +75,9 @@ type failureKeeper struct {
 	// name, if not "", replaces the SaveOptions.Name of the triage.
 	name string
 }
+
+// newKeeper returns a keeper whose reports show the command that replay returns for a file.
+func newKeeper(replay func(file string) string) triage.Keeper { return failureKeeper{replay: replay} }
 
 func (failureKeeper) Describe(in *ResultFailure, r *Report) { (&Failure{Report: r}).Describe(in) }
 
@@ -99,13 +104,13 @@ func (k failureKeeper) Save(ctx context.Context, in *ResultFailure, c *Case, r *
 func (f *Failure) keepBeside(ctx context.Context) {
 	var err error
 	f.logs, err = writeAttachments(f.kept.Settled, f.File)
-	f.note("no logs were kept", err)
+	note(f, "no logs were kept", err)
 	if errors.Is(ctx.Err(), context.Canceled) && f.kept.Scenario.System.Protocol.Goroutines {
-		f.note("no picture was kept", errors.New("there was an interrupt"))
+		note(f, "no picture was kept", errors.New("there was an interrupt"))
 		return
 	}
 	f.Picture, err = keepReport(f.kept, f.File, f.replayCase(), f.mayRun)
-	f.note("no picture was kept", err)
+	note(f, "no picture was kept", err)
 }
 
 // smallest returns the settled case that is saved for c: the shrunk one if there is a budget and shrinking succeeds.
@@ -124,7 +129,7 @@ func (f *Failure) smallest(ctx context.Context, c *Case, budget *ShrinkOptions) 
 		if f.Shrunk, err = Shrink(ctx, c, *budget); err == nil {
 			return f.Shrunk.Case, nil
 		}
-		f.note("not shrunk", err)
+		note(f, "not shrunk", err)
 	}
 	if settled {
 		return c, nil
@@ -142,7 +147,7 @@ func (o *SaveOptions) write(c *Case, name string) (string, error) {
 }
 
 // note adds the consequence of an error to the message. It does nothing if err is nil.
-func (f *Failure) note(consequence string, err error) {
+func note(f *Failure, consequence string, err error) {
 	if err != nil {
 		f.trouble = append(f.trouble, consequence+": "+strings.TrimSuffix(err.Error(), "\n"))
 	}
@@ -156,7 +161,7 @@ func (f *Failure) Keep(runs int, dir string) {
 
 // KeepCase is Keep for a run that was made from the case c.
 func (f *Failure) KeepCase(c *Case, runs int, dir string) {
-	f.keepUntil(context.Background(), c, runs, dir)
+	keepUntil(context.Background(), f, c, runs, dir)
 }
 
 // absolute returns the absolute path of dir if possible, since printed commands must work in every directory.
@@ -168,7 +173,7 @@ func absolute(dir string) string {
 }
 
 // keepUntil is KeepCase whose shrinking ends with ctx. The smallest case until then is saved.
-func (f *Failure) keepUntil(ctx context.Context, c *Case, runs int, dir string) {
+func keepUntil(ctx context.Context, f *Failure, c *Case, runs int, dir string) {
 	o := SaveOptions{Dir: absolute(dir)}
 	if runs > 0 {
 		budget := ShrinkBudget(c.Scenario)
@@ -183,13 +188,13 @@ func (f *Failure) keepUntil(ctx context.Context, c *Case, runs int, dir string) 
 // reuseSaved looks in dir for the shrunk case that an earlier test has saved for the run of c, and reports whether
 // there is one. It must still have its run, and its guard must hold the failing run itself, since the code may have
 // changed.
-func (f *Failure) reuseSaved(c *Case, dir string) bool {
+func reuseSaved(f *Failure, c *Case, dir string, find func(name string) (*Scenario, error)) bool {
 	files, _ := CaseFiles(absolute(dir)) // without the directory, nothing was saved
 	for _, file := range slices.Backward(files) {
 		if !strings.HasPrefix(filepath.Base(file), c.RunName()+"-"+wholefile.Stem(f.Report.ID())) {
 			continue
 		}
-		saved, err := readCase(file, Table{c.Scenario}.Find)
+		saved, err := readCase(file, find)
 		if err != nil || saved.Guard == nil || saved.Guard.Original == nil {
 			continue
 		}
@@ -246,4 +251,17 @@ func keepReport(c *Case, file, command string, mayRun func() bool) (string, erro
 	file, err = wholefile.Create(dir, strings.TrimSuffix(name, harness.CaseExtension), ".html", text.Bytes())
 	cachedir.MarkUsed(file) // an equal page may be old
 	return file, err
+}
+
+// shrinkProgress returns a ShrinkOptions.Progress for tests. It prints the size of the named case, at most every ten
+// seconds.
+func shrinkProgress(w io.Writer, name string) func(*Shrunk) {
+	const every = 10 * time.Second
+	next := every
+	return func(s *Shrunk) {
+		if s.Wall >= next {
+			next = s.Wall + every
+			fmt.Fprintf(w, "schism: shrinking %s: %s so far\n", name, s)
+		}
+	}
 }

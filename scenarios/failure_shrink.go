@@ -2,9 +2,6 @@ package scenarios
 
 import (
 	"context"
-	"fmt"
-	"io"
-	"time"
 
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/failure/explain"
@@ -56,19 +53,6 @@ type Size = shrink.Size
 // It ends with a recovery, so that it passes once the bug is fixed, and its [Guard] holds the original run.
 func Shrink(ctx context.Context, c *Case, o ShrinkOptions) (*Shrunk, error) {
 	return shrink.Shrink(ctx, c, o)
-}
-
-// shrinkProgress returns a ShrinkOptions.Progress for tests. It prints the size of the named case, at most every ten
-// seconds.
-func shrinkProgress(w io.Writer, name string) func(*Shrunk) {
-	const every = 10 * time.Second
-	next := every
-	return func(s *Shrunk) {
-		if s.Wall >= next {
-			next = s.Wall + every
-			fmt.Fprintf(w, "schism: shrinking %s: %s so far\n", name, s)
-		}
-	}
 }
 
 // ExplainOptions configures the searches of [NearestPassing] and [NoReturn]. Workers and Progress do not affect the

@@ -301,6 +301,9 @@ func (c *CodeCoverage) Add(other *CodeCoverage) {
 	}
 }
 
+// addProfile adds the counts of one run to c.
+func addProfile(c *CodeCoverage, run *cover.Profile) { c.profile.Add(run) }
+
 // Save writes a profile that "go tool cover" reads.
 func (c *CodeCoverage) Save(file string) error { return wholefile.Replace(file, c.profile.Text()) }
 

@@ -54,13 +54,6 @@ func plantLoss(r *Report) promise.Tally {
 	return promise.Tally{t}
 }
 
-// isRefuted reports whether the judge of the answers has found a violation in the run r.
-func isRefuted(r *Report) bool {
-	return slices.ContainsFunc(r.Judgements, func(j harness.Judgement) bool {
-		return j.Verdict == checker.Invalid && promise.IsWrongAnswer(j.Check)
-	})
-}
-
 // countLoss adds the result of a planted loss to t. r is the report of the run, and planted that of the copy.
 func countLoss(t *promise.ClassTally, r, planted *Report, owed promise.Promise) {
 	switch {

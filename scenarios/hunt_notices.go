@@ -10,7 +10,6 @@ import (
 	"schism/nemesis"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/cases/edition"
-	"schism/scenarios/internal/faults/classify"
 	"schism/sim"
 )
 
@@ -147,20 +146,6 @@ func firingOf(r *harness.Report) firingTally {
 		}
 	}
 	return t
-}
-
-// hasFired reports whether the fault of e was applied in the run with the result r.
-func hasFired(e nemesis.Entry, r *sim.Result) bool {
-	at := sim.Time(e.When.After)
-	if e.When.Waits() {
-		i := slices.IndexFunc(r.Applied, func(a sim.AppliedFault) bool { return a.When == e.When })
-		if i < 0 {
-			return false
-		}
-		at = r.Applied[i].At
-	}
-	_, expiry := classify.Fault(e.Do)
-	return at <= r.End && at < expiry
 }
 
 // tallyOf returns the tally of a condition, and adds it if it is new.

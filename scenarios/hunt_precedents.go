@@ -122,7 +122,8 @@ func (run *scenarioRun) follows(p precedent) bool {
 			return false
 		}
 	}
-	return run.violations != nil && run.finding.kind() == p.group.Best.kind() && p.faults&^run.faults == 0
+	return run.violations != nil && kindOfFinding(run.finding) == kindOfFinding(&p.group.Best) &&
+		p.faults&^run.faults == 0
 }
 
 // countAs makes the run a further one of the finding of p.

@@ -312,10 +312,10 @@ func places(all []*Scenario) map[string]int {
 func reportOf(all []*Scenario, sums []HuntSummary, o MergeOptions) *HuntReport {
 	r := &HuntReport{Summaries: sums, Interrupted: o.Interrupted}
 	for i, s := range all {
-		r.count(&sums[i])
+		countSummary(r, &sums[i])
 		r.conclude(s, &sums[i], o)
 	}
-	r.concludeSystems()
+	concludeSystems(r)
 	switch {
 	case o.Stopped && r.Violations > 0:
 		r.End = ending.Failure
@@ -332,8 +332,8 @@ func reportOf(all []*Scenario, sums []HuntSummary, o MergeOptions) *HuntReport {
 	return r
 }
 
-// count adds a summary to the sums of the report, and the best finding of each of its groups.
-func (r *HuntReport) count(s *HuntSummary) {
+// countSummary adds a summary to the sums of the report, and the best finding of each of its groups.
+func countSummary(r *HuntReport, s *HuntSummary) {
 	t := s.tally(nil)
 	r.Runs += t.Runs
 	r.Violations += t.Violations

@@ -194,7 +194,7 @@ func TestEarlyEndsOfOneScenarioCountUnlessLossesArePlanted(t *testing.T) {
 
 func TestEarlyEndsAreReportedOnce(t *testing.T) {
 	r := reportOn(Scenario{}, HuntSummary{Runs: 2, EndedEarly: 2}, MergeOptions{})
-	if sentences := r.concludeSystems(); !r.Tallies[0].Vacuous() || len(sentences) > 0 {
+	if sentences := concludeSystems(r); !r.Tallies[0].Vacuous() || len(sentences) > 0 {
 		t.Errorf("the scenario has the reason %q, and its system %q", r.Tallies[0].NoVerdict, sentences)
 	}
 }

@@ -66,12 +66,13 @@ func (r *HuntReport) addFailingRuns(c *ResultCheck, s *Scenario, groups []Findin
 		if g.Best.Expected || g.Best.Known {
 			continue
 		}
-		f := g.Best.failure(s, o.Command)
+		f := failureOfFinding(&g.Best, s, o.Command)
 		f.Runs = g.Runs
 		var runs []result.Run
 		for _, sample := range r.Samples {
-			if sample.Scenario == s.Name && sample.kind() == f.Kind && (o.ForShrinking || sample.Seed == f.Seed) {
-				runs = append(runs, sample.failureWithRun(s, o.Command).Run)
+			if sample.Scenario == s.Name && kindOfFinding(&sample.Finding) == f.Kind &&
+				(o.ForShrinking || sample.Seed == f.Seed) {
+				runs = append(runs, failureWithRun(sample, s, o.Command).Run)
 			}
 		}
 		switch {
@@ -86,8 +87,8 @@ func (r *HuntReport) addFailingRuns(c *ResultCheck, s *Scenario, groups []Findin
 	}
 }
 
-// kind returns the properties by which f is grouped with other runs.
-func (f *Finding) kind() result.Kind {
+// kindOfFinding returns the properties by which f is grouped with other runs.
+func kindOfFinding(f *Finding) result.Kind {
 	return result.Kind{ID: f.ID, Subkind: f.Subkind, Place: f.Place}
 }
 
@@ -102,13 +103,13 @@ func (f *Finding) status() result.Status {
 	return result.Failed
 }
 
-// failure returns the run of f, which belongs to s, as a failure.
-func (f *Finding) failure(s *Scenario, command func(string, ...string) string) ResultFailure {
+// failureOfFinding returns the run of f, which belongs to s, as a failure.
+func failureOfFinding(f *Finding, s *Scenario, command func(string, ...string) string) ResultFailure {
 	subcommand := "run"
 	if f.ID == NotDeterministic {
 		subcommand = "diverge"
 	}
-	failure := ResultFailure{Status: f.status(), Kind: f.kind(), Runs: 1, HasSeed: true,
+	failure := ResultFailure{Status: f.status(), Kind: kindOfFinding(f), Runs: 1, HasSeed: true,
 		Run: result.Run{Seed: f.Seed, Command: command(subcommand, f.Scenario, "--seed", fmt.Sprint(f.Seed))}}
 	if kinds, err := classify.ParseKinds(f.Without); err == nil {
 		failure.Omitted = result.Faults(kinds)
@@ -122,9 +123,9 @@ func (f *Finding) failure(s *Scenario, command func(string, ...string) string) R
 	return failure
 }
 
-// failureWithRun is [Finding.failure] with the faults and the violations of the sample.
-func (run sample) failureWithRun(s *Scenario, command func(string, ...string) string) ResultFailure {
-	f := run.failure(s, command)
+// failureWithRun is [failureOfFinding] with the faults and the violations of the sample.
+func failureWithRun(run sample, s *Scenario, command func(string, ...string) string) ResultFailure {
+	f := failureOfFinding(&run.Finding, s, command)
 	f.Faults = run.Faults
 	f.Violations = run.Violations
 	return f

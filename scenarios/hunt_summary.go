@@ -199,7 +199,7 @@ func (s *HuntSummary) spread() result.Spread {
 	}
 	var outcome result.Outcome
 	for _, g := range s.Groups {
-		outcome = result.Outcome{Kind: g.Best.kind(), IsAccepted: g.Best.Known || g.Best.Expected}
+		outcome = result.Outcome{Kind: kindOfFinding(&g.Best), IsAccepted: g.Best.Known || g.Best.Expected}
 	}
 	return result.SpreadOf(s.FirstSeed, outcome)
 }

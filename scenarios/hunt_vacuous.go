@@ -95,7 +95,7 @@ func (r *HuntReport) systems() (all []*systemRuns) {
 
 // concludeSystems adds the results that need all scenarios of a system, since one short run may by chance read nothing,
 // or give a check nothing to examine. It returns a sentence for each system that has no verdict.
-func (r *HuntReport) concludeSystems() (sentences []string) {
+func concludeSystems(r *HuntReport) (sentences []string) {
 	systems := r.systems()
 	for _, s := range systems {
 		reason := s.noVerdict()

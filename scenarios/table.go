@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"io"
 	"slices"
 	"strings"
 	"unicode"
@@ -11,6 +12,7 @@ import (
 	"schism/scenarios/entrypoint"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/cases/pagename"
+	"schism/scenarios/lesson"
 	"schism/sim/printable"
 )
 
@@ -187,19 +189,36 @@ func (t Table) WithKnown(known ...KnownFinding) Table {
 	return table
 }
 
-// Hosting returns a copy of s with the system y. Without a Plan there are no faults. Everything that schism does with
-// its own scenarios works with the result: [Hunt], [Shrink], explanations, cases and coverage.
-//
-// It panics if y lacks a required part: Server or Setup, and those of its Service. With a Service, s needs at least
-// one client.
-func Hosting(s Scenario, y System) *Scenario {
-	hosting := s.WithSystem(y)
-	// A copy of a default scenario keeps its plan, and so the time scale and the lines that belong to that plan.
-	tools, own := allTools, harness.ToolsOf(&s)
-	tools.Scale = own.Scale
-	tools.HasFixedTimes = own.HasFixedTimes
-	tools.Lines = own.Lines
-	tools.IsDefault = own.IsDefault
-	hosting.Equip(tools, false)
-	return hosting
+// findSaved is Find for the scenario of a saved case. It also has the scenarios of the teaching page, which belong to
+// every table although none lists them.
+func (t Table) findSaved(name string) (*Scenario, error) {
+	s, err := t.Find(name)
+	page, isOfPage := pagename.Parse(name)
+	if err == nil || !isOfPage {
+		return s, err
+	}
+
+	const usualServers = 5 // for a case without its own number
+	x := lesson.Experiment{Protocol: page.Protocol, Servers: usualServers, Work: make([][]string, page.Clients),
+		Seconds: page.Seconds, Switches: page.Switches, Classroom: page.Classroom}
+	c, err := x.Case()
+	if err != nil {
+		return nil, fmt.Errorf("the scenario %s: %w", name, err)
+	}
+
+	tools := allTools
+	tools.WayPast = nil // its advice is about a scenario in the user's table
+	c.Scenario.Equip(tools, false)
+	return c.Scenario, nil
 }
+
+// Distinct returns t without the scenarios of [Usual] that would only repeat another scenario of t, because their
+// cluster is too small for their partition. A single server, for example, has no link that split-2-3 could cut.
+// [HuntEach] and the patterns of the command skip these scenarios by themselves. Call Distinct before [HuntAll].
+func (t Table) Distinct() Table {
+	return slices.DeleteFunc(slices.Clone(t), func(s *Scenario) bool { return duplicated(s, t) != nil })
+}
+
+// Try makes the trial runs of the systems in the table; see System.Trial. It writes each warning to w, once in a
+// process, and returns the first error. Every hunt calls it. Mutants have no trial.
+func (t Table) Try(w io.Writer) error { return try(w, t...) }

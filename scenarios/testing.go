@@ -237,8 +237,8 @@ func (h *testHunt) keep(f *Failure, trial testconfig.Trial) {
 			defer cancel()
 		}
 		inflight.Do(run, func() {
-			if !mayReuse || !f.reuseSaved(c, h.artifacts()) {
-				f.keepUntil(ctx, c, runs, h.artifacts())
+			if !mayReuse || !reuseSaved(f, c, h.artifacts(), Table{c.Scenario}.Find) {
+				keepUntil(ctx, f, c, runs, h.artifacts())
 			}
 		})
 	})
@@ -292,16 +292,19 @@ func TellLast(t CleanupTB, options ...Option) func(*Case, *Report) {
 	}
 
 	var last *Failure
+	var lastCase *Case
 	t.Cleanup(func() {
 		t.Helper()
 		if t.Failed() && last != nil {
-			h.keep(last, testconfig.Trial{Case: last.first, Drawn: true})
+			h.keep(last, testconfig.Trial{Case: lastCase, Drawn: true})
 			t.Logf("\n%s", last)
 		}
 	})
 	return func(c *Case, r *Report) {
 		_, missing := Table(h.Table).Find(c.Scenario.Name) // an experiment has a copy of its scenario
-		last = &Failure{Report: r, Package: h.Package, Test: t.Name(), first: c, noReplay: missing != nil}
+		last = &Failure{Report: r, Package: h.Package, Test: t.Name()}
+		lastCase = c
+		setOrigin(last, origin{First: c, NoReplay: missing != nil})
 	}
 }
 

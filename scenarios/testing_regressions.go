@@ -69,9 +69,9 @@ func (h *testHunt) guardRegression(file string, s *Scenario) {
 	run.Scenario = s.Name
 	run.File = file
 	run.Command = "SCHISM_CASE=" + checkout.ShellWord(absolute(file)) + " " + run.Command
-	k := &CorpusCase{file, c}
+	k := &CorpusCase{File: file, Case: c}
 	var failure, warning string
-	inflight.Do(run, func() { failure, warning = k.guard(h.t, run.Command) })
+	inflight.Do(run, func() { failure, warning = guardCase(k, h.t, run.Command) })
 	if warning != "" {
 		warnOfCase(file, warning)
 	}
@@ -80,15 +80,15 @@ func (h *testHunt) guardRegression(file string, s *Scenario) {
 	}
 }
 
-// guard checks the case in the test t. It returns the report of a bug that is back, or a warning, or neither. The
+// guardCase checks the case in the test t. It returns the report of a bug that is back, or a warning, or neither. The
 // command replay repeats the check.
-func (k *CorpusCase) guard(t TB, replay string) (failure, warning string) {
+func guardCase(k *CorpusCase, t TB, replay string) (failure, warning string) {
 	c := k.Case
 	hint := "\nreplay   " + replay
 	if expectsViolation(c) && k.Open() {
 		return "", "is open: it expects " + c.Expect + ", and guards nothing until it is saved after the fix" + hint
 	}
-	isFirst, err := k.claim()
+	isFirst, err := claimCase(k)
 	if err != nil {
 		return "", "is not replayed: " + err.Error()
 	}
@@ -116,12 +116,12 @@ func (k *CorpusCase) guard(t TB, replay string) (failure, warning string) {
 	return "", "does not pass: " + r.Summary(c) + hint
 }
 
-// claim reports whether the scenario of k is the first of this process to check the case. It returns an error if the
-// case seems to belong to another system with the same name.
+// claimCase reports whether the scenario of k is the first of this process to check the case. It returns an error if
+// the case seems to belong to another system with the same name.
 //
 // A case names only its scenario, and a bug that is back changes its run as much as another system does. So the
 // evidence is a case that does not fit the system, or that has already had another run in this process.
-func (k *CorpusCase) claim() (isFirst bool, err error) {
+func claimCase(k *CorpusCase) (isFirst bool, err error) {
 	c := k.Case
 	foreign := func(reason string) error {
 		return fmt.Errorf("it may be of another system with the name %s, since %s", c.Scenario.Name, reason)

@@ -116,7 +116,7 @@ func replayFile(t TB, file string, find func(name string) (*Scenario, error)) {
 	if err := errors.Join(err, badStrict, badSave); err != nil {
 		t.Fatalf("%v", err)
 	}
-	k := &CorpusCase{file, c}
+	k := &CorpusCase{File: file, Case: c}
 	run := watchTest(t, testconfig.CallingPackage())
 	run.Scenario = c.Scenario.Name
 	run.File = file
@@ -124,10 +124,10 @@ func replayFile(t TB, file string, find func(name string) (*Scenario, error)) {
 	var failure string
 	inflight.Do(run, func() {
 		if save {
-			err = k.saveAgain()
+			err = saveAgain(k)
 		}
 		if err == nil {
-			failure, err = k.testFailure(strict, run.Command)
+			failure, err = testFailure(k, strict, run.Command)
 		}
 	})
 	if err != nil {
@@ -140,7 +140,7 @@ func replayFile(t TB, file string, find func(name string) (*Scenario, error)) {
 
 // saveAgain writes the case to its file with the result that it has now, as the subcommand save does. It refuses to
 // make a regression case expect a violation, so that the variable cannot drop a guard unnoticed.
-func (k *CorpusCase) saveAgain() error {
+func saveAgain(k *CorpusCase) error {
 	old, err := os.ReadFile(k.File)
 	if err != nil {
 		return err
@@ -154,19 +154,19 @@ func (k *CorpusCase) saveAgain() error {
 		return fmt.Errorf("%s is not saved: the regression case fails with %s", k.File, k.Case.Expect)
 	}
 	for _, need := range review.Dropped {
-		k.warn("drops a need: " + need)
+		warn(k, "drops a need: "+need)
 	}
 	return wholefile.Replace(k.File, k.Case.Rewrite(old))
 }
 
 // warn prints a message about the case on standard error, since the log of a passing test is hidden without -v.
-func (k *CorpusCase) warn(message string) {
+func warn(k *CorpusCase, message string) {
 	fmt.Fprint(os.Stderr, printable.Log("schism: "+k.File+" "+message+"\n"))
 }
 
 // testFailure checks the case, and returns the message with which its test fails, "" if it passes. The command replay
 // repeats that check.
-func (k *CorpusCase) testFailure(strict bool, replay string) (string, error) {
+func testFailure(k *CorpusCase, strict bool, replay string) (string, error) {
 	review := k.Review()
 	review.Strict = strict
 	review.Concludes = true
@@ -180,14 +180,14 @@ func (k *CorpusCase) testFailure(strict bool, replay string) (string, error) {
 	switch {
 	case r.Status == CasePassed:
 		if c.Regression() && review.Remark() != "" {
-			k.warn("passes, but " + review.Remark())
+			warn(k, "passes, but "+review.Remark())
 		}
-		for _, caveat := range r.caveats {
-			k.warn("passes, but " + caveat)
+		for _, caveat := range caveatsOf(r) {
+			warn(k, "passes, but "+caveat)
 		}
 		return "", nil
 	case r.Status == CaseWeakened:
-		k.warn("is weakened:\n  " + strings.Join(r.Weaknesses, "\n  ") + movedLinesSuffix(c))
+		warn(k, "is weakened:\n  "+strings.Join(r.Weaknesses, "\n  ")+movedLinesSuffix(c))
 		return "", nil
 	case review.IsFixed:
 		return fmt.Sprintf("%s is stale:\n  %s\n%s\nTo keep the case as a regression test, save it again.\n"+
@@ -200,7 +200,7 @@ func (k *CorpusCase) testFailure(strict bool, replay string) (string, error) {
 	r.Report.Replay = replay
 	r.Report.Columns = brief.IndentedWidth
 	var text strings.Builder
-	if k.isRequested() {
+	if isRequested(k) {
 		err = r.Report.WriteStory(&text)
 	} else {
 		text.WriteString(failureOf(r.Report))
@@ -209,7 +209,7 @@ func (k *CorpusCase) testFailure(strict bool, replay string) (string, error) {
 }
 
 // isRequested reports whether SCHISM_CASE names the file of k. The test then prints as much as the subcommand replay.
-func (k *CorpusCase) isRequested() bool {
+func isRequested(k *CorpusCase) bool {
 	requested, err := os.Stat(os.Getenv("SCHISM_CASE"))
 	if err != nil {
 		return false

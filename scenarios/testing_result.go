@@ -79,12 +79,14 @@ func (h *testHunt) conclude() {
 
 // failure shrinks and saves the failing run of a trial, and returns the message about it.
 func (h *testHunt) failure(trial testconfig.Trial, r *Report) string {
-	f := &Failure{Report: r, Package: h.Package, Test: h.t.Name(), first: trial.Case}
+	f := &Failure{Report: r, Package: h.Package, Test: h.t.Name()}
+	from := origin{First: trial.Case}
 	with := ""
 	if !trial.Drawn {
-		f.seed = fmt.Sprint(trial.Seed)
-		with = " with seed " + f.seed
+		from.Seed = fmt.Sprint(trial.Seed)
+		with = " with seed " + from.Seed
 	}
+	setOrigin(f, from)
 	if r.Verdict != checker.Invalid {
 		return f.String()
 	}
@@ -94,7 +96,7 @@ func (h *testHunt) failure(trial testconfig.Trial, r *Report) string {
 	}
 	fmt.Fprintf(os.Stderr, "schism: %s fails%s: %s; %s\n", h.t.Name(), with, r.ID(), next)
 	if err := checkName(h.s.Name); err != nil {
-		f.note("only go test can replay the case", err)
+		note(f, "only go test can replay the case", err)
 	}
 	h.keep(f, trial)
 	if h.table != nil && h.report != nil { // the example of a slow hunt is a valid run, and so no finding
@@ -178,7 +180,7 @@ func (t *tableHunt) result(r *HuntReport) *Result {
 	for i, c := range res.Checks {
 		if h := t.hunts[i]; h.unrepeatable != nil { // the summary does not count that run
 			c.Runs++
-			c.Fail(h.unrepeatable.failure(h.s, noCommand))
+			c.Fail(failureOfFinding(h.unrepeatable, h.s, noCommand))
 		}
 		for _, f := range c.Failures {
 			if saved := t.saved[c.Scenario]; saved != nil && f.Status == result.Failed && f.HasSeed {
@@ -200,7 +202,7 @@ func (t *tableHunt) conclude(test *testing.T) {
 		return
 	}
 	r := t.merged()
-	for _, reason := range r.concludeSystems() {
+	for _, reason := range concludeSystems(r) {
 		test.Errorf("%s", reason)
 	}
 	res := t.result(r)

@@ -142,7 +142,7 @@ func (h *testHunt) count(run *testRun, differs bool) error {
 	}
 	h.sum.Add(run.sum)
 	if h.code != nil {
-		h.code.profile.Add(run.code)
+		addProfile(h.code, run.code)
 	}
 	if !run.fails() {
 		return nil

@@ -9,6 +9,8 @@ import (
 	"schism/nemesis"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/cases/recorded"
+	"schism/scenarios/internal/failure/explain"
+	"schism/scenarios/internal/failure/waypast"
 	"schism/scenarios/internal/plans/deployment"
 	"schism/scenarios/internal/plans/faultplan"
 	"schism/scenarios/internal/plans/situations"
@@ -359,3 +361,26 @@ func Scripted(text string) nemesis.Plan {
 // CommonFaults returns the budget of the scenario swarm in [Usual]: the faults under which a system must keep its
 // guarantees.
 func CommonFaults() nemesis.Budget { return faultplan.CommonFaults }
+
+// allTools are the functions that methods of [Case] and [Report] call.
+var allTools = harness.Tools{Explain: explain.Explain, Failure: failureOf, WayPast: waypast.Text}
+
+// isBuiltIn reports whether s is a scenario of [All], or a copy of one.
+func isBuiltIn(s *Scenario) bool { return s.System.Protocol.Deployment.IsBuiltIn }
+
+// Hosting returns a copy of s with the system y. Without a Plan there are no faults. Everything that schism does with
+// its own scenarios works with the result: [Hunt], [Shrink], explanations, cases and coverage.
+//
+// It panics if y lacks a required part: Server or Setup, and those of its Service. With a Service, s needs at least
+// one client.
+func Hosting(s Scenario, y System) *Scenario {
+	hosting := s.WithSystem(y)
+	// A copy of a default scenario keeps its plan, and so the time scale and the lines that belong to that plan.
+	tools, own := allTools, harness.ToolsOf(&s)
+	tools.Scale = own.Scale
+	tools.HasFixedTimes = own.HasFixedTimes
+	tools.Lines = own.Lines
+	tools.IsDefault = own.IsDefault
+	hosting.Equip(tools, false)
+	return hosting
+}

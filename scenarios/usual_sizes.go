@@ -150,13 +150,6 @@ func docFor(t faultplan.Template, y *System) string {
 	return doc
 }
 
-// Distinct returns t without the scenarios of [Usual] that would only repeat another scenario of t, because their
-// cluster is too small for their partition. A single server, for example, has no link that split-2-3 could cut.
-// [HuntEach] and the patterns of the command skip these scenarios by themselves. Call Distinct before [HuntAll].
-func (t Table) Distinct() Table {
-	return slices.DeleteFunc(slices.Clone(t), func(s *Scenario) bool { return duplicated(s, t) != nil })
-}
-
 // duplicated returns the scenario in table whose faults s would only repeat, or nil.
 func duplicated(s *Scenario, table []*Scenario) *Scenario {
 	largest := slices.Max(append([]int{s.Servers}, s.System.Sizes...))

@@ -67,6 +67,23 @@ type Watcher interface {
 	Changed()
 }
 
+// Unwatched is the [Watcher] that does nothing.
+type Unwatched struct{}
+
+// Counting implements [Watcher].
+func (Unwatched) Counting(string, string) (func(int, int), func()) {
+	return func(int, int) {}, func() {}
+}
+
+// Shrinking implements [Watcher].
+func (Unwatched) Shrinking(context.Context, *shrink.ShrinkOptions) func() { return func() {} }
+
+// Described implements [Watcher].
+func (Unwatched) Described(string, time.Duration) {}
+
+// Changed implements [Watcher].
+func (Unwatched) Changed() {}
+
 // Triage is the work on the failures of one result. The caller sets all exported fields but Regressed.
 type Triage struct {
 	Budget
