@@ -8,6 +8,10 @@ import (
 	"slices"
 	"strings"
 
+	"schism/scenarios/internal/cases/casefiles"
+	"schism/scenarios/internal/failure/corpus"
+	"schism/scenarios/internal/hunt/drive"
+	"schism/scenarios/internal/hunt/huntreport"
 	"schism/scenarios/internal/hunt/result"
 	"schism/scenarios/internal/hunt/survey"
 )
@@ -51,7 +55,7 @@ type (
 func (t Table) SurveySubject(warnings io.Writer) (s *SurveySubject, trialError, err error) {
 	var names []string
 	for _, scenario := range t {
-		if name := systemOf(scenario); !slices.Contains(names, name) {
+		if name := huntreport.SystemOf(scenario); !slices.Contains(names, name) {
 			names = append(names, name)
 		}
 	}
@@ -75,8 +79,22 @@ func (t Table) SurveySubject(warnings io.Writer) (s *SurveySubject, trialError, 
 
 // NewPlan returns an empty plan for [Table.Drive], in which names refer to the scenarios of t. It is exported for
 // schism's own packages only.
-func (t Table) NewPlan() *huntPlan { return newPlan(t) }
+func (t Table) NewPlan() *drive.Plan { return drive.NewPlan(t) }
 
 // Drive carries out a plan, with new seeds for the scenarios of t, and returns plan.Result. If ctx ends, the result has
 // all work up to then. Drive is exported for schism's own packages only.
-func (t Table) Drive(ctx context.Context, plan *huntPlan) *Result { return runPlan(ctx, t, plan) }
+func (t Table) Drive(ctx context.Context, plan *drive.Plan) *Result { return drive.Run(ctx, t, plan) }
+
+// CaseFilesBelow returns the case files in the subdirectories of dir, which [CaseFiles] leaves out. It is exported for
+// schism's own packages only.
+func CaseFilesBelow(dir string) []string { return casefiles.ListBelow(dir) }
+
+// SaveIndex writes the page of a result beside the reports of the cases in dir, and sets r.Index. It is exported for
+// schism's own packages only.
+func SaveIndex(r *Result, dir string) error { return corpus.SaveIndex(r, dir) }
+
+// ResultOptions configures [HuntReport.Result]. It is exported for schism's own packages only. This command shows its
+// fields:
+//
+//	go doc schism/scenarios/internal/hunt/huntreport.ResultOptions
+type ResultOptions = huntreport.ResultOptions

@@ -10,7 +10,9 @@ import (
 	"schism/scenarios/internal/builtin/raftkv"
 	"schism/scenarios/internal/builtin/updatedelete"
 	"schism/scenarios/internal/builtin/zabzk"
+	"schism/scenarios/internal/failure/corpus"
 	"schism/scenarios/internal/plans/faultplan"
+	"schism/scenarios/internal/plans/usual"
 	"schism/zab"
 )
 
@@ -25,8 +27,8 @@ var All = listed(raftkv.RaftKVScenarios, raftkv.EtcdScenarios, raftkv.EtcdRecipe
 func listed(lists ...[]*harness.Scenario) []*harness.Scenario {
 	all := slices.Concat(lists...)
 	for _, s := range all {
-		s.Weight = weightOf(s)
-		s.Equip(allTools, true)
+		s.Weight = usual.WeightOf(s)
+		s.Equip(usual.Tools, true)
 		s.System.Protocol.Deployment.IsBuiltIn = true
 		s.System.HarmOnly = s.Mutant() // also for a copy without Finds
 	}
@@ -123,7 +125,9 @@ var damageScenarios = []*harness.Scenario{
 
 // ReadCorpus reads all cases in a directory, in the order of their names. If there is no such directory, it returns
 // no cases and no error.
-func ReadCorpus(dir string) ([]CorpusCase, error) { return readCorpus(dir, Table(All).findSaved) }
+func ReadCorpus(dir string) ([]CorpusCase, error) {
+	return corpus.ReadCorpus(dir, Table(All).findSaved)
+}
 
 // ReadCase reads the case in the file with the given name.
-func ReadCase(name string) (*Case, error) { return readCase(name, Table(All).findSaved) }
+func ReadCase(name string) (*Case, error) { return corpus.ReadCase(name, Table(All).findSaved) }

@@ -3,11 +3,11 @@
 package scenarios_test
 
 import (
+	"fmt"
 	"os"
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -57,8 +57,6 @@ func TestCasesOfEveryScenarioReplay(t *testing.T) { testRoundTrips(t, 1) }
 
 func TestCorpusWithAllVariants(t *testing.T) { testCorpus(t, false) }
 
-func TestServersThatAlwaysAnswerAreLiveInManyRuns(t *testing.T) { huntEcho(t, 150) }
-
 // TestManyClientsAreNoFault: the servers can store the sessions of 200 clients, and the time that they may take to
 // answer is long enough for so many.
 func TestManyClientsAreNoFault(t *testing.T) {
@@ -68,14 +66,6 @@ func TestManyClientsAreNoFault(t *testing.T) {
 		if r := s.Run(1, scenarios.Options{}); r.Verdict != checker.Valid {
 			t.Errorf("%s with 200 clients: %s %v", name, r.Verdict, r.Violations)
 		}
-	}
-}
-
-// TestRunWithoutEndHasNoVerdict: even a run whose client is answered again and again ends after ten million events.
-func TestRunWithoutEndHasNoVerdict(t *testing.T) {
-	r := working(worker{pause: 2 * time.Microsecond}, 30*time.Second, 400, "").Run(1, scenarios.Options{})
-	if r.ID() != "unknown" || r.Events != 10_000_000 {
-		t.Errorf("%s after %d events, want no verdict after ten million", r.ID(), r.Events)
 	}
 }
 
@@ -102,4 +92,11 @@ func TestReleasedCasesAreConvertedWhole(t *testing.T) {
 			t.Errorf("%s: %s\n%s", file, diff, text)
 		}
 	}
+}
+
+func must[V any](v V, err error) V {
+	if err != nil {
+		panic(fmt.Sprint("unexpected error: ", err))
+	}
+	return v
 }

@@ -1,273 +1,212 @@
 package scenarios
 
 import (
-	"cmp"
-	"fmt"
-	"os"
-	"path/filepath"
-	"slices"
-	"strconv"
-	"strings"
+	"context"
 
-	"schism/checker"
-	"schism/nemesis"
 	"schism/scenarios/harness"
-	"schism/scenarios/inflight"
-	"schism/scenarios/internal/cases/brief"
-	"schism/scenarios/internal/clients/promise"
+	"schism/scenarios/internal/cases/casefiles"
+	"schism/scenarios/internal/failure/corpus"
+	"schism/scenarios/internal/failure/explain"
 	"schism/scenarios/internal/failure/shrink"
-	"schism/scenarios/internal/failure/waypast"
-	"schism/scenarios/internal/faults/classify"
-	"schism/scenarios/internal/hunt/result"
-	"schism/scenarios/internal/hunt/triage"
-	"schism/scenarios/internal/process/checkout"
-	"schism/scenarios/wholefile"
-	"schism/sim"
-	"schism/sim/printable"
 )
 
-// Failure is the report of a failing run, with the command that repeats the run.
-type Failure struct {
-	// Report is the report of the failing run.
-	Report *Report
-	// Shrunk is the result of shrinking the run, nil if it was not shrunk. File is the file that has the shrunk case,
-	// or else the case of the run itself; "" if there is none.
-	Shrunk *shrink.Shrunk
-	File   string
-	// Picture is the file of a page that shows the case in File, "" if there is none.
-	Picture string
-	// logs is the directory with the attachments of the case in File, "" if there is none.
-	logs string
-	// Test is the name of the test that has failed, and Package the import path of its package. If Package is "", the
-	// command runs the test of the built-in scenarios.
-	Test, Package string
-	// origin is zero outside of tests.
-	origin origin
-	// kept is the case in File.
-	kept *Case
-	// replay is SaveOptions.Replay.
-	replay func(file string) string
-	// mayRun reports whether there is time for an optional run; see SaveOptions.OptionalTime. It is nil before Save.
-	mayRun func() bool
-	// isReused is set if an earlier test has shrunk the run, and saved File.
-	isReused bool
-	// isRepeated is set if Report is already the repetition of a failing run.
-	isRepeated bool
-	// trouble has the errors that occurred while the run was shrunk and saved.
-	trouble []string
+// ShrinkOptions configures [Shrink]. The zero value searches to the end. Its fields are:
+//
+//	Runs     int            // the budget in runs
+//	Events   uint64         // the budget in events of all runs
+//	Time     time.Duration  // aborts the search after this real time
+//	Workers  int            // parallel runs; 0 is one for each processor
+//	Progress func(*Shrunk)  // called with each smaller case
+//	Tried    func(runs int) // called after each try
+//
+// Unless Time aborts the search, the result depends only on the case and the budget.
+type ShrinkOptions = shrink.ShrinkOptions
+
+// ShrinkBudget returns the options with which tests and the subcommand ci shrink a failure of s: 3000 runs, or fewer if
+// the system has a Cost, and 20 million events.
+//
+// The number of runs is divided by System.Cost, but is at least 300. The subcommand shrink takes its limits from --runs
+// and --events. With the same limits, a failure shrinks to the same case on every computer.
+//
+// Shrinking also stops when it is interrupted or its time runs out, and then returns the smallest case so far. The time
+// limit is --time for shrink, and --shrink-time for ci. A test may use a third of the time that remains until it times
+// out.
+func ShrinkBudget(s *Scenario) ShrinkOptions { return shrink.Budget(s) }
+
+// Shrunk is the result of [Shrink]. Its fields are:
+//
+//	Case     *Case          // the smallest case found
+//	From, To Size           // the sizes of the original case and of Case
+//	Runs     int            // the number of runs
+//	Wall     time.Duration  // the real time of the search
+//	Done     bool           // the search is complete
+//	Aborted  bool           // the time limit or the context has ended it
+//
+// Its method String returns the sizes, and Note the reason why the search is not complete.
+type Shrunk = shrink.Shrunk
+
+// Size is the size of a case: its numbers of Faults, Ops, Servers and Events.
+type Size = shrink.Size
+
+// Shrink searches for a smaller case whose first violation has the same ID as that of c. First it removes faults,
+// operations, clients and servers. Then it simplifies the network, the disks and the faults, and finally it makes times
+// shorter and rounder. If the violation needs bad luck, such as several losses in a row, the result has them as pins.
+// It may have another seed, and the violation may come about in another way: only its ID and its subkind are preserved.
+// It ends with a recovery, so that it passes once the bug is fixed, and its [Guard] holds the original run.
+func Shrink(ctx context.Context, c *Case, o ShrinkOptions) (*Shrunk, error) {
+	return shrink.Shrink(ctx, c, o)
 }
 
-// origin describes how a test has made a failing run, which decides the command that repeats it.
-type origin struct {
-	// First is the case that failed, if the run was not made from a seed alone; else it is nil.
-	First *Case
-	// Seed is the value of SCHISM_SEED with which the test draws First, "" if there is none.
-	Seed string
-	// NoReplay is set if the test cannot replay a case file.
-	NoReplay bool
+// ExplainOptions configures the searches of [NearestPassing] and [NoReturn]. Workers and Progress do not affect the
+// results.
+//
+//	Workers       int                 // parallel runs; 0 is one for each processor
+//	Progress      func(done, all int) // called after each run
+//	Prefixes      int                 // points from which NoReturn continues the run; 0 is 16
+//	Continuations int                 // runs from each point; 0 is 40
+type ExplainOptions = explain.ExplainOptions
+
+// Change is a single change to a case, and the result of running the changed case.
+//
+//	What string // the change, such as "340ms split leader+2: at 374ms"
+//	ID   string // the first violation, Clean, or "unknown"
+type Change = explain.Change
+
+// Neighbours is the result of [NearestPassing]: the cases that differ from the given one by a single change.
+//
+//	Nearest *Change  // the smallest change that passes, or nil
+//	Tried   []Change // all changes that were tried, the smallest first
+//	Left    int      // changes beyond the limit
+//	Done    bool     // the search was not interrupted
+type Neighbours = explain.Neighbours
+
+// Prefix is the beginning of a run, together with the results of runs that begin with it and continue at random.
+//
+//	Events    uint64   // the length of the prefix
+//	At        sim.Time // the time of its last event
+//	Calm      Share    // continuations without further faults
+//	Scheduled Share    // continuations with the remaining faults
+type Prefix = explain.Prefix
+
+// Share counts Runs, and those among them that Failed. Its method Interval returns a 95 % confidence interval.
+type Share = explain.Share
+
+// NoReturn searches for the point of no return of a case: the event after which the violation needs neither another
+// fault nor luck.
+//
+// It repeats the run of the case up to an event, and continues from there many times. In a continuation the clients do
+// the same as in the case. Everything else is drawn from a different seed for each continuation, even where the case
+// has pins: delays, losses, timers, and the order of simultaneous events. There are two kinds of continuation. In a
+// calm one the remaining faults do nothing, except for a recovery of everything or of a core. In the other kind the
+// schedule goes on. The difference between their failure rates is the effect of the remaining faults.
+//
+// A continuation ends without the violation once it has twice as many events as the case, and 2000 more. If the
+// violation is a livelock, a continuation has only the limits of an ordinary run, which takes long.
+func NoReturn(ctx context.Context, c *Case, o ExplainOptions) (*PointOfNoReturn, error) {
+	return explain.NoReturn(ctx, c, o)
 }
 
-// setOrigin records the origin of the run of f.
-func setOrigin(f *Failure, o origin) { f.origin = o }
-
-// String returns the text that a failing test prints: the headline, the violation, the numbered steps and one command.
-func (f *Failure) String() string { return printable.Log(f.account(f.explained()).String()) }
-
-// account returns the report of the failure. Its arguments are the results of explained.
-func (f *Failure) account(told *Report, causes *Slice) brief.Report {
-	causes = causes.Within(f.columns())
-	b := harness.BriefOf(told, causes)
-	switch told.Verdict {
-	case checker.Valid:
-		b.Headline = "The run is valid"
-	case checker.Unknown:
-		b.Headline = "The run has no verdict: " + told.Reasons()
-	}
-	if harness.BrokenRuleOf(told) != nil && !isRefuted(told) && f.Report != nil && isRefuted(f.Report) {
-		b.Notes += "notice   before the run was shrunk, a client got a wrong answer in it\n"
-	}
-	b.Notes += causes.Wrap(f.shrinking(told))
-	for _, trouble := range f.trouble {
-		b.Notes += trouble + "\n"
-	}
-	if f.logs != "" {
-		b.Notes += "logs     " + f.logs + "\n"
-	}
-	if f.Picture != "" {
-		b.Notes += "picture  " + f.Picture + "\n"
-	}
-	if f.File != "" && f.replayCase() == "" {
-		b.Notes += "case     " + f.File + "\n"
-	}
-	b.Command = cmp.Or(f.replayCase(), f.replaySeed())
-	return b
+// NearestPassing searches for the smallest single change with which the case passes. The changes, from the smallest to
+// the largest, are
+//
+//  1. a fault comes 1 ms earlier or later;
+//  2. a fault comes 10 % earlier or later;
+//  3. a fault is replaced by a plainer one, see [nemesis.Fault];
+//  4. a fault is left out;
+//  5. a client's pause before an operation is 1 ms longer or shorter;
+//  6. such a pause is 10 % longer or shorter;
+//  7. an operation is left out, but not the pause before it.
+//
+// Changes of the same kind are in the order of the schedule or of the workload. Changes of the workload, 5 to 7, are
+// tried only if no change of the schedule is enough.
+//
+// A run can pass only if the system recovers from all faults. Many failing cases contain no recovery: the run ends with
+// the violation before it, or the violation is that the faults lasted too long. The search therefore adds a recovery,
+// long after the violation if that ended the run, else at the end of the schedule. If the case itself then passes, or
+// fails with another violation, the search goes on without the recovery.
+func NearestPassing(ctx context.Context, c *Case, o ExplainOptions) (*Neighbours, error) {
+	return explain.NearestPassing(ctx, c, o)
 }
 
-// columns returns the width that the variable COLUMNS leaves for the message, or else that of a test or of the
-// report. The output of a test or of CI is no terminal that could be asked.
-func (f *Failure) columns() int {
-	const testIndent = 8
-	columns, err := strconv.Atoi(os.Getenv("COLUMNS"))
-	switch {
-	case err == nil && columns > testIndent:
-		return columns - testIndent*int(sim.Bit(f.Test != ""))
-	case f.Test != "":
-		return brief.IndentedWidth
-	case f.Report != nil:
-		return f.Report.Columns
-	}
-	return 0
+// PointOfNoReturn is the result of [NoReturn]: the event after which the violation was inevitable.
+//
+//	Prefixes []Prefix   // evenly spaced prefixes of the run
+//	Point    *Prefix    // the shortest prefix after which nearly all runs fail, or nil
+//	Last     uint64     // the event at which the search ends
+//	Event    *SliceLine // the last cause within Point, or nil
+//	Done     bool       // the search was not interrupted
+type PointOfNoReturn = explain.PointOfNoReturn
+
+// CauseStep is one of the steps with which the report of a violation begins; see [harness.CauseStep].
+type CauseStep = harness.CauseStep
+
+// Notation explains an abbreviation in reports; see [harness.Notation].
+type Notation = harness.Notation
+
+// CasesDir is the directory of the built-in corpus, relative to the directory of this package. Its cases are replayed
+// before new seeds are tried.
+const CasesDir = "testdata/cases"
+
+// CorpusCase is a case of a corpus, with the name of its file. This command shows its fields and methods:
+//
+//	go doc schism/scenarios/internal/failure/corpus.CorpusCase
+type CorpusCase = corpus.CorpusCase
+
+// KeepFailure writes the case c, which fails, to a new file in the directory dir and returns the file's name: run, then
+// the violation, "raft-kv-swarm-7-raft-commit-quorum.txtar". So it never has the name of a case that guards against
+// that violation. No file is replaced: if the name is taken by another text, a number is added.
+func KeepFailure(c *Case, dir, run string) (string, error) { return corpus.KeepFailure(c, dir, run) }
+
+// CaseFiles returns the case files in a directory, sorted by name. It does not enter subdirectories, and leaves out
+// hidden files, such as the lock files of editors.
+func CaseFiles(dir string) ([]string, error) { return casefiles.List(dir) }
+
+// Guard describes the failure for which a case was saved. See [harness.Guard] for its fields.
+type Guard = harness.Guard
+
+// CaseStatus is the outcome of checking a saved case.
+type CaseStatus = corpus.CaseStatus
+
+// The outcomes of [CorpusCase.Check].
+const (
+	// CasePassed means that all runs of the case are valid, as it expects.
+	CasePassed CaseStatus = corpus.CasePassed
+	// CaseWeakened means that a regression case passes, but may no longer reach its bug.
+	CaseWeakened CaseStatus = corpus.CaseWeakened
+	// CaseReproduced means that the case of a failure fails exactly as it was saved.
+	CaseReproduced CaseStatus = corpus.CaseReproduced
+	// CaseRegressed means that a run has a violation, although the case expects none. That run may be a variant.
+	CaseRegressed CaseStatus = corpus.CaseRegressed
+	// CaseStale means that the run differs from the saved one, and that this counts as a failure.
+	CaseStale CaseStatus = corpus.CaseStale
+	// CaseUnknown means that a run of a regression case has no verdict.
+	CaseUnknown CaseStatus = corpus.CaseUnknown
+)
+
+// CaseResult is the result of [CorpusCase.Check]. This command shows its fields and methods:
+//
+//	go doc schism/scenarios/internal/failure/corpus.CaseResult
+type CaseResult = corpus.CaseResult
+
+// Failure is the report of a failing run, with the command that repeats the run. This command shows its fields and
+// methods:
+//
+//	go doc schism/scenarios/internal/failure/corpus.Failure
+type Failure = corpus.Failure
+
+// SaveOptions configures [Failure.Save]. This command shows its fields:
+//
+//	go doc schism/scenarios/internal/failure/corpus.SaveOptions
+type SaveOptions = corpus.SaveOptions
+
+// KeepReport writes a page that shows the run of the case c, beside the file of the case, and returns its name. The
+// name is "" for a run that is too long. No file is replaced. The page holds the run, and needs neither schism nor the
+// tested system. A directory in testdata is meant to be committed, and the temporary folder is shared. So the page of a
+// case in either goes into a private temporary folder.
+func KeepReport(c *Case, file, command string) (string, error) {
+	return corpus.KeepReport(c, file, command)
 }
 
-// shrinking returns the lines on the result of shrinking, whose run is small, or "" if there was none. The settings of
-// a shrunk run belong to its cause, since the shrinker has tried to reset each of them.
-func (f *Failure) shrinking(small *Report) string {
-	text := ""
-	switch {
-	case f.Shrunk != nil:
-		text = fmt.Sprintf("shrunk   %s\n", f.Shrunk)
-		if note := f.Shrunk.Note(); note != "" {
-			text += "         " + note + "\n"
-		}
-	case f.isReused:
-		text = "shrunk   by an earlier test; delete its case to shrink the run again\n"
-	default:
-		return ""
-	}
-	var settings []string
-	for _, setting := range waypast.SettingsLeft(small, f.Report) {
-		settings = append(settings, setting.String())
-	}
-	if settings == nil {
-		return text
-	}
-	return "setting  " + strings.Join(settings, "; ") + "\n" + text
-}
-
-// explained returns the run that the message describes, which is the shrunk one if there is one, and the causes of its
-// violation, or nil.
-func (f *Failure) explained() (*Report, *Slice) {
-	if f.kept != nil && f.kept.Settled != nil {
-		return f.kept.Settled, f.kept.Needed
-	}
-	return f.Report, f.Report.Causes()
-}
-
-// replayCase returns the command that repeats the case in File, "" if there is none.
-func (f *Failure) replayCase() string {
-	switch {
-	case f.File == "":
-		return ""
-	case f.replay != nil:
-		return f.replay(f.File)
-	case f.Test == "" && f.Report.Command != "":
-		return f.Report.Command + " replay " + checkout.ShellWord(f.File)
-	case (f.origin.NoReplay || f.Package == "") && !f.listed():
-		return ""
-	}
-	return "SCHISM_CASE=" + checkout.ShellWord(f.File) + " " + f.goTest()
-}
-
-// replaySeed returns the command that repeats the run from its seed, "" if there is none.
-func (f *Failure) replaySeed() string {
-	switch r := f.Report; {
-	case f.origin.Seed != "":
-		return "SCHISM_SEED=" + f.origin.Seed + " " + f.goTest()
-	case !r.Seeded:
-		return r.Replay
-	case f.Test == "" && r.Command != "":
-		return fmt.Sprintf("%s run %s --seed %d%s", r.Command, r.Scenario.Name, r.Seed,
-			harness.ChangesOf(r.Scenario).CommandSuffix())
-	case f.Test != "" || f.listed():
-		return fmt.Sprintf("SCHISM_SEED=%d %s", r.Seed, f.goTest())
-	}
-	return ""
-}
-
-// listed reports whether the scenario is in the built-in table.
-func (f *Failure) listed() bool {
-	if f.origin.First != nil {
-		return f.origin.First.Scenario.InTable() // that of the run is a copy
-	}
-	return f.Report.Scenario.InTable()
-}
-
-// goTest returns the command that runs the test which can repeat the failure.
-func (f *Failure) goTest() string {
-	if f.Package == "" || f.origin.NoReplay && f.listed() {
-		return inflight.GoTest("schism/scenarios", "TestScenarios/"+f.Report.Scenario.Name)
-	}
-	return inflight.GoTest(f.Package, f.Test)
-}
-
-// failureOf returns the message about a run that was not shrunk.
-func failureOf(r *Report) string { return (&Failure{Report: r}).String() }
-
-// Describe sets the headline and the story of a failure in a [Result], whose example is the run of f. After
-// [Failure.Save], it also sets the command. Describe is exported for schism's own packages only.
-func (f *Failure) Describe(in *ResultFailure) {
-	told, causes := f.explained()
-	account := f.account(told, causes)
-	in.Headline = account.Headline
-	in.Command = cmp.Or(f.replayCase(), in.Command)
-	in.Story = result.Story{Account: account, Case: filepath.ToSlash(f.File), Page: filepath.ToSlash(f.Picture)}
-	if f.Shrunk != nil {
-		in.Shrunk = shrunkOf(f.Shrunk, told, causes, f.mayRun)
-	}
-
-	// Only programs that were written for earlier releases read the other fields, apart from WayPast.
-	in.Report = printable.Log(account.String())
-	in.Brief = in.Report
-	protocol := &told.Scenario.System.Protocol
-	in.Notation = protocol.Legend(in.Report)
-	in.WayPast = printable.Log(told.WayPast(f.Report))
-	if entry, found := protocol.Reference(told.ID()); found {
-		in.Advice = entry.Advice()
-	}
-}
-
-// SaveIndex writes the page of a result beside the reports of the cases in dir, and sets r.Index. It is exported for
-// schism's own packages only.
-func SaveIndex(r *Result, dir string) error {
-	reports, err := reportDir(dir)
-	if err != nil {
-		return err
-	}
-	if reports != dir { // all tests share that directory
-		dir = filepath.Join(reports, wholefile.Stem(r.Title))
-	}
-	triage.MakeDir(dir)
-	r.Index, err = r.SavePage(dir)
-	return err
-}
-
-// faultsOf returns the kinds of the faults that happened in a run.
-func faultsOf(r *Report) (all result.Faults) {
-	for _, e := range r.Schedule {
-		if hasFired(e, r.Result) {
-			all |= result.FaultsOf(e.Do.Takes())
-		}
-	}
-	return all
-}
-
-// isRefuted reports whether the judge of the answers has found a violation in the run r.
-func isRefuted(r *Report) bool {
-	return slices.ContainsFunc(r.Judgements, func(j harness.Judgement) bool {
-		return j.Verdict == checker.Invalid && promise.IsWrongAnswer(j.Check)
-	})
-}
-
-// hasFired reports whether the fault of e was applied in the run with the result r.
-func hasFired(e nemesis.Entry, r *sim.Result) bool {
-	at := sim.Time(e.When.After)
-	if e.When.Waits() {
-		i := slices.IndexFunc(r.Applied, func(a sim.AppliedFault) bool { return a.When == e.When })
-		if i < 0 {
-			return false
-		}
-		at = r.Applied[i].At
-	}
-	_, expiry := classify.Fault(e.Do)
-	return at <= r.End && at < expiry
-}
+// KeepAttachments runs the case c, and writes the files that its system attaches to the run, such as logs, into a new
+// directory beside the file of the case. It returns that directory, or "" if the system has no Build or no such files.
+func KeepAttachments(c *Case, file string) (string, error) { return corpus.KeepAttachments(c, file) }

@@ -12,6 +12,9 @@ import (
 	"schism/scenarios/entrypoint"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/cases/pagename"
+	"schism/scenarios/internal/failure/corpus"
+	"schism/scenarios/internal/hunt/drive"
+	"schism/scenarios/internal/plans/usual"
 	"schism/scenarios/lesson"
 	"schism/sim/printable"
 )
@@ -165,10 +168,12 @@ func (t Table) Comparisons() []Comparison {
 func (t Table) ParseCase(data []byte) (*Case, error) { return harness.ParseCase(data, t.findOfCase) }
 
 // ReadCase reads the case in a file. Its scenario must be one of t, or of the teaching page.
-func (t Table) ReadCase(name string) (*Case, error) { return readCase(name, t.findOfCase) }
+func (t Table) ReadCase(name string) (*Case, error) { return corpus.ReadCase(name, t.findOfCase) }
 
 // ReadCorpus reads all cases in a directory, in the order of their names. A missing directory has no cases.
-func (t Table) ReadCorpus(dir string) ([]CorpusCase, error) { return readCorpus(dir, t.findOfCase) }
+func (t Table) ReadCorpus(dir string) ([]CorpusCase, error) {
+	return corpus.ReadCorpus(dir, t.findOfCase)
+}
 
 // Replay checks the case in a file, or all cases in a directory, as a test; see the function [Replay].
 func (t Table) Replay(tb TB, file string) {
@@ -206,7 +211,7 @@ func (t Table) findSaved(name string) (*Scenario, error) {
 		return nil, fmt.Errorf("the scenario %s: %w", name, err)
 	}
 
-	tools := allTools
+	tools := usual.Tools
 	tools.WayPast = nil // its advice is about a scenario in the user's table
 	c.Scenario.Equip(tools, false)
 	return c.Scenario, nil
@@ -216,9 +221,9 @@ func (t Table) findSaved(name string) (*Scenario, error) {
 // cluster is too small for their partition. A single server, for example, has no link that split-2-3 could cut.
 // [HuntEach] and the patterns of the command skip these scenarios by themselves. Call Distinct before [HuntAll].
 func (t Table) Distinct() Table {
-	return slices.DeleteFunc(slices.Clone(t), func(s *Scenario) bool { return duplicated(s, t) != nil })
+	return slices.DeleteFunc(slices.Clone(t), func(s *Scenario) bool { return usual.Duplicated(s, t) != nil })
 }
 
 // Try makes the trial runs of the systems in the table; see System.Trial. It writes each warning to w, once in a
 // process, and returns the first error. Every hunt calls it. Mutants have no trial.
-func (t Table) Try(w io.Writer) error { return try(w, t...) }
+func (t Table) Try(w io.Writer) error { return drive.Try(w, t...) }

@@ -12,9 +12,11 @@ import (
 
 	"schism/scenarios/harness"
 	"schism/scenarios/inflight"
+	"schism/scenarios/internal/failure/corpus"
 	"schism/scenarios/internal/failure/cost"
 	"schism/scenarios/internal/hunt/testconfig"
 	"schism/scenarios/internal/hunt/triage"
+	"schism/scenarios/internal/plans/usual"
 	"schism/sim"
 	"schism/sim/printable"
 )
@@ -164,11 +166,11 @@ func HuntEach(t *testing.T, table []*Scenario, options ...Option) {
 	total := &tableHunt{saved: make(map[string]*ResultFailure)}
 	var hunted []*Scenario
 	progress := tableProgress{w: os.Stderr, test: t.Name(), scenarios: len(table), start: time.Now()}
-	for i, s := range heaviestProgramsFirst(table) {
+	for i, s := range usual.HeaviestProgramsFirst(table) {
 		h := &testHunt{Config: config, s: s, table: total}
 		passed := t.Run(s.Name, func(t *testing.T) {
 			t.Helper()
-			if other := duplicated(s, hunted); other != nil {
+			if other := usual.Duplicated(s, hunted); other != nil {
 				t.Skipf("with so few servers, it has the faults of %s", other.Name)
 			}
 			h.t = t
@@ -237,8 +239,8 @@ func (h *testHunt) keep(f *Failure, trial testconfig.Trial) {
 			defer cancel()
 		}
 		inflight.Do(run, func() {
-			if !mayReuse || !reuseSaved(f, c, h.artifacts(), Table{c.Scenario}.Find) {
-				keepUntil(ctx, f, c, runs, h.artifacts())
+			if !mayReuse || !corpus.ReuseSaved(f, c, h.artifacts(), Table{c.Scenario}.Find) {
+				corpus.KeepUntil(ctx, f, c, runs, h.artifacts())
 			}
 		})
 	})
@@ -304,7 +306,7 @@ func TellLast(t CleanupTB, options ...Option) func(*Case, *Report) {
 		_, missing := Table(h.Table).Find(c.Scenario.Name) // an experiment has a copy of its scenario
 		last = &Failure{Report: r, Package: h.Package, Test: t.Name()}
 		lastCase = c
-		setOrigin(last, origin{First: c, NoReplay: missing != nil})
+		corpus.SetOrigin(last, corpus.Origin{First: c, NoReplay: missing != nil})
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"schism/scenarios/inflight"
 	"schism/scenarios/internal/cases/brief"
+	"schism/scenarios/internal/failure/corpus"
 	"schism/scenarios/internal/hunt/testconfig"
 	"schism/scenarios/internal/process/checkout"
 	"schism/sim"
@@ -41,7 +42,7 @@ func (h *testHunt) guardRegressions() {
 	files, _ := CaseFiles(CasesDir) // without the directory, nothing was saved
 	for _, s := range h.Table {
 		for _, file := range files {
-			if _, isSeen := guarded.seen.LoadOrStore(pair{absolute(file), s}, true); !isSeen {
+			if _, isSeen := guarded.seen.LoadOrStore(pair{corpus.Absolute(file), s}, true); !isSeen {
 				h.guardRegression(file, s)
 			}
 		}
@@ -51,7 +52,7 @@ func (h *testHunt) guardRegressions() {
 // guardRegression checks the case in a file, unless it belongs to another scenario than s.
 func (h *testHunt) guardRegression(file string, s *Scenario) {
 	h.t.Helper()
-	c, err := readCase(file, func(name string) (*Scenario, error) {
+	c, err := corpus.ReadCase(file, func(name string) (*Scenario, error) {
 		if name != s.Name {
 			return nil, errOtherScenario
 		}
@@ -68,7 +69,7 @@ func (h *testHunt) guardRegression(file string, s *Scenario) {
 	run := h.test
 	run.Scenario = s.Name
 	run.File = file
-	run.Command = "SCHISM_CASE=" + checkout.ShellWord(absolute(file)) + " " + run.Command
+	run.Command = "SCHISM_CASE=" + checkout.ShellWord(corpus.Absolute(file)) + " " + run.Command
 	k := &CorpusCase{File: file, Case: c}
 	var failure, warning string
 	inflight.Do(run, func() { failure, warning = guardCase(k, h.t, run.Command) })
@@ -85,7 +86,7 @@ func (h *testHunt) guardRegression(file string, s *Scenario) {
 func guardCase(k *CorpusCase, t TB, replay string) (failure, warning string) {
 	c := k.Case
 	hint := "\nreplay   " + replay
-	if expectsViolation(c) && k.Open() {
+	if corpus.ExpectsViolation(c) && k.Open() {
 		return "", "is open: it expects " + c.Expect + ", and guards nothing until it is saved after the fix" + hint
 	}
 	isFirst, err := claimCase(k)
@@ -106,10 +107,10 @@ func guardCase(k *CorpusCase, t TB, replay string) (failure, warning string) {
 	switch {
 	case err != nil:
 		return "", "has no verdict: " + err.Error() + hint
-	case r.Status == CaseRegressed && c.Regression() && hasViolation(r.Report, c.Guard.Violation):
+	case r.Status == CaseRegressed && c.Regression() && corpus.HasViolation(r.Report, c.Guard.Violation):
 		r.Report.Replay = replay
 		r.Report.Columns = brief.IndentedWidth
-		return fmt.Sprintf("\n%s%s: %s", failureOf(r.Report), k.File, r.Summary(c)), ""
+		return fmt.Sprintf("\n%s%s: %s", corpus.FailureOf(r.Report), k.File, r.Summary(c)), ""
 	case r.Status == CasePassed, r.Status == CaseReproduced: // the latter is the planted bug of a mutant
 		return "", ""
 	}
@@ -136,7 +137,7 @@ func claimCase(k *CorpusCase) (isFirst bool, err error) {
 		return false, foreign("only one of the two has a build")
 	}
 
-	first, isClaimed := guarded.owners.LoadOrStore(absolute(k.File), r.Digest)
+	first, isClaimed := guarded.owners.LoadOrStore(corpus.Absolute(k.File), r.Digest)
 	if first.(sim.Digest) != r.Digest {
 		return false, foreign("an earlier test has replayed it with another run; give each system its own name")
 	}
@@ -146,7 +147,7 @@ func claimCase(k *CorpusCase) (isFirst bool, err error) {
 // warnOfCase prints a warning once, on standard error: the log of a passing test is hidden without -v.
 func warnOfCase(file, message string) {
 	reason, _, _ := strings.Cut(message, "\n") // the command differs from test to test
-	if _, isPrinted := guarded.warnings.LoadOrStore(absolute(file)+reason, true); !isPrinted {
+	if _, isPrinted := guarded.warnings.LoadOrStore(corpus.Absolute(file)+reason, true); !isPrinted {
 		fmt.Fprint(os.Stderr, printable.Log("schism: warning: "+file+" "+message+"\n"))
 	}
 }

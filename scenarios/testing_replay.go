@@ -11,6 +11,7 @@ import (
 
 	"schism/scenarios/inflight"
 	"schism/scenarios/internal/cases/brief"
+	"schism/scenarios/internal/failure/corpus"
 	"schism/scenarios/internal/hunt/testconfig"
 	"schism/scenarios/internal/process/checkout"
 	"schism/scenarios/wholefile"
@@ -51,7 +52,7 @@ func replayPath(t TB, path string, find func(name string) (*Scenario, error)) {
 		skip(file, "it is in a subdirectory")
 	}
 	for _, file := range files {
-		if _, err := readCase(file, find); missingProperty(err) != "" && !strict {
+		if _, err := corpus.ReadCase(file, find); missingProperty(err) != "" && !strict {
 			skip(file, "only the test with the property "+missingProperty(err)+" can replay it")
 			continue
 		}
@@ -87,7 +88,7 @@ func (h *testHunt) replayProperty() {
 	files, _ := CaseFiles(CasesDir) // without the directory, nothing was saved
 	for _, file := range files {
 		isOwn := false
-		c, err := readCase(file, func(name string) (*Scenario, error) {
+		c, err := corpus.ReadCase(file, func(name string) (*Scenario, error) {
 			isOwn = name == h.s.Name
 			return Table{h.s}.Find(name)
 		})
@@ -107,7 +108,7 @@ type skipper interface{ Skipf(string, ...any) }
 // replayFile checks the case in one file.
 func replayFile(t TB, file string, find func(name string) (*Scenario, error)) {
 	t.Helper()
-	c, err := readCase(file, find)
+	c, err := corpus.ReadCase(file, find)
 	if t, ok := t.(skipper); ok && errors.Is(err, errOtherScenario) {
 		t.Skipf("%v", err)
 	}
@@ -120,7 +121,7 @@ func replayFile(t TB, file string, find func(name string) (*Scenario, error)) {
 	run := watchTest(t, testconfig.CallingPackage())
 	run.Scenario = c.Scenario.Name
 	run.File = file
-	run.Command = "SCHISM_CASE=" + checkout.ShellWord(absolute(file)) + " " + run.Command
+	run.Command = "SCHISM_CASE=" + checkout.ShellWord(corpus.Absolute(file)) + " " + run.Command
 	var failure string
 	inflight.Do(run, func() {
 		if save {
@@ -182,12 +183,12 @@ func testFailure(k *CorpusCase, strict bool, replay string) (string, error) {
 		if c.Regression() && review.Remark() != "" {
 			warn(k, "passes, but "+review.Remark())
 		}
-		for _, caveat := range caveatsOf(r) {
+		for _, caveat := range corpus.CaveatsOf(r) {
 			warn(k, "passes, but "+caveat)
 		}
 		return "", nil
 	case r.Status == CaseWeakened:
-		warn(k, "is weakened:\n  "+strings.Join(r.Weaknesses, "\n  ")+movedLinesSuffix(c))
+		warn(k, "is weakened:\n  "+strings.Join(r.Weaknesses, "\n  ")+corpus.MovedLinesSuffix(c))
 		return "", nil
 	case review.IsFixed:
 		return fmt.Sprintf("%s is stale:\n  %s\n%s\nTo keep the case as a regression test, save it again.\n"+
@@ -203,7 +204,7 @@ func testFailure(k *CorpusCase, strict bool, replay string) (string, error) {
 	if isRequested(k) {
 		err = r.Report.WriteStory(&text)
 	} else {
-		text.WriteString(failureOf(r.Report))
+		text.WriteString(corpus.FailureOf(r.Report))
 	}
 	return fmt.Sprintf("\n%s%s: %s", &text, k.File, r.Summary(c)), err
 }

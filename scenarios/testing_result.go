@@ -11,6 +11,9 @@ import (
 	"schism/checker"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/cases/recorded"
+	"schism/scenarios/internal/failure/corpus"
+	"schism/scenarios/internal/hunt/drive"
+	"schism/scenarios/internal/hunt/huntreport"
 	"schism/scenarios/internal/hunt/result"
 	"schism/scenarios/internal/hunt/testconfig"
 	"schism/sim/printable"
@@ -22,11 +25,11 @@ import (
 // reached, or too many runs were slow.
 func (h *testHunt) conclude() {
 	h.t.Helper()
-	r := reportOf(Table{h.s}, []HuntSummary{h.sum}, MergeOptions{Stopped: !h.complete})
+	r := huntreport.ReportOf(Table{h.s}, []HuntSummary{h.sum}, MergeOptions{Stopped: !h.complete})
 	h.saveCoverage()
 	reason := r.Tallies[0].NoVerdict
 	if h.table != nil { // the result of the table covers what concerns the whole system
-		reason = noVerdict(&r.Tallies[0], &h.sum)
+		reason = huntreport.NoVerdict(&r.Tallies[0], &h.sum)
 		r.Tallies[0].NoVerdict = reason
 		r.ChecksOff = nil
 		r.Notices = nil
@@ -51,7 +54,7 @@ func (h *testHunt) conclude() {
 	if h.report == nil && reason == "" {
 		text = res.Work() + text
 	}
-	isValid := verdictOf(res) == checker.Valid || r.Runs == 0 // a fuzzer makes its runs in other processes
+	isValid := huntreport.VerdictOf(res) == checker.Valid || r.Runs == 0 // a fuzzer makes its runs in other processes
 	res.HasFailedTest = hasMissedMark
 	slow := r.Slow()
 	verdict := ""
@@ -80,13 +83,13 @@ func (h *testHunt) conclude() {
 // failure shrinks and saves the failing run of a trial, and returns the message about it.
 func (h *testHunt) failure(trial testconfig.Trial, r *Report) string {
 	f := &Failure{Report: r, Package: h.Package, Test: h.t.Name()}
-	from := origin{First: trial.Case}
+	from := corpus.Origin{First: trial.Case}
 	with := ""
 	if !trial.Drawn {
 		from.Seed = fmt.Sprint(trial.Seed)
 		with = " with seed " + from.Seed
 	}
-	setOrigin(f, from)
+	corpus.SetOrigin(f, from)
 	if r.Verdict != checker.Invalid {
 		return f.String()
 	}
@@ -96,7 +99,7 @@ func (h *testHunt) failure(trial testconfig.Trial, r *Report) string {
 	}
 	fmt.Fprintf(os.Stderr, "schism: %s fails%s: %s; %s\n", h.t.Name(), with, r.ID(), next)
 	if err := checkName(h.s.Name); err != nil {
-		note(f, "only go test can replay the case", err)
+		corpus.Note(f, "only go test can replay the case", err)
 	}
 	h.keep(f, trial)
 	if h.table != nil && h.report != nil { // the example of a slow hunt is a valid run, and so no finding
@@ -122,7 +125,7 @@ type tableHunt struct {
 // addFailure adds the saved failure of a scenario, and returns the message for its subtest. One bug often fails every
 // scenario, so only the first failure of each finding has its steps.
 func (t *tableHunt) addFailure(s *Scenario, f *Failure) string {
-	saved := &ResultFailure{Status: result.Failed, Kind: kindOf(f.Report.Violations[0]), Runs: 1, HasSeed: true}
+	saved := &ResultFailure{Status: result.Failed, Kind: corpus.KindOf(f.Report.Violations[0]), Runs: 1, HasSeed: true}
 	f.Describe(saved)
 	t.saved[s.Name] = saved
 
@@ -144,7 +147,7 @@ func (t *tableHunt) repeatsFirst(s *Scenario) bool {
 		return true
 	}
 	t.repeatedPrograms++
-	return t.repeatedPrograms <= repeatedPrograms
+	return t.repeatedPrograms <= drive.RepeatedPrograms
 }
 
 // add adds a hunt whose runs are over.
@@ -169,7 +172,7 @@ func (t *tableHunt) merged() *HuntReport {
 			code.Add(h.code)
 		}
 	}
-	r := reportOf(table, sums, o)
+	r := huntreport.ReportOf(table, sums, o)
 	r.Code = code
 	return r
 }
@@ -180,7 +183,7 @@ func (t *tableHunt) result(r *HuntReport) *Result {
 	for i, c := range res.Checks {
 		if h := t.hunts[i]; h.unrepeatable != nil { // the summary does not count that run
 			c.Runs++
-			c.Fail(failureOfFinding(h.unrepeatable, h.s, noCommand))
+			c.Fail(huntreport.FailureOfFinding(h.unrepeatable, h.s, huntreport.NoCommand))
 		}
 		for _, f := range c.Failures {
 			if saved := t.saved[c.Scenario]; saved != nil && f.Status == result.Failed && f.HasSeed {
@@ -202,14 +205,14 @@ func (t *tableHunt) conclude(test *testing.T) {
 		return
 	}
 	r := t.merged()
-	for _, reason := range concludeSystems(r) {
+	for _, reason := range huntreport.ConcludeSystems(r) {
 		test.Errorf("%s", reason)
 	}
 	res := t.result(r)
 	res.Title = test.Name()
 	res.HasFailedTest = test.Failed() // as with a mark that no run has reached
 	if len(t.saved) > 0 {
-		if err := SaveIndex(res, absolute(t.hunts[0].artifacts())); err != nil {
+		if err := SaveIndex(res, corpus.Absolute(t.hunts[0].artifacts())); err != nil {
 			test.Logf("no page was kept: %v", err)
 		}
 		res.Figures = nil // they would separate the reports from the verdict, and the page has them

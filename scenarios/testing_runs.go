@@ -11,6 +11,8 @@ import (
 	"schism/scenarios/harness"
 	"schism/scenarios/inflight"
 	"schism/scenarios/internal/hunt"
+	"schism/scenarios/internal/hunt/drive"
+	"schism/scenarios/internal/hunt/huntreport"
 	"schism/scenarios/internal/hunt/testconfig"
 	"schism/scenarios/internal/observe/cover"
 	"schism/sim/printable"
@@ -54,7 +56,7 @@ func (h *testHunt) NewRunner() hunt.Runner[*testRun] {
 func (h *testHunt) runSeeds() {
 	h.t.Helper()
 	seeds := hunt.Hunt[*testRun]{Entries: []hunt.Entry[*testRun]{{Subject: h, RepeatsFirst: h.table.repeatsFirst(h.s)}},
-		Seeds: seriesOf(h.Seeds), Workers: 1, Time: h.Time}
+		Seeds: drive.SeriesOf(h.Seeds), Workers: 1, Time: h.Time}
 	if h.AllCores && h.CaseOf == nil {
 		seeds.Workers = 0
 	}
@@ -102,15 +104,15 @@ func (h *testHunt) summarize(runner *Runner, trial testconfig.Trial) (*testRun, 
 	if err != nil {
 		return &testRun{trial: trial, err: err}, 0
 	}
-	run := &testRun{trial: trial, finding: findingOf(r, false), code: harness.ProfileOf(r)}
-	run.sum = summaryOf(r, trial.Seed, run.finding)
+	run := &testRun{trial: trial, finding: drive.FindingOf(r, false), code: harness.ProfileOf(r)}
+	run.sum = huntreport.SummaryOf(r, trial.Seed, run.finding)
 	if trial.Drawn || trial.Unreported || trial.Duplicate {
 		run.sum.Obligations = nil // the comparison with their baseline needs independent runs
 	}
 	if run.fails() {
 		run.report = r
 	}
-	return run, digestOf(r)
+	return run, drive.DigestOf(r)
 }
 
 // run makes the run of a trial. runner is for a trial without a case.
@@ -142,7 +144,7 @@ func (h *testHunt) count(run *testRun, differs bool) error {
 	}
 	h.sum.Add(run.sum)
 	if h.code != nil {
-		addProfile(h.code, run.code)
+		huntreport.AddProfile(h.code, run.code)
 	}
 	if !run.fails() {
 		return nil

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"schism/scenarios/internal/systemtest/toys"
 )
 
 func TestLongHuntsOfATableReportProgress(t *testing.T) {
@@ -38,6 +40,22 @@ func TestMistakeInAVariableIsReportedOnceForATable(t *testing.T) {
 		}
 		if strings.Count(string(out), want) != 1 {
 			t.Errorf("%s: want %q once in:\n%s", variable, want, out)
+		}
+	}
+}
+
+func TestSubtestsPrintTheStepsOfOneBugOnce(t *testing.T) {
+	table := &tableHunt{saved: make(map[string]*ResultFailure)}
+	for _, tt := range []struct{ scenario, violation, want string }{
+		{"a", "bug", "\npicture  "},
+		{"b", "bug", "\nsteps    see the similar failure of a\nreplay "},
+		{"c", "other", "\npicture  "},
+	} {
+		s := toys.Dictated(tt.scenario, &tt.violation)
+		f := &Failure{Report: s.Run(1, Options{}), Package: "p", Test: "T"}
+		f.Keep(0, t.TempDir())
+		if text := table.addFailure(s, f); f.File == "" || !strings.Contains(text, tt.want) {
+			t.Errorf("%s: want %q in\n%s", tt.scenario, tt.want, text)
 		}
 	}
 }

@@ -1,0 +1,276 @@
+// Package corpus reports, shrinks and saves failing runs, and checks the saved cases.
+//
+// Package scenarios has aliases of most types, so each exported field or method is stable. Where only schism's own
+// packages need an operation, it is therefore a function.
+package corpus
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"schism/checker"
+	"schism/scenarios/harness"
+	"schism/scenarios/internal/cases/casefiles"
+	"schism/scenarios/internal/cases/recorded"
+	"schism/scenarios/internal/failure/caseedit"
+	"schism/scenarios/wholefile"
+	"schism/sim"
+	"schism/sim/printable"
+)
+
+// CorpusCase is a case of a corpus, with the name of its file.
+type CorpusCase struct {
+	File string
+	Case *harness.Case
+}
+
+// Name returns the name of the file without directory and extension.
+func (k *CorpusCase) Name() string {
+	return strings.TrimSuffix(filepath.Base(k.File), filepath.Ext(k.File))
+}
+
+// KeepFailure implements [schism/scenarios.KeepFailure].
+func KeepFailure(c *harness.Case, dir, run string) (string, error) {
+	return wholefile.Create(dir, run+"-"+wholefile.Stem(c.Expect), harness.CaseExtension, c.Text())
+}
+
+// Open reports whether the case is kept for a bug that is not fixed yet: it expects a violation, and its scenario is
+// no mutant that has to cause this violation.
+func (k *CorpusCase) Open() bool {
+	return k.Case.Expect != harness.Clean && !slices.Contains(k.Case.Scenario.Finds, k.Case.Expect)
+}
+
+// ReadCorpus is ReadCorpus with a function that returns the scenario of a name.
+func ReadCorpus(dir string, find func(name string) (*harness.Scenario, error)) ([]CorpusCase, error) {
+	files, err := casefiles.List(dir)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, err
+	}
+	var all []CorpusCase
+	for _, f := range files {
+		c, err := ReadCase(f, find)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, CorpusCase{f, c})
+	}
+	return all, nil
+}
+
+// ReadCase is ReadCase with a function that returns the scenario of a name.
+func ReadCase(name string, find func(name string) (*harness.Scenario, error)) (*harness.Case, error) {
+	f, err := os.Stat(name)
+	if err != nil {
+		return nil, err
+	}
+	if f.Size() > harness.MaxCaseBytes {
+		return nil, fmt.Errorf("%s: %d bytes, more than %d", name, f.Size(), harness.MaxCaseBytes)
+	}
+	data, err := os.ReadFile(name)
+	if err != nil {
+		return nil, err
+	}
+	c, err := harness.ParseCase(data, find)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", name, err)
+	}
+	return c, nil
+}
+
+// CaseStatus is the outcome of checking a saved case.
+type CaseStatus string
+
+// The outcomes of [CorpusCase.Check].
+const (
+	// CasePassed means that all runs of the case are valid, as it expects.
+	CasePassed CaseStatus = "passed"
+	// CaseWeakened means that a regression case passes, but may no longer reach its bug.
+	CaseWeakened CaseStatus = "weakened"
+	// CaseReproduced means that the case of a failure fails exactly as it was saved.
+	CaseReproduced CaseStatus = "reproduced"
+	// CaseRegressed means that a run has a violation, although the case expects none. That run may be a variant.
+	CaseRegressed CaseStatus = "regression"
+	// CaseStale means that the run differs from the saved one, and that this counts as a failure.
+	CaseStale CaseStatus = "stale"
+	// CaseUnknown means that a run of a regression case has no verdict.
+	CaseUnknown CaseStatus = "unknown"
+)
+
+// CaseResult is the result of [CorpusCase.Check].
+type CaseResult struct {
+	Status CaseStatus
+	// Run is the run on which the status rests: the case itself, or a variant of a regression case that is not valid.
+	// Report is its report, with a story. Runs is the number of all runs that were checked.
+	Run    *harness.Case
+	Report *harness.Report
+	Runs   int
+	// Mismatches lists the differences between the case's own run and the saved one; see [harness.Case.Drift].
+	// Weaknesses lists the reasons why a regression case is weakened.
+	Mismatches, Weaknesses []string
+	// replaced is the number of variants without a verdict, which Runs does not count.
+	replaced int
+	// caveats lists the parts that the runs have not tested, although they do not weaken the case.
+	caveats []string
+}
+
+// Check replays the case as tests and the subcommands replay and ci do.
+//
+// A regression case is run with its own seed, and as a fixed list of variants with other seeds and times. It passes if
+// all these runs are valid, whatever their digests are. With strict, it is stale if its own run has changed or if it is
+// weakened. Every other case is run once, and is stale if the run has changed.
+//
+// The shrunk run and the original run each have variants. A run with up to 32 faults and operations has 150 variants.
+// They change the seed, drop the pins, or scale the gaps between events to between 75 and 300 %. A larger run has 50
+// variants, which have other seeds. Both numbers are divided by System.Cost, but are at least 4.
+//
+// A stall of a whole program aims at the statement that it hit in the failure. If that statement is gone, some variants
+// try the other lines of its function. If the stall hits none of them either, the case is weakened. A stall at a change
+// of a file is also tried at the changes around it.
+//
+// A fault that waits for the mark few-copies cannot happen once the bug is fixed. If no run reaches that mark, half of
+// the variants inject the fault after one of the first acknowledged writes instead.
+//
+// A variant without a verdict is replaced by another one. If a run needs more replacements than half its number of
+// variants, the case has no verdict.
+//
+// A run with a known finding neither fails a regression case nor counts for it, and is replaced too. The case is
+// weakened if less than half of the shrunk run's variants are left, or if the known finding has the violation that the
+// case guards against. It is also weakened if the test has lost one of its settings, or the check that found its bug.
+//
+// Check returns an error if the case cannot be run, if the system is not deterministic, or if ctx ends first.
+func (k *CorpusCase) Check(ctx context.Context, strict bool) (*CaseResult, error) {
+	review := k.Review()
+	review.Strict = strict
+	return review.Check(ctx)
+}
+
+// status returns the status of the case c, whose result is r.
+func (r *CaseResult) status(c *harness.Case, strict bool) CaseStatus {
+	switch verdict := r.verdict(c); {
+	case verdict == checker.Invalid && (c.Expect == harness.Clean || c.Expect == ""):
+		return CaseRegressed
+	case verdict == checker.Unknown && c.Regression():
+		return CaseUnknown
+	case len(r.Mismatches)+len(r.Weaknesses) > 0 && (strict || !c.Regression()):
+		return CaseStale
+	case verdict == checker.Unknown:
+		return CaseUnknown
+	case verdict == checker.Invalid:
+		return CaseReproduced
+	case len(r.Weaknesses) > 0:
+		return CaseWeakened
+	}
+	return CasePassed
+}
+
+// verdict returns the verdict of r.Report as far as it concerns the case c. A known finding does not count against a
+// regression case.
+func (r *CaseResult) verdict(c *harness.Case) checker.Verdict {
+	if c.Regression() && r.Report.Known != nil {
+		return checker.Valid
+	}
+	return r.Report.Verdict
+}
+
+// validRuns returns the clauses on the runs of a case that has passed: "42 runs are valid".
+func (r *CaseResult) validRuns() string {
+	text := printable.Count(r.Runs, "run") + printable.Plural(r.Runs, " is valid", " are valid")
+	if r.replaced > 0 {
+		text += fmt.Sprintf(", and %d more had no verdict", r.replaced)
+	}
+	return strings.Join(append([]string{text}, r.caveats...), "; ")
+}
+
+// Summary returns one line about the result of the case c, such as "regression: linearizability is back".
+//
+// A violation "is back" only if c itself has it. The variants are so many that almost any bug of the system fails one
+// of them, often with the same ID. But after a change of the code, the bug of c may fail only a variant, too.
+func (r *CaseResult) Summary(c *harness.Case) string {
+	if r.verdict(c) == checker.Valid && (c.Regression() || r.Status == CaseStale) {
+		return r.outcome(c) + MovedLinesSuffix(c)
+	}
+	return r.outcome(c)
+}
+
+// outcome is Summary without a remark.
+func (r *CaseResult) outcome(c *harness.Case) string {
+	where := ""
+	if r.Run != c {
+		where = fmt.Sprintf(" in a variant of the case, with seed %d", r.Run.Seed)
+	}
+	id := r.Report.ID()
+	switch {
+	case r.Status == CaseRegressed && c.Guard == nil:
+		return "violation: " + id + ", and the case expects none"
+	case r.Status == CaseRegressed && r.Run != c:
+		return "violation: " + id + where + ", but not in the case itself; this may be another bug"
+	case r.Status == CaseRegressed && c.Guard.Violation == id:
+		return "regression: " + id + " is back"
+	case r.Status == CaseRegressed:
+		return "regression: " + id + "; the case guards against " + c.Guard.Violation
+	case r.Status == CaseUnknown:
+		return "no verdict" + where + ": " + r.Report.Reasons()
+	case r.Status == CaseReproduced:
+		return "fails as saved: " + id
+	case len(r.Weaknesses) > 0:
+		return "weakened: " + r.Weaknesses[0]
+	case r.Status == CaseStale && len(r.Mismatches) > 0:
+		return "stale: " + r.Mismatches[0]
+	case c.Regression():
+		return "passed: " + r.validRuns() + "; the case guards against " + c.Guard.Violation
+	}
+	return "passed"
+}
+
+// Accept makes the case expect the result that its run has now, and then checks it. The case of a failure whose run is
+// clean becomes a regression case. Accept does not write the file; see [harness.Case.Rewrite].
+func (k *CorpusCase) Accept(ctx context.Context) (*CaseResult, error) { return k.Review().Accept(ctx) }
+
+// addMissingRecovery adds a recovery to the case of a failure if only its absence keeps the run from passing, and
+// reports whether it has done so. Shrunk cases of schema 1 have none.
+func addMissingRecovery(c *harness.Case) bool {
+	if caseedit.Recovers(c) {
+		return false
+	}
+	if r, err := c.Run(harness.Options{}); err != nil || r.ID() == c.Expect || r.ID() == harness.Clean {
+		return false
+	}
+
+	recovered := caseedit.Inputs(c)
+	// The file does not record the time of the violation.
+	caseedit.RecoverLate(recovered, sim.Time(c.Scenario.System.Startup+c.Scenario.HealAt/4))
+	if r, err := recovered.Run(harness.Options{}); err != nil || r.ID() != harness.Clean {
+		return false
+	}
+	c.Schedule = recovered.Schedule
+	return true
+}
+
+// hideLayout gives a handwritten case of whole programs the setting with which its run survives moved lines. Without
+// it, the case would count as one of an older release. The setting changes the run, so the case gets it only if its
+// result stays the same.
+func hideLayout(c *harness.Case) {
+	isSet := slices.ContainsFunc(c.Settings, func(s harness.Setting) bool { return s.Name == recorded.Layout })
+	if isSet || c.Scenario.System.Protocol.Deployment.Statements == nil {
+		return
+	}
+
+	hidden := caseedit.Inputs(c)
+	hidden.Settings = append(hidden.Settings, harness.Setting{Name: recorded.Layout, Value: recorded.LayoutHidden})
+	before, err := c.Run(harness.Options{})
+	if err != nil {
+		return
+	}
+	if after, err := hidden.Run(harness.Options{}); err == nil && after.ID() == before.ID() {
+		c.Settings = hidden.Settings
+	}
+}
+
+// CaveatsOf lists the parts that the runs of r have not tested, although they do not weaken the case.
+func CaveatsOf(r *CaseResult) []string { return r.caveats }

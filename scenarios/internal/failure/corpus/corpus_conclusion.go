@@ -1,0 +1,256 @@
+package corpus
+
+import (
+	"context"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"schism/checker"
+	"schism/scenarios/harness"
+	"schism/scenarios/internal/cases/brief"
+	"schism/scenarios/internal/clients/promise"
+	"schism/scenarios/internal/failure/regression"
+	"schism/scenarios/internal/hunt/result"
+	"schism/sim"
+	"schism/sim/printable"
+)
+
+// This file answers two questions about a saved failure: is it gone, and does anything else fail?
+
+// conclude sets the conclusion about a saved failure, whose own run has the result own. After an edit, that run often
+// passes by chance. So conclude makes the same runs as Accept, on a copy of the case.
+func (v *Review) conclude(ctx context.Context, own *CaseResult) (err error) {
+	if own.Status == CaseReproduced {
+		v.Conclusion = "still fails: " + own.Report.ID() + ", exactly as saved"
+		for _, s := range own.Report.Unread {
+			v.Conclusion += "; " + regression.LostSetting(s)
+		}
+		return nil
+	}
+
+	c := *v.saved.Case
+	r := &CaseResult{Run: &c, Report: own.Report}
+	if addMissingRecovery(&c) {
+		if r.Report, err = c.Run(v.options()); err != nil {
+			return err
+		}
+	}
+
+	where := placeOfOwnRun(&c, r.Report)
+	switch {
+	case r.Report.Verdict == checker.Unknown:
+		v.Conclusion = fmt.Sprintf("no verdict: %s: %s", where, r.Report.Reasons())
+	case HasViolation(r.Report, c.Expect) && (r.Report.Known != nil || difference(&c, r.Report) == ""):
+		v.Conclusion = fmt.Sprintf("still fails: %s, %s", c.Expect, where)
+	default:
+		return v.concludeFromVariants(ctx, r)
+	}
+	return nil
+}
+
+// HasViolation reports whether any violation of r has the given ID.
+func HasViolation(r *harness.Report, id string) bool {
+	return slices.ContainsFunc(r.Violations, func(v *sim.Violation) bool { return v.ID == id })
+}
+
+// placeOfOwnRun names r, the run of the saved case c, in a conclusion.
+func placeOfOwnRun(c *harness.Case, r *harness.Report) string {
+	if r.Digest == c.Digest {
+		return "in the saved run"
+	}
+	return "in a run that differs from the saved one"
+}
+
+// difference describes how the failing run r of c differs from the failure that c expects. It returns "" if there is no
+// sign of a difference.
+func difference(c *harness.Case, r *harness.Report) string {
+	if r.ID() != c.Expect {
+		return r.ID() + " instead of " + c.Expect
+	}
+	if r.Digest == c.Digest || !promise.IsWrongAnswer(c.Expect) {
+		return ""
+	}
+
+	saved := wrongAnswerIn(c.Story)
+	now := wrongAnswerIn(harness.BriefOf(r, nil).String())
+	if saved == "" || now == "" || withoutSpaces(saved) == withoutSpaces(now) {
+		return ""
+	}
+	return fmt.Sprintf("%s at %s instead of %s", c.Expect, now, saved)
+}
+
+// withoutSpaces makes an answer independent of its line breaks, which may lie within a long word.
+func withoutSpaces(answer string) string { return strings.ReplaceAll(answer, " ", "") }
+
+// wrongAnswer matches the operation at the start of the detail of a violation: `read x -> "1.1" by c1`.
+var wrongAnswer = regexp.MustCompile(`^\S+ (?:key ".*?": )?(.*? by c\d+)`)
+
+// wrongAnswerIn returns the operation that the first violation of a story names, or "". The story is the only part of
+// a case that has it.
+func wrongAnswerIn(story string) string {
+	_, violation, _ := strings.Cut(brief.Unwrap(story), "\nVIOLATION ")
+	if match := wrongAnswer.FindStringSubmatch(violation); match != nil {
+		return printable.Text(match[1])
+	}
+	return ""
+}
+
+// concludeFromVariants is conclude for a failure whose own run, with the result r, no longer fails in the saved way. It
+// may change r.Run, which must be a copy of the saved case.
+func (v *Review) concludeFromVariants(ctx context.Context, r *CaseResult) error {
+	c := r.Run
+	var guard harness.Guard // a case of schema 1 has none
+	if c.Guard != nil {
+		guard = *c.Guard
+	}
+	if guard.Violation != c.Expect { // the recorded checks are those of another failure
+		guard.Violation = c.Expect
+		guard.Checks = nil
+	}
+	c.Guard = &guard
+
+	s := &failureSorter{review: v, ctx: ctx, saved: c}
+	runs, err := v.addVariants(ctx, r, regression.Options{IsOtherBug: s.isOtherBug})
+	switch {
+	case err != nil:
+		return err
+	case s.suspect != nil:
+		v.Conclusion = s.suspect.conclusion(c, runs)
+		return nil
+	case runs.Failed != nil:
+		v.Variant = r
+		v.Conclusion = fmt.Sprintf("no verdict: in a variant of the case, with seed %d: %s", r.Run.Seed,
+			r.Report.Reasons()) + FurtherClauses(v)
+		return nil
+	}
+
+	v.concludeFromNeeds(r, runs)
+	return nil
+}
+
+// concludeFromNeeds sets the conclusion if no run has shown the saved failure. That proves nothing unless the runs have
+// met the needs of the case r.Run.
+func (v *Review) concludeFromNeeds(r *CaseResult, runs *regression.Result) {
+	c := r.Run
+	v.isUnseen = true
+	blindness := runs.Blindness(c)
+	c.Guard, _ = runs.Attainable(c)
+	doubts := slices.Concat(blindness, runs.Weaknesses(c))
+	changed := c.ChangedArguments()
+	if changed != "" {
+		doubts = slices.Insert(doubts, 0, changed)
+	}
+	// A bug that needs exact timing may show in no run but the saved one.
+	if len(v.Further) > 0 && v.Further[0].isOfOwnRun && harness.VerdictWithoutRules(r.Report) != checker.Valid {
+		doubts = append(doubts, "another failure hides the result of its own run")
+	}
+	if mayShowOnlyFurther(c, v.Further) {
+		doubts = append(doubts, "it was not shrunk to the end, and another failure may have the same cause")
+	}
+
+	switch {
+	case len(v.Further) > 0 && len(doubts) > 0:
+		v.Conclusion = "fails differently: it is open whether the saved bug is fixed, since " + doubts[0] +
+			FurtherClauses(v)
+	case len(v.Further) > 0:
+		v.IsGone = true
+		v.Conclusion = "the saved failure is gone: " + clearedRuns(c, runs) + ", and " +
+			printable.Count(runs.Others, "run") + " in all had other failures, which could hide it" +
+			MovedLinesSuffix(c) + chanceSuffix(c) + FurtherClauses(v)
+	case changed != "":
+		v.Conclusion = "no verdict: " + r.validRuns() + ", but " + changed +
+			"; if the new arguments cannot hide the bug, save the case again"
+	case len(blindness) > 0:
+		v.Conclusion = "no verdict: no run has a new violation, but " + doubts[0]
+	case len(doubts) > 0:
+		v.Conclusion = "missed its fault: " + r.validRuns() + ", but " + doubts[0] + MovedLinesSuffix(c)
+	default:
+		v.IsGone = true
+		v.IsFixed = true
+		evidence := r.validRuns()
+		if r.Runs == 0 { // each run breaks a known rule of Raft
+			evidence = clearedRuns(c, runs) + ", and have only known findings"
+		}
+		v.Conclusion = "no longer fails: " + evidence + MovedLinesSuffix(c) + chanceSuffix(c)
+	}
+}
+
+// mayPassByChance reports whether a search has ended early, and has left many faults in c. Such a case often depends on
+// exact timing, so that after any edit even its variants may pass with the bug present.
+func mayPassByChance(c *harness.Case) bool { return c.Guard.Aborted && savedNeeds(c).HasManyFaults() }
+
+// chanceSuffix returns the clause that limits a pass of such a case, or "".
+func chanceSuffix(c *harness.Case) string {
+	if !mayPassByChance(c) {
+		return ""
+	}
+	return "; this may be chance, since the case was not shrunk to the end, so hunt again"
+}
+
+// mayShowOnlyFurther reports whether the bug of c may now show only in one of the further failures. The bug of a case
+// that passes by chance can still give the original run another violation.
+func mayShowOnlyFurther(c *harness.Case, further []*FurtherFailure) bool {
+	mayBeSame := func(f *FurtherFailure) bool { return f.contrast.Likeness != result.Distinct }
+	return mayPassByChance(c) && slices.ContainsFunc(further, mayBeSame)
+}
+
+// WithAdvice returns the conclusion. If the case can become a regression case, the command save follows.
+func (v *Review) WithAdvice(save string) string {
+	switch {
+	case v.IsFixed:
+		return v.Conclusion + "; to keep it as a regression case, run " + save
+	case v.IsGone && !v.Further[0].isOfOwnRun: // save would record that failure
+		return v.Conclusion + "; to keep the fixed one as a regression case, run " + save
+	}
+	return v.Conclusion
+}
+
+// clearedRuns returns the clause on the evidence that the failure of c is gone.
+func clearedRuns(c *harness.Case, runs *regression.Result) string {
+	name := "the shrunk case"
+	if c.Guard.Original == nil {
+		name = "the case"
+	}
+	return fmt.Sprintf("%s of %s and its variants %s free of it", printable.Count(runs.Cleared, "run"), name,
+		printable.Plural(runs.Cleared, "is", "are"))
+}
+
+// FurtherClauses returns a clause for each further failure.
+func FurtherClauses(v *Review) (text string) {
+	for _, f := range v.Further {
+		text += fmt.Sprintf("; %s: %s, %s%s", LabelOf(f), f.ID, f.where, f.caseSuffix())
+	}
+	return text
+}
+
+// LabelOf says whether f is another bug or an incomplete fix.
+func LabelOf(f *FurtherFailure) string {
+	switch {
+	case f.contrast.Likeness == result.Distinct:
+		return "another bug"
+	case f.contrast.Likeness == result.Alike && f.difference == "":
+		return "an incomplete fix, or another bug that looks alike"
+	}
+	return "another bug or an incomplete fix"
+}
+
+func (f *FurtherFailure) caseSuffix() string {
+	if f.Case == "" {
+		return ""
+	}
+	return ", saved as " + f.Case
+}
+
+// conclusion returns the conclusion about the saved failure c if f may have the same cause.
+func (f *FurtherFailure) conclusion(c *harness.Case, runs *regression.Result) string {
+	text := fmt.Sprintf("still fails: %s, %s", c.Expect, f.where)
+	if f.difference != "" {
+		text = fmt.Sprintf("fails differently: %s, %s", f.difference, f.where)
+	}
+	if runs.Cleared > 0 {
+		text += "; " + clearedRuns(c, runs)
+	}
+	return text + "; this is " + LabelOf(f) + f.caseSuffix()
+}

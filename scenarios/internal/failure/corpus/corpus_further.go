@@ -1,0 +1,198 @@
+package corpus
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"schism/checker"
+	"schism/scenarios/harness"
+	"schism/scenarios/internal/clients/promise"
+	"schism/scenarios/internal/failure/caseedit"
+	"schism/scenarios/internal/hunt/result"
+	"schism/scenarios/internal/hunt/triage"
+	"schism/scenarios/internal/observe/raftrules"
+	"schism/sim"
+)
+
+// This file sends the failing runs of a saved case through the triage, and tells them from the saved one.
+
+// MaxFurther is the number of such failures that one check shrinks.
+const MaxFurther = 4
+
+// ResultFailure gives the embedded field of [FurtherFailure] its released name.
+type ResultFailure = result.Failure
+
+// FurtherFailure is a failing run of a saved case, after its triage.
+type FurtherFailure struct {
+	*ResultFailure
+	contrast result.Contrast
+	// where names the run, and difference describes its violation unless that is the saved one.
+	where, difference string
+	// isOfOwnRun is set if the run is that of the saved case itself.
+	isOfOwnRun bool
+}
+
+// IsAlike reports whether f looks like the saved failure.
+func IsAlike(f *FurtherFailure) bool { return f.contrast.Likeness == result.Alike }
+
+// Keep shrinks and saves the run c of the reviewed case, which has failed with the report r.
+func (v *Review) Keep(ctx context.Context, c *harness.Case, r *harness.Report) *result.Failure {
+	f := &result.Failure{Status: result.Failed, Kind: KindOf(r.Violations[0]), HasSeed: true, Runs: 1}
+	f.Seed = c.Seed
+	f.Account = harness.BriefOf(r, nil) // it stays if the run does not repeat
+	f.Headline = f.Account.Headline
+	check := &result.Check{File: v.saved.File, Scenario: c.Scenario.Name, Failures: []*result.Failure{f}}
+
+	run := caseedit.Inputs(c) // the new case must not inherit the guard of the saved one
+	t := &triage.Triage{Budget: v.Triage, Result: &result.Result{Checks: []*result.Check{check}}, Watcher: v.Watcher,
+		Keeper:    failureKeeper{replay: v.Replay, name: run.RunName()},
+		Scenario:  func(string) *harness.Scenario { return c.Scenario },
+		Regressed: map[*result.Check]*harness.Case{check: run}}
+	v.Triage.Shrinks--
+	t.First(ctx, result.Located{Check: check, Failure: f})
+	return f
+}
+
+// failureSorter decides for each failing run whether it may show the saved bug. Shrinking is expensive, so it first
+// tries to assign the run to a failure that it has shrunk before.
+type failureSorter struct {
+	review *Review
+	ctx    context.Context
+	saved  *harness.Case
+	// suspect is the failure that may have the cause of the saved one, or nil. It ends the runs.
+	suspect *FurtherFailure
+}
+
+// isOtherBug is that of [regression.Options].
+func (s *failureSorter) isOtherBug(c *harness.Case, r *harness.Report, isOriginal bool) bool {
+	// The nearer a run is to the saved one, the more its failure must differ. But if the saved failure is no rule
+	// of Raft, a run that only breaks such a rule has passed the check that matters.
+	isRuleOnly := harness.VerdictWithoutRules(r) == checker.Valid
+	tolerated := result.SameFaults
+	switch {
+	case isOriginal || isRuleOnly && !raftrules.IsRule(s.saved.Expect):
+		tolerated = result.Related
+	case c == s.saved && !isRuleOnly:
+		tolerated = result.Distinct
+	}
+
+	isHidden := s.followsOtherViolation(r, isOriginal)
+	explains := func(f *FurtherFailure) bool { return f.contrast.Likeness <= tolerated && s.belongsTo(f, c, r) }
+	if !isHidden && slices.ContainsFunc(s.review.Further, explains) {
+		return true
+	}
+
+	f := s.keep(c, r, isOriginal)
+	isExcusable := f.contrast.Likeness <= tolerated
+	switch {
+	case isHidden:
+		f.contrast = result.Contrast{Likeness: result.Alike}
+		f.difference = ""
+	case isExcusable && !isOriginal && !s.belongsTo(f, c, r):
+		// Shrinking keeps only the violation, so it can slip from the saved bug to one that is easier to reach.
+		s.add(f)
+		s.review.Triage.Shrinks = 0
+		f = s.keep(c, r, isOriginal)
+	case f.isOfOwnRun && result.IsSameSymptom(s.saved.Expect, r.ID()):
+	case isExcusable && len(s.review.Further) < triage.MaxFindings:
+		s.add(f)
+		return true
+	}
+
+	s.suspect = f
+	s.review.Further = append(s.review.Further, f)
+	return false
+}
+
+// keep sends r, the run of c, through the triage, and compares the result with the saved failure.
+func (s *failureSorter) keep(c *harness.Case, r *harness.Report, isOriginal bool) *FurtherFailure {
+	f := &FurtherFailure{ResultFailure: s.review.Keep(s.ctx, c, r), where: s.placeOf(c, r, isOriginal),
+		isOfOwnRun: c == s.saved}
+	f.contrast = result.ContrastOf(s.saved.Expect, savedNeeds(s.saved), f.ResultFailure)
+	if f.isOfOwnRun || r.ID() != s.saved.Expect {
+		f.difference = difference(s.saved, r)
+	}
+	return f
+}
+
+// add lists f as a further failure, unless it repeats one.
+func (s *failureSorter) add(f *FurtherFailure) {
+	isRepeated := func(other *FurtherFailure) bool { return other.Kind == f.Kind && other.contrast == f.contrast }
+	if !slices.ContainsFunc(s.review.Further, isRepeated) {
+		s.review.Further = append(s.review.Further, f)
+	}
+}
+
+// followsOtherViolation reports whether r has the saved violation after an unlike one. Shrinking keeps only the first
+// violation, so it cannot clear such a run. In the large original run, however, almost any bug leads to a wrong answer.
+func (s *failureSorter) followsOtherViolation(r *harness.Report, isOriginal bool) bool {
+	id := s.saved.Expect
+	if isOriginal && promise.IsWrongAnswer(id) {
+		return false
+	}
+	return indexOfSymptom(r, id) > 0
+}
+
+// indexOfSymptom returns the index of the first violation of r that does the same harm as id, or -1.
+func indexOfSymptom(r *harness.Report, id string) int {
+	return slices.IndexFunc(r.Violations, func(v *sim.Violation) bool { return result.IsSameSymptom(id, v.ID) })
+}
+
+// belongsTo reports whether the failure f explains r, the run of c. If the saved bug could give the same violation,
+// that takes a run without the faults that only one of the two needs.
+func (s *failureSorter) belongsTo(f *FurtherFailure, c *harness.Case, r *harness.Report) bool {
+	switch {
+	case !result.IsSameSymptom(f.ID, r.ID()):
+		return false
+	case !result.IsSameSymptom(s.saved.Expect, r.ID()):
+		return true
+	}
+
+	control := caseedit.Inputs(c)
+	control.Schedule = (f.contrast.Added | f.contrast.Spared).RemoveFrom(c.Schedule)
+	again, err := control.Run(harness.Options{NoDigest: true})
+	if err != nil || again.Verdict == checker.Unknown {
+		return false
+	}
+	fails := indexOfSymptom(again, f.ID) >= 0
+	if f.contrast.Spared != 0 {
+		return fails
+	}
+	return !fails
+}
+
+// placeOf names r, the run of c, in a conclusion.
+func (s *failureSorter) placeOf(c *harness.Case, r *harness.Report, isOriginal bool) string {
+	switch {
+	case c == s.saved:
+		return placeOfOwnRun(c, r)
+	case isOriginal:
+		return fmt.Sprintf("in the original run or a variant of it, with seed %d", c.Seed)
+	}
+	return fmt.Sprintf("in a variant of the case, with seed %d", c.Seed)
+}
+
+// savedNeeds returns the needs of a saved failure, as far as its file shows them. Older files do not record whether
+// shrinking was complete, so only a case that has become small counts as needing all its faults.
+func savedNeeds(c *harness.Case) *result.Shrunk {
+	const smallCase = 20
+	original := c.Guard.Original
+	isSmall := original != nil && c.Things() <= min(smallCase, original.Things()/2)
+
+	needs := &result.Shrunk{IsAborted: !isSmall, NeedsLoss: len(c.Pins) > 0}
+	for _, e := range c.Schedule {
+		if kinds := result.FaultsOf(e.Do.Takes()); kinds != 0 {
+			needs.Needs |= kinds.MostSpecific()
+			needs.Faults++
+			needs.HasRestart = needs.HasRestart || kinds&result.Crash != 0
+		}
+	}
+	if c.Guard.Aborted && needs.Faults > 1 {
+		needs.IsAborted = true
+	}
+	if needs.Needs == 0 && len(c.Interruptions) > 0 {
+		needs.Needs = result.Interruption
+	}
+	return needs
+}

@@ -1,0 +1,24 @@
+package corpus_test
+
+import (
+	"strings"
+	"testing"
+
+	"schism/scenarios"
+	"schism/scenarios/internal/failure/corpus"
+	"schism/scenarios/internal/systemtest/toys"
+)
+
+func TestHushedRunDoesNotOverruleAPlainFailure(t *testing.T) {
+	var outcome string
+	s := toys.Dictated("a", &outcome)
+	hushed := &scenarios.CaseResult{Status: scenarios.CaseStale, Report: toys.SavedAs(t, s, &outcome, "other").Settled}
+	review := (&scenarios.CorpusCase{Case: toys.SavedAs(t, s, &outcome, "bug")}).Review()
+	review.Concludes = true
+	review.Triage.Dir = t.TempDir()
+
+	r, err := corpus.ConcludePlainly(review, t.Context(), hushed)
+	if err != nil || r == hushed || !strings.HasPrefix(review.Conclusion, "still fails: bug") {
+		t.Errorf("the conclusion is %q, with the error %v", review.Conclusion, err)
+	}
+}

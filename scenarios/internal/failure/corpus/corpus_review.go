@@ -1,0 +1,216 @@
+package corpus
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"time"
+
+	"schism/checker"
+	"schism/scenarios/harness"
+	"schism/scenarios/internal/failure/regression"
+	"schism/scenarios/internal/hunt/triage"
+	"schism/scenarios/internal/process/debugger"
+)
+
+// Review is one check of a saved case, with the options and results that only schism's own callers need. The
+// caller sets the options, calls Check or Accept, and then reads the results.
+type Review struct {
+	// Strict is the argument of [CorpusCase.Check].
+	Strict bool
+	// Concludes makes Check decide whether a saved failure is fixed. That may take as many runs as a regression case.
+	Concludes bool
+	// KeepsLogs makes Check collect the logs for WriteLogs.
+	KeepsLogs bool
+	// Progress, if not nil, is called after each variant.
+	Progress func(runs int)
+	// Workers, if not nil, returns the number of variants that may now run at once. The default is 1.
+	Workers func() int
+	// Triage bounds the work on each further failure, and Watcher follows it. Replay returns the command that replays
+	// its case.
+	Triage  triage.Budget
+	Watcher triage.Watcher
+	Replay  func(file string) string
+
+	// Conclusion begins with "still fails", "fails differently", "no longer fails", "the saved failure is gone",
+	// "missed its fault" or "no verdict". It is "" without Concludes, and for a case that expects no violation.
+	Conclusion string
+	// IsGone is set if the failure no longer shows in any run, and no fault has missed. IsFixed is set if nothing else
+	// fails either.
+	IsGone, IsFixed bool
+	// Further lists the failures that the runs for the conclusion have met, each with its own case.
+	Further []*FurtherFailure
+	// Variant is the result of the run without a verdict on which the conclusion rests, or nil.
+	Variant *CaseResult
+	// Other is set if Accept has recorded another failure than the saved one. It describes the difference.
+	Other string
+	// Dropped has a sentence for each need that Accept has removed from the case.
+	Dropped []string
+
+	saved *CorpusCase
+	// isPlain keeps the run of the case from hushing new log statements.
+	isPlain bool
+	// isUnseen is set if no run for the conclusion has shown the saved failure, whether or not they have met its needs.
+	isUnseen bool
+}
+
+// Review returns a check of k that has further options and results. It is exported for schism's own packages only.
+func (k *CorpusCase) Review() *Review {
+	const shrinkTime = 10 * time.Second
+	budget := triage.Budget{Dir: os.TempDir(), Shrinks: MaxFurther, ShrinkTime: shrinkTime, PoolsTime: true,
+		OptionalTime: shrinkTime, Workers: 1}
+	return &Review{saved: k, Triage: budget, Watcher: triage.Unwatched{}, Replay: func(string) string { return "" }}
+}
+
+// ReviewedCase returns the case that v checks.
+func ReviewedCase(v *Review) *CorpusCase { return v.saved }
+
+// IsUnseen reports whether no run for the conclusion of v has shown the saved failure.
+func IsUnseen(v *Review) bool { return v.isUnseen }
+
+// Check is [CorpusCase.Check].
+func (v *Review) Check(ctx context.Context) (*CaseResult, error) {
+	r, _, err := RunCase(ctx, v)
+	if err != nil || !v.Concludes || !ExpectsViolation(v.saved.Case) {
+		return r, err
+	}
+	return ConcludeFrom(ctx, v, r)
+}
+
+// ConcludeFrom is the rest of Check for a saved failure whose own run has the result r.
+func ConcludeFrom(ctx context.Context, v *Review, r *CaseResult) (*CaseResult, error) {
+	if LacksWrites(r.Report) {
+		return v.concludePlainly(ctx, r)
+	}
+	if err := v.conclude(ctx, r); err != nil {
+		return nil, fmt.Errorf("%s: %w", v.saved.File, err)
+	}
+	return r, nil
+}
+
+// ExpectsViolation reports whether c is the case of a failure.
+func ExpectsViolation(c *harness.Case) bool { return c.Expect != harness.Clean && c.Expect != "" }
+
+// RunCase runs the case. It also returns the runs of a regression case, and nil for other cases.
+func RunCase(ctx context.Context, v *Review) (*CaseResult, *regression.Result, error) {
+	c := v.saved.Case
+	shown := c
+	if !v.isPlain {
+		shown = harness.Hushed(c)
+	}
+	report, mismatches, err := v.saved.replay(shown, v.options())
+	if err != nil {
+		return nil, nil, err
+	}
+
+	r := &CaseResult{Run: c, Report: report, Runs: 1, Mismatches: mismatches}
+	var runs *regression.Result
+	if c.Regression() {
+		if runs, err = v.addVariants(ctx, r, regression.Options{}); err != nil {
+			return nil, nil, fmt.Errorf("%s: %w", v.saved.File, err)
+		}
+	}
+	r.Status = r.status(c, v.Strict)
+	return r, runs, nil
+}
+
+// options returns the options of the runs that are shown.
+func (v *Review) options() harness.Options {
+	return harness.Options{Story: true, Attachments: v.KeepsLogs && v.saved.Case.Scenario.System.Build != ""}
+}
+
+// addVariants runs the variants of a case, and adds them to r, the result of its own run.
+func (v *Review) addVariants(ctx context.Context, r *CaseResult, o regression.Options) (*regression.Result, error) {
+	o.Progress = v.Progress
+	o.Workers = v.Workers
+	runs, err := regression.Run(ctx, r.Run, r.Report, o)
+	if err != nil {
+		return nil, err
+	}
+
+	r.Runs = runs.Runs
+	r.replaced = runs.Replaced
+	r.caveats = runs.Caveats(r.Run)
+	switch runs.Failed {
+	case nil:
+		r.Weaknesses = runs.Weaknesses(r.Run)
+	case r.Run:
+	default:
+		r.Run = runs.Failed
+		if r.Report, err = r.Run.Run(v.options()); err == nil && r.Report.Verdict == checker.Valid {
+			err = &harness.Unrepeatable{Run: r.Run.Name(), Text: r.Run.Divergence()}
+		}
+	}
+	return runs, err
+}
+
+// Accept is [CorpusCase.Accept].
+func (v *Review) Accept(ctx context.Context) (*CaseResult, error) {
+	c := v.saved.Case
+	failed := ExpectsViolation(c)
+	if failed {
+		addMissingRecovery(c)
+	}
+	if c.Expect == "" {
+		hideLayout(c)
+	}
+	before := *c
+	if err := c.Settle(); err != nil {
+		return nil, err
+	}
+	if before.Guard != nil && isOtherKnownBug(&before, c.Settled) {
+		c.Expect = harness.Clean
+		c.Guard = before.Guard
+		c.Places = before.Places
+	}
+	if failed && ExpectsViolation(c) {
+		v.Other = difference(&before, c.Settled)
+	}
+
+	r, runs, err := RunCase(ctx, v)
+	if err != nil || !failed || runs == nil || runs.Failed != nil {
+		return r, err
+	}
+	c.Guard, v.Dropped = runs.Attainable(c)
+	v.Dropped = append(v.Dropped, runs.DropLostSettings(c, r.Report)...)
+	r.Weaknesses = runs.Weaknesses(c)
+	r.Status = r.status(c, false)
+	return r, nil
+}
+
+// isOtherKnownBug reports whether r, a run of c, has only known findings, and not the violation that c expects.
+func isOtherKnownBug(c *harness.Case, r *harness.Report) bool {
+	return r.Known != nil && !HasViolation(r, c.Expect)
+}
+
+// Remark returns a doubt about the result of the case, or "". Summaries and conclusions already contain it.
+func (v *Review) Remark() string { return movedLines(v.saved.Case) }
+
+// movedLines returns a remark if the stalls of c may no longer aim at the right statements, or else "". The build of a
+// regression case is that of its fix, so it has changed since the failure.
+func movedLines(c *harness.Case) string {
+	hasChanged := c.Regression() || (c.Build != "" && c.Build != c.Scenario.System.Build)
+	if !hasChanged || len(c.Places.Bare(c.Schedule)) == 0 {
+		return ""
+	}
+	return "the case names its lines only by number, and they may have moved"
+}
+
+// MovedLinesSuffix returns the result of movedLines as the last clause of a sentence.
+func MovedLinesSuffix(c *harness.Case) string {
+	if remark := movedLines(c); remark != "" {
+		return "; " + remark
+	}
+	return ""
+}
+
+// WriteLogs writes the logs of a run of this check into a new temporary directory, and returns its name. The logs
+// beside the case stay as they are, since they belong to the saved run. The name is "" if the run has no logs.
+func (v *Review) WriteLogs(r *harness.Report) (string, error) {
+	return writeAttachments(r, filepath.Join(os.TempDir(), filepath.Base(v.saved.File)))
+}
+
+// NewFinder returns a tracer for the run of the case, with which a debugger can stop at the events with the given
+// numbers. It is exported for schism's own packages only.
+func (*CorpusCase) NewFinder(events ...uint64) *debugger.Finder { return debugger.NewFinder(events) }

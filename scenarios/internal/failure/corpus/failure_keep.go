@@ -1,0 +1,270 @@
+package corpus
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"schism/scenarios/cachedir"
+	"schism/scenarios/harness"
+	"schism/scenarios/internal/cases/casefiles"
+	"schism/scenarios/internal/failure/shrink"
+	"schism/scenarios/internal/hunt/result"
+	"schism/scenarios/internal/hunt/triage"
+	"schism/scenarios/internal/observe/expense"
+	"schism/scenarios/page"
+	"schism/scenarios/recording"
+	"schism/scenarios/wholefile"
+	"schism/sim"
+)
+
+// SaveOptions configures [Failure.Save].
+type SaveOptions struct {
+	// Shrink is the budget for shrinking the run; nil leaves the run as it is.
+	Shrink *shrink.ShrinkOptions
+	// Dir is the directory for the files. Name begins their names, and the violation follows; the default is the
+	// scenario and the seed. File, if not "", is the whole name of the case instead, and replaces such a file.
+	Dir, Name, File string
+	// Replay, if not nil, returns the command that replays the case in a file. The report and the page show it. The
+	// default is a command for go test.
+	Replay func(file string) string
+	// OptionalTime bounds the real time in which optional runs begin after the case was written; 0 is no bound. These
+	// runs look for a similar run that passes, and for the facts by which failures are grouped. Written, if not nil, is
+	// called before them, and may describe the failure. Both are exported for schism's own packages only.
+	OptionalTime time.Duration
+	Written      func()
+}
+
+// Save shrinks the failing run, which was made from the case c, and writes its case, its page and its logs. Tests and
+// all subcommands get their files this way.
+//
+// A step that fails does not prevent the others: a run that cannot be shrunk is saved as it is. All errors become part
+// of the message, beside the failure itself. Save returns one only if no case was written; it is an [*Unrepeatable] if
+// the system is not deterministic.
+func (f *Failure) Save(ctx context.Context, c *harness.Case, o SaveOptions) error {
+	f.replay = o.Replay
+	name := cmp.Or(o.Name, c.RunName()) // shrinking may change the seed
+	c, err := f.smallest(ctx, c, o.Shrink)
+	if err == nil {
+		f.kept = c
+		f.File, err = o.write(c, name)
+	}
+	if err != nil {
+		f.File = ""
+		Note(f, "no case was kept", err)
+		return err
+	}
+	if o.Written != nil {
+		f.mayRun = func() bool { return false }
+		o.Written()
+	}
+	f.mayRun = expense.Allow(ctx, o.OptionalTime)
+	f.keepBeside(ctx)
+	return nil
+}
+
+// failureKeeper implements [triage.Keeper].
+type failureKeeper struct {
+	// replay returns the command that replays a file.
+	replay func(file string) string
+	// name, if not "", replaces the SaveOptions.Name of the triage.
+	name string
+}
+
+// NewKeeper returns a keeper whose reports show the command that replay returns for a file.
+func NewKeeper(replay func(file string) string) triage.Keeper { return failureKeeper{replay: replay} }
+
+func (failureKeeper) Describe(in *result.Failure, r *harness.Report) {
+	(&Failure{Report: r}).Describe(in)
+}
+
+func (k failureKeeper) Save(ctx context.Context, in *result.Failure, c *harness.Case, r *harness.Report,
+	o triage.SaveOptions) (
+	logs string, err error) {
+	f := &Failure{Report: r, isRepeated: true}
+	options := SaveOptions{Shrink: o.Shrink, Dir: o.Dir, Name: cmp.Or(k.name, o.Name), File: o.File,
+		OptionalTime: o.OptionalTime}
+	options.Replay = func(file string) string { return k.replay(filepath.ToSlash(file)) }
+	options.Written = func() {
+		f.Describe(in)
+		o.Written()
+	}
+
+	if err := f.Save(ctx, c, options); err != nil {
+		return "", err
+	}
+	f.Describe(in)
+	return f.logs, nil
+}
+
+// keepBeside writes the logs and the page of the case in File, which is settled. The page takes a run, which for whole
+// programs is too long after an interrupt.
+func (f *Failure) keepBeside(ctx context.Context) {
+	var err error
+	f.logs, err = writeAttachments(f.kept.Settled, f.File)
+	Note(f, "no logs were kept", err)
+	if errors.Is(ctx.Err(), context.Canceled) && f.kept.Scenario.System.Protocol.Goroutines {
+		Note(f, "no picture was kept", errors.New("there was an interrupt"))
+		return
+	}
+	f.Picture, err = keepReport(f.kept, f.File, f.replayCase(), f.mayRun)
+	Note(f, "no picture was kept", err)
+}
+
+// smallest returns the settled case that is saved for c: the shrunk one if there is a budget and shrinking succeeds.
+func (f *Failure) smallest(ctx context.Context, c *harness.Case, budget *shrink.ShrinkOptions) (*harness.Case, error) {
+	settled := c.Settled == f.Report
+	if !settled {
+		c.Expect = f.Report.ID()
+	}
+	if !settled && !f.isRepeated {
+		if _, err := triage.Repeat(c, c.Expect, f.Report.Digest); err != nil {
+			return nil, err
+		}
+	}
+	if budget != nil {
+		var err error
+		if f.Shrunk, err = shrink.Shrink(ctx, c, *budget); err == nil {
+			return f.Shrunk.Case, nil
+		}
+		Note(f, "not shrunk", err)
+	}
+	if settled {
+		return c, nil
+	}
+	return c, triage.Settle(c, f.Report.ID())
+}
+
+// write writes the file of a case, and returns its name.
+func (o *SaveOptions) write(c *harness.Case, name string) (string, error) {
+	if o.File == "" {
+		return KeepFailure(c, o.Dir, name)
+	}
+	file := filepath.Join(o.Dir, o.File)
+	return file, wholefile.Replace(file, c.Text())
+}
+
+// Note adds the consequence of an error to the message. It does nothing if err is nil.
+func Note(f *Failure, consequence string, err error) {
+	if err != nil {
+		f.trouble = append(f.trouble, consequence+": "+strings.TrimSuffix(err.Error(), "\n"))
+	}
+}
+
+// Keep shrinks the failing run, with the given number of runs at most, and saves the result in a new file in the
+// directory dir. If that fails, the error becomes part of the message, beside the failure itself.
+func (f *Failure) Keep(runs int, dir string) {
+	f.KeepCase(harness.DrawCase(f.Report.Scenario, f.Report.Seed, sim.NewSeeded(f.Report.Seed)), runs, dir)
+}
+
+// KeepCase is Keep for a run that was made from the case c.
+func (f *Failure) KeepCase(c *harness.Case, runs int, dir string) {
+	KeepUntil(context.Background(), f, c, runs, dir)
+}
+
+// Absolute returns the absolute path of dir if possible, since printed commands must work in every directory.
+func Absolute(dir string) string {
+	if path, err := filepath.Abs(dir); err == nil {
+		return path
+	}
+	return dir
+}
+
+// KeepUntil is KeepCase whose shrinking ends with ctx. The smallest case until then is saved.
+func KeepUntil(ctx context.Context, f *Failure, c *harness.Case, runs int, dir string) {
+	o := SaveOptions{Dir: Absolute(dir)}
+	if runs > 0 {
+		budget := shrink.Budget(c.Scenario)
+		budget.Events = max(budget.Events, budget.Events/uint64(budget.Runs)*uint64(runs))
+		budget.Runs = runs
+		budget.Progress = shrinkProgress(os.Stderr, c.Name())
+		o.Shrink = &budget
+	}
+	_ = f.Save(ctx, c, o) // the message has the error
+}
+
+// ReuseSaved looks in dir for the shrunk case that an earlier test has saved for the run of c, and reports whether
+// there is one. It must still have its run, and its guard must hold the failing run itself, since the code may have
+// changed.
+func ReuseSaved(f *Failure, c *harness.Case, dir string, find func(name string) (*harness.Scenario, error)) bool {
+	files, _ := casefiles.List(Absolute(dir)) // without the directory, nothing was saved
+	for _, file := range slices.Backward(files) {
+		if !strings.HasPrefix(filepath.Base(file), c.RunName()+"-"+wholefile.Stem(f.Report.ID())) {
+			continue
+		}
+		saved, err := ReadCase(file, find)
+		if err != nil || saved.Guard == nil || saved.Guard.Original == nil {
+			continue
+		}
+		original, err := saved.Guard.Original.Run(harness.Options{Budget: harness.QuickBudget})
+		if err != nil || original.Digest != f.Report.Digest {
+			continue
+		}
+		digest := saved.Digest
+		if saved.Settle() != nil || saved.Digest != digest || saved.Expect != f.Report.ID() {
+			continue
+		}
+		f.kept = saved
+		f.File = file
+		f.isReused = true
+		f.keepBeside(context.Background())
+		return true
+	}
+	return false
+}
+
+// maxPictured is the greatest number of events of a run that is written as a page. Browsers are slow with more.
+const maxPictured = 200_000
+
+// KeepReport implements [schism/scenarios.KeepReport].
+func KeepReport(c *harness.Case, file, command string) (string, error) {
+	return keepReport(c, file, command, nil)
+}
+
+// keepReport is [KeepReport], which looks for a passing run only if mayRun is nil or allows it.
+func keepReport(c *harness.Case, file, command string, mayRun func() bool) (string, error) {
+	if c.Events > maxPictured {
+		return "", nil
+	}
+	film, err := recording.Report(c, harness.Options{Budget: harness.QuickBudget})
+	if err != nil {
+		return "", err
+	}
+	film.Again = command
+	if mayRun == nil || mayRun() {
+		film.Compare(c)
+	}
+	var text bytes.Buffer
+	if err := (&page.Report{Recording: film}).Write(&text); err != nil {
+		return "", err
+	}
+
+	dir, name := filepath.Split(file)
+	if dir, err = reportDir(dir); err != nil {
+		return "", err
+	}
+	file, err = wholefile.Create(dir, strings.TrimSuffix(name, harness.CaseExtension), ".html", text.Bytes())
+	cachedir.MarkUsed(file) // an equal page may be old
+	return file, err
+}
+
+// shrinkProgress returns a ShrinkOptions.Progress for tests. It prints the size of the named case, at most every ten
+// seconds.
+func shrinkProgress(w io.Writer, name string) func(*shrink.Shrunk) {
+	const every = 10 * time.Second
+	next := every
+	return func(s *shrink.Shrunk) {
+		if s.Wall >= next {
+			next = s.Wall + every
+			fmt.Fprintf(w, "schism: shrinking %s: %s so far\n", name, s)
+		}
+	}
+}

@@ -1,0 +1,192 @@
+package drive
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"schism/checker"
+	"schism/scenarios/harness"
+	"schism/scenarios/inflight"
+	"schism/scenarios/internal/failure/corpus"
+	"schism/scenarios/internal/failure/pool"
+	"schism/scenarios/internal/hunt/huntreport"
+	"schism/scenarios/internal/hunt/result"
+)
+
+// replayCases replays the saved cases of the plan. A regression among them is the first failure of the hunt.
+func (d *driver) replayCases(ctx context.Context) {
+	cases := slices.DeleteFunc(slices.Clone(d.Result.Checks), func(c *result.Check) bool {
+		return c.File == "" || !c.IsUnfinished
+	})
+	for len(cases) > 0 && ctx.Err() == nil {
+		d.replayUntilFirst(ctx, cases)
+		for _, c := range cases {
+			if d.awaitsFirst && d.triage.Regressed[c] != nil && ctx.Err() == nil {
+				d.reportFirst(ctx, result.Located{Check: c, Failure: c.Failures[0]})
+			}
+		}
+		cases = slices.DeleteFunc(cases, func(c *result.Check) bool { return !c.IsUnfinished })
+	}
+}
+
+// replayUntilFirst replays cases. While the first failure is awaited, it begins none after one that has regressed. All
+// cases before that one still run, so the first failure does not depend on the workers.
+func (d *driver) replayUntilFirst(ctx context.Context, cases []*result.Check) {
+	set, end := d.Watcher.Counting("corpus", "case")
+	set(len(d.triage.Regressed), len(cases))
+	start := time.Now()
+	crew := pool.New(d.Triage.Workers)
+
+	var mu sync.Mutex
+	left := len(cases)
+	last := len(cases)
+	// The variants of the last cases get the workers that have no case of their own.
+	share := func() int {
+		mu.Lock()
+		defer mu.Unlock()
+		return (crew.Workers() + left - 1) / left
+	}
+	crew.All(ctx, len(cases), func(_, i int) {
+		mu.Lock()
+		isPostponed := i > last
+		mu.Unlock()
+		if isPostponed {
+			return
+		}
+
+		regressed := d.replay(ctx, cases[i], share)
+		mu.Lock()
+		defer mu.Unlock()
+		if regressed != nil && d.awaitsFirst {
+			last = min(last, i)
+		}
+		d.triage.Regressed[cases[i]] = regressed
+		left--
+		set(len(d.triage.Regressed), left)
+	})
+
+	end()
+	d.Result.Wall += time.Since(start)
+	d.Watcher.Changed()
+}
+
+// replay replays a case of the corpus. It returns the run that has an unexpected violation, or nil.
+func (d *driver) replay(ctx context.Context, c *result.Check, workers func() int) (regressed *harness.Case) {
+	start := time.Now()
+	c.IsUnfinished = false
+	c.Runs = 1
+	defer func() { c.Spent = time.Since(start) }()
+	again := d.Command("replay", c.File)
+	if d.Strict {
+		again += " --strict"
+	}
+	kept, err := d.table.ReadCase(c.File)
+	if err != nil {
+		c.Fail(d.failureOfError("unreadable", err, again))
+		return nil
+	}
+	review := (&corpus.CorpusCase{File: c.File, Case: kept}).Review()
+	review.Workers = workers
+	run := inflight.Run{Scenario: c.Scenario, File: c.File}
+	inflight.Do(run, func() { regressed = d.compare(ctx, c, review, again) })
+	if c.Status() > result.Unfinished {
+		run.Violation = c.Failures[0].ID
+		run.Detail = strings.Join(c.Failures[0].Account.Violations, "\nVIOLATION ")
+		inflight.Found(run)
+	} else if !c.IsUnfinished {
+		inflight.Passed(run)
+	}
+	return regressed
+}
+
+// failureOfError returns the failure of a case that cannot be replayed because of an error.
+func (d *driver) failureOfError(id string, err error, command string) result.Failure {
+	headline, rest, _ := strings.Cut(strings.TrimSuffix(err.Error(), "\n")+"\n", "\n")
+	f := huntreport.NewProblem(result.Stale, id, headline, command)
+	f.Text = rest
+	if _, differs := errors.AsType[*harness.Unrepeatable](err); d.Result.RequiresCases && !differs {
+		f.Status = result.Unknown
+	}
+	return f
+}
+
+// compare checks a saved case, and records the result in c. The command again repeats the check. It returns the run
+// that has an unexpected violation, or nil.
+func (d *driver) compare(ctx context.Context, c *result.Check, review *corpus.Review, again string) *harness.Case {
+	k := *corpus.ReviewedCase(review)
+	kept := k.Case
+	review.Strict = d.Strict
+	r, err := review.Check(ctx)
+	if err != nil && ctx.Err() != nil {
+		c.IsUnfinished = true
+		return nil
+	}
+	if err != nil {
+		c.Fail(d.failureOfError("unplayable", err, again))
+		return nil
+	}
+	c.Runs = r.Runs
+	if r.Status == corpus.CasePassed {
+		c.Caveat = strings.Join(corpus.CaveatsOf(r), "; ")
+	}
+	f := huntreport.NewProblem(result.Stale, "stale", "", again)
+	f.Seed = r.Run.Seed
+	f.HasSeed = true
+	var regressed *harness.Case
+	switch id := r.Report.ID(); {
+	case r.Status == corpus.CasePassed || r.Status == corpus.CaseReproduced && !k.Open():
+		return nil
+	case r.Status == corpus.CaseWeakened:
+		f.Status = result.Weakened
+		f.ID = "weakened"
+	case r.Status == corpus.CaseReproduced:
+		f.Status = result.Open
+		f.ID = id
+	case r.Report.Verdict == checker.Invalid && id != kept.Expect && (r.Report.Known == nil || kept.Guard == nil):
+		f.Status = result.Failed
+		f.Kind = corpus.KindOf(r.Report.Violations[0])
+		f.IsOfVariant = r.Run != kept
+		regressed = r.Run
+	case r.Report.Verdict == checker.Unknown:
+		f.Status = result.Unknown
+		f.ID = id
+	}
+	d.describeCase(&f, k, r)
+	c.Fail(f)
+	return regressed
+}
+
+// describeCase sets the texts of the failure of a saved case, whose status is set.
+func (d *driver) describeCase(f *result.Failure, k corpus.CorpusCase, r *corpus.CaseResult) {
+	save := d.Command("save", k.File, "-o", k.File)
+	switch {
+	case len(r.Weaknesses) > 0:
+		f.Headline = strings.Join(r.Weaknesses, "; ")
+		return
+	case k.Open() && r.Report.Verdict == checker.Valid && k.Case.ChangedArguments() == "":
+		f.Title = "its saved run now passes"
+		f.Headline = "to see whether the bug is fixed, run " + d.Command("replay", k.File)
+		return
+	case k.Case.Regression() && f.Status != result.Stale:
+		f.Text = r.Summary(k.Case) + "\n"
+	case f.Status == result.Open:
+		f.Text = "still fails as saved: not fixed\n"
+	case f.Status == result.Failed: // beside a violation, the other differences do not matter
+		f.Text = "the case expects " + cmp.Or(k.Case.Expect, "no result yet") + "\n"
+	default:
+		for _, mismatch := range r.Mismatches {
+			f.Text += "mismatch " + mismatch + "\n"
+		}
+	}
+	if f.Status == result.Stale {
+		f.Title = "its run has changed"
+		f.Headline = "if this change is intended, run " + save
+		return
+	}
+	(&corpus.Failure{Report: r.Report}).Describe(f)
+}

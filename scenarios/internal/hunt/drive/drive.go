@@ -1,0 +1,134 @@
+// Package drive runs the seeds of scenarios, and orders the work of a hunt:
+//
+//	saved cases ─► earlier failures ─► trial runs and seeds ─► triage ─► result
+//
+// The subcommands ci, hunt, merge and maelstrom, and the farm, only state their policy in a plan.
+package drive
+
+import (
+	"context"
+	"time"
+
+	"schism/scenarios/harness"
+	"schism/scenarios/internal/failure/corpus"
+	"schism/scenarios/internal/hunt/huntreport"
+	"schism/scenarios/internal/hunt/result"
+	"schism/scenarios/internal/hunt/triage"
+	"schism/scenarios/internal/observe/expense"
+)
+
+// Plan is the policy of one hunt, and holds its results so far. A field that is not set leaves its work out.
+type Plan struct {
+	// Result receives the results. Each check in it that has a File and is unfinished is a saved case to replay.
+	Result *result.Result
+	// Strict is the argument of [schism/scenarios.CorpusCase.Check] for those cases.
+	Strict bool
+
+	// Earlier, if its Time is set, makes the hunt conclude on the failures that earlier hunts have reported in
+	// Triage.Dir.
+	Earlier earlierPlan
+
+	// Hunt, if not nil, describes the runs with new seeds.
+	Hunt *HuntOptions
+	// OwesSeeds leaves a scenario without a verdict if the time ends before it has had all its seeds.
+	OwesSeeds bool
+	// ChoosesSeeds is set if the seeds come from a commit, and not from the user. Hunt.Seeds are then the part Shard of
+	// these, and a sweep begins with its first round instead.
+	ChoosesSeeds bool
+	Shard        harness.Shard
+	// RequireMarks is that of the [schism/scenarios.ResultOptions].
+	RequireMarks bool
+
+	// Triage bounds the work on the failures.
+	Triage triage.Budget
+	// Command returns the command line for a subcommand, and Replay the one that replays a case which was just saved.
+	Command func(subcommand string, args ...string) string
+	Replay  func(file string) string
+
+	// Watcher follows the work.
+	Watcher huntWatcher
+	// OnFirst, if not nil, gets the report of the first unexpected failure. The hunt pauses at that failure, until it
+	// is shrunk and saved.
+	OnFirst func(report string)
+	// OnReport, if not nil, is called when Result has the runs of Report, and before their triage.
+	OnReport func()
+
+	// Report is the report of the new seeds, once they have run.
+	Report *huntreport.HuntReport
+	// First is the failure of a new seed for OnFirst, or zero. It is no part of Result until Report is set.
+	First result.Located
+	// Searches is the number of the failures that were chosen for shrinking, and TriageTime the time of all triage.
+	Searches   int
+	TriageTime time.Duration
+
+	// table has the scenarios of all saved cases and failures.
+	table corpus.Finder
+}
+
+// huntWatcher follows the work of [schism/scenarios.Table.Drive].
+type huntWatcher interface {
+	triage.Watcher
+	// Hunting begins runs with new seeds. It may set o.Progress.
+	Hunting(title string, o *HuntOptions) (end func())
+	// Pausing suspends those runs. Other phases begin and end meanwhile.
+	Pausing() (resume func())
+}
+
+// NewPlan implements [schism/scenarios.Table.NewPlan].
+func NewPlan(t corpus.Finder) *Plan {
+	noReplay := func(string) string { return "" }
+	return &Plan{Result: new(result.Result), Command: huntreport.NoCommand, Replay: noReplay, Watcher: unwatched{},
+		table: t}
+}
+
+// Run implements [schism/scenarios.Table.Drive].
+func Run(ctx context.Context, t []*harness.Scenario, plan *Plan) *result.Result {
+	if plan.Result.IsCI {
+		defer expense.FitNotices(result.LogWidth)()
+	}
+
+	d := newDriver(plan)
+	d.replayCases(ctx)
+	d.concludeEarlier(ctx, t)
+	if plan.Hunt != nil {
+		d.runSeeds(ctx, t)
+	}
+	d.triage.Run(ctx)
+	d.recordFindings()
+	plan.Searches, plan.TriageTime = d.triage.Work()
+	return plan.Result
+}
+
+// driver is one call of [schism/scenarios.Table.Drive].
+type driver struct {
+	*Plan
+	triage *triage.Triage
+	// awaitsFirst is set while OnFirst has yet to be called.
+	awaitsFirst bool
+	// earlier lists the records of the earlier failures that this hunt has chosen.
+	earlier []*reported
+	// provisional is the record of the first failure until the findings are known, or nil.
+	provisional *reported
+}
+
+func newDriver(plan *Plan) *driver {
+	t := &triage.Triage{Budget: plan.Triage, Result: plan.Result, Keeper: corpus.NewKeeper(plan.Replay),
+		Watcher: plan.Watcher, Scenario: plan.table.Must, Regressed: make(map[*result.Check]*harness.Case)}
+	return &driver{Plan: plan, triage: t, awaitsFirst: plan.OnFirst != nil}
+}
+
+// reportFirst shrinks, saves and prints the first unexpected failure.
+func (d *driver) reportFirst(ctx context.Context, l result.Located) {
+	d.awaitsFirst = false
+	d.triage.First(ctx, l)
+	d.recordFirst(l)
+	d.OnFirst(l.FirstReport())
+	l.IsPrinted = true
+	d.Watcher.Changed()
+}
+
+// unwatched is the [huntWatcher] that does nothing.
+type unwatched struct{ triage.Unwatched }
+
+func (unwatched) Hunting(string, *HuntOptions) func() { return func() {} }
+func (unwatched) Pausing() func()                     { return func() {} }

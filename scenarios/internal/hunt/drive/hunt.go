@@ -1,0 +1,526 @@
+package drive
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"schism/checker"
+	"schism/scenarios/ending"
+	"schism/scenarios/harness"
+	"schism/scenarios/inflight"
+	"schism/scenarios/internal/failure/corpus"
+	"schism/scenarios/internal/faults/classify"
+	"schism/scenarios/internal/hunt"
+	"schism/scenarios/internal/hunt/huntreport"
+	"schism/scenarios/internal/hunt/result"
+	"schism/scenarios/internal/observe/cover"
+	"schism/scenarios/internal/observe/expense"
+	"schism/scenarios/internal/observe/proofs"
+	"schism/scenarios/internal/plans/usual"
+)
+
+// HuntOptions configures [HuntAll].
+type HuntOptions struct {
+	// Seeds are the seeds with which every scenario is run.
+	Seeds harness.Seeds
+	// Time bounds the hunt in real time; 0 is no bound. The report has the results up to then.
+	Time time.Duration
+	// Workers is the number of runs at once; 0 is one for each processor.
+	Workers int
+	// KeepGoing continues the hunt after a failure.
+	KeepGoing bool
+	// ExpectMutants treats the violations that a mutant must cause as expected: they do not stop the hunt. A mutant
+	// is run until one is found. If there is none in [schism/scenarios.MutantRuns] runs, the mutant counts as missed,
+	// which is a failure.
+	ExpectMutants bool
+	// Coverage counts which faults hit which states of the systems.
+	Coverage bool
+	// CodeCoverage counts the statements that the servers of whole programs run, in HuntReport.Code. The programs are
+	// built again with counters before Time begins; HuntAll panics if that fails.
+	CodeCoverage bool
+	// Progress, if not nil, is called after every run. done is the number of runs that are finished or not needed any
+	// more, all the number of all runs, and soFar the results so far. Calls do not overlap.
+	Progress func(done, all int, soFar *huntreport.HuntReport)
+	// ShareTime gives each scenario a share of the workers' time, by Scenario.Weight, instead of the same number of
+	// seeds. It is for hunts that Time ends. Each scenario runs its seeds in order, but how far it gets depends on the
+	// machine. So does the failure that ends the hunt, if several scenarios fail.
+	ShareTime bool
+	// Shard limits the hunt to one part of the work; the zero value is all of it. The shards divide the seeds of each
+	// scenario. An expected mutant, whose runs end at its first finding, belongs to one shard with all its seeds
+	// instead, and the reports of the other shards leave it out. So the shards add up to the unsharded hunt.
+	Shard harness.Shard
+	// NoRepeat treats the first run of each scenario like any other, of which one in 50 is repeated. It is for small
+	// parts of a larger hunt.
+	NoRepeat bool
+	// Warnings, if not nil, gets the warnings of the trial runs; see [schism/scenarios.Table.Try]. After the first run
+	// of a system, it also gets a warning if that system lacks the failover that it promises.
+	Warnings io.Writer
+
+	// ofCommit is not zero if Seeds are that part of the seeds of a commit; see [HuntOptions.reseed].
+	ofCommit harness.Shard
+	// onFailure, if not nil, gets the first counted run with a new violation. The hunt pauses during the call.
+	onFailure func(*harness.Scenario, huntreport.Sample)
+	// steering is nil unless the hunt looks behind its frequent bugs.
+	steering *steering
+}
+
+// HuntAll implements [schism/scenarios.HuntAll].
+func HuntAll(ctx context.Context, all []*harness.Scenario, o HuntOptions) *huntreport.HuntReport {
+	if o.CodeCoverage {
+		if err := harness.PrepareCodeCoverage(all...); err != nil && err != harness.ErrNoPrograms {
+			panic("HuntAll with CodeCoverage: " + err.Error())
+		}
+	}
+	t := &huntTotals{all: all, o: &o, sums: huntreport.EmptySummaries(all), spent: make([]time.Duration, len(all)),
+		covered: harness.NewCoverage(all), sampled: make(map[huntreport.Finding][]result.Faults)}
+	h := hunt.Hunt[*scenarioRun]{Entries: o.entries(ctx, all), Seeds: SeriesOf(o.Seeds), Shard: hunt.Shard(o.Shard),
+		Workers: o.Workers, Time: o.Time, SharesTime: o.ShareTime, Finish: finishRun, Decide: t.decide, Count: t.count}
+	if o.Progress != nil {
+		h.Progress = func(done, all int) { o.Progress(done, all, &t.soFar) }
+	}
+	if o.onFailure != nil {
+		h.Pause = t.pause
+	}
+	h.HasOvertime = o.isOfCI()
+	outcome := h.Run(ctx)
+	isCancelled := errors.Is(ctx.Err(), context.Canceled)
+	if isCancelled && t.hasAborted { // the interrupt has left out part of a run, even if that was the last one
+		outcome.Interrupted = true
+	}
+	r := t.report(outcome)
+	if r.Interrupted && isCancelled {
+		r.End = ending.Interrupt
+	}
+	return r
+}
+
+// isOfCI reports whether the subcommand ci has chosen the seeds.
+func (o *HuntOptions) isOfCI() bool { return o.ofCommit != harness.Shard{} }
+
+// SeriesOf returns a range of seeds in the form of package hunt.
+func SeriesOf(s harness.Seeds) hunt.Seeds {
+	return hunt.Seeds{First: s.First, Step: max(s.Step, 1), Count: s.Count()}
+}
+
+// entries returns the scenarios as the entries of a hunt.
+func (o *HuntOptions) entries(ctx context.Context, all []*harness.Scenario) []hunt.Entry[*scenarioRun] {
+	entries := make([]hunt.Entry[*scenarioRun], len(all))
+	repeatsFirst := o.repeatsFirst(all)
+	groups := trialGroups(all)
+	for i, s := range all {
+		subject := scenarioSubject{s: s, o: o, ctx: ctx}
+		if o.isOfCI() && s.System.Protocol.Goroutines { // hunt lists each failing seed, so it must prove each
+			subject.precedents = newPrecedents()
+		}
+		entries[i] = hunt.Entry[*scenarioRun]{Subject: subject, Weight: s.Weight,
+			WeightAfter: usual.SweepWeight(s), IsIndivisible: o.ExpectMutants && s.Mutant(),
+			RepeatsFirst: repeatsFirst[i],
+			Reseed:       o.reseed(s), StartsSlowly: harness.ToolsOf(s).Lines != nil, Group: groups[i]}
+		// ci has left out the duplicates already, except those that the user has named.
+		if o.ShareTime && !o.isOfCI() && usual.Duplicated(s, all) != nil {
+			entries[i].MaxRuns = 1 // its time is better spent on other plans
+		}
+	}
+	return entries
+}
+
+// trialGroups returns the hunt.Entry.Group of each scenario, which numbers the clusters of whole programs from 0. The
+// scenarios of a cluster share one trial. It must use the first of them, whichever has the first run, so that its
+// message does not depend on the weights.
+func trialGroups(all []*harness.Scenario) []int {
+	groups := make([]int, len(all))
+	var clusters []*harness.Provocation
+	for i, s := range all {
+		p := &s.System.Protocol
+		if !p.Goroutines || len(p.Provocations) == 0 {
+			continue
+		}
+		// The functions System.Trial cannot be compared, but the copies of a cluster's system also share this slice.
+		cluster := &p.Provocations[0]
+		if !slices.Contains(clusters, cluster) {
+			clusters = append(clusters, cluster)
+		}
+		groups[i] = slices.Index(clusters, cluster)
+	}
+	return groups
+}
+
+// reseed returns the hunt.Entry.Reseed of a scenario. It is nil unless s is a sweep and a commit has chosen the seeds.
+// The shards take the commit's seeds in turn, so they also divide the first round of the sweep.
+func (o *HuntOptions) reseed(s *harness.Scenario) func(seed uint64) uint64 {
+	lines := harness.ToolsOf(s).Lines
+	if lines == nil || !o.isOfCI() || s.Mutant() {
+		return nil
+	}
+	first := o.Seeds.First - uint64(o.ofCommit.Index-1)
+	return func(seed uint64) (own uint64) {
+		// The first call makes the runs that list the lines.
+		inflight.Do(inflight.Run{Scenario: s.Name, Seed: seed}, func() { own = lines().Seed(first, seed-first) })
+		return own
+	}
+}
+
+// RepeatedPrograms is the number of the scenarios of whole programs that repeat their first run.
+const RepeatedPrograms = 2
+
+// repeatsFirst reports for each scenario whether the hunt repeats its first run. A whole program has about one run in a
+// second, so a hunt of a minute would spend a third of its time on these repetitions. Its scenarios share the program,
+// which is the likely source of a difference, so a hunt repeats only two of them. It takes the last ones, which have
+// the most faults in [schism/scenarios.Usual]. But it spares the heavy ones if it can, since a repetition uses up their
+// share of time.
+func (o *HuntOptions) repeatsFirst(all []*harness.Scenario) []bool {
+	first := make([]bool, len(all))
+	if o.NoRepeat {
+		return first
+	}
+
+	heaviest := 0
+	for _, s := range all {
+		heaviest = max(heaviest, s.Weight)
+	}
+	var light, heavy []int
+	for i, s := range slices.Backward(all) {
+		switch {
+		case !s.System.Protocol.Goroutines:
+			first[i] = true
+		case 2*s.Weight > heaviest:
+			heavy = append(heavy, i)
+		default:
+			light = append(light, i)
+		}
+	}
+	for place, i := range slices.Concat(light, heavy) {
+		first[i] = place < RepeatedPrograms
+	}
+	return first
+}
+
+// scenarioSubject is a scenario in a call of [HuntAll].
+type scenarioSubject struct {
+	s *harness.Scenario
+	o *HuntOptions
+	// ctx is that of the call. The context of a run ends with o.Time, and then would not show a later interrupt.
+	ctx        context.Context
+	precedents *precedents
+}
+
+// Name implements [hunt.Subject].
+func (s scenarioSubject) Name() string { return s.s.Name }
+
+// Preflight implements [hunt.Subject].
+func (s scenarioSubject) Preflight(context.Context) error {
+	if s.o.Warnings == nil {
+		return Try(io.Discard, s.s)
+	}
+	return Try(s.o.Warnings, s.s)
+}
+
+// NewRunner implements [hunt.Subject].
+func (s scenarioSubject) NewRunner() hunt.Runner[*scenarioRun] {
+	runners := map[classify.Kinds]*harness.Runner{0: harness.NewRunner(s.s)}
+	var omitted classify.Kinds
+	var last *scenarioRun
+	return func(_ context.Context, job hunt.Job) (*scenarioRun, uint64) {
+		isRepetition := last != nil && last.sum.FirstSeed == job.Seed
+		if !isRepetition {
+			omitted = s.o.steering.begin(s.s.Name, job.Seed)
+		}
+		if runners[omitted] == nil {
+			runners[omitted] = harness.NewRunner(harness.Without(s.s, omitted))
+		}
+
+		var r *harness.Report
+		o := harness.Options{Coverage: s.o.Coverage, CodeCoverage: s.o.CodeCoverage, Audit: true,
+			NoDigest: !job.IsRepeated}
+		if s.s.System.Protocol.Goroutines { // a run of machines is short
+			o.Watch = expense.AbortOnInterrupt(s.ctx)
+		}
+		flight := inflight.Run{Scenario: s.s.Name, Seed: job.Seed, Without: omitted.Words()}
+		run := s.precedents.run(job.Number, func(wait *proofs.Wait) *scenarioRun {
+			o.Wait = wait
+			inflight.Do(flight, func() { r = runners[omitted].Run(job.Seed, o) })
+			return newScenarioRun(r, FindingOf(r, s.o.ExpectMutants))
+		})
+		if !isRepetition || !isAborted(r) || last.violations == nil { // a violation stands without its repetition
+			last = run
+			if last.finding == nil && s.o.steering != nil {
+				last.faults = corpus.FaultsOf(r)
+			}
+		}
+		return last, DigestOf(r)
+	}
+}
+
+// DigestOf returns the digest with which a hunt compares the repetition of a run.
+func DigestOf(r *harness.Report) uint64 {
+	if isAborted(r) {
+		return hunt.Aborted
+	}
+	return uint64(r.Digest)
+}
+
+// isAborted reports whether a run was interrupted, or was too expensive to complete.
+func isAborted(r *harness.Report) bool {
+	return slices.ContainsFunc(r.Judgements, func(j harness.Judgement) bool { return j.Name == expense.AbortID })
+}
+
+// FindingOf returns the finding for a run with a violation or without a verdict, nil for a valid run.
+func FindingOf(r *harness.Report, expectMutants bool) *huntreport.Finding {
+	f := &huntreport.Finding{Scenario: r.Scenario.Name, Seed: r.Seed}
+	switch r.Verdict {
+	case checker.Valid:
+		return nil
+	case checker.Unknown:
+		f.ID = harness.UnknownID
+		f.Reason = r.Reasons()
+	default:
+		f.ID = r.Violations[0].ID
+		f.Expected = expectMutants && r.Scenario.Found(r)
+		if r.Known != nil && !f.Expected {
+			return huntreport.KnownFinding(r)
+		}
+		if !f.Expected {
+			f.Subkind = r.Violations[0].Subkind
+			f.Place = r.Violations[0].Place
+		}
+	}
+	return f
+}
+
+// warned holds the warnings that this process has printed.
+var warned sync.Map
+
+// Try implements [schism/scenarios.Table.Try].
+func Try(w io.Writer, all ...*harness.Scenario) error {
+	for _, s := range all {
+		if s.System.Trial == nil || s.Mutant() {
+			continue
+		}
+		warnings, err := s.System.Trial(s)
+		if err != nil {
+			return err
+		}
+		for _, text := range warnings {
+			warnOnce(w, text)
+		}
+	}
+	return nil
+}
+
+// warnOnce writes a warning to w, unless it is "" or this process has already printed it.
+func warnOnce(w io.Writer, text string) {
+	if w == nil || w == io.Discard || text == "" { // a later hunt may still print it
+		return
+	}
+	if _, seen := warned.LoadOrStore(text, true); !seen {
+		fmt.Fprintf(w, "\nWARNING: %s\n\n", strings.ReplaceAll(text, "\n", "\n  "))
+	}
+}
+
+// scenarioRun is the result of a run in a call of [HuntAll].
+type scenarioRun struct {
+	// report is kept only until the hunt has decided on the run. Its hits are packed then.
+	report  *harness.Report
+	hits    []harness.PackedHit
+	finding *huntreport.Finding
+	sum     *huntreport.HuntSummary
+	code    *cover.Profile
+	// faults is set only for a run with a finding, and for the steering.
+	faults result.Faults
+	// violations holds the lines of the report on the violations, if the finding is a new one of them.
+	violations []string
+	// further holds the kinds of those violations, except that of the finding.
+	further []result.Kind
+	// isPresumed is set if the finding is that of an earlier run; see [precedents].
+	isPresumed bool
+}
+
+// newScenarioRun returns the result of the run r, whose finding is f or nil.
+func newScenarioRun(r *harness.Report, f *huntreport.Finding) *scenarioRun {
+	run := &scenarioRun{report: r, finding: f, code: harness.ProfileOf(r)}
+	if f != nil {
+		f.Without = harness.ChangesOf(r.Scenario).Without.Words()
+		run.faults = corpus.FaultsOf(r)
+		if f.ID == r.ID() && !f.Known && !f.Expected {
+			run.violations = harness.BriefOf(r, nil).Violations
+			run.further = corpus.FurtherViolations(r, nil)
+		}
+	}
+	run.sum = huntreport.SummaryOf(r, r.Seed, f) // it copies the finding, which must be complete
+	return run
+}
+
+// finishRun implements hunt.Hunt.Finish. It records the run at once, since the process may be killed during a pause.
+func finishRun(result *hunt.Result[*scenarioRun]) {
+	if result.Differs {
+		r := result.Value.report
+		differs := &huntreport.Finding{Scenario: r.Scenario.Name, Seed: r.Seed, ID: harness.NotDeterministic}
+		result.Value = newScenarioRun(r, differs)
+	}
+	result.Value.record()
+}
+
+// record passes the run to the supervisor of this process, if there is one.
+func (run *scenarioRun) record() {
+	switch f := run.finding; {
+	case f == nil || f.Expected:
+		inflight.Passed(inflight.Run{Scenario: run.sum.Scenario})
+	case f.Known:
+		inflight.Passed(inflight.Run{Scenario: f.Scenario, Seed: f.Seed, Violation: f.ID})
+	default:
+		inflight.Found(inflight.Run{Scenario: f.Scenario, Seed: f.Seed, Violation: f.ID, Subkind: f.Subkind,
+			Without: f.Without, Place: f.Place, Detail: f.Reason + strings.Join(run.violations, "\nVIOLATION ")})
+	}
+}
+
+// huntTotals adds up the runs of a call of [HuntAll]. It keeps 8 bytes of each valid run, in eventsPerRun.
+type huntTotals struct {
+	all []*harness.Scenario
+	o   *HuntOptions
+	// soFar holds the results of all runs that were made, for HuntOptions.Progress.
+	soFar huntreport.HuntReport
+	// hasAborted is set once a run was aborted.
+	hasAborted bool
+	// offered is the number of the samples that pause has seen, and hasPaused is set once it has taken one.
+	offered   int
+	hasPaused bool
+
+	// sums and spent have an element for each scenario.
+	sums  []huntreport.HuntSummary
+	spent []time.Duration
+
+	// sampled holds the faults of the samples, for each finding without its seed.
+	samples []huntreport.Sample
+	sampled map[huntreport.Finding][]result.Faults
+
+	findings     []huntreport.Finding
+	eventsPerRun []float64
+	kinds        harness.FaultKinds
+	covered      harness.Coverage
+	code         huntreport.CodeCoverage
+}
+
+// decide reduces a run to the parts that are counted, and returns its effect on the hunt.
+func (t *huntTotals) decide(result *hunt.Result[*scenarioRun]) hunt.Decision {
+	r := result.Value.report
+	warnOnce(t.o.Warnings, usual.FailoverWarning(r.Scenario))
+	t.hasAborted = t.hasAborted || isAborted(r)
+	run := result.Value
+	run.hits = t.kinds.Pack(r.Hits)
+	run.report = nil
+	if t.o.Progress != nil {
+		huntreport.CountSummary(&t.soFar, run.sum)
+	}
+	f := run.finding
+	switch {
+	case f == nil || f.Known:
+		return hunt.Continue
+	case f.Expected:
+		return hunt.EndEntry
+	case t.o.steering.givesUp():
+		return hunt.EndHunt
+	}
+	// If the very first run of a hunt is aborted, all others would likely be aborted too, each after a long time.
+	isHopeless := isAborted(r) && len(t.all) == 1 && r.Seed == t.o.Seeds.First
+	if f.Unknown() && !isHopeless || t.o.KeepGoing {
+		return hunt.Continue
+	}
+	return hunt.EndHunt
+}
+
+func (t *huntTotals) count(result *hunt.Result[*scenarioRun]) {
+	run := result.Value
+	t.sums[result.Entry].Add(run.sum)
+	t.spent[result.Entry] += result.Spent
+	t.eventsPerRun = append(t.eventsPerRun, float64(run.sum.Events))
+	t.covered.Count(&t.kinds, t.all[result.Entry], run.hits)
+	huntreport.AddProfile(&t.code, run.code)
+	t.o.steering.count(run)
+	if run.finding != nil && !run.isPresumed {
+		t.findings = append(t.findings, *run.finding)
+		t.addSample(huntreport.Sample{*run.finding, run.faults, run.violations})
+	}
+}
+
+// pause implements hunt.Hunt.Pause. It looks only at counted runs, so that the first failure does not depend on the
+// workers. A run that is not deterministic can be neither shrunk nor saved, so it is not worth a pause.
+func (t *huntTotals) pause() (work func()) {
+	for ; t.offered < len(t.samples) && !t.hasPaused; t.offered++ {
+		if s := t.samples[t.offered]; !s.Unknown() && s.ID != harness.NotDeterministic {
+			t.hasPaused = true
+			return func() { t.o.onFailure(t.all[huntreport.Places(t.all)[s.Scenario]], s) }
+		}
+	}
+	return nil
+}
+
+// firstSamples is the number of the first failing runs of each scenario and violation that are samples in any case.
+const firstSamples = 32
+
+// addSample adds a failing run to the samples, if it is among the first of its kind or has a new set of faults.
+func (t *huntTotals) addSample(s huntreport.Sample) {
+	if s.Known || s.Expected {
+		return
+	}
+	group := s.Finding
+	group.Seed = 0
+	if faults := t.sampled[group]; len(faults) < firstSamples || !slices.Contains(faults, s.Faults) {
+		t.sampled[group] = append(faults, s.Faults)
+		t.samples = append(t.samples, s)
+	}
+}
+
+// report returns the report of the hunt. That of a shard leaves out the scenarios without a seed in it.
+func (t *huntTotals) report(outcome hunt.Outcome) *huntreport.HuntReport {
+	var own []*harness.Scenario
+	var sums []huntreport.HuntSummary
+	var indexes []int
+	for i, s := range t.all {
+		if t.o.Shard.Of <= 1 || outcome.Seeds[i].Count > 0 {
+			own = append(own, s)
+			sums = append(sums, t.sums[i])
+			indexes = append(indexes, i)
+		}
+	}
+	r := huntreport.ReportOf(own, sums,
+		huntreport.MergeOptions{ExpectMutants: t.o.ExpectMutants, Interrupted: outcome.Interrupted,
+			Stopped: outcome.Stopped || outcome.Err != nil, Findings: t.findings})
+	r.Wall = outcome.Wall
+	r.EventsPerRun = t.eventsPerRun
+	r.Samples = t.samples
+	r.TrialError = outcome.Err
+	if outcome.Err != nil {
+		r.End = ending.Failure
+	}
+	for place, i := range indexes {
+		tally := &r.Tallies[place]
+		if outcome.Err != nil && i == outcome.Failed {
+			tally.NoVerdict = outcome.Err.Error()
+		}
+		tally.Spent = t.spent[i]
+		if tally.Runs > 0 && t.o.reseed(t.all[i]) == nil { // otherwise it keeps the smallest range with all its seeds
+			tally.Seeds = t.rangeOf(outcome.Seeds[i]).Begin(tally.Runs)
+		}
+	}
+	if t.o.Coverage {
+		r.Coverage = t.covered.Table(own)
+	}
+	if t.o.CodeCoverage {
+		r.Code = &t.code
+	}
+	return r
+}
+
+// rangeOf returns the seeds of a scenario as a range. Those that no shard has divided are as the caller wrote them.
+func (t *huntTotals) rangeOf(s hunt.Seeds) harness.Seeds {
+	if s.Step == SeriesOf(t.o.Seeds).Step {
+		return t.o.Seeds
+	}
+	return harness.Seeds{First: s.First, Last: s.At(s.Count - 1), Step: s.Step}
+}

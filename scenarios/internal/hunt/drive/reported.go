@@ -1,0 +1,146 @@
+package drive
+
+import (
+	"encoding/json"
+	"errors"
+	"hash/crc32"
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+
+	"schism/nemesis"
+	"schism/scenarios/harness"
+	"schism/scenarios/internal/cases/casefiles"
+	"schism/scenarios/internal/hunt/result"
+	"schism/scenarios/wholefile"
+)
+
+// This file records which cases in a folder of artifacts stand for the findings of ci. The folder also has further runs
+// of each finding, and perhaps the user's own files.
+
+// reportedDir is the folder of the records, within that of the artifacts. Each record is a file of its own, since
+// several shards may write there at once.
+const reportedDir = ".reported"
+
+// reported is the record of a finding. It is stored as JSON, so its fields keep their names.
+type reported struct {
+	Scenario string
+	Shard    harness.Shard
+	Kind     result.Kind
+	Shrunk   *result.Shrunk
+	// Assumes holds the faults that the test did not claim when the failure was found.
+	Assumes nemesis.Takes
+	// IsGone is set if the last conclusion was that the failure is gone, or needs a fault that is no longer claimed.
+	IsGone bool
+
+	// file is the case, with slashes.
+	file string
+	// isOpen is set if this hunt has seen the failure again.
+	isOpen bool
+}
+
+func (r *reported) path() string {
+	return filepath.Join(path.Dir(r.file), reportedDir, path.Base(r.file)+".json")
+}
+
+// parse reads a stored record. It rejects an impossible shard, since no call would conclude on such a record.
+func (r *reported) parse(data []byte) error {
+	if err := json.Unmarshal(data, r); err != nil {
+		return err
+	}
+	_, err := harness.ParseShard(r.Shard.String())
+	return err
+}
+
+// isOf reports whether a shard concludes on r. With any number of shards, exactly one does.
+func (r *reported) isOf(shard harness.Shard) bool {
+	if r.Shard.Of == shard.Of {
+		return r.Shard == shard
+	}
+	return shard.Has(int(crc32.ChecksumIEEE([]byte(path.Base(r.file))) >> 1))
+}
+
+// looksLike reports whether r and f would be one finding.
+func (r *reported) looksLike(f *result.Failure) bool {
+	recorded := result.Failure{Status: result.Failed, Kind: r.Kind, HasSeed: true}
+	recorded.Shrunk = r.Shrunk
+	return result.AreOneFinding(&recorded, f)
+}
+
+// forget removes the record, and leaves its case. A record that stays only costs another replay.
+func (r *reported) forget() { _ = os.Remove(r.path()) }
+
+// assumptionsOf returns the faults that the test of s does not claim to survive.
+func assumptionsOf(s *harness.Scenario) nemesis.Takes {
+	return s.System.Assumes | harness.WorkloadOf(&s.System).Assumes()
+}
+
+// readRecords returns the records of the cases in the folder of artifacts, and names those that it cannot read.
+func (d *driver) readRecords() (all []*reported) {
+	files, _ := casefiles.List(d.Triage.Dir) // without the folder, nothing was reported
+	for _, file := range files {
+		r := &reported{file: filepath.ToSlash(file)}
+		data, err := os.ReadFile(r.path())
+		if err == nil {
+			err = r.parse(data)
+		}
+		if err == nil {
+			all = append(all, r)
+		} else if !errors.Is(err, fs.ErrNotExist) {
+			d.remark(r, "unreadable: its record "+r.path()+": "+err.Error())
+		}
+	}
+	return all
+}
+
+// store writes a record. An error does not change the verdict.
+func (d *driver) store(r *reported) {
+	data, _ := json.Marshal(r) // texts and integers always have an encoding
+	err := os.MkdirAll(filepath.Dir(r.path()), 0o777)
+	if err == nil {
+		err = wholefile.Replace(r.path(), data)
+	}
+	if err != nil {
+		d.Result.Remarks = append(d.Result.Remarks, "the next call may not check "+r.file+": "+err.Error())
+	}
+}
+
+// record stores and returns the record of a failure. It returns nil if the failure has no case, or if an earlier
+// failure that is still open stands for it. Otherwise each call would add a record for the same bug.
+func (d *driver) record(scenario string, f *result.Failure) *reported {
+	standsFor := func(r *reported) bool { return r.isOpen && (r.file == f.Case || r.looksLike(f)) }
+	s, err := d.table.Find(scenario)
+	if !d.Earlier.Records || err != nil || f.Case == "" || slices.ContainsFunc(d.earlier, standsFor) {
+		return nil
+	}
+
+	r := &reported{Scenario: scenario, Shard: d.Shard, Kind: f.Kind, Shrunk: f.Shrunk, Assumes: assumptionsOf(s),
+		file: f.Case, isOpen: true}
+	d.store(r)
+	return r
+}
+
+// recordFirst records the first failure at once, since the user may end the process after its report.
+func (d *driver) recordFirst(l result.Located) {
+	if l.Check.File == "" {
+		d.provisional = d.record(l.Check.Scenario, l.Failure)
+	}
+}
+
+// recordFindings records the findings of the new seeds. The corpus itself brings up its regressions again.
+func (d *driver) recordFindings() {
+	if !d.Earlier.Records {
+		return
+	}
+	if d.provisional != nil { // its finding may have a better example now
+		d.provisional.forget()
+	}
+	findings, _ := d.Result.Findings()
+	for _, f := range findings {
+		if f.Check.File == "" && f.Status == result.Failed {
+			d.record(f.Check.Scenario, f.Failure)
+		}
+	}
+}

@@ -1,0 +1,127 @@
+package drive
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"schism/scenarios/harness"
+	"schism/scenarios/internal/hunt/huntreport"
+	"schism/scenarios/internal/hunt/result"
+	"schism/sim/printable"
+)
+
+// runSeeds runs the scenarios with new seeds, and adds these runs to the result.
+func (d *driver) runSeeds(ctx context.Context, chosen []*harness.Scenario) {
+	o := *d.Hunt
+	if d.ChoosesSeeds {
+		o.ofCommit = d.Shard
+	}
+	if d.Result.IsCI && o.ShareTime && !d.OwesSeeds {
+		o.steering = newSteering(chosen)
+		d.Command = o.steering.commands(d.Command)
+	}
+	if d.awaitsFirst {
+		o.onFailure = func(s *harness.Scenario, found huntreport.Sample) {
+			defer d.Watcher.Pausing()()
+			f := huntreport.FailureWithRun(found, s, d.Command)
+			d.First = result.Located{Check: &result.Check{Scenario: s.Name}, Failure: &f}
+			d.reportFirst(ctx, d.First)
+			o.steering.addShrunk(&found.Finding, f.Shrunk)
+		}
+	}
+
+	title := "hunt"
+	if d.Result.IsCI {
+		title = "fresh seeds"
+	}
+	d.addReport(ctx, d.hunt(ctx, title, chosen, o))
+	o.steering.describe(d.Result)
+	if d.OnReport != nil {
+		d.OnReport()
+	}
+	d.Watcher.Changed()
+}
+
+// hunt calls [HuntAll] as a phase with the given title.
+func (d *driver) hunt(ctx context.Context, title string, chosen []*harness.Scenario,
+	o HuntOptions) *huntreport.HuntReport {
+	end := d.Watcher.Hunting(title, &o)
+	report := HuntAll(ctx, chosen, o)
+	end()
+	d.Result.Wall += report.Wall
+	return report
+}
+
+// addReport adds the runs with new seeds to the result. ci owes each scenario a verdict, so it first hunts further for
+// the planted bugs that these runs have not found.
+func (d *driver) addReport(ctx context.Context, report *huntreport.HuntReport) {
+	isCI := d.Result.IsCI
+	if isCI && report.TrialError == nil && len(report.Pending) > 0 {
+		report = report.With(d.huntMutants(ctx, report))
+	}
+	fresh := report.Result(huntreport.ResultOptions{Command: d.Command, RequireMarks: d.RequireMarks, ListMarks: isCI,
+		ForShrinking: isCI})
+	d.Report = report
+	d.Result.End = fresh.End
+	d.Result.OwesRuns = fresh.OwesRuns
+
+	switch err := report.TrialError; {
+	case isCI && err != nil:
+		c := fresh.Checks[slices.IndexFunc(report.Tallies,
+			func(t huntreport.Tally) bool { return t.NoVerdict == err.Error() })]
+		c.Seeds = "trial run"
+		c.Runs++
+		if report.Runs == 0 { // the other scenarios and their gaps would only distract from the cause
+			fresh = &result.Result{Checks: []*result.Check{c}}
+		}
+	case isCI:
+		for i, c := range fresh.Checks {
+			if c.Runs > 0 && c.Runs < report.Tallies[i].Seeds.Count() { // the seeds of a sweep have a gap
+				c.Seeds = fmt.Sprintf("%d of %s", c.Runs, c.Seeds)
+			}
+			d.checkOwedRuns(ctx, c, report.Tallies[i].Scenario, slices.Contains(report.Pending, c.Scenario))
+		}
+	}
+
+	if d.First.Failure != nil {
+		d.First.Adopt(fresh.Checks)
+	}
+	d.Result.Include(fresh)
+}
+
+// huntMutants hunts each pending mutant of the report in the seeds that follow, and returns the reports of these hunts.
+func (d *driver) huntMutants(ctx context.Context, report *huntreport.HuntReport) (further []*huntreport.HuntReport) {
+	for _, t := range report.Tallies {
+		name := t.Scenario.Name
+		if slices.Contains(report.Pending, name) && t.Runs < huntreport.MutantRuns {
+			o := HuntOptions{Seeds: d.Hunt.Seeds.After(t.Runs, huntreport.MutantRuns-t.Runs), Workers: d.Hunt.Workers,
+				KeepGoing: true, ExpectMutants: true}
+			further = append(further, d.hunt(ctx, name, []*harness.Scenario{t.Scenario}, o))
+		}
+	}
+	return further
+}
+
+// checkOwedRuns records in c whether its scenario has had all the runs that ci owes it. isPending is set for a mutant
+// that was not found, and has had too few runs to count as missed.
+func (d *driver) checkOwedRuns(ctx context.Context, c *result.Check, s *harness.Scenario, isPending bool) {
+	seeds := d.Hunt.Seeds
+	isShort := d.OwesSeeds && !s.Mutant() && c.Runs < seeds.Count()
+	isCutOff := (isShort || isPending) && ctx.Err() != nil
+	c.IsUnfinished = c.Runs == 0 || isCutOff
+
+	hunt := func(seeds harness.Seeds) string { return d.Command("hunt", s.Name, "--seeds", seeds.String()) }
+	switch {
+	case c.IsUnfinished:
+	case isPending:
+		headline := fmt.Sprintf("%s did not find the known bug of the scenario: %s", printable.Count(c.Runs, "run"),
+			strings.Join(s.Finds, " or "))
+		c.Fail(huntreport.NewProblem(result.Unknown, "mutant not found", headline,
+			hunt(seeds.After(0, huntreport.MutantRuns))))
+	case isShort:
+		headline := fmt.Sprintf("%d of %s were run", c.Runs, printable.Count(seeds.Count(), "seed"))
+		c.Fail(huntreport.NewProblem(result.Unknown, "out of time", headline, hunt(seeds)))
+	}
+}

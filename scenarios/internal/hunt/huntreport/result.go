@@ -1,0 +1,238 @@
+package huntreport
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"schism/scenarios/harness"
+	"schism/scenarios/internal/faults/classify"
+	"schism/scenarios/internal/hunt/result"
+	"schism/sim"
+	"schism/sim/printable"
+)
+
+// ResultOptions configures [HuntReport.Result]. It is exported for schism's own packages only.
+type ResultOptions struct {
+	// Command returns the command line for a subcommand. If it is nil, the result has no commands.
+	Command func(subcommand string, args ...string) string
+	// RequireMarks leaves a scenario without a verdict if no run has reached one of its marks. ListMarks lists such
+	// marks even after few runs.
+	RequireMarks, ListMarks bool
+	// ForShrinking makes the first run of each failure its example, in place of the shortest, and lists other runs that
+	// may be worth shrinking. It needs a report of [schism/scenarios.HuntAll].
+	ForShrinking bool
+}
+
+// Result returns the result of the hunt, with a check for each of Tallies. It is exported for schism's own packages
+// only.
+func (r *HuntReport) Result(o ResultOptions) *result.Result {
+	if o.Command == nil {
+		o.Command = NoCommand
+	}
+	figures := r.figures()
+	res := &result.Result{End: r.End, Wall: r.Wall, KnownRuns: r.Known, Notices: slices.Clone(r.Notices),
+		Figures: figures.all, Statistics: figures.statistics, NotTested: r.notTested(&o), Claims: r.claims(),
+		OwesRuns: r.owesRuns()}
+	res.Include(r.plantedLosses())
+	for i := range r.Tallies {
+		t := &r.Tallies[i]
+		c := &result.Check{Scenario: t.Scenario.Name, Runs: t.Runs, Spent: t.Spent, IsUnfinished: t.Runs == 0}
+		if i < len(r.Summaries) {
+			c.Spread = r.Summaries[i].spread()
+			c.Sequels = slices.Clone(r.Summaries[i].Raft.Sequels)
+			r.addFailingRuns(c, t.Scenario, r.Summaries[i].Groups, &o)
+		}
+		if t.Runs > 0 {
+			c.Seeds = t.Seeds.String()
+		}
+		r.addProblems(c, t, &o)
+		res.Checks = append(res.Checks, c)
+	}
+	for _, g := range r.Groups() {
+		if g.Best.Known {
+			res.Known = append(res.Known, fmt.Sprintf("%v (%s)", g.Best, printable.Count(g.Runs, "run")))
+		}
+	}
+	res.Verdict = res.VerdictWord()
+	return res
+}
+
+// NoCommand is the ResultOptions.Command of a result without commands.
+func NoCommand(string, ...string) string { return "" }
+
+// addFailingRuns adds a failure to c for each group of runs that have a new violation, or no verdict.
+func (r *HuntReport) addFailingRuns(c *result.Check, s *harness.Scenario, groups []FindingGroup, o *ResultOptions) {
+	for _, g := range groups {
+		if g.Best.Expected || g.Best.Known {
+			continue
+		}
+		f := FailureOfFinding(&g.Best, s, o.Command)
+		f.Runs = g.Runs
+		var runs []result.Run
+		for _, sample := range r.Samples {
+			if sample.Scenario == s.Name && KindOfFinding(&sample.Finding) == f.Kind &&
+				(o.ForShrinking || sample.Seed == f.Seed) {
+				runs = append(runs, FailureWithRun(sample, s, o.Command).Run)
+			}
+		}
+		switch {
+		case len(runs) == 0:
+		case o.ForShrinking:
+			f.Run = runs[0]
+			f.Others = runs[1:]
+		default:
+			f.Violations = runs[0].Violations
+		}
+		c.Fail(f)
+	}
+}
+
+// KindOfFinding returns the properties by which f is grouped with other runs.
+func KindOfFinding(f *Finding) result.Kind {
+	return result.Kind{ID: f.ID, Subkind: f.Subkind, Place: f.Place}
+}
+
+// status returns the status that the run of f gives its scenario.
+func (f *Finding) status() result.Status {
+	switch {
+	case f.Unknown():
+		return result.Unknown
+	case f.Expected || f.Known:
+		return result.Passed
+	}
+	return result.Failed
+}
+
+// FailureOfFinding returns the run of f, which belongs to s, as a failure.
+func FailureOfFinding(f *Finding, s *harness.Scenario, command func(string, ...string) string) result.Failure {
+	subcommand := "run"
+	if f.ID == harness.NotDeterministic {
+		subcommand = "diverge"
+	}
+	failure := result.Failure{Status: f.status(), Kind: KindOfFinding(f), Runs: 1, HasSeed: true,
+		Run: result.Run{Seed: f.Seed, Command: command(subcommand, f.Scenario, "--seed", fmt.Sprint(f.Seed))}}
+	if kinds, err := classify.ParseKinds(f.Without); err == nil {
+		failure.Omitted = result.Faults(kinds)
+	}
+	if f.Unknown() {
+		failure.Headline = f.Reason
+	} else {
+		run := harness.Report{Scenario: s, Violations: []*sim.Violation{{ID: f.ID, Subkind: f.Subkind, Place: f.Place}}}
+		failure.Headline = run.Headline(nil)
+	}
+	return failure
+}
+
+// FailureWithRun is [FailureOfFinding] with the faults and the violations of the sample.
+func FailureWithRun(run Sample, s *harness.Scenario, command func(string, ...string) string) result.Failure {
+	f := FailureOfFinding(&run.Finding, s, command)
+	f.Faults = run.Faults
+	f.Violations = run.Violations
+	return f
+}
+
+// NewProblem returns a failure that is not one of a seed. The command repeats it.
+func NewProblem(status result.Status, id, headline, command string) result.Failure {
+	run := result.Run{Headline: headline, Command: command}
+	return result.Failure{Status: status, Kind: result.Kind{ID: id}, Run: run}
+}
+
+// addProblems adds the failures of a scenario that none of its runs shows alone.
+func (r *HuntReport) addProblems(c *result.Check, t *Tally, o *ResultOptions) {
+	s := t.Scenario
+	add := func(status result.Status, id, headline, command string) *result.Failure {
+		c.Fail(NewProblem(status, id, headline, command))
+		return c.Failures[len(c.Failures)-1]
+	}
+	run := func(seed uint64) string { return o.Command("run", s.Name, "--seed", fmt.Sprint(seed)) }
+	if r.TrialError != nil && t.NoVerdict == r.TrialError.Error() {
+		f := add(result.Failed, result.TrialID, "The trial run has failed", "")
+		f.Text = strings.TrimSuffix(t.NoVerdict, "\n") + "\n"
+		return
+	}
+	for _, slow := range t.Slow() {
+		f := add(result.Failed, "slow: "+slow.ID, strings.TrimPrefix(slow.String(), s.Name+": "), run(slow.Seed))
+		f.Label = "SLOW"
+		f.Title = slow.ID
+		f.Runs = slow.SlowRuns
+	}
+	if slices.Contains(r.Missed, s.Name) {
+		headline := fmt.Sprintf("%d or more runs did not find the known bug of the scenario: %s", MutantRuns,
+			strings.Join(s.Finds, " or "))
+		hunt := o.Command("hunt", s.Name, "--seeds", t.Seeds.After(0, MutantRuns).String())
+		f := add(result.Failed, "mutant missed", headline, hunt)
+		f.Label = "MISSED"
+	}
+	if t.Vacuous() {
+		id := "the runs prove nothing"
+		if t.Operations.noneSucceeded() {
+			id = "no operation succeeded"
+		}
+		add(result.Unknown, id, t.NoVerdict, run(t.Seeds.First))
+	}
+	for _, mark := range s.Want {
+		if o.RequireMarks && slices.Contains(r.Unreached, s.Name+": "+mark) {
+			headline := fmt.Sprintf("%s did not reach the mark %s", printable.Count(t.Runs, "run"), mark)
+			add(result.Unknown, "mark not reached", headline,
+				o.Command("hunt", s.Name, "--seeds", c.Seeds, "--require-marks"))
+		}
+	}
+}
+
+// runsForMarks is the mean number of runs of a scenario from which a mark that none has reached is worth a line.
+const runsForMarks = 30
+
+// maxMarks is the number of marks, and of faults that never fired, that are listed without a table of coverage.
+const maxMarks = 5
+
+// notTested returns the lines on the gaps of the hunt.
+func (r *HuntReport) notTested(o *ResultOptions) []string {
+	lines := r.withoutRuns()
+	for _, t := range r.Tallies {
+		if slices.Contains(r.Pending, t.Scenario.Name) && !r.Interrupted {
+			lines = append(lines, fmt.Sprintf("not found yet: the known bug of %s (%s; a rare bug takes up to %d)",
+				t.Scenario.Name, printable.Count(t.Runs, "seed"), MutantRuns))
+		}
+	}
+	for _, text := range r.ChecksOff {
+		lines = append(lines, result.CheckOff+text)
+	}
+	lines = append(lines, r.unexercised()...)
+	lines = append(lines, r.bySystem(func(sum *HuntSummary) []string { return sum.Excuses.Lines() })...)
+	lines = append(lines, r.bySystem(func(sum *HuntSummary) []string { return sum.Raft.gapLines() })...)
+	list := func(label string, items []string) {
+		for i, item := range items {
+			if left := len(items) - i; i == maxMarks && left > 1 && r.Coverage == nil {
+				lines = append(lines, fmt.Sprintf("and %d more, which hunt --coverage lists", left))
+				return
+			}
+			lines = append(lines, label+": "+item)
+		}
+	}
+	if o.ListMarks || o.RequireMarks || r.Coverage != nil || r.Runs >= runsForMarks*len(r.Tallies) {
+		list("not reached by any run", r.Unreached)
+	}
+	list("never fired", r.NeverFired)
+	return slices.Concat(lines, r.linesLeft(), r.Code.neverRan())
+}
+
+// withoutRuns returns a line with the scenarios that have had no run, or nil if there are none.
+func (r *HuntReport) withoutRuns() []string {
+	const mostNames = 10
+	var names []string
+	for _, t := range r.Tallies {
+		if t.Runs == 0 {
+			names = append(names, t.Scenario.Name)
+		}
+	}
+	count := len(names)
+	if count == 0 {
+		return nil
+	}
+	if count > mostNames {
+		names = append(names[:mostNames], "…")
+	}
+	return []string{fmt.Sprintf("%d of %s had no run: %s", count, printable.Count(len(r.Tallies), "scenario"),
+		strings.Join(names, ", "))}
+}

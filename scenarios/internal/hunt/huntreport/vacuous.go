@@ -1,0 +1,200 @@
+package huntreport
+
+import (
+	"cmp"
+	"fmt"
+	"path"
+	"reflect"
+	"slices"
+
+	"schism/scenarios/harness"
+	"schism/scenarios/internal/clients/promise"
+	"schism/scenarios/internal/plans/usual"
+	"schism/sim/printable"
+)
+
+// Vacuous reports whether the scenario has no verdict although its runs have one. That is so in these cases:
+//
+//   - None of its operations succeeded. A system that never answers passes every check of safety.
+//   - A known finding ended each run of its system, so that no history was judged.
+//   - Its system has a built-in workload, and in some class of faults the hunt could not have seen a lost update: a
+//     known finding hides every loss, or known findings kept each of ten or more runs from being judged.
+//   - Its system has Raft's rules turned on, and they have judged no message in any of its scenarios.
+//   - From edition 2 on: its system is a cluster, and Workload.Promises ends before network faults.
+//   - Its system has a built-in workload with reads, and no read in any of the system's scenarios returned written
+//     data. Empty replicas always agree.
+//   - Its system has a service of its own, in which a hunt cannot plant a loss, and a known finding either ended each
+//     run of the scenario, or hides all wrong answers and has matched each run of the system.
+//
+// Vacuous is false if the runs have found an unexpected violation or a mutant. NoVerdict describes the case.
+func (t *Tally) Vacuous() bool {
+	return t.NoVerdict != "" || t.Operations.noneSucceeded() && !t.hasFound()
+}
+
+// hasFound reports whether a run has found an unexpected violation or a mutant.
+func (t *Tally) hasFound() bool { return t.Violations+t.Mutants > 0 }
+
+// NoVerdict returns the reason why the runs of one scenario prove nothing, or "". t is the tally of sum.
+func NoVerdict(t *Tally, sum *HuntSummary) string {
+	switch {
+	case t.hasFound():
+		return ""
+	case sum.hasEndedEarly() && len(sum.Losses) > 0: // the classes of the whole system decide
+		return ""
+	case sum.hasEndedEarly():
+		return endedEarly(sum)
+	case t.Operations.noneSucceeded():
+		return t.Operations.String()
+	}
+	return ""
+}
+
+// hasEndedEarly reports whether known findings have kept each run from being judged.
+func (s *HuntSummary) hasEndedEarly() bool { return s.Runs > 0 && s.EndedEarly == s.Runs }
+
+func endedEarly(sum *HuntSummary) string {
+	return fmt.Sprintf("known findings ended every run before it was judged, or kept a server down (%s)",
+		printable.Count(sum.Runs, "run"))
+}
+
+// SystemOf returns the name of a scenario without its last part. A name of one part is a system of its own.
+func SystemOf(s *harness.Scenario) string {
+	if name := path.Dir(s.Name); name != "." {
+		return name
+	}
+	return s.Name
+}
+
+// systemRuns adds up the scenarios of one system in a hunt.
+type systemRuns struct {
+	name string
+	sum  HuntSummary
+	// tallies points to those of the scenarios that had runs.
+	tallies []*Tally
+	// scenarios also lists those without a run.
+	scenarios []*harness.Scenario
+}
+
+// systems groups the scenarios by their systems, and returns those that had runs.
+func (r *HuntReport) systems() (all []*systemRuns) {
+	for i := range r.Tallies {
+		t := &r.Tallies[i]
+		name := SystemOf(t.Scenario)
+		at := slices.IndexFunc(all, func(s *systemRuns) bool { return s.name == name })
+		if at < 0 {
+			at = len(all)
+			all = append(all, &systemRuns{name: name})
+		}
+		s := all[at]
+		s.scenarios = append(s.scenarios, t.Scenario)
+		if t.Runs > 0 && i < len(r.Summaries) {
+			s.sum.Add(&r.Summaries[i])
+			s.tallies = append(s.tallies, t)
+		}
+	}
+	return slices.DeleteFunc(all, func(s *systemRuns) bool { return len(s.tallies) == 0 })
+}
+
+// ConcludeSystems adds the results that need all scenarios of a system, since one short run may by chance read nothing,
+// or give a check nothing to examine. It returns a sentence for each system that has no verdict.
+func ConcludeSystems(r *HuntReport) (sentences []string) {
+	systems := r.systems()
+	for _, s := range systems {
+		reason := s.noVerdict()
+		if reason == "" {
+			continue
+		}
+		sentences = append(sentences, s.name+" has no verdict: "+reason)
+		for _, t := range s.tallies {
+			if t.NoVerdict == "" {
+				t.NoVerdict = reason
+			}
+		}
+	}
+	r.ChecksOff = checksOff(systems)
+	r.Notices = addNotices(r.Notices, weakSpots(systems))
+	r.Notices = addNotices(r.Notices, withoutEdition(systems))
+	return sentences
+}
+
+// fewReads is the number of reads below which a correct system may return no written data at all. In a short run with
+// many faults, each read can fail or come before the first write of its key.
+const fewReads = 30
+
+// NoVerdict returns the reason why the answers of the system prove nothing, or "".
+func (s *systemRuns) noVerdict() string {
+	if reason := cmp.Or(s.faultlessClaim(), s.blindness(), s.withoutRaftMessages()); reason != "" {
+		return reason
+	}
+	hasPlanted := len(s.sum.Losses) > 0
+	if hasPlanted && s.sum.hasEndedEarly() {
+		return endedEarly(&s.sum)
+	}
+	for _, g := range s.sum.Groups {
+		if !hasPlanted && g.Runs == s.sum.Runs && g.Best.Known && s.hidesAllAnswers(g.Best.ID) {
+			return fmt.Sprintf("every run has the violation %s (%s), whose known finding hides any other wrong answer",
+				g.Best.ID, printable.Count(g.Runs, "run"))
+		}
+	}
+	o := s.sum.Operations
+	switch {
+	case o.ReadyReads == 0, o.ReadsWithData > 0, slices.ContainsFunc(s.tallies, (*Tally).hasFound):
+		return ""
+	case o.NotJudged > 0: // a system without a judge claims nothing about its answers
+		return ""
+	case !o.isDivided(): // the results of an earlier release may have had the data
+		return ""
+	}
+	advice := "check the requests, and how their replies are read"
+	if o.ReadyReads < fewReads {
+		advice = "that can happen by chance in so few, so make more runs"
+	}
+	return fmt.Sprintf("none of %s returned written data; %s", printable.Count(o.ReadyReads, "read"), advice)
+}
+
+// hidesAllAnswers reports whether id is that of a judge of the answers, and each scenario lists it as known without any
+// further condition.
+func (s *systemRuns) hidesAllAnswers(id string) bool {
+	if !promise.IsWrongAnswer(id) {
+		return false
+	}
+	isUnconditional := func(k harness.KnownFinding) bool {
+		return reflect.DeepEqual(k, harness.KnownFinding{ID: id, Reason: k.Reason})
+	}
+	for _, t := range s.tallies {
+		if !slices.ContainsFunc(t.Scenario.Known, isUnconditional) {
+			return false
+		}
+	}
+	return true
+}
+
+// checksOff returns HuntReport.ChecksOff.
+func checksOff(systems []*systemRuns) (texts []string) {
+	for _, s := range systems {
+		// A user cannot change a built-in system, but can turn off its invariants.
+		if first := s.tallies[0].Scenario; usual.IsBuiltIn(first) && !first.System.Outside {
+			continue
+		}
+		for _, text := range s.sum.ChecksOff {
+			hasCheck := func(other *systemRuns) bool { return !slices.Contains(other.sum.ChecksOff, text) }
+			if slices.ContainsFunc(systems, hasCheck) {
+				texts = append(texts, s.name+": "+text)
+			} else if !slices.Contains(texts, text) {
+				texts = append(texts, text)
+			}
+		}
+	}
+	return texts
+}
+
+// checksOffLines returns r.ChecksOff under a heading, or nil if it is empty.
+func (r *HuntReport) checksOffLines() (lines []string) {
+	for i, text := range r.ChecksOff {
+		if i == 0 {
+			lines = append(lines, "checks that were off:")
+		}
+		lines = append(lines, "  "+text)
+	}
+	return lines
+}

@@ -1,0 +1,8 @@
+package usual
+
+const MaxSweepFactor = maxSweepFactor
+
+var (
+	SweepFactor = sweepFactor
+	Weights     = weights
+)
