@@ -147,7 +147,7 @@ container-test: ## build a local image, and run the tests of the container with 
 	export CONTAINERS_CONF="$${CONTAINERS_CONF:-$$PWD/.ci/containers.conf}" SCHISM_CONTAINER=podman \
 		SCHISM_IMAGE="localhost/schism-test:$$(go env GOVERSION | cut -d ' ' -f 1)" && \
 		.ci/image "$$SCHISM_IMAGE" && \
-		go test -vet=off -count=1 -tags expensive -timeout 1h -v -run TestTutorialsInAContainer ./docs
+		go test -vet=off -count=1 -tags expensive -timeout 1h -v -run TestTutorialsInAContainer ./docs/...
 
 browser-test: ## test the teaching page in Chromium or Chrome (CHROMIUM=/usr/bin/chromium)
 	@scenarios/page/browser/run.sh test

@@ -1,4 +1,4 @@
-package docs
+package doctest
 
 import (
 	"maps"
@@ -19,6 +19,7 @@ var internalVariables = []string{"SCHISM_FUZZ_FAILURES", "SCHISM_INTERNAL_FORWAR
 	"SCHISM_INTERNAL_REAPER", "SCHISM_INTERNAL_CALL_START", "SCHISM_INTERNAL_REBUILT"}
 
 func TestReferenceListsEachVariable(t *testing.T) {
+	t.Chdir(manualDir)
 	used := map[string]bool{}
 	for _, file := range sources(t) {
 		if filepath.Ext(file) == ".go" && !strings.HasSuffix(file, "_test.go") {
@@ -34,6 +35,7 @@ func TestReferenceListsEachVariable(t *testing.T) {
 }
 
 func TestReferenceListsEachExitCode(t *testing.T) {
+	t.Chdir(manualDir)
 	defined := captures(`exitCode = (\d+)`, read(t, "../cmd/schism/command/command.go"))
 	listed := captures(`(?m)^\| (\d+) \|`, section(t, commandPage, "Exit codes"))
 	if len(defined) == 0 || !slices.Equal(defined, listed) {

@@ -1,4 +1,4 @@
-package docs
+package doctest
 
 import (
 	"regexp"
@@ -24,6 +24,7 @@ func section(t *testing.T, page, heading string) string {
 var quoted = regexp.MustCompile("`([^`]+)`")
 
 func TestJudgingReadsItsFormats(t *testing.T) {
+	t.Chdir(manualDir)
 	formats := 0
 	for line := range strings.Lines(section(t, "guides/judging.md", "Formats")) {
 		cells := strings.Split(line, " | ")
@@ -42,6 +43,7 @@ func TestJudgingReadsItsFormats(t *testing.T) {
 }
 
 func TestJudgingListsTheOperationsOfEachModel(t *testing.T) {
+	t.Chdir(manualDir)
 	text := section(t, "guides/judging.md", "Models")
 	for _, name := range model.Names() {
 		m, _ := model.Find(name)

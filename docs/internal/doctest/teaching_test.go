@@ -1,6 +1,6 @@
 //go:build expensive
 
-package docs
+package doctest
 
 import (
 	"bytes"
@@ -15,6 +15,7 @@ import (
 
 // TestTeachingExperiments runs the commands of the teaching guide, and expects the results that its text describes.
 func TestTeachingExperiments(t *testing.T) {
+	t.Chdir(manualDir)
 	const aboutOneSecond = `without a success: ([89]\d\dms|1\.[0-2]\d*s)`
 	const noValue = `gives up "get x"`
 	commands := shownCommands(read(t, "guides/teaching.md"))

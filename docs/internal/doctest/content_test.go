@@ -1,4 +1,4 @@
-package docs
+package doctest
 
 import (
 	"bytes"
@@ -17,6 +17,7 @@ import (
 
 // TestWorkflowRuns runs the command of the workflow in ci.md, on less.
 func TestWorkflowRuns(t *testing.T) {
+	t.Chdir(manualDir)
 	page := read(t, "guides/ci.md")
 	m := regexp.MustCompile(`- run: schism ci \. (.*)\n`).FindStringSubmatch(page)
 	if m == nil {
@@ -38,6 +39,7 @@ func TestWorkflowRuns(t *testing.T) {
 // TestEveryFaultHasALine looks for each type of package nemesis that is a fault among the examples, which faults.md
 // shows.
 func TestEveryFaultHasALine(t *testing.T) {
+	t.Chdir(manualDir)
 	shown := map[string]bool{"Before": true} // which is in the schedule at the beginning
 	for _, e := range nemesis.Examples() {
 		f, err := nemesis.ParseFault(e.Text)
@@ -66,6 +68,7 @@ const zooPage = "scenarios/internal/builtin/zoo/README.md"
 
 // TestPagesCountTheBugs compares the number of bugs in the link to the zoo's list with the heading of that list.
 func TestPagesCountTheBugs(t *testing.T) {
+	t.Chdir(manualDir)
 	heading := regexp.MustCompile(`(?m)^## All (\d+ bugs)$`).FindStringSubmatch(read(t, "../"+zooPage))
 	if heading == nil {
 		t.Fatalf("%s has no heading with the number of bugs", zooPage)
@@ -85,6 +88,7 @@ var link = regexp.MustCompile(`\]\(([^)\s]+)\)`)
 
 // TestLinksLeadSomewhere follows each link to a file or to a heading. The index must have a link to each page.
 func TestLinksLeadSomewhere(t *testing.T) {
+	t.Chdir(manualDir)
 	for _, page := range slices.Concat(pages(t), modulePages, []string{"../" + zooPage}) {
 		text := read(t, page)
 		for _, m := range link.FindAllStringSubmatch(text, -1) {

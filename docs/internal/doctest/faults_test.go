@@ -1,4 +1,4 @@
-package docs
+package doctest
 
 import (
 	"fmt"
@@ -17,6 +17,7 @@ var faultTables = regexp.MustCompile(`(?s)(<!-- examples of package nemesis -->\
 
 // TestFaultsHaveTheirExamples compares the tables of faults.md with the examples of package nemesis.
 func TestFaultsHaveTheirExamples(t *testing.T) {
+	t.Chdir(manualDir)
 	const page = "reference/faults.md"
 	var b strings.Builder
 	var faults []nemesis.Fault
@@ -49,7 +50,7 @@ func TestFaultsHaveTheirExamples(t *testing.T) {
 			t.Fatal(err)
 		}
 	case fresh != text:
-		t.Errorf("%s is out of date (-real +page); UPDATE_DOCS=1 go test ./docs corrects it:\n%s", page,
+		t.Errorf("%s is out of date (-real +page); UPDATE_DOCS=1 go test ./docs/... corrects it:\n%s", page,
 			diff.Diff(strings.Split(fresh, "\n"), strings.Split(text, "\n")))
 	}
 }

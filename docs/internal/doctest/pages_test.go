@@ -1,4 +1,4 @@
-// Package docs tests the documentation: its tests run each command of the pages and compare each output.
+// Package doctest tests the documentation: its tests run each command of the pages and compare each output.
 //
 // A comment before a block of a page names the block's origin:
 //
@@ -25,8 +25,9 @@
 // An origin that ends with "with FILES of PAGE" begins a new module with these files of another page. There, commands
 // that fail must have found a bug, and must print a command that replays it.
 //
-// Blocks with other origins have tests of their own. UPDATE_DOCS=1 go test ./docs writes new outputs into the pages.
-package docs
+// Blocks with other origins have tests of their own. UPDATE_DOCS=1 go test ./docs/... writes new outputs into the
+// pages.
+package doctest
 
 import (
 	"os"
@@ -38,10 +39,14 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
+// manualDir is the folder docs, to which all paths in these tests are relative. Each test enters it by itself: go test
+// would not notice a change of the folder in TestMain, and its cache would then miss the edits of pages.
+const manualDir = "../.."
+
 // index is the page that lists all others.
 const index = "README.md"
 
-// pages returns the files with documentation: README.md, the index, and those in the folders of this directory.
+// pages returns the files with documentation: README.md, the index, and those in the folders of the manual.
 func pages(t *testing.T) []string {
 	t.Helper()
 	files, err := filepath.Glob("*/*.md")
@@ -64,6 +69,7 @@ type performer interface {
 }
 
 func TestPagesShowRealOutput(t *testing.T) {
+	t.Chdir(manualDir)
 	checkPages(t, func(t *testing.T) performer { return &session{t} })
 }
 

@@ -1,6 +1,6 @@
 //go:build expensive
 
-package docs
+package doctest
 
 import (
 	"bytes"
@@ -45,6 +45,7 @@ func shownCommands(text string) (all []string) {
 // TestCommandsExist tries each command that the pages mention. The command schism runs, with few seeds; tests that are
 // mentioned must exist, and so must targets of make.
 func TestCommandsExist(t *testing.T) {
+	t.Chdir(manualDir)
 	for _, page := range pages(t) {
 		for _, line := range shownCommands(read(t, page)) {
 			t.Run(filepath.Base(page)+"/"+line, func(t *testing.T) { try(t, line) })
@@ -57,6 +58,7 @@ var otherSpelling = regexp.MustCompile(`(?m)(?:go run \./cmd/schism|\./schism) \
 
 // TestCommandHasOneSpelling allows the other spellings only in README.md, which comes before the installation.
 func TestCommandHasOneSpelling(t *testing.T) {
+	t.Chdir(manualDir)
 	for _, page := range pages(t)[1:] {
 		for _, line := range otherSpelling.FindAllString(strings.ReplaceAll(read(t, page), "../schism", ""), -1) {
 			t.Errorf("%s: write schism in %q", page, line)

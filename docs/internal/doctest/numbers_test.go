@@ -1,4 +1,4 @@
-package docs
+package doctest
 
 import (
 	"fmt"
@@ -24,6 +24,7 @@ func states(page, phrase string, values ...any) statement { return statement{pag
 // TestStatedNumbers compares the limits and defaults that the pages state with the source. It also looks for sentences
 // that seem to state one, but are in neither statements nor otherNumbers.
 func TestStatedNumbers(t *testing.T) {
+	t.Chdir(manualDir)
 	// unchecked holds the prose of each page. The numbers are removed from it once a table has accounted for them.
 	unchecked := map[string]string{}
 	for _, page := range slices.Concat(pages(t), modulePages) {

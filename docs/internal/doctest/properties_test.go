@@ -1,4 +1,4 @@
-package docs
+package doctest
 
 import (
 	"regexp"
@@ -12,6 +12,7 @@ import (
 // TestPagesQuoteTheStepsThatFindBugs compares two functions of the pages with those that the tests of the package steps
 // run on broken servers.
 func TestPagesQuoteTheStepsThatFindBugs(t *testing.T) {
+	t.Chdir(manualDir)
 	source := read(t, "../scenarios/steps/story_test.go")
 	for page, name := range map[string]string{"../README.md": "updateAndDelete", "guides/properties.md": "walk"} {
 		function := regexp.MustCompile(`(?s)func ` + name + `\(.*?\n}\n`).FindString(source)
@@ -23,6 +24,7 @@ func TestPagesQuoteTheStepsThatFindBugs(t *testing.T) {
 
 // TestExperimentsOfTheREADMEWork tries each fault of the first table as a step, and each flag of the second.
 func TestExperimentsOfTheREADMEWork(t *testing.T) {
+	t.Chdir(manualDir)
 	page := strings.ReplaceAll(read(t, "../README.md"), `\|`, "|")
 	table := regexp.MustCompile(`undo it with \|\n(\|.*\n)+`).FindString(page)
 	faults := regexp.MustCompile("`(.+?)`").FindAllStringSubmatch(table, -1)

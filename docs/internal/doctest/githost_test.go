@@ -1,6 +1,6 @@
 //go:build expensive
 
-package docs
+package doctest
 
 import (
 	"fmt"

@@ -1,4 +1,4 @@
-package docs
+package doctest
 
 import (
 	"fmt"
@@ -9,6 +9,7 @@ import (
 
 // TestExamplesHaveTheLatestEdition also allows only the page on upgrading to name an edition in its prose.
 func TestExamplesHaveTheLatestEdition(t *testing.T) {
+	t.Chdir(manualDir)
 	latest := fmt.Sprint(sourceReader{t}.constant(internalDir+"cases/edition/edition.go", "Latest"))
 	literal := regexp.MustCompile(`(return )?(?:scenarios\.System|programs\.Cluster)\{[\s/]*(?:Edition: +(\d+))?.*`)
 	sources := []string{"../scenarios/doc.go", "../scenarios/harness/doc.go", "../scenarios/programs/doc.go",

@@ -1,4 +1,4 @@
-package docs
+package doctest
 
 import (
 	"fmt"
@@ -35,6 +35,7 @@ func idsOf(g reference.Group) string {
 
 // TestViolationsAreListed compares the tables of violations.md, which follow its introduction, with the reference.
 func TestViolationsAreListed(t *testing.T) {
+	t.Chdir(manualDir)
 	const page = "reference/violations.md"
 	text := read(t, page)
 	introduction, _, _ := strings.Cut(text, "\n## ")
@@ -57,7 +58,7 @@ func TestViolationsAreListed(t *testing.T) {
 	switch {
 	case b.String() == text:
 	case os.Getenv("UPDATE_DOCS") == "":
-		t.Errorf("%s is out of date; UPDATE_DOCS=1 go test ./docs -run Violations corrects it", page)
+		t.Errorf("%s is out of date; UPDATE_DOCS=1 go test ./docs/... -run Violations corrects it", page)
 	default:
 		if err := os.WriteFile(page, []byte(b.String()), 0o644); err != nil {
 			t.Fatal(err)

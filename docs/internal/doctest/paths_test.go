@@ -1,4 +1,4 @@
-package docs
+package doctest
 
 import (
 	"io/fs"
@@ -36,6 +36,7 @@ func sources(t *testing.T) (files []string) {
 
 // TestSourcesNameExistingPages follows each path of a page in messages, comments and scripts.
 func TestSourcesNameExistingPages(t *testing.T) {
+	t.Chdir(manualDir)
 	for _, file := range sources(t) {
 		for line := range strings.Lines(read(t, file)) {
 			if !strings.Contains(line, "docs/") || strings.Contains(line, "://") {
@@ -53,6 +54,7 @@ func TestSourcesNameExistingPages(t *testing.T) {
 
 // TestContributorsPagesNameExistingCode looks for each Go file and each test that the recipes name.
 func TestContributorsPagesNameExistingCode(t *testing.T) {
+	t.Chdir(manualDir)
 	files := sources(t)
 	tests := map[string]bool{}
 	for _, file := range files {

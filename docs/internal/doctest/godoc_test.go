@@ -1,4 +1,4 @@
-package docs
+package doctest
 
 import (
 	"go/parser"
@@ -18,6 +18,7 @@ var code = regexp.MustCompile(`(?m)^//\t.*\n(?:(?://\n)?//\t.*\n)*`)
 // TestPackagesBeginWithAnExample compares the first code block in the documentation of each top-level package with its
 // example, which go test runs. UPDATE_DOCS=1 copies the example.
 func TestPackagesBeginWithAnExample(t *testing.T) {
+	t.Chdir(manualDir)
 	for _, name := range []string{"sim", "raft", "zab", "nemesis", "checker", "scenarios"} {
 		file := filepath.Join("..", name, "doc.go")
 		doc, example := read(t, file), exampleOf(t, filepath.Join("..", name, "example_test.go"))
@@ -33,7 +34,7 @@ func TestPackagesBeginWithAnExample(t *testing.T) {
 			continue
 		}
 		if os.Getenv("UPDATE_DOCS") == "" {
-			t.Errorf("%s is out of date (-doc +example); UPDATE_DOCS=1 go test ./docs corrects it:\n%s", file,
+			t.Errorf("%s is out of date (-doc +example); UPDATE_DOCS=1 go test ./docs/... corrects it:\n%s", file,
 				cmp.Diff(strings.Split(doc[at[0]:at[1]], "\n"), strings.Split(example, "\n")))
 		} else if err := os.WriteFile(file, []byte(doc[:at[0]]+example+doc[at[1]:]), 0o644); err != nil {
 			t.Fatal(err)

@@ -1,6 +1,6 @@
 //go:build expensive
 
-package docs
+package doctest
 
 import (
 	"io/fs"
@@ -35,6 +35,7 @@ const walker = "^TestScenarios$/^raft$/^kv$/^swarm$"
 // TestWalkFromARedRunToItsCause breaks a rule of Raft in a copy of the module, as the page says, and pastes the
 // command of the failing test. That and the subcommands for its case must fail in the same way.
 func TestWalkFromARedRunToItsCause(t *testing.T) {
+	t.Chdir(manualDir)
 	text := read(t, walkPage)
 	commands := walk.FindStringSubmatch(text)
 	if commands == nil {
@@ -88,7 +89,7 @@ func shows(t *testing.T, block *regexp.Regexp, want string) {
 		}
 		return
 	}
-	t.Errorf("%s is out of date (-real +page); UPDATE_DOCS=1 go test -tags expensive ./docs corrects it:\n%s",
+	t.Errorf("%s is out of date (-real +page); UPDATE_DOCS=1 go test -tags expensive ./docs/... corrects it:\n%s",
 		walkPage, cmp.Diff(want, text[at[2]:at[3]]))
 }
 

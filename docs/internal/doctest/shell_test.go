@@ -1,6 +1,6 @@
 //go:build expensive
 
-package docs
+package doctest
 
 import (
 	"os"
@@ -14,6 +14,7 @@ import (
 
 // TestShellCommandsOfPages writes the files that each page shows, runs its commands, and compares their output.
 func TestShellCommandsOfPages(t *testing.T) {
+	t.Chdir(manualDir)
 	bin := t.TempDir()
 	if out, err := exec.Command("go", "build", "-o", bin, "../cmd/schism").CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)

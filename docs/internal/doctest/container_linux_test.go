@@ -1,6 +1,6 @@
 //go:build expensive
 
-package docs
+package doctest
 
 import (
 	"fmt"
@@ -18,6 +18,7 @@ import (
 // TestTutorialsInAContainer follows the way for macOS and Windows, in folders whose names have a space. It uses the
 // engine in SCHISM_CONTAINER and the image in SCHISM_IMAGE, which needs gdb. Without an engine, it uses the stand-in.
 func TestTutorialsInAContainer(t *testing.T) {
+	t.Chdir(manualDir)
 	bin := filepath.Join(t.TempDir(), "my bin")
 	run(t, []string{"go", "build", "-o", bin + "/", "./cmd/schism"})
 	buildCache, err := exec.Command("go", "env", "GOCACHE").Output()

@@ -1,4 +1,4 @@
-package docs
+package doctest
 
 import (
 	"fmt"
@@ -47,6 +47,7 @@ func settingsOf(s *scenarios.Scenario) (names []string) {
 }
 
 func TestTableOfOperationsIsCompleteAndRuns(t *testing.T) {
+	t.Chdir(manualDir)
 	// The servers and their clients make these operations themselves.
 	ofServers := []string{"open-session", "lease-checkpoint", "disarm", "delete-container", "set-watches",
 		"create-session", "check"}
@@ -77,6 +78,7 @@ func TestTableOfOperationsIsCompleteAndRuns(t *testing.T) {
 }
 
 func TestTableOfSettingsIsComplete(t *testing.T) {
+	t.Chdir(manualDir)
 	listed := map[string]bool{}
 	for _, setting := range cells(t, "Settings", 0) {
 		name, _, _ := strings.Cut(setting, "=")
@@ -95,6 +97,7 @@ func TestTableOfSettingsIsComplete(t *testing.T) {
 }
 
 func TestTableOfProvocationsIsComplete(t *testing.T) {
+	t.Chdir(manualDir)
 	listed := cells(t, "Provocations", 0)
 	for _, name := range builtInStores {
 		for _, p := range scenarios.Must(name).System.Protocol.Provocations {
@@ -124,10 +127,11 @@ type logger struct{ state *steps.State }
 func (l logger) Log(s steps.State) { *l.state = s }
 
 func TestExampleOfSeeingTheServers(t *testing.T) {
+	t.Chdir(manualDir)
 	var state steps.State
 	crashAfterOneCopy(logger{&state}, steps.Start(t, scenarios.Must("raft/kv/calm")))
 
-	_, code, _ := strings.Cut(read(t, "steps_test.go"), "c *steps.Cluster) {\n\t")
+	_, code, _ := strings.Cut(read(t, "internal/doctest/steps_test.go"), "c *steps.Cluster) {\n\t")
 	code, _, _ = strings.Cut(code, "\n}\n")
 	want := strings.ReplaceAll(code, "\n\t", "\n") + " // " + state.String() + "\n"
 	if !strings.Contains(read(t, "guides/steps.md"), want) {

@@ -1,4 +1,4 @@
-package docs
+package doctest
 
 import (
 	"reflect"
@@ -28,6 +28,7 @@ func firstCells(t *testing.T, heading string) []string {
 }
 
 func TestHostingListsEachPartOfASystem(t *testing.T) {
+	t.Chdir(manualDir)
 	var listed, fields []string
 	for _, cell := range firstCells(t, "The contract") {
 		for name := range strings.SplitSeq(cell, ", ") {

@@ -1,4 +1,4 @@
-package docs
+package doctest
 
 import (
 	"fmt"
@@ -56,6 +56,7 @@ var wordSources = []struct{ file, pattern string }{
 }
 
 func TestResultsListEachWord(t *testing.T) {
+	t.Chdir(manualDir)
 	printed := map[string]bool{}
 	for _, s := range wordSources {
 		code := strings.Join(captures(s.pattern, read(t, "../"+s.file)), "\n")
@@ -75,6 +76,7 @@ func TestResultsListEachWord(t *testing.T) {
 }
 
 func TestResultsNameExistingSubcommands(t *testing.T) {
+	t.Chdir(manualDir)
 	var help strings.Builder
 	command.Run(scenarios.All, []string{"help"}, &help, io.Discard)
 	for word, row := range resultRows(t) {
@@ -87,6 +89,7 @@ func TestResultsNameExistingSubcommands(t *testing.T) {
 }
 
 func TestResultsHaveTheExitCodesOfHunts(t *testing.T) {
+	t.Chdir(manualDir)
 	rows := resultRows(t)
 	expect := func(word, subcommand string, r *scenarios.Result) {
 		if row := rows[word]; row.code != fmt.Sprint(r.ExitCode()) || !slices.Contains(row.subcommands, subcommand) {
