@@ -19,7 +19,9 @@ const Livelock = harness.Livelock
 // The seed has a separate stream of random numbers for each kind of decision, and for each node or link. If a change of
 // the code draws more numbers of one kind, all others stay the same, and most cases remain valid.
 //
-// See [harness.Case] for its fields and methods.
+// Tests mostly call the methods Run, Settle, Text and Explain. This command shows all fields and methods:
+//
+//	go doc schism/scenarios/harness.Case
 type Case = harness.Case
 
 // Clean is the value of Case.Expect for a run without a violation.
@@ -92,7 +94,9 @@ func KV(keys int) ServiceOf[KVOp, string] { return harness.KV(keys) }
 // Report is the result of a run, with its verdict. It embeds the result of the simulation: the history, the marks, the
 // digest and others.
 //
-// See [harness.Report] for its fields and methods.
+// Tests mostly call the methods ID, Failure, Story and WriteHistory. This command shows all fields and methods:
+//
+//	go doc schism/scenarios/harness.Report
 type Report = harness.Report
 
 // LivenessDown is the ID of the violation of a server that is down after the last fault. It has stopped by itself, or
@@ -128,7 +132,7 @@ func NewRunner(s *Scenario) *Runner { return harness.NewRunner(s) }
 
 // Scenario is a system with its workload, a plan of faults, and the results that are expected.
 //
-// [harness.Scenario] documents its methods and fields:
+// These are the fields of [harness.Scenario]:
 //
 //	identity      Name, Doc
 //	nodes         Servers, Clients, System
@@ -138,6 +142,11 @@ func NewRunner(s *Scenario) *Runner { return harness.NewRunner(s) }
 //	length        Settle, Whole
 //	expectations  Want, Finds, Known
 //	hunts         Weight
+//
+// The method Run makes the run of a seed. WithServers, WithFaults, WithSetting and WithProperty return changed copies.
+// This command shows all fields and methods:
+//
+//	go doc schism/scenarios/harness.Scenario
 type Scenario = harness.Scenario
 
 // Seeds is a range of seeds with both ends included, or every Step-th seed of that range.

@@ -16,6 +16,9 @@ import (
 	"schism/scenarios/internal/hunt/survey"
 )
 
+// This file gathers the names that only schism's commands need, since they cannot import scenarios/internal. The names
+// are released, so they stay. Add no more.
+
 // The types of the result of a hunt, which tests, subcommands and the farm print. They are exported for schism's own
 // packages only.
 type (

@@ -61,3 +61,26 @@ func exampleOf(t *testing.T, file string) string {
 	}
 	return b.String()
 }
+
+// go doc shows neither the fields nor the methods of an alias, so its comment must give the command that does.
+func TestAliasesLeadToTheirFields(t *testing.T) {
+	t.Chdir(manualDir)
+	var source string
+	for _, file := range []string{"aliases.go", "failure.go", "hunt.go"} {
+		source += read(t, "../scenarios/"+file)
+	}
+
+	targets := captures(`(?m)^type \w+ = ((?:corpus|drive|huntreport)\.\w+)$`, source)
+	for _, target := range append(targets, "harness.Scenario", "harness.Case", "harness.Report") {
+		if target == "corpus.CaseStatus" { // a string without methods
+			continue
+		}
+		pkg, name, _ := strings.Cut(target, ".")
+		dirs := captures(`//\tgo doc schism/(\S+/`+pkg+`)\.`+name+`\ntype `+name+` =`, source)
+		if len(dirs) != 1 {
+			t.Errorf("the comment of %s does not end with go doc for %s", name, target)
+		} else if _, err := os.Stat("../" + dirs[0]); err != nil {
+			t.Errorf("the comment of %s: %v", name, err)
+		}
+	}
+}
