@@ -11,9 +11,9 @@ const (
 	KindLeaderSide
 	// KindGroups splits the servers into two or more groups of any sizes: 2|2|1.
 	KindGroups
-	// KindIsolate leaves one server alone.
+	// KindIsolate cuts one server off from all others.
 	KindIsolate
-	// KindIsolateLeader leaves the leader alone.
+	// KindIsolateLeader cuts the leader off from all other servers.
 	KindIsolateLeader
 	// KindOneWay lets the leader or some servers send but not hear, or hear but not send.
 	KindOneWay

@@ -39,7 +39,7 @@ type TimelineEvent struct {
 // reply is the result of a write, as a server reports it to a client.
 type reply uint8
 
-// The sides: Majority for servers that reach a quorum, Minority for those that do not.
+// The results of a write.
 const (
 	replyNone    reply = iota // the message is no answer to a write
 	replyAcked                // the server has done the write
@@ -66,7 +66,7 @@ func (p *Protocol) replyTo(m sim.Message) reply {
 // Side is a side of a partition. It is the index of Report.CutAcked and Report.CutRefused.
 type Side uint8
 
-// The sides.
+// The sides: Majority for servers that reach a quorum, Minority for those that do not.
 const (
 	Majority Side = iota
 	Minority

@@ -131,7 +131,7 @@ var (
 	}
 )
 
-// MinoritySplit returns SplitTwoThree with a plan that leaves the leader alone if there are three or four servers. With
+// MinoritySplit returns SplitTwoThree with a plan that isolates the leader if there are three or four servers. With
 // another server at its side, it would have a majority of three, and half of four.
 func MinoritySplit() Template {
 	t := SplitTwoThree
