@@ -9,6 +9,7 @@ import (
 	"schism/scenarios/internal/cases/recorded"
 	"schism/scenarios/internal/faults/classify"
 	"schism/sim"
+	"schism/sim/printable"
 )
 
 // This file has the parts of a run that follow the script of [Scenario.WithFaults].
@@ -144,7 +145,7 @@ func (r *Report) unclaimedFaults() string {
 	if more := len(faults) - maxUnclaimed; more > 0 {
 		faults = append(faults[:maxUnclaimed], fmt.Sprintf("%d more", more))
 	}
-	return "the system does not claim to tolerate " + inWords(faults) + ", so a violation need not be a bug"
+	return "the system does not claim to tolerate " + printable.List(faults) + ", so a violation need not be a bug"
 }
 
 // tolerates reports whether the system of s claims to keep its guarantees under a fault. No system does so for every

@@ -82,7 +82,7 @@ func (s *Scenario) checkSetting(name, value string) (string, error) {
 		return "", errors.New("the system has no settings; scenarios.Pick defines one")
 	}
 	return "", fmt.Errorf("there is no setting %s; the settings are %s", printable.Excerpt(name),
-		inWords(slices.Sorted(maps.Keys(names))))
+		printable.List(slices.Sorted(maps.Keys(names))))
 }
 
 // letsChoose reports whether a user may choose a setting for which a run of y has asked. Most of those that schism

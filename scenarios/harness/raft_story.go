@@ -94,7 +94,7 @@ func (r *Report) ruleNotes() (notes string) {
 		}
 	}
 	if further != nil {
-		notes = "rules    the run also breaks " + inWords(further) + "\n"
+		notes = "rules    the run also breaks " + printable.List(further) + "\n"
 	}
 	if BrokenRuleOf(r) != nil {
 		notes += "harm     " + r.raft.harm + "\n"
@@ -122,5 +122,5 @@ func DescribeGap(gap raftrules.Gap) string {
 	if len(ids) == len(raftrules.Rules) {
 		return "all rules, because " + gap.Reason
 	}
-	return strings.ReplaceAll(inWords(ids), raftrules.Prefix, "") + ", because " + gap.Reason
+	return strings.ReplaceAll(printable.List(ids), raftrules.Prefix, "") + ", because " + gap.Reason
 }

@@ -73,7 +73,7 @@ func (c *narrator) describeSides(v sim.View) (lines []string) {
 	majority := c.servers/2 + 1
 	for i, group := range groups {
 		count := reached[i].Len()
-		subject := inWords(strings.Fields(inSet(v.Servers(), group))) + " " +
+		subject := printable.List(strings.Fields(inSet(v.Servers(), group))) + " " +
 			printable.Plural(group.Len(), "reaches", "reach")
 		if c.membership != nil {
 			lines = append(lines, subject+" "+c.describeMembers(reached[i]))

@@ -130,5 +130,5 @@ func (h *host) splitBrainResult(r *Report) string {
 	case seesLogs:
 		return "valid: " + strings.Join(facts, ", ") + ", each commit had a quorum, and no commits conflict"
 	}
-	return "valid: " + inWords(facts) + "; this check sees only the roles, not the commits"
+	return "valid: " + printable.List(facts) + "; this check sees only the roles, not the commits"
 }

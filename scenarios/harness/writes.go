@@ -157,19 +157,11 @@ func (c *narrator) countCopies(o *openOp) string {
 		has = "have"
 	}
 	share := cmp.Or(c.shareOfVoters(o.holders), fmt.Sprintf("%d of %d", len(names), c.servers))
-	text := fmt.Sprintf("%s %s %s: %s", inWords(names), has, quoted(o.text), share)
+	text := fmt.Sprintf("%s %s %s: %s", printable.List(names), has, quoted(o.text), share)
 	if missing := c.servers/2 + 1 - len(names); c.membership == nil && missing > 0 {
 		text += fmt.Sprintf(", %d short of a majority", missing)
 	}
 	return text
-}
-
-// inWords joins names as in a sentence: "n1, n2 and n3".
-func inWords(names []string) string {
-	if len(names) < 2 {
-		return strings.Join(names, "")
-	}
-	return strings.Join(names[:len(names)-1], ", ") + " and " + names[len(names)-1]
 }
 
 // quoted returns an operation in quotation marks, so that it can stand in a sentence.

@@ -28,3 +28,12 @@ func Plural[N int | uint64](n N, singular, plural string) string {
 	}
 	return plural
 }
+
+// List joins items as in a sentence: "a", "a and b", or "a, b and c".
+func List(items []string) string {
+	last := len(items) - 1
+	if last < 1 {
+		return strings.Join(items, "")
+	}
+	return strings.Join(items[:last], ", ") + " and " + items[last]
+}

@@ -14,3 +14,12 @@ func TestCountFormsRegularPlurals(t *testing.T) {
 		}
 	}
 }
+
+func TestListJoinsItemsAsASentenceDoes(t *testing.T) {
+	items := []string{"a", "b", "c"}
+	for n, want := range []string{"", "a", "a and b", "a, b and c"} {
+		if got := List(items[:n]); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}

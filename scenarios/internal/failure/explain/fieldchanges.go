@@ -5,6 +5,7 @@ import (
 
 	"schism/scenarios/internal/observe/copies"
 	"schism/sim"
+	"schism/sim/printable"
 )
 
 // fieldChange is a field after a step that has changed it. before is its former text, or "" if it had none.
@@ -75,6 +76,6 @@ func (e *event) remarkOnChanges(changes []fieldChange) {
 		texts = append(texts, text)
 	}
 	if texts != nil {
-		e.remark("this sets %s", Shortened(enumerate(texts), maxSliceText))
+		e.remark("this sets %s", Shortened(printable.List(texts), maxSliceText))
 	}
 }

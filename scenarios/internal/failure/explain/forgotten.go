@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"schism/sim"
+	"schism/sim/printable"
 )
 
 // restartProbe compares the fields of machines before and after their restarts, and sets event.forgotten.
@@ -103,5 +104,5 @@ func (e *event) describeForgotten() string {
 	if len(named) < len(e.forgotten) {
 		named = append(named, "more")
 	}
-	return "; its memory no longer has " + Shortened(enumerate(named), maxSliceText)
+	return "; its memory no longer has " + Shortened(printable.List(named), maxSliceText)
 }

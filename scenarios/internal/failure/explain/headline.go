@@ -9,6 +9,7 @@ import (
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/faults/classify"
 	"schism/sim"
+	"schism/sim/printable"
 )
 
 // maxNamedKinds is the number of kinds of fault up to which a headline names them.
@@ -84,7 +85,7 @@ func (q *inquiry) circumstancesOfViolation() string {
 		kinds = slices.Delete(kinds, i, i+1)
 	}
 	if len(kinds) > 0 {
-		clauses = append(clauses, "after "+enumerate(kinds))
+		clauses = append(clauses, "after "+printable.List(kinds))
 	}
 	if isCut {
 		clauses = append(clauses, "during "+aPartition)
@@ -106,15 +107,6 @@ func (q *inquiry) endInStall(fault *event) *event {
 		}
 	}
 	return nil
-}
-
-// enumerate returns "a", "a and b" or "a, b and c".
-func enumerate(items []string) string {
-	last := len(items) - 1
-	if last == 0 {
-		return items[0]
-	}
-	return strings.Join(items[:last], ", ") + " and " + items[last]
 }
 
 // scheduled returns the fault of the schedule that is the event e, without a time limit. The world sees the faults

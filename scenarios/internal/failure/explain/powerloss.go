@@ -9,6 +9,7 @@ import (
 	"schism/nemesis"
 	"schism/scenarios/internal/observe/programio"
 	"schism/sim"
+	"schism/sim/printable"
 )
 
 // machineWrite is a change of a machine's file that may not be durable yet.
@@ -197,7 +198,7 @@ func (t *trail) outages(values []*value) (starts []*event, losses int) {
 	for _, e := range starts {
 		for i, text := range e.Said {
 			if strings.HasPrefix(text, programio.PowerLoss) {
-				e.Said[i] += "; this loses its copy of " + enumerate(lost[e])
+				e.Said[i] += "; this loses its copy of " + printable.List(lost[e])
 			}
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"schism/nemesis"
+	"schism/sim/printable"
 )
 
 // This file takes kinds of fault out of a run, and names them for the flag --without.
@@ -27,11 +28,7 @@ func (k Kinds) Words() string {
 
 // InWords returns the kinds as "disk errors, power losses and crashes".
 func (k Kinds) InWords() string {
-	text := k.Words()
-	if i := strings.LastIndex(text, ","); i >= 0 {
-		text = text[:i] + " and " + text[i+1:]
-	}
-	return strings.NewReplacer("-", " ", ",", ", ").Replace(text)
+	return printable.List(strings.Split(strings.ReplaceAll(k.Words(), "-", " "), ","))
 }
 
 // ParseKinds reads a result of [Kinds.Words] that is not empty.

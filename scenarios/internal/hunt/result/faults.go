@@ -2,10 +2,10 @@ package result
 
 import (
 	"math/bits"
-	"strings"
 
 	"schism/nemesis"
 	"schism/scenarios/internal/faults/classify"
+	"schism/sim/printable"
 )
 
 // Faults is a set of kinds of fault. The kinds are coarse, since one bug must not become several findings merely
@@ -84,14 +84,5 @@ func (f Faults) String() string {
 	if f == 0 {
 		return "no fault"
 	}
-	return listOf(f.names())
-}
-
-// listOf returns "a", "a and b", or "a, b and c".
-func listOf(names []string) string {
-	last := len(names) - 1
-	if last < 1 {
-		return strings.Join(names, "")
-	}
-	return strings.Join(names[:last], ", ") + " and " + names[last]
+	return printable.List(f.names())
 }

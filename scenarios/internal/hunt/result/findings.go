@@ -257,7 +257,7 @@ func (f *Finding) count() string {
 	case len(others) > mostNames:
 		return "also in " + printable.Count(len(others), "other scenario")
 	}
-	return "also in " + listOf(others)
+	return "also in " + printable.List(others)
 }
 
 // needs describes the faults that the example needs. It returns "" if the example was not shrunk.
@@ -284,7 +284,7 @@ func (f *Finding) facts() string {
 		others = append(others, kind.String())
 	}
 	if others != nil {
-		facts = append(facts, "other runs have "+listOf(others))
+		facts = append(facts, "other runs have "+printable.List(others))
 	}
 	return oneLine(strings.Join(facts, "; "))
 }

@@ -49,5 +49,5 @@ func (f *Finding) otherCases() string {
 		return ""
 	}
 	return oneLine("cases    "+printable.Count(len(names), "more saved case")+
-		printable.Plural(len(names), " fails", " fail")+" alike: "+listOf(names)) + "\n"
+		printable.Plural(len(names), " fails", " fail")+" alike: "+printable.List(names)) + "\n"
 }

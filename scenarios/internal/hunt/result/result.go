@@ -248,7 +248,7 @@ func (r Removal) String() string {
 		names = append(names, printable.Plural(len(r.Settings), "its setting of ", "its settings of ")+
 			strings.Join(r.Settings, ", "))
 	}
-	return listOf(names)
+	return printable.List(names)
 }
 
 // Failure stands for the runs of one check that have failed in the same way, or for another problem of the check.
