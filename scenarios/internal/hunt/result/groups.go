@@ -180,10 +180,8 @@ func (g *grouping) findingFor(l Located) *Finding {
 
 // areRelated reports whether one bug with the trigger t is a likely cause of two different violations.
 //
-// A small run that has both violations is good evidence for that. Without it, the violations must be of one family. A
-// system that is stuck misses whichever deadline comes first. And state that a restart has lost is noticed by whichever
-// check looks first: an invariant, the next read, or the final reads. Without a restart, however, a stale read and a
-// lost update usually have different causes.
+// A small run that has both violations is good evidence for that. Without it, the violations must be of one family;
+// see [areStuck] and [mayHaveLostState].
 //
 // A search that has ended early may have left a needless restart, which is no evidence. And a run continues after a
 // broken rule of Raft, so the hunt has seen which violations come with that rule; sequels.go joins those.
@@ -193,12 +191,23 @@ func (g *grouping) areRelated(a, b Located, t trigger) bool {
 		return true
 	case a.hasPlace() || b.hasPlace():
 		return false
-	case a.isAboutProgress() || b.isAboutProgress():
-		return a.isAboutProgress() && b.isAboutProgress()
-	case a.Shrunk.IsAborted || b.Shrunk.IsAborted, a.ID != b.ID && (a.isRule() || b.isRule()):
+	case areStuck(a.Kind, b.Kind):
+		return true
+	case a.ID != b.ID && (a.isRule() || b.isRule()):
 		return false
 	}
-	return t.needsRestart()
+	return mayHaveLostState(a.Kind, b.Kind, t) && !a.Shrunk.IsAborted && !b.Shrunk.IsAborted
+}
+
+// areStuck reports whether both violations are about progress. A stuck system misses whichever deadline comes first.
+func areStuck(a, b Kind) bool { return a.isAboutProgress() && b.isAboutProgress() }
+
+// mayHaveLostState reports whether a restart with the trigger t can explain both violations. State that a restart has
+// lost is noticed by whichever check looks first: an invariant, the next read, or the final reads. Without a restart,
+// however, a stale read and a lost update usually have different causes.
+func mayHaveLostState(a, b Kind, t trigger) bool {
+	isOfState := func(k Kind) bool { return !k.hasPlace() && !k.isAboutProgress() }
+	return isOfState(a) && isOfState(b) && t.needsRestart()
 }
 
 // hasPlace reports whether the kind names a place in the source. That identifies a bug better than its faults do.

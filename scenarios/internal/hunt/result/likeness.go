@@ -26,8 +26,7 @@ const (
 // IsSameSymptom reports whether two IDs stand for the same harm. The name of a wrong answer depends on the promise of
 // its run, and a stuck system misses whichever deadline comes first.
 func IsSameSymptom(a, b string) bool {
-	areStuck := Kind{ID: a}.isAboutProgress() && Kind{ID: b}.isAboutProgress()
-	return a == b || areStuck || promise.IsWrongAnswer(a) && promise.IsWrongAnswer(b)
+	return a == b || areStuck(Kind{ID: a}, Kind{ID: b}) || promise.IsWrongAnswer(a) && promise.IsWrongAnswer(b)
 }
 
 // Contrast is the difference between a failure and a saved one.
@@ -48,9 +47,7 @@ func ContrastOf(id string, saved *Shrunk, found *Failure) Contrast {
 		return c
 	}
 
-	// State that a restart has lost is noticed by whichever check looks first.
-	isOfState := func(k Kind) bool { return !k.hasPlace() && !k.isAboutProgress() }
-	mayLoseState := isOfState(Kind{ID: id}) && isOfState(found.Kind) && saved.triggers()[0].needsRestart()
+	mayLoseState := mayHaveLostState(Kind{ID: id}, found.Kind, saved.triggers()[0])
 	// The ID of a panic names its function, so an edit can give the same bug another ID.
 	mayHaveMoved := Kind{ID: id}.hasPlace() && found.hasPlace()
 	switch s := found.Shrunk; {
