@@ -13,7 +13,7 @@ import (
 	"schism/scenarios/harness"
 	"schism/scenarios/inflight"
 	"schism/scenarios/internal/failure/corpus"
-	"schism/scenarios/internal/failure/cost"
+	"schism/scenarios/internal/failure/pool"
 	"schism/scenarios/internal/hunt/testconfig"
 	"schism/scenarios/internal/hunt/triage"
 	"schism/scenarios/internal/plans/usual"
@@ -134,7 +134,7 @@ func (h *testHunt) hunt(options []Option) {
 	h.t.Helper()
 	s := h.s
 	h.runner = NewRunner(s)
-	h.Seeds = Seeds{First: 1, Last: uint64(cost.Runs(s, defaultTestSeeds, leastTestSeeds))}
+	h.Seeds = Seeds{First: 1, Last: uint64(pool.ScaledRuns(s, defaultTestSeeds, leastTestSeeds))}
 	h.configure(options)
 	if h.CaseFile != "" {
 		h.replay(Table{s})
@@ -228,7 +228,7 @@ func (h *testHunt) keep(f *Failure, trial testconfig.Trial) {
 		runs = *h.ShrinkRuns
 	}
 	isReplay := h.SeedsGiven && h.Seeds.First == h.Seeds.Last
-	mayReuse := isReplay && h.ShrinkRuns == nil && cost.High(c.Scenario)
+	mayReuse := isReplay && h.ShrinkRuns == nil && pool.IsCostly(c.Scenario)
 	triage.MakeDir(h.artifacts())
 	run := h.flight(trial)
 	run.Violation = f.Report.ID()

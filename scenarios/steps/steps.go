@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"schism/scenarios"
-	"schism/scenarios/internal/failure/cost"
+	"schism/scenarios/internal/failure/pool"
 	"schism/scenarios/internal/hunt/testconfig"
 	"schism/sim/printable"
 )
@@ -35,7 +35,7 @@ func Start(t testing.TB, s *scenarios.Scenario, options ...scenarios.Option) *Cl
 func Run(t *testing.T, s *scenarios.Scenario, test func(*testing.T, *Cluster), options ...scenarios.Option) {
 	t.Helper()
 	pkg := testconfig.CallingPackage()
-	seeds := scenarios.Seeds{First: 1, Last: uint64(cost.Runs(s, defaultSeeds, leastSeeds))}
+	seeds := scenarios.Seeds{First: 1, Last: uint64(pool.ScaledRuns(s, defaultSeeds, leastSeeds))}
 	options = append([]scenarios.Option{scenarios.WithSeeds(seeds), replayCases}, options...)
 
 	t.Run(s.Name, func(t *testing.T) {

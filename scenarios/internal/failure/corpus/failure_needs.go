@@ -11,7 +11,7 @@ import (
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/clients/attempts"
 	"schism/scenarios/internal/failure/caseedit"
-	"schism/scenarios/internal/failure/cost"
+	"schism/scenarios/internal/failure/pool"
 	"schism/scenarios/internal/failure/shrink"
 	"schism/scenarios/internal/hunt/result"
 	"schism/sim"
@@ -193,7 +193,7 @@ func anyFailsAs(r *harness.Report, mayRun func() bool, cases ...*harness.Case) b
 	const smallCase, typicalSeeds = 20, 20
 	seeds := 1
 	if cases[0].Things() <= smallCase {
-		seeds = cost.Runs(r.Scenario, typicalSeeds, 1)
+		seeds = pool.ScaledRuns(r.Scenario, typicalSeeds, 1)
 	}
 	runner := cases[0].Runner()
 	for n := range uint64(seeds) {

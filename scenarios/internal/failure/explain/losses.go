@@ -6,7 +6,7 @@ import (
 
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/failure/caseedit"
-	"schism/scenarios/internal/failure/cost"
+	"schism/scenarios/internal/failure/pool"
 	"schism/sim"
 )
 
@@ -67,7 +67,7 @@ func (q *inquiry) neededLosses() (steps []*event, isNeeded bool) {
 	if !q.isShrunk() || len(candidates) == 0 || q.violation.ID == harness.Livelock {
 		return nil, false
 	}
-	runs := cost.Runs(q.of.Scenario, maxLossRuns, leastLossRuns)
+	runs := pool.ScaledRuns(q.of.Scenario, maxLossRuns, leastLossRuns)
 	var needed []sim.Pin
 	for len(candidates) > 0 && len(needed) < maxNeededLosses && runs > 0 && mayRun(q.of) {
 		runs--

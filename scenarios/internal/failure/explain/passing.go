@@ -8,7 +8,7 @@ import (
 	"schism/nemesis"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/clients/attempts"
-	"schism/scenarios/internal/failure/cost"
+	"schism/scenarios/internal/failure/pool"
 	"schism/sim"
 	"schism/sim/printable"
 )
@@ -24,7 +24,7 @@ func Passing(c *harness.Case, r *harness.Report) *harness.PassingRun {
 	if len(r.Violations) == 0 || r.ID() == harness.Livelock { // each run that still fails would use up all its events
 		return nil
 	}
-	runs := cost.Runs(c.Scenario, maxPassingRuns, leastPassingRuns)
+	runs := pool.ScaledRuns(c.Scenario, maxPassingRuns, leastPassingRuns)
 	for _, i := range slices.Backward(faultsBefore(r)) {
 		for _, instead := range substitutes(c.Schedule[i].Do) {
 			if runs == 0 || !mayRun(c) {

@@ -7,7 +7,7 @@ import (
 	"schism/nemesis"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/failure/caseedit"
-	"schism/scenarios/internal/failure/cost"
+	"schism/scenarios/internal/failure/pool"
 	"schism/scenarios/internal/faults/classify"
 	"schism/sim"
 )
@@ -27,9 +27,9 @@ const leastAimed = 12
 // variants returns the number of variants of c that are run.
 func variants(c *harness.Case) int {
 	if c.Things() <= smallCase {
-		return cost.Runs(c.Scenario, smallVariants, leastVariants)
+		return pool.ScaledRuns(c.Scenario, smallVariants, leastVariants)
 	}
-	return cost.Runs(c.Scenario, largeVariants, leastVariants)
+	return pool.ScaledRuns(c.Scenario, largeVariants, leastVariants)
 }
 
 // variant returns the n-th variant of c, counted from 1. It has the faults and operations of c, in the same order.

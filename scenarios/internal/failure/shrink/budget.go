@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/failure/cost"
+	"schism/scenarios/internal/failure/pool"
 )
 
 // The default budget. leastRuns is the number of runs for the most expensive systems.
@@ -16,7 +16,7 @@ const (
 
 // Budget returns the default limits for a failure of s.
 func Budget(s *harness.Scenario) ShrinkOptions {
-	return ShrinkOptions{Runs: cost.Runs(s, defaultRuns, leastRuns), Events: defaultEvents}
+	return ShrinkOptions{Runs: pool.ScaledRuns(s, defaultRuns, leastRuns), Events: defaultEvents}
 }
 
 // Extend returns options with which a search goes on beyond o.Time until it has made the given number of tries, but not

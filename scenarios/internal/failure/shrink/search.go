@@ -9,7 +9,7 @@ import (
 	"schism/checker"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/clients/attempts"
-	"schism/scenarios/internal/failure/cost"
+	"schism/scenarios/internal/failure/pool"
 	"schism/scenarios/internal/observe/expense"
 	"schism/sim"
 )
@@ -95,7 +95,7 @@ func (s *Shrinking) search() {
 }
 
 // isFrugal reports whether the runs of a scenario are too expensive for searches that rely on many random tries.
-func isFrugal(s *harness.Scenario) bool { return cost.High(s) || s.System.Protocol.Goroutines }
+func isFrugal(s *harness.Scenario) bool { return pool.IsCostly(s) || s.System.Protocol.Goroutines }
 
 // searchFrugally is search for a system with expensive runs: it searches once, and never repeats a run.
 func (s *Shrinking) searchFrugally() {

@@ -11,7 +11,6 @@ import (
 	"schism/scenarios/internal/clients/attempts"
 	"schism/scenarios/internal/observe/cover"
 	"schism/scenarios/internal/observe/overlap"
-	"schism/scenarios/internal/observe/readback"
 	"schism/scenarios/wholefile"
 	"schism/sim"
 	"schism/sim/printable"
@@ -160,7 +159,7 @@ func operationsOf(r *harness.Report) Operations {
 	}
 	o.Reads = o.Called - o.Updates
 	o.ReadsSucceeded = o.Succeeded - o.UpdatesSucceeded
-	o.ReadyReads, o.ReadsWithData = readback.Count(calls)
+	o.ReadyReads, o.ReadsWithData = countReads(calls)
 	return o
 }
 

@@ -1,6 +1,4 @@
-// Package readback counts the reads of a history that returned written data. A hunt without any has tested nothing:
-// with a wrong path into the replies, for example, every read is an empty success, and all replicas agree.
-package readback
+package huntreport
 
 import (
 	"slices"
@@ -10,9 +8,12 @@ import (
 	"schism/sim"
 )
 
-// Count returns the number of reads that belong to a ready workload, whatever their outcome, and the number of those
-// that returned something other than the initial state. Whether the data is right is the concern of the judges.
-func Count(history []sim.Op) (reads, withData int) {
+// This file counts the reads of a history that returned written data. A hunt without any has tested nothing:
+// with a wrong path into the replies, for example, every read is an empty success, and all replicas agree.
+
+// countReads returns the number of reads that belong to a ready workload, whatever their outcome, and the number of
+// those that returned something other than the initial state. Whether the data is right is the concern of the judges.
+func countReads(history []sim.Op) (reads, withData int) {
 	isBank := slices.ContainsFunc(history, isTransfer)
 	for i := range history {
 		op := &history[i]

@@ -1,4 +1,4 @@
-package readback
+package huntreport
 
 import (
 	"strings"
@@ -32,7 +32,8 @@ func TestOnlyStatesOtherThanTheInitialOneAreData(t *testing.T) {
 		{"a bank", transfer, read, values("a,100,b,90,c,110"), 1, 1},
 		{"a new bank", transfer, read, values("a,100,b,100,c,100"), 1, 0},
 	} {
-		reads, withData := Count([]sim.Op{{Input: tt.before}, {Input: tt.input, Output: tt.output, Outcome: sim.OK}})
+		reads, withData := countReads([]sim.Op{{Input: tt.before},
+			{Input: tt.input, Output: tt.output, Outcome: sim.OK}})
 		if reads != tt.reads || withData != tt.withData {
 			t.Errorf("%s: %d reads, %d with data; want %d, %d", tt.name, reads, withData, tt.reads, tt.withData)
 		}
