@@ -1,13 +1,12 @@
-// Package gotool reads the inputs of a build from the go command and from Git: GOFLAGS, the workspace and the changed
-// files. The builds of a user's tests and servers use it, and so treat these alike. It is for schism's own packages
-// only, but cannot be internal, since both cmd and scenarios import it.
+// Package gotool calls the go command and Git, and reads the inputs of a build from them: GOFLAGS, the workspace and
+// the changed files. The builds of a user's tests and servers use it, and so treat these alike. It is for schism's own
+// packages only, but cannot be internal, since both cmd and scenarios import it.
 //
 // The package has no initializer, which would change the runs of older cases in the client programs that link it.
 package gotool
 
 import (
 	"context"
-	"os/exec"
 	"regexp"
 	"strings"
 )
@@ -18,7 +17,7 @@ type Flags []string
 // ReadFlags returns the value of GOFLAGS, which may come from "go env -w". It returns nil if the go command fails,
 // since the command that needs the flags then reports the error.
 func ReadFlags(ctx context.Context) Flags {
-	text, _ := exec.CommandContext(ctx, "go", "env", "GOFLAGS").Output()
+	text, _ := Go(ctx, "", nil, "env", "GOFLAGS").Output()
 	return ParseFlags(string(text))
 }
 

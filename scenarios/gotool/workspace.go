@@ -3,9 +3,7 @@ package gotool
 import (
 	"bytes"
 	"context"
-	"encoding/json"
 	"os"
-	"os/exec"
 	"path/filepath"
 )
 
@@ -73,8 +71,5 @@ func isVendored(module string) bool {
 
 // readJSON decodes the output of the go command into result, and reports whether that has worked.
 func readJSON(ctx context.Context, dir string, result any, args ...string) bool {
-	cmd := exec.CommandContext(ctx, "go", args...)
-	cmd.Dir = dir
-	out, err := cmd.Output()
-	return err == nil && json.Unmarshal(out, result) == nil
+	return Decode(Go(ctx, dir, nil, args...), result) == nil
 }

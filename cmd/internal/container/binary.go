@@ -5,9 +5,10 @@ import (
 	"context"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"runtime"
+
+	"schism/scenarios/gotool"
 )
 
 // BinaryName returns the name of the Linux build that lies beside the command in an archive for another system.
@@ -33,9 +34,8 @@ func (c Command) supplyBinary(ctx context.Context, p *plan, executable string) e
 		fmt.Fprintf(c.Stderr, "schism: building schism for linux/%s\n", arch)
 	}
 	// The go command does nothing if the file is up to date.
-	cmd := exec.CommandContext(ctx, "go", "build", "-buildvcs=false", "-o", built, "./cmd/schism")
-	cmd.Dir = c.Source
-	cmd.Env = append(cmd.Environ(), "GOOS=linux", "GOARCH="+arch, "CGO_ENABLED=0", "GOFLAGS=", "GOWORK=off")
+	env := []string{"GOOS=linux", "GOARCH=" + arch, "CGO_ENABLED=0", "GOFLAGS=", "GOWORK=off"}
+	cmd := gotool.Go(ctx, c.Source, env, "build", "-buildvcs=false", "-o", built, "./cmd/schism")
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return fmt.Errorf("building schism for linux/%s: %w\n%s", arch, err, bytes.TrimSpace(out))
 	}

@@ -9,6 +9,8 @@ import (
 	"os/exec"
 	"slices"
 	"strings"
+
+	"schism/scenarios/gotool"
 )
 
 // engine is a running Docker or Podman.
@@ -50,7 +52,7 @@ func askEngine(ctx context.Context, program string) (engine, error) {
 			Security struct{ Rootless bool }
 		}
 	}
-	if err := decodeOutput(exec.CommandContext(ctx, program, "info", "--format", "{{json .}}"), &info); err != nil {
+	if err := gotool.Decode(exec.CommandContext(ctx, program, "info", "--format", "{{json .}}"), &info); err != nil {
 		return engine{}, err
 	}
 	if len(info.ServerErrors) > 0 {

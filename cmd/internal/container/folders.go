@@ -4,10 +4,11 @@ import (
 	"context"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"schism/scenarios/gotool"
 )
 
 // projectDir returns the directory in which a command works if it starts in dir. The flag -C of go and make changes it.
@@ -28,9 +29,7 @@ func projectDir(dir string, args []string) string {
 // readGoEnv returns the settings of the host's go command in dir.
 func readGoEnv(ctx context.Context, dir string) (env map[string]string, err error) {
 	args := append([]string{"env", "-json", "GOVERSION", "GOMODCACHE", "GOWORK"}, goSettings...)
-	cmd := exec.CommandContext(ctx, "go", args...)
-	cmd.Dir = dir
-	err = decodeOutput(cmd, &env)
+	err = gotool.Decode(gotool.Go(ctx, dir, nil, args...), &env)
 	return env, err
 }
 
@@ -45,9 +44,8 @@ func (p *plan) findFolders(ctx context.Context, project string) ([]string, error
 		folders = append(folders, absolute(p.dir, dir))
 	}
 	// The date of a test is that of the last commit. In a linked worktree, the commits are in another folder.
-	git := exec.CommandContext(ctx, "git", "-C", project, "rev-parse", "--show-toplevel", "--git-common-dir")
-	out, _ := git.Output() // there may be no repository
-	for line := range strings.Lines(string(out)) {
+	out, _ := gotool.Git(ctx, project, "rev-parse", "--show-toplevel", "--git-common-dir") // there may be no repository
+	for line := range strings.Lines(out) {
 		folders = append(folders, absolute(project, strings.TrimRight(line, "\r\n")))
 	}
 	// The outer modules count too, since a test in a nested module builds its server in the server's own module.
@@ -90,7 +88,7 @@ func (p *plan) foldersOf(ctx context.Context, file string) ([]string, error) {
 	if filepath.Base(file) == "go.mod" {
 		kind = "mod"
 	}
-	if err := decodeOutput(exec.CommandContext(ctx, "go", kind, "edit", "-json", file), &content); err != nil {
+	if err := gotool.Decode(gotool.Go(ctx, "", nil, kind, "edit", "-json", file), &content); err != nil {
 		return nil, err
 	}
 	dir := filepath.Dir(file)

@@ -5,19 +5,20 @@
 package main
 
 import (
+	"context"
 	"crypto/sha256"
 	_ "embed"
 	"errors"
 	"fmt"
 	"maps"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 
 	"schism/cmd/internal/container"
+	"schism/scenarios/gotool"
 )
 
 const (
@@ -155,8 +156,7 @@ func licenses(modules []string) (text []byte, err error) {
 
 // goOutput runs the go command with further variables, and returns its output.
 func goOutput(env []string, args ...string) ([]byte, error) {
-	cmd := exec.Command("go", args...)
-	cmd.Env = append(os.Environ(), env...)
+	cmd := gotool.Go(context.Background(), "", env, args...)
 	cmd.Stderr = os.Stderr
 	out, err := cmd.Output()
 	if err != nil {

@@ -66,9 +66,7 @@ func (b *binary) Close() { os.RemoveAll(b.work) }
 // goIn returns a call of the go command for the module around dir. Only that call may lose the workspace, since a test
 // builds its server with the server's own settings.
 func goIn(ctx context.Context, dir string, args ...string) *exec.Cmd {
-	cmd := exec.CommandContext(ctx, "go", args...)
-	cmd.Dir = dir
-	cmd.Env = append(cmd.Environ(), gotool.WorkspaceEnv(ctx, dir)...)
+	cmd := gotool.Go(ctx, dir, gotool.WorkspaceEnv(ctx, dir), args...)
 	// An interrupt lets the go command remove its temporary files. It is killed if it has not ended after the delay.
 	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) }
 	cmd.WaitDelay = 2 * time.Second

@@ -2,10 +2,12 @@ package command
 
 import (
 	"cmp"
+	"context"
 	"os"
-	"os/exec"
 	"runtime/debug"
 	"strings"
+
+	"schism/scenarios/gotool"
 )
 
 // commitOf returns the hash of the commit with the tested code, or "" if there is none. flag is the value of --commit,
@@ -40,9 +42,9 @@ func commitOfBinary() string {
 
 // commitOfDirectory returns the commit of the Git repository around the current directory, or "".
 func commitOfDirectory() string {
-	hash, err := exec.Command("git", "rev-parse", "--verify", "HEAD").Output()
+	hash, err := gotool.Git(context.Background(), ".", "rev-parse", "--verify", "HEAD")
 	if err != nil {
 		return ""
 	}
-	return strings.TrimSpace(string(hash))
+	return strings.TrimSpace(hash)
 }

@@ -12,6 +12,8 @@ import (
 	"path/filepath"
 	"runtime"
 	"strings"
+
+	"schism/scenarios/gotool"
 )
 
 // enginePackage is the program that runs in the page.
@@ -45,7 +47,7 @@ func findSource(ctx context.Context) (*source, error) {
 	s := &source{dir: builtFrom()}
 	if s.dir == "" {
 		// Without -e, go list refuses the engine, which has no files for this platform.
-		found, err := exec.CommandContext(ctx, "go", "list", "-e", "-f", "{{.Module.Dir}}", enginePackage).Output()
+		found, err := gotool.Go(ctx, "", nil, "list", "-e", "-f", "{{.Module.Dir}}", enginePackage).Output()
 		s.dir = strings.TrimSpace(string(found))
 		if err != nil || s.dir == "" {
 			return nil, errNoEngine
@@ -76,10 +78,7 @@ func findSource(ctx context.Context) (*source, error) {
 // goCommand returns a go command for programs that run in a page. It runs in schism's module, so that the module and
 // the workspace around the current directory do not matter.
 func (s *source) goCommand(ctx context.Context, args ...string) *exec.Cmd {
-	c := exec.CommandContext(ctx, "go", args...)
-	c.Dir = s.dir
-	c.Env = append(os.Environ(), "GOOS=js", "GOARCH=wasm", "GOFLAGS=", "GOWORK=off")
-	return c
+	return gotool.Go(ctx, s.dir, []string{"GOOS=js", "GOARCH=wasm", "GOFLAGS=", "GOWORK=off"}, args...)
 }
 
 // support returns the script of the Go toolchain that starts the engine in a browser.

@@ -9,7 +9,6 @@ import (
 	"io/fs"
 	"net/url"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"runtime/debug"
@@ -19,6 +18,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"schism/cmd/internal/forward"
+	"schism/scenarios/gotool"
 )
 
 // writeModule creates the directory dir with a module that tests the main package in server. from is the value of the
@@ -206,16 +206,12 @@ func (s moduleSource) require(ctx context.Context, dir string, server serverModu
 
 // goOutput runs the go command in dir, with further variables, and returns its output.
 func goOutput(ctx context.Context, dir string, env []string, args ...string) (string, error) {
-	c := exec.CommandContext(ctx, "go", args...)
-	var stderr strings.Builder
-	c.Dir = realPath(dir) // the go command takes ".." in a go.mod by its text
-	c.Stderr = &stderr
-	c.Env = append(c.Environ(), env...)
-	out, err := c.Output()
+	// The go command takes ".." in a go.mod by its text, so it must run in the real folder.
+	out, err := gotool.Output(gotool.Go(ctx, realPath(dir), env, args...))
 	if err != nil {
-		return "", fmt.Errorf("go %s: %w\n%s", strings.Join(args, " "), err, strings.TrimSpace(stderr.String()))
+		return "", fmt.Errorf("go %s: %w", strings.Join(args, " "), err)
 	}
-	return strings.TrimSpace(string(out)), nil
+	return strings.TrimSpace(out), nil
 }
 
 // relativePath returns the path from one directory to another, as the go command wants it: ".", "./cmd/x" or "../x".

@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"runtime"
@@ -22,6 +21,7 @@ import (
 
 	"schism/cmd/schism/mutation"
 	"schism/scenarios"
+	"schism/scenarios/gotool"
 	"schism/sim/printable"
 )
 
@@ -160,8 +160,8 @@ func buildMutants(ctx context.Context, dir string, packages []string) (binary st
 		return "", nil, err
 	}
 	binary = filepath.Join(dir, "schism")
-	build := exec.CommandContext(ctx, "go", "build", "-overlay", list, "-o", binary, "schism/cmd/schism")
-	build.Dir, build.Env = s.dir, append(os.Environ(), "GOFLAGS=", "GOWORK=off")
+	env := []string{"GOFLAGS=", "GOWORK=off"}
+	build := gotool.Go(ctx, s.dir, env, "build", "-overlay", list, "-o", binary, "schism/cmd/schism")
 	if out, err := build.CombinedOutput(); err != nil {
 		return "", nil, fmt.Errorf("the changed source does not build: %w\n%s", err, out)
 	}

@@ -18,6 +18,7 @@ import (
 	"strings"
 
 	"schism/scenarios"
+	"schism/scenarios/gotool"
 	"schism/sim/printable"
 )
 
@@ -175,16 +176,15 @@ var majorVersion = regexp.MustCompile(`^v[0-9]+$`)
 
 // goCommand runs the go command and returns its output. work is the file of the workspace, "" for the usual one.
 func goCommand(ctx context.Context, work string, args ...string) (string, error) {
-	c := exec.CommandContext(ctx, "go", args...)
+	var env []string
 	if work != "" {
-		c.Env = append(os.Environ(), "GOWORK="+work)
+		env = []string{"GOWORK=" + work}
 	}
-	out, err := c.Output()
-	var failed *exec.ExitError
-	if errors.As(err, &failed) {
-		return "", fmt.Errorf("go %s: %s", args[0], strings.TrimSpace(string(failed.Stderr)))
+	out, err := gotool.Output(gotool.Go(ctx, "", env, args...))
+	if err != nil {
+		return "", fmt.Errorf("go %s: %w", args[0], err)
 	}
-	return strings.TrimSpace(string(out)), err
+	return strings.TrimSpace(out), nil
 }
 
 // runProgram runs a program and returns its exit code.

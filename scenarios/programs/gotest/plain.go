@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"os/exec"
 	"slices"
 	"strings"
 	"time"
 
+	"schism/scenarios/gotool"
 	"schism/scenarios/programs/internal/build"
 )
 
@@ -69,8 +69,7 @@ func (s *suite) runPlain(ctx context.Context, t *test) *plainOutput {
 	args := slices.Concat([]string{"test", "-v", "-count=1", "-vet=off", "-timeout", s.plainTimeout().String(),
 		"-tags", s.tags, fmt.Sprint("-short=", s.short), fmt.Sprint("-race=", s.race), "-run", t.run, "-skip", t.skip},
 		s.buildFlags.Arguments(), []string{s.argument(), "-args"}, s.own)
-	cmd := exec.CommandContext(ctx, "go", args...)
-	cmd.Env = append(cmd.Environ(), s.env...)
+	cmd := gotool.Go(ctx, "", s.env, args...)
 	cmd.WaitDelay = time.Second
 	out, err := cmd.CombinedOutput()
 	return &plainOutput{string(out), err}

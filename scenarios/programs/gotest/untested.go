@@ -5,12 +5,12 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
 
 	"schism/checker"
+	"schism/scenarios/gotool"
 	"schism/scenarios/internal/observe/cover"
 )
 
@@ -55,7 +55,7 @@ func (s *suite) untestedBlocks(ctx context.Context) (*cover.Table, error) {
 	if s.coverPackages != "" {
 		args = append(args, "-coverpkg", s.coverPackages)
 	}
-	if out, err := exec.CommandContext(ctx, "go", append(args, s.argument())...).CombinedOutput(); err != nil {
+	if out, err := gotool.Go(ctx, "", nil, append(args, s.argument())...).CombinedOutput(); err != nil {
 		return nil, fmt.Errorf("go test: %w\n%s", err, out)
 	}
 	profile, err := os.ReadFile(file)

@@ -1,10 +1,12 @@
 package build
 
 import (
-	"os/exec"
+	"context"
 	"strconv"
 	"strings"
 	"time"
+
+	"schism/scenarios/gotool"
 )
 
 // DayAfterCommit returns the day after the last commit of the Git repository that contains dir, or else fallback.
@@ -13,8 +15,8 @@ import (
 func DayAfterCommit(dir string, fallback time.Time) time.Time {
 	const day = 24 * time.Hour
 	// The commit is that of the whole repository, since a shallow clone cannot tell which one has changed a folder.
-	out, _ := exec.Command("git", "-C", dir, "log", "-1", "--no-show-signature", "--format=%ct").Output()
-	seconds, err := strconv.ParseUint(strings.TrimSpace(string(out)), 10, 32)
+	out, _ := gotool.Git(context.Background(), dir, "log", "-1", "--no-show-signature", "--format=%ct")
+	seconds, err := strconv.ParseUint(strings.TrimSpace(out), 10, 32)
 	if err != nil {
 		return fallback
 	}

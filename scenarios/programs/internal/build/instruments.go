@@ -6,6 +6,7 @@ import (
 	"os/exec"
 	"strings"
 
+	"schism/scenarios/gotool"
 	"schism/scenarios/programs/internal/overlay"
 )
 
@@ -16,7 +17,7 @@ func (s Source) mode() overlay.Mode { return overlay.Mode{Race: s.Race, Cover: s
 func (t *toolchain) prepareRace(s *Source) error {
 	t.env = append(t.env, "CGO_ENABLED=1")
 	*s = s.withTag("netgo,osusergo," + sdkOff)
-	out, err := output(t.command("env", "CC"))
+	out, err := gotool.Output(t.command("env", "CC"))
 	if err != nil {
 		return err
 	}

@@ -7,6 +7,7 @@ import (
 	"regexp"
 
 	"schism/scenarios/cachedir"
+	"schism/scenarios/gotool"
 )
 
 // exactVersion excludes queries such as "latest" and "v3.5", whose meaning changes over time.
@@ -31,7 +32,7 @@ func (t *toolchain) selectRelease(cache, pkg, version string) error {
 	defer os.RemoveAll(work)
 	t.dir = work
 	for _, args := range [][]string{{"mod", "init", "release"}, {"get", "--", pkg + "@" + version}} {
-		if _, err := output(t.command(args...)); err != nil {
+		if _, err := gotool.Output(t.command(args...)); err != nil {
 			return err
 		}
 	}

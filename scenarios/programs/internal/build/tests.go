@@ -9,6 +9,8 @@ import (
 	"path/filepath"
 	"runtime"
 	"strings"
+
+	"schism/scenarios/gotool"
 )
 
 // Package is a package that may have tests.
@@ -32,7 +34,7 @@ func Packages(patterns []string, s Source) ([]Package, error) {
 		return nil, err
 	}
 	t.env = append(t.env, "CGO_ENABLED=1")
-	out, err := output(t.listCommand(s, append([]string{"-e", "-find",
+	out, err := gotool.Output(t.listCommand(s, append([]string{"-e", "-find",
 		"-json=ImportPath,Dir,TestGoFiles,XTestGoFiles,Module,Error", "--"}, patterns...)...))
 	if err != nil {
 		return nil, err

@@ -1,9 +1,7 @@
 package build
 
 import (
-	"bytes"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"go/version"
@@ -13,6 +11,7 @@ import (
 	"slices"
 	"strings"
 
+	"schism/scenarios/gotool"
 	"schism/scenarios/programs/internal/overlay"
 )
 
@@ -35,15 +34,10 @@ func checkRelease(release string) error {
 }
 
 func findToolchain(dir string) (*toolchain, error) {
-	cmd := exec.Command("go", "env", "-json", "GOROOT", "GOVERSION", "GOARCH", "GOMODCACHE", "GOFLAGS")
-	cmd.Dir = dir
-	out, err := output(cmd)
-	if err != nil {
-		return nil, err
-	}
 	t := &toolchain{ctx: context.Background(), dir: dir}
-	if err := json.Unmarshal([]byte(out), t); err != nil {
-		return nil, fmt.Errorf("go env: %w", err)
+	cmd := gotool.Go(t.ctx, dir, nil, "env", "-json", "GOROOT", "GOVERSION", "GOARCH", "GOMODCACHE", "GOFLAGS")
+	if err := gotool.Decode(cmd, t); err != nil {
+		return nil, err
 	}
 	return t, errors.Join(CheckPlatform("linux", t.GOARCH), checkRelease(t.GOVERSION))
 }
@@ -56,13 +50,4 @@ func (t *toolchain) command(args ...string) *exec.Cmd {
 	cmd.Env = append(cmd.Environ(), "GOROOT="+t.GOROOT, "GOTOOLCHAIN=local", "GOOS=linux", "CGO_ENABLED=0")
 	cmd.Env = append(cmd.Env, t.env...)
 	return cmd
-}
-
-// output runs cmd. The error includes the messages of the command.
-func output(cmd *exec.Cmd) (string, error) {
-	out, err := cmd.Output()
-	if exit, ok := errors.AsType[*exec.ExitError](err); ok && len(exit.Stderr) > 0 {
-		err = errors.New(string(bytes.TrimSpace(exit.Stderr)))
-	}
-	return string(out), err
 }
