@@ -26,6 +26,9 @@ const (
 	Commands Part = "commands"
 	// Replays holds the logs and files of the failing runs of existing tests.
 	Replays Part = "replays"
+	// Engines holds the programs that run in pages, one file for each folder with schism's source. Only their number is
+	// bounded, and they do not expire, since a binary whose source is gone cannot build its engine again.
+	Engines Part = "engines"
 )
 
 const (
@@ -40,8 +43,10 @@ const (
 	maxUnused = 5 * 24 * time.Hour
 	// maxUnusedSource replaces maxUnused for an earlier source, which no build can restore.
 	maxUnusedSource = 30 * 24 * time.Hour
-	// maxCacheSize bounds the sum of all parts whenever one of them is opened, in bytes.
+	// maxCacheSize bounds the sum of all parts but Engines whenever a part is opened, in bytes.
 	maxCacheSize = 4 << 30
+	// maxEngines bounds the entries of Engines at the same moments.
+	maxEngines = 8
 )
 
 // entryName matches the names of entries, without an extension.
@@ -88,7 +93,7 @@ type entry struct {
 
 // entries returns the entries of the cache in root.
 func entries(root string) (all []entry) {
-	for _, part := range []Part{Programs, Commands, Replays} {
+	for _, part := range []Part{Programs, Commands, Replays, Engines} {
 		dir := filepath.Join(root, string(part))
 		found, _ := os.ReadDir(dir)
 		for _, e := range found {
@@ -142,7 +147,16 @@ func trim(root string, maxSize int64) { trimEntries(entries(root), maxSize) }
 func trimEntries(all []entry, maxSize int64) {
 	slices.SortFunc(all, func(a, b entry) int { return b.ModTime().Compare(a.ModTime()) })
 	var size int64
+	engines := 0
 	for i, e := range all {
+		if e.part == Engines {
+			engines++
+			if engines > maxEngines {
+				removeUnlessHeld(e.path)
+			}
+			continue
+		}
+
 		isCounted := i > 0 && os.SameFile(e.FileInfo, all[i-1].FileInfo) // a package's latest binary has two names
 		if e.isBounded() && !isCounted {
 			size += e.totalSize()

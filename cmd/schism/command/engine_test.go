@@ -5,11 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"testing"
 	"time"
 
+	"schism/scenarios/cachedir"
 	"schism/scenarios/page"
 	"schism/scenarios/wholefile"
 )
@@ -20,17 +20,7 @@ func TestEngineIsBuiltOnce(t *testing.T) {
 	if len(embeddedEngine()) > 0 {
 		t.Skip("the engine is in this binary")
 	}
-	for _, name := range []string{"GOMODCACHE", "GOCACHE"} { // by default, these move with the home directory
-		dir, err := exec.Command("go", "env", name).Output()
-		if err != nil {
-			t.Fatal(err)
-		}
-		t.Setenv(name, string(bytes.TrimSpace(dir)))
-	}
-	home := t.TempDir() // from which all systems derive the cache folder
-	for _, name := range []string{"HOME", "XDG_CACHE_HOME", "LocalAppData"} {
-		t.Setenv(name, home)
-	}
+	t.Setenv("SCHISM_CACHE", t.TempDir())
 	source, err := findSource(t.Context())
 	if err != nil {
 		t.Fatal(err)
@@ -70,18 +60,21 @@ func TestEngineIsBuiltOnce(t *testing.T) {
 	}
 }
 
+// The engines are decades old, but only their number removes one, when the cache is next opened.
 func TestNewEngineDisplacesTheOldest(t *testing.T) {
-	t.Chdir(t.TempDir())
-	for i := range int64(maxEngines) {
-		name := fmt.Sprintf("page-%d.gob", i)
-		err := errors.Join(os.WriteFile(name, nil, 0o666), os.Chtimes(name, time.Time{}, time.Unix(1e9+i, 0)))
-		if err != nil {
+	const most = 8
+	t.Setenv("SCHISM_CACHE", t.TempDir())
+	for i := range int64(most + 1) {
+		file := engineCache(fmt.Sprint(i))
+		new(builtEngine).keep(file)
+		if err := os.Chtimes(file, time.Time{}, time.Unix(1e9+i, 0)); err != nil {
 			t.Fatal(err)
 		}
 	}
-	new(builtEngine).keep("page-new.gob")
-	if left, _ := filepath.Glob("*"); len(left) != maxEngines || exists("page-0.gob") {
-		t.Errorf("the cache has %q", left)
+
+	dir, err := cachedir.Open(cachedir.Engines)
+	if left, _ := os.ReadDir(dir); err != nil || len(left) != most || exists(engineCache("0")) {
+		t.Errorf("the cache has %v, and the error is %v", left, err)
 	}
 }
 
