@@ -10,7 +10,7 @@ import (
 
 // oldHeaders is the number of if headers in older code that break ruleHeader. It may only fall: lower it
 // after correcting some, so that new ones cannot take their place.
-const oldHeaders = 367
+const oldHeaders = 364
 
 // checkHeaders finds the if statements of f whose header hides a statement. A reader who skims conditions misses the
 // assignment in "if c.probes = 0; c.retry != 0".

@@ -18,8 +18,7 @@ var layers = [][]string{
 	{"scenarios/cachedir", "scenarios/ending", "scenarios/entrypoint", "scenarios/gotool", "scenarios/wholefile"},
 	{internal + "cases", internal + "clients", internal + "faults", internal + "observe", internal + "process"},
 	{"scenarios/harness"},
-	{internal + "failure", internal + "plans", "scenarios/inflight", "scenarios/services", internal +
-		"observe/readback"},
+	{internal + "failure", internal + "plans", "scenarios/inflight", "scenarios/services"},
 	{internal + "builtin", internal + "hunt", "scenarios/recording"},
 	{"scenarios/lesson", "scenarios/programs"},
 	{"scenarios/page"},
