@@ -77,3 +77,16 @@ func TestContributorsPagesNameExistingCode(t *testing.T) {
 		}
 	}
 }
+
+// A folder may be named from the root of the module, or from the package that its page describes.
+func TestContributorsPagesNameExistingFolders(t *testing.T) {
+	t.Chdir(manualDir)
+	paths := filepath.ToSlash(strings.Join(sources(t), "\n"))
+	for _, page := range []string{"contributing/architecture.md", "contributing/testing.md"} {
+		for _, dir := range captures("`((?:scenarios|programs|internal|cmd|checker)/[\\w/]+)`", read(t, page)) {
+			if _, err := os.Stat("../" + dir); err != nil && !strings.Contains(paths, "/"+dir+"/") {
+				t.Errorf("%s names %s, which does not exist", page, dir)
+			}
+		}
+	}
+}
