@@ -16,7 +16,7 @@ after(() => rmSync(folder, { recursive: true }));
 after(stop);
 
 /** The golden file of the renderer, which has every section. */
-const GOLDEN = new URL('../../internal/result/testdata/failing.html', import.meta.url).href;
+const GOLDEN = new URL('../../internal/hunt/result/testdata/failing.html', import.meta.url).href;
 
 const SCREENS = { laptop: { width: 1366, height: 768 }, phone: { width: 390, height: 844 } };
 
