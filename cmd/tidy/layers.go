@@ -62,6 +62,8 @@ var fences = []fence{
 	only("raft/mvcc", append([]string{"raft/kvapi"}, forData...)...),
 	only("zab/ztree", append([]string{"zab/zkapi"}, forData...)...),
 	{around: forData, against: []string{"sim"}},
+	{around: []string{internal + "builtin/raftkv", internal + "builtin/kvcheck"}, against: []string{"zab/..."}},
+	{around: []string{internal + "builtin/zabzk", internal + "builtin/zkcheck"}, against: []string{"raft/..."}},
 	// Faults suit any system, and an oracle shares no code with what it judges.
 	only("nemesis/...", "sim", "sim/printable"),
 	only("checker/...", "sim", "sim/printable", "raft/kvapi", "zab/zkapi"),
@@ -76,8 +78,23 @@ var fences = []fence{
 	// An example uses only the API.
 	only("scenarios/examples/...", append([]string{"nemesis", "checker", "scenarios"}, forMachines...)...),
 	// A test of machines, and the teaching page, do not compile the simulated host.
-	{around: []string{"scenarios", internal + "...", "scenarios/lesson/...", "scenarios/page", "cmd/schism/engine"},
+	{around: []string{"scenarios", internal + "...", "scenarios/lesson/...", "scenarios/page"},
 		against: []string{"scenarios/programs/..."}},
+	// Client programs link these packages, and a further initializer would change the runs of their older cases.
+	{around: []string{"scenarios/programs/...", "scenarios/services", "scenarios/harness", internal + "cases/...",
+		internal + "clients/...", internal + "faults/...", internal + "observe/...", internal + "process/..."},
+		except: []string{"scenarios/programs/gotest"},
+		against: []string{"scenarios/inflight", "scenarios/wholefile", "scenarios/entrypoint", "scenarios/lesson/...",
+			"scenarios/recording", internal + "hunt/..."}},
+	// A run reads no cache, and these users of the operating system cannot reach into a run.
+	{around: []string{"scenarios/harness"}, against: []string{"scenarios/cachedir", "scenarios/gotool"}},
+	{around: []string{"scenarios/inflight", internal + "hunt", internal + "hunt/result"},
+		against: []string{"scenarios/harness"}},
+	// The command's helpers only start other programs, and the engine of the page must stay small.
+	only("cmd/internal/...", "scenarios/cachedir", "scenarios/entrypoint", "scenarios/gotool"),
+	only("cmd/schism/engine", "nemesis", "scenarios", "scenarios/lesson", "scenarios/recording"),
+	// Only tests use the toys.
+	{around: everything, against: []string{internal + "systemtest/..."}},
 	// The guest is compiled into users' programs.
 	only("scenarios/programs/internal/guest/..."),
 	// The linter must work while the module does not compile.
