@@ -1,5 +1,5 @@
 // Package cachedir manages the folder for the files that schism keeps without being asked. Only the user can read
-// them, and they share one limit on their size. It is for schism's own packages only.
+// them, and all but the engines share one limit on their size. It is for schism's own packages only.
 package cachedir
 
 import (

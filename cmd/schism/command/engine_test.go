@@ -60,7 +60,7 @@ func TestEngineIsBuiltOnce(t *testing.T) {
 	}
 }
 
-// The engines are decades old, but only their number removes one, when the cache is next opened.
+// The engines are decades old, but only their number removes one.
 func TestNewEngineDisplacesTheOldest(t *testing.T) {
 	const most = 8
 	t.Setenv("SCHISM_CACHE", t.TempDir())
@@ -72,7 +72,7 @@ func TestNewEngineDisplacesTheOldest(t *testing.T) {
 		}
 	}
 
-	dir, err := cachedir.Open(cachedir.Engines)
+	dir, err := cachedir.Path(cachedir.Engines)
 	if left, _ := os.ReadDir(dir); err != nil || len(left) != most || exists(engineCache("0")) {
 		t.Errorf("the cache has %v, and the error is %v", left, err)
 	}
