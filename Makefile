@@ -123,7 +123,7 @@ ifeq ($(shell uname),Linux)
 		-schism.survival -schism.edits $(SEED)
 endif
 
-weights: ## measure the weights in scenarios/internal/plans/usual/weights.go, and how soon hunts find the hardest planted bugs (10 minutes)
+weights: ## measure the weights of the scenarios, and how soon hunts find the hardest planted bugs (10 minutes)
 	GOMEMLIMIT=3GiB go test -tags expensive ./scenarios/internal/builtin/zoo -run TestWeights -schism.weights 200ms -v -timeout 2h
 	GOMEMLIMIT=3GiB go test -tags expensive ./scenarios/internal/builtin/zoo -run TestHardest -schism.hardest 5s -schism.first 2000001 -v -timeout 2h
 

@@ -96,8 +96,9 @@ func CaseFilesBelow(dir string) []string { return casefiles.ListBelow(dir) }
 // schism's own packages only.
 func SaveIndex(r *Result, dir string) error { return corpus.SaveIndex(r, dir) }
 
-// ResultOptions configures [HuntReport.Result]. It is exported for schism's own packages only. This command shows its
-// fields:
+// ResultOptions configures the method Result of [HuntReport]. It is exported for schism's own packages only.
+//
+// This command shows its fields:
 //
 //	go doc schism/scenarios/internal/hunt/huntreport.ResultOptions
 type ResultOptions = huntreport.ResultOptions

@@ -78,7 +78,7 @@
 // # Replay a case
 //
 // [Table.Replay] checks saved cases in a test. Once its bug is fixed, a case becomes a regression case; see
-// [CorpusCase.Accept] and [CorpusCase.Check].
+// the methods Accept and Check of [CorpusCase].
 //
 // # Property tests
 //

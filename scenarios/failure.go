@@ -147,7 +147,9 @@ type Notation = harness.Notation
 // before new seeds are tried.
 const CasesDir = "testdata/cases"
 
-// CorpusCase is a case of a corpus, with the name of its file. This command shows its fields and methods:
+// CorpusCase is a case of a corpus, with the name of its file.
+//
+// This command shows its fields and methods:
 //
 //	go doc schism/scenarios/internal/failure/corpus.CorpusCase
 type CorpusCase = corpus.CorpusCase
@@ -167,7 +169,7 @@ type Guard = harness.Guard
 // CaseStatus is the outcome of checking a saved case.
 type CaseStatus = corpus.CaseStatus
 
-// The outcomes of [CorpusCase.Check].
+// The outcomes of the method Check of [CorpusCase].
 const (
 	// CasePassed means that all runs of the case are valid, as it expects.
 	CasePassed CaseStatus = corpus.CasePassed
@@ -183,18 +185,23 @@ const (
 	CaseUnknown CaseStatus = corpus.CaseUnknown
 )
 
-// CaseResult is the result of [CorpusCase.Check]. This command shows its fields and methods:
+// CaseResult is the result of the method Check of [CorpusCase].
+//
+// This command shows its fields and methods:
 //
 //	go doc schism/scenarios/internal/failure/corpus.CaseResult
 type CaseResult = corpus.CaseResult
 
-// Failure is the report of a failing run, with the command that repeats the run. This command shows its fields and
-// methods:
+// Failure is the report of a failing run, with the command that repeats the run.
+//
+// This command shows its fields and methods:
 //
 //	go doc schism/scenarios/internal/failure/corpus.Failure
 type Failure = corpus.Failure
 
-// SaveOptions configures [Failure.Save]. This command shows its fields:
+// SaveOptions configures the method Save of [Failure].
+//
+// This command shows its fields:
 //
 //	go doc schism/scenarios/internal/failure/corpus.SaveOptions
 type SaveOptions = corpus.SaveOptions

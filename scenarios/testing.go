@@ -98,8 +98,8 @@ const (
 // A run that exits, overflows its stack or is stuck ends the test process. A second process of the test binary, the
 // watcher, then prints the seed of that run, and the command that repeats it.
 //
-// Runs that prove nothing fail the test; see [Tally.Vacuous]. Runs that match s.Known do not. Hunt logs them,
-// the figures of the hunt, and what was not tested.
+// Runs that prove nothing fail the test; see the method Vacuous of [Tally]. Runs that match s.Known do not. Hunt logs
+// them, the figures of the hunt, and what was not tested.
 //
 // If s has a property, Hunt first replays the regression cases of s in testdata/cases.
 //

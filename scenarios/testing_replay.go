@@ -18,9 +18,9 @@ import (
 	"schism/sim/printable"
 )
 
-// Replay checks the case in a file, or each case in a directory, with [CorpusCase.Check]. The scenarios must be in
-// [All]; use [Table.Replay] for your own. The test fails if a run is not valid, or if a case is stale. A weakened
-// regression case is reported, and fails only with SCHISM_STRICT=1, which also insists on its digest.
+// Replay checks the case in a file, or each case in a directory, with the method Check of [CorpusCase]. The scenarios
+// must be in [All]; use [Table.Replay] for your own. The test fails if a run is not valid, or if a case is stale. A
+// weakened regression case is reported, and fails only with SCHISM_STRICT=1, which also insists on its digest.
 //
 // In a directory, Replay leaves out the cases of properties that the table lacks, with a warning; with SCHISM_STRICT=1
 // they fail the test. The [Hunt] with such a property replays its own regression cases. Replay also warns of the cases

@@ -141,7 +141,7 @@ func (t *tableHunt) addFailure(s *Scenario, f *Failure) string {
 	return f.String()
 }
 
-// repeatsFirst reports whether the subtest of s repeats its first run; see [HuntOptions.repeatsFirst]. t may be nil.
+// repeatsFirst reports whether the subtest of s repeats its first run, as in [HuntAll]. t may be nil.
 func (t *tableHunt) repeatsFirst(s *Scenario) bool {
 	if t == nil || !s.System.Protocol.Goroutines {
 		return true

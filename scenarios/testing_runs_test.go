@@ -59,3 +59,10 @@ func TestSubtestsPrintTheStepsOfOneBugOnce(t *testing.T) {
 		}
 	}
 }
+
+// The pages and logs of a case are private only if the case is in the temporary folder.
+func TestHuntSavesInTheTemporaryFolderByDefault(t *testing.T) {
+	if got := new(testHunt).artifacts(); got != os.TempDir() {
+		t.Errorf("got %s, want %s", got, os.TempDir())
+	}
+}

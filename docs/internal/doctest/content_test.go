@@ -80,7 +80,7 @@ func TestPagesCountTheBugs(t *testing.T) {
 }
 
 // modulePages describe the separate modules, whose own tests run their commands.
-var modulePages = []string{"../cmd/farm/README.md", "../scenarios/hosted/etcd/README.md",
+var modulePages = []string{"../scenarios/README.md", "../cmd/farm/README.md", "../scenarios/hosted/etcd/README.md",
 	"../scenarios/hosted/etcdraft/README.md", "../scenarios/hosted/hashicorpraft/README.md"}
 
 // link matches a link with its target.

@@ -17,10 +17,9 @@ func (s stepper) Step(_ sim.Time, ev sim.Event, out *sim.Effects) { s(ev, out) }
 
 // oneServer returns a scenario with one server and one client of a register.
 func oneServer(server stepper) *scenarios.Scenario {
-	return scenarios.Hosting(scenarios.Scenario{Name: "one", Servers: 1, Clients: 1, Plan: nemesis.Script(nil)},
-		scenarios.System{
-			Server: func(sim.NodeID, []sim.NodeID) sim.Machine { return server }, Service: scenarios.KV(1),
-			SafetyOnly: true})
+	y := scenarios.System{Service: scenarios.KV(1), SafetyOnly: true,
+		Server: func(sim.NodeID, []sim.NodeID) sim.Machine { return server }}
+	return scenarios.Hosting(scenarios.Scenario{Name: "one", Servers: 1, Clients: 1, Plan: nemesis.Script(nil)}, y)
 }
 
 // TestFailureInTheFirstEventIsReported: such a run ends before any observer has seen it.

@@ -8,7 +8,7 @@ import (
 
 // Replay runs the case. It returns the report, and the differences between this run and the result that the case
 // expects; nil if there are none. If there are some, and a repetition of the run differs as well, the system is not
-// deterministic, and Replay returns an [harness.Unrepeatable] error. [CorpusCase.Check] also runs the variants of a
+// deterministic, and Replay returns a [harness.Unrepeatable] error. [CorpusCase.Check] also runs the variants of a
 // regression case.
 //
 // If whole programs have got new log statements since the case was saved, Replay keeps these from changing the run, and

@@ -47,8 +47,8 @@ type SaveOptions struct {
 // all subcommands get their files this way.
 //
 // A step that fails does not prevent the others: a run that cannot be shrunk is saved as it is. All errors become part
-// of the message, beside the failure itself. Save returns one only if no case was written; it is an [*Unrepeatable] if
-// the system is not deterministic.
+// of the message, beside the failure itself. Save returns one only if no case was written; it is a
+// [*harness.Unrepeatable] if the system is not deterministic.
 func (f *Failure) Save(ctx context.Context, c *harness.Case, o SaveOptions) error {
 	f.replay = o.Replay
 	name := cmp.Or(o.Name, c.RunName()) // shrinking may change the seed
@@ -87,8 +87,7 @@ func (failureKeeper) Describe(in *result.Failure, r *harness.Report) {
 }
 
 func (k failureKeeper) Save(ctx context.Context, in *result.Failure, c *harness.Case, r *harness.Report,
-	o triage.SaveOptions) (
-	logs string, err error) {
+	o triage.SaveOptions) (logs string, err error) {
 	f := &Failure{Report: r, isRepeated: true}
 	options := SaveOptions{Shrink: o.Shrink, Dir: o.Dir, Name: cmp.Or(k.name, o.Name), File: o.File,
 		OptionalTime: o.OptionalTime}

@@ -25,8 +25,8 @@ func TestTemporaryFilesArePrivateAndDoNotPileUp(t *testing.T) {
 	for i := range rounds {
 		f := &scenarios.Failure{Report: scenarios.Must("raft/kv/canary").Run(1, scenarios.Options{})}
 		f.Keep(0, temp)
-		logs, err := (&scenarios.CorpusCase{File: f.File,
-			Case: corpus.KeptCase(f)}).Review().WriteLogs(loggedRun("PASSWORD=marmalade"))
+		saved := &scenarios.CorpusCase{File: f.File, Case: corpus.KeptCase(f)}
+		logs, err := saved.Review().WriteLogs(loggedRun("PASSWORD=marmalade"))
 		if err != nil || logs == "" || f.Picture == "" ||
 			scenarios.SaveIndex(&scenarios.Result{Title: "TestStore"}, temp) != nil {
 			t.Fatalf("a file is missing: %v\n%s", err, f)

@@ -77,8 +77,13 @@ type huntWatcher interface {
 // NewPlan implements [schism/scenarios.Table.NewPlan].
 func NewPlan(t corpus.Finder) *Plan {
 	noReplay := func(string) string { return "" }
-	return &Plan{Result: new(result.Result), Command: huntreport.NoCommand, Replay: noReplay, Watcher: unwatched{},
-		table: t}
+	return &Plan{
+		Result:  new(result.Result),
+		Command: huntreport.NoCommand,
+		Replay:  noReplay,
+		Watcher: unwatched{},
+		table:   t,
+	}
 }
 
 // Run implements [schism/scenarios.Table.Drive].

@@ -100,8 +100,8 @@ func TestInterruptLeavesOnlyUncheckedCasesUnfinished(t *testing.T) {
 			t.Errorf("got %v, want %v", c.Status(), test.want)
 		}
 	}
-	for ctx, want := range map[context.Context]result.Status{t.Context(): result.Stale,
-		cancelled(): result.Unfinished} {
+	statuses := map[context.Context]result.Status{t.Context(): result.Stale, cancelled(): result.Unfinished}
+	for ctx, want := range statuses {
 		d := driverFor(t, s)
 		d.Result.Checks = []*result.Check{{File: os.DevNull, IsUnfinished: true}}
 		d.replayCases(ctx)

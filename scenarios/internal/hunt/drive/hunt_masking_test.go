@@ -95,8 +95,8 @@ func TestOtherHuntsKeepAllFaults(t *testing.T) {
 	for s, owesSeeds := range map[*scenarios.Scenario]bool{masked(): true, own: false} {
 		plan := timedPlan(t, s)
 		plan.OwesSeeds = owesSeeds
-		if r := (scenarios.Table{s}).Drive(t.Context(), plan); !strings.HasPrefix(r.Sentence(),
-			"1 finding in 40 of 40 runs") {
+		r := scenarios.Table{s}.Drive(t.Context(), plan)
+		if !strings.HasPrefix(r.Sentence(), "1 finding in 40 of 40 runs") {
 			t.Error(r.Text())
 		}
 	}

@@ -161,9 +161,9 @@ func TestOnlyACancellationThatLeavesOutRunsIsAnInterrupt(t *testing.T) {
 	}
 	ctx, cancel := context.WithDeadline(t.Context(), time.Unix(0, 0))
 	defer cancel()
-	if r := HuntAll(ctx, all, HuntOptions{Seeds: harness.Seeds{First: 1, Last: 2},
-		Workers: 1}); r.End != ending.TimeLimit {
-		t.Errorf("after a deadline: got %v", r.End)
+	late := HuntAll(ctx, all, HuntOptions{Seeds: harness.Seeds{First: 1, Last: 2}, Workers: 1})
+	if late.End != ending.TimeLimit {
+		t.Errorf("after a deadline: got %v", late.End)
 	}
 }
 
@@ -201,8 +201,8 @@ func TestShardsDivideAllButExpectedMutants(t *testing.T) {
 		{HuntOptions{Seeds: harness.Seeds{First: 2, Last: 1}}, "[plain 0 mutant 0]"},
 	} {
 		var got []any
-		for _, tally := range HuntAll(t.Context(), []*harness.Scenario{toys.Dice("plain", 1<<30), mutant},
-			test.o).Tallies {
+		report := HuntAll(t.Context(), []*harness.Scenario{toys.Dice("plain", 1<<30), mutant}, test.o)
+		for _, tally := range report.Tallies {
 			got = append(got, tally.Scenario.Name, tally.Runs)
 		}
 		if fmt.Sprint(got) != test.want {

@@ -173,8 +173,9 @@ func TestConditionHasFiredIfItHasInAnyRun(t *testing.T) {
 
 func TestOnlyProgramsWithoutAnEditionGetItsNotice(t *testing.T) {
 	program := harness.Protocol{Goroutines: true}
-	systems := []harness.System{{Protocol: program}, {Protocol: program, Edition: 1}, {Protocol: program, Edition: 2},
-		{}}
+	systems := []harness.System{
+		{Protocol: program}, {Protocol: program, Edition: 1}, {Protocol: program, Edition: 2}, {},
+	}
 	for i, y := range systems {
 		got := withoutEdition([]*systemRuns{{scenarios: []*harness.Scenario{{System: y}}}})
 		if (got != nil) != (i == 0) {

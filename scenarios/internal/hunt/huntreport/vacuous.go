@@ -121,7 +121,7 @@ func ConcludeSystems(r *HuntReport) (sentences []string) {
 // many faults, each read can fail or come before the first write of its key.
 const fewReads = 30
 
-// NoVerdict returns the reason why the answers of the system prove nothing, or "".
+// noVerdict returns the reason why the answers of the system prove nothing, or "".
 func (s *systemRuns) noVerdict() string {
 	if reason := cmp.Or(s.faultlessClaim(), s.blindness(), s.withoutRaftMessages()); reason != "" {
 		return reason
