@@ -80,7 +80,7 @@ func TestPagesCountTheBugs(t *testing.T) {
 }
 
 // modulePages describe the separate modules, whose own tests run their commands.
-var modulePages = []string{"../scenarios/README.md", "../cmd/farm/README.md", "../scenarios/hosted/etcd/README.md",
+var modulePages = []string{"../cmd/farm/README.md", "../scenarios/hosted/etcd/README.md",
 	"../scenarios/hosted/etcdraft/README.md", "../scenarios/hosted/hashicorpraft/README.md"}
 
 // link matches a link with its target.
@@ -89,7 +89,7 @@ var link = regexp.MustCompile(`\]\(([^)\s]+)\)`)
 // TestLinksLeadSomewhere follows each link to a file or to a heading. The index must have a link to each page.
 func TestLinksLeadSomewhere(t *testing.T) {
 	t.Chdir(manualDir)
-	for _, page := range slices.Concat(pages(t), modulePages, []string{"../" + zooPage}) {
+	for _, page := range slices.Concat(pages(t), modulePages, []string{"../" + zooPage, "../scenarios/README.md"}) {
 		text := read(t, page)
 		for _, m := range link.FindAllStringSubmatch(text, -1) {
 			file, heading, _ := strings.Cut(m[1], "#")

@@ -58,20 +58,11 @@ func hostModule(t *testing.T) []string {
 	}
 }
 
-// quickCompiling is a flag for GOFLAGS that turns off optimization in this module. It suits a copy of the module, which
-// Go must compile anew, and which makes only a few runs.
-const quickCompiling = "'-gcflags=schism/...=-N -l -dwarf=false'"
-
-// useHost lets the commands of the page reach gitHost. script holds the first commands that do so.
-func (s *shell) useHost(script string) {
-	flags := "-modcacherw -buildvcs=false -vet=off"
-	if strings.Contains(script, "git clone") {
-		flags += " " + quickCompiling
-	}
-
+// useHost lets the commands of the page reach gitHost.
+func (s *shell) useHost() {
 	bin := s.t.TempDir()
 	s.env = append(slices.Clone(s.hostEnv),
-		"GOFLAGS="+flags,
+		"GOFLAGS=-modcacherw -buildvcs=false -vet=off",
 		"GOBIN="+bin,
 		"PATH="+bin+string(filepath.ListSeparator)+os.Getenv("PATH"))
 }
@@ -102,5 +93,39 @@ func newModuleCache(t *testing.T, source string) string {
 			t.Error(err)
 		}
 	})
+	return dir
+}
+
+// copyModule copies the module to a new directory, and returns that.
+func copyModule(t *testing.T) string {
+	t.Helper()
+	dir := t.TempDir()
+	root := ".."
+	err := filepath.WalkDir(root, func(path string, e fs.DirEntry, err error) error {
+		if err != nil {
+			return err
+		}
+		to, err := filepath.Rel(root, path)
+		switch {
+		case err != nil:
+			return err
+		case e.IsDir() && (e.Name() == ".git" || e.Name() == "node_modules" || to == "bin"):
+			return fs.SkipDir
+		case e.Name() == ".git": // in a linked worktree; with it, Git commands in the copy would change the original
+			return nil
+		case e.IsDir():
+			return os.MkdirAll(filepath.Join(dir, to), 0o755)
+		case !e.Type().IsRegular():
+			return nil
+		}
+		data, err := os.ReadFile(path)
+		if err != nil {
+			return err
+		}
+		return os.WriteFile(filepath.Join(dir, to), data, 0o644)
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
 	return dir
 }

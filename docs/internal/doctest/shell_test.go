@@ -16,7 +16,8 @@ import (
 func TestShellCommandsOfPages(t *testing.T) {
 	t.Chdir(manualDir)
 	bin := t.TempDir()
-	if out, err := exec.Command("go", "build", "-o", bin, "../cmd/schism").CombinedOutput(); err != nil {
+	build := exec.Command("go", "build", "-ldflags=-w", "-o", bin, "../cmd/schism")
+	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	t.Setenv("PATH", bin+string(filepath.ListSeparator)+os.Getenv("PATH"))
@@ -172,15 +173,14 @@ var progress = regexp.MustCompile(
 func (s *shell) run(script string, fails bool) {
 	s.t.Helper()
 	if strings.Contains(script, gitHost) && s.env == nil {
-		s.useHost(script)
+		s.useHost()
 	}
-	if _, err := os.Stat(filepath.Join(s.top, "schism")); err != nil { // there is no clone
-		root, err := filepath.Abs("..")
-		if err != nil {
-			s.t.Fatal(err)
-		}
-		script = strings.ReplaceAll(script, "../schism", "'"+root+"'")
-	}
+	// Go would compile all of a clone again, since its folder differs. So the clone must only have the packages of the
+	// command, and builds use this module. The pages that download schism do compile the committed files.
+	root := "'" + moduleRoot(s.t) + "'"
+	script = strings.NewReplacer("../schism", root,
+		"go install ./cmd/schism", "go list -deps ./cmd/schism >/dev/null; go install -C "+root+" ./cmd/schism",
+	).Replace(script)
 	// A limit of real time would give other runs on a busy machine.
 	script = strings.ReplaceAll(script, "schism ci .\n", "schism ci . --seeds-per-scenario 2\n")
 	where := filepath.Join(s.t.TempDir(), "where")
@@ -198,4 +198,13 @@ func (s *shell) run(script string, fails bool) {
 	s.dir = strings.TrimSuffix(read(s.t, where), "\n")
 	s.printed = strings.NewReplacer(s.dir+"/", "$PWD/", filepath.Dir(where)+"/", "$TMPDIR/", "\t", "    ").
 		Replace(progress.ReplaceAllString(string(out), ""))
+}
+
+// moduleRoot returns the absolute path of this module.
+func moduleRoot(t *testing.T) string {
+	root, err := filepath.Abs("..")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return root
 }

@@ -3,7 +3,7 @@
 package doctest
 
 import (
-	"io/fs"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -32,7 +32,7 @@ const walkPage = "guides/cases.md"
 // walker is the test whose message the page shows.
 const walker = "^TestScenarios$/^raft$/^kv$/^swarm$"
 
-// TestWalkFromARedRunToItsCause breaks a rule of Raft in a copy of the module, as the page says, and pastes the
+// TestWalkFromARedRunToItsCause breaks a rule of Raft in a copy of its folder, as the page says, and pastes the
 // command of the failing test. That and the subcommands for its case must fail in the same way.
 func TestWalkFromARedRunToItsCause(t *testing.T) {
 	t.Chdir(manualDir)
@@ -41,8 +41,10 @@ func TestWalkFromARedRunToItsCause(t *testing.T) {
 	if commands == nil {
 		t.Fatal("there is no walk in the page")
 	}
-	dir, kept := copyModule(t), t.TempDir()
-	said := fails(t, dir, kept, commands[1])
+	edit, test, _ := strings.Cut(commands[1], "\n")
+	overlay := editedRaft(t, edit)
+	kept := t.TempDir()
+	said := fails(t, overlay, kept, test)
 	message := ""
 	for _, found := range failed.FindAllStringSubmatch(said, -1) {
 		if strings.Contains(found[1], walker) {
@@ -59,13 +61,13 @@ func TestWalkFromARedRunToItsCause(t *testing.T) {
 	}
 	const schism = "go run schism/cmd/schism "
 	for _, command := range []string{line[1], schism + "replay " + line[2], schism + "explain " + line[2]} {
-		if said = fails(t, dir, kept, command); !strings.Contains(said, violation+":") {
+		if said = fails(t, overlay, kept, command); !strings.Contains(said, violation+":") {
 			t.Errorf("%s does not show %s:\n%s", command, violation, said)
 		}
 	}
 	canary := "SCHISM_CASE=$PWD/scenarios/testdata/cases/raft-kv-canary-1.txtar go test schism/scenarios " +
 		"-run '^TestScenarios$/^raft$/^kv$/^canary$'"
-	if said := fails(t, dir, kept, canary); !strings.Contains(said, "VIOLATION raft-leader-completeness:") {
+	if said := fails(t, overlay, kept, canary); !strings.Contains(said, "VIOLATION raft-leader-completeness:") {
 		t.Errorf("the case of a mutant does not show what it is about:\n%s", said)
 	}
 	message = strings.ReplaceAll(message, kept+"/", "$TMPDIR/")
@@ -93,50 +95,33 @@ func shows(t *testing.T, block *regexp.Regexp, want string) {
 		walkPage, cmp.Diff(want, text[at[2]:at[3]]))
 }
 
-// fails runs a script that must fail and returns what it prints. It keeps cases in the directory kept.
-func fails(t *testing.T, dir, kept, script string) string {
+// editedRaft runs a command on a copy of the folder raft, and returns an overlay that puts the copy's rules in place of
+// the real ones. Go then compiles only the packages that import raft, and not a whole copy of the module.
+func editedRaft(t *testing.T, command string) string {
+	t.Helper()
+	dir := t.TempDir()
+	if err := os.CopyFS(filepath.Join(dir, "raft"), os.DirFS("../raft")); err != nil {
+		t.Fatal(err)
+	}
+	s := &shell{t: t, top: dir, dir: dir}
+	s.run(command, false)
+
+	const rules = "/raft/rules.go"
+	s.write("overlay.json", fmt.Sprintf(`{"Replace": {%q: %q}}`, moduleRoot(t)+rules, dir+rules))
+	return filepath.Join(dir, "overlay.json")
+}
+
+// fails runs a script in this module with an overlay. The script must fail, and fails returns what it prints. It keeps
+// cases in the directory kept.
+func fails(t *testing.T, overlay, kept, script string) string {
 	t.Helper()
 	cmd := exec.Command("sh", "-ec", script)
-	cmd.Dir = dir
+	cmd.Dir = moduleRoot(t)
 	cmd.Env = slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, "SCHISM_") })
-	cmd.Env = append(cmd.Env, "TMPDIR="+kept, "GOFLAGS=-vet=off "+quickCompiling)
+	cmd.Env = append(cmd.Env, "TMPDIR="+kept, "GOFLAGS=-vet=off '-overlay="+overlay+"'")
 	out, err := cmd.CombinedOutput()
 	if err == nil {
 		t.Errorf("this does not fail:\n%s\n%s", script, out)
 	}
 	return string(out)
-}
-
-// copyModule copies the module to a new directory, and returns that.
-func copyModule(t *testing.T) string {
-	t.Helper()
-	dir := t.TempDir()
-	root := ".."
-	err := filepath.WalkDir(root, func(path string, e fs.DirEntry, err error) error {
-		if err != nil {
-			return err
-		}
-		to, err := filepath.Rel(root, path)
-		switch {
-		case err != nil:
-			return err
-		case e.IsDir() && (e.Name() == ".git" || e.Name() == "node_modules" || to == "bin"):
-			return fs.SkipDir
-		case e.Name() == ".git": // in a linked worktree; with it, Git commands in the copy would change the original
-			return nil
-		case e.IsDir():
-			return os.MkdirAll(filepath.Join(dir, to), 0o755)
-		case !e.Type().IsRegular():
-			return nil
-		}
-		data, err := os.ReadFile(path)
-		if err != nil {
-			return err
-		}
-		return os.WriteFile(filepath.Join(dir, to), data, 0o644)
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	return dir
 }
