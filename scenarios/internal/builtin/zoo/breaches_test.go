@@ -89,6 +89,20 @@ func breachedSources(t *testing.T) map[string]string {
 	return sources
 }
 
+// lateSeeds saves the search for the breaches that few seeds show. If such a seed no longer does, the test searches all
+// seeds, and logs the new one.
+var lateSeeds = map[string]uint64{
+	"a log that misses its snapshot is continued":           419,
+	"a deposed leader reports the time of a lease":          49,
+	"there may be one learner too many":                     31,
+	"a compacted watch is canceled again and again":         24,
+	"a repeated promise does not wait for the disk":         25,
+	"a history that misses its snapshot is continued":       407,
+	"a sync is answered before earlier commits are applied": 37,
+	"a write of a moved session gets a reply":               48,
+	"a resumed session keeps its old connection":            62,
+}
+
 // TestBreachesAreFound requires for each breach a run whose first violation is the named one, and which is clean
 // without the breach.
 func TestBreachesAreFound(t *testing.T) {
@@ -97,7 +111,13 @@ func TestBreachesAreFound(t *testing.T) {
 	for i, b := range breaches {
 		t.Run(b.bug, func(t *testing.T) {
 			id := ""
-			seed := uint64(0)
+			seed := lateSeeds[b.bug]
+			if seed != 0 {
+				id, _ = firstFinding(t, binary, b.scenario, breachNumber(i), fmt.Sprintf("%d-%[1]d", seed))
+			}
+			if id != b.finds {
+				seed = 0
+			}
 			for id != b.finds {
 				id, seed = firstFinding(t, binary, b.scenario, breachNumber(i), fmt.Sprintf("%d-%d", seed+1, seeds))
 				if seed == 0 {

@@ -22,7 +22,7 @@ import (
 // harmOnly leaves out the checks of conformance, as for all other mutants.
 var harmOnly = change{"scenarios/harness/host.go", "func (h *host) watchConformance(o *Options)", "return"}
 
-// buildPlanted builds the command with all slips, breaches and reverted fixes in dir, and returns its path. The
+// buildPlanted builds testdata/planted with all slips, breaches and reverted fixes in dir, and returns its path. The
 // environment variable [mutation.Switch] switches one of them on, by its place in these three tables, from 1. All tests
 // build the same sources, so Go compiles them only once.
 func buildPlanted(t *testing.T, dir string) string {
@@ -53,7 +53,8 @@ func addSlips(t *testing.T, texts map[string]string) {
 	}
 }
 
-// buildWith builds the command in dir, with the sources in place of the files with their names, and returns its path.
+// buildWith builds testdata/planted in dir, with the sources in place of the files with their names, and returns its
+// path.
 func buildWith(t *testing.T, dir string, sources map[string]string) string {
 	t.Helper()
 	root, err := filepath.Abs("../../../..")
@@ -74,9 +75,9 @@ func buildWith(t *testing.T, dir string, sources map[string]string) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	binary := filepath.Join(dir, "schism")
+	binary := filepath.Join(dir, "planted")
 	build := exec.Command("go", "build", "-ldflags=-w", "-overlay", write("overlay.json", text), "-o", binary,
-		"./cmd/schism")
+		"./scenarios/internal/builtin/zoo/testdata/planted")
 	build.Dir = root
 	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
@@ -111,21 +112,17 @@ func TestBugsInTheSourceAreFound(t *testing.T) {
 // firstFinding hunts with the bug of the given number switched on. The seed is 0 if there is no violation.
 func firstFinding(t *testing.T, binary, scenario string, slip int, seeds string) (id string, seed uint64) {
 	t.Helper()
-	run := exec.Command(binary, "hunt", scenario, "--seeds", seeds, "--workers", "1", "--json")
-	run.Env = append(os.Environ(), mutation.Switch+"="+strconv.Itoa(slip), "SCHISM_REBUILD=0")
-	out, _ := run.Output() // a hunt that finds something fails
-	var result struct {
-		Runs     int
-		Findings []struct {
-			ID   string
-			Seed uint64
-		}
+	run := exec.Command(binary, scenario, seeds)
+	run.Env = append(os.Environ(), mutation.Switch+"="+strconv.Itoa(slip))
+	out, err := run.CombinedOutput()
+	if err == nil {
+		_, err = fmt.Sscan(string(out), &seed, &id)
 	}
-	if err := json.Unmarshal(out, &result); err != nil || result.Runs == 0 {
+	if err != nil {
 		t.Fatalf("%v in %q", err, out)
 	}
-	if len(result.Findings) == 0 {
+	if seed == 0 {
 		return "", 0
 	}
-	return result.Findings[0].ID, result.Findings[0].Seed
+	return id, seed
 }

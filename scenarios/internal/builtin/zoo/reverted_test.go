@@ -51,10 +51,9 @@ func addReverts(t *testing.T, sources map[string]string) {
 func TestCasesFailWithoutTheirFixes(t *testing.T) {
 	binary := buildPlanted(t, t.TempDir())
 	for i, r := range reverts {
-		replay := exec.Command(binary, "replay", "../../../testdata/cases/"+r.name+".txtar")
-		replay.Env = append(os.Environ(), mutation.Switch+"="+revertNumber(i), "TMPDIR="+t.TempDir(),
-			"SCHISM_REBUILD=0")
-		if out, err := replay.CombinedOutput(); err == nil || !strings.Contains(string(out), ": regression: ") {
+		replay := exec.Command(binary, "../../../testdata/cases/"+r.name+".txtar")
+		replay.Env = append(os.Environ(), mutation.Switch+"="+revertNumber(i))
+		if out, err := replay.CombinedOutput(); err != nil || !strings.HasPrefix(string(out), "regression: ") {
 			t.Errorf("%s does not fail without its fix: %v\n%s", r.name, err, out)
 		}
 	}

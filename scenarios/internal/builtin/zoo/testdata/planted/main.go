@@ -1,0 +1,43 @@
+// Planted is the program in which the zoo plants bugs by editing the source. Unlike the command schism, it links
+// nothing for whole programs or for files of histories, which Go would have to compile again after such an edit.
+//
+//	planted SCENARIO SEEDS   prints the seed and the ID of the first finding, or "0 clean"
+//	planted FILE             prints the result of a saved case
+package main
+
+import (
+	"context"
+	"fmt"
+	"log"
+	"os"
+	"runtime/debug"
+
+	"schism/scenarios"
+)
+
+func main() {
+	debug.SetGCPercent(scenarios.HuntGCPercent)
+	if len(os.Args) == 2 {
+		saved := scenarios.CorpusCase{File: os.Args[1], Case: must(scenarios.ReadCase(os.Args[1]))}
+		fmt.Println(must(saved.Check(context.Background(), false)).Summary(saved.Case))
+		return
+	}
+
+	o := scenarios.HuntOptions{Seeds: must(scenarios.ParseSeeds(os.Args[2])), Workers: 1, NoRepeat: true}
+	r := scenarios.HuntAll(context.Background(), scenarios.Table{scenarios.Must(os.Args[1])}, o)
+	switch {
+	case r.Runs == 0:
+		log.Fatal("the hunt has made no run")
+	case len(r.Findings) == 0:
+		fmt.Println(0, scenarios.Clean)
+	default:
+		fmt.Println(r.Findings[0].Seed, r.Findings[0].ID)
+	}
+}
+
+func must[T any](value T, err error) T {
+	if err != nil {
+		log.Fatal(err)
+	}
+	return value
+}
