@@ -11,6 +11,10 @@ import (
 	"testing"
 )
 
+// guestRuns is the number of seeds of each hunt. It suffices for their marks, and the guests' own tests require that
+// it finds their planted bugs. The build tag nightly raises it.
+var guestRuns = "30"
+
 // TestGuests runs the tests of the systems in ../testdata/guests, which are in a module of their own. So they can use
 // only what is exported.
 func TestGuests(t *testing.T) {
@@ -25,6 +29,9 @@ func TestGuests(t *testing.T) {
 	run := func(args ...string) (string, error) {
 		c := exec.Command("go", args...)
 		c.Dir, c.Env = dir, append(os.Environ(), "GOWORK=", "GOFLAGS=", "TMPDIR="+t.TempDir())
+		if args[0] == "test" {
+			c.Env = append(c.Env, "SCHISM_RUNS="+guestRuns)
+		}
 		out, err := c.CombinedOutput()
 		return string(out), err
 	}

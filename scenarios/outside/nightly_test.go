@@ -2,4 +2,8 @@
 
 package outside
 
-func init() { printedSeeds = digestSeeds }
+func init() {
+	printedSeeds = digestSeeds
+	fuzzCommand = `go test -run '^$' -fuzz FuzzRegister -fuzztime 2000x`
+	guestRuns = "100"
+}

@@ -11,6 +11,11 @@ import (
 	"testing"
 )
 
+// fuzzCommand fuzzes with coverage counters in the register alone. "go test -fuzz" compiles schism and the standard
+// library again with them, which takes minutes. The build tag nightly selects that command.
+var fuzzCommand = `go test -c -vet=off -gcflags=-d=libfuzzer -ldflags=-w && ` +
+	`./register.test -test.run '^$' -test.fuzz FuzzRegister -test.fuzztime 2000x -test.fuzzcachedir cache`
+
 // TestPropertyTestsFindTheTutorialsBug puts the register of the tutorial and its tests in properties.md into an
 // empty module. Both tests must find the bug, and print commands that repeat it.
 func TestPropertyTestsFindTheTutorialsBug(t *testing.T) {
@@ -33,7 +38,7 @@ func TestPropertyTestsFindTheTutorialsBug(t *testing.T) {
 	for _, script := range []string{
 		`go mod init register && go work init . "$0" && go test -run TestRegisterProperty -rapid.seed 1`,
 		// The seed corpus is a single seed that passes, so that a worker process has to find the bug.
-		`SCHISM_SEED=1 go test -run '^$' -fuzz FuzzRegister -fuzztime 2000x; ls testdata/fuzz/FuzzRegister/* && false`,
+		`export SCHISM_SEED=1; ` + fuzzCommand + `; ls testdata/fuzz/FuzzRegister/* && false`,
 	} {
 		c := exec.Command("sh", "-c", script, root)
 		c.Dir, c.Env = dir, append(os.Environ(), "GOWORK=", "GOFLAGS=")
