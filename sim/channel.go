@@ -91,9 +91,18 @@ func (w *World) newChannel(n *process, to int, t Token) ChanID {
 	return c.id
 }
 
+// longStream is the length above which pop does not move the items. Moving them lets a short stream reuse its memory,
+// but would take quadratic time for the thousands of items that can wait behind a firewall.
+const longStream = 64
+
 // pop removes the head of st, which is not empty, and returns it.
 func (st *stream) pop() item {
 	it, last := st.items[0], len(st.items)-1
+	if last >= longStream {
+		st.items[0] = item{}
+		st.items = st.items[1:]
+		return it
+	}
 	if last > 0 {
 		copy(st.items, st.items[1:])
 	}
