@@ -9,7 +9,10 @@ import (
 	"schism/sim/simtest"
 )
 
-func TestTable(t *testing.T) { scenarios.HuntEach(t, Table) }
+// TestTable runs enough seeds that Hunt requires all marks. The stage nightly runs more, by SCHISM_RUNS.
+func TestTable(t *testing.T) {
+	scenarios.HuntEach(t, Table, scenarios.WithSeeds(scenarios.Seeds{First: 1, Last: 30}))
+}
 
 // TestConformance checks the law of machines, above all that equal seeds give equal runs and that sent messages stay as
 // they are.

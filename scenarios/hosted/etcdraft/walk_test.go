@@ -100,6 +100,9 @@ func (w *walk) run(script string, fails bool) {
 	}
 	kept := w.t.TempDir()
 	c.Env = append(os.Environ(), "GOWORK=", "GOFLAGS=", "TMPDIR="+kept)
+	if os.Getenv("SCHISM_RUNS") == "" { // the page's first test shows that so few seeds find its bug
+		c.Env = append(c.Env, "SCHISM_RUNS=10")
+	}
 	out, err := c.CombinedOutput()
 	if (err != nil) != fails {
 		w.t.Fatalf("%s%v\n%s", script, err, out)
