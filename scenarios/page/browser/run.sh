@@ -14,8 +14,9 @@ missing() {
 	exit 1
 }
 
+# The headless shell draws pages as Chromium does, but has no windows of its own, and so needs a third less CPU time.
 find_browser() {
-	for browser in "${CHROMIUM:-chromium}" chromium-browser google-chrome; do
+	for browser in "${CHROMIUM:-chromium-headless-shell}" chromium chromium-browser google-chrome; do
 		command -v "$browser" && return
 	done
 	missing "Chromium or Chrome, in PATH or as CHROMIUM=FILE"
@@ -32,7 +33,8 @@ if [ "$1" = test ] || [ "$1" = pictures ]; then
 	CHROMIUM=$(find_browser)
 	build=$(mktemp -d)
 	trap 'rm -rf "$build"' EXIT
-	(cd ../../.. && go build -o "$build/schism" ./cmd/schism && "$build/schism" page -o "$build/page.html")
+	(cd ../../.. && go build -ldflags=-w -o "$build/schism" ./cmd/schism &&
+		"$build/schism" page -o "$build/page.html")
 	export CHROMIUM SCHISM="$build/schism" SCHISM_PAGE="$build/page.html"
 fi
 npm run --silent "$1"
