@@ -81,7 +81,12 @@ func TestEqualDigestsInOtherProcesses(t *testing.T) {
 func TestEqualDigestsWithTheRaceDetector(t *testing.T) {
 	t.Parallel()
 	binary := filepath.Join(t.TempDir(), "race.test")
-	if out, err := goTool("test", "-tags", "expensive", "-vet=off", "-race", "-c", "-o", binary, "."); err != nil {
+	// With the flags of the stage race in .ci/run, the two builds share their compiled packages.
+	args := []string{"test", "-tags", "expensive", "-vet=off", "-race", "-c", "-o", binary, "-gcflags=all=-dwarf=false"}
+	for _, dir := range []string{"cmd", "scenarios", "checker"} {
+		args = append(args, "-gcflags=schism/"+dir+"/...=-dwarf=false -l")
+	}
+	if out, err := goTool(args...); err != nil {
 		t.Fatalf("building with the race detector: %v\n%s", err, out)
 	}
 	compareTables(t, batchTable(), digestsOf(t, exec.Command(binary)))
