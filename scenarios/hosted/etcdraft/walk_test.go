@@ -100,7 +100,8 @@ func (w *walk) run(script string, fails bool) {
 	}
 	kept := w.t.TempDir()
 	c.Env = append(os.Environ(), "GOWORK=", "GOFLAGS=", "TMPDIR="+kept)
-	if os.Getenv("SCHISM_RUNS") == "" { // the page's first test shows that so few seeds find its bug
+	// The hunt of all scenarios finds the page's bug with the seed 5 of swarm. The stage nightly runs all 100 seeds.
+	if script == "go test\n" && os.Getenv("SCHISM_RUNS") == "" {
 		c.Env = append(c.Env, "SCHISM_RUNS=10")
 	}
 	out, err := c.CombinedOutput()
