@@ -444,7 +444,7 @@ func (t *huntTotals) count(result *hunt.Result[*scenarioRun]) {
 	t.o.steering.count(run)
 	if run.finding != nil && !run.isPresumed {
 		t.findings = append(t.findings, *run.finding)
-		t.addSample(huntreport.Sample{*run.finding, run.faults, run.violations})
+		t.addSample(huntreport.Sample{Finding: *run.finding, Faults: run.faults, Violations: run.violations})
 	}
 }
 
