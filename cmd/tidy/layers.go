@@ -90,8 +90,9 @@ var fences = []fence{
 	{around: []string{"scenarios/harness"}, against: []string{"scenarios/cachedir", "scenarios/gotool"}},
 	{around: []string{"scenarios/inflight", internal + "hunt", internal + "hunt/result"},
 		against: []string{"scenarios/harness"}},
-	// The command's helpers only start other programs, and the engine of the page must stay small.
-	only("cmd/internal/...", "scenarios/cachedir", "scenarios/entrypoint", "scenarios/gotool"),
+	// Most helpers of the command only start other programs, and the engine of the page must stay small.
+	{around: []string{"cmd/internal/..."}, except: []string{"cmd/internal/extension"}, against: everything,
+		but: []string{"cmd/internal/...", "scenarios/cachedir", "scenarios/entrypoint", "scenarios/gotool"}},
 	only("cmd/schism/engine", "nemesis", "scenarios", "scenarios/lesson", "scenarios/recording"),
 	// Only tests use the toys.
 	{around: everything, against: []string{internal + "systemtest/..."}},
