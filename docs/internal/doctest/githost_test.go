@@ -9,7 +9,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 )
@@ -58,13 +57,21 @@ func hostModule(t *testing.T) []string {
 	}
 }
 
-// useHost lets the commands of the page reach gitHost.
-func (s *shell) useHost() {
-	bin := s.t.TempDir()
-	s.env = append(slices.Clone(s.hostEnv),
-		"GOFLAGS=-modcacherw -buildvcs=false -vet=off",
-		"GOBIN="+bin,
-		"PATH="+bin+string(filepath.ListSeparator)+os.Getenv("PATH"))
+// useHost lets script and the later commands of its page reach gitHost.
+func (s *shell) useHost(script string) {
+	if s.env == nil {
+		bin := s.t.TempDir()
+		s.env = []string{"GOFLAGS=-modcacherw -buildvcs=false -vet=off", "GOBIN=" + bin,
+			"PATH=" + bin + string(filepath.ListSeparator) + os.Getenv("PATH")}
+	}
+
+	// With another module cache, Go compiles all importers of other modules again. A clone does not need that cache.
+	isClone := strings.Contains(script, "git clone")
+	for _, variable := range s.hostEnv {
+		if !isClone || !strings.HasPrefix(variable, "GOMODCACHE=") {
+			s.env = append(s.env, variable)
+		}
+	}
 }
 
 // newModuleCache makes a folder for downloaded modules, which the test removes at its end. Its path is the same as long

@@ -172,8 +172,8 @@ var progress = regexp.MustCompile(
 // run runs commands in the current folder, which they can change.
 func (s *shell) run(script string, fails bool) {
 	s.t.Helper()
-	if strings.Contains(script, gitHost) && s.env == nil {
-		s.useHost()
+	if strings.Contains(script, gitHost) {
+		s.useHost(script)
 	}
 	// Go would compile all of a clone again, since its folder differs. So the clone must only have the packages of the
 	// command, and builds use this module. The pages that download schism do compile the committed files.
