@@ -92,7 +92,8 @@ var fences = []fence{
 		against: []string{"scenarios/harness"}},
 	// Most helpers of the command only start other programs, and the engine of the page must stay small.
 	{around: []string{"cmd/internal/..."}, except: []string{"cmd/internal/extension"}, against: everything,
-		but: []string{"cmd/internal/...", "scenarios/cachedir", "scenarios/entrypoint", "scenarios/gotool"}},
+		but: []string{"cmd/internal/child", "cmd/internal/container", "scenarios/cachedir", "scenarios/entrypoint",
+			"scenarios/gotool"}},
 	only("cmd/schism/engine", "nemesis", "scenarios", "scenarios/lesson", "scenarios/recording"),
 	// Only tests use the toys.
 	{around: everything, against: []string{internal + "systemtest/..."}},

@@ -100,7 +100,7 @@ func (w *walk) run(script string, fails bool) {
 	}
 	kept := w.t.TempDir()
 	c.Env = append(os.Environ(), "GOWORK=", "GOFLAGS=", "TMPDIR="+kept)
-	// The hunt of all scenarios finds the page's bug with the seed 5 of swarm. The stage nightly runs all 100 seeds.
+	// Without the page's fix, this hunt would fail with the seed 5 of swarm. The stage nightly runs all 100 seeds.
 	if script == "go test\n" && os.Getenv("SCHISM_RUNS") == "" {
 		c.Env = append(c.Env, "SCHISM_RUNS=10")
 	}

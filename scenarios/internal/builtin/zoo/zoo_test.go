@@ -80,7 +80,7 @@ func (m *failingMutant) hunter(t *testing.T) hunt {
 	}
 }
 
-// slipHunter returns the hunt for slips[i] by the command in binary. Its time includes the start of the command.
+// slipHunter returns the hunt for slips[i] by the program in binary. Its time includes the start of the program.
 func slipHunter(t *testing.T, binary string, i int) hunt {
 	return func(after uint64) (string, int, time.Duration) {
 		before := usage(t, syscall.RUSAGE_CHILDREN)
