@@ -97,6 +97,8 @@ func TestEveryViolationInTheSourceHasAnEntry(t *testing.T) {
 			return err
 		case d.Name() == "testdata" || d.Name() == "node_modules":
 			return fs.SkipDir
+		case d.Name() == "systemtest": // only tests can import its toy systems
+			return fs.SkipDir
 		case !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go"):
 			return nil
 		}
