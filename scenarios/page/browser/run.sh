@@ -14,7 +14,7 @@ missing() {
 	exit 1
 }
 
-# The headless shell draws pages as Chromium does, but has no windows of its own, and so needs a third less CPU time.
+# The headless shell draws pages as Chromium does, but has no windows of its own to draw.
 find_browser() {
 	for browser in "${CHROMIUM:-chromium-headless-shell}" chromium chromium-browser google-chrome; do
 		command -v "$browser" && return
