@@ -16,3 +16,12 @@ func TestStreamKeepsItsOrderAtAnyLength(t *testing.T) {
 		t.Errorf("%d items are left", len(st.items))
 	}
 }
+
+func TestPopDoesNotMoveALongStream(t *testing.T) {
+	st := stream{items: make([]item, 1000)}
+	second := &st.items[1]
+	st.pop()
+	if &st.items[0] != second {
+		t.Error("pop has moved the items, so draining the stream takes quadratic time")
+	}
+}
