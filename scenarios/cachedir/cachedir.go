@@ -64,7 +64,7 @@ func Open(part Part) (string, error) {
 	trim(filepath.Dir(dir), maxCacheSize)
 
 	if err := os.MkdirAll(dir, 0o700); err != nil {
-		return "", err
+		return "", withRemedy(err)
 	}
 	// Earlier releases have made the folder readable for all users. Some file systems have no modes.
 	_ = os.Chmod(dir, 0o700)
@@ -77,11 +77,16 @@ func Path(part Part) (string, error) {
 	if root == "" {
 		base, err := os.UserCacheDir()
 		if err != nil {
-			return "", fmt.Errorf("%w; set SCHISM_CACHE to a directory for binaries", err)
+			return "", withRemedy(err)
 		}
 		root = filepath.Join(base, "schism")
 	}
 	return filepath.Abs(filepath.Join(root, string(part)))
+}
+
+// withRemedy adds the way to choose another folder to an error about the folder of the cache.
+func withRemedy(err error) error {
+	return fmt.Errorf("%w; set SCHISM_CACHE to a writable directory for binaries", err)
 }
 
 // entry is a file or a folder in a part of the cache. In the folder of [OpenTemp], it has no part.

@@ -72,3 +72,10 @@ func TestNewAndExistingPartsArePrivate(t *testing.T) {
 		}
 	}
 }
+
+func TestErrorAboutTheFolderNamesTheVariable(t *testing.T) {
+	t.Setenv("SCHISM_CACHE", filepath.Join(os.DevNull, "cache"))
+	if _, err := Open(Programs); err == nil || !strings.Contains(err.Error(), "SCHISM_CACHE") {
+		t.Errorf("got %v", err)
+	}
+}
