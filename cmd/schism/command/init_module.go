@@ -172,6 +172,19 @@ func localFolder(from string) string {
 	return filepath.FromSlash(strings.TrimSuffix(address.Path, "/.git"))
 }
 
+// asPrivate returns the variables with which the go command downloads a module from its repository, and asks no
+// checksum database about it. GOPRIVATE is only the default of the two others, so each of them gets the path.
+func asPrivate(ctx context.Context, dir, path string) (env []string, _ error) {
+	for _, name := range []string{"GOPRIVATE", "GONOPROXY", "GONOSUMDB"} {
+		patterns, err := goOutput(ctx, dir, nil, "env", name)
+		if err != nil {
+			return nil, err
+		}
+		env = append(env, name+"="+strings.TrimPrefix(patterns+","+path, ","))
+	}
+	return env, nil
+}
+
 // require writes the files of a module in dir that depends on schism. Once a file imports a package of the server,
 // go mod tidy finds that too.
 func (s moduleSource) require(ctx context.Context, dir string, server serverModule) error {
@@ -180,11 +193,11 @@ func (s moduleSource) require(ctx context.Context, dir string, server serverModu
 	if s.dir != "" {
 		replacement = relativePath(dir, s.dir)
 	} else { // a public proxy does not serve a module whose name differs from its address
-		private, err := goOutput(ctx, dir, nil, "env", "GOPRIVATE")
+		private, err := asPrivate(ctx, dir, s.path)
 		if err != nil {
 			return err
 		}
-		env = append(env, "GOPRIVATE="+strings.TrimPrefix(private+","+s.path, ","))
+		env = append(env, private...)
 	}
 	for _, args := range [][]string{
 		{"mod", "init", server.nestedPath()},

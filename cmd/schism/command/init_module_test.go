@@ -83,3 +83,17 @@ func TestGitAddressBecomesAModulePath(t *testing.T) {
 		})
 	}
 }
+
+func TestGitAddressIsPrivateWhateverTheUserHasSet(t *testing.T) {
+	t.Setenv("GOENV", "off")
+	t.Setenv("GOPRIVATE", "private.example")
+	t.Setenv("GONOPROXY", "direct.example")
+	t.Setenv("GONOSUMDB", "")
+
+	env, err := asPrivate(t.Context(), t.TempDir(), "git.example/schism.git")
+	want := "GOPRIVATE=private.example,git.example/schism.git GONOPROXY=direct.example,git.example/schism.git " +
+		"GONOSUMDB=private.example,git.example/schism.git"
+	if got := strings.Join(env, " "); err != nil || got != want {
+		t.Errorf("got %s, %v, want %s", got, err, want)
+	}
+}
