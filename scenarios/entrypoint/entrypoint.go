@@ -113,11 +113,20 @@ func Near(dir string) []string {
 
 // InProject returns the absolute paths of all folders with the test in the project around dir.
 func InProject(dir string) []string {
-	folders := upToRoot(dir)
-	if len(folders) == 0 {
+	root := Root(dir)
+	if root == "" {
 		return nil
 	}
-	return walk(folders[len(folders)-1])
+	return walk(root)
+}
+
+// Root returns the absolute path of the root of the project around dir, or "" if it is in no project.
+func Root(dir string) string {
+	folders := upToRoot(dir)
+	if len(folders) == 0 {
+		return ""
+	}
+	return folders[len(folders)-1]
 }
 
 // upToRoot returns dir and the folders around it, up to the root of its project; none if it is in no project. The root

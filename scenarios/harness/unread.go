@@ -108,6 +108,32 @@ func (r *Runner) offersOf(c *Case, seed uint64) map[string]offer {
 // sampleOffers sets up the run of a seed, and returns its offers, even if the system refuses the run with an error. It
 // simulates no event. The run has the given schedule if s cannot draw one.
 func (s *Scenario) sampleOffers(seed uint64, schedule nemesis.Schedule) (map[string]offer, error) {
+	sample, err := s.sample(seed, schedule)
+	return sample.Host.Run.offers, err
+}
+
+// SampleOf sets up a new run of s with the given seed, at the time scale of c. It returns the operations of that run,
+// and the values from which it draws each setting. If s cannot draw a schedule without a measurement, the run has that
+// of c. SampleOf is exported for schism's own packages only.
+func SampleOf(s *Scenario, c *Case, seed uint64) (w Workload, offered map[string][]string) {
+	factor, _ := c.timeScale() // the run of c reports the error
+	sample, err := s.atScale(factor).sample(seed, c.Schedule)
+	if err == nil {
+		w = sample.Host.clients.workload()
+	}
+
+	offered = map[string][]string{}
+	for name, o := range sample.Host.Run.offers { // order: each name has its own entry
+		offered[name] = o.values
+	}
+	for _, fixed := range s.changes.Settings {
+		offered[fixed.Name] = []string{sample.Host.Run.offers[fixed.Name].spell(fixed.Value)}
+	}
+	return w, offered
+}
+
+// sample returns the runner with which sampleOffers has set up its run.
+func (s *Scenario) sample(seed uint64, schedule nemesis.Schedule) (*Runner, error) {
 	s = new(*s)
 	s.scale = s.factor()
 	s.tools.Servers = nil // it would measure the system
@@ -118,6 +144,5 @@ func (s *Scenario) sampleOffers(seed uint64, schedule nemesis.Schedule) (map[str
 	if s.Plan != nil && !s.System.isWholeProgram() { // the plans of programs may measure them too
 		schedule = s.DrawSchedule(chooser, sample.servers, sample.clients)
 	}
-	err := refusalOf(func() { sample.draw(chooser, schedule) })
-	return sample.Host.Run.offers, err
+	return sample, refusalOf(func() { sample.draw(chooser, schedule) })
 }

@@ -27,6 +27,8 @@ type requestTemplates struct {
 	// of its level.
 	listed          []string
 	putsOffDequeues bool
+	// spreadsKeys is set if the Keys of workload are a default, and not the user's.
+	spreadsKeys bool
 	// lenient is set in the copy for a run with the setting "client.replies lenient".
 	lenient bool
 }
@@ -115,7 +117,11 @@ func (t *requestTemplates) workloadOf(r *harness.Run) services.Workload {
 
 // ready implements clients.
 func (t *requestTemplates) ready() *promise.Workload {
-	w := t.workload.Service().Ready
+	stated := t.workload
+	if t.spreadsKeys {
+		stated.Keys = nil
+	}
+	w := stated.Service().Ready
 	w.Operations = slices.Concat(w.Operations, t.listed)
 	return w
 }
@@ -146,6 +152,7 @@ func (b *blueprint) spreadKeys() {
 	if t == nil || slices.Max(b.sizes) == 1 && len(b.operator.described) == 0 || b.writesBlanks() {
 		return
 	}
+	t.spreadsKeys = len(t.workload.Keys) == 0
 	for _, w := range []*services.Workload{&t.workload, &t.surveyed} {
 		if w.Model == "kv" && firstLevel(w) == "linearizable" && len(w.Keys) == 0 {
 			w.Keys = []int{few, many, many}

@@ -41,6 +41,23 @@ func keyName(i int) string {
 	return "k" + strconv.Itoa(i+1)
 }
 
+// inputs returns the bounds on the operations that s draws.
+func (s *service) inputs() promise.Inputs {
+	in := promise.Inputs{Operations: s.ready.Operations, ValueSizes: s.ValueSize}
+	if !slices.Contains(s.PerClient, defaultPerClient) { // Scenario.Busy may raise the default
+		in.PerClient = slices.Max(s.PerClient)
+	}
+
+	// The default number of keys falls if a test promises more, and that must not count as a narrower test.
+	in.Keys = func() (names []string) {
+		for i := range slices.Max(s.keysAt(promise.Convergent)) {
+			names = append(names, keyName(i))
+		}
+		return names
+	}
+	return in
+}
+
 // draw implements ServiceOf.Op. unique has the form "CLIENT.NUMBER".
 func (d *drawer) draw(pick func(int) int, unique string) model.Request {
 	client, _, _ := strings.Cut(unique, ".")

@@ -197,6 +197,7 @@ func (w Workload) complete() (*service, error) {
 	if s.maxValueSize == 0 && slices.Max(s.ValueSize) > 0 {
 		return nil, fmt.Errorf("the model %s writes no values; remove Workload.ValueSize", s.Model)
 	}
+	s.ready.Inputs = s.inputs()
 	return s, cmp.Or(inRange("Keys", s.keysAt(s.Level), 1, s.maxKeys),
 		inRange("PerClient", s.PerClient, 1, maxPerClient), inRange("ValueSize", s.ValueSize, 0, s.maxValueSize))
 }

@@ -49,6 +49,7 @@ func (g *guard) drive(ctx context.Context, stdout, stderr io.Writer) {
 	plan.Triage.SavesAfterInterrupt = true
 
 	plan.Earlier.Records = true
+	plan.Earlier.Test = g.testDir
 	plan.Earlier.Corpus = cmp.Or(g.corpus, g.missing)
 	if plan.Earlier.Corpus != "" {
 		plan.Earlier.Time = earlierTime

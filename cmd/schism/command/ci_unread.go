@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"schism/scenarios"
+	"schism/scenarios/entrypoint"
 	"schism/sim/printable"
 )
 
@@ -29,7 +30,7 @@ func (g *guard) findUnread() {
 		if g.corpus != "" && resolved(dir) == resolved(g.corpus) {
 			return nil
 		}
-		if n := g.countCases(dir); n > 0 {
+		if n := g.countCases(dir); n > 0 && !g.isOfOtherTest(dir) {
 			dir = filepath.ToSlash(dir)
 			headline := fmt.Sprintf("%s has %s of this table; --corpus %s replays them, and --corpus '' none", dir,
 				printable.Count(n, "saved case"), shellWord(dir))
@@ -39,6 +40,28 @@ func (g *guard) findUnread() {
 		}
 		return nil
 	})
+}
+
+// isOfOtherTest reports whether the cases in a directory belong to another test, whose scenarios may have the same
+// names. That is the nearest test around the directory. If that one also lies around the test of g, as at the root of a
+// repository, it owns only its testdata.
+func (g *guard) isOfOtherTest(dir string) bool {
+	dir = resolved(dir)
+	near := entrypoint.Near(dir)
+	if g.testDir == "" || len(near) != 1 || near[0] == g.testDir {
+		return false
+	}
+	owned := near[0]
+	if isWithin(g.testDir, owned) {
+		owned = filepath.Join(owned, "testdata")
+	}
+	return isWithin(dir, owned)
+}
+
+// isWithin reports whether a path is the directory dir, or lies below it.
+func isWithin(path, dir string) bool {
+	below, err := filepath.Rel(dir, path)
+	return err == nil && filepath.IsLocal(below)
 }
 
 // ignored matches the names of directories that are not searched, much as the go command ignores them.

@@ -105,7 +105,7 @@ func (s *story) expectEarlier(n int, words, line string, code int, patterns ...s
 
 func TestCIConcludesOnItsEarlierFailures(t *testing.T) {
 	s := newLoop(t)
-	s.expectEarlier(1, "unsynced", nextCI+" --commit 000000000100", 1, "exactly as saved")
+	s.expectEarlier(1, "unsynced", nextCI+" --commit 000000000100", 1, "exactly as saved; .* delete this file")
 	s.withoutFreshFaults()
 
 	s.expectEarlier(1, "unsynced", nextCI, 1, "^no violation in 2 runs; 1 earlier case has a violation",
@@ -113,7 +113,7 @@ func TestCIConcludesOnItsEarlierFailures(t *testing.T) {
 	s.expectEarlier(1, "syncs-later", nextCI, 1, "still fails")
 	s.expectEarlier(1, "syncs-at-first", nextCI, 1, "^    this is an incomplete fix")
 	s.expectEarlier(1, "unsynced known-unsynced", nextCI, 0, "is a known finding now")
-	s.expectEarlier(1, "unsynced assumes-power", nextCI, 0, "needs a fault that the test no longer claims")
+	s.expectEarlier(1, "unsynced assumes-power", nextCI, 0, `excluded: .* its fault "crash n1 losing`)
 	s.expectEarlier(0, "unsynced", nextCI+" --corpus=", 0)
 	s.expectEarlier(0, "", strings.Replace(nextCI, "faulty", "calm", 1), 0)
 
@@ -140,7 +140,7 @@ func TestCIFailsForAViolationWithTheFaultsThatAreStillClaimed(t *testing.T) {
 	s.expectEarlier(1, "unsynced assumes-power panics-at-restart", nextCI, 1, "fails differently: panic")
 
 	s = newLoop(t)
-	s.expectEarlier(1, "unsynced assumes-power often-panics", nextCI, 1, "no longer claims; another bug.*: panic")
+	s.expectEarlier(1, "unsynced assumes-power often-panics", nextCI, 1, "excluded: .*; another bug.*: panic")
 }
 
 func TestCINamesEarlierFailuresWithoutAConclusion(t *testing.T) {

@@ -50,6 +50,7 @@ func (p *program) serve(r *forward.Request, args []string, stdout, stderr io.Wri
 		p.start = r.Short
 		p.all = r.All
 	}
+	p.testDir = resolved(".")
 	p.testCases = filepath.ToSlash(filepath.Join(relativePath(r.Dir, "."), scenarios.CasesDir))
 	toProcess := stdout == io.Writer(os.Stdout)
 	err := r.Serve(func() int {

@@ -15,6 +15,7 @@ import (
 	"schism/cmd/internal/container"
 	"schism/cmd/internal/extension"
 	"schism/scenarios"
+	"schism/scenarios/entrypoint"
 	"schism/scenarios/inflight"
 	"schism/sim/printable"
 )
@@ -44,6 +45,8 @@ type program struct {
 	// In the user's test, testCases is its folder of cases as the caller names it. If all is not "", it replaces the
 	// operand "all" in printed commands, where that would mean the built-in scenarios.
 	testCases, all string
+	// testDir is the absolute path of the folder of that test, without symbolic links. It is "" outside of one.
+	testDir string
 }
 
 // The name of the command with the built-in table, how to start it from the root of schism's module, and from other
@@ -85,6 +88,9 @@ func newProgram(table scenarios.Table, file string) *program {
 // inTest adapts p to a test that passes the arguments of its process to [Run], as TestSchism does.
 func (p *program) inTest(test string, args []string) {
 	p.worker = append(inflight.TestArgs(inflight.TestPattern(test)), args...)
+	if test == entrypoint.Test && entrypoint.File(".") != "" { // the user can start a test's binary in any folder
+		p.testDir = resolved(".")
+	}
 	info, ok := debug.ReadBuildInfo()
 	if ok && temporary.MatchString(filepath.ToSlash(os.Args[0])) {
 		// Without -v, go test hides the output of a package that passes.

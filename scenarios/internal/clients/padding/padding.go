@@ -27,11 +27,20 @@ func Short(unique string, size int) string {
 // Remove returns a value without its size.
 func Remove(value string) string { return short.ReplaceAllString(value, "$1") }
 
+// Size returns the size in the short form of a value, or 0 if it has none.
+func Size(value string) int {
+	match := short.FindStringSubmatch(value)
+	if match == nil {
+		return 0
+	}
+	size, _ := strconv.Atoi(match[2]) // the pattern allows only digits
+	return size
+}
+
 // filler returns the letters that follow a short form.
 func filler(form string) string {
 	const letters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
-	size, _ := strconv.Atoi(short.FindStringSubmatch(form)[2])
-	b, d := make([]byte, max(0, size-len(form))), sim.Digest(0).MixString(form)
+	b, d := make([]byte, max(0, Size(form)-len(form))), sim.Digest(0).MixString(form)
 	for i := range b {
 		d = d.Mix(uint64(i))
 		b[i] = letters[uint64(d)>>32%uint64(len(letters))]

@@ -92,6 +92,20 @@ type Workload struct {
 	HasWindows bool
 	// HasFewKeys is set if the user has given the model kv so few keys that most writes are soon overwritten.
 	HasFewKeys bool
+	// Inputs bounds the operations that its clients draw.
+	Inputs Inputs
+}
+
+// Inputs bounds the operations of a workload, in any scenario and at any level. A user who replaces ServiceOf.Op or
+// ServiceOf.PerClient can exceed these bounds.
+type Inputs struct {
+	// Operations lists their names, and Keys returns the names of their keys.
+	Operations []string
+	Keys       func() []string
+	// ValueSizes lists the sizes of their values; 0 is as short as possible.
+	ValueSizes []int
+	// PerClient is the greatest number of operations of a client, or 0 if that depends on the scenario.
+	PerClient int
 }
 
 // Last returns the promise for the harshest faults.
@@ -172,8 +186,8 @@ type Run struct {
 	OwnJudge Judge
 	// IsWrapped is set if the service has another judge than OwnJudge: the user has wrapped or replaced that one.
 	IsWrapped bool
-	// Check is the checker.Report.Check of the latest verdict of the workload's own judge. Only runs with
-	// promises and those of a survey have it. It is "" if that judge was not called, as when the user has replaced it.
+	// Check is the checker.Report.Check of the latest verdict of the workload's own judge. It is "" if that judge was
+	// not called, as when the user has replaced it.
 	Check string
 }
 

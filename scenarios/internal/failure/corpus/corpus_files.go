@@ -5,9 +5,11 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/cases/casefiles"
 	"schism/scenarios/internal/failure/caseedit"
 )
 
@@ -42,6 +44,15 @@ func (v *Review) FileIn(dir string, t Finder) (file string, exists bool) {
 		}
 		file = fmt.Sprintf("%s-%d%s", stem, n, extension)
 	}
+}
+
+// HasCopy reports whether a directory has the case c under any name, perhaps with another result.
+func HasCopy(dir string, c *harness.Case, t Finder) bool {
+	files, _ := casefiles.List(dir) // without the directory, nothing was saved
+	return slices.ContainsFunc(files, func(file string) bool {
+		other, err := t.ReadCase(file)
+		return err == nil && isSameCase(other, c)
+	})
 }
 
 // isSameCase reports whether two cases make the same runs, and guard against the same violation. b may be nil.

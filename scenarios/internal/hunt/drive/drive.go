@@ -100,6 +100,7 @@ func Run(ctx context.Context, t []*harness.Scenario, plan *Plan) *result.Result 
 	}
 	d.triage.Run(ctx)
 	d.recordFindings()
+	d.shortenEarlier()
 	plan.Searches, plan.TriageTime = d.triage.Work()
 	return plan.Result
 }
@@ -110,6 +111,8 @@ type driver struct {
 	triage *triage.Triage
 	// awaitsFirst is set while OnFirst has yet to be called.
 	awaitsFirst bool
+	// test is the user's test, whose records the hunt reads and writes.
+	test testFolder
 	// earlier lists the records of the earlier failures that this hunt has chosen.
 	earlier []*reported
 	// provisional is the record of the first failure until the findings are known, or nil.
@@ -119,7 +122,7 @@ type driver struct {
 func newDriver(plan *Plan) *driver {
 	t := &triage.Triage{Budget: plan.Triage, Result: plan.Result, Keeper: corpus.NewKeeper(plan.Replay),
 		Watcher: plan.Watcher, Scenario: plan.table.Must, Regressed: make(map[*result.Check]*harness.Case)}
-	return &driver{Plan: plan, triage: t, awaitsFirst: plan.OnFirst != nil}
+	return &driver{Plan: plan, triage: t, awaitsFirst: plan.OnFirst != nil, test: newTestFolder(plan.Earlier.Test)}
 }
 
 // reportFirst shrinks, saves and prints the first unexpected failure.

@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"schism/checker"
-	"schism/nemesis"
 	"schism/scenarios/harness"
 	"schism/scenarios/inflight"
+	"schism/scenarios/internal/cases/brief"
 	"schism/scenarios/internal/failure/corpus"
 	"schism/scenarios/internal/failure/pool"
 	"schism/scenarios/internal/failure/regression"
@@ -31,6 +31,8 @@ type earlierPlan struct {
 	Time time.Duration
 	// Corpus is the directory in which the case of a fixed failure belongs.
 	Corpus string
+	// Test is the absolute path of the folder of the test that has the scenarios, or "" if they come from no test.
+	Test string
 	// OnConclusion gets the line about each failure at once. The result has it too.
 	OnConclusion func(line string)
 }
@@ -41,8 +43,8 @@ type earlierCase struct {
 	review *corpus.Review
 	// own is the result of the case's own run, or nil.
 	own *corpus.CaseResult
-	// lacksFaults is set if the case has lost faults that the test no longer claims.
-	lacksFaults bool
+	// excluded names the inputs that the case has lost, since today's test excludes them.
+	excluded []string
 }
 
 // concludeEarlier concludes on the earlier failures of the chosen scenarios.
@@ -56,7 +58,7 @@ func (d *driver) concludeEarlier(ctx context.Context, chosen []*harness.Scenario
 	d.earlier = slices.DeleteFunc(d.readRecords(), func(r *reported) bool {
 		isIts := func(s *harness.Scenario) bool { return s.Name == r.Scenario }
 		_, err := d.table.Find(r.Scenario) // the case of a scenario that is gone is named as unreadable
-		return !r.isOf(d.Shard) || err == nil && !slices.ContainsFunc(chosen, isIts)
+		return !r.isOf(d.Shard) || d.test.isForeign(r) || err == nil && !slices.ContainsFunc(chosen, isIts)
 	})
 	if len(d.earlier) == 0 {
 		return
@@ -89,18 +91,12 @@ func (d *driver) openEarlier(r *reported) *earlierCase {
 		return nil
 	}
 	k := &corpus.CorpusCase{File: r.file, Case: c}
-	e := &earlierCase{reported: r, review: k.Review()}
-	if _, isKept := e.review.FileIn(d.Earlier.Corpus, d.table); isKept || !k.Open() || c.Expect == "" {
-		r.forget()
+	if !k.Open() || c.Expect == "" || corpus.HasCopy(d.Earlier.Corpus, c, d.table) {
+		d.forget(r)
 		return nil
 	}
 
-	unclaimed := assumptionsOf(c.Scenario) &^ r.Assumes
-	e.lacksFaults = removeFaults(c, unclaimed)
-	if c.Guard != nil && c.Guard.Original != nil {
-		removeFaults(c.Guard.Original, unclaimed)
-	}
-
+	e := &earlierCase{reported: r, review: k.Review(), excluded: d.fitToTest(c, r)}
 	e.review.Concludes = true
 	e.review.Workers = pool.New(d.Triage.Workers).Workers
 	e.review.Replay = d.Replay
@@ -108,23 +104,6 @@ func (d *driver) openEarlier(r *reported) *earlierCase {
 	e.review.Triage.Shrinks = corpus.MaxFurther
 	e.review.Triage.PoolsTime = false
 	return e
-}
-
-// removeFaults removes the faults from c that take one of the given assumptions, and reports whether there were any. A
-// power loss becomes a plain crash if that is enough.
-func removeFaults(c *harness.Case, assumed nemesis.Takes) (hasChanged bool) {
-	isUnclaimed := func(e nemesis.Entry) bool { return e.Do.Takes()&assumed != 0 }
-	var rest nemesis.Schedule
-	for _, e := range c.Schedule {
-		if !isUnclaimed(e) {
-			rest = append(rest, e)
-			continue
-		}
-		hasChanged = true
-		rest = append(rest, slices.DeleteFunc(result.PowerLoss.RemoveFrom(nemesis.Schedule{e}), isUnclaimed)...)
-	}
-	c.Schedule = rest
-	return hasChanged
 }
 
 // watched calls work unless ctx has ended. Meanwhile the result has a check for e, so that the supervisor can name the
@@ -180,19 +159,33 @@ func (d *driver) finishEarlier(ctx context.Context, e *earlierCase) {
 		e.own = cmp.Or(own, e.own)
 		return err
 	})
+	check := d.checkOf(e, err)
 	switch {
 	case err != nil:
 		d.remark(e.reported, d.unfinished(ctx, e, err))
-	case e.lacksFaults && corpus.IsUnseen(v): // without its faults, the runs say nothing about a fix
-		d.remark(e.reported, "needs a fault that the test no longer claims"+corpus.FurtherClauses(v))
+	case len(e.excluded) > 0 && corpus.IsUnseen(v): // without these inputs, the runs say nothing about a fix
+		d.remark(e.reported, "excluded: the test no longer has "+e.excluded[0]+corpus.FurtherClauses(v))
 		e.IsGone = true
 		d.store(e.reported)
 	default:
-		d.remark(e.reported, v.WithAdvice(d.Command("save", e.file, "-o", path.Clean(d.Earlier.Corpus)+"/")))
+		conclusion := v.WithAdvice(d.Command("save", e.file, "-o", path.Clean(d.Earlier.Corpus)+"/"))
+		if len(check.Failures) > 0 && !v.IsGone {
+			conclusion += "; if your test no longer asks for such a run, delete this file"
+		}
+		d.remark(e.reported, conclusion)
 		e.IsGone = v.IsGone
 		d.store(e.reported)
 	}
 
+	if len(check.Failures) > 0 {
+		e.isOpen = err == nil && !e.IsGone
+		d.Result.Checks = append(d.Result.Checks, check)
+	}
+}
+
+// checkOf returns the check with the violations in the runs of an earlier failure, which have ended with err.
+func (d *driver) checkOf(e *earlierCase, err error) *result.Check {
+	v := e.review
 	check := &result.Check{File: e.file, Scenario: e.Scenario, IsEarlier: true, Runs: 1}
 	r := e.own.Report
 	// A hushed write may be the fix, so such a run counts only once the plain build has failed too.
@@ -208,10 +201,7 @@ func (d *driver) finishEarlier(ctx context.Context, e *earlierCase) {
 	for _, further := range v.Further {
 		d.addFurther(check, further)
 	}
-	if len(check.Failures) > 0 {
-		e.isOpen = err == nil && !e.IsGone
-		d.Result.Checks = append(d.Result.Checks, check)
-	}
+	return check
 }
 
 // addFurther adds a further failure to the check of an earlier one.
@@ -229,6 +219,39 @@ func (d *driver) addFurther(check *result.Check, further *corpus.FurtherFailure)
 	check.Fail(f)
 }
 
+// shortenEarlier leaves out the details of each violation of an earlier case that a new finding reports too. A server
+// that fails to start, for example, does so in every run, and its whole output would otherwise appear twice.
+func (d *driver) shortenEarlier() {
+	findings, _ := d.Result.Findings()
+	for _, earlier := range findings {
+		if !earlier.Check.IsEarlier {
+			continue
+		}
+		looks := &reported{Kind: earlier.Kind, Shrunk: earlier.Shrunk}
+		at := slices.IndexFunc(findings, func(f *result.Finding) bool {
+			return f.Check.File == "" && f.Status == result.Failed && looks.looksLike(f.Failure)
+		})
+		if at >= 0 {
+			earlier.Account = withoutDetails(earlier.Account, "see the similar failure in "+findings[at].Check.Scenario)
+		}
+	}
+}
+
+// withoutDetails returns a report without its steps, and with only the first line of each violation. where says which
+// report has the rest.
+func withoutDetails(r brief.Report, where string) brief.Report {
+	short := r.WithoutSteps(where)
+	short.Violations = nil
+	for _, violation := range r.Violations {
+		first, _, _ := strings.Cut(violation, "\n")
+		short.Violations = append(short.Violations, first)
+	}
+	if len(r.Steps) == 0 && slices.Equal(short.Violations, r.Violations) {
+		return r
+	}
+	return short
+}
+
 // unfinished returns the remark on a case whose runs have ended with an error.
 func (d *driver) unfinished(ctx context.Context, e *earlierCase, err error) string {
 	if ctx.Err() != nil {
@@ -240,7 +263,7 @@ func (d *driver) unfinished(ctx context.Context, e *earlierCase, err error) stri
 
 // remark adds a line about an earlier failure to the result.
 func (d *driver) remark(r *reported, text string) {
-	line := "earlier  " + r.file + ": " + text
+	line := "earlier  " + r.file + d.test.origin(r) + ": " + text
 	d.Result.Remarks = append(d.Result.Remarks, line)
 	d.Earlier.OnConclusion(line)
 }

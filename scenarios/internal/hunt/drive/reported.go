@@ -9,6 +9,7 @@ import (
 	"path"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"schism/nemesis"
 	"schism/scenarios/harness"
@@ -32,8 +33,13 @@ type reported struct {
 	Shrunk   *result.Shrunk
 	// Assumes holds the faults that the test did not claim when the failure was found.
 	Assumes nemesis.Takes
-	// IsGone is set if the last conclusion was that the failure is gone, or needs a fault that is no longer claimed.
+	// IsGone is set if the last conclusion was that the failure is gone, or has an input that the test excludes.
 	IsGone bool
+	// Tests holds the [testFolder] name of each test that has found the failure. Two tests share a file only if their
+	// cases are equal. It is nil if that is not known, as in the records of older releases.
+	Tests []string `json:",omitempty"`
+	// Checksum is that of the case as it was saved, or 0. It identifies the file after the user has renamed it.
+	Checksum uint32 `json:",omitempty"`
 
 	// file is the case, with slashes.
 	file string
@@ -43,6 +49,15 @@ type reported struct {
 
 func (r *reported) path() string {
 	return filepath.Join(path.Dir(r.file), reportedDir, path.Base(r.file)+".json")
+}
+
+// read reads the stored record of r.file.
+func (r *reported) read() error {
+	data, err := os.ReadFile(r.path())
+	if err != nil {
+		return err
+	}
+	return r.parse(data)
 }
 
 // parse reads a stored record. It rejects an impossible shard, since no call would conclude on such a record.
@@ -69,8 +84,20 @@ func (r *reported) looksLike(f *result.Failure) bool {
 	return result.AreOneFinding(&recorded, f)
 }
 
-// forget removes the record, and leaves its case. A record that stays only costs another replay.
-func (r *reported) forget() { _ = os.Remove(r.path()) }
+// forget removes the record, unless another test has found the failure too. It leaves the case.
+func (d *driver) forget(r *reported) {
+	if r.Tests = d.test.others(r); len(r.Tests) > 0 {
+		d.store(r)
+		return
+	}
+	_ = os.Remove(r.path()) // a record that stays only costs another replay
+}
+
+// checksumOf returns the checksum of a file, or 0 if it cannot be read.
+func checksumOf(file string) uint32 {
+	data, _ := os.ReadFile(file)
+	return crc32.ChecksumIEEE(data)
+}
 
 // assumptionsOf returns the faults that the test of s does not claim to survive.
 func assumptionsOf(s *harness.Scenario) nemesis.Takes {
@@ -80,19 +107,42 @@ func assumptionsOf(s *harness.Scenario) nemesis.Takes {
 // readRecords returns the records of the cases in the folder of artifacts, and names those that it cannot read.
 func (d *driver) readRecords() (all []*reported) {
 	files, _ := casefiles.List(d.Triage.Dir) // without the folder, nothing was reported
+	var unrecorded []string
 	for _, file := range files {
 		r := &reported{file: filepath.ToSlash(file)}
-		data, err := os.ReadFile(r.path())
-		if err == nil {
-			err = r.parse(data)
-		}
-		if err == nil {
+		switch err := r.read(); {
+		case err == nil:
 			all = append(all, r)
-		} else if !errors.Is(err, fs.ErrNotExist) {
+		case errors.Is(err, fs.ErrNotExist):
+			unrecorded = append(unrecorded, r.file)
+		default:
 			d.remark(r, "unreadable: its record "+r.path()+": "+err.Error())
 		}
 	}
-	return all
+	return append(all, d.followRenamed(unrecorded)...)
+}
+
+// followRenamed moves each record whose case is missing to the file that now has that case, if there is one among the
+// given files. It returns the moved records.
+func (d *driver) followRenamed(files []string) (moved []*reported) {
+	records, _ := os.ReadDir(filepath.Join(d.Triage.Dir, reportedDir))
+	for _, record := range records {
+		r := &reported{file: path.Join(filepath.ToSlash(d.Triage.Dir), strings.TrimSuffix(record.Name(), ".json"))}
+		if _, err := os.Stat(r.file); err == nil || r.read() != nil || r.Checksum == 0 {
+			continue
+		}
+		at := slices.IndexFunc(files, func(file string) bool { return checksumOf(file) == r.Checksum })
+		if at < 0 {
+			continue
+		}
+
+		former := r.path()
+		r.file = files[at]
+		files = slices.Delete(files, at, at+1)
+		_ = os.Rename(former, r.path()) // otherwise the next call follows the case again
+		moved = append(moved, r)
+	}
+	return moved
 }
 
 // store writes a record. An error does not change the verdict.
@@ -117,7 +167,13 @@ func (d *driver) record(scenario string, f *result.Failure) *reported {
 	}
 
 	r := &reported{Scenario: scenario, Shard: d.Shard, Kind: f.Kind, Shrunk: f.Shrunk, Assumes: assumptionsOf(s),
-		file: f.Case, isOpen: true}
+		Checksum: checksumOf(f.Case), file: f.Case, isOpen: true}
+	if d.test.name != "" {
+		r.Tests = []string{d.test.name}
+		if before := (&reported{file: f.Case}); before.read() == nil && before.Checksum == r.Checksum {
+			r.Tests = append(d.test.others(before), d.test.name)
+		}
+	}
 	d.store(r)
 	return r
 }
@@ -135,7 +191,7 @@ func (d *driver) recordFindings() {
 		return
 	}
 	if d.provisional != nil { // its finding may have a better example now
-		d.provisional.forget()
+		d.forget(d.provisional)
 	}
 	findings, _ := d.Result.Findings()
 	for _, f := range findings {
