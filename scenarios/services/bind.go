@@ -82,7 +82,9 @@ func (s *service) ownerOf(judge promise.Judge) *service {
 func (s *service) judgeFor(run *promise.Run) promise.Judge {
 	return func(history []sim.Op, budget checker.Budget) []checker.Report {
 		if !needsRun(run) {
-			return s.judgeRun(nil, history, budget)
+			reports := s.judgeRun(nil, history, budget)
+			run.Check = reports[0].Check
+			return reports
 		}
 		own := *run
 		own.Workload = s.ready
@@ -145,9 +147,29 @@ func (s *service) bindJudge(run *promise.Run, y *harness.ServiceOf[model.Request
 	if judge != nil {
 		y.Judge = func(history []sim.Op, budget checker.Budget) (reports []checker.Report) {
 			s.judged.during(run, func() { reports = judge(history, budget) })
+			if !needsRun(run) {
+				run.Check = s.ownCheckAmong(reports)
+			}
 			return reports
 		}
 	}
+}
+
+// ownCheckAmong returns the check of the level of s if one of the reports has it, or else "". Without currentRun, the
+// judge of s cannot tell which run a wrapper has called it for, so only its report shows that.
+func (s *service) ownCheckAmong(reports []checker.Report) string {
+	level := s.firstLevel()
+	checks := []string{checker.LevelCheck(level), level}
+	if level == checker.Linearizable.String() {
+		checks = []string{checker.Linearizability}
+	}
+
+	for _, r := range reports {
+		if slices.Contains(checks, r.Check) {
+			return r.Check
+		}
+	}
+	return ""
 }
 
 // hasWindow reports whether a promise of s has MayLose or DirtyReads.

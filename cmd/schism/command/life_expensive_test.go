@@ -5,7 +5,7 @@ package command_test
 import "testing"
 
 // These are the numbers of drawn lives. The build tag nightly raises them.
-var machineLives, programLives = 50, 3
+var machineLives, programLives, earlierLives = 50, 3, 25
 
 func TestLivesOfCasesOfMachines(t *testing.T) {
 	checkLives(t, machineLives, machineStore).require(t, "present: fails", "present: untested", "fixed: passes",

@@ -4,6 +4,7 @@ package command_test
 
 import (
 	"encoding/json"
+	"strings"
 	"time"
 
 	"schism/checker/model"
@@ -26,9 +27,13 @@ var machineStore = bugStore{
 		{"miscounts", "wrong-count", "500ms provoke n1 miscounts", "unobserved"},
 	},
 	edits:   []string{"renamed", "unobserved", "may-lose", "convergent"},
+	styles:  []string{unstated},
 	servers: "2",
 	system:  cabinetSystem,
 }
+
+// unstated is the word for a test that has Workload.Promises only if it allows a loss, as one that init has written.
+const unstated = "unstated"
 
 // lifeWorkload returns the workload of the test in a revision.
 func lifeWorkload(r revision) services.Workload {
@@ -44,7 +49,12 @@ func lifeWorkload(r revision) services.Workload {
 		promise.MayLose = time.Minute
 	}
 	// With many keys, a lost write is not overwritten before the final reads.
-	return services.Workload{Model: "kv", Keys: []int{100}, Promises: []services.Promise{promise}}
+	w := services.Workload{Model: "kv", Keys: []int{100}, Promises: []services.Promise{promise}}
+	if r[unstated] && promise.MayLose == 0 {
+		w.Level = promise.Level
+		w.Promises = nil
+	}
+	return w
 }
 
 func cabinetSystem(r revision) scenarios.System {
@@ -111,9 +121,11 @@ func (c *cabinet) strike(bug string, out *sim.Effects) {
 
 func (c *cabinet) answer(r *scenarios.Request[model.Request], out *sim.Effects) {
 	var reply model.Reply
-	if r.Op.Do == "read" {
+	switch {
+	case r.Op.Do == "read":
 		reply.Value = c.values[r.Op.Key]
-	} else {
+	case c.ignores(r.Op):
+	default:
 		c.values[r.Op.Key] = r.Op.Value
 		data, _ := json.Marshal(c.values)
 		out.Replace("data", data)
@@ -126,6 +138,13 @@ func (c *cabinet) answer(r *scenarios.Request[model.Request], out *sim.Effects) 
 	}
 	out.Sync(0)
 	out.SendSafe(r.Client, r.Answer(reply))
+}
+
+// ignores reports whether the store acknowledges an update without making it, since it does not support it.
+func (c *cabinet) ignores(op model.Request) bool {
+	return c.revision["lacks-delete"] && op.Do == "delete" ||
+		c.revision["has-small-values"] && strings.HasSuffix(op.Value, "~4096B") ||
+		c.revision["has-few-keys"] && strings.HasPrefix(op.Key, "k")
 }
 
 type countObserver struct{}

@@ -2,4 +2,4 @@
 
 package command_test
 
-func init() { machineLives, programLives = 1000, 30 }
+func init() { machineLives, programLives, earlierLives = 1000, 30, 1000 }

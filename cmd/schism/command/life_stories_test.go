@@ -170,6 +170,38 @@ func TestStrongerLevelKeepsTheEvidenceOfACase(t *testing.T) {
 	s.expect("convergent forgets", "replay DIR/cases", 0, "weakened: it needs the level eventual")
 }
 
+func TestCaseNeedsItsLevelWithoutPromises(t *testing.T) {
+	const weakened = "weakened: it needs the level linearizable"
+	for _, judge := range []string{"plain", "wrapped"} {
+		t.Run(judge, func(t *testing.T) {
+			store := machineStore
+			store.system = func(r revision) scenarios.System {
+				r[unstated] = true
+				y := cabinetSystem(r)
+				if judge == "wrapped" {
+					service := lifeWorkload(r).Service()
+					builtIn := service.Judge
+					service.Judge = func(h []sim.Op, b checker.Budget) []checker.Report { return builtIn(h, b) }
+					y.Service = service
+				}
+				return y
+			}
+
+			s := newStory(t, store, 0, "")
+			s.expect("unsynced may-lose", "replay DIR/bug.txtar", 4, "no verdict: .*the level linearizable")
+			s.expect("unsynced may-lose", "replay DIR/cases", 0, weakened)
+			s.expect("", "save store/calm --guards linearizability -o DIR/guard.txtar", 0, "guards against")
+			s.expect("convergent", "replay DIR/guard.txtar", 0, weakened)
+
+			// An older release has recorded only the judge, or no check at all.
+			s.edit("cases/bug.txtar", "^needs check .*", "needs check ServiceOf.Judge")
+			s.expect("may-lose", "replay DIR/cases", 0, "passed")
+			s.edit("guard.txtar", "^needs check .*", "")
+			s.expect("convergent", "replay DIR/guard.txtar", 0, "passed")
+		})
+	}
+}
+
 func TestCaseNeedsTheJudgeThatWrapsABuiltInOne(t *testing.T) {
 	store := machineStore
 	store.bugs = []lifeBug{{name: "rude", id: "manners", faults: "1s pause n1"}}

@@ -27,6 +27,8 @@ import (
 //  4. With its bug fixed and any other bug listed as known, a case never fails. It passes without a weakness if the
 //     store has no bug at all, and the test is as it was.
 //
+// life_earlier_test.go has the property for the failures that ci has reported, and that are not yet saved.
+//
 // -rapid.checks=1000 makes more draws, and -rapid.seed other ones.
 
 // bugStore is a store whose bugs can be switched on, together with its test.
@@ -34,6 +36,8 @@ type bugStore struct {
 	bugs []lifeBug
 	// edits lists the changes of the test or of the store that fix no bug.
 	edits []string
+	// styles lists other ways to write the same test. They change no result.
+	styles []string
 	// servers is a value of --servers with which the store works.
 	servers string
 	// size is the number of servers of its scenarios; 0 is 1.
@@ -138,6 +142,9 @@ func (l *life) live() {
 	for _, b := range l.bugs {
 		l.now[b.name] = true
 	}
+	for _, style := range l.styles {
+		l.now[style] = oneOf(l.chance, style, false, true)
+	}
 
 	// Most lives begin as a team would: it finds a bug, fixes it and keeps its case, and then turns to the next one.
 	for range l.bugs {
@@ -159,7 +166,7 @@ func (l *life) step() {
 	case "bug":
 		l.toggle(bug)
 	case "edit":
-		l.toggle(oneOf(l.chance, "edit", l.edits...))
+		l.toggle(oneOf(l.chance, "edit", slices.Concat(l.edits, l.styles)...))
 	case "hide":
 		l.now[bug] = true
 		l.toggle(oneOf(l.chance, "edit", strings.Fields(drawn.hiddenBy)...))

@@ -60,6 +60,8 @@ func TestNeeds(t *testing.T) {
 		{"a judge that reports only failures", "mine", true, own + ", mine", own, "[System.Judge]"},
 		{"one report of a judge", "mine", true, own + ", mine", own + ", mine", "[mine]"},
 		{"a level", "level:a", true, Level("a") + " 2s, " + Level("b") + ", " + own, own, "[Workload.Level=a 2s]"},
+		{"a level that an older release has left out", "level:a", true, own, Level("a") + ", level:a, " + own,
+			"[Workload.Level=a]"},
 		{"an idle check", "convergence", true, LocalRead + ", " + EventualState, own, "[Eventual.State]"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
@@ -79,12 +81,26 @@ func TestOlderCaseNeedsOnlyTheSoleSourceOfItsViolation(t *testing.T) {
 		{"leader-overlap", Recovery, false},
 		{"leader-overlap", LeaderOverlap + " 1h, !" + LeaderOverlap, true},
 		{"two-holders", Observers, true},
-		{"linearizability", Level("eventual"), false},
-		{"linearizability", Level("linearizable") + " 2s", true},
+		{"linearizability", Level("eventual") + ", " + Promises, false},
+		{"linearizability", Level("eventual"), true},
+		{"linearizability", Level("linearizable") + " 2s, " + Promises, true},
 		{"linearizability", ServiceJudge, true},
 	} {
 		if lacks := logOf(tt.runs).Lacks(tt.id, nil); (lacks == nil) != tt.isMet {
 			t.Errorf("%+v: got %q", tt, lacks)
+		}
+	}
+}
+
+func TestStrongestLevelMeetsTheNeedForAnyOther(t *testing.T) {
+	needs := []Check{{Name: Level("sequential")}}
+	for runs, isMet := range map[string]bool{
+		Level("linearizable"):         true,
+		Level("linearizable") + " 2s": false,
+		Level("eventual"):             false,
+	} {
+		if lacks := logOf(runs).Lacks("sequential", needs); (lacks == nil) != isMet {
+			t.Errorf("%s: got %q", runs, lacks)
 		}
 	}
 }

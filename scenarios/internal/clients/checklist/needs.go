@@ -43,9 +43,20 @@ func (l Log) exercised(keep func(name string) bool) (checks []Check) {
 // Refine returns the needs of a case whose violation is fixed, given the log of its passing runs. One judge often
 // returns the reports of several checks. If the passing runs have a report with the violation's ID, the case needs that
 // report from now on. That cannot be known earlier, since a judge may also return its report only if it fails.
+//
+// If that report is the one of a built-in workload, the case needs its level instead. A failure of an older release
+// lacks the level, and so does a case that has never failed.
 func (l Log) Refine(id string, needs []Check) []Check {
+	report := Check{Name: id}
 	needsJudge := slices.ContainsFunc(needs, func(c Check) bool { return isJudge(c.Name) })
-	if report := (Check{Name: id}); needsJudge && l.meets(report) {
+	levels := l.exercised(isLevel)
+
+	switch {
+	case !l.meets(report):
+		return needs
+	case levels != nil && promise.IsWrongAnswer(id) && (needsJudge || needs == nil):
+		return levels[:1]
+	case needsJudge:
 		return []Check{report}
 	}
 	return needs
@@ -80,7 +91,8 @@ func (l Log) impliedBy(id string) (needs []Check) {
 			needs = append(needs, Check{r.name, math.MaxInt64})
 		}
 	}
-	if id == checker.Linearizability && l.exercised(isLevel) != nil {
+	// Without promises, older releases did not compare levels, and the cases that they passed must still pass.
+	if id == checker.Linearizability && l.meets(Check{Name: Promises}) {
 		needs = append(needs, Check{Level(checker.Linearizable.String()), math.MaxInt64})
 	}
 	return needs
@@ -88,8 +100,14 @@ func (l Log) impliedBy(id string) (needs []Check) {
 
 func (l Log) meets(need Check) bool {
 	return slices.ContainsFunc(l.uses, func(u use) bool {
-		return u.Name == need.Name && u.Allows <= need.Allows && (u.isExercised || rowOf(u.Name).isWitnessOptional)
+		isStrictEnough := u.Name == need.Name || isLevel(need.Name) && isStrongestLevel(u.Name)
+		return isStrictEnough && u.Allows <= need.Allows && (u.isExercised || rowOf(u.Name).isWitnessOptional)
 	})
+}
+
+// isStrongestLevel reports whether a check is a level that implies every other level of its model.
+func isStrongestLevel(name string) bool {
+	return name == Level(checker.Linearizable.String()) || name == Level("strict-serializable")
 }
 
 // shortfall returns the reason why the runs of l do not meet a need, as a clause.

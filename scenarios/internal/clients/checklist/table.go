@@ -37,6 +37,7 @@ const (
 	ServiceLag      = "Availability.Lag"
 	SteadyLeader    = "steady-leader"
 	UniquePositions = "Workload.UniquePositions"
+	Promises        = "Workload.Promises"
 
 	Leaders        = "sim.Leader"
 	Replica        = "System.Replica"

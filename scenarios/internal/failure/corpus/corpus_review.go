@@ -169,8 +169,14 @@ func (v *Review) Accept(ctx context.Context) (*CaseResult, error) {
 	}
 
 	r, runs, err := RunCase(ctx, v)
-	if err != nil || !failed || runs == nil || runs.Failed != nil {
+	if err != nil || runs == nil || runs.Failed != nil {
 		return r, err
+	}
+	if !failed {
+		if c.Guard.Checks == nil {
+			c.Guard = runs.WithLevel(c)
+		}
+		return r, nil
 	}
 	c.Guard, v.Dropped = runs.Attainable(c)
 	v.Dropped = append(v.Dropped, runs.DropLostSettings(c, r.Report)...)

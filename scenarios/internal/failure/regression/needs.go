@@ -119,6 +119,14 @@ func (r *Result) hasMissed(fault int) bool {
 	return slices.ContainsFunc(r.missed, func(t *target) bool { return t.Index == fault })
 }
 
+// WithLevel returns the guard of c with the level that has judged its runs, if its violation is one of that level. It
+// is for a regression case that has never failed, and so has no other source for its needs.
+func (r *Result) WithLevel(c *harness.Case) *harness.Guard {
+	g := *c.Guard
+	g.Checks = r.checks.Refine(g.Violation, g.Checks)
+	return &g
+}
+
 // Attainable returns the guard of c without the needs that no run has met, and a sentence for each need that it has
 // dropped. Right after a fix, these are consequences of the bug, such as a second leader.
 //
