@@ -18,7 +18,10 @@ func (t *Transcript) Check() Result {
 		entries:    map[Position]*entryRecord{},
 		committed:  map[Index]commitment{},
 		raised:     map[fact]bool{},
-		result:     Result{Gaps: slices.Clone(t.gaps)},
+		result:     Result{Gaps: slices.Concat(t.gaps, t.refuted)},
+	}
+	for _, gap := range t.refuted {
+		c.lost |= gap.Premise
 	}
 	// A program that counts its entries from 0 may still begin with the commit index 0.
 	c.committable = max(c.founding, 0)
@@ -103,9 +106,10 @@ type part struct {
 	// named is not nil once it leads. It holds the first request that has named each index.
 	named map[Index]*Message
 	// offered holds the highest index that each follower may have stored, and acknowledged the reply with the highest
-	// such index that has arrived. Both are indexed by the follower's number.
-	offered      []Index
-	acknowledged []*Message
+	// such index that has arrived. refused holds the highest index in a request that the follower has rejected. All
+	// three are indexed by the follower's number.
+	offered, refused []Index
+	acknowledged     []*Message
 }
 
 func (c *checker) server(id sim.NodeID) *server { return &c.servers[id.Number()] }

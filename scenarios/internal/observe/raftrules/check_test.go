@@ -18,19 +18,23 @@ const (
 
 var breaches = []struct{ rule, script, text string }{
 	{OneVote, "1>2 vote 4 0^0 yes; 2 restarts; 3>2 vote 4 0^0 yes", "n2 voted for both n1 and n3 in term 4"},
-	{OneVote, "2>1 vote 4 0^0; 3>2 vote 4 0^0 yes", "n2 voted for n3 in term 4, in which it was a candidate itself"},
+	{OneVote, "2>1 vote 4 0^0 yes; 3>2 vote 4 0^0 yes; 2>1 append 4 0^0",
+		"n2 voted for n3 in term 4, in which it was a candidate itself and led"},
+	{OneVote, founded + "3>1 vote 1 1^1 yes", "n1 voted for n3 in term 1, in which it was a candidate itself and led"},
 	{OneVote, "1>2 vote 4 0^0 yes; 2 restarts; 2>3 vote 4 0^0",
 		"n2 voted for n1 in term 4, and then became a candidate in that term"},
-	{OneVote, "3>2 prevote 5 0^0 yes; 2>1 prevote 5 0^0 yes; 2>1 vote 5 0^0; 3>2 vote 5 0^0 yes",
-		"n2 voted for n3 in term 5, in which it was a candidate itself"},
+	{OneVote, "3>2 prevote 5 0^0 yes; 2>1 prevote 5 0^0 yes; 2>1 vote 5 0^0; 3>2 vote 5 0^0 yes; 2>1 append 5 0^0",
+		"n2 voted for n3 in term 5, in which it was a candidate itself and led"},
 	{OneLeader, founded + "2>3 append 1 1^1", "both n1 and n2 acted as the leader of term 1"},
 	{Elected, founded + "2>3 vote 2 1^1 yes lost; 2>1 prevote 2 1^1 yes; 2>3 append 2 1^1",
 		"n2 acted as the leader of term 2 with the votes of 1 of 3 servers"},
 	{OlderTerm, founded + "2>3 vote 2 1^1 yes; 3 restarts; 1>3 append 1 1^1 yes",
 		"n3 accepted n1's AppendEntries of term 1 after it had been in term 2"},
+	{OlderTerm, founded + "2>3 vote 2 1^1 yes; 1>3 append 1 1^1 +1 yes@2",
+		"n3 accepted n1's AppendEntries of term 1 after it had been in term 2"},
 	{VoteUpToDate, ahead + "3>2 vote 2 1^1 yes",
 		"n2 had entry 2 of term 1, but voted in term 2 for n3, whose log ended with entry 1 of term 1"},
-	{VoteUpToDate, ahead + "3>1 vote 2 1^1 yes",
+	{VoteUpToDate, ahead + "1>2 append 1 2^1 c2; 3>1 vote 2 1^1 yes",
 		"n1 had entry 2 of term 1, but voted in term 2 for n3, whose log ended with entry 1 of term 1"},
 	{KeepsEntries, ahead + "1 wins 2 2^1; 1>2 append 2 2^1; 2 restarts; 2>3 vote 3 0^0",
 		"n2 acknowledged entry 2 of term 1, but its log as a candidate of term 3 was empty"},
@@ -46,6 +50,10 @@ var breaches = []struct{ rule, script, text string }{
 		"as the leader of term 2, n2 gave entry 2 first the term 1, and then the term 2"},
 	{CommitMajority, founded + "1>2 append 1 1^1 +1 no; 1>3 append 1 1^1 +1 yes lost; 1>2 append 1 1^1 c2",
 		"n1 declared entry 2 committed in term 1, when the replies showed it on 1 of 3 servers"},
+	{CommitMajority, founded + "1>2 append 1 1^1 +1 no; 1 wins 2 2^1; 1>3 append 2 2^1 c2",
+		"n1 declared entry 2 committed in term 2, when the replies showed it on 1 of 3 servers"},
+	{CommitMajority, founded + "1 wins 2 2^1; 1>2 append 2 1^1 +1 yes lost; 2 wins 3 2^1; 2>3 append 3 2^1 c2",
+		"n2 declared entry 2 committed in term 3, when the replies showed it on 1 of 3 servers"},
 	{CommitOwnTerm, founded + "1 wins 2 2^1; 1>2 append 2 1^1 +1 yes; 1>2 append 2 2^1 c2",
 		"n1 declared entry 2 committed before a majority had acknowledged an entry of its term 2"},
 	{CommittedStays, ahead + "1>2 append 1 2^1 c2; 1 restarts; 3>1 vote 2 1^1 yes; 3>1 append 2 1^1 +2",
@@ -72,6 +80,13 @@ func TestBreachesAreNamedUnlessTheirRuleIsOff(t *testing.T) {
 				isOff := textOf(result, tt.rule) == ""
 				if isOff != slices.Contains(premise.Rules(), tt.rule) || result.Gaps[0] != (Gap{premise, word}) {
 					t.Errorf("after %s: %+v", word, result)
+				}
+			}
+			for word, premise := range map[string]Premise{"unclear": Verdicts, "limited": Acknowledgements} {
+				result := play(tt.script + ";" + word).Check()
+				isOff := textOf(result, tt.rule) == ""
+				if isOff != slices.Contains(premise.Rules(), tt.rule) || result.Gaps[0] != (Gap{premise, word}) {
+					t.Errorf("before %s: %+v", word, result)
 				}
 			}
 		})
@@ -111,6 +126,14 @@ func TestLegalHabitsRaiseNoAlarm(t *testing.T) {
 		{"all servers hold an old entry", founded + "1 wins 2 2^1; 1>2 append 2 1^1 +1 yes; 1>3 append 2 1^1 +1 yes;" +
 			"1>2 append 2 2^1 c2"},
 		{"entries count from 0", "1 wins 1 -1^-1; 1>2 append 1 -1^-1 +1 c-1 yes; 1>2 append 1 0^1 +1 c0 yes"},
+		{"a follower commits on its own", founded + "1>2 append 1 1^1 +1 yes lost; 2 wins 2 2^1; 2>3 append 2 2^1 c2"},
+		{"a candidate yields to its rival", "2>1 vote 4 0^0; 3>2 vote 4 0^0 yes; 3>2 append 4 0^0 yes"},
+		{"a heartbeat is answered with a later term", founded + "2>3 vote 2 1^1 yes; 1>3 append 1 1^1 yes@2"},
+		{"a deposed leader drops uncommitted entries", founded + "1>2 append 1 1^1 +1 c1 lost; 3>1 vote 2 1^1 yes"},
+		{"an unread number reports rejected entries", founded + "1>2 append 1 2^1 +1 no; 1>2 append 1 1^1 +1 yes;" +
+			"1>2 append 1 3^1 c3; limited"},
+		{"a success with an unread number precedes the save of its term", "1>3 vote 1 0^0 yes; 1>3 vote 2 0^0 yes;" +
+			"1>2 vote 2 0^0 lost; 1>2 append 2 0^0 +2 yes; 2 restarts; 3>2 vote 1 0^0 yes; limited"},
 		{"a crash cuts a step", "1>2 append 1 0^0 +1 +1 lost; 1 crashes; 1 restarts; 1>2 append 1 0^0 +1 +1b"},
 	} {
 		t.Run(tt.habit, func(t *testing.T) {
@@ -118,6 +141,15 @@ func TestLegalHabitsRaiseNoAlarm(t *testing.T) {
 				t.Errorf("%+v", result)
 			}
 		})
+	}
+}
+
+func TestWithdrawnRefutationLeavesNoGap(t *testing.T) {
+	transcript := play("1>2 vote 4 0^0 yes")
+	withdraw := transcript.Refute(Verdicts, "unclear")
+	withdraw()
+	if gaps := transcript.Check().Gaps; len(gaps) > 0 {
+		t.Error(gaps)
 	}
 }
 

@@ -11,16 +11,23 @@ type commitment struct {
 
 // noteOffer records that a follower may have stored a leader's request; see assumption 3.
 func (c *checker) noteOffer(m *Message) {
-	if !m.isRefused {
-		offered := &c.part(m.From, m.Term).offered[m.To.Number()]
-		*offered = max(*offered, m.last().Index)
+	p := c.part(m.From, m.Term)
+	highest := &p.offered[m.To.Number()]
+	if m.isRefused {
+		highest = &p.refused[m.To.Number()]
 	}
+	*highest = max(*highest, m.last().Index)
 }
 
 // noteMatch records the highest index that a reply to a leader may report. Any reply may stand for earlier ones that
 // were lost, through a field that the rules do not read.
 func (c *checker) noteMatch(reply *Message) {
-	offered := &c.part(reply.To, reply.Request.Term).offered[reply.From.Number()]
+	p := c.part(reply.To, reply.Request.Term)
+	offered := &p.offered[reply.From.Number()]
+	if reply.OK && c.lost&Acknowledgements != 0 {
+		// The unread number may also report rejected entries, which the follower has kept until they fit.
+		*offered = max(*offered, p.refused[reply.From.Number()])
+	}
 	if reply.OK && reply.HasMatch {
 		*offered = max(*offered, reply.Match)
 	}
@@ -45,25 +52,46 @@ func (c *checker) countMatch(reply *Message) {
 	}
 	p.acknowledged[reply.From.Number()] = reply
 
+	acknowledged := func(follower int) Index { return c.matchOf(p.acknowledged[follower]) }
+	c.committable = max(c.committable, c.safeIndex(serverTerm{reply.To, term}, acknowledged))
+}
+
+// safeIndex returns the highest index of a leader's log that is committed if each follower, given by its number, has
+// stored that log up to the index that stored returns.
+func (c *checker) safeIndex(leader serverTerm, stored func(follower int) Index) Index {
 	var matches []Index
-	for number, m := range p.acknowledged {
-		if number != 0 && number != reply.To.Number() {
-			matches = append(matches, c.matchOf(m))
+	for number := 1; number <= c.size(); number++ {
+		if number != leader.server.Number() {
+			matches = append(matches, stored(number))
 		}
 	}
 	slices.Sort(matches)
-	ofAll := matches[0]
-	ofMajority := matches[len(matches)-c.size()/2]
 
-	// An entry of an older term is safe if it is stored on every server (Raft §5.4.2).
-	c.committable = max(c.committable, ofAll)
-	if entry := c.tree.at(c.logsFrom(term)[0].last, ofMajority); !entry.isEntry() || entry.Term >= term {
-		c.committable = max(c.committable, ofMajority)
+	ofMajority := matches[len(matches)-c.size()/2]
+	if entry := c.tree.at(c.logsFrom(leader.term)[0].last, ofMajority); !entry.isEntry() || entry.Term >= leader.term {
+		return ofMajority
 	}
+	// An entry of an older term is safe if it is stored on every server (Raft §5.4.2).
+	return matches[0]
 }
 
-// checkCommitIndex checks [CommitMajority] and [CommitOwnTerm]. A leader may have learned its commit index in any way,
-// but some leader has been the first to commit that index. The replies on which that leader relied had reached it.
+// committedBefore returns the highest index that may be committed in the terms before the given one, even if no reply
+// has reached their leaders. For example, one of three servers can commit an entry of its leader's term as soon as it
+// has stored it, and can announce that when it leads itself.
+func (c *checker) committedBefore(term Term) Index {
+	index := Index(-1)
+	for _, l := range c.logs {
+		if first := c.leaders[l.term]; first != nil && l.term < term {
+			offered := c.part(first.From, l.term).offered
+			stored := func(follower int) Index { return offered[follower] }
+			index = max(index, c.safeIndex(serverTerm{first.From, l.term}, stored))
+		}
+	}
+	return index
+}
+
+// checkCommitIndex checks [CommitMajority] and [CommitOwnTerm]. A leader may have learned the commits of earlier terms
+// in any way. Those of its own term rest on the replies that have reached it; see assumption 9.
 func (c *checker) checkCommitIndex(m *Message) {
 	if !c.knowsVoters(m.Term) {
 		// With fewer voters, this leader may commit any of its entries, and announce that only in a later term.
@@ -75,6 +103,9 @@ func (c *checker) checkCommitIndex(m *Message) {
 		return
 	}
 	c.committable = index
+	if index <= c.committedBefore(m.Term) {
+		return
+	}
 
 	replies := c.part(m.From, m.Term).acknowledged
 	holders := 1

@@ -37,24 +37,24 @@ func (c *checker) trim(h holding, horizon Term) holding {
 func (c *checker) bind(m *Message) {
 	s := c.server(m.From)
 	added := c.dutiesFrom(m)
-	if isPromise(m) {
+	if c.isPromise(m) {
 		c.merge(&s.durable, added, c.horizons[m.number])
 	}
-	if isPromise(m) || !s.hasBadDisk {
+	if c.isPromise(m) || !s.hasBadDisk {
 		c.merge(&s.current, added, c.horizons[m.number])
 	}
 }
 
 // isPromise reports whether m must survive a restart of its sender; see assumption 5.
-func isPromise(m *Message) bool {
-	return m.Kind == Reply && m.OK && m.arrives && (m.Request.Kind == Vote || acknowledgedEntries(m) > 0)
+func (c *checker) isPromise(m *Message) bool {
+	return m.Kind == Reply && m.OK && m.arrives && (m.Request.Kind == Vote || c.acknowledgedEntries(m) > 0)
 }
 
 // acknowledgedEntries returns the number of its request's entries that a reply acknowledges.
-func acknowledgedEntries(reply *Message) int {
+func (c *checker) acknowledgedEntries(reply *Message) int {
 	q := reply.Request
 	switch {
-	case !reply.OK:
+	case !reply.OK || c.lost&Acknowledgements != 0:
 		return 0
 	case reply.HasMatch:
 		return int(min(max(reply.Match-q.Log.Index, 0), Index(len(q.Entries))))
@@ -73,10 +73,11 @@ func (c *checker) dutiesFrom(m *Message) duties {
 		// The candidate may have read its log at any time since it got the last entry.
 		d.log = holding{m.Log, m.Log.Term, m}
 	case m.Kind == Append && !c.isOutdated(m):
-		d.log = holding{m.last(), m.Term, m}
+		// A leader may send entries before it stores them, and may drop the uncommitted ones when it steps down.
+		d.log = holding{c.tree.at(m.last(), min(m.Commit, m.last().Index)), m.Term, m}
 	case m.Kind == Reply && m.OK:
 		d.term = q.Term
-		if n := acknowledgedEntries(m); n > 0 && !c.isOutdated(q) {
+		if n := c.acknowledgedEntries(m); n > 0 && !c.isOutdated(q) {
 			d.log = holding{q.position(n), q.Term, m}
 		}
 	case m.Kind == Reply && m.Term <= q.Term:
@@ -119,5 +120,5 @@ func (c *checker) isBoundBy(earlier, m *Message) bool {
 	if earlier == nil {
 		return false
 	}
-	return isPromise(earlier) || earlier.incarnation == m.incarnation && !c.server(m.From).hasBadDisk
+	return c.isPromise(earlier) || earlier.incarnation == m.incarnation && !c.server(m.From).hasBadDisk
 }

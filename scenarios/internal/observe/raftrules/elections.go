@@ -7,8 +7,13 @@ import (
 
 // checkTerm checks [OlderTerm] for a successful reply. The term of a server never falls, and the server had shown the
 // higher term before the request arrived. So it was at least in that term when it handled the request.
+//
+// Some followers accept any heartbeat. That is harmless if the reply names the higher term, which deposes the leader.
 func (c *checker) checkTerm(reply *Message) {
 	q := reply.Request
+	if isHeartbeat := q.Kind == Append && len(q.Entries) == 0; isHeartbeat && reply.Term > q.Term {
+		return
+	}
 	if d := c.dutiesFor(reply); d.term > 0 && q.Term < d.term {
 		c.raise(OlderTerm, reply, []*Message{d.termShown},
 			"%s accepted %s's %s of term %d after it had been in term %d",
@@ -20,7 +25,7 @@ func (c *checker) checkTerm(reply *Message) {
 // term, so their order does not matter.
 //
 // A vote for a server that already leads the term decides nothing. Some followers record the leader as their vote, and
-// then grant its late request.
+// then grant its late request. A candidate may give up and vote for a rival, as long as it never counts its own vote.
 func (c *checker) checkVote(reply *Message) {
 	q := reply.Request
 	if c.part(q.From, q.Term).named != nil {
@@ -36,15 +41,24 @@ func (c *checker) checkVote(reply *Message) {
 	case hasVoted:
 		c.raise(OneVote, reply, []*Message{p.vote}, "%s voted for both %s and %s in term %d",
 			reply.From, p.vote.To, q.From, q.Term)
-	case c.isBoundBy(p.candidacy, reply):
-		c.raise(OneVote, reply, []*Message{p.candidacy},
-			"%s voted for %s in term %d, in which it was a candidate itself",
-			reply.From, q.From, q.Term)
+	case p.named != nil:
+		c.checkOwnVote(reply, reply)
 	}
 	if !hasVoted {
 		p.vote = reply
 	}
 	c.checkUpToDate(reply)
+}
+
+// checkOwnVote checks [OneVote] for a server that leads a term, and has granted a vote of that term to another server.
+// m is the later one of that vote and its first request as the leader.
+func (c *checker) checkOwnVote(vote, m *Message) {
+	term := vote.Request.Term
+	p := c.part(vote.From, term)
+	if needsOwnVote := len(p.grants) <= c.size()/2; c.isBoundBy(p.candidacy, vote) && (needsOwnVote || m == vote) {
+		c.raise(OneVote, m, []*Message{p.candidacy, vote},
+			"%s voted for %s in term %d, in which it was a candidate itself and led", vote.From, vote.To, term)
+	}
 }
 
 // checkCampaign checks [OneVote] for a request for votes. A candidate votes for itself, in a term above the one on its
@@ -115,10 +129,13 @@ func (c *checker) checkLeader(m *Message) {
 	}
 	p.named = map[Index]*Message{}
 	p.offered = slices.Repeat([]Index{-1}, len(c.servers))
+	p.refused = slices.Clone(p.offered)
 	p.acknowledged = make([]*Message, len(c.servers))
 
 	votes := len(p.grants)
-	if !c.isBoundBy(p.vote, m) {
+	if c.isBoundBy(p.vote, m) {
+		c.checkOwnVote(p.vote, m)
+	} else {
 		votes++
 	}
 	if c.knowsVoters(m.Term) && votes <= c.size()/2 {

@@ -37,7 +37,7 @@ func (c *checker) deliverEntries(m *Message) {
 // show no other.
 func (c *checker) checkPreviousEntry(reply *Message) {
 	previous := reply.Request.Log
-	if acknowledgedEntries(reply) == 0 || !c.isFromElection(previous) {
+	if c.acknowledgedEntries(reply) == 0 || !c.isFromElection(previous) {
 		return
 	}
 

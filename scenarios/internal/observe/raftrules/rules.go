@@ -40,6 +40,11 @@ const (
 	// Contents holds while the contents of entries can be compared. Without it, [LogMatching] still compares their
 	// parents, so no rule is off as a whole.
 	Contents
+	// Verdicts holds if no unread part of a reply can turn its success into a rejection.
+	Verdicts
+	// Acknowledgements holds if no unread part of a success can limit it to some of its request's entries. Without it,
+	// a success may still justify a commit, but does not bind its sender to any entry.
+	Acknowledgements
 )
 
 // Rule describes a rule. The function that checks it explains why a correct Raft cannot break it.
@@ -52,17 +57,17 @@ type Rule struct {
 
 // Rules lists all rules.
 var Rules = []Rule{
-	{OneVote, "§5.2", FaultModel},
+	{OneVote, "§5.2", FaultModel | Verdicts},
 	{OneLeader, "§5.2", FaultModel},
-	{Elected, "§5.2", FaultModel | AllMessages | AllVote},
-	{OlderTerm, "§5.1", FaultModel},
-	{VoteUpToDate, "§5.4.1", FaultModel | AllMessages},
-	{KeepsEntries, "§5.3", FaultModel | AllMessages},
-	{PreviousEntry, "§5.3", FaultModel | AllMessages},
+	{Elected, "§5.2", FaultModel | AllMessages | AllVote | Verdicts},
+	{OlderTerm, "§5.1", FaultModel | Verdicts},
+	{VoteUpToDate, "§5.4.1", FaultModel | AllMessages | Verdicts | Acknowledgements},
+	{KeepsEntries, "§5.3", FaultModel | AllMessages | Verdicts | Acknowledgements},
+	{PreviousEntry, "§5.3", FaultModel | AllMessages | Verdicts | Acknowledgements},
 	{LogMatching, "§5.3", FaultModel | AllMessages},
 	{LeaderAppendsOnly, "§5.3", FaultModel | AllMessages},
-	{CommitMajority, "§5.3", FaultModel | AllMessages | AllVote},
-	{CommitOwnTerm, "§5.4.2", FaultModel | AllMessages | AllVote},
+	{CommitMajority, "§5.3", FaultModel | AllMessages | AllVote | Verdicts},
+	{CommitOwnTerm, "§5.4.2", FaultModel | AllMessages | AllVote | Verdicts},
 	{CommittedStays, "§5.4.3", FaultModel | AllMessages},
 }
 

@@ -15,6 +15,8 @@ import (
 //	... yes=8                    the reply states a match index
 //	... held; answer yes         the request arrives, and is answered by a later line
 //	1 wins 4 7^3                 both other servers grant their votes
+//	... yes@5                    the reply names term 5
+//	unclear; limited             the premise Verdicts or Acknowledgements is refuted
 //	1 crashes; 1 restarts; 1 fails; gap; joins; wipe; mixed
 func play(script string) *Transcript {
 	p := &player{Transcript: NewTranscript(3)}
@@ -45,6 +47,10 @@ func (p *player) line(words []string) {
 	switch {
 	case premise != 0:
 		p.Lose(premise, words[0])
+	case words[0] == "unclear":
+		p.Refute(Verdicts, words[0])
+	case words[0] == "limited":
+		p.Refute(Acknowledgements, words[0])
 	case words[0] == "answer":
 		p.reply(p.held, words[1:])
 	case words[1] == "crashes":
@@ -95,11 +101,15 @@ func (p *player) request(words []string) {
 }
 
 func (p *player) reply(q *Message, words []string) {
-	answer, match, hasMatch := strings.Cut(words[0], "=")
+	answer, term, hasTerm := strings.Cut(words[0], "@")
+	answer, match, hasMatch := strings.Cut(answer, "=")
 	m := &Message{Kind: Reply, From: q.To, To: q.From, Term: q.Term, Request: q,
 		OK: answer == "yes", HasMatch: hasMatch}
 	if hasMatch {
 		m.Match = Index(number(match))
+	}
+	if hasTerm {
+		m.Term = Term(number(term))
 	}
 	p.send(m, words[1:])
 }

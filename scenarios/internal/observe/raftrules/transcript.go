@@ -13,6 +13,8 @@ type Transcript struct {
 	// restarts lists the restarts of each server, by its number.
 	restarts [][]Moment
 	gaps     []Gap
+	// refuted lists the gaps that apply to the whole run.
+	refuted []Gap
 	// isClosed is set once no rule is left, so that later events cannot affect the result.
 	isClosed bool
 }
