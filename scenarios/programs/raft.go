@@ -22,7 +22,11 @@ type Raft struct {
 	//
 	// The methods are RequestVote, AppendEntries and InstallSnapshot. The fields are term, lastLogIndex, lastLogTerm,
 	// voteGranted, prevLogIndex, prevLogTerm, entries, leaderCommit, success, lastIncludedIndex and lastIncludedTerm.
-	// entryTerm is the term within an entry, and preVote the flag or the method of a pre-vote.
+	// entryTerm is the term within an entry, and preVote the flag or the method of a pre-vote. matchIndex is the
+	// last entry that a success acknowledges, if that need not be the last entry of its request.
+	//
+	// The key ignore lists methods and fields that have no bearing on votes and entries: {"ignore": "Status Load"}. An
+	// unread method or field may turn rules off otherwise; the trial run then warns, and names it.
 	Names map[string]string
 }
 

@@ -13,9 +13,9 @@ import (
 )
 
 // readEntries adds the entries in list to the append m.
-func (r *Reader) readEntries(m *raftrules.Message, list decode.Value) {
+func (r *Reader) readEntries(m *raftrules.Message, method *method, list decode.Value) {
 	if !list.IsList() && !list.IsZero() {
-		r.miss(badEntries)
+		r.miss(badEntries.of(method))
 	}
 	index := m.Log.Index
 	for v := range list.Elements {
@@ -24,7 +24,7 @@ func (r *Reader) readEntries(m *raftrules.Message, list decode.Value) {
 		if !v.IsRecord() {
 			v, _ = v.Unpack()
 		}
-		fs := r.flatten(r.ofEntry[:0], "", v)
+		fs := r.flatten(r.ofEntry[:0], "", v, requestDepth)
 		r.ofEntry = fs
 		r.entryFields.add(fs)
 
@@ -34,16 +34,18 @@ func (r *Reader) readEntries(m *raftrules.Message, list decode.Value) {
 		}
 		// Only the placeholder at the beginning of a log has no term.
 		if !v.IsRecord() || e.Term <= 0 && index > 1 {
-			r.miss(badEntries)
+			r.miss(badEntries.of(method))
 		}
 		// A program may declare an index, and never fill it.
-		if own, _ := fs.number(isOwnIndex); own != 0 && raftrules.Index(own) != index {
-			r.miss(misplaced)
+		if f := fs.with(isOwnIndex); f != nil {
+			if own, _ := f.value.Int(); own != 0 && raftrules.Index(own) != index {
+				r.miss(misplaced.of(f))
+			}
 		}
 
 		c := r.contentOf(v, 0)
 		if c.hasVoters && index > r.founding {
-			r.transcript.Lose(raftrules.AllVote, newVoters)
+			r.lose(raftrules.AllVote, newVoters.of(method))
 		}
 		e.Content = c.digest
 		r.checkComparable(c, fs)
@@ -56,11 +58,13 @@ func (r *Reader) checkComparable(c content, fs fields) {
 	mayBeCommand := func(f field) bool { return f.isSpare() && !f.has(isLocal|isOwnIndex) }
 	switch u := &r.command; {
 	case r.IgnoresContent:
-		r.transcript.Lose(raftrules.Contents, mixedPrograms)
+		r.lose(raftrules.Contents, mixedPrograms)
 	case c.digest != 0:
 		u.occur()
-	case !u.hasOccurred && u.withdraw == nil && slices.ContainsFunc(fs, mayBeCommand):
-		u.withdraw = r.transcript.Doubt(raftrules.Contents, noCommand)
+	case !u.hasOccurred && u.withdraw == nil:
+		if i := slices.IndexFunc(fs, mayBeCommand); i >= 0 {
+			u.withdraw = r.transcript.Doubt(raftrules.Contents, r.explain(noCommand.of(fs[i])))
+		}
 	}
 }
 
@@ -95,7 +99,7 @@ func (r *Reader) contentOf(v decode.Value, depth int) (c content) {
 	}
 	for spelling, value := range v.Fields {
 		l := r.label(spelling)
-		if l.has(isLocal) && !l.has(namesVoters) || value.IsZero() {
+		if l.has(isLocal) && !l.has(namesVoters) || value.IsZero() || l.ranks[ignore] > 0 {
 			continue
 		}
 		inner := r.contentOf(value, depth+1)

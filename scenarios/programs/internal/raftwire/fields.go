@@ -1,14 +1,16 @@
 package raftwire
 
 import (
+	"fmt"
 	"regexp"
 	"slices"
+	"strings"
 
 	"schism/scenarios/programs/internal/decode"
 )
 
 // trait is a set of facts that the name of a field suggests.
-type trait uint16
+type trait uint32
 
 const (
 	namesGroup trait = 1 << iota
@@ -26,14 +28,28 @@ const (
 	// isNumbered marks a field of a protocol buffer whose type is unknown.
 	isNumbered
 	isOwnIndex
-	isMatch
+	// isParent marks a record within which the test has given a name.
+	isParent
+	// namesStatus marks a field of a reply that may hold the real verdict, whatever its type.
+	namesStatus
+	// namesSuccess marks a flag of a reply that is true if all is well.
+	namesSuccess
+	// namesConflict marks a field of a reply that explains a rejection, and isStamp one that holds a time, or
+	// identifies a message or a server. Neither can limit a success.
+	namesConflict
+	isStamp
+	// mayLag marks an index that followers commonly report, and that may trail the entries of a full success.
+	mayLag
 )
 
-// traits holds patterns for the normalized names of fields.
-var traits = []struct {
+// traitPattern matches the normalized names of the fields that have a trait.
+type traitPattern struct {
 	trait   trait
 	pattern *regexp.Regexp
-}{
+}
+
+// traits holds patterns for the whole names of fields.
+var traits = []traitPattern{
 	{namesGroup, regexp.MustCompile(`(group|shard|partition|region|range|cluster|tablet)(id|name)?$|^gid$`)},
 	{namesTerm, regexp.MustCompile(`term$`)},
 	{namesSnapshot, regexp.MustCompile(`snap(shot)?(data|bytes)?$`)},
@@ -49,7 +65,18 @@ var traits = []struct {
 		`^ack|acks$|replica|votes|status|state$|result|reply|response|^err|meta|trace|checksum|crc|index$|term$`)},
 	{isNumbered, regexp.MustCompile(`^[0-9]+$`)},
 	{isOwnIndex, regexp.MustCompile(`^(log|entry)?(index|idx)$`)},
-	{isMatch, regexp.MustCompile(`^match(ed)?(index|idx)$`)},
+}
+
+// replyTraits holds patterns for the last part of a name such as "header.id".
+var replyTraits = []traitPattern{
+	{namesStatus, regexp.MustCompile(`(status|state|code|result|outcome)$|` +
+		`^(err|error|data|payload|body|reply|response)$`)},
+	{namesSuccess, regexp.MustCompile(`^(ok|success|handled)$`)},
+	{namesConflict, regexp.MustCompile(`conflict|mismatch|backoff|^reject(ed)?(hint|index|term)$|^x(term|index|len)$`)},
+	{isStamp, regexp.MustCompile(`^(id|ts|now|seq|sequence|nonce|round|inreplyto|(is)?heartbeat)$|version$|` +
+		`(time|timestamp|latency|duration|elapsed)(ms|us|ns)?$|(msg|message|request|req|rpc|call|trace|span)id$|` +
+		`^(from|src|dest|dst|votedfor)$|^(current)?(leader|node|server|peer|follower|sender)(id|hint)?$`)},
+	{mayLag, regexp.MustCompile(`^lastlog$|commit|applied|retry|hint`)},
 }
 
 // label describes the name of a field. A run has few names and many messages, so each name is examined only once.
@@ -59,6 +86,9 @@ type label struct {
 	// ranks holds the place of key among the spellings of each name, counted from 1, or else 0.
 	ranks [nameCount]uint8
 }
+
+// String returns the name for the reason of a gap.
+func (l *label) String() string { return quote(l.spelling) }
 
 func (l *label) has(t trait) bool { return l.traits&t != 0 }
 
@@ -71,6 +101,15 @@ func (r *Reader) label(spelling string) *label {
 		if t.pattern.MatchString(l.key) {
 			l.traits |= t.trait
 		}
+	}
+	last := normalize(spelling[strings.LastIndexByte(spelling, '.')+1:])
+	for _, t := range replyTraits {
+		if t.pattern.MatchString(last) {
+			l.traits |= t.trait
+		}
+	}
+	if r.names.isParent(l.key) {
+		l.traits |= isParent
 	}
 	for n, keys := range r.names.keys {
 		l.ranks[n] = uint8(slices.Index(keys, l.key) + 1)
@@ -89,15 +128,28 @@ type field struct {
 // fields lists the fields of a record, and those of the records in it under names such as "prevLog.index".
 type fields []field
 
-// flatten appends the fields of v to all.
-func (r *Reader) flatten(all fields, prefix string, v decode.Value) fields {
+// The numbers of nested records whose fields are listed.
+const requestDepth, replyDepth = 1, 3
+
+// flatten appends the fields of v to all, except those that the test ignores. It enters records up to the given depth.
+func (r *Reader) flatten(all fields, prefix string, v decode.Value, depth int) fields {
 	for spelling, value := range v.Fields {
-		all = append(all, field{label: r.label(prefix + spelling), value: value})
-		if value.IsRecord() && prefix == "" {
-			all = r.flatten(all, spelling+".", value)
+		l := r.label(prefix + spelling)
+		if l.ranks[ignore] > 0 {
+			continue
+		}
+		all = append(all, field{label: l, value: value})
+		if value.IsRecord() && depth > 0 {
+			all = r.flatten(all, l.spelling+".", value, depth-1)
 		}
 	}
 	return all
+}
+
+// isWithin reports whether l names a field of the record parent, at any depth.
+func (l *label) isWithin(parent *label) bool {
+	rest, ok := strings.CutPrefix(l.spelling, parent.spelling)
+	return ok && strings.HasPrefix(rest, ".")
 }
 
 // find returns the field with the best spelling of n, or nil.
@@ -114,14 +166,35 @@ func (fs fields) hasAny(names ...name) bool {
 	return slices.ContainsFunc(names, func(n name) bool { return fs.find(n) != nil })
 }
 
-// number returns the value of the first field with a trait, and reports whether that is an integer.
-func (fs fields) number(t trait) (int64, bool) {
-	for _, f := range fs {
-		if f.has(t) {
-			return f.value.Int()
+// with returns the first field with a trait, or nil.
+func (fs fields) with(t trait) *field {
+	for i := range fs {
+		if fs[i].has(t) {
+			return &fs[i]
 		}
 	}
-	return 0, false
+	return nil
+}
+
+// valueOf returns the value of the field with the name l, which is zero if there is none.
+func (fs fields) valueOf(l *label) decode.Value {
+	for _, f := range fs {
+		if f.label == l {
+			return f.value
+		}
+	}
+	return decode.Value{}
+}
+
+// fingerprint returns a text that is equal for equal values. It is "" for a zero value, which a format may omit.
+func fingerprint(v decode.Value) string {
+	switch {
+	case v.IsZero():
+		return ""
+	case v.Text() != "":
+		return v.Text()
+	}
+	return fmt.Sprint(v)
 }
 
 // isSpare reports whether f has a value whose meaning is unknown.

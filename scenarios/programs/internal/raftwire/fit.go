@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -37,13 +38,32 @@ type method struct {
 	isOfPaper      bool
 	request, reply labelSet
 	verdicts       verdicts
+	wrapping       wrapping
+	// successes describes the unread fields of the successful replies.
+	successes extras
+	// isOfLeader is set once a heartbeat has been read as a leader's, and isOfFollower once a follower has sent one.
+	isOfLeader, isOfFollower bool
+	// shown is the name for the reasons of gaps.
+	shown string
 }
+
+// String returns the name for the reason of a gap.
+func (m *method) String() string { return m.shown }
+
+// pathParameter matches a segment of a path that is likely to be a value, and would give each run its own reasons.
+var pathParameter = regexp.MustCompile(`/[0-9][^/]*`)
+
+// maxMethods bounds the methods that gaps name, since a path may contain any key.
+const maxMethods = 64
 
 func (r *Reader) method(spelling string) *method {
 	m := r.methods[spelling]
 	if m == nil {
 		m = &method{spelling: spelling, purpose: r.names.purposeOf(spelling),
-			isOfPaper: isPaperMethod(normalize(spelling))}
+			isOfPaper: isPaperMethod(normalize(spelling)), shown: "a further method"}
+		if len(r.methods) < maxMethods {
+			m.shown = quote(pathParameter.ReplaceAllString(spelling, "/*"))
+		}
 		r.methods[spelling] = m
 	}
 	return m
@@ -52,7 +72,7 @@ func (r *Reader) method(spelling string) *method {
 // labelSet lists the first fields that have occurred in one kind of message.
 type labelSet []*label
 
-// maxListed bounds the fields of a labelSet, and the methods in a report.
+// maxListed bounds the fields of a labelSet and of extras, and the methods in a report.
 const maxListed = 24
 
 func (s *labelSet) add(fs fields) {
@@ -81,7 +101,7 @@ func (r *Reader) Seen() (lines []string) {
 	for _, spelling := range slices.Sorted(maps.Keys(r.methods)) {
 		m := r.methods[spelling]
 		line := fmt.Sprintf("%s %s -> %s", spelling, m.request, m.reply)
-		if m.purpose == unknown {
+		if m.purpose == unknown || m.purpose == ignored {
 			others = append(others, line)
 		} else {
 			lines = append(lines, line)
@@ -103,7 +123,7 @@ func (r *Reader) Misfits() (all []string) {
 	if r.counts[raftrules.Vote] == 0 && r.hasUnreadVote() {
 		all = append(all, "no request was read as RequestVote with a term")
 	}
-	for n := preVote; n < nameCount; n++ {
+	for n := preVote; n < ignore; n++ {
 		u := r.usages[n]
 		given := r.names.given[n]
 		switch {

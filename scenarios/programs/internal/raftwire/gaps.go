@@ -1,42 +1,49 @@
 package raftwire
 
 import (
-	"fmt"
+	"cmp"
 	"regexp"
 	"slices"
+	"strings"
 
 	"schism/scenarios/internal/observe/raftrules"
 	"schism/scenarios/programs/internal/decode"
 	"schism/sim"
 )
 
-// The reasons of gaps.
-const (
-	undecoded     = "some traffic between the servers was not decoded"
-	encrypted     = "the servers use TLS between them"
-	unpaired      = "a message between the servers was neither a request nor the reply to one"
-	unread        = "an unknown kind of message may have carried votes, entries or a snapshot"
-	badEntries    = "the entries of an append could not be read"
-	badSnapshot   = "a snapshot did not name its last entry"
-	misplaced     = "the index of an entry did not follow from prevLogIndex"
-	severalGroups = "the servers seem to run several groups of Raft"
-	unknownFlag   = "a request for a vote had an unknown flag, which may mark a pre-vote"
-	newVoters     = "a message between the servers may have changed the voters"
-	mixedPrograms = "the servers may run different programs"
-	noCommand     = "no entry had a field that is named like a command"
-)
-
 // Undecoded records that a server has sent bytes to another one that are in no message.
 func (r *Reader) Undecoded() { r.miss(undecoded) }
 
-func (r *Reader) miss(reason string) { r.transcript.Lose(raftrules.AllMessages, reason) }
+// missBody records a gap for the body of a request or a reply, which was not decoded.
+func (r *Reader) missBody(m *method, body decode.Value) {
+	const gzipHeader = "\x1f\x8b\x08"
+	c := undecodedBody.of(m)
+	if strings.HasPrefix(body.Text(), gzipHeader) {
+		c = compressed.of(m)
+	}
+	r.miss(c)
+	if m.purpose == voting || m.purpose == appending {
+		r.unreadable = cmp.Or(r.unreadable, c.reason)
+	}
+}
+
+// miss records that a message of Raft may be missing from the transcript.
+func (r *Reader) miss(c cause) { r.lose(raftrules.AllMessages, c) }
+
+// lose turns rules off for the rest of the run.
+func (r *Reader) lose(p raftrules.Premise, c cause) { r.transcript.Lose(p, r.explain(c)) }
+
+// refute turns rules off for the whole run, since earlier messages may have been misread too.
+func (r *Reader) refute(p raftrules.Premise, c cause) (withdraw func()) {
+	return r.transcript.Refute(p, r.explain(c))
+}
 
 // require turns rules off unless each name occurs at some time in the run. An absent field is read as zero, which is
 // right if the format omits zeros, and wrong if the program has another name for it.
 func (r *Reader) require(names ...name) {
 	for _, n := range names {
 		if u := &r.usages[n]; !u.hasOccurred && u.withdraw == nil {
-			u.withdraw = r.transcript.Doubt(raftrules.AllMessages, fmt.Sprint("no message had a field for ", n))
+			u.withdraw = r.transcript.Doubt(raftrules.AllMessages, r.explain(missingName.of(n)))
 		}
 	}
 }
@@ -44,7 +51,7 @@ func (r *Reader) require(names ...name) {
 // refuseType records that the field for n has a value that n cannot have.
 func (r *Reader) refuseType(n name) {
 	r.usages[n].hasWrongType = true
-	r.miss(fmt.Sprintf("the field for %s had an unexpected value", n))
+	r.miss(wrongType.of(n))
 }
 
 // door is the address at which a server takes one kind of request.
@@ -52,6 +59,9 @@ type door struct {
 	port   int
 	method *method
 }
+
+// group holds the values of the fields and parameters that name the group of a request, and the name of the last one.
+type group struct{ values, spelling string }
 
 type doorKey struct {
 	server  sim.NodeID
@@ -64,28 +74,36 @@ func (r *Reader) checkGroup(q Request, m *method, fs fields) {
 	if m.purpose == installing { // a transfer may have several methods, and name the group only once
 		return
 	}
-	group := ""
+	var g group
 	for _, f := range fs {
 		if f.has(namesGroup) && !f.value.IsZero() {
-			group += f.value.Text() + " "
+			g = group{g.values + f.value.Text() + " ", f.spelling}
 		}
 	}
-	group += groupParameter.FindString(q.Method[len(m.spelling):])
+	if parameter := groupParameter.FindStringSubmatch(q.Method[len(m.spelling):]); parameter != nil {
+		g = group{g.values + parameter[0], parameter[1]}
+	}
 
 	key := doorKey{q.To, m.purpose}
 	if _, ok := r.groups[m.purpose]; !ok {
-		r.groups[m.purpose] = group
+		r.groups[m.purpose] = g
 	}
 	if _, ok := r.doors[key]; !ok {
 		r.doors[key] = door{q.Port, m}
 	}
-	if r.groups[m.purpose] != group || r.doors[key] != (door{q.Port, m}) {
-		r.transcript.Lose(raftrules.FaultModel, severalGroups)
+	switch first, d := r.groups[m.purpose], r.doors[key]; {
+	case first.values != g.values:
+		r.refute(raftrules.FaultModel, severalGroups.of(quote(cmp.Or(g.spelling, first.spelling))))
+	case d.method != m:
+		r.refute(raftrules.FaultModel, severalMethods.of(min(d.method.shown, m.shown)+" and "+
+			max(d.method.shown, m.shown)))
+	case d.port != q.Port:
+		r.refute(raftrules.FaultModel, severalPorts.of(m))
 	}
 }
 
 var (
-	groupParameter = regexp.MustCompile(`(?i)[?&](group|shard|partition|gid)\w*=[^&]*`)
+	groupParameter = regexp.MustCompile(`(?i)[?&]((?:group|shard|partition|gid)\w*)=[^&]*`)
 	// mentionsTerm reports whether a text, such as a query or a form, has a field for a term.
 	mentionsTerm = regexp.MustCompile(`(?i)term\\?"? *[=:>]`).MatchString
 	// isPaperMethod reports whether a normalized method has a name that no client's request has.
@@ -97,12 +115,12 @@ func (r *Reader) checkOtherRequest(m *method, query string, body decode.Value, f
 	hasTerm := r.hasTerm(body) || mentionsTerm(query)
 	switch {
 	case m.purpose == reconfiguring:
-		r.transcript.Lose(raftrules.AllVote, newVoters)
+		r.lose(raftrules.AllVote, newVoters.of(m))
 	case m.purpose == answering:
-		r.miss(unpaired)
-	case m.purpose == harmless:
+		r.miss(separateReply.of(m))
+	case m.purpose == harmless || m.purpose == ignored:
 	case hasTerm || m.isOfPaper || fs.hasAny(prevLogIndex, lastLogIndex, lastIncludedIndex):
-		r.miss(unread)
+		r.miss(unreadMethod.of(m))
 	}
 	r.checkOther(m, body, fs)
 }
@@ -112,31 +130,60 @@ const maxAcknowledgement = 4
 
 // checkOther records the gaps for the body of a request that is not one of Raft, or of its reply.
 func (r *Reader) checkOther(m *method, body decode.Value, fs fields) {
+	if m.purpose == ignored {
+		return
+	}
+
 	hasData := len(body.Text()) > maxAcknowledgement || body.Text() == "" && !body.IsZero()
 	switch {
 	case body.IsBinary() || len(fs) > 0 && fs[0].has(isNumbered):
-		r.Undecoded()
+		r.missBody(m, body)
 	case hasData && (m.purpose == installing || m.purpose == copying):
-		r.miss(unread)
-	case mentionsTerm(body.Text()) || r.hasLog(body):
-		r.miss(unread)
+		r.miss(unreadMethod.of(m))
+	case mentionsTerm(body.Text()) || r.hasLog(body) || slices.ContainsFunc(fs, field.maySnapshot):
+		r.miss(unreadMethod.of(m))
+	case m.purpose == unknown && r.unreadPart(fs) != nil:
+		r.miss(unreadMethod.of(m))
 	}
-	r.checkSpare(fs)
 }
 
-// checkSpare records a gap if a field that was not read may hold entries or a snapshot.
-func (r *Reader) checkSpare(fs fields) {
-	if slices.ContainsFunc(fs, func(f field) bool {
-		return f.isSpare() && (f.has(namesSnapshot) || f.value.IsList() && r.hasTerm(f.value))
-	}) {
-		r.miss(unread)
+// maySnapshot reports whether f is unread, and named like a snapshot.
+func (f field) maySnapshot() bool { return f.isSpare() && f.has(namesSnapshot) }
+
+// checkSpare records a gap if an unread field of a request of Raft may hold entries or a snapshot.
+func (r *Reader) checkSpare(m *method, fs fields) {
+	if f := r.unreadPart(fs); f != nil {
+		r.miss(unreadField.of(f, m))
 	}
+}
+
+// unreadPart returns the first unread field that is named like a snapshot, or is a list or a record with a term. Such a
+// part may be a message of its own. It returns nil if there is none.
+func (r *Reader) unreadPart(fs fields) *field {
+	var conflict *label
+	for i, f := range fs {
+		isReadWithin := func(inner field) bool { return inner.isRead && inner.isWithin(f.label) }
+		switch {
+		case f.isRead || conflict != nil && f.isWithin(conflict):
+		case f.maySnapshot() || f.value.IsList() && r.hasTerm(f.value):
+			return &fs[i]
+		case !f.value.IsRecord():
+		case f.has(namesConflict): // such as {"conflict":{"term":3,"index":7}}
+			conflict = f.label
+		case !f.has(isParent) && r.hasTerm(f.value) && !slices.ContainsFunc(fs, isReadWithin):
+			return &fs[i]
+		}
+	}
+	return nil
 }
 
 // hasTerm reports whether v has a term other than 0 at any depth.
 func (r *Reader) hasTerm(v decode.Value) bool {
 	for spelling, inner := range v.Fields {
 		l := r.label(spelling)
+		if l.ranks[ignore] > 0 {
+			continue
+		}
 		isTerm := l.has(namesTerm) || l.ranks[term] > 0 || l.ranks[entryTerm] > 0
 		if isTerm && !inner.IsZero() || r.hasTerm(inner) {
 			return true
@@ -152,8 +199,8 @@ func (r *Reader) hasTerm(v decode.Value) bool {
 
 // hasLog reports whether v has a list with terms at any depth.
 func (r *Reader) hasLog(v decode.Value) bool {
-	for _, inner := range v.Fields {
-		if r.hasLog(inner) {
+	for spelling, inner := range v.Fields {
+		if r.label(spelling).ranks[ignore] == 0 && r.hasLog(inner) {
 			return true
 		}
 	}

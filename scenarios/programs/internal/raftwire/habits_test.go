@@ -2,7 +2,6 @@ package raftwire
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 )
@@ -51,12 +50,14 @@ func TestSynonymDoesNotReplaceAnOmittedVerdict(t *testing.T) {
 func TestVotesOfSeveralKindsMayBePreVotes(t *testing.T) {
 	for _, calls := range [][2]string{
 		{`vote {"term":1,"voteType":1}`, `vote {"term":1}`},
+		{`vote {"term":1,"mode":"probe"}`, `vote {"term":1}`},
+		{`vote {"term":1,"stage":1}`, `vote {"term":1,"stage":2}`},
 		{`vote {"term":1,"phase":"probe"}`, `vote {"term":1,"phase":"real"}`},
 	} {
 		r := newReader(nil)
 		for i, call := range []string{calls[0], calls[0], calls[1]} {
 			exchange(r, 2, call)
-			if got := gapsOf(r); slices.Contains(got, unknownFlag) != (i == 2) {
+			if got := gapsOf(r); strings.Contains(fmt.Sprint(got), "may mark a pre-vote") != (i == 2) {
 				t.Errorf("after %s, the gaps are %q", call, got)
 			}
 		}

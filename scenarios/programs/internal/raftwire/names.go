@@ -30,6 +30,9 @@ const (
 	success
 	lastIncludedIndex
 	lastIncludedTerm
+	matchIndex
+	// ignore is no name of the paper. It lists the methods and fields that the test declares irrelevant to the rules.
+	ignore
 	nameCount
 )
 
@@ -54,6 +57,8 @@ var spellings = [nameCount]string{
 		"snapshot.lastIncludedIndex lastLogIndex lastIndex",
 	lastIncludedTerm: "lastIncludedTerm lastIncludeTerm lastSnapshotTerm snapshotTerm snapshot.lastIncludedTerm " +
 		"lastLogTerm lastTerm",
+	matchIndex: "matchIndex matchIdx matchedIndex matchedIdx",
+	ignore:     "ignore",
 }
 
 // String returns the paper's spelling.
@@ -76,10 +81,9 @@ func ParseNames(own map[string]string) (*Names, error) {
 	var known []string
 	for n := range nameCount {
 		known = append(known, n.String())
-		for spelling := range strings.FieldsSeq(spellings[n]) {
-			names.keys[n] = append(names.keys[n], normalize(spelling))
-		}
+		names.keys[n] = normalizeAll(spellings[n])
 	}
+	names.keys[ignore] = nil
 
 	for _, key := range slices.Sorted(maps.Keys(own)) {
 		i := slices.IndexFunc(known, func(k string) bool { return normalize(k) == normalize(key) })
@@ -91,9 +95,12 @@ func ParseNames(own map[string]string) (*Names, error) {
 			return nil, fmt.Errorf("the name %s is given twice", n)
 		}
 		names.given[n] = own[key]
-		if spelling := normalize(own[key]); spelling != "" {
+		switch spelling := normalize(own[key]); {
+		case spelling != "" && n == ignore:
+			names.keys[n] = normalizeAll(own[key])
+		case spelling != "":
 			names.keys[n] = slices.Insert(names.keys[n], 0, spelling)
-		} else if n != preVote {
+		case n != preVote:
 			return nil, fmt.Errorf("want the program's name for %s, not %q", n, own[key])
 		}
 	}
@@ -103,6 +110,9 @@ func ParseNames(own map[string]string) (*Names, error) {
 	return names, nil
 }
 
+// AreGiven reports whether the test has given any name.
+func (ns *Names) AreGiven() bool { return len(ns.given) > 0 }
+
 // distinct lists the methods, and then the fields of each kind of message.
 var distinct = [][]name{
 	{requestVote, appendEntries, installSnapshot, preVote},
@@ -110,7 +120,7 @@ var distinct = [][]name{
 	{term, prevLogIndex, prevLogTerm, entries, leaderCommit},
 	{term, lastIncludedIndex, lastIncludedTerm},
 	{term, voteGranted},
-	{term, success},
+	{term, success, matchIndex},
 }
 
 // checkDistinct refuses a spelling that would have two meanings in one message. A trial run need not notice that, since
@@ -139,6 +149,35 @@ func normalize(s string) string {
 	}, s)
 }
 
+// normalizeAll returns the normalized words of a list, which spaces or commas separate.
+func normalizeAll(list string) (keys []string) {
+	for word := range strings.FieldsSeq(strings.ReplaceAll(list, ",", " ")) {
+		if key := normalize(word); key != "" {
+			keys = append(keys, key)
+		}
+	}
+	return keys
+}
+
+// ignores reports whether the test ignores a method by its whole name, or by a part between dots or slashes.
+func (ns *Names) ignores(method string) bool {
+	parts := strings.FieldsFunc(method, func(r rune) bool { return r == '.' || r == '/' })
+	return slices.ContainsFunc(append(parts, method), func(part string) bool {
+		return slices.Contains(ns.keys[ignore], normalize(part))
+	})
+}
+
+// isParent reports whether the test gives a name within the record with the normalized name key, as "Data.OK" is
+// within "data".
+func (ns *Names) isParent(key string) bool {
+	for n, spelling := range ns.given { // order: any match will do
+		if i := strings.LastIndexByte(spelling, '.'); i > 0 && n != ignore && normalize(spelling[:i]) == key {
+			return true
+		}
+	}
+	return false
+}
+
 // purpose is the meaning that the name of a method suggests.
 type purpose uint8
 
@@ -156,6 +195,8 @@ const (
 	reconfiguring
 	// harmless may have a term, but moves neither votes nor entries.
 	harmless
+	// ignored is a method that the test has listed under the name ignore.
+	ignored
 )
 
 // changesVoters matches the normalized name of a method, or of a kind of entry, that changes the configuration.
@@ -186,6 +227,10 @@ var methodPurposes = [...]purpose{
 
 // purposeOf classifies a method or a path. A name of the test must be its end, and replaces the built-in pattern.
 func (ns *Names) purposeOf(method string) purpose {
+	if ns.ignores(method) {
+		return ignored
+	}
+
 	key := normalize(method)
 	// The name of a service, as in "VoteService.Append", says nothing about its methods.
 	found := builtInPurpose(normalize(method[strings.LastIndexAny(method, "./")+1:]))

@@ -1,7 +1,9 @@
 // Package raftwire reads the decoded messages of a program as those of Raft, and records them for package raftrules.
 //
 // It knows a program only by the names of its methods and fields, and a wrong guess would blame a correct server. So a
-// message either has a clear meaning, or clearly moves neither votes nor entries, or turns the affected rules off.
+// message either has a clear meaning, or clearly moves neither votes nor entries, or turns the affected rules off. The
+// same holds for each part of a reply, since an unread field may overrule or limit a success. Every such gap names the
+// method or the field, and has a remedy.
 package raftwire
 
 import (
@@ -39,13 +41,35 @@ type Reader struct {
 	// voteKind describes the latest request for a vote. hasUnknownNumber is set once any has had an unknown number.
 	voteKind         voteKind
 	hasUnknownNumber bool
-	// fillsMatch is set once a success has had a matchIndex other than 0.
+	// ballots holds the latest request for a vote from each server to each other one.
+	ballots map[[2]sim.NodeID]ballot
+	// leaders describes the first server that has sent appends in each term.
+	leaders map[raftrules.Term]leader
+	// committed is the highest commit index that a leader has reached within its own term, or 0.
+	committed raftrules.Index
+	// fillsMatch is set once a success has had a matchIndex above 0. Until then, unmatched lists the successes.
 	fillsMatch bool
+	unmatched  []*raftrules.Message
+	// envelope is the field that has last held a whole reply, or nil; see unwrap.
+	envelope *label
+	// extras lists the unread fields of the successes of all methods.
+	extras []*extra
 	// command records whether any entry has had a content to compare.
 	command usage
 	// groups and doors hold the first group and the first address of each kind of request; see checkGroup.
-	groups map[purpose]string
+	groups map[purpose]group
 	doors  map[doorKey]door
+
+	// remedies maps the reason of each gap to its remedy.
+	remedies map[string]string
+	// unreadable is the reason of the first gap for a vote or an append whose request or reply was not decoded.
+	unreadable string
+}
+
+// leader holds the sender and the commit index of the first append of a term.
+type leader struct {
+	server sim.NodeID
+	commit raftrules.Index
 }
 
 type campaign struct {
@@ -56,8 +80,9 @@ type campaign struct {
 // NewReader returns a reader that records in t.
 func NewReader(names *Names, t *raftrules.Transcript) *Reader {
 	return &Reader{names: names, transcript: t, labels: map[string]*label{}, methods: map[string]*method{},
-		contents: map[string]content{}, campaigns: map[campaign]bool{}, groups: map[purpose]string{},
-		doors: map[doorKey]door{}}
+		contents: map[string]content{}, campaigns: map[campaign]bool{}, groups: map[purpose]group{},
+		doors: map[doorKey]door{}, ballots: map[[2]sim.NodeID]ballot{}, leaders: map[raftrules.Term]leader{},
+		remedies: map[string]string{}}
 }
 
 // Transcript returns the transcript in which r records.
@@ -83,7 +108,7 @@ type Call struct {
 func (r *Reader) Request(q Request, at raftrules.Moment) *Call {
 	path, query, _ := strings.Cut(q.Method, "?")
 	call := &Call{method: r.method(path)}
-	fs := r.flatten(r.ofMessage[:0], "", q.Body)
+	fs := r.flatten(r.ofMessage[:0], "", q.Body, requestDepth)
 	r.ofMessage = fs
 	call.method.request.add(fs)
 
@@ -94,7 +119,10 @@ func (r *Reader) Request(q Request, at raftrules.Moment) *Call {
 	}
 	r.checkGroup(q, call.method, fs)
 	if m.Kind != raftrules.Snapshot {
-		r.checkSpare(fs)
+		r.checkSpare(call.method, fs)
+	}
+	if m.Kind == raftrules.Append {
+		r.noteAppend(m)
 	}
 	r.counts[m.Kind]++
 	r.transcript.Send(m, at)
@@ -115,15 +143,14 @@ func (r *Reader) readRequest(q Request, method *method, fs fields) *raftrules.Me
 		return nil
 	case p == voting || p == preVoting:
 		r.readVote(m, p == preVoting || r.hasPreVoteParameter(q.Method), fs)
-	case !r.campaigns[campaign{m.From, m.Term}] && !fs.hasAny(prevLogIndex, prevLogTerm, lastIncludedTerm):
-		// Only its name suggests that a leader has sent it. Followers may forward appends, and send heartbeats too.
+	case !r.isOfLeader(m, method, fs):
 		return nil
 	case p == installing:
 		m.Kind = raftrules.Snapshot
 		m.Log = r.position(fs, lastIncludedTerm, lastIncludedIndex)
 		r.require(lastIncludedIndex, lastIncludedTerm)
 		if m.Log.Term <= 0 || m.Log.Index <= 0 {
-			r.miss(badSnapshot)
+			r.miss(badSnapshot.of(method))
 		}
 	case p == beating && !fs.hasAny(entries):
 		m.Kind = raftrules.Append
@@ -132,102 +159,49 @@ func (r *Reader) readRequest(q Request, method *method, fs fields) *raftrules.Me
 		m.Kind = raftrules.Append
 		m.Log = r.position(fs, prevLogTerm, prevLogIndex)
 		m.Commit = raftrules.Index(r.integer(fs, leaderCommit))
-		r.readEntries(m, r.take(fs, entries))
+		r.readEntries(m, method, r.take(fs, entries))
 		r.require(prevLogIndex, prevLogTerm, entries, leaderCommit)
 		r.checkEmptyElection(m)
 	}
 	return m
 }
 
+// isOfLeader reports whether the request m shows that its sender acts as a leader. Followers may forward appends, send
+// heartbeats too, and ship a snapshot for their leader.
+func (r *Reader) isOfLeader(m *raftrules.Message, method *method, fs fields) bool {
+	if l, ok := r.leaders[m.Term]; ok && l.server != m.From && method.purpose == installing {
+		return false
+	}
+	if fs.hasAny(prevLogIndex, prevLogTerm, lastIncludedTerm) {
+		return true
+	}
+
+	// Only its name suggests that a leader has sent it.
+	hasCampaigned := r.campaigns[campaign{m.From, m.Term}]
+	if method.purpose != beating {
+		return hasCampaigned
+	}
+	method.isOfLeader = method.isOfLeader || hasCampaigned && !method.isOfFollower
+	method.isOfFollower = method.isOfFollower || !hasCampaigned
+	if method.isOfLeader && method.isOfFollower {
+		// The earlier heartbeats may have come from a candidate that has lost.
+		r.refute(raftrules.FaultModel, followerBeats.of(method))
+	}
+	return !method.isOfFollower
+}
+
+// noteAppend records the leader and the commit index of an append.
+func (r *Reader) noteAppend(m *raftrules.Message) {
+	l, ok := r.leaders[m.Term]
+	switch {
+	case !ok:
+		r.leaders[m.Term] = leader{m.From, m.Commit}
+	case m.Commit > max(l.commit, r.committed):
+		r.committed = m.Commit
+		r.judgeExtras()
+	}
+}
+
 func (r *Reader) position(fs fields, term, index name) raftrules.Position {
 	return raftrules.Position{Term: raftrules.Term(r.integer(fs, term)), Index: raftrules.Index(r.integer(fs, index))}
-}
-
-// Reply records that the reply to a call is sent. call is nil if the request is unknown, and isError is set if the
-// transport reports an error. The result is nil unless the reply is one of Raft. The caller records its arrival.
-func (r *Reader) Reply(call *Call, body decode.Value, isError bool, at raftrules.Moment) *raftrules.Message {
-	fs := r.flatten(r.ofMessage[:0], "", body)
-	r.ofMessage = fs
-	switch {
-	case isError && !fs.hasAny(term):
-		// The request may have taken effect, just as if the reply were lost.
-		return nil
-	case call == nil:
-		r.miss(unpaired)
-		return nil
-	}
-	call.method.reply.add(fs)
-	q := call.Message
-	if q == nil {
-		r.checkOther(call.method, body, fs)
-		return nil
-	}
-
-	m := &raftrules.Message{Kind: raftrules.Reply, From: q.To, To: q.From, Request: q,
-		Term: raftrules.Term(r.integer(fs, term))}
-	r.readVerdict(m, call.method, fs)
-	if q.Kind == raftrules.Snapshot && isError {
-		m.OK = false
-	}
-	if body.IsBinary() || mentionsTerm(body.Text()) {
-		r.Undecoded()
-	}
-	r.checkSpare(fs)
-	r.transcript.Send(m, at)
-	return m
-}
-
-// readVerdict completes a reply.
-func (r *Reader) readVerdict(m *raftrules.Message, method *method, fs fields) {
-	q := m.Request
-	p := method.purpose
-	switch {
-	case q.Kind == raftrules.Vote || q.Kind == raftrules.PreVote:
-		m.OK = r.boolean(fs, voteGranted)
-		r.require(voteGranted)
-		method.verdicts.add(m, fs, voteGranted)
-	case p == installing || p == beating && len(q.Entries) == 0:
-		// These replies need no verdict, and must not vouch for the name in the replies to appends.
-		if f := fs.find(success); f != nil {
-			m.OK, _ = f.value.Bool()
-			method.verdicts.add(m, fs, success)
-		} else {
-			m.OK = p == installing && 0 < m.Term && m.Term <= q.Term
-		}
-	default:
-		m.OK = r.boolean(fs, success)
-		r.require(success)
-		method.verdicts.add(m, fs, success)
-		if match, ok := fs.number(isMatch); ok && m.OK {
-			r.fillsMatch = r.fillsMatch || match > 0
-			m.HasMatch = r.fillsMatch
-			m.Match = raftrules.Index(match)
-		}
-	}
-}
-
-// verdicts ensures that the same field decides all replies of a method. If a reply may be {"ok":true,"granted":true},
-// then {"ok":true} is a rejection whose false has been omitted.
-type verdicts struct {
-	// rank is that of the best spelling so far, and replies lists the replies that a better spelling would overrule.
-	rank    uint8
-	replies []*raftrules.Message
-}
-
-// add corrects the verdict of m, which was read from the field for n, or else those of earlier replies.
-func (v *verdicts) add(m *raftrules.Message, fs fields, n name) {
-	if !m.OK { // an error may have other fields than a success
-		return
-	}
-	rank := fs.find(n).ranks[n]
-	if v.rank == 0 || rank < v.rank {
-		for _, earlier := range v.replies {
-			earlier.OK = false
-		}
-		*v = verdicts{rank: rank}
-	}
-	m.OK = rank == v.rank
-	if m.OK && rank > 1 {
-		v.replies = append(v.replies, m)
-	}
 }

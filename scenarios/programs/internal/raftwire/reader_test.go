@@ -85,12 +85,14 @@ func TestCallsAreReadWithoutAGap(t *testing.T) {
 			"n1 sends n2 AppendEntries term=2 prevLogIndex=0 prevLogTerm=0 entries=0 leaderCommit=1"},
 		{snapshot + `200 {"term":2}`, "n2 accepts n1's InstallSnapshot term=2 lastIncludedIndex=9 lastIncludedTerm=1"},
 		{snapshot + `200 {"term":3}`, "n2 rejects"},
+		{snapshot + `200 {"ok":true,"term":3}`, "n2 rejects"},
 		{snapshot + `200 {}`, "n2 rejects"},
 		{snapshot + `500 {"term":2}`, "n2 rejects"},
 		{`append {"key":"x","value":"1.2"} -> 200 {"ok":true}`, "none"},
 		{`kv/x 1.2 -> 200 stored it`, "none"},
 		{`snapshot -> 200 OK`, "none"},
 		{`TimeoutNow {"term":2} -> 200 {"term":2}`, "none"},
+		{`TimeoutNow {"header":{"term":2}} -> 200 {"data":{"term":2}}`, "none"},
 	} {
 		t.Run(tt.call, func(t *testing.T) {
 			r := elected(nil)
@@ -106,40 +108,51 @@ func TestCallsAreReadWithoutAGap(t *testing.T) {
 }
 
 func TestDoubtfulCallsTurnRulesOff(t *testing.T) {
-	for _, tt := range []struct{ call, want string }{
-		{"x \x1f\x8b\x08\xff", undecoded},
-		{"x \x08\x01\x10\x02", undecoded},
-		{`AppendEntriesResponse {"term":2}`, unpaired},
-		{`append {"term":2,"success":true}`, unread},
-		{`heartbeat {"term":7}`, unread},
-		{`AppendEntries {"epoch":2}`, unread},
-		{`message {"body":{"term":2}}`, unread},
-		{`x?term=2`, unread},
-		{`x [{"term":2}]`, unread},
-		{`snapshot -> 200 {"x":"1.2"}`, unread},
-		{`x -> 200 {"all":{"items":[{"term":2}]}}`, unread},
-		{appendHead + `[],"snapshot":{"index":5}}`, unread},
-		{appendHead + `"abc"}`, badEntries},
-		{appendHead + `["abc"]}`, badEntries},
-		{appendHead + `[{"term":0}]}`, badEntries},
-		{appendHead + `[{"term":2,"index":1}]}`, misplaced},
-		{appendHead + `[{"term":2,"type":"CONF_CHANGE"}]}`, newVoters},
-		{appendHead + `[{"term":2,"data":"{\"Servers\":[1]}"}]}`, newVoters},
-		{appendHead + `[]} -> 200 {"term":2,"fine":true}`, "no message had a field for success"},
-		{appendHead + `[]} -> 200 {"term":2,"success":"yes"}`, "the field for success had an unexpected value"},
-		{`snapshot {"term":2,"lastIndex":0,"lastTerm":0}`, badSnapshot},
-		{`AddVoter {"id":"n1"}`, newVoters},
-		{`vote {"term":3,"dry":true}`, unknownFlag},
-		{`vote {"term":3,"dryRequest":true}`, unknownFlag},
-		{`vote {"term":2,"groupId":1}`, severalGroups},
-		{`vote?shard=1 {"term":2}`, severalGroups},
-		{`2/vote {"term":2}`, severalGroups},
+	const x, appends = `"/x"`, `"/append"`
+	for _, tt := range []struct {
+		call string
+		want cause
+	}{
+		{"x \x1f\x8b\x08\xff", compressed.of(x)},
+		{"x \x08\x01\x10\x02", undecodedBody.of(x)},
+		{`AppendEntriesResponse {"term":2}`, separateReply.of(`"/AppendEntriesResponse"`)},
+		{`append {"term":2,"success":true}`, unreadMethod.of(appends)},
+		{`heartbeat {"term":7}`, unreadMethod.of(`"/heartbeat"`)},
+		{`AppendEntries {"epoch":2}`, unreadMethod.of(`"/AppendEntries"`)},
+		{`x {"body":{"term":2}}`, unreadMethod.of(x)},
+		{`x?term=2`, unreadMethod.of(x)},
+		{`x/17 {"term":2}`, unreadMethod.of(`"/x/*"`)},
+		{`x [{"term":2}]`, unreadMethod.of(x)},
+		{`snapshot -> 200 {"x":"1.2"}`, unreadMethod.of(`"/snapshot"`)},
+		{`x -> 200 {"all":{"items":[{"term":2}]}}`, unreadMethod.of(x)},
+		{`x -> 200 {"entry":{"term":2}}`, unreadMethod.of(x)},
+		{appendHead + `[],"snapshot":{"index":5}}`, unreadField.of(`"snapshot"`, appends)},
+		{appendHead + `[],"leader":{"term":2}}`, unreadField.of(`"leader"`, appends)},
+		{appendHead + `"abc"}`, badEntries.of(appends)},
+		{appendHead + `["abc"]}`, badEntries.of(appends)},
+		{appendHead + `[{"term":0}]}`, badEntries.of(appends)},
+		{appendHead + `[{"term":2,"index":1}]}`, misplaced.of(`"index"`)},
+		{appendHead + `[{"term":2,"type":"CONF_CHANGE"}]}`, newVoters.of(appends)},
+		{appendHead + `[{"term":2,"data":"{\"Servers\":[1]}"}]}`, newVoters.of(appends)},
+		{appendHead + `[]} -> 200 {"term":2,"fine":true}`, missingName.of(success)},
+		{appendHead + `[]} -> 200 {"term":2,"success":"yes"}`, wrongType.of(success)},
+		{`snapshot {"term":2,"lastIndex":0,"lastTerm":0}`, badSnapshot.of(`"/snapshot"`)},
+		{`AddVoter {"id":"n1"}`, newVoters.of(`"/AddVoter"`)},
+		{`vote {"term":3,"dry":true}`, unknownFlag.of(`"dry"`)},
+		{`vote {"term":3,"dryRequest":true}`, unknownFlag.of(`"dryRequest"`)},
+		{`vote {"term":2,"candidateId":1,"groupId":1}`, severalGroups.of(`"groupId"`)},
+		{`vote?shard=1 {"term":2,"candidateId":1}`, severalGroups.of(`"shard"`)},
+		{`2/vote {"term":2,"candidateId":1}`, severalMethods.of(`"/*/vote" and "/vote"`)},
 	} {
 		t.Run(tt.call, func(t *testing.T) {
 			r := elected(nil)
 			exchange(r, 2, tt.call)
-			if got := gapsOf(r); !slices.Equal(got, []string{tt.want}) {
-				t.Errorf("the gaps are %q, want %q", got, tt.want)
+			if got := gapsOf(r); !slices.Equal(got, []string{tt.want.reason}) {
+				t.Fatalf("the gaps are %q, want %q", got, tt.want.reason)
+			}
+			remedy := r.Remedy(r.transcript.Check().Gaps[0])
+			if remedy != tt.want.remedy || strings.Contains(tt.want.reason+remedy, "%") {
+				t.Errorf("the remedy is %q, want %q", remedy, tt.want.remedy)
 			}
 		})
 	}
@@ -147,9 +160,9 @@ func TestDoubtfulCallsTurnRulesOff(t *testing.T) {
 
 func TestBytesOutsideCallsTurnRulesOff(t *testing.T) {
 	for _, tt := range []struct{ data, want string }{
-		{"\x16\x03\x01\x00\x02\x01\x00", encrypted},
-		{"raw bytes", undecoded},
-		{"HTTP/1.1 204 No Content\r\n\r\n", unpaired},
+		{"\x16\x03\x01\x00\x02\x01\x00", encrypted.reason},
+		{"raw bytes", undecoded.reason},
+		{"HTTP/1.1 204 No Content\r\n\r\n", unpaired.reason},
 	} {
 		r := newReader(nil)
 		r.NewConn(sim.Server(1), sim.Server(2), 80).Write(sim.Server(1), nil, []byte(tt.data), raftrules.Moment{})
@@ -193,11 +206,17 @@ func TestFirstElectionNeedsNamesOnlyIfItHasOtherNumbers(t *testing.T) {
 
 func TestMatchIndexCountsOnceItIsFilled(t *testing.T) {
 	r := elected(nil)
+	var replies []*raftrules.Message
 	for i, match := range []raftrules.Index{0, 1, 0} {
 		m := exchange(r, 2, fmt.Sprintf(appendHead+`[]} -> 200 {"success":true,"matchIndex":%d}`, match))[1]
 		if m.HasMatch != (i > 0) || m.Match != match {
 			t.Errorf("reply %d has %v and %d", i, m.HasMatch, m.Match)
 		}
+		replies = append(replies, m)
+	}
+	omitted := exchange(r, 2, appendHead+`[]} -> 200 {"success":true}`)[1]
+	if !replies[0].HasMatch || !omitted.HasMatch {
+		t.Errorf("an earlier 0 counts: %v; an omitted 0 counts: %v", replies[0].HasMatch, omitted.HasMatch)
 	}
 }
 

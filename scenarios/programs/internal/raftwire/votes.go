@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"schism/scenarios/internal/observe/raftrules"
+	"schism/sim"
 )
 
 // readVote completes a request for a vote or a pre-vote.
@@ -20,7 +21,7 @@ func (r *Reader) readVote(m *raftrules.Message, isPreVote bool, fs fields) {
 	if r.take(fs, preVote).IsZero() && !isPreVote && !hasPreKind {
 		m.Kind = raftrules.Vote
 		r.campaigns[campaign{m.From, m.Term}] = true
-		r.checkFlags(fs)
+		r.checkFlags(m, fs)
 		r.checkNamesOfLog(m, fs)
 	}
 	if r.counts[raftrules.Append] == 0 {
@@ -71,7 +72,7 @@ type voteKind struct{ values, spelling string }
 
 // checkFlags turns all rules off if a request for a vote has an unknown flag, or is of another kind than the previous
 // one. A pre-vote that is read as a vote would break even the rules that need no other message.
-func (r *Reader) checkFlags(fs fields) {
+func (r *Reader) checkFlags(m *raftrules.Message, fs fields) {
 	if given, isGiven := r.names.given[preVote]; isGiven && given == "" || fs.hasAny(preVote) {
 		return
 	}
@@ -94,6 +95,35 @@ func (r *Reader) checkFlags(fs fields) {
 
 	if suspect != "" {
 		r.usages[preVote].suspect = suspect
-		r.transcript.Lose(raftrules.FaultModel, unknownFlag)
+		r.refute(raftrules.FaultModel, unknownFlag.of(quote(suspect)))
+		return
+	}
+	r.checkRepeatedVote(m, fs)
+}
+
+// ballot holds the unread fields of a request for a vote.
+type ballot struct {
+	term   raftrules.Term
+	fields fields
+}
+
+// checkRepeatedVote turns all rules off if a candidate asks a server again in one term, and an unread field has
+// changed. That field may mark a pre-vote, as in "mode":"probe", whatever its name and its type.
+func (r *Reader) checkRepeatedVote(m *raftrules.Message, fs fields) {
+	link := [2]sim.NodeID{m.From, m.To}
+	before := r.ballots[link]
+	now := ballot{m.Term, slices.DeleteFunc(slices.Clone(fs), func(f field) bool {
+		return f.isRead || f.has(isStamp|namesTransfer|namesGroup|mayLag) || f.value.IsRecord()
+	})}
+	r.ballots[link] = now
+	if before.term != now.term {
+		return
+	}
+
+	for _, f := range slices.Concat(before.fields, now.fields) {
+		if fingerprint(before.fields.valueOf(f.label)) != fingerprint(now.fields.valueOf(f.label)) {
+			r.refute(raftrules.FaultModel, unknownFlag.of(f))
+			return
+		}
 	}
 }
