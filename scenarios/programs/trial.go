@@ -95,7 +95,7 @@ func (b *blueprint) try(s *harness.Scenario) (warnings []string, err error) {
 	if problem := cmp.Or(t.localReadProblem(), t.raftProblem()); problem != "" {
 		return nil, trialError([]string{problem})
 	}
-	problems = slices.Concat(t.raftAlarm(), problems, t.raftSuggestion())
+	problems = slices.Concat(t.raftAlarm(), problems, t.raftGaps(), t.raftSuggestion())
 	if problem := t.takeoverProblem(*c); problem != "" {
 		if b.clients == nil { // otherwise the takeover may need a request
 			return nil, errors.New(problem)

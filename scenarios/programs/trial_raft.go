@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"schism/scenarios/harness"
 	"schism/scenarios/internal/observe/raftrules"
 )
 
@@ -33,6 +34,9 @@ func (t *trial) raftProblem() string {
 	}
 	text += t.raftFields()
 	guesses := reader.Guesses()
+	if reason, remedy := reader.Unreadable(); reason != "" && len(guesses) == 0 {
+		return text + "\nSome fields cannot be read, since " + reason + ". " + remedy
+	}
 	if len(guesses) == 0 && !reader.SeesRaft() {
 		return text + "\nThe rules need a separate method for each kind of request, whose reply has the result. " +
 			"If the program has such methods, give their names in Raft.Names. Otherwise remove Cluster.Raft."
@@ -41,6 +45,25 @@ func (t *trial) raftProblem() string {
 		return text + "\nGive the program's names in Raft.Names."
 	}
 	return text + "\nIf these names have the paper's meaning, set:" + raftLine(guesses)
+}
+
+// raftGaps returns a warning if rules are off in the trial run. It has no faults, so nearly every run will lack them.
+func (t *trial) raftGaps() []string {
+	reader := t.Raft()
+	if t.raft == nil || reader == nil {
+		return nil
+	}
+
+	text := ""
+	for _, gap := range reader.Transcript().Check().Gaps {
+		if remedy := reader.Remedy(gap); remedy != "" {
+			text += "\nNot checked: " + harness.DescribeGap(gap) + "." + indented([]string{remedy})
+		}
+	}
+	if text == "" {
+		return nil
+	}
+	return []string{"Some of Raft's rules are off even in a run without faults." + text + t.raftFields()}
 }
 
 // raftSuggestion suggests Cluster.Raft to a test that lacks it, if the servers send the messages of Raft.
@@ -62,9 +85,13 @@ func (t *trial) raftAlarm() []string {
 	if len(alarms) == 0 {
 		return nil
 	}
-	return []string{fmt.Sprintf("Check Raft.Names first: the trial run has no faults, but breaks the rule %s."+
+	opening := "The"
+	if t.raft.AreGiven() {
+		opening = "Check Raft.Names first: the"
+	}
+	return []string{fmt.Sprintf("%s trial run has no faults, but breaks the rule %s."+
 		"\n    %s\nA field with another meaning than in the paper can cause that. Otherwise the server has a bug.%s",
-		alarms[0].Rule.ID, alarms[0].Text, t.raftFields())}
+		opening, alarms[0].Rule.ID, alarms[0].Text, t.raftFields())}
 }
 
 // raftFields lists the calls between the servers, from a new line on.
