@@ -1,6 +1,7 @@
 package programs
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -20,7 +21,7 @@ func TestBadClustersAreRefusedBeforeTheBuild(t *testing.T) {
 		"has 1 groups, want 2":    func(c *Cluster) { c.Server.Log.Applied = `(\d+)` },
 		"Log.Show: error parsing": func(c *Cluster) { c.Server.Log.Show = "(" },
 		"want Log.Applied with":   func(c *Cluster) { c.Server.Log.NoOp = `(\d+)` },
-		"Log.Follows, or none":    func(c *Cluster) { c.Server.Log.Leads = `(\d+)` },
+		"Leads with Log.Follows":  func(c *Cluster) { c.Server.Log.Follows = "x" },
 		`Log.Marks["A b"]`:        func(c *Cluster) { c.Server.Log.Marks = map[string]string{"A b": "x"} },
 		"Upgrade: want a main":    func(c *Cluster) { c.Upgrade = new(Program) },
 		"at least 64 MiB":         func(c *Cluster) { c.Server.Limits.Memory = 512 },
@@ -122,4 +123,24 @@ func FuzzTemplates(f *testing.F) {
 			t.Errorf("got %q, but %q with a suffix", got, longer)
 		}
 	})
+}
+
+func TestLeadsNeedsFollowsOnlyForChecksOfStepDowns(t *testing.T) {
+	for _, tt := range []struct {
+		change func(*Cluster)
+		want   string
+	}{
+		{func(*Cluster) {}, "<nil>"},
+		{func(c *Cluster) { c.LeaderOverlap = 1e9 }, "Log.Follows with LeaderOverlap"},
+		{func(c *Cluster) { c.Clients = Redis{Port: 1, Replies: Replies{RefusedByFollower: "x"}} },
+			"Log.Follows with Replies.RefusedByFollower"},
+	} {
+		t.Run(tt.want, func(t *testing.T) {
+			c := Cluster{Server: Program{Package: ".", Log: Log{Leads: `leads term (\d+)`}}, Clients: Redis{Port: 1}}
+			tt.change(&c)
+			if _, err := c.check(); !strings.Contains(fmt.Sprint(err), tt.want) {
+				t.Errorf("got %v", err)
+			}
+		})
+	}
 }

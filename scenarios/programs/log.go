@@ -20,10 +20,12 @@ import (
 // hunt names such a pattern if it has never matched, and so does a violation that it can have caused.
 type Log struct {
 	// Leads matches when the server becomes the leader. Its first group is the term: `became leader at term (\d+)`.
-	// Follows matches when it does not lead any more. Set both or none. With them, faults can aim at the leader, and
-	// two leaders of one term are a violation. If Leads has no group, the leaders of a run are numbered in the order of
-	// their lines, and that check is off. Hunts also measure how long two servers lead at once; see
-	// Cluster.LeaderOverlap.
+	// With it, faults can aim at the leader, and two leaders of one term are a violation. If Leads has no group, the
+	// leaders of a run are numbered in the order of their lines, and that check is off.
+	//
+	// Follows matches when the server does not lead any more, and needs Leads. With it, hunts also measure how long two
+	// servers lead at once; see Cluster.LeaderOverlap. Without it, a server counts as the leader until it stops, or
+	// until another one leads a later term.
 	Leads, Follows string
 	// Applied matches when the server applies an entry. Its groups are the index and the entry: `applied (\d+): (.*)`.
 	// Different entries at one index are a violation.
@@ -58,8 +60,8 @@ const defaultShow = `(?i)\b(panic|fatal|corrupt)|\berror\b([^"=]|",|$)`
 // compile checks the patterns, and returns them in compiled form.
 func (l Log) compile() (node.Patterns, error) {
 	var errs []error
-	if (l.Leads == "") != (l.Follows == "") {
-		errs = append(errs, errors.New("want both of Log.Leads and Log.Follows, or none"))
+	if l.Leads == "" && l.Follows != "" {
+		errs = append(errs, errors.New("want Log.Leads with Log.Follows"))
 	}
 	if l.Applied == "" && l.State+l.NoOp+l.Restored != "" {
 		errs = append(errs, errors.New("want Log.Applied with Log.State, Log.NoOp or Log.Restored"))
@@ -97,11 +99,12 @@ func (l Log) compile() (node.Patterns, error) {
 // checkLeaderOverlap returns an error if Cluster.LeaderOverlap cannot be checked.
 func (b *blueprint) checkLeaderOverlap(bound time.Duration) error {
 	showsLeaders := func(p *compiled) bool { return p != nil && p.Log.Leads != "" }
+	hidesStepDowns := func(p *compiled) bool { return showsLeaders(p) && p.Log.Follows == "" }
 	switch {
 	case bound == 0:
 	case bound < time.Millisecond:
 		return fmt.Errorf("want LeaderOverlap of at least 1ms, such as 5 * time.Second, not %v", bound)
-	case !slices.ContainsFunc(b.all, showsLeaders):
+	case !slices.ContainsFunc(b.all, showsLeaders) || slices.ContainsFunc(b.all, hidesStepDowns):
 		return errors.New("want Log.Leads and Log.Follows with LeaderOverlap")
 	}
 	return nil

@@ -109,7 +109,7 @@ func (p *process) watchReadiness(line string) {
 func (p *process) announceLeader(now sim.Time) {
 	if f := p.run.Formation; f != nil && !p.announced && now >= f.End {
 		p.announced = true
-		if p.leads {
+		if p.isLeading() {
 			p.out.Mark(sim.MarkLeaderElected)
 		}
 	}
