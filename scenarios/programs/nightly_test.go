@@ -4,7 +4,10 @@ package programs_test
 
 import "testing"
 
-func init() { surveyRuns = manySurveyRuns }
+func init() {
+	surveyRuns = manySurveyRuns
+	*variations = 40
+}
 
 // TestCorrectProgramsInManyRuns repeats the tests that take the flag -schism.runs with more seeds.
 func TestCorrectProgramsInManyRuns(t *testing.T) {
