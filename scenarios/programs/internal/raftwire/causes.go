@@ -48,9 +48,9 @@ var (
 		`If it is the flag that the caller counts, give it for voteGranted or success in Raft.Names. If the caller ` +
 			`counts every success, ` + ignoreField}
 	unreadLimit = cause{"the field %[1]s in a reply to %[2]s was not read, and may limit its success to some entries",
-		`If it is the index of the last acknowledged entry, add "matchIndex": %[1]s to Raft.Names. If it limits the ` +
-			`success in another way, let the reply have that index too, as matchIndex. If it does, or if a success ` +
-			`acknowledges all entries, ` + ignoreField}
+		`If it is the index of the last acknowledged entry, add "matchIndex": %[1]s to Raft.Names. If a success ` +
+			`acknowledges all entries of its request, ` + ignoreField + ` If the field limits it in another way, ` +
+			`ignore it too, and add a field MatchIndex to the reply.`}
 
 	missingName = cause{"no message had a field for %[1]s", "Give the program's name for %[1]s in Raft.Names."}
 	wrongType   = cause{"the field for %[1]s had an unexpected value", missingName.remedy}

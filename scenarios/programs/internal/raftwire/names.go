@@ -171,7 +171,8 @@ func (ns *Names) ignores(method string) bool {
 // within "data".
 func (ns *Names) isParent(key string) bool {
 	for n, spelling := range ns.given { // order: any match will do
-		if i := strings.LastIndexByte(spelling, '.'); i > 0 && n != ignore && normalize(spelling[:i]) == key {
+		isField := preVote < n && n < ignore
+		if i := strings.LastIndexByte(spelling, '.'); i > 0 && isField && normalize(spelling[:i]) == key {
 			return true
 		}
 	}
