@@ -92,6 +92,9 @@ func (r *Reader) newExtra(m *raftrules.Message, method *method, f field, fs fiel
 	if f.value.IsRecord() || len(method.successes.fields) >= maxListed || slices.ContainsFunc(fs, isInConflict) {
 		return nil
 	}
+	if f.has(mayEcho) && slices.Contains(method.request, f.label) {
+		return nil
+	}
 	// In hashicorp/raft, LastLog is the last index before the request. Only a rejection uses it.
 	if f.key == "lastlog" && slices.ContainsFunc(fs, func(f field) bool { return f.key == "noretrybackoff" }) {
 		return nil

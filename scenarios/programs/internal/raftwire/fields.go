@@ -38,6 +38,8 @@ const (
 	// identifies a message or a server. Neither can limit a success.
 	namesConflict
 	isStamp
+	// mayEcho marks a counter of requests, which a reply may repeat. In a reply alone, it may be an index of the log.
+	mayEcho
 	// mayLag marks an index that followers commonly report, and that may trail the entries of a full success.
 	mayLag
 )
@@ -73,9 +75,10 @@ var replyTraits = []traitPattern{
 		`^(err|error|data|payload|body|reply|response)$`)},
 	{namesSuccess, regexp.MustCompile(`^(ok|success|handled)$`)},
 	{namesConflict, regexp.MustCompile(`conflict|mismatch|backoff|^reject(ed)?(hint|index|term)$|^x(term|index|len)$`)},
-	{isStamp, regexp.MustCompile(`^(id|ts|now|seq|sequence|nonce|round|inreplyto|(is)?heartbeat)$|version$|` +
+	{isStamp, regexp.MustCompile(`^(id|ts|now|inreplyto|(is)?heartbeat)$|(protocol|proto|api)version$|` +
 		`(time|timestamp|latency|duration|elapsed)(ms|us|ns)?$|(msg|message|request|req|rpc|call|trace|span)id$|` +
 		`^(from|src|dest|dst|votedfor)$|^(current)?(leader|node|server|peer|follower|sender)(id|hint)?$`)},
+	{mayEcho, regexp.MustCompile(`^(seq|sequence|nonce|round)$`)},
 	{mayLag, regexp.MustCompile(`^lastlog$|commit|applied|retry|hint`)},
 }
 

@@ -42,6 +42,8 @@ func TestUnreadFieldOfASuccessIsAGapUnlessItsValuesClearIt(t *testing.T) {
 	}{
 		{"the synced index", "Durable", "1 2 2 3", limits},
 		{"the synced index, named like a receiver", "SyncedUpTo", "1 2 2 3", limits},
+		{"the synced index, named like a counter", "Seq", "1 2 2 3", limits},
+		{"the synced index, named like a version", "StoredVersion", "1 2 2 3", limits},
 		{"the synced index, at first omitted", "Durable", "- 2 3 3", limits},
 		{"the synced index as a string", "Durable", `"1" "2" "2" "3"`, limits},
 		{"the synced index, named as in hashicorp/raft", "LastLog", "1 2 2 3", limits},
@@ -101,6 +103,14 @@ func TestLastLogOfHashicorpNeedsNoCommit(t *testing.T) {
 func TestLastLogBesideAMatchIndexIsNoLimit(t *testing.T) {
 	r := elected(nil)
 	replicate(r, each("LastLog", `1,"MatchIndex":1 2,"MatchIndex":2 2,"MatchIndex":2 3,"MatchIndex":3`))
+	if gapsOf(r) != nil {
+		t.Error(gapsOf(r))
+	}
+}
+
+func TestRepeatedCounterIsNoLimit(t *testing.T) {
+	r := elected(nil)
+	exchange(r, 2, appendHead+`[{"term":2}],"seq":9} -> 200 {"term":2,"success":true,"seq":9}`)
 	if gapsOf(r) != nil {
 		t.Error(gapsOf(r))
 	}

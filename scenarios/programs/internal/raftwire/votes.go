@@ -113,7 +113,7 @@ func (r *Reader) checkRepeatedVote(m *raftrules.Message, fs fields) {
 	link := [2]sim.NodeID{m.From, m.To}
 	before := r.ballots[link]
 	now := ballot{m.Term, slices.DeleteFunc(slices.Clone(fs), func(f field) bool {
-		return f.isRead || f.has(isStamp|namesTransfer|namesGroup|mayLag) || f.value.IsRecord()
+		return f.isRead || f.has(isStamp|mayEcho|namesTransfer|namesGroup|mayLag) || f.value.IsRecord()
 	})}
 	r.ballots[link] = now
 	if before.term != now.term {
