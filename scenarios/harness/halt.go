@@ -16,8 +16,8 @@ type Halt struct {
 	// Server is the server that has stopped storing values while the others went on. It is 0 if all writes have
 	// stopped.
 	Server sim.NodeID
-	// At is the time at which Server last stored a value, or else at which the last write succeeded. It is 0 if that
-	// has never happened.
+	// At is the time at which Server last stored a recent value, or else at which the last write succeeded. It is 0 if
+	// that has never happened.
 	At sim.Time
 }
 

@@ -10,6 +10,7 @@ import (
 	"schism/checker"
 	"schism/nemesis"
 	"schism/sim"
+	"schism/sim/printable"
 )
 
 // A run whose schedule waits for nemesis.MarkTurn ends with turns. They begin when the run would otherwise end, so they
@@ -368,18 +369,15 @@ func (t *turnTaker[I]) endTurn(out *sim.Effects) (*Call[I], time.Duration) {
 
 // failure returns the report on a turn in which no write has succeeded.
 func (t *turnTaker[I]) failure() *checker.Report {
-	var down, working, suspects []string
+	var down, working, behind []string
 	for _, n := range t.view.Servers() {
 		if !slices.Contains(t.working, n) {
 			down = append(down, n.String())
 			continue
 		}
 		working = append(working, n.String())
-		if last, stopped := t.copies.StoppedStoring(n); stopped && last == 0 {
-			suspects = append(suspects, fmt.Sprintf("; no written value was ever seen in the files of %s", n))
-		} else if stopped {
-			suspects = append(suspects, fmt.Sprintf("; %s lacks the last acknowledged value, and last stored one at %s",
-				n, last))
+		if _, stopped := t.copies.StoppedStoring(n); stopped {
+			behind = append(behind, n.String())
 		}
 	}
 	situation := "after " + strings.Join(working, " ") + " were all back"
@@ -387,7 +385,11 @@ func (t *turnTaker[I]) failure() *checker.Report {
 		situation = fmt.Sprintf("at %s while %s was down or cut off, although %d may be down",
 			strings.Join(working, " "), strings.Join(down, " and "), t.turns.mayBeDown)
 	}
-	reason := fmt.Sprintf("no write has succeeded for %v %s%s", t.turns.writing, situation, strings.Join(suspects, ""))
+	reason := fmt.Sprintf("no write has succeeded for %v %s", t.turns.writing, situation)
+	if len(behind) > 0 { // a server may also store a value in a form that cannot be recognized
+		reason += fmt.Sprintf("; %s %s the last acknowledged value, as far as the files show",
+			strings.Join(behind, " and "), printable.Plural(len(behind), "lacks", "lack"))
+	}
 	return &checker.Report{Check: livenessWrite, Title: "failover", Verdict: checker.Invalid, Reason: reason,
 		Blocked: -1, Seen: t.view.Seq(), SeenAt: t.view.Now()}
 }

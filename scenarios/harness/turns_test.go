@@ -393,6 +393,8 @@ func TestFailedTurnNamesTheServersThatLackTheLastValue(t *testing.T) {
 	rigWant(t, "no value is known", taker.failure().Reason, failure)
 	taker.copies = rigCopies(v, []int{1, 2}, []int{1})
 	rigWant(t, "n2 and n3 are behind", taker.failure().Reason, failure+
-		"; n2 lacks the last acknowledged value, and last stored one at "+rigSecond.String()+
-		"; no written value was ever seen in the files of n3")
+		"; n2 and n3 lack the last acknowledged value, as far as the files show")
+	taker.copies = rigCopies(v, []int{1, 2})
+	rigWant(t, "n3 has stored no recent value", taker.failure().Reason, failure+
+		"; n3 lacks the last acknowledged value, as far as the files show")
 }

@@ -226,7 +226,7 @@ func TestFailedTurnHasItsHaltAndCanBeHurried(t *testing.T) {
 	s := quorumScenario(quorumSystem("stops"), "split-2-3")
 	full := s.Run(1, scenarios.Options{})
 	halt := harness.HaltOf(full)
-	if halt == nil || halt.Server != sim.Server(3) || !strings.Contains(full.Violations[0].Detail, halt.At.String()) {
+	if halt == nil || halt.Server != sim.Server(3) || halt.At == 0 || halt.At > sim.Time(s.HealTime()) {
 		t.Errorf("the halt of %v is %v", full.Violations, halt)
 	}
 	if hasty := s.Run(1, scenarios.Options{Hasty: true}); hasty.ID() != full.ID() || hasty.End >= full.End {

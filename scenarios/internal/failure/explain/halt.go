@@ -49,7 +49,7 @@ func (q *inquiry) lastProgress() *event {
 	for _, w := range slices.Backward(q.writes) {
 		if w.node == q.halt.Server && q.Events[w.seq].at == q.halt.At {
 			e := q.Happening(w.head)
-			e.remark("after this, %s is not seen to store a new value", e.Node)
+			e.remark("after this, %s is not seen to keep up with the new values", e.Node)
 			return e
 		}
 	}

@@ -80,7 +80,7 @@ type Tracker struct {
 type server struct {
 	// leadsSince is the number of the value with which the server has begun to lead, or 0 if it does not lead.
 	leadsSince int
-	// storedAt is the time at which it last wrote a value that it did not have.
+	// storedAt is the time at which it last wrote a recent value that it did not have.
 	storedAt sim.Time
 	// inherits is set if its last step has stored a value that the leader had before its election.
 	inherits bool
@@ -120,6 +120,7 @@ func (t *Tracker) Acknowledge(client, by sim.NodeID) (isSuspect bool) {
 	if x != nil {
 		t.acknowledged++
 		t.latest = x
+		x.hasGap = !t.isRecent(x)
 	}
 	if x == nil && t.IsVisible() {
 		return false // a delete, for example
@@ -182,6 +183,9 @@ func (t *Tracker) Observe(v sim.View, st *sim.StepInfo) error {
 			t.wrote(x, n, st.At)
 			found = append(found, x)
 		})
+		if x := t.latest; x != nil && !t.isRecent(x) && x.OccursIn(data) {
+			x.writtenLate |= only(n)
+		}
 		return found
 	})
 	for i := range st.Effects {
@@ -206,6 +210,9 @@ func (t *Tracker) Observe(v sim.View, st *sim.StepInfo) error {
 }
 
 func (t *Tracker) server(n sim.NodeID) *server { return &t.servers[n.Number()-1] }
+
+// isRecent reports whether search still looks for x.
+func (t *Tracker) isRecent(x *value) bool { return x.number >= t.recent[0].number }
 
 // search calls found for each recent value in data.
 func (t *Tracker) search(data []byte, found func(*value)) {
@@ -329,10 +336,19 @@ func (t *Tracker) Behind() checker.ServerSet {
 	return all &^ t.latest.in(Memory)
 }
 
-// StoppedStoring reports whether the server n lacks the latest acknowledged value, which others have in their files.
-// It also returns the time at which n has last stored a value, or 0 if it never has.
+// StoppedStoring reports whether the latest acknowledged value is in the writes of other servers, and in none of the
+// server n. A report may state that, since this one value is followed however many writes have failed after it.
+//
+// It also returns the time at which n has last stored a recent value, or 0. That is only a clue to the cause, which no
+// report may state: n may have stored older values at any time, for example in a snapshot.
 func (t *Tracker) StoppedStoring(n sim.NodeID) (last sim.Time, stopped bool) {
-	return t.server(n).storedAt, t.latest != nil && t.isVisibleInFiles() && t.Behind()&only(n) != 0
+	last = t.server(n).storedAt
+	x := t.latest
+	if x == nil || x.hasGap || !t.isVisibleInFiles() {
+		return last, false
+	}
+	holders := x.written | x.writtenLate
+	return last, holders != 0 && holders&only(n) == 0
 }
 
 // Minority returns Config.MayBeDown servers, chosen so that the others are the most likely to fail without them. In

@@ -147,3 +147,48 @@ func TestProvocationNeedNotComeFromAServer(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyAServerThatWasWatchedCanLackTheLatestValue(t *testing.T) {
+	const n3 = 3
+	store := func(s *stage, n int) { s.step(n, sim.Effect{Kind: sim.EffectAppend, Data: []byte("1.1")}) }
+	failWrites := func(s *stage) {
+		for i := range maxRecent {
+			s.Begin(sim.Client(2), fmt.Sprint("put x 2.", i+1))
+		}
+	}
+	for _, tt := range []struct {
+		name string
+		play func(*stage)
+		want bool
+	}{
+		{"it never stores the value", func(s *stage) {
+			s.write("1.1", 1, 2)
+			failWrites(s)
+		}, true},
+		{"it stores the value after many failed writes", func(s *stage) {
+			s.write("1.1", 1, 2)
+			failWrites(s)
+			store(s, n3)
+		}, false},
+		{"it stores the value while that waits for its answer", func(s *stage) {
+			s.Begin(sim.Client(1), "put x 1.1")
+			store(s, 1)
+			failWrites(s)
+			store(s, n3)
+			s.Acknowledge(sim.Client(1), sim.Server(1))
+		}, false},
+		{"no server shows the value", func(s *stage) {
+			s.write("3.1", 1, 2, n3)
+			s.write("3.2", 1, 2, n3)
+			s.write("1.1")
+		}, false},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			s := newStage()
+			tt.play(s)
+			if _, got := s.StoppedStoring(sim.Server(n3)); got != tt.want {
+				t.Errorf("got %t", got)
+			}
+		})
+	}
+}

@@ -20,6 +20,10 @@ type value struct {
 	// safe holds the servers that had a safe copy at the acknowledgement. isSuspect is set if they were too few.
 	safe      checker.ServerSet
 	isSuspect bool
+	// writtenLate holds the servers that have written the value when it was no longer recent. Only reports use it.
+	writtenLate checker.ServerSet
+	// hasGap is set if the value was not searched for during some time before its acknowledgement.
+	hasGap bool
 }
 
 // transfer is a message between two servers.
