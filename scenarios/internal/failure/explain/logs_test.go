@@ -71,7 +71,7 @@ func TestUnsyncedCopiesAreNamedIfTheyAreLost(t *testing.T) {
 	writes[0].Name = "log"
 	trace.Events = append(trace.Events, event{seq: 7, Node: sim.Server(1), undone: []string{"undid a write to log"}})
 	for seq, want := range map[uint64]string{
-		1: `no server has written "1.1" to a file yet`,
+		1: `no server has been seen to write "1.1" to a file yet`,
 		5: `by now "1.1" has been written to files of n1 n2, 2 of 3 servers, but not synced on n1`,
 		6: `by now "1.1" has been written to files of n1 n2, 2 of 3 servers`,
 	} {

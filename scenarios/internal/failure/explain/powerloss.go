@@ -102,48 +102,6 @@ func (t *causalTrace) trackName(e *event, op programio.FileChange) {
 	}
 }
 
-// fateOf divides the servers that had written v to a file before the violation: a power failure has undone that on the
-// losers, and none has on the keepers. A server that writes the value again after its loss is a keeper.
-func (q *inquiry) fateOf(v *value) (losers, keepers []sim.NodeID) {
-	lastWrites := map[sim.NodeID]*fileWrite{}
-	var writers []sim.NodeID
-	for _, w := range q.writesOf(v) {
-		if w.seq <= q.violation.Seq {
-			lastWrites[w.node] = w
-			writers = append(writers, w.node)
-		}
-	}
-	for _, n := range union(writers, nil) {
-		if start := q.undoneAt(lastWrites[n], v); start != nil && start.seq <= q.violation.Seq {
-			losers = append(losers, n)
-		} else {
-			keepers = append(keepers, n)
-		}
-	}
-	return losers, keepers
-}
-
-// undoneAt returns the start at which a server finds that a power failure has undone w, its write of v, or nil. The
-// data of a program is also gone if the creation of its file is undone, or the rename that has put the file in place.
-func (t *causalTrace) undoneAt(w *fileWrite, v *value) *event {
-	placing := "undid the creation of " + w.Name
-	if w.renamedTo != "" {
-		placing = "undid the rename of " + w.Name + " to " + w.renamedTo
-	}
-	removesFile := func(effect string) bool { return effect == placing || strings.HasPrefix(effect, placing+" (and ") }
-	for seq := w.seq + 1; seq < uint64(len(t.Events)); seq++ {
-		e := &t.Events[seq]
-		if e.Node != w.node || e.kind != sim.Start {
-			continue
-		}
-		isInPlace := w.replaced == 0 || w.replaced > seq
-		if slices.ContainsFunc(e.lost, v.isIn) || isInPlace && slices.ContainsFunc(e.undone, removesFile) {
-			return e
-		}
-	}
-	return nil
-}
-
 // isUndone reports whether a power failure has undone a change of the file of w before any sync covered w. A report
 // mentions a missing sync only then. Otherwise the reader would add that sync, and the run would still fail.
 func (t *causalTrace) isUndone(w *fileWrite) bool {
@@ -168,8 +126,13 @@ func (t *causalTrace) undoingStarts() []*event {
 // findsUndone reports whether the power failure before the start e has undone w, or another change of its file.
 func (e *event) findsUndone(w *fileWrite) bool {
 	hasData := func(lost []byte) bool { return len(lost) > 0 && bytes.HasSuffix(w.Data, lost) }
-	namesFile := func(effect string) bool { return strings.Contains(effect+" ", " "+w.Name+" ") }
-	return e.Node == w.node && (slices.ContainsFunc(e.lost, hasData) || slices.ContainsFunc(e.undone, namesFile))
+	isOfFile := func(effect string) bool { return namesFile(effect, w.Name) }
+	return e.Node == w.node && (slices.ContainsFunc(e.lost, hasData) || slices.ContainsFunc(e.undone, isOfFile))
+}
+
+// namesFile reports whether an effect of a power failure is about the file with the given name.
+func namesFile(effect, name string) bool {
+	return strings.Contains(strings.ReplaceAll(effect, ", ", " ")+" ", " "+name+" ")
 }
 
 // undoneFile returns the file of the last of the writes that is undone, or "".
@@ -183,13 +146,13 @@ func (t *causalTrace) undoneFile(writes []*fileWrite) string {
 }
 
 // outages returns the latest starts after a loss of power that has undone something. The first losses of them have lost
-// a write with one of the values, which their steps then name, or are on the server that has ended with the violation:
+// the last copy of a value, which their steps then name, or are on the server that has ended with the violation:
 // that server may have failed on a torn file, whatever the others have lost.
 func (t *trail) outages(values []*value) (starts []*event, losses int) {
 	lost := map[*event][]string{}
 	for _, v := range values {
-		for _, w := range t.writesOf(v) {
-			if start := t.undoneAt(w, v); start != nil && !slices.Contains(lost[start], v.String()) {
+		for _, start := range t.undoingStarts() {
+			if t.losesAt(start, v) {
 				lost[start] = append(lost[start], v.String())
 			}
 		}
