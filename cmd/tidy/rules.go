@@ -193,6 +193,8 @@ var exceptions = []exception{
 	{"scenarios/*", ruleClock, "time.Now", "a hunt measures its own speed"},
 	{"scenarios/internal/hunt/drive/cases.go", ruleClock, "time.Since",
 		"the result has the real time of each saved case"},
+	{"scenarios/internal/hunt/drive/hunt.go", ruleClock, "time.Since",
+		"the real time of a failing run shows whether it is too slow to shrink"},
 	{"scenarios/*", ruleClock, "time.Until", "a test may end at some time"},
 	{internal + "failure/corpus/", ruleImport, "context", "a search can be interrupted; a run cannot"},
 	{internal + "failure/corpus/", ruleImport, "os", "cases are files; the text in them makes the run"},

@@ -19,6 +19,7 @@ import (
 	"schism/scenarios/internal/hunt"
 	"schism/scenarios/internal/hunt/huntreport"
 	"schism/scenarios/internal/hunt/result"
+	"schism/scenarios/internal/hunt/triage"
 	"schism/scenarios/internal/observe/cover"
 	"schism/scenarios/internal/observe/expense"
 	"schism/scenarios/internal/observe/proofs"
@@ -68,6 +69,9 @@ type HuntOptions struct {
 	onFailure func(*harness.Scenario, huntreport.Sample)
 	// steering is nil unless the hunt looks behind its frequent bugs.
 	steering *steering
+	// runTimes, if not nil, gets the real time of each failing run. The report cannot hold it, since equal hunts must
+	// have equal samples.
+	runTimes map[triage.RunKey]time.Duration
 }
 
 // HuntAll implements [schism/scenarios.HuntAll].
@@ -244,8 +248,11 @@ func (s scenarioSubject) NewRunner() hunt.Runner[*scenarioRun] {
 		flight := inflight.Run{Scenario: s.s.Name, Seed: job.Seed, Without: omitted.Words()}
 		run := s.precedents.run(job.Number, func(wait *proofs.Wait) *scenarioRun {
 			o.Wait = wait
+			start := time.Now()
 			inflight.Do(flight, func() { r = runners[omitted].Run(job.Seed, o) })
-			return newScenarioRun(r, FindingOf(r, s.o.ExpectMutants))
+			made := newScenarioRun(r, FindingOf(r, s.o.ExpectMutants))
+			made.spent = time.Since(start)
+			return made
 		})
 		if !isRepetition || !isAborted(r) || last.violations == nil { // a violation stands without its repetition
 			last = run
@@ -339,6 +346,8 @@ type scenarioRun struct {
 	further []result.Kind
 	// isPresumed is set if the finding is that of an earlier run; see [precedents].
 	isPresumed bool
+	// spent is the real time of the run, without that of its repetition.
+	spent time.Duration
 }
 
 // newScenarioRun returns the result of the run r, whose finding is f or nil.
@@ -445,6 +454,9 @@ func (t *huntTotals) count(result *hunt.Result[*scenarioRun]) {
 	if run.finding != nil && !run.isPresumed {
 		t.findings = append(t.findings, *run.finding)
 		t.addSample(huntreport.Sample{Finding: *run.finding, Faults: run.faults, Violations: run.violations})
+		if t.o.runTimes != nil {
+			t.o.runTimes[triage.RunKey{Scenario: run.finding.Scenario, Seed: run.finding.Seed}] = run.spent
+		}
 	}
 }
 

@@ -17,6 +17,7 @@ import (
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/hunt/huntreport"
 	"schism/scenarios/internal/hunt/result"
+	"schism/scenarios/internal/hunt/triage"
 	"schism/scenarios/internal/plans/usual"
 	"schism/scenarios/internal/systemtest/toys"
 	"schism/sim"
@@ -45,6 +46,20 @@ func TestHuntDoesNotDependOnTheWorkers(t *testing.T) {
 			t.Errorf("the first violation is %v, want %v", got.First(), first)
 		}
 	})
+}
+
+func TestHuntRecordsTheTimeOfEachFailingRun(t *testing.T) {
+	o := HuntOptions{Seeds: harness.Seeds{First: 1, Last: 40}, KeepGoing: true, Workers: 2,
+		runTimes: map[triage.RunKey]time.Duration{}}
+	r := HuntAll(t.Context(), []*harness.Scenario{toys.Dice("a", 10)}, o)
+	if r.Violations == 0 || len(o.runTimes) != r.Violations {
+		t.Errorf("%d violations have the times %v", r.Violations, o.runTimes)
+	}
+	for _, f := range r.Findings {
+		if _, isKnown := o.runTimes[triage.RunKey{Scenario: "a", Seed: f.Seed}]; !isKnown {
+			t.Errorf("seed %d has no time", f.Seed)
+		}
+	}
 }
 
 // TestMutantsAreMissedAfterEnoughRuns: a mutant is not missed if it had fewer runs, or if the hunt was interrupted.

@@ -5,16 +5,20 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/hunt/huntreport"
 	"schism/scenarios/internal/hunt/result"
+	"schism/scenarios/internal/hunt/triage"
 	"schism/sim/printable"
 )
 
 // runSeeds runs the scenarios with new seeds, and adds these runs to the result.
 func (d *driver) runSeeds(ctx context.Context, chosen []*harness.Scenario) {
 	o := *d.Hunt
+	o.runTimes = make(map[triage.RunKey]time.Duration)
+	d.triage.RunTimes = o.runTimes
 	if d.ChoosesSeeds {
 		o.ofCommit = d.Shard
 	}

@@ -288,30 +288,3 @@ func (f *Finding) facts() string {
 	}
 	return oneLine(strings.Join(facts, "; "))
 }
-
-// otherRuns returns a line for each saved run of the finding but its example. Findings are coarse, so one of these may
-// show another bug, and its message or its needs are then the only sign of that.
-func (f *Finding) otherRuns() string {
-	var b strings.Builder
-	for _, l := range f.Members {
-		if l.Case == "" || l.Case == f.Case {
-			continue
-		}
-
-		message := l.Headline
-		if violations := l.report().Violations; len(violations) > 0 {
-			message, _, _ = strings.Cut(violations[0], "\n")
-			message, _, _ = strings.Cut(message, "   step ")
-			message = strings.TrimSuffix(message, ";")
-		}
-		const maxMessage = 80
-		if runes := []rune(message); len(runes) > maxMessage {
-			message = string(runes[:maxMessage-1]) + "…"
-		}
-		if needs := l.needs(); needs != "" {
-			message += " (" + needs + ")"
-		}
-		fmt.Fprintf(&b, "also     %s: %s\n", oneLine(message), oneLine(cmp.Or(l.Command, l.Case)))
-	}
-	return b.String() + f.otherCases()
-}

@@ -35,6 +35,9 @@ func (r *Result) Markdown(room int) string {
 	}
 	found := take(fitting(entries, room/2, "\nand %d more findings, for which there is no room\n"))
 	found += take(bullets("", counts))
+	for _, rest := range rests {
+		found += take(codeBlock(r.runsOfRest(rest)))
+	}
 	notes := take(r.Guarantees.markdown()) + take(bullets("Known findings", r.Known)) +
 		take(bullets("Notices", r.Notices))
 	gaps := take(bullets("Not tested", r.notTested()))

@@ -44,7 +44,7 @@ func (r *Result) Page(dir string) string {
 	headline := verdict + ": " + strings.Join(r.clauses(nil), "; ")
 	body := htmlf("<header class=\"%v\">\n<p>schism · %v</p>\n<h1>%v</h1>\n%v</header>\n<main>\n", verdict, r.Title,
 		capitalized(headline), listElement(slices.Concat(r.Claims, r.remarks())))
-	body += section("Findings", findingsElement(findings, rests, dir))
+	body += section("Findings", r.findingsElement(findings, rests, dir))
 	if t := r.Guarantees; t != nil {
 		body += section(capitalized(t.Title), t.element())
 	}
@@ -113,7 +113,7 @@ func preElement(text string) markup {
 // maxOnPage is the number of findings that the page describes.
 const maxOnPage = 200
 
-func findingsElement(findings []*Finding, rests []Rest, dir string) (all markup) {
+func (r *Result) findingsElement(findings []*Finding, rests []Rest, dir string) (all markup) {
 	var notes []string
 	for i, f := range findings {
 		if i == maxOnPage {
@@ -124,6 +124,10 @@ func findingsElement(findings []*Finding, rests []Rest, dir string) (all markup)
 	}
 	for _, rest := range rests {
 		notes = append(notes, rest.String())
+		if runs := r.runsOfRest(rest); runs != "" {
+			all += htmlf("<details><summary>Other runs with %v</summary>%v</details>\n", rest.Kind.String(),
+				preElement(runs))
+		}
 	}
 	if len(findings) > 1 || len(findings) == 1 && runsOf(findings[0].Members) > 1 {
 		notes = append(notes, "A finding groups runs that have failed alike. It may hold several bugs, and one bug "+
@@ -149,7 +153,7 @@ func (f *Finding) element(index int, dir string) markup {
 		details = htmlf("<details><summary>Report as text</summary>%v</details>\n", preElement(r.String()))
 	}
 	if others := f.otherRuns(); others != "" {
-		details += htmlf("<details><summary>Other saved runs</summary>%v</details>\n", preElement(others))
+		details += htmlf("<details><summary>Other runs</summary>%v</details>\n", preElement(others))
 	}
 	if way := f.firstWayPast(); way != "" {
 		details += htmlf("<details><summary>How to hunt past it</summary>%v</details>\n", preElement(way))

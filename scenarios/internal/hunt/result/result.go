@@ -274,6 +274,9 @@ type Failure struct {
 	IsTriaged bool `json:"-"`
 	// IsUnrepeatable is set if the example could not be shrunk, since its run did not repeat.
 	IsUnrepeatable bool `json:"-"`
+	// IsTooSlow is set if the example was not shrunk, since one run takes longer than a search may. It is exported for
+	// schism's own packages only.
+	IsTooSlow bool `json:",omitempty"`
 	// IsPrinted is set if the log has had the report of the example before the end of the hunt.
 	IsPrinted bool `json:",omitempty"`
 }

@@ -58,7 +58,7 @@ func (r *Result) text(body func(*Finding) string, gap string) string {
 		fmt.Fprintf(&b, "… and %d more\n", more)
 	}
 	for _, rest := range rests {
-		b.WriteString(oneLine(rest.String()) + "\n")
+		b.WriteString(oneLine(rest.String()) + "\n" + indented(r.runsOfRest(rest)))
 	}
 	return b.String() + lines("", r.remarks()) + r.lastLines()
 }

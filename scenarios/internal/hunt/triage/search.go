@@ -9,6 +9,7 @@ import (
 	"schism/scenarios/inflight"
 	"schism/scenarios/internal/failure/shrink"
 	"schism/scenarios/internal/hunt/result"
+	"schism/scenarios/internal/observe/raftrules"
 )
 
 const (
@@ -26,6 +27,11 @@ const (
 // search shrinks and saves a failure. It returns false, and saves nothing, if the runs are too slow for that. kinds is
 // the number of findings that share the pooled time, or 0 if the failure gets none of it.
 func (t *Triage) search(ctx context.Context, l result.Located, kinds int) bool {
+	if t.examples[l.Failure] == nil && t.wasTooSlow(l.Check, l.Failure) {
+		l.IsTooSlow = true
+		return false
+	}
+
 	start := time.Now()
 	defer func() { t.searchTime += time.Since(start) }()
 
@@ -45,6 +51,7 @@ func (t *Triage) search(ctx context.Context, l result.Located, kinds int) bool {
 	o := t.searchOptions(e, kinds)
 	e.isTooSlow = e.runTime > max(o.Time, leastSlowRun)
 	if e.isTooSlow {
+		l.IsTooSlow = true
 		return false
 	}
 
@@ -52,6 +59,13 @@ func (t *Triage) search(ctx context.Context, l result.Located, kinds int) bool {
 	defer t.Watcher.Shrinking(ctx, &o)()
 	t.save(ctx, l, e, &o)
 	return true
+}
+
+// wasTooSlow reports whether the time of a run in its hunt already rules out a search without pooled time. The time of
+// a run with a broken rule does not, since that run will be cut.
+func (t *Triage) wasTooSlow(c *result.Check, f *result.Failure) bool {
+	spent := t.RunTimes[RunKey{c.Scenario, f.Seed}]
+	return c.File == "" && spent > max(t.ShrinkTime, leastSlowRun) && !raftrules.IsRule(f.ID)
 }
 
 // searchOptions returns the options for the search of an example; see [Triage.search] for kinds.
@@ -81,6 +95,9 @@ func (t *Triage) newStillFails(ctx context.Context) func(*result.Check, *result.
 	var spent time.Duration
 	return func(c *result.Check, f *result.Failure) (fails bool) {
 		if runs >= shrink.Budget(t.Scenario(c.Scenario)).Runs/5 || spent >= t.ShrinkTime || ctx.Err() != nil {
+			return false
+		}
+		if t.wasTooSlow(c, f) { // no search would follow
 			return false
 		}
 		set, end := t.Watcher.Counting("look for another cause", "failure")

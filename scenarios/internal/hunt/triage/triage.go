@@ -84,7 +84,7 @@ func (Unwatched) Described(string, time.Duration) {}
 // Changed implements [Watcher].
 func (Unwatched) Changed() {}
 
-// Triage is the work on the failures of one result. The caller sets all exported fields but Regressed.
+// Triage is the work on the failures of one result. The caller sets all exported fields but the two maps.
 type Triage struct {
 	Budget
 	Result  *result.Result
@@ -94,6 +94,8 @@ type Triage struct {
 	Scenario func(name string) *harness.Scenario
 	// Regressed maps the checks of saved cases to their runs with an unexpected violation.
 	Regressed map[*result.Check]*harness.Case
+	// RunTimes holds the real times that the failing runs took in their hunt, as far as they are known.
+	RunTimes map[RunKey]time.Duration
 
 	// examples holds the failures that were repeated.
 	examples map[*result.Failure]*example
@@ -104,6 +106,12 @@ type Triage struct {
 	searchTime time.Duration
 	// spent is the real time of all work.
 	spent time.Duration
+}
+
+// RunKey identifies a run of a hunt.
+type RunKey struct {
+	Scenario string
+	Seed     uint64
 }
 
 // MaxFindings is the number of findings that get a report and a case. A user's own check may have very many IDs.

@@ -35,11 +35,13 @@ type fake struct {
 	bounds  []time.Duration
 	saved   int
 	saveErr error
+	// runs counts the runs of each scenario.
+	runs map[string]int
 }
 
 // newFake returns the triage of ci for a result in which the given number of scenarios have the violation "bug".
 func newFake(t *testing.T, scenarios int) *fake {
-	f := &fake{outcome: "bug", needs: []result.Faults{0}}
+	f := &fake{outcome: "bug", needs: []result.Faults{0}, runs: map[string]int{}}
 	f.Triage = &triage.Triage{Result: &result.Result{IsCI: true}, Keeper: f, Watcher: f, Scenario: f.scenario,
 		Budget: triage.Budget{Dir: filepath.Join(t.TempDir(), "new"), Shrinks: 10, ShrinkTime: time.Hour}}
 	for i := range scenarios {
@@ -60,6 +62,7 @@ func (f *fake) Step(sim.Time, sim.Event, *sim.Effects) {}
 func (f *fake) scenario(name string) *harness.Scenario {
 	y := harness.System{Server: func(sim.NodeID, []sim.NodeID) sim.Machine { return f }, SafetyOnly: true, Cost: 100}
 	y.Judge = func([]sim.Op, checker.Budget) []checker.Report {
+		f.runs[name]++
 		id, subkind, _ := strings.Cut(f.outcome, " ")
 		r := checker.Passed(id, 1)
 		if id != "valid" {
@@ -274,5 +277,35 @@ func TestRunThatDoesNotRepeatLeavesTheSearchToAnother(t *testing.T) {
 	f.Run(t.Context())
 	if findings, _ := f.Result.Findings(); len(f.bounds) != 1 || findings[0].Case == "" {
 		t.Errorf("%d searches:\n%s", len(f.bounds), f.Result.Text())
+	}
+}
+
+func TestRunThatWasSlowInTheHuntIsNamedAndNotRepeated(t *testing.T) {
+	for _, tt := range []struct {
+		name, id  string
+		spent     time.Duration
+		isTooSlow bool
+	}{
+		{"a slow run", "bug", 2 * time.Hour, true},
+		{"a fast run", "bug", time.Minute, false},
+		{"a slow run that will be cut", "raft:one-vote", 2 * time.Hour, false},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			f := newFake(t, 2)
+			f.outcome = tt.id
+			f.needs = []result.Faults{result.FaultsOf(nemesis.TakesProcesses)}
+			f.first().ID = tt.id
+			second := f.Result.Checks[1].Failures[0]
+			second.ID = tt.id
+			f.RunTimes = map[triage.RunKey]time.Duration{{Scenario: "s1", Seed: 1}: tt.spent}
+			second.Faults = f.needs[0] // the triage would try the run without them
+			f.Run(t.Context())
+
+			text := f.Result.Text()
+			isNamed := strings.Contains(text, "bug: in s1 (too slow to shrink): s1 seed 1\n")
+			if isNamed != tt.isTooSlow || (f.runs["s1"] == 0) != tt.isTooSlow {
+				t.Errorf("%d runs:\n%s", f.runs["s1"], text)
+			}
+		})
 	}
 }
