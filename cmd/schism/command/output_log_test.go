@@ -2,8 +2,10 @@ package command
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
+	"time"
 	"unicode/utf8"
 
 	"schism/scenarios"
@@ -53,5 +55,27 @@ func TestLogKeepsAdviceInOnePiece(t *testing.T) {
 		if got := new(output).fitted(tt.before + tt.code + comment); !strings.HasSuffix(got, tt.code+comment) {
 			t.Errorf("the code is broken:\n%s", got)
 		}
+	}
+}
+
+func TestInterimReportIsBrokenOnlyOnce(t *testing.T) {
+	var log strings.Builder
+	stderr := &output{to: &log}
+	defer fitLog(stderr)()
+	p := newProgram(mine, "mine")
+	p.logEvery = time.Second
+
+	var f scenarios.ResultFailure
+	f.Account.Violations = []string{"bug: it has happened"}
+	f.Account.Steps = []string{strings.Repeat("a step ", 50)}
+	(&watcher{program: p, stderr: stderr}).Described(func(columns int) string {
+		f.Account.Width = columns
+		return f.Account.String()
+	}, time.Minute)
+
+	lines := strings.Split(strings.TrimSuffix(log.String(), "\n"), "\n")
+	isBrokenAgain := func(line string) bool { return !strings.HasPrefix(line, "mine: found: ") }
+	if len(lines) != 5 || slices.ContainsFunc(lines, isBrokenAgain) {
+		t.Errorf("got\n%s", &log)
 	}
 }

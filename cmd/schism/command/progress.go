@@ -1,12 +1,14 @@
 package command
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
 	"strings"
 	"sync"
 	"time"
+	"unicode/utf8"
 
 	"golang.org/x/term"
 
@@ -159,8 +161,19 @@ func (p *program) progressPrinter(stderr io.Writer) (every time.Duration, print 
 // announce prints a result on stderr, long before the subcommand prints all its results.
 func (p *program) announce(stderr io.Writer, text string) {
 	for line := range strings.Lines(text) {
-		fmt.Fprintf(stderr, "%s: found: %s\n", p.name, strings.TrimSuffix(line, "\n"))
+		fmt.Fprintln(stderr, p.announcePrefix()+strings.TrimSuffix(line, "\n"))
 	}
+}
+
+// announcePrefix returns the beginning of each line of announce.
+func (p *program) announcePrefix() string { return p.name + ": found: " }
+
+// announcedColumns returns the width of a text whose lines neither the log of ci nor a terminal breaks again after
+// announce has added its prefix.
+func (p *program) announcedColumns(stderr io.Writer) int {
+	const least = 40
+	width := min(logWidth, cmp.Or(columns(stderr), logWidth))
+	return max(least, width-utf8.RuneCountInString(p.announcePrefix()))
 }
 
 // addNews records a result, which is announced if the search lasts for long.

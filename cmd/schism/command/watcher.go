@@ -59,9 +59,9 @@ func (w *watcher) Shrinking(ctx context.Context, o *scenarios.ShrinkOptions) (en
 }
 
 // Described prints the report at once if it was slow, since shrinking will be much slower.
-func (w *watcher) Described(report string, took time.Duration) {
+func (w *watcher) Described(report func(columns int) string, took time.Duration) {
 	if w.logEvery > 0 && took > w.logEvery {
-		w.announce(w.stderr, report)
+		w.announce(w.stderr, report(w.announcedColumns(w.stderr)))
 	}
 }
 

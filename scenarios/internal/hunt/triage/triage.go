@@ -62,7 +62,8 @@ type Watcher interface {
 	// Shrinking begins a search. It may set the functions in o.
 	Shrinking(ctx context.Context, o *shrink.ShrinkOptions) (end func())
 	// Described gets the report of a failure that has yet to be shrunk, and the time that it took.
-	Described(report string, took time.Duration)
+	// The function report returns its text for a number of columns.
+	Described(report func(columns int) string, took time.Duration)
 	// Changed is called after each change of the result.
 	Changed()
 }
@@ -79,7 +80,7 @@ func (Unwatched) Counting(string, string) (func(int, int), func()) {
 func (Unwatched) Shrinking(context.Context, *shrink.ShrinkOptions) func() { return func() {} }
 
 // Described implements [Watcher].
-func (Unwatched) Described(string, time.Duration) {}
+func (Unwatched) Described(func(int) string, time.Duration) {}
 
 // Changed implements [Watcher].
 func (Unwatched) Changed() {}
@@ -186,9 +187,12 @@ func (t *Triage) describeFirsts(ctx context.Context) {
 		e := t.settle(next)
 		end()
 		if e.err == nil {
-			report := next.Account
-			report.Command = next.Command
-			t.Watcher.Described(report.String(), time.Since(start))
+			t.Watcher.Described(func(columns int) string {
+				report := next.Account
+				report.Command = next.Command
+				report.Width = columns
+				return report.String()
+			}, time.Since(start))
 		}
 	}
 }

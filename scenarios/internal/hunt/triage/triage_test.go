@@ -96,7 +96,7 @@ func (f *fake) Save(_ context.Context, in *result.Failure, _ *harness.Case, r *h
 
 func (f *fake) Counting(string, string) (func(int, int), func())        { return func(int, int) {}, func() {} }
 func (f *fake) Shrinking(context.Context, *shrink.ShrinkOptions) func() { return func() {} }
-func (f *fake) Described(string, time.Duration)                         {}
+func (f *fake) Described(func(int) string, time.Duration)               {}
 func (f *fake) Changed()                                                {}
 
 func cancelled() context.Context {
