@@ -126,6 +126,17 @@ func (c *readyClient[I, O]) awaitRetry(out *sim.Effects) {
 // result is a known exit, its run ends there. If the system has several promises, the case names the class of faults
 // that selects its promise. Settle, Explain and shrinking begin with this step.
 func (c *Case) Literal() (*Case, error) {
+	return c.literalBy(func() (*Report, error) { return c.Run(Options{NoDigest: true, Repeats: true}) })
+}
+
+// LiteralOf is [Case.Literal] for a caller that has r, the run of c. It is exported for schism's own packages only.
+func LiteralOf(c *Case, r *Report) *Case {
+	literal, _ := c.literalBy(func() (*Report, error) { return r, nil }) // only a run can fail
+	return literal
+}
+
+// literalBy implements [Case.Literal]. It calls run if it needs the run of c.
+func (c *Case) literalBy(run func() (*Report, error)) (*Case, error) {
 	isRechecking := func(s Setting) bool { return s.Name == recorded.RecheckingClients && s.Value == "true" }
 	recheck := slices.IndexFunc(c.Settings, isRechecking)
 	class := slices.IndexFunc(c.Settings, isClassAsStruck)
@@ -134,7 +145,7 @@ func (c *Case) Literal() (*Case, error) {
 	if !replacesOps && class < 0 && !c.passesListedExits() {
 		return c, nil
 	}
-	r, err := c.Run(Options{NoDigest: true, Repeats: true})
+	r, err := run()
 	if err != nil {
 		return nil, err
 	}

@@ -45,6 +45,8 @@ type Failure struct {
 	origin Origin
 	// kept is the case in File.
 	kept *harness.Case
+	// cut is the result of [shrink.Cut] for the run, or nil.
+	cut *shrink.Shrunk
 	// replay is SaveOptions.Replay.
 	replay func(file string) string
 	// mayRun reports whether there is time for an optional run; see SaveOptions.OptionalTime. It is nil before Save.
@@ -83,7 +85,9 @@ func (f *Failure) account(told *harness.Report, causes *harness.Slice) brief.Rep
 	case checker.Unknown:
 		b.Headline = "The run has no verdict: " + told.Reasons()
 	}
-	if harness.BrokenRuleOf(told) != nil && !IsRefuted(told) && f.Report != nil && IsRefuted(f.Report) {
+	if f.isOnlyCut() {
+		b.Notes += causes.Wrap(f.cutNote())
+	} else if harness.BrokenRuleOf(told) != nil && !IsRefuted(told) && f.Report != nil && IsRefuted(f.Report) {
 		b.Notes += "notice   before the run was shrunk, a client got a wrong answer in it\n"
 	}
 	b.Notes += causes.Wrap(f.shrinking(told))
@@ -144,11 +148,33 @@ func (f *Failure) shrinking(small *harness.Report) string {
 	return "setting  " + strings.Join(settings, "; ") + "\n" + text
 }
 
-// explained returns the run that the message describes, which is the shrunk one if there is one, and the causes of its
-// violation, or nil.
+// isOnlyCut reports whether the message describes a run that was cut, but not shrunk.
+func (f *Failure) isOnlyCut() bool { return f.cut != nil && f.Shrunk == nil }
+
+// cutNote returns the line on the cut, with the violations that only the whole run has.
+func (f *Failure) cutNote() string {
+	text := fmt.Sprintf("cut      shortly after the broken rule: %d -> %s", f.cut.From.Events,
+		printable.Count(f.cut.To.Events, "event"))
+	var later []string
+	for _, v := range f.Report.Violations {
+		if !HasViolation(f.cut.Case.Settled, v.ID) && !slices.Contains(later, v.ID) {
+			later = append(later, v.ID)
+		}
+	}
+	if later != nil {
+		text += "; the whole run also has " + printable.List(later)
+	}
+	return text + "\n"
+}
+
+// explained returns the run that the message describes, which is the shrunk or the cut one if there is one, and the
+// causes of its violation, or nil.
 func (f *Failure) explained() (*harness.Report, *harness.Slice) {
 	if f.kept != nil && f.kept.Settled != nil {
 		return f.kept.Settled, f.kept.Needed
+	}
+	if f.cut != nil {
+		return f.cut.Case.Settled, f.cut.Case.Needed
 	}
 	return f.Report, f.Report.Causes()
 }

@@ -82,26 +82,53 @@ type failureKeeper struct {
 // NewKeeper returns a keeper whose reports show the command that replay returns for a file.
 func NewKeeper(replay func(file string) string) triage.Keeper { return failureKeeper{replay: replay} }
 
-func (failureKeeper) Describe(in *result.Failure, r *harness.Report) {
-	(&Failure{Report: r}).Describe(in)
+func (failureKeeper) Describe(in *result.Failure, r *harness.Report, cut *shrink.Shrunk) {
+	(&Failure{Report: r, cut: cut}).Describe(in)
 }
 
 func (k failureKeeper) Save(ctx context.Context, in *result.Failure, c *harness.Case, r *harness.Report,
 	o triage.SaveOptions) (logs string, err error) {
-	f := &Failure{Report: r, isRepeated: true}
+	f := &Failure{Report: r, cut: o.Cut, isRepeated: true}
 	options := SaveOptions{Shrink: o.Shrink, Dir: o.Dir, Name: cmp.Or(k.name, o.Name), File: o.File,
 		OptionalTime: o.OptionalTime}
 	options.Replay = func(file string) string { return k.replay(filepath.ToSlash(file)) }
+
+	draft := f.saveDraft(options)
+	if draft != nil {
+		draft.Describe(in)
+		o.Written()
+	}
 	options.Written = func() {
 		f.Describe(in)
 		o.Written()
+		if draft != nil { // only now does no stored result name it
+			_ = os.Remove(draft.File) // a file that stays does no harm
+		}
 	}
 
-	if err := f.Save(ctx, c, options); err != nil {
+	switch err := f.Save(ctx, c, options); {
+	case err == nil:
+		f.Describe(in)
+	case draft != nil:
+		Note(draft, "the shrunk case was not kept", err)
+		draft.Describe(in)
+	default:
 		return "", err
 	}
-	f.Describe(in)
 	return f.logs, nil
+}
+
+// saveDraft writes the cut case of f before a search, so that a case exists even if the process ends during that. It
+// returns the failure with that file, or nil if it has written none.
+func (f *Failure) saveDraft(o SaveOptions) *Failure {
+	if f.cut == nil || o.Shrink == nil || o.File != "" {
+		return nil
+	}
+	file, err := KeepFailure(f.cut.Case, o.Dir, o.Name+"-cut")
+	if err != nil { // the write after the search will report it
+		return nil
+	}
+	return &Failure{Report: f.Report, File: file, cut: f.cut, replay: o.Replay}
 }
 
 // keepBeside writes the logs and the page of the case in File, which is settled. The page takes a run, which for whole
@@ -125,13 +152,22 @@ func (f *Failure) smallest(ctx context.Context, c *harness.Case, budget *shrink.
 		c.Expect = f.Report.ID()
 	}
 	if !settled && !f.isRepeated {
-		if _, err := triage.Repeat(c, c.Expect, f.Report.Digest); err != nil {
+		again, err := triage.Repeat(c, c.Expect, f.Report.Digest)
+		if err != nil {
 			return nil, err
 		}
+		if budget != nil {
+			f.cut = shrink.Cut(c, again)
+		}
 	}
+	if f.cut != nil {
+		c = f.cut.Case
+		settled = true
+	}
+
 	if budget != nil {
 		var err error
-		if f.Shrunk, err = shrink.Shrink(ctx, c, *budget); err == nil {
+		if f.Shrunk, err = shrink.Shrink(ctx, c, shrink.AfterCut(*budget, f.cut)); err == nil {
 			return f.Shrunk.Case, nil
 		}
 		Note(f, "not shrunk", err)

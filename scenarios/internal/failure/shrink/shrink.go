@@ -39,6 +39,8 @@ type ShrinkOptions struct {
 	// If leastTries is not 0, the search is aborted once it has made that many runs, and has taken enoughTime.
 	leastTries int
 	enoughTime time.Duration
+	// cut is the argument of [AfterCut], or nil.
+	cut *Shrunk
 }
 
 // Shrunk is the result of [Shrink].
@@ -231,6 +233,10 @@ func (s *Shrinking) finish(want string) error {
 	s.Result.toOps = operationsOf(small, small.Settled)
 	s.Result.To.Events = small.Events
 	s.Result.Wall = time.Since(s.start)
+	if cut := s.O.cut; cut != nil {
+		s.Result.From = cut.From
+		s.Result.fromOps = cut.fromOps
+	}
 	return nil
 }
 

@@ -12,6 +12,7 @@ import (
 	"schism/scenarios/internal/failure/shrink"
 	"schism/scenarios/internal/faults/classify"
 	"schism/scenarios/internal/hunt/result"
+	"schism/scenarios/internal/observe/raftrules"
 	"schism/sim"
 )
 
@@ -20,7 +21,9 @@ type example struct {
 	run    *harness.Case
 	report *harness.Report
 	err    error
-	// runTime is the real time of one run.
+	// cut is the result of [shrink.Cut]. If it is not nil, all further work is done on its case.
+	cut *shrink.Shrunk
+	// runTime is the real time of one run, which is the cut one if there is one.
 	runTime time.Duration
 	// isTooSlow is set if that time has kept the run from being shrunk.
 	isTooSlow bool
@@ -91,33 +94,74 @@ func flightOf(l result.Located) inflight.Run {
 		Without: classify.Kinds(l.Omitted).Words()}
 }
 
-// repeat returns the example of a failure. It makes one run unless the example is known. That is all that a search
+// repeat returns the example of a failure. Unless that is known, it makes the whole run once. That is all that a search
 // needs, which will explain a much smaller run.
 func (t *Triage) repeat(l result.Located) *example {
 	if t.Regressed[l.Check] != nil { // such a case still expects its former result
 		return t.settle(l)
 	}
-	return t.examine(l, 1, func(c *harness.Case) (*harness.Report, error) { return Repeat(c, l.ID, 0) })
+	return t.examine(l, func(e *example) {
+		e.repeat(l.ID)
+		if e.err == nil {
+			e.cutAtRule()
+		}
+	})
 }
 
 // settle is like repeat, but also explains the run, and sets the report of the failure.
 func (t *Triage) settle(l result.Located) *example {
-	const runs = 3
-	return t.examine(l, runs, func(c *harness.Case) (*harness.Report, error) {
-		if err := Settle(c, l.ID); err != nil {
-			return nil, err
+	return t.examine(l, func(e *example) {
+		e.settle(l.ID)
+		if e.err != nil {
+			return
 		}
 		if l.Headline == "" { // a task of the farm has only the ID
-			l.Subkind = c.Settled.Violations[0].Subkind
-			l.Place = c.Settled.Violations[0].Place
+			l.Subkind = e.report.Violations[0].Subkind
+			l.Place = e.report.Violations[0].Place
 		}
-		t.Keeper.Describe(l.Failure, c.Settled)
-		return c.Settled, nil
+		t.Keeper.Describe(l.Failure, e.report, e.cut)
 	})
 }
 
-// examine returns the example of a failure. The first time, it calls run, which makes about the given number of runs.
-func (t *Triage) examine(l result.Located, runs int, run func(*harness.Case) (*harness.Report, error)) *example {
+// settlingRuns is about the number of runs that settle a case.
+const settlingRuns = 3
+
+// repeat makes the run of e, which has had the violation id.
+func (e *example) repeat(id string) {
+	start := time.Now()
+	e.report, e.err = Repeat(e.run, id, 0)
+	e.runTime = time.Since(start)
+}
+
+// cutAtRule cuts the repeated run of e, if its violation is a broken rule that allows this.
+func (e *example) cutAtRule() {
+	start := time.Now()
+	if e.cut = shrink.Cut(e.run, e.report); e.cut != nil {
+		e.runTime = time.Since(start) / settlingRuns
+	}
+}
+
+// settle settles the run of e, which has had the violation id, or else its cut run.
+func (e *example) settle(id string) {
+	if raftrules.IsRule(id) && e.run.Guard == nil { // only a run shows the time of the alarm
+		e.repeat(id)
+		if e.err != nil {
+			return
+		}
+		e.cutAtRule()
+		if e.cut != nil {
+			return
+		}
+	}
+
+	start := time.Now()
+	e.err = Settle(e.run, id)
+	e.report = e.run.Settled
+	e.runTime = time.Since(start) / settlingRuns
+}
+
+// examine returns the example of a failure. The first time, it calls fill, which gets the example with only its case.
+func (t *Triage) examine(l result.Located, fill func(*example)) *example {
 	if e := t.examples[l.Failure]; e != nil {
 		return e
 	}
@@ -125,9 +169,7 @@ func (t *Triage) examine(l result.Located, runs int, run func(*harness.Case) (*h
 	e := new(example)
 	inflight.Do(flightOf(l), func() {
 		e.run = t.caseOf(l) // its first call may make runs of its own, such as those that list lines
-		start := time.Now()
-		e.report, e.err = run(e.run)
-		e.runTime = time.Since(start) / time.Duration(runs)
+		fill(e)
 	})
 	noteLostCase(l, e.err)
 	if e.err == nil && !l.Without.IsZero() {
@@ -166,7 +208,7 @@ func (t *Triage) save(ctx context.Context, l result.Located, e *example, search 
 	}
 
 	o := SaveOptions{Shrink: search, Dir: t.Dir, File: t.File, Name: e.run.RunName(), OptionalTime: t.OptionalTime,
-		Written: t.Watcher.Changed}
+		Written: t.Watcher.Changed, Cut: e.cut}
 	if l.Check.File != "" {
 		o.Name = l.Check.Name()
 	}
@@ -194,7 +236,7 @@ func (t *Triage) finish(l result.Located) {
 	if l.Report == "" && l.Check.File == "" && isRepeatable && t.Scenario(l.Check.Scenario).Equipped() {
 		inflight.Do(flightOf(l), func() {
 			if r := t.scenarioOf(l).Run(l.Seed, harness.Options{}); r.ID() == l.ID {
-				t.Keeper.Describe(l.Failure, r)
+				t.Keeper.Describe(l.Failure, r, nil)
 			}
 		})
 	}

@@ -39,8 +39,8 @@ type Budget struct {
 
 // Keeper makes the reports and the files of failing runs. The package scenarios implements it with its type Failure.
 type Keeper interface {
-	// Describe sets the report of f, whose example is the run r.
-	Describe(f *result.Failure, r *harness.Report)
+	// Describe sets the report of f, whose example is the run r. If cut is not nil, the report shows that part of r.
+	Describe(f *result.Failure, r *harness.Report, cut *shrink.Shrunk)
 	// Save shrinks and saves the case c, and then sets the report of f. The run r of c is known to repeat. Save returns
 	// the directory with the logs, or "". It returns an error only if no case was written.
 	Save(ctx context.Context, f *result.Failure, c *harness.Case, r *harness.Report, o SaveOptions) (string, error)
@@ -53,6 +53,9 @@ type SaveOptions struct {
 	Dir, Name, File string
 	OptionalTime    time.Duration
 	Written         func()
+	// Cut is the result of [shrink.Cut] for the run, or nil. Its case takes the place of the whole one. It is also
+	// written before a search, and remains until that has yielded a smaller case.
+	Cut *shrink.Shrunk
 }
 
 // Watcher follows the work of a triage.
@@ -127,7 +130,7 @@ func (t *Triage) Work() (searches int, spent time.Duration) { return t.searches,
 // First shrinks and saves one failure before the hunt is over. It need not be a part of the result yet.
 func (t *Triage) First(ctx context.Context, l result.Located) {
 	start := time.Now()
-	// A try of the search may hang or end the process, so the result gets the steps of the whole run before that.
+	// A try of the search may hang or end the process, so the result gets the steps of the run before that.
 	set, end := t.Watcher.Counting("describe", "finding")
 	set(0, 1)
 	t.settle(l)

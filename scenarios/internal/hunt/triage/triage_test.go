@@ -75,7 +75,7 @@ func (f *fake) scenario(name string) *harness.Scenario {
 	return scenarios.Hosting(harness.Scenario{Name: name, Servers: 1, Settle: time.Second, Known: known}, y)
 }
 
-func (f *fake) Describe(in *result.Failure, r *harness.Report) { in.Report = r.ID() }
+func (f *fake) Describe(in *result.Failure, r *harness.Report, _ *shrink.Shrunk) { in.Report = r.ID() }
 
 func (f *fake) Save(_ context.Context, in *result.Failure, _ *harness.Case, r *harness.Report, o triage.SaveOptions) (
 	string, error) {
@@ -83,7 +83,7 @@ func (f *fake) Save(_ context.Context, in *result.Failure, _ *harness.Case, r *h
 		return "", f.saveErr
 	}
 	f.saved++
-	f.Describe(in, r)
+	f.Describe(in, r, nil)
 	in.Account = brief.Report{Headline: in.Headline, Violations: in.Violations}
 	in.Case = o.Name
 	if o.Shrink != nil {
