@@ -36,6 +36,10 @@ func (p *program) replayCase(c *cobra.Command, file string, o replayOptions) err
 	}
 	progress, end := p.report(c.ErrOrStderr(), "replay", 0)
 	review.Progress = func(runs int) { progress.set(runs, -1, "") }
+	review.OnRuleKept = func(sentence string) {
+		defer progress.pause()()
+		fmt.Fprintf(c.ErrOrStderr(), "%s: %s: %s\n", p.name, file, sentence)
+	}
 	r, err := review.Check(c.Context())
 	var further []*failure
 	if err == nil && r.Run != kept && len(r.Report.Violations) > 0 {

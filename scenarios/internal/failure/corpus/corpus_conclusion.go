@@ -13,6 +13,7 @@ import (
 	"schism/scenarios/internal/clients/promise"
 	"schism/scenarios/internal/failure/regression"
 	"schism/scenarios/internal/hunt/result"
+	"schism/scenarios/internal/observe/raftrules"
 	"schism/sim"
 	"schism/sim/printable"
 )
@@ -113,6 +114,11 @@ func (v *Review) concludeFromVariants(ctx context.Context, r *CaseResult) error 
 
 	s := &failureSorter{review: v, ctx: ctx, saved: c}
 	runs, err := v.addVariants(ctx, r, regression.Options{IsOtherBug: s.isOtherBug})
+	if err == nil && s.suspect == nil && runs.Cleared > 0 && len(s.postponed) > 0 && v.OnRuleKept != nil {
+		v.OnRuleKept(clearedRuns(c, runs) + "; examining " + printable.Count(len(s.postponed), "other failure"))
+	}
+	s.examinePostponed() // even if the runs were interrupted, since each of these is a violation
+
 	switch {
 	case err != nil:
 		return err
@@ -136,6 +142,9 @@ func (v *Review) concludeFromNeeds(r *CaseResult, runs *regression.Result) {
 	c := r.Run
 	v.isUnseen = true
 	blindness := runs.Blindness(c)
+	if unchecked := runs.Unchecked(c); unchecked != "" && len(blindness) == 0 {
+		blindness = []string{unchecked}
+	}
 	c.Guard, _ = runs.Attainable(c)
 	doubts := slices.Concat(blindness, runs.Weaknesses(c))
 	changed := c.ChangedArguments()
@@ -143,10 +152,15 @@ func (v *Review) concludeFromNeeds(r *CaseResult, runs *regression.Result) {
 		doubts = slices.Insert(doubts, 0, changed)
 	}
 	// A bug that needs exact timing may show in no run but the saved one.
-	if len(v.Further) > 0 && v.Further[0].isOfOwnRun && harness.VerdictWithoutRules(r.Report) != checker.Valid {
+	isRule := raftrules.IsRule(c.Expect)
+	isOwnJudged := harness.VerdictWithoutRules(r.Report) == checker.Valid
+	if isRule {
+		isOwnJudged = regression.KeepsRule(r.Report, c.Expect)
+	}
+	if v.hasOwnFurther() && !isOwnJudged {
 		doubts = append(doubts, "another failure hides the result of its own run")
 	}
-	if mayShowOnlyFurther(c, v.Further) {
+	if !isRule && mayShowOnlyFurther(c, v.Further) {
 		doubts = append(doubts, "it was not shrunk to the end, and another failure may have the same cause")
 	}
 
@@ -156,9 +170,12 @@ func (v *Review) concludeFromNeeds(r *CaseResult, runs *regression.Result) {
 			FurtherClauses(v)
 	case len(v.Further) > 0:
 		v.IsGone = true
-		v.Conclusion = "the saved failure is gone: " + clearedRuns(c, runs) + ", and " +
-			printable.Count(runs.Others, "run") + " in all had other failures, which could hide it" +
-			MovedLinesSuffix(c) + chanceSuffix(c) + FurtherClauses(v)
+		others := printable.Count(runs.Others, "run") + " in all had other failures"
+		if !isRule {
+			others += ", which could hide it"
+		}
+		v.Conclusion = "the saved failure is gone: " + clearedRuns(c, runs) + ", and " + others + MovedLinesSuffix(c) +
+			chanceSuffix(c) + FurtherClauses(v)
 	case changed != "":
 		v.Conclusion = "no verdict: " + r.validRuns() + ", but " + changed +
 			"; if the new arguments cannot hide the bug, save the case again"
@@ -172,9 +189,16 @@ func (v *Review) concludeFromNeeds(r *CaseResult, runs *regression.Result) {
 		evidence := r.validRuns()
 		if r.Runs == 0 { // each run breaks a known rule of Raft
 			evidence = clearedRuns(c, runs) + ", and have only known findings"
+		} else if isRule {
+			evidence += ", and " + clearedRuns(c, runs)
 		}
 		v.Conclusion = "no longer fails: " + evidence + MovedLinesSuffix(c) + chanceSuffix(c)
 	}
+}
+
+// hasOwnFurther reports whether one of the further failures is that of the saved run itself.
+func (v *Review) hasOwnFurther() bool {
+	return slices.ContainsFunc(v.Further, func(f *FurtherFailure) bool { return f.isOfOwnRun })
 }
 
 // mayPassByChance reports whether a search has ended early, and has left many faults in c. Such a case often depends on
@@ -201,7 +225,7 @@ func (v *Review) WithAdvice(save string) string {
 	switch {
 	case v.IsFixed:
 		return v.Conclusion + "; to keep it as a regression case, run " + save
-	case v.IsGone && !v.Further[0].isOfOwnRun: // save would record that failure
+	case v.IsGone && !v.hasOwnFurther(): // save would record that failure
 		return v.Conclusion + "; to keep the fixed one as a regression case, run " + save
 	}
 	return v.Conclusion
@@ -213,8 +237,11 @@ func clearedRuns(c *harness.Case, runs *regression.Result) string {
 	if c.Guard.Original == nil {
 		name = "the case"
 	}
-	return fmt.Sprintf("%s of %s and its variants %s free of it", printable.Count(runs.Cleared, "run"), name,
-		printable.Plural(runs.Cleared, "is", "are"))
+	evidence := printable.Plural(runs.Cleared, "is", "are") + " free of it"
+	if raftrules.IsRule(c.Expect) {
+		evidence = printable.Plural(runs.Cleared, "has", "have") + " checked and kept " + c.Expect
+	}
+	return fmt.Sprintf("%s of %s and its variants %s", printable.Count(runs.Cleared, "run"), name, evidence)
 }
 
 // FurtherClauses returns a clause for each further failure.

@@ -38,10 +38,22 @@ func IsAlike(f *FurtherFailure) bool { return f.contrast.Likeness == result.Alik
 
 // Keep shrinks and saves the run c of the reviewed case, which has failed with the report r.
 func (v *Review) Keep(ctx context.Context, c *harness.Case, r *harness.Report) *result.Failure {
+	f := failureOfRun(c, r)
+	v.triage(ctx, c, f)
+	return f
+}
+
+// failureOfRun returns the failure of r, the run of c, before its triage.
+func failureOfRun(c *harness.Case, r *harness.Report) *result.Failure {
 	f := &result.Failure{Status: result.Failed, Kind: KindOf(r.Violations[0]), HasSeed: true, Runs: 1}
 	f.Seed = c.Seed
 	f.Account = harness.BriefOf(r, nil) // it stays if the run does not repeat
 	f.Headline = f.Account.Headline
+	return f
+}
+
+// triage shrinks and saves the run c, whose failure is f.
+func (v *Review) triage(ctx context.Context, c *harness.Case, f *result.Failure) {
 	check := &result.Check{File: v.saved.File, Scenario: c.Scenario.Name, Failures: []*result.Failure{f}}
 
 	run := caseedit.Inputs(c) // the new case must not inherit the guard of the saved one
@@ -51,7 +63,6 @@ func (v *Review) Keep(ctx context.Context, c *harness.Case, r *harness.Report) *
 		Regressed: map[*result.Check]*harness.Case{check: run}}
 	v.Triage.Shrinks--
 	t.First(ctx, result.Located{Check: check, Failure: f})
-	return f
 }
 
 // failureSorter decides for each failing run whether it may show the saved bug. Shrinking is expensive, so it first
@@ -62,10 +73,24 @@ type failureSorter struct {
 	saved  *harness.Case
 	// suspect is the failure that may have the cause of the saved one, or nil. It ends the runs.
 	suspect *FurtherFailure
+	// postponed lists the failures that wait for their triage until all runs are over.
+	postponed []postponedFailure
+}
+
+// postponedFailure is a further failure before its triage, with its run.
+type postponedFailure struct {
+	*FurtherFailure
+	run *harness.Case
 }
 
 // isOtherBug is that of [regression.Options].
 func (s *failureSorter) isOtherBug(c *harness.Case, r *harness.Report, isOriginal bool) bool {
+	// A saved rule of Raft is judged by itself, so no other failure can be a sign of its bug.
+	if raftrules.IsRule(s.saved.Expect) && !HasViolation(r, s.saved.Expect) {
+		s.postpone(c, r, isOriginal)
+		return true
+	}
+
 	// The nearer a run is to the saved one, the more its failure must differ. But if the saved failure is no rule
 	// of Raft, a run that only breaks such a rule has passed the check that matters.
 	isRuleOnly := harness.VerdictWithoutRules(r) == checker.Valid
@@ -107,13 +132,41 @@ func (s *failureSorter) isOtherBug(c *harness.Case, r *harness.Report, isOrigina
 
 // keep sends r, the run of c, through the triage, and compares the result with the saved failure.
 func (s *failureSorter) keep(c *harness.Case, r *harness.Report, isOriginal bool) *FurtherFailure {
-	f := &FurtherFailure{ResultFailure: s.review.Keep(s.ctx, c, r), where: s.placeOf(c, r, isOriginal),
+	f := s.newFurther(c, r, isOriginal)
+	s.examine(f, c)
+	return f
+}
+
+// newFurther returns the failure of r, the run of c, before its triage.
+func (s *failureSorter) newFurther(c *harness.Case, r *harness.Report, isOriginal bool) *FurtherFailure {
+	f := &FurtherFailure{ResultFailure: failureOfRun(c, r), where: s.placeOf(c, r, isOriginal),
 		isOfOwnRun: c == s.saved}
-	f.contrast = result.ContrastOf(s.saved.Expect, savedNeeds(s.saved), f.ResultFailure)
 	if f.isOfOwnRun || r.ID() != s.saved.Expect {
 		f.difference = difference(s.saved, r)
 	}
 	return f
+}
+
+// examine sends f, the failure of the run c, through the triage, and compares the result with the saved failure.
+func (s *failureSorter) examine(f *FurtherFailure, c *harness.Case) {
+	s.review.triage(s.ctx, c, f.ResultFailure)
+	f.contrast = result.ContrastOf(s.saved.Expect, savedNeeds(s.saved), f.ResultFailure)
+}
+
+// postpone leaves the triage of r, the run of c, to examinePostponed. Of the runs with one symptom it keeps the first.
+func (s *failureSorter) postpone(c *harness.Case, r *harness.Report, isOriginal bool) {
+	isRepeated := func(p postponedFailure) bool { return result.IsSameSymptom(p.ID, r.ID()) }
+	if !slices.ContainsFunc(s.postponed, isRepeated) && len(s.postponed) < triage.MaxFindings {
+		s.postponed = append(s.postponed, postponedFailure{s.newFurther(c, r, isOriginal), c})
+	}
+}
+
+// examinePostponed makes further failures of the postponed ones. After an interrupt, it saves them without a search.
+func (s *failureSorter) examinePostponed() {
+	for _, p := range s.postponed {
+		s.examine(p.FurtherFailure, p.run)
+		s.add(p.FurtherFailure)
+	}
 }
 
 // add lists f as a further failure, unless it repeats one.

@@ -25,6 +25,9 @@ type Review struct {
 	KeepsLogs bool
 	// Progress, if not nil, is called after each variant.
 	Progress func(runs int)
+	// OnRuleKept, if not nil, gets a sentence once the runs have kept a saved rule of Raft, if other failures in them
+	// have yet to be shrunk. That can take much longer than the runs.
+	OnRuleKept func(sentence string)
 	// Workers, if not nil, returns the number of variants that may now run at once. The default is 1.
 	Workers func() int
 	// Triage bounds the work on each further failure, and Watcher follows it. Replay returns the command that replays

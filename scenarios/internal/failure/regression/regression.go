@@ -6,13 +6,13 @@ import (
 	"bytes"
 	"context"
 	"fmt"
-	"slices"
 
 	"schism/checker"
 	"schism/nemesis"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/clients/checklist"
 	"schism/scenarios/internal/failure/caseedit"
+	"schism/scenarios/internal/observe/raftrules"
 	"schism/sim"
 )
 
@@ -35,6 +35,7 @@ type Result struct {
 	// Others is the number of runs that Options.IsOtherBug has accepted.
 	Others int
 	// Cleared counts those among the saved run and its variants that were judged, and lack the guarded violation.
+	// If that is a rule of Raft, they must have checked it.
 	Cleared int
 	// Known is the number of runs whose violations are known findings. They neither fail the case nor vouch for it.
 	Known int
@@ -300,11 +301,10 @@ func (r *Result) judge(c *harness.Case, report *harness.Report) (isJudged bool) 
 	}
 
 	// A broken rule of Raft neither ends a run nor keeps any other check from judging it.
-	isGuarded := func(v *sim.Violation) bool { return v.ID == r.guarded }
-	isJudged = harness.VerdictWithoutRules(report) == checker.Valid &&
-		!slices.ContainsFunc(report.Violations, isGuarded)
-	if isJudged && !r.isAtOriginal {
-		r.Cleared++
+	breaksOnlyOtherRules := harness.VerdictWithoutRules(report) == checker.Valid && !hasViolation(report, r.guarded)
+	isJudged = breaksOnlyOtherRules || raftrules.IsRule(r.guarded) && KeepsRule(report, r.guarded)
+	if isJudged {
+		r.noteCleared(report)
 	}
 	return isJudged
 }
@@ -321,7 +321,7 @@ func (r *Result) count(c *harness.Case, report *harness.Report) {
 		r.violated = true
 	case report.Verdict == checker.Unknown && r.Failed == nil:
 		r.Failed = c
-	case report.Verdict == checker.Valid && !r.isAtOriginal:
-		r.Cleared++
+	case report.Verdict == checker.Valid:
+		r.noteCleared(report)
 	}
 }
