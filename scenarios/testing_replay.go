@@ -192,7 +192,8 @@ func testFailure(k *CorpusCase, strict bool, replay string) (string, error) {
 		return "", nil
 	case review.IsFixed:
 		return fmt.Sprintf("%s is stale:\n  %s\n%s\nTo keep the case as a regression test, save it again.\n"+
-			"save     %s", k.File, mismatches, review.Conclusion, save), nil
+			"save     %s\nA half fix can pass this case, so then run your hunts or ci again.", k.File, mismatches,
+			review.Conclusion, save), nil
 	case r.Status == CaseStale && review.Conclusion != "":
 		return fmt.Sprintf("%s is stale:\n  %s\nsave     %s\n%s", k.File, mismatches, save, review.Conclusion), nil
 	case r.Status == CaseStale:

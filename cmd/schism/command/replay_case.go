@@ -74,7 +74,11 @@ func (p *program) replayCase(c *cobra.Command, file string, o replayOptions) err
 	if review.Conclusion == "" {
 		return p.summarizeCase(c, file, kept, r, o)
 	}
-	fmt.Fprintf(out, "%s: %s\n", file, review.WithAdvice(p.again("save", file, "-o", p.placeInCorpus(file))))
+	conclusion := review.WithAdvice(p.again("save", file, "-o", p.placeInCorpus(file)))
+	if review.IsFixed {
+		conclusion += "; a half fix can pass this case, so then run ci again"
+	}
+	fmt.Fprintf(out, "%s: %s\n", file, conclusion)
 	if o.isStale(kept, r) {
 		return exitStale
 	}
