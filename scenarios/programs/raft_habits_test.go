@@ -149,7 +149,7 @@ var habitChoices = [][]string{
 		"envelope=bytes: payload"},
 	{"", "", "", "", "limit=MatchIndex", "limit=DurableIndex: DurableIndex", "limit=SyncedUpTo: SyncedUpTo",
 		"limit=Next&form=next: Next", "limit=Stored&form=count: Stored", "limit=Pending&form=rest: Pending",
-		"limit=Synced&form=flag: Synced"},
+		"limit=Synced&form=flag: Synced", "limit=EntriesApplied&form=count: EntriesApplied"},
 	{"", "extra=ConflictIndex", "extra=Conflict", "extra=LastLog", "extra=CommitIndex", "extra=Load: Load"},
 	{"", "extra=Timestamp", "extra=Server", "extra=Priority", "extra=Timestamp&extra=Newest: Newest"},
 	{"", "", "", "name.VoteGranted=Granted", "name.Success=Accepted", "name.LeaderCommit=commit_index",

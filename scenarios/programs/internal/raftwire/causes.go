@@ -51,6 +51,8 @@ var (
 		`If it is the index of the last acknowledged entry, add "matchIndex": %[1]s to Raft.Names. If a success ` +
 			`acknowledges all entries of its request, ` + ignoreField + ` If the field limits it in another way, ` +
 			`ignore it too, and add a field MatchIndex to the reply.`}
+	manyFields = cause{"a reply to %[2]s had too many fields to examine, such as %[1]s",
+		"List the fields that have no bearing on the result, or the record with them, for \"ignore\" in Raft.Names."}
 
 	missingName = cause{"no message had a field for %[1]s", "Give the program's name for %[1]s in Raft.Names."}
 	wrongType   = cause{"the field for %[1]s had an unexpected value", missingName.remedy}

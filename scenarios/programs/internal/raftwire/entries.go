@@ -99,7 +99,9 @@ func (r *Reader) contentOf(v decode.Value, depth int) (c content) {
 	}
 	for spelling, value := range v.Fields {
 		l := r.label(spelling)
-		if l.has(isLocal) && !l.has(namesVoters) || value.IsZero() || l.ranks[ignore] > 0 {
+		// A test that ignores the field Data of a reply has not given up the commands of its entries.
+		isIgnored := l.ranks[ignore] > 0 && !l.has(isPayload)
+		if l.has(isLocal) && !l.has(namesVoters) || value.IsZero() || isIgnored {
 			continue
 		}
 		inner := r.contentOf(value, depth+1)

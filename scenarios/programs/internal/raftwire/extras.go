@@ -21,6 +21,8 @@ type extras struct {
 	// senders lists the servers that have sent a success, and hasEntries is set once one has answered entries.
 	senders    []sim.NodeID
 	hasEntries bool
+	// hasTooMany is set once a field has found no room in fields.
+	hasTooMany bool
 }
 
 // extra describes the values that an unread field has had in the successes of a method. An absent field counts as zero.
@@ -40,6 +42,8 @@ type extra struct {
 	highest, margin int64
 	// isReached is set once a leader has committed the index highest, and isOutrun once it has committed beyond it.
 	isReached, isOutrun bool
+	// exceedsEntries is set once the number has been greater than the number of entries in its request.
+	exceedsEntries bool
 
 	// withdraw is not nil while the gap is recorded.
 	withdraw func()
@@ -60,9 +64,14 @@ func (r *Reader) addSuccess(m *raftrules.Message, method *method, fs fields) {
 		if f.isRead || f.has(namesConflict|isStamp|namesTerm) || slices.ContainsFunc(all.fields, isKnown) {
 			continue
 		}
-		if e := r.newExtra(m, method, f, fs); e != nil {
+		switch e := r.newExtra(m, method, f, fs); {
+		case e == nil:
+		case len(all.fields) < maxListed:
 			all.fields = append(all.fields, e)
 			r.extras = append(r.extras, e)
+		case !all.hasTooMany:
+			all.hasTooMany = true
+			r.refute(raftrules.Verdicts, manyFields.of(e.label, method))
 		}
 	}
 
@@ -89,7 +98,7 @@ func (r *Reader) forget(some []*extra) {
 // newExtra returns the record for the first occurrence of f in the success m, or nil if f cannot affect its meaning.
 func (r *Reader) newExtra(m *raftrules.Message, method *method, f field, fs fields) *extra {
 	isInConflict := func(outer field) bool { return outer.has(namesConflict) && f.isWithin(outer.label) }
-	if f.value.IsRecord() || len(method.successes.fields) >= maxListed || slices.ContainsFunc(fs, isInConflict) {
+	if f.value.IsRecord() || slices.ContainsFunc(fs, isInConflict) {
 		return nil
 	}
 	if f.has(mayEcho) && slices.Contains(method.request, f.label) {
@@ -150,16 +159,21 @@ func (e *extra) add(m *raftrules.Message, v decode.Value) {
 		n = 0
 	}
 	e.highest = max(e.highest, n)
+	e.exceedsEntries = e.exceedsEntries || n > int64(len(m.Request.Entries))
 	if q := m.Request; len(q.Entries) > 0 {
 		e.margin = min(e.margin, n-int64(q.Log.Index)-int64(len(q.Entries)))
 	}
 }
 
-// isHarmless reports whether the values show that the field leaves each success whole. hasCommit is set once a leader
-// has committed an entry, and hasMatch once the replies have stated their limit as a matchIndex.
-func (e *extra) isHarmless(hasCommit, hasMatch bool) bool {
+// followsLog reports whether the number behaves as an index, which grows with the committed one. A count, such as that
+// of the synced entries of a request, stays small, so a leader soon commits beyond it although it has waited for it.
+func (e *extra) followsLog(committed int64) bool { return e.exceedsEntries && 2*e.highest >= committed }
+
+// isHarmless reports whether the values show that the field leaves each success whole. committed is the highest index
+// that a leader has committed. hasMatch is set once the replies have stated their limit as a matchIndex.
+func (e *extra) isHarmless(committed int64, hasMatch bool) bool {
 	switch {
-	case !e.varies && hasCommit:
+	case !e.varies && committed > 0:
 		// A leader has counted such a success, and all the others are alike.
 		return true
 	case e.isStatus:
@@ -167,7 +181,7 @@ func (e *extra) isHarmless(hasCommit, hasMatch bool) bool {
 		return !e.varies && e.has(namesSuccess) && e.first[0] != ""
 	case e.margin == noMargin:
 		return true
-	case e.has(mayLag) && (hasMatch || e.isOutrun || e.highest == 0 && !e.varies):
+	case e.has(mayLag) && (hasMatch || e.isOutrun && e.followsLog(committed) || e.highest == 0 && !e.varies):
 		// Another field is the limit, a leader has not waited for this one, or it has never been filled.
 		return true
 	}
@@ -183,7 +197,7 @@ func (r *Reader) judge(e *extra) {
 	e.isOutrun = e.isOutrun || committed > e.highest
 
 	hasMatch := r.fillsMatch || r.usages[matchIndex].hasOccurred
-	switch isHarmless := e.isHarmless(committed > 0, hasMatch); {
+	switch isHarmless := e.isHarmless(committed, hasMatch); {
 	case isHarmless && e.withdraw != nil:
 		e.withdraw()
 		e.withdraw = nil

@@ -59,7 +59,7 @@ const maxMethods = 64
 func (r *Reader) method(spelling string) *method {
 	m := r.methods[spelling]
 	if m == nil {
-		m = &method{spelling: spelling, purpose: r.names.purposeOf(spelling),
+		m = &method{spelling: spelling, purpose: r.purposeOf(spelling),
 			isOfPaper: isPaperMethod(normalize(spelling)), shown: "a further method"}
 		if len(r.methods) < maxMethods {
 			m.shown = quote(pathParameter.ReplaceAllString(spelling, "/*"))
@@ -67,6 +67,17 @@ func (r *Reader) method(spelling string) *method {
 		r.methods[spelling] = m
 	}
 	return m
+}
+
+// purposeOf returns the purpose of a method. A remedy shows the path /raft/2/poll as /raft/*/poll, so the test may have
+// given it in that form.
+func (r *Reader) purposeOf(spelling string) purpose {
+	own := r.names.purposeOf(spelling)
+	shown := r.names.purposeOf(pathParameter.ReplaceAllString(spelling, "/*"))
+	if own == unknown || own != ignored && (shown == ignored || shown == preVoting) {
+		return shown
+	}
+	return own
 }
 
 // labelSet lists the first fields that have occurred in one kind of message.

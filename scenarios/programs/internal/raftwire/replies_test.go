@@ -50,6 +50,8 @@ func TestUnreadFieldOfASuccessIsAGapUnlessItsValuesClearIt(t *testing.T) {
 		{"the next index to sync", "Next", "2 3 3 4", limits},
 		{"the next index to sync, named like a hint", "RetryFrom", "2 3 3 4", limits},
 		{"a count of synced or of pending entries", "N", "1 0 1 0", limits},
+		{"a count, named like an applied index", "EntriesApplied", "1 0 1 0", limits},
+		{"a count, named like a commit index", "PendingCommits", "1 1 1 0", limits},
 		{"the synced bytes", "Bytes", "100 200 200 300", limits},
 		{"a list of indexes", "Acked", "[] [2] [] [3]", limits},
 		{"a flag", "Synced", "false true false true", overrules},
@@ -89,6 +91,41 @@ func TestUnreadFieldOfASuccessIsAGapUnlessItsValuesClearIt(t *testing.T) {
 				t.Errorf("with the field ignored, the gaps are %q", gapsOf(r))
 			}
 		})
+	}
+}
+
+func TestFieldsBeyondTheLimitAreAGap(t *testing.T) {
+	for fields, want := range map[int]int{maxListed: 0, maxListed + 2: 1} {
+		more := ""
+		for i := range fields {
+			more += fmt.Sprintf(`,"f%d":7`, i)
+		}
+		r := elected(nil)
+		replicate(r, [4]string{more, more, more, more})
+		if len(gapsOf(r)) != want {
+			t.Errorf("%d fields have the gaps %q, want %d", fields, gapsOf(r), want)
+		}
+	}
+}
+
+func TestIgnoredNameHidesNoCommand(t *testing.T) {
+	r := elected(map[string]string{"ignore": "Data"})
+	exchange(r, 2, appendHead+`[{"term":2,"Data":"a"}]} -> 200 {"term":2,"success":true,"Data":"x"}`)
+	exchange(r, 3, appendHead+`[{"term":2,"Data":"b"}]} -> 200 {"term":2,"success":true,"Data":"y"}`)
+	isOfContents := func(a raftrules.Alarm) bool { return a.Rule.ID == raftrules.LogMatching }
+	if alarms := r.transcript.Check().Alarms; !slices.ContainsFunc(alarms, isOfContents) {
+		t.Errorf("got the alarms %v", alarms)
+	}
+}
+
+func TestRemedyWorksForAPathWithANumber(t *testing.T) {
+	const shown = "/raft/*/poll"
+	for _, names := range []map[string]string{nil, {"ignore": shown}, {"preVote": shown}} {
+		r := elected(names)
+		exchange(r, 2, `/raft/2/poll {"term":3,"lastLogIndex":1,"lastLogTerm":1} -> 200 {"term":2,"voteGranted":true}`)
+		if gaps := fmt.Sprint(gapsOf(r)); strings.Contains(gaps, shown) != (names == nil) {
+			t.Errorf("with the names %v, the gaps are %s", names, gaps)
+		}
 	}
 }
 
