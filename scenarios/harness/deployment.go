@@ -50,8 +50,8 @@ type Deployment struct {
 	Timing interruptions.Settings
 	// Settings holds the entries of Cluster.Settings that the test has defined itself.
 	Settings map[string][]string
-	// Narrowed names the settings, also those of the host, of which the test has left out values.
-	Narrowed []string
+	// Stated names all entries of Cluster.Settings, also those for the settings of the host.
+	Stated []string
 	// HasSnapshots is set if the source of a server shows signs of snapshots. It only decides about advice, and is
 	// exported for schism's own packages only.
 	HasSnapshots bool

@@ -28,9 +28,7 @@ const (
 	// maxAmount bounds a transfer, so that some find too little money. maxAdd bounds an addition to a counter.
 	maxAmount, maxAdd = 80, 9
 	maxAccesses       = 4
-	// probeKey is the key of the probes. They come last, and on other keys would overwrite the evidence of a loss.
-	probeKey = "probe"
-	probes   = 6
+	probes            = 6
 )
 
 // keyName returns the name of the i-th key: x, y, z, k4, k5 and so on.
@@ -64,7 +62,7 @@ func (d *drawer) draw(pick func(int) int, unique string) model.Request {
 	r := d.request(d.Operations[pick(len(d.Operations))], pick, unique)
 	last, hasLast := d.last[client]
 	if client == promise.ProbeClient && d.Model == "kv" {
-		r.Key = probeKey
+		r.Key = promise.ProbeKey
 	}
 	switch {
 	case r.Do == "cas" && hasLast:
@@ -137,7 +135,7 @@ func (s *service) probes() []model.Request {
 		pick := func(n int) int { return min(1, n-1) }
 		r := s.newDrawer(s.keysAt(s.firstLevel())[0], 0).request(do, pick, fmt.Sprint(promise.ProbeClient, ".", i+1))
 		if s.Model == "kv" {
-			r.Key = probeKey
+			r.Key = promise.ProbeKey
 		}
 		ops = append(ops, r)
 	}

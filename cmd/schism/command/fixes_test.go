@@ -89,9 +89,10 @@ func TestSaveNamesAnotherFailure(t *testing.T) {
 // nextCI is a later call with the same folder of artifacts.
 const nextCI = firstCI + " --workers 2"
 
-// withoutFreshFaults leaves the saved cases as the only runs that can find the bug.
+// withoutFreshFaults leaves the saved cases as the only runs that can find the bug. The power still fails in new runs,
+// since the test would otherwise exclude that fault, but it does so before any write.
 func (s *story) withoutFreshFaults() {
-	s.store.bugs = []lifeBug{{"unsynced", "linearizability", "1s heal", ""}}
+	s.store.bugs = []lifeBug{{"unsynced", "linearizability", "1µs crash n1 losing 100%; 2µs restart n1", ""}}
 }
 
 func (s *story) expectEarlier(n int, words, line string, code int, patterns ...string) {
@@ -105,7 +106,7 @@ func (s *story) expectEarlier(n int, words, line string, code int, patterns ...s
 
 func TestCIConcludesOnItsEarlierFailures(t *testing.T) {
 	s := newLoop(t)
-	s.expectEarlier(1, "unsynced", nextCI+" --commit 000000000100", 1, "exactly as saved; .* delete this file")
+	s.expectEarlier(1, "unsynced", nextCI+" --commit 000000000100", 1, "exactly as saved; .* delete .*"+lostCase)
 	s.withoutFreshFaults()
 
 	s.expectEarlier(1, "unsynced", nextCI, 1, "^no violation in 2 runs; 1 earlier case has a violation",

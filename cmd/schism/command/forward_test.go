@@ -99,6 +99,7 @@ func TestForwarding(t *testing.T) {
 	t.Run("printed commands", func(t *testing.T) {
 		out := expect(t, top, "installed ci . --seeds-per-scenario 1", 1)
 		expect(t, top, firstCommand(t, out, "installed replay schism-artifacts/"), 1, "VIOLATION")
+		expect(t, top, "cat schism-artifacts/.reported/*.json", 0, `"Tests":\["the sim"\]`)
 		out = expect(t, top, "FLAW= installed ci . --seeds-per-scenario 1", 0, `installed hunt \. --seeds`)
 		expect(t, top, firstCommand(t, out, "installed hunt "), 1, "notes/calm")
 		out = expect(t, top, "go test -C 'the sim' -tags sim -run TestSimulation", 1)

@@ -33,7 +33,7 @@ var (
 	earlierBugs = []earlierBug{{"lacks-delete", "deletes"}, {"has-small-values", "large-values"},
 		{"has-few-keys", "many-keys"}, {"unsynced", "power-loss"}, {"forgets", "amnesia"}}
 	// testInputs lists the words that widen the test.
-	testInputs = []string{"deletes", "large-values", "many-keys", "power-loss", "amnesia", "pause"}
+	testInputs = []string{"deletes", "large-values", "many-keys", "power-loss", "amnesia", "pause", "safe-mode"}
 )
 
 // shopTable returns the scenario of a service. Every service calls it server/own.
@@ -60,6 +60,7 @@ func shopTable(r revision) scenarios.Table {
 		}
 	}
 
+	r["only-fast"] = !r["safe-mode"]
 	y := cabinetSystem(r)
 	y.Service = w.Service()
 	own := scenarios.Scenario{Name: "server/own", Servers: 1, Clients: 2, Network: scenarios.LAN(),
@@ -215,7 +216,7 @@ func (l *earlierLife) verify() {
 		l.Fatalf("an unfixed bug is said to be gone")
 	case isOpen && (!isPresent || !l.now[l.bug.input]):
 		l.Fatalf("a case fails that today's test cannot produce")
-	case isOpen && (code != 1 || !strings.Contains(line, "delete this file")):
+	case isOpen && (code != 1 || !strings.Contains(line, "delete "+l.file)):
 		l.Fatalf("an open failure does not fail ci, or ci does not say how to dismiss it")
 	case isOpen:
 		l.seen["open"]++
@@ -248,8 +249,11 @@ func (l *earlierLife) verifyNamed(line string) {
 // verifyUsers calls ci for the service without a bug.
 func (l *earlierLife) verifyUsers() {
 	code, text := l.ci("users", revision{}, 1)
-	if l.orders == "orders" && (code != 0 || strings.Contains(text, "earlier  ")) {
+	if code != 0 || l.orders == "orders" && strings.Contains(text, "earlier  ") {
 		l.Fatalf("a service concludes on the failure of another one")
+	}
+	if line := conclusionOn(l.file, text); strings.Contains(line, "no longer fails") {
+		l.Fatalf("a service takes the failure of a moved test for fixed")
 	}
 	l.seen["of another service"]++
 }
@@ -281,7 +285,43 @@ func TestRecordWithoutItsTestCountsForEveryTest(t *testing.T) {
 
 	s.must(os.WriteFile(record, stored, 0o666))
 	s.must(os.Remove(s.path("orders/schism_test.go")))
-	expect("the test is gone", ` (of a former test in "orders"): still fails`)
+	s.write("billing/schism_test.go", "package main\n\nfunc TestSchism(t *testing.T) {}\n")
+	s.now["forgets"] = false
+	expect("the test is gone, and its case passes", ` (of a former test in "orders"): no verdict`)
+	s.now["forgets"] = true
+	expect("the test is gone, and its case repeats", ` (of a former test in "orders"): still fails`)
+	if _, text := s.ci("billing", s.now, 1); conclusionOn(file, text) != "" {
+		t.Error("the test that has repeated the case has not become its owner")
+	}
+}
+
+func TestCaseKeepsAConstantThatHasBecomeAChoice(t *testing.T) {
+	setUpLives(t)
+	s := newShop(t, t, revision{"unsynced": true, "power-loss": true})
+	file := s.find()
+
+	s.now["safe-mode"] = true
+	if _, text := s.ci("orders", s.now, 1); !strings.Contains(conclusionOn(file, text), "exactly as saved") {
+		t.Error("the case has got the new value")
+	}
+	if code, _ := s.schism("orders", s.now, "replay", file); code != 1 {
+		t.Errorf("replay exits with %d", code)
+	}
+}
+
+func TestCaseIsSavedAlthoughItsFixHasRemovedASetting(t *testing.T) {
+	setUpLives(t)
+	s := newShop(t, t, revision{"forgets": true, "amnesia": true, "safe-mode": true})
+	file := s.find()
+
+	fixed := revision{"amnesia": true, "renamed": true}
+	_, text := s.schism("orders", fixed, "save", file, "-o", s.path("orders/testdata/cases")+"/")
+	if !strings.Contains(text, "drops a need") {
+		t.Fatal("save has kept all settings")
+	}
+	if _, text := s.ci("orders", fixed, 1); conclusionOn(file, text) != "" {
+		t.Error("the saved case is still an earlier failure")
+	}
 }
 
 func TestCasesOfAnotherTestAreNotUnread(t *testing.T) {

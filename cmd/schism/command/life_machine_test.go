@@ -60,7 +60,11 @@ func lifeWorkload(r revision) services.Workload {
 func cabinetSystem(r revision) scenarios.System {
 	y := scenarios.System{Edition: 2, Cost: 20, Service: lifeWorkload(r).Service()}
 	y.Setup = func(run *scenarios.Run) scenarios.System {
-		isFast := harness.Vary(run, r.setting(), "safe", "fast") == "fast"
+		modes := []string{"safe", "fast"}
+		if r["only-fast"] {
+			modes = modes[1:]
+		}
+		isFast := harness.Vary(run, r.setting(), modes[0], modes[1:]...) == "fast"
 		return scenarios.System{Server: func(id sim.NodeID, _ []sim.NodeID) sim.Machine {
 			if id != sim.Server(1) {
 				return bystander{}

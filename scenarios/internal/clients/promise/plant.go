@@ -15,6 +15,10 @@ import (
 // ProbeClient begins the values of the probes, and those of the writes in turns: "0.3".
 const ProbeClient = "0"
 
+// ProbeKey is the key of the probes in the model kv. They come last, and on other keys would overwrite the evidence of
+// a loss.
+const ProbeKey = "probe"
+
 // PlantLoss returns a copy of the history of a ready workload in which acknowledged updates have vanished from later
 // answers. These are the updates before the last crash, as if that crash had erased all disks. In a run without a
 // crash, each update vanishes as soon as it is acknowledged.

@@ -10,6 +10,7 @@ import (
 
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/cases/casefiles"
+	"schism/scenarios/internal/cases/recorded"
 	"schism/scenarios/internal/failure/caseedit"
 )
 
@@ -51,8 +52,20 @@ func HasCopy(dir string, c *harness.Case, t Finder) bool {
 	files, _ := casefiles.List(dir) // without the directory, nothing was saved
 	return slices.ContainsFunc(files, func(file string) bool {
 		other, err := t.ReadCase(file)
-		return err == nil && isSameCase(other, c)
+		return err == nil && isSameCase(withSettingsOf(other, c), withSettingsOf(c, other))
 	})
+}
+
+// withSettingsOf returns a copy of c with only those of the system's settings that the other case has too. Saving a
+// case renews schism's own settings, and drops those that a fix has removed.
+func withSettingsOf(c, other *harness.Case) *harness.Case {
+	common := caseedit.Inputs(c)
+	common.Guard = c.Guard
+	common.Settings = slices.DeleteFunc(common.Settings, func(s harness.Setting) bool {
+		_, isOwn := recorded.Find(s.Name)
+		return isOwn || !slices.ContainsFunc(other.Settings, func(o harness.Setting) bool { return o.Name == s.Name })
+	})
+	return common
 }
 
 // isSameCase reports whether two cases make the same runs, and guard against the same violation. b may be nil.

@@ -18,6 +18,7 @@ import (
 	"schism/scenarios/internal/failure/regression"
 	"schism/scenarios/internal/hunt/result"
 	"schism/sim"
+	"schism/sim/printable"
 )
 
 // This file concludes on the failures that earlier calls of ci have reported. New seeds may miss a bug that is only
@@ -167,12 +168,18 @@ func (d *driver) finishEarlier(ctx context.Context, e *earlierCase) {
 		d.remark(e.reported, "excluded: the test no longer has "+e.excluded[0]+corpus.FurtherClauses(v))
 		e.IsGone = true
 		d.store(e.reported)
+	case v.IsGone && d.test.mayBeOfAnother(e.reported):
+		d.remark(e.reported, "no verdict: it does not fail in this test, but may belong to another one; if it is this "+
+			"test's, run "+d.Replay(e.file)+corpus.FurtherClauses(v))
 	default:
 		conclusion := v.WithAdvice(d.Command("save", e.file, "-o", path.Clean(d.Earlier.Corpus)+"/"))
 		if len(check.Failures) > 0 && !v.IsGone {
-			conclusion += "; if your test no longer asks for such a run, delete this file"
+			conclusion += "; if your test no longer asks for such a run, delete " + printable.ShellWord(e.file)
 		}
 		d.remark(e.reported, conclusion)
+		if e.own.Status == corpus.CaseReproduced {
+			d.test.adopt(e.reported)
+		}
 		e.IsGone = v.IsGone
 		d.store(e.reported)
 	}
@@ -199,15 +206,15 @@ func (d *driver) checkOf(e *earlierCase, err error) *result.Check {
 		check.Fail(f)
 	}
 	for _, further := range v.Further {
-		d.addFurther(check, further)
+		d.addFurther(check, further, e.reported)
 	}
 	return check
 }
 
-// addFurther adds a further failure to the check of an earlier one.
-func (d *driver) addFurther(check *result.Check, further *corpus.FurtherFailure) {
+// addFurther adds a further failure to the check of the earlier one in whose runs it was met.
+func (d *driver) addFurther(check *result.Check, further *corpus.FurtherFailure, earlier *reported) {
 	if !corpus.IsAlike(further) {
-		if r := d.record(check.Scenario, further.ResultFailure); r != nil {
+		if r := d.record(check.Scenario, further.ResultFailure, earlier); r != nil {
 			d.earlier = append(d.earlier, r)
 		}
 	}

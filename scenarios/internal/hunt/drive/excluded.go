@@ -1,17 +1,11 @@
 package drive
 
 import (
-	"math"
 	"path"
 	"slices"
-	"strconv"
-	"strings"
-	"time"
 
 	"schism/nemesis"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/cases/edition"
-	"schism/scenarios/internal/cases/recorded"
 	"schism/scenarios/internal/failure/caseedit"
 	"schism/scenarios/internal/plans/usual"
 	"schism/sim"
@@ -38,6 +32,8 @@ type todaysTest struct {
 	sizes []int
 	// drawn is the failing run before it was shrunk.
 	drawn *harness.Case
+	// former describes the settings of the test at that time. It is zero in the records of older releases.
+	former offers
 	// sampled holds the samples that were needed so far.
 	sampled []sample
 }
@@ -58,15 +54,24 @@ func (d *driver) fitToTest(c *harness.Case, r *reported) (excluded []string) {
 	if err != nil {
 		return nil
 	}
-	t := &todaysTest{Scenario: s, sizes: d.sizesOf(s), drawn: caseedit.Inputs(c)}
+	drawn, isKnown := d.drawnRun(c, r)
+	t := &todaysTest{Scenario: s, sizes: d.sizesOf(s), drawn: drawn, former: r.offers}
 	cases := []*harness.Case{c}
-	if c.Guard != nil && c.Guard.Original != nil {
-		t.drawn = caseedit.Inputs(c.Guard.Original)
-		cases = append(cases, c.Guard.Original)
+	if original := originalOf(c); original != c {
+		cases = append(cases, original)
 	}
 
+	if t.keepConstants(c) {
+		t.keepConstants(originalOf(c))
+		d.rewrite(r, c)
+	}
+
+	// Only an upgrade changes a built-in scenario, apart from the user's script.
 	fitters := []fitter{t.faultFitter(r.Assumes)}
-	if !usual.IsBuiltIn(s) { // only an upgrade changes the rest of a built-in scenario
+	switch {
+	case !isKnown:
+		fitters = []fitter{func(c *harness.Case) []string { return removeUnclaimed(c, assumptionsOf(s)&^r.Assumes) }}
+	case !usual.IsBuiltIn(s):
 		fitters = append(fitters, t.fitServers, t.fitBaseline, t.fitSettings, t.workloadFitter())
 	}
 	for _, fit := range fitters {
@@ -77,6 +82,26 @@ func (d *driver) fitToTest(c *harness.Case, r *reported) (excluded []string) {
 	}
 	t.extendKnown(c)
 	return excluded
+}
+
+// originalOf returns the run from which a case was shrunk, or else the case.
+func originalOf(c *harness.Case) *harness.Case {
+	if c.Guard != nil && c.Guard.Original != nil {
+		return c.Guard.Original
+	}
+	return c
+}
+
+// drawnRun returns a copy of the run that the test has drawn for c, the case of r. isKnown is false if that run is lost.
+func (d *driver) drawnRun(c *harness.Case, r *reported) (drawn *harness.Case, isKnown bool) {
+	if r.DrawnIn == "" {
+		return caseedit.Inputs(originalOf(c)), true
+	}
+	first, err := d.table.ReadCase(path.Join(path.Dir(r.file), r.DrawnIn))
+	if err != nil {
+		return caseedit.Inputs(c), false
+	}
+	return caseedit.Inputs(originalOf(first)), true
 }
 
 // sizesOf returns the System.Sizes of the test of s. The default scenario small has only the smallest of them, which
@@ -176,90 +201,4 @@ func (t *todaysTest) fitBaseline(c *harness.Case) (excluded []string) {
 		excluded = append(excluded, "its former Scenario.Disk")
 	}
 	return excluded
-}
-
-// fitSettings gives each setting of a case whose value is no longer drawn the nearest value that is.
-func (t *todaysTest) fitSettings(c *harness.Case) (excluded []string) {
-	for _, drawn := range t.drawn.Settings {
-		offered := t.replacementsOf(drawn)
-		nearest, isOutside := nearestValue(drawn.Value, offered)
-		if !isOutside {
-			continue
-		}
-
-		// A case lists the interruptions that such a setting has caused, and then has them whatever its value is.
-		amount, _, isAmount := parseAmount(nearest)
-		endsInterruptions := isAmount && amount == 0 && len(c.Interruptions) > 0 &&
-			slices.Contains(t.System.Protocol.Deployment.Timing.Goroutines, drawn.Name)
-		if endsInterruptions {
-			c.Interruptions = nil
-		}
-		at := slices.IndexFunc(c.Settings, func(s harness.Setting) bool { return s.String() == drawn.String() })
-		if at >= 0 {
-			c.Settings[at].Value = nearest
-		}
-		if at >= 0 || endsInterruptions {
-			excluded = append(excluded, "its setting "+printable.Excerpt(drawn.String()))
-		}
-	}
-	return excluded
-}
-
-// replacementsOf returns the values that today's runs draw for a setting. It returns nil if they include its own, or if
-// schism and not the user has chosen them.
-func (t *todaysTest) replacementsOf(s harness.Setting) (offered []string) {
-	deployment := &t.System.Protocol.Deployment
-	_, isRecorded := recorded.Find(s.Name)
-	isOfEdition := slices.ContainsFunc(edition.Table, func(r edition.Row) bool { return r.Change.Setting() == s.Name })
-	isUsers := !isRecorded && !isOfEdition
-	if deployment.Settings != nil { // the other settings of whole programs are those of the host
-		isUsers = deployment.Settings[s.Name] != nil || slices.Contains(deployment.Narrowed, s.Name)
-	}
-
-	isOffered := func(one sample) bool {
-		offered = append(offered, one.offered[s.Name]...)
-		return slices.Contains(one.offered[s.Name], s.Value)
-	}
-	if !isUsers || t.anySample(isOffered) {
-		return nil
-	}
-	return offered
-}
-
-// nearestValue returns the one of the offered values that is nearest to a value which they lack. An amount between two
-// of them is not outside, since a test that has replaced 50ms by 20ms and 300ms asks for no less than before.
-func nearestValue(value string, offered []string) (nearest string, isOutside bool) {
-	if len(offered) == 0 {
-		return "", false
-	}
-	amount, unit, isAmount := parseAmount(value)
-	if !isAmount {
-		return offered[0], true
-	}
-
-	var hasLess, hasMore bool
-	distance := math.Inf(1)
-	for _, text := range offered {
-		other, otherUnit, _ := parseAmount(text)
-		if otherUnit != unit && other != 0 && amount != 0 { // 4KiB and 1MiB cannot be compared here
-			return "", false
-		}
-		hasLess = hasLess || other <= amount
-		hasMore = hasMore || other >= amount
-		if math.Abs(other-amount) < distance {
-			distance = math.Abs(other - amount)
-			nearest = text
-		}
-	}
-	return nearest, !hasLess || !hasMore
-}
-
-// parseAmount reads a duration, or a number with any unit.
-func parseAmount(text string) (amount float64, unit string, isAmount bool) {
-	if d, err := time.ParseDuration(text); err == nil {
-		return float64(d), "ns", true
-	}
-	unit = strings.TrimLeft(text, "+-.0123456789")
-	amount, err := strconv.ParseFloat(strings.TrimSuffix(text, unit), 64)
-	return amount, unit, err == nil
 }

@@ -1,6 +1,9 @@
 package drive
 
 import (
+	"fmt"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -209,6 +212,57 @@ func TestWiderTestExcludesNothing(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+func TestRecordKeepsTheSettingsThatACaseLacks(t *testing.T) {
+	const ms = time.Millisecond
+	toFirst := func(c *harness.Case) { c.Settings[0].Value = "1ms" }
+	for _, tt := range []struct {
+		name        string
+		before, now userTest
+		shrink      func(*harness.Case)
+		// want is the setting of the fitted case, and excluded the number of its lost inputs.
+		want     string
+		excluded int
+	}{
+		{"a constant that stays", userTest{modes: []string{"fast"}}, userTest{modes: []string{"fast"}}, nil, "", 0},
+		{"a further value", userTest{modes: []string{"fast"}}, userTest{modes: []string{"safe", "fast"}}, nil,
+			"mode fast", 0},
+		{"a constant that a fix has changed", userTest{modes: []string{"fast"}}, userTest{modes: []string{"safe"}}, nil,
+			"", 0},
+		{"a value that the shrinker has chosen", userTest{timeouts: []time.Duration{ms, 9 * ms, 9 * ms}},
+			userTest{timeouts: []time.Duration{9 * ms}}, toFirst, "timeout 9ms", 1},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			for seed := range uint64(4) {
+				c := failureOf(tt.before, tt.now.scenario(), seed, tt.shrink)
+				record := &reported{offers: offersOf(tt.before.scenario(), c.Guard.Original)}
+				excluded := newDriver(NewPlan(TableOf([]*harness.Scenario{c.Scenario}))).fitToTest(c, record)
+				if got := strings.Trim(fmt.Sprint(c.Settings), "[]"); got != tt.want || len(excluded) != tt.excluded {
+					t.Errorf("seed %d has the settings %q, and has lost %q", seed, got, excluded)
+				}
+			}
+		})
+	}
+}
+
+func TestFailureInTheRunsOfACaseIsNoDrawnRun(t *testing.T) {
+	now := userTest{workload: services.Workload{Operations: []string{"write"}}}.scenario()
+	dir := t.TempDir()
+	first := harness.DrawCase(now, 1, sim.NewSeeded(1))
+	if err := os.WriteFile(filepath.Join(dir, "first.txtar"), first.Text(), 0o666); err != nil {
+		t.Fatal(err)
+	}
+
+	// The shrinker has listed a final read of the first failure.
+	for _, drawnIn := range []string{"first.txtar", "deleted.txtar"} {
+		c := caseedit.Inputs(first)
+		withWorkload("1s write x 1.1", "1s read x")(c)
+		record := &reported{file: filepath.ToSlash(dir) + "/further.txtar", DrawnIn: drawnIn}
+		if excluded := newDriver(NewPlan(TableOf([]*harness.Scenario{now}))).fitToTest(c, record); excluded != nil {
+			t.Errorf("with %s, the case has lost %q", drawnIn, excluded)
+		}
 	}
 }
 

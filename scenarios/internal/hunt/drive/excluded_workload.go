@@ -92,6 +92,7 @@ func (u *usage) allow(in promise.Inputs) {
 		u.names[name] = true
 	}
 	u.keys[""] = true
+	u.keys[promise.ProbeKey] = true
 	for _, key := range in.Keys() {
 		u.keys[key] = true
 	}

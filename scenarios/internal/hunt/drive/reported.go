@@ -1,6 +1,7 @@
 package drive
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"hash/crc32"
@@ -15,6 +16,7 @@ import (
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/cases/casefiles"
 	"schism/scenarios/internal/hunt/result"
+	"schism/scenarios/internal/plans/usual"
 	"schism/scenarios/wholefile"
 )
 
@@ -40,6 +42,10 @@ type reported struct {
 	Tests []string `json:",omitempty"`
 	// Checksum is that of the case as it was saved, or 0. It identifies the file after the user has renamed it.
 	Checksum uint32 `json:",omitempty"`
+	// DrawnIn is set if the failure was met in the runs of another case, and so is no run that the test has drawn. It is
+	// the name of the file that has the drawn run.
+	DrawnIn string `json:",omitempty"`
+	offers
 
 	// file is the case, with slashes.
 	file string
@@ -157,9 +163,24 @@ func (d *driver) store(r *reported) {
 	}
 }
 
+// rewrite replaces the case of r by c, so that the subcommands replay and save make the same runs as ci.
+func (d *driver) rewrite(r *reported, c *harness.Case) {
+	old, err := os.ReadFile(r.file)
+	if err == nil {
+		err = wholefile.Replace(r.file, c.Rewrite(old))
+	}
+	if err != nil {
+		d.Result.Remarks = append(d.Result.Remarks, "a replay of "+r.file+" may have other settings: "+err.Error())
+		return
+	}
+	r.Checksum = checksumOf(r.file)
+}
+
 // record stores and returns the record of a failure. It returns nil if the failure has no case, or if an earlier
 // failure that is still open stands for it. Otherwise each call would add a record for the same bug.
-func (d *driver) record(scenario string, f *result.Failure) *reported {
+//
+// source is the earlier failure in whose runs f was met, or nil.
+func (d *driver) record(scenario string, f *result.Failure, source *reported) *reported {
 	standsFor := func(r *reported) bool { return r.isOpen && (r.file == f.Case || r.looksLike(f)) }
 	s, err := d.table.Find(scenario)
 	if !d.Earlier.Records || err != nil || f.Case == "" || slices.ContainsFunc(d.earlier, standsFor) {
@@ -168,6 +189,12 @@ func (d *driver) record(scenario string, f *result.Failure) *reported {
 
 	r := &reported{Scenario: scenario, Shard: d.Shard, Kind: f.Kind, Shrunk: f.Shrunk, Assumes: assumptionsOf(s),
 		Checksum: checksumOf(f.Case), file: f.Case, isOpen: true}
+	if source != nil {
+		r.DrawnIn = cmp.Or(source.DrawnIn, path.Base(source.file))
+		r.offers = source.offers
+	} else if c, err := d.table.ReadCase(f.Case); err == nil && !usual.IsBuiltIn(s) {
+		r.offers = offersOf(s, originalOf(c))
+	}
 	if d.test.name != "" {
 		r.Tests = []string{d.test.name}
 		if before := (&reported{file: f.Case}); before.read() == nil && before.Checksum == r.Checksum {
@@ -181,7 +208,7 @@ func (d *driver) record(scenario string, f *result.Failure) *reported {
 // recordFirst records the first failure at once, since the user may end the process after its report.
 func (d *driver) recordFirst(l result.Located) {
 	if l.Check.File == "" {
-		d.provisional = d.record(l.Check.Scenario, l.Failure)
+		d.provisional = d.record(l.Check.Scenario, l.Failure, nil)
 	}
 }
 
@@ -196,7 +223,7 @@ func (d *driver) recordFindings() {
 	findings, _ := d.Result.Findings()
 	for _, f := range findings {
 		if f.Check.File == "" && f.Status == result.Failed {
-			d.record(f.Check.Scenario, f.Failure)
+			d.record(f.Check.Scenario, f.Failure, nil)
 		}
 	}
 }

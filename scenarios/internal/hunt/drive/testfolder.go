@@ -50,7 +50,20 @@ func (t testFolder) others(r *reported) []string {
 // isForeign reports whether r belongs only to other tests. The record of a test that is gone belongs to every test,
 // since the user may have moved it.
 func (t testFolder) isForeign(r *reported) bool {
-	return len(r.Tests) > 0 && len(t.others(r)) == len(r.Tests)
+	return !slices.Contains(r.Tests, t.name) && len(t.others(r)) > 0
+}
+
+// mayBeOfAnother reports whether r counts for this test only for lack of an owner, and the project has other tests. That
+// its runs pass here then shows no fix.
+func (t testFolder) mayBeOfAnother(r *reported) bool {
+	return t.name != "" && !slices.Contains(r.Tests, t.name) && len(entrypoint.InProject(t.root)) > 1
+}
+
+// adopt makes this test the owner of a record whose test is gone. The caller has seen the exact run of its case here.
+func (t testFolder) adopt(r *reported) {
+	if t.origin(r) != "" {
+		r.Tests = []string{t.name}
+	}
 }
 
 // origin returns the remark on a record that this test has taken from one that is gone, or "".
