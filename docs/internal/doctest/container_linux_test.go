@@ -30,6 +30,7 @@ func TestTutorialsInAContainer(t *testing.T) {
 		"XDG_CACHE_HOME="+filepath.Join(t.TempDir(), "my cache"),
 		"GOCACHE="+strings.TrimSpace(string(buildCache)),
 		"SCHISM_CACHE="+os.DevNull, // so that nothing can be simulated outside the container
+		"GOFLAGS=-buildvcs=false",  // the flags of this computer may name files that the container lacks
 	)
 
 	for _, c := range []struct {

@@ -61,7 +61,7 @@ func hostModule(t *testing.T) []string {
 func (s *shell) useHost(script string) {
 	if s.env == nil {
 		bin := s.t.TempDir()
-		s.env = []string{"GOFLAGS=-modcacherw -buildvcs=false -vet=off", "GOBIN=" + bin,
+		s.env = []string{withGoFlags(s.t, "-modcacherw -buildvcs=false -vet=off"), "GOBIN=" + bin,
 			"PATH=" + bin + string(filepath.ListSeparator) + os.Getenv("PATH")}
 	}
 

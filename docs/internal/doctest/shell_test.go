@@ -208,3 +208,13 @@ func moduleRoot(t *testing.T) string {
 	}
 	return root
 }
+
+// withGoFlags returns the variable GOFLAGS with the given flags after those of this computer, which may make builds
+// faster.
+func withGoFlags(t *testing.T, flags string) string {
+	own, err := exec.Command("go", "env", "GOFLAGS").Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return "GOFLAGS=" + strings.TrimSpace(string(own)) + " " + flags
+}

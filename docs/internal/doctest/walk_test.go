@@ -118,7 +118,7 @@ func fails(t *testing.T, overlay, kept, script string) string {
 	cmd := exec.Command("sh", "-ec", script)
 	cmd.Dir = moduleRoot(t)
 	cmd.Env = slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, "SCHISM_") })
-	cmd.Env = append(cmd.Env, "TMPDIR="+kept, "GOFLAGS=-vet=off '-overlay="+overlay+"'")
+	cmd.Env = append(cmd.Env, "TMPDIR="+kept, withGoFlags(t, "-vet=off '-overlay="+overlay+"'"))
 	out, err := cmd.CombinedOutput()
 	if err == nil {
 		t.Errorf("this does not fail:\n%s\n%s", script, out)
