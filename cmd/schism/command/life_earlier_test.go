@@ -238,7 +238,8 @@ func (l *earlierLife) verify() {
 // verifyNamed checks the conclusion on a case that passes although the test can still show its bug. That is right only
 // if the case has relied on a further input, such as a key that no later write has overwritten.
 func (l *earlierLife) verifyNamed(line string) {
-	names := map[string]string{"deletes": `operation "delete"`, "large-values": "values of 4096", "many-keys": "its key"}
+	names := map[string]string{"deletes": `operation "delete"`, "large-values": "values of 4096",
+		"many-keys": "its key"}
 	isNamed := func(input string) bool { return !l.now[input] && strings.Contains(line, names[input]) }
 	if !strings.Contains(line, ": excluded: ") || !slices.ContainsFunc(slices.Sorted(maps.Keys(names)), isNamed) {
 		l.Fatalf("an open bug has turned green")

@@ -92,7 +92,7 @@ func originalOf(c *harness.Case) *harness.Case {
 	return c
 }
 
-// drawnRun returns a copy of the run that the test has drawn for c, the case of r. isKnown is false if that run is lost.
+// drawnRun returns a copy of the run that the test has drawn for c, the case of r. isKnown is false if it is lost.
 func (d *driver) drawnRun(c *harness.Case, r *reported) (drawn *harness.Case, isKnown bool) {
 	if r.DrawnIn == "" {
 		return caseedit.Inputs(originalOf(c)), true

@@ -50,8 +50,8 @@ func indexOfSetting(c *harness.Case, name string) int {
 func (t *todaysTest) fitSettings(c *harness.Case) (excluded []string) {
 	for i, s := range c.Settings {
 		isDrawn := func(drawn harness.Setting) bool { return drawn.String() == s.String() }
-		wasOffered := slices.Contains(t.former.Offered[s.Name], s.Value) || slices.ContainsFunc(t.drawn.Settings, isDrawn)
-		if !wasOffered {
+		wasOffered := slices.Contains(t.former.Offered[s.Name], s.Value)
+		if !wasOffered && !slices.ContainsFunc(t.drawn.Settings, isDrawn) {
 			continue
 		}
 		if nearest, isOutside := t.replacementOf(s); isOutside {

@@ -42,8 +42,8 @@ type reported struct {
 	Tests []string `json:",omitempty"`
 	// Checksum is that of the case as it was saved, or 0. It identifies the file after the user has renamed it.
 	Checksum uint32 `json:",omitempty"`
-	// DrawnIn is set if the failure was met in the runs of another case, and so is no run that the test has drawn. It is
-	// the name of the file that has the drawn run.
+	// DrawnIn is set if the failure was met in the runs of another case, and so is no run that the test has drawn. It
+	// is the name of the file that has the drawn run.
 	DrawnIn string `json:",omitempty"`
 	offers
 

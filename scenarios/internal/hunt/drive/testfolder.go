@@ -53,8 +53,8 @@ func (t testFolder) isForeign(r *reported) bool {
 	return !slices.Contains(r.Tests, t.name) && len(t.others(r)) > 0
 }
 
-// mayBeOfAnother reports whether r counts for this test only for lack of an owner, and the project has other tests. That
-// its runs pass here then shows no fix.
+// mayBeOfAnother reports whether r counts for this test only for lack of an owner, and the project has other tests.
+// That its runs pass here then shows no fix.
 func (t testFolder) mayBeOfAnother(r *reported) bool {
 	return t.name != "" && !slices.Contains(r.Tests, t.name) && len(entrypoint.InProject(t.root)) > 1
 }
