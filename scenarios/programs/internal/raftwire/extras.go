@@ -42,7 +42,7 @@ type extra struct {
 	highest, margin int64
 	// isReached is set once a leader has committed the index highest, and isOutrun once it has committed beyond it.
 	isReached, isOutrun bool
-	// exceedsEntries is set once the number has been greater than the number of entries in its request.
+	// exceedsEntries is set once the number has been greater than the number of entries in a request that has any.
 	exceedsEntries bool
 
 	// withdraw is not nil while the gap is recorded.
@@ -159,8 +159,8 @@ func (e *extra) add(m *raftrules.Message, v decode.Value) {
 		n = 0
 	}
 	e.highest = max(e.highest, n)
-	e.exceedsEntries = e.exceedsEntries || n > int64(len(m.Request.Entries))
 	if q := m.Request; len(q.Entries) > 0 {
+		e.exceedsEntries = e.exceedsEntries || n > int64(len(q.Entries))
 		e.margin = min(e.margin, n-int64(q.Log.Index)-int64(len(q.Entries)))
 	}
 }

@@ -52,6 +52,7 @@ func TestUnreadFieldOfASuccessIsAGapUnlessItsValuesClearIt(t *testing.T) {
 		{"a count of synced or of pending entries", "N", "1 0 1 0", limits},
 		{"a count, named like an applied index", "EntriesApplied", "1 0 1 0", limits},
 		{"a count, named like a commit index", "PendingCommits", "1 1 1 0", limits},
+		{"a count that lasts until a heartbeat", "PendingCommits", "1 1 1 2", limits},
 		{"the synced bytes", "Bytes", "100 200 200 300", limits},
 		{"a list of indexes", "Acked", "[] [2] [] [3]", limits},
 		{"a flag", "Synced", "false true false true", overrules},
