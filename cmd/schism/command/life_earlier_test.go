@@ -224,6 +224,8 @@ func (l *earlierLife) verify() {
 		l.seen["lowered"]++
 	case isPresent && l.now[l.bug.input]:
 		l.verifyNamed(line)
+	case isPresent && code == 0 && l.mayBeOfUsers(line):
+		l.seen["without an owner"]++
 	case isPresent && (code != 0 || !strings.Contains(line, ": excluded: ")):
 		l.Fatalf("ci does not pass and name the input that the test now excludes")
 	case isPresent:
@@ -240,11 +242,19 @@ func (l *earlierLife) verify() {
 func (l *earlierLife) verifyNamed(line string) {
 	names := map[string]string{"deletes": `operation "delete"`, "large-values": "values of 4096",
 		"many-keys": "its key"}
-	isNamed := func(input string) bool { return !l.now[input] && strings.Contains(line, names[input]) }
-	if !strings.Contains(line, ": excluded: ") || !slices.ContainsFunc(slices.Sorted(maps.Keys(names)), isNamed) {
+	isNamed := func(input string) bool {
+		isExcluded := strings.Contains(line, ": excluded: ") && strings.Contains(line, names[input])
+		return !l.now[input] && (isExcluded || l.mayBeOfUsers(line))
+	}
+	if !slices.ContainsFunc(slices.Sorted(maps.Keys(names)), isNamed) {
 		l.Fatalf("an open bug has turned green")
 	}
 	l.seen["excluded by a further input"]++
+}
+
+// mayBeOfUsers reports whether ci has rightly given no conclusion, since the moved test has not yet repeated its case.
+func (l *earlierLife) mayBeOfUsers(line string) bool {
+	return l.orders != "orders" && strings.Contains(line, "may belong to another one")
 }
 
 // verifyUsers calls ci for the service without a bug.
@@ -253,8 +263,8 @@ func (l *earlierLife) verifyUsers() {
 	if code != 0 || l.orders == "orders" && strings.Contains(text, "earlier  ") {
 		l.Fatalf("a service concludes on the failure of another one")
 	}
-	if line := conclusionOn(l.file, text); strings.Contains(line, "no longer fails") {
-		l.Fatalf("a service takes the failure of a moved test for fixed")
+	if line := conclusionOn(l.file, text); strings.Contains(line, "no longer") {
+		l.Fatalf("a service takes the failure of a moved test for fixed or excluded")
 	}
 	l.seen["of another service"]++
 }
@@ -280,6 +290,12 @@ func TestRecordWithoutItsTestCountsForEveryTest(t *testing.T) {
 	if _, text := s.ci(s.orders, s.now, 1); conclusionOn(file, text) == "" {
 		t.Error("the second test has taken the record from the first")
 	}
+	s.must(os.Rename(s.path("orders"), s.path("moved")))
+	if _, text := s.ci("moved", s.now, 1); !strings.Contains(conclusionOn(file, text), "still fails") {
+		t.Error("one of two owners has lost the record by a move")
+	}
+	expect("the other owner has moved", ": still fails")
+	s.must(os.Rename(s.path("moved"), s.path("orders")))
 
 	s.must(os.WriteFile(record, regexp.MustCompile(`,"Tests".*\d`).ReplaceAll(stored, nil), 0o666))
 	expect("an older release has written the record", ": still fails")

@@ -161,16 +161,17 @@ func (d *driver) finishEarlier(ctx context.Context, e *earlierCase) {
 		return err
 	})
 	check := d.checkOf(e, err)
+	isExcluded := len(e.excluded) > 0 && corpus.IsUnseen(v)
 	switch {
 	case err != nil:
 		d.remark(e.reported, d.unfinished(ctx, e, err))
-	case len(e.excluded) > 0 && corpus.IsUnseen(v): // without these inputs, the runs say nothing about a fix
+	case (v.IsGone || isExcluded) && d.test.mayBeOfAnother(e.reported):
+		d.remark(e.reported, "no verdict: it does not fail in this test, but may belong to another one; if it is this "+
+			"test's, run "+d.Replay(e.file)+corpus.FurtherClauses(v))
+	case isExcluded: // without these inputs, the runs say nothing about a fix
 		d.remark(e.reported, "excluded: the test no longer has "+e.excluded[0]+corpus.FurtherClauses(v))
 		e.IsGone = true
 		d.store(e.reported)
-	case v.IsGone && d.test.mayBeOfAnother(e.reported):
-		d.remark(e.reported, "no verdict: it does not fail in this test, but may belong to another one; if it is this "+
-			"test's, run "+d.Replay(e.file)+corpus.FurtherClauses(v))
 	default:
 		conclusion := v.WithAdvice(d.Command("save", e.file, "-o", path.Clean(d.Earlier.Corpus)+"/"))
 		if len(check.Failures) > 0 && !v.IsGone {

@@ -77,8 +77,8 @@ func (t *todaysTest) constantsOf(c *harness.Case) (constants []harness.Setting) 
 func (t *todaysTest) keepConstants(c *harness.Case) (hasChanged bool) {
 	for _, s := range t.constantsOf(c) {
 		offered := t.offered(s)
-		isOther := func(value string) bool { return value != s.Value }
-		if _, isOutside := nearestValue(s.Value, offered); !isOutside && slices.ContainsFunc(offered, isOther) {
+		isChoice := slices.ContainsFunc(offered, func(value string) bool { return value != offered[0] })
+		if _, isOutside := nearestValue(s.Value, offered); isChoice && !isOutside {
 			c.Settings = append(c.Settings, s)
 			hasChanged = true
 		}

@@ -232,6 +232,8 @@ func TestRecordKeepsTheSettingsThatACaseLacks(t *testing.T) {
 			"mode fast", 0},
 		{"a constant that a fix has changed", userTest{modes: []string{"fast"}}, userTest{modes: []string{"safe"}}, nil,
 			"", 0},
+		{"a constant with another unit", userTest{modes: []string{"4KiB"}}, userTest{modes: []string{"1MiB"}}, nil,
+			"", 0},
 		{"a value that the shrinker has chosen", userTest{timeouts: []time.Duration{ms, 9 * ms, 9 * ms}},
 			userTest{timeouts: []time.Duration{9 * ms}}, toFirst, "timeout 9ms", 1},
 	} {

@@ -174,6 +174,7 @@ func (d *driver) rewrite(r *reported, c *harness.Case) {
 		return
 	}
 	r.Checksum = checksumOf(r.file)
+	d.store(r)
 }
 
 // record stores and returns the record of a failure. It returns nil if the failure has no case, or if an earlier

@@ -50,7 +50,7 @@ func (t testFolder) others(r *reported) []string {
 // isForeign reports whether r belongs only to other tests. The record of a test that is gone belongs to every test,
 // since the user may have moved it.
 func (t testFolder) isForeign(r *reported) bool {
-	return !slices.Contains(r.Tests, t.name) && len(t.others(r)) > 0
+	return len(r.Tests) > 0 && len(t.others(r)) == len(r.Tests)
 }
 
 // mayBeOfAnother reports whether r counts for this test only for lack of an owner, and the project has other tests.
@@ -59,10 +59,10 @@ func (t testFolder) mayBeOfAnother(r *reported) bool {
 	return t.name != "" && !slices.Contains(r.Tests, t.name) && len(entrypoint.InProject(t.root)) > 1
 }
 
-// adopt makes this test the owner of a record whose test is gone. The caller has seen the exact run of its case here.
+// adopt makes this test an owner of a record in place of those that are gone. It must have repeated the case exactly.
 func (t testFolder) adopt(r *reported) {
 	if t.origin(r) != "" {
-		r.Tests = []string{t.name}
+		r.Tests = append(t.others(r), t.name)
 	}
 }
 
