@@ -44,6 +44,10 @@ var speedFaults = family{"Slow servers", []form{
 			"notes the source lines that n2 reaches in the next 500 ms; if n2 reaches a seventh new line in the " +
 				"following 500 ms, stops the goroutine there",
 			etcd13967},
+		{"stall goroutine n2 starting 4s at 25% for 160ms",
+			"makes each start of n2 slow: in its first 4 s, goroutines stop for up to 160 ms at 25% of the source " +
+				"lines that they reach for the first time; `recover` ends this fault",
+			""},
 	}},
 }}
 

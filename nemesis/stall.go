@@ -26,6 +26,14 @@ import (
 //   - "new 7 after 500ms", instead of "at store.go:31", picks the seventh of the places that the process passes in the
 //     second 500 ms after the fault, but not in the first. The shrinker writes that place into the case too.
 //
+// A slow start stalls many goroutines, and has none of those options:
+//
+//	stall goroutine n2 starting 4s at 25% draw 7 for 160ms
+//
+// For 4 s after each start of n2, a goroutine stops at 25 % of the places that the process passes for the first time,
+// each time for 10 to 160 ms. The optional "draw 7" selects other places. The fault lasts until [Recover], and at the
+// time 0s it precedes the first start. The shrinker replaces it by the single stalls that a failure needs.
+//
 // The checks of availability treat a server as faulty while one of its goroutines is stalled.
 type StallGoroutine struct {
 	Target Target
@@ -37,6 +45,9 @@ func (p *parser) stallGoroutine() Fault {
 	g := StallGoroutine{Target: p.target()}
 	s := &g.Stall
 	switch {
+	case p.take("starting"):
+		g.Stall = p.slowStart()
+		return g
 	case p.take("draw"):
 		s.Draw = p.number(math.MaxInt32)
 	case p.take("new"):
@@ -60,6 +71,26 @@ func (p *parser) stallGoroutine() Fault {
 		p.expect("crash")
 	}
 	return g
+}
+
+// slowStart reads the rest of a stall after "starting".
+func (p *parser) slowStart() (s sim.Stall) {
+	s.Starting = p.length()
+	if s.Starting == 0 {
+		p.fail("want a time above 0 for which each start is slow")
+	}
+
+	p.expect("at")
+	s.Share = p.ratio()
+	if s.Share == 0 {
+		p.fail("want a share of the places above 0")
+	}
+
+	if p.take("draw") {
+		s.Draw = p.number(math.MaxInt32)
+	}
+	s.For = p.lengthAfter("for")
+	return s
 }
 
 // place reads a file without its directory, and a line.
@@ -86,6 +117,12 @@ func (g StallGoroutine) String() string {
 	s := g.Stall
 	text := "stall goroutine " + g.Target.String()
 	switch {
+	case s.Starting > 0:
+		text += " starting " + s.Starting.String() + " at " + s.Share.String()
+		if s.Draw > 0 {
+			text += " draw " + strconv.Itoa(s.Draw)
+		}
+		return text + " for " + s.For.String()
 	case s.At == "" && s.NewAfter > 0:
 		text += " new " + strconv.Itoa(s.Draw) + " after " + s.NewAfter.String()
 	case s.At == "":
@@ -138,6 +175,9 @@ func (g StallGoroutine) Plainer() []Fault {
 	if half := g.Stall.Pass / 2; half > 1 {
 		list = append(list, with(func(s *sim.Stall) { s.Pass = half }))
 	}
+	list = append(list, shorter(g.Stall.Starting, func(d time.Duration) Fault {
+		return with(func(s *sim.Stall) { s.Starting = d })
+	})...)
 	list = append(list, shorter(g.Stall.For, func(d time.Duration) Fault {
 		return with(func(s *sim.Stall) { s.For = d })
 	})...)

@@ -41,7 +41,7 @@ type process struct {
 	doom   PowerLoss
 	// stalls holds the indexes in Result.Stalls of the goroutines that are stalled; see [Control.Stall].
 	stalls []int
-	// lastingStalls holds the stalls with AcrossRestarts that have not happened yet.
+	// lastingStalls holds the slow starts, and the stalls with AcrossRestarts that have not happened yet.
 	lastingStalls []Stalled
 	// dead says that the node never starts again.
 	dead bool

@@ -28,7 +28,16 @@ type Stall struct {
 	// AcrossRestarts keeps the stall prepared in the later processes of the server, until it has happened. Each of them
 	// counts the passes from its start, so the stall can hit the code that recovers from a crash.
 	AcrossRestarts bool
+	// Starting, if positive, makes the stall a slow start, which happens many times. For this time after each start of
+	// the server, goroutines stop at the given Share of the places that the process passes for the first time. Each
+	// stops for For, or for down to a sixteenth of it. Draw and the number of the start select the places. A slow start
+	// ignores the other fields, and replaces an earlier slow start of its server.
+	Starting time.Duration
+	Share    Ratio
 }
+
+// outlastsProcess reports whether s stays prepared in the later processes of its server.
+func (s *Stall) outlastsProcess() bool { return s.AcrossRestarts || s.Starting > 0 }
 
 // Stalled is a [Stall] that has happened. Its At, From and Pass name the place and the pass, also if they were drawn.
 type Stalled struct {
@@ -44,6 +53,8 @@ type Stalled struct {
 	// Files holds the paths of the files of At and From, such as "example.org/lib@v1.0.0/store.go". Files of several
 	// packages can have the same name.
 	Files [2]string
+	// Started is the time at which the process has started.
+	Started Time
 }
 
 // place returns "store.go:31 from apply.go:7".
@@ -62,12 +73,13 @@ type staller interface {
 	EndStalls() Message
 }
 
-// Stall prepares a stall in the process of the server id, which must run a whole program. It happens at most once, and
-// is cancelled if the process ends, unless s has AcrossRestarts. While a goroutine is stalled, its node is [Impaired].
+// Stall prepares a stall in the process of the server id, which must run a whole program. Unless s is a slow start, it
+// happens at most once, and needs AcrossRestarts to outlast the process. While a goroutine is stalled, its node is
+// [Impaired].
 func (c Control) Stall(id NodeID, s Stall) {
 	m, ok := c.w.View().Machine(id).(staller)
 	switch {
-	case !c.Up(id) && !s.AcrossRestarts:
+	case !c.Up(id) && !s.outlastsProcess():
 		c.running(id)
 		return
 	case c.Up(id) && !ok:
@@ -79,12 +91,12 @@ func (c Control) Stall(id NodeID, s Stall) {
 	if ok {
 		m.Stall(fault, s)
 	}
-	if n := c.w.node(id); s.AcrossRestarts && n != nil {
+	if n := c.w.node(id); s.outlastsProcess() && n != nil {
 		n.lastingStalls = append(n.lastingStalls, Stalled{Stall: s, Node: id, Fault: fault})
 	}
 }
 
-// prepareLastingStalls prepares the stalls with AcrossRestarts in a process that is about to start.
+// prepareLastingStalls prepares n.lastingStalls in a process that is about to start.
 func (n *process) prepareLastingStalls() {
 	if m, ok := n.machine.(staller); ok {
 		for _, s := range n.lastingStalls {
@@ -116,7 +128,9 @@ func (c Control) EndStalls(id NodeID) {
 // Stalled records that a goroutine has stopped, and Unstalled that it continues. Observers see each as a fault.
 func (h Host) Stalled(s Stalled) {
 	if i := slices.IndexFunc(h.n.lastingStalls, func(l Stalled) bool { return l.Fault == s.Fault }); i >= 0 {
-		h.n.lastingStalls = slices.Delete(h.n.lastingStalls, i, i+1)
+		if h.n.lastingStalls[i].Starting == 0 {
+			h.n.lastingStalls = slices.Delete(h.n.lastingStalls, i, i+1)
+		}
 		s.AcrossRestarts = true
 	}
 	index := len(h.w.result.Stalls)
@@ -129,11 +143,27 @@ func (h Host) Stalled(s Stalled) {
 func (h Host) Unstalled(fault int) {
 	for i, s := range h.w.result.Stalls {
 		if s.Fault == fault && s.Node == h.n.id {
-			h.n.stalls = slices.DeleteFunc(h.n.stalls, func(index int) bool { return index == i })
-			h.n.faultyAt = h.w.now
-			h.announce(i, stallEnds)
+			h.endStall(i)
 		}
 	}
+}
+
+// UnstalledAt is Unstalled for a slow start, which can stall several goroutines at once. It ends the stall with the
+// given Stall.At and Stall.From.
+func (h Host) UnstalledAt(fault int, at, from string) {
+	for _, i := range h.n.stalls {
+		if s := &h.w.result.Stalls[i]; s.Fault == fault && s.At == at && s.From == from {
+			h.endStall(i)
+			return
+		}
+	}
+}
+
+// endStall ends the stall with the given index in Result.Stalls.
+func (h Host) endStall(stall int) {
+	h.n.stalls = slices.DeleteFunc(h.n.stalls, func(index int) bool { return index == stall })
+	h.n.faultyAt = h.w.now
+	h.announce(stall, stallEnds)
 }
 
 // The values of pending.id for a pendStall, whose aux is an index in Result.Stalls.

@@ -58,7 +58,7 @@ func (r *Runner) forecast(schedule nemesis.Schedule) runConditions {
 			f.mortal = true
 		case nemesis.StallGoroutine:
 			f.namesLine = f.namesLine || do.Stall.At != ""
-			if do.Stall.AcrossRestarts && e.When == (sim.Trigger{}) {
+			if (do.Stall.AcrossRestarts || do.Stall.Starting > 0) && e.When == (sim.Trigger{}) {
 				f.startAt = sim.Time(time.Microsecond)
 			}
 		}

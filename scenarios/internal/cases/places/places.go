@@ -98,7 +98,8 @@ func (s Set) Record(p Program, schedule nemesis.Schedule, r *sim.Result) (next S
 	former := s.Needs(schedule)
 	for i, e := range schedule {
 		stalls := StallsBy(e, r)
-		if len(stalls) == 0 {
+		// No single stall can stand for a slow start.
+		if stall, _ := StallOf(e); len(stalls) == 0 || stall.Starting > 0 {
 			continue
 		}
 		h := next.addPlacesOf(p, e, stalls[0])

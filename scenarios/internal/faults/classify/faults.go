@@ -31,6 +31,7 @@ func WithLengths(f nemesis.Fault, change func(time.Duration) time.Duration) neme
 	case nemesis.StallGoroutine:
 		f.Stall.For = change(f.Stall.For)
 		f.Stall.NewAfter = change(f.Stall.NewAfter)
+		f.Stall.Starting = change(f.Stall.Starting)
 		return f
 	}
 	return f

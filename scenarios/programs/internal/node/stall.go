@@ -2,6 +2,7 @@ package node
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"schism/scenarios/internal/observe/programio"
@@ -24,6 +25,8 @@ type stalls struct {
 	stalled []programio.Stall
 	// nextCall is the call that the previous record has announced, or "". A stall before that call is the next record.
 	nextCall string
+	// bornAt is the world's time at the start of the process.
+	bornAt sim.Time
 }
 
 // stallOrder is a stall that the world has ordered at the given time.
@@ -37,6 +40,11 @@ func (p *process) Stall(fault int, s sim.Stall) {
 	order := wire.GoroutineStall{ID: int64(fault), At: s.At, From: s.From, Draw: int64(s.Draw), Pass: int64(s.Pass),
 		For: int64(s.For), Crash: s.Crash, IsNew: s.At == "" && s.NewAfter > 0, NewAfter: int64(s.NewAfter),
 		NewFor: int64(s.NewAfter)}
+	if s.Starting > 0 {
+		order.Starting = int64(s.Starting)
+		order.PPM = int64(s.Share) * 1_000_000 / int64(sim.Always)
+		order.Draw += int64(p.host.View().Incarnation(p.id)) << 32 // each start tries other places
+	}
 	p.orders = append(p.orders, stallOrder{order, p.host.View().Now()})
 	p.ordered = true
 }
@@ -70,17 +78,29 @@ func (p *process) sendOrders() {
 // stallChanged handles a Stalled or an Unstalled record.
 func (p *process) stallChanged(r wire.Record) {
 	if r.Op == wire.Unstalled {
-		if i := slices.IndexFunc(p.stalled, func(s programio.Stall) bool { return s.Fault == int(r.A) }); i >= 0 {
-			p.stalled = slices.Delete(p.stalled, i, i+1)
-		}
-		p.host.Unstalled(int(r.A))
+		p.stallEnded(int(r.A), r.S)
 		return
 	}
 	s := wire.StallOf(r)
 	p.stalled = append(p.stalled, programio.Stall{Fault: int(s.ID), At: s.At})
 	p.save("--- a goroutine stalls at " + s.At + " for " + time.Duration(s.For).String())
-	p.host.Stalled(sim.Stalled{Node: p.id, Fault: int(s.ID), Files: s.Files, Call: p.nextCall,
+	p.host.Stalled(sim.Stalled{Node: p.id, Fault: int(s.ID), Files: s.Files, Call: p.nextCall, Started: p.bornAt,
 		Stall: sim.Stall{At: s.At, From: s.From, Pass: int(s.Pass), For: time.Duration(s.For), Crash: s.Crash}})
+}
+
+// stallEnded records that a goroutine continues. place is "" unless the fault is a slow start.
+func (p *process) stallEnded(fault int, place string) {
+	at, from, isOfSlowStart := strings.Cut(place, " ")
+	hasEnded := func(s programio.Stall) bool { return s.Fault == fault && (!isOfSlowStart || s.At == at) }
+	if i := slices.IndexFunc(p.stalled, hasEnded); i >= 0 {
+		p.stalled = slices.Delete(p.stalled, i, i+1)
+	}
+
+	if isOfSlowStart {
+		p.host.UnstalledAt(fault, at, from)
+	} else {
+		p.host.Unstalled(fault)
+	}
 }
 
 // crashInStall handles the crash with which a stall ends at the given place.

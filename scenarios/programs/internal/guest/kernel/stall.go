@@ -21,6 +21,8 @@ const surveyTime = second / 2
 type stalls struct {
 	armed   []*stall
 	stalled []*sleeper
+	// slowStart is nil unless one was ordered.
+	slowStart *stall
 	// surveyed is the end of the survey, and 0 while places are not counted.
 	surveyed int64
 	// places maps return addresses to their place, or to nil in the standard library. named holds each place once.
@@ -62,6 +64,10 @@ func (k *Kernel) arm(r wire.Record) {
 	armed := &stall{GoroutineStall: wire.StallOf(r), before: map[*place]int64{}}
 	for _, p := range s.named { // order: fills a map
 		armed.before[p] = p.passes
+	}
+	if armed.Starting > 0 {
+		s.slowStart = armed
+		return
 	}
 	if armed.IsNew {
 		armed.known = map[*place]bool{}
@@ -207,6 +213,23 @@ func (k *Kernel) pass(p *place, lines []string) {
 		s.IsNew = false
 		s.Pass = pass
 		k.stall(s)
+	} else if p.passes == 1 {
+		k.startSlowly(p)
+	}
+}
+
+// startSlowly stalls the first goroutine that passes p, if the process has a slow start that selects this place.
+func (k *Kernel) startSlowly(p *place) {
+	const million, halvings = 1_000_000, 4
+	slow := k.stalls.slowStart
+	if slow == nil || k.now >= k.started+slow.Starting {
+		return
+	}
+
+	x := scramble(p.hash + uint64(slow.Draw))
+	if int64(x%million) < slow.PPM {
+		length := max(1, slow.For>>(x/million%(halvings+1)))
+		k.stall(wire.GoroutineStall{ID: slow.ID, At: p.at, From: p.from, For: length, Starting: slow.Starting})
 	}
 }
 
@@ -276,5 +299,9 @@ func (k *Kernel) stall(s wire.GoroutineStall) {
 	if cancelled := asleep.until == 0; s.Crash && !cancelled {
 		k.exit(wire.CrashedInStall, 0, s.At)
 	}
-	k.out.Add(wire.Record{Op: wire.Unstalled, A: s.ID})
+	ended := wire.Record{Op: wire.Unstalled, A: s.ID}
+	if s.Starting > 0 { // all stalls of a slow start have the same ID
+		ended.S = s.At + " " + s.From
+	}
+	k.out.Add(ended)
 }

@@ -17,6 +17,9 @@ type GoroutineStall struct {
 	// and within NewFor more.
 	IsNew            bool
 	NewAfter, NewFor int64
+	// If Starting is positive, the stall is a slow start that lasts for that many nanoseconds from the start of the
+	// process. PPM is the share of the places that it selects, in parts per million.
+	Starting, PPM int64
 	// ID comes back in the records about this stall.
 	ID int64
 	// Files holds the paths of the files of At and From, in a Stalled record of a server.
@@ -34,6 +37,9 @@ func (s GoroutineStall) Record(op Op) Record {
 	if s.IsNew {
 		more.Add(Record{Op: Stall, A: s.NewAfter, B: s.NewFor})
 	}
+	if s.Starting > 0 {
+		more.Add(Record{Op: Clock, A: s.Starting, B: s.PPM})
+	}
 	if s.Files[0] != "" {
 		more.Add(Record{Op: Stalled, S: s.Files[0], Data: []byte(s.Files[1])})
 	}
@@ -48,6 +54,9 @@ func StallOf(r Record) GoroutineStall {
 		switch nested.Op {
 		case Stall:
 			s.IsNew, s.NewAfter, s.NewFor = true, nested.A, nested.B
+		case Clock:
+			s.Starting = nested.A
+			s.PPM = nested.B
 		case Stalled:
 			s.Files = [2]string{nested.S, string(nested.Data)}
 		default:
