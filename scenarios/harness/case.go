@@ -111,9 +111,10 @@ func DrawCase(s *Scenario, seed uint64, c sim.Chooser) *Case {
 		c = sim.NewSeeded(base)
 	}
 	r := NewRunner(s.withServers(s.size(c)))
+	schedule, large := s.drawPlan(plan, r.servers, r.clients)
 	drawn := &Case{Scenario: s, Seed: seed, Servers: len(r.servers), Network: s.Network, Disk: s.Disk, Probe: true,
-		Schedule: s.DrawSchedule(plan, r.servers, r.clients), obstacle: s.obstacle()}
-	r.draw(c, drawn.Schedule)
+		Schedule: schedule, obstacle: s.obstacle()}
+	r.draw(c, schedule, large)
 	drawn.Settings = r.Host.Run.drawn()
 	drawn.Workload = r.Host.clients.workload()
 	if base != seed {

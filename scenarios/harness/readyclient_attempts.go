@@ -52,13 +52,13 @@ func (c *readyClient[I, O]) hasRecords() bool {
 func (c *readyClient[I, O]) moveOn(now sim.Time, u *attempts.Unknown, out *sim.Effects) {
 	c.unknown = u
 	c.sent = false
-	if !c.open.reads && !u.LooksDone() {
+	if !c.open.reads && !u.LooksDone() && !c.writesLargeValue() {
 		c.noteError(u)
 	}
 	switch {
 	case u.LooksDone(): // a second value would hide the loss of the first
 		out.Mark(checker.MarkNoncommittal)
-	case c.isInTrouble():
+	case c.hasRecords() && c.isInTrouble():
 		// The client gives up and stays, so that the check of liveness finds out whether this server ever recovers.
 	case !c.scriptDone() && c.repeatLimit() > 0:
 		c.awaitRetry(out)
@@ -201,6 +201,9 @@ func (c *readyClient[I, O]) repeatLimit() int {
 
 // leastPause returns the least pause before the next attempt, with which the fresh values last until GiveUp.
 func (c *readyClient[I, O]) leastPause() time.Duration {
+	if c.writesLargeValue() { // each attempt is expensive, and all of them may be refused
+		return c.service.GiveUp / time.Duration(2*len(c.servers)+1)
+	}
 	if c.unknown == nil {
 		return 0
 	}

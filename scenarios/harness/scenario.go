@@ -94,6 +94,8 @@ type Tools struct {
 	HasFixedTimes bool
 	// IsDefault is set for the scenarios of scenarios.Usual.
 	IsDefault bool
+	// HasExtremes is set for those of them whose runs may get an extreme condition; see [DrawsExtremes].
+	HasExtremes bool
 }
 
 // ToolsOf returns the tools of s. It is exported for schism's own packages only.

@@ -151,6 +151,7 @@ func (y ServiceOf[I, O]) player(before player, r *Run) player {
 			calls = y.draw(calls, c, id, len(r.Servers), writeEvery)
 			for i := first; i < len(calls); i++ {
 				calls[i].Pause *= r.pauses
+				offerLargeValue(r, &calls[i].Op)
 			}
 			return calls
 		}, Recipe: y.Recipe, Parse: y.parse, Writes: y.writes, Retry: y.Patience, Judge: y.Judge,

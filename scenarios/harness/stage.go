@@ -6,6 +6,7 @@ import (
 
 	"schism/checker"
 	"schism/scenarios/internal/clients/calls"
+	"schism/scenarios/internal/clients/promise"
 	"schism/scenarios/internal/observe/copies"
 	"schism/sim"
 )
@@ -54,6 +55,8 @@ type stage struct {
 	isFinalOver bool
 	// timeouts is that of the Run.
 	timeouts time.Duration
+	// withLargeValues is that of the Run.
+	withLargeValues *promise.Workload
 	// isImpatient is set under Options.Patience.
 	isImpatient bool
 	// finalReads counts the final reads that have been called.
@@ -82,7 +85,7 @@ func (h *host) prepareStage() {
 	h.stage = stage{begin: sim.Time(h.system.Startup), healed: h.healed, recovered: h.healed.Add(h.bounds.Leader),
 		returns: h.Run.Returns, readable: h.remaining, turns: h.turnRules(), copies: h.newTracker(),
 		marksFewCopies: h.aims.fewCopies, clientHabits: h.habits, timeouts: h.Run.timeouts,
-		recovery: h.bounds.Leader, stops: h.stopRules()}
+		recovery: h.bounds.Leader, stops: h.stopRules(), withLargeValues: h.Run.withLargeValues}
 	h.stageCalls()
 	h.stageReads()
 	if h.isBusy() {

@@ -7,18 +7,26 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/internal/faults/classify"
+	"schism/scenarios/internal/faults/extreme"
 	"schism/scenarios/internal/faults/timescale"
 	"schism/sim"
 )
 
-// DrawSchedule calls s.Plan, stretches its faults by the time scale, and postpones them by System.Startup. It is
-// exported for schism's own packages only.
+// DrawSchedule calls s.Plan, stretches its faults by the time scale, may add an extreme condition, and postpones all by
+// System.Startup. It is exported for schism's own packages only.
 func (s *Scenario) DrawSchedule(c sim.Chooser, servers, clients []sim.NodeID) nemesis.Schedule {
-	schedule := s.Plan(c, servers, clients)
+	schedule, _ := s.drawPlan(c, servers, clients)
+	return schedule
+}
+
+// drawPlan is DrawSchedule, and also returns the large value for the workload of the run.
+func (s *Scenario) drawPlan(c sim.Chooser, servers, clients []sim.NodeID) (nemesis.Schedule, extreme.Value) {
+	schedule := timescale.Stretch(s.Plan(c, servers, clients), s.planFactor())
+	schedule, large := s.addExtreme(c, schedule, servers)
 	if kinds := s.changes.Without; kinds != 0 {
 		schedule = kinds.RemoveFrom(schedule)
 	}
-	return s.Postpone(timescale.Stretch(schedule, s.planFactor()))
+	return s.Postpone(schedule), large
 }
 
 // Postpone turns a schedule whose times count from the end of System.Startup into one for a run. It is exported for

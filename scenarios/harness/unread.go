@@ -8,6 +8,7 @@ import (
 	"schism/nemesis"
 	"schism/scenarios/internal/cases/edition"
 	"schism/scenarios/internal/cases/recorded"
+	"schism/scenarios/internal/faults/extreme"
 	"schism/sim"
 	"schism/sim/printable"
 )
@@ -144,5 +145,5 @@ func (s *Scenario) sample(seed uint64, schedule nemesis.Schedule) (*Runner, erro
 	if s.Plan != nil && !s.System.isWholeProgram() { // the plans of programs may measure them too
 		schedule = s.DrawSchedule(chooser, sample.servers, sample.clients)
 	}
-	return sample, refusalOf(func() { sample.draw(chooser, schedule) })
+	return sample, refusalOf(func() { sample.draw(chooser, schedule, extreme.Value{}) })
 }

@@ -85,7 +85,8 @@ type Program struct {
 type Limits struct {
 	// Memory bounds the heap, which includes the node's files, in bytes. The default is 1 GiB, the minimum 64 MiB.
 	Memory int64
-	// Log bounds the standard output and error, in bytes. The default is 16 MiB.
+	// Log bounds the standard output and error, in bytes. The default is 16 MiB. From edition 3 on, it grows to 512
+	// times the largest value that the run's workload writes.
 	Log int64
 	// Step bounds the real CPU time for which the program computes without waiting. The default is 5 s.
 	Step time.Duration
@@ -100,6 +101,10 @@ const (
 	defaultLog               = 16 << 20
 	defaultStep              = 5 * time.Second
 )
+
+// loggedValues is the number of large values for which the default of Limits.Log has room. A correct leader may log an
+// entry each time that it sends it to a follower which is down.
+const loggedValues = 512
 
 // compiled is a checked Program. binary is set once it is built.
 type compiled struct {

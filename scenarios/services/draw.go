@@ -1,6 +1,7 @@
 package services
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -42,6 +43,7 @@ func keyName(i int) string {
 // inputs returns the bounds on the operations that s draws.
 func (s *service) inputs() promise.Inputs {
 	in := promise.Inputs{Operations: s.ready.Operations, ValueSizes: s.ValueSize}
+	in.MaxValueSize = min(cmp.Or(s.MaxValueSize, maxValueSize), s.maxValueSize)
 	if !slices.Contains(s.PerClient, defaultPerClient) { // Scenario.Busy may raise the default
 		in.PerClient = slices.Max(s.PerClient)
 	}
@@ -167,12 +169,18 @@ func (s *service) simpler(op model.Request) (all []model.Request) {
 	if short := padding.Remove(op.Value); !endsValue && !strings.HasSuffix(short, "0") {
 		add(func(r *model.Request) { r.Value = short })
 	}
+	for _, smaller := range padding.Smaller(op.Value) {
+		add(func(r *model.Request) { r.Value = smaller })
+	}
 	for i := range op.Txn {
 		if len(op.Txn) > 1 {
 			add(func(r *model.Request) { r.Txn = slices.Delete(r.Txn, i, i+1) })
 		}
 		add(func(r *model.Request) { r.Txn[i].Key = keyName(0) })
 		add(func(r *model.Request) { r.Txn[i].Value = padding.Remove(r.Txn[i].Value) })
+		for _, smaller := range padding.Smaller(op.Txn[i].Value) {
+			add(func(r *model.Request) { r.Txn[i].Value = smaller })
+		}
 	}
 	return all
 }

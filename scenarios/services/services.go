@@ -85,6 +85,10 @@ type Workload struct {
 	// missing elements to return. It needs the level total-queue. A client program that has confirmed an element must
 	// return it, even after its context is canceled. The element then counts as delivered.
 	Redelivers bool
+	// MaxValueSize is the size of the largest value that the system claims to support, in bytes. From edition 3 on, some
+	// runs of whole programs write one large value, of at most this size; 0 is 1 MiB. A server that refuses a larger
+	// value with an error needs no such limit.
+	MaxValueSize int
 
 	// Each run draws one value from each of the following lists, and the shrinker prefers the first.
 
@@ -197,6 +201,10 @@ func (w Workload) complete() (*service, error) {
 	if s.maxValueSize == 0 && slices.Max(s.ValueSize) > 0 {
 		return nil, fmt.Errorf("the model %s writes no values; remove Workload.ValueSize", s.Model)
 	}
+	if least := slices.Max(s.ValueSize); s.MaxValueSize != 0 && s.MaxValueSize < max(1, least) {
+		return nil, fmt.Errorf("want a Workload.MaxValueSize that is positive and no less than any ValueSize, not %d",
+			s.MaxValueSize)
+	}
 	s.ready.Inputs = s.inputs()
 	return s, cmp.Or(inRange("Keys", s.keysAt(s.Level), 1, s.maxKeys),
 		inRange("PerClient", s.PerClient, 1, maxPerClient), inRange("ValueSize", s.ValueSize, 0, s.maxValueSize))
@@ -252,6 +260,7 @@ func (s *service) setUp(r *harness.Run, y *harness.ServiceOf[model.Request, mode
 	}
 	if promise.IsSameFunc(y.Op, s.given.Op) {
 		y.Op = d.draw
+		run.DrawsOperations = y.Draw == nil
 	}
 	if perClient != defaultPerClient { // Scenario.Busy may raise the default
 		y.PerClient = cmp.Or(y.PerClient, perClient)

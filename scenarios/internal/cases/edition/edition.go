@@ -10,10 +10,10 @@ import (
 )
 
 // Latest is the newest edition. The edition 0 of a test that does not set the field behaves as the edition 1.
-const Latest = 2
+const Latest = 3
 
 // Notice is the line that a hunt prints if a test of whole programs names no edition.
-const Notice = "the test has the defaults of edition 1; for the current ones, add Edition: 2 to its programs.Cluster"
+const Notice = "the test has the defaults of edition 1; for the current ones, add Edition: 3 to its programs.Cluster"
 
 // Change names one difference between two editions. Cases record the name, so it never changes.
 type Change string
@@ -31,6 +31,8 @@ const (
 	CheapPolling   Change = "cheap-polling"
 	RunLimit       Change = "run-limit"
 	EveryScenario  Change = "every-scenario"
+	Extremes       Change = "extremes"
+	LargeValues    Change = "large-values"
 )
 
 // Area is the kind of thing that a change affects.
@@ -84,7 +86,7 @@ var Table = []Row{
 		"Such a hunt has no verdict."},
 	{FileStalls, 2, Scenarios,
 		"Random stalls miss the calls that create or truncate a file, allocate its space, or change its attributes.",
-		"They hit every call that changes a file, as a stall at a named line does in both editions."},
+		"They hit every call that changes a file, as a stall at a named line does in all editions."},
 	{TimeScale, 2, Scenarios,
 		"Faults, runs and deadlines suit a failover of up to 2 s, unless `System.TimeScale` is set.",
 		"They are stretched by a measured [time scale](../reference/default-scenarios.md#the-time-scale)."},
@@ -94,6 +96,14 @@ var Table = []Row{
 	{LifeEvents, 2, Scenarios,
 		"No scenario has an outage of minutes, a graceful rolling restart, or a hung or full disk.",
 		"The scenarios `long-outage`, `rolling-restart`, `hung-disk` and `full-disk` have these faults."},
+	{Extremes, 3, Scenarios,
+		"Servers start at once, disks are slow only for short times, and all values of a run have one size.",
+		"Half of the runs of whole programs have [a slow start, a slow disk or one large value]" +
+			"(../reference/default-scenarios.md#extreme-conditions)."},
+	{LargeValues, 3, Verdict,
+		"Healthy servers must accept every write, and may log 16 MiB by default.",
+		"They may refuse a value that exceeds `Workload.ValueSize`, and the default of `Limits.Log` grows with " +
+			"the largest value."},
 }
 
 // In reports whether the given edition has the change. It panics if [Table] lacks c.

@@ -104,6 +104,8 @@ type Inputs struct {
 	Keys       func() []string
 	// ValueSizes lists the sizes of their values; 0 is as short as possible.
 	ValueSizes []int
+	// MaxValueSize bounds the large value that some runs have besides. It is 0 if the model has no values.
+	MaxValueSize int
 	// PerClient is the greatest number of operations of a client, or 0 if that depends on the scenario.
 	PerClient int
 }
@@ -153,6 +155,8 @@ const RecoveredPanic = "the HTTP server has recovered it (to accept that, set Pr
 type Run struct {
 	// Workload is nil unless the service of the run is a ready one.
 	Workload *Workload
+	// DrawsOperations is set if that workload draws the operations, and no function of the user's does.
+	DrawsOperations bool
 	// Lender is the workload whose judge the service has, if that is the judge of any workload.
 	Lender *Workload
 	Outages

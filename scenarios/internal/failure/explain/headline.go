@@ -8,6 +8,7 @@ import (
 	"schism/nemesis"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/faults/classify"
+	"schism/scenarios/internal/faults/extreme"
 	"schism/sim"
 	"schism/sim/printable"
 )
@@ -51,12 +52,15 @@ func (q *inquiry) isShrunk() bool {
 // partition".
 func (q *inquiry) circumstancesOfViolation() string {
 	var kinds []string
+	if size := q.largeValue(); size > 0 {
+		kinds = append(kinds, fmt.Sprintf("a write of %s (%d bytes)", extreme.LargeValue, size))
+	}
 	for _, e := range q.faultsUpTo(q.violation.Seq) {
 		kind := kindOfFault(q.scheduled(e))
 		// A stall in which the process has crashed only selects the line of that crash.
 		stall, _ := q.scheduled(e).(nemesis.StallGoroutine)
 		switch last := q.endInStall(e); {
-		case last == nil:
+		case last == nil, stall.Stall.Starting > 0:
 		case last.exit == "":
 			continue // another fault has ended the process, and is named itself
 		case stall.Stall.Crash:
@@ -96,6 +100,20 @@ func (q *inquiry) circumstancesOfViolation() string {
 	return ", " + strings.Join(clauses, ", ")
 }
 
+// largeValue returns the size of a large value that a client has sent before the violation, or 0.
+func (q *inquiry) largeValue() int {
+	ready := harness.ReadyRunOf(q.report)
+	if ready == nil || !harness.DrawsExtremes(q.report.Scenario) {
+		return 0
+	}
+	for _, op := range q.report.History {
+		if op.CallSeq <= q.violation.Seq && extreme.IsLarge(ready.Workload, op.Input) {
+			return extreme.SizeOf(op.Input)
+		}
+	}
+	return 0
+}
+
 // endInStall returns the last step of a process that has ended before the violation, while the given fault was stalling
 // one of its goroutines. It returns nil if there is none.
 func (q *inquiry) endInStall(fault *event) *event {
@@ -131,6 +149,9 @@ func kindOfFault(fault sim.Action) string {
 	case nemesis.Pause:
 		return "a pause"
 	case nemesis.StallGoroutine:
+		if f.Stall.Starting > 0 {
+			return string(extreme.SlowStart)
+		}
 		return "a stall of a goroutine"
 	case nemesis.Provoke:
 		return fmt.Sprintf("the action %q", f.What)

@@ -398,6 +398,8 @@ type Shrinking struct {
 	events uint64
 	// draws is the number of random sources made so far, see newRandom.
 	draws uint64
+	// pinnedInVain is like sampledInVain, for pinSlowStarts.
+	pinnedInVain int
 	// sampledInVain is the number of faults and operations that the case had when keepSample last failed. It is not
 	// tried again until half of them are left. 0 means that it has not failed.
 	sampledInVain int

@@ -21,6 +21,7 @@ var (
 		{"noFinalReads", (*Shrinking).noFinalReads},
 		{"endEarlier", (*Shrinking).endEarlier},
 		recoverSooner,
+		{"pinSlowStarts", (*Shrinking).pinSlowStarts},
 		{"likelierDiskErrors", (*Shrinking).likelierDiskErrors},
 		byGuesses,
 		atInstants,

@@ -104,7 +104,7 @@ func (s *Shrinking) pinStalls() bool {
 	var pinned nemesis.Schedule
 	changes := false
 	for _, e := range s.Best.Schedule {
-		if stall, ok := places.StallOf(e); !ok || stall.At != "" {
+		if stall, ok := places.StallOf(e); !ok || stall.At != "" || stall.Starting > 0 {
 			pinned = append(pinned, e)
 			continue
 		}

@@ -11,6 +11,7 @@ import (
 	"schism/scenarios/internal/cases/recorded"
 	"schism/scenarios/internal/clients/padding"
 	"schism/scenarios/internal/clients/promise"
+	"schism/scenarios/internal/faults/extreme"
 	"schism/sim"
 	"schism/sim/printable"
 )
@@ -101,6 +102,15 @@ func (u *usage) allow(in promise.Inputs) {
 	u.perClient = max(u.perClient, in.PerClient)
 }
 
+// allow widens u to the operations of today's test, with its large value.
+func (t *todaysTest) allow(u *usage, w *promise.Workload) {
+	u.allow(w.Inputs)
+	u.keys[extreme.Key] = true // without its size, the large value is an ordinary write
+	if harness.DrawsExtremes(t.Scenario) {
+		u.valueSize = max(u.valueSize, extreme.Limit(w))
+	}
+}
+
 // narrowing is the difference between the drawn run of a failure and the operations that today's test allows.
 type narrowing struct {
 	promise.Inputs
@@ -126,7 +136,7 @@ func (t *todaysTest) workloadFitter() fitter {
 		return func(*harness.Case) []string { return nil }
 	}
 	n := &narrowing{Inputs: w.Inputs, drawn: usageOf(t.drawn.Workload), allowed: usageOf()}
-	n.allowed.allow(w.Inputs)
+	t.allow(&n.allowed, w)
 
 	// The samples cost time, so they are only made if the bounds exclude something.
 	if len(n.fit(&harness.Case{Workload: t.drawn.Workload.Clone()})) > 0 {
@@ -136,7 +146,7 @@ func (t *todaysTest) workloadFitter() fitter {
 			return false
 		})
 		n.allowed = usageOf(sampled...)
-		n.allowed.allow(w.Inputs)
+		t.allow(&n.allowed, w)
 	}
 	return n.fit
 }

@@ -18,6 +18,7 @@ import (
 func exercisedBy(r *harness.Report) sometimesTally {
 	t := sometimesTally{}
 	r.Checklist.Tally(func(line string, isExercised bool) { t[line] = isExercised })
+	tallyExtremes(t, r)
 
 	y := &r.Scenario.System
 	for _, request := range y.Protocol.Deployment.Operator {

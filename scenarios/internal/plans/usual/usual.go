@@ -9,10 +9,12 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/cases/edition"
 	"schism/scenarios/internal/cases/recorded"
 	"schism/scenarios/internal/failure/corpus"
 	"schism/scenarios/internal/failure/explain"
 	"schism/scenarios/internal/failure/waypast"
+	"schism/scenarios/internal/faults/extreme"
 	"schism/scenarios/internal/plans/deployment"
 	"schism/scenarios/internal/plans/faultplan"
 	"schism/scenarios/internal/plans/situations"
@@ -49,6 +51,11 @@ func Usual(name string, y harness.System) []*harness.Scenario {
 		tools := harness.ToolsOf(s)
 		tools.Scale = scale
 		tools.IsDefault = true
+		// A run of every-line must repeat the run that has listed its lines.
+		tools.HasExtremes = edition.Extremes.In(y.Edition) && y.Protocol.Goroutines && s.HealAt > 0 && tools.Lines == nil
+		if tools.HasExtremes {
+			s.Budget.Takes |= extreme.Takes &^ y.Assumes
+		}
 		s.Equip(tools, false)
 	}
 	return all
@@ -319,6 +326,7 @@ func Hosting(s harness.Scenario, y harness.System) *harness.Scenario {
 	tools.HasFixedTimes = own.HasFixedTimes
 	tools.Lines = own.Lines
 	tools.IsDefault = own.IsDefault
+	tools.HasExtremes = own.HasExtremes
 	hosting.Equip(tools, false)
 	return hosting
 }

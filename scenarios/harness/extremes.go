@@ -1,0 +1,105 @@
+package harness
+
+import (
+	"path"
+	"slices"
+
+	"schism/checker"
+	"schism/checker/model"
+	"schism/nemesis"
+	"schism/scenarios/internal/cases/edition"
+	"schism/scenarios/internal/clients/padding"
+	"schism/scenarios/internal/clients/promise"
+	"schism/scenarios/internal/faults/extreme"
+	"schism/sim"
+)
+
+// This file connects runs with package extreme.
+
+// DrawsExtremes reports whether s gives some of its runs an extreme condition. It is exported for schism's own packages
+// only.
+func DrawsExtremes(s *Scenario) bool {
+	// The runs that measure a system are copies of a default scenario without a time for faults.
+	return s.tools.HasExtremes && s.HealAt > 0 && s.changes.Script == nil
+}
+
+// addExtreme draws the extreme condition of a run with the given faults, which are stretched but not postponed.
+func (s *Scenario) addExtreme(c sim.Chooser, plan nemesis.Schedule, servers []sim.NodeID) (
+	nemesis.Schedule, extreme.Value) {
+
+	if !DrawsExtremes(s) || s.isWritten(plan) {
+		return plan, extreme.Value{}
+	}
+
+	isTurn := func(e nemesis.Entry) bool { return e.When.Mark == nemesis.MarkTurn }
+	takes := s.requests().Faults(slices.DeleteFunc(slices.Clone(plan), isTurn)).Takes()
+	run := extreme.Run{Schedule: plan, Servers: servers, HealAt: s.HealAt, TimeScale: s.planFactor(),
+		Assumes:   s.System.Assumes,
+		HasStarts: s.faultsBegin() == 0 || takes&(nemesis.TakesProcesses|nemesis.TakesCause) != 0}
+
+	// SIGTERM kills a server that is too slow to install its handler or to save its data. That is a crash, which a
+	// test of graceful restarts need not cover.
+	if takes&nemesis.TakesCause != 0 && run.Assumes&nemesis.TakesProcesses != 0 {
+		run.Assumes |= extreme.Takes
+	}
+
+	key := sim.Key{Decision: sim.DecidePlan, From: sim.Client(3), To: streamOf(path.Base(s.Name))}
+	return extreme.Draw(c, key, run)
+}
+
+// offerLargeValue gives the large value of the run r to a drawn operation, if it is the turn of that operation. A survey
+// compares classes of faults, and a value that fails in all of them would hide their differences.
+func offerLargeValue[I any](r *Run, op *I) {
+	if r.large == (extreme.Value{}) || !r.isReady() || !r.promises.DrawsOperations || r.promises.IsSurvey {
+		return
+	}
+	if request, ok := any(op).(*model.Request); ok {
+		r.large.Offer(r.promises.Workload, request)
+	}
+}
+
+// allowLargeValues sets Run.withLargeValues. It must follow the setup of the service.
+func (h *host) allowLargeValues() {
+	r := &h.Run
+	if h.system.isWholeProgram() && r.isReady() && Under(r, edition.LargeValues) {
+		r.withLargeValues = r.promises.Workload
+	}
+}
+
+// measureValues sets Run.largestValue, once the clients have their operations.
+func (h *host) measureValues() {
+	r := &h.Run
+	if r.withLargeValues == nil {
+		return
+	}
+	for _, line := range slices.Concat(h.clients.workload()...) {
+		r.largestValue = max(r.largestValue, padding.Size(line))
+	}
+}
+
+// LargestValueOf returns the size of the largest value in the workload of r, or 0 if the run lacks
+// edition.LargeValues. The result is valid from the first event on. It is exported for schism's own packages only.
+func LargestValueOf(r *Run) int { return r.largestValue }
+
+// largeValues is the part of a run's state that concerns its large value.
+type largeValues struct {
+	// large is the drawn value, until an operation has got it.
+	large extreme.Value
+	// withLargeValues is the workload of the run if it has edition.LargeValues, and else nil.
+	withLargeValues *promise.Workload
+	largestValue    int
+}
+
+// writesLargeValue reports whether the open operation has a value that a correct server may refuse for its size.
+func (c *readyClient[I, O]) writesLargeValue() bool {
+	s := c.script.stage
+	return s != nil && s.withLargeValues != nil && extreme.IsLarge(s.withLargeValues, c.open.Op)
+}
+
+// acceptRefusalOfSize follows a refusal, an error or a closed connection. If the open operation writes a large value,
+// the servers owe it no other answer. The client still tries the other servers, since this one may only be a follower.
+func (c *readyClient[I, O]) acceptRefusalOfSize(out *sim.Effects) {
+	if c.writesLargeValue() {
+		out.Mark(checker.MarkNoncommittal)
+	}
+}
