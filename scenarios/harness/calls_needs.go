@@ -57,6 +57,9 @@ func (h *host) chooseNeeds(of *Case) {
 
 // scriptSettings returns the names of the corrections that the operations of c call for.
 func (c *Case) scriptSettings() (names []string) {
+	if c.Scenario.System.isWholeProgram() {
+		names = append(names, recorded.LargeReplies)
+	}
 	if classify.HasCalls(c.Schedule) {
 		names = append(names, recorded.ReadsAfterCalls)
 		if c.Scenario.System.isWholeProgram() {

@@ -45,6 +45,7 @@ var pins = []pin{
 		faults: "1s call member-remove node n1; 5s recover"},
 	{name: "client.keeps-host", servers: 2, ops: "c1 1s n2 write x 1",
 		cluster: func(_ *programs.Cluster, h *programs.HTTP) { h.Header = map[string]string{"Host": "store"} }},
+	{name: "client.large-replies", ops: "c1 2s n1 write x 1.1~300000B; c1 1s n1 read x"},
 	{name: "client.masks-words", settings: "client.replies learned",
 		ops:     `c1 2s n1 write x "sky blue"; c1 1s n1 read x`,
 		cluster: func(c *programs.Cluster, _ *programs.HTTP) { c.Edition = 2 }},

@@ -29,6 +29,8 @@ const (
 	HoldersMayFail = "lease.holders-may-fail"
 	// HostHeader is named after the old behaviour, so its corrected value is false.
 	HostHeader = "client.keeps-host"
+	// LargeReplies exists because a window update is a message, and lets a blocked server continue.
+	LargeReplies = "client.large-replies"
 	// LastingDrift is only in cases, and only in those whose schedule leaves a drift.
 	LastingDrift = "clocks.lasting-drift"
 	// Layout also has a row in the table of the host, which the tests of Maelstrom do not use.

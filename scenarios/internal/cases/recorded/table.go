@@ -37,6 +37,9 @@ var Table = []Row{
 		"This is the version of the simulated host."),
 	correction(InsistingClients, "false", "true",
 		"A cluster that refuses everything after the heal is asked for a write until that is overdue."),
+	correction(LargeReplies, "false", "true",
+		"HTTP and Redis clients read a reply beyond its first 256 KiB. A case file with neither a digest nor a "+
+			"violation has `true` by default."),
 	correction(LastingDrift, DriftImpairs, DriftTolerated,
 		"A small drift that the schedule never undoes does not keep the run from being judged. Without the "+
 			"setting, only a saved failure has `impairs`."),

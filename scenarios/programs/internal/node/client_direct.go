@@ -61,6 +61,9 @@ func (t *directTransport) step(_ sim.Time, ev *sim.Event, out *sim.Effects, next
 	case s.op == wire.Bytes:
 		t.received = append(t.received, s.data...)
 		r = t.parse(false)
+		if r == nil {
+			t.reopenWindow()
+		}
 		if r != nil && t.run.BoundsStops && t.run.idlesAtStops() {
 			t.keepIdle(ev.From)
 		}
@@ -69,6 +72,16 @@ func (t *directTransport) step(_ sim.Time, ev *sim.Event, out *sim.Effects, next
 		t.hangUp()
 	}
 	return r
+}
+
+// reopenWindow lets the server continue a reply that has filled the window. A kernel would send its update earlier,
+// but that message would change the runs whose replies fit. The server never sends beyond the window, so a segment
+// ends at each multiple of its size.
+func (t *directTransport) reopenWindow() {
+	isFull := len(t.received) > 0 && len(t.received)%wire.WindowSize == 0
+	if isFull && t.run.ReadsLargeReplies {
+		t.out.SendOn(t.channel, &segment{op: wire.Window, number: wire.WindowSize})
+	}
 }
 
 // keepIdle leaves the connection of an answered request open, as a pool does. A shutdown must not wait for it.
