@@ -125,6 +125,8 @@ var forms = []struct {
 		Stall: sim.Stall{At: "wal.go:9", For: time.Millisecond, AcrossRestarts: true}}},
 	{"stall goroutine n2 new 7 after 500ms for 1s", nemesis.StallGoroutine{Target: nemesis.Nodes(n2),
 		Stall: sim.Stall{Draw: 7, NewAfter: 500 * time.Millisecond, For: time.Second}}},
+	{"stall goroutine n2 starting 4s at 25% draw 7 for 160ms", nemesis.StallGoroutine{Target: nemesis.Nodes(n2),
+		Stall: sim.Stall{Starting: 4 * time.Second, Share: 25 * sim.Percent, Draw: 7, For: 160 * time.Millisecond}}},
 	{"stall goroutine leader draw 4711 for 1s", nemesis.StallGoroutine{Target: nemesis.Leader,
 		Stall: sim.Stall{Draw: 4711, For: time.Second}}},
 	{"break n1 sectors 2", nemesis.BreakSectors{Target: nemesis.Nodes(n1), Sectors: 2}},

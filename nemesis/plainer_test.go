@@ -12,6 +12,7 @@ import (
 
 // plainable are faults with several of everything in which they can become plainer, one of each kind.
 var plainable = []string{
+	"stall goroutine {n1 n2} starting 4s at 25% for 160ms",
 	"stall goroutine {n1 n2} at a.go:1 from b.go:2 pass 9 across restarts for 1.5s then crash",
 	"before 3s crash {n1 n2} losing 50% tearing 10%", "split {n1 n2} | {n3 n4 n5}", "split leader+3 | rest",
 	"split {n1 n2} | {n3} | rest",

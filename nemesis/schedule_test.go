@@ -57,6 +57,9 @@ func TestScheduleErrorsNameTheLine(t *testing.T) {
 		"1s heal\n\n# fine\nnow heal\n":   `line 4, column 1: want a duration, not "now"`,
 		"1s heal\n2s crash n1 loosing 5%": `line 2, column 13: unexpected "loosing"`,
 		"1s after #2 heal":                `line 1, column 10: want a mark, not "#2"`,
+		"1s stall goroutine n1 starting 0s at 5% for 1s": "line 1, column 32: want a time above 0 for which each " +
+			"start is slow",
+		"1s stall goroutine n1 starting 1s at 0% for 1s": "line 1, column 38: want a share of the places above 0",
 		"1s stall goroutine n1 at a/b.go:1 for 1s": `line 1, column 26: want a place such as store.go:31, ` +
 			`not "a/b.go:1"`,
 		"1s after x#0 heal":   `line 1, column 10: want a number from 1, not "0"`,

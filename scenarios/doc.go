@@ -23,7 +23,7 @@
 //	// Five stores are split into two groups, and both groups acknowledge writes. The judge finds a client that read
 //	// nothing after another one had put a value.
 //	func Example() {
-//		system := scenarios.System{Edition: 2, Server: newStore, Service: scenarios.KV(3)}
+//		system := scenarios.System{Edition: 3, Server: newStore, Service: scenarios.KV(3)}
 //		table := scenarios.Table(scenarios.Usual("store", system))
 //		report := table.Must("store/split-2-3").Run(1, scenarios.Options{Story: true})
 //		for _, event := range report.Moments {
@@ -68,7 +68,7 @@
 // This is a whole test:
 //
 //	func TestStore(t *testing.T) {
-//		system := scenarios.System{Edition: 2, Server: newStore, Service: scenarios.KV(3)}
+//		system := scenarios.System{Edition: 3, Server: newStore, Service: scenarios.KV(3)}
 //		scenarios.HuntEach(t, scenarios.Usual("store", system))
 //	}
 //

@@ -53,8 +53,9 @@ type Stalled struct {
 	// Files holds the paths of the files of At and From, such as "example.org/lib@v1.0.0/store.go". Files of several
 	// packages can have the same name.
 	Files [2]string
-	// Started is the time at which the process has started.
-	Started Time
+	// IsOfSlowStart is set if its fault has Stall.Starting. Started is the time at which the process has started.
+	IsOfSlowStart bool
+	Started       Time
 }
 
 // place returns "store.go:31 from apply.go:7".
@@ -128,7 +129,8 @@ func (c Control) EndStalls(id NodeID) {
 // Stalled records that a goroutine has stopped, and Unstalled that it continues. Observers see each as a fault.
 func (h Host) Stalled(s Stalled) {
 	if i := slices.IndexFunc(h.n.lastingStalls, func(l Stalled) bool { return l.Fault == s.Fault }); i >= 0 {
-		if h.n.lastingStalls[i].Starting == 0 {
+		s.IsOfSlowStart = h.n.lastingStalls[i].Starting > 0
+		if !s.IsOfSlowStart {
 			h.n.lastingStalls = slices.Delete(h.n.lastingStalls, i, i+1)
 		}
 		s.AcrossRestarts = true
@@ -187,7 +189,11 @@ func (w *World) tellStall(p *pending) {
 	}
 	w.acts = append(w.acts[:0], Act{Kind: ActAtOnce, Touch: Touch{From: s.Node}})
 	w.event = Event{Kind: Faulted}
-	w.tell(0, announcement(text))
+	if s.IsOfSlowStart {
+		w.tell(0, slowStartAnnouncement{announcement(text), p.id == stallBegins})
+	} else {
+		w.tell(0, announcement(text))
+	}
 }
 
 // announcement is an [Action] that has already happened.
@@ -195,3 +201,12 @@ type announcement string
 
 func (announcement) Apply(Faults)     {}
 func (a announcement) String() string { return string(a) }
+
+// slowStartAnnouncement announces one of the many stalls of a slow start, which timelines do not all show.
+type slowStartAnnouncement struct {
+	announcement
+	begins bool
+}
+
+// BeginsStallOfStart reports whether the goroutine stops. Otherwise it continues.
+func (a slowStartAnnouncement) BeginsStallOfStart() bool { return a.begins }

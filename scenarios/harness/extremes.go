@@ -81,6 +81,20 @@ func (h *host) measureValues() {
 // edition.LargeValues. The result is valid from the first event on. It is exported for schism's own packages only.
 func LargestValueOf(r *Run) int { return r.largestValue }
 
+// LargeWriteOf returns the size of a large value that a client has sent before the first violation of r. It returns 0 if
+// there is none, and before edition 3. It is exported for schism's own packages only.
+func LargeWriteOf(r *Report) int {
+	if r.ready == nil || len(r.Violations) == 0 || !edition.LargeValues.In(r.Scenario.System.Edition) {
+		return 0
+	}
+	for _, op := range r.History {
+		if op.CallSeq <= r.Violations[0].Seq && extreme.IsLarge(r.ready.Workload, op.Input) {
+			return extreme.SizeOf(op.Input)
+		}
+	}
+	return 0
+}
+
 // largeValues is the part of a run's state that concerns its large value.
 type largeValues struct {
 	// large is the drawn value, until an operation has got it.
@@ -102,4 +116,24 @@ func (c *readyClient[I, O]) acceptRefusalOfSize(out *sim.Effects) {
 	if c.writesLargeValue() {
 		out.Mark(checker.MarkNoncommittal)
 	}
+}
+
+// shownStalls is the number of stalls of slow starts that a timeline shows. A run can have hundreds.
+const shownStalls = 8
+
+// noteStallOfStart reports whether a fault begins or ends a stall of a slow start, and adds the first few of these
+// stalls to the timeline.
+func (c *narrator) noteStallOfStart(s *sim.StepInfo) bool {
+	stall, isOfStart := s.Action.(interface{ BeginsStallOfStart() bool })
+	if !isOfStart || !c.telling || !stall.BeginsStallOfStart() {
+		return isOfStart
+	}
+
+	c.stallsOfStarts++
+	if c.stallsOfStarts <= shownStalls {
+		c.note(s, MomentFault, "slow start: %s", s.Action)
+	} else if c.stallsOfStarts == shownStalls+1 {
+		c.note(s, MomentFault, "slow start: the servers' logs list the further stalls")
+	}
+	return true
 }

@@ -98,6 +98,8 @@ type narrator struct {
 	roles   []changes.Role // by server, from 0
 	moments []TimelineEvent
 	reached []sim.Reached
+	// stallsOfStarts counts the stalls of slow starts, if telling is set.
+	stallsOfStarts int
 	// cuts is set if some servers were cut off from others when the last fault was applied.
 	cuts bool
 	// split is how the network separated the servers then, as sides returns it.
@@ -141,6 +143,7 @@ func (c *narrator) Observe(v sim.View, s *sim.StepInfo) error {
 		c.watchDisk(s)
 	}
 	switch {
+	case s.Event.Kind == sim.Faulted && c.noteStallOfStart(s):
 	case s.Event.Kind == sim.Faulted:
 		c.cuts = c.anyCut(v)
 		if c.telling {

@@ -307,9 +307,9 @@ func TestOnlyOlderTestsGetPatterns(t *testing.T) {
 	}
 	c.Edition = 1
 	_, err := try(t, c)
-	contains(t, err, `(?s)Edition: 2,.*Refused: `)
+	contains(t, err, `(?s)Edition: 3,.*Refused: `)
 	_, err = try(t, withHTTP(c, func(h *programs.HTTP) { h.Replies.Refused = "not the leader" }))
-	contains(t, err, `(?s)Edition: 2,.*Absent: `)
+	contains(t, err, `(?s)Edition: 3,.*Absent: `)
 }
 
 func TestTrialReportsAPanicBeforeAnyAdvice(t *testing.T) {

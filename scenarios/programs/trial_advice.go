@@ -171,7 +171,7 @@ func (t *trial) editionAdvice() string {
 	if edition.LearnedReplies.In(t.edition) {
 		return ""
 	}
-	return "\nThe clients learn what such replies mean if you add this field to the Cluster:\n    Edition: 2,"
+	return "\nThe clients learn what such replies mean if you add this field to the Cluster:\n    Edition: 3,"
 }
 
 // distinctPattern returns a Go string with a regular expression that matches a reply, but that of none of the others.

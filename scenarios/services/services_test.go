@@ -189,6 +189,8 @@ func TestWrongWorkloadsAreRefused(t *testing.T) {
 		"Workload.Level":            {Model: "queue", Level: "local-reads"},
 		"enqueue, dequeue":          {Model: "queue", Operations: []string{"read"}},
 		"Keys from 1":               {Keys: []int{3, 0}},
+		"MaxValueSize that is":      {MaxValueSize: -1},
+		"any ValueSize, not 8":      {ValueSize: []int{16}, MaxValueSize: 8},
 		"remove Workload.ValueSize": {Model: "counter", ValueSize: []int{8}},
 		"PerClient":                 {PerClient: []int{1 << 30}},
 	} {

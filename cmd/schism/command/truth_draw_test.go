@@ -103,7 +103,7 @@ func drawSubject(c chance, isProgram bool) *subject {
 	s.Assumes = oneOf(c, "assumes", 0, 0, 0, 0, nemesis.TakesProcesses, nemesis.TakesUnsynced, nemesis.TakesDiskSuccess,
 		nemesis.TakesRunning|nemesis.TakesRate, nemesis.TakesDelivery, nemesis.TakesCause)
 	s.SafetyOnly = c.below(12, "safety only") == 11
-	s.Edition = oneOf(c, "edition", 0, 1, 2, 2)
+	s.Edition = oneOf(c, "edition", 0, 1, 2, 3)
 	s.Sizes = oneOf(c, "sizes", []int{1}, []int{3}, []int{3}, []int{2, 5})
 	s.Startup = oneOf(c, "startup", 0, 0, 0, time.Second, 5*time.Second, 30*time.Second)
 	if c.below(40, "longest startup") == 39 {
@@ -127,7 +127,7 @@ func drawSubject(c chance, isProgram bool) *subject {
 	s.Pick = c.below(1024, "scenario")
 	s.Seeds.First = uint64(1 + c.below(1000, "seed"))
 	s.Seeds.Last = s.Seeds.First + 1
-	if isProgram && s.Edition == 2 {
+	if isProgram && s.Edition >= 2 {
 		s.drawWording(c)
 	}
 	s.drawDeclarations(c, isProgram)

@@ -33,9 +33,9 @@ func TestUnknownEditionsAreRefused(t *testing.T) {
 
 func TestManualListsTheChanges(t *testing.T) {
 	const page = "../../../../docs/guides/upgrading.md"
-	table := "| what changes | edition 1 | edition 2 |\n|---|---|---|\n"
+	table := "| edition | what changes | before | from that edition on |\n|---|---|---|---|\n"
 	for _, row := range Table {
-		table += fmt.Sprintf("| %s | %s | %s |\n", row.Area, row.Before, row.After)
+		table += fmt.Sprintf("| %d | %s | %s | %s |\n", row.Since, row.Area, row.Before, row.After)
 	}
 	data, err := os.ReadFile(page)
 	if err != nil {

@@ -9,6 +9,7 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/faults/extreme"
 	"schism/scenarios/internal/observe/programio"
 	"schism/sim"
 )
@@ -38,7 +39,11 @@ func (q *inquiry) complete(steps []harness.CauseStep) []harness.CauseStep {
 		if e.diskError != "" && harness.BrokenRuleOf(q.report) != nil { // its evidence shows only messages
 			add(describeDiskError(e))
 		}
-		if stalled := q.stalledBy(e); stalled != nil && stalled[0].at > e.at {
+		switch stalled := q.stalledBy(e); {
+		case stalled == nil:
+		case extreme.Of(q.scheduled(e)) == extreme.SlowStart:
+			add(q.describeSlowStart(e, stalled))
+		case stalled[0].at > e.at:
 			add(fmt.Sprintf("this strikes at %s", stalled[0].at))
 		}
 		for _, text := range e.details {
@@ -137,15 +142,18 @@ func (q *inquiry) stalledBy(fault *event) (steps []*event) {
 	if fault.action == nil {
 		return nil
 	}
-	isOfFault := func(s programio.Stall) bool {
-		return s.Fault < len(q.report.Applied) && q.report.Applied[s.Fault].Seq == fault.seq
-	}
+	isOfFault := func(s programio.Stall) bool { return q.isStallOf(fault, s) }
 	for i := range q.Events {
 		if e := &q.Events[i]; e.program != nil && slices.ContainsFunc(e.program.condition.Stalls, isOfFault) {
 			steps = append(steps, e)
 		}
 	}
 	return steps
+}
+
+// isStallOf reports whether the given event is the fault that has caused a stall.
+func (q *inquiry) isStallOf(fault *event, s programio.Stall) bool {
+	return s.Fault < len(q.report.Applied) && q.report.Applied[s.Fault].Seq == fault.seq
 }
 
 // wrongReturn returns the event at which a client has got the answer that the check rejects, or nil.

@@ -52,7 +52,7 @@ func (q *inquiry) isShrunk() bool {
 // partition".
 func (q *inquiry) circumstancesOfViolation() string {
 	var kinds []string
-	if size := q.largeValue(); size > 0 {
+	if size := harness.LargeWriteOf(q.report); size > 0 {
 		kinds = append(kinds, fmt.Sprintf("a write of %s (%d bytes)", extreme.LargeValue, size))
 	}
 	for _, e := range q.faultsUpTo(q.violation.Seq) {
@@ -60,6 +60,8 @@ func (q *inquiry) circumstancesOfViolation() string {
 		// A stall in which the process has crashed only selects the line of that crash.
 		stall, _ := q.scheduled(e).(nemesis.StallGoroutine)
 		switch last := q.endInStall(e); {
+		case q.isLeftOfSlowStart(stall.Stall):
+			kind = fmt.Sprintf("%s (a stall at %s)", extreme.SlowStart, stall.Stall.At)
 		case last == nil, stall.Stall.Starting > 0:
 		case last.exit == "":
 			continue // another fault has ended the process, and is named itself
@@ -98,20 +100,6 @@ func (q *inquiry) circumstancesOfViolation() string {
 		return ""
 	}
 	return ", " + strings.Join(clauses, ", ")
-}
-
-// largeValue returns the size of a large value that a client has sent before the violation, or 0.
-func (q *inquiry) largeValue() int {
-	ready := harness.ReadyRunOf(q.report)
-	if ready == nil || !harness.DrawsExtremes(q.report.Scenario) {
-		return 0
-	}
-	for _, op := range q.report.History {
-		if op.CallSeq <= q.violation.Seq && extreme.IsLarge(ready.Workload, op.Input) {
-			return extreme.SizeOf(op.Input)
-		}
-	}
-	return 0
 }
 
 // endInStall returns the last step of a process that has ended before the violation, while the given fault was stalling

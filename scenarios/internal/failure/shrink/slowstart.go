@@ -90,7 +90,7 @@ func (s *Shrinking) stallsOfSlowStarts() (stalls nemesis.Schedule) {
 	end := s.failedAt()
 	for _, stalled := range s.report.Stalls {
 		fault := s.report.Applied[stalled.Fault]
-		if extreme.Of(fault.What) != extreme.SlowStart || end > 0 && stalled.Started > end {
+		if !stalled.IsOfSlowStart || end > 0 && stalled.Started > end {
 			continue
 		}
 		beforeStart := time.Duration(stalled.Started - 1).Truncate(time.Millisecond)

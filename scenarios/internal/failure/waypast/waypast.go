@@ -17,6 +17,7 @@ import (
 	"schism/scenarios/inflight"
 	"schism/scenarios/internal/cases/recorded"
 	"schism/scenarios/internal/clients/promise"
+	"schism/scenarios/internal/faults/extreme"
 )
 
 // Text returns the lines for the failing run r. If r is the result of shrinking, shrunk is the guard of its case, and
@@ -41,6 +42,7 @@ func Text(r, original *harness.Report, shrunk *harness.Guard) string {
 	default:
 		ways = append(avoiding(r, needs), listing(findings, shrunk))
 	}
+	ways = append(pastExtremes(r, needs), ways...)
 	// With this setting, the final reads have already waited for as long as any bound could make them.
 	hasWaited := slices.ContainsFunc(r.Settings, func(s harness.Setting) bool {
 		return s.Name == recorded.PersistentClients && s.Value == "true"
@@ -67,6 +69,22 @@ func Text(r, original *harness.Report, shrunk *harness.Guard) string {
 
 // A way is one way past a violation. Its first line is a sentence, which "or" may precede.
 type way []string
+
+// pastExtremes returns the ways past an extreme condition for which the system documents a limit. They give no line to
+// paste, since only that documentation has its value.
+func pastExtremes(r *harness.Report, n needs) (ways []way) {
+	if !harness.DrawsExtremes(r.Scenario) {
+		return nil
+	}
+	if size := harness.LargeWriteOf(r); size > 0 {
+		ways = append(ways, way{fmt.Sprintf("if its documentation rules out a value of %d bytes, state the limit in "+
+			"Workload.MaxValueSize", size)})
+	}
+	if strings.HasPrefix(r.ID(), "exit:") && n.takes&extreme.Takes != 0 {
+		ways = append(ways, way{"if a documented watchdog ends a slow server, match its message with Log.Exits"})
+	}
+	return ways
+}
 
 // isWrongAnswer reports whether k is about the judge of the answers. Such a finding would hide every lost update.
 func isWrongAnswer(k harness.KnownFinding) bool { return promise.IsWrongAnswer(k.ID) }

@@ -33,6 +33,17 @@ func at(t time.Duration, f nemesis.Fault) nemesis.Entry {
 	return nemesis.Entry{When: sim.Trigger{After: t}, Do: f}
 }
 
+// before returns an entry that does nothing from the time `end` on. It returns none if the trigger cannot come earlier.
+func before(end time.Duration, when sim.Trigger, f nemesis.Fault) nemesis.Schedule {
+	switch {
+	case when.Since+when.After >= end:
+		return nil
+	case when.Waits():
+		f = nemesis.Before{At: end, Do: f}
+	}
+	return nemesis.Schedule{{When: when, Do: f}}
+}
+
 // recovery returns the time from which the servers must be healthy, and whether the schedule recovers them at that time.
 // Some plans only undo their own faults, for example with a heal.
 func (d *drawer) recovery() (end time.Duration, isListed bool) {
@@ -76,11 +87,7 @@ func (d *drawer) slowStart() nemesis.Schedule {
 	end, isListed := d.recovery()
 	entries := nemesis.Schedule{at(0, slow)}
 	for _, when := range d.triggersAfter(isRecover) {
-		if when.Waits() {
-			entries = append(entries, nemesis.Entry{When: when, Do: nemesis.Before{At: end, Do: slow}})
-		} else if when.After < end {
-			entries = append(entries, at(when.After, slow))
-		}
+		entries = append(entries, before(end, when, slow)...)
 	}
 	if !isListed {
 		entries = append(entries, at(end, nemesis.Recover{}))
@@ -107,20 +114,18 @@ func (d *drawer) slowDisk() (entries nemesis.Schedule) {
 
 	triggers := d.triggersAfter(func(f nemesis.Fault) bool { return resetsDisk(f, n) })
 	triggers = append(triggers, sim.Trigger{After: diskBegins})
-	if longest > SlowSync {
+	if longest > SlowSync && end-longest > diskBegins {
 		triggers = append(triggers, sim.Trigger{After: end - longest})
 	}
 	for _, when := range triggers {
-		switch t := when.After; {
-		case end-longest <= diskBegins:
-		case when.Waits():
-			entries = append(entries, nemesis.Entry{When: when, Do: nemesis.Before{At: end - longest, Do: upTo(longest)}})
-		case d.hasDiskFault(n, t):
-		case t < end-longest:
-			entries = append(entries, at(t, upTo(longest)))
-		case t < end-SlowSync:
-			entries = append(entries, at(t, upTo(SlowSync)))
+		if !when.Waits() && d.hasDiskFault(n, when.After) {
+			continue
 		}
+		slow := before(end-longest, when, upTo(longest))
+		if slow == nil {
+			slow = before(end-SlowSync, when, upTo(SlowSync))
+		}
+		entries = append(entries, slow...)
 	}
 
 	if len(entries) == 0 {

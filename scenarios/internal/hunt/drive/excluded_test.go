@@ -317,3 +317,26 @@ func TestFailureOfAnEarlierCaseAndOfANewRunIsPrintedOnce(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyItsLimitExcludesALargeValue(t *testing.T) {
+	for _, tt := range []struct {
+		limit      int
+		want, left string
+	}{
+		{0, "[]", "1.1~307200B"},
+		{1000, "[its values of 307200 bytes]", "1.1~1000B"},
+	} {
+		t.Run(fmt.Sprint(tt.limit), func(t *testing.T) {
+			s := userTest{workload: services.Workload{MaxValueSize: tt.limit}}.scenario()
+			tools := harness.ToolsOf(s)
+			tools.HasExtremes = true
+			s.Equip(tools, false)
+			c := harness.DrawCase(s, 1, sim.NewSeeded(1))
+			c.Workload = harness.Workload{{"1s write large 1.1~307200B"}}
+
+			if got := fmt.Sprint(fit(c)); got != tt.want || c.Workload[0][0] != "1s write large "+tt.left {
+				t.Errorf("got %s and %v, want %s and %s", got, c.Workload, tt.want, tt.left)
+			}
+		})
+	}
+}

@@ -18,7 +18,7 @@ func tallyExtremes(t sometimesTally, r *harness.Report) {
 	line := func(c extreme.Condition, reason string) string { return fmt.Sprintf("%s: %s", c, reason) }
 
 	t[line(extreme.SlowStart, "no run had one")] = slices.ContainsFunc(r.Stalls, func(s sim.Stalled) bool {
-		return extreme.Of(r.Applied[s.Fault].What) == extreme.SlowStart
+		return s.IsOfSlowStart
 	})
 	t[line(extreme.SlowDisk, "no run had one")] = slices.ContainsFunc(r.Applied, func(f sim.AppliedFault) bool {
 		_, expiry := classify.Fault(f.What)

@@ -1,0 +1,278 @@
+//go:build expensive && linux
+
+package programs_test
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"schism/checker"
+	"schism/nemesis"
+	"schism/scenarios"
+	"schism/scenarios/harness"
+	"schism/scenarios/internal/faults/extreme"
+	"schism/scenarios/programs"
+	"schism/scenarios/services"
+	"schism/scenarios/steps"
+	"schism/sim"
+)
+
+// extremeStore returns testdata/extremes in one of its modes.
+func extremeStore(mode string) programs.Cluster {
+	return programs.Cluster{Edition: 3, Sizes: []int{1}, Settings: map[string][]string{"lag": {"0s"}},
+		Server: programs.Program{Package: "./testdata/extremes", Args: []string{mode}},
+		Clients: programs.HTTP{Port: 8080, Get: "GET /{key}", Put: "PUT /{key} {value}",
+			Workload: services.Workload{ValueSize: []int{16}}}}
+}
+
+// withKills returns a default scenario without power losses, since the store has no checksums.
+func withKills(t *testing.T, c programs.Cluster, title string) *scenarios.Scenario {
+	y := c.System(t)
+	y.Assumes |= nemesis.TakesUnsynced
+	return scenarios.Table(scenarios.Usual("example", y)).Must("example/" + title)
+}
+
+// conditionOf returns the extreme condition of a seed.
+func conditionOf(s *scenarios.Scenario, seed uint64) extreme.Condition {
+	c := scenarios.DrawCase(s, seed, sim.NewSeeded(seed))
+	if strings.Contains(fmt.Sprint(c.Workload), " "+extreme.Key+" ") {
+		return extreme.LargeValue
+	}
+	for _, e := range c.Schedule {
+		if condition := extreme.Of(e.Do); condition != extreme.None {
+			return condition
+		}
+	}
+	return extreme.None
+}
+
+// seedsWith returns the first n seeds that have a condition.
+func seedsWith(t *testing.T, s *scenarios.Scenario, condition extreme.Condition, n int) (seeds []uint64) {
+	t.Helper()
+	for seed := uint64(1); len(seeds) < n; seed++ {
+		if seed > 500 {
+			t.Fatalf("only the seeds %v have %q", seeds, condition)
+		}
+		if conditionOf(s, seed) == condition {
+			seeds = append(seeds, seed)
+		}
+	}
+	return seeds
+}
+
+func TestExtremeConditionsFindBugsAndShrink(t *testing.T) {
+	before, _, _ := strings.Cut(readFile(t, "testdata/extremes/main.go"), "// the window")
+	window := fmt.Sprint("main.go:", 1+strings.Count(before, "\n"))
+	for _, tt := range []struct {
+		mode, scenario string
+		condition      extreme.Condition
+		want           []string
+	}{
+		{"loads-late", "crash-storm", extreme.SlowStart, []string{`a slow start \(a stall at ` + window + `\)`,
+			`stall goroutine n1 at ` + window + `( from \S+)? across restarts`}},
+		{"long-line", "blackout", extreme.LargeValue, []string{`a write of a large value \(65536 bytes\)`,
+			`state the limit in Workload.MaxValueSize`}},
+		{"watchdog", "clock-skew", extreme.SlowDisk, []string{`a slowdown of a disk`, `disk n1 sync`,
+			`match its message with Log.Exits`}},
+	} {
+		t.Run(tt.mode, func(t *testing.T) {
+			s := withKills(t, extremeStore(tt.mode), tt.scenario)
+			var failed *scenarios.Report
+			for _, seed := range seedsWith(t, s, tt.condition, 10) {
+				if failed = s.Run(seed, scenarios.Options{}); failed.Verdict != checker.Valid {
+					break
+				}
+			}
+			if failed.Verdict != checker.Invalid {
+				t.Fatalf("got the verdict %v with %s", failed.Verdict, tt.condition)
+			}
+
+			older := extremeStore(tt.mode)
+			older.Edition = 2
+			for _, c := range []programs.Cluster{older, extremeStore("correct")} {
+				if r := withKills(t, c, tt.scenario).Run(failed.Seed, scenarios.Options{}); r.Verdict != checker.Valid {
+					t.Errorf("%v in edition %d: %v %v", c.Server.Args, c.Edition, r.Verdict, r.Violations)
+				}
+			}
+
+			c, err := scenarios.CaseOf(s, failed.Seed)
+			if err != nil || c.Digest != failed.Digest {
+				t.Fatalf("the case has another run than its seed: %v", err)
+			}
+			replays(t, c, withKills(t, older, tt.scenario))
+			contains(t, reportOfShrunk(t, c, failed), tt.want...)
+		})
+	}
+}
+
+// reportOfShrunk shrinks the case of a failed run, and returns the main parts of its report.
+func reportOfShrunk(t *testing.T, c *scenarios.Case, failed *scenarios.Report) string {
+	small, err := scenarios.Shrink(t.Context(), c, scenarios.ShrinkOptions{Runs: 250, Workers: 1})
+	if err != nil {
+		t.Fatal(err)
+	}
+	r, explanation, err := small.Case.Explain()
+	if err != nil {
+		t.Fatal(err)
+	}
+	text := fmt.Sprintln(r.Headline(explanation), small.Case.Schedule, explanation,
+		harness.ToolsOf(c.Scenario).WayPast(r, failed, small.Case.Guard))
+	t.Log(text)
+	return text
+}
+
+func TestRunsWithoutAConditionAreThoseOfEdition2(t *testing.T) {
+	c := extremeStore("correct")
+	s := withKills(t, c, "crash-storm")
+	c.Edition = 2
+	older := withKills(t, c, "crash-storm")
+	for _, seed := range seedsWith(t, s, extreme.None, 2) {
+		if s.Run(seed, scenarios.Options{}).Digest != older.Run(seed, scenarios.Options{}).Digest {
+			t.Errorf("seed %d has another run", seed)
+		}
+	}
+
+	scripted := withKills(t, extremeStore("correct"), "crash-storm")
+	scripted.Plan = scenarios.Scripted("2s crash n1\n3s recover")
+	for _, exempt := range []*scenarios.Scenario{older, scripted, s.WithFaults("2s crash n1"),
+		withKills(t, extremeStore("correct"), "calm"), withKills(t, extremeStore("correct"), "every-line")} {
+		for seed := range uint64(20) {
+			if got := conditionOf(exempt, seed); got != extreme.None {
+				t.Errorf("seed %d of %s has %s", seed, exempt.Name, got)
+			}
+		}
+	}
+}
+
+func TestConditionsObeyTheClaim(t *testing.T) {
+	for title, promise := range map[string]services.Promise{
+		"swarm":           {UpTo: services.Network},
+		"rolling-restart": {UpTo: services.Pauses, GracefulRestarts: true},
+	} {
+		s := usual(t, withHTTP(extremeStore("correct"), func(h *programs.HTTP) {
+			h.Workload.Promises = []services.Promise{promise}
+			h.Workload.MaxValueSize = 16
+		}), title)
+		for seed := range uint64(40) {
+			if got := conditionOf(s, seed); got != extreme.None {
+				t.Errorf("seed %d of %s has %s", seed, title, got)
+			}
+		}
+	}
+}
+
+func TestDocumentedLimitsTakeOneLine(t *testing.T) {
+	bounded := withHTTP(extremeStore("truncates"), func(h *programs.HTTP) { h.Workload.MaxValueSize = 10_000 })
+	announced := extremeStore("watchdog")
+	announced.Server.Log.Exits = "too slow"
+	for _, tt := range []struct {
+		declared  programs.Cluster
+		condition extreme.Condition
+	}{{bounded, extreme.LargeValue}, {announced, extreme.SlowDisk}} {
+		mode := tt.declared.Server.Args[0]
+		t.Run(mode, func(t *testing.T) {
+			s := withKills(t, tt.declared, "one-crash")
+			seed := seedsWith(t, s, tt.condition, 1)[0]
+			with := s.Run(seed, scenarios.Options{})
+			without := withKills(t, extremeStore(mode), "one-crash").Run(seed, scenarios.Options{})
+			if with.Verdict != checker.Valid || without.Verdict != checker.Invalid {
+				t.Errorf("got %v with the line, and %v without it: %v", with.Verdict, without.Verdict, with.Violations)
+			}
+		})
+	}
+}
+
+// The large write meets a healthy server, which owes an answer to every other write.
+func TestServerMayRefuseALargeValue(t *testing.T) {
+	for _, tt := range []struct {
+		mode    string
+		refused []int
+		want    checker.Verdict
+	}{
+		{"refuses", nil, checker.Valid},
+		{"refuses", []int{413}, checker.Valid},
+		{"closes", nil, checker.Valid},
+		{"logs", nil, checker.Valid},
+		{"never-answers", nil, checker.Invalid},
+	} {
+		t.Run(fmt.Sprint(tt.mode, tt.refused), func(t *testing.T) {
+			y := withHTTP(extremeStore(tt.mode), func(h *programs.HTTP) { h.Refused = tt.refused }).System(t)
+			y.Availability.Answer = checker.Allowance{Usual: time.Second}
+			s := scenarios.Table(scenarios.Usual("example", y)).Must("example/calm")
+			c := scenarios.DrawCase(s, 1, sim.NewSeeded(1))
+			c.Workload = scenarios.Workload{{"1s write x 1.1~16B", "20s write large 1.2~1048576B", "1s read x"}}
+			if r := mustRun(t, c); r.Verdict != tt.want {
+				t.Errorf("got %v, want %v: %v", r.Verdict, tt.want, r.Violations)
+			}
+		})
+	}
+}
+
+func TestHuntNamesTheConditionsThatHadNoRun(t *testing.T) {
+	const (
+		noStart = "a slow start: no run had one"
+		noDisk  = "a slow disk: no run had one"
+		noValue = "a large value: no write of 70 KiB or more has succeeded"
+	)
+	correct := extremeStore("correct")
+	withWorkload := func(w services.Workload) programs.Cluster {
+		return withHTTP(correct, func(h *programs.HTTP) { h.Workload = w })
+	}
+	for _, tt := range []struct {
+		name      string
+		cluster   programs.Cluster
+		condition extreme.Condition
+		want      []string
+	}{
+		{"start", correct, extreme.SlowStart, []string{noValue, noDisk}},
+		{"disk", correct, extreme.SlowDisk, []string{noValue, noStart}},
+		{"value", correct, extreme.LargeValue, []string{noDisk, noStart}},
+		{"refused", extremeStore("refuses"), extreme.LargeValue, []string{noValue, noDisk, noStart}},
+		{"bounded", withWorkload(services.Workload{MaxValueSize: 100}), extreme.SlowDisk,
+			[]string{"a large value: Workload.MaxValueSize allows only 100 bytes", noStart}},
+		{"no workload", withWorkload(services.Workload{}), extreme.SlowDisk,
+			[]string{"a large value: schism draws one only among the operations of a services.Workload", noStart}},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			s := withKills(t, tt.cluster, "blackout")
+			s.System.Trial = nil
+			seed := seedsWith(t, s, tt.condition, 1)[0]
+			h := scenarios.HuntAll(t.Context(), scenarios.Table{s},
+				scenarios.HuntOptions{Seeds: scenarios.Seeds{First: seed, Last: seed}, NoRepeat: true})
+			gaps := strings.Join(h.Result(scenarios.ResultOptions{}).NotTested, "\n")
+			got := regexp.MustCompile(`(?m)^a (slow|large) .*`).FindAllString(gaps, -1)
+			if fmt.Sprint(got) != fmt.Sprint(tt.want) || h.Verdict() != checker.Valid {
+				t.Errorf("got %v with %q, want %q", h.Verdict(), got, tt.want)
+			}
+		})
+	}
+}
+
+func TestConditionsInScriptsAndSteps(t *testing.T) {
+	const slowStart = "stall goroutine n1 starting 4s at 100% for 160ms"
+	s := usual(t, extremeStore("correct"), "calm")
+	r := s.WithFaults("0s "+slowStart+"; 3s call write large 1.1~300000B; 5s crash n1; 6s restart n1; "+
+		"11s crash n1; 12s recover").Run(1, scenarios.Options{Story: true})
+	starts := map[time.Duration]bool{}
+	for _, stall := range r.Stalls {
+		starts[time.Duration(stall.Started).Truncate(time.Second)] = true
+	}
+	if got := fmt.Sprint(r.Verdict, starts); got != "valid map[0s:true 6s:true]" {
+		t.Errorf("got the verdict and the slow starts %s:\n%s", got, r.Story())
+	}
+	contains(t, r.Story(), `slow start: a goroutine of n1 stalls at main.go:\d+`, `logs list the further stalls`)
+
+	t.Setenv("SCHISM_RUNS", "1")
+	steps.Run(t, s, func(_ *testing.T, c *steps.Cluster) {
+		c.Fault("disk n1 sync 1ms..200ms")
+		c.Must(c.Put("large", "1.1~300000B"))
+		c.Fault("%s", slowStart)
+		c.Fault("crash n1")
+		c.Fault("restart n1")
+		c.Sleep(5 * time.Second)
+		c.Want("large", "1.1~300000B")
+	})
+}
