@@ -101,6 +101,7 @@ func Run(ctx context.Context, t []*harness.Scenario, plan *Plan) *result.Result 
 	d.triage.Run(ctx)
 	d.recordFindings()
 	d.shortenEarlier()
+	d.adviseOnTime(ctx)
 	plan.Searches, plan.TriageTime = d.triage.Work()
 	return plan.Result
 }
@@ -117,6 +118,8 @@ type driver struct {
 	earlier []*reported
 	// provisional is the record of the first failure until the findings are known, or nil.
 	provisional *reported
+	// netTimes is HuntOptions.netTimes of the new seeds.
+	netTimes map[string]time.Duration
 }
 
 func newDriver(plan *Plan) *driver {

@@ -72,6 +72,8 @@ type HuntOptions struct {
 	// runTimes, if not nil, gets the real time of each failing run. The report cannot hold it, since equal hunts must
 	// have equal samples.
 	runTimes map[triage.RunKey]time.Duration
+	// netTimes, if not nil, gets the real time of each scenario's runs, without repetitions and preparations.
+	netTimes map[string]time.Duration
 }
 
 // HuntAll implements [schism/scenarios.HuntAll].
@@ -447,6 +449,9 @@ func (t *huntTotals) count(result *hunt.Result[*scenarioRun]) {
 	run := result.Value
 	t.sums[result.Entry].Add(run.sum)
 	t.spent[result.Entry] += result.Spent
+	if t.o.netTimes != nil {
+		t.o.netTimes[t.all[result.Entry].Name] += run.spent
+	}
 	t.eventsPerRun = append(t.eventsPerRun, float64(run.sum.Events))
 	t.covered.Count(&t.kinds, t.all[result.Entry], run.hits)
 	huntreport.AddProfile(&t.code, run.code)

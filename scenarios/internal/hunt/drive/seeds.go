@@ -19,6 +19,8 @@ func (d *driver) runSeeds(ctx context.Context, chosen []*harness.Scenario) {
 	o := *d.Hunt
 	o.runTimes = make(map[triage.RunKey]time.Duration)
 	d.triage.RunTimes = o.runTimes
+	o.netTimes = make(map[string]time.Duration)
+	d.netTimes = o.netTimes
 	if d.ChoosesSeeds {
 		o.ofCommit = d.Shard
 	}
