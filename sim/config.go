@@ -31,6 +31,9 @@ type Config struct {
 	// SpreadsFaults makes [Control.Unaffected] pass over servers that earlier faults affect. It needs AsWritten, and is
 	// exported for schism's own packages only.
 	SpreadsFaults bool
+	// MissesClosingReplies selects the former rule for [StateReplied], on which saved cases rely: any message on a
+	// channel counts, but only if the channel is open after the step. It is exported for schism's own packages only.
+	MissesClosingReplies bool
 	// WaitsFrom is the time from which marks and states count for the triggers that wait for them.
 	WaitsFrom Time
 	// StandIn, if not nil, returns the server that a fault takes for the leader while there is none, or 0.

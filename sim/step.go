@@ -70,9 +70,10 @@ func (w *World) step(n *process) {
 		if w.cfg.Trace != nil {
 			w.traceStep()
 		}
+		hasReplied := len(w.watches) > 0 && w.repliesOnChannel(n)
 		w.carryOut(n)
 		if len(w.watches) > 0 || w.cfg.LeaderMarks {
-			w.afterStep(n)
+			w.afterStep(n, hasReplied)
 		}
 	} else if w.cfg.Trace != nil {
 		w.traceStep()

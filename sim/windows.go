@@ -80,8 +80,36 @@ type incarnation struct {
 // ownMarks records which of the marks about leaders the machines of a run have recorded themselves.
 type ownMarks struct{ elected, steppedDown bool }
 
-// afterStep updates n.last once the effects of a step of n are carried out.
-func (w *World) afterStep(n *process) {
+// repliesOnChannel reports whether the current step of n sends data to a client over a channel. It must precede the
+// effects of the step, since they may close that channel, as an HTTP server does after its reply.
+func (w *World) repliesOnChannel(n *process) bool {
+	if w.cfg.MissesClosingReplies {
+		return false
+	}
+	for i := range w.out.list {
+		f := &w.out.list[i]
+		if !w.isOnClientChannel(n, f) {
+			continue
+		}
+		if segment, ok := f.Msg.(divisible); ok && segment.StreamLen() == 0 {
+			continue // a window update or a reset is no reply
+		}
+		closes := func(earlier Effect) bool { return earlier.Kind == EffectCloseChan && earlier.Chan == f.Chan }
+		if !slices.ContainsFunc(w.out.list[:i], closes) {
+			return true
+		}
+	}
+	return false
+}
+
+// isOnClientChannel reports whether f sends on a channel from n to a client that is open now.
+func (w *World) isOnClientChannel(n *process, f *Effect) bool {
+	return f.Kind == EffectSendOn && w.View().OtherEnd(n.id, f.Chan).IsClient()
+}
+
+// afterStep updates n.last once the effects of a step of n are carried out. hasReplied is the result of
+// repliesOnChannel.
+func (w *World) afterStep(n *process, hasReplied bool) {
 	if n.id.IsClient() {
 		w.hear(n)
 	}
@@ -95,6 +123,9 @@ func (w *World) afterStep(n *process) {
 		n.last.windows = windowSynced
 	case SyncFailed:
 		n.last.heldReplies = 0 // they were dropped
+	}
+	if hasReplied {
+		n.last.windows |= windowReplied
 	}
 	if len(w.watches) > 0 {
 		w.openWindows(n)
@@ -141,7 +172,7 @@ func (w *World) openWindows(n *process) {
 	for i := range w.out.list {
 		switch f := &w.out.list[i]; {
 		case f.Msg != nil:
-			if f.To.IsClient() || f.Kind == EffectSendOn && w.View().OtherEnd(n.id, f.Chan).IsClient() {
+			if f.To.IsClient() || w.cfg.MissesClosingReplies && w.isOnClientChannel(n, f) {
 				replies++
 			}
 			if f.Kind != EffectSendSafe && n.disk.pendingWrites() {

@@ -70,6 +70,44 @@ func TestWindowsOpenAtTheirSteps(t *testing.T) {
 	}
 }
 
+func TestReplyCountsIfItsChannelIsOpenWhenItLeaves(t *testing.T) {
+	type effect func(*sim.Effects, sim.ChanID)
+	reply := func(out *sim.Effects, c sim.ChanID) { out.SendOn(c, streamed("ok")) }
+	sendNoData := func(out *sim.Effects, c sim.ChanID) { out.SendOn(c, streamed("")) }
+	hangUp := (*sim.Effects).Close
+	for _, test := range []struct {
+		name     string
+		effects  []effect
+		isFormer bool
+		want     int
+	}{
+		{"reply", []effect{reply}, false, 1},
+		{"reply and close", []effect{reply, hangUp}, false, 1},
+		{"close and reply", []effect{hangUp, reply}, false, 0},
+		{"no data", []effect{sendNoData}, false, 0},
+		{"reply and close, formerly", []effect{reply, hangUp}, true, 0},
+		{"no data, formerly", []effect{sendNoData}, true, 1},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			c := sim.Config{Servers: 1, Clients: 1, Faults: uponEach(sim.StateReplied)}
+			c.MissesClosingReplies = test.isFormer
+			_, r := run(t, c, func(_ *diary, id sim.NodeID, _ sim.Time, ev sim.Event, out *sim.Effects) {
+				switch {
+				case id.IsClient() && ev.Kind == sim.Start:
+					out.Dial(n1, 0)
+				case id == n1 && ev.Kind == sim.Opened:
+					for _, do := range test.effects {
+						do(out, ev.Chan)
+					}
+				}
+			})
+			if len(r.Applied) != test.want {
+				t.Errorf("%d faults have fired, want %d", len(r.Applied), test.want)
+			}
+		})
+	}
+}
+
 func TestStateOfTheProtocolHidesAWindow(t *testing.T) {
 	never := func(string) sim.State { return func(sim.View, sim.NodeID) bool { return false } }
 	if r := runStepper(sim.Config{Faults: uponEach(sim.StateStarted), States: never}); len(r.Applied) > 0 {

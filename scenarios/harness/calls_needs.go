@@ -55,10 +55,13 @@ func (h *host) chooseNeeds(of *Case) {
 	}
 }
 
-// scriptSettings returns the names of the corrections that the operations of c call for.
+// scriptSettings returns the names of the corrections that the operations and the faults of c call for.
 func (c *Case) scriptSettings() (names []string) {
-	if c.Scenario.System.isWholeProgram() {
+	if y := &c.Scenario.System; y.isWholeProgram() && !y.Protocol.Deployment.FromFlags { // Maelstrom has no sockets
 		names = append(names, recorded.LargeReplies)
+	}
+	if waitsForReply(c.Schedule) {
+		names = append(names, recorded.ClosingReplies)
 	}
 	if classify.HasCalls(c.Schedule) {
 		names = append(names, recorded.ReadsAfterCalls)

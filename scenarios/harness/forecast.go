@@ -37,6 +37,8 @@ type runConditions struct {
 	hasCalls bool
 	// needs holds the checks that these operations need besides those of the scenario.
 	needs calls.Needs
+	// seesClosingReplies is set during the setup, if the run has recorded.ClosingReplies.
+	seesClosingReplies bool
 }
 
 // forecast returns the conditions of a run with the given schedule.

@@ -13,11 +13,11 @@ import (
 	"schism/scenarios/harness"
 	"schism/scenarios/programs"
 	"schism/scenarios/services"
+	"schism/sim"
 )
 
-// runHandwritten runs a case without any setting, as a user would write it. Semicolons separate the
-// lines of ops and of faults.
-func runHandwritten(t *testing.T, c programs.Cluster, ops, faults string) *scenarios.Report {
+// handwritten returns a case without any setting. Semicolons separate the lines of ops and of faults.
+func handwritten(t *testing.T, c programs.Cluster, ops, faults string) *scenarios.Case {
 	t.Helper()
 	s := scenarios.Hosting(scenarios.Scenario{Name: "handwritten", Servers: c.Sizes[0], Clients: 1,
 		Plan: scenarios.Scripted(""), HealAt: time.Second, Settle: 20 * time.Second, Network: scenarios.LAN(),
@@ -30,14 +30,14 @@ func runHandwritten(t *testing.T, c programs.Cluster, ops, faults string) *scena
 	if err != nil {
 		t.Fatal(err)
 	}
-	return mustRun(t, parsed)
+	return parsed
 }
 
 func TestEveryClientReadsLargeValues(t *testing.T) {
 	const largest = 1 << 20
 	kv := services.Workload{Model: "kv"}
 	plain := objects("kv", objectsHTTP(kv))
-	learning := plain
+	learning := objects("kv", objectsHTTP(kv), "-untidy") // its acknowledgement repeats the value
 	learning.Edition = 2
 
 	secure := objectsHTTP(kv)
@@ -76,9 +76,17 @@ func TestEveryClientReadsLargeValues(t *testing.T) {
 				fmt.Fprintf(&ops, "c1 10ms n1 %s x 1.%d~%dB;", test.update, i+1, test.size)
 			}
 
-			r := runHandwritten(t, test.cluster, ops.String()+"c1 10ms n1 read x", "1s heal")
+			c := handwritten(t, test.cluster, ops.String()+"c1 10ms n1 read x", "1s heal")
+			if test.size == largest { // these rows have the host and the clients of a new run
+				c.Settings = scenarios.DrawCase(c.Scenario, 1, sim.NewSeeded(1)).Settings
+			}
+
+			r := mustRun(t, c)
 			if r.Verdict != checker.Valid {
 				t.Fatalf("the run is %v: %v %s", r.Verdict, r.Violations, r.Reasons())
+			}
+			if update := r.History[0]; update.Outcome != sim.OK {
+				t.Errorf("the outcome of %v is %v", update.Input, update.Outcome)
 			}
 			read := fmt.Sprint(r.History[test.values].Output)
 			if strings.Count(read, fmt.Sprintf("~%dB", test.size)) != test.values {

@@ -147,6 +147,7 @@ func (b *blueprint) replyReader(run *runSettings, saved string) node.Replies {
 	harness.Revise(run.Run.Run, recorded.Shapes, value, value)
 	r.SeesDamage = harness.Has(run.Run.Run, recorded.DamagedReplies)
 	r.MasksWords = run.MasksWords()
+	r.CutsReplies = !run.ReadsLargeReplies
 	if value == unlearned {
 		return r
 	}

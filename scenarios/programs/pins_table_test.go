@@ -90,6 +90,7 @@ var pins = []pin{
 	{name: "disk.power-loss", ops: "c1 1s n1 write x 1; c1 0s n1 write y 2; c1 0s n1 write z 3",
 		faults: "3s crash n1 losing 20% tearing 100% garbage 100%; 5s recover"},
 	{name: "faults.as-written", faults: "1s crash leader; 1500ms restart leader; 5s recover"},
+	{name: "faults.closing-replies", faults: "5ms when replied on n1 crash n1 losing 100%; 5s recover"},
 	{name: "faults.next-follower", servers: 5, settings: "faults.as-written true",
 		ops:    "c1 3500ms n2 write x 1; c2 3500ms n3 write x 2",
 		faults: "1s pause follower; 2s pause follower; 3s pause follower; 5s recover"},

@@ -7,6 +7,8 @@ const (
 	// BackingOffClients exists because requests that are refused during elections would make up almost half of a run's
 	// events.
 	BackingOffClients = "clients.backoff"
+	// ClosingReplies is only in the runs whose schedule waits for a reply.
+	ClosingReplies = "faults.closing-replies"
 	// DamagedReplies exists because a client asks again after a doubtful reply to a read, but not after an answer.
 	DamagedReplies = "client.sees-damage"
 	// MaskedWords exists because a client acts differently after an unknown outcome.

@@ -10,6 +10,10 @@ var Table = []Row{
 			"has `true` by default."),
 	correction(BackingOffClients, "false", "true",
 		"During the faults, a client that all servers refuse pauses for longer and longer."),
+	correction(ClosingReplies, "false", "true",
+		"`when replied` also fires if the server closes the connection in the same step, and not for a TCP segment "+
+			"without data. Drawn schedules of the built-in Raft and ZAB have `false`. A case file with neither a "+
+			"digest nor a violation has `true` by default."),
 	correction(DamagedReplies, "false", "true",
 		"An empty or cut-off body answers a read even if its request has a path. `Replies.Successes` settles each "+
 			"reply that shows no damage."),
@@ -38,8 +42,8 @@ var Table = []Row{
 	correction(InsistingClients, "false", "true",
 		"A cluster that refuses everything after the heal is asked for a write until that is overdue."),
 	correction(LargeReplies, "false", "true",
-		"HTTP and Redis clients read a reply beyond its first 256 KiB. A case file with neither a digest nor a "+
-			"violation has `true` by default."),
+		"HTTP and Redis clients read a reply beyond its first 256 KiB, and match it with learned replies beyond "+
+			"1 MiB. A case file with neither a digest nor a violation has `true` by default."),
 	correction(LastingDrift, DriftImpairs, DriftTolerated,
 		"A small drift that the schedule never undoes does not keep the run from being judged. Without the "+
 			"setting, only a saved failure has `impairs`."),

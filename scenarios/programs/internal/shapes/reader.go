@@ -28,6 +28,8 @@ type Reader struct {
 	SeesDamage bool
 	// MasksWords is the value of recorded.MaskedWords.
 	MasksWords bool
+	// CutsReplies is set in a run without recorded.LargeReplies.
+	CutsReplies bool
 	// Healed and Notice are those of the run. Promises is nil unless the run has a ready workload.
 	Healed   sim.Time
 	Notice   func(text string)
@@ -97,7 +99,7 @@ func (r *Reader) Interpret(a *node.Attempt, history []sim.Op) *attempts.Unknown 
 
 // IsError implements [node.Replies].
 func (r *Reader) IsError(reply string) bool {
-	shape := Of(reply)
+	shape := r.plainShape(reply)
 	return r.Set != nil && r.isUsual(shape) && !has(r.Successes, shape) && !has(r.Set.Ambiguous, shape)
 }
 

@@ -18,8 +18,11 @@ const Unwritten = "unwritten"
 const (
 	// number stands for words that are likely to vary, and anyWord for one that has varied in a calm run.
 	number, anyWord = "#", "*"
-	// maxShape bounds the length of a shape, and maxReply the part of a reply that it is made from.
-	maxShape, maxReply = 300, 1 << 20
+	// maxShape bounds the length of a shape, and maxReply the part of a reply that it is made from. That part has room
+	// for several copies of the largest value, since an acknowledgement may repeat the old and the new one.
+	maxShape, maxReply = 300, 8 << 20
+	// formerMaxReply is maxReply without recorded.LargeReplies.
+	formerMaxReply = 1 << 20
 )
 
 // keys lists the names of keys and accounts that have no digit.
