@@ -35,9 +35,9 @@ type httpExchange struct {
 
 // Decode implements [node.Protocol].
 func (c *httpClients) Decode(op any, received []byte, closed bool) *node.Answer {
-	response, body, err := c.readResponse(received)
+	response, body, err := c.readResponse(received, closed)
 	switch {
-	case !closed && (err != nil || response.ContentLength < 0 && response.TransferEncoding == nil):
+	case !closed && err != nil:
 		return nil
 	case err != nil:
 		return &node.Answer{Outcome: sim.Unknown, Problem: err.Error()}
@@ -61,7 +61,7 @@ func (c *httpClients) Decode(op any, received []byte, closed bool) *node.Answer 
 		a.Outcome = sim.Unknown
 		a.Problem = err.Error()
 	} else if outcome == sim.OK {
-		a.Output = outputOf(op, out)
+		a.Output = outputOf(c.memo, op, out)
 	}
 	a.Noncommittal = x.strict && a.Outcome == sim.Unknown && x.shape == request.Ack &&
 		slices.Contains(noncommittalStatuses, x.status)
@@ -70,23 +70,40 @@ func (c *httpClients) Decode(op any, received []byte, closed bool) *node.Answer 
 
 // readResponse returns the final response and its body. Any number of interim responses, such as 103 Early Hints, may
 // precede it (RFC 9110, section 15.2).
-func (c *httpClients) readResponse(received []byte) (*http.Response, []byte, error) {
-	reader := bufio.NewReaderSize(bytes.NewReader(received), 256)
+func (c *httpClients) readResponse(received []byte, closed bool) (*http.Response, []byte, error) {
+	source := bytes.NewReader(received)
+	reader := bufio.NewReaderSize(source, 256)
 	for {
 		response, err := http.ReadResponse(reader, nil)
 		if err != nil {
 			return nil, nil, err
 		}
 		if c.lenient || response.StatusCode/100 != 1 || response.StatusCode == http.StatusSwitchingProtocols {
+			rest := received[len(received)-source.Len()-reader.Buffered():]
+			if !closed && !mayBeComplete(response, rest) {
+				return nil, nil, io.ErrUnexpectedEOF
+			}
 			body, err := io.ReadAll(response.Body)
 			return response, body, err
 		}
 	}
 }
 
+// mayBeComplete reports whether the bytes after the header of a response can hold its whole body while the connection
+// is open. A large body arrives in hundreds of segments, and must not be copied for each of them.
+func mayBeComplete(response *http.Response, rest []byte) bool {
+	switch {
+	case response.Body == http.NoBody:
+		return true
+	case response.TransferEncoding != nil: // an empty line follows the last chunk
+		return bytes.Contains(rest, []byte("\n\r\n"))
+	}
+	return response.ContentLength >= 0 && int64(len(rest)) >= response.ContentLength
+}
+
 // exchange pairs an operation with its response.
 func (c *httpClients) exchange(op any, status int, body []byte) *httpExchange {
-	r := requestOf(op, "")
+	r := requestWith(c.memo, op, "")
 	template := c.templates[c.nameOf(r)]
 	command, isCommand := op.(node.Command)
 	if isCommand {

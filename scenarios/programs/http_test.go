@@ -17,6 +17,25 @@ import (
 	"schism/sim"
 )
 
+func TestResponseIsCompleteWithItsLastByte(t *testing.T) {
+	const chunked = "200 OK\r\nTransfer-Encoding: chunked\r\n\r\n3\r\n1.2\r\n0\r\n"
+	for _, test := range []struct{ name, text string }{
+		{"length", "200 OK\r\nContent-Length: 300\r\n\r\n" + strings.Repeat("a", 300)},
+		{"chunks", chunked + "\r\n"},
+		{"trailer", chunked + "Sum: 1\r\n\r\n"},
+		{"no body", "204 No Content\r\nTransfer-Encoding: chunked\r\n\r\n"},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			whole := []byte("HTTP/1.1 " + test.text)
+			for n := range len(whole) + 1 {
+				if _, _, err := new(httpClients).readResponse(whole[:n], false); (err == nil) != (n == len(whole)) {
+					t.Errorf("%d of %d bytes give the error %v", n, len(whole), err)
+				}
+			}
+		})
+	}
+}
+
 func TestHTTPOutcomes(t *testing.T) {
 	h, err := HTTP{Port: 80, Get: "GET /{key}", Put: "PUT /{key} {value}", Refused: []int{503}}.check()
 	if err != nil {

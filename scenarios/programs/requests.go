@@ -31,6 +31,8 @@ type requestTemplates struct {
 	spreadsKeys bool
 	// lenient is set in the copy for a run with the setting "client.replies lenient".
 	lenient bool
+	// memo is nil, except in the copy for a run.
+	memo *padding.Memo
 }
 
 // modelsByOperation names the model that an operation implies, in the order in which they are tried.
@@ -172,7 +174,10 @@ func (t *requestTemplates) nameOf(r model.Request) string {
 }
 
 // requestOf returns an operation of a client as a request, with its values in full.
-func requestOf(op any, client string) model.Request {
+func requestOf(op any, client string) model.Request { return requestWith(nil, op, client) }
+
+// requestWith is requestOf with the memo of a run, which may be nil.
+func requestWith(memo *padding.Memo, op any, client string) model.Request {
 	r, _ := op.(model.Request)
 	if kv, ok := op.(harness.KVOp); ok && kv.Put {
 		return model.Request{Do: "write", Key: kv.Key, Value: kv.Value, Client: client}
@@ -180,13 +185,13 @@ func requestOf(op any, client string) model.Request {
 		return model.Request{Do: "read", Key: kv.Key, Client: client}
 	}
 	r.Client = client
-	return padding.Expand(r)
+	return memo.Expand(r)
 }
 
-// outputOf returns a reply in the type that belongs to op.
-func outputOf(op any, reply model.Reply) any {
+// outputOf returns a reply in the type that belongs to op. memo may be nil.
+func outputOf(memo *padding.Memo, op any, reply model.Reply) any {
 	if _, ok := op.(harness.KVOp); ok {
 		return reply.Value
 	}
-	return padding.Contract(reply)
+	return memo.Contract(reply)
 }

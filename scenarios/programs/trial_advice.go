@@ -96,7 +96,7 @@ func (t *trial) readsAll(template string) bool {
 		statusText, body, _ := strings.Cut(a.Reply, " ")
 		status, _ := strconv.Atoi(statusText)
 		out, outcome, err := h.result(h.exchange(a.Op, status, []byte(body)))
-		values := valuesOf(outputOf(a.Op, out))
+		values := valuesOf(outputOf(nil, a.Op, out))
 		if err != nil || outcome != sim.OK || t.lacks(a, values) != "" || !areWritten(values) {
 			return false
 		}

@@ -48,10 +48,31 @@ func filler(form string) string {
 	return string(b)
 }
 
+// Memo converts values, and remembers the letters of the longest one. A run may read its one large value hundreds of
+// times, and 1 MiB of letters takes milliseconds. A nil Memo remembers nothing. A Memo is not safe for concurrent use.
+type Memo struct{ form, letters string }
+
+func (m *Memo) filler(form string) string {
+	if m != nil && m.form == form {
+		return m.letters
+	}
+	letters := filler(form)
+	if m != nil && len(letters) >= len(m.letters) {
+		*m = Memo{strings.Clone(form), letters} // form may be a part of a large reply
+	}
+	return letters
+}
+
 // Expand returns r with its values in full.
-func Expand(r model.Request) model.Request {
+func Expand(r model.Request) model.Request { return (*Memo)(nil).Expand(r) }
+
+// Contract returns r with its values in their short forms.
+func Contract(r model.Reply) model.Reply { return (*Memo)(nil).Contract(r) }
+
+// Expand is like the function [Expand].
+func (m *Memo) Expand(r model.Request) model.Request {
 	expand := func(value string) string {
-		return short.ReplaceAllStringFunc(value, func(form string) string { return form + filler(form) })
+		return short.ReplaceAllStringFunc(value, func(form string) string { return form + m.filler(form) })
 	}
 	r.Value, r.Old, r.Txn = expand(r.Value), expand(r.Old), slices.Clone(r.Txn)
 	for i := range r.Txn {
@@ -60,18 +81,19 @@ func Expand(r model.Request) model.Request {
 	return r
 }
 
-// Contract returns r with its values in their short forms.
-func Contract(r model.Reply) model.Reply {
-	r.Value, r.Values = contract(r.Value), slices.Clone(r.Values)
+// Contract is like the function [Contract].
+func (m *Memo) Contract(r model.Reply) model.Reply {
+	r.Value = m.contract(r.Value)
+	r.Values = slices.Clone(r.Values)
 	for i := range r.Values {
-		r.Values[i] = contract(r.Values[i])
+		r.Values[i] = m.contract(r.Values[i])
 	}
 	return r
 }
 
 // contract shortens each value in a text. The first whose letters are wrong ends the result, with a remark that makes
 // it differ from every written value: "1.2~4096B(differs-at-byte-512)".
-func contract(text string) string {
+func (m *Memo) contract(text string) string {
 	var b strings.Builder
 	for {
 		at := short.FindStringIndex(text)
@@ -80,13 +102,14 @@ func contract(text string) string {
 		}
 		form, rest := text[at[0]:at[1]], text[at[1]:]
 		b.WriteString(text[:at[1]])
-		want, same := filler(form), 0
-		for same < min(len(want), len(rest)) && want[same] == rest[same] {
-			same++
-		}
-		if same < len(want) {
+		want := m.filler(form)
+		if !strings.HasPrefix(rest, want) {
+			same := 0
+			for same < len(rest) && want[same] == rest[same] {
+				same++
+			}
 			return fmt.Sprintf("%s(differs-at-byte-%d)", b.String(), len(form)+same)
 		}
-		text = rest[same:]
+		text = rest[len(want):]
 	}
 }

@@ -76,6 +76,9 @@ func isVersion(data []byte, from int) bool {
 func (p Pattern) matches(data []byte) iter.Seq2[int, int] {
 	return func(yield func(from, to int) bool) {
 		for _, f := range p {
+			if f.isRuledOut(data) {
+				continue
+			}
 			for from := 0; ; from++ {
 				i := bytes.Index(data[from:], f.bytes)
 				if i < 0 {
@@ -88,6 +91,17 @@ func (p Pattern) matches(data []byte) iter.Seq2[int, int] {
 			}
 		}
 	}
+}
+
+// isRuledOut is a quick test for large data, which mostly consists of the letters of a padded value. A search stops at
+// each occurrence of its first byte, so it is much faster if it begins at a digit of the form.
+func (f form) isRuledOut(data []byte) bool {
+	const large = 16 << 10
+	if len(data) < large {
+		return false
+	}
+	digit := bytes.IndexAny(f.bytes, "0123456789")
+	return digit > 0 && !bytes.Contains(data, f.bytes[digit:])
 }
 
 // covers reports whether a match in data includes data[from:to].

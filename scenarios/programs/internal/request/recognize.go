@@ -1,6 +1,7 @@
 package request
 
 import (
+	"bytes"
 	"fmt"
 	"maps"
 	"regexp"
@@ -18,13 +19,17 @@ import (
 // correct server would seem to have lost a write. But the reply for a missing key must count, or a real loss would
 // pass as unknown. So a reply without a value counts if it says so, or has the form of an answer.
 func Recognize(shape Shape, r model.Request, body []byte, path string, out model.Reply) error {
+	// An encoder may give a failure the zero value of the result: {"count": 0, "error": "no quorum"}.
+	hasValue := out.Value != "" && out.Value != "0" || len(out.Values) > 0
+	if hasValue && !mayHaveErrorField(body) { // parsing a large value again would double the cost of its read
+		return nil
+	}
+
 	text := strings.TrimSpace(string(body))
 	doc, _ := ParseJSON(body)
 	if message := errorLine(doc); message != "" {
 		return fmt.Errorf("a line of the reply has the error %.60q", message)
 	}
-	// An encoder may give a failure the zero value of the result: {"count": 0, "error": "no quorum"}.
-	hasValue := out.Value != "" && out.Value != "0" || len(out.Values) > 0
 	if path != "" && (shape == Ack || hasValue) {
 		return nil
 	}
@@ -69,6 +74,12 @@ func errorField(doc any) string {
 		}
 	}
 	return ""
+}
+
+// mayHaveErrorField reports whether a string in a body begins as the names of [errorField] do, or with an escape.
+func mayHaveErrorField(body []byte) bool {
+	occurs := func(start string) bool { return bytes.Contains(body, []byte(start)) }
+	return occurs(`"e`) || occurs(`"E`) || occurs(`"\`)
 }
 
 // errorLine returns the error in the last value of a sequence, or "". A server that streams its reply has sent the

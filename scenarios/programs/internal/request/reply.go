@@ -140,11 +140,13 @@ func FromValue(shape Shape, r model.Request, doc any) (out model.Reply, err erro
 }
 
 func scalar(doc any) (string, error) {
-	switch doc.(type) {
+	switch doc := doc.(type) {
 	case nil:
 		return "", nil
-	case string, json.Number:
-		return fmt.Sprint(doc), nil
+	case string:
+		return doc, nil
+	case json.Number:
+		return doc.String(), nil
 	}
 	return "", unexpected("a string or a number", doc)
 }

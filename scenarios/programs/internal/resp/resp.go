@@ -61,6 +61,9 @@ var ErrIncomplete = errors.New("the value is incomplete")
 // maxDepth bounds the nesting of aggregates.
 const maxDepth = 16
 
+// longValue is the number of bytes above which a second pass costs less than needless copies.
+const longValue = 16 << 10
+
 // AppendCommand appends a command with its arguments to b.
 func AppendCommand(b []byte, words ...string) []byte {
 	b = fmt.Appendf(b, "*%d\r\n", len(words))
@@ -78,6 +81,14 @@ func Parse(data []byte) (v Value, rest []byte, err error) { return parse(data, v
 func ParseVersion3(data []byte) (v Value, rest []byte, err error) { return parse(data, version3) }
 
 func parse(data []byte, kinds string) (Value, []byte, error) {
+	// Callers try again whenever a segment arrives, so the strings of a long list are copied only once it is complete.
+	if len(data) > longValue && kinds == version2 {
+		skimmer := parser{rest: data, kinds: kinds, skims: true}
+		if _, err := skimmer.value(maxDepth); err != nil {
+			return Value{}, nil, err
+		}
+	}
+
 	p := parser{rest: data, kinds: kinds}
 	v, err := p.value(maxDepth)
 	if err != nil {
@@ -91,6 +102,8 @@ type parser struct {
 	rest []byte
 	// kinds lists the first bytes of the values that are accepted.
 	kinds string
+	// skims leaves bulk strings empty. It is for version 2, in which their content cannot be an error.
+	skims bool
 }
 
 // value parses the next value, in which aggregates may be nested up to the given depth.
@@ -170,9 +183,12 @@ func (p *parser) text(header string) (string, error) {
 	case string(p.rest[n:n+2]) != "\r\n":
 		return "", fmt.Errorf("a string is longer than its length, %d", n)
 	}
-	text := string(p.rest[:n])
+	text := p.rest[:n]
 	p.rest = p.rest[n+2:]
-	return text, nil
+	if p.skims {
+		return "", nil
+	}
+	return string(text), nil
 }
 
 // verbatimText parses a string that begins with its format, such as "txt:", and returns the text after the format.
