@@ -176,11 +176,14 @@ func (h *Hunt[R]) Run(ctx context.Context) Outcome {
 }
 
 // workers returns the number of workers for the given number of runs.
-func (h *Hunt[R]) workers(runs int) int {
-	if h.Workers <= 0 {
-		return min(runtime.GOMAXPROCS(0), runs)
+func (h *Hunt[R]) workers(runs int) int { return min(WorkerCount(h.Workers), runs) }
+
+// WorkerCount returns the number of workers that a value of Hunt.Workers stands for.
+func WorkerCount(workers int) int {
+	if workers <= 0 {
+		return runtime.GOMAXPROCS(0)
 	}
-	return min(h.Workers, runs)
+	return workers
 }
 
 // work makes runs until none is left. A worker keeps only the runner of its current entry. Those of all built-in

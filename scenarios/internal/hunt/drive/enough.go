@@ -5,10 +5,10 @@ import (
 	"context"
 	"fmt"
 	"math"
-	"runtime"
 	"slices"
 	"time"
 
+	"schism/scenarios/internal/hunt"
 	"schism/scenarios/internal/plans/usual"
 	"schism/sim/printable"
 )
@@ -52,7 +52,7 @@ func (d *driver) adviseOnTime(ctx context.Context) {
 			weightAfter: usual.SweepWeight(s)})
 	}
 
-	workers := cmp.Or(d.Hunt.Workers, runtime.GOMAXPROCS(0))
+	workers := hunt.WorkerCount(d.Hunt.Workers)
 	if advice := timeAdvice(paces, workers, max(1, d.Shard.Of)); advice != "" {
 		d.Result.NotTested = append(d.Result.NotTested, advice)
 	}
