@@ -71,7 +71,9 @@ func timeAdvice(paces []pace, workers, shards int) string {
 	}
 
 	ownRuns := (enoughRuns + shards - 1) / shards
-	needed := roundUp(workFor(paces, ownRuns) / time.Duration(workers))
+	work := workFor(paces, ownRuns)
+	work += work / 4 // a short hunt tends to miss the rare runs that cost the most
+	needed := roundUp(work / time.Duration(workers))
 
 	format := "rare bugs: most scenarios had at most %s; about --time %s would give each of them %d"
 	if len(paces) == 1 {
@@ -89,8 +91,12 @@ func timeAdvice(paces []pace, workers, shards int) string {
 // A hunt gives each unit of weight the same share of time. So the scenario that is slowest for its weight decides that
 // share, and all others make more runs meanwhile.
 func workFor(paces []pace, runs int) time.Duration {
+	mean := meanRun(paces)
 	var share time.Duration
 	for _, p := range paces {
+		if p.runs < fewRuns { // its runs may have been cheap by chance
+			p.perRun = max(p.perRun, mean)
+		}
 		needed := p.spent + time.Duration(runs-p.runs)*p.perRun
 		share = max(share, needed/time.Duration(p.weight))
 	}
@@ -100,6 +106,17 @@ func workFor(paces []pace, runs int) time.Duration {
 		work += p.workAt(share)
 	}
 	return work
+}
+
+// meanRun returns the mean time of the runs of all scenarios.
+func meanRun(paces []pace) time.Duration {
+	var total time.Duration
+	runs := 0
+	for _, p := range paces {
+		total += time.Duration(p.runs) * p.perRun
+		runs += p.runs
+	}
+	return total / time.Duration(runs)
 }
 
 // workAt returns the time that the scenario has used once each unit of weight has had the given share.

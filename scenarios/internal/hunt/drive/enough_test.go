@@ -28,11 +28,12 @@ func TestAdviceOnTimeFollowsTheShares(t *testing.T) {
 		workers, shards int
 		want            string
 	}{
-		{"weights", []pace{light, heavy, light}, 1, 1, "at most 1 run; about --time 4m would give each of them 20"},
-		{"workers", []pace{light, heavy, light}, 8, 1, "--time 30s "},
-		{"shards", []pace{light, heavy, light}, 1, 4, "--time 60s would give each of them 20 over the 4 shards"},
-		{"a preparation counts once", []pace{prepared}, 1, 1, "only 1 run; about --time 30s would give it 20"},
-		{"a sweep begins with more weight", []pace{light, sweep}, 1, 1, "--time 46s "},
+		{"weights", []pace{light, heavy, light}, 1, 1, "at most 1 run; about --time 5m would give each of them 20"},
+		{"workers", []pace{light, heavy, light}, 8, 1, "--time 38s "},
+		{"shards", []pace{light, heavy, light}, 1, 4, "--time 75s would give each of them 20 over the 4 shards"},
+		{"a preparation counts once", []pace{prepared}, 1, 1, "only 1 run; about --time 38s would give it 20"},
+		{"a sweep begins with more weight", []pace{light, sweep}, 1, 1, "--time 58s "},
+		{"one cheap run", []pace{{runs: 1, weight: 1}, {runs: 1, perRun: 2 * time.Second, weight: 3}}, 1, 1, " 95s "},
 		{"half have enough", []pace{light, heavy}, 1, 1, ""},
 		{"the shards have enough", []pace{light}, 1, 10, ""},
 		{"no scenario", nil, 1, 1, ""},
