@@ -273,19 +273,19 @@ var histories = Group{"Histories of clients", []Entry{
 
 var runs = Group{"Machines, programs and tests", []Entry{
 	{"panic:",
-		"A node must not panic. The ID names the function that panicked. A whole program may panic after a disk fault.",
+		"A node must not panic. The ID names the function that panicked. A whole program may panic after a disk error.",
 		"an assertion that fails because an earlier step corrupted the state; an old, repeated or reordered " +
 			"message; state that is restored wrongly after a restart",
 		"the message of the panic, and the last event handled"},
 	{"exit:",
-		"A program must not exit, except after SIGTERM or a disk fault. A worker that competes for a lease may " +
+		"A program must not exit, except after SIGTERM or a disk error. A worker that competes for a lease may " +
 			"also exit after holding the lease, or after a fault has hit it. In the latest edition, holders must " +
 			"not keep exiting with errors in a run without faults. To allow other exits, set Log.Exits or " +
 			"Program.MayExit.",
 		"calling log.Fatal on a network error; refusing to start because a crash left a file partly written",
 		"the last lines that the process logged"},
 	{"fatal:",
-		"A program must not cause a fatal error in the Go runtime, except after a disk fault.",
+		"A program must not cause a fatal error in the Go runtime, except after a disk error.",
 		"a deadlock; concurrent access to a map; unbounded recursion",
 		"the report's stack trace"},
 	{"assertion:",

@@ -47,8 +47,8 @@ func (s *Scenario) addExtreme(c sim.Chooser, plan nemesis.Schedule, servers []si
 	return extreme.Draw(c, key, run)
 }
 
-// offerLargeValue gives the large value of the run r to a drawn operation, if it is the turn of that operation. A survey
-// compares classes of faults, and a value that fails in all of them would hide their differences.
+// offerLargeValue gives the large value of the run r to a drawn operation, if it is the turn of that operation. A
+// survey compares classes of faults, and a value that fails in all of them would hide their differences.
 func offerLargeValue[I any](r *Run, op *I) {
 	if r.large == (extreme.Value{}) || !r.isReady() || !r.promises.DrawsOperations || r.promises.IsSurvey {
 		return
@@ -81,8 +81,8 @@ func (h *host) measureValues() {
 // edition.LargeValues. The result is valid from the first event on. It is exported for schism's own packages only.
 func LargestValueOf(r *Run) int { return r.largestValue }
 
-// LargeWriteOf returns the size of a large value that a client has sent before the first violation of r. It returns 0 if
-// there is none, and before edition 3. It is exported for schism's own packages only.
+// LargeWriteOf returns the size of a large value that a client has sent before the first violation of r. It returns 0
+// if there is none, and before edition 3. It is exported for schism's own packages only.
 func LargeWriteOf(r *Report) int {
 	if r.ready == nil || len(r.Violations) == 0 || !edition.LargeValues.In(r.Scenario.System.Edition) {
 		return 0

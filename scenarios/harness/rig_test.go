@@ -9,6 +9,7 @@ import (
 
 	"schism/checker"
 	"schism/nemesis"
+	"schism/scenarios/internal/faults/extreme"
 	"schism/scenarios/internal/observe/copies"
 	"schism/sim"
 )
@@ -96,7 +97,7 @@ func rigScenario() *Scenario {
 // rigRunner returns a runner whose host is set up for a run of s, but not yet prepared.
 func rigRunner(s *Scenario) *Runner {
 	r := NewRunner(s)
-	r.draw(r.origin.begin(r.chooser, nil), nil)
+	r.draw(r.origin.begin(r.chooser, nil), nil, extreme.Value{})
 	return r
 }
 

@@ -102,6 +102,11 @@ func TestExtremeConditionsFindBugsAndShrink(t *testing.T) {
 			if err != nil || c.Digest != failed.Digest {
 				t.Fatalf("the case has another run than its seed: %v", err)
 			}
+			r, explanation, err := c.Explain()
+			if err != nil {
+				t.Fatal(err)
+			}
+			contains(t, r.Headline(explanation), ", in a run with "+string(tt.condition))
 			replays(t, c, withKills(t, older, tt.scenario))
 			contains(t, reportOfShrunk(t, c, failed), tt.want...)
 		})
@@ -118,10 +123,8 @@ func reportOfShrunk(t *testing.T, c *scenarios.Case, failed *scenarios.Report) s
 	if err != nil {
 		t.Fatal(err)
 	}
-	text := fmt.Sprintln(r.Headline(explanation), small.Case.Schedule, explanation,
+	return fmt.Sprintln(r.Headline(explanation), small.Case.Schedule, explanation,
 		harness.ToolsOf(c.Scenario).WayPast(r, failed, small.Case.Guard))
-	t.Log(text)
-	return text
 }
 
 func TestRunsWithoutAConditionAreThoseOfEdition2(t *testing.T) {
@@ -213,9 +216,10 @@ func TestServerMayRefuseALargeValue(t *testing.T) {
 
 func TestHuntNamesTheConditionsThatHadNoRun(t *testing.T) {
 	const (
-		noStart = "a slow start: no run had one"
-		noDisk  = "a slow disk: no run had one"
-		noValue = "a large value: no write of 70 KiB or more has succeeded"
+		noStart  = "a slow start: no run had one"
+		noDisk   = "a slow disk: no run had one"
+		ruledOut = "the promises or the assumptions of the test rule it out"
+		noValue  = "a large value: no write of 70 KiB or more has succeeded"
 	)
 	correct := extremeStore("correct")
 	withWorkload := func(w services.Workload) programs.Cluster {
@@ -229,7 +233,12 @@ func TestHuntNamesTheConditionsThatHadNoRun(t *testing.T) {
 	}{
 		{"start", correct, extreme.SlowStart, []string{noValue, noDisk}},
 		{"disk", correct, extreme.SlowDisk, []string{noValue, noStart}},
-		{"value", correct, extreme.LargeValue, []string{noDisk, noStart}},
+		{"value", withWorkload(services.Workload{MaxValueSize: 70 << 10}), extreme.LargeValue,
+			[]string{noDisk, noStart}},
+		{"one size", withWorkload(services.Workload{ValueSize: []int{70 << 10}, PerClient: []int{3}}), extreme.None,
+			[]string{strings.Replace(noValue, "70", "300", 1), noDisk, noStart}},
+		{"ruled out", withWorkload(services.Workload{Promises: []services.Promise{{UpTo: services.Network}}}),
+			extreme.None, []string{noValue, "a slow disk: " + ruledOut, "a slow start: " + ruledOut}},
 		{"refused", extremeStore("refuses"), extreme.LargeValue, []string{noValue, noDisk, noStart}},
 		{"bounded", withWorkload(services.Workload{MaxValueSize: 100}), extreme.SlowDisk,
 			[]string{"a large value: Workload.MaxValueSize allows only 100 bytes", noStart}},
@@ -237,7 +246,11 @@ func TestHuntNamesTheConditionsThatHadNoRun(t *testing.T) {
 			[]string{"a large value: schism draws one only among the operations of a services.Workload", noStart}},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			s := withKills(t, tt.cluster, "blackout")
+			title := "one-way"
+			if tt.condition == extreme.SlowStart { // the store has so few places that a single start may have no stall
+				title = "blackout"
+			}
+			s := withKills(t, tt.cluster, title)
 			s.System.Trial = nil
 			seed := seedsWith(t, s, tt.condition, 1)[0]
 			h := scenarios.HuntAll(t.Context(), scenarios.Table{s},

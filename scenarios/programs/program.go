@@ -14,6 +14,7 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"schism/scenarios/harness"
 	"schism/scenarios/programs/internal/build"
 	"schism/scenarios/programs/internal/decode"
 	"schism/scenarios/programs/internal/node"
@@ -135,6 +136,14 @@ func compile(p Program, sample scope) (*compiled, error) {
 	c.schema = sync.OnceValue(c.readSchema)
 	_, err := c.configure(sample)
 	return c, errors.Join(logErr, err)
+}
+
+// withRoomInLog raises the default limit on the log of p for the largest value of the run r, and returns p.
+func (c *compiled) withRoomInLog(p *node.Program, r *harness.Run) *node.Program {
+	if c.Limits.Log == 0 {
+		p.LogSize = max(p.LogSize, loggedValues*int64(harness.LargestValueOf(r)))
+	}
+	return p
 }
 
 // builds maps each build.Source to a function that builds it once.

@@ -85,9 +85,9 @@ type Workload struct {
 	// missing elements to return. It needs the level total-queue. A client program that has confirmed an element must
 	// return it, even after its context is canceled. The element then counts as delivered.
 	Redelivers bool
-	// MaxValueSize is the size of the largest value that the system claims to support, in bytes. From edition 3 on, some
-	// runs of whole programs write one large value, of at most this size; 0 is 1 MiB. A server that refuses a larger
-	// value with an error needs no such limit.
+	// MaxValueSize is the size of the largest value that the system claims to support, in bytes. From edition 3 on,
+	// some runs of whole programs write one large value, of at most this size; 0 is 1 MiB. A server that refuses a
+	// larger value with an error needs no such limit.
 	MaxValueSize int
 
 	// Each run draws one value from each of the following lists, and the shrinker prefers the first.

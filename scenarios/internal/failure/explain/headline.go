@@ -30,15 +30,16 @@ func (q *inquiry) headline() string {
 		losers, keepers := q.fateOf(missed)
 		switch {
 		case losers != nil && keepers == nil:
-			return "An acknowledged write was lost in a power failure"
+			return "An acknowledged write was lost in a power failure" + q.extremeCondition()
 		case losers != nil:
-			return "A read missed an acknowledged write that a power failure had undone on " + harness.Names(losers)
+			return "A read missed an acknowledged write that a power failure had undone on " +
+				harness.Names(losers) + q.extremeCondition()
 		case q.violation.Subkind != lostUpdate:
 			text = "A read missed an acknowledged write"
 		}
 	}
 	if !q.isShrunk() {
-		return text
+		return text + q.extremeCondition()
 	}
 	return text + q.circumstancesOfViolation()
 }
@@ -52,16 +53,13 @@ func (q *inquiry) isShrunk() bool {
 // partition".
 func (q *inquiry) circumstancesOfViolation() string {
 	var kinds []string
-	if size := harness.LargeWriteOf(q.report); size > 0 {
-		kinds = append(kinds, fmt.Sprintf("a write of %s (%d bytes)", extreme.LargeValue, size))
-	}
 	for _, e := range q.faultsUpTo(q.violation.Seq) {
 		kind := kindOfFault(q.scheduled(e))
 		// A stall in which the process has crashed only selects the line of that crash.
 		stall, _ := q.scheduled(e).(nemesis.StallGoroutine)
 		switch last := q.endInStall(e); {
 		case q.isLeftOfSlowStart(stall.Stall):
-			kind = fmt.Sprintf("%s (a stall at %s)", extreme.SlowStart, stall.Stall.At)
+			kind = nameStallOfStart(stall.Stall)
 		case last == nil, stall.Stall.Starting > 0:
 		case last.exit == "":
 			continue // another fault has ended the process, and is named itself
@@ -82,7 +80,10 @@ func (q *inquiry) circumstancesOfViolation() string {
 		kinds = append(kinds, "an interruption of a goroutine")
 	}
 	if len(kinds) > maxNamedKinds {
-		return fmt.Sprintf(", after %d kinds of fault", len(kinds))
+		return fmt.Sprintf(", after %d kinds of fault", len(kinds)) + q.extremeCondition()
+	}
+	if size := harness.LargeWriteOf(q.report); size > 0 {
+		kinds = slices.Insert(kinds, 0, "a write of "+nameLargeValue(size))
 	}
 	var clauses []string
 	i := slices.Index(kinds, aPartition)

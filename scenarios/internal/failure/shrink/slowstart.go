@@ -13,7 +13,7 @@ import (
 // A slow start stalls goroutines at dozens of lines, of which a race mostly needs one. This file finds that line.
 
 const (
-	// maxPinned is the number of single stalls that may replace the slow starts of a case. More would be harder to read.
+	// maxPinned is the number of single stalls that may replace the slow starts of a case. More are harder to read.
 	maxPinned = 4
 	// maxPinTries bounds the runs of one search for these stalls.
 	maxPinTries = 32
@@ -56,8 +56,8 @@ func (s *Shrinking) pinSlowStarts() bool {
 		return true
 	}
 
-	if stalls := s.stallsOfSlowStarts(); !failsWith(nil) {
-		narrow(stalls, failsWith)
+	if !failsWith(nil) {
+		narrow(s.stallsOfSlowStarts(), failsWith)
 	}
 	if !isPinned {
 		s.pinnedInVain = s.Best.Things()

@@ -80,7 +80,8 @@ func pastExtremes(r *harness.Report, n needs) (ways []way) {
 		ways = append(ways, way{fmt.Sprintf("if its documentation rules out a value of %d bytes, state the limit in "+
 			"Workload.MaxValueSize", size)})
 	}
-	if strings.HasPrefix(r.ID(), "exit:") && n.takes&extreme.Takes != 0 {
+	survivesExits := r.Scenario.System.Assumes&nemesis.TakesProcesses == 0
+	if strings.HasPrefix(r.ID(), "exit:") && n.takes&extreme.Takes != 0 && survivesExits {
 		ways = append(ways, way{"if a documented watchdog ends a slow server, match its message with Log.Exits"})
 	}
 	return ways

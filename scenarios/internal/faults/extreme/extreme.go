@@ -1,4 +1,4 @@
-// Package extreme draws the extreme conditions of the default scenarios: a slow start, a slow disk, and one large value.
+// Package extreme draws the extreme conditions of the default scenarios: a slow start, a slow disk, and a large value.
 //
 // In a simulation, a server starts in no time, saves a snapshot in milliseconds, and stores values of a few bytes. So
 // nothing overlaps the work that takes seconds in production, and no buffer reaches its limit. A condition removes one

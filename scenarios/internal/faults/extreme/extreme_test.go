@@ -42,6 +42,9 @@ func TestConditionsLastUntilTheRecovery(t *testing.T) {
 		{"a disk fault of the plan", disk, "7s stall disk n1; 9s reset disk n1",
 			"200ms disk n1 sync 1ms..4s; 7s stall disk n1; 9s reset disk n1; 9.001s disk n1 sync 1ms..1s; " +
 				"11s reset disk n1"},
+		{"a milder fault", disk, "1s disk all sync 80ms",
+			"200ms disk n1 sync 1ms..4s; 1s disk all sync 80ms; 1.001s disk n1 sync 1ms..4s; " +
+				"8s disk n1 sync 1ms..1s; 11s reset disk n1"},
 		{"no recovery", start, "9s heal", "0s " + slow + "; 9s heal; 12s recover"},
 		{"a core", start, "9s core {n1 n2}", "0s " + slow + "; 9s core {n1 n2}"},
 		{"early recoveries", start, "1s when started recover; 5s recover; 12s recover",
@@ -78,7 +81,8 @@ func TestOneUpdateGetsTheLargeValue(t *testing.T) {
 		{"counter", 0, "add x 3", "add x 3"},
 	} {
 		t.Run(fmt.Sprint(tt.model, " ", tt.op), func(t *testing.T) {
-			w := &promise.Workload{Model: tt.model, Inputs: promise.Inputs{ValueSizes: []int{16}, MaxValueSize: tt.limit}}
+			w := &promise.Workload{Model: tt.model,
+				Inputs: promise.Inputs{ValueSizes: []int{16}, MaxValueSize: tt.limit}}
 			v := Value{size: mediumSize, skipped: 1}
 			for i, want := range []string{tt.op, tt.want, tt.op} {
 				r, err := model.ParseRequest(tt.op)

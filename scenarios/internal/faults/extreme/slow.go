@@ -44,7 +44,7 @@ func before(end time.Duration, when sim.Trigger, f nemesis.Fault) nemesis.Schedu
 	return nemesis.Schedule{{When: when, Do: f}}
 }
 
-// recovery returns the time from which the servers must be healthy, and whether the schedule recovers them at that time.
+// recovery returns the time from which the servers must be healthy, and whether the schedule recovers them then.
 // Some plans only undo their own faults, for example with a heal.
 func (d *drawer) recovery() (end time.Duration, isListed bool) {
 	end = d.HealAt
@@ -134,14 +134,20 @@ func (d *drawer) slowDisk() (entries nemesis.Schedule) {
 	return append(entries, at(end-SlowSync, nemesis.ResetDisk{Target: nemesis.Nodes(n)}))
 }
 
-// resetsDisk reports whether f surely gives the server n a healthy disk.
+// resetsDisk reports whether f surely gives the server n a disk that is healthy, or only a little slow.
 func resetsDisk(f nemesis.Fault, n sim.NodeID) bool {
-	reset, isReset := f.(nemesis.ResetDisk)
-	if !isReset {
-		return isRecover(f)
+	switch f := f.(type) {
+	case nemesis.ResetDisk:
+		return includes(f.Target, n)
+	case nemesis.SetDisk:
+		return includes(f.Target, n) && f.Takes() == nemesis.TakesDiskSpeed && f.Disk.SyncMax < SlowSync
 	}
-	role := reset.Target.Role
-	return role == nemesis.RoleAll || role == nemesis.RoleEveryone || slices.Contains(reset.Target.Nodes, n)
+	return isRecover(f)
+}
+
+// includes reports whether a target has the server n, whichever server leads.
+func includes(t nemesis.Target, n sim.NodeID) bool {
+	return t.Role == nemesis.RoleAll || t.Role == nemesis.RoleEveryone || slices.Contains(t.Nodes, n)
 }
 
 // hasDiskFault reports whether a fault of the plan is active on the disk of the server n at the time t, as far as that
@@ -154,8 +160,7 @@ func (d *drawer) hasDiskFault(n sim.NodeID, t time.Duration) bool {
 		}
 
 		fault, _ := classify.Fault(e.Do)
-		target := diskTarget(fault)
-		if target.Role == nemesis.RoleAll || slices.Contains(target.Nodes, n) {
+		if includes(diskTarget(fault), n) {
 			faulty = max(faulty, e.When.After)
 		}
 		if resetsDisk(fault, n) {

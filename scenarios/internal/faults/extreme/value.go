@@ -17,6 +17,9 @@ const (
 	largestSize = 1 << 20
 )
 
+// Sizes lists these sizes in ascending order.
+var Sizes = [...]int{LeastSize, mediumSize, largestSize}
+
 // Key is the key of the large value in the model kv. No other write replaces the value, so it is in every snapshot.
 // And no drawn read asks for it, which would make the run expensive; the final reads do.
 const Key = "large"

@@ -66,6 +66,6 @@ func isOperation(input any, name string) bool {
 func (r *HuntReport) unexercised() []string {
 	return r.bySystem(func(sum *HuntSummary) []string {
 		lines := slices.Sorted(maps.Keys(sum.Exercised))
-		return slices.DeleteFunc(lines, func(line string) bool { return sum.Exercised[line] })
+		return withSmallestSize(slices.DeleteFunc(lines, func(line string) bool { return sum.Exercised[line] }))
 	})
 }

@@ -52,7 +52,8 @@ func Usual(name string, y harness.System) []*harness.Scenario {
 		tools.Scale = scale
 		tools.IsDefault = true
 		// A run of every-line must repeat the run that has listed its lines.
-		tools.HasExtremes = edition.Extremes.In(y.Edition) && y.Protocol.Goroutines && s.HealAt > 0 && tools.Lines == nil
+		tools.HasExtremes = edition.Extremes.In(y.Edition) && y.Protocol.Goroutines && s.HealAt > 0 &&
+			tools.Lines == nil
 		if tools.HasExtremes {
 			s.Budget.Takes |= extreme.Takes &^ y.Assumes
 		}

@@ -5,10 +5,47 @@ import (
 	"slices"
 
 	"schism/nemesis"
+	"schism/scenarios/harness"
 	"schism/scenarios/internal/faults/extreme"
 	"schism/sim"
 	"schism/sim/printable"
 )
+
+// extremeCondition returns a clause for a headline that names no other circumstances: ", in a run with a slow disk on
+// n2". It returns "" if no condition precedes the violation. The name of the scenario does not suggest that condition,
+// and the steps need not show it.
+func (q *inquiry) extremeCondition() string {
+	const with = ", in a run with "
+	if !harness.DrawsExtremes(q.report.Scenario) {
+		return ""
+	}
+	if size := harness.LargeWriteOf(q.report); size > 0 {
+		return with + nameLargeValue(size)
+	}
+
+	for _, e := range q.faultsUpTo(q.violation.Seq) {
+		switch f := q.scheduled(e).(type) {
+		case nemesis.SetDisk:
+			if extreme.Of(f) == extreme.SlowDisk {
+				return fmt.Sprintf("%s%s on %v", with, extreme.SlowDisk, f.Target)
+			}
+		case nemesis.StallGoroutine:
+			if extreme.Of(f) == extreme.SlowStart && q.stalledBy(e) != nil {
+				return fmt.Sprintf("%s%s of %v", with, extreme.SlowStart, f.Target)
+			}
+			if q.isShrunk() && q.isLeftOfSlowStart(f.Stall) {
+				return with + nameStallOfStart(f.Stall)
+			}
+		}
+	}
+	return ""
+}
+
+func nameLargeValue(size int) string { return fmt.Sprintf("%s (%d bytes)", extreme.LargeValue, size) }
+
+func nameStallOfStart(s sim.Stall) string {
+	return fmt.Sprintf("%s (a stall at %s)", extreme.SlowStart, s.At)
+}
 
 // isLeftOfSlowStart reports whether the shrinker has put a stall in the place of a slow start. The run must be shrunk.
 func (q *inquiry) isLeftOfSlowStart(s sim.Stall) bool {
