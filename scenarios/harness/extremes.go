@@ -19,8 +19,9 @@ import (
 // DrawsExtremes reports whether s gives some of its runs an extreme condition. It is exported for schism's own packages
 // only.
 func DrawsExtremes(s *Scenario) bool {
-	// The runs that measure a system are copies of a default scenario without a time for faults.
-	return s.tools.HasExtremes && s.HealAt > 0 && s.changes.Script == nil
+	// A copy of a default scenario may have another system. The runs that measure a system have no time for faults.
+	hasThem := s.System.Protocol.Goroutines && edition.Extremes.In(s.System.Edition)
+	return s.tools.HasExtremes && hasThem && s.HealAt > 0 && s.changes.Script == nil
 }
 
 // addExtreme draws the extreme condition of a run with the given faults, which are stretched but not postponed.
@@ -34,13 +35,18 @@ func (s *Scenario) addExtreme(c sim.Chooser, plan nemesis.Schedule, servers []si
 	isTurn := func(e nemesis.Entry) bool { return e.When.Mark == nemesis.MarkTurn }
 	takes := s.requests().Faults(slices.DeleteFunc(slices.Clone(plan), isTurn)).Takes()
 	run := extreme.Run{Schedule: plan, Servers: servers, HealAt: s.HealAt, TimeScale: s.planFactor(),
-		Assumes:   s.System.Assumes,
+		Assumes:   s.System.Assumes | extreme.Takes&^s.Budget.Takes,
 		HasStarts: s.faultsBegin() == 0 || takes&(nemesis.TakesProcesses|nemesis.TakesCause) != 0}
 
 	// SIGTERM kills a server that is too slow to install its handler or to save its data. That is a crash, which a
 	// test of graceful restarts need not cover.
 	if takes&nemesis.TakesCause != 0 && run.Assumes&nemesis.TakesProcesses != 0 {
 		run.Assumes |= extreme.Takes
+	}
+
+	// A slow disk lasts for the whole run, and excuses two holders of a lease meanwhile, even if nothing is synced.
+	if s.System.Protocol.Lease > 0 {
+		run.Assumes |= nemesis.TakesDiskSpeed
 	}
 
 	key := sim.Key{Decision: sim.DecidePlan, From: sim.Client(3), To: streamOf(path.Base(s.Name))}

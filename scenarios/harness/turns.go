@@ -100,7 +100,7 @@ func (h *host) beginTurns(v sim.View) bool {
 func (h *host) judgeTurns() []checker.Report {
 	if h.stage.turns.areSkipped {
 		return []checker.Report{checker.NotTold(livenessWrite,
-			"the servers refused all probes after the heal; if they need that long, raise Bounds")}
+			"no probe succeeded in time after the recovery; if the servers need that long, raise Bounds")}
 	}
 	if t := &h.stage.turns; t.count == 0 || t.isTaken || h.system.Availability.MayBeDown == 0 {
 		return nil

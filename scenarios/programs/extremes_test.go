@@ -219,7 +219,7 @@ func TestHuntNamesTheConditionsThatHadNoRun(t *testing.T) {
 		noStart  = "a slow start: no run had one"
 		noDisk   = "a slow disk: no run had one"
 		ruledOut = "the promises or the assumptions of the test rule it out"
-		noValue  = "a large value: no write of 70 KiB or more has succeeded"
+		noValue  = "a large value: no write of 70 KiB or more is known to have succeeded"
 	)
 	correct := extremeStore("correct")
 	withWorkload := func(w services.Workload) programs.Cluster {

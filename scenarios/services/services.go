@@ -57,7 +57,7 @@ type Workload struct {
 	//	eventual     the servers converge, and keep every acknowledged update; any write to a key may win
 	//	convergent   the servers converge, but may lose updates
 	//
-	// docs/guides/judging.md describes the other levels.
+	// docs/reference/judging.md describes the other levels.
 	//
 	// The three levels above depend on the final reads, so their runs have no verdict under System.SafetyOnly. At the
 	// level total-queue, a run has no verdict if it ends before the queue is empty, as it may under System.SafetyOnly.
@@ -85,9 +85,9 @@ type Workload struct {
 	// missing elements to return. It needs the level total-queue. A client program that has confirmed an element must
 	// return it, even after its context is canceled. The element then counts as delivered.
 	Redelivers bool
-	// MaxValueSize is the size of the largest value that the system claims to support, in bytes. From edition 3 on,
-	// some runs of whole programs write one large value, of at most this size; 0 is 1 MiB. A server that refuses a
-	// larger value with an error needs no such limit.
+	// MaxValueSize bounds the one large value that some runs of whole programs write from edition 3 on, in bytes; 0 is
+	// 1 MiB. A server may always refuse that value with an error, so only one that mishandles it by design needs the
+	// bound. To require that a size is accepted, list it in ValueSize.
 	MaxValueSize int
 
 	// Each run draws one value from each of the following lists, and the shrinker prefers the first.

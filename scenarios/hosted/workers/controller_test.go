@@ -12,7 +12,7 @@ import (
 
 func controllers(bug string) programs.Cluster {
 	return programs.Cluster{
-		Edition: 2,
+		Edition: 3,
 		Server: programs.Program{Dir: "kubernetes", Package: "./controller", Tags: []string{"nightly"},
 			Args: []string{"-bug=" + bug}},
 		Dependencies: []programs.Dependency{programs.KubernetesDependency()},

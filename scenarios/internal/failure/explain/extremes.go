@@ -41,7 +41,14 @@ func (q *inquiry) extremeCondition() string {
 	return ""
 }
 
-func nameLargeValue(size int) string { return fmt.Sprintf("%s (%d bytes)", extreme.LargeValue, size) }
+// nameLargeValue names the large value of a run. Workload.MaxValueSize or the shrinker may have made it small.
+func nameLargeValue(size int) string {
+	const leastLarge = 4 << 10
+	if size < leastLarge {
+		return fmt.Sprintf("a longer value (%d bytes)", size)
+	}
+	return fmt.Sprintf("%s (%d bytes)", extreme.LargeValue, size)
+}
 
 func nameStallOfStart(s sim.Stall) string {
 	return fmt.Sprintf("%s (a stall at %s)", extreme.SlowStart, s.At)

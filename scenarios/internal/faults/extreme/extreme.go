@@ -2,7 +2,8 @@
 //
 // In a simulation, a server starts in no time, saves a snapshot in milliseconds, and stores values of a few bytes. So
 // nothing overlaps the work that takes seconds in production, and no buffer reaches its limit. A condition removes one
-// of these advantages from a run of any scenario, and leaves the faults of its plan in place.
+// of these advantages from a run of any scenario, and removes no fault from its plan. A disk has one set of
+// properties, though, so a slow disk can end a disk fault whose server or time is not known before the run.
 //
 // A condition consists of ordinary faults or operations. Cases list them, and so need nothing of the draw.
 package extreme

@@ -13,6 +13,7 @@ import (
 	"schism/nemesis"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/cases/brief"
+	"schism/scenarios/internal/cases/edition"
 	"schism/scenarios/internal/failure/caseedit"
 	"schism/scenarios/internal/hunt/result"
 	"schism/scenarios/internal/plans/faultplan"
@@ -318,25 +319,56 @@ func TestFailureOfAnEarlierCaseAndOfANewRunIsPrintedOnce(t *testing.T) {
 	}
 }
 
-func TestOnlyItsLimitExcludesALargeValue(t *testing.T) {
+func TestLargeValuesOfAnEarlierFailure(t *testing.T) {
+	const large, ordinary = "1.1~307200B 1.2~16B 1.3~16B", "1.1~20000B 1.2~20000B 1.3~20000B"
 	for _, tt := range []struct {
-		limit      int
-		want, left string
+		name, values string
+		// The editions are those of the failure and of today's test.
+		before, now, limit int
+		want, left         string
 	}{
-		{0, "[]", "1.1~307200B"},
-		{1000, "[its values of 307200 bytes]", "1.1~1000B"},
+		{"unchanged", large, 3, 3, 0, "[]", large},
+		{"a stated limit", large, 3, 3, 1000, "[its values of 307200 bytes]", "1.1~1000B 1.2~16B 1.3~16B"},
+		{"a lower edition states no limit", large, 3, 2, 0, "[]", large},
+		{"one former size stays as the large value", ordinary, 3, 3, 0, "[its values of 20000 bytes]",
+			"1.1~20000B 1.2~16B 1.3~16B"},
+		{"also after an upgrade", ordinary, 2, 3, 0, "[its values of 20000 bytes]", "1.1~20000B 1.2~16B 1.3~16B"},
+		{"within the limit", ordinary, 3, 3, 1000, "[its values of 20000 bytes]", "1.1~1000B 1.2~16B 1.3~16B"},
+		{"none stays without large values", ordinary, 2, 2, 0, "[its values of 20000 bytes]",
+			"1.1~16B 1.2~16B 1.3~16B"},
 	} {
-		t.Run(fmt.Sprint(tt.limit), func(t *testing.T) {
-			s := userTest{workload: services.Workload{MaxValueSize: tt.limit}}.scenario()
+		t.Run(tt.name, func(t *testing.T) {
+			s := userTest{workload: services.Workload{ValueSize: []int{16}, MaxValueSize: tt.limit}}.scenario()
+			s.System.Edition = tt.now
+			s.System.Protocol.Goroutines = true
 			tools := harness.ToolsOf(s)
 			tools.HasExtremes = true
 			s.Equip(tools, false)
-			c := harness.DrawCase(s, 1, sim.NewSeeded(1))
-			c.Workload = harness.Workload{{"1s write large 1.1~307200B"}}
 
-			if got := fmt.Sprint(fit(c)); got != tt.want || c.Workload[0][0] != "1s write large "+tt.left {
+			mayRefuse := harness.Setting{Name: edition.LargeValues.Setting(), Value: "on"}
+			c := harness.DrawCase(s, 1, sim.NewSeeded(1))
+			c.Settings = slices.DeleteFunc(c.Settings, func(s harness.Setting) bool { return s.Name == mayRefuse.Name })
+			if tt.before == 3 {
+				c.Settings = append(c.Settings, mayRefuse)
+			}
+			c.Workload = writesOf(tt.values)
+
+			got := fmt.Sprint(slices.Compact(fit(c)))
+			if got != tt.want || fmt.Sprint(c.Workload) != fmt.Sprint(writesOf(tt.left)) {
 				t.Errorf("got %s and %v, want %s and %s", got, c.Workload, tt.want, tt.left)
+			}
+			if has := indexOfSetting(c, mayRefuse.Name) >= 0; has != (max(tt.before, tt.now) == 3) {
+				t.Errorf("a server may refuse the large value: %t", has)
 			}
 		})
 	}
+}
+
+// writesOf returns a workload in which one client writes the given values, which spaces separate.
+func writesOf(values string) harness.Workload {
+	var lines []string
+	for value := range strings.FieldsSeq(values) {
+		lines = append(lines, "1s write x "+value)
+	}
+	return harness.Workload{lines}
 }

@@ -8,6 +8,7 @@ import (
 
 	"schism/checker/model"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/cases/edition"
 	"schism/scenarios/internal/cases/recorded"
 	"schism/scenarios/internal/clients/padding"
 	"schism/scenarios/internal/clients/promise"
@@ -58,33 +59,50 @@ func (op *operation) values() []*string {
 // usage describes the operations of some runs.
 type usage struct {
 	names, keys map[string]bool
-	// valueSize is the size of the largest value, and perClient the most operations of one client.
+	// valueSize is the size of the largest ordinary value, and perClient the most operations of one client.
 	valueSize, perClient int
 	// hasShortValue is set if a value has no size.
 	hasShortValue bool
 }
 
-func usageOf(workloads ...harness.Workload) usage {
+// usageOf describes the workloads of some runs. If these may have a large value, it is left out of valueSize.
+func usageOf(mayHaveLarge bool, workloads ...harness.Workload) usage {
 	u := usage{names: map[string]bool{}, keys: map[string]bool{}}
-	for _, lines := range slices.Concat(workloads...) {
-		u.perClient = max(u.perClient, len(lines))
-		for _, line := range lines {
-			op, ok := parseOperation(line)
-			if !ok {
-				continue
-			}
-
-			u.names[op.Do] = true
-			for _, key := range op.keys() {
-				u.keys[*key] = true
-			}
-			for _, value := range op.values() {
-				u.valueSize = max(u.valueSize, padding.Size(*value))
-				u.hasShortValue = u.hasShortValue || *value != "" && padding.Size(*value) == 0
-			}
+	for _, w := range workloads {
+		sizes := []int{0, 0}
+		for _, lines := range w {
+			sizes = append(sizes, u.addClient(lines)...)
 		}
+
+		// Only one value of a run is large, so the second largest is an ordinary one.
+		slices.Sort(sizes)
+		if mayHaveLarge {
+			sizes = sizes[:len(sizes)-1]
+		}
+		u.valueSize = max(u.valueSize, slices.Max(sizes))
 	}
 	return u
+}
+
+// addClient adds the operations of one client to u, apart from the sizes of their values, which it returns.
+func (u *usage) addClient(lines []string) (sizes []int) {
+	u.perClient = max(u.perClient, len(lines))
+	for _, line := range lines {
+		op, ok := parseOperation(line)
+		if !ok {
+			continue
+		}
+
+		u.names[op.Do] = true
+		for _, key := range op.keys() {
+			u.keys[*key] = true
+		}
+		for _, value := range op.values() {
+			sizes = append(sizes, padding.Size(*value))
+			u.hasShortValue = u.hasShortValue || *value != "" && padding.Size(*value) == 0
+		}
+	}
+	return sizes
 }
 
 // allow widens u to the bounds of a workload.
@@ -94,6 +112,7 @@ func (u *usage) allow(in promise.Inputs) {
 	}
 	u.keys[""] = true
 	u.keys[promise.ProbeKey] = true
+	u.keys[extreme.Key] = true // without its size, the large value is an ordinary write
 	for _, key := range in.Keys() {
 		u.keys[key] = true
 	}
@@ -102,19 +121,15 @@ func (u *usage) allow(in promise.Inputs) {
 	u.perClient = max(u.perClient, in.PerClient)
 }
 
-// allow widens u to the operations of today's test, with its large value.
-func (t *todaysTest) allow(u *usage, w *promise.Workload) {
-	u.allow(w.Inputs)
-	u.keys[extreme.Key] = true // without its size, the large value is an ordinary write
-	if harness.DrawsExtremes(t.Scenario) {
-		u.valueSize = max(u.valueSize, extreme.Limit(w))
-	}
-}
-
 // narrowing is the difference between the drawn run of a failure and the operations that today's test allows.
 type narrowing struct {
 	promise.Inputs
 	drawn, allowed usage
+	// largeLimit bounds a large value. It excludes the one of the drawn run even if the test now has an edition without
+	// them, since that states no limit.
+	largeLimit int
+	// drawsLarge is set if today's runs may have a large value.
+	drawsLarge bool
 }
 
 func (n *narrowing) lacksName(name string) bool { return n.drawn.names[name] && !n.allowed.names[name] }
@@ -135,8 +150,10 @@ func (t *todaysTest) workloadFitter() fitter {
 	if w == nil {
 		return func(*harness.Case) []string { return nil }
 	}
-	n := &narrowing{Inputs: w.Inputs, drawn: usageOf(t.drawn.Workload), allowed: usageOf()}
-	t.allow(&n.allowed, w)
+	hadLarge := indexOfSetting(t.drawn, edition.LargeValues.Setting()) >= 0
+	n := &narrowing{Inputs: w.Inputs, drawn: usageOf(hadLarge, t.drawn.Workload), allowed: usageOf(false),
+		largeLimit: extreme.Limit(w), drawsLarge: harness.DrawsExtremes(t.Scenario)}
+	n.allowed.allow(w.Inputs)
 
 	// The samples cost time, so they are only made if the bounds exclude something.
 	if len(n.fit(&harness.Case{Workload: t.drawn.Workload.Clone()})) > 0 {
@@ -145,8 +162,8 @@ func (t *todaysTest) workloadFitter() fitter {
 			sampled = append(sampled, one.workload)
 			return false
 		})
-		n.allowed = usageOf(sampled...)
-		t.allow(&n.allowed, w)
+		n.allowed = usageOf(n.drawsLarge, sampled...)
+		n.allowed.allow(w.Inputs)
 	}
 	return n.fit
 }
@@ -154,6 +171,7 @@ func (t *todaysTest) workloadFitter() fitter {
 // fit implements [fitter]. The other operations keep their times as far as possible.
 func (n *narrowing) fit(c *harness.Case) (excluded []string) {
 	keys := n.newKeyMap(c.Workload)
+	mayKeepLarge := n.drawsLarge
 	for client, lines := range c.Workload {
 		var kept []string
 		var skipped time.Duration
@@ -170,6 +188,9 @@ func (n *narrowing) fit(c *harness.Case) (excluded []string) {
 				skipped += op.pause
 				continue
 			}
+			for _, value := range op.values() {
+				excluded = append(excluded, n.fitValue(value, &mayKeepLarge)...)
+			}
 			op.pause += skipped
 			skipped = 0
 			kept = append(kept, op.line())
@@ -180,11 +201,14 @@ func (n *narrowing) fit(c *harness.Case) (excluded []string) {
 	if n.hasSmallerValues() { // the run itself may add writes of that size
 		c.Settings = slices.DeleteFunc(c.Settings, func(s harness.Setting) bool { return s.Name == recorded.ValueSize })
 	}
+	if name := edition.LargeValues.Setting(); n.drawsLarge && !mayKeepLarge && indexOfSetting(c, name) < 0 {
+		c.Settings = append(c.Settings, harness.Setting{Name: name, Value: "on"})
+	}
 	return excluded
 }
 
-// fitOperation changes an operation that follows the given number of others of its client. It returns the names of its
-// excluded inputs, and whether the rest of it can stay.
+// fitOperation changes the keys of an operation that follows the given number of others of its client. It returns the
+// names of its excluded inputs, and whether the rest of it can stay.
 func (n *narrowing) fitOperation(op *operation, before int, keys map[string]string) (excluded []string, isKept bool) {
 	if n.lacksName(op.Do) {
 		return []string{"its operation " + printable.Excerpt(op.Do)}, false
@@ -202,23 +226,43 @@ func (n *narrowing) fitOperation(op *operation, before int, keys map[string]stri
 			isKept = isKept && *key != ""
 		}
 	}
-	for _, value := range op.values() {
-		switch size := padding.Size(*value); {
-		case n.hasSmallerValues() && size > n.allowed.valueSize:
-			excluded = append(excluded, fmt.Sprintf("its values of %d bytes", size))
-			*value = padding.Short(padding.Remove(*value), n.allowed.valueSize)
-		case n.lacksShortValues() && size == 0 && strings.Contains(*value, ".") && strings.HasSuffix(*value, "0"):
-			// A server that guesses types returns 1.10 as 1.1, and a size is the remedy.
-			excluded = append(excluded, "its value "+printable.Excerpt(*value)+" without a size")
-			*value = padding.Short(*value, slices.Min(n.ValueSizes))
-		}
-	}
 	return excluded, isKept
+}
+
+// fitValue gives a value a size that today's test allows, and returns its name if it is excluded.
+//
+// If the test has lowered ValueSize, but draws large values, one value keeps its size as the large one, and clears
+// mayKeepLarge. A server that refuses it then passes, and one that loses it still fails.
+func (n *narrowing) fitValue(value *string, mayKeepLarge *bool) (excluded []string) {
+	size := padding.Size(*value)
+	var allowed int
+	switch {
+	case size > n.drawn.valueSize && size > n.allowed.valueSize: // it is the large value of the drawn run
+		if size <= n.largeLimit {
+			return nil
+		}
+		allowed = max(n.largeLimit, n.allowed.valueSize)
+	case n.hasSmallerValues() && size > n.allowed.valueSize && *mayKeepLarge:
+		*mayKeepLarge = false
+		allowed = max(min(size, n.largeLimit), n.allowed.valueSize)
+	case n.hasSmallerValues() && size > n.allowed.valueSize:
+		allowed = n.allowed.valueSize
+	case n.lacksShortValues() && size == 0 && strings.Contains(*value, ".") && strings.HasSuffix(*value, "0"):
+		// A server that guesses types returns 1.10 as 1.1, and a size is the remedy.
+		name := "its value " + printable.Excerpt(*value) + " without a size"
+		*value = padding.Short(*value, slices.Min(n.ValueSizes))
+		return []string{name}
+	default:
+		return nil
+	}
+
+	*value = padding.Short(padding.Remove(*value), allowed)
+	return []string{fmt.Sprintf("its values of %d bytes", size)}
 }
 
 // newKeyMap gives the excluded keys of a workload the allowed keys that it does not use, as long as there are any.
 func (n *narrowing) newKeyMap(w harness.Workload) map[string]string {
-	used := usageOf(w).keys
+	used := usageOf(false, w).keys
 	free := slices.DeleteFunc(n.Keys(), func(key string) bool { return used[key] })
 	renamed := map[string]string{}
 	for _, line := range slices.Concat(w...) {

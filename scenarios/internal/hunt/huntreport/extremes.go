@@ -18,8 +18,11 @@ func tallyExtremes(t sometimesTally, r *harness.Report) {
 	}
 
 	line := func(c extreme.Condition, takes nemesis.Takes) string {
-		if r.Scenario.System.Assumes&takes != 0 {
+		switch y := &r.Scenario.System; {
+		case y.Assumes&takes != 0:
 			return gapOf(c, "the promises or the assumptions of the test rule it out")
+		case c == extreme.SlowDisk && y.Protocol.Lease > 0:
+			return gapOf(c, "it would excuse two holders of the lease for the whole run")
 		}
 		return gapOf(c, "no run had one")
 	}
@@ -66,7 +69,7 @@ func tallyLargeValues(t sometimesTally, r *harness.Report) {
 func gapOf(c extreme.Condition, reason string) string { return string(c) + ": " + reason }
 
 func gapOfSize(size int) string {
-	return gapOf(extreme.LargeValue, fmt.Sprintf("no write of %d KiB or more has succeeded", size>>10))
+	return gapOf(extreme.LargeValue, fmt.Sprintf("no write of %d KiB or more is known to have succeeded", size>>10))
 }
 
 // withSmallestSize removes the lines on large values that follow from the line on a smaller one.

@@ -27,6 +27,9 @@ type Counter struct {
 	isolated   sim.NodeID
 	since      sim.Time
 	isReplaced bool
+	// isHindered is set if the majority has needed a faulty server when the isolation began. A server with a slow disk
+	// can delay an election however short the timeouts are, so the lack of one then proves nothing.
+	isHindered bool
 	// chances is the last result of Chances, which has last grown at the time lastChance.
 	chances    uint64
 	lastChance sim.Time
@@ -49,6 +52,7 @@ func (c *Counter) Observe(v sim.View, s *sim.StepInfo) error {
 		c.isolated = leader
 		c.since = s.At
 		c.isReplaced = false
+		c.isHindered = !hasSoundMajority(v, leader)
 		c.chances = c.Chances(v)
 	}
 	return nil
@@ -67,7 +71,7 @@ func (c *Counter) end(at sim.Time) {
 	c.isolated = 0
 	length := at.Sub(c.since)
 	wasWatched := at.Sub(c.lastChance) <= length/2
-	if length < c.Least || !c.isReplaced && !wasWatched {
+	if length < c.Least || !c.isReplaced && (!wasWatched || c.isHindered) {
 		return
 	}
 	c.Isolations++
@@ -90,6 +94,17 @@ func isIsolated(v sim.View, n sim.NodeID) bool {
 		}
 	}
 	return 2*len(others) > len(v.Servers())
+}
+
+// hasSoundMajority reports whether a majority of the servers is cut off from n, and has no fault of its own.
+func hasSoundMajority(v sim.View, n sim.NodeID) bool {
+	sound := 0
+	for _, other := range v.Servers() {
+		if isApart(v, n, other) && v.Condition(other) == sim.Sound {
+			sound++
+		}
+	}
+	return 2*sound > len(v.Servers())
 }
 
 // isApart reports whether both links between two servers are cut.

@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"schism/nemesis"
 	"schism/sim"
 )
 
@@ -26,6 +27,26 @@ func TestIsolationCountsOnlyIfAnElectionCouldShow(t *testing.T) {
 		c.end(end)
 		if c.Isolations != tt.isolations || c.Elections != tt.elections {
 			t.Errorf("%s: %d of %d", tt.name, c.Elections, c.Isolations)
+		}
+	}
+}
+
+// idle is a server that never leads.
+type idle struct{}
+
+func (idle) Step(sim.Time, sim.Event, *sim.Effects) {}
+
+func TestIsolationCountsOnlyIfTheMajorityIsSound(t *testing.T) {
+	for disk, want := range map[string]int{"n1": 1, "n2": 0} {
+		schedule, err := nemesis.ParseSchedule("1s disk " + disk + " sync 4s\n2s isolate n1\n9s heal")
+		if err != nil {
+			t.Fatal(err)
+		}
+		c := &Counter{Leader: func(sim.View) sim.NodeID { return sim.Server(1) }, Chances: sim.View.Seq}
+		sim.Run(sim.Config{Servers: 3, Chooser: sim.NewSeeded(1), Faults: schedule.Planned(),
+			NewServer: func(sim.NodeID) sim.Machine { return idle{} }, Observers: []sim.Observer{c}})
+		if c.Isolations != want {
+			t.Errorf("with a slow disk on %s, got %d isolations, want %d", disk, c.Isolations, want)
 		}
 	}
 }

@@ -77,3 +77,41 @@ func TestEdition3AddsOneConditionToHalfOfTheRuns(t *testing.T) {
 		}
 	}
 }
+
+// conditionsOf returns the conditions among the faults of 60 seeds.
+func conditionsOf(s *scenarios.Scenario) map[extreme.Condition]bool {
+	conditions := map[extreme.Condition]bool{}
+	for seed := range uint64(60) {
+		for _, e := range s.Schedule(seed) {
+			if c := extreme.Of(e.Do); c != extreme.None {
+				conditions[c] = true
+			}
+		}
+	}
+	return conditions
+}
+
+func TestSlowDiskIsLeftOutWhereItWouldExcuseBugs(t *testing.T) {
+	const both, onlyStart, none = "map[a slow disk:true a slow start:true]", "map[a slow start:true]", "map[]"
+	table := scenarios.Table(programLike(scenarios.System{TimeScale: 1}, 3))
+	for _, tt := range []struct {
+		name, scenario string
+		edit           func(*scenarios.Scenario)
+		want           string
+	}{
+		{"default", "split-2-3", func(*scenarios.Scenario) {}, both},
+		{"updates must grow old", "one-crash", func(*scenarios.Scenario) {}, onlyStart},
+		{"for a long time", "late-crash", func(*scenarios.Scenario) {}, onlyStart},
+		{"lease", "split-2-3", func(s *scenarios.Scenario) { s.System.Protocol.Lease = time.Second }, onlyStart},
+		{"budget", "split-2-3", func(s *scenarios.Scenario) { s.Budget.Takes &^= nemesis.TakesDiskSpeed }, onlyStart},
+		{"edition", "split-2-3", func(s *scenarios.Scenario) { s.System.Edition = 2 }, none},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			s := *table.Must("store/" + tt.scenario)
+			tt.edit(&s)
+			if got := fmt.Sprint(conditionsOf(&s)); got != tt.want {
+				t.Errorf("got %s, want %s", got, tt.want)
+			}
+		})
+	}
+}
