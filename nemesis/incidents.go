@@ -50,6 +50,8 @@ const (
 		"log ended in zeros"
 	etcd13967 = "[etcd 3.5](https://github.com/etcd-io/etcd/pull/13967): a server crashed partway through saving a " +
 		"change, and then disagreed with the other servers"
+	dragonboat29 = "[dragonboat 29](https://github.com/lni/dragonboat/pull/29): a server panicked when it was used " +
+		"before another goroutine had finished its start"
 	vMotion = "[CockroachDB](https://github.com/cockroachdb/docs/pull/10399): a virtual machine was suspended " +
 		"while it moved to another host"
 	roblox = "[Roblox 2021](https://postmortems.info/t/roblox-down-for-73-hours-50-million-users/758): Consul was " +

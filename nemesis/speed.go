@@ -14,7 +14,7 @@ var speedFaults = family{"Slow servers", []form{
 		return s
 	}, []example{
 		{"slow n2 5ms..50ms",
-			"adds a delay of 5 to 50 ms before each of n2's background tasks (a [machine](hosting.md) starts these " +
+			"adds a delay of 5 to 50 ms before each of n2's background tasks (a [machine](machines.md) starts these " +
 				"with `Effects.Run`)", roblox},
 	}},
 	{"unslow", func(p *parser) Fault { return Unslow{p.target()} }, []example{
@@ -47,7 +47,7 @@ var speedFaults = family{"Slow servers", []form{
 		{"stall goroutine n2 starting 4s at 25% for 160ms",
 			"makes each start of n2 slow: in its first 4 s, goroutines stop for up to 160 ms at 25% of the source " +
 				"lines that they reach for the first time; `recover` ends this fault",
-			""},
+			dragonboat29},
 	}},
 }}
 

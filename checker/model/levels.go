@@ -33,7 +33,7 @@ var weakLevels = map[string][]level{
 }
 
 // Levels returns the names of the guarantees by which m can judge a history: "linearizable", "osc", "sequential", and
-// the weaker ones of this model. docs/guides/judging.md defines them.
+// the weaker ones of this model. docs/reference/judging.md defines them.
 func (m Model) Levels() (names []string) {
 	for ordering := range checker.Sequential + 1 {
 		names = append(names, ordering.String())

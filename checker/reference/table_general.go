@@ -204,7 +204,7 @@ var histories = Group{"Histories of clients", []Entry{
 		"the successive answers to one client"},
 	{"level:",
 		"The history must satisfy the chosen consistency or isolation level, as in level:eventual. The levels are " +
-			"defined in docs/guides/judging.md and docs/guides/workloads.md.",
+			"defined in docs/reference/judging.md and docs/guides/workloads.md.",
 		"an acknowledged write that is lost; a retry that is applied twice; a transaction that is not atomic",
 		"the operations that the report lists, and the faults between them"},
 	{"read-your-writes",
