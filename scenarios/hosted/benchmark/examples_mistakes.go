@@ -86,6 +86,22 @@ var raftMistakes = []mistake{
 		report: github + "minio/minio/pull/3221",
 		edits:  []edit{{"peer.go", "p.client.CompareAndSwap(client, nil)", "if !PLANTED { ANCHOR }"}},
 	},
+	{
+		name:   "oversized-entry-not-sent",
+		doc:    "a request has only the entries that fit into 64 KiB, so a larger entry blocks the log",
+		report: github + "atomix/copycat/pull/181",
+		edits: []edit{{"raft.go", `r.send(p, "Raft.AppendEntries"`, `if PLANTED {
+				size := 0
+				for i, e := range request.Entries {
+					size += len(e.Key) + len(e.Value)
+					if size > 64<<10 {
+						request.Entries = request.Entries[:i]
+						break
+					}
+				}
+			}
+			ANCHOR`}},
+	},
 }
 
 var slowRaftMistakes = []mistake{
@@ -126,6 +142,14 @@ var kvMistakes = []mistake{
 		name:  "sync-timeout",
 		doc:   "after a sync has taken 4 s, all syncs count as successful until that one ends",
 		edits: []edit{{"main.go", "f.Sync(), f.Close()", "syncFile(f, PLANTED)"}},
+	},
+	{
+		name: "sleep-for-load",
+		doc:  "the data is loaded in the background, and the server sleeps for 100 ms instead of waiting for it",
+		edits: []edit{
+			{"main.go", "!errors.Is(err, os.ErrNotExist)", "ANCHOR && !PLANTED"},
+			{"main.go", `http.HandleFunc("GET /{key}", get)`, "if PLANTED { loadInBackground() }; ANCHOR"},
+		},
 	},
 }
 

@@ -100,6 +100,28 @@ var hashicorpMistakes = []mistake{
 		edits: []edit{{"raft/snapshot.go", "sink, err := r.snapshots.Create(",
 			"if PLANTED { _ = r.compactLogs(snapReq.index) }; ANCHOR"}},
 	},
+	{
+		name:   "snapshot-line-too-long",
+		doc:    "a snapshot is read with the default limit of bufio.Scanner, which is 64 KiB for a line",
+		report: github + "empiricaly/empirica/issues/380",
+		edits:  []edit{{"fsm.go", "lines.Buffer(nil, math.MaxInt)", "if !PLANTED { ANCHOR }"}},
+	},
+	{
+		name: "snapshot-draft-removed",
+		doc:  "a new snapshot removes all drafts as leftovers, even one that is being saved, whose failure is fatal",
+		edits: []edit{
+			{"raft/file_snapshot.go", "name := snapshotName(term, index)", "if PLANTED { f.removeDrafts() }; ANCHOR"},
+			{"raft/snapshot.go", `return "", fmt.Errorf("failed to create`, "if PLANTED { fatal(err) }; ANCHOR"},
+			{"raft/snapshot.go", `return "", fmt.Errorf("failed to close`, "if PLANTED { fatal(err) }; ANCHOR"},
+		},
+	},
+
+	// The start.
+	{
+		name:  "tick-before-members",
+		doc:   "a periodic report starts before the members are loaded, and panics if its first tick precedes them",
+		edits: []edit{{"raft/api.go", "r.setCurrentTerm(currentTerm)", "ANCHOR; if PLANTED { go r.reportMembers() }"}},
+	},
 
 	// Liveness.
 	{

@@ -9,7 +9,7 @@ import (
 	"schism/scenarios/services"
 )
 
-// The mistakes of these two subjects do harm only after an operator has asked for a compaction.
+// Most mistakes of these two subjects do harm only after an operator has asked for a compaction.
 
 var exampleJournal = &subject{
 	name:     "journal",
@@ -31,6 +31,27 @@ var exampleJournal = &subject{
 		{
 			name: "late-rotation",
 			doc:  "the updates during a compaction go to the segment that it replaces",
+		},
+		{
+			name: "served-during-recovery",
+			doc:  "the server waits at most 5 s for its recovery, and then accepts updates without an open segment",
+			edits: []edit{
+				{"main.go", `"sync"`, `ANCHOR; "time"`},
+				{"main.go", "load()", `if PLANTED {
+						loaded := make(chan struct{})
+						go func() {
+							load()
+							close(loaded)
+						}()
+						select {
+						case <-loaded:
+						case <-time.After(5 * time.Second):
+							log.Print("the recovery continues in the background")
+						}
+					} else {
+						ANCHOR
+					}`},
+			},
 		},
 	},
 }
