@@ -8,7 +8,7 @@ PLATFORMS ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/amd64 win
 PROFILE    = auto
 
 # All packages but the commands, for the benchmarks and for fuzzing.
-CORE = $$(go list ./... | grep -v /cmd/)
+CORE = $$(go list -tags expensive ./... | grep -v /cmd/)
 
 .PHONY: help build pgo dist run test test-all differential race lint bench bench-nats fuzz hunt etcd hosted workers platforms unreached margins shrink survival weights mistakes pairs zoo ci container-test browser-test screenshots oracle
 
@@ -49,7 +49,7 @@ lint: ## check format, the laws of the project, go vet and staticcheck, in all m
 	.ci/run lint
 
 bench: ## run every benchmark (BENCHTIME=1s)
-	go test -run '^$$' -bench . -benchmem -benchtime $(BENCHTIME) $(CORE)
+	go test -tags expensive -run '^$$' -bench . -benchmem -benchtime $(BENCHTIME) $(CORE)
 
 bench-nats: ## measure the overhead and the capacity of a hunt on NATS (four minutes on two idle cores)
 	GOWORK=off go test -C cmd/farm -run '^$$' -bench . -benchtime 1x
@@ -59,10 +59,11 @@ bench-nats: ## measure the overhead and the capacity of a hunt on NATS (four min
 # names the file of an input that does fail.
 fuzz: ## run every fuzz target for a time (FUZZTIME=20s) or a number of inputs (FUZZTIME=300000x)
 	@set -e; log=$$(mktemp); trap 'rm -f "$$log"' EXIT; for package in $(CORE); do \
-		listed=$$(go test -list '^Fuzz' $$package); \
+		listed=$$(go test -tags expensive -list '^Fuzz' $$package); \
 		for target in $$(echo "$$listed" | grep '^Fuzz' || true); do \
 			echo "$$package $$target"; \
-			{ go test -run '^$$' -fuzz "^$$target\$$" -fuzztime $(FUZZTIME) -fuzzminimizetime 10x $$package 2>&1 || \
+			{ go test -tags expensive -run '^$$' -fuzz "^$$target\$$" -fuzztime $(FUZZTIME) -fuzzminimizetime 10x \
+				$$package 2>&1 || \
 				echo "$$target: go test failed"; } | tee "$$log"; \
 			if grep -q "^$$target: go test failed" "$$log" && \
 				{ grep -q 'Failing input' "$$log" || ! grep -q 'context deadline exceeded' "$$log"; }; then exit 1; fi; \
@@ -109,7 +110,7 @@ margins: ## print how near healthy runs come to the bounds of availability (SEED
 	go run ./cmd/schism hunt all --seeds $(SEEDS) --margins
 
 shrink: ## shrink failures of the mutants and of whole programs, and print what each step gains (WITHOUT="sooner")
-	go test -C scenarios/internal/builtin/zoo -run TestFailuresOfMutantsShrink -timeout 1h \
+	go test -C scenarios/internal/builtin/zoo -tags expensive -run TestFailuresOfMutantsShrink -timeout 1h \
 		-schism.shrink -schism.without "$(WITHOUT)"
 ifeq ($(shell uname),Linux)
 	GOWORK=off go test -C scenarios/hosted/benchmark -tags expensive,nightly -run TestFailuresOfProgramsShrink \
@@ -135,7 +136,7 @@ pairs: ## measure how well ci and replay tell two mistakes in one program apart 
 
 zoo: ## measure how soon hunts find each planted bug, for the README of the zoo, and how many small bugs survive (half an hour)
 	GOMEMLIMIT=3GiB go test -tags expensive ./scenarios/internal/builtin/zoo -run TestZoo -schism.zoo -v -timeout 2h
-	UPDATE_DOCS=1 go test ./scenarios/internal/builtin/zoo -run TestPageListsAllBugs
+	UPDATE_DOCS=1 go test -tags expensive ./scenarios/internal/builtin/zoo -run TestPageListsAllBugs
 	go run ./cmd/schism mutate --every 40
 	go run ./cmd/schism hunt all --seeds 1-300
 

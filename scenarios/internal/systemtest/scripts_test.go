@@ -1,3 +1,5 @@
+//go:build expensive || race
+
 // Package systemtest has tests of the whole system, which use it as a program of a user would.
 package systemtest
 

@@ -1,3 +1,5 @@
+//go:build expensive
+
 // Package audit tests the built-in scenarios. Two of its tests are mechanical: the scenarios draw everything that the
 // stores offer, and judge everything that the stores answer. Both find the fields by reflection, so a new field fails
 // them until it is drawn and judged, or listed as an exception.

@@ -133,7 +133,7 @@ func TestBreachesAreFound(t *testing.T) {
 }
 
 func TestDocumentedRulesMatchBreaches(t *testing.T) {
-	page := readSource(t, "docs/reference/hosting.md")
+	page := readSource(t, "docs/reference/machines.md")
 	for _, dir := range []string{"raft", "raft/kvserver", "zab", "zab/zkserver"} {
 		page += readSource(t, dir+"/doc.go")
 	}

@@ -1,3 +1,5 @@
+//go:build expensive || race
+
 package zoo_test
 
 import "runtime/debug"

@@ -1,3 +1,5 @@
+//go:build expensive || race
+
 // Package zoo plants bugs in the built-in systems, and tests that schism finds, shrinks and explains them. It has only
 // tests. README.md lists the bugs.
 //

@@ -84,7 +84,7 @@ func TestManualListsTheSettings(t *testing.T) {
 		}
 	}
 
-	const page, marker = "../../../../docs/reference/recorded-settings.md", "<!-- the rest is generated -->\n"
+	const page, marker = "../../../../docs/contributing/recorded-settings.md", "<!-- the rest is generated -->\n"
 	opening, tables, hasMarker := strings.Cut(readFile(t, page), marker)
 	switch want := corrections + others; {
 	case !hasMarker:

@@ -1,3 +1,5 @@
+//go:build expensive
+
 // Package reporttest tests the packages explain and recording on whole runs. It has only tests.
 //
 // These tests import the package scenarios, which imports both. Beside the internal tests of either package, they would

@@ -9,7 +9,7 @@
 // each of these. People want one entry for each bug, so the other renderers show [Result.Findings].
 //
 // Tests, the subcommands and the farm fill in a Result, and have no wording of their own for it. A new fact about a
-// hunt is one more element of Figures, Notices or NotTested, which every renderer shows. Only the log of ci leaves
+// hunt is one more element of Figures, Notices or NotTested, which every renderer shows. Only ShortText leaves
 // out the figures that are also in Statistics.
 package result
 
