@@ -40,14 +40,33 @@ type Clone struct {
 // CloneAround returns the root of the module or the Git repository around dir if that is schism, and otherwise "".
 func CloneAround(dir string) string {
 	for _, marker := range []string{"go.mod", ".git"} {
-		root := gotool.FolderWith(marker, dir)
-		module, _ := os.ReadFile(filepath.Join(root, "go.mod"))
-		_, err := os.Stat(filepath.Join(root, "cmd", "schism", "main.go"))
-		if root != "" && err == nil && regexp.MustCompile(`(?m)^module schism\s*$`).Match(module) {
+		if root := gotool.FolderWith(marker, dir); isClone(root) {
 			return root
 		}
 	}
 	return ""
+}
+
+// CloneInWorkspace returns the root of schism's module if a workspace around dir uses it, and otherwise "".
+func CloneInWorkspace(ctx context.Context, dir string) string {
+	if gotool.FolderWith("go.work", dir) == "" { // most calls need not start the go command
+		return ""
+	}
+
+	modules, _ := gotool.Output(gotool.Go(ctx, dir, nil, "list", "-m", "-f", "{{.Dir}}"))
+	for line := range strings.Lines(modules) {
+		if root := strings.TrimSpace(line); isClone(root) {
+			return root
+		}
+	}
+	return ""
+}
+
+// isClone reports whether root is the folder of schism's module. It may be "".
+func isClone(root string) bool {
+	module, _ := os.ReadFile(filepath.Join(root, "go.mod"))
+	_, err := os.Stat(filepath.Join(root, "cmd", "schism", "main.go"))
+	return root != "" && err == nil && regexp.MustCompile(`(?m)^module schism\s*$`).Match(module)
 }
 
 // Setting returns a setting of the command's build, such as "-tags", or "".

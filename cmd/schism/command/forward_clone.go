@@ -1,8 +1,9 @@
 package command
 
-// This file decides whether a call in a clone of schism needs a new build of the command.
+// This file decides whether a call in a clone of schism, or in a workspace with one, needs a new build of the command.
 
 import (
+	"context"
 	"fmt"
 	"os"
 	"os/exec"
@@ -13,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"schism/cmd/internal/forward"
+	"schism/scenarios/entrypoint"
 )
 
 // rebuildVariable turns the new builds off if it is 0. A command that was built with -overlay needs that.
@@ -29,7 +31,7 @@ func (p *program) cloneToBuild(root, c *cobra.Command, args []string) *forward.C
 	if !slices.Contains(followSource, c.Name()) || slices.Contains(args, "--help") || slices.Contains(args, "-h") {
 		return nil
 	}
-	clone := installedInClone()
+	clone := installedInClone(root.Context())
 	if clone == nil || clone.IsBuilt(root.Context()) {
 		return nil
 	}
@@ -51,9 +53,9 @@ func (p *program) cloneToBuild(root, c *cobra.Command, args []string) *forward.C
 	return clone
 }
 
-// installedInClone returns the clone in which the user has started the installed command. It returns nil in any other
-// folder or program, and in a command that go run or a parent process has just built or checked.
-func installedInClone() *forward.Clone {
+// installedInClone returns the clone that the current folder of the installed command belongs to. It returns nil in any
+// other folder or program, and in a command that go run or a parent process has just built or checked.
+func installedInClone(ctx context.Context) *forward.Clone {
 	info, ok := debug.ReadBuildInfo()
 	executable, err := os.Executable()
 	if !ok || err != nil || info.Path != forward.CommandPackage || os.Getenv(rebuildVariable) == "0" {
@@ -63,7 +65,12 @@ func installedInClone() *forward.Clone {
 		return nil
 	}
 
+	// In a workspace, go test runs the Raft and ZAB of the clone, so a replay of its failure must run them too. A test
+	// with scenarios of its own is built anew in any case.
 	dir := forward.CloneAround(".")
+	if dir == "" && len(entrypoint.Near(".")) == 0 {
+		dir = forward.CloneInWorkspace(ctx, ".")
+	}
 	if dir == "" {
 		return nil
 	}

@@ -41,6 +41,16 @@ func TestInstalledCommandTestsTheSourceOfAClone(t *testing.T) {
 	expect(t, clone, `d="$BIN/go-build1/b001/exe"; mkdir -p "$d"; ln "$BIN/schism" "$d"; "$d/schism" run raft/kv/calm`,
 		0, `\Araft/kv/calm`)
 
+	// A module whose workspace uses the clone tests its source too, unless it has scenarios of its own.
+	module := t.TempDir()
+	t.Setenv("CLONE", clone)
+	t.Setenv("GOWORK", "")
+	expect(t, module, "go mod init demo && go work init . && schism run raft/kv/calm", 0, `(?m)^raft/kv/calm`)
+	expect(t, module, `go work use "$CLONE" && schism replay x.txtar`, 3, "using a new build", "^changed: schism replay")
+	expect(t, module, "GOWORK=off schism run raft/kv/calm", 0, `\Araft/kv/calm`)
+	writeIn(t, module, "own_test.go", "package demo\n\nfunc TestSchism(t *testing.T) {}\n")
+	expect(t, module, "schism run raft/kv/calm", 0, `\Araft/kv/calm`)
+
 	writeIn(t, clone, builtInProgram, echoCommand+"wrong")
 	expect(t, clone, "schism ci raft/kv/calm", 2, `main\.go:9`, "SCHISM_REBUILD=0")
 }
