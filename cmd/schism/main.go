@@ -1,7 +1,7 @@
 // Command schism tests Go programs and protocols by deterministic simulation; see docs/reference/command.md.
 //
 //	schism list                                   the scenarios
-//	schism run raft/kv/split-2-3 --seed 7         one run, as a story
+//	schism run raft/kv/update-delete --seed 7     one run, as a story
 //	schism hunt all --seeds 1-2000                many runs, up to the first violation
 //	schism merge shard-*.json                     the sum of the shards of a hunt
 //	schism ci --junit junit.xml                   the saved cases and new seeds, for each commit

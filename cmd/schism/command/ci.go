@@ -108,7 +108,7 @@ func (o *ciOptions) addFlags(c *cobra.Command) {
 	f.StringVar(&o.memoryText, "memory", leastMemory,
 		"stop, without a verdict, if more memory is in use; by default at least 256MiB for each worker")
 	f.DurationVar(&o.shrink, "shrink-time", defaultShrinkTime, "end the search for a smaller case after this real time")
-	f.BoolVar(&o.details, "details", false, "also print statistics, such as those on restarts, elections and deadlines")
+	f.BoolVar(&o.details, "details", false, statisticsUsage)
 	f.BoolVar(&o.strict, "strict", false, strictUsage)
 	f.BoolVar(&o.requireCases, "require-cases", false,
 		"end without a verdict if a chosen case is weakened or cannot be replayed")

@@ -70,11 +70,7 @@ func writeReports(files []reportFile, g *guard, stdout io.Writer) error {
 			g.Remarks = append(g.Remarks, "no page was kept: "+err.Error())
 		}
 	}
-	text := g.ShortText
-	if g.details {
-		text = g.Text
-	}
-	errs := []error{printForPeople(stdout, text())}
+	errs := []error{printForPeople(stdout, resultText(&g.Result, g.details))}
 	if os.Getenv("GITHUB_ACTIONS") != "" {
 		_, err := io.WriteString(toRunner(stdout), g.Annotations(inWorkspace))
 		errs = append(errs, err)

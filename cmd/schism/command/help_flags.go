@@ -11,7 +11,7 @@ var commonFlags = map[string][]string{
 	"check":     {"model", "level", "html"},
 	"ci":        {"time", "timeout", "corpus", "junit", "shard", "details"},
 	"explain":   {"seed", "shrink"},
-	"hunt":      {"seeds", "time", "keep-going", "artifacts"},
+	"hunt":      {"seeds", "time", "keep-going", "artifacts", "details"},
 	"init":      {"module", "servers", "port"},
 	"maelstrom": {"workload", "bin", "node-count", "time-limit", "rate", "nemesis", "test-count"},
 	"mutate":    {"every", "time"},

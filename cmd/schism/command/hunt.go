@@ -82,17 +82,23 @@ type huntOutput struct {
 	// countLike is set if --seeds is one number, which the user may have meant as a count.
 	countLike                     bool
 	asJSON, margins, requireMarks bool
-	profile                       coverProfile
+	// details adds the statistics to the printed result.
+	details bool
+	profile coverProfile
 	// artifacts is the directory for the page of the result, "" if there is none.
 	artifacts string
 }
 
-const requireMarksUsage = "end without a verdict if a mark in Scenario.Want is never reached"
+const (
+	requireMarksUsage = "end without a verdict if a mark in Scenario.Want is never reached"
+	statisticsUsage   = "also print statistics, such as those on restarts, elections and deadlines"
+)
 
 // addFlags adds the flags that hunt and merge have in common.
 func (o *huntOutput) addFlags(c *cobra.Command) {
 	c.Flags().BoolVar(&o.requireMarks, "require-marks", false, requireMarksUsage)
 	c.Flags().BoolVar(&o.asJSON, "json", false, "print the result as a JSON object")
+	c.Flags().BoolVar(&o.details, "details", false, statisticsUsage)
 	c.Flags().StringVar(&o.artifacts, "artifacts", "",
 		"write index.html, and a case and a report for each finding, into this `directory`")
 	o.profile.addFlag(c)

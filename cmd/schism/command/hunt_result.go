@@ -7,6 +7,7 @@ import (
 	"io"
 	"path"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"golang.org/x/exp/stats"
@@ -28,13 +29,25 @@ func (p *program) addFigures(result *scenarios.Result, r *scenarios.HuntReport, 
 	result.Title = subcommand
 	result.ForOwn = p.forOwn
 	seconds := max(r.Wall, 1).Seconds()
-	result.Figures = append(result.Figures, fmt.Sprintf("%s, %.3g million events/s, %.0f s of virtual time",
-		speed(r.Runs, seconds), float64(r.Events)/seconds/1e6, r.Virtual.Seconds()))
+	statistics := []string{
+		fmt.Sprintf("%.3g million events/s, %.0f s of virtual time", float64(r.Events)/seconds/1e6, r.Virtual.Seconds()),
+	}
 	if len(r.EventsPerRun) > 1 {
 		q := stats.Quantiles(r.EventsPerRun, 0, 0.5, 1)
-		result.Figures = append(result.Figures,
+		statistics = append(statistics,
 			fmt.Sprintf("events in a run: least %.0f, median %.0f, most %.0f", q[0], q[1], q[2]))
 	}
+
+	result.Figures = slices.Concat(result.Figures, []string{speed(r.Runs, seconds)}, statistics)
+	result.Statistics = append(result.Statistics, statistics...)
+}
+
+// resultText returns the text of a result. It has the statistics only with details.
+func resultText(result *scenarios.Result, details bool) string {
+	if details {
+		return result.Text()
+	}
+	return result.ShortText()
 }
 
 // replayCommand returns the command that replays a case which a hunt has saved.
@@ -70,7 +83,7 @@ func (o huntOutput) write(w io.Writer, r *scenarios.HuntReport, result *scenario
 			return err
 		}
 	}
-	return printForPeople(w, result.Text())
+	return printForPeople(w, resultText(result, o.details))
 }
 
 // savePage writes the page of the result, if the flags name a directory for it.

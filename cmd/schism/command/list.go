@@ -110,7 +110,7 @@ var groupNotes = map[string]string{
 }
 
 // startingPoints are the built-in scenarios for new users: partitions, known bugs, random faults.
-var startingPoints = []string{"raft/kv/split-2-3", "raft/kv/update-delete", "raft/kv/split-brain", "raft/kv/canary",
+var startingPoints = []string{"raft/kv/update-delete", "raft/kv/split-brain", "raft/kv/split-2-3", "raft/kv/canary",
 	"raft/kv/swarm", "zab/zk/split-2-3"}
 
 // group is a part of the list, with a title and a line for each name.

@@ -157,5 +157,6 @@ func (p *program) example(lines ...string) string {
 	}
 	name := p.table[0].Name
 	return strings.NewReplacer("  schism ", "  "+p.name+" ", "raft/kv/canary", name, "raft/kv/split-2-3", name,
-		"raft/...", "all", "raft-kv-canary", strings.ReplaceAll(name, "/", "-")).Replace(text)
+		"raft/kv/update-delete", name, "raft/...", "all",
+		"raft-kv-canary", strings.ReplaceAll(name, "/", "-")).Replace(text)
 }

@@ -39,7 +39,7 @@ func (p *program) newRun() *cobra.Command {
 			side +
 			seedText + "\n" +
 			"Exit code: 0 valid, 1 violation, 3 no verdict, 4 the result differs from the one in the case.",
-		Example: p.example("run raft/kv/split-2-3 --seed 7", "run raft-kv-canary-1.txtar --trace",
+		Example: p.example("run raft/kv/update-delete --seed 7", "run raft-kv-canary-1.txtar --trace",
 			"run raft/kv/split-2-3 --servers 4 --faults '2s split {n1 n2} | {n3 n4}; 9s heal'"),
 		Args: takesSome,
 		RunE: func(c *cobra.Command, args []string) error {

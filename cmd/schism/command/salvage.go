@@ -88,7 +88,7 @@ func (p *program) endHunt(c *cobra.Command, chosen []*scenarios.Scenario, e *inf
 	if out.asJSON {
 		text = c.ErrOrStderr()
 	}
-	fmt.Fprint(text, "\n", result.Text()) // the worker may have left an incomplete line
+	fmt.Fprint(text, "\n", resultText(result, out.details)) // the worker may have left an incomplete line
 	if !out.asJSON {
 		return exitOf(result)
 	}
