@@ -17,8 +17,6 @@ import (
 var (
 	// pageBlock matches commands, or a file with its name.
 	pageBlock = regexp.MustCompile("(?s)<!-- farm(?:: (\\S+))? -->\n```\\w+\n(.*?)```\n")
-	// shardsSection matches the section of ci.md about shards.
-	shardsSection = regexp.MustCompile(`(?s)\n## Shards\n.*?\n## `)
 	// yamlScript matches a literal block of YAML, up to the next key or list item.
 	yamlScript = regexp.MustCompile(`(?m) \|\n((?: {10,}.*\n)+)`)
 )
@@ -50,9 +48,9 @@ func TestPageOnManyMachines(t *testing.T) {
 	s.writeCertificate()
 	s.run("cp cert.pem ca.pem")
 	s.run(`go build -C '` + must(filepath.Abs("../..")) + `' -o "$PWD/schism" ./cmd/schism`)
-	pages := shardsSection.FindString(readDoc("guides/ci.md")) + string(must(os.ReadFile("README.md")))
+	pages := string(must(os.ReadFile("README.md")))
 	if !strings.Contains(pages, "schism merge") {
-		t.Fatal("ci.md has no section on shards")
+		t.Fatal("the page has no section on shards")
 	}
 	page := strings.NewReplacer("../schism", "'"+must(filepath.Abs("../.."))+"'", "127.0.0.1:4222", freeAddress(),
 		"hunt.example.com:4222", freeAddress(), "nats.example.com", s.serverWithAccounts(),

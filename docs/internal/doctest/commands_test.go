@@ -53,6 +53,18 @@ func TestCommandsExist(t *testing.T) {
 	}
 }
 
+// TestCaseOfAMutantFailsUnderGoTest runs the command that a failure of the built-in scenarios prints. Without the case,
+// that test would pass, since it expects the planted bug.
+func TestCaseOfAMutantFailsUnderGoTest(t *testing.T) {
+	t.Chdir(manualDir)
+	cmd := exec.Command("go", "test", "-vet=off", "schism/scenarios", "-run", "^TestScenarios$/^raft$/^kv$/^canary$")
+	cmd.Env = append(os.Environ(), "SCHISM_CASE="+moduleRoot(t)+"/scenarios/testdata/cases/raft-kv-canary-1.txtar")
+	out, err := cmd.CombinedOutput()
+	if err == nil || !strings.Contains(string(out), "VIOLATION raft-leader-completeness:") {
+		t.Errorf("got %v, and not the violation of the case:\n%s", err, out)
+	}
+}
+
 // otherSpelling matches the ways to start the command that work only in certain folders.
 var otherSpelling = regexp.MustCompile(`(?m)(?:go run \./cmd/schism|\./schism) \w.*`)
 

@@ -12,10 +12,10 @@ import (
 	"schism/scenarios"
 )
 
-// firstCells returns the first cells of the table below a heading of hosting.md, without the heads of the columns.
+// firstCells returns the first cells of the table below a heading of machines.md, without the heads of the columns.
 func firstCells(t *testing.T, heading string) []string {
 	t.Helper()
-	_, text, _ := strings.Cut(read(t, "reference/hosting.md"), "\n## "+heading+"\n")
+	_, text, _ := strings.Cut(read(t, "reference/machines.md"), "\n## "+heading+"\n")
 	text, _, _ = strings.Cut(text, "\n## ")
 	var cells []string
 	for _, row := range regexp.MustCompile(`(?m)^\| (.*?) \|`).FindAllStringSubmatch(text, -1) {

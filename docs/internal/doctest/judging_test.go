@@ -26,7 +26,7 @@ var quoted = regexp.MustCompile("`([^`]+)`")
 func TestJudgingReadsItsFormats(t *testing.T) {
 	t.Chdir(manualDir)
 	formats := 0
-	for line := range strings.Lines(section(t, "guides/judging.md", "Formats")) {
+	for line := range strings.Lines(section(t, "reference/judging.md", "Formats")) {
 		cells := strings.Split(line, " | ")
 		if len(cells) != 2 || !strings.Contains(cells[1], ":") || strings.Contains(cells[1], "...") {
 			continue
@@ -44,7 +44,7 @@ func TestJudgingReadsItsFormats(t *testing.T) {
 
 func TestJudgingListsTheOperationsOfEachModel(t *testing.T) {
 	t.Chdir(manualDir)
-	text := section(t, "guides/judging.md", "Models")
+	text := section(t, "reference/judging.md", "Models")
 	for _, name := range model.Names() {
 		m, _ := model.Find(name)
 		_, row, found := strings.Cut(text, "\n| "+name+" | ")

@@ -14,7 +14,8 @@ import (
 // statements lists the limits and defaults that the pages state, each with the place in the source that decides it.
 func statements(r sourceReader) []statement {
 	return slices.Concat(statementsOfTutorials(r), statementsOfGuides(r), statementsOfHunts(r),
-		statementsOfReference(r), statementsOfPrograms(r), statementsOfCosts(r), statementsOfOtherPages(r))
+		statementsOfReference(r), statementsOfPrograms(r), statementsOfExtremes(r), statementsOfCosts(r),
+		statementsOfOtherPages(r))
 }
 
 // The folders that most rows refer to.
@@ -30,14 +31,15 @@ const (
 
 // The pages that several lists refer to.
 const (
-	defaultsPage   = "reference/default-scenarios.md"
-	heuristicsPage = "contributing/heuristics.md"
-	hostPage       = "reference/host.md"
-	internalsPage  = "contributing/program-internals.md"
-	labsPage       = "guides/labs.md"
-	maelstromPage  = "reference/maelstrom.md"
-	testPage       = "reference/test.md"
-	upgradingPage  = "guides/upgrading.md"
+	defaultsPage     = "reference/default-scenarios.md"
+	measurementsPage = "contributing/measurements.md"
+	heuristicsPage   = "contributing/heuristics.md"
+	hostPage         = "reference/host.md"
+	internalsPage    = "contributing/program-internals.md"
+	labsPage         = "guides/labs.md"
+	maelstromPage    = "reference/maelstrom.md"
+	testPage         = "reference/test.md"
+	upgradingPage    = "guides/upgrading.md"
 )
 
 func statementsOfTutorials(r sourceReader) []statement {
@@ -50,6 +52,9 @@ func statementsOfTutorials(r sourceReader) []statement {
 	return []statement{
 		states("start/install.md", "needs Go {} or {}.", releases...),
 		states("../README.md", "Go {} or {}.", releases...),
+		states("tour/1-first-split.md", "Go {} or {}.", releases...),
+		states(experimentsPage, "recover {} s after the last fault",
+			r.constant(internalDir+"cases/experiment/script.go", "RecoverAfter")),
 
 		states(goTests, "each test runs with {} seeds",
 			r.literal(gotestDir+"flags.go", "default:\n\t\to.seeds = harness.Seeds{First: 1, Last: …}")),
@@ -101,20 +106,18 @@ func statementsOfGuides(r sourceReader) []statement {
 		states("guides/ci.md", "fewer than {} runs", r.constant("scenarios/internal/hunt/drive/enough.go", "fewRuns")),
 		states("guides/ci.md", "each of them {},", r.constant("scenarios/internal/hunt/drive/enough.go", "enoughRuns")),
 		states("guides/ci.md", "picks up to {} runs", r.constant(commandDir+"ci_plan.go", "maxShrunk")),
-		states("guides/ci.md", "after {} searches in a row",
+		states(heuristicsPage, "after {} searches in a row",
 			r.constant(internalDir+"hunt/result/order.go", "maxFruitless")),
-		states("guides/ci.md", "up to {} other scenarios",
+		states("guides/hunts.md", "with that failure, up to {},",
 			r.constant(internalDir+"hunt/result/others.go", "maxOtherScenarios")),
-		states("guides/hunts.md", "with that failure, up to {}.",
-			r.constant(internalDir+"hunt/result/others.go", "maxOtherScenarios")),
-		states("guides/ci.md", "so far within about {} s.", r.constant(commandDir+"supervise.go", "cancelGrace")),
+		states(resultsPage, "so far within about {} s.", r.constant(commandDir+"supervise.go", "cancelGrace")),
 		states("guides/properties.md", "fuzz test runs the seeds 1 to {},",
 			r.constant("scenarios/rapidtest/fuzz.go", "corpusSeeds")),
-		states("guides/steps.md", "gives up after {} s", r.constant("scenarios/steps/cluster.go", "patience")),
-		states("guides/steps.md", "may take {} minutes",
+		states("reference/steps.md", "gives up after {} s", r.constant("scenarios/steps/cluster.go", "patience")),
+		states("reference/steps.md", "may take {} minutes",
 			r.constant(internalDir+"cases/experiment/script.go", "MaxLength")),
 		states("guides/reports.md", "up to {} steps", r.constant(internalDir+"failure/explain/choice.go", "maxSteps")),
-		states("guides/teaching.md", "at most {} servers, and lasts at most {} simulated",
+		states("tour/6-teaching.md", "at most {} servers, and lasts at most {} simulated",
 			r.constant("scenarios/lesson/lesson.go", "maxServers"),
 			r.constant("scenarios/lesson/lesson.go", "maxSeconds")),
 		states("guides/promises.md", "crashes within {} second after",
@@ -151,17 +154,17 @@ func statementsOfHunts(r sourceReader) []statement {
 		states(hunts, "test with {} seeds or more", r.constant("scenarios/testing.go", "enoughSeeds")),
 		states(hunts, "before its {}th run", r.constant("scenarios/internal/hunt/huntreport/report.go", "enoughRuns")),
 		states(hunts, "about one run in {}.", r.constant(internalDir+"hunt/repeat.go", "repeatEvery")),
-		states(hunts, "at least {} in the whole hunt, or at least {} under",
+		states(heuristicsPage, "at least {} in the whole hunt, or at least {} under",
 			r.constant("scenarios/internal/hunt/huntreport/losses.go", "leastHiddenInAll"),
 			r.constant("scenarios/internal/hunt/huntreport/losses.go", "leastHiddenInClass")),
 
-		states("reference/hosting.md", "deadlines by {}, {}, {} or {},", scales...),
+		states("reference/machines.md", "deadlines by {}, {}, {} or {},", scales...),
 		states(upgradingPage, "a failover of up to {} s,", failover),
 	}
 }
 
 func statementsOfReference(r sourceReader) []statement {
-	const hosting, violations = "reference/hosting.md", "reference/violations.md"
+	const hosting, violations = "reference/machines.md", "reference/violations.md"
 	const cache, maelstromServer = "scenarios/cachedir/cachedir.go", maelstromDir + "cluster/server.go"
 	const incidents = internalDir + "builtin/raftkv/incidents.go"
 	const faults, script = "reference/faults.md", internalDir + "cases/experiment/script.go"
@@ -224,12 +227,26 @@ func statementsOfPrograms(r sourceReader) []statement {
 			r.constant("scenarios/internal/plans/usual/lines.go", "listingSeeds")),
 		states(internalsPage, "suspended for up to {} ms",
 			r.literal(spin, "maxSkip = millisecond, … * millisecond").(int64)*int64(time.Millisecond)),
-		states(hostPage, "after {} s of retransmissions",
+		states(internalsPage, "after {} s of retransmissions",
 			time.Duration(r.constant(nodeDir+"timeout.go", "retryLimit").(int64)).Round(time.Second)),
 		states(page, "use more than {} GiB of memory", r.constant(programsDir+"program.go", "defaultMemory")),
 		states(page, "log more than {} MiB", r.constant(programsDir+"program.go", "defaultLog")),
 		states(page, "more than {} CPU seconds", r.constant(programsDir+"program.go", "defaultStep")),
 		states(hostPage, "has at most {} servers", r.constant(programsDir+"cluster.go", "maxServers")),
+	}
+}
+
+func statementsOfExtremes(r sourceReader) []statement {
+	const slow, value = internalDir + "faults/extreme/slow.go", internalDir + "faults/extreme/value.go"
+	return []statement{
+		states(defaultsPage, "take up to {} s or {} s.", r.constant(slow, "SlowSync"), r.constant(slow, "slowerSync")),
+		states(defaultsPage, "For {} s after each start", r.constant(slow, "startLength")),
+		states(defaultsPage, "has {} KiB, {} KiB or {} MiB.", r.constant(value, "LeastSize"),
+			r.constant(value, "mediumSize"), r.constant(value, "largestSize")),
+		states(defaultsPage, "gets at most {} KiB,", r.constant(value, "LeastSize")),
+		states(defaultsPage, "has at most {} digits", r.literal(internalDir+"clients/padding/padding.go", `\d{1,…})B`)),
+		states("reference/programs.md", "or {} times its largest", r.constant(programsDir+"program.go", "loggedValues")),
+		states(upgradingPage, "may log {} MiB", r.constant(programsDir+"program.go", "defaultLog")),
 	}
 }
 
@@ -243,7 +260,7 @@ func statementsOfCosts(r sourceReader) []statement {
 		states(upgradingPage, "After {} minutes of CPU time", runLimit),
 		states(hostPage, "Once a run has used {} CPU seconds", notice),
 		states(internalsPage, "reports again after {} s,", notice*r.constant(expense+"meter.go", "longFactor").(int64)),
-		states(hostPage, "has at least {} goroutines", r.constant(expense+"notice.go", "manyGoroutines")),
+		states(internalsPage, "has at least {} goroutines", r.constant(expense+"notice.go", "manyGoroutines")),
 		states(internalsPage, "less than a millisecond {} times in a row",
 			r.constant(programsDir+"internal/guest/kernel/schedule.go", "maxNaps")),
 		states(maelstromPage, "has {} such goroutines, or after {} CPU seconds",
@@ -283,8 +300,8 @@ var otherNumbers = []statement{
 	states("guides/availability.md", "end with two turns"),
 	states("guides/hunts.md", "a snapshot every 10,000 entries"),
 	states(hostPage, "network writes arrives in two parts"),
-	states(hostPage, "after 150 s with Go's defaults"),
-	states("reference/hosting.md", "If two logs share"),
+	states(internalsPage, "after 150 s with Go's defaults"),
+	states("reference/machines.md", "If two logs share"),
 	states("reference/programs.md", "at least three workers, because some bugs involve three"),
 	states("reference/violations.md", "If two logs have"),
 	states("reference/violations.md", "Two healthy servers must not"),

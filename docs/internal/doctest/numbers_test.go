@@ -28,7 +28,7 @@ func TestStatedNumbers(t *testing.T) {
 	// unchecked holds the prose of each page. The numbers are removed from it once a table has accounted for them.
 	unchecked := map[string]string{}
 	for _, page := range slices.Concat(pages(t), modulePages) {
-		if !strings.HasPrefix(page, "evidence/") { // these figures are measurements
+		if !strings.HasPrefix(page, "evidence/") && page != measurementsPage { // these figures are measurements
 			unchecked[page] = prose(read(t, page))
 		}
 	}
@@ -81,6 +81,7 @@ var units = map[string]int64{
 	"minute":      int64(time.Minute),
 	"minutes":     int64(time.Minute),
 	"days":        int64(24 * time.Hour),
+	"KiB":         1 << 10,
 	"MiB":         1 << 20,
 	"GiB":         1 << 30,
 	"%":           int64(sim.Percent),

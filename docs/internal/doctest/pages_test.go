@@ -20,7 +20,8 @@
 //	<!-- prints: What led to it -->       the paragraph of this output that begins so
 //
 // The files and commands of a page begin in an empty folder, next to which is a folder schism with this module. The
-// command schism is installed. They compile the module again, so only tests with the build tag expensive run them.
+// command schism is installed. They compile the module again, so only tests with the build tag expensive run them. Each
+// page of Part 1 continues where the previous one has ended.
 //
 // An origin that ends with "with FILES of PAGE" begins a new module with these files of another page. There, commands
 // that fail must have found a bug, and must print a command that replays it.
@@ -30,9 +31,11 @@
 package doctest
 
 import (
+	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -73,36 +76,55 @@ func TestPagesShowRealOutput(t *testing.T) {
 	checkPages(t, func(t *testing.T) performer { return &session{t} })
 }
 
-// checkPages compares the blocks of each page with those of a new performer.
+// tour is the folder of Part 1.
+const tour = "tour"
+
+// checkPages compares the blocks of each page with those of a new performer. The pages of Part 1 share one.
 func checkPages(t *testing.T, newPerformer func(*testing.T) performer) {
+	sequences := map[string][]string{}
 	for _, file := range pages(t) {
-		if file == index { // it has no blocks, and would take the name of the test of ../README.md
-			continue
+		name := strings.TrimSuffix(filepath.Base(file), ".md")
+		if filepath.Dir(file) == tour {
+			name = tour
 		}
-		t.Run(strings.TrimSuffix(filepath.Base(file), ".md"), func(t *testing.T) {
+		if file != index { // it has no blocks, and would take the name of the test of ../README.md
+			sequences[name] = append(sequences[name], file)
+		}
+	}
+
+	for _, name := range slices.Sorted(maps.Keys(sequences)) {
+		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			text := read(t, file)
 			s := newPerformer(t)
-			fresh := block.ReplaceAllStringFunc(text, func(all string) string {
-				m := block.FindStringSubmatch(all)
-				shown := m[5]
-				real := s.perform(m[1], m[3], shown, m[2] != "")
-				if durations.ReplaceAllString(real, "0s") == durations.ReplaceAllString(shown, "0s") {
-					return all
-				}
-				return strings.TrimSuffix(all, shown+"```\n") + real + "```\n"
-			})
-			if os.Getenv("UPDATE_DOCS") != "" {
-				if err := os.WriteFile(file, []byte(fresh), 0o644); err != nil {
-					t.Fatal(err)
-				}
-				return
-			}
-			if diff := cmp.Diff(strings.Split(fresh, "\n"), strings.Split(text, "\n")); diff != "" {
-				t.Errorf("%s is out of date (-real +page); run this test with UPDATE_DOCS=1 to correct it:\n%s",
-					file, diff)
+			for _, file := range sequences[name] {
+				checkPage(t, file, s)
 			}
 		})
+	}
+}
+
+// checkPage compares the blocks of a page with those of s, or corrects them.
+func checkPage(t *testing.T, file string, s performer) {
+	text := read(t, file)
+	fresh := block.ReplaceAllStringFunc(text, func(all string) string {
+		m := block.FindStringSubmatch(all)
+		shown := m[5]
+		real := s.perform(m[1], m[3], shown, m[2] != "")
+		if durations.ReplaceAllString(real, "0s") == durations.ReplaceAllString(shown, "0s") {
+			return all
+		}
+		return strings.TrimSuffix(all, shown+"```\n") + real + "```\n"
+	})
+
+	switch {
+	case fresh == text:
+	case os.Getenv("UPDATE_DOCS") != "":
+		if err := os.WriteFile(file, []byte(fresh), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	default:
+		t.Errorf("%s is out of date (-real +page); run this test with UPDATE_DOCS=1 to correct it:\n%s",
+			file, cmp.Diff(strings.Split(fresh, "\n"), strings.Split(text, "\n")))
 	}
 }
 

@@ -14,23 +14,27 @@ import (
 func TestPagesQuoteTheStepsThatFindBugs(t *testing.T) {
 	t.Chdir(manualDir)
 	source := read(t, "../scenarios/steps/story_test.go")
-	for page, name := range map[string]string{"../README.md": "updateAndDelete", "guides/properties.md": "walk"} {
-		function := regexp.MustCompile(`(?s)func ` + name + `\(.*?\n}\n`).FindString(source)
-		if function == "" || !strings.Contains(read(t, page), function) {
-			t.Errorf("%s lacks the function %s of story_test.go:\n%s", page, name, function)
+	for _, tt := range []struct{ page, name string }{
+		{"../README.md", "updateAndDelete"}, {"tour/3-tests.md", "updateAndDelete"}, {"tour/3-tests.md", "walk"},
+	} {
+		function := regexp.MustCompile(`(?s)func ` + tt.name + `\(.*?\n}\n`).FindString(source)
+		if function == "" || !strings.Contains(read(t, tt.page), function) {
+			t.Errorf("%s lacks the function %s of story_test.go:\n%s", tt.page, tt.name, function)
 		}
 	}
 }
 
-// TestExperimentsOfTheREADMEWork tries each fault of the first table as a step, and each flag of the second.
-func TestExperimentsOfTheREADMEWork(t *testing.T) {
+const experimentsPage = "tour/2-experiments.md"
+
+// TestTablesOfExperimentsWork tries each fault of the first table as a step, and each flag of the second.
+func TestTablesOfExperimentsWork(t *testing.T) {
 	t.Chdir(manualDir)
-	page := strings.ReplaceAll(read(t, "../README.md"), `\|`, "|")
+	page := strings.ReplaceAll(read(t, experimentsPage), `\|`, "|")
 	table := regexp.MustCompile(`undo it with \|\n(\|.*\n)+`).FindString(page)
 	faults := regexp.MustCompile("`(.+?)`").FindAllStringSubmatch(table, -1)
-	flags := regexp.MustCompile("\\| `(--.+)` \\|\n").FindAllStringSubmatch(page, -1)
+	flags := regexp.MustCompile("\\| `(--[^`]+)` \\|").FindAllStringSubmatch(page, -1)
 	if len(faults) == 0 || len(flags) == 0 {
-		t.Fatal("README.md lacks a table of experiments")
+		t.Fatal("the page lacks a table of experiments")
 	}
 
 	for _, name := range []string{"raft/kv/calm", "zab/zk/calm"} {
@@ -42,7 +46,6 @@ func TestExperimentsOfTheREADMEWork(t *testing.T) {
 		})
 	}
 	for _, flag := range flags {
-		breaksQuorum := strings.Contains(flag[1], "half-is-enough")
-		(&session{t}).output("run raft/kv/calm "+flag[1], breaksQuorum)
+		(&session{t}).output("run raft/kv/calm "+flag[1], false)
 	}
 }

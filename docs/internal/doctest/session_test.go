@@ -30,14 +30,14 @@ func (s *session) perform(word, args, shown string, fails bool) string {
 		text, _, _ := strings.Cut(read(s.t, "../"+args), "-- story --\n")
 		return text
 	case "lines":
-		s.requireLines(args, shown)
+		s.requireLines(args, shown, fails)
 		return shown
 	case "schedule":
 		if _, err := nemesis.ParseSchedule(shown); err != nil {
 			s.t.Error(err)
 		}
 		return shown
-	case "faults", "farm", "walk", "walked", "bugs", "file", "change", "sh", "prints": // other tests check these
+	case "faults", "farm", "bugs", "file", "change", "sh", "prints": // other tests check these
 		return shown
 	}
 	s.t.Fatalf("unknown origin of a block: %s", word)
@@ -45,13 +45,13 @@ func (s *session) perform(word, args, shown string, fails bool) string {
 }
 
 // requireLines fails unless a page, or the output of a command, has the shown lines in their order.
-func (s *session) requireLines(origin, shown string) {
+func (s *session) requireLines(origin, shown string, fails bool) {
 	s.t.Helper()
 	var rest string
 	if strings.HasSuffix(origin, ".md") {
 		rest = read(s.t, origin)
 	} else {
-		rest = s.output(origin, false)
+		rest = s.output(origin, fails)
 	}
 	for line := range strings.Lines(shown) {
 		_, after, found := strings.Cut(rest, line)

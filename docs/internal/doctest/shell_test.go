@@ -5,6 +5,7 @@ package doctest
 import (
 	"os"
 	"os/exec"
+	"path"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -27,7 +28,11 @@ func TestShellCommandsOfPages(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		return &shell{t: t, top: top, dir: top, hostEnv: hostEnv}
+		s := &shell{t: t, top: top, dir: top, hostEnv: hostEnv}
+		if path.Base(t.Name()) == tour {
+			return &tourShell{shell: s}
+		}
+		return s
 	})
 }
 
@@ -119,18 +124,18 @@ func (s *shell) replay() {
 	}
 }
 
-// part returns the last output, or its paragraph that begins with first.
+// part returns the last output, or its lines from the one that begins with first to the end of that paragraph.
 func (s *shell) part(first string) string {
 	s.t.Helper()
 	if first == "" {
 		return s.printed
 	}
-	_, after, found := strings.Cut("\n"+s.printed, "\n"+first)
-	if !found {
+	at := regexp.MustCompile(`(?m)^ *` + regexp.QuoteMeta(first)).FindStringIndex(s.printed)
+	if at == nil {
 		s.t.Fatalf("no line begins with %q:\n%s", first, s.printed)
 	}
-	rest, _, _ := strings.Cut(after, "\n\n")
-	return first + strings.TrimSuffix(rest, "\n") + "\n"
+	rest, _, _ := strings.Cut(s.printed[at[0]:], "\n\n")
+	return strings.TrimSuffix(rest, "\n") + "\n"
 }
 
 // write writes a file of the reader. Its name is relative to the current folder.
@@ -183,6 +188,12 @@ func (s *shell) run(script string, fails bool) {
 	).Replace(script)
 	// A limit of real time would give other runs on a busy machine.
 	script = strings.ReplaceAll(script, "schism ci .\n", "schism ci . --seeds-per-scenario 2\n")
+	s.runAsWritten(script, fails)
+}
+
+// runAsWritten is run without its substitutions.
+func (s *shell) runAsWritten(script string, fails bool) {
+	s.t.Helper()
 	where := filepath.Join(s.t.TempDir(), "where")
 	cmd := exec.Command("sh", "-ec", "trap 'pwd >"+where+"' EXIT\n"+script)
 	cmd.Dir = s.dir

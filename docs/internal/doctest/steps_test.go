@@ -134,7 +134,7 @@ func TestExampleOfSeeingTheServers(t *testing.T) {
 	_, code, _ := strings.Cut(read(t, "internal/doctest/steps_test.go"), "c *steps.Cluster) {\n\t")
 	code, _, _ = strings.Cut(code, "\n}\n")
 	want := strings.ReplaceAll(code, "\n\t", "\n") + " // " + state.String() + "\n"
-	if !strings.Contains(read(t, "guides/steps.md"), want) {
-		t.Errorf("guides/steps.md lacks this example:\n%s", want)
+	if !strings.Contains(read(t, "reference/steps.md"), want) {
+		t.Errorf("reference/steps.md lacks this example:\n%s", want)
 	}
 }

@@ -13,12 +13,12 @@ import (
 	"schism/scenarios"
 )
 
-// TestTeachingExperiments runs the commands of the teaching guide, and expects the results that its text describes.
+// TestTeachingExperiments runs the experiments of Part 1, and expects the results that its text describes.
 func TestTeachingExperiments(t *testing.T) {
 	t.Chdir(manualDir)
 	const aboutOneSecond = `without a success: ([89]\d\dms|1\.[0-2]\d*s)`
 	const noValue = `gives up "get x"`
-	commands := shownCommands(read(t, "guides/teaching.md"))
+	commands := shownCommands(read(t, experimentsPage) + read(t, "tour/6-teaching.md"))
 	for _, tt := range []struct {
 		end, leftOut string
 		code         int
@@ -34,7 +34,7 @@ func TestTeachingExperiments(t *testing.T) {
 	} {
 		i := slices.IndexFunc(commands, func(line string) bool { return strings.HasSuffix(line, tt.end) })
 		if i < 0 {
-			t.Fatalf("no command of the guide ends in %q", tt.end)
+			t.Fatalf("no command of the pages ends in %q", tt.end)
 		}
 		line := strings.Replace(commands[i], tt.leftOut, "", 1)
 

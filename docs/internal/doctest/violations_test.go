@@ -47,11 +47,10 @@ func TestViolationsAreListed(t *testing.T) {
 			fmt.Fprintf(&byName, "| %s | %s |\n", g.Title, idsOf(g))
 			continue
 		}
-		fmt.Fprintf(&b, "\n## %s\n\n| ID | rule | usual causes |\n|---|---|---|\n", g.Title)
+		fmt.Fprintf(&b, "\n## %s\n\n| ID | rule |\n|---|---|\n", g.Title)
 		for _, e := range g.Entries {
 			// Reports replace "reign" by the protocol's own word. The page uses the word of Raft.
-			cells := strings.ReplaceAll(e.Rule+" | "+e.Causes, "reign", "term")
-			fmt.Fprintf(&b, "| `%s` | %s |\n", e.ID, cells)
+			fmt.Fprintf(&b, "| `%s` | %s |\n", e.ID, strings.ReplaceAll(e.Rule, "reign", "term"))
 		}
 	}
 	b.WriteString(builtInSection + byName.String())
