@@ -1,4 +1,4 @@
-//go:build expensive
+//go:build expensive || race
 
 package programs
 

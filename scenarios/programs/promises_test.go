@@ -193,7 +193,7 @@ func TestTrialRunRefusesClientsThatReadEveryValueAsEmpty(t *testing.T) {
 
 // BenchmarkPlantedLoss reports the CPU time in which a hunt plants and judges a loss, as a share of that of its runs.
 // It leaves out the time of the server's own processes, so the true share is smaller.
-// The figure in docs/evidence/track-record.md was measured with -cpu 1 -benchtime 40x.
+// The figure in docs/contributing/measurements.md was measured with -cpu 1 -benchtime 40x.
 func BenchmarkPlantedLoss(b *testing.B) {
 	timeOf := func(f func()) int64 {
 		var before, after syscall.Rusage

@@ -15,7 +15,7 @@ import (
 
 // BenchmarkPlantedLoss reports the CPU time in which a hunt plants and judges a loss, as a share of that of its runs.
 // The server does next to nothing, so real systems have a smaller share.
-// The figure in docs/evidence/track-record.md was measured with -cpu 1 -benchtime 400x.
+// The figure in docs/contributing/measurements.md was measured with -cpu 1 -benchtime 400x.
 func BenchmarkPlantedLoss(b *testing.B) {
 	for _, w := range []services.Workload{{Model: "kv"}, {Model: "kv", Level: "local-reads"}, {Model: "log"},
 		{Model: "set"}, {Model: "counter"}, {Model: "queue"}, {Model: "bank"}, {Model: "list-append"},

@@ -65,11 +65,14 @@ func installedInClone(ctx context.Context) *forward.Clone {
 		return nil
 	}
 
-	// In a workspace, go test runs the Raft and ZAB of the clone, so a replay of its failure must run them too. A test
-	// with scenarios of its own is built anew in any case.
 	dir := forward.CloneAround(".")
-	if dir == "" && len(entrypoint.Near(".")) == 0 {
+	if dir == "" {
+		// In a workspace, go test runs the Raft and ZAB of the clone, so a replay of its failure must run them too.
+		// But a project with scenarios of its own rarely means those, and should not wait for a second build.
 		dir = forward.CloneInWorkspace(ctx, ".")
+		if dir != "" && len(entrypoint.Near(".")) > 0 {
+			return nil
+		}
 	}
 	if dir == "" {
 		return nil

@@ -1,4 +1,4 @@
-//go:build expensive && unix
+//go:build (expensive || race) && unix
 
 package corpus_test
 

@@ -1,4 +1,4 @@
-//go:build expensive
+//go:build expensive || race
 
 // Package reporttest tests the packages explain and recording on whole runs. It has only tests.
 //

@@ -334,14 +334,18 @@ func TestLargeValuesOfAnEarlierFailure(t *testing.T) {
 			"1.1~20000B 1.2~16B 1.3~16B"},
 		{"also after an upgrade", ordinary, 2, 3, 0, "[its values of 20000 bytes]", "1.1~20000B 1.2~16B 1.3~16B"},
 		{"within the limit", ordinary, 3, 3, 1000, "[its values of 20000 bytes]", "1.1~1000B 1.2~16B 1.3~16B"},
+		{"a compare-and-set still matches", "1.1~20000B 1.1~20000B,1.2~20000B", 3, 3, 0, "[its values of 20000 bytes]",
+			"1.1~20000B 1.1~20000B,1.2~16B"},
 		{"none stays without large values", ordinary, 2, 2, 0, "[its values of 20000 bytes]",
 			"1.1~16B 1.2~16B 1.3~16B"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			s := userTest{workload: services.Workload{ValueSize: []int{16}, MaxValueSize: tt.limit}}.scenario()
+			s := userTest{workload: services.Workload{Operations: []string{"read", "write", "cas"},
+				ValueSize: []int{16}, MaxValueSize: tt.limit}}.scenario()
 			s.System.Edition = tt.now
 			s.System.Protocol.Goroutines = true
 			tools := harness.ToolsOf(s)
+			tools.IsDefault = true
 			tools.HasExtremes = true
 			s.Equip(tools, false)
 
@@ -364,11 +368,16 @@ func TestLargeValuesOfAnEarlierFailure(t *testing.T) {
 	}
 }
 
-// writesOf returns a workload in which one client writes the given values, which spaces separate.
+// writesOf returns a workload in which one client writes the given values, which spaces separate. Two
+// values with a comma between them are a compare-and-set.
 func writesOf(values string) harness.Workload {
 	var lines []string
 	for value := range strings.FieldsSeq(values) {
-		lines = append(lines, "1s write x "+value)
+		if old, next, isSwap := strings.Cut(value, ","); isSwap {
+			lines = append(lines, "1s cas x "+old+" "+next)
+		} else {
+			lines = append(lines, "1s write x "+value)
+		}
 	}
 	return harness.Workload{lines}
 }

@@ -128,8 +128,8 @@ type narrowing struct {
 	// largeLimit bounds a large value. It excludes the one of the drawn run even if the test now has an edition without
 	// them, since that states no limit.
 	largeLimit int
-	// drawsLarge is set if today's runs may have a large value.
-	drawsLarge bool
+	// hadLarge is set if the drawn run may have had a large value, and drawsLarge if today's runs may have one.
+	hadLarge, drawsLarge bool
 }
 
 func (n *narrowing) lacksName(name string) bool { return n.drawn.names[name] && !n.allowed.names[name] }
@@ -150,9 +150,10 @@ func (t *todaysTest) workloadFitter() fitter {
 	if w == nil {
 		return func(*harness.Case) []string { return nil }
 	}
-	hadLarge := indexOfSetting(t.drawn, edition.LargeValues.Setting()) >= 0
+	hasFaultsByDefault := harness.ToolsOf(t.Scenario).IsDefault && t.HealAt > 0
+	hadLarge := hasFaultsByDefault && indexOfSetting(t.drawn, edition.LargeValues.Setting()) >= 0
 	n := &narrowing{Inputs: w.Inputs, drawn: usageOf(hadLarge, t.drawn.Workload), allowed: usageOf(false),
-		largeLimit: extreme.Limit(w), drawsLarge: harness.DrawsExtremes(t.Scenario)}
+		largeLimit: extreme.Limit(w), hadLarge: hadLarge, drawsLarge: harness.DrawsExtremes(t.Scenario)}
 	n.allowed.allow(w.Inputs)
 
 	// The samples cost time, so they are only made if the bounds exclude something.
@@ -162,7 +163,7 @@ func (t *todaysTest) workloadFitter() fitter {
 			sampled = append(sampled, one.workload)
 			return false
 		})
-		n.allowed = usageOf(n.drawsLarge, sampled...)
+		n.allowed = usageOf(false, sampled...) // a sample has no large value
 		n.allowed.allow(w.Inputs)
 	}
 	return n.fit
@@ -171,7 +172,7 @@ func (t *todaysTest) workloadFitter() fitter {
 // fit implements [fitter]. The other operations keep their times as far as possible.
 func (n *narrowing) fit(c *harness.Case) (excluded []string) {
 	keys := n.newKeyMap(c.Workload)
-	mayKeepLarge := n.drawsLarge
+	large := n.largeValueOf(c.Workload)
 	for client, lines := range c.Workload {
 		var kept []string
 		var skipped time.Duration
@@ -189,7 +190,7 @@ func (n *narrowing) fit(c *harness.Case) (excluded []string) {
 				continue
 			}
 			for _, value := range op.values() {
-				excluded = append(excluded, n.fitValue(value, &mayKeepLarge)...)
+				excluded = append(excluded, n.fitValue(value, large)...)
 			}
 			op.pause += skipped
 			skipped = 0
@@ -201,7 +202,7 @@ func (n *narrowing) fit(c *harness.Case) (excluded []string) {
 	if n.hasSmallerValues() { // the run itself may add writes of that size
 		c.Settings = slices.DeleteFunc(c.Settings, func(s harness.Setting) bool { return s.Name == recorded.ValueSize })
 	}
-	if name := edition.LargeValues.Setting(); n.drawsLarge && !mayKeepLarge && indexOfSetting(c, name) < 0 {
+	if name := edition.LargeValues.Setting(); large != "" && indexOfSetting(c, name) < 0 {
 		c.Settings = append(c.Settings, harness.Setting{Name: name, Value: "on"})
 	}
 	return excluded
@@ -229,35 +230,49 @@ func (n *narrowing) fitOperation(op *operation, before int, keys map[string]stri
 	return excluded, isKept
 }
 
-// fitValue gives a value a size that today's test allows, and returns its name if it is excluded.
+// largeValueOf returns the value of w that counts as the large one, or "".
 //
-// If the test has lowered ValueSize, but draws large values, one value keeps its size as the large one, and clears
-// mayKeepLarge. A server that refuses it then passes, and one that loses it still fails.
-func (n *narrowing) fitValue(value *string, mayKeepLarge *bool) (excluded []string) {
-	size := padding.Size(*value)
-	var allowed int
-	switch {
-	case size > n.drawn.valueSize && size > n.allowed.valueSize: // it is the large value of the drawn run
-		if size <= n.largeLimit {
-			return nil
+// That is the large value of the drawn run. Without it, and if the test has lowered ValueSize but draws large values, it
+// is the first one of a former size. A server that refuses that value then passes, and one that loses it still fails.
+func (n *narrowing) largeValueOf(w harness.Workload) (large string) {
+	for _, line := range slices.Concat(w...) {
+		op, _ := parseOperation(line) // a line that is no operation has no values
+		for _, value := range op.values() {
+			size := padding.Size(*value)
+			if n.hadLarge && size > n.drawn.valueSize {
+				return *value
+			}
+			if large == "" && n.drawsLarge && n.hasSmallerValues() && size > n.allowed.valueSize {
+				large = *value
+			}
 		}
-		allowed = max(n.largeLimit, n.allowed.valueSize)
-	case n.hasSmallerValues() && size > n.allowed.valueSize && *mayKeepLarge:
-		*mayKeepLarge = false
-		allowed = max(min(size, n.largeLimit), n.allowed.valueSize)
-	case n.hasSmallerValues() && size > n.allowed.valueSize:
-		allowed = n.allowed.valueSize
+	}
+	return large
+}
+
+// fitValue gives a value a size that today's test allows, and returns its name if it is excluded. Equal values get equal
+// sizes, so a compare-and-set still matches. large is the result of largeValueOf.
+func (n *narrowing) fitValue(value *string, large string) (excluded []string) {
+	size := padding.Size(*value)
+	isLarge := large != "" && *value == large
+	limit := n.allowed.valueSize
+	if isLarge {
+		limit = max(limit, n.largeLimit)
+	}
+
+	// A value of a former size is excluded even if it stays as the large one, since a server may now refuse it.
+	hasFormerSize := n.hasSmallerValues() && size > n.allowed.valueSize && (!isLarge || size <= n.drawn.valueSize)
+	switch {
+	case hasFormerSize || isLarge && size > limit:
+		*value = padding.Short(padding.Remove(*value), min(size, limit))
+		return []string{fmt.Sprintf("its values of %d bytes", size)}
 	case n.lacksShortValues() && size == 0 && strings.Contains(*value, ".") && strings.HasSuffix(*value, "0"):
 		// A server that guesses types returns 1.10 as 1.1, and a size is the remedy.
 		name := "its value " + printable.Excerpt(*value) + " without a size"
 		*value = padding.Short(*value, slices.Min(n.ValueSizes))
 		return []string{name}
-	default:
-		return nil
 	}
-
-	*value = padding.Short(padding.Remove(*value), allowed)
-	return []string{fmt.Sprintf("its values of %d bytes", size)}
+	return nil
 }
 
 // newKeyMap gives the excluded keys of a workload the allowed keys that it does not use, as long as there are any.
