@@ -35,8 +35,14 @@ type Value struct {
 }
 
 func (d *drawer) largeValue() Value {
-	size := oneOf(d, LeastSize, LeastSize, mediumSize, largestSize)
-	return Value{size: size, skipped: d.index(earlyUpdates)}
+	v := Value{size: oneOf(d, LeastSize, LeastSize, mediumSize, largestSize), skipped: d.index(earlyUpdates)}
+
+	// The largest size is the rarest. A server that rewrites its whole state for each update needs ten times the CPU
+	// time for such a run.
+	if v.size == largestSize {
+		v.size = oneOf(d, mediumSize, largestSize)
+	}
+	return v
 }
 
 // Offer gives the value to r if it is that operation's turn; v is then the zero Value. The caller offers all drawn
