@@ -1,3 +1,5 @@
+//go:build expensive || race
+
 package services_test
 
 import (
