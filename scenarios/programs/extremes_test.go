@@ -173,14 +173,15 @@ func TestDocumentedLimitsTakeOneLine(t *testing.T) {
 	announced.Server.Log.Exits = "too slow"
 	for _, tt := range []struct {
 		declared  programs.Cluster
+		scenario  string
 		condition extreme.Condition
-	}{{bounded, extreme.LargeValue}, {announced, extreme.SlowDisk}} {
+	}{{bounded, "one-crash", extreme.LargeValue}, {announced, "clock-skew", extreme.SlowDisk}} {
 		mode := tt.declared.Server.Args[0]
 		t.Run(mode, func(t *testing.T) {
-			s := withKills(t, tt.declared, "one-crash")
+			s := withKills(t, tt.declared, tt.scenario)
 			seed := seedsWith(t, s, tt.condition, 1)[0]
 			with := s.Run(seed, scenarios.Options{})
-			without := withKills(t, extremeStore(mode), "one-crash").Run(seed, scenarios.Options{})
+			without := withKills(t, extremeStore(mode), tt.scenario).Run(seed, scenarios.Options{})
 			if with.Verdict != checker.Valid || without.Verdict != checker.Invalid {
 				t.Errorf("got %v with the line, and %v without it: %v", with.Verdict, without.Verdict, with.Violations)
 			}

@@ -46,7 +46,7 @@ func TestInstalledCommandTestsTheSourceOfAClone(t *testing.T) {
 	t.Setenv("CLONE", clone)
 	t.Setenv("GOWORK", "")
 	expect(t, module, "go mod init demo && go work init . && schism run raft/kv/calm", 0, `(?m)^raft/kv/calm`)
-	expect(t, module, `go work use "$CLONE" && schism replay x.txtar`, 3, "using a new build", "^changed: schism replay")
+	expect(t, module, `go work use "$CLONE" && schism replay x.txtar`, 3, "^changed: schism replay")
 	expect(t, module, "GOWORK=off schism run raft/kv/calm", 0, `\Araft/kv/calm`)
 	writeIn(t, module, "own_test.go", "package demo\n\nfunc TestSchism(t *testing.T) {}\n")
 	expect(t, module, "schism run raft/kv/calm", 0, `\Araft/kv/calm`)

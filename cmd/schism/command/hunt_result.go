@@ -29,9 +29,8 @@ func (p *program) addFigures(result *scenarios.Result, r *scenarios.HuntReport, 
 	result.Title = subcommand
 	result.ForOwn = p.forOwn
 	seconds := max(r.Wall, 1).Seconds()
-	statistics := []string{
-		fmt.Sprintf("%.3g million events/s, %.0f s of virtual time", float64(r.Events)/seconds/1e6, r.Virtual.Seconds()),
-	}
+	millions := float64(r.Events) / seconds / 1e6
+	statistics := []string{fmt.Sprintf("%.3g million events/s, %.0f s of virtual time", millions, r.Virtual.Seconds())}
 	if len(r.EventsPerRun) > 1 {
 		q := stats.Quantiles(r.EventsPerRun, 0, 0.5, 1)
 		statistics = append(statistics,

@@ -245,7 +245,8 @@ func statementsOfExtremes(r sourceReader) []statement {
 			r.constant(value, "mediumSize"), r.constant(value, "largestSize")),
 		states(defaultsPage, "gets at most {} KiB,", r.constant(value, "LeastSize")),
 		states(defaultsPage, "has at most {} digits", r.literal(internalDir+"clients/padding/padding.go", `\d{1,…})B`)),
-		states("reference/programs.md", "or {} times its largest", r.constant(programsDir+"program.go", "loggedValues")),
+		states("reference/programs.md", "or {} times its largest",
+			r.constant(programsDir+"program.go", "loggedValues")),
 		states(upgradingPage, "may log {} MiB", r.constant(programsDir+"program.go", "defaultLog")),
 	}
 }

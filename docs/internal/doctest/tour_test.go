@@ -11,8 +11,8 @@ import (
 
 // tourShell follows Part 1, whose reader edits a rule of Raft in a clone of schism.
 //
-// Go would compile all of that clone again, since its folder differs. So builds use this module, and an overlay puts the
-// clone's rules in place of its own. The installed command cannot notice such an edit, and is built anew after each.
+// Go would compile all of that clone again, since its folder differs. So builds use this module, and an overlay puts
+// the clone's rules in place of its own. The installed command cannot notice such an edit, and is built after each.
 type tourShell struct {
 	*shell
 	// hasClone is set once the clone and the overlay exist.
@@ -54,9 +54,10 @@ func (s *tourShell) follow(script string, fails bool) {
 		return
 	}
 
+	fixedSeeds := "--seeds-per-scenario 2 --commit " + strings.Repeat("a", 40)
 	var lines []string
 	for line := range strings.Lines(script) {
-		lines = append(lines, timeLimit.ReplaceAllString(line, "--seeds-per-scenario 2 --commit "+strings.Repeat("a", 40)))
+		lines = append(lines, timeLimit.ReplaceAllString(line, fixedSeeds))
 		if strings.Contains(line, rulesFile) {
 			lines = append(lines, "go install schism/cmd/schism\n")
 		}

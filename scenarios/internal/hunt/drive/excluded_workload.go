@@ -232,8 +232,8 @@ func (n *narrowing) fitOperation(op *operation, before int, keys map[string]stri
 
 // largeValueOf returns the value of w that counts as the large one, or "".
 //
-// That is the large value of the drawn run. Without it, and if the test has lowered ValueSize but draws large values, it
-// is the first one of a former size. A server that refuses that value then passes, and one that loses it still fails.
+// That is the large value of the drawn run. Without it, and if the test has lowered ValueSize but draws large values,
+// it is the first one of a former size. A server that refuses it then passes, and one that loses it still fails.
 func (n *narrowing) largeValueOf(w harness.Workload) (large string) {
 	for _, line := range slices.Concat(w...) {
 		op, _ := parseOperation(line) // a line that is no operation has no values
@@ -250,8 +250,8 @@ func (n *narrowing) largeValueOf(w harness.Workload) (large string) {
 	return large
 }
 
-// fitValue gives a value a size that today's test allows, and returns its name if it is excluded. Equal values get equal
-// sizes, so a compare-and-set still matches. large is the result of largeValueOf.
+// fitValue gives a value a size that today's test allows, and returns its name if it is excluded. Equal values get
+// equal sizes, so a compare-and-set still matches. large is the result of largeValueOf.
 func (n *narrowing) fitValue(value *string, large string) (excluded []string) {
 	size := padding.Size(*value)
 	isLarge := large != "" && *value == large

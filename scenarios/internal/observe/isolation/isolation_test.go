@@ -43,8 +43,9 @@ func TestIsolationCountsOnlyIfTheMajorityIsSound(t *testing.T) {
 			t.Fatal(err)
 		}
 		c := &Counter{Leader: func(sim.View) sim.NodeID { return sim.Server(1) }, Chances: sim.View.Seq}
-		sim.Run(sim.Config{Servers: 3, Chooser: sim.NewSeeded(1), Faults: schedule.Planned(), Limit: sim.Time(time.Minute),
-			NewServer: func(sim.NodeID) sim.Machine { return idle{} }, Observers: []sim.Observer{c}})
+		sim.Run(sim.Config{Servers: 3, Chooser: sim.NewSeeded(1), Faults: schedule.Planned(),
+			Limit: sim.Time(time.Minute), Observers: []sim.Observer{c},
+			NewServer: func(sim.NodeID) sim.Machine { return idle{} }})
 		if c.Isolations != want {
 			t.Errorf("with a slow disk on %s, got %d isolations, want %d", disk, c.Isolations, want)
 		}
