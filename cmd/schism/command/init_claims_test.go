@@ -58,7 +58,11 @@ func (m *starterModule) write(name, text string) {
 // hunt runs some scenarios of a copy, and checks its exit code and that its output has a text.
 func (m *starterModule) hunt(test, scenarios string, code int, text string) {
 	m.Helper()
-	line := fmt.Sprintf("SCHISM_RUNS=3 ./copies -test.run '^%s$/server/^(%s)$'", test, scenarios)
+	runs := 3
+	if code != 0 { // about a third of the runs miss a late sync, and a hunt ends at its first failure
+		runs = 8
+	}
+	line := fmt.Sprintf("SCHISM_RUNS=%d ./copies -test.run '^%s$/server/^(%s)$'", runs, test, scenarios)
 	expect(m.T, m.dir, line, code, text)
 }
 
