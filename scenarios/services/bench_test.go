@@ -1,4 +1,4 @@
-//go:build unix
+//go:build (expensive || race) && unix
 
 package services_test
 
