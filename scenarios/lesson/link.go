@@ -25,6 +25,21 @@ import (
 // ParseLink runs the experiments. It returns an error if the page cannot run one, or if the link records another
 // digest. A link that was cut off often still describes an experiment, and only the digest reveals the damage.
 func ParseLink(link string) ([]Experiment, error) {
+	all, err := parseLink(link)
+
+	// A value may end in punctuation too, so that is blamed only if the link works without it.
+	link = strings.TrimSpace(link)
+	if bare := strings.TrimRight(link, `.,;:!?)]>'"`+"`"); err != nil && bare != link {
+		if _, bareErr := parseLink(bare); bareErr == nil {
+			return nil, fmt.Errorf("it ends in %s, which may come from the text around it; remove that",
+				printable.Excerpt(link[len(bare):]))
+		}
+	}
+	return all, err
+}
+
+// parseLink is ParseLink without the advice on punctuation.
+func parseLink(link string) ([]Experiment, error) {
 	fields, err := fieldsOf(link)
 	if err != nil {
 		return nil, err

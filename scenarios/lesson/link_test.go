@@ -114,6 +114,10 @@ var damagedLinks = []struct{ name, link, want string }{
 	{"missing server", handwrittenLink + "&schedule=1s+crash+n4", "n4"},
 	{"unknown operation", handwrittenLink + "&work=%1B[2Jjump", "want an operation"},
 	{"half of a character", handwrittenLink + "&work=put+x+%C3", "not valid UTF-8"},
+	{"end of a sentence", "#v=2&chapter=split-brain&step=1.", `it ends in "."`},
+	{"in parentheses", handwrittenLink + "&seed=1).\n", `it ends in ")."`},
+	{"closing quote", handwrittenLink + "&schedule=1s+crash+n1'", `it ends in "'"`},
+	{"punctuation and other damage", "#v=2&chapter=paxos&step=1.", `no chapter "paxos"`},
 	{"other digest", handwrittenLink + "&run=00000000", "cut off or edited"},
 }
 
