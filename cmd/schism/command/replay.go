@@ -30,11 +30,13 @@ func (p *program) newReplay() *cobra.Command {
 	var digest string
 	var o replayOptions
 	c := &cobra.Command{
-		Use:   "replay FILE|DIR... | SCENARIO --seed N --digest H",
+		Use:   "replay FILE|DIR... | SCENARIO --seed N [--digest H]",
 		Short: "Repeat saved runs, and check their results",
 		Long: "Replay repeats the run that a case file describes, and prints its timeline. It compares the\n" +
 			"digest, a hash of all events, with the saved one. If the digest has changed, the case is stale,\n" +
 			"and --details lists the differences. The logs of whole programs go to a temporary folder.\n\n" +
+			"With a scenario and --seed, replay repeats the run of that seed. Give it the same --servers, --faults,\n" +
+			"--set and --without as that run had. With --digest, a run that has another digest is stale.\n\n" +
 			"For one saved failure, the last line says whether your fix has worked. If the saved run now passes,\n" +
 			"replay first runs it with other seeds and timings. It says \"no longer fails\" if nothing fails, and\n" +
 			"\"the saved failure is gone\" if only something else does. Each further failure gets a shrunk case.\n" +
@@ -66,14 +68,7 @@ func (p *program) newReplay() *cobra.Command {
 				o.brief = len(args) > 1 || isDir(args[0])
 				return p.eachFile(c, files, func(file string) error { return p.replayCase(c, file, o) })
 			}
-			if o.aligned || !c.Flags().Changed("seed") || !c.Flags().Changed("digest") {
-				if _, err := p.find(args[0]); err != nil {
-					return err
-				}
-				return fmt.Errorf("replay takes a case file, or a scenario with --seed and --digest; to run %s, use %s",
-					args[0], p.again("run", args[0]))
-			}
-			return p.replayRun(c, args[0], seed, digest, o.details)
+			return p.replayRun(c, args[0], seed, digest, o)
 		},
 	}
 	c.Flags().Uint64Var(&seed, "seed", 1, "the seed of the run")
@@ -85,19 +80,27 @@ func (p *program) newReplay() *cobra.Command {
 	return c
 }
 
-// replayRun repeats a run of a scenario.
-func (p *program) replayRun(c *cobra.Command, scenario string, seed uint64, digest string, details bool) error {
+// replayRun repeats the run of a seed. It compares the digest only if that flag is given.
+func (p *program) replayRun(c *cobra.Command, scenario string, seed uint64, digest string, o replayOptions) error {
 	s, err := p.find(scenario)
-	if err != nil {
+	switch {
+	case err != nil:
 		return err
+	case o.aligned:
+		return errors.New("--aligned needs the result in a case file: leave it out for a scenario")
+	case !c.Flags().Changed("seed"):
+		return fmt.Errorf("replay takes a case file, or a scenario with --seed; to run %s, use %s", scenario,
+			p.again("run", scenario))
 	}
+	hasDigest := c.Flags().Changed("digest")
 	want, err := sim.ParseDigest(digest)
-	if err != nil {
+	if hasDigest && err != nil {
 		return err
 	}
-	report, err := p.show(c, display{details: details}, func(o scenarios.Options) (*scenarios.Report, error) {
+
+	report, err := p.show(c, display{details: o.details}, func(o scenarios.Options) (*scenarios.Report, error) {
 		r := s.Run(seed, o)
-		if r.Digest != want {
+		if hasDigest && r.Digest != want {
 			return r, scenarios.DrawCase(s, seed, sim.NewSeeded(seed)).Repeats(r)
 		}
 		return r, nil
@@ -105,7 +108,7 @@ func (p *program) replayRun(c *cobra.Command, scenario string, seed uint64, dige
 	if err != nil {
 		return err
 	}
-	if report.Digest != want {
+	if hasDigest && report.Digest != want {
 		fmt.Fprintf(c.ErrOrStderr(), "%s: stale: the digest of this run is %s, not %s: "+
 			"another seed, or the code has changed since that run\n", p.name, report.Digest, want)
 		return exitStale

@@ -47,7 +47,7 @@ func (p *program) newRun() *cobra.Command {
 				return p.runSeveral(c, args, seed, show)
 			}
 			if both, ok := p.comparison(args[0]); ok {
-				return p.compare(c, both, seed, show != display{details: show.details})
+				return p.compare(c, both, seed, show)
 			}
 			if namesLink(args[0]) {
 				return p.runLink(c, args[0], show)
@@ -166,17 +166,21 @@ func (p *program) comparison(name string) (scenarios.Comparison, bool) {
 }
 
 // compare prints the stories of both protocols side by side.
-func (p *program) compare(c *cobra.Command, both scenarios.Comparison, seed uint64, more bool) (err error) {
-	if more {
-		return fmt.Errorf("%s has no trace, JSON or history: run %s or %s instead", both.Name, both.Raft.Name,
-			both.ZAB.Name)
-	}
+func (p *program) compare(c *cobra.Command, both scenarios.Comparison, seed uint64, d display) (err error) {
 	if both.Raft, err = p.find(both.Raft.Name); err != nil {
 		return err
 	}
 	if both.ZAB, err = p.find(both.ZAB.Name); err != nil {
 		return err
 	}
+	alone := func(s *scenarios.Scenario) string {
+		return p.again("run", d.withFlags(s.Name, "--seed", fmt.Sprint(seed))...)
+	}
+	if d != (display{details: d.details}) {
+		return fmt.Errorf("%s has no trace, JSON or history: use %s or %s", both.Name, alone(both.Raft),
+			alone(both.ZAB))
+	}
+
 	both.Columns = columns(c.OutOrStdout())
 	verdict, err := both.Write(forPeople(c.OutOrStdout()), seed)
 	if err != nil {
@@ -184,7 +188,7 @@ func (p *program) compare(c *cobra.Command, both scenarios.Comparison, seed uint
 	}
 	if verdict != checker.Valid {
 		for _, s := range []*scenarios.Scenario{both.Raft, both.ZAB} {
-			fmt.Fprintln(c.OutOrStdout(), "replay   "+p.again("run", s.Name, "--seed", fmt.Sprint(seed)))
+			fmt.Fprintln(c.OutOrStdout(), "replay   "+alone(s))
 		}
 	}
 	return verdictCode(verdict)
