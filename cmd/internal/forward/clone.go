@@ -1,6 +1,8 @@
 package forward
 
 import (
+	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -27,39 +29,51 @@ const (
 	rebuiltVariable = "SCHISM_INTERNAL_REBUILT"
 )
 
-// Clone is a copy of schism's source in which a build of the command was started. The built-in scenarios are part of
-// the command, so only a build of that very source can test it.
+// Clone is the copy of schism's source that go test uses in some folder. The built-in scenarios are part of the
+// command, so only a build of that very source can test it.
 type Clone struct {
-	// Dir is the root of the module.
+	// Dir is the root of the source. If the go command cannot find that, it is the root of the user's module.
 	Dir string
+	// User is the folder in which go test would run.
+	User string
+	// IsCopy is set for a source in the module cache or in a vendor folder. Version is set only for the first.
+	IsCopy  bool
+	Version string
 	// Executable is the file of the command, and Info describes its build.
 	Executable string
 	Info       *debug.BuildInfo
 }
 
-// CloneAround returns the root of the module or the Git repository around dir if that is schism, and otherwise "".
-func CloneAround(dir string) string {
-	for _, marker := range []string{"go.mod", ".git"} {
-		if root := gotool.FolderWith(marker, dir); isClone(root) {
-			return root
+// requirement matches a go.mod that requires or replaces schism.
+var requirement = regexp.MustCompile(`\sschism\s+(v\d|=>)`)
+
+// CloneFor returns the source for go test in dir, or nil if dir does not use schism. It leaves Executable and Info to
+// the caller.
+func CloneFor(ctx context.Context, dir string) *Clone {
+	module := gotool.FolderWith("go.mod", dir)
+	for _, root := range []string{module, gotool.FolderWith(".git", dir)} {
+		if isClone(root) {
+			return &Clone{Dir: root, User: root}
 		}
 	}
-	return ""
-}
-
-// CloneInWorkspace returns the root of schism's module if a workspace around dir uses it, and otherwise "".
-func CloneInWorkspace(ctx context.Context, dir string) string {
-	if gotool.FolderWith("go.work", dir) == "" { // most calls need not start the go command
-		return ""
+	if module == "" && gotool.FolderWith("go.work", dir) == "" && os.Getenv("GOWORK") == "" {
+		return nil
 	}
 
-	modules, _ := gotool.Output(gotool.Go(ctx, dir, nil, "list", "-m", "-f", "{{.Dir}}"))
-	for line := range strings.Lines(modules) {
-		if root := strings.TrimSpace(line); isClone(root) {
-			return root
-		}
+	var listed struct {
+		Dir     string
+		Replace debug.Module
 	}
-	return ""
+	if gotool.Decode(listOffline(ctx, dir, "-m", "-e", "-json", "schism"), &listed) == nil && isClone(listed.Dir) {
+		return &Clone{Dir: listed.Dir, User: dir, IsCopy: listed.Replace.Version != "", Version: listed.Replace.Version}
+	}
+	if text, _ := os.ReadFile(filepath.Join(module, "go.mod")); !requirement.Match(text) {
+		return nil
+	}
+
+	// The source is vendored or missing. In the second case, a build downloads it, or reports the cause.
+	vendored, _ := LibraryOf(ctx, dir)
+	return &Clone{Dir: cmp.Or(vendored.Dir, module), User: dir, IsCopy: true}
 }
 
 // isClone reports whether root is the folder of schism's module. It may be "".
@@ -89,7 +103,8 @@ func (c Clone) IsBuilt(ctx context.Context) bool {
 	if _, err := os.Stat(proof); err == nil && cacheErr == nil {
 		return true
 	}
-	if !c.equalsCommit(ctx) && !c.isUpToDate(ctx) {
+	isSame := c.equalsCommit(ctx) || c.isUpToDate(ctx, c.Dir) || c.User != c.Dir && c.isUpToDate(ctx, c.User)
+	if !isSame {
 		return false
 	}
 
@@ -99,26 +114,39 @@ func (c Clone) IsBuilt(ctx context.Context) bool {
 	return true
 }
 
+// IsPartOf reports whether the folder origin has each source file of c, with the same content.
+func (c Clone) IsPartOf(origin string) bool {
+	return !slices.ContainsFunc(c.sources(), func(file string) bool {
+		own, err := os.ReadFile(file)
+		other, _ := os.ReadFile(filepath.Join(origin, strings.TrimPrefix(file, c.Dir)))
+		return err != nil || !bytes.Equal(own, other)
+	})
+}
+
 // fingerprint returns a hash of the names, sizes and times of the command's file and of the Go source.
 func (c Clone) fingerprint() string {
 	var list []byte
-	add := func(file string) {
+	for _, file := range append(c.sources(), c.Executable) {
 		if info, err := os.Stat(file); err == nil {
 			list = fmt.Appendln(list, file, info.Size(), info.ModTime().UnixNano())
 		}
 	}
-	add(c.Executable)
+	return cachedir.Hash(list)
+}
+
+// sources returns the paths of the source files.
+func (c Clone) sources() (files []string) {
 	_ = fs.WalkDir(os.DirFS(c.Dir), ".", func(path string, e fs.DirEntry, err error) error {
 		switch {
 		case err != nil: // the go command cannot read it either
 		case e.IsDir() && (e.Name() == ".git" || e.Name() == "node_modules"):
 			return fs.SkipDir
 		case isSource(path):
-			add(filepath.Join(c.Dir, path))
+			files = append(files, filepath.Join(c.Dir, path))
 		}
 		return nil
 	})
-	return cachedir.Hash(list)
+	return files
 }
 
 // isSource reports whether a file can change the code of the command, given its path in the module.
@@ -137,21 +165,21 @@ func (c Clone) equalsCommit(ctx context.Context) bool {
 	return err == nil && !slices.ContainsFunc(changed, isSource)
 }
 
-// isUpToDate reports whether the go command would leave the command's file as it is. Under -n, it only prints its plan,
+// isUpToDate reports whether a build in dir would leave the command's file as it is. Under -n, it only prints its plan,
 // which is to touch the file in that case. With an empty build cache, it always plans a build.
-func (c Clone) isUpToDate(ctx context.Context) bool {
+func (c Clone) isUpToDate(ctx context.Context, dir string) bool {
 	flags := []string{"-n", "-o", c.Executable, "-tags=" + c.Setting("-tags")}
 	if profile := c.Setting("-pgo"); profile != "" {
 		flags = append(flags, "-pgo="+profile)
 	}
-	plan, err := c.goBuild(ctx, flags...).CombinedOutput()
+	plan, err := c.goBuild(ctx, dir, flags...).CombinedOutput()
 	lines := strings.Split(strings.TrimSpace(string(plan)), "\n")
 	return err == nil && strings.HasPrefix(lines[len(lines)-1], "touch ")
 }
 
 // goBuild returns a call of go build with the given flags, and with those of the command's own build. Go's build cache
 // therefore has the packages that have not changed.
-func (c Clone) goBuild(ctx context.Context, flags ...string) *exec.Cmd {
+func (c Clone) goBuild(ctx context.Context, dir string, flags ...string) *exec.Cmd {
 	for _, name := range []string{"-race", "-trimpath", "-gcflags", "-ldflags", "-buildmode"} {
 		if value := c.Setting(name); value != "" && value != "exe" {
 			flags = append(flags, name+"="+value)
@@ -162,7 +190,7 @@ func (c Clone) goBuild(ctx context.Context, flags ...string) *exec.Cmd {
 		stamp = "-buildvcs=auto"
 	}
 
-	cmd := goIn(ctx, c.Dir, slices.Concat([]string{"build", stamp}, flags, []string{CommandPackage})...)
+	cmd := goIn(ctx, dir, slices.Concat([]string{"build", stamp}, flags, []string{CommandPackage})...)
 	cmd.Env = append(cmd.Env, "GOOS="+runtime.GOOS, "GOARCH="+runtime.GOARCH)
 	if c.Setting("CGO_ENABLED") == "0" {
 		cmd.Env = append(cmd.Env, "CGO_ENABLED=0")
@@ -172,11 +200,17 @@ func (c Clone) goBuild(ctx context.Context, flags ...string) *exec.Cmd {
 
 // Run builds the command from the clone, runs it with args in place of this process, and returns its exit code.
 func (c Clone) Run(ctx context.Context, args []string, stdout, stderr io.Writer) (int, error) {
+	// The user's go.sum may lack the command's dependencies, but a vendored source has no go.mod of its own.
+	dir := c.Dir
+	if !isClone(dir) {
+		dir = c.User
+	}
+
 	// The tag page would embed a simulator that was built from the earlier source.
 	tags := slices.DeleteFunc(gotool.SplitTags(c.Setting("-tags")), func(tag string) bool { return tag == "page" })
 	var b binary
 	err := b.build("schism", c.Dir, func() error {
-		_, err := runBuild(c.goBuild(ctx, "-o", b.file, "-tags="+strings.Join(tags, ",")), "the command", stderr)
+		_, err := runBuild(c.goBuild(ctx, dir, "-o", b.file, "-tags="+strings.Join(tags, ",")), "the command", stderr)
 		return err
 	})
 	if err != nil {

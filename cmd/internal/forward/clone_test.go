@@ -38,7 +38,8 @@ func TestCommandIsBuiltOnlyUntilItsSourceChanges(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			top := t.TempDir()
 			runScript(t, top, makeClone+tt.script)
-			c := Clone{Dir: CloneAround(filepath.Join(top, "clone/cmd")), Executable: filepath.Join(top, "schism")}
+			c := CloneFor(t.Context(), filepath.Join(top, "clone/cmd"))
+			c.Executable = filepath.Join(top, "schism")
 			var err error
 			if c.Info, err = buildinfo.ReadFile(c.Executable); err != nil || c.Dir == "" {
 				t.Fatalf("got the clone %q, %v", c.Dir, err)

@@ -2,8 +2,8 @@ package forward
 
 import (
 	"context"
-	"encoding/json"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"runtime/debug"
 	"strings"
@@ -21,14 +21,12 @@ type Library struct {
 
 // LibraryOf returns the library of the test in dir, or false if that is not on this computer.
 func LibraryOf(ctx context.Context, dir string) (Library, bool) {
-	cmd := goIn(ctx, folderForGo(ctx, dir), "list", "-find", "-json=Dir,Module", "schism/sim")
-	cmd.Env = append(cmd.Env, "GOPROXY=off", "GONOPROXY=none") // a remark on an error is not worth a download
-	out, err := cmd.Output()
+	cmd := listOffline(ctx, folderForGo(ctx, dir), "-find", "-json=Dir,Module", "schism/sim")
 	var listed struct {
 		Dir    string
 		Module debug.Module
 	}
-	if err != nil || json.Unmarshal(out, &listed) != nil {
+	if gotool.Decode(cmd, &listed) != nil {
 		return Library{}, false
 	}
 
@@ -41,4 +39,11 @@ func LibraryOf(ctx context.Context, dir string) (Library, bool) {
 		l.Commit = strings.TrimSpace(commit)
 	}
 	return l, true
+}
+
+// listOffline returns a call of go list that downloads nothing, since the module in dir may not even use schism.
+func listOffline(ctx context.Context, dir string, args ...string) *exec.Cmd {
+	cmd := goIn(ctx, dir, append([]string{"list"}, args...)...)
+	cmd.Env = append(cmd.Env, "GOPROXY=off", "GONOPROXY=none")
+	return cmd
 }

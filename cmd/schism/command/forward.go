@@ -64,8 +64,8 @@ func (p *program) executeOrForward(root *cobra.Command, args []string) error {
 		}
 		return p.forward(root, args, destination{dir: dir, args: others})
 	}
-	if clone := p.cloneToBuild(root, c, args); clone != nil {
-		return runRebuilt(root, clone, args)
+	if isDone, err := p.runFromSource(root, c, args); isDone {
+		return err
 	}
 	root.PersistentPreRun = p.remindOfOwnScenarios
 	err := root.Execute()
