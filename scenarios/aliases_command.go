@@ -82,7 +82,7 @@ func (t Table) SurveySubject(warnings io.Writer) (s *SurveySubject, trialError, 
 
 // NewPlan returns an empty plan for [Table.Drive], in which names refer to the scenarios of t. It is exported for
 // schism's own packages only.
-func (t Table) NewPlan() *drive.Plan { return drive.NewPlan(t) }
+func (t Table) NewPlan() *drive.Plan { return drive.NewPlan(tableOfCases{t}) }
 
 // Drive carries out a plan, with new seeds for the scenarios of t, and returns plan.Result. If ctx ends, the result has
 // all work up to then. Drive is exported for schism's own packages only.

@@ -8,6 +8,7 @@ import (
 
 	"schism/checker"
 	"schism/scenarios"
+	"schism/scenarios/internal/hunt/testconfig"
 )
 
 // TestScenarios runs every scenario with the seeds that the flags set: by default 1-5 for a swarm, and otherwise 1. A
@@ -31,7 +32,8 @@ func testScenario(t *testing.T, s *scenarios.Scenario) {
 	if !seedsNamed && *flagRuns == 0 && !strings.HasSuffix(s.Name, "/swarm") {
 		seeds.Last = seeds.First // TestEveryScenarioReachesItsMarks runs more
 	}
-	scenarios.Hunt(t, s, scenarios.WithSeeds(seeds), scenarios.WithTime(*flagTime))
+	skipCases := func(c *testconfig.Config) { c.SkipsCases = true } // TestCorpus replays them
+	scenarios.Hunt(t, s, scenarios.WithSeeds(seeds), scenarios.WithTime(*flagTime), skipCases)
 }
 
 // testMutant checks that the planted bug is found within 50 seeds.

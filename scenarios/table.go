@@ -167,7 +167,8 @@ func (t Table) Comparisons() []Comparison {
 // ParseCase reads the text of a case of a scenario of t.
 func (t Table) ParseCase(data []byte) (*Case, error) { return harness.ParseCase(data, t.findOfCase) }
 
-// ReadCase reads the case in a file. Its scenario must be one of t, or of the teaching page.
+// ReadCase reads the case in a file. Its scenario must be one of t, a default one that t leaves out, or one of the
+// teaching page.
 func (t Table) ReadCase(name string) (*Case, error) { return corpus.ReadCase(name, t.findOfCase) }
 
 // ReadCorpus reads all cases in a directory, in the order of their names. A missing directory has no cases.
@@ -194,13 +195,19 @@ func (t Table) WithKnown(known ...KnownFinding) Table {
 	return table
 }
 
-// findSaved is Find for the scenario of a saved case. It also has the scenarios of the teaching page, which belong to
-// every table although none lists them.
+// findSaved is Find for the scenario of a saved case. It also has the default scenarios that t leaves out, and those
+// of the teaching page, which belong to every table.
 func (t Table) findSaved(name string) (*Scenario, error) {
 	s, err := t.Find(name)
+	if err == nil {
+		return s, nil
+	}
+	if s := usual.LeftOut(name, t); s != nil {
+		return s, nil
+	}
 	page, isOfPage := pagename.Parse(name)
-	if err == nil || !isOfPage {
-		return s, err
+	if !isOfPage {
+		return nil, err
 	}
 
 	const usualServers = 5 // for a case without its own number
@@ -215,6 +222,18 @@ func (t Table) findSaved(name string) (*Scenario, error) {
 	tools.WayPast = nil // its advice is about a scenario in the user's table
 	c.Scenario.Equip(tools, false)
 	return c.Scenario, nil
+}
+
+// tableOfCases is a table that finds the scenario of each case that it can read.
+type tableOfCases struct{ Table }
+
+func (t tableOfCases) Find(name string) (*Scenario, error) { return t.findSaved(name) }
+
+func (t tableOfCases) Must(name string) *Scenario {
+	if s, err := t.findSaved(name); err == nil {
+		return s
+	}
+	return t.Table.Must(name)
 }
 
 // Distinct returns t without the scenarios of [Usual] that would only repeat another scenario of t, because their

@@ -101,7 +101,8 @@ const (
 // Runs that prove nothing fail the test; see the method Vacuous of [Tally]. Runs that match s.Known do not. Hunt logs
 // them, the figures of the hunt, and what was not tested.
 //
-// If s has a property, Hunt first replays the regression cases of s in testdata/cases.
+// Hunt first replays the regression cases of s in testdata/cases, unless an earlier test of the process has done so. A
+// violation in their runs fails the test. If s has a property, they must pass as under [Replay].
 //
 // Environment variables override the options:
 //
@@ -140,7 +141,7 @@ func (h *testHunt) hunt(options []Option) {
 		h.replay(Table{s})
 		return
 	}
-	h.replayProperty()
+	h.guardCases(s)
 	h.prepareCoverage()
 	defer func() {
 		h.t.Helper()
@@ -170,10 +171,12 @@ func HuntEach(t *testing.T, table []*Scenario, options ...Option) {
 		h := &testHunt{Config: config, s: s, table: total}
 		passed := t.Run(s.Name, func(t *testing.T) {
 			t.Helper()
+			h.t = t
 			if other := usual.Duplicated(s, hunted); other != nil {
+				h.configure(options)
+				h.guardCases(s)
 				t.Skipf("with so few servers, it has the faults of %s", other.Name)
 			}
-			h.t = t
 			h.hunt(options)
 			if h.Seeds.Count() > 1 && h.CaseFile == "" { // a replay may be meant for the duplicate
 				hunted = append(hunted, s)
@@ -277,7 +280,7 @@ func WithScenarios(table ...*Scenario) Option { return func(c *testconfig.Config
 // test has failed, the last of these cases is shrunk, saved and printed as [Hunt] does it.
 //
 // TellLast obeys SCHISM_ARTIFACTS. With SCHISM_CASE it replays that case, and skips the rest of the test; a case of
-// your own scenario needs [WithScenarios].
+// your own scenario needs [WithScenarios]. It guards the regression cases of those scenarios, as [Hunt] does.
 func TellLast(t CleanupTB, options ...Option) func(*Case, *Report) {
 	t.Helper()
 	h := &testHunt{t: t}
@@ -289,9 +292,7 @@ func TellLast(t CleanupTB, options ...Option) func(*Case, *Report) {
 			t.Skipf("%s has passed; with SCHISM_CASE no other cases are drawn", h.CaseFile)
 		}
 	}
-	if h.ReplaysCases {
-		h.guardRegressions()
-	}
+	h.guardCases(h.Table...)
 
 	var last *Failure
 	var lastCase *Case

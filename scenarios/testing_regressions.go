@@ -9,17 +9,15 @@ import (
 	"sync"
 	"time"
 
+	"schism/scenarios/harness"
 	"schism/scenarios/inflight"
-	"schism/scenarios/internal/cases/brief"
 	"schism/scenarios/internal/failure/corpus"
 	"schism/scenarios/internal/hunt/testconfig"
-	"schism/scenarios/internal/process/checkout"
 	"schism/sim"
 	"schism/sim/printable"
 )
 
-// This file replays regression cases for the tests of package steps. Such a test has not asked for any case, so it is
-// more lenient than [Replay]: only a bug that is back fails it, and all else is a warning.
+// This file chooses the cases that a test guards although it has not asked for any: those of its scenario.
 
 // guarded records the work of this process on the regression cases, so that each is checked once.
 var guarded struct {
@@ -27,74 +25,100 @@ var guarded struct {
 	seen sync.Map
 	// owners maps a file to the sim.Digest of its run in the first system that could run it.
 	owners sync.Map
+	// checked has the result of keyOfRun for each case that has had its variants.
+	checked sync.Map
 	// warnings has a key for each printed warning.
 	warnings sync.Map
 }
 
-// guardRegressions checks the cases in [CasesDir] that belong to the scenarios of h.Table.
-func (h *testHunt) guardRegressions() {
+// keyOfRun identifies r, the own run of the case in a file. The key has the result, since a later test may have a check
+// that the first one lacks.
+func keyOfRun(file string, r *Report) string {
+	return fmt.Sprintln(corpus.Absolute(file), r.Digest, r.ID(), r.Known != nil)
+}
+
+// guardCases checks the cases in [CasesDir] that belong to the given scenarios. A failure ends the test, since rapid
+// panics if it is started in one that has failed.
+func (h *testHunt) guardCases(table ...*Scenario) {
 	h.t.Helper()
 	type pair struct {
 		file string
 		s    *Scenario
 	}
+	if h.SkipsCases {
+		return
+	}
 
 	files, _ := CaseFiles(CasesDir) // without the directory, nothing was saved
-	for _, s := range h.Table {
+	failures := ""
+	for _, s := range table {
 		for _, file := range files {
 			if _, isSeen := guarded.seen.LoadOrStore(pair{corpus.Absolute(file), s}, true); !isSeen {
-				h.guardRegression(file, s)
+				failures += h.guardFile(file, s)
 			}
 		}
 	}
+	if failures != "" {
+		h.t.Fatalf("%s", printable.Log(failures))
+	}
 }
 
-// guardRegression checks the case in a file, unless it belongs to another scenario than s.
-func (h *testHunt) guardRegression(file string, s *Scenario) {
+// guardFile checks the case in a file, unless it belongs to another scenario than s. It returns the message with which
+// the test must fail, or "".
+func (h *testHunt) guardFile(file string, s *Scenario) (failure string) {
 	h.t.Helper()
+	isOwn := false
 	c, err := corpus.ReadCase(file, func(name string) (*Scenario, error) {
 		if name != s.Name {
 			return nil, errOtherScenario
 		}
+		isOwn = true
 		return s, nil
 	})
 	if errors.Is(err, errOtherScenario) {
-		return
+		return ""
 	}
-	if err != nil {
-		warnOfCase(file, "is not replayed: "+strings.TrimPrefix(err.Error(), file+": "))
-		return
+	// Replay and ci skip the case of a property, so its Hunt takes their place.
+	if isOwn && s == h.s && strings.Contains(s.Name, "+") && (err != nil || c.Regression()) {
+		replayFile(h.t, file, Table{s}.Find)
+		return ""
 	}
 
-	run := h.test
-	run.Scenario = s.Name
-	run.File = file
-	run.Command = "SCHISM_CASE=" + checkout.ShellWord(corpus.Absolute(file)) + " " + run.Command
-	k := &CorpusCase{File: file, Case: c}
-	var failure, warning string
-	inflight.Do(run, func() { failure, warning = guardCase(k, h.t, run.Command) })
-	if warning != "" {
-		warnOfCase(file, warning)
+	outcome := corpus.Unusable
+	var text string
+	if err != nil {
+		text = "is not replayed: " + strings.TrimPrefix(err.Error(), file+": ")
+	} else {
+		k := &CorpusCase{File: file, Case: c}
+		run := flightOfCase(h.test, k)
+		inflight.Do(run, func() { outcome, text = guardCase(k, h.t, run.Command) })
 	}
-	if failure != "" {
-		h.t.Errorf("%s", printable.Log(failure))
+
+	switch effect := corpus.EffectsOf(outcome).Guard; {
+	case effect == corpus.Pass, text == "":
+	case effect == corpus.Warn:
+		warnOfCase(file, text)
+	default:
+		return text
 	}
+	return ""
 }
 
-// guardCase checks the case in the test t. It returns the report of a bug that is back, or a warning, or neither. The
-// command replay repeats the check.
-func guardCase(k *CorpusCase, t TB, replay string) (failure, warning string) {
+// guardCase checks the case in the test t, and returns its outcome with a message. That is "" if an earlier test has
+// concluded on the case. The command replay repeats the check.
+func guardCase(k *CorpusCase, t TB, replay string) (corpus.Outcome, string) {
 	c := k.Case
 	hint := "\nreplay   " + replay
-	if corpus.ExpectsViolation(c) && k.Open() {
-		return "", "is open: it expects " + c.Expect + ", and guards nothing until it is saved after the fix" + hint
+	if corpus.ExpectsViolation(c) && k.Open() { // no result of its run could fail the test
+		return corpus.NoVerdict, "is open: it expects " + c.Expect +
+			", and guards nothing until it is saved after the fix" + hint
 	}
 	isFirst, err := claimCase(k)
 	if err != nil {
-		return "", "is not replayed: " + err.Error()
+		return corpus.Unusable, "is not replayed: " + err.Error()
 	}
 	if !isFirst {
-		return "", ""
+		return corpus.NoVerdict, ""
 	}
 
 	ctx := context.Background()
@@ -103,18 +127,15 @@ func guardCase(k *CorpusCase, t TB, replay string) (failure, warning string) {
 		ctx, cancel = context.WithTimeout(ctx, time.Until(end)/2) // the test's own runs follow
 		defer cancel()
 	}
-	r, err := k.Check(ctx, false)
+	review := k.Review()
+	r, err := review.Check(ctx)
 	switch {
 	case err != nil:
-		return "", "has no verdict: " + err.Error() + hint
-	case r.Status == CaseRegressed && c.Regression() && corpus.HasViolation(r.Report, c.Guard.Violation):
-		r.Report.Replay = replay
-		r.Report.Columns = brief.IndentedWidth
-		return fmt.Sprintf("\n%s%s: %s", corpus.FailureOf(r.Report), k.File, r.Summary(c)), ""
-	case r.Status == CasePassed, r.Status == CaseReproduced: // the latter is the planted bug of a mutant
-		return "", ""
+		return review.Outcome, "has no verdict: " + err.Error() + hint
+	case review.Outcome == corpus.Regressed:
+		return review.Outcome, reportOfCase(k, r, replay)
 	}
-	return "", "does not pass: " + r.Summary(c) + hint
+	return review.Outcome, "does not pass: " + r.Summary(c) + hint
 }
 
 // claimCase reports whether the scenario of k is the first of this process to check the case. It returns an error if
@@ -137,11 +158,19 @@ func claimCase(k *CorpusCase) (isFirst bool, err error) {
 		return false, foreign("only one of the two has a build")
 	}
 
-	first, isClaimed := guarded.owners.LoadOrStore(corpus.Absolute(k.File), r.Digest)
-	if first.(sim.Digest) != r.Digest {
+	file := corpus.Absolute(k.File)
+	if len(harness.ConstantsOf(r).Lost()) == 0 { // otherwise a later test may have the configuration of the case
+		guarded.owners.LoadOrStore(file, r.Digest)
+	}
+	if first, isOwned := guarded.owners.Load(file); isOwned && first.(sim.Digest) != r.Digest {
 		return false, foreign("an earlier test has replayed it with another run; give each system its own name")
 	}
-	return !isClaimed, nil
+
+	if r, err = c.Run(Options{}); err != nil {
+		return false, err
+	}
+	_, isChecked := guarded.checked.LoadOrStore(keyOfRun(file, r), true)
+	return !isChecked, nil
 }
 
 // warnOfCase prints a warning once, on standard error: the log of a passing test is hidden without -v.

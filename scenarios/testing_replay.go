@@ -78,28 +78,12 @@ func (h *testHunt) replay(table Table) {
 	})
 }
 
-// replayProperty checks the regression cases of the hunt's scenario in [CasesDir], if the scenario has a property. No
-// other test may know that property, and the cases would then guard nothing.
-func (h *testHunt) replayProperty() {
-	h.t.Helper()
-	if !strings.Contains(h.s.Name, "+") {
-		return
-	}
-	files, _ := CaseFiles(CasesDir) // without the directory, nothing was saved
-	for _, file := range files {
-		isOwn := false
-		c, err := corpus.ReadCase(file, func(name string) (*Scenario, error) {
-			isOwn = name == h.s.Name
-			return Table{h.s}.Find(name)
-		})
-		switch {
-		case !isOwn:
-		case err != nil: // Replay skips the file, so no other test would report that
-			h.t.Fatalf("%v", err)
-		case c.Regression():
-			replayFile(h.t, file, Table{h.s}.Find)
-		}
-	}
+// flightOfCase returns the run of a case in a test, for the watcher.
+func flightOfCase(test inflight.Run, k *CorpusCase) inflight.Run {
+	test.Scenario = k.Case.Scenario.Name
+	test.File = k.File
+	test.Command = "SCHISM_CASE=" + checkout.ShellWord(corpus.Absolute(k.File)) + " " + test.Command
+	return test
 }
 
 // skipper is a test that can be skipped.
@@ -118,10 +102,7 @@ func replayFile(t TB, file string, find func(name string) (*Scenario, error)) {
 		t.Fatalf("%v", err)
 	}
 	k := &CorpusCase{File: file, Case: c}
-	run := watchTest(t, testconfig.CallingPackage())
-	run.Scenario = c.Scenario.Name
-	run.File = file
-	run.Command = "SCHISM_CASE=" + checkout.ShellWord(corpus.Absolute(file)) + " " + run.Command
+	run := flightOfCase(watchTest(t, testconfig.CallingPackage()), k)
 	var failure string
 	inflight.Do(run, func() {
 		if save {
@@ -178,8 +159,9 @@ func testFailure(k *CorpusCase, strict bool, replay string) (string, error) {
 	c := k.Case
 	save := "SCHISM_SAVE=1 " + replay
 	mismatches := strings.Join(append(r.Mismatches, r.Weaknesses...), "\n  ")
-	switch {
-	case r.Status == CasePassed:
+	switch effect := review.Effects().Replay; {
+	case effect == corpus.Pass:
+		guarded.checked.Store(keyOfRun(k.File, r.Report), true)
 		if c.Regression() && review.Remark() != "" {
 			warn(k, "passes, but "+review.Remark())
 		}
@@ -187,27 +169,32 @@ func testFailure(k *CorpusCase, strict bool, replay string) (string, error) {
 			warn(k, "passes, but "+caveat)
 		}
 		return "", nil
-	case r.Status == CaseWeakened:
+	case effect == corpus.Warn:
 		warn(k, "is weakened:\n  "+strings.Join(r.Weaknesses, "\n  ")+corpus.MovedLinesSuffix(c))
 		return "", nil
 	case review.IsFixed:
 		return fmt.Sprintf("%s is stale:\n  %s\n%s\nTo keep the case as a regression test, save it again.\n"+
 			"save     %s\nA half fix can pass this case, so then run your hunts or ci again.", k.File, mismatches,
 			review.Conclusion, save), nil
-	case r.Status == CaseStale && review.Conclusion != "":
+	case effect == corpus.Outdated && review.Conclusion != "":
 		return fmt.Sprintf("%s is stale:\n  %s\nsave     %s\n%s", k.File, mismatches, save, review.Conclusion), nil
-	case r.Status == CaseStale:
+	case effect == corpus.Outdated:
 		return fmt.Sprintf("%s is stale:\n  %s\nsave     %s", k.File, mismatches, save), nil
 	}
+	return reportOfCase(k, r, replay), nil
+}
+
+// reportOfCase returns the message about a run of k that is not valid.
+func reportOfCase(k *CorpusCase, r *CaseResult, replay string) string {
 	r.Report.Replay = replay
 	r.Report.Columns = brief.IndentedWidth
 	var text strings.Builder
 	if isRequested(k) {
-		err = r.Report.WriteStory(&text)
+		_ = r.Report.WriteStory(&text) // a strings.Builder returns no error
 	} else {
 		text.WriteString(corpus.FailureOf(r.Report))
 	}
-	return fmt.Sprintf("\n%s%s: %s", &text, k.File, r.Summary(c)), err
+	return fmt.Sprintf("\n%s%s: %s", &text, k.File, r.Summary(k.Case))
 }
 
 // isRequested reports whether SCHISM_CASE names the file of k. The test then prints as much as the subcommand replay.

@@ -9,6 +9,7 @@ import (
 
 	"schism/checker"
 	"schism/nemesis"
+	"schism/scenarios/internal/cases/constants"
 	"schism/scenarios/internal/cases/places"
 	"schism/scenarios/internal/cases/recorded"
 	"schism/sim"
@@ -78,6 +79,8 @@ type Case struct {
 	isOfFile bool
 	// arguments is the Deployment.Arguments with which the case was settled, or "" if it does not record them.
 	arguments string
+	// constants lists the settings that had only one value when the case was settled.
+	constants []constants.Constant
 	// source identifies the source of the programs with which the case was settled, or is ""; see [Hushed].
 	source string
 	// obstacle is that of the scenario from which the case was drawn; see [Scenario.obstacle].
@@ -158,6 +161,7 @@ func (c *Case) Settle() error {
 	c.Build = c.Scenario.System.Build
 	c.arguments = c.Scenario.System.Protocol.Deployment.Arguments
 	c.recordSource()
+	c.constants = r.constants.Used
 	c.Expect = r.ID()
 	c.Events = r.Events
 	c.Digest = r.Digest
@@ -260,6 +264,8 @@ func (r *Runner) runCase(c *Case, o Options) (*Report, error) {
 	report.Unread = r.unread(c)
 	report.Notices = append(report.Notices, r.Host.Run.unreadNotices(report.Unread)...)
 	report.of = c
+	report.constants = r.Host.Run.constants
+	report.constants.Saved = c.constants // Settle leaves those of the scenario as they were read
 	if o.Story {
 		report.Scenario = report.Scenario.describing(c)
 	}

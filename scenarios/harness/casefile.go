@@ -93,7 +93,7 @@ func (c *Case) TestSnippet(file string) string {
 // "seed 7".
 func (c *Case) head() string {
 	text := fmt.Sprintf("schema %d\nscenario %s\n", CaseSchema, c.Scenario.Name)
-	text += changeLines(c.Scenario.changes) + c.parameters()
+	text += changeLines(c.Scenario.changes) + c.parameters() + c.scenarioLines()
 	if c.Guard != nil {
 		text += c.Guard.head()
 	}

@@ -13,7 +13,7 @@ import (
 
 // repeatedWords are the keywords that may have several lines. parameterWords are those of Case.parameters.
 var (
-	repeatedWords  = []string{"world", "setting", "checkpoint", "draws", "needs", wordWithSetting}
+	repeatedWords  = []string{"world", "setting", "constant", "checkpoint", "draws", "needs", wordWithSetting}
 	parameterWords = []string{"seed", "servers", "world", "probe", "snapshot-every", "setting"}
 )
 
@@ -68,6 +68,9 @@ var headWords = map[string]func(c *Case, value string) error{
 	"scenario": func(*Case, string) error { return nil }, // see parseHead
 	"seed":     headNumber(func(c *Case) *uint64 { return &c.Seed }),
 	"servers":  headServers,
+	"clients":  headClients,
+	"settle":   headSettle,
+	"constant": headConstant,
 	"world":    headWorld,
 	"probe":    headProbe,
 	"expect":   headExpect,

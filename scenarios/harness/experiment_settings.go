@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"schism/scenarios/internal/cases/constants"
 	"schism/scenarios/internal/cases/experiment"
 	"schism/scenarios/internal/cases/recorded"
 	"schism/sim/printable"
@@ -99,7 +100,7 @@ func (y *System) letsChoose(name string, o offer) bool {
 func (y *System) checkValue(offers map[string]offer, s Setting) error {
 	o := offers[s.Name]
 	listed := slices.Compact(slices.Sorted(slices.Values(o.values)))
-	isPlain := slices.ContainsFunc(listed, plainValue.MatchString)
+	isPlain := slices.ContainsFunc(listed, constants.IsAmount)
 	isCount := s.Name == SnapshotEvery || isListed(s.Name) && o.isNumber
 	n, _ := strconv.Atoi(s.Value)
 
@@ -112,7 +113,7 @@ func (y *System) checkValue(offers map[string]offer, s Setting) error {
 		want = "a value such as " + o.values[0]
 	case isCount && n < 1:
 		want = "a number from 1"
-	case !y.reads(offers, s) && !o.isBool, o.hasAlternatives && !isPlain && plainValue.MatchString(s.Value):
+	case !y.reads(offers, s) && !o.isBool, o.hasAlternatives && !isPlain && constants.IsAmount(s.Value):
 		want = "one of " + strings.Join(listed, ", ")
 	}
 	if want == "" {

@@ -7,6 +7,7 @@ import (
 
 	"schism/checker"
 	"schism/nemesis"
+	"schism/scenarios/internal/cases/constants"
 	"schism/scenarios/internal/clients/attempts"
 	"schism/scenarios/internal/clients/calls"
 	"schism/scenarios/internal/clients/checklist"
@@ -132,6 +133,8 @@ type Report struct {
 	rechecked []replacedOp
 	// renewals lists the settings of the case that the run has replaced.
 	renewals []renewal
+	// constants is the result of ConstantsOf.
+	constants constants.Log
 	// board is nil unless the schedule lists the operations.
 	board *calls.Board
 	// warnings lists the Notices about unsafe settings, which the report of a failure repeats.

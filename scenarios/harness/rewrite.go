@@ -108,6 +108,9 @@ func pinLines(pins []sim.Pin) string {
 // has the same values for it as before. before and now come from Case.head.
 func rewriteHead(text, before, now string) string {
 	was, fresh := byWord(before), byWord(now)
+	if byWord(text)["clients"] == nil { // an older case has only taken the number from its scenario
+		delete(was, "clients")
+	}
 	for word, lines := range fresh { // order: each word is looked at alone
 		if slices.Equal(was[word], lines) {
 			delete(fresh, word)

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"schism/nemesis"
+	"schism/scenarios/internal/cases/constants"
 	"schism/scenarios/internal/cases/edition"
 	"schism/scenarios/internal/cases/experiment"
 	"schism/scenarios/internal/faults/sweep"
@@ -67,6 +68,10 @@ type Scenario struct {
 	tools      Tools
 	// hostedServers is Servers as WithSystem has got it. The shrinker lowers Servers in its copies.
 	hostedServers int
+	// hostedSettle is the result of ownSettle after WithSystem. Cases record a longer one of a copy.
+	hostedSettle time.Duration
+	// constants holds those of the parsed case to which this copy belongs.
+	constants []constants.Constant
 	// scale is the time scale that HealAt and Settle have already, or 0 if none was applied; see [Scenario.scaled].
 	scale int
 	// listed points to the scenario itself if it is in the built-in table. In a copy it points elsewhere.
@@ -130,6 +135,7 @@ func (s Scenario) WithSystem(y System) *Scenario {
 	}
 	s.System = y
 	s.hostedServers = s.Servers
+	s.hostedSettle = s.ownSettle()
 	return &s
 }
 

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"schism/nemesis"
+	"schism/scenarios/internal/cases/constants"
 	"schism/scenarios/internal/cases/edition"
 	"schism/scenarios/internal/cases/recorded"
 	"schism/scenarios/internal/faults/extreme"
@@ -58,12 +59,8 @@ func isListed(name string) bool {
 	return isRecorded || slices.ContainsFunc(edition.Table, isChange)
 }
 
-var (
-	// plainValue matches numbers, sizes, times and booleans. They mean the same whether or not a test lists them.
-	plainValue = regexp.MustCompile(`^([-+.]?\d|(true|false)$)`)
-	// modeName matches the values that a test is likely to compare with constants, unlike paths or other free text.
-	modeName = regexp.MustCompile(`^\pL[\pL\d_-]*$`)
-)
+// modeName matches the values that a test is likely to compare with constants, unlike paths or other free text.
+var modeName = regexp.MustCompile(`^\pL[\pL\d_-]*$`)
 
 // reads reports whether a run of y with the given offers has asked for the setting s, and still knows its value.
 func (y *System) reads(offers map[string]offer, s Setting) bool {
@@ -72,7 +69,7 @@ func (y *System) reads(offers map[string]offer, s Setting) bool {
 	switch {
 	case !isAsked:
 		return false
-	case slices.Contains(o.values, s.Value), plainValue.MatchString(s.Value):
+	case slices.Contains(o.values, s.Value), constants.IsAmount(s.Value):
 		return true
 	case y.Protocol.Deployment.Settings[s.Name] != nil:
 		return false // the program gets the value, but may take an unknown one for its default

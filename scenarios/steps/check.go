@@ -24,7 +24,7 @@ import (
 // Otherwise the seeds differ from run to run.
 func Check(t *testing.T, s *scenarios.Scenario, test func(*rapid.T, *Cluster), options ...scenarios.Option) {
 	t.Helper()
-	options = append([]scenarios.Option{scenarios.WithSeeds(drawnSeeds), replayCases}, options...)
+	options = append([]scenarios.Option{scenarios.WithSeeds(drawnSeeds)}, options...)
 	pkg := testconfig.CallingPackage()
 	if os.Getenv("SCHISM_CASE") != "" {
 		// The session replays the case, and skips its test. That must not be t, if the case is of a later Check.

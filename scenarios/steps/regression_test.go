@@ -9,6 +9,7 @@ import (
 	"pgregory.net/rapid"
 
 	"schism/scenarios"
+	"schism/scenarios/rapidtest"
 	"schism/scenarios/steps"
 	"schism/sim"
 )
@@ -84,9 +85,16 @@ func TestOnlyABugThatIsBackFails(t *testing.T) {
 	c := newChild(t, func() {
 		for range 2 {
 			s := registerOf(os.Getenv("BUG") != "", new(int))
-			if os.Getenv("CHECK") != "" {
+			switch os.Getenv("ENTRANCE") {
+			case "Check":
 				steps.Check(t, s, func(*rapid.T, *steps.Cluster) {})
-			} else {
+			case "Start":
+				steps.Start(t, s)
+			case "Hunt":
+				scenarios.Hunt(t, s, fewSeeds)
+			case "rapidtest":
+				rapidtest.Check(t, s)
+			default:
 				steps.Run(t, s, func(*testing.T, *steps.Cluster) {}, fewSeeds)
 			}
 		}
@@ -95,18 +103,20 @@ func TestOnlyABugThatIsBackFails(t *testing.T) {
 
 	c.keepCase(regression)
 	reject(t, c.passes(), "schism:")
-	for _, entrance := range []string{"CHECK=", "CHECK=1"} {
-		output := c.fails("BUG=1", entrance, "-rapid.checks=2")
+	for _, entrance := range []string{"Run", "Check", "Start", "Hunt", "rapidtest"} {
+		output := c.fails("BUG=1", "ENTRANCE="+entrance, "-rapid.checks=2")
 		expect(t, output, "VIOLATION linearizability", "SCHISM_CASE=", "kept.txtar: regression: .* is back")
 		reject(t, output, "(?s)is back.*is back", "panic")
 	}
 
 	edit := func(old, new string) string { return strings.Replace(regression, old, new, 1) }
+	c.keepCase(edit("guards linearizability", "guards panic"))
+	expect(t, c.fails("BUG=1"), "regression: linearizability; the case guards against panic")
+
 	for _, tt := range []struct{ name, text, want string }{
 		{"open", open, "is open: it expects linearizability"},
 		{"unreadable", "no case", "is not replayed"},
 		{"stale", edit("guards linearizability", "# none"), "does not pass|is not replayed"},
-		{"another bug", edit("guards linearizability", "guards panic"), "does not pass: .*guards against panic"},
 		{"another system", edit("\nseed ", "\nsetting cache on\nseed "), "another system .* lacks the setting"},
 		{"another scenario", edit("scenario register/calm", "scenario register/swarm"), "^PASS"},
 	} {

@@ -13,6 +13,8 @@ import (
 // Start starts the servers of s, and gives them up to 5 s to elect a leader. The final checks follow the end of the
 // test and its cleanups.
 //
+// Like [Run], it first replays the regression cases of s.
+//
 // The options and variables are those of [scenarios.Hunt]. Start runs only the first of their seeds, by default 1.
 func Start(t testing.TB, s *scenarios.Scenario, options ...scenarios.Option) *Cluster {
 	t.Helper()
@@ -36,7 +38,7 @@ func Run(t *testing.T, s *scenarios.Scenario, test func(*testing.T, *Cluster), o
 	t.Helper()
 	pkg := testconfig.CallingPackage()
 	seeds := scenarios.Seeds{First: 1, Last: uint64(pool.ScaledRuns(s, defaultSeeds, leastSeeds))}
-	options = append([]scenarios.Option{scenarios.WithSeeds(seeds), replayCases}, options...)
+	options = append([]scenarios.Option{scenarios.WithSeeds(seeds)}, options...)
 
 	t.Run(s.Name, func(t *testing.T) {
 		t.Helper()
@@ -60,9 +62,6 @@ func Run(t *testing.T, s *scenarios.Scenario, test func(*testing.T, *Cluster), o
 
 // These are the default numbers of seeds of Run.
 const defaultSeeds, leastSeeds = 100, 5
-
-// replayCases is the option with which Run and Check replay the regression cases.
-func replayCases(c *testconfig.Config) { c.ReplaysCases = true }
 
 // runSeed is the subtest of Run for one seed.
 func (e *session) runSeed(t *testing.T, seed uint64, test func(*testing.T, *Cluster)) {

@@ -49,9 +49,9 @@ func (p *program) newCI() *cobra.Command {
 		Short: "Test a commit: replay the saved cases, then try new seeds",
 		Long: "Ci tests one commit. It replays your saved cases, and then runs each scenario with new seeds. The\n" +
 			"first seed comes from the first 12 digits of the commit's hash, or is 1 if there is no commit.\n\n" +
-			"Before the new seeds, ci spends up to 30s on the findings that its earlier calls have left in\n" +
-			"--artifacts, and says whether each is fixed. Only a violation in these runs changes the exit code.\n" +
-			"--corpus '' turns this off.\n\n" +
+			"Before the new seeds, ci spends up to 5m on the findings that its earlier calls have left in\n" +
+			"--artifacts, and says whether each is fixed. One that is not gone, known or excluded fails the\n" +
+			"call, or leaves it without a verdict. --corpus '' turns this off.\n\n" +
 			"Scenarios that tend to find more bugs get more of --time, and each gets a run. With\n" +
 			"--seeds-per-scenario, all get the same number of runs instead.\n\n" +
 			"Ci shrinks, saves and prints the first failure at once, and then continues. At the end it shrinks\n" +

@@ -18,8 +18,9 @@ const (
 	defaultShrinkTime = 10 * time.Second
 	// leastOptionalTime is the bound on those optional runs if --shrink-time is shorter.
 	leastOptionalTime = 2 * time.Second
-	// earlierTime bounds the work on the failures of earlier calls.
-	earlierTime = 30 * time.Second
+	// earlierTime bounds the work on the failures of earlier calls. It is generous, since an unfinished one leaves a
+	// correct system without a verdict.
+	earlierTime = 5 * time.Minute
 )
 
 // drive states the policy of ci, and has the driver carry it out.
@@ -49,6 +50,7 @@ func (g *guard) drive(ctx context.Context, stdout, stderr io.Writer) {
 	plan.Triage.SavesAfterInterrupt = true
 
 	plan.Earlier.Records = true
+	plan.Earlier.Selects = g.selects
 	plan.Earlier.Test = g.testDir
 	plan.Earlier.Corpus = cmp.Or(g.corpus, g.missing)
 	if plan.Earlier.Corpus != "" {

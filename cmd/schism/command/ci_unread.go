@@ -74,7 +74,7 @@ func (g *guard) countCases(dir string) (n int) {
 	corpus := filepath.Base(dir) == "cases" || slices.Contains(strings.Split(filepath.ToSlash(dir), "/"), "testdata")
 	for _, file := range files {
 		c, err := g.table.ReadCase(file)
-		if err != nil || !g.isChosen(c.Scenario.Name) {
+		if err != nil || isOfPage(c.Scenario) || !g.selects(c.Scenario.Name) {
 			continue
 		}
 		if corpus || c.Regression() || c.Expect == scenarios.Clean && dir != "." {

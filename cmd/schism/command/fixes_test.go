@@ -116,7 +116,8 @@ func TestCIConcludesOnItsEarlierFailures(t *testing.T) {
 	s.expectEarlier(1, "unsynced known-unsynced", nextCI, 0, "is a known finding now")
 	s.expectEarlier(1, "unsynced assumes-power", nextCI, 0, `excluded: .* its fault "crash n1 losing`)
 	s.expectEarlier(0, "unsynced", nextCI+" --corpus=", 0)
-	s.expectEarlier(0, "", strings.Replace(nextCI, "faulty", "calm", 1), 0)
+	s.expectEarlier(0, "", strings.Replace(nextCI, "faulty", "calm", 1), 0,
+		"1 earlier case of scenarios that were not chosen")
 
 	shards := s.expect("unsynced", nextCI+" --shard 1/2", 0) + s.expect("unsynced", nextCI+" --shard 2/2", 0)
 	if strings.Count(shards, "1 earlier case has") != 1 {
@@ -153,15 +154,17 @@ func TestCINamesEarlierFailuresWithoutAConclusion(t *testing.T) {
 	plan.Earlier.Time = -1 // it has already ended
 	plan.Earlier.OnConclusion = func(string) {}
 	r := table.Drive(t.Context(), plan)
-	if len(r.Checks) > 0 || !strings.Contains(r.Text(), lostCase+": not finished") {
+	if len(r.Checks) != 1 || r.Checks[0].Status() != scenarios.ResultUnknown ||
+		!strings.Contains(r.Text(), lostCase+": not finished") {
 		t.Errorf("without time:\n%s", r.Text())
 	}
 
 	s.edit(lostCase, "^seed .*", "seed none")
-	s.expectEarlier(1, "", nextCI+" --require-cases", 0, lostCase+": unreadable: .*none")
+	s.expectEarlier(1, "", nextCI, 3, lostCase+": unreadable: .*none.*to dismiss it, delete ",
+		"1 earlier case has no verdict")
 	for _, damaged := range []string{"{", "null", `{"Scenario":"store/faulty","Shard":{"Index":5,"Of":1}}`} {
 		s.edit("out/.reported/"+filepath.Base(lostCase)+".json", ".+", damaged)
-		s.expectEarlier(1, "", nextCI, 0, lostCase+": unreadable: its record")
+		s.expectEarlier(1, "", nextCI, 3, lostCase+": unreadable: its record")
 	}
 }
 

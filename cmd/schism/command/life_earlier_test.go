@@ -63,6 +63,9 @@ func shopTable(r revision) scenarios.Table {
 	r["only-fast"] = !r["safe-mode"]
 	y := cabinetSystem(r)
 	y.Service = w.Service()
+	if r["default"] {
+		return defaultTable(r, y, script)
+	}
 	own := scenarios.Scenario{Name: "server/own", Servers: 1, Clients: 2, Network: scenarios.LAN(),
 		Disk: scenarios.SSD(), HealAt: lifeLength}
 	return scenarios.Table{scenarios.Hosting(own, y).WithFaults(script)}
@@ -156,8 +159,13 @@ func TestLivesOfEarlierFailures(t *testing.T) {
 			now[input] = input == l.bug.input || oneOf(l.draw, input, false, true)
 		}
 
+		now["default"] = oneOf(l.draw, "has an accident", false, false, true)
 		l.shop = newShop(t, test, now)
 		if l.file = l.find(); l.file == "" {
+			return
+		}
+		if now["default"] {
+			l.verifyAccident()
 			return
 		}
 		for range 3 {
@@ -165,7 +173,7 @@ func TestLivesOfEarlierFailures(t *testing.T) {
 			l.verify()
 		}
 	})
-	seen.require(t, "open", "excluded", "fixed", "saved", "of another service")
+	seen.require(t, "open", "excluded", "fixed", "saved", "of another service", "accident")
 }
 
 // step makes one drawn change.
@@ -220,11 +228,13 @@ func (l *earlierLife) verify() {
 		l.Fatalf("an open failure does not fail ci, or ci does not say how to dismiss it")
 	case isOpen:
 		l.seen["open"]++
+	case code == 0 && isPresent && !strings.Contains(line, ": excluded: "):
+		l.Fatalf("ci passes beside an open failure")
 	case isLowered:
 		l.seen["lowered"]++
 	case isPresent && l.now[l.bug.input]:
 		l.verifyNamed(line)
-	case isPresent && code == 0 && l.mayBeOfUsers(line):
+	case code == 3 && l.mayBeOfUsers(line):
 		l.seen["without an owner"]++
 	case isPresent && (code != 0 || !strings.Contains(line, ": excluded: ")):
 		l.Fatalf("ci does not pass and name the input that the test now excludes")
@@ -260,7 +270,7 @@ func (l *earlierLife) mayBeOfUsers(line string) bool {
 // verifyUsers calls ci for the service without a bug.
 func (l *earlierLife) verifyUsers() {
 	code, text := l.ci("users", revision{}, 1)
-	if code != 0 || l.orders == "orders" && strings.Contains(text, "earlier  ") {
+	if code != 0 && !(code == 3 && l.mayBeOfUsers(text)) || l.orders == "orders" && strings.Contains(text, "earlier  ") {
 		l.Fatalf("a service concludes on the failure of another one")
 	}
 	if line := conclusionOn(l.file, text); strings.Contains(line, "no longer") {

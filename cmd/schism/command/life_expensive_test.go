@@ -2,12 +2,19 @@
 
 package command_test
 
-import "testing"
+import (
+	"os"
+	"testing"
+)
 
 // These are the numbers of drawn lives. The build tag nightly raises them.
 var machineLives, programLives, earlierLives = 50, 3, 25
 
 func TestLivesOfCasesOfMachines(t *testing.T) {
+	if entrance := os.Getenv("LIFE_ENTRANCE"); entrance != "" {
+		runEntrance(t, entrance)
+		return
+	}
 	checkLives(t, machineLives, machineStore).require(t, "present: fails", "present: untested", "fixed: passes",
-		"beside a known bug: passes", "beside a known bug: untested", "fixed: skipped", "a name was taken")
+		"beside a known bug: passes", "beside a known bug: untested", "fixed: skipped", "a name was taken", "damaged")
 }

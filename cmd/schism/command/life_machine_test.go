@@ -21,15 +21,16 @@ const lifeLength = 3 * time.Second
 // can see.
 var machineStore = bugStore{
 	bugs: []lifeBug{
-		{"unsynced", "linearizability", "1s crash n1 losing 100%; 1100ms restart n1", "renamed may-lose"},
+		{"unsynced", "linearizability", "1s crash n1 losing 100%; 1100ms restart n1", "renamed modeless may-lose"},
 		{"forgets", "linearizability", "1500ms provoke n1 forgets", "convergent"},
 		{"panics", "panic:command_test.(*cabinet).Step", "2s provoke n1 panics", "known-panics"},
 		{"miscounts", "wrong-count", "500ms provoke n1 miscounts", "unobserved"},
 	},
-	edits:   []string{"renamed", "unobserved", "may-lose", "convergent"},
-	styles:  []string{unstated},
-	servers: "2",
-	system:  cabinetSystem,
+	edits:     []string{"renamed", "modeless", "unobserved", "may-lose", "convergent"},
+	styles:    []string{unstated, "only-fast", "moved-panic", "more-clients"},
+	hasGuards: true,
+	servers:   "2",
+	system:    cabinetSystem,
 }
 
 // unstated is the word for a test that has Workload.Promises only if it allows a loss, as one that init has written.
@@ -64,7 +65,7 @@ func cabinetSystem(r revision) scenarios.System {
 		if r["only-fast"] {
 			modes = modes[1:]
 		}
-		isFast := harness.Vary(run, r.setting(), modes[0], modes[1:]...) == "fast"
+		isFast := !r["modeless"] && harness.Vary(run, r.setting(), modes[0], modes[1:]...) == "fast"
 		return scenarios.System{Server: func(id sim.NodeID, _ []sim.NodeID) sim.Machine {
 			if id != sim.Server(1) {
 				return bystander{}
@@ -97,6 +98,9 @@ func (c *cabinet) Step(_ sim.Time, ev sim.Event, out *sim.Effects) {
 		data, _ := ev.Disk.ReadFile("data")
 		json.Unmarshal(data, &c.values)
 	case sim.Timeout:
+		if c.striking == "panics" && c.revision["moved-panic"] {
+			c.giveUp()
+		}
 		if c.striking == "panics" {
 			panic("planted")
 		}
@@ -112,6 +116,8 @@ func (c *cabinet) Step(_ sim.Time, ev sim.Event, out *sim.Effects) {
 		c.answer(m, out)
 	}
 }
+
+func (*cabinet) giveUp() { panic("planted") }
 
 func (c *cabinet) strike(bug string, out *sim.Effects) {
 	out.Mark(bug)

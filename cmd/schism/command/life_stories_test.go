@@ -104,9 +104,10 @@ func TestCIAccountsForEveryCase(t *testing.T) {
 func TestCaseNeedsItsSettingsAndItsPromise(t *testing.T) {
 	s := newStory(t, machineStore, 0, "")
 	const lost = `the test no longer has its setting "mode fast"`
-	s.expect("unsynced renamed", "replay DIR/bug.txtar", 4, "no verdict: .*"+lost)
-	s.expect("unsynced renamed", "replay DIR/cases --strict", 4, "weakened: "+lost)
-	s.expect("unsynced renamed", "save DIR/cases -o DIR/cases", 0, "weakened: "+lost)
+	s.expect("unsynced modeless", "replay DIR/bug.txtar", 4, "no verdict: .*"+lost)
+	s.expect("unsynced modeless", "replay DIR/cases --strict", 4, "weakened: "+lost)
+	s.expect("unsynced modeless", "save DIR/cases -o DIR/cases", 0, "weakened: "+lost)
+	s.expect("unsynced renamed", "replay DIR/cases", 1, "violation: linearizability")
 	s.expect("unsynced may-lose", "replay DIR/cases", 0, "weakened: it needs the level linearizable, under which")
 
 	// A fix may remove an option, so only the first save drops its setting.
@@ -227,4 +228,26 @@ func TestCaseNeedsTheJudgeThatWrapsABuiltInOne(t *testing.T) {
 	s.expect("", "replay DIR/cases", 0, "passed")
 	s.expect("rude unjudged", "replay DIR/cases", 0, "weakened: it needs the test's own ServiceOf.Judge")
 	s.expect("rude unjudged", "replay DIR/bug.txtar", 4, "no verdict")
+}
+
+func TestWiderSettingBlindsNoCase(t *testing.T) {
+	store := machineStore
+	store.system = func(r revision) scenarios.System {
+		r["only-fast"] = !r["wider"]
+		return cabinetSystem(r)
+	}
+	s := newStory(t, store, 0, "")
+	s.expect("unsynced wider", "replay DIR/bug.txtar", 1, "exactly as saved")
+	s.expect("unsynced wider", "replay DIR/cases", 1, "is back")
+	s.expect("wider", "replay DIR/cases --strict", 0, "passed")
+	s.expect("unsynced modeless", "replay DIR/bug.txtar", 4, `excluded: .*"mode fast"; if that change is your fix`)
+	s.expect("unsynced modeless", "replay DIR/cases", 0, `weakened: .*"mode fast"`)
+
+	s.edit("bug.txtar", ageing.pattern, "")
+	s.edit("cases/bug.txtar", ageing.pattern, "")
+	s.expect("unsynced wider", "replay DIR/bug.txtar", 1, "exactly as saved")
+	s.expect("unsynced wider", "save DIR/bug.txtar -o DIR/new/open.txtar", 0, "open.txtar: linearizability$")
+	s.expect("unsynced wider", "ci store/calm --require-cases"+storyFlags, 1, "1 case, 1 failed")
+	s.expect("wider", "ci store/calm --require-cases"+storyFlags, 0, "1 case, 1 passed")
+	s.expect("wider", "replay DIR/new", 4, "open.txtar: no longer fails")
 }

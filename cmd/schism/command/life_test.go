@@ -19,7 +19,8 @@ import (
 )
 
 // The files life_*_test.go test the whole life of saved cases. Rapid draws a store with one or two bugs, the way in
-// which each failure is saved, and then fixes, returned bugs, saves and edits of the test. Four things must hold:
+// which each failure is saved, and then fixes, returned bugs, saves, edits of the test, and changes of the files. It
+// also draws the subcommand or the Go test that checks the cases. Four things must hold:
 //
 //  1. Each saved file is replayed, or the result counts it as skipped and gives the reason.
 //  2. No command replaces the case of another failure.
@@ -42,6 +43,8 @@ type bugStore struct {
 	servers string
 	// size is the number of servers of its scenarios; 0 is 1.
 	size int
+	// hasGuards is set for the store that runEntrance tests.
+	hasGuards bool
 	// system returns the store in a revision.
 	system func(revision) scenarios.System
 }
@@ -60,6 +63,9 @@ func (s bugStore) table(r revision) scenarios.Table {
 	y := s.system(maps.Clone(r))
 	calm := scenarios.Scenario{Name: "store/calm", Servers: max(1, s.size), Clients: 2, Network: scenarios.LAN(),
 		Disk: scenarios.SSD(), HealAt: lifeLength}
+	if r["more-clients"] {
+		calm.Clients = 4
+	}
 	faulty := calm
 	faulty.Name = "store/faulty"
 	faulty.Plan = scenarios.Scripted(strings.ReplaceAll(s.script(), "; ", "\n"))
@@ -67,6 +73,9 @@ func (s bugStore) table(r revision) scenarios.Table {
 	table := scenarios.Table{scenarios.Hosting(calm, y), scenarios.Hosting(faulty, y)}
 	for _, b := range s.bugs {
 		if r["known-"+b.name] {
+			if r["moved-panic"] {
+				b.id = strings.Replace(b.id, ").Step", ").giveUp", 1)
+			}
 			table = table.WithKnown(scenarios.KnownFinding{ID: b.id, Marks: []string{b.name}, Reason: b.name})
 		}
 	}
@@ -101,6 +110,8 @@ type savedCase struct {
 	found revision
 	// hasDroppedSetting is set once save has reported that the case no longer has a setting of its failure.
 	hasDroppedSetting bool
+	// isOld is set if the case does not note its constants, and so cannot miss them.
+	isOld bool
 }
 
 // life is one draw of the property.
@@ -162,7 +173,8 @@ func (l *life) live() {
 func (l *life) step() {
 	drawn := oneOf(l.chance, "bug", l.bugs...)
 	bug := drawn.name
-	switch oneOf(l.chance, "step", "bug", "bug", "edit", "hide", "hide", "known", "keep", "find", "move") {
+	switch oneOf(l.chance, "step", "bug", "bug", "edit", "hide", "hide", "known", "keep", "find", "move", "file",
+		"refactor") {
 	case "bug":
 		l.toggle(bug)
 	case "edit":
@@ -181,6 +193,13 @@ func (l *life) step() {
 		l.find()
 	case "move":
 		l.moveAside()
+	case "file":
+		l.changeFile()
+	case "refactor":
+		l.now[bug] = true
+		for _, style := range l.styles {
+			l.toggle(style)
+		}
 	}
 }
 

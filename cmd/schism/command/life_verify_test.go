@@ -26,7 +26,8 @@ const (
 
 // verify replays saved cases in a drawn way, and compares their outcomes with the truth.
 func (l *life) verify() {
-	switch way := oneOf(l.chance, "replayed by", "ci", "replay", "Table.Replay", "conclusion"); {
+	switch way := oneOf(l.chance, "replayed by", "ci", "replay", "Table.Replay", "conclusion", "save", "guard",
+		"guard"); {
 	case len(l.failures) == 0:
 	case len(l.kept) == 0 || way == "conclusion":
 		c := oneOf(l.chance, "failure", l.failures...)
@@ -35,6 +36,12 @@ func (l *life) verify() {
 		l.verifyCI()
 	case way == "replay":
 		l.verifyReplay()
+	case way == "save":
+		c := oneOf(l.chance, "case", slices.Concat(l.failures, l.kept)...)
+		l.judge(c, l.outcomeOfSave(c))
+	case way == "guard" && l.hasGuards:
+		c := oneOf(l.chance, "case", l.kept...)
+		l.judge(c, l.outcomeInGuard(c))
 	default:
 		c := oneOf(l.chance, "case", l.kept...)
 		l.judge(c, l.outcomeInTest(c))
@@ -49,11 +56,13 @@ func (l *life) judge(c *savedCase, got caseOutcome) {
 	isEdited := slices.ContainsFunc(l.edits, func(edit string) bool { return l.now[edit] != c.found[edit] })
 	l.Logf("%+v %s", *c, got)
 
+	// Without its setting, the store has no way to reach the bug. A case can only know that if it has noted the setting.
+	hasLostSetting := c.hasDroppedSetting || c.isOld
 	situation := "fixed"
 	switch {
 	case got == "":
 		l.Fatalf("a saved file is neither replayed nor skipped")
-	case isPresent && got == casePasses && !c.hasDroppedSetting:
+	case isPresent && got == casePasses && !(hasLostSetting && l.now["modeless"]):
 		l.Fatalf("a case passes with its bug present")
 	case isPresent:
 		situation = "present"
@@ -82,7 +91,7 @@ func outcomeOfLine(text, file string) caseOutcome {
 	switch word {
 	case "passed", "no longer fails":
 		return casePasses
-	case "weakened", "missed its fault":
+	case "weakened", "missed its fault", "excluded", "known":
 		return caseIsUntested
 	case "skipped":
 		return caseIsSkipped
@@ -91,7 +100,7 @@ func outcomeOfLine(text, file string) caseOutcome {
 }
 
 func (l *life) conclusion(c *savedCase) caseOutcome {
-	_, text := l.schism("replay", c.file)
+	_, text := l.schism("replay", oneOf(l.chance, "argument", c.file, filepath.Dir(c.file)))
 	isPresent := slices.ContainsFunc(c.bugs, func(name string) bool { return l.now[name] })
 	if isPresent && strings.Contains(text, "the saved failure is gone") {
 		l.Fatalf("an unfixed bug is said to be gone")

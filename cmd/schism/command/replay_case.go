@@ -23,15 +23,16 @@ func (p *program) replayCase(c *cobra.Command, file string, o replayOptions) err
 
 	review := (&scenarios.CorpusCase{File: file, Case: kept}).Review()
 	review.Strict = o.strict
-	review.Concludes = !o.brief
+	review.Aligned = o.aligned
+	review.Concludes = true
 	review.KeepsLogs = !o.brief
 	review.Workers = func() int { return workersOf(o.workers) }
 	review.Replay = func(file string) string { return p.again("replay", file) }
 	review.Triage.Workers = o.workers
-	if isArtifact(file) {
+	if isArtifact(file) && !o.brief { // a folder must not grow with each of its replays
 		review.Triage.Dir = filepath.Dir(file)
 	}
-	if o.brief { // one bug may fail a variant of every case
+	if o.brief && kept.Regression() { // one bug may fail a variant of every case
 		review.Triage.Shrinks = 0
 	}
 	progress, end := p.report(c.ErrOrStderr(), "replay", 0)
@@ -71,18 +72,17 @@ func (p *program) replayCase(c *cobra.Command, file string, o replayOptions) err
 		io.WriteString(out, mismatchLines(r.Mismatches))
 	}
 
-	if review.Conclusion == "" {
-		return p.summarizeCase(c, file, kept, r, o)
+	code := exitCode(review.Effects().Replay.ExitCode())
+	if review.Conclusion == "" || o.brief && code == exitViolation {
+		p.summarizeCase(c, file, kept, r, o)
+		return code
 	}
 	conclusion := review.WithAdvice(p.again("save", file, "-o", p.placeInCorpus(file)))
 	if review.IsFixed {
 		conclusion += "; a half fix can pass this case, so then run ci again"
 	}
 	fmt.Fprintf(out, "%s: %s\n", file, conclusion)
-	if o.isStale(kept, r) {
-		return exitStale
-	}
-	return verdictCode(r.Report.Verdict)
+	return code
 }
 
 // printReplayed prints the run r of the case in file, and the further failures. After an edit, a user needs the steps
@@ -115,10 +115,10 @@ func (o replayOptions) isStale(kept *scenarios.Case, r *scenarios.CaseResult) bo
 	return r.Status == scenarios.CaseStale && !isAccepted
 }
 
-// summarizeCase prints the result of a case that has no conclusion about a fix, and returns its exit code. The summary
-// names the first weakness, and comes last.
+// summarizeCase prints the result of a case that has no conclusion about a fix. The summary names the first
+// weakness, and comes last.
 func (p *program) summarizeCase(c *cobra.Command, file string, kept *scenarios.Case, r *scenarios.CaseResult,
-	o replayOptions) error {
+	o replayOptions) {
 	summary := r.Summary(kept)
 	if r.Status == scenarios.CaseStale && !o.isStale(kept, r) {
 		summary = "another run with the same result: " + kept.Expect
@@ -134,15 +134,9 @@ func (p *program) summarizeCase(c *cobra.Command, file string, kept *scenarios.C
 		fmt.Fprintf(out, "%s: %s\n", file, summary)
 	}
 
-	switch {
-	case r.Status == scenarios.CasePassed || r.Status == scenarios.CaseWeakened: // its run may have a known finding
-		return nil
-	case !o.isStale(kept, r):
-		return verdictCode(r.Report.Verdict)
-	case o.brief || len(r.Weaknesses) > 0: // saving a weakened case again would not repair it
-		return exitStale
+	if o.isStale(kept, r) && !o.brief && len(r.Weaknesses) == 0 { // saving a weakened case would not repair it
+		_ = p.stale(c, file, strings.TrimPrefix(summary, "stale: "))
 	}
-	return p.stale(c, file, strings.TrimPrefix(summary, "stale: "))
 }
 
 // placeInCorpus returns the value of --output with which save puts the case in file where ci replays it. A file in

@@ -34,8 +34,8 @@ func (p *program) newSave() *cobra.Command {
 			"the file are kept. If the case used to fail and now passes, it becomes a regression case. To make\n" +
 			"a regression case from a run that never failed, name a violation with --guards.\n\n" +
 			"Save replaces a file if --output names that file. In a directory, it replaces only an earlier\n" +
-			"copy of the same case, and otherwise adds a number to the name. It creates a directory whose name\n" +
-			"ends in a slash.\n\n" +
+			"copy of the same case, and otherwise adds a number to the name. It creates the directory of\n" +
+			"a file, and one whose name ends in a slash.\n\n" +
 			"Exit code: 0 the cases are written, even if a run fails, 2 a run has no verdict.",
 		Example: p.example("save raft/kv/canary --seed 1", "save my.txtar -o my.txtar", "save cases -o cases"),
 		Args:    takesSome,
@@ -43,8 +43,8 @@ func (p *program) newSave() *cobra.Command {
 			if o.workers < 0 {
 				return errors.New("--workers must not be negative")
 			}
-			if strings.HasSuffix(o.output, "/") {
-				if err := os.MkdirAll(o.output, 0o777); err != nil {
+			if strings.HasSuffix(o.output, "/") || namesCase(o.output) {
+				if err := os.MkdirAll(filepath.Dir(o.output), 0o777); err != nil {
 					return fmt.Errorf("--output: %w", err)
 				}
 			}
@@ -162,7 +162,7 @@ func (p *program) saveCase(c *cobra.Command, kept *scenarios.Case, arg string, o
 	case result.Status == scenarios.CaseRegressed:
 		p.warn(c, file, fmt.Sprintf("its own run is clean, but a variant fails with %s; the fix may be incomplete, "+
 			"or this may be another bug: see %s", result.Report.ID(), p.again("replay", file)))
-	case result.Status == scenarios.CaseUnknown || (result.Status == scenarios.CaseWeakened && file == "-"):
+	case review.Effects().Save.Warns() && (result.Status != scenarios.CaseWeakened || file == "-"):
 		p.warn(c, file, result.Summary(kept))
 	case review.Remark() != "":
 		p.warn(c, file, review.Remark())

@@ -102,7 +102,7 @@ func statementsOfGuides(r sourceReader) []statement {
 			r.constant(internalDir+"failure/regression/variants.go", "smallVariants")),
 		states("guides/cases.md", "up to {} further failures",
 			r.constant("scenarios/internal/failure/corpus/corpus_further.go", "MaxFurther")),
-		states("guides/ci.md", "ends after about {} s", r.constant(commandDir+"ci_plan.go", "earlierTime")),
+		states("guides/ci.md", "ends after about {} minutes", r.constant(commandDir+"ci_plan.go", "earlierTime")),
 		states("guides/ci.md", "fewer than {} runs", r.constant("scenarios/internal/hunt/drive/enough.go", "fewRuns")),
 		states("guides/ci.md", "each of them {},", r.constant("scenarios/internal/hunt/drive/enough.go", "enoughRuns")),
 		states("guides/ci.md", "picks up to {} runs", r.constant(commandDir+"ci_plan.go", "maxShrunk")),

@@ -48,7 +48,6 @@ var wordSources = []struct{ file, pattern string }{
 	{"scenarios/internal/hunt/huntreport/report.go", `label :?= (.*)`},
 	{"scenarios/internal/failure/corpus/corpus.go", `return ("[a-z ]+: ")`},
 	{"scenarios/internal/failure/corpus/corpus_conclusion.go", `\.Conclusion = (?:fmt.Sprintf\()?(".*?")`},
-	{internalDir + "hunt/drive/earlier.go", `("excluded: .*?")`},
 	{harnessDir + "divergence.go", `("[A-Z ]+:.*?")`},
 	{commandDir + "replay_case.go", `summary = (".*?")`},
 	{gotestDir + "outcome.go", `(?s)status\) String\(\) string \{(.*?)\n\}`},

@@ -7,6 +7,7 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/cases/constants"
 	"schism/scenarios/internal/observe/programio"
 	"schism/sim"
 )
@@ -19,6 +20,17 @@ func Inputs(c *harness.Case) *harness.Case {
 		SnapshotEvery: c.SnapshotEvery, Settings: slices.Clone(c.Settings), Workload: c.Workload.Clone(),
 		Schedule: slices.Clone(c.Schedule), Pins: slices.Clone(c.Pins), Interruptions: slices.Clone(c.Interruptions),
 	}
+}
+
+// WithValues returns the Inputs of c with those of the given settings that c lacks.
+func WithValues(c *harness.Case, values []constants.Constant) *harness.Case {
+	c = Inputs(c)
+	for _, v := range values {
+		if !slices.ContainsFunc(c.Settings, func(s harness.Setting) bool { return s.Name == v.Name }) {
+			c.Settings = append(c.Settings, harness.Setting{Name: v.Name, Value: v.Value})
+		}
+	}
+	return c
 }
 
 // Observed returns a copy of c whose whole programs report to o. Its run is that of c, and needs a runner of its own.

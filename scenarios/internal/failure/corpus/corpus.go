@@ -136,6 +136,8 @@ type CaseResult struct {
 // A fault that waits for the mark few-copies cannot happen once the bug is fixed. If no run reaches that mark, half of
 // the variants inject the fault after one of the first acknowledged writes instead.
 //
+// If the case lacks a setting for which the test now lists several values, it also runs with each of them.
+//
 // A variant without a verdict is replaced by another one. If a run needs more replacements than half its number of
 // variants, the case has no verdict.
 //

@@ -23,7 +23,9 @@ import (
 // conclude sets the conclusion about a saved failure, whose own run has the result own. After an edit, that run often
 // passes by chance. So conclude makes the same runs as Accept, on a copy of the case.
 func (v *Review) conclude(ctx context.Context, own *CaseResult) (err error) {
+	v.Outcome = NoVerdict
 	if own.Status == CaseReproduced {
+		v.Outcome = v.outcomeOfSavedViolation(own.Report)
 		v.Conclusion = "still fails: " + own.Report.ID() + ", exactly as saved"
 		for _, s := range own.Report.Unread {
 			v.Conclusion += "; " + regression.LostSetting(s)
@@ -44,6 +46,7 @@ func (v *Review) conclude(ctx context.Context, own *CaseResult) (err error) {
 	case r.Report.Verdict == checker.Unknown:
 		v.Conclusion = fmt.Sprintf("no verdict: %s: %s", where, r.Report.Reasons())
 	case HasViolation(r.Report, c.Expect) && (r.Report.Known != nil || difference(&c, r.Report) == ""):
+		v.Outcome = v.outcomeOfSavedViolation(r.Report)
 		v.Conclusion = fmt.Sprintf("still fails: %s, %s", c.Expect, where)
 	default:
 		return v.concludeFromVariants(ctx, r)
@@ -123,6 +126,10 @@ func (v *Review) concludeFromVariants(ctx context.Context, r *CaseResult) error 
 	case err != nil:
 		return err
 	case s.suspect != nil:
+		v.Outcome = Differs
+		if s.suspect.difference == "" {
+			v.Outcome = Open
+		}
 		v.Conclusion = s.suspect.conclusion(c, runs)
 		return nil
 	case runs.Failed != nil:
@@ -136,19 +143,17 @@ func (v *Review) concludeFromVariants(ctx context.Context, r *CaseResult) error 
 	return nil
 }
 
-// concludeFromNeeds sets the conclusion if no run has shown the saved failure. That proves nothing unless the runs have
-// met the needs of the case r.Run.
-func (v *Review) concludeFromNeeds(r *CaseResult, runs *regression.Result) {
+// doubtsAbout returns the reasons why the runs of the case r.Run may have passed with its bug. isBlind is set if the
+// first of them lies in the test, and not in a fault that has missed.
+func (v *Review) doubtsAbout(r *CaseResult, runs *regression.Result) (doubts []string, isBlind bool) {
 	c := r.Run
-	v.isUnseen = true
 	blindness := runs.Blindness(c)
 	if unchecked := runs.Unchecked(c); unchecked != "" && len(blindness) == 0 {
 		blindness = []string{unchecked}
 	}
 	c.Guard, _ = runs.Attainable(c)
-	doubts := slices.Concat(blindness, runs.Weaknesses(c))
-	changed := c.ChangedArguments()
-	if changed != "" {
+	doubts = slices.Concat(blindness, runs.Weaknesses(c))
+	if changed := c.ChangedArguments(); changed != "" {
 		doubts = slices.Insert(doubts, 0, changed)
 	}
 	// A bug that needs exact timing may show in no run but the saved one.
@@ -163,13 +168,33 @@ func (v *Review) concludeFromNeeds(r *CaseResult, runs *regression.Result) {
 	if !isRule && mayShowOnlyFurther(c, v.Further) {
 		doubts = append(doubts, "it was not shrunk to the end, and another failure may have the same cause")
 	}
+	return doubts, len(blindness) > 0
+}
+
+// concludeFromNeeds sets the conclusion if no run has shown the saved failure. That proves nothing unless the runs have
+// met the needs of the case r.Run.
+func (v *Review) concludeFromNeeds(r *CaseResult, runs *regression.Result) {
+	c := r.Run
+	doubts, isBlind := v.doubtsAbout(r, runs)
+	excluded := slices.Concat(v.excluded, lostConstants(r.Report))
+	changed := c.ChangedArguments()
+	isRule := raftrules.IsRule(c.Expect)
 
 	switch {
+	case v.doubt != "":
+		v.Conclusion = "no verdict: " + v.doubt + FurtherClauses(v)
+	case len(excluded) > 0: // without these inputs, the runs say nothing about a fix
+		v.Outcome = Excluded
+		v.Conclusion = "excluded: the test no longer has " + excluded[0] + FurtherClauses(v)
+	case len(v.Further) == 0 && runs.IsKnown():
+		v.Outcome = Known
+		v.Conclusion = "known: a known finding matches " + c.Expect + " in a variant of the case"
 	case len(v.Further) > 0 && len(doubts) > 0:
+		v.Outcome = Differs
 		v.Conclusion = "fails differently: it is open whether the saved bug is fixed, since " + doubts[0] +
 			FurtherClauses(v)
 	case len(v.Further) > 0:
-		v.IsGone = true
+		v.Outcome = Gone
 		others := printable.Count(runs.Others, "run") + " in all had other failures"
 		if !isRule {
 			others += ", which could hide it"
@@ -179,13 +204,12 @@ func (v *Review) concludeFromNeeds(r *CaseResult, runs *regression.Result) {
 	case changed != "":
 		v.Conclusion = "no verdict: " + r.validRuns() + ", but " + changed +
 			"; if the new arguments cannot hide the bug, save the case again"
-	case len(blindness) > 0:
+	case isBlind:
 		v.Conclusion = "no verdict: no run has a new violation, but " + doubts[0]
 	case len(doubts) > 0:
 		v.Conclusion = "missed its fault: " + r.validRuns() + ", but " + doubts[0] + MovedLinesSuffix(c)
 	default:
-		v.IsGone = true
-		v.IsFixed = true
+		v.Outcome = Gone
 		evidence := r.validRuns()
 		if r.Runs == 0 { // each run breaks a known rule of Raft
 			evidence = clearedRuns(c, runs) + ", and have only known findings"
@@ -194,6 +218,9 @@ func (v *Review) concludeFromNeeds(r *CaseResult, runs *regression.Result) {
 		}
 		v.Conclusion = "no longer fails: " + evidence + MovedLinesSuffix(c) + chanceSuffix(c)
 	}
+
+	v.IsGone = v.Outcome == Gone
+	v.IsFixed = v.IsGone && len(v.Further) == 0
 }
 
 // hasOwnFurther reports whether one of the further failures is that of the saved run itself.
@@ -227,6 +254,8 @@ func (v *Review) WithAdvice(save string) string {
 		return v.Conclusion + "; to keep it as a regression case, run " + save
 	case v.IsGone && !v.hasOwnFurther(): // save would record that failure
 		return v.Conclusion + "; to keep the fixed one as a regression case, run " + save
+	case v.Outcome == Excluded && len(v.excluded)+len(v.Further) == 0:
+		return v.Conclusion + "; if that change is your fix, run " + save
 	}
 	return v.Conclusion
 }

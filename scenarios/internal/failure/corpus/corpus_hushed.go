@@ -3,7 +3,6 @@ package corpus
 import (
 	"context"
 	"slices"
-	"strings"
 
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/observe/programio"
@@ -18,13 +17,17 @@ func (v *Review) concludePlainly(ctx context.Context, hushed *CaseResult) (*Case
 	plain := *v
 	plain.isPlain = true
 	r, err := plain.Check(ctx)
-	if err == nil && strings.HasPrefix(plain.Conclusion, "still fails") {
+	if err == nil && plain.stillFails() {
 		// The hushed run may pass by chance, and must not overrule the plain one.
-		if err := v.conclude(ctx, hushed); err != nil || strings.HasPrefix(v.Conclusion, "still fails") {
+		if err := v.conclude(ctx, hushed); err != nil || v.stillFails() {
 			return hushed, err
 		}
 	}
 
 	*v = plain
 	return r, err
+}
+
+func (v *Review) stillFails() bool {
+	return v.Outcome == Open || v.Outcome == Known || v.Outcome == Planted
 }

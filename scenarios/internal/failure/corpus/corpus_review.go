@@ -5,13 +5,16 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"schism/checker"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/failure/caseedit"
 	"schism/scenarios/internal/failure/regression"
 	"schism/scenarios/internal/hunt/triage"
 	"schism/scenarios/internal/process/debugger"
+	"schism/sim/printable"
 )
 
 // Review is one check of a saved case, with the options and results that only schism's own callers need. The
@@ -19,6 +22,8 @@ import (
 type Review struct {
 	// Strict is the argument of [CorpusCase.Check].
 	Strict bool
+	// Aligned accepts a changed run that has the saved result.
+	Aligned bool
 	// Concludes makes Check decide whether a saved failure is fixed. That may take as many runs as a regression case.
 	Concludes bool
 	// KeepsLogs makes Check collect the logs for WriteLogs.
@@ -36,8 +41,11 @@ type Review struct {
 	Watcher triage.Watcher
 	Replay  func(file string) string
 
+	// Outcome is set by Check and Accept, also if they return an error.
+	Outcome Outcome
 	// Conclusion begins with "still fails", "fails differently", "no longer fails", "the saved failure is gone",
-	// "missed its fault" or "no verdict". It is "" without Concludes, and for a case that expects no violation.
+	// "missed its fault", "excluded", "known" or "no verdict". It is "" without Concludes, and for a case that expects
+	// no violation.
 	Conclusion string
 	// IsGone is set if the failure no longer shows in any run, and no fault has missed. IsFixed is set if nothing else
 	// fails either.
@@ -54,8 +62,11 @@ type Review struct {
 	saved *CorpusCase
 	// isPlain keeps the run of the case from hushing new log statements.
 	isPlain bool
-	// isUnseen is set if no run for the conclusion has shown the saved failure, whether or not they have met its needs.
-	isUnseen bool
+	// hasLostRun is set if the case must repeat its saved run, and has not.
+	hasLostRun bool
+	// excluded and doubt are the arguments of SetEarlier.
+	excluded []string
+	doubt    string
 }
 
 // Review returns a check of k that has further options and results. It is exported for schism's own packages only.
@@ -69,27 +80,43 @@ func (k *CorpusCase) Review() *Review {
 // ReviewedCase returns the case that v checks.
 func ReviewedCase(v *Review) *CorpusCase { return v.saved }
 
-// IsUnseen reports whether no run for the conclusion of v has shown the saved failure.
-func IsUnseen(v *Review) bool { return v.isUnseen }
+// SetEarlier gives v the facts from the record of an earlier failure. excluded names the inputs that the case has lost,
+// since today's test excludes them. doubt, if not "", is the reason why passing runs show nothing.
+func SetEarlier(v *Review, excluded []string, doubt string) {
+	v.excluded = excluded
+	v.doubt = doubt
+}
 
 // Check is [CorpusCase.Check].
 func (v *Review) Check(ctx context.Context) (*CaseResult, error) {
 	r, _, err := RunCase(ctx, v)
-	if err != nil || !v.Concludes || !ExpectsViolation(v.saved.Case) {
+	if err != nil || !v.Concludes {
 		return r, err
 	}
 	return ConcludeFrom(ctx, v, r)
 }
 
-// ConcludeFrom is the rest of Check for a saved failure whose own run has the result r.
+// ConcludeFrom is the rest of Check for a case to which RunCase has given the result r.
 func ConcludeFrom(ctx context.Context, v *Review, r *CaseResult) (*CaseResult, error) {
-	if LacksWrites(r.Report) {
+	switch {
+	case !ExpectsViolation(v.saved.Case):
+		return r, nil
+	case LacksWrites(r.Report):
 		return v.concludePlainly(ctx, r)
 	}
 	if err := v.conclude(ctx, r); err != nil {
-		return nil, fmt.Errorf("%s: %w", v.saved.File, err)
+		return nil, v.abort(ctx, fmt.Errorf("%s: %w", v.saved.File, err))
 	}
 	return r, nil
+}
+
+// abort sets the outcome of a check that has ended with an error, and returns that error.
+func (v *Review) abort(ctx context.Context, err error) error {
+	v.Outcome = Unusable
+	if ctx.Err() != nil {
+		v.Outcome = NoVerdict
+	}
+	return err
 }
 
 // ExpectsViolation reports whether c is the case of a failure.
@@ -103,19 +130,33 @@ func RunCase(ctx context.Context, v *Review) (*CaseResult, *regression.Result, e
 		shown = harness.Hushed(c)
 	}
 	report, mismatches, err := v.saved.replay(shown, v.options())
+	if err == nil && len(mismatches) > 0 && completeSettings(c, report) {
+		report, mismatches, err = v.saved.replay(c, v.options())
+	}
 	if err != nil {
-		return nil, nil, err
+		return nil, nil, v.abort(ctx, err)
 	}
 
 	r := &CaseResult{Run: c, Report: report, Runs: 1, Mismatches: mismatches}
 	var runs *regression.Result
 	if c.Regression() {
 		if runs, err = v.addVariants(ctx, r, regression.Options{}); err != nil {
-			return nil, nil, fmt.Errorf("%s: %w", v.saved.File, err)
+			return nil, nil, v.abort(ctx, fmt.Errorf("%s: %w", v.saved.File, err))
 		}
 	}
-	r.Status = r.status(c, v.Strict)
+	v.decide(r)
 	return r, runs, nil
+}
+
+// completeSettings gives a saved failure the values of its missing settings with which it still fails, and reports
+// whether there are any. own is its run without them.
+func completeSettings(c *harness.Case, own *harness.Report) bool {
+	if !ExpectsViolation(c) {
+		return false
+	}
+	values := regression.ValuesOfFailure(c, own)
+	c.Settings = caseedit.WithValues(c, values).Settings
+	return values != nil
 }
 
 // options returns the options of the runs that are shown.
@@ -152,6 +193,9 @@ func (v *Review) addVariants(ctx context.Context, r *CaseResult, o regression.Op
 func (v *Review) Accept(ctx context.Context) (*CaseResult, error) {
 	c := v.saved.Case
 	failed := ExpectsViolation(c)
+	if c.Guard != nil || failed {
+		v.prepareSettings()
+	}
 	if failed {
 		addMissingRecovery(c)
 	}
@@ -160,7 +204,7 @@ func (v *Review) Accept(ctx context.Context) (*CaseResult, error) {
 	}
 	before := *c
 	if err := c.Settle(); err != nil {
-		return nil, err
+		return nil, v.abort(ctx, err)
 	}
 	if before.Guard != nil && isOtherKnownBug(&before, c.Settled) {
 		c.Expect = harness.Clean
@@ -181,11 +225,35 @@ func (v *Review) Accept(ctx context.Context) (*CaseResult, error) {
 		}
 		return r, nil
 	}
-	c.Guard, v.Dropped = runs.Attainable(c)
-	v.Dropped = append(v.Dropped, runs.DropLostSettings(c, r.Report)...)
+	guard, unmet := runs.Attainable(c)
+	c.Guard = guard
+	v.Dropped = slices.Concat(v.Dropped, unmet, runs.DropLostSettings(c, r.Report))
 	r.Weaknesses = runs.Weaknesses(c)
-	r.Status = r.status(c, false)
+	v.decide(r)
 	return r, nil
+}
+
+// prepareSettings completes the settings of a case that is about to be settled, and names the constants that it loses.
+func (v *Review) prepareSettings() {
+	c := v.saved.Case
+	own, err := c.Run(harness.Options{})
+	if err != nil { // Settle reports it
+		return
+	}
+	if own.Digest != c.Digest {
+		completeSettings(c, own)
+	}
+	for _, name := range lostConstants(own) {
+		v.Dropped = append(v.Dropped, "the test no longer has "+name)
+	}
+}
+
+// lostConstants names the settings with one value that the case of the run r notes, and that its test no longer has.
+func lostConstants(r *harness.Report) (names []string) {
+	for _, lost := range harness.ConstantsOf(r).Lost() {
+		names = append(names, "its setting "+printable.Excerpt(lost.String()))
+	}
+	return names
 }
 
 // isOtherKnownBug reports whether r, a run of c, has only known findings, and not the violation that c expects.

@@ -21,7 +21,7 @@ func (r *Result) Blindness(c *harness.Case) (lines []string) {
 
 	id := c.Guard.Violation
 	switch {
-	case slices.ContainsFunc(r.hidden, func(v *sim.Violation) bool { return v.ID == id }):
+	case r.IsKnown():
 		lines = append(lines, fmt.Sprintf("a known finding hides %s in its runs, and that may be its own bug", id))
 	case r.hasTooFewRuns(c) && r.Others > 0:
 		lines = append(lines, fmt.Sprintf("other failures leave only %d of its %s judged", r.judged,
@@ -34,6 +34,11 @@ func (r *Result) Blindness(c *harness.Case) (lines []string) {
 		return lines
 	}
 	return append(lines, r.checks.Lacks(id, c.Guard.Checks)...)
+}
+
+// IsKnown reports whether a known finding has matched the guarded violation in the saved run or a variant.
+func (r *Result) IsKnown() bool {
+	return slices.ContainsFunc(r.hidden, func(v *sim.Violation) bool { return v.ID == r.guarded })
 }
 
 // LostSetting returns the sentence for an element of Report.Unread.
@@ -54,6 +59,9 @@ func (r *Result) Caveats(c *harness.Case) (clauses []string) {
 	}
 	if n := len(r.missed) - len(r.neededMisses(c)); n > 0 {
 		clauses = append(clauses, printable.Count(n, "stall")+" that the failure may not need no longer happened")
+	}
+	if r.lacksCombinations {
+		clauses = append(clauses, "of the settings that the case lacks, it had each value, but not each combination")
 	}
 	return clauses
 }

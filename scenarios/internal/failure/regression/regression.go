@@ -10,6 +10,7 @@ import (
 	"schism/checker"
 	"schism/nemesis"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/cases/constants"
 	"schism/scenarios/internal/clients/checklist"
 	"schism/scenarios/internal/failure/caseedit"
 	"schism/scenarios/internal/observe/raftrules"
@@ -62,6 +63,10 @@ type Result struct {
 	// hiddenFaults holds the faults that had an effect in those of these runs that another bug has failed.
 	hiddenFaults map[int]bool
 
+	// values is the result of otherValues. lacksCombinations is set if there were too many to run them all.
+	values            [][]constants.Constant
+	lacksCombinations bool
+
 	options Options
 	// guarded is the violation that the case guards against.
 	guarded string
@@ -74,6 +79,7 @@ type Result struct {
 func Run(ctx context.Context, c *harness.Case, own *harness.Report, o Options) (*Result, error) {
 	r := &Result{marks: make(map[string]bool), faults: make(map[int]bool), hiddenMarks: make(map[string]bool),
 		hiddenFaults: make(map[int]bool), unread: own.Unread, options: o, guarded: c.Guard.Violation}
+	r.values = r.otherValues(c, own)
 	isOwnJudged := r.add(c, own)
 	stalls, err := r.runVariants(ctx, c, own, isOwnJudged)
 	if err != nil {
@@ -174,6 +180,8 @@ func (r *Result) runVariants(ctx context.Context, c *harness.Case, own *harness.
 			left--
 		}
 	}
+
+	r.runOtherValues(ctx, c, stalls)
 
 	// Only the stalls of the saved run can weaken the case, so only they get further runs.
 	if o.Coverage {

@@ -104,10 +104,15 @@ func (d *driver) replay(ctx context.Context, c *result.Check, workers func() int
 	return regressed
 }
 
+// statusOf holds the status of a check for each effect.
+var statusOf = [...]result.Status{corpus.Undecided: result.Unknown, corpus.Pass: result.Passed,
+	corpus.Warn: result.Weakened, corpus.Fail: result.Failed, corpus.Refuse: result.Unknown,
+	corpus.Outdated: result.Stale}
+
 // failureOfError returns the failure of a case that cannot be replayed because of an error.
 func (d *driver) failureOfError(id string, err error, command string) result.Failure {
 	headline, rest, _ := strings.Cut(strings.TrimSuffix(err.Error(), "\n")+"\n", "\n")
-	f := huntreport.NewProblem(result.Stale, id, headline, command)
+	f := huntreport.NewProblem(statusOf[corpus.EffectsOf(corpus.Unusable).Corpus], id, headline, command)
 	f.Text = rest
 	if _, differs := errors.AsType[*harness.Unrepeatable](err); d.Result.RequiresCases && !differs {
 		f.Status = result.Unknown
@@ -131,30 +136,24 @@ func (d *driver) compare(ctx context.Context, c *result.Check, review *corpus.Re
 		return nil
 	}
 	c.Runs = r.Runs
-	if r.Status == corpus.CasePassed {
+	status := statusOf[review.Effects().Corpus]
+	if status == result.Passed {
 		c.Caveat = strings.Join(corpus.CaveatsOf(r), "; ")
+		return nil
 	}
-	f := huntreport.NewProblem(result.Stale, "stale", "", again)
+
+	f := huntreport.NewProblem(status, status.String(), "", again)
 	f.Seed = r.Run.Seed
 	f.HasSeed = true
 	var regressed *harness.Case
-	switch id := r.Report.ID(); {
-	case r.Status == corpus.CasePassed || r.Status == corpus.CaseReproduced && !k.Open():
-		return nil
-	case r.Status == corpus.CaseWeakened:
-		f.Status = result.Weakened
-		f.ID = "weakened"
-	case r.Status == corpus.CaseReproduced:
+	switch {
+	case r.Status == corpus.CaseReproduced: // the case has this failure already, so it needs no triage
 		f.Status = result.Open
-		f.ID = id
-	case r.Report.Verdict == checker.Invalid && id != kept.Expect && (r.Report.Known == nil || kept.Guard == nil):
-		f.Status = result.Failed
+		f.ID = r.Report.ID()
+	case status == result.Failed:
 		f.Kind = corpus.KindOf(r.Report.Violations[0])
 		f.IsOfVariant = r.Run != kept
 		regressed = r.Run
-	case r.Report.Verdict == checker.Unknown:
-		f.Status = result.Unknown
-		f.ID = id
 	}
 	d.describeCase(&f, k, r)
 	c.Fail(f)

@@ -94,7 +94,7 @@ func Run(ctx context.Context, t []*harness.Scenario, plan *Plan) *result.Result 
 
 	d := newDriver(plan)
 	d.replayCases(ctx)
-	d.concludeEarlier(ctx, t)
+	d.concludeEarlier(ctx)
 	if plan.Hunt != nil {
 		d.runSeeds(ctx, t)
 	}
@@ -102,6 +102,7 @@ func Run(ctx context.Context, t []*harness.Scenario, plan *Plan) *result.Result 
 	d.recordFindings()
 	d.shortenEarlier()
 	d.adviseOnTime(ctx)
+	d.countUnchecked()
 	plan.Searches, plan.TriageTime = d.triage.Work()
 	return plan.Result
 }
@@ -116,6 +117,8 @@ type driver struct {
 	test testFolder
 	// earlier lists the records of the earlier failures that this hunt has chosen.
 	earlier []*reported
+	// unchecked has the reason for each case among the artifacts that this hunt leaves out.
+	unchecked []string
 	// provisional is the record of the first failure until the findings are known, or nil.
 	provisional *reported
 	// netTimes is HuntOptions.netTimes of the new seeds.

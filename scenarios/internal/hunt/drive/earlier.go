@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"maps"
 	"path"
 	"slices"
 	"strings"
@@ -15,14 +16,14 @@ import (
 	"schism/scenarios/internal/cases/brief"
 	"schism/scenarios/internal/failure/corpus"
 	"schism/scenarios/internal/failure/pool"
-	"schism/scenarios/internal/failure/regression"
+	"schism/scenarios/internal/hunt/huntreport"
 	"schism/scenarios/internal/hunt/result"
 	"schism/sim"
 	"schism/sim/printable"
 )
 
 // This file concludes on the failures that earlier calls of ci have reported. New seeds may miss a bug that is only
-// half fixed, but its case does not. These cases are no part of the test, so only a violation changes the verdict.
+// half fixed, but its case does not. Each case either gets an outcome by driver.account, or is counted as unchecked.
 
 // earlierPlan is the policy for earlier failures.
 type earlierPlan struct {
@@ -34,6 +35,8 @@ type earlierPlan struct {
 	Corpus string
 	// Test is the absolute path of the folder of the test that has the scenarios, or "" if they come from no test.
 	Test string
+	// Selects, if not nil, reports whether the hunt covers the failures of a scenario, which the table may lack.
+	Selects func(scenario string) bool
 	// OnConclusion gets the line about each failure at once. The result has it too.
 	OnConclusion func(line string)
 }
@@ -44,23 +47,28 @@ type earlierCase struct {
 	review *corpus.Review
 	// own is the result of the case's own run, or nil.
 	own *corpus.CaseResult
-	// excluded names the inputs that the case has lost, since today's test excludes them.
-	excluded []string
 }
 
 // concludeEarlier concludes on the earlier failures of the chosen scenarios.
-func (d *driver) concludeEarlier(ctx context.Context, chosen []*harness.Scenario) {
+func (d *driver) concludeEarlier(ctx context.Context) {
 	if d.Earlier.Time == 0 {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, d.Earlier.Time)
 	defer cancel()
 
-	d.earlier = slices.DeleteFunc(d.readRecords(), func(r *reported) bool {
-		isIts := func(s *harness.Scenario) bool { return s.Name == r.Scenario }
-		_, err := d.table.Find(r.Scenario) // the case of a scenario that is gone is named as unreadable
-		return !r.isOf(d.Shard) || d.test.isForeign(r) || err == nil && !slices.ContainsFunc(chosen, isIts)
-	})
+	for _, r := range d.readRecords() {
+		switch {
+		case d.test.isForeign(r):
+			d.unchecked = append(d.unchecked, "of other tests")
+		case d.Earlier.Selects != nil && !d.Earlier.Selects(r.Scenario):
+			d.unchecked = append(d.unchecked, "of scenarios that were not chosen")
+		case !r.isOf(d.Shard):
+			d.unchecked = append(d.unchecked, "of other shards")
+		default:
+			d.earlier = append(d.earlier, r)
+		}
+	}
 	if len(d.earlier) == 0 {
 		return
 	}
@@ -84,20 +92,36 @@ func (d *driver) concludeEarlier(ctx context.Context, chosen []*harness.Scenario
 	d.Watcher.Changed()
 }
 
-// openEarlier reads the case of r. It returns nil if there is nothing to conclude on.
+// countUnchecked adds a line to the result for each reason in d.unchecked.
+func (d *driver) countUnchecked() {
+	counts := map[string]int{}
+	for _, reason := range d.unchecked {
+		counts[reason]++
+	}
+	for _, reason := range slices.Sorted(maps.Keys(counts)) {
+		d.Result.NotTested = append(d.Result.NotTested, printable.Count(counts[reason], "earlier case")+" "+reason)
+	}
+}
+
+// openEarlier reads the case of r. It returns nil if there is nothing to run.
 func (d *driver) openEarlier(r *reported) *earlierCase {
 	c, err := d.table.ReadCase(r.file)
 	if err != nil {
-		d.remark(r, "unreadable: "+cmp.Or(errors.Unwrap(err), err).Error())
+		d.account(r, corpus.Unusable, "unreadable: "+cmp.Or(errors.Unwrap(err), err).Error(), nil)
 		return nil
 	}
-	k := &corpus.CorpusCase{File: r.file, Case: c}
-	if !k.Open() || c.Expect == "" || corpus.HasCopy(d.Earlier.Corpus, c, d.table) {
+	if corpus.HasCopy(d.Earlier.Corpus, c, d.table) { // the corpus answers for it now
 		d.forget(r)
 		return nil
 	}
 
-	e := &earlierCase{reported: r, review: k.Review(), excluded: d.fitToTest(c, r)}
+	doubt := ""
+	if d.test.mayBeOfAnother(r) {
+		doubt = "it does not fail in this test, but may belong to another one; if it is this test's, run " +
+			d.Replay(r.file)
+	}
+	e := &earlierCase{reported: r, review: (&corpus.CorpusCase{File: r.file, Case: c}).Review()}
+	corpus.SetEarlier(e.review, d.fitToTest(c, r), doubt)
 	e.review.Concludes = true
 	e.review.Workers = pool.New(d.Triage.Workers).Workers
 	e.review.Replay = d.Replay
@@ -128,31 +152,18 @@ func (d *driver) runEarlier(ctx context.Context, e *earlierCase) (isDone bool) {
 		e.own, _, err = corpus.RunCase(ctx, e.review)
 		return err
 	})
-	if err != nil {
-		d.remark(e.reported, d.unfinished(ctx, e, err))
-		return true
-	}
-
-	r := e.own.Report
-	stillFails := r.ID() == corpus.ReviewedCase(e.review).Case.Expect
-	// The system still gets the value of such a setting, although the test no longer offers it.
-	withdrawn := slices.IndexFunc(r.Unread, func(lost harness.Setting) bool {
-		return slices.ContainsFunc(r.Settings, func(s harness.Setting) bool { return s.Name == lost.Name })
-	})
 	switch {
-	case stillFails && r.Known != nil:
-		d.remark(e.reported, "is a known finding now: "+r.Known.Reason)
-	case withdrawn >= 0:
-		d.remark(e.reported, "no verdict: "+regression.LostSetting(r.Unread[withdrawn]))
-	case e.own.Status == corpus.CaseReproduced && !corpus.LacksWrites(r):
-		d.finishEarlier(ctx, e)
-	default:
+	case err != nil:
+		d.account(e.reported, corpus.NoVerdict, d.unfinished(ctx, e, err), nil)
+	case e.own.Status == corpus.CaseStale || corpus.LacksWrites(e.own.Report):
 		return false
+	default:
+		d.finishEarlier(ctx, e)
 	}
 	return true
 }
 
-// finishEarlier concludes on a failure that has had its own run, and adds its violations to the result.
+// finishEarlier concludes on a failure that has had its own run.
 func (d *driver) finishEarlier(ctx context.Context, e *earlierCase) {
 	v := e.review
 	err := d.watched(ctx, e, func() error {
@@ -160,45 +171,56 @@ func (d *driver) finishEarlier(ctx context.Context, e *earlierCase) {
 		e.own = cmp.Or(own, e.own)
 		return err
 	})
-	check := d.checkOf(e, err)
-	isExcluded := len(e.excluded) > 0 && corpus.IsUnseen(v)
-	switch {
-	case err != nil:
-		d.remark(e.reported, d.unfinished(ctx, e, err))
-	case (v.IsGone || isExcluded) && d.test.mayBeOfAnother(e.reported):
-		d.remark(e.reported, "no verdict: it does not fail in this test, but may belong to another one; if it is this "+
-			"test's, run "+d.Replay(e.file)+corpus.FurtherClauses(v))
-	case isExcluded: // without these inputs, the runs say nothing about a fix
-		d.remark(e.reported, "excluded: the test no longer has "+e.excluded[0]+corpus.FurtherClauses(v))
-		e.IsGone = true
-		d.store(e.reported)
-	default:
-		conclusion := v.WithAdvice(d.Command("save", e.file, "-o", path.Clean(d.Earlier.Corpus)+"/"))
-		if len(check.Failures) > 0 && !v.IsGone {
-			conclusion += "; if your test no longer asks for such a run, delete " + printable.ShellWord(e.file)
-		}
-		d.remark(e.reported, conclusion)
-		if e.own.Status == corpus.CaseReproduced {
-			d.test.adopt(e.reported)
-		}
-		e.IsGone = v.IsGone
-		d.store(e.reported)
+	violations := d.violationsOf(e, err)
+	if err != nil {
+		d.account(e.reported, corpus.NoVerdict, d.unfinished(ctx, e, err), violations)
+		return
 	}
 
-	if len(check.Failures) > 0 {
-		e.isOpen = err == nil && !e.IsGone
-		d.Result.Checks = append(d.Result.Checks, check)
+	text := v.WithAdvice(d.Command("save", e.file, "-o", path.Clean(d.Earlier.Corpus)+"/"))
+	if known := e.own.Report.Known; v.Outcome == corpus.Known && known != nil {
+		text = "is a known finding now: " + known.Reason
 	}
+	d.account(e.reported, v.Outcome, cmp.Or(text, e.own.Summary(corpus.ReviewedCase(v).Case)), violations)
+
+	if e.own.Status == corpus.CaseReproduced {
+		d.test.adopt(e.reported)
+	}
+	e.IsGone = v.Effects().Earlier == corpus.Pass
+	e.isOpen = v.Effects().Earlier == corpus.Fail
+	d.store(e.reported)
 }
 
-// checkOf returns the check with the violations in the runs of an earlier failure, which have ended with err.
-func (d *driver) checkOf(e *earlierCase, err error) *result.Check {
+// account gives the outcome of an earlier failure its effect, and adds its line and its violations to the result.
+func (d *driver) account(r *reported, o corpus.Outcome, text string, violations []*result.Failure) {
+	check := &result.Check{File: r.file, Scenario: r.Scenario, IsEarlier: true, Runs: 1, Failures: violations}
+	file := printable.ShellWord(r.file)
+	switch status := statusOf[corpus.EffectsOf(o).Earlier]; {
+	case status == result.Passed:
+	case violations != nil:
+		text += "; if your test no longer asks for such a run, delete " + file
+	default:
+		text += "; to dismiss it, delete " + file
+		check.Runs = 0
+		check.Fail(huntreport.NewProblem(status, "earlier failure", text, d.Replay(r.file)))
+	}
+	if check.Failures != nil {
+		d.Result.Checks = append(d.Result.Checks, check)
+	}
+
+	line := "earlier  " + r.file + d.test.origin(r) + ": " + text
+	d.Result.Remarks = append(d.Result.Remarks, line)
+	d.Earlier.OnConclusion(line)
+}
+
+// violationsOf returns the violations in the runs of an earlier failure, which have ended with err.
+func (d *driver) violationsOf(e *earlierCase, err error) []*result.Failure {
 	v := e.review
-	check := &result.Check{File: e.file, Scenario: e.Scenario, IsEarlier: true, Runs: 1}
+	check := &result.Check{Scenario: e.Scenario}
 	r := e.own.Report
 	// A hushed write may be the fix, so such a run counts only once the plain build has failed too.
-	isReal := err == nil || !corpus.LacksWrites(r)
-	if r.Verdict == checker.Invalid && r.Known == nil && len(v.Further) == 0 && isReal && !v.IsGone {
+	isReal := err == nil && v.Effects().Earlier == corpus.Fail || err != nil && !corpus.LacksWrites(r)
+	if r.Verdict == checker.Invalid && r.Known == nil && len(v.Further) == 0 && isReal {
 		f := result.Failure{Status: result.Open, Kind: corpus.KindOf(r.Violations[0]), HasSeed: true}
 		f.Seed = r.Seed
 		f.Account = harness.BriefOf(r, nil) // the earlier call has printed the steps
@@ -209,7 +231,7 @@ func (d *driver) checkOf(e *earlierCase, err error) *result.Check {
 	for _, further := range v.Further {
 		d.addFurther(check, further, e.reported)
 	}
-	return check
+	return check.Failures
 }
 
 // addFurther adds a further failure to the check of the earlier one in whose runs it was met.
@@ -267,11 +289,4 @@ func (d *driver) unfinished(ctx context.Context, e *earlierCase, err error) stri
 	}
 	headline, _, _ := strings.Cut(strings.TrimPrefix(err.Error(), e.file+": "), "\n")
 	return "cannot be replayed: " + headline
-}
-
-// remark adds a line about an earlier failure to the result.
-func (d *driver) remark(r *reported, text string) {
-	line := "earlier  " + r.file + d.test.origin(r) + ": " + text
-	d.Result.Remarks = append(d.Result.Remarks, line)
-	d.Earlier.OnConclusion(line)
 }

@@ -61,11 +61,6 @@ func (d *driver) fitToTest(c *harness.Case, r *reported) (excluded []string) {
 		cases = append(cases, original)
 	}
 
-	if t.keepConstants(c) {
-		t.keepConstants(originalOf(c))
-		d.rewrite(r, c)
-	}
-
 	// Only an upgrade changes a built-in scenario, apart from the user's script.
 	fitters := []fitter{t.faultFitter(r.Assumes)}
 	switch {

@@ -14,8 +14,7 @@ import (
 	"schism/sim/printable"
 )
 
-// offers describes the settings of a test when it found a failure. The case alone cannot: it lacks a setting that had
-// only one value, so that it follows the test if a fix changes that constant.
+// offers describes the settings of a test when it found a failure.
 type offers struct {
 	// Offered holds the values that the failing run could draw for each setting, apart from schism's own.
 	Offered map[string][]string `json:",omitempty"`
@@ -62,35 +61,15 @@ func (t *todaysTest) fitSettings(c *harness.Case) (excluded []string) {
 	return slices.Concat(excluded, t.lostConstants(c), t.fitInterruptions(c))
 }
 
-// constantsOf returns the settings that c lacks since they had only one value.
-func (t *todaysTest) constantsOf(c *harness.Case) (constants []harness.Setting) {
-	for _, name := range slices.Sorted(maps.Keys(t.former.Offered)) {
-		if values := t.former.Offered[name]; len(values) == 1 && indexOfSetting(c, name) < 0 {
-			constants = append(constants, harness.Setting{Name: name, Value: values[0]})
-		}
-	}
-	return constants
-}
-
-// keepConstants gives c each former constant to which the test has added other values, and reports whether there is
-// any. The case would otherwise get one of the new values, with which its bug may not show.
-func (t *todaysTest) keepConstants(c *harness.Case) (hasChanged bool) {
-	for _, s := range t.constantsOf(c) {
-		offered := t.offered(s)
-		isChoice := slices.ContainsFunc(offered, func(value string) bool { return value != offered[0] })
-		if _, isOutside := nearestValue(s.Value, offered); isChoice && !isOutside {
-			c.Settings = append(c.Settings, s)
-			hasChanged = true
-		}
-	}
-	return hasChanged
-}
-
-// lostConstants names the constants of the simulated host that the test has replaced, so that c follows it. To replace
-// a constant of the system itself is no exclusion, since that can be a fix.
+// lostConstants names the constants of the simulated host that the test has replaced. An older case does not note them.
 func (t *todaysTest) lostConstants(c *harness.Case) (excluded []string) {
-	for _, s := range t.constantsOf(c) {
-		if _, isOutside := t.replacementOf(s); isOutside && t.isOfHost(s.Name) {
+	for _, name := range slices.Sorted(maps.Keys(t.former.Offered)) {
+		values := t.former.Offered[name]
+		if len(values) != 1 || indexOfSetting(c, name) >= 0 || !t.isOfHost(name) {
+			continue
+		}
+		s := harness.Setting{Name: name, Value: values[0]}
+		if _, isOutside := t.replacementOf(s); isOutside {
 			excluded = append(excluded, nameOfSetting(s))
 		}
 	}

@@ -230,7 +230,7 @@ func TestRecordKeepsTheSettingsThatACaseLacks(t *testing.T) {
 	}{
 		{"a constant that stays", userTest{modes: []string{"fast"}}, userTest{modes: []string{"fast"}}, nil, "", 0},
 		{"a further value", userTest{modes: []string{"fast"}}, userTest{modes: []string{"safe", "fast"}}, nil,
-			"mode fast", 0},
+			"", 0},
 		{"a constant that a fix has changed", userTest{modes: []string{"fast"}}, userTest{modes: []string{"safe"}}, nil,
 			"", 0},
 		{"a constant with another unit", userTest{modes: []string{"4KiB"}}, userTest{modes: []string{"1MiB"}}, nil,

@@ -15,6 +15,7 @@ import (
 	"schism/nemesis"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/cases/casefiles"
+	"schism/scenarios/internal/failure/corpus"
 	"schism/scenarios/internal/hunt/result"
 	"schism/scenarios/internal/plans/usual"
 	"schism/scenarios/wholefile"
@@ -35,7 +36,7 @@ type reported struct {
 	Shrunk   *result.Shrunk
 	// Assumes holds the faults that the test did not claim when the failure was found.
 	Assumes nemesis.Takes
-	// IsGone is set if the last conclusion was that the failure is gone, or has an input that the test excludes.
+	// IsGone is set if the last conclusion was that the failure is gone, known or excluded.
 	IsGone bool
 	// Tests holds the [testFolder] name of each test that has found the failure. Two tests share a file only if their
 	// cases are equal. It is nil if that is not known, as in the records of older releases.
@@ -122,10 +123,15 @@ func (d *driver) readRecords() (all []*reported) {
 		case errors.Is(err, fs.ErrNotExist):
 			unrecorded = append(unrecorded, r.file)
 		default:
-			d.remark(r, "unreadable: its record "+r.path()+": "+err.Error())
+			d.account(r, corpus.Unusable, "unreadable: its record "+r.path()+": "+err.Error(), nil)
 		}
 	}
-	return append(all, d.followRenamed(unrecorded)...)
+
+	moved := d.followRenamed(unrecorded)
+	for range len(unrecorded) - len(moved) {
+		d.unchecked = append(d.unchecked, "with no record in "+reportedDir+"; to check all, run "+d.Replay(d.Triage.Dir))
+	}
+	return append(all, moved...)
 }
 
 // followRenamed moves each record whose case is missing to the file that now has that case, if there is one among the
@@ -161,20 +167,6 @@ func (d *driver) store(r *reported) {
 	if err != nil {
 		d.Result.Remarks = append(d.Result.Remarks, "the next call may not check "+r.file+": "+err.Error())
 	}
-}
-
-// rewrite replaces the case of r by c, so that the subcommands replay and save make the same runs as ci.
-func (d *driver) rewrite(r *reported, c *harness.Case) {
-	old, err := os.ReadFile(r.file)
-	if err == nil {
-		err = wholefile.Replace(r.file, c.Rewrite(old))
-	}
-	if err != nil {
-		d.Result.Remarks = append(d.Result.Remarks, "a replay of "+r.file+" may have other settings: "+err.Error())
-		return
-	}
-	r.Checksum = checksumOf(r.file)
-	d.store(r)
 }
 
 // record stores and returns the record of a failure. It returns nil if the failure has no case, or if an earlier

@@ -102,13 +102,11 @@ func (r *Result) clauses(claims []string) []string {
 			clauses = append(clauses, printable.Count(n, noun)+" "+printable.Plural(n, singular, plural))
 		}
 	}
-	var cases [len(statusNames)]int
-	var earlier, failedVariants, unknownRuns, failedScenarios, unknownScenarios int
+	var cases, earlier [len(statusNames)]int
+	var failedVariants, unknownRuns, failedScenarios, unknownScenarios int
 	for _, c := range r.Checks {
 		if c.IsEarlier {
-			if c.Status() >= Open {
-				earlier++
-			}
+			earlier[c.Status()]++
 			continue
 		}
 		if slices.ContainsFunc(c.Failures, func(f *Failure) bool { return f.IsOfVariant }) {
@@ -139,7 +137,8 @@ func (r *Result) clauses(claims []string) []string {
 	add(cases[Failed], "saved case", "has regressed", "have regressed")
 	add(failedVariants, "saved case", "fails only in a variant", "fail only in variants")
 	add(cases[Open], "saved case", "still fails", "still fail")
-	add(earlier, "earlier case", "has a violation", "have violations")
+	add(earlier[Open]+earlier[Failed], "earlier case", "has a violation", "have violations")
+	add(earlier[Unknown]+earlier[Unfinished], "earlier case", "has no verdict", "have no verdict")
 	add(cases[Stale], "saved case", "is stale", "are stale")
 	clauses = append(clauses, r.untestedCases()...)
 	add(cases[Unfinished], "saved case", "is not finished", "are not finished")

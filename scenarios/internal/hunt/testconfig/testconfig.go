@@ -28,8 +28,8 @@ type Config struct {
 	CaseFile string
 	// Table lists the scenarios to which CaseFile can belong, for tests that do not name one.
 	Table []*harness.Scenario
-	// ReplaysCases makes scenarios.TellLast replay the regression cases of the scenarios in Table.
-	ReplaysCases bool
+	// SkipsCases leaves out the regression cases, in a test of schism that replays them elsewhere.
+	SkipsCases bool
 	// Package is the import path of the test.
 	Package string
 	// CaseOf, if not nil, returns the run for one of Seeds, in place of the scenario's own.

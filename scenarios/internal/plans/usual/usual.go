@@ -31,6 +31,11 @@ func Usual(name string, y harness.System) []*harness.Scenario {
 			y.Assumes |= nemesis.TakesCause
 		}
 	}
+	return scenariosOf(name, y)
+}
+
+// scenariosOf is Usual for a system whose Assumes is complete.
+func scenariosOf(name string, y harness.System) []*harness.Scenario {
 	var all []*harness.Scenario
 	if !y.Protocol.Deployment.NoClients {
 		all = consensusScenarios(name, y)
@@ -222,7 +227,9 @@ func hostUsual(t faultplan.Template, clients int, y harness.System) *harness.Sce
 func mostlyBusy(setUp func(*harness.Run) harness.System) func(*harness.Run) harness.System {
 	return func(r *harness.Run) harness.System {
 		y := setUp(r)
-		harness.Vary(r, recorded.BusyClients, false, true, true, true)
+		if r.Setting(recorded.BusyClients) == "" { // LeftOut may wrap the Setup of another scenario
+			harness.Vary(r, recorded.BusyClients, false, true, true, true)
+		}
 		return y
 	}
 }

@@ -1,0 +1,44 @@
+package constants
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
+
+func TestValueOfASetting(t *testing.T) {
+	for _, tt := range []struct{ name, before, now, want string }{
+		{"unchanged", "10", "10", "10, lost [], further []"},
+		{"widened", "10", "1000 10", "10, lost [], further []"},
+		{"replaced", "10", "1000", "1000, lost [b 10], further []"},
+		{"replaced by several", "10", "1 2", ", lost [b 10], further [[b 1] [b 2]]"},
+		{"not noted", "", "1 2 2", ", lost [], further [[b 1] [b 2]]"},
+		{"free text", "db://me:secret@h", "none db://me:secret@h", "db://me:secret@h, lost [], further []"},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			var before Log
+			if tt.before != "" {
+				before.Read("b", []string{tt.before})
+			}
+			now := Log{Saved: before.Used}
+			value, _ := now.Read("b", strings.Fields(tt.now))
+			further, _ := now.Combinations()
+			if got := fmt.Sprintf("%s, lost %v, further %v", value, now.Lost(), further); got != tt.want {
+				t.Errorf("got %q, want %q", got, tt.want)
+			}
+			if saved := fmt.Sprint(now.Saved); strings.Contains(saved, "secret") {
+				t.Errorf("the case has %s", saved)
+			}
+		})
+	}
+}
+
+func TestCombinationsAreBounded(t *testing.T) {
+	var l Log
+	for i, want := range []int{2, 4, 8, 16, 32, 64, 14, 16} {
+		l.Read(fmt.Sprint("s", i), []string{"on", "off"})
+		if all, isComplete := l.Combinations(); len(all) != want || isComplete != (i < 6) {
+			t.Errorf("%d settings have %d combinations (complete: %v), want %d", i+1, len(all), isComplete, want)
+		}
+	}
+}
