@@ -31,6 +31,9 @@ type Config struct {
 	// SpreadsFaults makes [Control.Unaffected] pass over servers that earlier faults affect. It needs AsWritten, and is
 	// exported for schism's own packages only.
 	SpreadsFaults bool
+	// PassesOver, if not nil, decides that for each such server. It gets the text of the fault, and whether the server
+	// suffers from the same kind of fault. It is exported for schism's own packages only.
+	PassesOver func(fault string, n NodeID, isRepeated bool) bool
 	// MissesClosingReplies selects the former rule for [StateReplied], on which saved cases rely: any message on a
 	// channel counts, but only if the channel is open after the step. It is exported for schism's own packages only.
 	MissesClosingReplies bool

@@ -80,8 +80,8 @@ func (c Control) line() string {
 
 // Unaffected reports whether a role that has a choice of servers should prefer n. Under Config.SpreadsFaults, it should
 // not if n is paused or isolated, or still suffers from an earlier fault with the same text and role. Other faults do
-// not count, so "disk follower lying" and "crash follower" combine on one server. Unaffected is exported for schism's
-// own packages only.
+// not count, so "disk follower lying" and "crash follower" combine on one server. Config.PassesOver can narrow the
+// rule. Unaffected is exported for schism's own packages only.
 func (c Control) Unaffected(role string, n NodeID) bool {
 	line := c.line()
 	if line == "" || c.undoes != "" {
@@ -101,7 +101,16 @@ func (c Control) Unaffected(role string, n NodeID) bool {
 	isStruck := func(a aim) bool {
 		return a.line == line && a.role == role && slices.Contains(a.nodes, n) && slices.ContainsFunc(a.touched, lasts)
 	}
-	return !v.Paused(n) && slices.ContainsFunc(v.Servers(), isLinked) && !slices.ContainsFunc(c.w.pastAims, isStruck)
+	isIsolated := !slices.ContainsFunc(v.Servers(), isLinked)
+	words := strings.Fields(line)
+	isRepeated := slices.ContainsFunc(c.w.pastAims, isStruck) ||
+		v.Paused(n) && slices.Contains(words, "pause") || isIsolated && slices.Contains(words, "isolate")
+
+	isAffected := isRepeated || v.Paused(n) || isIsolated
+	if isAffected && c.w.cfg.PassesOver != nil {
+		return !c.w.cfg.PassesOver(line, n, isRepeated)
+	}
+	return !isAffected
 }
 
 // keepAims adds the roles of the fault that was just applied to those that Struck searches.

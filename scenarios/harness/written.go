@@ -1,11 +1,13 @@
 package harness
 
 import (
+	"fmt"
 	"regexp"
 	"slices"
 
 	"schism/nemesis"
 	"schism/scenarios/internal/cases/recorded"
+	"schism/sim"
 )
 
 // This file decides which runs have sim.Config.AsWritten and SpreadsFaults. A new run has them if a user has written
@@ -19,28 +21,49 @@ func (s *Scenario) isWritten(schedule nemesis.Schedule) bool {
 
 // runsAsWritten returns sim.Config.AsWritten for the current run, which has the given schedule.
 func (h *host) runsAsWritten(schedule nemesis.Schedule) bool {
-	return h.hasWrittenRule(recorded.AsWritten, schedule)
+	return h.hasWrittenRule(recorded.AsWritten, "true", schedule)
 }
 
-// spreadsFaults returns sim.Config.SpreadsFaults for the current run, which has the given schedule.
-func (h *host) spreadsFaults(schedule nemesis.Schedule) bool {
-	return h.runsAsWritten(schedule) && h.hasWrittenRule(recorded.NextFollower, schedule)
+// applyWrittenRules gives config the rules for written schedules, as far as the current run has them.
+func (h *host) applyWrittenRules(config *sim.Config, schedule nemesis.Schedule) {
+	config.AsWritten = h.runsAsWritten(schedule)
+	config.SpreadsFaults = config.AsWritten && h.hasWrittenRule(recorded.NextFollower, "true", schedule)
+	if config.AsWritten && h.hasWrittenRule(recorded.NextFollower, recorded.IfRepeated, schedule) {
+		config.SpreadsFaults = true
+		config.PassesOver = h.passesOver
+	}
 }
 
-// hasWrittenRule reports whether the current run has the named rule for written schedules.
-func (h *host) hasWrittenRule(name string, schedule nemesis.Schedule) bool {
+// hasWrittenRule reports whether the current run has the rule for written schedules that the given setting records.
+func (h *host) hasWrittenRule(name, value string, schedule nemesis.Schedule) bool {
 	if !h.Run.replays {
 		return h.scenario.isWritten(schedule)
 	}
-	return slices.ContainsFunc(h.Run.given, func(s Setting) bool { return s.Name == name && s.Value == "true" })
+	return slices.ContainsFunc(h.Run.given, func(s Setting) bool { return s.Name == name && s.Value == value })
+}
+
+// passesOver is sim.Config.PassesOver. Some releases have passed over every affected server, and others over none. No
+// setting protects a test or a script that was written for them, so both decisions get a notice.
+func (h *host) passesOver(fault string, n sim.NodeID, isRepeated bool) bool {
+	format := "%q hits %v, which is paused or isolated; %s"
+	if isRepeated {
+		format = "%q avoids %v if it can, since that has such a fault; %s"
+	}
+	if text := fmt.Sprintf(format, fault, n, recorded.FollowerDiffers); !slices.Contains(h.Run.warnings, text) {
+		requests{run: &h.Run}.Warn(text)
+	}
+	return isRepeated
 }
 
 func isAsWritten(s Setting) bool { return s.Name == recorded.AsWritten }
 
-// recordAsWritten gives c the settings for written schedules with the given value, unless it has them. It leaves out
+// recordAsWritten turns the rules for written schedules on or off, unless c has their settings. It leaves out
 // recorded.NextFollower if that cannot matter.
 func (c *Case) recordAsWritten(value string) {
 	c.recordOnce(recorded.AsWritten, value)
+	if value == "true" {
+		value = recorded.IfRepeated
+	}
 	if slices.ContainsFunc(c.Schedule, func(e nemesis.Entry) bool { return followerRole.MatchString(e.Do.String()) }) {
 		c.recordOnce(recorded.NextFollower, value)
 	}

@@ -135,3 +135,9 @@ const Timetable = "timetable"
 // LatestHost is the corrected value of HostVersion. Version 1 differs from Linux in ways that a correct program can
 // notice, and serves only the cases that were saved with it.
 const LatestHost = 2
+
+// IfRepeated is the value of [NextFollower] in new runs.
+const IfRepeated = "repeated"
+
+// FollowerDiffers ends the notice on a fault whose server depends on [NextFollower].
+const FollowerDiffers = "some earlier releases differ"

@@ -55,9 +55,10 @@ var Table = []Row{
 	correction(MaskedWords, "false", "true",
 		"A reply keeps its learned meaning if it repeats a key or a value that has no digit. Over Redis, a read may "+
 			"return a written value that begins with `err` or `error`."),
-	correction(NextFollower, "false", "true",
-		"With `faults.as-written`, the role `follower` prefers a server that is not yet affected. A case file with "+
-			"neither a digest nor a violation has `true` by default."),
+	{Name: NextFollower, Values: []string{IfRepeated, "true", "false"}, Absent: "false", Corrected: IfRepeated,
+		Meaning: "With `faults.as-written`, the role `follower` avoids a server that has the same kind of fault. " +
+			"With `true`, it also avoids every paused or isolated one. A case file with neither a digest nor a " +
+			"violation has `repeated` by default."},
 	correction(Pacing, "pauses", Timetable,
 		"Maelstrom's clients follow a common timetable. With `pauses`, each counts its pauses from its last reply."),
 	correction(PatientComparison, "false", "true",
