@@ -3,8 +3,6 @@ package steps
 import (
 	"fmt"
 	"os"
-	"runtime"
-	"strings"
 	"time"
 
 	"schism/scenarios/internal/cases/experiment"
@@ -17,38 +15,22 @@ import (
 
 // enter begins a step, and returns the function that ends it.
 //
-// It panics in a goroutine that the test has started itself, or beside another step. Failing the test would not do:
-// rapid cannot end another goroutine, and the test may be waiting for this one.
+// Any goroutine may take a step, but enter panics beside another step. Failing the test would not do: rapid cannot end
+// another goroutine, and the test may be waiting for this one.
 func (r *run) enter() (leave func()) {
+	if r.stepping.TryLock() {
+		return r.stepping.Unlock
+	}
 	if r.looking != notLooking {
 		r.t.Helper()
 		r.t.Fatalf("%s must take no step; to wait for an answer, use Want, or a loop with Sleep", r.looking)
 	}
-
-	origin := goroutineOrigin()
-	isSubtest := strings.HasPrefix(origin, "testing.")
-	isTask := strings.Contains(origin, "/steps.(*run).spawn")
-	switch {
-	case origin != r.origin && !isSubtest && !isTask:
-	case r.current != nil: // the test is in a step of its own, and has passed the control to a task
-		return func() {}
-	case r.isStepping.CompareAndSwap(false, true):
-		return func() { r.isStepping.Store(false) }
-	}
-	panic(fmt.Sprintf("%v: a step comes from another goroutine than that of the test; to let steps overlap, use "+
-		"Cluster.Go", r.flight))
+	panic(r.overlap())
 }
 
-// goroutineOrigin returns the name of the function with which the calling goroutine has begun.
-func goroutineOrigin() string {
-	callers := make([]uintptr, 32)
-	n := runtime.Callers(0, callers)
-	for n == len(callers) {
-		callers = make([]uintptr, 2*n)
-		n = runtime.Callers(0, callers)
-	}
-	frame, _ := runtime.CallersFrames(callers[n-2 : n-1]).Next() // the last one is runtime.goexit
-	return frame.Function
+// overlap returns the message about concurrent steps.
+func (r *run) overlap() string {
+	return fmt.Sprintf("%v: two goroutines take steps at the same time; to let steps overlap, use Cluster.Go", r.flight)
 }
 
 // polls counts the calls of the test, or of one task, since it last let time pass.

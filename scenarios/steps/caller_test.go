@@ -9,7 +9,9 @@ import (
 
 	"pgregory.net/rapid"
 
+	"schism/scenarios"
 	"schism/scenarios/steps"
+	"schism/sim"
 )
 
 func TestLoopAroundLeaderEnds(t *testing.T) {
@@ -59,21 +61,55 @@ func TestEndlessLoopFails(t *testing.T) {
 	expect(t, c.fails("-rapid.checks=2", "-rapid.shrinktime=0"), "this loop is still waiting")
 }
 
-func TestStepOfAnotherGoroutinePanics(t *testing.T) {
+// inGoroutine calls f in another goroutine, and waits for its end.
+func inGoroutine(f func()) {
+	var running sync.WaitGroup
+	running.Go(f)
+	running.Wait()
+}
+
+func TestAwaitedGoroutineTakesSteps(t *testing.T) {
 	c := steps.Start(t, raft)
 	t.Run("subtest", func(*testing.T) { c.Must(c.Put("x", "1")) })
 	c.Go(func() { t.Run("subtest of a task", func(*testing.T) { c.Want("x", "1") }) })()
 
-	var value any
-	var running sync.WaitGroup
-	running.Go(func() {
-		defer func() { value = recover() }()
+	inGoroutine(func() { c.Must(c.Put("x", "2")) })
+	c.Go(func() { inGoroutine(func() { c.Want("x", "2") }) })
+}
+
+func TestConcurrentStepPanics(t *testing.T) {
+	var c *steps.Cluster
+	var text string
+	intrude := func() {
+		defer func() { text, _ = recover().(string) }()
 		c.Put("x", "2")
+	}
+
+	// A server is created within a step, so the two steps are certain to overlap.
+	s := *store
+	s.System.Setup = func(*scenarios.Run) scenarios.System {
+		return scenarios.System{Server: func(sim.NodeID, []sim.NodeID) sim.Machine {
+			if c != nil && text == "" {
+				inGoroutine(intrude)
+			}
+			return memory{values: map[string]string{}}
+		}}
+	}
+	c = steps.Start(t, &s)
+	c.Fault("crash all")
+	c.Go(func() { c.Fault("restart all") })()
+	expect(t, text, "memory/calm seed 1: .* use Cluster.Go")
+	c.Want("x", "")
+}
+
+func TestViolationInAnAwaitedGoroutineIsReported(t *testing.T) {
+	output, _ := failing(t, func() {
+		steps.Check(t, scenarios.Must("raft/kv/canary"), func(_ *rapid.T, c *steps.Cluster) {
+			inGoroutine(func() { mixedSteps(c, 50) })
+		}, unshrunk)
 	})
-	running.Wait()
-	text, _ := value.(string)
-	expect(t, text, "raft/kv/calm seed 1: .* use Cluster.Go")
-	c.Want("x", "1")
+	expect(t, output, "VIOLATION")
+	reject(t, output, `\[rapid\]`, "panic")
 }
 
 func TestBlockedTestGetsAHint(t *testing.T) {

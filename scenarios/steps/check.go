@@ -3,6 +3,9 @@ package steps
 import (
 	"fmt"
 	"os"
+	"runtime"
+	"runtime/debug"
+	"strings"
 	"testing"
 
 	"pgregory.net/rapid"
@@ -145,7 +148,13 @@ func (w *walk) hasEnded() bool {
 // take calls a function that takes steps, and records how it has ended.
 func (w *walk) take(steps func()) {
 	w.t.Helper()
-	w.abandon = func() { panic(abandoned{}) }
+	w.abandon = func() {
+		// A goroutine that the test has started could not recover the panic. The test's next step ends the walk.
+		if !strings.Contains(string(debug.Stack()), "testing.tRunner(") {
+			runtime.Goexit()
+		}
+		panic(abandoned{})
+	}
 	defer func() {
 		w.t.Helper()
 		w.abandon = w.abandonCleanup

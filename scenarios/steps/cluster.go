@@ -22,8 +22,8 @@ var ErrUnknown = errors.New("the outcome is unknown")
 // stopped them.
 const patience = 30 * time.Second
 
-// Cluster is a running system. Use it from the test, its cleanups and its sequential subtests, and see [Cluster.Go] for
-// overlapping operations. A step from any other goroutine panics.
+// Cluster is a running system. Use it from the test, its cleanups, and the subtests and goroutines for which it waits.
+// A step panics if another goroutine is in a step; see [Cluster.Go] for overlapping operations.
 //
 // A step that the system cannot take, such as Delete in a store without deletes, ends the test with the reason.
 type Cluster struct {

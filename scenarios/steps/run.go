@@ -5,7 +5,7 @@ import (
 	"runtime"
 	"slices"
 	"strings"
-	"sync/atomic"
+	"sync"
 	"time"
 
 	"pgregory.net/rapid"
@@ -67,10 +67,11 @@ type run struct {
 	spawned int
 	current *task
 	agenda  agenda
+	// stepping is locked while a step has the control, and unlocked while the code of the test or of a task has it. A
+	// step that waits passes the lock on with the control.
+	stepping sync.Mutex
 
 	// The remaining fields detect the mistakes in caller.go.
-	origin       string
-	isStepping   atomic.Bool
 	polls, looks polls
 	blocked      *time.Timer
 }
@@ -190,6 +191,8 @@ func (r *run) checkOpen() {
 
 // close ends the tasks and the processes of the run.
 func (r *run) close() {
+	r.stepping.Lock() // a failed test may have left a goroutine in a step
+	defer r.stepping.Unlock()
 	r.isClosed = true
 	r.stopTasks()
 	r.unwatchTasks()

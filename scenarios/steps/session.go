@@ -92,7 +92,7 @@ func (e *session) newRun(t rapid.TB, seed uint64) *run {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := &run{t: t, flight: e.flight, live: live, origin: goroutineOrigin()}
+	r := &run{t: t, flight: e.flight, live: live}
 	r.flight.Seed = seed
 	return r
 }

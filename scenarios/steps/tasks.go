@@ -50,10 +50,14 @@ func (r *run) spawn(f func()) *task {
 				}
 				exit = func() { panic(value) }
 			}
+			if !r.stepping.TryLock() || r.current != k { // another goroutine has begun a step in the name of k
+				panic(r.overlap())
+			}
 			k.handoffs <- handoff{exit: exit}
 		}()
 
 		<-k.wake
+		r.stepping.Unlock()
 		f()
 		exit = func() {}
 	}()
@@ -132,6 +136,7 @@ func (r *run) await(own condition) {
 // awaitTasks returns once all tasks have ended.
 func (r *run) awaitTasks() {
 	r.t.Helper()
+	defer r.enter()()
 	r.await(condition{deadline: sim.Never, isMet: func() bool { return len(r.tasks) == 0 }})
 }
 
