@@ -192,7 +192,7 @@ func TestLostWriteNeedsNoRead(t *testing.T) {
 		c.Fault("restart all")
 	}
 	s := memoryStore(scenarios.KV(1), false)
-	expect(t, record(t, s, putAndRestart, scenarios.WithShrinking(1)).log, "has the violation linearizability")
+	expect(t, record(t, s, putAndRestart, scenarios.WithShrinking(1)).log, "VIOLATION linearizability")
 
 	s.System.SafetyOnly = true
 	expect(t, record(t, s, putAndRestart).log, "keys were not read.*SafetyOnly", "not checked: recovery", "1 valid run")
@@ -304,4 +304,13 @@ func TestFailedAssertionHasAPicture(t *testing.T) {
 	if page, err := os.ReadFile(match[1]); err != nil || !strings.Contains(string(page), "<html") {
 		t.Errorf("the picture has %d bytes, and the error %v", len(page), err)
 	}
+}
+
+func TestFailedTestNamesTheFollowerOnWhichReleasesDiffer(t *testing.T) {
+	r := record(t, raft, func(t testing.TB, c *steps.Cluster) {
+		c.Fault("isolate follower")
+		c.Fault("crash follower")
+		t.Error("an assertion")
+	})
+	expect(t, r.log, `notice   "crash follower" hits n\d`)
 }

@@ -11,6 +11,7 @@ import (
 
 	"schism/scenarios"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/cases/recorded"
 	"schism/scenarios/internal/hunt/triage"
 	"schism/sim/printable"
 )
@@ -22,7 +23,7 @@ import (
 func (e *session) conclude(command string) {
 	e.t.Helper()
 	if e.violation != nil {
-		e.t.Error(printable.Log(e.violation.Name() + " has the violation " + e.report.ID()))
+		e.t.Error(printable.Log(e.violation.Name() + " fails"))
 		e.keep(e.violation, e.report)
 	}
 	if e.failed != nil {
@@ -85,6 +86,11 @@ func (e *session) account(r *run, command string) string {
 	}
 	lines := append([]string{"the timeline of " + c.Name() + ":"}, timeline(r, report)...)
 
+	for _, text := range report.Notices {
+		if strings.HasSuffix(text, recorded.FollowerDiffers) {
+			lines = append(lines, "notice   "+text)
+		}
+	}
 	if report.Violation == nil { // otherwise the run has ended early, and later faults had no chance
 		var idle idleFaults
 		idle.add(r.live.Effects(report))

@@ -9,13 +9,14 @@
 //	  3. at 0.501000s n1 answers c1: get x -> ""
 //	replay   schism replay lost-put.txtar
 //
-// The package does not choose the steps; package explain does. The timeline, the events and the advice are no part of
-// the report. Its command prints them.
+// The package does not choose the steps; package explain does. The timeline and the events are no part of the
+// report. Its command prints them.
 package brief
 
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"strings"
 	"unicode/utf8"
 )
@@ -47,10 +48,13 @@ const IndentedWidth = 120 - 12
 // stepIndent is the indentation of the further lines of a step.
 const stepIndent = len("  1. ")
 
+// genericHeadline matches a headline that only repeats the ID of the violation, and the faults of the steps.
+var genericHeadline = regexp.MustCompile(`^The check "[^"]*" failed($|, after |, during )`)
+
 // String returns the text of the report.
 func (r Report) String() string {
 	var b strings.Builder
-	if r.Headline != "" {
+	if r.Headline != "" && !genericHeadline.MatchString(r.Headline) {
 		b.WriteString(r.Headline + "\n")
 	}
 	for i, violation := range r.Violations {

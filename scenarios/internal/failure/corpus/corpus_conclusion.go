@@ -94,7 +94,7 @@ var wrongAnswer = regexp.MustCompile(`^\S+ (?:key ".*?": )?(.*? by c\d+)`)
 // wrongAnswerIn returns the operation that the first violation of a story names, or "". The story is the only part of
 // a case that has it.
 func wrongAnswerIn(story string) string {
-	_, violation, _ := strings.Cut(brief.Unwrap(story), "\nVIOLATION ")
+	_, violation, _ := strings.Cut("\n"+brief.Unwrap(story), "\nVIOLATION ")
 	if match := wrongAnswer.FindStringSubmatch(violation); match != nil {
 		return printable.Text(match[1])
 	}

@@ -14,7 +14,9 @@ import (
 	"schism/scenarios/harness"
 	"schism/scenarios/inflight"
 	"schism/scenarios/internal/cases/brief"
+	"schism/scenarios/internal/clients/attempts"
 	"schism/scenarios/internal/clients/promise"
+	"schism/scenarios/internal/failure/explain"
 	"schism/scenarios/internal/failure/shrink"
 	"schism/scenarios/internal/failure/waypast"
 	"schism/scenarios/internal/faults/classify"
@@ -85,6 +87,7 @@ func (f *Failure) account(told *harness.Report, causes *harness.Slice) brief.Rep
 	case checker.Unknown:
 		b.Headline = "The run has no verdict: " + told.Reasons()
 	}
+	b.Notes = clues(told, causes, b) + b.Notes
 	if f.isOnlyCut() {
 		b.Notes += causes.Wrap(f.cutNote())
 	} else if harness.BrokenRuleOf(told) != nil && !IsRefuted(told) && f.Report != nil && IsRefuted(f.Report) {
@@ -105,6 +108,32 @@ func (f *Failure) account(told *harness.Report, causes *harness.Slice) brief.Rep
 	}
 	b.Command = cmp.Or(f.replayCase(), f.replaySeed())
 	return b
+}
+
+// maxTinyOps is the number of operations up to which a report lists them.
+const maxTinyOps = 4
+
+// clues returns the lines that follow the steps of b, the report of r: the operations of a tiny run, unless the steps
+// show them all, and the usual causes of the violation.
+func clues(r *harness.Report, causes *harness.Slice, b brief.Report) (text string) {
+	if calls := attempts.Calls(r.History); len(calls) <= maxTinyOps && b.Violations != nil {
+		var ops []string
+		areShown := true
+		for _, op := range calls {
+			input := explain.Shortened(explain.OperationText(op.Input), explain.MaxSliceCall)
+			ops = append(ops, op.Client.String()+" "+input)
+			areShown = areShown && strings.Contains(strings.Join(b.Steps, "\n"), input)
+		}
+		if !areShown {
+			text = "calls    " + strings.Join(ops, "; ") + "\n"
+		}
+	}
+
+	// The steps show the cause of an overwritten value, and the usual ones would mislead.
+	if entry, found := r.Scenario.System.Protocol.Reference(r.ID()); found && (causes == nil || !causes.Overwritten) {
+		text += "usually  " + entry.Causes + "\n"
+	}
+	return brief.Wrap(text, min(cmp.Or(b.Width, brief.IndentedWidth), brief.IndentedWidth), len("usually  "))
 }
 
 // columns returns the width that the variable COLUMNS leaves for the message, or else that of a test or of the
