@@ -141,7 +141,7 @@ func TestFollowerMovesOnOnlyIfAFaultIsRepeated(t *testing.T) {
 			s := scenarios.Must("raft/kv/calm").WithFaults("1s provoke n1 timeout-now; " + tt.script)
 			var hit followers
 			notices := strings.Join(s.Run(1, scenarios.Options{Watch: &hit}).Notices, "\n")
-			if !strings.Contains(notices, tt.notice) || tt.notice == "" && strings.Contains(notices, "earlier releases") {
+			if !strings.Contains(notices, tt.notice) || tt.notice == "" && strings.Contains(notices, "releases") {
 				t.Errorf("the notices are %q, want %q", notices, tt.notice)
 			}
 			if got := strings.Join(hit, " "); got != tt.want {
