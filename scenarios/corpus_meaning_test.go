@@ -72,6 +72,7 @@ func TestRegressionCaseHasItsOwnConstantAndTodays(t *testing.T) {
 		{"a harmless change", table(0, 1000), CasePassed},
 		{"the bug needs the former value", table(10, 1000), CaseRegressed},
 		{"the new value is the bug", table(1000, 1000), CaseRegressed},
+		{"the bug needs a further value", table(1000, 10, 1000), CaseRegressed},
 		{"a further value", table(10, 1000, 10), CaseRegressed},
 	} {
 		t.Run(tt.name, func(t *testing.T) {

@@ -165,6 +165,7 @@ func HuntEach(t *testing.T, table []*Scenario, options ...Option) {
 	t.Helper()
 	config := testconfig.Config{Package: testconfig.CallingPackage()}
 	total := &tableHunt{saved: make(map[string]*ResultFailure)}
+	warnOfLeftOut(table)
 	var hunted []*Scenario
 	progress := tableProgress{w: os.Stderr, test: t.Name(), scenarios: len(table), start: time.Now()}
 	for i, s := range usual.HeaviestProgramsFirst(table) {

@@ -13,6 +13,7 @@ import (
 	"schism/scenarios/inflight"
 	"schism/scenarios/internal/failure/corpus"
 	"schism/scenarios/internal/hunt/testconfig"
+	"schism/scenarios/internal/plans/usual"
 	"schism/sim"
 	"schism/sim/printable"
 )
@@ -23,8 +24,9 @@ import (
 var guarded struct {
 	// seen has a key for each pair of a file and a scenario that a test has looked at.
 	seen sync.Map
-	// owners maps a file to the sim.Digest of its run in the first system that could run it.
-	owners sync.Map
+	// owners maps a file to the sim.Digest of its run in the first system that could run it. stepOwners does so
+	// among the tests in steps, so that the Hunt of a variant cannot take a case from them.
+	owners, stepOwners sync.Map
 	// checked has the result of keyOfRun for each case that has had its variants.
 	checked sync.Map
 	// warnings has a key for each printed warning.
@@ -37,8 +39,7 @@ func keyOfRun(file string, r *Report) string {
 	return fmt.Sprintln(corpus.Absolute(file), r.Digest, r.ID(), r.Known != nil)
 }
 
-// guardCases checks the cases in [CasesDir] that belong to the given scenarios. A failure ends the test, since rapid
-// panics if it is started in one that has failed.
+// guardCases checks the cases in [CasesDir] that belong to the given scenarios.
 func (h *testHunt) guardCases(table ...*Scenario) {
 	h.t.Helper()
 	type pair struct {
@@ -58,8 +59,27 @@ func (h *testHunt) guardCases(table ...*Scenario) {
 			}
 		}
 	}
-	if failures != "" {
+
+	switch {
+	case failures == "":
+	case h.SeedsGiven && h.Seeds.Count() == 1: // the user has come to see that seed
+		h.t.Errorf("%s", printable.Log(failures))
+	default: // rapid panics if it is started in a test that has failed
 		h.t.Fatalf("%s", printable.Log(failures))
+	}
+}
+
+// warnOfLeftOut names the cases of the default scenarios that a table lacks. Another test may have such a scenario with
+// other claims, so they are not run.
+func warnOfLeftOut(table Table) {
+	files, _ := CaseFiles(CasesDir) // without the directory, nothing was saved
+	for _, file := range files {
+		_, _ = corpus.ReadCase(file, func(name string) (*Scenario, error) {
+			if _, err := table.Find(name); err != nil && usual.LeftOut(name, table) != nil {
+				warnOfCase(file, "is of "+name+", which a HuntEach leaves out; Table.Replay and ci check it")
+			}
+			return nil, errOtherScenario
+		})
 	}
 }
 
@@ -91,7 +111,7 @@ func (h *testHunt) guardFile(file string, s *Scenario) (failure string) {
 	} else {
 		k := &CorpusCase{File: file, Case: c}
 		run := flightOfCase(h.test, k)
-		inflight.Do(run, func() { outcome, text = guardCase(k, h.t, run.Command) })
+		inflight.Do(run, func() { outcome, text = h.guardCase(k, run.Command) })
 	}
 
 	switch effect := corpus.EffectsOf(outcome).Guard; {
@@ -104,16 +124,16 @@ func (h *testHunt) guardFile(file string, s *Scenario) (failure string) {
 	return ""
 }
 
-// guardCase checks the case in the test t, and returns its outcome with a message. That is "" if an earlier test has
+// guardCase checks the case, and returns its outcome with a message. That is "" if an earlier test has
 // concluded on the case. The command replay repeats the check.
-func guardCase(k *CorpusCase, t TB, replay string) (corpus.Outcome, string) {
+func (h *testHunt) guardCase(k *CorpusCase, replay string) (corpus.Outcome, string) {
 	c := k.Case
 	hint := "\nreplay   " + replay
 	if corpus.ExpectsViolation(c) && k.Open() { // no result of its run could fail the test
 		return corpus.NoVerdict, "is open: it expects " + c.Expect +
 			", and guards nothing until it is saved after the fix" + hint
 	}
-	isFirst, err := claimCase(k)
+	isFirst, err := h.claimCase(k)
 	if err != nil {
 		return corpus.Unusable, "is not replayed: " + err.Error()
 	}
@@ -122,7 +142,7 @@ func guardCase(k *CorpusCase, t TB, replay string) (corpus.Outcome, string) {
 	}
 
 	ctx := context.Background()
-	if end, isBounded := testconfig.Deadline(t); isBounded {
+	if end, isBounded := testconfig.Deadline(h.t); isBounded {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, time.Until(end)/2) // the test's own runs follow
 		defer cancel()
@@ -143,7 +163,7 @@ func guardCase(k *CorpusCase, t TB, replay string) (corpus.Outcome, string) {
 //
 // A case names only its scenario, and a bug that is back changes its run as much as another system does. So the
 // evidence is a case that does not fit the system, or that has already had another run in this process.
-func claimCase(k *CorpusCase) (isFirst bool, err error) {
+func (h *testHunt) claimCase(k *CorpusCase) (isFirst bool, err error) {
 	c := k.Case
 	foreign := func(reason string) error {
 		return fmt.Errorf("it may be of another system with the name %s, since %s", c.Scenario.Name, reason)
@@ -159,10 +179,15 @@ func claimCase(k *CorpusCase) (isFirst bool, err error) {
 	}
 
 	file := corpus.Absolute(k.File)
+	owners := &guarded.owners
+	if h.s == nil {
+		owners = &guarded.stepOwners
+	}
 	if len(harness.ConstantsOf(r).Lost()) == 0 { // otherwise a later test may have the configuration of the case
 		guarded.owners.LoadOrStore(file, r.Digest)
+		owners.LoadOrStore(file, r.Digest)
 	}
-	if first, isOwned := guarded.owners.Load(file); isOwned && first.(sim.Digest) != r.Digest {
+	if first, isOwned := owners.Load(file); isOwned && first.(sim.Digest) != r.Digest {
 		return false, foreign("an earlier test has replayed it with another run; give each system its own name")
 	}
 

@@ -144,3 +144,24 @@ func TestCaseIsReplayedOnceInAProcess(t *testing.T) {
 	c.keepCase(regression)
 	expect(t, c.passes(), "may be of another system with the name register/calm, since an earlier test")
 }
+
+func TestHuntOfAVariantTakesNoCaseFromSteps(t *testing.T) {
+	c := newChild(t, func() {
+		scenarios.Hunt(t, registerOf(false, new(int)), fewSeeds)
+		steps.Run(t, registerOf(true, new(int)), func(t *testing.T, _ *steps.Cluster) { t.Error("the seed has run") })
+	})
+	_, regression := casesOfTheRegister(t)
+	c.keepCase(regression)
+	expect(t, c.fails("SCHISM_SEED=5"), "is back", "the seed has run")
+}
+
+func TestHuntEachNamesTheCaseOfAScenarioThatItLacks(t *testing.T) {
+	c := newChild(t, func() {
+		y := registerOf(false, new(int)).System
+		y.Sizes = []int{1}
+		scenarios.HuntEach(t, scenarios.Usual("register", y)[:1], fewSeeds)
+	})
+	_, regression := casesOfTheRegister(t)
+	c.keepCase(strings.Replace(regression, "scenario register/calm", "scenario register/swarm", 1))
+	expect(t, c.passes(), "kept.txtar is of register/swarm, which a HuntEach leaves out")
+}

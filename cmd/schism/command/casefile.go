@@ -13,6 +13,7 @@ import (
 
 	"schism/checker"
 	"schism/scenarios"
+	"schism/scenarios/harness"
 	"schism/scenarios/wholefile"
 	"schism/sim/printable"
 )
@@ -108,6 +109,10 @@ func (p *program) lookUp(name string) (*scenarios.Scenario, error) {
 // if there is none. It fails if the run has no verdict: a search for a smaller case would end with nothing.
 func staleCase(file string, kept *scenarios.Case) (*scenarios.Report, string, error) {
 	report, err := kept.Run(scenarios.Options{Story: true})
+	if err == nil && len(kept.Drift(report)) > 0 && harness.ConstantsOf(report).Open != nil {
+		_, _, _ = (&scenarios.CorpusCase{Case: kept}).Replay() // it completes the settings; the next run has any error
+		report, err = kept.Run(scenarios.Options{Story: true})
+	}
 	switch {
 	case err != nil:
 		return nil, "", fmt.Errorf("%s: %w", file, err)

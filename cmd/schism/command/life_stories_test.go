@@ -242,10 +242,13 @@ func TestWiderSettingBlindsNoCase(t *testing.T) {
 	s.expect("wider", "replay DIR/cases --strict", 0, "passed")
 	s.expect("unsynced modeless", "replay DIR/bug.txtar", 4, `excluded: .*"mode fast"; if that change is your fix`)
 	s.expect("unsynced modeless", "replay DIR/cases", 0, `weakened: .*"mode fast"`)
+	s.expect("unsynced modeless may-lose", "replay DIR/bug.txtar", 4, "no verdict: .*the level linearizable")
 
 	s.edit("bug.txtar", ageing.pattern, "")
 	s.edit("cases/bug.txtar", ageing.pattern, "")
 	s.expect("unsynced wider", "replay DIR/bug.txtar", 1, "exactly as saved")
+	s.expect("unsynced wider", "replay DIR/cases", 1, `and the setting "mode fast"`)
+	s.expect("unsynced wider", "shrink DIR/bug.txtar --time 0 -o DIR/small.txtar", 1, "VIOLATION")
 	s.expect("unsynced wider", "save DIR/bug.txtar -o DIR/new/open.txtar", 0, "open.txtar: linearizability$")
 	s.expect("unsynced wider", "ci store/calm --require-cases"+storyFlags, 1, "1 case, 1 failed")
 	s.expect("wider", "ci store/calm --require-cases"+storyFlags, 0, "1 case, 1 passed")

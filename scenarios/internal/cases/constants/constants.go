@@ -5,7 +5,7 @@
 //
 //	the case notes   the test lists   the run has   further runs have
 //	10               10               10
-//	10               1000, 10         10
+//	10               1000, 10         10            1000
 //	10               1000             1000          10, in a regression case
 //	nothing          1000, 10         one of them   the other
 package constants
@@ -15,6 +15,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strings"
 )
 
 // Constant is a setting with a value.
@@ -28,12 +29,14 @@ var (
 	amount    = regexp.MustCompile(`^([-+.]?\d|(true|false)$)`)
 )
 
+const hashPrefix = "sha256:"
+
 // noted returns a value as a case has it. Free text, such as an address with a password, becomes a hash.
 func noted(value string) string {
 	if shortWord.MatchString(value) {
 		return value
 	}
-	return fmt.Sprintf("sha256:%.8x", sha256.Sum256([]byte(value)))
+	return fmt.Sprintf("%s%.8x", hashPrefix, sha256.Sum256([]byte(value)))
 }
 
 // IsAmount reports whether a value is a number, a size, a time or a boolean. It then means the same whether or not a
@@ -46,11 +49,11 @@ type Choice struct {
 	Values []string
 }
 
-// Log records the settings that one run has read, and that its case does not fix. Each is in either Used or Open.
+// Log records the settings that one run has read, and that its case does not fix.
 type Log struct {
 	// Saved lists the constants that the case notes, and Used those that it would note now.
 	Saved, Used []Constant
-	// Open lists the settings for which the test has several values, and the case notes none of these.
+	// Open lists the settings for which the test has several values.
 	Open []Choice
 }
 
@@ -63,6 +66,10 @@ func (l *Log) Notes(name string) bool {
 // run must have, if there is one.
 func (l *Log) Read(name string, listed []string) (value string, isDecided bool) {
 	listed = slices.Compact(slices.Sorted(slices.Values(listed)))
+	if len(listed) > 1 && !l.isOpen(name) {
+		l.Open = append(l.Open, Choice{name, listed})
+	}
+
 	for _, value := range listed {
 		c := Constant{name, noted(value)}
 		if len(listed) > 1 && !slices.Contains(l.Saved, c) {
@@ -73,23 +80,25 @@ func (l *Log) Read(name string, listed []string) (value string, isDecided bool) 
 		}
 		return value, true
 	}
-
-	if !slices.ContainsFunc(l.Open, func(c Choice) bool { return c.Name == name }) {
-		l.Open = append(l.Open, Choice{name, listed})
-	}
 	return "", false
 }
 
-// Lost returns the constants of the case that the test no longer has.
+func (l *Log) isOpen(name string) bool {
+	return slices.ContainsFunc(l.Open, func(c Choice) bool { return c.Name == name })
+}
+
+// Lost returns the constants of the case that the test no longer has. Free text never counts, since a path or an
+// address may differ on each computer.
 func (l *Log) Lost() []Constant {
-	return slices.DeleteFunc(slices.Clone(l.Saved), func(c Constant) bool { return slices.Contains(l.Used, c) })
+	return slices.DeleteFunc(slices.Clone(l.Saved), func(c Constant) bool {
+		return slices.Contains(l.Used, c) || strings.HasPrefix(c.Value, hashPrefix)
+	})
 }
 
 // CanRestore reports whether a lost constant still has its meaning, so that a run can have it.
 func (l *Log) CanRestore(lost Constant) bool {
 	isUsed := slices.ContainsFunc(l.Used, func(c Constant) bool { return c.Name == lost.Name })
-	isOpen := slices.ContainsFunc(l.Open, func(c Choice) bool { return c.Name == lost.Name })
-	return (isUsed || isOpen) && IsAmount(lost.Value)
+	return (isUsed || l.isOpen(lost.Name)) && IsAmount(lost.Value)
 }
 
 // maxCombinations bounds the result of Combinations, unless one setting alone has more values.

@@ -9,11 +9,12 @@ import (
 func TestValueOfASetting(t *testing.T) {
 	for _, tt := range []struct{ name, before, now, want string }{
 		{"unchanged", "10", "10", "10, lost [], further []"},
-		{"widened", "10", "1000 10", "10, lost [], further []"},
+		{"widened", "10", "1000 10", "10, lost [], further [[b 10] [b 1000]]"},
 		{"replaced", "10", "1000", "1000, lost [b 10], further []"},
 		{"replaced by several", "10", "1 2", ", lost [b 10], further [[b 1] [b 2]]"},
 		{"not noted", "", "1 2 2", ", lost [], further [[b 1] [b 2]]"},
-		{"free text", "db://me:secret@h", "none db://me:secret@h", "db://me:secret@h, lost [], further []"},
+		{"free text", "me:secret", "all me:secret", "me:secret, lost [], further [[b all] [b me:secret]]"},
+		{"the path of another computer", "/a", "/b", "/b, lost [], further []"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			var before Log

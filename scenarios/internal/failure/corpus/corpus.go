@@ -17,6 +17,7 @@ import (
 	"schism/checker"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/cases/casefiles"
+	"schism/scenarios/internal/cases/constants"
 	"schism/scenarios/internal/cases/recorded"
 	"schism/scenarios/internal/failure/caseedit"
 	"schism/scenarios/wholefile"
@@ -117,6 +118,8 @@ type CaseResult struct {
 	replaced int
 	// caveats lists the parts that the runs have not tested, although they do not weaken the case.
 	caveats []string
+	// values lists the settings of a failing variant that the case does not fix.
+	values []constants.Constant
 }
 
 // Check replays the case as tests and the subcommands replay and ci do.
@@ -205,6 +208,9 @@ func (r *CaseResult) outcome(c *harness.Case) string {
 	where := ""
 	if r.Run != c {
 		where = fmt.Sprintf(" in a variant of the case, with seed %d", r.Run.Seed)
+	}
+	for _, value := range r.values {
+		where += " and the setting " + printable.Excerpt(value.String())
 	}
 	id := r.Report.ID()
 	switch {

@@ -176,7 +176,10 @@ func (v *Review) doubtsAbout(r *CaseResult, runs *regression.Result) (doubts []s
 func (v *Review) concludeFromNeeds(r *CaseResult, runs *regression.Result) {
 	c := r.Run
 	doubts, isBlind := v.doubtsAbout(r, runs)
-	excluded := slices.Concat(v.excluded, lostConstants(r.Report))
+	excluded := v.excluded
+	if len(excluded)+len(doubts) == 0 { // the constant may be unrelated to the failure, so it excuses no doubt
+		excluded = lostConstants(r.Report)
+	}
 	changed := c.ChangedArguments()
 	isRule := raftrules.IsRule(c.Expect)
 

@@ -130,9 +130,6 @@ func RunCase(ctx context.Context, v *Review) (*CaseResult, *regression.Result, e
 		shown = harness.Hushed(c)
 	}
 	report, mismatches, err := v.saved.replay(shown, v.options())
-	if err == nil && len(mismatches) > 0 && completeSettings(c, report) {
-		report, mismatches, err = v.saved.replay(c, v.options())
-	}
 	if err != nil {
 		return nil, nil, v.abort(ctx, err)
 	}
@@ -175,6 +172,7 @@ func (v *Review) addVariants(ctx context.Context, r *CaseResult, o regression.Op
 
 	r.Runs = runs.Runs
 	r.replaced = runs.Replaced
+	r.values = runs.Values
 	r.caveats = runs.Caveats(r.Run)
 	switch runs.Failed {
 	case nil:

@@ -44,6 +44,8 @@ type Result struct {
 	Replaced int
 	// Failed is the first run with a new violation, or else the first one without a verdict, or nil.
 	Failed *harness.Case
+	// Values holds the settings of a run with a new violation that the case does not fix.
+	Values []constants.Constant
 
 	violated bool
 	// marks and faults hold the marks that were reached, and the indices of the faults that had an effect, in the saved

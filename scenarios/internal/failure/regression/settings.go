@@ -52,6 +52,9 @@ func (r *Result) runOtherValues(ctx context.Context, c *harness.Case, stalls tar
 		}
 		for n := 0; n < runs && !r.violated && ctx.Err() == nil; n++ {
 			s.run(next, uint64(n), runs-n)
+			if r.violated {
+				r.Values = values
+			}
 		}
 	}
 }

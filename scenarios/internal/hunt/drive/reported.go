@@ -127,9 +127,14 @@ func (d *driver) readRecords() (all []*reported) {
 		}
 	}
 
-	moved := d.followRenamed(unrecorded)
-	for range len(unrecorded) - len(moved) {
-		d.unchecked = append(d.unchecked, "with no record in "+reportedDir+"; to check all, run "+d.Replay(d.Triage.Dir))
+	moved := d.followRenamed(slices.Clone(unrecorded))
+	reason := "with no record in " + reportedDir + "; to check all, run " + d.Replay(d.Triage.Dir)
+	for _, file := range unrecorded {
+		c, err := d.table.ReadCase(file)
+		isSaved := err == nil && corpus.HasCopy(d.Earlier.Corpus, c, d.table)
+		if !isSaved && !slices.ContainsFunc(moved, func(r *reported) bool { return r.file == file }) {
+			d.unchecked = append(d.unchecked, reason)
+		}
 	}
 	return append(all, moved...)
 }
