@@ -54,20 +54,28 @@ func (h *testHunt) guardCases(table ...*Scenario) {
 	failures := ""
 	for _, s := range table {
 		for _, file := range files {
-			if _, isSeen := guarded.seen.LoadOrStore(pair{corpus.Absolute(file), s}, true); !isSeen {
+			_, isSeen := guarded.seen.LoadOrStore(pair{corpus.Absolute(file), s}, true)
+			if !isSeen || h.hasProperty() {
 				failures += h.guardFile(file, s)
 			}
 		}
 	}
 
-	switch {
+	// rapid panics if it is started in a test that has failed, so the test either ends now or fails at its end.
+	switch t, canWait := h.t.(CleanupTB); {
 	case failures == "":
-	case h.SeedsGiven && h.Seeds.Count() == 1: // the user has come to see that seed
-		h.t.Errorf("%s", printable.Log(failures))
-	default: // rapid panics if it is started in a test that has failed
+	case canWait && h.SeedsGiven && h.Seeds.Count() == 1: // the user has come to see that seed
+		t.Cleanup(func() {
+			t.Helper()
+			t.Errorf("%s", printable.Log(failures))
+		})
+	default:
 		h.t.Fatalf("%s", printable.Log(failures))
 	}
 }
+
+// hasProperty reports whether h is the [Hunt] of a property. [Replay] and ci skip its cases, so it takes their place.
+func (h *testHunt) hasProperty() bool { return h.s != nil && strings.Contains(h.s.Name, "+") }
 
 // warnOfLeftOut names the cases of the default scenarios that a table lacks. Another test may have such a scenario with
 // other claims, so they are not run.
@@ -98,8 +106,7 @@ func (h *testHunt) guardFile(file string, s *Scenario) (failure string) {
 	if errors.Is(err, errOtherScenario) {
 		return ""
 	}
-	// Replay and ci skip the case of a property, so its Hunt takes their place.
-	if isOwn && s == h.s && strings.Contains(s.Name, "+") && (err != nil || c.Regression()) {
+	if isOwn && h.hasProperty() && (err != nil || c.Regression()) {
 		replayFile(h.t, file, Table{s}.Find)
 		return ""
 	}

@@ -46,7 +46,7 @@ func (p *program) runFromSource(root, c *cobra.Command, args []string) (isDone b
 	mayContinue := !judgesCases
 	switch _, noGo := exec.LookPath("go"); {
 	case noGo != nil:
-		err = errors.New("Go is not in the PATH")
+		err = errors.New("the go command is not in the PATH")
 		mayContinue = true // there is no go test to agree with
 	case clone.Setting("-cover") != "":
 		err = errors.New("this command measures its own coverage")

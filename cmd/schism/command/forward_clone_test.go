@@ -70,7 +70,8 @@ func TestInstalledCommandTestsTheSourceOfAClone(t *testing.T) {
 	for _, verb := range []string{"ci", "hunt", "run", "replay"} {
 		expect(t, clone, "cd cmd && schism "+verb+" raft/kv/calm", 3, "using a new build", "^changed: schism "+verb)
 	}
-	expect(t, clone, `PATH="$BIN" schism hunt raft/kv/calm --seeds 1`, 0, `\Aschism: .*Go is not in the PATH\n[^s]`)
+	expect(t, clone, `PATH="$BIN" schism hunt raft/kv/calm --seeds 1`, 0,
+		`\Aschism: .*the go command is not in the PATH\n[^s]`)
 	expect(t, clone, "SCHISM_REBUILD=0 schism run raft/kv/calm", 0, `\Araft/kv/calm`)
 
 	// The path is that of a command which go run has just built.

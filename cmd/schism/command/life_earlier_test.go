@@ -270,7 +270,8 @@ func (l *earlierLife) mayBeOfUsers(line string) bool {
 // verifyUsers calls ci for the service without a bug.
 func (l *earlierLife) verifyUsers() {
 	code, text := l.ci("users", revision{}, 1)
-	if code != 0 && !(code == 3 && l.mayBeOfUsers(text)) || l.orders == "orders" && strings.Contains(text, "earlier  ") {
+	lacksOwner := code == 3 && l.mayBeOfUsers(text)
+	if code != 0 && !lacksOwner || l.orders == "orders" && strings.Contains(text, "earlier  ") {
 		l.Fatalf("a service concludes on the failure of another one")
 	}
 	if line := conclusionOn(l.file, text); strings.Contains(line, "no longer") {

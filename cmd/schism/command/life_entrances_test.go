@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -26,8 +27,12 @@ var guardingEntrances = map[string]func(*testing.T, *scenarios.Scenario){
 	"TellLast":        func(t *testing.T, s *scenarios.Scenario) { scenarios.TellLast(t, scenarios.WithScenarios(s)) },
 	"rapidtest.Check": func(t *testing.T, s *scenarios.Scenario) { rapidtest.Check(t, s) },
 	"steps.Start":     func(t *testing.T, s *scenarios.Scenario) { steps.Start(t, s) },
-	"steps.Run":       func(t *testing.T, s *scenarios.Scenario) { steps.Run(t, s, func(*testing.T, *steps.Cluster) {}) },
-	"steps.Check":     func(t *testing.T, s *scenarios.Scenario) { steps.Check(t, s, func(*rapid.T, *steps.Cluster) {}) },
+	"steps.Run": func(t *testing.T, s *scenarios.Scenario) {
+		steps.Run(t, s, func(*testing.T, *steps.Cluster) {})
+	},
+	"steps.Check": func(t *testing.T, s *scenarios.Scenario) {
+		steps.Check(t, s, func(*rapid.T, *steps.Cluster) {})
+	},
 }
 
 // runEntrance is the work of the process that outcomeInGuard starts. Its own runs have no fault, and so meet no bug.
@@ -60,12 +65,13 @@ func (l *life) outcomeInGuard(c *savedCase) caseOutcome {
 	l.Logf("%v: %s: %s", l.now, entrance, output)
 	l.seen[entrance]++
 
+	isIntact := c.bugs != nil // without its line "expect", a case may as well be an open one
 	switch text := string(output); {
 	case strings.Contains(text, "\npanic: "):
 		l.Fatalf("the test binary has panicked")
 	case err != nil:
 		return caseFails
-	case strings.Contains(text, "does not pass: regression"), strings.Contains(text, "does not pass: violation"):
+	case isIntact && regexp.MustCompile(`does not pass: (regression|violation)`).MatchString(text):
 		l.Fatalf("a test passes beside a case that has failed")
 	case strings.Contains(text, "alone.txtar"):
 		return caseIsUntested

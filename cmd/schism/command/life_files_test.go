@@ -111,7 +111,8 @@ func defaultTable(r revision, y scenarios.System, script string) (table scenario
 func (l *earlierLife) verifyAccident() {
 	record := filepath.Join(filepath.Dir(l.file), ".reported", filepath.Base(l.file)+".json")
 	want := `\d earlier cases? ha(s|ve) (a violation|violations|no verdict)`
-	accident := oneOf(l.draw, "accident", "damage", "damaged record", "download", "renamed-table", "right-clocks", "age")
+	accident := oneOf(l.draw, "accident", "damage", "damaged record", "download", "renamed-table", "right-clocks",
+		"age")
 	switch accident {
 	case "damage":
 		l.must(oneOf(l.draw, "damage", damages...).apply(l.file))

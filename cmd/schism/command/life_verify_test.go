@@ -56,7 +56,7 @@ func (l *life) judge(c *savedCase, got caseOutcome) {
 	isEdited := slices.ContainsFunc(l.edits, func(edit string) bool { return l.now[edit] != c.found[edit] })
 	l.Logf("%+v %s", *c, got)
 
-	// Without its setting, the store has no way to reach the bug. A case can only know that if it has noted the setting.
+	// Without its setting, the store cannot reach the bug. A case can only know that if it has noted the setting.
 	hasLostSetting := c.hasDroppedSetting || c.isOld
 	situation := "fixed"
 	switch {

@@ -26,17 +26,23 @@ func (c Constant) String() string { return c.Name + " " + c.Value }
 
 var (
 	shortWord = regexp.MustCompile(`^[\pL\d_.+%-]{1,24}$`)
+	place     = regexp.MustCompile(`[/\\]|:\d`)
 	amount    = regexp.MustCompile(`^([-+.]?\d|(true|false)$)`)
 )
 
-const hashPrefix = "sha256:"
+// placePrefix begins the hash of a path or an address.
+const placePrefix = "place-"
 
 // noted returns a value as a case has it. Free text, such as an address with a password, becomes a hash.
 func noted(value string) string {
 	if shortWord.MatchString(value) {
 		return value
 	}
-	return fmt.Sprintf("%s%.8x", hashPrefix, sha256.Sum256([]byte(value)))
+	hash := fmt.Sprintf("sha256:%.8x", sha256.Sum256([]byte(value)))
+	if place.MatchString(value) {
+		return placePrefix + hash
+	}
+	return hash
 }
 
 // IsAmount reports whether a value is a number, a size, a time or a boolean. It then means the same whether or not a
@@ -87,11 +93,11 @@ func (l *Log) isOpen(name string) bool {
 	return slices.ContainsFunc(l.Open, func(c Choice) bool { return c.Name == name })
 }
 
-// Lost returns the constants of the case that the test no longer has. Free text never counts, since a path or an
-// address may differ on each computer.
+// Lost returns the constants of the case that the test no longer has. A path or an address never counts, since it
+// may differ on each computer.
 func (l *Log) Lost() []Constant {
 	return slices.DeleteFunc(slices.Clone(l.Saved), func(c Constant) bool {
-		return slices.Contains(l.Used, c) || strings.HasPrefix(c.Value, hashPrefix)
+		return slices.Contains(l.Used, c) || strings.HasPrefix(c.Value, placePrefix)
 	})
 }
 

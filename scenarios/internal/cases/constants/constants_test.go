@@ -14,6 +14,7 @@ func TestValueOfASetting(t *testing.T) {
 		{"replaced by several", "10", "1 2", ", lost [b 10], further [[b 1] [b 2]]"},
 		{"not noted", "", "1 2 2", ", lost [], further [[b 1] [b 2]]"},
 		{"free text", "me:secret", "all me:secret", "me:secret, lost [], further [[b all] [b me:secret]]"},
+		{"replaced text", "sync=off", "sync=on", "sync=on, lost [b sha256:0ac4fb23a370d9fd], further []"},
 		{"the path of another computer", "/a", "/b", "/b, lost [], further []"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {

@@ -9,10 +9,11 @@ import (
 	"schism/nemesis"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/cases/edition"
+	"schism/sim"
 )
 
 // LeftOut returns the default scenario with the given name that a table lacks, or nil if [Usual] makes no such scenario
-// for any claim of the table's system. The result has that system and no faults, since it only serves saved cases.
+// for any claim of the table's system. The result has that system, and serves only saved cases.
 //
 // A case lists its own faults. One that was found in full-disk may need only a crash, and then still counts after the
 // test has stopped claiming to survive a full disk.
@@ -54,7 +55,13 @@ func withTestOf(s, sibling *harness.Scenario) *harness.Scenario {
 	s.System.Setup = setUp
 	s.Servers = sibling.Servers
 	s.Known = sibling.Known
-	s.Plan = nemesis.Script(nil)
+
+	// The shrinker draws other runs, and must not slip into a fault that the test does not claim.
+	plan := s.Plan
+	isUnclaimed := func(e nemesis.Entry) bool { return e.Do.Takes()&sibling.System.Assumes != 0 }
+	s.Plan = func(c sim.Chooser, servers, clients []sim.NodeID) nemesis.Schedule {
+		return slices.DeleteFunc(slices.Clone(plan(c, servers, clients)), isUnclaimed)
+	}
 
 	tools := harness.ToolsOf(s)
 	tools.Scale = harness.ToolsOf(sibling).Scale
