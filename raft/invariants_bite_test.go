@@ -1,5 +1,3 @@
-//go:build expensive
-
 package raft_test
 
 import (
