@@ -81,6 +81,13 @@ var violations = []struct {
 		st.call(1)
 		st.ack(1, 1, 3)
 	}},
+	{"ack-without-quorum", "a disk drops the entry between the commit and the reply", func(st *stage) {
+		st.write(3, entries(1, 1, 1), 1, 2, 3)
+		st.commit(3, 1)
+		st.write(3, entries(1, 1, 2), 3)
+		st.call(1)
+		st.ack(1, 1, 3)
+	}},
 	{"lost-ack", "a later leader lacks an acknowledged entry", func(st *stage) {
 		st.write(3, entries(1, 1, 1), 1, 2, 3)
 		st.commit(3, 1)
@@ -110,6 +117,14 @@ var violations = []struct {
 		st.at(3).votedOnDisk = vote{2, sim.Server(4)}
 		st.start(3)
 	}},
+	{"vote-forgotten", "a vote is cleared within its reign", func(st *stage) {
+		st.votes(vote{2, sim.Server(2)}, 3)
+		st.votes(vote{reign: 2}, 3)
+	}},
+	{"reign-regress", "a vote in an earlier reign", func(st *stage) {
+		st.votes(vote{3, sim.Server(2)}, 3)
+		st.votes(vote{2, sim.Server(2)}, 3)
+	}},
 	{"reign-regress", "a reign goes back", func(st *stage) {
 		st.at(3).reign = 5
 		st.step(3, false)
@@ -124,6 +139,13 @@ var violations = []struct {
 		st.at(3).votedOnDisk, st.at(3).reign = vote{}, 0
 		st.start(3)
 	}},
+	{"reign-regress", "a restart recovers the vote without its reign", func(st *stage) {
+		st.votes(vote{5, sim.Server(2)}, 3)
+		st.sync(3)
+		st.crash(3)
+		st.at(3).reign = 4
+		st.event(sim.Server(3), sim.Start)
+	}},
 	{"committed-truncated", "a committed entry is changed", func(st *stage) {
 		st.write(2, entries(1, 2), 3)
 	}},
@@ -136,6 +158,10 @@ var violations = []struct {
 		st.start(3)
 	}},
 	{"commit-regress", "a commit goes back", func(st *stage) { st.commit(1, 3) }},
+	{"commit-regress", "only the commit goes back", func(st *stage) {
+		st.at(3).committed = 1
+		st.step(3, false)
+	}},
 	{"commit-regress", "an application goes back", func(st *stage) {
 		st.at(3).applied = 1
 		st.step(3, false)

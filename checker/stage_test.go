@@ -16,6 +16,8 @@ type stage struct {
 	cut     map[[2]sim.NodeID]bool
 	found   *sim.Violation
 	ids     map[string]bool // of all violations
+	// after, if not nil, sees each step after s.
+	after func(*sim.StepInfo)
 }
 
 type entry struct {
@@ -103,8 +105,11 @@ func newStage(t *testing.T, s *SplitBrain) *stage {
 
 func (st *stage) event(n sim.NodeID, kind sim.EventKind, effects ...sim.Effect) {
 	st.seq++
-	v := st.s.observe(st, &sim.StepInfo{Seq: st.seq, At: sim.Time(st.seq), Node: n,
-		Event: &sim.Event{Kind: kind}, Effects: effects})
+	step := &sim.StepInfo{Seq: st.seq, At: sim.Time(st.seq), Node: n, Event: &sim.Event{Kind: kind}, Effects: effects}
+	v := st.s.observe(st, step)
+	if st.after != nil {
+		st.after(step)
+	}
 	if st.found == nil {
 		st.found = v
 	}
@@ -160,6 +165,14 @@ func (st *stage) leads(n int, reign sim.Reign) {
 	a := st.at(n)
 	a.reign, a.leads = reign, true
 	st.step(n, false)
+}
+
+// votes lets the servers cast and write the vote v.
+func (st *stage) votes(v vote, servers ...int) {
+	for _, n := range servers {
+		st.at(n).voted = v
+		st.step(n, true)
+	}
 }
 
 // write gives the servers the log, from the position from on, written and synced.

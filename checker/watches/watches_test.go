@@ -67,6 +67,33 @@ func TestEachRuleOfWatches(t *testing.T) {
 	}
 }
 
+func TestEachRuleOfResponses(t *testing.T) {
+	put := func(key string, revision int64) record.WatchResponse {
+		return record.WatchResponse{Events: []record.WatchEvent{{Key: key, Value: "1", Revision: revision}}}
+	}
+	for _, test := range []struct {
+		want      string
+		responses []record.WatchResponse
+	}{
+		{"the first change has 2", []record.WatchResponse{put("x", 1)}},
+		{"split over two responses", []record.WatchResponse{put("x", 2), put("y", 2)}},
+		{"comes after the progress notification", []record.WatchResponse{{Progress: 2}, put("x", 2)}},
+		{"notification for revision 2 comes after", []record.WatchResponse{put("x", 3), {Progress: 2}}},
+	} {
+		t.Run(test.want, func(t *testing.T) {
+			w := record.Watch{Prefix: true, Responses: test.responses}
+			for _, response := range test.responses {
+				w.Events = append(w.Events, response.Events...)
+			}
+
+			report := Judge(nil, []record.Watch{w})
+			if report.Verdict != checker.Invalid || !strings.Contains(report.Reason, test.want) {
+				t.Errorf("got %s", report)
+			}
+		})
+	}
+}
+
 // FuzzReadWatches: whatever the files, the watches are judged, or there is an error.
 func FuzzReadWatches(f *testing.F) {
 	f.Add([]byte(operations), []byte(`{"Request":{"Key":"","Revision":1,"WithPrefix":true},"Responses":[{"Events":[`+

@@ -43,6 +43,7 @@ func TestAccessListsAreObeyed(t *testing.T) {
 		{"a stranger creates below", 2, zkapi.Op{Kind: zkapi.Create, Path: "/own/x"}, 4, zkapi.OK, false},
 		{"a stranger deletes below", 2, zkapi.Op{Kind: zkapi.Delete, Path: "/own/x"}, 4, zkapi.NoAuth, true},
 		{"a stranger sets the list", 2, zkapi.Op{Kind: zkapi.SetACL, Path: "/own"}, 4, zkapi.OK, false},
+		{"the owner gets an empty list", 1, zkapi.Op{Kind: zkapi.GetACL, Path: "/own"}, 3, zkapi.OK, false},
 		{"before the list was set", 2, set("/open"), 3, zkapi.OK, true},
 		{"refused before the list was set", 2, set("/open"), 3, zkapi.NoAuth, false},
 		{"since the list was set", 2, set("/open"), 4, zkapi.OK, false},

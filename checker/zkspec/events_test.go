@@ -171,6 +171,12 @@ var eventStories = []struct{ name, story, finds string }{
 	{"the wrong type", oneShot + "txn 3 set /x|event 3 NodeDeleted /x", zkspec.WatchUnasked},
 	{"the wrong transaction", oneShot + "txn 3 set /x|txn 4 set /y|event 4 NodeDataChanged /x", zkspec.WatchLost},
 	{"no such transaction", oneShot + "event 3 NodeDataChanged /x", zkspec.WatchUnasked},
+	{"told after the answer", oneShot + "event 2 NodeDataChanged /x", zkspec.WatchOrder},
+	{"told after a later event", oneShot + "txn 3 set /y|txn 4 set /x|event 4 NodeDataChanged /x|" +
+		"event 3 NodeDataChanged /y", zkspec.WatchOrder},
+	{"a check finds the watch", oneShot + "ask check-watches /x data|answer 2", ""},
+	{"a check misses the watch", oneShot + "ask check-watches /x data|none 2", zkspec.WatchLost},
+	{"a check invents a watch", oneShot + "ask check-watches /y data|answer 2", zkspec.WatchUnasked},
 	{"another session", oneShot + "closed|txn 3 set /x|connect 8|ask get /y watch|answer 3", ""},
 	{"another life", oneShot + "start|txn 3 set /x|connect 8|ask get /y watch|answer 3", ""},
 

@@ -1,0 +1,91 @@
+package checker
+
+import (
+	"errors"
+	"testing"
+
+	"schism/sim"
+)
+
+// quorumStage is a stage that [SplitBrain.Conformance] also observes.
+type quorumStage struct {
+	*stage
+	rules sim.Observer
+	// sender is the sender of the next event, or 0.
+	sender sim.NodeID
+	// broken is the ID of the first violation of the rules.
+	broken string
+}
+
+func (st *quorumStage) check(step *sim.StepInfo) {
+	step.Machine = &actor{} // The rules skip the steps of nodes that are down.
+	step.Event.From = st.sender
+	st.sender = 0
+
+	var found *sim.Violation
+	if errors.As(st.rules.Observe(sim.View{}, step), &found) && st.broken == "" {
+		st.broken = found.ID
+	}
+}
+
+// elect makes n2 the leader of reign 2 with the votes of the given servers.
+func (st *quorumStage) elect(voters ...int) {
+	st.votes(vote{2, sim.Server(2)}, voters...)
+	st.leads(2, 2)
+}
+
+func (st *quorumStage) deliver(from, to int) {
+	st.sender = sim.Server(from)
+	st.step(to, false)
+}
+
+// quorumStories continue calm. id is empty if a story breaks no rule.
+var quorumStories = []struct {
+	id, name string
+	story    func(st *quorumStage)
+}{
+	{"", "three votes of five", func(st *quorumStage) { st.elect(2, 3, 4) }},
+	{electedWithoutQuorum, "two votes of five", func(st *quorumStage) { st.elect(2, 3) }},
+	{"", "the leader lacks an uncommitted entry", func(st *quorumStage) {
+		st.write(3, entries(1, 1, 1), 1, 5)
+		st.elect(2, 3, 4)
+	}},
+	{leaderIncomplete, "the leader lacks a committed entry", func(st *quorumStage) {
+		st.write(3, entries(1, 1, 1), 1, 4, 5)
+		st.commit(3, 1)
+		st.elect(2, 3, 4)
+	}},
+	{"", "a chain of two servers confirms a reply", func(st *quorumStage) {
+		st.elect(2, 3, 4)
+		st.call(1)
+		st.deliver(4, 3)
+		st.deliver(3, 2)
+		st.ack(1, 2, 2)
+	}},
+	{servedWithoutQuorum, "one confirmation precedes the call", func(st *quorumStage) {
+		st.elect(2, 3, 4)
+		st.deliver(4, 3)
+		st.call(1)
+		st.deliver(3, 2)
+		st.ack(1, 2, 2)
+	}},
+}
+
+func TestConformanceNamesTheBrokenRule(t *testing.T) {
+	for _, test := range quorumStories {
+		t.Run(test.name, func(t *testing.T) {
+			s := NewSplitBrain(asReplica, asReply)
+			st := &quorumStage{stage: newStage(t, s), rules: s.Conformance()}
+			st.after = st.check
+			calm(st.stage)
+
+			test.story(st)
+			if st.found != nil {
+				t.Errorf("SplitBrain itself reports %v", st.found)
+			}
+			if st.broken != test.id {
+				t.Errorf("got %q, want %q", st.broken, test.id)
+			}
+		})
+	}
+}
