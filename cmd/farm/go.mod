@@ -12,7 +12,7 @@ require (
 	schism v0.0.0
 )
 
-require golang.org/x/net v0.61.0 // indirect
+require golang.org/x/net v0.62.0 // indirect
 
 require (
 	github.com/anishathalye/porcupine v1.3.1 // indirect
@@ -23,7 +23,7 @@ require (
 	github.com/nats-io/jwt/v2 v2.8.3
 	github.com/nats-io/nkeys v0.4.17
 	github.com/nats-io/nuid v1.0.1 // indirect
-	github.com/spf13/pflag v1.0.9 // indirect
+	github.com/spf13/pflag v1.0.10 // indirect
 	github.com/tidwall/btree v1.8.2 // indirect
 	golang.org/x/crypto v0.58.0 // indirect
 	golang.org/x/exp v0.0.0-20261014143641-f0251eb4aa3e // indirect
