@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"schism/checker"
+	"schism/scenarios/internal/cases/brief"
 	"schism/scenarios/internal/clients/promise"
 	"schism/scenarios/internal/observe/raftrules"
 	"schism/sim/printable"
@@ -80,7 +81,7 @@ func (r *Report) violationLines(hasSteps bool) (lines []string) {
 		case hasSteps:
 			detail = strings.Replace(detail, evidenceLines(alarm), "", 1)
 		}
-		lines = append(lines, fmt.Sprintf("%s: %s   step %d  t=%s", v.ID, detail, v.Seq, v.At))
+		lines = append(lines, brief.Violation(v.ID, detail, v.Seq, v.At))
 	}
 	return lines
 }

@@ -51,6 +51,23 @@ const stepIndent = len("  1. ")
 // genericHeadline matches a headline that only repeats the ID of the violation, and the faults of the steps.
 var genericHeadline = regexp.MustCompile(`^The check "[^"]*" failed($|, after |, during )`)
 
+// timeLabel separates the message of a violation from its time. Shards and the farm have stored whole lines.
+const timeLabel = "   step "
+
+// Violation returns an element of Report.Violations.
+func Violation(id, detail string, step uint64, at fmt.Stringer) string {
+	return fmt.Sprintf("%s: %s%s%d  t=%s", id, detail, timeLabel, step, at)
+}
+
+// Message returns the first line of such an element, without its time.
+func Message(violation string) string {
+	if at := strings.LastIndex(violation, timeLabel); at >= 0 {
+		violation = violation[:at]
+	}
+	message, _, _ := strings.Cut(violation, "\n")
+	return message
+}
+
 // String returns the text of the report.
 func (r Report) String() string {
 	var b strings.Builder

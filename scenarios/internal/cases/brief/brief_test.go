@@ -2,6 +2,7 @@ package brief
 
 import (
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 )
@@ -33,5 +34,13 @@ replay   schism replay 'a folder with a long name/lost.txtar'
 	}
 	if got := (Report{}).String(); got != "" {
 		t.Errorf("the zero value has the text %q", got)
+	}
+}
+
+func TestMessageKeepsTheTextOfItsViolation(t *testing.T) {
+	for _, detail := range []string{"at   step 1", "at   step 1\nthe stack"} {
+		if got := Message(Violation("panic", detail, 7, time.Second)); got != "panic: at   step 1" {
+			t.Errorf("the detail %q has the message %q", detail, got)
+		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"schism/scenarios/internal/cases/brief"
 	"schism/sim/printable"
 )
 
@@ -76,9 +77,7 @@ func (l Located) alsoLine() string {
 	const maxMessage = 80
 	message := l.Headline
 	if violations := l.report().Violations; len(violations) > 0 {
-		message, _, _ = strings.Cut(violations[0], "\n")
-		message, _, _ = strings.Cut(message, "   step ")
-		message = strings.TrimSuffix(message, ";")
+		message = strings.TrimSuffix(brief.Message(violations[0]), ";")
 	}
 	if runes := []rune(message); len(runes) > maxMessage {
 		message = string(runes[:maxMessage-1]) + "…"

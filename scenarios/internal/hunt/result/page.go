@@ -177,8 +177,7 @@ func causeElement(r brief.Report) markup {
 	if len(r.Violations) == 0 {
 		return ""
 	}
-	violation, _, _ := strings.Cut(r.Violations[0], "\n")
-	violation, _, _ = strings.Cut(violation, "   step ")
+	violation := brief.Message(r.Violations[0])
 	var steps markup
 	for _, step := range r.Steps {
 		steps += htmlf("<li>%v</li>\n", step)
