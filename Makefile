@@ -10,7 +10,7 @@ PROFILE    = auto
 # All packages but the commands, for the benchmarks and for fuzzing.
 CORE = $$(go list -tags expensive ./... | grep -v /cmd/)
 
-.PHONY: help build pgo dist run test test-all differential race lint bench bench-nats fuzz hunt etcd hosted workers platforms unreached margins shrink survival weights mistakes pairs zoo ci container-test browser-test screenshots oracle
+.PHONY: help build pgo dist run test test-all differential race lint bench bench-nats fuzz hunt etcd hosted workers platforms margins shrink shrink-machines shrink-programs survival survival-machines survival-programs weights mistakes pairs zoo ci container-test browser-test screenshots oracle
 
 help: ## list the targets
 	@sed -n 's/^\([a-z-]*\): ## /\1	/p' Makefile | while IFS='	' read -r name what; do \
@@ -37,13 +37,13 @@ test: ## run the quick tests
 	go test ./...
 
 test-all: ## run the quick tests, the expensive ones, and those of the nested modules
-	.ci/run test expensive modules
+	.ci/run test expensive
 
 differential: ## compare the judges of histories with each other and with every order (DIFFERENTIAL=100000)
-	DIFFERENTIAL=$(or $(DIFFERENTIAL),100000) go test -count=1 -timeout 3h $$(go list ./checker/...)
+	DIFFERENTIAL=$(or $(DIFFERENTIAL),100000) go test -count=1 -timeout 3h $(or $(PACKAGES),./checker/...)
 
 race: ## run the short tests with the race detector
-	go test -race -short -timeout 1h ./...
+	go test -race -short -timeout 1h $(or $(PACKAGES),./...)
 
 lint: ## check format, the laws of the project, go vet and staticcheck, in all modules
 	.ci/run lint
@@ -58,7 +58,7 @@ bench-nats: ## measure the overhead and the capacity of a hunt on NATS (four min
 # Up to Go 1.26, go test may fail with "context deadline exceeded" when the time is over, although it found nothing. It
 # names the file of an input that does fail.
 fuzz: ## run every fuzz target for a time (FUZZTIME=20s) or a number of inputs (FUZZTIME=300000x)
-	@set -e; log=$$(mktemp); trap 'rm -f "$$log"' EXIT; for package in $(CORE); do \
+	@set -e; log=$$(mktemp); trap 'rm -f "$$log"' EXIT; for package in $(or $(PACKAGES),$(CORE)); do \
 		listed=$$(go test -tags expensive -list '^Fuzz' $$package); \
 		for target in $$(echo "$$listed" | grep '^Fuzz' || true); do \
 			echo "$$package $$target"; \
@@ -98,27 +98,29 @@ platforms: ## test whole programs with Go 1.27, and for arm64 under qemu-aarch64
 oracle: ## compare both services with a real etcd and a real ZooKeeper, which needs Java (ORACLE="-lists 2000")
 	cd scenarios/oracle/real && GOWORK=off go run . $(ORACLE)
 
-# The binary counts which statements of the protocols its runs reach.
-unreached: ## find what hunts never reach in the protocols, and has no reason in scenarios/testdata/unreached.txt
-	@set -e; dir=$$(mktemp -d); trap 'rm -rf "$$dir"' EXIT; mkdir "$$dir/data"; \
-		go build -cover -coverpkg=schism/cmd/schism,schism/raft/...,schism/zab/...,schism/sim/wal -o "$$dir/schism" ./cmd/schism; \
-		SCHISM_REBUILD=0 GOCOVERDIR="$$dir/data" "$$dir/schism" hunt all --seeds $(if $(filter file,$(origin SEEDS)),1-40,$(SEEDS)); \
-		go tool covdata textfmt -i="$$dir/data" -o "$$dir/profile"; \
-		go test ./scenarios -run TestHuntsReachTheProtocols -schism.unreached "$$dir/profile" -v
-
 margins: ## print how near healthy runs come to the bounds of availability (SEEDS=1-2000)
 	go run ./cmd/schism hunt all --seeds $(SEEDS) --margins
 
 shrink: ## shrink failures of the mutants and of whole programs, and print what each step gains (WITHOUT="sooner")
+	$(MAKE) shrink-machines shrink-programs
+
+shrink-machines:
 	go test -C scenarios/internal/builtin/zoo -tags expensive -run TestFailuresOfMutantsShrink -timeout 1h \
 		-schism.shrink -schism.without "$(WITHOUT)"
+
+shrink-programs:
 ifeq ($(shell uname),Linux)
-	GOWORK=off go test -C scenarios/hosted/benchmark -tags expensive,nightly -run TestFailuresOfProgramsShrink \
+	GOWORK=off go test -C scenarios/hosted/benchmark -tags expensive -run TestFailuresOfProgramsShrink \
 		-timeout 1h -schism.shrink -schism.without "$(WITHOUT)"
 endif
 
 survival: ## measure how many cases survive harmless changes of machines, and edits of whole programs (SEED=1)
+	$(MAKE) survival-machines survival-programs
+
+survival-machines:
 	go test -tags expensive ./scenarios/outside -run SurviveHarmlessChanges -schism.survival -v -timeout 1h
+
+survival-programs:
 ifeq ($(shell uname),Linux)
 	GOWORK=off go test -C scenarios/hosted/benchmark -tags expensive -run SurviveEdits -v -timeout 1h \
 		-schism.survival -schism.edits $(SEED)

@@ -1,7 +1,7 @@
-// Package scenarios hunts for bugs in replicated systems. There are three ways in. Existing Go tests run by seed under
-// the command "schism test", which needs nothing of this package. An unmodified Go server, with its goroutines, sockets
-// and files, becomes a [System] through a [schism/scenarios/programs.Cluster]; "schism init" writes such a test. And a
-// protocol, or a library without I/O, is written as a machine:
+// Package scenarios hunts for bugs in replicated systems. To test the built-in Raft or ZAB, get a scenario such as
+// "raft/kv/calm" from [Must], and pass it to [schism/scenarios/steps.Run], as the README does. An unmodified Go server
+// becomes a [System] through a [schism/scenarios/programs.Cluster], and "schism init" writes such a test. Existing Go
+// tests run under "schism test", without this package. Your own protocol, or a library without I/O, is a machine:
 //
 //	// store is a server that does not replicate its data.
 //	type store struct{ data map[string]string }
@@ -47,8 +47,10 @@
 // # The names to know
 //
 // A scenario is a system, a workload, a plan of faults, and the conditions that must hold. A seed determines its run.
-// Most tests need only these ten names:
+// Most tests need only these names:
 //
+//   - [Must] returns a scenario of [All]: a Raft with an etcd-like store, or a ZAB with a ZooKeeper-like tree.
+//   - [schism/scenarios/steps.Run] runs your own sequence of operations, faults and assertions on a scenario.
 //   - [System] describes the servers and their clients.
 //   - [KV] is a built-in key-value service. Its servers get a [Request] with a [KVOp].
 //   - [Usual] returns the default scenarios of a system, which form a [Table]. [Hosting] makes one from a [Scenario].
@@ -77,11 +79,12 @@
 //
 // # Replay a case
 //
-// [Table.Replay] checks saved cases in a test. Once its bug is fixed, a case becomes a regression case; see
-// the methods Accept and Check of [CorpusCase].
+// Once its bug is fixed, a case becomes a regression case. Each test replays those of its scenario in testdata/cases,
+// and [Table.Replay] checks any file or directory. See also the methods Accept and Check of [CorpusCase].
 //
 // # Property tests
 //
+// [schism/scenarios/steps.Check] lets rapid draw the steps of a test.
 // Package [schism/scenarios/rapidtest] runs a scenario under rapid or the fuzzer, and generates faults and workloads.
 // [harness.Scenario.WithProperty] adds a property of your own. [harness.Scenario.WithServers] and
 // [harness.Scenario.WithFaults] give a scenario another size and your own faults.
@@ -89,6 +92,5 @@
 // # Build tools
 //
 // [HuntAll] runs many seeds in parallel. [Shrink], [NearestPassing] and [NoReturn] analyze a failure. Package
-// [schism/cmd/schism/command] offers all of them as a command for your [Table]. [All] is the built-in table: a Raft
-// with an etcd-like store, and a ZAB with a ZooKeeper-like tree.
+// [schism/cmd/schism/command] offers all of them as a command for your [Table].
 package scenarios

@@ -3,7 +3,9 @@
 package outside
 
 func init() {
-	printedSeeds = digestSeeds
 	fuzzCommand = `go test -run '^$' -fuzz FuzzRegister -fuzztime 2000x`
 	guestRuns = "100"
 }
+
+var _ = TestGuests
+var _ = TestPropertyTestsFindTheTutorialsBug

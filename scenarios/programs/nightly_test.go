@@ -21,3 +21,6 @@ func TestCorrectProgramsInManyRuns(t *testing.T) {
 	t.Run("leaks", TestNothingLeaks)
 	t.Run("planted", TestProgramsThatAreCorrectOnLinuxPass)
 }
+
+var _ = TestSurveyFindsGuaranteesOfSmallServers
+var _ = TestSafeHabitsOfMessagesRaiseNoAlarmAndHideNoBug

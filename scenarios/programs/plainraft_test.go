@@ -1,4 +1,4 @@
-//go:build expensive && nightly && linux
+//go:build expensive && linux
 
 package programs_test
 
@@ -14,6 +14,12 @@ import (
 	"schism/scenarios"
 	"schism/scenarios/internal/faults/extreme"
 	"schism/scenarios/programs"
+)
+
+// These are the numbers of runs of correct servers. The build tag nightly raises them.
+var (
+	correctRaftRuns uint64 = 3
+	extremeRuns            = 3
 )
 
 // plainRaft returns the cluster of the tutorial's server, with all checks that it supports.
@@ -52,7 +58,7 @@ func editedPlainRaft(t *testing.T, file, right, wrong string) programs.Cluster {
 
 func TestPlainRaftIsCorrect(t *testing.T) {
 	run := mixed(t, plainRaft())
-	for seed := range uint64(60) {
+	for seed := range correctRaftRuns {
 		run(seed + 1)
 	}
 }
@@ -108,7 +114,7 @@ func plainRaftOf(t testing.TB, edition int) scenarios.Table {
 func TestPlainRaftIsCorrectUnderExtremeConditions(t *testing.T) {
 	table := plainRaftOf(t, 3)
 	runs := map[extreme.Condition]int{}
-	for seed, left := uint64(1), 300; left > 0; seed++ {
+	for seed, left := uint64(1), extremeRuns; left > 0; seed++ {
 		s := table[int(seed)%len(table)]
 		condition := conditionOf(s, seed)
 		if condition == extreme.None {

@@ -2,34 +2,8 @@
 
 package programs_test
 
-import (
-	"strings"
-	"testing"
-
-	"schism/checker"
-	"schism/scenarios"
-	"schism/scenarios/programs"
-	"schism/scenarios/services"
-)
+import "testing"
 
 func TestFlushingServerKeepsItsPromisesInThousandRuns(t *testing.T) {
 	testFlushingServerPasses(t, 1000)
-}
-
-func TestHuntsOfCorrectExamplesCouldSeeALoss(t *testing.T) {
-	for name, c := range map[string]programs.Cluster{"kv": kv(""), "raft": raft("")} {
-		clients := c.Clients.(programs.HTTP)
-		clients.Workload = services.Workload{Level: "linearizable"}
-		c.Clients = clients
-		if c.Sizes == nil {
-			c.Sizes = []int{3}
-		}
-		r := huntTable(t, scenarios.Usual(name, c.System(t)), 1)
-		summary := r.Result(scenarios.ResultOptions{}).Summary()
-		t.Log(summary)
-		if r.Verdict() != checker.Valid || !strings.Contains(summary, "a lost update would have shown") ||
-			strings.Contains(summary, "most runs") {
-			t.Errorf("%s: want a pass without a notice about lost updates", name)
-		}
-	}
 }

@@ -1,4 +1,4 @@
-//go:build expensive && nightly && linux
+//go:build expensive && linux
 
 package programs_test
 
@@ -38,7 +38,7 @@ func TestRaftRulesPassACorrectServerOverHTTP(t *testing.T) {
 		t.Fatal(warnings, err)
 	}
 	run := mixed(t, c)
-	for seed := range uint64(60) {
+	for seed := range correctRaftRuns {
 		r := run(seed + 1)
 		for _, gap := range harness.RaftResultOf(r).Gaps {
 			// A run may end before a field has had a value other than 0.

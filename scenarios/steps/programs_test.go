@@ -124,3 +124,7 @@ func TestWalkFindsTheBugOfTheClusterTutorial(t *testing.T) {
 	})
 	expect(t, output, "VIOLATION linearizability", "fails as saved")
 }
+
+func TestEveryFaultIsAStepOfAProgram(t *testing.T) {
+	checkEveryFault(t, calmOf(t, "raft", raftProgram()), "provoke leader sigterm", "stall goroutine n1 draw 3 for 1s")
+}

@@ -35,7 +35,11 @@ func TestLongHuntAnnouncesEachViolationOnce(t *testing.T) {
 	o.Progress(3, 9, soFar)
 	soFar.Findings = append(soFar.Findings, soFar.Findings[2])
 	o.Progress(4, 9, soFar)
-	<-stderr.seen
+	select {
+	case <-stderr.seen:
+	case <-time.After(time.Minute): // the announcement is due after a millisecond
+		t.Errorf("the hunt has not printed %q", stderr.want)
+	}
 }
 
 func TestProgressNamesTheWorkAfterASearch(t *testing.T) {

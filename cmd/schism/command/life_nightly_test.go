@@ -2,4 +2,6 @@
 
 package command_test
 
-func init() { machineLives, programLives, earlierLives = 1000, 30, 1000 }
+func init() { machineLives = 1000 }
+
+var _ = TestLivesOfCasesOfMachines

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -54,20 +53,20 @@ func debugAt(t *testing.T, top, file, pattern string) string {
 	return "installed replay " + file + " --debug " + steps[len(steps)-1][1]
 }
 
+// testedDebugger is a debugger, with its command that prints a variable, and a pattern for the start of the result.
+type testedDebugger struct{ name, printGets, result string }
+
+// The build tag nightly selects Delve, which must be built first.
+var testedDebuggers = []testedDebugger{{"gdb", "print 'main.gets'", `\$1 = `}}
+
 func TestDebuggersStopAtAStep(t *testing.T) {
 	top := newDebuggedProject(t)
 	atWrite := debugAt(t, top, "lost.txtar", `n1 answers c1: write x 1\.2`)
 	atRead := debugAt(t, top, "lost.txtar", `n1 answers c1: read x at n1`)
 	atPanic := debugAt(t, top, "machine.txtar", `n\d`)
 
-	for _, d := range []struct{ name, printGets, result string }{
-		{"gdb", "print 'main.gets'", `\$1 = `},
-		{"dlv", "print main.gets", `\(dlv\) `},
-	} {
+	for _, d := range testedDebuggers {
 		t.Run(d.name, func(t *testing.T) {
-			if _, err := exec.LookPath(d.name); err != nil && d.name == "dlv" {
-				t.Skip(err)
-			}
 			input := " --debugger " + d.name + " <input"
 			writeIn(t, top, "input", d.printGets+"\nup\nclearall\ndelete\ncontinue\n")
 			const libraryLine = `\tf\(w, r\)$`

@@ -3,3 +3,5 @@
 package command_test
 
 func init() { programDraws = 25 }
+
+var _ = TestVerdictsOnProgramsAreTrue

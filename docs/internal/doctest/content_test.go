@@ -73,7 +73,7 @@ func TestPagesCountTheBugs(t *testing.T) {
 	if heading == nil {
 		t.Fatalf("%s has no heading with the number of bugs", zooPage)
 	}
-	const page = measurementsPage
+	const page = "contributing/testing.md"
 	if want := "[" + heading[1] + "](../../" + zooPage + ")"; !strings.Contains(read(t, page), want) {
 		t.Errorf("%s lacks %s", page, want)
 	}

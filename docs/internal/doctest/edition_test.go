@@ -17,7 +17,7 @@ func TestExamplesHaveTheLatestEdition(t *testing.T) {
 		"../scenarios/example_test.go", "../scenarios/examples/gossip/gossip.go",
 		"../scenarios/examples/paxos/system.go",
 		"../scenarios/hosted/etcd/examples/worker/main_test.go", "../scenarios/hosted/workers/relay_test.go",
-		"../scenarios/hosted/workers/controller_test.go"}
+		"../scenarios/hosted/workers/controller_nightly_test.go"}
 	for _, file := range slices.Concat(pages(t), modulePages, sources) {
 		text := read(t, file)
 		for _, m := range literal.FindAllStringSubmatch(text, -1) {

@@ -100,6 +100,10 @@ func statementsOfGuides(r sourceReader) []statement {
 
 		states("guides/cases.md", "up to {} times with other seeds",
 			r.constant(internalDir+"failure/regression/variants.go", "smallVariants")),
+		states("guides/reports.md", "a run that has at most {},",
+			r.constant(internalDir+"failure/corpus/failure.go", "maxTinyOps")),
+		states("guides/cases.md", "Beyond {} combinations",
+			r.constant(internalDir+"cases/constants/constants.go", "maxCombinations")),
 		states("guides/cases.md", "up to {} further failures",
 			r.constant("scenarios/internal/failure/corpus/corpus_further.go", "MaxFurther")),
 		states("guides/ci.md", "ends after about {} minutes", r.constant(commandDir+"ci_plan.go", "earlierTime")),
@@ -292,6 +296,8 @@ func statementsOfOtherPages(r sourceReader) []statement {
 var otherNumbers = []statement{
 	states("../scenarios/hosted/etcd/README.md", "on one, three or five servers"),
 	states("../scenarios/hosted/hashicorpraft/README.md", "run on three or five servers"),
+	states("contributing/testing.md", "takes more than ten minutes on two cores"),
+	states("contributing/testing.md", "takes at most 15 minutes"),
 	states("contributing/testing.md", "about one in 40 of the bugs"),
 	states("contributing/testing.md", "at least 80 % as often"),
 	states("contributing/testing.md", "each of 14 small disk, network and scheduling bugs within 160 runs"),

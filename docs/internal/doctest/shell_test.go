@@ -14,7 +14,14 @@ import (
 )
 
 // TestShellCommandsOfPages writes the files that each page shows, runs its commands, and compares their output.
-func TestShellCommandsOfPages(t *testing.T) {
+func TestShellCommandsOfPages(t *testing.T) { testShellCommands(t, false) }
+
+// download matches the commands with which Go downloads schism as a module, and must then compile all of it again.
+var download = regexp.MustCompile(`(-replace schism=|--from https://)` + gitHost + `\S*`)
+
+// testShellCommands follows the pages. With downloads, it follows only those that download schism. Without, init takes
+// this module instead, and other blocks with a download are left out.
+func testShellCommands(t *testing.T, downloads bool) {
 	t.Chdir(manualDir)
 	bin := t.TempDir()
 	build := exec.Command("go", "build", "-ldflags=-w", "-o", bin, "../cmd/schism")
@@ -28,7 +35,13 @@ func TestShellCommandsOfPages(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		s := &shell{t: t, top: top, dir: top, hostEnv: hostEnv}
+		s := &shell{t: t, top: top, dir: top, hostEnv: hostEnv, downloads: downloads}
+		hasDownload := func(page string) bool {
+			return filepath.Base(page) == path.Base(t.Name())+".md" && download.MatchString(read(t, page))
+		}
+		if downloads && !slices.ContainsFunc(pages(t), hasDownload) {
+			t.Skip("the page downloads no module")
+		}
 		if path.Base(t.Name()) == tour {
 			return &tourShell{shell: s}
 		}
@@ -45,6 +58,8 @@ type shell struct {
 	env []string
 	// hostEnv is the result of hostModule.
 	hostEnv []string
+	// downloads is the argument of testShellCommands.
+	downloads bool
 	// printed is the output of the last commands.
 	printed string
 	// firstFailure is the output of the first commands that have failed. isChanged is set once the page has changed a
@@ -177,6 +192,12 @@ var progress = regexp.MustCompile(
 // run runs commands in the current folder, which they can change.
 func (s *shell) run(script string, fails bool) {
 	s.t.Helper()
+	if found := download.FindString(script); found != "" && !s.downloads {
+		if !strings.HasPrefix(found, "--from") {
+			return
+		}
+		script = strings.Replace(script, found, "--from ../schism", 1)
+	}
 	if strings.Contains(script, gitHost) {
 		s.useHost(script)
 	}

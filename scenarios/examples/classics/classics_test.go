@@ -1,15 +1,4 @@
-// Package classics has the classic tests of consensus, written in steps for schism's Raft and ZAB. Each shows one rule,
-// and names its source:
-//
-//   - Raft: Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm", extended version, 2014.
-//   - Thesis: Ongaro, "Consensus: Bridging Theory and Practice", 2014.
-//   - ZAB: Junqueira, Reed and Serafini, "Zab: High-performance broadcast for primary-backup systems", 2011.
-//   - ZooKeeper: Hunt, Konar, Junqueira and Reed, "ZooKeeper: Wait-free coordination for Internet-scale systems", 2010.
-//
-// The tests make only a few runs each. For more, set SCHISM_SEEDS=1-100. To see one fail, set CLASSICS_BUG to a name
-// from bugs_test.go:
-//
-//	CLASSICS_BUG=half-is-enough go test -run TestMinorityCannotCommit
+// Package classics has the classic tests of consensus. README.md introduces them.
 package classics
 
 import (

@@ -1,4 +1,4 @@
-//go:build expensive && nightly && linux
+//go:build expensive && linux
 
 package main
 

@@ -3,3 +3,5 @@
 package etcd
 
 func init() { repeatEvery = 1 }
+
+var _ = TestRunsAreValidAndRepeat

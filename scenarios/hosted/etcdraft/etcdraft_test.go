@@ -9,9 +9,11 @@ import (
 	"schism/sim/simtest"
 )
 
-// TestTable runs enough seeds that Hunt requires all marks. The stage nightly runs more, by SCHISM_RUNS.
+// tableSeeds is the number of seeds for each scenario. The tag nightly raises it, so that Hunt requires all marks.
+var tableSeeds uint64 = 1
+
 func TestTable(t *testing.T) {
-	scenarios.HuntEach(t, Table, scenarios.WithSeeds(scenarios.Seeds{First: 1, Last: 30}))
+	scenarios.HuntEach(t, Table, scenarios.WithSeeds(scenarios.Seeds{First: 1, Last: tableSeeds}))
 }
 
 // TestConformance checks the law of machines, above all that equal seeds give equal runs and that sent messages stay as

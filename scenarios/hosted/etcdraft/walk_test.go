@@ -1,3 +1,5 @@
+//go:build expensive
+
 package etcdraft
 
 import (
@@ -100,9 +102,9 @@ func (w *walk) run(script string, fails bool) {
 	}
 	kept := w.t.TempDir()
 	c.Env = append(os.Environ(), "GOWORK=", "GOFLAGS=", "TMPDIR="+kept)
-	// Without the page's fix, this hunt would fail with the seed 5 of swarm. The stage nightly runs all 100 seeds.
+	// Without the page's fix, this hunt would fail with the seed 5 of swarm. The tag nightly runs all 100 seeds.
 	if script == "go test\n" && os.Getenv("SCHISM_RUNS") == "" {
-		c.Env = append(c.Env, "SCHISM_RUNS=10")
+		c.Env = append(c.Env, fmt.Sprint("SCHISM_RUNS=", max(10, tableSeeds)))
 	}
 	out, err := c.CombinedOutput()
 	if (err != nil) != fails {

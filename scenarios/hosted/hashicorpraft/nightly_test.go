@@ -3,3 +3,5 @@
 package hashicorpraft
 
 func init() { repeatEvery = 1 }
+
+var _ = TestRunsAreValidAndRepeat

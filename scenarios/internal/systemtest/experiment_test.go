@@ -1,4 +1,4 @@
-//go:build expensive || race
+//go:build expensive
 
 package systemtest
 

@@ -1,4 +1,4 @@
-//go:build expensive || race
+//go:build expensive
 
 package systemtest
 
@@ -7,10 +7,13 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"schism/checker"
+	"schism/checker/zkspec"
 	"schism/scenarios"
 	"schism/scenarios/harness"
+	"schism/sim"
 )
 
 func TestChecksFollowTheScript(t *testing.T) {
@@ -67,9 +70,36 @@ func TestQueuedExpiryIsNotLate(t *testing.T) {
 		2s call reconfig leaving n1; 2.001s call reconfig leaving n1; 2.301s call reconfig leaving n1
 		3.301s call delete a at n4; 6.301s call put x val_1_ at n3; 6.302s call delete b
 		6.322s links * loss 20%; 9.322s call delete a at n2`)
-	if r := s.Run(945, harness.Options{}); r.Verdict != checker.Valid {
+	queue := new(longestQueue)
+	if r := s.Run(945, harness.Options{Watch: queue}); r.Verdict != checker.Valid {
 		t.Errorf("correct servers have the result %v %s", r.Violations, r.Reasons())
 	}
+	if queue.longest < 2*time.Second {
+		t.Errorf("requests have waited for only %v after an expiry; choose another seed", queue.longest)
+	}
+}
+
+// longestQueue measures how long the queue of a leader lasts after a session has expired there.
+type longestQueue struct {
+	leader  sim.NodeID
+	since   sim.Time
+	longest time.Duration
+}
+
+func (q *longestQueue) Observe(_ sim.View, s *sim.StepInfo) error {
+	server, isServer := s.Machine.(zkspec.Queueing)
+	isExpiry := func(e sim.Effect) bool { return e.Kind == sim.EffectMark && e.Name == "session-expired" }
+	switch {
+	case !isServer:
+	case q.leader == 0 && server.Queues() && slices.ContainsFunc(s.Effects, isExpiry):
+		q.leader = s.Node
+		q.since = s.At
+	case q.leader == s.Node && server.Queues():
+		q.longest = max(q.longest, s.At.Sub(q.since))
+	case q.leader == s.Node:
+		q.leader = 0
+	}
+	return nil
 }
 
 func TestChecksFollowTheWorkloadOfAHandwrittenCase(t *testing.T) {

@@ -8,3 +8,6 @@ func init() {
 	*scriptRuns = 5000
 	observedScenarios = scenarios.All
 }
+
+var _ = TestScripts
+var _ = TestCorrectServersAreNotBlamedWithoutObservers

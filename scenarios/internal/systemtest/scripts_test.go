@@ -1,4 +1,4 @@
-//go:build expensive || race
+//go:build expensive
 
 // Package systemtest has tests of the whole system, which use it as a program of a user would.
 package systemtest

@@ -1,4 +1,4 @@
-//go:build (expensive || race) && unix
+//go:build expensive && unix
 
 package systemtest
 

@@ -1,4 +1,4 @@
-//go:build expensive || race
+//go:build expensive
 
 // Package audit tests the built-in scenarios. Two of its tests are mechanical: the scenarios draw everything that the
 // stores offer, and judge everything that the stores answer. Both find the fields by reflection, so a new field fails

@@ -3,6 +3,7 @@
 package zoo
 
 import (
+	"slices"
 	"testing"
 
 	"schism/scenarios"
@@ -12,7 +13,8 @@ import (
 // bug, the case and all its variants must pass.
 func TestShrunkCasesPassOnceFixed(t *testing.T) {
 	for i, m := range failingMutants() {
-		if i%8 != 0 && !*flagShrink {
+		isDaily := !slices.Contains(slowToStudy, m.bug)
+		if (i%8 != 0 || isDaily && studiesSlowBugs) && !*flagShrink {
 			continue
 		}
 		t.Run(m.name(), func(t *testing.T) {

@@ -1,5 +1,3 @@
-//go:build expensive || race
-
 // Package zoo plants bugs in the built-in systems, and tests that schism finds, shrinks and explains them. It has only
 // tests. README.md lists the bugs.
 //
@@ -123,13 +121,15 @@ var slowBugs = []string{
 	"in an election, a higher server ID can wrongly outrank a newer epoch",
 }
 
-// slowToStudy lists the bugs whose runs are so long that shrinking or auditing them takes about a minute. The build tag
-// nightly empties the list.
+// slowToStudy lists the bugs whose runs are so long that shrinking or auditing them takes about a minute.
 var slowToStudy = []string{"nobody ever holds the lock"}
+
+// studiesSlowBugs is set by the build tag nightly.
+var studiesSlowBugs bool
 
 // skipIfSlowToStudy skips a test that would shrink or audit the runs of such a bug.
 func (m *failingMutant) skipIfSlowToStudy(t *testing.T) {
-	if slices.Contains(slowToStudy, m.bug) && !*flagShrink {
+	if slices.Contains(slowToStudy, m.bug) && !studiesSlowBugs && !*flagShrink {
 		t.Skip("this bug needs the build tag nightly")
 	}
 }

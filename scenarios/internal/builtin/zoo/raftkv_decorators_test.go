@@ -1,5 +1,3 @@
-//go:build expensive || race
-
 package zoo
 
 import (

@@ -1,4 +1,4 @@
-//go:build expensive || race
+//go:build expensive
 
 // Package reporttest tests the packages explain and recording on whole runs. It has only tests.
 //

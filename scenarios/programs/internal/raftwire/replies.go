@@ -7,6 +7,9 @@ import (
 
 // Reply records that the reply to a call is sent. call is nil if the request is unknown, and isError is set if the
 // transport reports an error. The result is nil unless the reply is one of Raft. The caller records its arrival.
+//
+// The result is provisional until the run ends. A later reply can show the meaning of a field, and readMatch or
+// verdicts.add then corrects the messages that are already in the transcript.
 func (r *Reader) Reply(call *Call, body decode.Value, isError bool, at raftrules.Moment) *raftrules.Message {
 	fs := r.flatten(r.ofMessage[:0], "", body, replyDepth)
 	r.ofMessage = fs

@@ -1,4 +1,4 @@
-//go:build expensive && linux
+//go:build expensive && nightly && linux
 
 package solo
 

@@ -1,4 +1,4 @@
-//go:build linux && expensive && nightly
+//go:build linux && expensive
 
 package command
 

@@ -1,0 +1,9 @@
+//go:build expensive && nightly && linux
+
+package command
+
+func init() {
+	testedDebuggers = []testedDebugger{{"dlv", "print main.gets", `\(dlv\) `}}
+}
+
+var _ = TestDebuggersStopAtAStep

@@ -1,0 +1,7 @@
+//go:build expensive && nightly
+
+package doctest
+
+import "testing"
+
+func TestShellCommandsWithADownloadedModule(t *testing.T) { testShellCommands(t, true) }
