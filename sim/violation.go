@@ -26,8 +26,8 @@ type Violation struct {
 	// Nodes lists the first nodes that the violation is about, followed by zeros. Node, in whose step it was found,
 	// need not be among them; see [Violation.Involves].
 	Nodes [8]NodeID `json:"-"`
-	// Place is the file and the line at which a node has panicked or a program has ended, such as "store.go:31", or "".
-	// Unlike the ID, it changes when the file is edited.
+	// Place is the file and the line at which a node has panicked, or a program has ended or hangs, such as
+	// "store.go:31", or "". Unlike the ID, it changes when the file is edited.
 	Place string `json:",omitempty"`
 	// Source is the text of the line at Place in a whole program, or "". Unlike Place, it survives edits elsewhere.
 	// If the file has that text more than once, Source begins with as many earlier lines as it takes to tell the

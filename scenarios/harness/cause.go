@@ -9,6 +9,7 @@ import (
 
 	"schism/checker/reference"
 	"schism/scenarios/internal/cases/brief"
+	"schism/scenarios/internal/observe/programio"
 	"schism/sim"
 )
 
@@ -69,10 +70,13 @@ func (r *Report) Headline(causes *Slice) string {
 	if _, builtIn := reference.Find(v.ID); builtIn && !strings.Contains(v.ID, ":") {
 		text = r.Scenario.System.Protocol.inOwnTerms(text)
 	}
-	if v.Place != "" {
-		text += " at " + v.Place
+	switch {
+	case v.Place == "":
+		return text
+	case programio.MayComeFromHang(v.ID, v.Subkind):
+		return text + ", with a hang at " + v.Place
 	}
-	return text
+	return text + " at " + v.Place
 }
 
 // idAtPlace returns the ID of v with the function that its stack has at v.Place. That differs from the function in the

@@ -52,5 +52,12 @@ func (h *host) findHalt(r *Report) *Halt {
 	return nil
 }
 
-// hastyWait returns the time without progress after which a system counts as stuck under Options.Hasty.
-func (h *host) hastyWait() time.Duration { return max(h.bounds.Leader, h.bounds.Answer) }
+// hastyWait returns the time without progress after which a system counts as stuck under Options.Hasty. A whole
+// program needs more than a second of it, since a shorter wait of a goroutine gives the violation no place.
+func (h *host) hastyWait() time.Duration {
+	wait := max(h.bounds.Leader, h.bounds.Answer)
+	if h.scenario.System.isWholeProgram() {
+		return max(wait, hastyWindow)
+	}
+	return wait
+}

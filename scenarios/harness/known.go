@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"schism/nemesis"
+	"schism/scenarios/internal/observe/programio"
 	"schism/sim"
 )
 
@@ -22,15 +23,17 @@ import (
 // A run also continues after a broken rule of Raft. Every other known violation ends its run, and so does an exit if
 // the system assumes nemesis.TakesProcesses.
 type KnownFinding struct {
-	// ID is the ID of the violation. It is required.
+	// ID is the ID of the violation. It is required. If Source names a hang, any other violation of progress with that
+	// hang matches too.
 	ID string
 	// Subkind is the subkind that the violation must have; "" is any.
 	Subkind string
 	// Detail is a text that the detail of the violation must contain. Use it for a text of your own, such as the
 	// message of a panic: the wording of schism's checks may change.
 	Detail string
-	// Source is the text of the line at which a whole program must have panicked or exited, as the report of the
-	// failure suggests it; "" is any line. It keeps apart two exits of one function that have the same message.
+	// Source is the text of the line at which a whole program must have panicked, exited, raced or hung, as the
+	// report of the failure suggests it; "" is any line. It keeps apart two hangs, and two exits of one function that
+	// have the same message.
 	Source string `json:",omitempty"`
 	// Settings are settings that the run must have, each a name and a value: "pre-vote false". See [Pick].
 	Settings []string
@@ -101,11 +104,24 @@ func (k *KnownFinding) matches(v *sim.Violation, r *Report, settings []Setting) 
 		})
 	}
 	detail := r.Scenario.System.Protocol.inOwnTerms(k.Detail)
-	return v.ID == k.ID && (k.Subkind == "" || k.Subkind == v.Subkind) && (k.Source == "" || k.Source == v.Source) &&
+	return k.hasIDOf(v) && (k.Subkind == "" || k.Subkind == v.Subkind) && k.hasSourceOf(v) &&
 		(strings.Contains(v.Detail, k.Detail) || strings.Contains(v.Detail, detail)) &&
 		(k.Servers == 0 || k.Servers == r.Scenario.Servers) && k.Takes&^r.Schedule.Takes() == 0 &&
 		!slices.ContainsFunc(k.Settings, lacksSetting) && !lacks(k.Marks, func(sim.NodeID) bool { return true }) &&
 		!lacks(k.NodeMarks, v.Involves) && (k.If == nil || k.If(r, v))
+}
+
+// hasIDOf reports whether v meets the condition ID. A hang misses whichever deadline comes first, so a finding that
+// names its line covers all violations of progress at that line.
+func (k *KnownFinding) hasIDOf(v *sim.Violation) bool {
+	namesHang := k.Source != "" && programio.MayComeFromHang(k.ID, k.Subkind)
+	return v.ID == k.ID || namesHang && programio.MayComeFromHang(v.ID, v.Subkind)
+}
+
+// hasSourceOf reports whether v meets the condition Source. A data race has two lines, either of which may be named.
+func (k *KnownFinding) hasSourceOf(v *sim.Violation) bool {
+	return k.Source == "" || k.Source == v.Source ||
+		strings.Contains(v.Detail+"\n", programio.OtherAccess+k.Source+"\n")
 }
 
 // findingFor returns the first element of Scenario.Known that matches a violation of the run, or nil.

@@ -14,6 +14,7 @@ import (
 	"schism/scenarios/internal/clients/promise"
 	"schism/scenarios/internal/observe/cover"
 	"schism/scenarios/internal/observe/lease"
+	"schism/scenarios/internal/observe/programio"
 	"schism/scenarios/internal/observe/writegap"
 	"schism/sim"
 )
@@ -145,6 +146,8 @@ type Report struct {
 	warnings []string
 	// halt is the result of HaltOf.
 	halt *Halt
+	// hang is the one that has given the violation its place, if it has a Place.
+	hang programio.Hang
 	// of is the case of the run, nil if it was not made from one.
 	of *Case
 	// model is ServiceOf.Model.

@@ -51,6 +51,18 @@ func TestRacesAreFoundShrunkAndReplayed(t *testing.T) {
 	contains(t, r.Violations[0].Detail, `(?s)a data race: this .* is not ordered after this`,
 		`read\n +at main.\(\*Raft\).serve \(\S+/main.go:\d+\)`, `write\n +at main.\(\*Raft\).commit`)
 
+	// The place is the writer's, and a known finding may name either line.
+	v := r.Violations[0]
+	contains(t, v.Detail, `commit \(\S+/`+v.Place+`\)`)
+	_, reader, _ := strings.Cut(v.Detail, "the write races with: ")
+	for i, source := range []string{v.Source, reader, reader[:1]} {
+		known := withKnown(plain, scenarios.KnownFinding{ID: id, Source: source, Reason: "a race"})
+		r, err := reread(t, small.Case, known).Run(scenarios.Options{})
+		if err != nil || (r.Known != nil) != (i < 2) {
+			t.Errorf("with the source %q: %v, %v", source, r, err)
+		}
+	}
+
 	saved, _ = scenarios.Table{plain}.ParseCase([]byte(strings.Replace(text, "go.race on", "go.race yes", 1)))
 	if _, err := saved.Run(scenarios.Options{}); err == nil || !strings.Contains(err.Error(), `want off or on`) {
 		t.Errorf("got %v, want the possible values", err)

@@ -31,7 +31,7 @@ func causeOf(f *failure) cause {
 
 // blockedAt returns the line that keeps the test with the given goroutine from continuing. If the test waits in a test
 // file, as for a WaitGroup, that is the line at which another goroutine waits for a lock, if there is one.
-func (s stacks) blockedAt(test int64) location {
+func (s goroutines) blockedAt(test int64) location {
 	isInProgram := func(g *goroutine) bool { return g != nil && g.frames != nil && !g.frames[0].isInTestFile() }
 	g := s.of(test)
 	if !isInProgram(g) {

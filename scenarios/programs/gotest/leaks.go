@@ -8,6 +8,7 @@ import (
 
 	"schism/scenarios/programs/internal/guest/wire"
 	"schism/scenarios/programs/internal/solo"
+	"schism/scenarios/programs/internal/stacks"
 )
 
 // leakRule is a value of -leaks. It selects the leaks that fail a test; the others are warnings.
@@ -95,23 +96,24 @@ func leaksOf(t *subtest, all []leaked) []leaked {
 // stuckWaiters returns the waiters that can never continue, by their numbers. The garbage collector finds those whose
 // channel or lock is out of reach. It misses a global lock, so the holders decide about that once nothing can run any
 // more: a waiter is stuck unless its holders wait, directly or not, for something that a later test could supply.
-func stuckWaiters(waiters []wire.Waiter, alive stacks) map[int64]wire.Waiter {
-	stuck := map[int64]wire.Waiter{}
+func stuckWaiters(waiters []wire.Waiter, alive goroutines) map[int64]wire.Waiter {
+	graph := stacks.Graph{}
+	mayContinue := map[int64]bool{}
+	for _, g := range alive {
+		mayContinue[g.number] = true
+	}
 	for _, w := range waiters {
-		if w.Leaked || w.Settled && len(w.Holders) > 0 {
-			stuck[w.Goroutine] = w
+		mayContinue[w.Goroutine] = !w.Leaked
+		if w.Settled {
+			graph[w.Goroutine] = w.Holders
 		}
 	}
-	isLost := func(h wire.Holder) bool {
-		_, isStuck := stuck[h.Goroutine]
-		return isStuck || alive.of(h.Goroutine) == nil
-	}
-	for before := -1; before != len(stuck); {
-		before = len(stuck)
-		for _, w := range waiters {
-			if !w.Leaked && !slices.ContainsFunc(w.Holders, isLost) {
-				delete(stuck, w.Goroutine)
-			}
+
+	stuck := map[int64]wire.Waiter{}
+	isLost := func(number int64, closesCycle bool) bool { return closesCycle || !mayContinue[number] }
+	for _, w := range waiters {
+		if _, found := graph.Find(w.Goroutine, isLost); found {
+			stuck[w.Goroutine] = w
 		}
 	}
 	return stuck
@@ -119,15 +121,14 @@ func stuckWaiters(waiters []wire.Waiter, alive stacks) map[int64]wire.Waiter {
 
 // lateWaiters returns the numbers of the waiters whose wait is late, or that wait for the lock of such a waiter.
 func lateWaiters(waiters []wire.Waiter) map[int64]bool {
+	graph := stacks.Graph{}
 	late := map[int64]bool{}
-	isLate := func(h wire.Holder) bool { return late[h.Goroutine] }
-	for before := -1; before != len(late); {
-		before = len(late)
-		for _, w := range waiters {
-			if w.IsLate || slices.ContainsFunc(w.Holders, isLate) {
-				late[w.Goroutine] = true
-			}
-		}
+	for _, w := range waiters {
+		graph[w.Goroutine] = w.Holders
+		late[w.Goroutine] = w.IsLate
+	}
+	for _, w := range waiters {
+		_, late[w.Goroutine] = graph.Find(w.Goroutine, func(number int64, _ bool) bool { return late[number] })
 	}
 	return late
 }

@@ -71,7 +71,8 @@ func TestUnconfirmedFailureShowsAChildThatIsStuck(t *testing.T) {
 	const report = "goroutine 7 [sync.Mutex.Lock]:\nm.vote()\n\t/src/m/raft.go:5\n\n" +
 		"goroutine 8 [chan send]:\nm.apply()\n\t/src/m/raft.go:9\n\n" +
 		"goroutine 9 [sleep]:\nm.tick()\n\t/src/m/raft.go:12\n"
-	waiter := wire.Waiter{Goroutine: 7, ForLock: true, Holders: []wire.Holder{{Goroutine: 8, Place: "raft.go:8"}}}
+	holder := wire.Holder{Goroutine: 8, Call: wire.Caller{File: "/src/m/raft.go", Line: 8}}
+	waiter := wire.Waiter{Goroutine: 7, ForLock: true, Holders: []wire.Holder{holder}}
 	healthy := solo.Child{Process: 101, Path: "/raftd", Stacks: report, Waiters: []wire.Waiter{waiter}}
 	waiter.IsLong = true
 	stuck := solo.Child{Process: 102, Path: "/raftd", Stacks: report, Waiters: []wire.Waiter{waiter}}

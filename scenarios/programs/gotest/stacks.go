@@ -6,10 +6,10 @@ import (
 	"path"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"schism/scenarios/programs/internal/guest/wire"
+	"schism/scenarios/programs/internal/stacks"
 	"schism/sim/printable"
 )
 
@@ -46,37 +46,27 @@ type frame struct {
 
 func (f frame) isInTestFile() bool { return strings.HasSuffix(f.file, "_test.go") }
 
-// stacks holds goroutines, the most interesting first.
-type stacks []*goroutine
+// goroutines begins with the most interesting goroutine.
+type goroutines []*goroutine
 
-var (
-	headerPattern  = regexp.MustCompile(`(?m)^goroutine (\d+) .*?\[([^,\]]*)`)
-	framePattern   = regexp.MustCompile(`(?m)^(\S+)\(.*\)\n\t(\S+):(\d+)`)
-	creatorPattern = regexp.MustCompile(`(?m)^created by .*\n\t(\S+):(\d+)`)
-	// waitsForTests matches the stack of a test that waits only for other tests.
-	waitsForTests = regexp.MustCompile(`(?m)^testing\.\(\*[TF]\)\.(Run|Parallel|Fuzz)\(|^testing/synctest\.Test\(`)
-)
+// waitsForTests matches the functions in which a test waits only for other tests.
+var waitsForTests = regexp.MustCompile(`^(testing\.\(\*[TF]\)\.(Run|Parallel|Fuzz)|testing/synctest\.Test)$`)
 
 // parseStacks reads a report of the Go runtime.
-func (s *suite) parseStacks(report string) (all stacks) {
-	for text := range strings.SplitSeq(report, "\n\n") {
-		header := headerPattern.FindStringSubmatch(text)
-		if header == nil {
-			continue
-		}
-		g := &goroutine{state: stateOf(header[2], text)}
-		g.isIdle = header[2] != "running" && waitsForTests.MatchString(text)
-		g.number, _ = strconv.ParseInt(header[1], 10, 64)
-		g.rank = rankOf(g.state, text)
-		for _, m := range framePattern.FindAllStringSubmatch(text, -1) {
-			f := frame{path.Base(m[1]), location{path.Base(m[2]) + ":" + m[3], m[2]}}
+func (s *suite) parseStacks(report string) (all goroutines) {
+	for _, parsed := range stacks.Parse(report) {
+		g := &goroutine{number: parsed.Number, state: stateOf(parsed)}
+		g.rank = rankOf(g.state, parsed.Frames)
+		for _, call := range parsed.Frames {
+			g.isIdle = g.isIdle || parsed.State != "running" && waitsForTests.MatchString(call.Function)
+			f := frame{path.Base(call.Function), location{call.Place(), call.File}}
 			g.allFrames = append(g.allFrames, f)
-			if !s.isStandard(m[2]) {
+			if !s.isStandard(call.File) {
 				g.frames = append(g.frames, f)
 			}
 		}
-		if m := creatorPattern.FindStringSubmatch(text); m != nil && !s.isStandard(m[1]) {
-			g.creator = path.Base(m[1]) + ":" + m[2]
+		if !s.isStandard(parsed.Creator.File) {
+			g.creator = parsed.Creator.Place()
 		}
 		all = append(all, g)
 	}
@@ -87,30 +77,22 @@ func (s *suite) parseStacks(report string) (all stacks) {
 	return all
 }
 
-var raceFramePattern = regexp.MustCompile(`(?m)^ +(\S+\.go):(\d+)`)
-
 // raceLocations returns a line for each of the race detector's reports, without repetitions, and at least an unknown
 // one. Of the two accesses it takes the earlier line, since their order differs from seed to seed.
 func (s *suite) raceLocations(reports string) (all []location) {
-	for _, report := range strings.Split(reports, "WARNING: DATA RACE")[1:] {
-		var first location
-		firstLine := 0
-		sections := strings.Split(report, "\n\n")
-		for _, access := range sections[:min(len(sections), 2)] {
-			frames := raceFramePattern.FindAllStringSubmatch(access, -1)
-			i := slices.IndexFunc(frames, func(m []string) bool { return !s.isStandard(m[1]) })
-			if i < 0 {
-				continue
-			}
-			file := frames[i][1]
-			line, _ := strconv.Atoi(frames[i][2])
-			if first.file == "" || cmp.Or(cmp.Compare(file, first.file), cmp.Compare(line, firstLine)) < 0 {
-				first = location{path.Base(file) + ":" + frames[i][2], file}
-				firstLine = line
+	for _, race := range stacks.ParseRaces(reports) {
+		var first stacks.Frame
+		for _, access := range race {
+			i := slices.IndexFunc(access.Frames, func(f stacks.Frame) bool {
+				return strings.HasSuffix(f.File, ".go") && !s.isStandard(f.File)
+			})
+			if i >= 0 && (first.File == "" || stacks.Compare(access.Frames[i], first) < 0) {
+				first = access.Frames[i]
 			}
 		}
-		if !slices.Contains(all, first) {
-			all = append(all, first)
+		at := location{first.Place(), first.File}
+		if !slices.Contains(all, at) {
+			all = append(all, at)
 		}
 	}
 	if all == nil {
@@ -130,19 +112,19 @@ func (s *suite) isStandard(file string) bool {
 }
 
 // stateOf corrects the states that the kernel borrows.
-func stateOf(state, text string) string {
+func stateOf(g *stacks.Goroutine) string {
 	switch {
-	case strings.Contains(text, "(*Kernel).delay(") || strings.Contains(text, "(*Kernel).stall("):
+	case g.IsDelayed():
 		return "delayed"
-	case strings.Contains(text, "(*Kernel).suspend(") || strings.Contains(text, "(*Kernel).exit("):
+	case g.IsSuspended():
 		return "running"
 	}
-	return strings.TrimSuffix(state, " (leaked)")
+	return strings.TrimSuffix(g.State, " (leaked)")
 }
 
-func rankOf(state, text string) int {
+func rankOf(state string, frames []stacks.Frame) int {
 	switch {
-	case strings.Contains(text, "\ntesting."):
+	case slices.ContainsFunc(frames, func(f stacks.Frame) bool { return strings.HasPrefix(f.Function, "testing.") }):
 		return rankTest
 	case strings.Contains(state, "Mutex") || state == "running":
 		return rankLock
@@ -153,7 +135,7 @@ func rankOf(state, text string) int {
 }
 
 // of returns the goroutine with a number, or nil.
-func (s stacks) of(number int64) *goroutine {
+func (s goroutines) of(number int64) *goroutine {
 	if i := slices.IndexFunc(s, func(g *goroutine) bool { return g.number == number }); i >= 0 {
 		return s[i]
 	}
@@ -161,7 +143,7 @@ func (s stacks) of(number int64) *goroutine {
 }
 
 // addHolders gives each goroutine that waits for a lock the holders of that.
-func (s stacks) addHolders(waiters []wire.Waiter) {
+func (s goroutines) addHolders(waiters []wire.Waiter) {
 	byNumber := map[int64]*goroutine{}
 	for _, g := range s {
 		byNumber[g.number] = g
@@ -182,7 +164,8 @@ func (s stacks) addHolders(waiters []wire.Waiter) {
 			} else if byNumber[h.Goroutine] == nil {
 				text += ", which has ended,"
 			}
-			g.holders = append(g.holders, text+" since "+cmp.Or(h.Place, "a call in the standard library"))
+			place := cmp.Or(stacks.Frame(h.Call).Place(), "a call in the standard library")
+			g.holders = append(g.holders, text+" since "+place)
 		}
 		if more := len(w.Holders) - maxHolders; more > 0 {
 			g.holders = append(g.holders, "and by "+printable.Count(more, "other reader"))
@@ -191,12 +174,12 @@ func (s stacks) addHolders(waiters []wire.Waiter) {
 }
 
 // ofProgram leaves out the goroutines that are only in the standard library, and idle tests.
-func (s stacks) ofProgram() stacks {
+func (s goroutines) ofProgram() goroutines {
 	return slices.DeleteFunc(slices.Clone(s), func(g *goroutine) bool { return g.frames == nil || g.isIdle })
 }
 
 // innermost returns the first line of the program, if there is one.
-func (s stacks) innermost() location {
+func (s goroutines) innermost() location {
 	if own := s.ofProgram(); len(own) > 0 {
 		return own[0].location()
 	}
@@ -248,7 +231,7 @@ func (g *goroutine) innermostInTest() location {
 
 // describeLeaks returns the stacks of leaked goroutines, with the places at which they were started.
 func describeLeaks(leaks []leaked) []string {
-	var all stacks
+	var all goroutines
 	for _, l := range leaks {
 		all = append(all, l.goroutine)
 	}
@@ -256,7 +239,7 @@ func describeLeaks(leaks []leaked) []string {
 }
 
 // lines describes the goroutines. Those that look alike share their lines.
-func (s stacks) lines(withCreators bool) (lines []string) {
+func (s goroutines) lines(withCreators bool) (lines []string) {
 	var groups [][]string
 	var first []*goroutine
 	sizes := map[string]int{}

@@ -109,7 +109,7 @@ func TestWaiterIsStuckOnlyIfAHolderIsLost(t *testing.T) {
 		waits(1, 2), waits(2, 1), waits(3, ended), {Goroutine: 4, Leaked: true}, waits(5, 4),
 		waits(6, 7), waits(7, 8), {Goroutine: 8, Settled: true}, unsettled,
 	}
-	var alive stacks
+	var alive goroutines
 	for _, w := range waiters {
 		alive = append(alive, &goroutine{number: w.Goroutine})
 	}

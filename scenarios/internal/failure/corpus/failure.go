@@ -129,8 +129,9 @@ func clues(r *harness.Report, causes *harness.Slice, b brief.Report) (text strin
 		}
 	}
 
-	// The steps show the cause of an overwritten value, and the usual ones would mislead.
-	if entry, found := r.Scenario.System.Protocol.Reference(r.ID()); found && (causes == nil || !causes.Overwritten) {
+	// The report shows the cause of an overwritten value or of a hang, and the usual ones would mislead.
+	showsCause := causes != nil && causes.Overwritten || harness.HangOf(r).Place != ""
+	if entry, found := r.Scenario.System.Protocol.Reference(r.ID()); found && !showsCause {
 		text += "usually  " + entry.Causes + "\n"
 	}
 	return brief.Wrap(text, min(cmp.Or(b.Width, brief.IndentedWidth), brief.IndentedWidth), len("usually  "))

@@ -8,6 +8,7 @@ import (
 
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/faults/classify"
+	"schism/scenarios/internal/observe/programio"
 	"schism/sim"
 )
 
@@ -18,7 +19,9 @@ func findingsOf(r, original *harness.Report, n needs) (all []harness.KnownFindin
 		if v.ID == harness.NotDeterministic || v.ID == "process-lost" { // no run repeats these
 			return nil
 		}
-		covers := func(k harness.KnownFinding) bool { return k.ID == v.ID && k.Subkind == v.Subkind }
+		covers := func(k harness.KnownFinding) bool {
+			return k.ID == v.ID && (k.Subkind == v.Subkind || k.Source != "" && k.Source == v.Source)
+		}
 		if slices.ContainsFunc(all, covers) {
 			continue
 		}
@@ -28,9 +31,14 @@ func findingsOf(r, original *harness.Report, n needs) (all []harness.KnownFindin
 			return other.ID == v.ID && other.Subkind == v.Subkind
 		})
 		switch {
+		case v.Source != "" && programio.IsAboutProgress(v.ID), v.Source != "" && v.ID == "hang:shutdown":
+			k.Subkind = "" // the line of a hang identifies it better than its deadline and its faults do
+			k.Source = v.Source
 		case !isWide(k):
 			k.Subkind = "" // Detail has the message, in the program's own words
 			k.Detail = constantPart(message(v), r.Violations)
+			k.Source = v.Source
+		case v.Source != "" && programio.MayComeFromHang(v.ID, v.Subkind):
 			k.Source = v.Source
 		case isShrunk:
 			if !n.isGuess {

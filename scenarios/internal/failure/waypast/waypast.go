@@ -87,8 +87,9 @@ func pastExtremes(r *harness.Report, n needs) (ways []way) {
 	return ways
 }
 
-// isWrongAnswer reports whether k is about the judge of the answers. Such a finding would hide every lost update.
-func isWrongAnswer(k harness.KnownFinding) bool { return promise.IsWrongAnswer(k.ID) }
+// isWrongAnswer reports whether k is about the judge of the answers. Such a finding would hide every lost update,
+// unless it names the line of a hang.
+func isWrongAnswer(k harness.KnownFinding) bool { return promise.IsWrongAnswer(k.ID) && k.Source == "" }
 
 // pastWrongAnswer returns the ways past a wrong answer. A ready workload needs no assumption, since its promises keep
 // the faults in the hunt, and only ask less of the system under them.
@@ -151,13 +152,17 @@ func avoiding(r *harness.Report, n needs) []way {
 	return append(ways, n.withoutSettings(r.Scenario.System.Protocol.Goroutines, ways == nil)...)
 }
 
-// isDivergence reports whether k is about final reads that still differed when their time was over.
+// isDivergence reports whether k is about final reads that still differed when their time was over, without a
+// hang.
 func isDivergence(k harness.KnownFinding) bool {
-	return strings.HasPrefix(k.ID, "level:") && k.Subkind == "diverged"
+	return strings.HasPrefix(k.ID, "level:") && k.Subkind == "diverged" && k.Source == ""
 }
 
 // warning returns the sentence about a finding that hides other bugs.
 func warning(k harness.KnownFinding, shrunk *harness.Guard) string {
+	if k.Source != "" {
+		return "this hides every other hang at that line"
+	}
 	text := "this hides every other " + k.ID
 	if k.Subkind != "" {
 		text += " of this subkind"

@@ -112,7 +112,7 @@ func (r *Result) Findings() (findings []*Finding, rests []Rest) {
 			}
 		}
 	}
-	findings = joinRegressions(r.joinSequels(findings))
+	findings = joinRegressions(r.joinSequels(joinRoots(findings)))
 	r.markFrequent(findings)
 	slices.SortStableFunc(findings, func(a, b *Finding) int { return cmp.Compare(a.rank(), b.rank()) })
 	return findings, rests

@@ -39,6 +39,7 @@ func TestFindings(t *testing.T) {
 	stuck, leaderless := Kind{ID: "liveness-answer"}, Kind{ID: "liveness-leader"}
 	behind := shrunk(wrongAnswer, network)
 	behind.Omitted = powerLoss
+	hangAt := func(id, place string) Kind { return Kind{ID: id, Place: place} }
 	anExit := Kind{ID: "exit:main.load", Place: "log.go:7"}
 	for name, test := range map[string]struct {
 		failures []*Failure
@@ -47,6 +48,22 @@ func TestFindings(t *testing.T) {
 		"runs that were not shrunk claim no needs": {
 			[]*Failure{violation(wrongAnswer, 3, 1, crash), violation(wrongAnswer, 4, 1, network)},
 			[]string{"7 runs"}},
+		"one hang misses several deadlines": {
+			[]*Failure{violation(hangAt("liveness-leader", "a.go:1"), 3, 1, 0),
+				violation(hangAt("service-lag", "a.go:1"), 4, 1, 0),
+				violation(hangAt("liveness-leader", "a.go:2"), 5, 1, 0)},
+			[]string{"7 runs; other runs have service-lag at a.go:1", "5 runs"}},
+		"the faults of a hang do not matter, and its shrunk run is the example": {
+			[]*Failure{violation(hangAt("convergence", "a.go:1"), 3, 1, 0),
+				shrunk(hangAt("liveness-answer", "a.go:1"), crash), shrunk(hangAt("liveness-write", "a.go:1"), network),
+				shrunk(stuck, network)},
+			[]string{"23 runs, 2 shrunk; needs a crash; other runs have convergence at a.go:1 and liveness-write at " +
+				"a.go:1", "10 runs, 1 shrunk; needs a network fault"}},
+		"either of two updates can be the writer of a race": {
+			[]*Failure{violation(Kind{"data-race:f", "f and g", "a.go:1"}, 3, 1, 0),
+				violation(Kind{"data-race:g", "f and g", "a.go:2"}, 4, 1, 0),
+				violation(Kind{"data-race:h", "", "a.go:3"}, 5, 1, 0)},
+			[]string{"f and g; 7 runs; other runs have data-race:g (f and g) at a.go:2", "5 runs"}},
 		"subkinds differ": {
 			[]*Failure{violation(lost, 3, 1, 0), violation(stale, 4, 1, 0)},
 			[]string{"lost; 3 runs", "stale; 4 runs"}},

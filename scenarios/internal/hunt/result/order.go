@@ -150,7 +150,10 @@ func (o *Order) serve(c candidate) Located {
 
 // candidates returns the runs that may still be shrunk among failures of one kind.
 func (o *Order) candidates(group []Located) (all []candidate) {
-	if shrunkRunsOf(group) > 0 && group[0].hasPlace() {
+	isRootShrunk := slices.ContainsFunc(o.result.failures(), func(l Located) bool {
+		return l.isViolation() && l.Shrunk != nil && shareRoot(l.Kind, group[0].Kind)
+	})
+	if isRootShrunk || shrunkRunsOf(group) > 0 && group[0].hasPlace() {
 		return nil
 	}
 	needed := needsOf(groupShrunk(group))

@@ -196,7 +196,8 @@ func (c *Check) Add(other *Check) {
 type Kind struct {
 	// ID is the ID of the violation, or a short name for another problem, such as "out of time".
 	ID string `json:"id"`
-	// Subkind is the subkind of the violation, and Place the file and the line of a panic or an exit. Each may be "".
+	// Subkind is the subkind of the violation, and Place the file and the line of a panic, an exit or a hang. Each
+	// may be "".
 	Subkind string `json:"subkind,omitempty"`
 	Place   string `json:"place,omitempty"`
 }

@@ -87,7 +87,7 @@ func (p *process) asserted(line []byte) {
 		p.out.Mark(a.name())
 	case a.hasFailed():
 		at := a.Location
-		frames := stack{{at.Class + "." + at.Function, fmt.Sprint(at.File, ":", at.Line)}}
+		frames := stack{{Function: at.Class + "." + at.Function, File: at.File, Line: at.Line}}
 		p.fail("assertion:"+a.name(), a.reason(), frames)
 	}
 }

@@ -3,10 +3,10 @@ package node
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
+	"schism/scenarios/programs/internal/stacks"
 	"schism/sim/printable"
 )
 
@@ -24,33 +24,25 @@ type goroutineGroup struct {
 // goroutines describes all goroutines of a process.
 type goroutines []goroutineGroup
 
-var goroutineHeader = regexp.MustCompile(`^goroutine \d+ [^[\n]*\[([^],\n]+)`)
-
-// parseGoroutines returns the program's goroutines in a report of the Go runtime.
-func parseGoroutines(report string) (all goroutines) {
-	for text := range strings.SplitSeq(report, "\n\n") {
-		var s stack
-		for _, m := range framePattern.FindAllStringSubmatch(text, -1) {
-			if !machinery.MatchString(m[1]) {
-				s = append(s, frame{m[1], m[2]})
-			}
-		}
-		header := goroutineHeader.FindStringSubmatch(text)
-		if header == nil || s == nil || s[len(s)-1].function == "os/signal.loop" {
+// groupGoroutines returns the program's goroutines in a report of the Go runtime.
+func groupGoroutines(report string) (all goroutines) {
+	for _, g := range stacks.Parse(report) {
+		s := withoutMachinery(g.Frames)
+		if s == nil || s[len(s)-1].Function == "os/signal.loop" {
 			continue
 		}
 
-		isAlike := func(g goroutineGroup) bool { return g.state == header[1] && slices.Equal(g.stack, s) }
+		isAlike := func(other goroutineGroup) bool { return other.state == g.State && slices.Equal(other.stack, s) }
 		if i := slices.IndexFunc(all, isAlike); i >= 0 {
 			all[i].count++
 		} else {
-			all = append(all, goroutineGroup{state: header[1], stack: s, count: 1})
+			all = append(all, goroutineGroup{state: g.State, stack: s, count: 1})
 		}
 	}
 	return all
 }
 
-func (g goroutineGroup) isMain() bool { return g.stack[len(g.stack)-1].function == "main.main" }
+func (g goroutineGroup) isMain() bool { return g.stack[len(g.stack)-1].Function == "main.main" }
 
 // waitingMain returns the stack of the main goroutine. It returns nil if that one merely serves or has parked itself
 // for good, since the shutdown is then the job of another goroutine.

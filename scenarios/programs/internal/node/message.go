@@ -71,7 +71,7 @@ func withoutQuotes(message string) string {
 // exitSubkind returns the subkind of an exit with the stack s. It is "" unless the last log line is about the exit. An
 // earlier line may be about anything, and would split the runs of one bug.
 func (p *process) exitSubkind(s stack) string {
-	isLogger := func(f frame) bool { return fatalCall.MatchString(f.function) }
+	isLogger := func(f frame) bool { return fatalCall.MatchString(f.Function) }
 	if len(p.tail) == 0 || p.loggedAt != p.host.View().Now() && !slices.ContainsFunc(s, isLogger) {
 		return ""
 	}

@@ -49,7 +49,7 @@ func TestConstantWordsAreThoseOfOneBug(t *testing.T) {
 
 func TestOnlyPanicsOfMainHaveASubkind(t *testing.T) {
 	for function, want := range map[string]string{"main.main": "bad block", "example.com/store.apply": ""} {
-		s := stack{{"main.check", "main.go:7"}, {function, "main.go:31"}}
+		s := stack{at("main.check", "main.go:7"), at(function, "main.go:31")}
 		if got := panicSubkind("bad block 12\nwith details", s); got != want {
 			t.Errorf("a panic in %s has the subkind %q, want %q", function, got, want)
 		}

@@ -7,7 +7,10 @@ import (
 	"slices"
 	"strings"
 
+	"schism/scenarios/internal/observe/programio"
 	"schism/scenarios/programs/internal/guest/wire"
+	"schism/scenarios/programs/internal/stacks"
+	"schism/sim"
 )
 
 // access is one of the two accesses of a data race.
@@ -18,48 +21,73 @@ type access struct {
 }
 
 var (
-	// accessPattern matches the head and the stack of an access in a report of the race detector:
-	//
-	//	Previous write at 0x00c000012345 by goroutine 7:
-	//	  main.add()
-	//	      example.org/sum/main.go:4 +0x2e
-	accessPattern = regexp.MustCompile(`(?im)^(?:previous )?(?:atomic )?(read|write) at 0x.*:\n((?:.+\n)*)`)
-	raceFrame     = regexp.MustCompile(`(?m)^  (\S.*)\(\)\n +(\S+:\d+)`)
 	// library matches a place in the standard library, whose first directory has no dot. So has a module such as
 	// "server", which is why the directories are listed.
 	library = regexp.MustCompile(`^(bufio|bytes|compress|container|context|crypto|database|encoding|fmt|hash|io|iter|` +
 		`log|maps|math|net|os|reflect|regexp|slices|sort|strconv|strings|sync|syscall|text|time|vendor)/`)
+	// update matches a statement that reads and writes a variable, such as n++ or n += 2.
+	update = regexp.MustCompile(`^\s*\S+(\+\+|--| ([-+*/%&|^]|<<|>>|&\^)= )`)
 )
 
-// parseRace returns the accesses of the first race in the output of the detector, the later one first.
-func parseRace(report string) (accesses []access) {
-	for _, m := range accessPattern.FindAllStringSubmatch(report, 2) {
-		a := access{kind: strings.ToLower(m[1])}
-		for _, f := range raceFrame.FindAllStringSubmatch(m[2], -1) {
-			if !machinery.MatchString(f[1]) {
-				a.stack = append(a.stack, frame{f[1], f[2]})
-			}
-		}
-		accesses = append(accesses, a)
-	}
-	return accesses
+// own returns the stack from the innermost function of the program, which has made the access directly or through the
+// library.
+func (a access) own() stack {
+	first := slices.IndexFunc(a.stack, func(f frame) bool { return !library.MatchString(f.File) })
+	return a.stack[max(first, 0):]
 }
 
-// culprit returns the innermost function of the program that has made the access, directly or through the library.
-func (a access) culprit() string {
-	own := slices.IndexFunc(a.stack, func(f frame) bool { return !library.MatchString(f.place) })
-	return a.stack[max(own, 0):].culprit()
+func (a access) culprit() string { return a.own().culprit() }
+
+// line returns the frame of the culprit.
+func (a access) line() frame {
+	f, _ := a.own().deciding()
+	return f
+}
+
+// isUpdate reports whether the statement of the access both reads and writes a variable, as s = append(s, x) does.
+func (a access) isUpdate(linesOf func(file string) []string) bool {
+	f := a.line()
+	lines := linesOf(f.File)
+	if f.Line < 1 || f.Line > len(lines) {
+		return false
+	}
+	text := strings.TrimSpace(lines[f.Line-1])
+	target, value, isAssignment := strings.Cut(text, " = ")
+	return update.MatchString(text) || isAssignment && strings.Contains(value, target)
+}
+
+// identifyRace sets the identity of the violation v for two accesses. It does not depend on their order, which the
+// schedule decides: the ID and the place are those of the writer, or of the first of two in sorted order.
+//
+// The detector sees the later of two updates as a read, so either function can be the writer. The ID must stay, since
+// cases and known findings hold it. Such a race therefore has both functions as its subkind, by which hunts join it.
+func identifyRace(v *sim.Violation, a, b access, linesOf func(file string) []string) {
+	writer, other := a, b
+	byName := cmp.Or(cmp.Compare(a.culprit(), b.culprit()), stacks.Compare(a.line(), b.line()))
+	if cmp.Or(cmp.Compare(b.kind, a.kind), byName) > 0 {
+		writer, other = b, a
+	}
+	v.ID = "data-race:" + writer.culprit()
+	v.Place = writer.line().Place()
+	v.Source = sourceAt(writer.line(), linesOf)
+	if source := sourceAt(other.line(), linesOf); source != "" {
+		v.Detail += programio.OtherAccess + source
+	}
+
+	mayBothWrite := other.isUpdate(linesOf) || other.kind == "write" && writer.isUpdate(linesOf)
+	if mayBothWrite && a.line() != b.line() {
+		v.Subkind = min(a.culprit(), b.culprit()) + " and " + max(a.culprit(), b.culprit())
+	}
 }
 
 // raced reports whether the output of the race detector has a race. If so, it ends the run, after it has taken the log
-// from the answer of the step. The ID names the writer, or the first of two in sorted order, since shrinking may change
-// which access comes first.
+// from the answer of the step.
 func (p *process) raced(report string, answer wire.Frame) bool {
 	if report == "" {
 		return false
 	}
-	accesses := parseRace(report)
-	if len(accesses) < 2 {
+	races := stacks.ParseRaces(report)
+	if len(races) == 0 || len(races[0]) < 2 {
 		return false
 	}
 	for r := range answer.Records() {
@@ -68,11 +96,13 @@ func (p *process) raced(report string, answer wire.Frame) bool {
 		}
 	}
 	p.save(strings.Replace(report, wire.DiskErrorLine, "", 1))
-	writer := slices.MinFunc(accesses, func(a, b access) int {
-		return cmp.Or(cmp.Compare(b.kind, a.kind), cmp.Compare(a.culprit(), b.culprit()))
-	})
-	later, earlier := accesses[0], accesses[1]
-	p.fail("data-race:"+writer.culprit(), fmt.Sprintf("a data race: this %s%s\n  is not ordered after this %s",
-		later.kind, later.stack, earlier.kind), earlier.stack)
+
+	later := access{races[0][0].Kind, withoutMachinery(races[0][0].Frames)}
+	earlier := access{races[0][1].Kind, withoutMachinery(races[0][1].Frames)}
+	reason := fmt.Sprintf("a data race: this %s%s\n  is not ordered after this %s%s", later.kind, later.stack,
+		earlier.kind, earlier.stack)
+	v := p.violation("", reason, nil)
+	identifyRace(v, later, earlier, p.program.Binary.SourceLines)
+	p.failWith(v, reason)
 	return true
 }

@@ -196,16 +196,21 @@ func (p *process) longestBound() time.Duration {
 
 // failAsHung ends the run with the violation of a stop that is overdue.
 func (p *process) failAsHung() {
-	goroutines := parseGoroutines(p.saveStacks())
+	all := p.saveStacks()
+	goroutines := groupGoroutines(all.Stacks)
+	hangs, first := p.describeHangs(all)
 	reason := fmt.Sprintf("it is still running %v after SIGTERM, and has had the %v of Program.StopsWithin without "+
 		"any fault", p.host.View().Now().Sub(p.signaledAt).Round(time.Millisecond), p.stopsWithin())
-	reason += goroutines.describe(p.program.Binary.SourceLines)
+	reason += hangs + goroutines.describe(p.program.Binary.SourceLines)
 
 	violation := p.violation("hang:shutdown", reason, nil)
-	if main := goroutines.waitingMain(); main != nil {
-		violation.Place = main.ownPlace(p.program.Binary.SourceLines)
+	violation.Place = first.Place
+	violation.Source = first.Source
+	if main := goroutines.waitingMain(); main != nil { // other goroutines may block without harm during a shutdown
+		linesOf := p.program.Binary.SourceLines
+		line := main[max(0, main.ownFrame(linesOf))]
+		violation.Place = line.Place()
+		violation.Source = sourceAt(line, linesOf)
 	}
-	p.save("--- ends: " + reason)
-	p.host.Fail(violation)
-	p.kill()
+	p.failWith(violation, reason)
 }

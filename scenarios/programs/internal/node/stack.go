@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"schism/scenarios/programs/internal/stacks"
 )
 
 // maxFrames is the number of frames in a violation.
@@ -15,10 +17,9 @@ const maxFrames = 12
 // stack is a stack trace without the parts that differ from run to run: arguments, offsets and goroutine numbers.
 type stack []frame
 
-type frame struct{ function, place string }
+type frame = stacks.Frame
 
 var (
-	framePattern = regexp.MustCompile(`(?m)^(\S+)\(.*\)\n\t(\S+:\d+)`)
 	// machinery matches the functions of the runtime and the kernel. messenger matches those that end a program on
 	// behalf of their caller.
 	machinery = regexp.MustCompile(`^(runtime\.|internal/|panic$)`)
@@ -32,21 +33,28 @@ var (
 )
 
 // parseStack returns the stack of the running goroutine in a report of the Go runtime.
-func parseStack(report string) (s stack) {
-	for goroutine := range strings.SplitSeq(report, "\n\n") {
-		if !strings.Contains(goroutine, " [running") {
+func parseStack(report string) stack {
+	for _, g := range stacks.Parse(report) {
+		if !strings.HasPrefix(g.State, "running") {
 			continue
 		}
-		for _, m := range framePattern.FindAllStringSubmatch(goroutine, -1) {
-			if m[1] == "panic" { // the frames so far are deferred calls that have panicked again
-				s = nil
-			}
-			if !machinery.MatchString(m[1]) {
-				s = append(s, frame{m[1], m[2]})
+		frames := g.Frames
+		for i, f := range g.Frames {
+			if f.Function == "panic" { // the frames so far are deferred calls that have panicked again
+				frames = g.Frames[i:]
 			}
 		}
-		if s != nil {
-			break
+		if s := withoutMachinery(frames); s != nil {
+			return s
+		}
+	}
+	return nil
+}
+
+func withoutMachinery(frames []frame) (s stack) {
+	for _, f := range frames {
+		if !machinery.MatchString(f.Function) {
+			s = append(s, f)
 		}
 	}
 	return s
@@ -55,7 +63,7 @@ func parseStack(report string) (s stack) {
 // culprit returns the function that has decided to end the program.
 func (s stack) culprit() string {
 	if f, found := s.deciding(); found {
-		return path.Base(f.function)
+		return path.Base(f.Function)
 	}
 	return "main.main"
 }
@@ -63,7 +71,7 @@ func (s stack) culprit() string {
 // place returns the file and the line at which the program has decided to end, such as "store.go:31", or "".
 func (s stack) place() string {
 	if f, found := s.outsideLogger().deciding(); found {
-		return path.Base(f.place)
+		return f.Place()
 	}
 	return ""
 }
@@ -71,7 +79,7 @@ func (s stack) place() string {
 // ownPlace is place for the innermost frame in the user's own modules, if there is one. linesOf is as for source.
 func (s stack) ownPlace(linesOf func(file string) []string) string {
 	if i := s.ownFrame(linesOf); i >= 0 {
-		return path.Base(s[i].place)
+		return s[i].Place()
 	}
 	return cmp.Or(s.place(), "an unknown line")
 }
@@ -79,9 +87,13 @@ func (s stack) ownPlace(linesOf func(file string) []string) string {
 // ownFrame returns the index of the innermost frame in the user's own modules, or -1.
 func (s stack) ownFrame(linesOf func(file string) []string) int {
 	return slices.IndexFunc(s, func(f frame) bool {
-		file := f.place[:strings.LastIndex(f.place, ":")]
-		return !strings.Contains(file, "@") && linesOf(file) != nil
+		return !strings.Contains(f.File, "@") && linesOf(f.File) != nil
 	})
+}
+
+// isStandard reports whether a file is neither in a library nor in the user's own modules. linesOf is as for source.
+func isStandard(file string, linesOf func(file string) []string) bool {
+	return !strings.Contains(file, "@") && linesOf(file) == nil
 }
 
 // brief returns the innermost calls outside the standard library on one line: "main.save (main.go:44) from main.fold
@@ -92,9 +104,8 @@ func (s stack) brief(linesOf func(file string) []string) string {
 	own := s.ownFrame(linesOf)
 	var calls []string
 	for i, f := range s {
-		isStandard := !strings.Contains(f.place, "@") && s[i:i+1].ownFrame(linesOf) < 0
-		if i == own || !isStandard && len(calls) < maxCalls {
-			calls = append(calls, path.Base(f.function)+" ("+path.Base(f.place)+")")
+		if i == own || !isStandard(f.File, linesOf) && len(calls) < maxCalls {
+			calls = append(calls, path.Base(f.Function)+" ("+f.Place()+")")
 		}
 	}
 	return strings.Join(calls, " from ")
@@ -103,16 +114,16 @@ func (s stack) brief(linesOf func(file string) []string) string {
 // source returns sim.Violation.Source for the result of place. linesOf returns the lines of a file, or nil.
 func (s stack) source(linesOf func(file string) []string) string {
 	f, _ := s.outsideLogger().deciding()
-	colon := strings.LastIndex(f.place, ":")
-	if colon < 0 {
+	return sourceAt(f, linesOf)
+}
+
+// sourceAt returns sim.Violation.Source for the line of f.
+func sourceAt(f frame, linesOf func(file string) []string) string {
+	lines := linesOf(f.File)
+	if f.Line < 1 || f.Line > len(lines) {
 		return ""
 	}
-	number, _ := strconv.Atoi(f.place[colon+1:])
-	lines := linesOf(f.place[:colon])
-	if number < 1 || number > len(lines) {
-		return ""
-	}
-	return distinctText(lines, number)
+	return distinctText(lines, f.Line)
 }
 
 // distinctText returns the shortest text that ends with the line of the given number, and with no other line of the
@@ -143,7 +154,7 @@ func distinctText(lines []string, number int) (text string) {
 // every exit. The ID keeps the name of the hook, since known findings and saved cases hold it.
 func (s stack) outsideLogger() stack {
 	for i, f := range slices.Backward(s) {
-		if fatalCall.MatchString(f.function) && i+1 < len(s) {
+		if fatalCall.MatchString(f.Function) && i+1 < len(s) {
 			return s[i+1:]
 		}
 	}
@@ -153,7 +164,7 @@ func (s stack) outsideLogger() stack {
 // deciding returns the innermost frame that is not that of a messenger.
 func (s stack) deciding() (frame, bool) {
 	for _, f := range s {
-		if !messenger.MatchString(f.function) {
+		if !messenger.MatchString(f.Function) {
 			return f, true
 		}
 	}
@@ -162,11 +173,11 @@ func (s stack) deciding() (frame, bool) {
 
 func (s stack) String() string {
 	var b strings.Builder
-	for len(s) > 1 && dispatcher.MatchString(s[len(s)-1].place) {
+	for len(s) > 1 && dispatcher.MatchString(s[len(s)-1].File) {
 		s = s[:len(s)-1]
 	}
 	for _, f := range s[:min(len(s), maxFrames)] {
-		b.WriteString("\n    at " + path.Base(f.function) + " (" + f.place + ")")
+		b.WriteString("\n    at " + path.Base(f.Function) + " (" + f.File + ":" + strconv.Itoa(f.Line) + ")")
 	}
 	return b.String()
 }

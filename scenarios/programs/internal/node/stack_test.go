@@ -2,9 +2,16 @@ package node
 
 import (
 	"fmt"
+	"strconv"
 	"strings"
 	"testing"
 )
+
+func at(function, place string) frame {
+	file, number, _ := strings.Cut(place, ":")
+	line, _ := strconv.Atoi(number)
+	return frame{Function: function, File: file, Line: line}
+}
 
 func TestPlaceOfExitIsTheCallOfTheLogger(t *testing.T) {
 	for _, tt := range []struct{ inner, culprit string }{
@@ -17,10 +24,10 @@ func TestPlaceOfExitIsTheCallOfTheLogger(t *testing.T) {
 	} {
 		var s stack
 		for i, function := range strings.Fields(tt.inner) {
-			s = append(s, frame{function, fmt.Sprint("a/log.go:", i+1)})
+			s = append(s, at(function, fmt.Sprint("a/log.go:", i+1)))
 		}
-		s = append(s, frame{"main.load", "b/store.go:31"}, frame{"sync.(*Once).Do", "sync/once.go:9"},
-			frame{"main.main", "b/main.go:7"})
+		s = append(s, at("main.load", "b/store.go:31"), at("sync.(*Once).Do", "sync/once.go:9"),
+			at("main.main", "b/main.go:7"))
 		if s.place() != "store.go:31" || s.culprit() != tt.culprit {
 			t.Errorf("%s: the place is %s, and the ID has %s", tt.inner, s.place(), s.culprit())
 		}
@@ -51,7 +58,7 @@ func TestSourceTellsEqualLinesApart(t *testing.T) {
 		"m/other.go:3": "",
 		"":             "",
 	} {
-		got := stack{{"main.main", place}}.source(func(file string) []string {
+		got := stack{at("main.main", place)}.source(func(file string) []string {
 			return map[string][]string{"m/main.go": lines}[file]
 		})
 		if got != want {

@@ -61,11 +61,11 @@ func declarations(t *testing.T, prefix string) map[string][]string {
 // The runtime cannot import the kernel, so both declare the types and numbers that they share.
 func TestRuntimeAndKernelAgree(t *testing.T) {
 	hooks, guest := declarations(t, "runtime/"), declarations(t, "internal/schism/")
-	maps.Copy(hooks, declarations(t, "sync/"))
+	guest["lockWanted"] = declarations(t, "sync/")["simLockWanted"]
 	maps.Copy(hooks, declarations(t, "testing/"))
 	maps.Copy(guest, declarations(t, "internal/schism/boot/"))              // the kernel has another type mapping
 	guest["TestListed"] = guest["TestListed"][:len(hooks["simTestListed"])] // the other kinds are the kernel's own
-	prefix := regexp.MustCompile(`^(sim|trap)`)
+	prefix := regexp.MustCompile(`\b(sim|trap)`)
 	plain := func(list []string) []string {
 		list = slices.Clone(list)
 		for i := range list {
@@ -77,7 +77,7 @@ func TestRuntimeAndKernelAgree(t *testing.T) {
 		"simControls": "Controls", "simArgs": "Call", "simPollOpen": "pollOpen", "simUniform": "Uniform",
 		"value of simPollOpen": "value of pollOpen", "value of simFirstPatience": "value of newLoop",
 		"simTestListed": "TestListed", "simLockWanted": "lockWanted", "value of simSourceRoot": "value of SourceRoot",
-		"simMapping": "mapping",
+		"simMapping": "mapping", "simWait": "Wait", "simOwner": "Owner",
 	} {
 		if diff := cmp.Diff(plain(hooks[hook]), plain(guest[name])); diff != "" || len(hooks[hook]) == 0 {
 			t.Errorf("%s and %s differ or are missing:\n%s", hook, name, diff)

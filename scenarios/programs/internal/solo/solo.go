@@ -373,13 +373,6 @@ func askProcess(p *child.Process, request wire.Record) (stacks string, waiters [
 	var in wire.Frame
 	in.Add(request)
 	answer, err := p.Step(in)
-	for record := range answer.Records() {
-		switch record.Op {
-		case wire.Stacks:
-			stacks = string(record.Data)
-		case wire.Blocked:
-			waiters = append(waiters, wire.WaiterOf(record))
-		}
-	}
-	return stacks, waiters, err
+	all := wire.GoroutinesOf(answer)
+	return all.Stacks, all.Waiters, err
 }

@@ -1,0 +1,46 @@
+package harness
+
+import (
+	"schism/scenarios/internal/observe/programio"
+	"schism/sim"
+)
+
+// addHangs adds the blocked goroutines of whole programs to the violations that those can cause, and gives them the
+// place by which hunts and known findings tell hangs apart. It asks the servers after the verdict, and so cannot fail a
+// run.
+func addHangs(r *Report, v sim.View) {
+	wasAsked := false
+	for _, violation := range r.Violations {
+		if !programio.MayComeFromHang(violation.ID, violation.Subkind) {
+			continue
+		}
+		if !wasAsked {
+			wasAsked = true
+			text, first := programio.DescribeHangs(hangsOf(v))
+			violation.Detail += text
+			r.hang = first
+		}
+		if r.hang.Place != "" {
+			violation.Place = r.hang.Place
+			violation.Source = r.hang.Source
+		}
+	}
+}
+
+func hangsOf(v sim.View) (all []programio.Hang) {
+	for _, n := range v.Servers() {
+		if program, ok := v.Machine(n).(programio.HangFinder); ok {
+			all = append(all, program.Hangs()...)
+		}
+	}
+	return all
+}
+
+// HangOf returns the hang that has given the first violation of r its place, or the zero value. It is exported for
+// schism's own packages only.
+func HangOf(r *Report) programio.Hang {
+	if r.hang.Place == "" || len(r.Violations) == 0 || r.Violations[0].Place != r.hang.Place {
+		return programio.Hang{}
+	}
+	return r.hang
+}

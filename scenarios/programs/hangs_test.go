@@ -1,0 +1,123 @@
+//go:build expensive && linux
+
+package programs_test
+
+import (
+	"fmt"
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+
+	"schism/checker"
+	"schism/scenarios"
+	"schism/scenarios/programs"
+	"schism/sim"
+)
+
+func hanging(bug string) programs.Cluster {
+	c := kv("")
+	c.Server = programs.Program{Package: "./testdata/hangs", Args: []string{bug}}
+	c.Settings = map[string][]string{"lag": {"0s"}}
+	return c
+}
+
+// withMarks replaces the places of testdata/hangs in a text by the marks of their lines, as in "<order>".
+func withMarks(t *testing.T, text string) string {
+	source, err := os.ReadFile("testdata/hangs/main.go")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for i, line := range strings.Split(string(source), "\n") {
+		if _, mark, found := strings.Cut(line, "// line: "); found {
+			text = regexp.MustCompile(fmt.Sprintf(`main\.go:%d\b`, i+1)).ReplaceAllString(text, "<"+mark+">")
+		}
+	}
+	return text
+}
+
+func TestReportNamesTheRootOfAHang(t *testing.T) {
+	const overCall = `waits to receive at <call> from .*\n +and holds the lock that it took at <call-take>, which is`
+	for _, tt := range []struct{ bug, place, want string }{
+		{"order", "<order>",
+			`Lock at <order>\n.* took at <order-take>, .*\n.* at <order-second> .*\n.*\n.* a deadlock`},
+		{"call", "<call>", overCall},
+		{"crowd", "<call>", overCall},
+		{"abandoned", "<call>", overCall},
+		{"full", "<full>", `waits to send at <full> from .*\n.* took at <full-take>, which is wanted at <queue>`},
+		{"return", "<return>", `has returned\n +and holds the lock that it took at <return>`},
+		{"again", "<again>", `at <queue>\n.* took at <again>.*\n +this is a deadlock`},
+		{"retry", "<retry>", `waits in time.Sleep at .*\n.* took at <retry>`},
+		{"reader", "<reader>", `RLock at <reader> .*\n +and holds the read lock .*\n +this is a deadlock`},
+		{"send", "<send>", `on n1 since \S+:\n +a goroutine waits to send at <send>$`},
+		{"socket", "<socket>", `waits in net.\(\*conn\).Write at <socket>$`},
+		{"server-ends", "<serve>",
+			`has returned\n +and no longer receives at <serve>, while a sender waits at <offer>$`},
+		{"server-waits", "<server-waits>", `waits to receive at <server-waits>\n +and no longer receives at <serve>`},
+		{"server-sends", "<server-sends>", `waits to send at <server-sends>\n.*\n +these waits form a cycle`},
+		{"exit", "", `may be harmless:\n +the goroutine that was started at <exit> has ended$`},
+		{"stubborn", "", ``},
+	} {
+		t.Run(tt.bug, func(t *testing.T) {
+			s := usual(t, hanging(tt.bug), "calm")
+			for seed := range uint64(2) {
+				r := s.Run(seed, scenarios.Options{})
+				if r.Verdict != checker.Invalid {
+					t.Fatalf("the run is %v: %v", r.Verdict, r.Judgements)
+				}
+				place, detail := withMarks(t, r.Violations[0].Place), withMarks(t, r.Violations[0].Detail)
+				contains(t, detail, tt.want)
+				if place != tt.place || strings.Contains(detail, "<noise>") ||
+					strings.Count(detail, "on n1 since") != min(1, len(tt.want)) ||
+					strings.Contains(detail, "deadlock") != strings.Contains(tt.want, "deadlock") {
+					t.Errorf("the hang is at %q: %s", place, detail)
+				}
+			}
+		})
+	}
+}
+
+func TestIdleAndLeakedGoroutinesFailNoRun(t *testing.T) {
+	if r := usual(t, hanging("none"), "calm").Run(1, scenarios.Options{}); r.Verdict != checker.Valid {
+		t.Errorf("the run is %v: %v", r.Verdict, r.Violations)
+	}
+}
+
+func TestKnownFindingNamesOneHang(t *testing.T) {
+	r := usual(t, hanging("full"), "calm").Run(1, scenarios.Options{})
+	contains(t, r.WayPast(nil), `Source: "terms <- 1 // line: full"`, `hides every other hang at that line`)
+	contains(t, withMarks(t, r.Headline(nil)), `, with a hang at <full>$`)
+
+	for _, id := range []string{r.ID(), "service-lag", "linearizability"} {
+		known := scenarios.KnownFinding{ID: id, Source: r.Violations[0].Source, Reason: "full"}
+		for _, bug := range []string{"full", "call", "stubborn"} {
+			again := withKnown(usual(t, hanging(bug), "calm"), known).Run(1, scenarios.Options{})
+			if (again.Known != nil) != (bug == "full" && id != "linearizability") {
+				t.Errorf("with a known %s, the bug %s has the finding %v", id, bug, again.Known)
+			}
+		}
+	}
+}
+
+func TestHangKeepsItsPlaceWhenShrunk(t *testing.T) {
+	s := usual(t, hanging("order"), "calm")
+	small, err := scenarios.Shrink(t.Context(), scenarios.DrawCase(s, 1, sim.NewSeeded(1)),
+		scenarios.ShrinkOptions{Runs: 20, Workers: 1})
+	if err != nil {
+		t.Fatal(err)
+	}
+	replays(t, small.Case, s)
+
+	r, causes, err := small.Case.Explain()
+	if err != nil {
+		t.Fatal(err)
+	}
+	contains(t, withMarks(t, r.Opening(causes)), `with a hang at <order>`, `this is a deadlock`)
+}
+
+func TestTooManyGoroutinesShowTheHolder(t *testing.T) {
+	c := hanging("crowd")
+	c.Server.Limits.Goroutines = 800
+	r := usual(t, c, "calm").Run(1, scenarios.Options{})
+	contains(t, withMarks(t, fmt.Sprint(r.Violations)), `limit:goroutines`, `took at <call-take>`)
+}

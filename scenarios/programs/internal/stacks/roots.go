@@ -1,0 +1,260 @@
+package stacks
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"schism/scenarios/internal/observe/programio"
+	"schism/scenarios/programs/internal/guest/wire"
+)
+
+// An idle server has many goroutines that wait for input, but none that waits long for a lock or for a receiver. This
+// file follows such waits to their roots: from a lock to its holder, and from a channel to the loop that serves it.
+
+// startUp is the time, in nanoseconds, in which the goroutines of a new process finish their first jobs.
+const startUp = int64(100 * time.Millisecond)
+
+// Server describes a process at the end of a run. Its times are those of the program's clock.
+type Server struct {
+	wire.Goroutines
+	BornAt, Now int64
+	// HasFaults is set if a fault may be the reason for a wait on the network.
+	HasFaults bool
+	// IsStandard reports whether a file belongs to the standard library.
+	IsStandard func(file string) bool
+}
+
+// Root is a goroutine that holds others up, a cycle of such goroutines, or a loop that has ended.
+type Root struct {
+	// At is the line that identifies the root. It does not depend on the goroutines that wait behind it.
+	At       Frame
+	Since    int64
+	Evidence programio.Evidence
+	Lines    []string
+}
+
+// search holds the waits of a server.
+type search struct {
+	*Server
+	waiters map[int64]*waiter
+	graph   Graph
+}
+
+// Roots returns the roots of the long waits in s, one for each line, and then the loops that have ended.
+func (s *Server) Roots() (roots []Root) {
+	q := newSearch(s)
+	var all []Root
+	for _, wait := range s.Waiters {
+		w := q.waiters[wait.Goroutine]
+		if w == nil || !q.isSuspect(w) {
+			continue
+		}
+		if r := q.rootOf(w); r.Lines != nil {
+			all = append(all, r)
+		}
+	}
+
+	// Of two descriptions of one root, the longer one also has the lock that a blocked sender holds.
+	slices.SortStableFunc(all, func(a, b Root) int {
+		return cmp.Or(cmp.Compare(b.Evidence, a.Evidence), cmp.Compare(a.Since, b.Since),
+			cmp.Compare(len(b.Lines), len(a.Lines)))
+	})
+	for _, r := range all {
+		if !slices.ContainsFunc(roots, func(other Root) bool { return Compare(r.At, other.At) == 0 }) {
+			roots = append(roots, r)
+		}
+	}
+
+	for _, e := range s.Ended {
+		if e.At-s.BornAt > startUp {
+			roots = append(roots, rootOfEnd(e))
+		}
+	}
+	return roots
+}
+
+func newSearch(s *Server) *search {
+	q := &search{Server: s, waiters: map[int64]*waiter{}, graph: Graph{}}
+	for _, g := range Parse(s.Stacks) {
+		q.waiters[g.Number] = newWaiter(g, s.IsStandard)
+	}
+	for _, wait := range s.Waiters {
+		if w := q.waiters[wait.Goroutine]; w != nil {
+			w.wait = wait
+		}
+	}
+
+	for _, wait := range s.Waiters {
+		if !wait.IsLong {
+			continue
+		}
+		edges := slices.Clone(wait.Holders)
+		for _, h := range wait.Receivers {
+			// A receiver that still works has only lost interest in the channel, as a leader does when it steps down.
+			if r := q.waiters[h.Goroutine]; r == nil || r.isBlocked() {
+				edges = append(edges, h)
+			}
+		}
+		q.graph[wait.Goroutine] = edges
+	}
+	return q
+}
+
+// isSuspect reports whether the wait of w is a sign of a hang.
+func (q *search) isSuspect(w *waiter) bool {
+	edges := q.graph[w.Number]
+	switch {
+	case !w.wait.IsLong || w.calls == nil:
+		return false
+	case w.wait.ForLock:
+		return len(edges) > 0
+	case w.sendsOnSocket():
+		return w.isNeeded()
+	case len(edges) > 0:
+		return w.isNeeded() || slices.ContainsFunc(edges, func(h wire.Holder) bool { return h.IsOfMain })
+	}
+
+	// A generator of IDs or tokens waits for its receivers for most of its life, or ever since the start.
+	isGenerator := w.wait.UsuallySends || w.Parent == mainGoroutine && w.wait.Since-q.BornAt <= startUp
+	return w.isNeeded() && w.sendsOnChannel() && !isGenerator
+}
+
+// link is a step along the graph.
+type link struct {
+	wire.Holder
+	// from waits for to, which is nil if it has ended.
+	from, to *waiter
+}
+
+// rootOf follows the graph from w. The result has no lines if the simulation itself holds the root up.
+func (q *search) rootOf(w *waiter) Root {
+	path, hasCycle := q.graph.Find(w.Number, func(_ int64, closesCycle bool) bool { return closesCycle })
+	if !hasCycle {
+		path, _ = q.graph.Find(w.Number, func(number int64, _ bool) bool { return len(q.graph[number]) == 0 })
+	}
+
+	var links []link
+	end := w
+	for _, h := range path {
+		if end == nil { // the report was too large, and lacks this stack
+			return Root{}
+		}
+		links = append(links, link{Holder: h, from: end, to: q.waiters[h.Goroutine]})
+		end = q.waiters[h.Goroutine]
+	}
+
+	switch {
+	case hasCycle:
+		first := slices.IndexFunc(links, func(l link) bool { return l.from == end })
+		return rootOfCycle(links[first:], w.calls[0])
+	case links != nil:
+		return q.rootOfChain(links)
+	}
+	r := Root{At: w.calls[0], Since: w.wait.Since, Evidence: programio.BlockedAlone, Lines: []string{w.String()}}
+	if w.isInKernel() && q.HasFaults { // a send to an isolated server may block by design
+		r.Evidence = programio.MayBeHarmless
+	}
+	return r
+}
+
+// rootOfCycle returns the root for goroutines that wait for each other. If the cycle lies wholly in the standard
+// library, the root is at the line outside.
+func rootOfCycle(links []link, outside Frame) Root {
+	r := Root{At: outside, Evidence: programio.HoldsOthersUp}
+	first := -1
+	hasOnlyLocks := true
+	for i, l := range links {
+		r.Since = max(r.Since, l.to.wait.Since)
+		hasOnlyLocks = hasOnlyLocks && l.from.wait.ForLock
+		if l.to.calls != nil && (first < 0 || Compare(l.to.calls[0], r.At) < 0) {
+			first = i
+			r.At = l.to.calls[0]
+		}
+	}
+
+	// A loop that has forgotten to unlock blocks at whichever of its lines next needs the lock.
+	if l := links[0]; len(links) == 1 && hasOnlyLocks && !l.to.IsIn(l.Call.Function) {
+		r.At = Frame(l.Call)
+	}
+
+	for i := range links {
+		r.Lines = append(r.Lines, links[(max(first, 0)+i)%len(links)].lines()...)
+	}
+	if hasOnlyLocks {
+		r.Lines = append(r.Lines, "this is a deadlock")
+	} else { // another receiver, or another case of a select, could still end them
+		r.Lines = append(r.Lines, "these waits form a cycle")
+	}
+	return r
+}
+
+// rootOfChain returns the root for links that end in a goroutine which waits for no other.
+func (q *search) rootOfChain(links []link) Root {
+	last := links[len(links)-1]
+	end := last.to
+	if end != nil && end.IsDelayed() && end.wait.IsLong {
+		return Root{}
+	}
+
+	// The line of a holder that still runs, such as a loop of retries, would differ from run to run.
+	r := Root{At: cmp.Or(Frame(last.Call), links[0].from.calls[0]), Since: cmp.Or(last.Since, last.from.wait.Since),
+		Evidence: programio.HoldsOthersUp}
+	mayContinue := !last.hasReturned()
+	if end != nil && end.isBlocked() {
+		r.At = end.calls[0]
+		r.Since = end.wait.Since
+		mayContinue = end.isInKernel() && q.HasFaults
+	}
+
+	// Many servers dial a peer under a lock, behind which their calls queue for as long as that peer is down.
+	isNeeded := slices.ContainsFunc(links, func(l link) bool { return l.from.isNeeded() })
+	isQueueMoving := last.from.wait.ForLock && q.Now-last.Since <= wire.LongWait
+	if mayContinue && (!isNeeded && q.HasFaults || isQueueMoving) {
+		r.Evidence = programio.MayBeHarmless
+	}
+
+	const maxLinks = 3
+	for _, l := range slices.Backward(links[max(0, len(links)-maxLinks):]) {
+		r.Lines = append(r.Lines, l.lines()...)
+	}
+	return r
+}
+
+// hasReturned reports whether the goroutine has left the program's code, as the handler of a request does at its end.
+func (l link) hasReturned() bool { return l.to == nil || l.to.calls == nil && l.Call.File != "" }
+
+// lines describes the goroutine to which l leads, and the reason for which the other one waits for it.
+func (l link) lines() []string {
+	const inLibrary = "a line of the standard library"
+	own := cmp.Or(Frame(l.Call).Place(), inLibrary)
+	wanted := inLibrary
+	if l.from.calls != nil {
+		wanted = l.from.calls[0].Place()
+	}
+
+	subject := "a goroutine waits in the standard library"
+	if l.hasReturned() {
+		subject = "a goroutine has returned"
+	} else if l.to.calls != nil {
+		subject = l.to.String()
+	}
+
+	reason := "  and holds the lock that it took at " + own + ", which is wanted at " + wanted
+	if !l.from.wait.ForLock {
+		reason = "  and no longer receives at " + own + ", while a sender waits at " + wanted
+	} else if l.Reads {
+		reason = "  and holds the read lock that it took at " + own + ", which holds up " + wanted
+	}
+	return []string{subject, reason}
+}
+
+// rootOfEnd returns the root for a goroutine that has ended. That may be harmless, as with a finished join.
+func rootOfEnd(e wire.EndedGoroutine) Root {
+	var calls []Frame
+	for _, c := range e.Calls {
+		calls = append(calls, Frame(c))
+	}
+	return Root{At: calls[0], Since: e.At, Evidence: programio.MayBeHarmless,
+		Lines: []string{"the goroutine that was started at " + placesOf(calls) + " has ended"}}
+}

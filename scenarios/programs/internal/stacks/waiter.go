@@ -1,0 +1,90 @@
+package stacks
+
+import (
+	"cmp"
+	"path"
+	"strings"
+
+	"schism/scenarios/programs/internal/guest/wire"
+)
+
+// mainGoroutine is the number of the goroutine that runs the function main.
+const mainGoroutine = 1
+
+// waiter is a goroutine of a server at the end of a run.
+type waiter struct {
+	*Goroutine
+	// wait is zero if the goroutine sleeps, or can run.
+	wait wire.Waiter
+	// calls holds the frames outside the standard library. callee is the function that the first of them has called.
+	calls  []Frame
+	callee string
+}
+
+func newWaiter(g *Goroutine, isStandard func(file string) bool) *waiter {
+	w := &waiter{Goroutine: g}
+	for _, f := range g.Frames {
+		isOwn := !isStandard(f.File)
+		switch {
+		case isOwn && (w.calls != nil || !wire.WrapsLock(f.Function)):
+			w.calls = append(w.calls, f)
+		case w.calls == nil && !strings.HasPrefix(f.Function, "runtime."):
+			w.callee = path.Base(f.Function)
+		}
+	}
+	return w
+}
+
+// isNeeded reports whether w is the main goroutine, one that this has started, or the handler of a request. Other
+// goroutines may have leaked without harm: many programs leave a sender behind after each timeout.
+func (w *waiter) isNeeded() bool {
+	creator := w.Creator.Function
+	return w.Number == mainGoroutine || w.Parent == mainGoroutine || strings.HasPrefix(creator, "net/") ||
+		strings.HasPrefix(creator, "google.golang.org/grpc.")
+}
+
+// isBlocked reports whether w has long waited in a call of the program, and for no timer that is known.
+func (w *waiter) isBlocked() bool {
+	return w.wait.IsLong && !w.wait.HasTimer && w.calls != nil && !w.IsSuspended() && !w.IsDelayed()
+}
+
+func (w *waiter) isInKernel() bool { return strings.HasPrefix(w.State, "IO wait") }
+
+func (w *waiter) sendsOnChannel() bool { return strings.HasPrefix(w.State, "chan send") }
+
+func (w *waiter) sendsOnSocket() bool {
+	return w.IsIn("(*pollDesc).waitWrite") && !w.IsIn("(*netFD).connect")
+}
+
+// String returns "a goroutine waits in sync.(*Mutex).Lock at log.go:34 from store.go:53". w must have calls.
+func (w *waiter) String() string {
+	subject := "a goroutine"
+	if w.Number == mainGoroutine {
+		subject = "the main goroutine"
+	}
+
+	verb := "waits in " + cmp.Or(w.callee, "a "+w.State)
+	switch {
+	case w.IsSuspended() || w.IsDelayed() || w.wait.Goroutine == 0 && w.callee != "time.Sleep":
+		verb = "is running"
+	case w.callee != "":
+	case w.sendsOnChannel():
+		verb = "waits to send"
+	case strings.HasPrefix(w.State, "chan receive"):
+		verb = "waits to receive"
+	}
+	return subject + " " + verb + " at " + placesOf(w.calls)
+}
+
+// placesOf returns the innermost places of a stack. Those in libraries count, since a hang may lie wholly in one.
+func placesOf(calls []Frame) string {
+	const maxCalls, inFirstLine = 8, 3
+	text := calls[0].Place()
+	for i := 1; i < min(len(calls), maxCalls); i++ {
+		if i == inFirstLine {
+			text += "\n   "
+		}
+		text += " from " + calls[i].Place()
+	}
+	return text
+}
