@@ -139,6 +139,9 @@ func (p *Protocol) Reference(id string) (reference.Entry, bool) {
 	if p.Deployment.FromFlags && e.ID == "exit:" { // such a test has none of the rule's exceptions
 		e.Rule = "A node must not exit."
 		e.Causes = "calling log.Fatal on an error or a timeout; a message for which the node has no handler"
+	} else if p.Lease == 0 && e.ID == "exit:" { // the rest of the rule is about workers with a lease
+		e.Rule = "A program must not exit, except after SIGTERM or a disk error. To allow other exits, set " +
+			"Log.Exits or Program.MayExit."
 	}
 	e.Rule, e.Causes, e.Look = p.inOwnTerms(e.Rule), p.inOwnTerms(e.Causes), p.inOwnTerms(e.Look)
 	return e, found

@@ -162,3 +162,12 @@ func TestExitIsNamedAfterTheFunctionAtItsPlace(t *testing.T) {
 		rigWant(t, tt.id+" "+tt.detail, idAtPlace(v), tt.want)
 	}
 }
+
+func TestTheRuleOnExitsMentionsLeasesOnlyToWorkers(t *testing.T) {
+	for _, p := range []Protocol{{}, {Lease: 1}} {
+		e, _ := p.Reference("exit:main.run")
+		if strings.Contains(e.Rule, "lease") != (p.Lease > 0) || !strings.Contains(e.Rule, "Log.Exits") {
+			t.Errorf("with a lease of %v, the rule is %q", p.Lease, e.Rule)
+		}
+	}
+}
