@@ -187,7 +187,7 @@ func (s *shell) change(name, diff string) {
 // progress matches the lines that commands print only on a slow machine, or with an empty module cache.
 var progress = regexp.MustCompile(
 	`(?m)^(\S+: .*: \d+ (of \d+ )?runs?, [\d.]+ runs/s|go: downloading |` +
-		`schism: (building|the first build|(cost|found|corpus|repeat|describe|look for another cause|save):) ).*\n`)
+		`schism: (building|this build|(cost|found|corpus|repeat|describe|look for another cause|save):) ).*\n`)
 
 // run runs commands in the current folder, which they can change.
 func (s *shell) run(script string, fails bool) {

@@ -65,6 +65,26 @@ func TestSilentBuildReportsProgress(t *testing.T) {
 	}
 }
 
+func TestABuildOfTheStandardLibrarySaysSoOnce(t *testing.T) {
+	cmd := exec.Command("sh", "-c", "echo runtime >&2; echo fmt >&2; cat")
+	stdin, err := cmd.StdinPipe()
+	if cmd.Err != nil || err != nil {
+		t.Skip(cmd.Err, err)
+	}
+	log := new(ending)
+	log.end = func() error {
+		if strings.Count(log.String(), "package 2 of") < 2 {
+			return nil
+		}
+		return stdin.Close()
+	}
+
+	err = runWithProgress(cmd, "p", 9, log, time.Tick(time.Millisecond))
+	if got := log.String(); err != nil || strings.Count(got, "standard library") != 1 {
+		t.Errorf("got %q, %v; want one hint", got, err)
+	}
+}
+
 func TestProgressDoesNotRepeatItself(t *testing.T) {
 	cmd := exec.Command("cat")
 	stdin, err := cmd.StdinPipe()
@@ -80,8 +100,8 @@ func TestProgressDoesNotRepeatItself(t *testing.T) {
 	var log strings.Builder
 	err = runWithProgress(cmd, "p", 9, &log, ticks)
 	got := log.String()
-	if err != nil || strings.Count(got, "so far\n") != 2 || strings.Count(got, "first build") != 1 {
-		t.Errorf("got %q, %v; want two lines with one hint", got, err)
+	if err != nil || strings.Count(got, "so far\n") != 2 || strings.Contains(got, "standard library") {
+		t.Errorf("got %q, %v; want two lines without a hint", got, err)
 	}
 	if line := progress(3, 9, time.Second); line == progress(3, 9, time.Minute) {
 		t.Errorf("a slow package repeats the line %q", line)
