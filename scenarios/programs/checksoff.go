@@ -23,6 +23,7 @@ func (b *blueprint) listChecksOff(r *harness.Run) {
 	isCluster := slices.Max(b.sizes) > 1 && (len(b.dependencies) == 0 || b.allReplicate)
 	mayHaveLeader := isCluster && (!b.isEventual || b.raft != nil || b.leaders != node.NoLeaders)
 	applied := has(func(p *node.Patterns) bool { return p.Applied != nil })
+	detectsRaces := slices.Contains(b.settings.host[raceSetting], raceOn) || r.Setting(raceSetting) == raceOn
 	for _, check := range []struct {
 		isOff bool
 		text  string
@@ -34,7 +35,7 @@ func (b *blueprint) listChecksOff(r *harness.Run) {
 			"equal states on all servers: set Cluster.LocalRead or Log.State"},
 		{applied && !has(func(p *node.Patterns) bool { return p.NoOp != nil || p.Restored != nil }),
 			"no skipped or missing entry: set Log.NoOp or Log.Restored"},
-		{!slices.Contains(b.settings.host[raceSetting], raceOn), `data races: set Settings["go.race"]`},
+		{!detectsRaces, `data races: set Settings["go.race"]`},
 	} {
 		if check.isOff {
 			r.CheckOff(check.text)

@@ -48,6 +48,9 @@ func TestRacesAreFoundShrunkAndReplayed(t *testing.T) {
 	if err != nil || r.ID() != id || r.Digest != small.Case.Digest {
 		t.Fatalf("got %v, %v; want %s with the digest of\n%s", r, err, id, text)
 	}
+	if off := strings.Join(r.ChecksOff, "; "); strings.Contains(off, "data races") {
+		t.Errorf("a run with the detector has the checks off %q", off)
+	}
 	contains(t, r.Violations[0].Detail, `(?s)a data race: this .* is not ordered after this`,
 		`read\n +at main.\(\*Raft\).serve \(\S+/main.go:\d+\)`, `write\n +at main.\(\*Raft\).commit`)
 

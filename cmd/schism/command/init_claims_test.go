@@ -125,7 +125,10 @@ func TestStarterClaimsWork(t *testing.T) {
 	for _, claim := range commentedClaim.FindAllStringSubmatch(workers, -1) {
 		m.add(workers, claim[0], claim[1])
 	}
-	if want := 2*len(servers) + 3 + 2 + 3; m.copies != want {
+	const race = `Settings: map[string][]string{"go.race": {"off", "on"}},`
+	m.add(correct, "// "+race, race)
+	m.add(workers, "// "+race, race)
+	if want := 2*len(servers) + 3 + 2 + 3 + 2; m.copies != want {
 		t.Errorf("there are %d copies, want %d with two other clients and three claims of workers", m.copies, want)
 	}
 	expect(t, m.dir, "go test -vet=off -c -o copies", 0)

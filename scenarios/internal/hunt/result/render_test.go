@@ -204,7 +204,7 @@ func TestChecksThatAreOffTakeOneLine(t *testing.T) {
 	}
 	r := failing()
 	r.NotTested = append(off, "never fired: crash n1")
-	want := "not tested:\n  never fired: crash n1\nchecks off: leaders; store: replicas; mine\n"
+	want := "not tested:\n  never fired: crash n1\nchecks off: leaders (set A); store: replicas (set B); mine\n"
 	if got := r.Gaps(); got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}

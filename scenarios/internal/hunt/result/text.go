@@ -111,8 +111,8 @@ func (r *Result) Notes() string {
 // then a colon and the way to turn it on.
 const CheckOff = "check off: "
 
-// Gaps returns the lines on what was not tested. The checks that are off share one line. That says how to turn them on
-// only if there is no violation, since a user who has one to fix needs no further checks yet.
+// Gaps returns the lines on what was not tested. The checks that are off share one line, which says how to turn them
+// on. It does so after a violation too, since one of them may show the cause.
 func (r *Result) Gaps() string {
 	var gaps, off []string
 	for _, gap := range r.notTested() {
@@ -123,8 +123,6 @@ func (r *Result) Gaps() string {
 			gaps = append(gaps, gap)
 		case colon < 0:
 			off = append(off, check)
-		case r.codeOfChecks() == exitViolation:
-			off = append(off, check[:colon])
 		default:
 			off = append(off, check[:colon]+" ("+check[colon+len(": "):]+")")
 		}
