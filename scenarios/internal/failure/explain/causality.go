@@ -75,6 +75,8 @@ type event struct {
 	// which the step sends a message; see countAsked.
 	leads bool
 	asks  int
+	// toPeer describes the first request that the step of a server sends to another one, or is ""; see requestIn.
+	toPeer string
 	// ofRead reports whether the event belongs to a client with a read in progress, or receives from such a client.
 	ofRead bool
 	// duplicate reports whether the node has received the same message of the same step before.

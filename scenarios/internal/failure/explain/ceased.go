@@ -20,7 +20,7 @@ const maxCeased = 2
 // the time since the last fault. If the violation is about one server, only its messages count. The messages
 // up to the last election, and its late votes, are left out: votes rightly stop once there is a leader.
 func (q *inquiry) ceased() (steps []harness.CauseStep) {
-	if !isStall(q.violation.ID) || q.violation.ID == harness.Livelock || q.violation.ID == harness.LivenessDown {
+	if !q.isWaitingInVain() {
 		return nil
 	}
 	type stream struct {

@@ -22,15 +22,20 @@ const firstClues, firstFaults = 2, 2
 //
 // The steps compete for the room in this order:
 //
-//  1. the two facts that contradict each other;
+//  1. the first silent server of a stall, and the two facts that contradict each other;
 //  2. the damage, the servers' complaints, the lost messages that the failure needs, and the other required steps;
 //  3. in a shrunk run, the operator's requests, the faults that matter most, and the restarts of the servers at fault;
-//  4. in a stall, the steps that repeat, and the messages that have ceased unless a server says what is wrong;
-//  5. the other clues, and the other faults of a shrunk run.
+//  4. in a stall, a second silent server, the steps that repeat, and the messages that have ceased unless a server
+//     says what is wrong;
+//  5. the other clues, the other faults of a shrunk run, and the last activities of the other servers.
 func (q *inquiry) cause(lines []sliceLine, loop []harness.SliceLine) []harness.CauseStep {
 	if alarm := harness.BrokenRuleOf(q.report); alarm != nil {
 		return q.causeOfRule(alarm)
 	}
+	if q.blockage != nil {
+		return q.causeOfBlockage(q.blockage)
+	}
+
 	var faults, requests []*event
 	if q.isShrunk() {
 		requests = q.workOnRequests()
@@ -41,8 +46,10 @@ func (q *inquiry) cause(lines []sliceLine, loop []harness.SliceLine) []harness.C
 	if len(q.damage.events()) == 0 {
 		q.addFillers(lines, slices.Concat(required, faults))
 	}
-	clues := q.openingClues(slices.Concat(q.required, faults), len(repeats))
+	silent := q.silent[:min(len(q.silent), firstSilent)]
+	clues := q.openingClues(slices.Concat(q.required, faults), len(repeats)+len(silent))
 	c := &choice{inquiry: q}
+	c.addEvents(silent[:min(len(silent), 1)])
 	c.addEvents(clues[:min(len(clues), firstClues)])
 	c.addEvents(required)
 	c.addEvents(faults[:min(len(faults), firstFaults)])
@@ -50,6 +57,7 @@ func (q *inquiry) cause(lines []sliceLine, loop []harness.SliceLine) []harness.C
 		c.addEvents(slices.Concat(q.complaint(), q.lastRestarts()))
 	}
 	c.addEvents(q.damage.support)
+	c.addEvents(silent)
 	if !q.hasComplaint {
 		repeats = append(repeats, q.ceased()...)
 	}
@@ -60,8 +68,11 @@ func (q *inquiry) cause(lines []sliceLine, loop []harness.SliceLine) []harness.C
 		c.addEvents(clues)
 	}
 	c.addEvents(faults)
-	slices.SortFunc(c.steps, func(a, b harness.CauseStep) int { return cmp.Compare(a.Seq, b.Seq) })
-	return q.complete(q.withCircumstances(c.steps))
+	c.addEvents(q.silent)
+	if len(q.silent) == 0 && !q.hasComplaint {
+		c.addEvents(q.busy)
+	}
+	return c.finish()
 }
 
 // choice holds the steps that have been chosen so far, and the number of their lines.
@@ -87,6 +98,12 @@ func (c *choice) addEvents(events []*event) {
 	for _, e := range events {
 		c.add(c.sentence(c.clueOf(e)))
 	}
+}
+
+// finish returns the chosen steps in order, with the facts that belong to them.
+func (c *choice) finish() []harness.CauseStep {
+	slices.SortFunc(c.steps, func(a, b harness.CauseStep) int { return cmp.Compare(a.Seq, b.Seq) })
+	return c.complete(c.withCircumstances(c.steps))
 }
 
 // tellingRepeats returns the first steps of a loop that are not routine.

@@ -152,6 +152,7 @@ func (t *causalTrace) describe(e *event, r *sim.Record) {
 		t.describeServer(e, r, add)
 		e.leads = t.states[r.Node].Leads
 		e.asks = t.countAsked(r)
+		t.recordRequestToPeer(e, r)
 	}
 	if r.Violation != nil && !isStall(r.Violation.ID) {
 		t.describeViolation(e, r)

@@ -7,6 +7,8 @@
 //     update was overwritten (overwrite.go), lost in a restart, or has not been used (missed.go).
 //   - updates.go follows all updates of a shrunk run if no value identifies one, as with a counter.
 //   - stuck.go finds the last complaint of a server that does not work.
+//   - silent.go finds the last activity of a server that does nothing during a stall.
+//   - blocked.go leads up to the step at which a goroutine began to wait for ever.
 //   - rules.go shows the messages that break one of Raft's rules.
 //   - losses.go finds the lost messages that a shrunk run needs.
 //

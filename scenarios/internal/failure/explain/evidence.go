@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/observe/programio"
 	"schism/sim"
 )
 
@@ -51,18 +52,35 @@ type inquiry struct {
 	followed uint64
 	// halt is the last progress before a violation of liveness, or nil.
 	halt *harness.Halt
+	// blocked is the goroutine at the root of a hang, and blockage the step in which it began to wait. Both may be nil.
+	blocked  *programio.Blocked
+	blockage *event
+	// silent and busy hold the last activities of the servers in a stall without a blockage.
+	silent, busy []*event
 	// written holds the values that the operations write. It is nil until valuesIn needs it.
 	written []*value
 }
 
 // investigate returns the inquiry into the first violation of r, the run of c, with the clues that its check has named.
 func (t *causalTrace) investigate(c *harness.Case, r *harness.Report) *inquiry {
+	q := t.newInquiry(c, r)
+	q.findClues()
+	return q
+}
+
+// newInquiry returns an inquiry without clues.
+func (t *causalTrace) newInquiry(c *harness.Case, r *harness.Report) *inquiry {
 	v := r.Violations[0]
-	q := &inquiry{causalTrace: t, of: c, report: r, violation: v, opening: maxCause,
-		subjects: namedNodes(v.Detail), halt: harness.HaltOf(r)}
+	return &inquiry{causalTrace: t, of: c, report: r, violation: v, opening: maxCause,
+		subjects: namedNodes(v.Detail), halt: harness.HaltOf(r), blocked: harness.BlockedOf(r)}
+}
+
+// findClues finds the steps that compete for the opening of the report.
+func (q *inquiry) findClues() {
+	t, r, v := q.causalTrace, q.report, q.violation
 	if alarm := harness.BrokenRuleOf(r); alarm != nil {
 		q.followRule(alarm)
-		return q
+		return
 	}
 	switch {
 	case q.halt != nil && slices.Contains(q.subjects, q.halt.Server):
@@ -89,7 +107,11 @@ func (t *causalTrace) investigate(c *harness.Case, r *harness.Report) *inquiry {
 	var losses []*event
 	losses, q.needsLoss = q.neededLosses()
 	q.required = withoutNil(slices.Concat(q.complaints(), losses, q.required))
-	return q
+
+	q.blockage = q.blockedStep()
+	if q.blockage == nil {
+		q.silent, q.busy = q.lastActivities()
+	}
 }
 
 // add appends the event seq to the clues, unless it is among them or does not exist.
@@ -265,7 +287,7 @@ func (t *causalTrace) answerOf(e *event) *event {
 // pin makes the clues, the damage and the required steps roots of the slice that are always shown.
 func (q *inquiry) pin(roots map[uint64]rank) {
 	clues := slices.Clone(q.clues)
-	for _, e := range slices.Concat(q.damage.events(), q.required) {
+	for _, e := range withoutNil(slices.Concat(q.damage.events(), q.required, q.silent, []*event{q.blockage})) {
 		clues = append(clues, clue{event: e})
 	}
 	for _, c := range clues {

@@ -9,7 +9,6 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/faults/classify"
 	"schism/scenarios/internal/observe/programio"
 	"schism/sim"
 	"schism/sim/printable"
@@ -38,6 +37,8 @@ type outage struct {
 	lost map[string]int
 	// ended is the event at which the outage has ended, or 0.
 	ended uint64
+	// crashed is the time at which the process of the node has ended, or sim.Never.
+	crashed sim.Time
 }
 
 // situation holds the cut links and the paused nodes from the event seq on.
@@ -52,7 +53,7 @@ type situation struct {
 // outageAt returns the current outage of a link or a node. It begins one if there is none.
 func (l *faultLog) outageAt(place sim.Touch) *outage {
 	if l.outages[place] == nil {
-		l.outages[place] = &outage{place: place, lost: map[string]int{}}
+		l.outages[place] = &outage{place: place, lost: map[string]int{}, crashed: sim.Never}
 	}
 	return l.outages[place]
 }
@@ -86,22 +87,26 @@ func (l *faultLog) endOf(fault uint64) (end uint64) {
 	return end
 }
 
-// stallsGoroutine reports whether a is the fault that stalls a goroutine.
-func stallsGoroutine(a sim.Action) bool {
-	_, ok := a.(nemesis.StallGoroutine)
-	return ok
+// mayBegin reports whether the fault r can be the reason why a link that it has touched is cut, or a node is down. A
+// fault may also touch a node that has not started yet, or has exited: it prepares a stall, or changes the disk. The
+// harness wraps faults, so their types cannot decide this.
+func (l *faultLog) mayBegin(r *sim.Record, place sim.Touch) bool {
+	broken := brokenBy(r.Action)
+	o := l.outages[place]
+	hasJustCrashed := o != nil && o.crashed == r.At
+	if place.To != 0 || hasJustCrashed {
+		return broken != 0
+	}
+	// A stall that ends in a crash breaks both assumptions, but strikes later.
+	return broken&(nemesis.TakesProcesses|nemesis.TakesSpeed) == nemesis.TakesProcesses
 }
 
 // addFault records the state of the world after a fault. An outage belongs to the fault that began it.
 func (l *faultLog) addFault(v sim.View, r *sim.Record) {
-	touched := r.Touched
-	if do, _ := classify.Fault(r.Action); stallsGoroutine(do) {
-		touched = nil // a stall may wait for a server to start, but is never the reason why that server is down
-	}
-	for _, place := range touched {
+	for _, place := range r.Touched {
 		if place.To == 0 && v.Up(place.From) || place.To != 0 && !v.IsCut(place.From, place.To) {
 			l.endOutage(place, r.Seq)
-		} else if o := l.outageAt(place); !o.explained && brokenBy(r.Action) != 0 {
+		} else if o := l.outageAt(place); !o.explained && l.mayBegin(r, place) {
 			o.explained, l.byFault[r.Seq] = true, append(l.byFault[r.Seq], o)
 		}
 	}
@@ -128,7 +133,7 @@ func (l *faultLog) addFault(v sim.View, r *sim.Record) {
 // fault has caused that.
 func (l *faultLog) addStep(r *sim.Record) {
 	if r.Event.Kind == sim.Crashed {
-		l.outageAt(sim.Touch{From: r.Node})
+		l.outageAt(sim.Touch{From: r.Node}).crashed = r.At
 		return
 	}
 	l.endOutage(sim.Touch{From: r.Node}, r.Seq)

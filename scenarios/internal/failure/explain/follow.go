@@ -72,7 +72,7 @@ func (q *inquiry) follow() {
 	t.take(ways...)
 	if len(t.steps) <= maxCause { // the trail is thin, so the leader and the last notes fill it
 		t.take(t.Happening(t.lastChange(reignLed, t.end, 0).seq))
-		t.take(t.latest(maxCause, func(e *event) bool { return e.outcomes&didDecide != 0 })...)
+		t.take(t.latest(maxCause, t.hasTellingNote)...)
 	}
 	q.opening = min(maxSteps, max(maxCause, len(t.steps)))
 	t.remarkOnRestarts()
@@ -370,21 +370,58 @@ func (t *trail) highestApplied(n sim.NodeID, seq uint64) (position uint64) {
 
 // interruptions shows the interruptions of goroutines that the case lists, and returns the steps of those that race. If
 // the case draws them, it adds the last lags between the facts instead: a large program has some in each second, and
-// few of them matter.
+// few of them matter. In a stall, these are the lags just before the halt.
 func (t *trail) interruptions(facts []*event) []*event {
 	if t.of != nil && t.of.Interruptions != nil {
 		return t.showRaces()
 	}
-	if len(facts) == 0 {
+
+	var since, until sim.Time
+	switch {
+	case t.endsInWaiting():
+		since, until = t.haltedAt().Add(-raceLookBack), t.haltedAt()
+	case len(facts) == 0:
 		return nil
+	default:
+		since, until = t.firstCallOr(facts[0].at.Add(-raceLookBack)), sim.Never
 	}
-	since := facts[0].at.Add(-raceLookBack)
-	for _, op := range t.report.Judged().Core {
-		since = min(since, op.Call)
+
+	mayMatter := func(e *event) bool {
+		isElsewhere := t.blocked != nil && e.Node != t.blocked.Server
+		return len(e.program.lags) > 0 && since <= e.at && e.at <= until && !isElsewhere
 	}
-	for _, e := range t.latest(maxLags, func(e *event) bool { return len(e.program.lags) > 0 && e.at >= since }) {
+	for _, e := range t.latest(maxLags, mayMatter) {
 		e.addOutcome(didDecide)
 		e.Said = append(e.Said, e.program.lags...)
 	}
 	return nil
+}
+
+// firstCallOr returns the earliest of the given time and the calls of the contradicting operations.
+func (t *trail) firstCallOr(since sim.Time) sim.Time {
+	for _, op := range t.report.Judged().Core {
+		since = min(since, op.Call)
+	}
+	return since
+}
+
+// hasTellingNote reports whether the step e has a note that may fill a thin trail. Most crashes and timeouts end some
+// connections, so such a note counts only if it is recent. For the end of a process it must also be on that server,
+// and any other note must be one of the two.
+func (t *trail) hasTellingNote(e *event) bool {
+	const lookBack = time.Second
+	if e.outcomes&didDecide == 0 {
+		return false
+	}
+
+	isRecent := e.at >= t.firstCallOr(t.violation.At.Add(-lookBack))
+	if t.endsInWaiting() {
+		isRecent = e.at.Sub(t.haltedAt()).Abs() <= lookBack
+	}
+	isElsewhere := t.isOutage() && strings.Contains(t.violation.ID, ":") && e.Node != t.violation.Node
+	isOtherNote := func(text string) bool { return !strings.HasPrefix(text, "connection with ") }
+	if slices.ContainsFunc(e.Said, isOtherNote) {
+		return isRecent || !isElsewhere
+	}
+	return isRecent && !isElsewhere
 }

@@ -38,6 +38,20 @@ func (q *inquiry) showHalt(roots map[uint64]rank) {
 	}
 }
 
+// haltedAt returns the time at which a goroutine was blocked, or else that of the halt, or else 0.
+func (q *inquiry) haltedAt() sim.Time {
+	switch {
+	case q.blocked != nil:
+		return q.blocked.Since
+	case q.halt != nil:
+		return q.halt.At
+	}
+	return 0
+}
+
+// endsInWaiting reports whether the cause of the violation lies around haltedAt, and not at the end of the run.
+func (q *inquiry) endsInWaiting() bool { return q.blocked != nil || q.isWaitingInVain() }
+
 // lastProgress returns the step of a program at the halt, with a remark that says so. It returns nil if there is none.
 func (q *inquiry) lastProgress() *event {
 	if q.halt == nil || q.halt.At == 0 {

@@ -49,8 +49,8 @@ func TestOnlyTheLastLagsAreShown(t *testing.T) {
 		}
 		trace.Events = append(trace.Events, e)
 	}
-	(&trail{inquiry: &inquiry{causalTrace: trace, report: &harness.Report{}}, end: 40}).interruptions(
-		[]*event{&trace.Events[40]})
+	q := &inquiry{causalTrace: trace, report: &harness.Report{}, violation: new(sim.Violation)}
+	(&trail{inquiry: q, end: 40}).interruptions([]*event{&trace.Events[40]})
 	if first := slices.IndexFunc(trace.Events, func(e event) bool { return e.Said != nil }); first != 41-maxLags {
 		t.Errorf("the first lag that is shown is that of event %d", first)
 	}

@@ -211,6 +211,9 @@ func (q *inquiry) showRaces() (opening []*event) {
 	races := q.findRaces()
 	for _, r := range races {
 		e := q.Happening(r.Seq)
+		if len(races) > maxRacing && q.endsInWaiting() && e.at > q.haltedAt() {
+			continue // it has only changed the timing of the wait
+		}
 		texts, resumed := r.describe()
 		e.addOutcome(didDecide)
 		e.Said = append(e.Said, texts[0])

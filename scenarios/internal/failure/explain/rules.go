@@ -1,7 +1,6 @@
 package explain
 
 import (
-	"cmp"
 	"slices"
 
 	"schism/scenarios/harness"
@@ -46,8 +45,7 @@ func (q *inquiry) causeOfRule(a *raftrules.Alarm) []harness.CauseStep {
 		c.add(step)
 	}
 	c.addEvents(slices.DeleteFunc(others, func(e *event) bool { return e.seq > q.violation.Seq }))
-	slices.SortFunc(c.steps, func(a, b harness.CauseStep) int { return cmp.Compare(a.Seq, b.Seq) })
-	return q.complete(q.withCircumstances(c.steps))
+	return c.finish()
 }
 
 // mishaps returns the events through which the server that has broken a rule may have lost its state, the last first:

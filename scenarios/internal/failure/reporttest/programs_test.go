@@ -151,3 +151,20 @@ func TestARunawayIsAViolationWithItsMostCommonStack(t *testing.T) {
 		t.Errorf("the shrunk case has %d operations", ops)
 	}
 }
+
+func TestAStallNamesTheServerThatNoLongerVotes(t *testing.T) {
+	steps := stepsOfProgram(t, "rounds", "c1 1s n1 put x 1.1\nc1 4s n1 put x 1.2\n", "2s crash n3\n5s recover\n")
+	wantInOrder(t, steps, "VIOLATION liveness-", "log -> caught up", "after this, n3 is silent")
+	wantNone(t, steps, "n1 is silent", "n2 is silent", "lags")
+}
+
+func TestAFaultBeforeTheFirstStartDoesNotEndWithIt(t *testing.T) {
+	for _, fault := range []string{"stall goroutine n1 starting 4s at 25% for 10ms", "disk n1 sync 2ms"} {
+		t.Run(fault, func(t *testing.T) {
+			steps := stepsOfProgram(t, "memory", "c1 1s n1 put x 1.1\nc1 3s n1 get x\n",
+				"0s "+fault+"\n2s crash n1\n3s recover\n")
+			wantInOrder(t, steps, fault, "crash n1", "this lasts until 3.0")
+			wantNone(t, steps, "this lasts until 0.0")
+		})
+	}
+}

@@ -1,0 +1,186 @@
+package explain
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"schism/nemesis"
+	"schism/scenarios/harness"
+	"schism/scenarios/internal/observe/programio"
+	"schism/sim"
+)
+
+// script builds the trace of a cluster of programs.
+type script struct{ *causalTrace }
+
+// newScript returns a trace in which three servers have started.
+func newScript() script {
+	s := script{newCausalTrace(words{system: new(harness.System)})}
+	s.programs = programLog{any: true, decoded: map[sim.ChanID]bool{}}
+	for n := 1; n <= 3; n++ {
+		s.states[sim.Server(n)] = new(serverState)
+		s.step(0, n, event{kind: sim.Start})
+	}
+	return s
+}
+
+func atSecond(second int) sim.Time { return sim.Time(second) * sim.Time(time.Second) }
+
+// step appends a step of a server, which logs the given lines.
+func (s script) step(second, server int, e event, lines ...string) *programStep {
+	e.seq = uint64(len(s.Events))
+	e.at = atSecond(second)
+	e.Node = sim.Server(server)
+	e.Before = s.last[e.Node]
+	e.message = e.input
+	e.program = &programStep{head: e.seq, printed: lines}
+	s.last[e.Node] = e.seq
+	s.Events = append(s.Events, e)
+	return e.program
+}
+
+// check compares the numbered steps for a violation at the last event with texts that they must and must not have.
+func (s script) check(t *testing.T, id string, b *programio.Blocked, want, unwanted []string) {
+	t.Helper()
+	last := s.Events[len(s.Events)-1]
+	v := &sim.Violation{ID: id, Seq: last.seq, At: last.at, Node: last.Node}
+	v.Evidence[0] = sim.Fact{Kind: sim.FactStep, Number: last.seq}
+	r := &harness.Report{Result: &sim.Result{Violation: v}, Violations: []*sim.Violation{v}}
+	q := s.newInquiry(nil, r)
+	q.blocked = b
+	q.findClues()
+
+	got := ""
+	for _, step := range q.cause(nil, q.loop()) {
+		got += step.Text + "\n"
+	}
+	got += "end"
+	for _, text := range want {
+		if !strings.Contains(got, text) {
+			t.Errorf("the steps lack %q:\n%s", text, got)
+		}
+	}
+	for _, text := range unwanted {
+		if strings.Contains(got, text) {
+			t.Errorf("the steps have %q:\n%s", text, got)
+		}
+	}
+}
+
+// missingVote returns a run in which n3 catches up and then never votes, while the others repeat their votes.
+func missingVote() script {
+	s := newScript()
+	s.step(1, 3, event{kind: sim.Receive, from: sim.Server(2), input: "Block 6"})
+	s.step(2, 3, event{kind: sim.Timeout}).lags = []string{"a goroutine at early.go:1 -> lags 1ms"}
+	s.step(2, 3, event{kind: sim.Receive, from: sim.Server(1), input: "Block 7"}, "caught up to 7")
+	for second := 3; second < 60; second++ {
+		s.step(second, 3, event{kind: sim.Receive, from: sim.Server(1), input: "Vote 8"}, fmt.Sprint("up for ", second))
+		s.step(second, 1, event{kind: sim.Timeout, toPeer: "Vote 8"}).lags = []string{"late.go:1 -> lags 2ms"}
+		s.step(second, 2, event{kind: sim.Timeout, toPeer: "Vote 8"})
+	}
+	return s
+}
+
+func TestAStallNamesTheSilentServerAndNoLateLag(t *testing.T) {
+	missingVote().check(t, "liveness-write", nil,
+		[]string{"n3 receives from n1 Block 7: log -> caught up to 7; after this, n3 is silent"},
+		[]string{"n1 is silent", "n2 is silent", "late.go"})
+}
+
+func TestAServerWithAnEffectOrAReasonIsNotSilent(t *testing.T) {
+	n1, n2, n3 := sim.Server(1), sim.Server(2), sim.Server(3)
+	cut := []sim.Touch{{From: n1, To: n3}, {From: n2, To: n3}}
+	for _, tt := range []struct {
+		name string
+		edit func(script)
+	}{
+		{"votes", func(s script) { s.step(60, 3, event{toPeer: "Vote 8"}) }},
+		{"writes", func(s script) { s.step(60, 3, event{wrote: true}) }},
+		{"down", func(s script) { s.step(60, 3, event{kind: sim.Crashed}) }},
+		{"paused", func(s script) { s.faults.situations = []situation{{paused: []sim.NodeID{n3}}} }},
+		{"isolated", func(s script) { s.faults.situations = []situation{{cut: cut}} }},
+		{"follows", func(s script) { s.states[n1].Leads = true }},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			s := missingVote()
+			tt.edit(s)
+			s.check(t, "liveness-write", nil, nil, []string{"silent"})
+		})
+	}
+}
+
+// opaqueSegment holds bytes that no decoder has recognized.
+type opaqueSegment struct{ sim.Message }
+
+func (opaqueSegment) Bytes() []byte                  { return []byte{1} }
+func (opaqueSegment) Messages() []*programio.Message { return nil }
+
+func TestUndecodedDataMayBeARequest(t *testing.T) {
+	s := newScript()
+	vote := &programio.Message{Method: "Vote"}
+	for i, tt := range []struct {
+		effect sim.Effect
+		want   string
+	}{
+		{sim.Effect{Chan: 1, Msg: fakeSegment{message: vote}}, "Vote"},
+		{sim.Effect{Chan: 1, Msg: fakeSegment{message: &programio.Message{Request: vote}}}, ""},
+		{sim.Effect{Chan: 1, Msg: fakeSegment{message: &programio.Message{Method: "Ping"}}}, ""},
+		{sim.Effect{Chan: 1, Msg: opaqueSegment{}}, ""},
+		{sim.Effect{Chan: 2, Msg: opaqueSegment{}}, "data"},
+	} {
+		if got := s.requestIn(tt.effect); got != tt.want {
+			t.Errorf("segment %d: got %q, want %q", i, got, tt.want)
+		}
+	}
+}
+
+func TestTheStepsEndWhereAGoroutineIsBlocked(t *testing.T) {
+	b := &programio.Blocked{Server: sim.Server(3), Since: atSecond(2), Place: "store.go:12"}
+	missingVote().check(t, "liveness-write", b,
+		[]string{"Block 6", "early.go", "Block 7; from 2.000000s on, a goroutine of n3 is blocked at store.go:12\nend"},
+		[]string{"Vote", "silent", "late.go"})
+}
+
+func TestAnExitShowsOnlyNotesThatMayMatter(t *testing.T) {
+	s := newScript()
+	note := func(second, server int, text string) {
+		s.step(second, server, event{kind: sim.Closed, outcomes: didDecide, Said: []string{text}})
+	}
+	note(3, 1, "log -> the index is stale")
+	note(4, 1, "connection with c1 -> reset")
+	note(7, 2, "connection with c2 -> reset")
+	note(8, 2, "log -> compacted")
+	note(31, 2, "connection with c3 -> reset")
+	note(31, 1, "connection with n3 -> reset")
+	s.step(31, 1, event{kind: sim.Timeout, outcomes: didTurn, Said: []string{stops + "exit status 1"}})
+	s.check(t, "exit:main.run", nil, []string{"stale", "n3 -> reset"}, []string{"c1", "c2", "c3", "compacted"})
+}
+
+// wrappedFault hides the type of a fault, as the harness does.
+type wrappedFault struct{ nemesis.Fault }
+
+func TestOnlyACrashExplainsWhyAServerIsDown(t *testing.T) {
+	n1 := sim.Touch{From: sim.Server(1)}
+	for _, tt := range []struct {
+		fault string
+		want  bool
+	}{
+		{"stall goroutine n1 starting 4s at 25% for 160ms", false},
+		{"stall goroutine n1 at a.go:1 across restarts for 1ms then crash", false},
+		{"disk n1 write-error 100%", false},
+		{"crash n1", true},
+	} {
+		t.Run(tt.fault, func(t *testing.T) {
+			f, err := nemesis.ParseFault(tt.fault)
+			if err != nil {
+				t.Fatal(err)
+			}
+			r := &sim.Record{StepInfo: &sim.StepInfo{Action: wrappedFault{f}}}
+			if got := new(faultLog).mayBegin(r, n1); got != tt.want {
+				t.Errorf("got %v, want %v", got, tt.want)
+			}
+		})
+	}
+}
