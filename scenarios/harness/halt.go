@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"schism/checker"
-	"schism/scenarios/internal/observe/programio"
 	"schism/sim"
 )
 
@@ -25,10 +24,6 @@ type Halt struct {
 // HaltOf returns the halt of a run. It returns nil if the first violation is not one of liveness, or if the writes of
 // the run do not show a halt. HaltOf is exported for schism's own packages only.
 func HaltOf(r *Report) *Halt { return r.halt }
-
-// BlockedOf returns the blocked goroutine behind the first violation of a run, or nil. It is exported for schism's own
-// packages only.
-func BlockedOf(r *Report) *programio.Blocked { return r.blocked }
 
 // findHalt returns the halt of the run that has just ended with the report r, or nil.
 func (h *host) findHalt(r *Report) *Halt {

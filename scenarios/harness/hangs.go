@@ -36,11 +36,11 @@ func hangsOf(v sim.View) (all []programio.Hang) {
 	return all
 }
 
-// HangOf returns the hang that has given the first violation of r its place, or the zero value. It is exported for
+// HangOf returns the hang that has given the first violation of r its place, or nil. It is exported for
 // schism's own packages only.
-func HangOf(r *Report) programio.Hang {
+func HangOf(r *Report) *programio.Hang {
 	if r.hang.Place == "" || len(r.Violations) == 0 || r.Violations[0].Place != r.hang.Place {
-		return programio.Hang{}
+		return nil
 	}
-	return r.hang
+	return &r.hang
 }

@@ -144,8 +144,6 @@ type Report struct {
 	board *calls.Board
 	// warnings lists the Notices about unsafe settings, which the report of a failure repeats.
 	warnings []string
-	// blocked is the result of BlockedOf.
-	blocked *programio.Blocked
 	// halt is the result of HaltOf.
 	halt *Halt
 	// hang is the one that has given the violation its place, if it has a Place.

@@ -112,7 +112,8 @@ func TestHangKeepsItsPlaceWhenShrunk(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	contains(t, withMarks(t, r.Opening(causes)), `with a hang at <order>`, `this is a deadlock`)
+	contains(t, withMarks(t, r.Opening(causes)), `with a hang at <order>`, `this is a deadlock`,
+		`n1 has the hang at <order>\s*$`)
 }
 
 func TestTooManyGoroutinesShowTheHolder(t *testing.T) {

@@ -130,7 +130,7 @@ func clues(r *harness.Report, causes *harness.Slice, b brief.Report) (text strin
 	}
 
 	// The report shows the cause of an overwritten value or of a hang, and the usual ones would mislead.
-	showsCause := causes != nil && causes.Overwritten || harness.HangOf(r).Place != ""
+	showsCause := causes != nil && causes.Overwritten || harness.HangOf(r) != nil
 	if entry, found := r.Scenario.System.Protocol.Reference(r.ID()); found && !showsCause {
 		text += "usually  " + entry.Causes + "\n"
 	}

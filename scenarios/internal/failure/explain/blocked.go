@@ -26,7 +26,7 @@ func (q *inquiry) blockedStep() *event {
 	if e.isRestart() {
 		e.input = "" // its outcomes say that it starts again
 	}
-	e.remark("from %s on, a goroutine of %s is blocked at %s", b.Since, b.Server, b.Place)
+	e.remark("from %s on, %s has the hang at %s", b.Since, b.Server, b.Place)
 	return e
 }
 

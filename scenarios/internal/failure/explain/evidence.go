@@ -53,7 +53,7 @@ type inquiry struct {
 	// halt is the last progress before a violation of liveness, or nil.
 	halt *harness.Halt
 	// blocked is the goroutine at the root of a hang, and blockage the step in which it began to wait. Both may be nil.
-	blocked  *programio.Blocked
+	blocked  *programio.Hang
 	blockage *event
 	// silent and busy hold the last activities of the servers in a stall without a blockage.
 	silent, busy []*event
@@ -72,7 +72,7 @@ func (t *causalTrace) investigate(c *harness.Case, r *harness.Report) *inquiry {
 func (t *causalTrace) newInquiry(c *harness.Case, r *harness.Report) *inquiry {
 	v := r.Violations[0]
 	return &inquiry{causalTrace: t, of: c, report: r, violation: v, opening: maxCause,
-		subjects: namedNodes(v.Detail), halt: harness.HaltOf(r), blocked: harness.BlockedOf(r)}
+		subjects: namedNodes(v.Detail), halt: harness.HaltOf(r), blocked: harness.HangOf(r)}
 }
 
 // findClues finds the steps that compete for the opening of the report.

@@ -42,7 +42,7 @@ func (s script) step(second, server int, e event, lines ...string) *programStep 
 }
 
 // check compares the numbered steps for a violation at the last event with texts that they must and must not have.
-func (s script) check(t *testing.T, id string, b *programio.Blocked, want, unwanted []string) {
+func (s script) check(t *testing.T, id string, b *programio.Hang, want, unwanted []string) {
 	t.Helper()
 	last := s.Events[len(s.Events)-1]
 	v := &sim.Violation{ID: id, Seq: last.seq, At: last.at, Node: last.Node}
@@ -137,9 +137,9 @@ func TestUndecodedDataMayBeARequest(t *testing.T) {
 }
 
 func TestTheStepsEndWhereAGoroutineIsBlocked(t *testing.T) {
-	b := &programio.Blocked{Server: sim.Server(3), Since: atSecond(2), Place: "store.go:12"}
+	b := &programio.Hang{Server: sim.Server(3), Since: atSecond(2), Place: "store.go:12"}
 	missingVote().check(t, "liveness-write", b,
-		[]string{"Block 6", "early.go", "Block 7; from 2.000000s on, a goroutine of n3 is blocked at store.go:12\nend"},
+		[]string{"Block 6", "early.go", "Block 7; from 2.000000s on, n3 has the hang at store.go:12\nend"},
 		[]string{"Vote", "silent", "late.go"})
 }
 
