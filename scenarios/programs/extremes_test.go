@@ -3,8 +3,10 @@
 package programs_test
 
 import (
+	"errors"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -106,11 +108,42 @@ func TestExtremeConditionsFindBugsAndShrink(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			contains(t, r.Headline(explanation), ", in a run with "+string(tt.condition))
+			if headline := r.Headline(explanation); strings.Contains(headline, string(tt.condition)) {
+				t.Errorf("the run is not yet known to need its condition: %s", headline)
+			}
 			replays(t, c, withKills(t, older, tt.scenario))
 			contains(t, reportOfShrunk(t, c, failed), tt.want...)
 		})
 	}
+}
+
+func TestAHeadlineOmitsANeedlessCondition(t *testing.T) {
+	s := withKills(t, extremeStore("watchdog"), "clock-skew")
+	slowStart, err := nemesis.ParseSchedule("0s stall goroutine n1 starting 1s at 25% for 10ms")
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	for _, seed := range seedsWith(t, s, extreme.SlowDisk, 10) {
+		c := scenarios.DrawCase(s, seed, sim.NewSeeded(seed))
+		c.Schedule = slices.DeleteFunc(c.Schedule, func(e nemesis.Entry) bool {
+			return e.Do.Takes() != 0 && extreme.Of(e.Do) == extreme.None
+		})
+		c.Schedule = slices.Concat(slowStart, c.Schedule)
+		original := *c
+		c.Guard = &harness.Guard{Original: &original, Aborted: true}
+
+		r, explanation, err := c.Explain()
+		if errors.Is(err, harness.ErrClean) {
+			continue
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		contains(t, r.Headline(explanation), `, after a slowdown of a disk$`)
+		return
+	}
+	t.Fatal("no run has failed")
 }
 
 // reportOfShrunk shrinks the case of a failed run, and returns the main parts of its report.

@@ -3,38 +3,106 @@ package explain
 import (
 	"fmt"
 	"slices"
+	"strings"
 
+	"schism/checker"
 	"schism/nemesis"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/clients/padding"
+	"schism/scenarios/internal/failure/caseedit"
+	"schism/scenarios/internal/faults/classify"
 	"schism/scenarios/internal/faults/extreme"
 	"schism/sim"
 	"schism/sim/printable"
 )
 
-// extremeCondition returns a clause for a headline that names no other circumstances: ", in a run with a slow disk on
-// n2". It returns "" if no condition precedes the violation. The name of the scenario does not suggest that condition,
-// and the steps need not show it.
-func (q *inquiry) extremeCondition() string {
-	const with = ", in a run with "
+// maxFaultsOfEarlyEnd is the number of faults up to which a case counts as small, although its shrinking was aborted.
+const maxFaultsOfEarlyEnd = 3
+
+// neededConditions returns the extreme conditions that the violation is known to need: the shrinker has left them in a
+// small case, and that case passes without them. In a large case a pass would show little, since any edit changes the
+// timing of all later faults.
+func (q *inquiry) neededConditions() map[extreme.Condition]bool {
+	if !q.isShrunk() {
+		return nil
+	}
+	faults := q.faultsUpTo(q.violation.Seq)
+	if q.of.Guard.Aborted && len(faults) > maxFaultsOfEarlyEnd {
+		return nil
+	}
+
+	needed := map[extreme.Condition]bool{}
+	if harness.LargeWriteOf(q.report) > 0 {
+		needed[extreme.LargeValue] = q.passesWithout(extreme.LargeValue)
+	}
+	for _, e := range faults {
+		condition := q.conditionOf(q.scheduled(e))
+		if _, isTried := needed[condition]; !isTried && condition != extreme.None {
+			needed[condition] = q.passesWithout(condition)
+		}
+	}
+	return needed
+}
+
+// conditionOf returns the condition that a fault of a shrunk run stands for. In a scenario that draws no conditions,
+// all faults are ordinary ones.
+func (q *inquiry) conditionOf(a sim.Action) extreme.Condition {
 	if !harness.DrawsExtremes(q.report.Scenario) {
+		return extreme.None
+	}
+	fault, _ := classify.Fault(a)
+	if f, ok := fault.(nemesis.StallGoroutine); ok && q.isLeftOfSlowStart(f.Stall) {
+		return extreme.SlowStart
+	}
+	return extreme.Of(a)
+}
+
+// passesWithout reports whether the case is valid without a condition. It returns false if there is no time for a run.
+func (q *inquiry) passesWithout(condition extreme.Condition) bool {
+	if !mayRun(q.of) {
+		return false
+	}
+
+	c := caseedit.Inputs(q.of)
+	c.Schedule = slices.DeleteFunc(c.Schedule, func(e nemesis.Entry) bool { return q.conditionOf(e.Do) == condition })
+	if condition == extreme.LargeValue {
+		size := padding.Short("", harness.LargeWriteOf(q.report))
+		for _, lines := range c.Workload {
+			for i, line := range lines {
+				lines[i] = strings.ReplaceAll(line, size, "")
+			}
+		}
+	}
+
+	r, err := c.Run(harness.Options{Repeats: true, NoDigest: true, Budget: harness.QuickBudget})
+	return err == nil && r.Verdict == checker.Valid
+}
+
+// extremeCondition returns a clause for a headline that names no other circumstances: ", in a run with a slow disk on
+// n2". It returns "" unless the violation is known to need a condition. The name of the scenario does not suggest that
+// condition, and the steps need not show it.
+func (q *inquiry) extremeCondition(needed map[extreme.Condition]bool) string {
+	const with = ", in a run with "
+	if len(needed) == 0 || !harness.DrawsExtremes(q.report.Scenario) {
 		return ""
 	}
-	if size := harness.LargeWriteOf(q.report); size > 0 {
-		return with + nameLargeValue(size)
+	if needed[extreme.LargeValue] {
+		return with + nameLargeValue(harness.LargeWriteOf(q.report))
 	}
 
 	for _, e := range q.faultsUpTo(q.violation.Seq) {
+		if !needed[q.conditionOf(q.scheduled(e))] {
+			continue
+		}
 		switch f := q.scheduled(e).(type) {
 		case nemesis.SetDisk:
-			if extreme.Of(f) == extreme.SlowDisk {
-				return fmt.Sprintf("%s%s on %v", with, extreme.SlowDisk, f.Target)
-			}
+			return fmt.Sprintf("%s%s on %v", with, extreme.SlowDisk, f.Target)
 		case nemesis.StallGoroutine:
-			if extreme.Of(f) == extreme.SlowStart && q.stalledBy(e) != nil {
-				return fmt.Sprintf("%s%s of %v", with, extreme.SlowStart, f.Target)
-			}
-			if q.isShrunk() && q.isLeftOfSlowStart(f.Stall) {
+			if q.isLeftOfSlowStart(f.Stall) {
 				return with + nameStallOfStart(f.Stall)
+			}
+			if q.stalledBy(e) != nil {
+				return fmt.Sprintf("%s%s of %v", with, extreme.SlowStart, f.Target)
 			}
 		}
 	}

@@ -21,6 +21,7 @@ const maxNamedKinds = 3
 // faults of other runs have no part in the violation.
 func (q *inquiry) headline() string {
 	text := q.report.Headline(nil)
+	needed := q.neededConditions()
 	switch missed := q.missedWrite(); {
 	case q.damage.isOverwritten && q.damage.isErased:
 		text = "A server erased a value that it had stored"
@@ -30,18 +31,18 @@ func (q *inquiry) headline() string {
 		losers, keepers := q.fateOf(missed)
 		switch {
 		case losers != nil && keepers == nil:
-			return "An acknowledged write was lost in a power failure" + q.extremeCondition()
+			return "An acknowledged write was lost in a power failure" + q.extremeCondition(needed)
 		case losers != nil:
 			return "A read missed an acknowledged write that a power failure had undone on " +
-				harness.Names(losers) + q.extremeCondition()
+				harness.Names(losers) + q.extremeCondition(needed)
 		case q.violation.Subkind != lostUpdate:
 			text = "A read missed an acknowledged write"
 		}
 	}
 	if !q.isShrunk() {
-		return text + q.extremeCondition()
+		return text
 	}
-	return text + q.circumstancesOfViolation()
+	return text + q.circumstancesOfViolation(needed)
 }
 
 // isShrunk reports whether the case of the run is the result of shrinking.
@@ -50,10 +51,14 @@ func (q *inquiry) isShrunk() bool {
 }
 
 // circumstancesOfViolation names the kinds of the faults before the violation: ", after a crash, during a
-// partition".
-func (q *inquiry) circumstancesOfViolation() string {
+// partition". Of the extreme conditions, it names only the needed ones.
+func (q *inquiry) circumstancesOfViolation(needed map[extreme.Condition]bool) string {
 	var kinds []string
 	for _, e := range q.faultsUpTo(q.violation.Seq) {
+		if condition := q.conditionOf(q.scheduled(e)); condition != extreme.None && !needed[condition] {
+			continue
+		}
+
 		kind := kindOfFault(q.scheduled(e))
 		// A stall in which the process has crashed only selects the line of that crash.
 		stall, _ := q.scheduled(e).(nemesis.StallGoroutine)
@@ -80,10 +85,10 @@ func (q *inquiry) circumstancesOfViolation() string {
 		kinds = append(kinds, "an interruption of a goroutine")
 	}
 	if len(kinds) > maxNamedKinds {
-		return fmt.Sprintf(", after %d kinds of fault", len(kinds)) + q.extremeCondition()
+		return fmt.Sprintf(", after %d kinds of fault", len(kinds)) + q.extremeCondition(needed)
 	}
-	if size := harness.LargeWriteOf(q.report); size > 0 {
-		kinds = slices.Insert(kinds, 0, "a write of "+nameLargeValue(size))
+	if needed[extreme.LargeValue] {
+		kinds = slices.Insert(kinds, 0, "a write of "+nameLargeValue(harness.LargeWriteOf(q.report)))
 	}
 	var clauses []string
 	i := slices.Index(kinds, aPartition)
