@@ -163,6 +163,9 @@ func (f *Failure) shrinking(small *harness.Report) string {
 		if note := f.Shrunk.Note(); note != "" {
 			text += "         " + note + "\n"
 		}
+		if advice := shrink.Advice(f.Shrunk); advice != "" && f.File != "" {
+			text += "         " + advice + "\n"
+		}
 	case f.isReused:
 		text = "shrunk   by an earlier test; delete its case to shrink the run again\n"
 	default:

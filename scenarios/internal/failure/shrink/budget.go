@@ -1,6 +1,7 @@
 package shrink
 
 import (
+	"fmt"
 	"time"
 
 	"schism/scenarios/harness"
@@ -26,6 +27,23 @@ func Extend(o ShrinkOptions, tries int, longest time.Duration) ShrinkOptions {
 	o.enoughTime = o.Time
 	o.Time = longest
 	return o
+}
+
+// Advice returns a sentence on the time that would let an aborted search continue with a whole budget. It returns "" if
+// the search was not aborted.
+func Advice(s *Shrunk) string {
+	if !s.Aborted || s.runTime == 0 {
+		return ""
+	}
+	return AdviceFor(s.Case.Scenario, s.runTime)
+}
+
+// AdviceFor is [Advice] for a failure of s whose runs each take the given real time. The default of the subcommand is
+// one minute, which allows only 20 runs of three seconds.
+func AdviceFor(s *harness.Scenario, runTime time.Duration) string {
+	runs := Budget(s).Runs
+	minutes := (time.Duration(runs)*runTime + time.Minute - 1) / time.Minute
+	return fmt.Sprintf(`to shrink the case with time for %d such runs, use "shrink FILE --time %dm"`, runs, minutes)
 }
 
 // spent reports whether the current phase has used up its share of the budget. The answer depends neither on real time

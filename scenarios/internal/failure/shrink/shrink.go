@@ -62,6 +62,8 @@ type Shrunk struct {
 
 	// fromOps and toOps count the operations of the two cases for String.
 	fromOps, toOps operations
+	// runTime is the real time of the search, divided by its runs.
+	runTime time.Duration
 }
 
 // operations counts all operations of a run, as the text of a violation does, and the final reads among them. Size.Ops
@@ -180,6 +182,7 @@ func (s *Shrinking) shrink(ctx context.Context, c *harness.Case) (*Shrunk, error
 		s.Result.Aborted = s.Ctx.Err() != nil
 		s.Result.Done = s.Result.Done && !s.Result.Aborted
 		runs += s.Result.Runs
+		s.Result.runTime = time.Since(s.start) / time.Duration(runs+1) // Begin does not count its run
 		if err = s.finish(want); err == nil {
 			s.Result.Runs = runs
 			return &s.Result, nil

@@ -225,6 +225,7 @@ func (t *Triage) save(ctx context.Context, l result.Located, e *example, search 
 	if e.isTooSlow && l.Case != "" {
 		l.Text += fmt.Sprintf("not shrunk: one run takes about %v, which is longer than --shrink-time\n",
 			e.runTime.Round(100*time.Millisecond))
+		l.Text += shrink.AdviceFor(e.run.Scenario, e.runTime) + "\n"
 	}
 	t.finish(l)
 }
