@@ -125,6 +125,9 @@ type Ledger struct {
 	// Once, if not nil, returns the result of decide, which makes reruns. If an equal run has asked the same question,
 	// it may return the earlier result instead. It is for schism's own packages only.
 	Once func(question string, decide func() any) any
+	// Agreement, if not nil, shows the progress of servers without a [Replica]. Keep resets it. It is for schism's own
+	// packages only.
+	Agreement *Agreement
 
 	promises []*promise
 	adapt    Adapter

@@ -36,9 +36,9 @@ func (l *Ledger) mayBeRecovering(v liveView, o *obligation) *givenUp {
 	return &givenUp{o.node, v.Seq()}
 }
 
-// awaitRecovery repeats the trial t, in which the client now persists with its operation until the horizon. It returns
-// the time at which the operation succeeds, or false if it never does.
-func (l *Ledger) awaitRecovery(t *trial) (at sim.Time, recovers bool) {
+// awaitRecovery repeats the trial t, in which the client now persists with its operation until the horizon. The result
+// has no evidence if the rerun does not get as far as that operation.
+func (l *Ledger) awaitRecovery(t *trial) (result trialResult) {
 	l.Rerun(t.seq, func(w *sim.World, rerun *Ledger) {
 		v := w.View()
 		again := &trial{suspect: t.suspect, seq: t.seq}
@@ -48,12 +48,12 @@ func (l *Ledger) awaitRecovery(t *trial) (at sim.Time, recovers bool) {
 		if !ok {
 			return // the system is not deterministic
 		}
-		client.Persist(func() { at, recovers = v.Now(), true })
-		end := v.Now().Add(t.suspect.horizon)
-		for !recovers && v.Now() < end && w.Step() {
-		}
+
+		result = trialResult{at: t.at, evidence: t.evidence, hasPersisted: true}
+		client.Persist(func() { result.recovers = true })
+		result.end = rerun.await(w, t.suspect, func() bool { return result.recovers })
 	})
-	return at, recovers
+	return result
 }
 
 // explainMiss adds the time at which a rerun has recovered to the description of the first miss.

@@ -3,6 +3,7 @@ package checker
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"schism/sim"
@@ -24,6 +25,7 @@ type trial struct {
 	evidence string
 	// recovering is not nil if the evidence is an operation that a slow recovery can explain.
 	recovering *givenUp
+	end        waitEnd
 }
 
 // concerns reports whether o is the suspect. t may be nil.
@@ -47,6 +49,8 @@ func (t *trial) abandoned(o *obligation, conclusive bool) {
 }
 
 // Stuck is the subkind of a violation of progress that a rerun with frozen faults and a timely network has confirmed.
+// The progress has not come by the end of that rerun. If a server was still catching up then, or another violation has
+// ended the rerun, the subkind is the same, and the detail describes that end.
 const Stuck = "stuck"
 
 // confirm repeats the run and stabilizes it after the event seq. It returns a violation if o still makes no progress.
@@ -60,7 +64,7 @@ func (l *Ledger) confirm(v liveView, o *obligation, seq uint64, describe func() 
 		return nil
 	}
 	if t.recovers {
-		o.explainMiss(t.recoveredAt)
+		o.explainMiss(t.end.at)
 		return nil
 	}
 	if o.waiver != "" {
@@ -71,9 +75,14 @@ func (l *Ledger) confirm(v liveView, o *obligation, seq uint64, describe func() 
 	}
 	o.counted = true
 	o.waiver = ""
-	found := l.violation(v, o, fmt.Sprintf(
-		"%s; it is stuck, since even in a rerun without new faults or random losses after %s, %s",
-		describe(), t.at, t.evidence))
+
+	bounds := "System.Bounds"
+	if strings.HasPrefix(o.id, "service-") {
+		bounds = "the bounds in System.Availability"
+	}
+	clause, lines := t.conclusion(bounds)
+	found := l.violation(v, o, describe()+"; "+clause)
+	found.Detail += lines
 	found.Subkind = Stuck
 	return found
 }
@@ -82,9 +91,10 @@ func (l *Ledger) confirm(v liveView, o *obligation, seq uint64, describe func() 
 type trialResult struct {
 	at       sim.Time
 	evidence string
-	// recovers is set if a client that does not give up is answered after all, at the time recoveredAt.
-	recovers    bool
-	recoveredAt sim.Time
+	// end is that of the last rerun. hasPersisted is set if the client has not given up in it, and recovers if it was
+	// answered after all.
+	end                    waitEnd
+	hasPersisted, recovers bool
 }
 
 // try returns the result of the reruns for o, which are stabilized after the event seq.
@@ -92,11 +102,10 @@ func (l *Ledger) try(o *obligation, seq uint64) trialResult {
 	decide := func() any {
 		t := &trial{suspect: o, seq: seq}
 		l.Rerun(seq, t.run)
-		result := trialResult{at: t.at, evidence: t.evidence}
 		if t.evidence != "" && t.recovering != nil {
-			result.recoveredAt, result.recovers = l.awaitRecovery(t)
+			return l.awaitRecovery(t)
 		}
-		return result
+		return trialResult{at: t.at, evidence: t.evidence, end: t.end}
 	}
 	if l.Once == nil {
 		return decide().(trialResult)
@@ -114,14 +123,12 @@ func (t *trial) run(w *sim.World, l *Ledger) {
 		return
 	}
 	t.stabilize(w, l)
-	for !t.over && v.Now() < t.at.Add(o.horizon) && w.Step() {
-	}
-	stop := w.Result().Stop
+	t.end = l.await(w, o, func() bool { return t.over })
 	waited := o.horizon
-	if stop == sim.StopEvents { // without losses, a futile exchange of messages can grow into a storm
+	if t.end.isOutOfEvents { // without losses, a futile exchange of messages can grow into a storm
 		waited = v.Now().Sub(t.at)
 	}
-	if t.over || t.failed || stop == sim.StopViolation || waited < o.patience {
+	if t.over || t.failed || t.end.violation != nil || waited < o.patience {
 		return
 	}
 	for _, poll := range l.polls {

@@ -42,4 +42,7 @@ const (
 	// settlingDivisor divides the duration of a rerun. Its first half is for the backlog and the late messages from
 	// before the stabilization. Only the second half is evidence that the system is stuck.
 	settlingDivisor = 2
+	// catchUpDivisor divides the horizon of a rerun. A server may catch up in batches with a timeout between them, so
+	// it has ceased only if it applies nothing in the last quarter.
+	catchUpDivisor = 4
 )

@@ -80,12 +80,13 @@ func (r *Runner) run(o Options) (result *sim.Result, cut []Judgement) {
 		}
 		result = r.world.Result()
 		long := o.MaxEvents == 0 && result.End.Sub(begin) > usualLength
-		switch {
+		switch abort := r.abortOf(result); {
 		case r.meter.Reason() != "": // a violation of this event may rest on an aborted rerun
 			return aborted(result, r.meter.Reason())
-		case result.Violation != nil && result.Violation.ID == expense.AbortID:
-			return aborted(result, result.Violation.Detail)
+		case abort != nil:
+			return aborted(result, abort.Detail)
 		case result.Stop != sim.StopEvents || !long && !a.answering(result):
+			r.noticeReruns(result)
 			return result, nil
 		case result.Events >= a.all:
 			return result, exhausted()

@@ -36,6 +36,9 @@
 // A server that has completed no such read or write since the last fault may still be recovering. So in a second rerun
 // the default client repeats its operation for the same extra time. If it succeeds, the deadline only counts as missed.
 //
+// The violation describes the end of the last rerun. It names another violation that has ended it, and calls a server
+// slow that is still catching up. If a rerun is aborted, the run has no verdict.
+//
 // A rerun calls System.Setup again and does not change the original run or its digest. A run has at most 12 reruns
 // for each kind of obligation.
 //

@@ -13,7 +13,6 @@ import (
 	"schism/scenarios/internal/cases/recorded"
 	"schism/scenarios/internal/clients/calls"
 	"schism/scenarios/internal/faults/classify"
-	"schism/scenarios/internal/observe/expense"
 	"schism/scenarios/internal/observe/stall"
 	"schism/sim"
 )
@@ -177,9 +176,9 @@ func (l *liveRun) check() error {
 
 	result := r.world.Result()
 	a := r.Scenario.allowance(0)
-	switch {
-	case result.Violation != nil && result.Violation.ID == expense.AbortID:
-		return errors.New(result.Violation.Detail)
+	switch abort := r.abortOf(result); {
+	case abort != nil:
+		return errors.New(abort.Detail)
 	case result.Violation != nil:
 		l.violation = result.Violation
 		return l.violation

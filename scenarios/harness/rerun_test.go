@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"strings"
 	"testing"
 
 	"schism/checker"
@@ -23,4 +24,18 @@ func TestRerunNeedsACaseThatTheSystemAcceptsAgain(t *testing.T) {
 		r.rerun(0, func(*sim.World, *checker.Ledger) { isResumed = true })
 		rigWant(t, tt.name, isResumed, tt.want)
 	}
+}
+
+func TestAViolationThatOnlyARerunHasIsANotice(t *testing.T) {
+	r := rigRunner(rigScenario())
+	panicked := &sim.Violation{ID: "panic:load", Place: "store.go:31"}
+	r.origin.inReruns = []*sim.Violation{panicked}
+	isNamed := func() bool {
+		return strings.Contains(strings.Join(r.Host.Run.notices, ""), "panic:load at store.go:31")
+	}
+
+	r.noticeReruns(&sim.Result{Violation: panicked})
+	rigWant(t, "a notice in a run that panics too", isNamed(), false)
+	r.noticeReruns(&sim.Result{})
+	rigWant(t, "a notice in a run that does not", isNamed(), true)
 }

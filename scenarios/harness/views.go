@@ -14,6 +14,7 @@ func (h *host) watchDecisions(o *Options) {
 	h.agreement = nil
 	if h.y.Decisions.Of != nil && !o.Outside {
 		h.agreement = checker.NewAgreement(h.y.Decisions, h.reply)
+		h.ledger.Agreement = h.agreement
 		h.watch = append(h.watch, h.agreement)
 	}
 }

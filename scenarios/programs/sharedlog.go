@@ -27,10 +27,12 @@ type runLog struct {
 	number int
 	// repeats reports whether the run only examines another one. Such a run prints nothing: its lines are not new.
 	repeats func() bool
+	// hasDeparted reports the exception: a rerun that has begun its extra time, on which a verdict may rest.
+	hasDeparted func() bool
 }
 
 func (l *runLog) Write(line []byte) (int, error) {
-	if l.repeats() {
+	if l.repeats() && !l.hasDeparted() {
 		return len(line), nil
 	}
 	l.mu.Lock()
@@ -42,7 +44,11 @@ func (l *runLog) Write(line []byte) (int, error) {
 	if l.number == 0 {
 		l.runs++
 		l.number = l.runs
-		fmt.Fprintf(to, "=== run %d begins\n", l.number)
+		remark := ""
+		if l.hasDeparted() {
+			remark = ": a rerun that gives the servers extra time, without the lines that it repeats"
+		}
+		fmt.Fprintf(to, "=== run %d begins%s\n", l.number, remark)
 	} else if l.last != l {
 		fmt.Fprintf(to, "=== run %d continues\n", l.number)
 	}

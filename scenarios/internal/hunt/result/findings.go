@@ -275,7 +275,8 @@ func (f *Failure) needs() string {
 
 // facts returns the subkind, the count, the needs and the other violations of the finding, as far as it has them.
 func (f *Finding) facts() string {
-	facts := slices.DeleteFunc([]string{f.Subkind, f.count(), f.needs()}, func(fact string) bool { return fact == "" })
+	facts := []string{f.shownSubkind(), f.count(), f.needs()}
+	facts = slices.DeleteFunc(facts, func(fact string) bool { return fact == "" })
 	if f.Omitted != 0 {
 		facts = append(facts, "found without "+classify.Kinds(f.Omitted).InWords())
 	}

@@ -21,6 +21,7 @@ import (
 	"strings"
 	"time"
 
+	"schism/checker"
 	"schism/scenarios/ending"
 	"schism/scenarios/internal/cases/brief"
 	"schism/sim/printable"
@@ -205,13 +206,22 @@ type Kind struct {
 // String returns "linearizability (lost)", or "panic:main.apply at store.go:31".
 func (k Kind) String() string {
 	text := k.ID
-	if k.Subkind != "" {
-		text += " (" + k.Subkind + ")"
+	if subkind := k.shownSubkind(); subkind != "" {
+		text += " (" + subkind + ")"
 	}
 	if k.Place != "" {
 		text += " at " + k.Place
 	}
 	return text
+}
+
+// shownSubkind returns the subkind for a reader. It omits [checker.Stuck], which a slow server has too. Only the text
+// of the violation tells the two apart.
+func (k Kind) shownSubkind() string {
+	if k.Subkind == checker.Stuck {
+		return ""
+	}
+	return k.Subkind
 }
 
 // Run is a run that has failed.
