@@ -1,6 +1,8 @@
 package harness
 
 import (
+	"strings"
+
 	"schism/scenarios/internal/observe/programio"
 	"schism/sim"
 )
@@ -16,7 +18,7 @@ func addHangs(r *Report, v sim.View) {
 		}
 		if !wasAsked {
 			wasAsked = true
-			text, first := programio.DescribeHangs(hangsOf(v))
+			text, first := programio.DescribeHangs(hangsOf(v, violation))
 			violation.Detail += text
 			r.hang = first
 		}
@@ -27,9 +29,12 @@ func addHangs(r *Report, v sim.View) {
 	}
 }
 
-func hangsOf(v sim.View) (all []programio.Hang) {
+// hangsOf leaves out a server that the violation calls slow. The rerun has seen it work, even if it holds a lock for
+// the whole replay of its log.
+func hangsOf(v sim.View, violation *sim.Violation) (all []programio.Hang) {
 	for _, n := range v.Servers() {
-		if program, ok := v.Machine(n).(programio.HangFinder); ok {
+		isSlow := strings.Contains(violation.Detail, "; "+n.String()+" is slow: ")
+		if program, ok := v.Machine(n).(programio.HangFinder); ok && !isSlow {
 			all = append(all, program.Hangs()...)
 		}
 	}

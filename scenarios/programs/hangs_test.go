@@ -122,3 +122,15 @@ func TestTooManyGoroutinesShowTheHolder(t *testing.T) {
 	r := usual(t, c, "calm").Run(1, scenarios.Options{})
 	contains(t, withMarks(t, fmt.Sprint(r.Violations)), `limit:goroutines`, `took at <call-take>`)
 }
+
+func TestServerThatReplaysItsLogUnderALockIsSlow(t *testing.T) {
+	c := hanging("replay")
+	c.Server.Log.Applied = `applied (\d+): (.*)`
+	s := usual(t, c, "calm")
+	s.Plan = scenarios.Scripted("2s crash n1\n3s restart n1")
+	r := s.Run(1, scenarios.Options{})
+	contains(t, r.Violations, `n1 is slow: `, `raise System.Bounds`)
+	if strings.Contains(r.Headline(nil), "hang") {
+		t.Error(r.Headline(nil))
+	}
+}

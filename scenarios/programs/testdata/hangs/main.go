@@ -162,6 +162,19 @@ func loop() {
 	select {} // line: noise
 }
 
+// replay applies a long log. After a restart, that takes a second for each entry.
+func replay() {
+	lock()
+	defer mu.Unlock()
+	isRestart := os.Mkdir("started", 0o777) != nil
+	for i := 1; i <= 500; i++ {
+		log.Printf("applied %d: no-op", i)
+		if isRestart {
+			time.Sleep(time.Second)
+		}
+	}
+}
+
 // startNoise starts goroutines that end or wait for ever, and do no harm.
 func startNoise() {
 	go func() {}() // line: noise
@@ -199,6 +212,10 @@ func main() {
 	for range 4 {
 		time.Sleep(time.Microsecond)
 		jobs <- false
+	}
+
+	if bug == "replay" {
+		go replay()
 	}
 
 	http.HandleFunc("GET /{key}", get)
