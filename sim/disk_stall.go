@@ -4,6 +4,7 @@ import "slices"
 
 // setDisk gives the disk of n the profile p, which can block n or end what has stalled.
 func (w *World) setDisk(n *process, p DiskProfile) {
+	w.noteProfile(n, p)
 	n.profile = p
 	n.disk.setProfile(p)
 	n.fill(&p, w.now)

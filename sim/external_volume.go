@@ -50,7 +50,7 @@ func (h Host) Disk() DiskProfile {
 }
 
 // NoteDiskError sets Result.HasDiskError, for a machine that applies the profile of its disk by itself.
-func (h Host) NoteDiskError() { h.w.result.HasDiskError = true }
+func (h Host) NoteDiskError() { h.w.noteDiskError(h.n) }
 
 // files returns the target of the disk faults of n.
 func (w *World) files(n *process) Volume {

@@ -70,6 +70,8 @@ type process struct {
 	processNumber int
 	// volume is the file system that an [External] has mounted.
 	volume Volume
+
+	diskEffects diskEffects
 }
 
 // timer is one timer of a node. At most one pending entry stands for it: setting it later than that entry
@@ -134,6 +136,7 @@ func (n *process) reset(id NodeID, c *Config) {
 	n.taskMax = c.TaskMax
 	n.profile = c.Disk
 	n.volume = nil
+	n.diskEffects = diskEffects{}
 	n.disk.reset(c.Disk)
 	n.fill(&n.profile, 0)
 	n.storage.reset()
@@ -206,6 +209,7 @@ func (w *World) end(n *process) {
 	n.clearTimers()
 	w.leaveStates(n)
 	n.storage.reset()
+	n.diskEffects.endSync(w.now)
 	if n.open >= 0 { // nobody will ever know the outcome
 		n.open = -1
 		n.processNumber = -1

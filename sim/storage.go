@@ -75,7 +75,7 @@ func (w *World) write(n *process, f *Effect) {
 		return
 	}
 	if err.Why != ErrNotExist { // that is a mistake of the machine
-		w.result.HasDiskError = true
+		w.noteDiskError(n)
 	}
 	n.storage.untold++
 	n.storage.failing++
@@ -131,6 +131,9 @@ func (w *World) sync(n *process, t Token) {
 func (w *World) beginSync(n *process) {
 	s := &n.storage
 	s.busy, s.syncing = true, true
+	if w.delaysSyncs(&n.profile) {
+		n.diskEffects.beginSlowSync(w.now)
+	}
 	n.blocked = n.profile.SyncBlocks
 	s.running, s.waiting = s.waiting, s.running[:0]
 	s.covers = n.disk.written()
@@ -158,11 +161,12 @@ func (w *World) chance(d Decision, from, to NodeID, p Ratio) bool {
 func (w *World) syncDone(n *process, ev *Event) bool {
 	s := &n.storage
 	s.syncing = false
+	n.diskEffects.endSync(w.now)
 	s.failed = w.chance(DecideSync, n.id, 1, n.profile.SyncError) ||
 		s.doomed > 0 && s.covers >= s.doomed
 	w.result.Syncs++
 	if s.failed || n.profile.SyncLies || n.profile.NamesLie {
-		w.result.HasDiskError = true
+		w.noteDiskError(n)
 	}
 	if s.failed {
 		s.doomed = n.disk.failSync(s.covers)
@@ -225,6 +229,9 @@ func (w *World) nextAnswer(n *process, ev *Event) {
 func (w *World) read(n *process, f *Effect) {
 	w.storage.reads = append(w.storage.reads, readRequest{f.Name, int(f.Min), int(f.Max), f.Token})
 	d := w.span(DecideSync, n.id, 2, n.profile.ReadMin, n.profile.ReadMax)
+	if d > max(w.cfg.Disk.ReadMin, w.cfg.Disk.ReadMax) {
+		n.diskEffects.delay(w.now, w.now.Add(d))
+	}
 	w.schedule(w.now.Add(d), &pending{kind: pendReadDone, dest: uint16(w.at(n.id)), life: n.life,
 		aux: uint32(len(w.storage.reads) - 1)})
 }

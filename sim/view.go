@@ -203,7 +203,8 @@ func (w *World) impairedNode(n *process) string {
 // driftingClocks is the result of impairment for a node that has no other fault than a drift.
 const driftingClocks = "the clocks of %s drift otherwise than at the start"
 
-// impairment is impairedNode with %s in the place of the name of the node.
+// impairment is impairedNode with %s in the place of the name of the node. A new case also needs a rule in
+// [View.Hindrance].
 func (w *World) impairment(n *process) string {
 	switch {
 	case n.profile != w.cfg.Disk:

@@ -95,7 +95,7 @@ func (s *Scenario) requests() maintenance.Requests {
 // watchLeaders adds the observers that count isolations of the leader, and measure how long two programs lead at once.
 func (h *host) watchLeaders(o *Options) {
 	h.watchIsolations()
-	h.overlap = overlap.Monitor{From: sim.Time(h.system.Startup)}
+	h.overlap = overlap.Monitor{From: sim.Time(h.system.Startup), IdleFaultsExcuse: h.overlap.IdleFaultsExcuse}
 	if h.system.isWholeProgram() && !o.Outside {
 		h.overlap.Bound = h.system.Protocol.Deployment.LeaderOverlap
 		h.stage.epilogue += h.overlap.Bound // the run waits for the end of an overlap

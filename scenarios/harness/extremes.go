@@ -44,7 +44,7 @@ func (s *Scenario) addExtreme(c sim.Chooser, plan nemesis.Schedule, servers []si
 		run.Assumes |= extreme.Takes
 	}
 
-	// A slow disk lasts for the whole run, and excuses two holders of a lease meanwhile, even if nothing is synced.
+	// Each slow sync excuses two holders for a whole lease, and a worker without syncs does not notice a slow disk.
 	if s.System.Protocol.Lease > 0 {
 		run.Assumes |= nemesis.TakesDiskSpeed
 	}

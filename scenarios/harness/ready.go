@@ -69,6 +69,22 @@ func (h *host) chooseDiskRule() {
 	}
 }
 
+// chooseExcuses applies recorded.ExcusesByEffect. Only the runs with a check that it can change have that setting.
+func (h *host) chooseExcuses() {
+	r := &h.Run
+	hasAges := r.promises != nil && r.promises.IsTimed
+	hasCheck := hasAges || r.lease != nil || h.system.Protocol.Deployment.LeaderOverlap > 0
+	idleFaultsExcuse := hasCheck && !Has(r, recorded.ExcusesByEffect)
+
+	h.overlap.IdleFaultsExcuse = idleFaultsExcuse
+	if hasAges {
+		r.promises.IdleFaultsExcuse = idleFaultsExcuse
+	}
+	if r.lease != nil {
+		r.lease.IdleFaultsExcuse = idleFaultsExcuse
+	}
+}
+
 // promisedFault implements promise.Outages.Unwrap. An operator's request belongs to no class of faults.
 func (h *host) promisedFault(a sim.Action) sim.Action {
 	a = unwrapFault(a)

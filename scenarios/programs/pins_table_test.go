@@ -47,6 +47,11 @@ var pins = []pin{
 	{name: "calls.exact", faults: `2s call put x " padded "; 5s recover`},
 	{name: "calls.read-back", faults: "2s call put y 1; 5s recover"},
 	{name: "calls.routed", servers: 2, faults: "2s call put x 1 at n2; 5s recover"},
+	{name: "checks.excuses", faults: "1s disk n1 sync 1s; 4s crash n1 losing 100%; 5s recover",
+		ops: "c1 2s n1 write only 1",
+		cluster: func(_ *programs.Cluster, h *programs.HTTP) {
+			h.Workload.Promises = []services.Promise{{UpTo: services.PowerLosses, MayLose: time.Second}}
+		}},
 	{name: "checks.follow-operations", builtIn: "raft/kv/calm", ops: "c1 1s put x 1",
 		faults: "1s call member-remove node n1; 5s recover"},
 	{name: "client.keeps-host", servers: 2, ops: "c1 1s n2 write x 1",

@@ -18,9 +18,12 @@ type Promise struct {
 	// Level is the level that holds under these faults. The default is Workload.Level.
 	Level string
 	// MayLose lets a crash or a power loss of any server or dependency lose the updates that were acknowledged at most
-	// this long before it. Older losses are violations. Time does not count while a server, a dependency or a link
-	// between them is faulty. An update that is read back after such a crash, and then outlives MayLose, must not be
-	// lost any more.
+	// this long before it. Older losses are violations. An update that is read back after such a crash, and then
+	// outlives MayLose, must not be lost any more.
+	//
+	// Time does not count while a fault holds up a server, a dependency or a link between them. A slow disk does so
+	// only during its syncs and reads, and a failing one only if it fails a call or lies. Under a drift of 5 %, 95 % of
+	// the time counts.
 	//
 	// Allow for the flush itself: a server that flushes every 2 s needs about 3 s. MayLose is at most ten minutes, and
 	// only the models kv, log, set and counter can have it.

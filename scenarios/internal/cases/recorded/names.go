@@ -30,6 +30,8 @@ const (
 	EpilogueTime = "clients.epilogue"
 	// ExactCalls exists because a saved case must open, also if its clients would now refuse one of its calls.
 	ExactCalls = "calls.exact"
+	// ExcusesByEffect alters runs, since a violation ends a run, and excused losses decide when the final reads end.
+	ExcusesByEffect = "checks.excuses"
 	// FollowingChecks alters runs, since a run ends once its members have converged and its watches have their events.
 	FollowingChecks = "checks.follow-operations"
 	// HoldersMayFail records edition.WorkerExits. It is no ordinary change of an edition, since the cases that lack it

@@ -32,6 +32,10 @@ var Table = []Row{
 	correction(ExactCalls, "false", "true",
 		"The clients of whole programs refuse a call whose key or value they cannot send or compare exactly. A case "+
 			"file with neither a digest nor a violation has `true` by default."),
+	correction(ExcusesByEffect, "by-presence", "by-effect",
+		"For `MayLose`, leases and `LeaderOverlap`, a slow disk excuses only the time of its syncs and reads. A disk "+
+			"that has not failed yet, or a crash that waits for a write, excuses nothing. A drift only slows the "+
+			"countdown of `MayLose`."),
 	correction(FollowingChecks, "false", "true",
 		"The built-in Raft and ZAB get the checks for the membership changes, watches and leases of a script, also "+
 			"if their scenario has none. A case file with neither a digest nor a violation has `true` by default."),

@@ -68,6 +68,7 @@ func outagesOf(text string) (o Outages) {
 			o.isAlone = true
 		case isSpan:
 			o.troubles = append(o.troubles, span{at(begin).at, at(end).at})
+			o.countdown.stops = o.troubles
 		default:
 			o.crashes = append(o.crashes, at(word))
 		}

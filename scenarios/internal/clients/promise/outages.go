@@ -23,8 +23,8 @@ const Unacknowledged = time.Nanosecond
 // Outages is the [sim.Observer] that records the crashes of a run, and the times in which the system was troubled, as
 // package classify defines that: a server, a dependency or a link between them was faulty.
 //
-// The age of an operation at a crash counts only the time without trouble. A server that flushes every 2 s cannot do so
-// while it is paused for 5 s, and a replica cannot catch up during a partition.
+// The age of an operation at a crash leaves out the time that faults have cost. A server that flushes every 2 s cannot
+// do so while it is paused for 5 s, and a replica cannot catch up during a partition.
 type Outages struct {
 	// Struck is the highest class of the faults so far, or 0.
 	Struck Class
@@ -36,6 +36,8 @@ type Outages struct {
 	GracefulClass Class
 	// CountsIdleDiskFaults must be set before the run of a case without recorded.StruckDiskFaults.
 	CountsIdleDiskFaults bool
+	// IdleFaultsExcuse must be set before the run of a case without recorded.ExcusesByEffect.
+	IdleFaultsExcuse bool
 	// HasAbruptStop is set once a program has got SIGTERM, and has then ended in another way than gracefully.
 	HasAbruptStop bool
 	// Unwrap must be set before the run. It returns the fault inside an action of the harness, or nil if that action
@@ -47,8 +49,9 @@ type Outages struct {
 	graceful []uint64
 	// stopEnd is that of the machine of the last event. The crash of a machine that exits follows its step at once.
 	stopEnd classify.StopEnd
-	// troubles is in order. Its last element ends at sim.MaxTime for as long as the trouble lasts.
-	troubles []span
+	// troubles holds the times in which a fault was present, with or without an effect.
+	troubles  spans
+	countdown countdown
 	// hasFaultyLink is the latest result of classify.HasFaultyLink.
 	hasFaultyLink bool
 	// isProvoked is set once a provocation has struck.
@@ -70,9 +73,6 @@ type moment struct {
 	seq uint64
 	at  sim.Time
 }
-
-// span is the time from begin to end, without end.
-type span struct{ begin, end sim.Time }
 
 // Observe implements [sim.Observer].
 func (o *Outages) Observe(v sim.View, s *sim.StepInfo) error {
@@ -105,7 +105,13 @@ func (o *Outages) Observe(v sim.View, s *sim.StepInfo) error {
 	if isFault || o.hasFaultyLink { // only a fault breaks a link, but a clog or a rule ends by itself
 		o.hasFaultyLink = classify.HasFaultyLink(v)
 	}
-	o.setTroubled(s.At, o.hasFaultyLink || classify.HasFaultyNode(v, nil))
+	isTroubled := o.hasFaultyLink || classify.HasFaultyNode(v, nil)
+	o.troubles.set(s.At, isTroubled)
+	if o.IdleFaultsExcuse {
+		o.countdown.stops.set(s.At, isTroubled)
+	} else {
+		o.countdown.observe(v, o.hasFaultyLink)
+	}
 	return nil
 }
 
@@ -159,24 +165,12 @@ func (o *Outages) raise(takes nemesis.Takes) {
 	o.isProvoked = o.isProvoked || takes&nemesis.TakesCause != 0
 }
 
-// setTroubled records the state of the system from the time at on.
-func (o *Outages) setTroubled(at sim.Time, isTroubled bool) {
-	last := len(o.troubles) - 1
-	wasTroubled := last >= 0 && o.troubles[last].end == sim.MaxTime
-	switch {
-	case isTroubled && !wasTroubled:
-		o.troubles = append(o.troubles, span{at, sim.MaxTime})
-	case wasTroubled && !isTroubled:
-		o.troubles[last].end = at
-	}
-}
-
 // isTroubledAt reports whether the system was troubled at the time t.
 func (o *Outages) isTroubledAt(t sim.Time) bool {
-	return slices.ContainsFunc(o.troubles, func(s span) bool { return s.begin <= t && t < s.end })
+	return o.troubles.contains(t) || o.countdown.stops.contains(t) // a slow sync can outlast its fault
 }
 
-// age returns the time without trouble between the return of op and the first crash after its call, or [Forever]. It is
+// age returns the time that counts between the return of op and the first crash after its call, or [Forever]. It is
 // more than [Unacknowledged] for every successful operation, even if its answer was in flight at the crash.
 func (o *Outages) age(op *sim.Op) time.Duration {
 	endangers := func(crash moment) bool { return crash.seq > op.CallSeq && o.mayLoseUpdates(crash) }
@@ -187,12 +181,7 @@ func (o *Outages) age(op *sim.Op) time.Duration {
 	case op.Outcome != sim.OK:
 		return Unacknowledged
 	}
-	crash := o.crashes[i].at
-	age := crash.Sub(op.Return)
-	for _, s := range o.troubles {
-		age -= max(0, min(crash, s.end).Sub(max(op.Return, s.begin)))
-	}
-	return max(Unacknowledged+1, age)
+	return max(Unacknowledged+1, o.countdown.counted(span{op.Return, o.crashes[i].at}))
 }
 
 // Ages returns the distinct ages of the operations that a crash has followed, in rising order. These are the windows at

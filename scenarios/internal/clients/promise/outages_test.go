@@ -11,7 +11,7 @@ import (
 	"schism/sim"
 )
 
-// ticker takes a step each second. It exits when it gets the message "stop", writes at "write" and syncs at "sync".
+// ticker takes a step each second. It exits when it gets the message "stop", and obeys "write", "sync" and "read".
 type ticker struct{}
 
 func (ticker) Step(_ sim.Time, ev sim.Event, out *sim.Effects) {
@@ -21,6 +21,8 @@ func (ticker) Step(_ sim.Time, ev sim.Event, out *sim.Effects) {
 		out.Append("log", []byte("entry"))
 	} else if ev.Msg == provocation("sync") {
 		out.Sync(1)
+	} else if ev.Msg == provocation("read") {
+		out.Read("log", 0, 1, 1)
 	} else if ev.Msg == nil {
 		out.SetTimer(1, time.Second, time.Second)
 	}

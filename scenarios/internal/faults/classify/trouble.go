@@ -16,6 +16,31 @@ func HasFaultyNode(v sim.View, exempt map[sim.NodeID]bool) bool {
 	return anyNode(v, func(n sim.NodeID) bool { return v.Condition(n) != sim.Sound && !exempt[n] })
 }
 
+// WorstHindrance combines the hindrances of all servers and dependencies.
+func WorstHindrance(v sim.View) sim.Hindrance {
+	worst := sim.Hindrance{Since: v.Now()}
+	for _, nodes := range [...][]sim.NodeID{v.Servers(), v.Dependencies()} {
+		for _, n := range nodes {
+			h := v.Hindrance(n)
+			worst.IsActive = worst.IsActive || h.IsActive
+			worst.Since = min(worst.Since, h.Since)
+			worst.DiskUntil = max(worst.DiskUntil, h.DiskUntil)
+			worst.DriftPPM = max(worst.DriftPPM, h.DriftPPM)
+		}
+	}
+	return worst
+}
+
+// MayBeLate reports whether a fault can make the node n miss a deadline of its own, such as the end of its lease. With
+// idleFaultsExcuse, which is for cases without recorded.ExcusesByEffect, every fault of the node can.
+func MayBeLate(v sim.View, n sim.NodeID, idleFaultsExcuse bool) bool {
+	if idleFaultsExcuse {
+		return v.Condition(n) != sim.Sound
+	}
+	h := v.Hindrance(n)
+	return h.IsActive || h.DriftPPM > 0
+}
+
 // HasFaultyLink reports whether a link among the servers and the dependencies is broken or impaired. An impaired link
 // may deliver nothing at all, as it does under a blackhole or a rule that drops messages.
 func HasFaultyLink(v sim.View) bool {

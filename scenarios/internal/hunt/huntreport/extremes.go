@@ -22,7 +22,7 @@ func tallyExtremes(t sometimesTally, r *harness.Report) {
 		case y.Assumes&takes != 0:
 			return gapOf(c, "the promises or the assumptions of the test rule it out")
 		case c == extreme.SlowDisk && y.Protocol.Lease > 0:
-			return gapOf(c, "it would excuse two holders of the lease for the whole run")
+			return gapOf(c, "each slow sync would excuse two holders for a whole lease")
 		}
 		return gapOf(c, "no run had one")
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"schism/scenarios/internal/faults/classify"
 	"schism/sim"
 )
 
@@ -12,8 +13,12 @@ import (
 // A worker measures its lease by its own clock, from the arrival of a reply. So it is excused while it or a grantor
 // is paused or stalled or has a clock of the wrong rate, and while their messages are delayed. The excuse lasts for one
 // more lease, since a late reply looks like a new one. The end of a cut delivers such replies, too. A lasting cut, a
-// crash, a signal and a jump of the wall clock excuse nothing: the worker's own timer still runs out in time.
+// crash, a signal and a jump of the wall clock excuse nothing: the worker's own timer still runs out in time. A
+// faulty disk excuses only by its effect; see [sim.Hindrance].
 type excuses struct {
+	// IdleFaultsExcuse must be set before the run of a case without recorded.ExcusesByEffect.
+	IdleFaultsExcuse bool
+
 	nodes map[sim.NodeID]standing
 	// Excused is the part of the time Observed in which any worker was excused.
 	Excused, Observed time.Duration
@@ -40,8 +45,10 @@ func (m *Monitor) updateExcuses(v sim.View) {
 	now := v.Now()
 	previous := sim.Time(m.Observed)
 	covered := previous
+	ofGrantors := m.excuseForDisks(v, m.Grantors...)
 	for _, n := range v.Servers() {
 		was := m.nodes[n]
+		was.excusedUntil = max(was.excusedUntil, ofGrantors, m.excuseForDisks(v, n))
 		if was.isSlow {
 			was.excusedUntil = now.Add(m.Duration)
 		}
@@ -57,9 +64,20 @@ func (m *Monitor) updateExcuses(v sim.View) {
 	m.Observed = time.Duration(now)
 }
 
+// excuseForDisks returns the end of the excuse for the slow syncs of some nodes, or 0. A whole sync can lie between two
+// events of the monitor.
+func (m *Monitor) excuseForDisks(v sim.View, nodes ...sim.NodeID) (until sim.Time) {
+	for _, n := range nodes {
+		if end := v.Hindrance(n).DiskUntil; end > 0 && !m.IdleFaultsExcuse {
+			until = max(until, end.Add(m.Duration))
+		}
+	}
+	return until
+}
+
 // standingOf returns the faults of the worker n, without its excuse.
 func (m *Monitor) standingOf(v sim.View, n sim.NodeID) (s standing) {
-	isSlow := func(n sim.NodeID) bool { return v.Up(n) && v.Condition(n) != sim.Sound }
+	isSlow := func(n sim.NodeID) bool { return v.Up(n) && classify.MayBeLate(v, n, m.IdleFaultsExcuse) }
 	s.isSlow = isSlow(n) || slices.ContainsFunc(m.Grantors, isSlow)
 	for _, g := range m.Grantors {
 		for _, link := range [][2]sim.NodeID{{n, g}, {g, n}} {

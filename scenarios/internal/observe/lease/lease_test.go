@@ -12,10 +12,16 @@ import (
 	"schism/sim"
 )
 
-// ticker takes a step each second. That of n3 exits at 15 s, unless progress is judged.
+// ticker takes a step each second, and syncs at 8 s. That of n3 exits at 15 s, unless progress is judged.
 type ticker struct{ exits bool }
 
-func (t ticker) Step(now sim.Time, _ sim.Event, out *sim.Effects) {
+func (t ticker) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
+	if ev.Kind == sim.Synced {
+		return
+	}
+	if now == sim.Time(8*time.Second) {
+		out.Sync(1)
+	}
 	if t.exits && now == sim.Time(15*time.Second) {
 		out.Exit("done")
 		return
@@ -91,10 +97,12 @@ func TestFaultsThatExcuseAnOverlapAndALateLine(t *testing.T) {
 		"1s pause n1\n7s recover": true, "1s pause n2\n7s recover": true, "1s pause d1\n7s recover": true,
 		"1s cut d1 -> n1\n7s heal": true, "1s isolate n1\n7s mend all": true, "1s hold d1 -> n1": true,
 		"1s drift n1 -50000ppm": true, "1s freeze n1": true,
+		"1s disk n1 sync 500ms": true, "1s disk d1 sync 500ms": true, "1s stall disk d1": true,
 
 		"1s pause n1\n5s recover": false, "1s pause n3": false, "1s pause d2": false, "1s cut n1": false,
 		"1s cut n1\n5s heal": false, "9s jump n1 by -1h": false, "8s crash d1\n9s recover": false,
-		"8s crash n2\n9s recover": false,
+		"8s crash n2\n9s recover": false, "8500ms disk n1 sync 4s": false, "8500ms stall disk d1": false,
+		"1s disk n1 write-error 100%": false, "1s crash n1 midway": false,
 	} {
 		if _, got := judge(t, faults, overlapping); (got == "valid") != isExcused {
 			t.Errorf("%q: %s", faults, got)

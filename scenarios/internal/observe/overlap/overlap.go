@@ -16,12 +16,14 @@ import (
 const ID = "leader-overlap"
 
 // Monitor is an observer of one run. A claim counts only while its server could give it up: the server is not paused
-// or stopping, and no fault slows it, its disk or its clocks. Faults of the network are no excuse.
+// or stopping, and no fault holds it up or changes the rate of its clocks. Faults of the network are no excuse.
 type Monitor struct {
 	// Bound is the longest overlap that is no violation, or 0 if any is allowed.
 	Bound time.Duration
 	// From is the end of the startup. Earlier time does not count, since the clocks of a formed cluster stand still.
 	From sim.Time
+	// IdleFaultsExcuse must be set before the run of a case without recorded.ExcusesByEffect.
+	IdleFaultsExcuse bool
 	// Longest is the longest overlap so far.
 	Longest time.Duration
 
@@ -38,6 +40,11 @@ type claim struct {
 
 // Observe implements [sim.Observer].
 func (m *Monitor) Observe(v sim.View, s *sim.StepInfo) error {
+	// A slow sync that the last step has begun shows only now.
+	if !m.IdleFaultsExcuse {
+		m.claims = slices.DeleteFunc(m.claims, func(c claim) bool { return v.Hindrance(c.server).Since < s.At })
+	}
+
 	if len(m.claims) > 1 {
 		older, newer := m.claims[0], m.claims[1]
 		m.Longest = max(m.Longest, s.At.Sub(newer.since))
@@ -49,9 +56,9 @@ func (m *Monitor) Observe(v sim.View, s *sim.StepInfo) error {
 		}
 	}
 
-	m.claims = slices.DeleteFunc(m.claims, func(c claim) bool { return !leads(v, c.server) })
+	m.claims = slices.DeleteFunc(m.claims, func(c claim) bool { return !m.leads(v, c.server) })
 	for _, n := range v.Servers() {
-		if leads(v, n) && !slices.ContainsFunc(m.claims, func(c claim) bool { return c.server == n }) {
+		if m.leads(v, n) && !slices.ContainsFunc(m.claims, func(c claim) bool { return c.server == n }) {
 			m.claims = append(m.claims, claim{n, max(s.At, m.From)})
 		}
 	}
@@ -62,13 +69,13 @@ func (m *Monitor) Observe(v sim.View, s *sim.StepInfo) error {
 func (m *Monitor) IsUndecided() bool { return m.Bound > 0 && len(m.claims) > 1 }
 
 // leads reports whether the server n has a claim that counts.
-func leads(v sim.View, n sim.NodeID) bool {
+func (m *Monitor) leads(v sim.View, n sim.NodeID) bool {
 	leader, ok := v.Machine(n).(sim.Leader)
 	if !ok {
 		return false
 	}
 	_, claims := leader.Reign()
-	return claims && v.Condition(n) == sim.Sound && !classify.IsStopping(v, n)
+	return claims && !classify.MayBeLate(v, n, m.IdleFaultsExcuse) && !classify.IsStopping(v, n)
 }
 
 // Record is the longest overlap of several runs, with its run. It is zero if they have had none.

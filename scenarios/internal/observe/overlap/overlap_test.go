@@ -10,11 +10,14 @@ import (
 	"schism/sim"
 )
 
-// claimant takes a step each second, and leads from the given time on.
+// claimant takes a step each second, syncs at 3 s and 5 s, and leads from the given time on.
 type claimant struct{ from, now time.Duration }
 
-func (c *claimant) Step(now sim.Time, _ sim.Event, out *sim.Effects) {
+func (c *claimant) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
 	c.now = time.Duration(now)
+	if (c.now == 3*time.Second || c.now == 5*time.Second) && ev.Kind == sim.Timeout {
+		out.Sync(1)
+	}
 	out.SetTimer(1, time.Second, time.Second)
 }
 
@@ -33,7 +36,10 @@ func TestOverlapIsThatOfOnePairOfHealthyServers(t *testing.T) {
 		{"partition", "1s isolate n1", 0, 6 * s},
 		{"two pairs in a row", "7s crash n1", 0, 4 * s},
 		{"pause", "1s crash n3;5s pause n1;8s resume n1", 0, 2 * s},
-		{"faulty disk", "1s crash n3;1s disk n1 write-error 100%", s, 0},
+		{"faulty disk", "1s crash n3;1s disk n1 sync-error 100%", s, 0},
+		{"idle faulty disk", "1s crash n3;1s disk n1 write-error 100%", 0, 6 * s},
+		{"slow sync", "1s crash n3;4s disk n1 sync 2s", 0, 3 * s},
+		{"no event during a sync", "1s crash n3;4s disk all sync 500ms", 0, 4500 * time.Millisecond},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			schedule, err := nemesis.ParseSchedule(strings.ReplaceAll(tt.faults+";10s crash all", ";", "\n"))

@@ -100,8 +100,8 @@ func TestSlowDiskIsLeftOutWhereItWouldExcuseBugs(t *testing.T) {
 		want           string
 	}{
 		{"default", "split-2-3", func(*scenarios.Scenario) {}, both},
-		{"updates must grow old", "one-crash", func(*scenarios.Scenario) {}, onlyStart},
-		{"for a long time", "late-crash", func(*scenarios.Scenario) {}, onlyStart},
+		{"one crash", "one-crash", func(*scenarios.Scenario) {}, both},
+		{"late crash", "late-crash", func(*scenarios.Scenario) {}, both},
 		{"lease", "split-2-3", func(s *scenarios.Scenario) { s.System.Protocol.Lease = time.Second }, onlyStart},
 		{"budget", "split-2-3", func(s *scenarios.Scenario) { s.Budget.Takes &^= nemesis.TakesDiskSpeed }, onlyStart},
 		{"edition", "split-2-3", func(s *scenarios.Scenario) { s.System.Edition = 2 }, none},

@@ -60,22 +60,11 @@ func scenariosOf(name string, y harness.System) []*harness.Scenario {
 		tools.HasExtremes = edition.Extremes.In(y.Edition) && y.Protocol.Goroutines && s.HealAt > 0 &&
 			tools.Lines == nil
 		if tools.HasExtremes {
-			s.Budget.Takes |= extremesOf(s) &^ y.Assumes
+			s.Budget.Takes |= extreme.Takes &^ y.Assumes
 		}
 		s.Equip(tools, false)
 	}
 	return all
-}
-
-// extremesOf returns the assumptions that the extreme conditions of s may violate.
-//
-// The scenarios with one crash find the loss of old updates. An update does not grow older while a disk is slow, so
-// Promise.MayLose would excuse every loss there.
-func extremesOf(s *harness.Scenario) nemesis.Takes {
-	if name := path.Base(s.Name); name == situations.OneCrash || name == situations.LateCrash {
-		return extreme.Takes &^ nemesis.TakesDiskSpeed
-	}
-	return extreme.Takes
 }
 
 // fixTimes keeps the time scale from stretching the plan of s.
