@@ -39,6 +39,8 @@ type requestBuilder struct {
 	// has, the 0 is only the zero value of a field that reads use.
 	zeroRefusals       []*model.Reply
 	refusalsHaveValues bool
+	// extended lists the writes whose completions have added something to their values.
+	extended []extendedWrite
 	// env is the reply of the current whole operation.
 	env envelope
 }
@@ -71,7 +73,7 @@ func (b *requestBuilder) add(e *entry) error {
 func (b *requestBuilder) complete() error {
 	b.addDeferred()
 	b.setShape(keyed, 0)
-	if err := b.checkKeys(); err != nil {
+	if err := cmp.Or(b.checkKeys(), b.checkExtended()); err != nil {
 		return err
 	}
 	err := b.spellings.resolve(func(visit func(string)) {

@@ -1,6 +1,8 @@
 package record
 
 import (
+	"slices"
+
 	"schism/checker/model"
 	"schism/sim"
 )
@@ -83,9 +85,44 @@ func (b *requestBuilder) completion(in *model.Request, e *event, called int) (*m
 			in.Value = b.name(v)
 		case b.values[in.Value].kind == v.kind && b.name(v) != in.Value:
 			return nil, differs(e.line, "value", called)
+		case slices.ContainsFunc(v.items, func(item value) bool { return item.String() == in.Value }):
+			b.extended = append(b.extended, extendedWrite{v.String(), called, e.line})
 		}
 	}
 	return done, nil
+}
+
+// extendedWrite is a write whose completion holds more than its value, such as [7 "a"] for "a" with the version 7.
+type extendedWrite struct {
+	completion string
+	// called and completed are the lines of its events.
+	called, completed int
+}
+
+// checkExtended returns an error if a read returns the completion of an extendedWrite, which no call has written. Such
+// a history is meant for Knossos, which takes the value of a write from its completion. Here its reads would be false
+// violations.
+func (b *requestBuilder) checkExtended() error {
+	if len(b.extended) == 0 {
+		return nil
+	}
+
+	isRead := map[string]bool{}
+	isWritten := map[string]bool{}
+	for i := range b.h.Ops {
+		isWritten[requestOf(&b.h.Ops[i]).Value] = true
+		if out, ok := b.h.Ops[i].Output.(*model.Reply); ok && out != nil {
+			isRead[out.Value] = true
+		}
+	}
+
+	for _, w := range b.extended {
+		if isRead[w.completion] && !isWritten[w.completion] {
+			return wrong(w.completed, "the completion extends the value of its call in line %d, and a read returns "+
+				"that form; the value of the call counts, so give calls and reads the same form", w.called)
+		}
+	}
+	return nil
 }
 
 // differs returns the error of a completion that contradicts its call in some part.
