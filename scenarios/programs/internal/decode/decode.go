@@ -77,6 +77,8 @@ type Conn struct {
 	// were outstanding.
 	skipped        int
 	forgotRequests bool
+	// hasLargeMessage is set once a message has exceeded maxWork.
+	hasLargeMessage bool
 	// isExact is set by [NewExactConn].
 	isExact bool
 }
@@ -115,6 +117,7 @@ func (c *Conn) Write(from Side, data []byte) []*Message {
 	s.pending = append(s.pending, data...)
 	s.work += len(s.pending)
 	if s.work > maxWork {
+		c.hasLargeMessage = true
 		c.abandonFormat()
 		c.discard(from)
 		return nil

@@ -25,6 +25,9 @@ func (c *Conn) HasGap() bool {
 		(!isKnownBeginning(c.sides[Dialer].pending) || !isKnownBeginning(c.sides[Listener].pending))
 }
 
+// HasLargeMessage reports whether c has given up a message for its size.
+func (c *Conn) HasLargeMessage() bool { return c.hasLargeMessage }
+
 // textBeginning matches the beginning of HTTP, of JSON, and of net/rpc with gob, after an optional prefix.
 var textBeginning = regexp.MustCompile(`^(?s:.?([A-Z]{3,16} [/*h]|\{")|.{0,32}ServiceMethod)`)
 

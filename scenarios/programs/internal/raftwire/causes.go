@@ -33,6 +33,8 @@ var (
 	compressed    = cause{"a message of %[1]s was compressed", "Turn the compression of %[1]s off in this test."}
 	unpaired      = cause{"a message between the servers was neither a request nor the reply to one",
 		"Send each reply as the response to its own request."}
+	tooLarge = cause{"a message between the servers was too large to be decoded",
+		"Runs with smaller messages are not affected. If there are none, use smaller values or batches."}
 	separateReply = cause{"%[1]s seems to send a reply as a request of its own",
 		"Send each reply as the response to its own request. " + ignoreMethod}
 

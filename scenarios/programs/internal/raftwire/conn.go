@@ -41,12 +41,15 @@ func (c *Conn) Write(from sim.NodeID, schema decode.SchemaFunc, data []byte, at 
 	c.decoder.SetSchema(side, schema)
 	messages := c.decoder.Write(side, data)
 	if c.decoder.HasGap() {
-		c.decoder = nil
-		if programio.IsTLS(data) {
+		switch {
+		case c.decoder.HasLargeMessage():
+			c.reader.miss(tooLarge)
+		case programio.IsTLS(data):
 			c.reader.miss(encrypted)
-		} else {
+		default:
 			c.reader.Undecoded()
 		}
+		c.decoder = nil
 		return nil
 	}
 

@@ -158,6 +158,19 @@ func TestDoubtfulCallsTurnRulesOff(t *testing.T) {
 	}
 }
 
+func TestGapNamesTheSizeOfAMessageAsItsCause(t *testing.T) {
+	r := newReader(nil)
+	c := r.NewConn(sim.Server(1), sim.Server(2), 80)
+	request := "POST /append HTTP/1.1\r\nContent-Length: 1048576\r\n\r\n" + strings.Repeat("x", 1<<20)
+	for part := range slices.Chunk([]byte(request), 32<<10) {
+		c.Write(sim.Server(1), nil, part, raftrules.Moment{})
+	}
+
+	if got := gapsOf(r); !slices.Equal(got, []string{tooLarge.reason}) {
+		t.Errorf("the gaps are %q", got)
+	}
+}
+
 func TestBytesOutsideCallsTurnRulesOff(t *testing.T) {
 	for _, tt := range []struct{ data, want string }{
 		{"\x16\x03\x01\x00\x02\x01\x00", encrypted.reason},
