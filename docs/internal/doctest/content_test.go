@@ -15,6 +15,19 @@ import (
 	"schism/scenarios"
 )
 
+// The records of ci are in a folder whose name begins with a dot, which an upload leaves out by default.
+func TestWorkflowsUploadTheRecordsOfCI(t *testing.T) {
+	t.Chdir(manualDir)
+	upload := regexp.MustCompile(`uses: actions/upload-artifact(?s:.*?)with:.*`)
+	for _, page := range pages(t) {
+		for _, step := range upload.FindAllString(read(t, page), -1) {
+			if !strings.Contains(step, "include-hidden-files: true") {
+				t.Errorf("%s loses hidden files:\n%s", page, step)
+			}
+		}
+	}
+}
+
 // TestWorkflowRuns runs the command of the workflow in ci.md, on less.
 func TestWorkflowRuns(t *testing.T) {
 	t.Chdir(manualDir)
