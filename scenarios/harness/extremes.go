@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"fmt"
 	"path"
 	"slices"
 
@@ -121,6 +122,30 @@ func (c *readyClient[I, O]) writesLargeValue() bool {
 func (c *readyClient[I, O]) acceptRefusalOfSize(out *sim.Effects) {
 	if c.writesLargeValue() {
 		out.Mark(checker.MarkNoncommittal)
+	}
+}
+
+// noticeLargeCalls gives notice of the large values in a script or in steps that may not have been tested. For drawn
+// values, a hunt lists the sizes that have never succeeded.
+func (h *host) noticeLargeCalls(r *Report) {
+	if !h.hasCalls || !h.system.isWholeProgram() {
+		return
+	}
+
+	for _, op := range r.History {
+		var text string
+		size := extreme.SizeOf(op.Input)
+		switch form := padding.Oversized(fmt.Sprint(op.Input)); {
+		case form != "":
+			text = fmt.Sprintf("the value %s is sent as this short text, since its size has more than seven digits",
+				form)
+		case size >= extreme.LeastSize && op.Outcome == sim.Unknown && r.Verdict == checker.Valid:
+			text = fmt.Sprintf("a write of %d bytes has an unknown outcome, so the run does not show that the servers "+
+				"answer it; Availability.Answer sets a deadline for healthy servers", size)
+		}
+		if text != "" && !slices.Contains(r.Notices, text) {
+			r.Notices = append(r.Notices, text)
+		}
 	}
 }
 

@@ -248,6 +248,34 @@ func TestServerMayRefuseALargeValue(t *testing.T) {
 	}
 }
 
+func TestScriptNamesALargeValueThatItHasNotTested(t *testing.T) {
+	for _, tt := range []struct {
+		name, mode, value string
+		deadline          time.Duration
+		verdict           checker.Verdict
+		notice            string
+	}{
+		{"stored", "correct", "1.1~300000B", 0, checker.Valid, `\A\z`},
+		{"oversized", "correct", "1.1~10000000B", 0, checker.Valid, "1.1~10000000B is sent as this short text"},
+		{"unanswered", "never-answers", "1.1~300000B", 0, checker.Valid, "300000 bytes has an unknown outcome"},
+		{"deadline", "never-answers", "1.1~300000B", time.Second, checker.Invalid, `\A\z`},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			y := extremeStore(tt.mode).System(t)
+			if tt.deadline > 0 {
+				y.Availability.Answer = checker.Allowance{Usual: tt.deadline}
+			}
+			s := scenarios.Table(scenarios.Usual("example", y)).Must("example/calm")
+
+			r := s.WithFaults("1s call write x 1; 20s call write large "+tt.value).Run(1, scenarios.Options{})
+			if r.Verdict != tt.verdict {
+				t.Errorf("got %v, want %v: %v", r.Verdict, tt.verdict, r.Violations)
+			}
+			contains(t, strings.Join(r.Notices, "\n"), tt.notice)
+		})
+	}
+}
+
 func TestHuntNamesTheConditionsThatHadNoRun(t *testing.T) {
 	const (
 		noStart  = "a slow start: no run had one"
@@ -276,6 +304,9 @@ func TestHuntNamesTheConditionsThatHadNoRun(t *testing.T) {
 		{"refused", extremeStore("refuses"), extreme.LargeValue, []string{noValue, noDisk, noStart}},
 		{"bounded", withWorkload(services.Workload{MaxValueSize: 100}), extreme.SlowDisk,
 			[]string{"a large value: Workload.MaxValueSize allows only 100 bytes", noStart}},
+		{"high bound", withWorkload(services.Workload{MaxValueSize: 10 << 20}), extreme.SlowDisk, []string{
+			"a large value: Workload.MaxValueSize allows 10485760 bytes, but the large value has at most 1024 KiB",
+			noValue, noStart}},
 		{"no workload", withWorkload(services.Workload{}), extreme.SlowDisk,
 			[]string{"a large value: schism draws one only among the operations of a services.Workload", noStart}},
 	} {

@@ -87,7 +87,8 @@ type Workload struct {
 	Redelivers bool
 	// MaxValueSize bounds the one large value that some runs of whole programs write from edition 3 on, in bytes; 0 is
 	// 1 MiB. A server may always refuse that value with an error, so only one that mishandles it by design needs the
-	// bound. To require that a size is accepted, list it in ValueSize.
+	// bound. To require that a size is accepted, list it in ValueSize. No drawn value exceeds 1 MiB, so a hunt lists a
+	// higher bound as not tested.
 	MaxValueSize int
 
 	// Each run draws one value from each of the following lists, and the shrinker prefers the first.
@@ -205,6 +206,7 @@ func (w Workload) complete() (*service, error) {
 		return nil, fmt.Errorf("want a Workload.MaxValueSize that is positive and no less than any ValueSize, not %d",
 			s.MaxValueSize)
 	}
+	s.ready.StatedValueSize = s.MaxValueSize
 	s.ready.Inputs = s.inputs()
 	return s, cmp.Or(inRange("Keys", s.keysAt(s.Level), 1, s.maxKeys),
 		inRange("PerClient", s.PerClient, 1, maxPerClient), inRange("ValueSize", s.ValueSize, 0, s.maxValueSize))

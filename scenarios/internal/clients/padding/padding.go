@@ -16,6 +16,12 @@ import (
 // short matches a short form. Its groups are the unique part and the size, of at most 7 digits.
 var short = regexp.MustCompile(`(\d+(?:\.\d+)+)~(\d{1,7})B`)
 
+// oversized matches a text that would be a short form if its size had fewer digits.
+var oversized = regexp.MustCompile(`\d+(?:\.\d+)+~\d{8,}B`)
+
+// Oversized returns the first part of a text that looks like a short form, but is too large to be expanded, or "".
+func Oversized(text string) string { return oversized.FindString(text) }
+
 // Short returns the short form of a value of the given size, or unique if the size is 0.
 func Short(unique string, size int) string {
 	if size == 0 {

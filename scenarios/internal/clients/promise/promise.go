@@ -92,6 +92,8 @@ type Workload struct {
 	HasWindows bool
 	// HasFewKeys is set if the user has given the model kv so few keys that most writes are soon overwritten.
 	HasFewKeys bool
+	// StatedValueSize is Workload.MaxValueSize as the user has set it, which may exceed every drawn value.
+	StatedValueSize int
 	// Inputs bounds the operations that its clients draw.
 	Inputs Inputs
 }

@@ -52,6 +52,10 @@ func tallyLargeValues(t sometimesTally, r *harness.Report) {
 	if 0 < limit && limit < extreme.LeastSize {
 		t[gapOf(extreme.LargeValue, fmt.Sprintf("Workload.MaxValueSize allows only %d bytes", limit))] = false
 	}
+	if stated := ready.Workload.StatedValueSize; 0 < limit && limit < stated {
+		t[gapOf(extreme.LargeValue, fmt.Sprintf("Workload.MaxValueSize allows %d bytes, but the large value has at "+
+			"most %d KiB", stated, limit>>10))] = false
+	}
 
 	largest := 0
 	for _, op := range r.History {
