@@ -7,7 +7,8 @@ type Hindrance struct {
 	// with these differences:
 	//
 	//  1. A slow or stalled disk counts only during a sync or a read that it delays, which may outlast the fault.
-	//  2. A failing, full or lying disk counts only once it has failed a call or lied.
+	//  2. A failing, full or lying disk counts only once it has failed a call or lied. A disk that is being filled
+	//     counts at once, since a server may watch its free space.
 	//  3. A crash that waits for a write does not count.
 	IsActive bool
 	// Since is the time from which the disk has held the node up until now, or else the present. It can be in the past
@@ -40,7 +41,7 @@ func (v View) Hindrance(n NodeID) Hindrance {
 		h.Since = min(h.Since, disk.unreliableSince)
 	}
 
-	waitsForDisk := disk.hasFailed || disk.hasSlowSync || disk.delayedUntil > v.w.now
+	waitsForDisk := disk.hasFailed || p.profile.FullIn > 0 || disk.hasSlowSync || disk.delayedUntil > v.w.now
 	isSlow := p.taskMin != v.w.cfg.TaskMin || p.taskMax != v.w.cfg.TaskMax || p.stepMax > 0 || len(p.stalls) > 0
 	h.IsActive = p.machine == nil || p.paused || waitsForDisk || isSlow || p.clock.step > 0 || p.clock.frozen
 	return h

@@ -146,6 +146,10 @@ func (h *host) addPromises(r *Report) {
 	r.ready = &ReadyRun{Run: h.Run.promises, host: h, report: r}
 	r.ready.HasServerDown = h.isDownAtFinalReads(r)
 	r.ready.owed, _ = r.ready.Owed()
+	if age := r.ready.ExcusedAge; age > 0 && r.Verdict == checker.Valid {
+		r.Notices = append(r.Notices, "an update was lost after more than "+age.String()+" in a run with a slow or "+
+			"failing disk; that is no violation, since faults had stopped the countdown of MayLose")
+	}
 	// The second word is the level, which was the expected one until now.
 	if words := strings.Fields(r.model); len(words) > 1 && r.ready.Workload.IsStated {
 		words[1] = r.ready.owed.Level

@@ -3,7 +3,9 @@
 package programs_test
 
 import (
+	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -42,6 +44,16 @@ func TestSlowDiskExcusesOnlyTheTimeOfItsSyncs(t *testing.T) {
 				t.Errorf("%s: got %v, want %v: %v", tt.faults, r.Verdict, tt.want, r.Violations)
 			}
 		})
+	}
+}
+
+func TestDiskThatIsAlwaysBusyGivesNoticeOfItsExcuse(t *testing.T) {
+	const faults = "0.2s disk n1 sync 3s; 8s call put x 1; 5m crash all losing 100%"
+	for mode, want := range map[string]bool{"other-file": true, "ticks": false} {
+		r := periodicStore(t, mode).Must("example/calm").WithFaults(faults).Run(1, scenarios.Options{})
+		if r.Verdict != checker.Valid || strings.Contains(fmt.Sprint(r.Notices), "lost after more than 20s") != want {
+			t.Errorf("%s: got %v with the notices %q", mode, r.Verdict, r.Notices)
+		}
 	}
 }
 

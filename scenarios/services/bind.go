@@ -91,6 +91,7 @@ func (s *service) judgeFor(run *promise.Run) promise.Judge {
 		reports := s.judgeRun(&own, history, budget)
 		run.Check = own.Check
 		run.Blamed = own.Blamed
+		run.ExcusedAge = own.ExcusedAge
 		return reports
 	}
 }

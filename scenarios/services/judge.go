@@ -64,15 +64,35 @@ func (s *service) judgeOwed(run *promise.Run, history []sim.Op, budget checker.B
 		return s.judgeAt(p.Level, run.Excuse(s.Model, history, window), budget)
 	}
 	r := judge(p.MayLose)
-	if r.Verdict != checker.Invalid || p.MayLose == 0 || run.IsTrying {
+	if run.IsTrying {
+		return p.Level, r
+	}
+
+	run.ExcusedAge = 0
+	withRealAges := run.WithRealAges()
+	if r.Verdict == checker.Valid && p.MayLose > promise.Unacknowledged && withRealAges != nil {
+		// A disk that is always busy with other files stops the countdown for good.
+		const farOlder = 10
+		excused := withRealAges.Excuse(s.Model, history, farOlder*p.MayLose)
+		if s.judgeAt(p.Level, excused, budget).Verdict == checker.Invalid {
+			run.ExcusedAge = farOlder * p.MayLose
+		}
+	}
+	if r.Verdict != checker.Invalid || p.MayLose == 0 {
 		return p.Level, r
 	}
 	needed := run.LeastWindow(history, func(window time.Duration) bool {
 		return window > p.MayLose && judge(window).Verdict != checker.Invalid
 	})
 	if needed != promise.Forever {
-		r.Reason += fmt.Sprintf("; a crash may lose %s, but this loss reaches back %v", p.Window(),
-			promise.Round(needed))
+		shown := promise.Round(needed)
+		if shown <= p.MayLose {
+			shown = needed
+		}
+		r.Reason += fmt.Sprintf("; a crash may lose %s, but this loss reaches back %v", p.Window(), shown)
+		if withRealAges != nil {
+			r.Reason += ", without the time that the disk and other faults have taken"
+		}
 	}
 	return p.Level, r
 }

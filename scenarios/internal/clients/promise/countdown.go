@@ -18,6 +18,10 @@ type countdown struct {
 	stops spans
 	// drifts holds the times in which a clock has had a wrong rate, in order.
 	drifts []drift
+	// settled is the time of the last crash. A later error of a disk does not excuse the losses of that crash.
+	settled sim.Time
+	// hasMetDisk is set once a disk has stopped the countdown.
+	hasMetDisk bool
 }
 
 // drift is a time in which the rate of a clock is wrong by ppm parts per million, and that of no clock by more.
@@ -33,7 +37,8 @@ const million = 1_000_000
 func (c *countdown) observe(v sim.View, isStopped bool) {
 	h := classify.WorstHindrance(v)
 	if h.Since < v.Now() {
-		c.stops.set(h.Since, true)
+		c.stops.set(max(h.Since, c.settled), true)
+		c.hasMetDisk = true
 	}
 	c.stops.set(v.Now(), isStopped || h.IsActive)
 

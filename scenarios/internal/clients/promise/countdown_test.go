@@ -28,6 +28,8 @@ func TestFaultStopsTheCountdownOnlyByItsEffect(t *testing.T) {
 		{"lie", "2s disk n1 lying" + sync, "1s", "1s"},
 		{"enough room", "2s disk n1 capacity 100; 3s provoke n1 write", "8s", "1s"},
 		{"full disk", "2s disk n1 capacity 1; 3s provoke n1 write", "1s", "1s"},
+		{"filling disk", "2s fill disk n1 40000 in 60s", "1s", "1s"},
+		{"error after the crash", "2s disk n1 sync-error 100%; 2500ms crash n2" + sync, "1.5s", "1s"},
 		{"prepared crash", "2s crash n1 midway", "8s", "1s"},
 		{"drift", "2s drift n1 -100000ppm", "7.3s", "1s"},
 		{"drift and pause", "2s drift n1 -100000ppm; 4s pause n2; 6s recover", "5.8s", "4s"},

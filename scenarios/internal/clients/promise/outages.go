@@ -112,7 +112,20 @@ func (o *Outages) Observe(v sim.View, s *sim.StepInfo) error {
 	} else {
 		o.countdown.observe(v, o.hasFaultyLink)
 	}
+	if len(o.crashes) > 0 {
+		o.countdown.settled = o.crashes[len(o.crashes)-1].at
+	}
 	return nil
+}
+
+// WithRealAges returns a copy of o in which all time counts, or nil if no disk has stopped the countdown.
+func (o *Outages) WithRealAges() *Outages {
+	if !o.countdown.hasMetDisk {
+		return nil
+	}
+	plain := *o
+	plain.countdown = countdown{}
+	return &plain
 }
 
 // addCrash records the end of a process.

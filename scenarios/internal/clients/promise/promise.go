@@ -179,6 +179,9 @@ type Run struct {
 	// Blamed is the number of such elements in the history that was judged last.
 	BlamesDequeues bool
 	Blamed         int
+	// ExcusedAge is not 0 if the history that was judged last is valid, but has lost an update of more than this real
+	// age while a disk has stopped the countdown.
+	ExcusedAge time.Duration
 	// Guesses maps the event of each reply that counts as "no value", although it may be an error, to the question
 	// that the run asks if its violation rests on that reply.
 	Guesses map[uint64]string
