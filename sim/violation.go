@@ -31,7 +31,8 @@ type Violation struct {
 	Place string `json:",omitempty"`
 	// Source is the text of the line at Place in a whole program, or "". Unlike Place, it survives edits elsewhere.
 	// If the file has that text more than once, Source begins with as many earlier lines as it takes to tell the
-	// places apart. One space stands for each run of white space.
+	// places apart. One space stands for each run of white space. The ID of a hang names no function, so its Source
+	// begins with the name of the file: "store.go: wg.Wait()".
 	Source string `json:"-"`
 }
 

@@ -10,7 +10,7 @@ import (
 // addHangs adds the blocked goroutines of whole programs to the violations that those can cause, and gives them the
 // place by which hunts and known findings tell hangs apart. It asks the servers after the verdict, and so cannot fail a
 // run.
-func addHangs(r *Report, v sim.View) {
+func (h *host) addHangs(r *Report, v sim.View) {
 	wasAsked := false
 	for _, violation := range r.Violations {
 		if !programio.MayComeFromHang(violation.ID, violation.Subkind) {
@@ -18,7 +18,7 @@ func addHangs(r *Report, v sim.View) {
 		}
 		if !wasAsked {
 			wasAsked = true
-			text, first := programio.DescribeHangs(hangsOf(v, violation))
+			text, first := programio.DescribeHangs(h.hangsBehind(violation, v))
 			violation.Detail += text
 			r.hang = first
 		}
@@ -29,16 +29,34 @@ func addHangs(r *Report, v sim.View) {
 	}
 }
 
-// hangsOf leaves out a server that the violation calls slow. The rerun has seen it work, even if it holds a lock for
-// the whole replay of its log.
-func hangsOf(v sim.View, violation *sim.Violation) (all []programio.Hang) {
+// hangsBehind returns the hangs that may have caused a violation.
+func (h *host) hangsBehind(violation *sim.Violation, v sim.View) (all []programio.Hang) {
 	for _, n := range v.Servers() {
+		program, ok := v.Machine(n).(programio.HangFinder)
+		if !ok {
+			continue
+		}
+		// The rerun has seen a slow server work, although it may hold a lock for the whole replay of its log.
 		isSlow := strings.Contains(violation.Detail, "; "+n.String()+" is slow: ")
-		if program, ok := v.Machine(n).(programio.HangFinder); ok && !isSlow {
-			all = append(all, program.Hangs()...)
+		for _, hang := range program.Hangs() {
+			if hang.IsEndless || !isSlow {
+				all = append(all, hang)
+			}
 		}
 	}
-	return all
+
+	// Replicas can fall behind while writes succeed.
+	id := violation.ID
+	if all == nil || !programio.IsAboutProgress(id) || id == "liveness-converge" || id == "service-lag" {
+		return all
+	}
+	var lastWrite sim.Time
+	for _, op := range v.History() {
+		if op.Outcome == sim.OK && h.clients.isWrite(op.Input) {
+			lastWrite = max(lastWrite, op.Call)
+		}
+	}
+	return programio.DiscountHangs(all, len(v.Servers()), lastWrite)
 }
 
 // HangOf returns the hang that has given the first violation of r its place, or nil. It is exported for

@@ -57,6 +57,12 @@ func TestReportNamesTheRootOfAHang(t *testing.T) {
 		{"server-sends", "<server-sends>", `waits to send at <server-sends>\n.*\n +these waits form a cycle`},
 		{"exit", "", `may be harmless:\n +the goroutine that was started at <exit> has ended$`},
 		{"stubborn", "", ``},
+		{"late-tokens", "", ``},
+		{"late-handover", "", ``},
+		{"late-turns", "", `may be harmless:\n +a goroutine waits in time.Sleep`},
+		{"getter", "<getter>", `this is a deadlock`},
+		{"forgetful-loop", "<again>", `holds the lock that it took at <again>`},
+		{"pool", "<pool>", `waits to receive at <pool>\n +and no longer receives`},
 	} {
 		t.Run(tt.bug, func(t *testing.T) {
 			s := usual(t, hanging(tt.bug), "calm")
@@ -85,7 +91,7 @@ func TestIdleAndLeakedGoroutinesFailNoRun(t *testing.T) {
 
 func TestKnownFindingNamesOneHang(t *testing.T) {
 	r := usual(t, hanging("full"), "calm").Run(1, scenarios.Options{})
-	contains(t, r.WayPast(nil), `Source: "terms <- 1 // line: full"`, `hides every other hang at that line`)
+	contains(t, r.WayPast(nil), `Source: "main.go: terms <- 1 // line: full"`, `hides every other hang at that line`)
 	contains(t, withMarks(t, r.Headline(nil)), `, with a hang at <full>$`)
 
 	for _, id := range []string{r.ID(), "service-lag", "linearizability"} {

@@ -5,6 +5,8 @@ import (
 	"io"
 	"os"
 	"sync"
+
+	"schism/scenarios/harness"
 )
 
 // sharedLog prints the logs of many runs, with a line between those of two. They may alternate if a hunt has
@@ -29,6 +31,11 @@ type runLog struct {
 	repeats func() bool
 	// hasDeparted reports the exception: a rerun that has begun its extra time, on which a verdict may rest.
 	hasDeparted func() bool
+}
+
+func newRunLog(r *harness.Run) *runLog {
+	return &runLog{sharedLog: &stderrLog, repeats: r.Repeats,
+		hasDeparted: func() bool { return harness.HasDeparted(r) }}
 }
 
 func (l *runLog) Write(line []byte) (int, error) {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"schism/sim"
 )
@@ -17,6 +18,10 @@ type Hang struct {
 	Server   sim.NodeID
 	Since    sim.Time
 	Evidence Evidence
+	// FeltSince is the latest time at which an important goroutine has begun to wait because of the hang.
+	FeltSince sim.Time
+	// IsEndless is set for a deadlock, and for a lock whose holder has returned.
+	IsEndless bool
 	// Place and Source are for [sim.Violation]. They are "" if the hang may be harmless.
 	Place, Source string
 	Lines         []string
@@ -30,7 +35,30 @@ const (
 	MayBeHarmless Evidence = iota
 	BlockedAlone
 	HoldsOthersUp
+	HoldsUpRequests
 )
+
+// DiscountHangs returns the hangs as far as they can explain that a cluster of some size has stopped serving. lastWrite
+// is the call of its last successful write. A wait that most servers had long before that, such as the one of a full
+// bucket of tokens, has not kept them from working.
+func DiscountHangs(hangs []Hang, servers int, lastWrite sim.Time) (rest []Hang) {
+	early := map[string]int{}
+	for _, h := range hangs {
+		if lastWrite.Sub(h.FeltSince) > time.Second {
+			early[h.Place]++
+		}
+	}
+
+	for _, h := range hangs {
+		switch {
+		case early[h.Place] <= servers/2 || h.IsEndless || h.Evidence == HoldsUpRequests:
+			rest = append(rest, h)
+		case h.Evidence != BlockedAlone:
+			rest = append(rest, Hang{Server: h.Server, Since: h.Since, Lines: h.Lines})
+		}
+	}
+	return rest
+}
 
 // maxHangs is the number of hangs that a violation describes.
 const maxHangs = 3

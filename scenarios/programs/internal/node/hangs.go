@@ -1,6 +1,7 @@
 package node
 
 import (
+	"path"
 	"slices"
 	"time"
 
@@ -67,14 +68,24 @@ func (p *process) hangsIn(all wire.Goroutines) (hangs []programio.Hang) {
 		IsStandard: func(file string) bool { return isStandard(file, linesOf) },
 	}
 	for _, r := range server.Roots() {
-		h := programio.Hang{Server: p.id, Since: p.clocks.timeOf(r.Since), Evidence: r.Evidence, Lines: r.Lines}
+		h := programio.Hang{Server: p.id, Since: p.clocks.timeOf(r.Since), FeltSince: p.clocks.timeOf(r.FeltSince),
+			Evidence: r.Evidence, IsEndless: r.IsEndless, Lines: r.Lines}
 		if r.Evidence != programio.MayBeHarmless {
 			h.Place = r.At.Place()
-			h.Source = sourceAt(r.At, linesOf)
+			h.Source = sourceOfHang(r.At, linesOf)
 		}
 		hangs = append(hangs, h)
 	}
 	return hangs
+}
+
+// sourceOfHang is sourceAt with the name of the file, since many files have a line such as "wg.Wait()".
+func sourceOfHang(f frame, linesOf func(file string) []string) string {
+	text := sourceAt(f, linesOf)
+	if text == "" {
+		return ""
+	}
+	return path.Base(f.File) + ": " + text
 }
 
 // describeHangs returns the lines on the hangs for a violation that has stacks of its own, and the first hang. It

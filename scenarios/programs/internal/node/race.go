@@ -25,8 +25,8 @@ var (
 	// "server", which is why the directories are listed.
 	library = regexp.MustCompile(`^(bufio|bytes|compress|container|context|crypto|database|encoding|fmt|hash|io|iter|` +
 		`log|maps|math|net|os|reflect|regexp|slices|sort|strconv|strings|sync|syscall|text|time|vendor)/`)
-	// update matches a statement that reads and writes a variable, such as n++ or n += 2.
-	update = regexp.MustCompile(`^\s*\S+(\+\+|--| ([-+*/%&|^]|<<|>>|&\^)= )`)
+	// assignment matches a statement such as s.n++ or m[k] = v. Its group is the last name of the target.
+	assignment = regexp.MustCompile(`^\s*\*?(?:\S+?\.)??(\w+)(?:\[.*?\])?(?:\+\+|--| (?:[-+*/%&|^]|<<|>>|&\^)?= )`)
 )
 
 // own returns the stack from the innermost function of the program, which has made the access directly or through the
@@ -44,23 +44,25 @@ func (a access) line() frame {
 	return f
 }
 
-// isUpdate reports whether the statement of the access both reads and writes a variable, as s = append(s, x) does.
-func (a access) isUpdate(linesOf func(file string) []string) bool {
+// variable returns the name to which the statement of a write assigns, or "" if it writes in a call.
+func (a access) variable(linesOf func(file string) []string) string {
 	f := a.line()
 	lines := linesOf(f.File)
-	if f.Line < 1 || f.Line > len(lines) {
-		return false
+	if f.Line < 1 || f.Line > len(lines) || f != a.stack[0] {
+		return ""
 	}
-	text := strings.TrimSpace(lines[f.Line-1])
-	target, value, isAssignment := strings.Cut(text, " = ")
-	return update.MatchString(text) || isAssignment && strings.Contains(value, target)
+	if m := assignment.FindStringSubmatch(lines[f.Line-1]); m != nil {
+		return m[1]
+	}
+	return ""
 }
 
 // identifyRace sets the identity of the violation v for two accesses. It does not depend on their order, which the
 // schedule decides: the ID and the place are those of the writer, or of the first of two in sorted order.
 //
-// The detector sees the later of two updates as a read, so either function can be the writer. The ID must stay, since
-// cases and known findings hold it. Such a race therefore has both functions as its subkind, by which hunts join it.
+// If two functions both read and write a variable, the detector sees the read of the later one, so either can be the
+// writer. The ID must stay, since cases and known findings hold it. The subkind therefore has the variable and both
+// functions, by which hunts join such races.
 func identifyRace(v *sim.Violation, a, b access, linesOf func(file string) []string) {
 	writer, other := a, b
 	byName := cmp.Or(cmp.Compare(a.culprit(), b.culprit()), stacks.Compare(a.line(), b.line()))
@@ -74,9 +76,9 @@ func identifyRace(v *sim.Violation, a, b access, linesOf func(file string) []str
 		v.Detail += programio.OtherAccess + source
 	}
 
-	mayBothWrite := other.isUpdate(linesOf) || other.kind == "write" && writer.isUpdate(linesOf)
-	if mayBothWrite && a.line() != b.line() {
-		v.Subkind = min(a.culprit(), b.culprit()) + " and " + max(a.culprit(), b.culprit())
+	if name := writer.variable(linesOf); name != "" {
+		functions := slices.Compact([]string{min(a.culprit(), b.culprit()), max(a.culprit(), b.culprit())})
+		v.Subkind = name + " in " + strings.Join(functions, " and ")
 	}
 }
 

@@ -210,7 +210,7 @@ func (p *process) failAsHung() {
 		linesOf := p.program.Binary.SourceLines
 		line := main[max(0, main.ownFrame(linesOf))]
 		violation.Place = line.Place()
-		violation.Source = sourceAt(line, linesOf)
+		violation.Source = sourceOfHang(line, linesOf)
 	}
 	p.failWith(violation, reason)
 }

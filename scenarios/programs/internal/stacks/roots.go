@@ -28,10 +28,12 @@ type Server struct {
 // Root is a goroutine that holds others up, a cycle of such goroutines, or a loop that has ended.
 type Root struct {
 	// At is the line that identifies the root. It does not depend on the goroutines that wait behind it.
-	At       Frame
-	Since    int64
-	Evidence programio.Evidence
-	Lines    []string
+	At Frame
+	// The other fields are as in [programio.Hang].
+	Since, FeltSince int64
+	Evidence         programio.Evidence
+	IsEndless        bool
+	Lines            []string
 }
 
 // search holds the waits of a server.
@@ -50,9 +52,18 @@ func (s *Server) Roots() (roots []Root) {
 		if w == nil || !q.isSuspect(w) {
 			continue
 		}
-		if r := q.rootOf(w); r.Lines != nil {
-			all = append(all, r)
+		r := q.rootOf(w)
+		if r.Lines == nil {
+			continue
 		}
+		r.FeltSince = r.Since
+		if w.isNeeded() {
+			r.FeltSince = max(r.Since, wait.Since)
+		}
+		if w.isHandler() && r.Evidence == programio.HoldsOthersUp {
+			r.Evidence = programio.HoldsUpRequests
+		}
+		all = append(all, r)
 	}
 
 	// Of two descriptions of one root, the longer one also has the lock that a blocked sender holds.
@@ -61,8 +72,11 @@ func (s *Server) Roots() (roots []Root) {
 			cmp.Compare(len(b.Lines), len(a.Lines)))
 	})
 	for _, r := range all {
-		if !slices.ContainsFunc(roots, func(other Root) bool { return Compare(r.At, other.At) == 0 }) {
+		i := slices.IndexFunc(roots, func(other Root) bool { return Compare(r.At, other.At) == 0 })
+		if i < 0 {
 			roots = append(roots, r)
+		} else {
+			roots[i].FeltSince = max(roots[i].FeltSince, r.FeltSince)
 		}
 	}
 
@@ -82,6 +96,7 @@ func newSearch(s *Server) *search {
 	for _, wait := range s.Waiters {
 		if w := q.waiters[wait.Goroutine]; w != nil {
 			w.wait = wait
+			w.parent = q.waiters[w.Parent]
 		}
 	}
 
@@ -89,7 +104,8 @@ func newSearch(s *Server) *search {
 		if !wait.IsLong {
 			continue
 		}
-		edges := slices.Clone(wait.Holders)
+		// The holder of a lock that was handed over is unknown.
+		edges := slices.DeleteFunc(slices.Clone(wait.Holders), func(h wire.Holder) bool { return h.HandsOver })
 		for _, h := range wait.Receivers {
 			// A receiver that still works has only lost interest in the channel, as a leader does when it steps down.
 			if r := q.waiters[h.Goroutine]; r == nil || r.isBlocked() {
@@ -108,7 +124,7 @@ func (q *search) isSuspect(w *waiter) bool {
 	case !w.wait.IsLong || w.calls == nil:
 		return false
 	case w.wait.ForLock:
-		return len(edges) > 0
+		return len(edges) > 0 || w.isHandler()
 	case w.sendsOnSocket():
 		return w.isNeeded()
 	case len(edges) > 0:
@@ -173,10 +189,14 @@ func rootOfCycle(links []link, outside Frame) Root {
 		}
 	}
 
-	// A loop that has forgotten to unlock blocks at whichever of its lines next needs the lock.
-	if l := links[0]; len(links) == 1 && hasOnlyLocks && !l.to.IsIn(l.Call.Function) {
-		r.At = Frame(l.Call)
+	// A goroutine that wants its own lock waits in a getter that many functions call, or has forgotten to unlock, and
+	// waits at whichever line came next. The mistake is in the function that took the lock.
+	if len(links) == 1 && hasOnlyLocks {
+		l := links[0]
+		call, _ := l.to.callIn(l.Call.Function)
+		r.At = cmp.Or(call, Frame(l.Call), r.At)
 	}
+	r.IsEndless = hasOnlyLocks
 
 	for i := range links {
 		r.Lines = append(r.Lines, links[(max(first, 0)+i)%len(links)].lines()...)
@@ -197,21 +217,17 @@ func (q *search) rootOfChain(links []link) Root {
 		return Root{}
 	}
 
-	// The line of a holder that still runs, such as a loop of retries, would differ from run to run.
 	r := Root{At: cmp.Or(Frame(last.Call), links[0].from.calls[0]), Since: cmp.Or(last.Since, last.from.wait.Since),
-		Evidence: programio.HoldsOthersUp}
-	mayContinue := !last.hasReturned()
-	if end != nil && end.isBlocked() {
-		r.At = end.calls[0]
-		r.Since = end.wait.Since
-		mayContinue = end.isInKernel() && q.HasFaults
+		Evidence: programio.HoldsOthersUp, IsEndless: last.from.wait.ForLock && last.hasReturned()}
+	if q.mayBeHarmless(links) {
+		r.Evidence = programio.MayBeHarmless
 	}
 
-	// Many servers dial a peer under a lock, behind which their calls queue for as long as that peer is down.
-	isNeeded := slices.ContainsFunc(links, func(l link) bool { return l.from.isNeeded() })
-	isQueueMoving := last.from.wait.ForLock && q.Now-last.Since <= wire.LongWait
-	if mayContinue && (!isNeeded && q.HasFaults || isQueueMoving) {
-		r.Evidence = programio.MayBeHarmless
+	// The line of a holder that still runs, such as a loop of retries, would differ from run to run. That of a loop
+	// whose function has returned with the lock is the one at which it is idle.
+	if end != nil && end.isBlocked() && (!last.from.wait.ForLock || end.IsIn(last.Call.Function)) {
+		r.At = end.calls[0]
+		r.Since = end.wait.Since
 	}
 
 	const maxLinks = 3
@@ -219,6 +235,20 @@ func (q *search) rootOfChain(links []link) Root {
 		r.Lines = append(r.Lines, l.lines()...)
 	}
 	return r
+}
+
+// mayBeHarmless reports whether a correct server could have a chain of waits.
+func (q *search) mayBeHarmless(links []link) bool {
+	last := links[len(links)-1]
+	first := links[0].from
+	switch {
+	case last.hasReturned():
+		return false
+	case !last.to.isBlocked(): // background jobs may take turns, and a queue may be long but moving
+		return !first.isHandler() || q.Now-last.Since <= wire.LongWait
+	}
+	// Many servers dial a peer under a lock, behind which their calls queue for as long as that peer is down.
+	return last.to.isInKernel() && q.HasFaults && !first.isNeeded()
 }
 
 // hasReturned reports whether the goroutine has left the program's code, as the handler of a request does at its end.

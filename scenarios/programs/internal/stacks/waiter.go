@@ -19,6 +19,8 @@ type waiter struct {
 	// calls holds the frames outside the standard library. callee is the function that the first of them has called.
 	calls  []Frame
 	callee string
+	// parent is the goroutine that has started it, or nil if that has ended.
+	parent *waiter
 }
 
 func newWaiter(g *Goroutine, isStandard func(file string) bool) *waiter {
@@ -38,9 +40,31 @@ func newWaiter(g *Goroutine, isStandard func(file string) bool) *waiter {
 // isNeeded reports whether w is the main goroutine, one that this has started, or the handler of a request. Other
 // goroutines may have leaked without harm: many programs leave a sender behind after each timeout.
 func (w *waiter) isNeeded() bool {
-	creator := w.Creator.Function
-	return w.Number == mainGoroutine || w.Parent == mainGoroutine || strings.HasPrefix(creator, "net/") ||
-		strings.HasPrefix(creator, "google.golang.org/grpc.")
+	return w.Number == mainGoroutine || w.Parent == mainGoroutine || w.isHandler()
+}
+
+// isHandler reports whether w serves a request or a connection. A server without a library for that starts such a
+// goroutine just after its call of Accept, to which the parent has since returned.
+func (w *waiter) isHandler() bool {
+	creator := w.Creator
+	if strings.HasPrefix(creator.Function, "net/") || strings.HasPrefix(creator.Function, "google.golang.org/grpc.") {
+		return true
+	}
+	if w.parent == nil || !w.parent.IsIn("(*netFD).accept") {
+		return false
+	}
+	call, found := w.parent.callIn(creator.Function)
+	return found && call.Line < creator.Line
+}
+
+// callIn returns the line of w in a function of the program, if w is in that function.
+func (w *waiter) callIn(function string) (_ Frame, found bool) {
+	for _, f := range w.calls {
+		if f.Function == function {
+			return f, true
+		}
+	}
+	return Frame{}, false
 }
 
 // isBlocked reports whether w has long waited in a call of the program, and for no timer that is known.

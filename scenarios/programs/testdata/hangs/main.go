@@ -8,6 +8,7 @@ import (
 	"net"
 	"net/http"
 	"os"
+	"strings"
 	"sync"
 	"time"
 )
@@ -90,6 +91,14 @@ func fail() {
 		}()
 	case "again":
 		forget()
+	case "getter":
+		lock()
+		forget() // line: getter
+	case "forgetful-loop":
+		go func() {
+			forget()
+			<-never
+		}()
 	case "retry":
 		lock() // line: retry
 		for {
@@ -133,6 +142,9 @@ func crowd() {
 }
 
 func serveJobs() {
+	if bug == "pool" {
+		return
+	}
 	for isThird := range jobs { // line: serve
 		switch {
 		case isThird && bug == "server-ends":
@@ -160,6 +172,36 @@ func loop() {
 		conn.Write(make([]byte, 16<<20)) // line: socket
 	}
 	select {} // line: noise
+}
+
+// startHabit starts the further goroutines of a mode. Those of a late one are harmless, and its server fails by itself.
+func startHabit() {
+	if strings.HasPrefix(bug, "late-") {
+		time.AfterFunc(2500*time.Millisecond, func() { isBroken = true })
+	}
+	for range 3 {
+		go func() {
+			for tokens := make(chan int, 1); bug == "late-tokens"; {
+				time.Sleep(70 * time.Millisecond)
+				tokens <- 1
+			}
+			for bug == "late-handover" {
+				other.Lock()
+				time.AfterFunc(7*time.Second, other.Unlock)
+			}
+			for bug == "late-turns" {
+				other.Lock()
+				time.Sleep(7 * time.Second)
+				other.Unlock()
+			}
+			for bug == "pool" {
+				<-jobs
+				if writes >= 3 {
+					<-never // line: pool
+				}
+			}
+		}()
+	}
 }
 
 // replay applies a long log. After a restart, that takes a second for each entry.
@@ -207,6 +249,7 @@ func startNoise() {
 func main() {
 	var loops sync.WaitGroup
 	loops.Go(serveJobs)
+	startHabit()
 	loops.Go(loop) // line: exit
 	startNoise()
 	for range 4 {

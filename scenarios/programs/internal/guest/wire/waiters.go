@@ -55,6 +55,8 @@ type Holder struct {
 	// Since is the time at which it has taken the mutex, and Reads is set if it has done so for reading.
 	Since int64
 	Reads bool
+	// HandsOver is set if another goroutine has earlier released a lock that the same call had taken.
+	HandsOver bool
 	// IsOfMain is set for a receiver that is the main goroutine, or was started by that.
 	IsOfMain bool
 	// Call is the line at which it has taken the mutex or has received. It is zero in the standard library.
@@ -83,7 +85,8 @@ func (w Waiter) Record() Record {
 }
 
 func (h Holder) record(isReceiver bool) Record {
-	return Record{A: h.Goroutine, B: pack(isReceiver, h.Reads, h.IsOfMain), C: int64(h.Call.Line), S: h.Call.Function,
+	flags := pack(isReceiver, h.Reads, h.HandsOver, h.IsOfMain)
+	return Record{A: h.Goroutine, B: flags, C: int64(h.Call.Line), S: h.Call.Function,
 		Data: append(appendNumbers(nil, h.Since), h.Call.File...)}
 }
 
@@ -95,7 +98,7 @@ func WaiterOf(r Record) Waiter {
 		h := Holder{Goroutine: nested.A, Call: Caller{Function: nested.S, Line: int(nested.C)}}
 		h.Call.File = string(cutNumbers(nested.Data, &h.Since))
 		var isReceiver bool
-		unpack(nested.B, &isReceiver, &h.Reads, &h.IsOfMain)
+		unpack(nested.B, &isReceiver, &h.Reads, &h.HandsOver, &h.IsOfMain)
 		if isReceiver {
 			w.Receivers = append(w.Receivers, h)
 		} else {
