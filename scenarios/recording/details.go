@@ -150,6 +150,10 @@ func (d *detailer) finish(report *harness.Report) {
 		f.Applied = append(f.Applied, seq)
 	}
 	if entry, found := protocol.Reference(report.ID()); found {
+		if hang := harness.HangOf(report); hang != nil {
+			entry.Causes = "a goroutine that is blocked, or has not released a lock"
+			entry.Look = hang.Place
+		}
 		f.Rule = &entry
 	}
 	f.Logs = logLines(report)

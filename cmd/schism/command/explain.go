@@ -109,7 +109,7 @@ func (p *program) explain(c *cobra.Command, kept *scenarios.Case, remark string,
 	slice = slice.Within(columns(out))
 	text := fmt.Sprintf("%s\nWhat led to it\n%s", report.Opening(slice), slice)
 	advised := report.ID()
-	if slice.Overwritten {
+	if slice.Overwritten || harness.HangOf(report) != nil {
 		advised = "" // the steps show the cause, and the usual ones would mislead
 	}
 	printForPeople(out, fmt.Sprintf("%s, seed %d%s\n%s\n", kept.Scenario.Name, kept.Seed, remark,

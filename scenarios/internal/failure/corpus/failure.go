@@ -280,7 +280,7 @@ func (f *Failure) Describe(in *result.Failure) {
 	protocol := &told.Scenario.System.Protocol
 	in.Notation = protocol.Legend(in.Report)
 	in.WayPast = printable.Log(told.WayPast(f.Report))
-	if entry, found := protocol.Reference(told.ID()); found {
+	if entry, found := protocol.Reference(told.ID()); found && harness.HangOf(told) == nil {
 		in.Advice = entry.Advice()
 	}
 }
