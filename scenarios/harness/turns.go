@@ -382,8 +382,9 @@ func (t *turnTaker[I]) failure() *checker.Report {
 	}
 	situation := "after " + strings.Join(working, " ") + " were all back"
 	if len(down) > 0 {
-		situation = fmt.Sprintf("at %s while %s was down or cut off, although %d may be down",
-			strings.Join(working, " "), strings.Join(down, " and "), t.turns.mayBeDown)
+		situation = fmt.Sprintf("at %s while %s %s down or cut off, although %d may be down",
+			strings.Join(working, " "), strings.Join(down, " and "), printable.Plural(len(down), "was", "were"),
+			t.turns.mayBeDown)
 	}
 	reason := fmt.Sprintf("no write has succeeded for %v %s", t.turns.writing, situation)
 	if len(behind) > 0 { // a server may also store a value in a form that cannot be recognized
