@@ -25,7 +25,7 @@ func smallHistory(t *testing.T, seed uint64, synced bool) []sim.Op {
 	if seed%5 == 0 {
 		c.Faults = lagging(seed, nil).Faults
 	}
-	history := slices.Clone(run(t, c))
+	history := slices.Clone(runUntilDone(t, c))
 	draw := sim.NewSeeded(seed + 13)
 	index := func(n int) int { return draw.Index(sim.Key{Decision: sim.DecidePlan}, n) }
 	if seed%3 == 0 {

@@ -18,7 +18,7 @@ func spoiled(t *testing.T, seed uint64) []sim.Op {
 	w := everything()
 	w.Ops, w.Keys, w.ThinkMin, w.ThinkMax = 5, 1, 0, 10*time.Millisecond
 	w.Mix = zkserver.Mix{Get: 1, Set: 3, CAS: 2, Create: 3, Delete: 2, Multi: 1}
-	history := slices.Clone(run(t, world(seed, w, nil)))
+	history := slices.Clone(runUntilDone(t, world(seed, w, nil)))
 	draw := sim.NewSeeded(seed + 7)
 	index := func(n int) int { return draw.Index(sim.Key{Decision: sim.DecidePlan}, n) }
 	var updates []*sim.Op

@@ -1,6 +1,7 @@
 package zkspec_test
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -159,6 +160,19 @@ func run(t *testing.T, c sim.Config) []sim.Op {
 		t.Fatalf("%v at %v", r.Violation, r.Violation.At)
 	}
 	return r.History
+}
+
+// runUntilDone returns the history of c, and ends the run with its last client. A few operations take about a second,
+// so nearly all events of a whole minute would be heartbeats.
+func runUntilDone(t *testing.T, c sim.Config) []sim.Op {
+	t.Helper()
+	c.Until = func(v sim.View) bool {
+		return !slices.ContainsFunc(v.Clients(), func(id sim.NodeID) bool {
+			client, isUp := v.Machine(id).(*zkserver.Client)
+			return !isUp || !client.Done()
+		})
+	}
+	return run(t, c)
 }
 
 // expectValid requires that every report is valid.
