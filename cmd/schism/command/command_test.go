@@ -22,15 +22,20 @@ import (
 var schism = &program{table: scenarios.All, name: builtInName, start: builtInStart}
 
 func TestMain(m *testing.M) {
-	testscript.Main(m, map[string]func(){"schism": schism.main, "cell": func() {
-		Main(cells...)
-	}, "installed": func() {
-		Main(scenarios.All...)
-	}, "mine": func() {
-		p := newProgram(mine, os.Args[0])
-		p.logEvery = 0 // on a busy machine a short search may take long
-		p.main()
-	}})
+	testscript.Main(m, map[string]func(){
+		"schism":    schism.main,
+		"cell":      func() { mainWithoutProgress(cells) },
+		"mine":      func() { mainWithoutProgress(mine) },
+		"installed": func() { Main(scenarios.All...) },
+	})
+}
+
+// mainWithoutProgress is [Main] for the tests that check stderr. On a busy machine, even a short search lasts long
+// enough for a line of progress.
+func mainWithoutProgress(table scenarios.Table) {
+	p := newProgram(table, os.Args[0])
+	p.logEvery = 0
+	p.main()
 }
 
 // TestCommand runs the scripts of testdata/script, which check the output and the exit codes of the command.

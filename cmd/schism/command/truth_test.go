@@ -57,6 +57,11 @@ func (seen coverage) require(t *testing.T, situations ...string) {
 
 // setDraws makes rapid draw a fixed sample of the given size, unless its flags ask for another.
 func setDraws(t *testing.T, draws int) {
+	// Under -short, rapid makes a fifth of the draws, which would miss required situations. A fifth of one is none.
+	if testing.Short() {
+		draws *= 5
+	}
+
 	for name, value := range map[string]string{"rapid.checks": strconv.Itoa(draws), "rapid.seed": "1",
 		"rapid.nofailfile": "true"} {
 		if f := flag.Lookup(name); f.Value.String() == f.DefValue {
