@@ -11,6 +11,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"testing/fstest"
 
@@ -40,6 +41,9 @@ type fakePackage struct {
 	file   string
 	margin int
 	tests  []*fakeTest
+
+	// mu serializes the runs of tests, since a report shrinks a failure while the hunt runs the next test.
+	mu sync.Mutex
 	// beforeRun, if not nil, is called before each run of a test.
 	beforeRun func()
 	// args holds the arguments of the latest one.
@@ -198,6 +202,9 @@ func (p *fakePackage) editCases(t rapid.TB, pairs ...string) {
 
 // run returns the result of a run.
 func (p *fakePackage) run(ctx context.Context, run plan) (solo.Result, error) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+
 	s := &script{solo.Result{End: solo.Succeeded}}
 	for _, t := range p.tests {
 		if t.isTagged {
