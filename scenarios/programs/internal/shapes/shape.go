@@ -36,7 +36,7 @@ var numbers = regexp.MustCompile(`#(?:[^\pL\d#*]*#)+`)
 
 // Of returns the shape of a reply: `201 {"key":"x","index":17}` becomes `201 {"key":"#","index":#}`. A word varies if
 // it is a key or has a digit, as values, times, addresses and most identifiers do. The status, the number 0 and a code
-// stay, since they often tell success from failure. The shape of a shape is that shape.
+// stay, since they often tell success from failure. The shape of a shape is that shape, unless it has an orphanedCode.
 func Of(reply string) string {
 	var b strings.Builder
 	previous := ""
@@ -73,11 +73,21 @@ func Of(reply string) string {
 // separator divides the replies in a list. No shape has it.
 const separator = "|"
 
-// OfList returns the shapes of the replies in a list such as "200 ok | 201 created".
+// orphanedCode matches a code whose label has been masked since it has a digit: `{"s3code":404}` has the shape
+// `{"#":404}`. Without its label, that number would vary in the shape of this shape.
+var orphanedCode = regexp.MustCompile(`#\W*\d`)
+
+// OfList returns the shapes of the replies in a list such as "200 ok | 201 created". An element may be a shape that a
+// user has pasted, so one with an orphanedCode also stands for itself.
 func OfList(list string) (shapes []string) {
 	for reply := range strings.SplitSeq(list, separator) {
-		if shape := Of(strings.TrimSpace(reply)); shape != "" {
+		reply = strings.TrimSpace(reply)
+		shape := Of(reply)
+		if shape != "" {
 			shapes = append(shapes, shape)
+		}
+		if shape != reply && orphanedCode.MatchString(reply) {
+			shapes = append(shapes, reply)
 		}
 	}
 	return shapes
