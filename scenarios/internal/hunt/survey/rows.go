@@ -211,6 +211,11 @@ func (b *rowBuilder) build(strongest int) int {
 	if level < len(b.levels) {
 		b.Level = b.levels[level]
 		b.addLosses(judged, level)
+	} else if level > strongest {
+		// A run that keeps no level must not hide the losses of the others. The row states no age for them, since that
+		// would not bound the losses of this run.
+		bounded := filter(judged, func(s *sample) bool { return s.levels[strongest].window != promise.Forever })
+		b.RunsWithLoss = b.addWeakness(lostUpdates, bounded, strongest, promise.Unacknowledged)
 	}
 	b.Judged = len(filter(judged, func(s *sample) bool {
 		return s.isComplete && (level == len(b.levels) || s.levels[level].isProven)
@@ -268,6 +273,9 @@ func (b *rowBuilder) compare(claim *promise.Workload) {
 	}
 }
 
+// lostUpdates is the weakness of the runs that need a window.
+const lostUpdates = "lost updates that were acknowledged or read"
+
 // addLosses describes the updates that crashes have lost at the level with the given index.
 func (b *rowBuilder) addLosses(judged []*sample, level int) {
 	loss := oldestLoss(judged, level)
@@ -278,7 +286,7 @@ func (b *rowBuilder) addLosses(judged []*sample, level int) {
 	}
 	b.OldestLoss = loss
 	b.AnyAge = b.isAnyAge(loss)
-	b.RunsWithLoss = b.addWeakness("lost updates that were acknowledged or read", judged, level, promise.Unacknowledged)
+	b.RunsWithLoss = b.addWeakness(lostUpdates, judged, level, promise.Unacknowledged)
 	if !b.AnyAge {
 		const what = "lost updates that had survived an earlier crash, which no flush period explains"
 		saved := filter(judged, func(s *sample) bool { return s.losesSaved })

@@ -69,6 +69,19 @@ func TestRowsShowWhatHeld(t *testing.T) {
 	}
 }
 
+func TestRunWithoutALevelHidesNoLossOfAnother(t *testing.T) {
+	const class = promise.PowerLosses
+	r := resultOf(harness.System{}, false, runOf(class, forever, forever), runOf(class, time.Second, 0),
+		runOf(class, 0, 0))
+	row := r.Rows[class-promise.NoFaults]
+	if row.level() != "NONE" || row.RunsWithLoss != 1 || row.losses() != "-" {
+		t.Errorf("want no level, and one loss without an age: %+v", row)
+	}
+	if text := r.Text(); !strings.Contains(text, lostUpdates+", in 1 run") || !strings.Contains(text, "not weak") {
+		t.Errorf("want an example of each weakness:\n%s", text)
+	}
+}
+
 func TestInterruptedSurveyOffersOnlyWithEnoughRuns(t *testing.T) {
 	onlyNetwork := harness.System{Assumes: promise.Network.Above()}
 	for _, tt := range []struct {
