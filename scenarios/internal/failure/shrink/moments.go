@@ -14,6 +14,9 @@ import (
 
 // onlyTime replaces all operations by a single one, which is called only after the failure. The run then lasts long
 // enough for a failure that needs nothing but time: as long as the original one, twice as long, or four times.
+//
+// A recipe has no pause, so oneOpAfter leaves a workload of recipes as it is. That must not count as a success, or the
+// search would repeat it for ever.
 func (s *Shrinking) onlyTime() bool {
 	at := s.failedAt()
 	if at == 0 || s.Best.Workload.Ops() <= 1 {
@@ -21,7 +24,7 @@ func (s *Shrinking) onlyTime() bool {
 	}
 	var candidates []*harness.Case
 	for _, times := range []time.Duration{1, 2, 4} {
-		candidates = append(candidates, s.changed(func(c *harness.Case) { oneOpAfter(c, times*time.Duration(at)) }))
+		candidates = append(candidates, s.reduced(func(c *harness.Case) { oneOpAfter(c, times*time.Duration(at)) }))
 	}
 	return s.firstFailing(candidates) >= 0
 }

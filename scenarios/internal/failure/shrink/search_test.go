@@ -129,3 +129,17 @@ func TestSlowSystemDoesNotReplaceAStuckOne(t *testing.T) {
 	s.loop([]step{fewerFaults})
 	checkSchedule(t, s.Best, "2s crash n2\n3s crash n3")
 }
+
+// TestRecipesAreNoSuccessOfOnlyTime: a step that reports a success without a change keeps the search from ending.
+func TestRecipesAreNoSuccessOfOnlyTime(t *testing.T) {
+	s := searchOf(t, needs(), "lost", "")
+	s.Best.Workload = harness.Workload{{recipeLine(3)}, {recipeLine(4)}}
+	if s.onlyTime() {
+		t.Errorf("the step reports a success with the workload\n%v", s.Best.Workload)
+	}
+
+	s.Best.Workload = harness.Workload{{"0s get x"}, {"0s get y"}}
+	if !s.onlyTime() || s.Best.Workload.Ops() != 1 {
+		t.Errorf("the step leaves the operations\n%v", s.Best.Workload)
+	}
+}
