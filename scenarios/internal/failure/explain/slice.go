@@ -69,6 +69,9 @@ func (q *inquiry) slice() *harness.Slice {
 		lines = foldRepeats(lines, func(l sliceLine) bool { return l.rank == rankAct || l.rank == rankDecision })
 	}
 	if len(lines) > MaxSliceLines {
+		lines = joinTimeouts(foldCommits(lines))
+	}
+	if len(lines) > MaxSliceLines {
 		lines, s.Left = withoutRoutine(lines)
 	}
 	lines, left := t.thinWithCrashes(lines)
@@ -123,6 +126,48 @@ func foldRepeats(lines []sliceLine, folds func(sliceLine) bool) []sliceLine {
 	}
 	slices.Reverse(kept)
 	return kept
+}
+
+// foldCommits is foldRepeats for commits with no other line between them, such as those of the checkpoints that a
+// leader writes for a lease twice a second. Other commits keep their lines, since it matters whether an entry was
+// committed before or after a fault.
+func foldCommits(lines []sliceLine) (folded []sliceLine) {
+	isCommit := func(l sliceLine) bool { return l.first.outcomes == didCommit && l.rank < RankTurn && !l.pinned }
+	begin := 0
+	for i, l := range lines {
+		if !isCommit(l) || i == len(lines)-1 {
+			folded = append(folded, foldRepeats(lines[begin:i+1], isCommit)...)
+			begin = i + 1
+		}
+	}
+	return folded
+}
+
+// joinTimeouts joins consecutive lines on which different servers make the same decision after a timeout, as all
+// followers do when their leader falls silent. A line that stands for repetitions stays apart, since its count would
+// not hold for the other servers.
+func joinTimeouts(lines []sliceLine) (joined []sliceLine) {
+	isTimeout := func(l *sliceLine) bool {
+		e := l.first
+		isDecision := e.kind == sim.Timeout && e.outcomes == didDecide && !e.Node.IsClient()
+		return isDecision && l.rank < RankTurn && !l.pinned && l.Times <= 1
+	}
+	for _, l := range lines {
+		if len(joined) > 0 {
+			last := &joined[len(joined)-1]
+			nodes := union(last.Nodes, l.Nodes)
+			areOthers := len(nodes) == len(last.Nodes)+len(l.Nodes)
+			if isTimeout(last) && isTimeout(&l) && areOthers && last.Words() == l.Words() {
+				last.Nodes = nodes
+				last.Steps = slices.Concat(last.Steps, l.Steps)
+				last.Until = max(last.Until, l.Until)
+				last.score = max(last.score, l.score)
+				continue
+			}
+		}
+		joined = append(joined, l)
+	}
+	return joined
 }
 
 // dropDigit removes digits in a call of [strings.Map].

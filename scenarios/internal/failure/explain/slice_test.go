@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -116,4 +117,57 @@ func nodes(numbers ...int) (all []sim.NodeID) {
 		all = append(all, sim.Server(n))
 	}
 	return all
+}
+
+func TestLongSlicesPutSimilarStepsOnOneLine(t *testing.T) {
+	commit := func(p checker.Position) event {
+		return event{Node: 1, kind: sim.Synced, outcomes: didCommit, committed: span{p, p}}
+	}
+	timeout := func(n sim.NodeID, decision string) event {
+		return event{Node: n, kind: sim.Timeout, outcomes: didDecide, rank: rankDecision, Said: []string{decision}}
+	}
+	evidence := func(e event) event {
+		e.pinned = true
+		return e
+	}
+	fault := event{rank: RankPlot, Said: []string{"crash n5"}}
+
+	for _, test := range []struct {
+		name   string
+		events []event
+		want   []string
+	}{
+		{"commits", []event{commit(1), commit(2), commit(3)},
+			[]string{"n1 commits 3 (at least 3 times since 1.000000s, with other numbers)"}},
+		{"commits around a fault", []event{commit(1), commit(2), fault, commit(3)},
+			[]string{"n1 commits 2 (at least 2 times since 1.000000s, with other numbers)",
+				"crash n5", "n1 commits 3"}},
+		{"a commit as evidence", []event{commit(1), evidence(commit(2)), commit(3)},
+			[]string{"n1 commits 1", "n1 commits 2", "n1 commits 3"}},
+		{"timeouts", []event{timeout(3, "campaign"), timeout(1, "campaign"), timeout(2, "resign")},
+			[]string{"n1 n3 campaign (2 steps within 1.001s)", "n2 resign"}},
+		{"timeouts around a fault", []event{timeout(1, "campaign"), fault, timeout(2, "campaign")},
+			[]string{"n1 campaign", "crash n5", "n2 campaign"}},
+		{"a timeout as evidence", []event{timeout(1, "campaign"), evidence(timeout(2, "campaign"))},
+			[]string{"n1 campaign", "n2 campaign"}},
+		{"a repeated timeout", []event{timeout(1, "campaign"), timeout(1, "campaign"), timeout(2, "campaign")},
+			[]string{"n1 campaign (at least 2 times since 1.000000s)", "n2 campaign"}},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			var lines []sliceLine
+			for i, e := range test.events {
+				e.at = sim.Time(time.Duration(i+1) * time.Second)
+				lines = append(lines, newLine([]*event{&e}))
+			}
+			lines = foldRepeats(lines, func(l sliceLine) bool { return l.rank == rankDecision })
+
+			var got []string
+			for _, l := range joinTimeouts(foldCommits(lines)) {
+				got = append(got, strings.TrimSpace(l.Who()+" "+l.Words()+l.Extent()))
+			}
+			if diff := cmp.Diff(test.want, got); diff != "" {
+				t.Error(diff)
+			}
+		})
+	}
 }
