@@ -214,8 +214,10 @@ func (b *rowBuilder) build(strongest int) int {
 	} else if level > strongest {
 		// A run that keeps no level must not hide the losses of the others. The row states no age for them, since that
 		// would not bound the losses of this run.
-		bounded := filter(judged, func(s *sample) bool { return s.levels[strongest].window != promise.Forever })
-		b.RunsWithLoss = b.addWeakness(lostUpdates, bounded, strongest, promise.Unacknowledged)
+		others := filter(judged, func(s *sample) bool { return b.levelOf([]*sample{s}, strongest) < len(b.levels) })
+		if kept := b.levelOf(others, strongest); kept < len(b.levels) {
+			b.RunsWithLoss = b.addWeakness(lostUpdates, others, kept, promise.Unacknowledged)
+		}
 	}
 	b.Judged = len(filter(judged, func(s *sample) bool {
 		return s.isComplete && (level == len(b.levels) || s.levels[level].isProven)

@@ -71,14 +71,24 @@ func TestRowsShowWhatHeld(t *testing.T) {
 
 func TestRunWithoutALevelHidesNoLossOfAnother(t *testing.T) {
 	const class = promise.PowerLosses
-	r := resultOf(harness.System{}, false, runOf(class, forever, forever), runOf(class, time.Second, 0),
-		runOf(class, 0, 0))
-	row := r.Rows[class-promise.NoFaults]
-	if row.level() != "NONE" || row.RunsWithLoss != 1 || row.losses() != "-" {
-		t.Errorf("want no level, and one loss without an age: %+v", row)
-	}
-	if text := r.Text(); !strings.Contains(text, lostUpdates+", in 1 run") || !strings.Contains(text, "not weak") {
-		t.Errorf("want an example of each weakness:\n%s", text)
+	for _, tt := range []struct {
+		name string
+		loss *sample
+	}{
+		{"at the strongest level", runOf(class, time.Second, 0)},
+		{"at a weaker level", runOf(class, forever, time.Second)},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			r := resultOf(harness.System{}, false, runOf(class, forever, forever), tt.loss, runOf(class, 0, 0))
+			row := r.Rows[class-promise.NoFaults]
+			if row.level() != "NONE" || row.RunsWithLoss != 1 || row.losses() != "-" {
+				t.Errorf("want no level, and one loss without an age: %+v", row)
+			}
+			text := r.Text()
+			if !strings.Contains(text, lostUpdates+", in 1 run") || !strings.Contains(text, "not weak") {
+				t.Errorf("want an example of each weakness:\n%s", text)
+			}
+		})
 	}
 }
 
