@@ -24,11 +24,13 @@ const (
 
 // The share of the limits, in percent, that is used up at the end of each phase: of the first search, which goes in
 // order, of the one that begins with random changes, and of the further searches. The rest is for simplifying the
-// result. Some cases shrink best in order, others at random.
+// result. Some cases shrink best in order, others at random. If the explanation of the result is too long, the last
+// search for a smaller case ends at polishPart, to leave room for wholeExplanation.
 const (
 	orderlyPart = 30
 	randomPart  = 60
 	searchPart  = 88
+	polishPart  = 94
 	WholePart   = 100
 )
 
@@ -85,13 +87,22 @@ func (s *Shrinking) search() {
 	complete := !s.over()
 	s.Part = WholePart
 	s.loop(polishSteps)
+	if s.avoidableOverflow() > 0 { // the next loop often uses up its share
+		s.Part = polishPart
+	}
 	s.loop(slices.Concat(structureSteps, polishSteps))
+	complete = complete && !s.over()
+	s.Part = WholePart
 	if !s.Confirmed() {
 		s.resume(smallest)
 		s.loop(polishSteps)
 	}
-	s.Result.Done = complete && !s.over()
+	complete = complete && !s.over()
 	s.do(usualSnapshots)
+	for s.do(wholeExplanation) {
+		complete = complete && !s.over()
+	}
+	s.Result.Done = complete
 }
 
 // isFrugal reports whether the runs of a scenario are too expensive for searches that rely on many random tries.

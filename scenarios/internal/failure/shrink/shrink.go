@@ -133,8 +133,10 @@ func (s *Shrunk) String() string {
 // Shrink searches for a smaller case whose first violation has the same ID as that of c. First it removes faults,
 // operations, clients and servers. Then it simplifies the network, the disks and the faults, and finally it makes times
 // shorter and rounder. If the violation needs bad luck, such as several losses in a row, the result has them as pins.
-// It may have another seed, and the violation may come about in another way: only its ID and its subkind are preserved.
-// It ends with a recovery, so that it passes once the bug is fixed, and its guard holds the original run.
+// If runs are cheap and the explanation of the result leaves out lines, Shrink looks for a run with a complete one.
+//
+// The result may have another seed, and the violation may come about in another way: only its ID and its subkind are
+// preserved. It ends with a recovery, so that it passes once the bug is fixed, and its guard holds the original run.
 func Shrink(ctx context.Context, c *harness.Case, o ShrinkOptions) (*Shrunk, error) {
 	s := &Shrinking{O: o, frugal: isFrugal(c.Scenario)}
 	return s.shrink(ctx, c)

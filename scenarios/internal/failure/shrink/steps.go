@@ -48,7 +48,7 @@ var (
 		{"fewerLosses", (*Shrinking).fewerLosses},
 		{"fewerMoves", (*Shrinking).fewerMoves},
 		{"fewerServers", (*Shrinking).fewerServers},
-		{"soonerSnapshots", (*Shrinking).soonerSnapshots},
+		soonerSnapshots,
 		{"sooner", (*Shrinking).sooner},
 		{"plainerWorld", (*Shrinking).plainerWorld},
 		{"fullerDisks", (*Shrinking).fullerDisks},
@@ -77,7 +77,7 @@ var (
 	}
 	// singleSteps are those that a search runs once, outside of its loops.
 	singleSteps = []step{drawInterruptions, listEnding, listInterruptions, pinClients, restartOnFewerServers,
-		usualSnapshots}
+		usualSnapshots, wholeExplanation}
 )
 
 // These steps are used in several places.
@@ -95,7 +95,9 @@ var (
 	pinClients            = step{"pinClients", (*Shrinking).pinClients}
 	recoverSooner         = step{"recoverSooner", (*Shrinking).recoverSooner}
 	restartOnFewerServers = step{"restartOnFewerServers", (*Shrinking).restartOnFewerServers}
+	soonerSnapshots       = step{"soonerSnapshots", (*Shrinking).soonerSnapshots}
 	usualSnapshots        = step{"usualSnapshots", (*Shrinking).usualSnapshots}
+	wholeExplanation      = step{wholeExplanationName, (*Shrinking).wholeExplanation}
 )
 
 // changed returns a copy of the best case to which f has been applied, nil if its schedule has become longer, if
