@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"schism/nemesis"
+	"schism/scenarios/internal/cases/scheduletext"
 	"schism/scenarios/internal/faults/classify"
 	"schism/scenarios/lesson/internal/cluster"
 	"schism/scenarios/lesson/internal/film"
@@ -125,14 +126,19 @@ func (x *Experiment) cluster() (*cluster.Cluster, error) {
 		}
 	}
 	var err error
-	if c.Schedule, err = nemesis.ParseSchedule(x.Schedule); err != nil {
+	if c.Schedule, err = scheduletext.ParseStored(x.Schedule, nil, true, checkFaults); err != nil {
 		return nil, err
 	}
-	if classify.HasCalls(c.Schedule) {
-		return nil, errors.New(`the page's faults cannot have "call" or "end", since each client lists its operations`)
-	}
-	if slices.ContainsFunc(c.Schedule, func(e nemesis.Entry) bool { return classify.ForcedMembers(e.Do) != "" }) {
-		return nil, errors.New("the page cannot restart a server with another member list; the command can")
-	}
 	return c, turnOn(c, x.Switches)
+}
+
+// checkFaults returns an error if a schedule has a line that the page cannot play.
+func checkFaults(schedule nemesis.Schedule) error {
+	if classify.HasCalls(schedule) {
+		return errors.New(`the page's faults cannot have "call" or "end", since each client lists its operations`)
+	}
+	if slices.ContainsFunc(schedule, func(e nemesis.Entry) bool { return classify.ForcedMembers(e.Do) != "" }) {
+		return errors.New("the page cannot restart a server with another member list; the command can")
+	}
+	return nil
 }

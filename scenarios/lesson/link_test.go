@@ -155,3 +155,22 @@ func FuzzParseLink(f *testing.F) {
 		}
 	})
 }
+
+func TestLinkTakesSemicolons(t *testing.T) {
+	var digests []string
+	for _, schedule := range []string{"2s crash n1\n3s crash n2", "2s crash n1; 3s crash n2 # not; 4s crash n3"} {
+		x := Experiment{Protocol: "raft", Servers: 5, Seed: 1, Seconds: 5, Schedule: schedule, Work: [][]string{nil}}
+		all, err := ParseLink(linkOf(x, ""))
+		if err != nil {
+			t.Fatal(err)
+		}
+		r, err := all[0].Run()
+		if err != nil {
+			t.Fatal(err)
+		}
+		digests = append(digests, r.Digest)
+	}
+	if digests[0] != digests[1] {
+		t.Errorf("the digests are %v", digests)
+	}
+}

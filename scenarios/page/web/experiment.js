@@ -18,7 +18,7 @@ export function firstExperiment(protocol, servers) {
   const x = { ...catalog.opening, protocol, servers };
   return {
     ...x,
-    schedule: servers > 1 ? x.schedule.replace(/split .*/, splitFault(groupsOf(x, halves(servers)))) : '',
+    schedule: servers > 1 ? x.schedule.replace(/split [^;\n]*/, splitFault(groupsOf(x, halves(servers)))) : '',
   };
 }
 
@@ -108,12 +108,16 @@ export function withoutLaterWork(x, films, t) {
   return { ...x, work };
 }
 
+/** A comment in a schedule. A semicolon in it begins no fault. */
+const COMMENT = /(^|[;\s])#(?!\d).*/gm;
+
 /** Returns x without the faults after time t. @param {Experiment} x @param {number} t */
 export function withoutLaterFaults(x, t) {
   return {
     ...x,
     schedule: x.schedule
-      .split('\n')
+      .replace(COMMENT, '$1')
+      .split(/\n|;\s*(?=\+?\d)/)
       .filter((line) => timeIn(line) <= t)
       .join('\n'),
   };

@@ -80,19 +80,3 @@ func StartingAt(e nemesis.Entry, at time.Duration) nemesis.Entry {
 	}
 	return e
 }
-
-// operand matches the parts of a line in which a semicolon or a # belongs to an operation: quoted texts, and the braces
-// of a transaction.
-var operand = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|\{(?:"(?:[^"\\]|\\.)*"|[^{}"])*\}`)
-
-// maskOperands returns a line of the same length, in which the operands of calls are replaced by letters.
-func maskOperands(line string) string {
-	at := callWord.FindStringIndex(line)
-	if at == nil {
-		return line
-	}
-	mask := func(text string) string { return strings.Repeat("x", len(text)) }
-	return line[:at[1]] + operand.ReplaceAllStringFunc(line[at[1]:], mask)
-}
-
-var callWord = regexp.MustCompile(`(?i)\scall\s`)

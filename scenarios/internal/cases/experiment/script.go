@@ -3,14 +3,13 @@ package experiment
 import (
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
-	"unicode/utf8"
 
 	"schism/nemesis"
 	"schism/scenarios/internal/cases/casefiles"
+	"schism/scenarios/internal/cases/scheduletext"
 	"schism/scenarios/internal/faults/classify"
 	"schism/sim"
 )
@@ -30,21 +29,13 @@ const example = "2s crash n1; 5s restart n1"
 // Script is a schedule that a user has written. It has at least one entry, and need not undo its faults.
 type Script nemesis.Schedule
 
-// Parse reads a schedule in which a semicolon also ends a line, except in a comment. The text may be in any encoding
-// that a case file may have. If names is not nil, Parse refuses the faults that cannot happen in that run.
+// Parse is [scheduletext.Parse] for a script. The text may be in any encoding that a case file may have.
 func Parse(text string, names *nemesis.Names) (Script, error) {
 	if len(text) > nemesis.MaxScheduleBytes {
 		return nil, fmt.Errorf("the faults have more than %d bytes", nemesis.MaxScheduleBytes)
 	}
 
-	lines, origins := splitLines(casefiles.Text([]byte(text)))
-	schedule, err := names.ParseSchedule(strings.Join(lines, "\n"))
-	if syntax, ok := errors.AsType[*nemesis.SyntaxError](err); ok {
-		from := origins[syntax.Line-1]
-		syntax.Line = from.line
-		syntax.Column += from.skipped
-	}
-
+	schedule, err := scheduletext.Parse(casefiles.Text([]byte(text)), names)
 	script := Script(schedule)
 	switch {
 	case err != nil:
@@ -96,36 +87,6 @@ func (s Script) ClientCrash() nemesis.Fault {
 		meansAllClients := strings.Contains(target.String(), "clients") || target.Role == nemesis.RoleEveryone
 		return meansAllClients || slices.ContainsFunc(target.Nodes, isClient)
 	})
-}
-
-// origin is the place of a line of a schedule in the user's text: the number of the line there, and the number of
-// characters before it.
-type origin struct{ line, skipped int }
-
-// comment matches the beginning of a comment. The # in "leader-elected#2" or "leader-elected #2" is none.
-var comment = regexp.MustCompile(`(^|[;\s\pZ\x{feff}\x{fffd}])#(\D|$)`)
-
-// splitLines divides text at newlines and semicolons. A comment stays whole, at the end of its line.
-func splitLines(text string) (lines []string, origins []origin) {
-	for i, line := range strings.Split(text, "\n") {
-		masked := maskOperands(line)
-		if at := comment.FindStringSubmatchIndex(masked); at != nil {
-			masked = masked[:at[3]]
-		}
-		parts := strings.Split(masked, ";")
-		for j := range parts[:len(parts)-1] {
-			parts[j], line = line[:len(parts[j])], line[len(parts[j])+1:]
-		}
-		parts[len(parts)-1] = line
-
-		skipped := 0
-		for _, part := range parts {
-			lines = append(lines, part)
-			origins = append(origins, origin{i + 1, skipped})
-			skipped += utf8.RuneCountInString(part) + 1
-		}
-	}
-	return lines, origins
 }
 
 // String returns the script on one line, as Parse reads it.
