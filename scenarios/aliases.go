@@ -99,8 +99,8 @@ func KV(keys int) ServiceOf[KVOp, string] { return harness.KV(keys) }
 //	go doc schism/scenarios/harness.Report
 type Report = harness.Report
 
-// LivenessDown is the ID of the violation of a server that is down after the last fault. It has stopped by itself, or
-// the schedule does not restart it.
+// LivenessDown is the ID of the violation of a server that has stopped by itself, and is down after the last fault. A
+// case of an earlier release also has it if its schedule does not restart a server.
 const LivenessDown = harness.LivenessDown
 
 // ReportJSON is a [Report] in the form in which commands print it as JSON.

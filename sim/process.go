@@ -45,6 +45,8 @@ type process struct {
 	lastingStalls []Stalled
 	// dead says that the node never starts again.
 	dead bool
+	// endedByFault is the result of [View.DownByFault] while the node is down.
+	endedByFault bool
 	// isDamaged is set from a fault that damages its files until their repair.
 	isDamaged bool
 	// replaced counts the machines that had the name of the node before.
@@ -114,6 +116,7 @@ func (n *process) reset(id NodeID, c *Config) {
 	n.paused = false
 	n.dark = false
 	n.doomed = false
+	n.endedByFault = false
 	n.busy = false
 	n.blocked = false
 	n.stepMin = 0
@@ -242,6 +245,7 @@ func (w *World) crash(n *process, loss PowerLoss) {
 		return
 	}
 	w.end(n)
+	n.endedByFault = true
 	delete(w.claims, property{propertyPause, Touch{From: n.id}})
 	if loss != (PowerLoss{}) {
 		w.losePower(n, loss)
@@ -255,6 +259,7 @@ func (w *World) crash(n *process, loss PowerLoss) {
 func (w *World) exit(n *process) {
 	outlived := w.diskFaultOutlived(n)
 	w.end(n)
+	n.endedByFault = (w.event.Kind == WriteFailed || w.event.Kind == SyncFailed) && n.profile != w.cfg.Disk
 	w.crashChannels(n, true)
 	w.event = Event{Kind: Crashed}
 	w.tell(n.id, nil)

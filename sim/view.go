@@ -41,6 +41,13 @@ func (v View) Dead(n NodeID) bool {
 	return p != nil && p.dead
 }
 
+// DownByFault reports whether n is down because a fault has crashed it, or because it has exited at an error that a
+// fault has injected into its disk. It is exported for schism's own packages only.
+func (v View) DownByFault(n NodeID) bool {
+	p := v.w.node(n)
+	return p != nil && p.machine == nil && p.endedByFault
+}
+
 // Replaced returns how many machines have had the name of n before this one; see [Accidents].Replace.
 func (v View) Replaced(n NodeID) int {
 	if p := v.w.node(n); p != nil {

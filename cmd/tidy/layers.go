@@ -94,7 +94,7 @@ var fences = []fence{
 	{around: []string{"cmd/internal/..."}, except: []string{"cmd/internal/extension"}, against: everything,
 		but: []string{"cmd/internal/child", "cmd/internal/container", "scenarios/cachedir", "scenarios/entrypoint",
 			"scenarios/gotool"}},
-	only("cmd/schism/engine", "nemesis", "scenarios", "scenarios/lesson", "scenarios/recording"),
+	only("cmd/schism/engine", "nemesis", "scenarios", "scenarios/harness", "scenarios/lesson", "scenarios/recording"),
 	// Only tests use the toys.
 	{around: everything, against: []string{internal + "systemtest/..."}},
 	// The guest is compiled into users' programs.

@@ -29,9 +29,9 @@ func (h *host) aimWrittenRoles(config *sim.Config, schedule nemesis.Schedule) {
 		return
 	}
 
-	// The schedule of a live run is still empty, so a case decides by its setting alone.
-	infers := h.hasWrittenRule(recorded.LikelyLeader, "true", schedule) && !h.system.Protocol.Deployment.IsBuiltIn &&
-		(h.Run.replays || h.scenario.mayInferLeader(schedule))
+	// The schedule of a live run is still empty, so its case states the setting.
+	isStated := h.Run.isGiven(recorded.LikelyLeader) && !h.system.Protocol.Deployment.IsBuiltIn
+	infers := (isStated || h.scenario.mayInferLeader(schedule)) && h.Run.follows(recorded.LikelyLeader)
 	if infers {
 		h.stage.finder = copies.NewLeaderFinder(len(h.Run.Servers))
 		config.LikelyLeader = h.likelyLeader

@@ -2,7 +2,6 @@ package harness
 
 import (
 	"fmt"
-	"slices"
 
 	"schism/checker"
 	"schism/nemesis"
@@ -86,16 +85,13 @@ func (s *Scenario) checkCalls(schedule nemesis.Schedule) error {
 }
 
 // checkCalls is that of the scenario, but accepts the calls with which an earlier release has saved c.
-func (c *Case) checkCalls() error {
-	if !classify.HasCalls(c.Schedule) {
+func (c *Case) checkCalls(schedule nemesis.Schedule) error {
+	if !classify.HasCalls(schedule) {
 		return nil
 	}
 	board := c.Scenario.sampleBoard()
-	board.IsExact = c.recordsNoRun()
-	if i := slices.IndexFunc(c.Settings, func(s Setting) bool { return s.Name == recorded.ExactCalls }); i >= 0 {
-		board.IsExact = c.Settings[i].Value == "true"
-	}
-	return checkCallsAt(board, c.Schedule)
+	board.IsExact = c.rule(recorded.ExactCalls) == "true"
+	return checkCallsAt(board, schedule)
 }
 
 func checkCallsAt(board *calls.Board, schedule nemesis.Schedule) error {

@@ -47,49 +47,10 @@ func (d *Deployment) needsOfWorkload(w Workload) (needs calls.Needs) {
 // chooseNeeds applies recorded.FollowingChecks. of is the case of the run, or nil.
 func (h *host) chooseNeeds(of *Case) {
 	needs := h.needs
-	if of != nil && h.Run.isGiven(recorded.FollowingChecks) {
+	if of != nil {
 		needs |= h.system.Protocol.Deployment.needsOfWorkload(of.Workload)
 	}
 	if needs != 0 && Has(&h.Run, recorded.FollowingChecks) {
 		h.Run.needs = needs
-	}
-}
-
-// scriptSettings returns the names of the corrections that the operations and the faults of c call for.
-func (c *Case) scriptSettings() (names []string) {
-	if y := &c.Scenario.System; y.isWholeProgram() && !y.Protocol.Deployment.FromFlags { // Maelstrom has no sockets
-		names = append(names, recorded.LargeReplies)
-	}
-	if waitsForReply(c.Schedule) {
-		names = append(names, recorded.ClosingReplies)
-	}
-	if classify.HasCalls(c.Schedule) {
-		names = append(names, recorded.ReadsAfterCalls)
-		if c.Scenario.System.isWholeProgram() {
-			names = append(names, recorded.ExactCalls)
-		}
-		if !c.Scenario.System.Protocol.Deployment.IsBuiltIn {
-			names = append(names, recorded.RoutedCalls)
-		}
-	}
-	if d := &c.Scenario.System.Protocol.Deployment; d.needsOfCalls(c.Schedule)|d.needsOfWorkload(c.Workload) != 0 {
-		names = append(names, recorded.FollowingChecks)
-	}
-	if c.Scenario.System.Protocol.Deployment.callsWatches(c.Schedule) {
-		names = append(names, recorded.AwaitedWatches)
-	}
-	if killsClient(c.Schedule, 0) {
-		names = append(names, recorded.LivingClients)
-	}
-	return names
-}
-
-// recordScriptSettings gives each of the scriptSettings that c lacks the given value, if c has no run to keep.
-func (c *Case) recordScriptSettings(value string) {
-	if !c.recordsNoRun() {
-		return
-	}
-	for _, name := range c.scriptSettings() {
-		c.recordOnce(name, value)
 	}
 }

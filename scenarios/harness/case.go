@@ -77,6 +77,12 @@ type Case struct {
 	workloadText string
 	// isOfFile is set if the case was parsed.
 	isOfFile bool
+	// stated holds the settings in that file, without those that the parser has added. lacking lists the corrections
+	// that the parser has turned off.
+	stated  []Setting
+	lacking []string
+	// isNew is set in the copy with which a new file collects its defaults; see [Case.adoptDefaults].
+	isNew bool
 	// arguments is the Deployment.Arguments with which the case was settled, or "" if it does not record them.
 	arguments string
 	// constants lists the settings that had only one value when the case was settled.
@@ -123,9 +129,7 @@ func DrawCase(s *Scenario, seed uint64, c sim.Chooser) *Case {
 	if base != seed {
 		drawn.Settings = append(drawn.Settings, shiftTo(base, seed))
 	}
-	if s.isWritten(drawn.Schedule) {
-		drawn.recordAsWritten("true")
-	}
+	drawn.recordRules()
 	if s.passesExits() {
 		drawn.Settings = append(drawn.Settings, Setting{Name: recorded.KnownExits, Value: asListed})
 	}
@@ -144,7 +148,8 @@ func (c *Case) Settle() error {
 	}
 	c.Settings = literal.Settings
 	c.Workload = literal.Workload
-	c.recordLastingDrift(recorded.DriftTolerated)
+	c.recordLastingDrift()
+	c.dropDrawnRules()
 	r, err := c.Run(Options{Story: true, Attachments: c.Scenario.System.Build != ""})
 	if err != nil {
 		return err
@@ -169,9 +174,11 @@ func (c *Case) Settle() error {
 	c.Checkpoints = append([]sim.Digest(nil), r.Checkpoints...)
 	c.Settled = r
 	c.Needed = causes.slice
+	r.withdrawFormerRules()
 	if causes.slice == nil {
 		c.Story = r.Story()
 	} else {
+		causes.report.withdrawFormerRules()
 		c.Story = causes.report.Explained(causes.slice)
 	}
 	c.updateGuard(&before)
@@ -248,6 +255,9 @@ func (r *Runner) RunCase(c *Case, o Options) (report *Report, err error) {
 		one, err = r.runCase(c, o)
 		return one
 	})
+	if err == nil && !o.NoDigest && !o.NoChecks {
+		c.noticeFormerRules(report, slices.Concat(c.lacking, r.Host.Run.lacking))
+	}
 	return report, err
 }
 
@@ -393,6 +403,9 @@ func (c *Case) Drift(r *Report) []string {
 		if c.Draws[d] != r.Draws[d] {
 			add("%s of %s, not %d", printable.Count(r.Draws[d], "choice"), sim.Decision(d), c.Draws[d])
 		}
+	}
+	if r.formerRules != "" {
+		drift = append(drift, r.formerRules)
 	}
 	return drift
 }

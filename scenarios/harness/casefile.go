@@ -3,6 +3,7 @@ package harness
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/rogpeppe/go-internal/txtar"
@@ -178,20 +179,14 @@ func ParseCase(data []byte, find func(name string) (*Scenario, error)) (*Case, e
 	if err := c.parseInputs(files, "", find); err != nil {
 		return nil, err
 	}
-	if c.Expect != "" && c.Expect != Clean { // without the setting, a run with a lasting drift could not be clean
-		c.recordLastingDrift(recorded.DriftImpairs)
-	}
-	if c.looksHandwritten() {
-		c.recordAsWritten("true")
-	}
-	c.recordScriptSettings("true")
+	c.keepLastingDrift()
 	c.Story = files.take(fileStory).text
 	if c.Guard != nil {
 		if err := c.parseGuardFiles(files); err != nil {
 			return nil, err
 		}
 	}
-	c.grantRequests()
+	c.inheritLevel()
 	c.Unread = files.names()
 	return c, nil
 }
@@ -209,6 +204,9 @@ func (c *Case) parseInputs(files archive, dir string, find func(name string) (*S
 	if err := c.parseHead(files.take(dir+fileCase).inPlace(), find); err != nil {
 		return err
 	}
+	c.stated = slices.Clip(c.Settings)
+	isNew := dir == "" && c.adoptLevel()
+	c.dropSetting(recorded.Complete)
 	factor, err := c.timeScale()
 	if err != nil {
 		return fmt.Errorf("case: %w", err)
@@ -218,15 +216,12 @@ func (c *Case) parseInputs(files archive, dir string, find func(name string) (*S
 	if c.Workload, err = ParseWorkload(c.workloadText); err != nil {
 		return fmt.Errorf("case: %w", err)
 	}
-	if c.Schedule, err = c.Names().ParseSchedule(files.take(dir + fileSchedule).inPlace()); err != nil {
+	if c.Schedule, err = c.parseSchedule(files.take(dir+fileSchedule).inPlace(), isNew); err != nil {
 		return fmt.Errorf("case: %w", err)
 	}
 	if lacksWorkload && !classify.HasCalls(c.Schedule) {
 		return fmt.Errorf("case: no file %q; to write a case with the usual workload, use the subcommand save with "+
 			"a scenario and --faults", fileWorkload)
-	}
-	if err := c.checkCalls(); err != nil {
-		return fmt.Errorf("case: %w", err)
 	}
 	for len(c.Workload) < c.Scenario.Clients && classify.HasCalls(c.Schedule) { // these clients are not idle
 		c.Workload = append(c.Workload, nil)
@@ -239,8 +234,15 @@ func (c *Case) parseInputs(files archive, dir string, find func(name string) (*S
 	if files.hasAny(dir + fileInterruptions) {
 		c.Interruptions = contentLines(files.take(dir + fileInterruptions).text)
 	}
-	c.Pins, err = parsePins(files.take(dir + filePins).inPlace())
-	return err
+	if c.Pins, err = parsePins(files.take(dir + filePins).inPlace()); err != nil || dir != "" {
+		return err
+	}
+
+	c.grantRequests()
+	if isNew {
+		c.adoptDefaults()
+	}
+	return nil
 }
 
 // contentLines returns the lines of text that are neither empty nor comments. The result is not nil.

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"schism/scenarios/internal/cases/experiment"
+	"schism/scenarios/internal/cases/recorded"
 	"schism/scenarios/internal/faults/classify"
 	"schism/sim/printable"
 )
@@ -66,21 +67,21 @@ func parseChanges(head string) (c experiment.Changes, err error) {
 // asRecorded returns s with exactly the changes that the head of a case records. So a case keeps its run if the test
 // now gives other arguments to WithFaults.
 func (s *Scenario) asRecorded(head string) (*Scenario, error) {
-	recorded, err := parseChanges(head)
+	changes, err := parseChanges(head)
 	if err != nil {
 		return nil, err
 	}
-	if changeLines(recorded) == changeLines(s.changes) {
+	if changeLines(changes) == changeLines(s.changes) {
 		return s, nil
 	}
 
-	s = s.withoutChanges().withSettings(recorded.Settings)
-	s = Without(s, recorded.Without)
-	if recorded.Script != nil {
-		s = s.withScript(recorded.Script)
+	s = s.withoutChanges().withSettings(changes.Settings)
+	s = Without(s, changes.Without)
+	if changes.Script != nil {
+		s = s.withScript(changes.Script)
 	}
-	if recorded.Sizes != nil {
-		if s, err = s.withSizes(recorded.Sizes); err != nil {
+	if changes.Sizes != nil {
+		if s, err = s.withSizes(changes.Sizes); err != nil {
 			return nil, err
 		}
 	}
@@ -134,8 +135,7 @@ func (c *Case) isEdited() bool {
 	if c.Expect == "" || (s.tools.Servers == nil && !s.hasSize(c.Servers)) {
 		return true
 	}
-	written := slices.IndexFunc(c.Settings, isAsWritten)
-	isHandwritten := written >= 0 && c.Settings[written].Value == "true"
+	isHandwritten := c.states(recorded.AsWritten, "true") || len(c.Schedule) > 0 && c.rule(recorded.AsWritten) == "true"
 	return isHandwritten && s.changes.Script == nil && c.Schedule.String() != s.Schedule(c.Seed).String()
 }
 

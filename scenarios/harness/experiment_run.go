@@ -8,6 +8,7 @@ import (
 
 	"schism/checker"
 	"schism/nemesis"
+	"schism/scenarios/internal/cases/experiment"
 	"schism/scenarios/internal/cases/recorded"
 	"schism/scenarios/internal/faults/classify"
 	"schism/sim"
@@ -16,12 +17,26 @@ import (
 
 // This file has the parts of a run that follow the script of [Scenario.WithFaults].
 
-// recordSpan sets the time that the workload must cover. It follows from the script, so no case stores it.
-func (h *host) recordSpan() {
-	if changes := h.scenario.changes; !changes.IsZero() {
-		value := changes.Script.Span().String()
+// recordSpan sets the time that the workload must cover. It follows from the script, so no case stores it. The built-in
+// systems also take it as the sign that the faults are a user's. of is the case of the run, or nil.
+func (h *host) recordSpan(of *Case) {
+	script := h.scenario.changes.Script
+	if script == nil && h.hasReplacedFaults(of) && h.Run.follows(recorded.OwnFaults) {
+		script = experiment.Script(of.Schedule)
+	}
+	if script != nil || !h.scenario.changes.IsZero() {
+		value := script.Span().String()
 		h.Run.record(Setting{Name: recorded.Span, Value: value, usual: value, single: true})
 	}
+}
+
+// hasReplacedFaults reports whether c has written faults in the place of those that its built-in scenario draws.
+func (h *host) hasReplacedFaults(c *Case) bool {
+	s := h.scenario
+	if c == nil || !h.system.Protocol.Deployment.IsBuiltIn || s.Plan == nil || len(c.Schedule) == 0 {
+		return false
+	}
+	return h.runsAsWritten(c.Schedule) && !s.isWritten(c.Scenario.Schedule(c.Seed))
 }
 
 // stretchWorkload makes the operations that were just drawn last until after the script.

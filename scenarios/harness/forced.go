@@ -104,7 +104,7 @@ func (h *host) blocking(survivors checker.ServerSet) string {
 // judgeLiveness returns the report on the progress of a finished run.
 func (h *host) judgeLiveness(v sim.View, stop sim.Stop) checker.Report {
 	if h.forced.Doubt() == "" {
-		live := cannotStart(v, h.runConditions, h.live.Report(v, stop))
+		live := h.cannotStart(v, h.live.Report(v, stop))
 		if live.Verdict != checker.Invalid || !h.forced.Excuses() {
 			return live
 		}

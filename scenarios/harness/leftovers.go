@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"fmt"
 	"slices"
 
 	"schism/checker"
@@ -27,11 +28,23 @@ func (s *Scenario) toleratedDrift() int32 {
 	return max(s.Budget.DriftPPM, usualDriftPPM)
 }
 
-// recordLastingDrift gives c recorded.LastingDrift with the given value, if it needs the setting and lacks it.
-func (c *Case) recordLastingDrift(value string) {
-	isRecorded := slices.ContainsFunc(c.Settings, func(s Setting) bool { return s.Name == recorded.LastingDrift })
-	if !isRecorded && leftover.HasDrift(c.Schedule) {
-		c.Settings = append(slices.Clip(c.Settings), Setting{Name: recorded.LastingDrift, Value: value, usual: value})
+// recordLastingDrift spells out that c has recorded.LastingDrift, if it needs the correction. Otherwise a case of
+// level 0 would lose it once it is saved as a failure.
+func (c *Case) recordLastingDrift() {
+	if leftover.HasDrift(c.Schedule) {
+		c.recordOnce(recorded.LastingDrift, recorded.DriftTolerated)
+	}
+}
+
+// keepLastingDrift gives an older failure the former rule. All other cases have the correction even at level 0, since
+// a run with a lasting drift could not be clean without it.
+func (c *Case) keepLastingDrift() {
+	isFailure := c.Expect != "" && c.Expect != Clean
+	_, isStated := valueOf(c.Settings, recorded.LastingDrift)
+	isOlder := !isStated && c.rule(recorded.LastingDrift) == recorded.DriftImpairs
+	if isFailure && isOlder && leftover.HasDrift(c.Schedule) {
+		c.recordOnce(recorded.LastingDrift, recorded.DriftImpairs)
+		c.lacking = []string{recorded.LastingDrift}
 	}
 }
 
@@ -50,8 +63,39 @@ func (h *host) watchLeftovers(config *sim.Config, schedule nemesis.Schedule) {
 	config.Observers = append(slices.Clip(config.Observers), h.leftovers)
 }
 
+// isDown reports whether the server n is not running, although it should come back after the last fault.
+func (h *host) isDown(v sim.View, n sim.NodeID) bool { return !v.Up(n) && !v.Dead(n) && !h.without(n) }
+
+// isLeftDown reports whether the schedule explains why the server n is down, and the run has recorded.LeftDown.
+func (h *host) isLeftDown(v sim.View, n sim.NodeID) bool {
+	return v.DownByFault(n) && h.Run.follows(recorded.LeftDown)
+}
+
+// cannotStart returns live, the report on liveness. If live has no verdict because a server has stopped by itself, and
+// is down after the last fault, the result is a violation instead.
+func (h *host) cannotStart(v sim.View, live checker.Report) checker.Report {
+	if live.Verdict != checker.Unknown || v.Now() < h.healed {
+		return live
+	}
+	for _, n := range v.Servers() {
+		if h.isDown(v, n) && !h.isLeftDown(v, n) {
+			live.Check = LivenessDown
+			live.Verdict = checker.Invalid
+			live.Reason = fmt.Sprintf("%s is down after the last fault, at %s: it has stopped by itself, or the "+
+				"schedule does not restart it", n, h.healed)
+			return live
+		}
+	}
+	return live
+}
+
 // settlingAdvice returns the advice for a run that has reached its time limit before the system had settled.
 func (h *host) settlingAdvice(v sim.View, r *sim.Result) string {
+	for _, n := range v.Servers() {
+		if h.isDown(v, n) && h.isLeftDown(v, n) {
+			return "the schedule does not restart " + n.String() + "; " + leftover.Ending(r)
+		}
+	}
 	if h.leftovers != nil && h.core == 0 {
 		if advice := h.leftovers.Advice(v, r); advice != "" {
 			return advice

@@ -72,8 +72,7 @@ func (l *liveRun) caseEndingAt(at time.Duration) *Case {
 // boot makes a new world for the script so far.
 func (l *liveRun) boot() error {
 	l.open = l.caseEndingAt(experiment.MaxLength)
-	l.open.recordOnce(recorded.NextFollower, recorded.IfRepeated) // a later step may name a role
-	l.open.recordOnce(recorded.LikelyLeader, "true")
+	l.open.recordOnce(recorded.LikelyLeader, "true") // a later step may name a role
 	r := l.open.Runner()
 	chooser, _, err := r.beginCase(l.open, Options{})
 	if err != nil {

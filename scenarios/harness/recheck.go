@@ -67,7 +67,8 @@ func (h *host) drawHabits() {
 	if h.system.isWholeProgram() && h.y.Service != nil {
 		h.habits.reprobes = Has(r, recorded.ReprobingClients)
 	}
-	if h.system.isWholeProgram() && (r.exits.listed || r.replays) && !h.scenario.Whole {
+	mayPassExits := r.exits.listed || r.exits.allowed != nil || r.isGiven(recorded.EndingEarly)
+	if h.system.isWholeProgram() && mayPassExits && !h.scenario.Whole {
 		r.exits.endsEarly = Has(r, recorded.EndingEarly)
 	}
 	h.habits.readsBack = h.isOnInSweep(recorded.ReadBack)

@@ -17,6 +17,7 @@ func waitsForReply(schedule nemesis.Schedule) bool {
 func (h *host) chooseReplyRule() {
 	// The built-in servers keep a connection open after an ordinary reply, so their plans lose no aim. The seeds of
 	// their known bugs rely on the former rule.
-	isBuiltInPlan := h.system.Protocol.Deployment.IsBuiltIn && !h.Run.replays && !h.scenario.isWritten(h.schedule)
+	isBuiltInPlan := h.system.Protocol.Deployment.IsBuiltIn && !h.runsAsWritten(h.schedule) &&
+		!h.Run.isGiven(recorded.ClosingReplies)
 	h.seesClosingReplies = waitsForReply(h.schedule) && !isBuiltInPlan && Has(&h.Run, recorded.ClosingReplies)
 }

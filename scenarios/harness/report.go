@@ -138,6 +138,8 @@ type Report struct {
 	rechecked []replacedOp
 	// renewals lists the settings of the case that the run has replaced.
 	renewals []renewal
+	// formerRules is the result of FormerRulesOf.
+	formerRules string
 	// constants is the result of ConstantsOf.
 	constants constants.Log
 	// board is nil unless the schedule lists the operations.
@@ -160,8 +162,8 @@ type Report struct {
 	sometimes map[string]bool
 }
 
-// LivenessDown is the ID of the violation of a server that is down after the last fault. It has stopped by itself, or
-// the schedule does not restart it.
+// LivenessDown is the ID of the violation of a server that has stopped by itself, and is down after the last fault. A
+// case of an earlier release also has it if its schedule does not restart a server.
 const LivenessDown = "liveness-down"
 
 // addNarration adds the marks and the counts of the narrator c to the report.

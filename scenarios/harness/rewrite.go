@@ -25,6 +25,7 @@ func (c *Case) Rewrite(old []byte) []byte {
 	if err != nil {
 		return c.Text()
 	}
+	before.Settings = before.stated // with a digest, the file no longer implies the others
 	now := txtar.Parse(c.Text())
 	a, _ := casefiles.Parse(old, respellMarker) // ParseCase has accepted it
 	a.Comment = retitled(a.Comment, now.Comment)

@@ -103,7 +103,7 @@ func TestRunWhoseWindowMayGrowStillHasALimit(t *testing.T) {
 	}
 }
 
-func TestServerThatStaysDownAfterTheHealIsAViolation(t *testing.T) {
+func TestServerThatIsLeftDownIsAViolationOnlyInAnOlderCase(t *testing.T) {
 	const down = "1s crash n3"
 	for _, tt := range []struct {
 		name, faults string
@@ -118,8 +118,11 @@ func TestServerThatStaysDownAfterTheHealIsAViolation(t *testing.T) {
 		{name: "the heal is still to come", faults: down, conditions: runConditions{healed: 11 * rigSecond}},
 		{name: "liveness has a verdict", faults: down, live: checker.Valid, want: checker.Valid},
 	} {
-		got := cannotStart(rigWorld{faults: tt.faults}.view(t), tt.conditions, checker.Report{Verdict: tt.live})
-		rigWant(t, tt.name, got.Verdict, tt.want)
+		v := rigWorld{faults: tt.faults}.view(t)
+		h := &host{runConditions: tt.conditions}
+		rigWant(t, tt.name+" in a new run", h.cannotStart(v, checker.Report{Verdict: tt.live}).Verdict, tt.live)
+		h.Run.replays = true
+		rigWant(t, tt.name, h.cannotStart(v, checker.Report{Verdict: tt.live}).Verdict, tt.want)
 	}
 }
 

@@ -87,10 +87,12 @@ func (r *Run) ignoresRequest(name string) bool {
 	return slices.Contains(r.onRequest, name) && !r.readsRequests()
 }
 
-// grantRequests gives a parsed case recorded.AllSettings, if it needs that setting and has no digest to keep.
+// grantRequests gives a parsed case recorded.AllSettings, if it needs that setting and has no older run to keep.
 func (c *Case) grantRequests() {
-	isRecorded := slices.ContainsFunc(c.Settings, func(s Setting) bool { return s.Name == recorded.AllSettings })
-	if c.Digest != 0 || isRecorded || len(c.Settings) == 0 || !c.Scenario.System.Protocol.Deployment.IsBuiltIn {
+	_, isRecorded := valueOf(c.Settings, recorded.AllSettings)
+	hasOlderRun := c.Digest != 0 && levelOf(c.Settings) == 0
+	mayRequest := slices.ContainsFunc(c.Settings, func(s Setting) bool { return !isListed(s.Name) })
+	if hasOlderRun || isRecorded || !mayRequest || !c.Scenario.System.Protocol.Deployment.IsBuiltIn {
 		return
 	}
 

@@ -11,7 +11,7 @@ import (
 )
 
 // This file decides which runs have sim.Config.AsWritten and SpreadsFaults. A new run has them if a user has written
-// its faults. The run of a case has them only by its settings, so the shrinker's copies agree with the original.
+// its faults. A case has them by its level, unless it states that its faults were drawn.
 
 // isWritten reports whether a user has written all of a schedule that the plan of s has returned.
 func (s *Scenario) isWritten(schedule nemesis.Schedule) bool {
@@ -21,25 +21,33 @@ func (s *Scenario) isWritten(schedule nemesis.Schedule) bool {
 
 // runsAsWritten returns sim.Config.AsWritten for the current run, which has the given schedule.
 func (h *host) runsAsWritten(schedule nemesis.Schedule) bool {
-	return h.hasWrittenRule(recorded.AsWritten, "true", schedule)
+	if !h.Run.replays {
+		return h.scenario.isWritten(schedule)
+	}
+	return h.Run.rule(recorded.AsWritten) == "true"
 }
 
 // applyWrittenRules gives config the rules for written schedules, as far as the current run has them.
 func (h *host) applyWrittenRules(config *sim.Config, schedule nemesis.Schedule) {
+	if h.scenario.changes.Script != nil || h.hasCalls { // any other older case may have been drawn
+		h.Run.need(recorded.AsWritten)
+	}
 	config.AsWritten = h.runsAsWritten(schedule)
-	config.SpreadsFaults = config.AsWritten && h.hasWrittenRule(recorded.NextFollower, "true", schedule)
-	if config.AsWritten && h.hasWrittenRule(recorded.NextFollower, recorded.IfRepeated, schedule) {
+	if !config.AsWritten {
+		return
+	}
+
+	switch h.Run.rule(recorded.NextFollower) {
+	case recorded.IfRepeated:
 		config.SpreadsFaults = true
 		config.PassesOver = h.passesOver
+	case "true":
+		config.SpreadsFaults = true
+	default:
+		if aimsAtFollower(schedule) {
+			h.Run.need(recorded.NextFollower)
+		}
 	}
-}
-
-// hasWrittenRule reports whether the current run has the rule for written schedules that the given setting records.
-func (h *host) hasWrittenRule(name, value string, schedule nemesis.Schedule) bool {
-	if !h.Run.replays {
-		return h.scenario.isWritten(schedule)
-	}
-	return slices.ContainsFunc(h.Run.given, func(s Setting) bool { return s.Name == name && s.Value == value })
 }
 
 // passesOver is sim.Config.PassesOver. Some releases have passed over every affected server, and others over none. No
@@ -55,47 +63,41 @@ func (h *host) passesOver(fault string, n sim.NodeID, isRepeated bool) bool {
 	return isRepeated
 }
 
-func isAsWritten(s Setting) bool { return s.Name == recorded.AsWritten }
-
-// recordAsWritten turns the rules for written schedules on or off, unless c has their settings. It leaves out
+// recordAsWritten spells out the rules for written schedules, for the commands of earlier releases. It leaves out
 // recorded.NextFollower and recorded.LikelyLeader if they cannot matter.
-func (c *Case) recordAsWritten(value string) {
-	c.recordOnce(recorded.AsWritten, value)
+func (c *Case) recordAsWritten() {
+	c.recordOnce(recorded.AsWritten, "true")
 	if c.Scenario.mayInferLeader(c.Schedule) {
-		c.recordOnce(recorded.LikelyLeader, value)
+		c.recordOnce(recorded.LikelyLeader, "true")
 	}
-	if value == "true" {
-		value = recorded.IfRepeated
+	if aimsAtFollower(c.Schedule) {
+		c.recordOnce(recorded.NextFollower, recorded.IfRepeated)
 	}
-	if slices.ContainsFunc(c.Schedule, func(e nemesis.Entry) bool { return followerRole.MatchString(e.Do.String()) }) {
-		c.recordOnce(recorded.NextFollower, value)
+}
+
+// recordRules gives a case that was just drawn its level, and turns off the corrections that its seed runs without.
+func (c *Case) recordRules() {
+	c.recordLevel(recorded.Latest)
+	if c.Scenario.isWritten(c.Schedule) {
+		c.recordAsWritten()
+	} else {
+		c.recordOnce(recorded.AsWritten, "false")
 	}
+	if c.Scenario.System.Protocol.Deployment.needsOfWorkload(c.Workload) != 0 {
+		c.recordOnce(recorded.FollowingChecks, "false")
+	}
+}
+
+// dropDrawnRules removes the rules for drawn faults from a case that has none, since any later fault will be a user's.
+func (c *Case) dropDrawnRules() {
+	if len(c.Schedule) == 0 && levelOf(c.Settings) > 0 && c.states(recorded.AsWritten, "false") {
+		c.dropSetting(recorded.AsWritten)
+	}
+}
+
+// aimsAtFollower reports whether a fault of a schedule has the role follower.
+func aimsAtFollower(schedule nemesis.Schedule) bool {
+	return slices.ContainsFunc(schedule, func(e nemesis.Entry) bool { return followerRole.MatchString(e.Do.String()) })
 }
 
 var followerRole = regexp.MustCompile(`\bfollower\b`)
-
-// recordOnce gives c a setting, unless it has one with that name.
-func (c *Case) recordOnce(name, value string) {
-	if !slices.ContainsFunc(c.Settings, func(s Setting) bool { return s.Name == name }) {
-		c.Settings = append(slices.Clip(c.Settings), Setting{Name: name, Value: value, usual: value})
-	}
-}
-
-// looksHandwritten reports whether a file with c has faults, and records neither a run nor a failure that another order
-// of them could lose.
-func (c *Case) looksHandwritten() bool { return len(c.Schedule) > 0 && c.recordsNoRun() }
-
-// recordsNoRun reports whether c has neither a digest nor a failure to repeat.
-func (c *Case) recordsNoRun() bool {
-	return c.Digest == 0 && c.Guard == nil && (c.Expect == "" || c.Expect == Clean)
-}
-
-// forFile returns the case to print in the place of c. If it only looks handwritten, its file must state that.
-func (c *Case) forFile() *Case {
-	printed := *c
-	if c.looksHandwritten() {
-		printed.recordAsWritten("false")
-	}
-	printed.recordScriptSettings("false")
-	return &printed
-}

@@ -12,6 +12,7 @@ import (
 
 	"schism/checker/reference"
 	"schism/scenarios"
+	"schism/scenarios/harness"
 	"schism/sim/printable"
 )
 
@@ -151,6 +152,9 @@ func (p *program) saveCase(c *cobra.Command, kept *scenarios.Case, arg string, o
 		return err
 	}
 
+	if former := harness.FormerRulesOf(kept.Settled); former != "" {
+		p.warn(c, file, former)
+	}
 	for _, need := range review.Dropped {
 		p.warn(c, file, "drops a need: "+need)
 	}

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 
 	"schism/scenarios"
+	"schism/scenarios/harness"
 	"schism/scenarios/recording"
 )
 
@@ -29,7 +30,7 @@ func open(text []byte) (any, error) {
 		return nil, err
 	}
 	if o.Schedule != nil {
-		if c.Schedule, err = c.Names().ParseSchedule(*o.Schedule); err != nil {
+		if err := harness.Reschedule(c, *o.Schedule); err != nil {
 			return nil, err
 		}
 	}

@@ -210,6 +210,10 @@ test('P15: without its fault the same case ends otherwise', async () => {
   await page.getByLabel('One more fault').fill('3s explode n1');
   await run.click();
   await shown(page, '#outcome', 'explode');
+  await page.getByLabel('split').uncheck();
+  await page.getByLabel('One more fault').fill('3s crash n4; 4s crash n5');
+  await run.click();
+  await shown(page, '#outcome', 'Another run: valid');
 });
 
 const MARKUP = '</script><img/src=x/onerror=document.title=1>';

@@ -45,6 +45,10 @@ const (
 	LastingDrift = "clocks.lasting-drift"
 	// Layout also has a row in the table of the host, which the tests of Maelstrom do not use.
 	Layout = "go.layout"
+	// LeftDown changes no event, but a saved case may expect the former violation.
+	LeftDown = "checks.left-down"
+	// OwnFaults alters runs, since a run whose recovery is not judged ends earlier.
+	OwnFaults = "checks.own-faults"
 	// LikelyLeader is only in the cases that have AsWritten and a role that depends on the leader. The built-in systems
 	// show their leaders, and do not need it.
 	LikelyLeader = "faults.likely-leader"
@@ -100,6 +104,10 @@ const (
 const (
 	// AllSettings is true in a case of a built-in scenario with a setting that earlier releases have ignored.
 	AllSettings = "all-settings"
+	// Complete is only in files. A case that is printed before its run must not be read as a handwritten one.
+	Complete = "rules.complete"
+	// RulesLevel holds a [Level].
+	RulesLevel = "rules.level"
 	// FinalReads and SkipLate are false in a shrunk case whose workload lists the final reads that it needs.
 	FinalReads = "clients.final-reads"
 	SkipLate   = "clients.skip-late"

@@ -1,7 +1,7 @@
 // Package recorded lists the settings that schism itself writes into cases, and reads from them.
 //
-// A saved case must keep its run for ever. So each change that alters runs gets a setting, and a case that lacks the
-// setting runs as it did before. This package holds only the data; package harness draws and records the values.
+// A saved case must keep its run for ever. So each change that alters runs gets a setting, and a case of an earlier
+// [Level] runs as it did before. This package holds only the data; package harness draws and records the values.
 //
 // Two other tables name settings: that of package edition, and that of the simulated host in package programs, whose
 // rows set fields of a run.
@@ -14,10 +14,12 @@ type Row struct {
 	Name string
 	// Values lists the values that a case may have. If it is nil, the code that reads the setting checks its value.
 	Values []string
-	// Absent is the value in a case without the setting, or "" if no fixed value describes such a case.
+	// Absent is the value in a case that has neither the setting nor its level, or "" if that is no fixed value.
 	Absent string
 	// Corrected is the value that has replaced Absent in new runs. It is "" unless the setting records a correction.
 	Corrected string
+	// Since is the first level that has the correction, or 0 if no level implies it.
+	Since Level
 	// Meaning describes the setting for the manual, in whole sentences.
 	Meaning string
 }

@@ -72,13 +72,17 @@ func code(values ...string) string {
 }
 
 func TestManualListsTheSettings(t *testing.T) {
-	corrections := "\n## Corrections\n\n| setting | corrected | if absent | meaning |\n|---|---|---|---|\n"
+	corrections := "\n## Corrections\n\n| setting | level | corrected | former | meaning |\n|---|---|---|---|---|\n"
 	others := "\n## Other settings\n\n| setting | values | if absent | meaning |\n|---|---|---|---|\n"
 	byName := func(a, b Row) int { return strings.Compare(a.Name, b.Name) }
 	for _, row := range slices.SortedFunc(slices.Values(Table), byName) {
 		const format = "| `%s` | %s | %s | %s |\n"
 		if row.Corrected != "" {
-			corrections += fmt.Sprintf(format, row.Name, code(row.Corrected), code(row.Absent), row.Meaning)
+			level := "none"
+			if row.Since > 0 {
+				level = fmt.Sprint(row.Since)
+			}
+			corrections += fmt.Sprintf(format, row.Name, level+" | "+code(row.Corrected), code(row.Absent), row.Meaning)
 		} else {
 			others += fmt.Sprintf(format, row.Name, code(row.Values...), code(row.Absent), row.Meaning)
 		}

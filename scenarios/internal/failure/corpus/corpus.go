@@ -18,7 +18,6 @@ import (
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/cases/casefiles"
 	"schism/scenarios/internal/cases/constants"
-	"schism/scenarios/internal/cases/recorded"
 	"schism/scenarios/internal/failure/caseedit"
 	"schism/scenarios/wholefile"
 	"schism/sim"
@@ -258,26 +257,6 @@ func addMissingRecovery(c *harness.Case) bool {
 	}
 	c.Schedule = recovered.Schedule
 	return true
-}
-
-// hideLayout gives a handwritten case of whole programs the setting with which its run survives moved lines. Without
-// it, the case would count as one of an older release. The setting changes the run, so the case gets it only if its
-// result stays the same.
-func hideLayout(c *harness.Case) {
-	isSet := slices.ContainsFunc(c.Settings, func(s harness.Setting) bool { return s.Name == recorded.Layout })
-	if isSet || c.Scenario.System.Protocol.Deployment.Statements == nil {
-		return
-	}
-
-	hidden := caseedit.Inputs(c)
-	hidden.Settings = append(hidden.Settings, harness.Setting{Name: recorded.Layout, Value: recorded.LayoutHidden})
-	before, err := c.Run(harness.Options{})
-	if err != nil {
-		return
-	}
-	if after, err := hidden.Run(harness.Options{}); err == nil && after.ID() == before.ID() {
-		c.Settings = hidden.Settings
-	}
 }
 
 // CaveatsOf lists the parts that the runs of r have not tested, although they do not weaken the case.

@@ -174,6 +174,9 @@ func (v *Review) addVariants(ctx context.Context, r *CaseResult, o regression.Op
 	r.replaced = runs.Replaced
 	r.values = runs.Values
 	r.caveats = runs.Caveats(r.Run)
+	if former := harness.FormerRulesOf(r.Report); former != "" {
+		r.caveats = append(r.caveats, former)
+	}
 	switch runs.Failed {
 	case nil:
 		r.Weaknesses = runs.Weaknesses(r.Run)
@@ -196,9 +199,6 @@ func (v *Review) Accept(ctx context.Context) (*CaseResult, error) {
 	}
 	if failed {
 		addMissingRecovery(c)
-	}
-	if c.Expect == "" {
-		hideLayout(c)
 	}
 	before := *c
 	if err := c.Settle(); err != nil {

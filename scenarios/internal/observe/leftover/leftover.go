@@ -125,8 +125,14 @@ func (t *Tracker) Advice(v sim.View, r *sim.Result) string {
 	if len(lines) == 0 {
 		return ""
 	}
+	return "nothing undoes " + strings.Join(lines, " or ") + "; " + Ending(r)
+}
 
-	last := time.Duration(r.Applied[len(r.Applied)-1].At)
-	return fmt.Sprintf("nothing undoes %s; end the schedule with a line such as \"%v recover\"",
-		strings.Join(lines, " or "), last.Truncate(time.Second)+5*time.Second)
+// Ending returns the advice to add a recovery to the schedule of the run r.
+func Ending(r *sim.Result) string {
+	var last time.Duration
+	if len(r.Applied) > 0 {
+		last = time.Duration(r.Applied[len(r.Applied)-1].At)
+	}
+	return fmt.Sprintf("end the schedule with a line such as \"%v recover\"", last.Truncate(time.Second)+5*time.Second)
 }

@@ -1,0 +1,66 @@
+package harness
+
+import (
+	"slices"
+
+	"schism/nemesis"
+	"schism/scenarios/internal/cases/experiment"
+	"schism/scenarios/internal/cases/scheduletext"
+	"schism/scenarios/internal/observe/leftover"
+	"schism/sim"
+)
+
+// This file reads the schedule of a case, from its file or from the form "What if" of its report.
+
+// parseSchedule reads a schedule for c, and checks that its run can have it.
+func (c *Case) parseSchedule(text string, isNew bool) (nemesis.Schedule, error) {
+	if !isNew {
+		return scheduletext.ParseStored(text, c.Names(), levelOf(c.Settings) == 0, c.checkCalls)
+	}
+	schedule, err := scheduletext.Parse(text, c.Names())
+	if err != nil {
+		return nil, err
+	}
+	return schedule, c.checkCalls(schedule)
+}
+
+// Reschedule gives c the schedule in text. As in a script, a recovery follows the faults that text adds. Reschedule is
+// exported for schism's own packages only.
+func Reschedule(c *Case, text string) error {
+	schedule, err := c.parseSchedule(text, false)
+	if err != nil {
+		return err
+	}
+
+	saved := map[string]bool{}
+	for _, e := range c.Schedule {
+		saved[e.String()] = true
+	}
+	isAdded := func(e nemesis.Entry) bool { return !saved[e.String()] }
+	formerEnd := LastInstant(c.Schedule)
+	c.Schedule = schedule
+	if c.Scenario.Whole { // such a run ends at a fixed time, and no recovery is owed
+		return nil
+	}
+
+	if left := leftover.Candidates(schedule); slices.ContainsFunc(left, isAdded) {
+		at := sim.Trigger{After: experiment.Script(left).Recovery()}
+		c.Schedule = append(schedule, nemesis.Entry{When: at, Do: recoveryOf(schedule)})
+	}
+	if more := LastInstant(c.Schedule).Sub(max(formerEnd, sim.Time(c.Scenario.HealTime()))); more > 0 {
+		c.Scenario = c.Scenario.clone()
+		c.Scenario.Settle += more
+	}
+	return nil
+}
+
+// recoveryOf returns the fault that ends those of a schedule. If only a core comes back, the checks ignore the other
+// servers, so these must stay away.
+func recoveryOf(schedule nemesis.Schedule) nemesis.Fault {
+	for _, e := range slices.Backward(schedule) {
+		if core, isCore := e.Do.(nemesis.Core); isCore {
+			return core
+		}
+	}
+	return nemesis.Recover{}
+}
