@@ -91,6 +91,9 @@ var headWords = map[string]func(c *Case, value string) error{
 	"digest":         func(c *Case, value string) (err error) { c.Digest, err = sim.ParseDigest(value); return err },
 	"checkpoint":     headCheckpoint,
 	"draws":          headDraws,
+
+	wordElections:         headElections,
+	wordOriginalElections: headOriginalElections,
 }
 
 // headNumber returns a parser for a number, which it stores where field points.

@@ -3,8 +3,10 @@ package harness
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"schism/scenarios/internal/clients/checklist"
+	"schism/sim"
 	"schism/sim/printable"
 )
 
@@ -31,6 +33,9 @@ type Guard struct {
 	// Checks lists the optional checks that have found the failure, and that the runs of the case must therefore
 	// exercise. It is exported for schism's own packages only.
 	Checks []checklist.Check `json:"-"`
+	// Elections lists the times of the first elections in the failing run, and OriginalElections those in Original.
+	// After a change of a timeout, variants move with them. Both are exported for schism's own packages only.
+	Elections, OriginalElections []time.Duration `json:"-"`
 }
 
 // Regression reports whether c is a regression case: it was saved for a failure, and now expects a clean run.
@@ -58,6 +63,7 @@ func (c *Case) updateGuard(before *Case) {
 	if fails || g.Marks == nil && g.Faults == 0 {
 		g.Marks = c.Settled.marksBeforeViolation()
 		g.Faults = len(c.Settled.EffectiveFaults())
+		g.Elections = ElectionsOf(c.Settled)
 	}
 	c.Guard = &g
 }
@@ -67,13 +73,31 @@ func (c *Case) updateGuard(before *Case) {
 func (r *Report) marksBeforeViolation() []string {
 	var marks []string
 	for _, m := range r.Reached {
-		late := len(r.Violations) > 0 && r.Violations[0].Seq > 0 && m.Seq > r.Violations[0].Seq
-		if !late && isOneLine(m.Mark) {
+		if !r.followsViolation(m) && isOneLine(m.Mark) {
 			marks = append(marks, m.Mark)
 		}
 	}
 	slices.Sort(marks)
 	return slices.Compact(marks)
+}
+
+// followsViolation reports whether the run has reached the mark m after its first violation.
+func (r *Report) followsViolation(m sim.Reached) bool {
+	return len(r.Violations) > 0 && r.Violations[0].Seq > 0 && m.Seq > r.Violations[0].Seq
+}
+
+// maxElections is the number of elections that a guard records of one run.
+const maxElections = 8
+
+// ElectionsOf returns the distinct times of the first elections of a run, up to its first violation. It is exported for
+// schism's own packages only.
+func ElectionsOf(r *Report) (times []time.Duration) {
+	for _, m := range r.Reached {
+		if m.Mark == sim.MarkLeaderElected && !r.followsViolation(m) && len(times) < maxElections {
+			times = append(times, m.At.Sub(0))
+		}
+	}
+	return slices.Compact(times)
 }
 
 // isOneLine reports whether text can be the value of a keyword in a case.

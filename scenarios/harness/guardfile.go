@@ -5,11 +5,13 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/rogpeppe/go-internal/txtar"
 
 	"schism/scenarios/internal/cases/casefiles"
 	"schism/scenarios/internal/clients/checklist"
+	"schism/sim"
 	"schism/sim/printable"
 )
 
@@ -37,7 +39,51 @@ func (g *Guard) head() string {
 	for _, mark := range g.Marks {
 		fmt.Fprintf(&b, "needs mark %s\n", mark)
 	}
+	b.WriteString(electionsLine(wordElections, g.Elections))
+	b.WriteString(electionsLine(wordOriginalElections, g.OriginalElections))
 	return b.String()
+}
+
+// The keywords of Guard.Elections and Guard.OriginalElections.
+const (
+	wordElections         = "elections"
+	wordOriginalElections = "original-elections"
+)
+
+// electionsLine returns a line such as "elections 461ms 1.174s", or "" if there are no times.
+func electionsLine(word string, times []time.Duration) string {
+	if len(times) == 0 {
+		return ""
+	}
+	line := word
+	for _, at := range times {
+		line += " " + at.String()
+	}
+	return line + "\n"
+}
+
+func headElections(c *Case, value string) (err error) {
+	c.guard().Elections, err = parseElections(value)
+	return err
+}
+
+func headOriginalElections(c *Case, value string) (err error) {
+	c.guard().OriginalElections, err = parseElections(value)
+	return err
+}
+
+func parseElections(value string) (times []time.Duration, _ error) {
+	previous := time.Duration(-1)
+	for word := range strings.FieldsSeq(value) {
+		at, err := time.ParseDuration(word)
+		if err != nil || at <= previous || sim.Time(at) > sim.MaxTime || len(times) == maxElections {
+			return nil, fmt.Errorf(`elections: want up to %d rising times, such as "461ms 1.2s", not %s`, maxElections,
+				printable.Excerpt(value))
+		}
+		times = append(times, at)
+		previous = at
+	}
+	return times, nil
 }
 
 // guardFiles returns the files of the archive that hold c.Guard.
@@ -55,6 +101,12 @@ func (c *Case) guardFiles() []txtar.File {
 // parseGuardFiles reads the files that guardFiles writes.
 func (c *Case) parseGuardFiles(files archive) error {
 	g := c.Guard
+	hasElections := len(g.Elections)+len(g.OriginalElections) > 0
+	hasNeeds := len(g.Marks)+len(g.Checks)+g.Faults > 0
+	if g.Violation == "" && hasElections && !hasNeeds && !g.Aborted { // the user has deleted the rest of the guard
+		c.Guard = nil
+		return nil
+	}
 	if g.Violation == "" {
 		return errors.New(`case: a line with "needs" requires one with "guards"`)
 	}

@@ -133,6 +133,7 @@ func rewriteHead(text, before, now string) string {
 		if word == "expect" && left["guards"]+left["needs"] == 0 { // a new guard goes above the result
 			write("guards", len(fresh["guards"]))
 			write("needs", len(fresh["needs"]))
+			write(wordElections, len(fresh[wordElections]))
 		}
 		switch {
 		case fresh[word] == nil && was[word] == nil:

@@ -70,7 +70,8 @@ type Result struct {
 	lacksCombinations bool
 
 	options Options
-	// guarded is the violation that the case guards against.
+	// guard is that of the case, and guarded its violation.
+	guard   *harness.Guard
 	guarded string
 	// isAtOriginal is set once the variants of the saved run are over.
 	isAtOriginal bool
@@ -80,7 +81,7 @@ type Result struct {
 // with Options.Story. Run returns an error if ctx ends first, or if the original run cannot be made.
 func Run(ctx context.Context, c *harness.Case, own *harness.Report, o Options) (*Result, error) {
 	r := &Result{marks: make(map[string]bool), faults: make(map[int]bool), hiddenMarks: make(map[string]bool),
-		hiddenFaults: make(map[int]bool), unread: own.Unread, options: o, guarded: c.Guard.Violation}
+		hiddenFaults: make(map[int]bool), unread: own.Unread, options: o, guard: c.Guard, guarded: c.Guard.Violation}
 	r.values = r.otherValues(c, own)
 	isOwnJudged := r.add(c, own)
 	stalls, err := r.runVariants(ctx, c, own, isOwnJudged)
@@ -183,6 +184,7 @@ func (r *Result) runVariants(ctx context.Context, c *harness.Case, own *harness.
 		}
 	}
 
+	s.followElections(ctx, own)
 	r.runOtherValues(ctx, c, stalls)
 
 	// Only the stalls of the saved run can weaken the case, so only they get further runs.

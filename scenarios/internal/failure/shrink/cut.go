@@ -41,6 +41,7 @@ func Cut(c *harness.Case, r *harness.Report) *Shrunk {
 		}
 		guard := *short.Guard
 		guard.Original = s.unshrunk()
+		guard.OriginalElections = s.unshrunkElections()
 		guard.Aborted = true
 		short.Guard = &guard
 		return &Shrunk{Case: short, From: sizeOf(&whole, r), To: sizeOf(short, short.Settled), Aborted: true,

@@ -208,6 +208,14 @@ func (s *Shrinking) unshrunk() *harness.Case {
 	return original
 }
 
+// unshrunkElections returns the times of the elections in the result of unshrunk.
+func (s *Shrinking) unshrunkElections() []time.Duration {
+	if g := s.original.Guard; g != nil && g.Original != nil {
+		return g.OriginalElections
+	}
+	return harness.ElectionsOf(s.first.report)
+}
+
 // finish runs the result with full checks, and records the story of the run. It fails if the run does not have the
 // violation wanted.
 func (s *Shrinking) finish(want string) error {
@@ -215,7 +223,8 @@ func (s *Shrinking) finish(want string) error {
 	if small == nil {
 		return fmt.Errorf("%s: the smaller case fails only without a recovery", s.Best.Name())
 	}
-	small.Guard = &harness.Guard{Violation: want, Original: s.unshrunk(), Aborted: s.Result.Aborted}
+	small.Guard = &harness.Guard{Violation: want, Original: s.unshrunk(), Aborted: s.Result.Aborted,
+		OriginalElections: s.unshrunkElections()}
 	if s.Result.Aborted {
 		small.Guard.MayRun = expense.Allow(s.caller, max(cmp.Or(s.O.enoughTime, s.O.Time), leastExplainTime))
 	}
