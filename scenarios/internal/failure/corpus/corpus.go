@@ -19,6 +19,7 @@ import (
 	"schism/scenarios/internal/cases/casefiles"
 	"schism/scenarios/internal/cases/constants"
 	"schism/scenarios/internal/failure/caseedit"
+	"schism/scenarios/internal/failure/regression"
 	"schism/scenarios/wholefile"
 	"schism/sim"
 	"schism/sim/printable"
@@ -119,6 +120,8 @@ type CaseResult struct {
 	caveats []string
 	// values lists the settings of a failing variant that the case does not fix.
 	values []constants.Constant
+	// hasFormerValues is set if the test no longer has these values.
+	hasFormerValues bool
 }
 
 // Check replays the case as tests and the subcommands replay and ci do.
@@ -130,6 +133,8 @@ type CaseResult struct {
 // The shrunk run and the original run each have variants. A run with up to 32 faults and operations has 150 variants.
 // They change the seed, drop the pins, or scale the gaps between events to between 75 and 300 %. A larger run has 50
 // variants, which have other seeds. Both numbers are divided by System.Cost, but are at least 4.
+//
+// If the elections of a small run, or of a test in steps, now come at other times, further variants move with them.
 //
 // A stall of a whole program aims at the statement that it hit in the failure. If that statement is gone, some variants
 // try the other lines of its function. If the stall hits none of them either, the case is weakened. A stall at a change
@@ -215,6 +220,9 @@ func (r *CaseResult) outcome(c *harness.Case) string {
 	switch {
 	case r.Status == CaseRegressed && c.Guard == nil:
 		return "violation: " + id + ", and the case expects none"
+	case r.Status == CaseRegressed && r.hasFormerValues:
+		return "violation: " + id + where + ", which the test no longer has; if that former configuration need not " +
+			"work, " + regression.SaveAgain
 	case r.Status == CaseRegressed && r.Run != c:
 		return "violation: " + id + where + ", but not in the case itself; this may be another bug"
 	case r.Status == CaseRegressed && c.Guard.Violation == id:

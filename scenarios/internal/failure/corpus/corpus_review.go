@@ -173,6 +173,7 @@ func (v *Review) addVariants(ctx context.Context, r *CaseResult, o regression.Op
 	r.Runs = runs.Runs
 	r.replaced = runs.Replaced
 	r.values = runs.Values
+	r.hasFormerValues = runs.HasFormerValues
 	r.caveats = runs.Caveats(r.Run)
 	if former := harness.FormerRulesOf(r.Report); former != "" {
 		r.caveats = append(r.caveats, former)

@@ -12,11 +12,22 @@ import (
 // maxListed is the number of faults without an effect that Weaknesses lists.
 const maxListed = 5
 
+// SaveAgain is the advice for a regression case whose constants are outdated.
+const SaveAgain = `update the case with "schism save FILE -o FILE"`
+
 // Blindness returns the reasons why the runs of c could pass even with its bug, whatever its faults have hit: the test
 // has lost a setting or a check, or known findings hide the runs.
 func (r *Result) Blindness(c *harness.Case) (lines []string) {
 	for _, s := range r.unread {
-		lines = append(lines, LostSetting(s))
+		line := LostSetting(s)
+		if c.Regression() { // save keeps this need, since the setting may only have a new name
+			line += `; if the bug does not need it, delete that line "setting" from the case`
+		}
+		lines = append(lines, line)
+	}
+	for _, s := range r.lost {
+		lines = append(lines, LostSetting(harness.Setting{Name: s.Name, Value: s.Value})+
+			"; if the bug does not need it, "+SaveAgain)
 	}
 
 	id := c.Guard.Violation
@@ -59,6 +70,10 @@ func (r *Result) Caveats(c *harness.Case) (clauses []string) {
 	}
 	if n := len(r.missed) - len(r.neededMisses(c)); n > 0 {
 		clauses = append(clauses, printable.Count(n, "stall")+" that the failure may not need no longer happened")
+	}
+	if r.unclaimed > 0 {
+		clauses = append(clauses, fmt.Sprintf("%s with the former setting %s had another violation or no verdict",
+			printable.Count(r.unclaimed, "further run"), printable.Excerpt(r.former[0].String())))
 	}
 	if r.lacksCombinations {
 		clauses = append(clauses, "of the settings that the case lacks, it had each value, but not each combination")

@@ -46,6 +46,8 @@ type Result struct {
 	Failed *harness.Case
 	// Values holds the settings of a run with a new violation that the case does not fix.
 	Values []constants.Constant
+	// HasFormerValues is set if the test no longer has these values.
+	HasFormerValues bool
 
 	violated bool
 	// marks and faults hold the marks that were reached, and the indices of the faults that had an effect, in the saved
@@ -68,6 +70,10 @@ type Result struct {
 	// values is the result of otherValues. lacksCombinations is set if there were too many to run them all.
 	values            [][]constants.Constant
 	lacksCombinations bool
+	// former and lost list the constants of a regression case that the test no longer has. Further runs have the former
+	// ones, and no run can have the lost ones. unclaimed counts those runs that have failed in another way.
+	former, lost []constants.Constant
+	unclaimed    int
 
 	options Options
 	// guard is that of the case, and guarded its violation.
@@ -133,6 +139,8 @@ type series struct {
 	// spare is the number of variants without a verdict that may still be replaced, and spareKnown that of variants
 	// with a known finding or another bug.
 	spare, spareKnown int
+	// isFormer is set if the runs have the values Result.former.
+	isFormer bool
 }
 
 // triesPerVariant bounds the search for seeds that fit a workload.
@@ -239,6 +247,9 @@ func (s *series) run(next func(n uint64, ts targets) *harness.Case, n uint64, le
 	switch {
 	case err != nil:
 		return false // the seed decides which clients play recipes, and this one does not fit the workload
+	case s.isUnclaimed(report):
+		s.unclaimed++
+		return true
 	case s.isReplaced(report):
 		return false
 	case s.isAtOriginal:

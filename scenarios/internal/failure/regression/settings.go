@@ -13,7 +13,7 @@ import (
 // This file runs a case with the other values of the settings that it does not fix; see package constants.
 
 // otherValues returns the combinations of values for the further runs of c, whose own run has the report own. It
-// records a constant that these runs cannot have as lost.
+// also sets r.former and r.lost.
 func (r *Result) otherValues(c *harness.Case, own *harness.Report) [][]constants.Constant {
 	log := harness.ConstantsOf(own)
 	all, isComplete := log.Combinations()
@@ -22,28 +22,32 @@ func (r *Result) otherValues(c *harness.Case, own *harness.Report) [][]constants
 		return all
 	}
 
-	var former []constants.Constant
 	for _, lost := range log.Lost() {
 		if log.CanRestore(lost) {
-			former = append(former, lost)
+			r.former = append(r.former, lost)
 		} else {
-			r.unread = append(slices.Clip(r.unread), harness.Setting{Name: lost.Name, Value: lost.Value})
+			r.lost = append(r.lost, lost)
 		}
-	}
-	if former != nil {
-		all = append(all, former)
 	}
 	return all
 }
 
-// runOtherValues runs c and some of its variants with each element of r.values. These share one further set of
-// variants, so that a few settings do not multiply the time.
+// runOtherValues runs c and some of its variants with each element of r.values, and with r.former. These share one
+// further set of variants, so that a few settings do not multiply the time.
+//
+// A new value may have fixed another bug, as "fsync true" does for a power loss. The original run has many faults, and
+// would meet that bug, often with the guarded violation. So it does not get the former values.
 func (r *Result) runOtherValues(ctx context.Context, c *harness.Case, stalls targets) {
+	all := r.values
+	if r.former != nil && !r.isAtOriginal {
+		all = append(slices.Clip(all), r.former)
+	}
+
 	o := harness.Options{Coverage: !r.isAtOriginal, NoDigest: true}
-	for _, values := range r.values {
-		runs := 1 + max(leastVariants, variants(c)/len(r.values))
+	for i, values := range all {
+		runs := 1 + max(leastVariants, variants(c)/len(all))
 		s := &series{Result: r, of: caseedit.WithValues(c, values), runs: newLookahead(o, r.options.Workers),
-			targets: stalls, spare: runs / 2}
+			targets: stalls, spare: runs / 2, isFormer: i == len(r.values)}
 		next := func(n uint64, ts targets) *harness.Case {
 			if n == 0 {
 				return s.of
@@ -54,9 +58,16 @@ func (r *Result) runOtherValues(ctx context.Context, c *harness.Case, stalls tar
 			s.run(next, uint64(n), runs-n)
 			if r.violated {
 				r.Values = values
+				r.HasFormerValues = s.isFormer
 			}
 		}
 	}
+}
+
+// isUnclaimed reports whether a run with former values is not valid, but lacks the guarded violation. The test claims
+// nothing for these values any more, so such a run neither fails the case nor vouches for it.
+func (s *series) isUnclaimed(report *harness.Report) bool {
+	return s.isFormer && report.Verdict != checker.Valid && !hasViolation(report, s.guarded)
 }
 
 // ValuesOfFailure returns values for the settings that the saved failure c lacks, or nil. With these, c has its saved
