@@ -36,8 +36,9 @@ func (p *program) newSave() *cobra.Command {
 			"a regression case from a run that never failed, name a violation with --guards.\n\n" +
 			"Save replaces a file if --output names that file. In a directory, it replaces only an earlier\n" +
 			"copy of the same case, and otherwise adds a number to the name. It creates the directory of\n" +
-			"a file, and one whose name ends in a slash.\n\n" +
-			"Exit code: 0 the cases are written, even if a run fails, 2 a run has no verdict.",
+			"a file, and one whose name ends in a slash. It leaves a regression case that fails as it is,\n" +
+			"and warns.\n\n" +
+			"Exit code: 0 each run has a verdict, even if it fails, 2 a run has no verdict.",
 		Example: p.example("save raft/kv/canary --seed 1", "save my.txtar -o my.txtar", "save cases -o cases"),
 		Args:    takesSome,
 		RunE: func(c *cobra.Command, args []string) error {
@@ -147,6 +148,11 @@ func (p *program) saveCase(c *cobra.Command, kept *scenarios.Case, arg string, o
 	if namesCase(arg) && o.namesDirectory() {
 		target.name, target.named = review.FileIn(o.output, p.table)
 	}
+	if namesCase(arg) && p.wouldDropGuard(target, kept) {
+		p.warn(c, target.name, "is not saved, and stays a regression case: its run fails with "+kept.Expect+"; see "+
+			p.again("replay", target.name))
+		return nil
+	}
 	file, err := target.write(kept.Rewrite(old))
 	if err != nil {
 		return err
@@ -183,6 +189,16 @@ func (p *program) saveCase(c *cobra.Command, kept *scenarios.Case, arg string, o
 		_, err = fmt.Fprintf(c.OutOrStdout(), "%s: %s\n", file, expected)
 	}
 	return err
+}
+
+// wouldDropGuard reports whether kept fails, and would replace its own regression case. A Go test only warns of an open
+// failure, so saving it would turn that test from red to green.
+func (p *program) wouldDropGuard(target caseTarget, kept *scenarios.Case) bool {
+	if kept.Expect == scenarios.Clean || !target.named || target.name == "-" {
+		return false
+	}
+	old, err := p.table.ReadCase(target.name)
+	return err == nil && old.Regression() && old.RunName() == kept.RunName()
 }
 
 // setGuard makes the case guard against the violation id.
