@@ -355,7 +355,7 @@ func (r *Report) Reasons() string {
 // if they do not, or if c does not record them.
 func (c *Case) ChangedArguments() string {
 	now := c.Scenario.System.Protocol.Deployment.Arguments
-	if c.arguments == "" || c.arguments == now {
+	if c.arguments == "" || splitFlags(c.arguments) == splitFlags(now) {
 		return ""
 	}
 	return fmt.Sprintf("it was saved with the arguments %s, and the test now has %s", printable.Text(c.arguments), now)

@@ -153,7 +153,7 @@ func (v *Review) doubtsAbout(r *CaseResult, runs *regression.Result) (doubts []s
 	}
 	c.Guard, _ = runs.Attainable(c)
 	doubts = slices.Concat(blindness, runs.Weaknesses(c))
-	if changed := c.ChangedArguments(); changed != "" {
+	if changed := v.changedArguments(); changed != "" {
 		doubts = slices.Insert(doubts, 0, changed)
 	}
 	// A bug that needs exact timing may show in no run but the saved one.
@@ -180,7 +180,7 @@ func (v *Review) concludeFromNeeds(r *CaseResult, runs *regression.Result) {
 	if len(excluded)+len(doubts) == 0 { // the constant may be unrelated to the failure, so it excuses no doubt
 		excluded = lostConstants(r.Report)
 	}
-	changed := c.ChangedArguments()
+	changed := v.changedArguments()
 	isRule := raftrules.IsRule(c.Expect)
 
 	switch {

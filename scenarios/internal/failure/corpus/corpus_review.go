@@ -67,6 +67,8 @@ type Review struct {
 	// excluded and doubt are the arguments of SetEarlier.
 	excluded []string
 	doubt    string
+	// wasFixed is set by SetFixed.
+	wasFixed bool
 }
 
 // Review returns a check of k that has further options and results. It is exported for schism's own packages only.
@@ -85,6 +87,18 @@ func ReviewedCase(v *Review) *CorpusCase { return v.saved }
 func SetEarlier(v *Review, excluded []string, doubt string) {
 	v.excluded = excluded
 	v.doubt = doubt
+}
+
+// SetFixed records that an earlier check has found the failure gone, while the servers still had the arguments of its
+// case. New arguments then cannot be the reason why it has ceased to fail.
+func SetFixed(v *Review) { v.wasFixed = true }
+
+// changedArguments describes a change of the servers' arguments that may only hide the saved failure, or returns "".
+func (v *Review) changedArguments() string {
+	if v.wasFixed {
+		return ""
+	}
+	return v.saved.Case.ChangedArguments()
 }
 
 // Check is [CorpusCase.Check].

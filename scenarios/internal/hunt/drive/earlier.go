@@ -122,6 +122,9 @@ func (d *driver) openEarlier(r *reported) *earlierCase {
 	}
 	e := &earlierCase{reported: r, review: (&corpus.CorpusCase{File: r.file, Case: c}).Review()}
 	corpus.SetEarlier(e.review, d.fitToTest(c, r), doubt)
+	if r.WasFixed {
+		corpus.SetFixed(e.review)
+	}
 	e.review.Concludes = true
 	e.review.Workers = pool.New(d.Triage.Workers).Workers
 	e.review.Replay = d.Replay
@@ -188,6 +191,8 @@ func (d *driver) finishEarlier(ctx context.Context, e *earlierCase) {
 	}
 	e.IsGone = v.Effects().Earlier == corpus.Pass
 	e.isOpen = v.Effects().Earlier == corpus.Fail
+	isSeenAgain := e.isOpen || v.Outcome == corpus.Known
+	e.WasFixed = v.IsGone || e.WasFixed && !isSeenAgain
 	d.store(e.reported)
 }
 

@@ -38,6 +38,8 @@ type reported struct {
 	Assumes nemesis.Takes
 	// IsGone is set if the last conclusion was that the failure is gone, known or excluded.
 	IsGone bool
+	// WasFixed is set once the failure was gone, and until it is seen again.
+	WasFixed bool `json:",omitempty"`
 	// Tests holds the [testFolder] name of each test that has found the failure. Two tests share a file only if their
 	// cases are equal. It is nil if that is not known, as in the records of older releases.
 	Tests []string `json:",omitempty"`
