@@ -7,6 +7,7 @@ import (
 
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/failure/caseedit"
+	"schism/scenarios/internal/faults/classify"
 	"schism/sim"
 )
 
@@ -139,17 +140,10 @@ const maxLength = time.Duration(sim.MaxTime / 2)
 
 // apply returns the run with the times of the table, or nil if its scenario has no room for them.
 func (m *mover) apply(table timetable) *harness.Case {
-	heal := m.of.Scenario.HealTime()
-	if caseedit.Waits(m.of) {
-		// Such a run counts as healed at the scenario's time, so its recovery stays, and no line may pass that.
-		i := table.index(heal)
-		copy(table.today[i:], table.saved[i:])
-		if i > 0 && table.today[i-1] >= heal {
-			return nil
-		}
-	}
-
 	c := caseedit.WithInstants(m.of, table.lookUp)
+	if caseedit.Waits(c) && !m.keepRecovery(c) {
+		return nil
+	}
 	if delay := slices.Max(table.today) - slices.Max(table.saved); delay > 0 {
 		// The system keeps its time to recover. A case records Settle, so a failing variant can be saved.
 		c.Scenario = new(*c.Scenario)
@@ -159,6 +153,27 @@ func (m *mover) apply(table timetable) *harness.Case {
 		return nil
 	}
 	return c
+}
+
+// keepRecovery gives the recovery of the moved run c its saved time again, and reports whether all faults still end
+// before it. A run with a fault that waits counts as healed at the time that its scenario states.
+func (m *mover) keepRecovery(c *harness.Case) bool {
+	heal := c.Scenario.HealTime()
+	for i, saved := range m.of.Schedule {
+		e := &c.Schedule[i]
+		latest := heal - classify.DurationOf(e.Do)
+		_, expiry := classify.Fault(e.Do)
+		switch {
+		case e.When.Waits() && expiry > sim.Time(latest):
+			e.Do = saved.Do
+		case e.When.Waits():
+		case saved.When.After >= heal:
+			*e = saved
+		case e.When.After >= latest:
+			return false
+		}
+	}
+	return true
 }
 
 // electionWatch ends a run at its first election between two times, or else at the second time.

@@ -1,0 +1,46 @@
+//go:build expensive
+
+package command_test
+
+import (
+	"fmt"
+	"testing"
+
+	"schism/scenarios"
+)
+
+func TestSaveKeepsAFailingRegressionCase(t *testing.T) {
+	s := newStory(t, machineStore, 1, "")
+	for _, arguments := range []string{"DIR/cases -o DIR/cases/", "DIR/cases/bug.txtar -o DIR/cases/bug.txtar",
+		"DIR/bug.txtar -o DIR/cases/"} {
+		s.expect("forgets", "save "+arguments, 0, "is not saved, and stays a regression case")
+		s.expect("forgets", "replay DIR/cases", 1, "is back")
+	}
+	s.expect("forgets", "save DIR/cases/bug.txtar -o DIR/copy.txtar", 0, "now expects linearizability")
+}
+
+func TestAdviceOnARemovedSettingWorks(t *testing.T) {
+	s := newStory(t, machineStore, 0, "")
+	const ci = "ci store/calm --require-cases" + storyFlags
+	s.expect("modeless", ci, 3, `delete\s+that\s+line\s+"setting"`)
+	s.edit("cases/bug.txtar", "^setting mode fast\n", "")
+	s.expect("modeless", ci, 0, "1 passed")
+}
+
+func TestNewArgumentsDoNotUndoAConfirmedFix(t *testing.T) {
+	setUpLives(t)
+	s := &story{T: t, store: machineStore, dir: t.TempDir()}
+	s.store.system = func(r revision) scenarios.System {
+		y := cabinetSystem(r)
+		y.Protocol.Deployment.Arguments = fmt.Sprintf(`Server ["-verbose=%v"]`, r["verbose"])
+		return y
+	}
+
+	const ci = "ci store/faulty --artifacts DIR/out --seeds-per-scenario 1 --workers 1 --shrink-time 0"
+	for range 2 { // a bug that is back needs a new confirmation
+		s.expect("panics", ci, 1, "panic")
+		s.expect("verbose", ci, 3, `no\s+verdict`)
+		s.expect("", ci, 0, `no\s+longer\s+fails`)
+		s.expect("verbose", ci, 0, `no\s+longer\s+fails`)
+	}
+}
