@@ -3,11 +3,13 @@ package regression
 import (
 	"context"
 	"slices"
+	"strings"
 
 	"schism/checker"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/cases/constants"
 	"schism/scenarios/internal/failure/caseedit"
+	"schism/sim"
 )
 
 // This file runs a case with the other values of the settings that it does not fix; see package constants.
@@ -66,8 +68,15 @@ func (r *Result) runOtherValues(ctx context.Context, c *harness.Case, stalls tar
 
 // isUnclaimed reports whether a run with former values is not valid, but lacks the guarded violation. The test claims
 // nothing for these values any more, so such a run neither fails the case nor vouches for it.
+//
+// The part of an ID after its colon does not count, since "panic:store.load" changes with the name of that function.
 func (s *series) isUnclaimed(report *harness.Report) bool {
-	return s.isFormer && report.Verdict != checker.Valid && !hasViolation(report, s.guarded)
+	guarded, _, _ := strings.Cut(s.guarded, ":")
+	isGuarded := func(v *sim.Violation) bool {
+		kind, _, _ := strings.Cut(v.ID, ":")
+		return kind == guarded
+	}
+	return s.isFormer && report.Verdict != checker.Valid && !slices.ContainsFunc(report.Violations, isGuarded)
 }
 
 // ValuesOfFailure returns values for the settings that the saved failure c lacks, or nil. With these, c has its saved

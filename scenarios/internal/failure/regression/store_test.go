@@ -58,7 +58,8 @@ func (r *register) start(disk *sim.Disk, out *sim.Effects) {
 	if r.needsSync && r.sync == "false" {
 		panic("this mode is gone")
 	}
-	if data, _ := disk.ReadFile("value"); !r.forgets {
+	if !r.forgets {
+		data, _ := disk.ReadFile("value")
 		r.value = string(data)
 	}
 	starts, _ := disk.ReadFile("starts")
