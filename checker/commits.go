@@ -244,6 +244,8 @@ func (s *SplitBrain) replied(c *call, reply Reply) *sim.Violation {
 	switch {
 	case p == 0:
 		return nil
+	case p > s.highest() && !s.seesLog: // a log that is not visible is not empty
+		return nil
 	case p > s.highest():
 		return sim.Violatef("ack-without-quorum", "%s acknowledges %d, and nothing beyond %d is committed",
 			reply.Server, p, s.highest())

@@ -208,6 +208,9 @@ func (s *SplitBrain) started(g *ghost, v view, st *sim.StepInfo) *sim.Violation 
 	if g.replica == nil {
 		return nil
 	}
+	if _, isLogless := g.replica.(logless); !isLogless {
+		s.seesLog = true
+	}
 	g.changes, _ = g.replica.(Reconfigurable)
 	if g.governed, _ = g.replica.(Governed); g.governed != nil {
 		g.heeds = g.governed.GovernedUpTo()

@@ -30,7 +30,7 @@ func (s *Spec[S, I, O]) read(history []sim.Op) ([]part[I, O], error) {
 			return nil, fmt.Errorf("operation %d has an input of type %T", i, h.Input)
 		}
 		if h.Outcome == sim.OK {
-			if op.out = outputs.pointer(h.Output); op.out == nil {
+			if op.out = outputs.pointer(replyOf(h)); op.out == nil {
 				return nil, fmt.Errorf("operation %d has an output of type %T", i, h.Output)
 			}
 			op.ret = 2 * h.ReturnSeq

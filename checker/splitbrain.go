@@ -41,6 +41,8 @@ import (
 type SplitBrain struct {
 	adapt   Adapter
 	replies Replies
+	// seesLog is set once a server has shown more than a result of [Plain].
+	seesLog bool
 	ghosts  []ghost
 	calls   []call
 	// first is the membership at the beginning of a run, nil for all servers; members are those of the run at hand
@@ -167,6 +169,7 @@ func (s *SplitBrain) Reset() {
 	clear(s.made)
 	s.chain, s.ackedIn, s.members = s.chain[:0], s.ackedIn[:0], s.members[:0]
 	s.acked, s.dual = 0, DualLeads{}
+	s.seesLog = false
 }
 
 // DualLeads returns what was measured so far.

@@ -24,10 +24,7 @@ func EachTyped[I, O any](history []sim.Op, each func(op *sim.Op, in *I, out *O))
 		}
 		var out *O
 		if op.Outcome == sim.OK {
-			reply := op.Output
-			if r, ok := reply.(interface{ ServiceOutput() any }); ok { // the default client adds the server's name
-				reply = r.ServiceOutput()
-			}
+			reply := replyOf(op)
 			if _, pointer := op.Input.(*I); !pointer && reply == nil {
 				out = new(O)
 			} else if out, ok = pointerTo[O](reply); !ok {
@@ -37,6 +34,14 @@ func EachTyped[I, O any](history []sim.Op, each func(op *sim.Op, in *I, out *O))
 		each(op, in, out)
 	}
 	return nil
+}
+
+// replyOf returns the server's reply to op, without the name of the server that the default client adds.
+func replyOf(op *sim.Op) any {
+	if r, ok := op.Output.(interface{ ServiceOutput() any }); ok {
+		return r.ServiceOutput()
+	}
+	return op.Output
 }
 
 // pointerTo returns v if it is a *T, and a pointer to a copy if it is a T.
