@@ -173,6 +173,7 @@ var exceptions = []exception{
 	{"sim/time.go", ruleFloat, "float64", "Ratio.String prints a percentage; it decides nothing"},
 	{"checker/model/*", rulePointerText, "(reflect.Value).Pointer", "compares two functions; prints nothing"},
 	{"scenarios/services/bind.go", rulePointerText, "(reflect.Value).Pointer", "recognises the judge of a workload"},
+	{"scenarios/harness/provided.go", rulePointerText, "(reflect.Value).Pointer", "recognises a user's function"},
 
 	{"sim/simtest/golden.go", ruleImport, "os", "golden files are read and written by tests, not by runs"},
 	{"sim/simtest/golden.go", ruleImport, "path/filepath", "golden files are read and written by tests, not by runs"},

@@ -66,6 +66,9 @@ func (r *Runner) run(o Options) (result *sim.Result, cut []Judgement) {
 		between = 1 // a single step of a program may take seconds
 	}
 
+	if r.Host.Run.refusal != nil {
+		return r.refused()
+	}
 	if err := r.obstacle(); err != nil {
 		r.world.Advance(1) // every report has an event
 		return aborted(r.world.Result(), err.Error())

@@ -17,9 +17,10 @@ import (
 func ChecklistOf(r *Run) *checklist.Log { return &r.checklist }
 
 // addChecklist sets r.Checklist for a run that has its verdict. The checks of the built-in systems belong to schism and
-// not to a user's test, so their runs do without.
+// not to a user's test, so their runs list only those that a test has added.
 func (h *host) addChecklist(r *Report) {
 	if h.system.Protocol.Deployment.IsBuiltIn {
+		r.Checklist = h.Run.checklist.OnlyAdded()
 		return
 	}
 	log := &h.Run.checklist

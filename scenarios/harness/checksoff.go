@@ -29,6 +29,7 @@ const (
 	insideOff       = "the invariants of the servers, such as one leader and a quorum for each commit: unset Outside"
 	leadersOff      = "one leader at a time, and faults aimed at it: implement sim.Leader"
 	viewsOff        = "equal replicas: set System.Replica, Decisions or Eventual"
+	positionsOff    = "the positions of answers in the log: set System.Replica or Decisions"
 	availabilityOff = "service during faults: set System.Availability"
 	failoverOff     = "writes while a server is down: set System.Availability.MayBeDown"
 )
@@ -72,6 +73,7 @@ func (h *host) newServer(id sim.NodeID) sim.Machine {
 	m := h.y.Server(id, h.Run.Servers)
 	switch m.(type) {
 	case checker.Replica:
+		h.Run.showsLog = h.Run.showsLog || h.y.Replica == nil
 		h.Run.CheckOn(leadersOff)
 		h.Run.CheckOn(viewsOff)
 		h.Run.checklist.Declare(checklist.Replica, 0)

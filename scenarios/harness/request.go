@@ -52,7 +52,8 @@ type Reply struct {
 	Output  any
 	Refused bool
 	// At is the position of a write in the log, or the last position that a read has seen; 0 if it is unknown. With it
-	// the harness also checks that no acknowledged entry is lost, and that no read misses one.
+	// the harness also checks that no acknowledged entry is lost, and that no read misses one. That needs
+	// System.Replica or Decisions; without them, a hunt lists the check as off.
 	At checker.Position
 
 	reads bool

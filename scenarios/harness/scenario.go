@@ -70,6 +70,8 @@ type Scenario struct {
 	hostedServers int
 	// hostedSettle is the result of ownSettle after WithSystem. Cases record a longer one of a copy.
 	hostedSettle time.Duration
+	// hostedAssumes is System.Assumes as WithSystem has first got it, which the plan of a default scenario follows.
+	hostedAssumes nemesis.Takes
 	// constants holds those of the parsed case to which this copy belongs.
 	constants []constants.Constant
 	// scale is the time scale that HealAt and Settle have already, or 0 if none was applied; see [Scenario.scaled].
@@ -132,6 +134,9 @@ func (s Scenario) WithSystem(y System) *Scenario {
 	}
 	if s.Plan == nil {
 		s.Plan = nemesis.Script(nil)
+	}
+	if !s.tools.IsDefault {
+		s.hostedAssumes = y.Assumes
 	}
 	s.System = y
 	s.hostedServers = s.Servers

@@ -52,6 +52,10 @@ type System struct {
 	// run; a part that is not set stays as it is here. Use it for settings that differ from run to run, for random
 	// numbers, and for state that several parts share; see [Run]. Sizes, Assumes and Protocol are needed before a run
 	// begins, so set them here.
+	//
+	// The built-in and the hosted systems, and whole programs, come with a Setup that drops none of your fields.
+	// Observers, Conformance, Judge and Pending are added to its own. The deadlines that you set in Bounds and
+	// Availability replace its own. With Server, Service, Workload or Client, a run is refused, and has no verdict.
 	Setup func(r *Run) System
 
 	// Replica returns the log of a server for the checks, nil for a machine that has none. If Replica is nil, the

@@ -2,6 +2,7 @@ package harness
 
 import (
 	"fmt"
+	"reflect"
 	"slices"
 
 	"schism/checker"
@@ -19,13 +20,22 @@ func (h *host) watchDecisions(o *Options) {
 	}
 }
 
-// replicaReply is reply for the split-brain checks. It leaves out a position that refers to System.Decisions alone.
+// replicaReply is reply for the split-brain checks. It leaves out a position that refers to no visible log.
 func (h *host) replicaReply(input, output any) (checker.Reply, bool) {
 	reply, ok := h.reply(input, output)
-	if h.y.Decisions.Of != nil && h.y.Replica == nil {
+	switch hasDecisions := h.y.Decisions.Of != nil; {
+	case hasDecisions && (h.y.Replica == nil || !h.Run.showsLog):
 		reply.Position = 0
+	case ok && reply.Position > 0 && !h.Run.showsLog: // the checks would take a log that they cannot see for empty
+		h.Run.CheckOff(positionsOff)
+		return checker.Reply{}, false
 	}
 	return reply, ok
+}
+
+// hasLog reports whether r shows more than a role, unlike a result of [checker.Plain].
+func hasLog(r checker.Replica) bool {
+	return reflect.TypeOf(r) != reflect.TypeOf(checker.Plain(struct{ sim.Machine }{}))
 }
 
 // mustConverge reports whether the system has a view by which its servers are compared after the heal.

@@ -58,6 +58,7 @@ func (r *Runner) recoverCheck(report **Report, schedule nemesis.Schedule) {
 
 	*report = &Report{Scenario: r.Scenario, Schedule: schedule, Result: result,
 		Virtual: time.Duration(result.End), Moments: r.Host.tale.story(result), Settings: r.Host.Run.drawn()}
+	(*report).Checklist = r.Host.Run.checklist.OnlyAdded()
 	(*report).conclude(nil)
 	(*report).matchKnown(r.Host.Run.settings)
 	r.Host.addKeptViolation(*report)

@@ -50,18 +50,24 @@ func TestDecisionsAreWatchedOnlyFromInside(t *testing.T) {
 	}
 }
 
-func TestPositionOfAReplyRefersToTheLogUnlessThereAreOnlyDecisions(t *testing.T) {
+func TestPositionOfAReplyRefersOnlyToAVisibleLog(t *testing.T) {
 	decisions := checker.Decisions{Of: noDecisions}
 	for _, tt := range []struct {
 		name   string
 		system System
 		want   checker.Position
 	}{
-		{"no view", System{}, 7},
+		{"no view", System{}, 0},
+		{"a log", System{Replica: rigReplica}, 7},
+		{"a view without a log", System{Replica: func(sim.Machine) checker.Replica { return nil }}, 0},
+		{"a role alone", System{Replica: checker.Plain}, 0},
 		{"decisions", System{Decisions: decisions}, 0},
 		{"decisions and a log", System{Decisions: decisions, Replica: rigReplica}, 7},
 	} {
 		h := &host{y: tt.system}
+		if tt.system.Replica != nil {
+			h.claimant(&rigLog{})
+		}
 		reply, _ := h.replicaReply("put x 1", &answered{at: 7, server: sim.Server(1)})
 		rigWant(t, tt.name, reply.Position, tt.want)
 	}

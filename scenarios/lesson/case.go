@@ -90,7 +90,7 @@ func systemOf(c *cluster.Cluster, turnedOn []string) harness.System {
 		}
 		return parts
 	}
-	return y
+	return harness.Provided(y)
 }
 
 // storeOf returns the built-in system of a cluster's protocol.

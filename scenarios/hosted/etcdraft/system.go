@@ -10,6 +10,7 @@ import (
 	"schism/raft/kvapi"
 	"schism/raft/kvserver"
 	"schism/scenarios"
+	"schism/scenarios/harness"
 	"schism/sim"
 )
 
@@ -54,7 +55,7 @@ func System(y Setup) scenarios.System {
 	if y.Members.Ops > 0 {
 		system.Replica, system.Members = memberOf, membership{voters: 1<<y.Members.Voters - 1}
 	}
-	return system
+	return harness.Provided(system)
 }
 
 // setUp returns the parts of the system that belong to one run.

@@ -12,6 +12,7 @@ import (
 	"schism/checker/model"
 	"schism/nemesis"
 	"schism/scenarios"
+	"schism/scenarios/harness"
 	"schism/scenarios/programs"
 	"schism/sim"
 )
@@ -99,7 +100,7 @@ func Table(reads string) (scenarios.Table, error) {
 		y.Availability = availability(r)
 		return y
 	}
-	table := scenarios.Table(scenarios.Usual("hashicorp", steady))
+	table := scenarios.Table(scenarios.Usual("hashicorp", harness.Provided(steady)))
 	for _, name := range []string{"split-2-3", "split-2-2-1", "ring"} {
 		s := table.Must("hashicorp/" + name)
 		s.Servers, s.System.Sizes = 5, []int{5}
@@ -177,5 +178,5 @@ func system(reads []string, requests map[string]programs.OperatorRequest) (scena
 	y.Cost = 50
 	y.Bounds = checker.Bounds{Leader: recovery / 2, Answer: recovery, Converge: recovery,
 		Baseline: checker.DefaultBaseline}
-	return y, nil
+	return harness.Provided(y), nil
 }

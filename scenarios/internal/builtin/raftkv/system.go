@@ -63,6 +63,8 @@ type RaftKV struct {
 	corners []func(*kvserver.Config)
 	// isObserved is set unless Options.Outside leaves out the observers, and with them the journal.
 	isObserved bool
+	// checksConformance and hasServer are set once the run has called conformance and server.
+	checksConformance, hasServer bool
 	// journal is nil unless a check needs it.
 	journal *raftJournal
 	// memberChanges is used only if the membership changes.
@@ -169,7 +171,7 @@ func NewRaftKV(setup RaftSetup) harness.System {
 	if setup.members.Ops > 0 {
 		y.Replica, y.Members = raftMemberOf, raftMembership{incoming: 1<<setup.members.Voters - 1}
 	}
-	return y
+	return harness.Provided(y)
 }
 
 // setUpRaft prepares the system for the run r.
@@ -190,6 +192,8 @@ func setUpRaft(r *harness.Run, setup *RaftSetup) harness.System {
 	k.drawCorners()
 	k.followSettings()
 	k.isObserved = false
+	k.checksConformance = false
+	k.hasServer = false
 	k.mail.Reset()
 	k.requests.Reset()
 	k.memory.Reset()
@@ -274,7 +278,14 @@ func (s *RaftSetup) baseline() sim.Ratio {
 
 // conformance returns the checks of the rules of Raft and of the store.
 func (k *RaftKV) conformance() []sim.Observer {
+	k.checksConformance = true
 	return []sim.Observer{raft.NewConformance(k.ghost), kvcheck.New(&k.Ledger, raftServerOf)}
+}
+
+// LacksConfig reports whether the checks of conformance lack the configuration of a server, which they need from
+// the first message on. The harness calls it.
+func (k *RaftKV) LacksConfig(s *sim.StepInfo) bool {
+	return k.checksConformance && !k.hasServer && s.Event.Kind == sim.Receive
 }
 
 // timing returns the worst delays without faults, from which the bounds are computed.
@@ -334,6 +345,7 @@ func (k *RaftKV) config(id sim.NodeID, servers []sim.NodeID) kvserver.Config {
 
 // server returns the machine of a server.
 func (k *RaftKV) server(id sim.NodeID, servers []sim.NodeID) sim.Machine {
+	k.hasServer = true
 	c := k.config(id, servers)
 	if k.Ledger.Config = c; k.Setup.Mutate != nil {
 		k.Setup.Mutate(&c)

@@ -106,7 +106,7 @@ func scripted[O fmt.Stringer, In, Out any](y harness.System, work ...[]string) h
 		parts.Service = clients
 		return parts
 	}
-	return y
+	return harness.Provided(y)
 }
 
 // twin returns the example with a system that lacks the quorum rule. Its first commit usually breaks an invariant,
@@ -128,7 +128,7 @@ func twin(prefix string, y harness.System, invariants ...string) *harness.Scenar
 		}
 		return parts
 	}
-	s := example.On(prefix, y)
+	s := example.On(prefix, harness.Provided(y))
 	s.Name = prefix + "/split-brain"
 	s.Finds = append([]string{checker.Linearizability}, invariants...)
 	s.Doc = "Partition 2|3 without the quorum rule: two of five servers may commit (must be found)"

@@ -32,5 +32,5 @@ func Rewired(y harness.System, change func(*harness.System)) harness.System {
 		change(&parts)
 		return parts
 	}
-	return y
+	return harness.Provided(y)
 }

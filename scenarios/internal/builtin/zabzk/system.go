@@ -2,6 +2,7 @@ package zabzk
 
 import (
 	"cmp"
+	"slices"
 	"strconv"
 	"time"
 
@@ -59,6 +60,8 @@ type ZabZK struct {
 	contended bool
 	// isObserved is set unless Options.Outside leaves out the observers. Commits is empty then.
 	isObserved bool
+	// checksConformance and hasServer are set once the run has called conformance and server.
+	checksConformance, hasServer bool
 	// reference is nil unless the run checks conformance.
 	reference *zkcheck.Checker
 	// Commits helps the checkers to find the updates without a reply that were done, and when.
@@ -152,7 +155,7 @@ func NewZabZK(setup ZabSetup) harness.System {
 	if setup.ensemble.Voters != 0 {
 		y.Members = zabMembership{&setup.ensemble}
 	}
-	return y
+	return harness.Provided(y)
 }
 
 // setUpZab prepares the system for the run r.
@@ -180,6 +183,8 @@ func setUpZab(r *harness.Run, setup *ZabSetup) harness.System {
 	}
 	k.reference = nil
 	k.isObserved = false
+	k.checksConformance = false
+	k.hasServer = false
 	k.drawSessionTimeout()
 	k.mail.Reset()
 	k.ghost.Reset()
@@ -244,10 +249,17 @@ func (s *ZabSetup) baseline() sim.Ratio {
 
 // conformance returns the checks of the rules of ZAB and of the tree.
 func (k *ZabZK) conformance() []sim.Observer {
+	k.checksConformance = true
 	protocol := zab.NewConformance(k.ghost)
 	protocol.AnyLeader = k.Setup.anyLeader
 	k.reference = zkcheck.New(&k.Config, zabServerOf)
 	return []sim.Observer{protocol, k.reference, &zkserver.Conformance{Server: zabServerOf}}
+}
+
+// LacksConfig reports whether the checks of conformance lack the configuration of a server, which they need from
+// the first step of a server on. The harness calls it.
+func (k *ZabZK) LacksConfig(s *sim.StepInfo) bool {
+	return k.checksConformance && !k.hasServer && slices.Contains(k.run.Servers, s.Node)
 }
 
 // timing returns the worst delays without faults, from which the bounds are computed. An election takes at most the
@@ -295,6 +307,7 @@ func (k *ZabZK) config(id sim.NodeID, servers []sim.NodeID) zkserver.Config {
 
 // server returns the machine of a server.
 func (k *ZabZK) server(id sim.NodeID, servers []sim.NodeID) sim.Machine {
+	k.hasServer = true
 	c := k.config(id, servers)
 	k.Config, k.containerEvery = c, c.ContainerEvery
 	if k.Setup.Mutate != nil {

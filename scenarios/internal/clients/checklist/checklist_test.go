@@ -62,6 +62,9 @@ func TestNeeds(t *testing.T) {
 		{"a level", "level:a", true, Level("a") + " 2s, " + Level("b") + ", " + own, own, "[Workload.Level=a 2s]"},
 		{"a level that an older release has left out", "level:a", true, own, Level("a") + ", level:a, " + own,
 			"[Workload.Level=a]"},
+		{"an added check", "panic:main.f", false, Added("Observers"), own, "[added:System.Observers]"},
+		{"one report of an added judge", "mine", true, own + ", " + Added("Judge"), own + ", mine",
+			"[mine added:System.Judge]"},
 		{"an idle check", "convergence", true, LocalRead + ", " + EventualState, own, "[Eventual.State]"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {

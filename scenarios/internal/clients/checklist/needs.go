@@ -13,6 +13,11 @@ import (
 // Needs returns the checks that can have found the violation of the run of l. isJudged is set if a judge has found it
 // after the run.
 func (l Log) Needs(id string, isJudged bool) []Check {
+	return append(l.finders(id, isJudged), l.exercised(isAdded)...)
+}
+
+// finders is Needs without the added checks.
+func (l Log) finders(id string, isJudged bool) []Check {
 	if own := l.exercised(func(name string) bool { return rowOf(name).canReport(id) }); own != nil {
 		return own
 	}
@@ -47,6 +52,7 @@ func (l Log) exercised(keep func(name string) bool) (checks []Check) {
 // If that report is the one of a built-in workload, the case needs its level instead. A failure of an older release
 // lacks the level, and so does a case that has never failed.
 func (l Log) Refine(id string, needs []Check) []Check {
+	added, others := splitAdded(needs)
 	report := Check{Name: id}
 	needsJudge := slices.ContainsFunc(needs, func(c Check) bool { return isJudge(c.Name) })
 	levels := l.exercised(isLevel)
@@ -54,10 +60,10 @@ func (l Log) Refine(id string, needs []Check) []Check {
 	switch {
 	case !l.meets(report):
 		return needs
-	case levels != nil && promise.IsWrongAnswer(id) && (needsJudge || needs == nil):
-		return levels[:1]
+	case levels != nil && promise.IsWrongAnswer(id) && (needsJudge || others == nil):
+		return append(levels[:1], added...)
 	case needsJudge:
-		return []Check{report}
+		return append([]Check{report}, added...)
 	}
 	return needs
 }
@@ -83,7 +89,8 @@ func (l Log) Lacks(id string, needs []Check) (lines []string) {
 
 // impliedBy returns the needs of a case that records none, as older cases do. Their tolerances are not known.
 func (l Log) impliedBy(id string) (needs []Check) {
-	if len(l.uses) == 0 || l.meets(Check{Name: id}) { // the runs of the built-in systems list no checks
+	isBuiltIn := len(l.uses) == len(l.exercised(isAdded)) // their runs list no other checks
+	if isBuiltIn || l.meets(Check{Name: id}) {
 		return nil
 	}
 	for _, r := range table {
@@ -130,6 +137,9 @@ func (l Log) shortfall(need Check) string {
 func describe(name string) string {
 	if level, ok := strings.CutPrefix(name, levelPrefix); ok {
 		return "the level " + level
+	}
+	if field, ok := strings.CutPrefix(name, addedPrefix); ok {
+		return "the " + field + " that its test has added"
 	}
 	if noun := rowOf(name).noun; noun != "" {
 		return noun

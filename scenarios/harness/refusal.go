@@ -1,0 +1,53 @@
+package harness
+
+import (
+	"cmp"
+
+	"schism/checker"
+	"schism/scenarios/internal/observe/expense"
+	"schism/sim"
+)
+
+// This file ends a run that could not test what its user has written. Such a run has no verdict, so every entrance
+// prints the reason, and none saves a case.
+
+// refusedCheck is the name of the only judgement on a refused run.
+const refusedCheck = "refused"
+
+// refuse records why the run cannot be made, unless err is nil. The first reason counts.
+func (h *host) refuse(err error) { h.Run.refusal = cmp.Or(h.Run.refusal, err) }
+
+// refused returns the results of [Runner.run] for a run with a refusal.
+func (r *Runner) refused() (*sim.Result, []Judgement) {
+	r.world.Advance(1) // every report has an event
+	result := r.world.Result()
+	result.Violation = nil
+	result.Stop = sim.StopEvents
+	return result, []Judgement{{refusedCheck, checker.NotTold(refusedCheck, r.Host.Run.refusal.Error())}}
+}
+
+// configured is a built-in system whose checks of conformance need the configuration of a server that it has made.
+type configured interface {
+	// LacksConfig reports whether these checks need it for a step, although the run has no such server.
+	LacksConfig(s *sim.StepInfo) bool
+}
+
+// watchReplacedServers adds a configCheck if a user's Setup has changed Server. Only the run shows whether the new
+// function wraps the built-in servers, which works, or replaces all of them.
+func (h *host) watchReplacedServers() {
+	if system, ok := h.Run.Reuse.(configured); ok && !isSame(h.y.Server, h.Run.provider.parts.Server) {
+		h.watch = append(h.watch, configCheck{system})
+	}
+}
+
+// configCheck ends a run without a verdict if the system lacks its configuration.
+type configCheck struct{ system configured }
+
+// Observe implements [sim.Observer].
+func (c configCheck) Observe(_ sim.View, s *sim.StepInfo) error {
+	if !c.system.LacksConfig(s) {
+		return nil
+	}
+	return expense.Abort("Setup has replaced the built-in servers, whose configuration the checks of conformance " +
+		"need; set HarmOnly beside Server")
+}
