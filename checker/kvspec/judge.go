@@ -43,6 +43,10 @@ func JudgeKnowing(history []sim.Op, known func() []Told, budget checker.Budget) 
 		}
 	} else {
 		all = judgeValues(replies, budget)
+		all.SecondOpinionOn = o.fresh.Check
+		if o.revisions.Verdict != checker.Valid {
+			all.SecondOpinionOn = o.revisions.Check
+		}
 		o.local = withoutStore(o.local)
 	}
 	return []checker.Report{o.revisions, o.fresh, o.client, all, o.local}

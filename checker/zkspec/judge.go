@@ -97,7 +97,8 @@ func impliedBy(writes *checker.Report) checker.Report {
 		return checker.NotTold(OrderedSequential, "the search for an order of the updates has no answer")
 	}
 	return checker.Report{Check: OrderedSequential, Verdict: checker.Invalid, Subkind: writes.Subkind,
-		Reason: "the updates alone are not linearizable", Core: writes.Core, Blocked: writes.Blocked}
+		Reason: "the updates alone are not linearizable", Core: writes.Core, Blocked: writes.Blocked,
+		SecondOpinionOn: writes.Check}
 }
 
 // broken makes r invalid, because the reply b contradicts the reply a.

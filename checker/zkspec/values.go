@@ -20,6 +20,7 @@ func judgeValues(history []sim.Op, sequential checker.Report, budget checker.Bud
 	updates := chosen(history, nil)
 	writes = checker.Judge(valueSpec(), updates, budget)
 	writes.Check = LinearizableWrites
+	writes.SecondOpinionOn = ZxidOrder
 	checker.Audit(&writes, valueSpec(), updates)
 	if writes.Verdict == checker.Valid {
 		writes.Reason = fmt.Sprintf("the results of %s are linearizable, but the zxids are wrong",
@@ -32,6 +33,7 @@ func judgeValues(history []sim.Op, sequential checker.Report, budget checker.Bud
 		sequential = impliedBy(&writes)
 	default:
 		sequential = searched(valueSpec(), history, OrderedSequential, budget, inProgramOrder)
+		sequential.SecondOpinionOn = ZxidOrder
 		if sequential.Verdict == checker.Valid {
 			sequential.Reason = "one order explains the results of updates and reads, but the zxids are wrong"
 		}

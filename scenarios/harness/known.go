@@ -15,7 +15,8 @@ import (
 
 // KnownFinding describes the violations of a bug that is not fixed yet. Hunts count and list the runs that match it,
 // and continue. A violation matches if it meets all conditions that are set. Set as many as the bug allows: another bug
-// whose violations match is hidden, too.
+// whose violations match is hidden, too. A second opinion on a known violation needs no finding of its own; see
+// [schism/checker.Report.SecondOpinionOn].
 //
 // After a known panic or exit of a whole program, the server starts again with a backoff, and the run continues and is
 // judged; the conditions apply to the run up to the exit. Progress is not required while such a finding keeps a server
@@ -138,14 +139,25 @@ func (r *Report) findingFor(v *sim.Violation, settings []Setting) *KnownFinding 
 func (r *Report) matchKnown(settings []Setting) {
 	for i, v := range r.Violations {
 		finding := r.findingFor(v, settings)
-		if finding == nil {
-			r.Known, r.Violations[0], r.Violations[i] = nil, v, r.Violations[0]
+		if finding == nil && !r.isSecondOpinion(v, r.Violations[:i]) {
+			r.Known = nil
+			r.Violations[0], r.Violations[i] = v, r.Violations[0]
 			return
 		}
 		if i == 0 {
 			r.Known = finding
 		}
 	}
+}
+
+// isSecondOpinion reports whether v only shows the consequences of one of the known violations. A finding for its own
+// ID, such as "linearizability", would also hide unrelated bugs.
+func (r *Report) isSecondOpinion(v *sim.Violation, known []*sim.Violation) bool {
+	return slices.ContainsFunc(r.Judgements, func(j Judgement) bool {
+		isCause := func(other *sim.Violation) bool { return other.ID == j.SecondOpinionOn }
+		isSource := j.Check == v.ID && j.Reason == v.Detail // a user's judge may have a check with the same ID
+		return isSource && slices.ContainsFunc(known, isCause)
+	})
 }
 
 // WayPast returns the lines with which a report of the run ends: the ways in which a hunt can continue. For a wrong
