@@ -101,8 +101,9 @@ const (
 // Runs that prove nothing fail the test; see the method Vacuous of [Tally]. Runs that match s.Known do not. Hunt logs
 // them, the figures of the hunt, and what was not tested.
 //
-// Hunt first replays the regression cases of s in testdata/cases, unless an earlier test of the process has done so. A
-// violation in their runs fails the test. If s has a property, they must pass as under [Replay].
+// Hunt first replays the regression cases of s in testdata/cases, without the faults that the system does not
+// claim to survive. A new violation in their runs fails the test, so a system that is broken on purpose needs its own
+// name, or Finds. If s has a property, the cases must pass as under [Replay].
 //
 // Environment variables override the options:
 //

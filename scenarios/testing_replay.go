@@ -161,7 +161,7 @@ func testFailure(k *CorpusCase, strict bool, replay string) (string, error) {
 	mismatches := strings.Join(append(r.Mismatches, r.Weaknesses...), "\n  ")
 	switch effect := review.Effects().Replay; {
 	case effect == corpus.Pass:
-		guarded.checked.Store(keyOfRun(k.File, r.Report), true)
+		checkedCases.add(k, r.Report, review.Outcome, "")
 		if c.Regression() && review.Remark() != "" {
 			warn(k, "passes, but "+review.Remark())
 		}
@@ -181,11 +181,11 @@ func testFailure(k *CorpusCase, strict bool, replay string) (string, error) {
 	case effect == corpus.Outdated:
 		return fmt.Sprintf("%s is stale:\n  %s\nsave     %s", k.File, mismatches, save), nil
 	}
-	return reportOfCase(k, r, replay), nil
+	return reportOfCase(k, r, replay, ""), nil
 }
 
-// reportOfCase returns the message about a run of k that is not valid.
-func reportOfCase(k *CorpusCase, r *CaseResult, replay string) string {
+// reportOfCase returns the message about a run of k that is not valid. The lines of notice precede its last one.
+func reportOfCase(k *CorpusCase, r *CaseResult, replay, notice string) string {
 	r.Report.Replay = replay
 	r.Report.Columns = brief.IndentedWidth
 	var text strings.Builder
@@ -194,7 +194,7 @@ func reportOfCase(k *CorpusCase, r *CaseResult, replay string) string {
 	} else {
 		text.WriteString(corpus.FailureOf(r.Report))
 	}
-	return fmt.Sprintf("\n%s%s: %s", &text, k.File, r.Summary(k.Case))
+	return fmt.Sprintf("\n%s%s%s: %s", &text, notice, k.File, r.Summary(k.Case))
 }
 
 // isRequested reports whether SCHISM_CASE names the file of k. The test then prints as much as the subcommand replay.

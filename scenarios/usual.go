@@ -41,7 +41,13 @@ import (
 // Usual leaves out the scenarios and the kinds of faults that take away what y.Assumes lists, and the situations that
 // need more servers than y has. The scenarios have five servers, or the numbers in y.Sizes; small has three if the
 // system allows that. They have four or five clients, or none if y describes none.
-func Usual(name string, y System) []*Scenario { return usual.Usual(name, withSeats(y)) }
+func Usual(name string, y System) []*Scenario {
+	table := usual.Usual(name, withSeats(y))
+	for _, s := range table {
+		noteName(s)
+	}
+	return table
+}
 
 // DamagedFiles returns the scenario "name/damaged-files" for a system that promises to detect damage to its files, by
 // checksums for example. Several times, one server restarts with flipped bits, or with unreadable or misplaced sectors.
@@ -54,7 +60,7 @@ func Usual(name string, y System) []*Scenario { return usual.Usual(name, withSea
 // Even a careful server can fail this scenario, because a damaged record at the end of a log looks like a write that a
 // crash has interrupted. The server discards that record, and may thereby forget a vote that it had synced.
 func DamagedFiles(name string, y System, files ...string) *Scenario {
-	return usual.DamagedFiles(name, withSeats(y), files...)
+	return noteName(usual.DamagedFiles(name, withSeats(y), files...))
 }
 
 // LAN returns the network of most scenarios. Messages take 0.5 to 10 ms, a few up to 100 ms, and 1 % of them are
@@ -88,4 +94,4 @@ func CommonFaults() nemesis.Budget { return faultplan.CommonFaults }
 //
 // It panics if y lacks a required part: Server or Setup, and those of its Service. With a Service, s needs at least
 // one client.
-func Hosting(s Scenario, y System) *Scenario { return usual.Hosting(s, withSeats(y)) }
+func Hosting(s Scenario, y System) *Scenario { return noteName(usual.Hosting(s, withSeats(y))) }

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"schism/nemesis"
 	"schism/scenarios/internal/clients/checklist"
 	"schism/sim"
 	"schism/sim/printable"
@@ -30,6 +31,9 @@ type Guard struct {
 	// an effect. A regression case that falls short of either is weakened.
 	Marks  []string
 	Faults int
+	// Unclaimed holds the assumptions of the system that the failing run has violated, as a test's own script may. A
+	// regression case keeps such faults, and loses the others that its system does not claim to survive.
+	Unclaimed nemesis.Takes `json:",omitempty"`
 	// Checks lists the optional checks that have found the failure, and that the runs of the case must therefore
 	// exercise. It is exported for schism's own packages only.
 	Checks []checklist.Check `json:"-"`
@@ -64,6 +68,7 @@ func (c *Case) updateGuard(before *Case) {
 		g.Marks = c.Settled.marksBeforeViolation()
 		g.Faults = len(c.Settled.EffectiveFaults())
 		g.Elections = ElectionsOf(c.Settled)
+		g.Unclaimed = c.unclaimed()
 	}
 	c.Guard = &g
 }

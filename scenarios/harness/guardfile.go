@@ -36,6 +36,9 @@ func (g *Guard) head() string {
 	if g.Faults > 0 {
 		fmt.Fprintf(&b, "needs faults %d\n", g.Faults)
 	}
+	if g.Unclaimed != 0 {
+		fmt.Fprintf(&b, "needs unclaimed %v\n", g.Unclaimed)
+	}
 	for _, mark := range g.Marks {
 		fmt.Fprintf(&b, "needs mark %s\n", mark)
 	}
@@ -152,6 +155,8 @@ func headNeeds(c *Case, value string) error {
 	switch n, err := strconv.Atoi(rest); {
 	case strings.EqualFold(kind, "faults") && err == nil && n >= 0:
 		g.Faults = n
+	case strings.EqualFold(kind, "unclaimed") && parseAssumptions(rest) != 0:
+		g.Unclaimed |= parseAssumptions(rest)
 	case strings.EqualFold(kind, "mark") && isOneLine(rest):
 		g.Marks = append(g.Marks, rest)
 	case strings.EqualFold(kind, "check") && isCheck && isOneLine(check.Name):

@@ -8,6 +8,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"schism/nemesis"
 	"schism/scenarios"
 	"schism/scenarios/rapidtest"
 	"schism/scenarios/steps"
@@ -83,8 +84,9 @@ func (c child) keepCase(text string) {
 
 func TestOnlyABugThatIsBackFails(t *testing.T) {
 	c := newChild(t, func() {
+		s := registerOf(os.Getenv("BUG") != "", new(int))
+		scenarios.Usual("register", s.System) // for another test of the package
 		for range 2 {
-			s := registerOf(os.Getenv("BUG") != "", new(int))
 			switch os.Getenv("ENTRANCE") {
 			case "Check":
 				steps.Check(t, s, func(*rapid.T, *steps.Cluster) {})
@@ -113,11 +115,15 @@ func TestOnlyABugThatIsBackFails(t *testing.T) {
 	c.keepCase(edit("guards linearizability", "guards panic"))
 	expect(t, c.fails("BUG=1"), "regression: linearizability; the case guards against panic")
 
+	c.keepCase(edit("\nseed ", "\nsetting removed on\nseed "))
+	expect(t, c.fails("BUG=1"), "is back")
+
 	for _, tt := range []struct{ name, text, want string }{
 		{"open", open, "is open: it expects linearizability"},
 		{"unreadable", "no case", "is not replayed"},
 		{"stale", edit("guards linearizability", "# none"), "does not pass|is not replayed"},
-		{"another system", edit("\nseed ", "\nsetting cache on\nseed "), "another system .* lacks the setting"},
+		{"a renamed system", edit("scenario register/calm", "scenario cell/calm"), "kept.txtar is of cell/calm, which"},
+		{"a built-in system", edit("scenario register/calm", "scenario raft/kv/calm"), "^PASS"},
 		{"another scenario", edit("scenario register/calm", "scenario register/swarm"), "^PASS"},
 	} {
 		c.keepCase(tt.text)
@@ -129,20 +135,95 @@ func TestOnlyABugThatIsBackFails(t *testing.T) {
 	}
 }
 
-func TestCaseIsReplayedOnceInAProcess(t *testing.T) {
+func TestCopiesOfASystemShareTheVariantsOfACase(t *testing.T) {
 	c := newChild(t, func() {
-		var runs [3]int
-		for i, hasBug := range []bool{false, false, true} {
-			steps.Run(t, registerOf(hasBug, &runs[i]), func(*testing.T, *steps.Cluster) {}, fewSeeds)
-		}
-		const variants = 100
-		if runs[0] < variants || runs[1] >= variants {
-			t.Errorf("the tests have set up %v runs", runs)
+		runs := 0
+		s := registerOf(false, &runs)
+		// The last system has the same run of the case, but might fail a variant.
+		for i, s := range []*scenarios.Scenario{s, s, s.WithServers(1), registerOf(false, &runs)} {
+			runs = 0
+			steps.Start(t, s)
+			const variants = 100
+			if isNew := i == 0 || i == 3; isNew != (runs > variants) {
+				t.Errorf("test %d has set up %d runs", i, runs)
+			}
 		}
 	})
 	_, regression := casesOfTheRegister(t)
 	c.keepCase(regression)
-	expect(t, c.passes(), "may be of another system with the name register/calm, since an earlier test")
+	reject(t, c.passes(), "schism:")
+}
+
+// modeOf returns a register with the bug, unless the mode is "safe". The modes differ in their claims.
+func modeOf(mode string) *scenarios.Scenario {
+	s := registerOf(mode != "safe", new(int))
+	switch mode {
+	case "volatile":
+		s.System.Assumes = nemesis.TakesProcesses
+	case "unsynced":
+		s.System.Assumes = nemesis.TakesUnsynced
+	case "mutant":
+		s.Finds = []string{"linearizability"}
+	case "other-mutant":
+		s.Finds = []string{"agreement"}
+	case "known":
+		s.Known = []scenarios.KnownFinding{{ID: "linearizability", Reason: "nothing is saved"}}
+	}
+	return s
+}
+
+func TestEachSystemOfANameRunsItsCasesInAnyOrder(t *testing.T) {
+	c := newChild(t, func() {
+		for mode := range strings.FieldsSeq(os.Getenv("MODES")) {
+			t.Run(mode, func(t *testing.T) {
+				s := modeOf(mode)
+				steps.Start(t, s)
+				scenarios.Table{s}.Replay(t, scenarios.CasesDir)
+			})
+		}
+	})
+	_, regression := casesOfTheRegister(t)
+	c.keepCase(regression)
+
+	for _, tt := range []struct {
+		mode string
+		run  func(...string) string
+		want string
+	}{
+		{"broken", c.fails, "(?s)give it a name of its.*is back"},
+		{"other-mutant", c.fails, "is back"},
+		{"volatile", c.passes, `passes, but it ran without its fault "crash all", which the system does not claim`},
+		{"mutant", c.passes, "weakened: Scenario.Finds hides linearizability"},
+		{"known", c.passes, "weakened: a known finding hides linearizability"},
+	} {
+		for _, order := range []string{"safe " + tt.mode, tt.mode + " safe"} {
+			output := tt.run("MODES=" + order)
+			expect(t, output, tt.want)
+			reject(t, output, "FAIL: .*/safe")
+		}
+	}
+
+	// A power loss becomes a crash, which still shows the bug.
+	c.keepCase(strings.ReplaceAll(regression, "crash all", "crash all losing 100%"))
+	expect(t, c.fails("MODES=unsynced"), "is back")
+}
+
+func TestCaseKeepsAnUnclaimedFaultThatItsOwnTestHad(t *testing.T) {
+	const script = "1s call put k0 1; 2s crash all; 3s restart all; 4s call get k0"
+	c := newChild(t, func() { steps.Start(t, modeOf("volatile")) })
+	failure, err := scenarios.CaseOf(modeOf("volatile").WithFaults(script), 1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	c.keepCase(strings.Replace(string(failure.Text()), "expect linearizability", "expect clean", 1))
+	expect(t, c.fails(), "is back")
+}
+
+func TestCaseInASubdirectoryIsNamed(t *testing.T) {
+	c := newChild(t, func() { steps.Start(t, modeOf("broken")) })
+	_, regression := casesOfTheRegister(t)
+	child{t, filepath.Join(c.dir, scenarios.CasesDir)}.keepCase(regression)
+	expect(t, c.passes(), "kept.txtar is in a subdirectory")
 }
 
 func TestHuntOfAVariantTakesNoCaseFromSteps(t *testing.T) {

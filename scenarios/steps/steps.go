@@ -30,7 +30,7 @@ func Start(t testing.TB, s *scenarios.Scenario, options ...scenarios.Option) *Cl
 // subtest such as "seed=7" for each seed, so t.Skip, t.Cleanup and t.Parallel act on one run. A skipped run gets the
 // final checks too.
 //
-// Run first replays the regression cases of s in testdata/cases, unless an earlier test of the process has done so.
+// Run first replays the regression cases of s in testdata/cases, as [scenarios.Hunt] does.
 //
 // The options and variables are those of [scenarios.Hunt]. So the default seeds are 1 to 100, or fewer for whole
 // programs.

@@ -89,7 +89,7 @@ func TestViolationInACleanupIsReported(t *testing.T) {
 		steps.Run(t, canary, func(t *testing.T, c *steps.Cluster) { breakCanary(t, c) }, unshrunk)
 		steps.Check(t, canary, func(t *rapid.T, c *steps.Cluster) { breakCanary(t, c) }, unshrunk)
 	})
-	expect(t, output, "(?s)(seed [0-9]+ fails.*VIOLATION.*){2}")
+	expect(t, output, "(?s)(seed[ =][0-9]+ fails.*VIOLATION.*){2}")
 	reject(t, output, `\[rapid\]`, "reached its end", "panic")
 }
 

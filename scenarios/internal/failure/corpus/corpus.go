@@ -114,6 +114,8 @@ type CaseResult struct {
 	// Mismatches lists the differences between the case's own run and the saved one; see [harness.Case.Drift].
 	// Weaknesses lists the reasons why a regression case is weakened.
 	Mismatches, Weaknesses []string
+	// fitted is the case without its unclaimed faults, or nil if its own run has none.
+	fitted *harness.Case
 	// replaced is the number of variants without a verdict, which Runs does not count.
 	replaced int
 	// caveats lists the parts that the runs have not tested, although they do not weaken the case.
@@ -152,6 +154,9 @@ type CaseResult struct {
 // weakened if less than half of the shrunk run's variants are left, or if the known finding has the violation that the
 // case guards against. It is also weakened if the test has lost one of its settings, or the check that found its bug.
 //
+// A violation that the scenario lists in Finds is treated like a known finding. The runs of a regression case lack the
+// faults that the system does not claim to survive; see System.Assumes.
+//
 // Check returns an error if the case cannot be run, if the system is not deterministic, or if ctx ends first.
 func (k *CorpusCase) Check(ctx context.Context, strict bool) (*CaseResult, error) {
 	review := k.Review()
@@ -178,10 +183,10 @@ func (r *CaseResult) status(c *harness.Case, strict bool) CaseStatus {
 	return CasePassed
 }
 
-// verdict returns the verdict of r.Report as far as it concerns the case c. A known finding does not count against a
-// regression case.
+// verdict returns the verdict of r.Report as far as it concerns the case c. Neither a known finding nor the planted
+// bug of a mutant counts against a regression case.
 func (r *CaseResult) verdict(c *harness.Case) checker.Verdict {
-	if c.Regression() && r.Report.Known != nil {
+	if c.Regression() && (r.Report.Known != nil || c.Scenario.Found(r.Report)) {
 		return checker.Valid
 	}
 	return r.Report.Verdict
@@ -210,7 +215,7 @@ func (r *CaseResult) Summary(c *harness.Case) string {
 // outcome is Summary without a remark.
 func (r *CaseResult) outcome(c *harness.Case) string {
 	where := ""
-	if r.Run != c {
+	if IsOfVariant(r, c) {
 		where = fmt.Sprintf(" in a variant of the case, with seed %d", r.Run.Seed)
 	}
 	for _, value := range r.values {
@@ -223,7 +228,7 @@ func (r *CaseResult) outcome(c *harness.Case) string {
 	case r.Status == CaseRegressed && r.hasFormerValues:
 		return "violation: " + id + where + ", which the test no longer has; if that former configuration need not " +
 			"work, " + regression.SaveAgain
-	case r.Status == CaseRegressed && r.Run != c:
+	case r.Status == CaseRegressed && IsOfVariant(r, c):
 		return "violation: " + id + where + ", but not in the case itself; this may be another bug"
 	case r.Status == CaseRegressed && c.Guard.Violation == id:
 		return "regression: " + id + " is back"

@@ -116,11 +116,10 @@ func (v *Review) decide(r *CaseResult) {
 
 // isNewBug reports whether r, a failing run of c, has a violation that neither the case nor its scenario expects.
 //
-// The ID does not matter, since it changes with the name of a function that panics. Only a mutant may fail in other
-// ways than the one that its case guards against.
+// The ID does not matter, since it changes with the name of a function that panics. The saved run of a mutant that has
+// never failed may have passed by chance.
 func isNewBug(c *harness.Case, r *harness.Report) bool {
-	isGuarded := c.Guard != nil && HasViolation(r, c.Guard.Violation)
-	return c.Expect == harness.Clean && r.Known == nil && (isGuarded || !c.Scenario.Mutant())
+	return c.Expect == harness.Clean && r.Known == nil && (c.Guard != nil || !c.Scenario.Mutant())
 }
 
 // outcomeOfSavedViolation returns the outcome of a saved failure whose run r still has its violation.

@@ -12,6 +12,7 @@ import (
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/failure/caseedit"
 	"schism/scenarios/internal/failure/regression"
+	"schism/scenarios/internal/failure/unclaimed"
 	"schism/scenarios/internal/hunt/triage"
 	"schism/scenarios/internal/process/debugger"
 	"schism/sim/printable"
@@ -139,11 +140,15 @@ func ExpectsViolation(c *harness.Case) bool { return c.Expect != harness.Clean &
 // RunCase runs the case. It also returns the runs of a regression case, and nil for other cases.
 func RunCase(ctx context.Context, v *Review) (*CaseResult, *regression.Result, error) {
 	c := v.saved.Case
+	var removed []string
+	if c.Regression() {
+		c, removed = unclaimed.Fit(c)
+	}
 	shown := c
 	if !v.isPlain {
 		shown = harness.Hushed(c)
 	}
-	report, mismatches, err := v.saved.replay(shown, v.options())
+	report, mismatches, err := (&CorpusCase{File: v.saved.File, Case: c}).replay(shown, v.options())
 	if err != nil {
 		return nil, nil, v.abort(ctx, err)
 	}
@@ -151,9 +156,16 @@ func RunCase(ctx context.Context, v *Review) (*CaseResult, *regression.Result, e
 	r := &CaseResult{Run: c, Report: report, Runs: 1, Mismatches: mismatches}
 	var runs *regression.Result
 	if c.Regression() {
-		if runs, err = v.addVariants(ctx, r, regression.Options{}); err != nil {
+		if runs, err = v.addRegressionRuns(ctx, r); err != nil {
 			return nil, nil, v.abort(ctx, fmt.Errorf("%s: %w", v.saved.File, err))
 		}
+	}
+
+	switch {
+	case removed != nil:
+		r.noteUnclaimed(c, removed)
+	case r.Run == c: // a copy differs only in its original run
+		r.Run = v.saved.Case
 	}
 	v.decide(r)
 	return r, runs, nil
@@ -229,7 +241,7 @@ func (v *Review) Accept(ctx context.Context) (*CaseResult, error) {
 	}
 
 	r, runs, err := RunCase(ctx, v)
-	if err != nil || runs == nil || runs.Failed != nil {
+	if err != nil || runs == nil || runs.Failed != nil || r.fitted != nil { // other faults have other needs
 		return r, err
 	}
 	if !failed {

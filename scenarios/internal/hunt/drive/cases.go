@@ -152,7 +152,7 @@ func (d *driver) compare(ctx context.Context, c *result.Check, review *corpus.Re
 		f.ID = r.Report.ID()
 	case status == result.Failed:
 		f.Kind = corpus.KindOf(r.Report.Violations[0])
-		f.IsOfVariant = r.Run != kept
+		f.IsOfVariant = corpus.IsOfVariant(r, kept)
 		regressed = r.Run
 	}
 	d.describeCase(&f, k, r)

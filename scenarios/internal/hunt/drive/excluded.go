@@ -7,6 +7,7 @@ import (
 	"schism/nemesis"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/failure/caseedit"
+	"schism/scenarios/internal/failure/unclaimed"
 	"schism/scenarios/internal/plans/usual"
 	"schism/sim"
 	"schism/sim/printable"
@@ -65,7 +66,8 @@ func (d *driver) fitToTest(c *harness.Case, r *reported) (excluded []string) {
 	fitters := []fitter{t.faultFitter(r.Assumes)}
 	switch {
 	case !isKnown:
-		fitters = []fitter{func(c *harness.Case) []string { return removeUnclaimed(c, assumptionsOf(s)&^r.Assumes) }}
+		added := harness.AssumptionsOf(s) &^ r.Assumes
+		fitters = []fitter{func(c *harness.Case) []string { return unclaimed.Remove(c, added) }}
 	case !usual.IsBuiltIn(s):
 		fitters = append(fitters, t.fitServers, t.fitBaseline, t.fitSettings, t.workloadFitter())
 	}

@@ -2,31 +2,29 @@ package drive
 
 import (
 	"slices"
-	"strings"
 
 	"schism/nemesis"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/cases/recorded"
-	"schism/scenarios/internal/faults/classify"
+	"schism/scenarios/internal/failure/unclaimed"
 	"schism/sim"
-	"schism/sim/printable"
 )
 
 // faultFitter returns the fitter for the schedule. assumed holds the faults that the test did not claim when it found
 // the failure. Its own script may have had them nevertheless, so only later assumptions exclude a fault.
 func (t *todaysTest) faultFitter(assumed nemesis.Takes) fitter {
-	unclaimed := assumptionsOf(t.Scenario) &^ assumed
+	beyond := harness.AssumptionsOf(t.Scenario) &^ assumed
 	var kept, removed []nemesis.Fault
 	if script, isFixed := t.script(); isFixed {
-		unclaimed |= t.drawn.Schedule.Takes() &^ script.Takes()
-		kept = inputsOf(script)
-		removed = removedFaults(inputsOf(t.drawn.Schedule), kept)
+		beyond |= t.drawn.Schedule.Takes() &^ script.Takes()
+		kept = unclaimed.InputsOf(script)
+		removed = removedFaults(unclaimed.InputsOf(t.drawn.Schedule), kept)
 	} else {
-		unclaimed |= t.beyondPlan()
+		beyond |= t.beyondPlan()
 	}
 
 	return func(c *harness.Case) []string {
-		return append(removeUnclaimed(c, unclaimed), removeDropped(c, kept, removed)...)
+		return append(unclaimed.Remove(c, beyond), removeDropped(c, kept, removed)...)
 	}
 }
 
@@ -86,29 +84,6 @@ func (t *todaysTest) beyondPlan() nemesis.Takes {
 	return beyond
 }
 
-// isInput reports whether f is a fault or a call. The other entries of a schedule only end a fault.
-func isInput(f nemesis.Fault) bool { return f.Takes() != 0 || operationOf(f) != "" }
-
-// operationOf returns the name of the operation that f calls, or "".
-func operationOf(f nemesis.Fault) string {
-	call := classify.CallOf(f)
-	if call == nil {
-		return ""
-	}
-	operation, _, _ := call.Call()
-	name, _, _ := strings.Cut(operation, " ")
-	return strings.ToLower(name)
-}
-
-func inputsOf(s nemesis.Schedule) (inputs []nemesis.Fault) {
-	for _, e := range s {
-		if isInput(e.Do) {
-			inputs = append(inputs, e.Do)
-		}
-	}
-	return inputs
-}
-
 // removedFaults returns the faults and calls that a script has lost, whatever their times are. It leaves out those
 // that a new one may have replaced, since "crash all" asks for no less than "crash n1".
 func removedFaults(before, now []nemesis.Fault) []nemesis.Fault {
@@ -121,9 +96,9 @@ func removedFaults(before, now []nemesis.Fault) []nemesis.Fault {
 	}
 
 	// Without calls, a script has the whole workload.
-	hasCalls := slices.ContainsFunc(now, func(f nemesis.Fault) bool { return operationOf(f) != "" })
+	hasCalls := slices.ContainsFunc(now, func(f nemesis.Fault) bool { return unclaimed.OperationOf(f) != "" })
 	return slices.DeleteFunc(missing, func(f nemesis.Fault) bool {
-		return operationOf(f) != "" && !hasCalls ||
+		return unclaimed.OperationOf(f) != "" && !hasCalls ||
 			slices.ContainsFunc(added, func(other nemesis.Fault) bool { return areOfOneSort(f, other) })
 	})
 }
@@ -131,8 +106,8 @@ func removedFaults(before, now []nemesis.Fault) []nemesis.Fault {
 // areOfOneSort reports whether two entries call the same operation, provoke the same action, or violate a common
 // assumption.
 func areOfOneSort(a, b nemesis.Fault) bool {
-	if operation := operationOf(a); operation != "" {
-		return operation == operationOf(b)
+	if operation := unclaimed.OperationOf(a); operation != "" {
+		return operation == unclaimed.OperationOf(b)
 	}
 	first, isProvocation := a.(nemesis.Provoke)
 	if second, areBoth := b.(nemesis.Provoke); isProvocation && areBoth {
@@ -150,28 +125,6 @@ func take(list *[]nemesis.Fault, matches func(nemesis.Fault) bool) bool {
 	return at >= 0
 }
 
-// removeUnclaimed removes the faults from c that violate one of the given assumptions, and returns their names. A fault
-// with a milder form takes that instead, so a power loss becomes a plain crash if that is enough.
-func removeUnclaimed(c *harness.Case, assumed nemesis.Takes) (excluded []string) {
-	isClaimed := func(f nemesis.Fault) bool { return f.Takes()&assumed == 0 }
-	var rest nemesis.Schedule
-	for _, e := range c.Schedule {
-		if isClaimed(e.Do) {
-			rest = append(rest, e)
-			continue
-		}
-
-		excluded = append(excluded, nameOf(e.Do))
-		milder := slices.Concat(inputsOf(classify.PowerLoss.RemoveFrom(nemesis.Schedule{e})), plainerForms(e.Do))
-		if at := slices.IndexFunc(milder, func(f nemesis.Fault) bool { return isClaimed(f) && isInput(f) }); at >= 0 {
-			e.Do = milder[at]
-			rest = append(rest, e)
-		}
-	}
-	c.Schedule = rest
-	return excluded
-}
-
 // removeDropped removes the entries from c that can only stem from the removed lines of a script, and returns their
 // names. Each kept line accounts for one entry, so a case with two crashes keeps one if the script does.
 func removeDropped(c *harness.Case, kept, removed []nemesis.Fault) (excluded []string) {
@@ -181,35 +134,12 @@ func removeDropped(c *harness.Case, kept, removed []nemesis.Fault) (excluded []s
 	unused := slices.Clone(kept)
 	c.Schedule = slices.DeleteFunc(c.Schedule, func(e nemesis.Entry) bool {
 		isSame := func(f nemesis.Fault) bool { return f.String() == e.Do.String() }
-		isSource := func(line nemesis.Fault) bool { return slices.ContainsFunc(plainerForms(line), isSame) }
+		isSource := func(line nemesis.Fault) bool { return slices.ContainsFunc(unclaimed.PlainerForms(line), isSame) }
 		if take(&unused, isSame) || take(&unused, isSource) || !slices.ContainsFunc(removed, isSource) {
 			return false
 		}
-		excluded = append(excluded, nameOf(e.Do))
+		excluded = append(excluded, unclaimed.NameOf(e.Do))
 		return true
 	})
 	return excluded
-}
-
-// plainerForms returns f, and the first few hundred faults into which the shrinker can turn it.
-func plainerForms(f nemesis.Fault) []nemesis.Fault {
-	const most = 300
-	forms := []nemesis.Fault{f}
-	isSeen := map[string]bool{f.String(): true}
-	for i := 0; i < len(forms) && len(forms) < most; i++ {
-		for _, plainer := range forms[i].Plainer() {
-			if text := plainer.String(); !isSeen[text] {
-				isSeen[text] = true
-				forms = append(forms, plainer)
-			}
-		}
-	}
-	return forms
-}
-
-func nameOf(f nemesis.Fault) string {
-	if operationOf(f) != "" {
-		return "its line " + printable.Excerpt(f.String())
-	}
-	return "its fault " + printable.Excerpt(f.String())
 }

@@ -108,11 +108,6 @@ func checksumOf(file string) uint32 {
 	return crc32.ChecksumIEEE(data)
 }
 
-// assumptionsOf returns the faults that the test of s does not claim to survive.
-func assumptionsOf(s *harness.Scenario) nemesis.Takes {
-	return s.System.Assumes | harness.WorkloadOf(&s.System).Assumes()
-}
-
 // readRecords returns the records of the cases in the folder of artifacts, and names those that it cannot read.
 func (d *driver) readRecords() (all []*reported) {
 	files, _ := casefiles.List(d.Triage.Dir) // without the folder, nothing was reported
@@ -187,7 +182,8 @@ func (d *driver) record(scenario string, f *result.Failure, source *reported) *r
 		return nil
 	}
 
-	r := &reported{Scenario: scenario, Shard: d.Shard, Kind: f.Kind, Shrunk: f.Shrunk, Assumes: assumptionsOf(s),
+	r := &reported{Scenario: scenario, Shard: d.Shard, Kind: f.Kind, Shrunk: f.Shrunk,
+		Assumes:  harness.AssumptionsOf(s),
 		Checksum: checksumOf(f.Case), file: f.Case, isOpen: true}
 	if source != nil {
 		r.DrawnIn = cmp.Or(source.DrawnIn, path.Base(source.file))

@@ -1,0 +1,95 @@
+// Package unclaimed takes the faults out of a saved case that its system does not claim to survive. A case names only
+// its scenario, so the fast mode of a store also runs the cases of its safe mode, and must not get their power losses.
+package unclaimed
+
+import (
+	"slices"
+
+	"schism/nemesis"
+	"schism/scenarios/harness"
+	"schism/scenarios/internal/cases/places"
+	"schism/sim"
+)
+
+// Fit returns c within the claim of its system: c itself, or else a copy. removed names the faults that its own run has
+// lost. It is empty if only the original run has lost some, since the bug did not need those.
+func Fit(c *harness.Case) (fitted *harness.Case, removed []string) {
+	beyond := beyondClaim(c)
+	if beyond == 0 {
+		return c, nil
+	}
+	fitted, removed = without(c, beyond)
+	if c.Guard == nil {
+		return fitted, removed
+	}
+
+	guard := *c.Guard
+	fitted.Guard = &guard
+	if guard.Original != nil {
+		guard.Original, _ = without(guard.Original, beyond)
+	}
+	if removed != nil { // these needs describe the run with all its faults
+		guard.Faults = 0
+		guard.Marks = nil
+	}
+	return fitted, removed
+}
+
+// samples is the number of schedules that are drawn to see whether a plan exceeds the claim of its system.
+const samples = 64
+
+// beyondClaim returns the assumptions that the runs of c violate, and that its test keeps.
+//
+// A test may exceed its own claim: its plan may crash a dependency, although the servers must not crash. Such faults
+// stay. A script is no such evidence, since a parsed case has the script of the test that has saved it.
+func beyondClaim(c *harness.Case) nemesis.Takes {
+	s := c.Scenario
+	takes := takesOf(c)
+	if g := c.Guard; g != nil {
+		if g.Original != nil {
+			takes |= takesOf(g.Original)
+		}
+		takes &^= g.Unclaimed
+	}
+
+	beyond := takes & harness.AssumptionsOf(s)
+	hasPlan := harness.ChangesOf(s).Script == nil
+	for seed := uint64(1); hasPlan && beyond != 0 && seed <= samples; seed++ {
+		beyond &^= s.Schedule(seed).Takes()
+	}
+	return beyond
+}
+
+// takesOf returns the assumptions that the run of c violates, besides those that each run of its scenario does.
+func takesOf(c *harness.Case) nemesis.Takes {
+	return c.Schedule.Takes() | takesOfLinks(c) | takesOfDisks(c)
+}
+
+func takesOfLinks(c *harness.Case) nemesis.Takes {
+	takes := func(l sim.Link) nemesis.Takes { return nemesis.SetLinks{Link: l}.Takes() }
+	return takes(c.Network) &^ takes(c.Scenario.Network)
+}
+
+func takesOfDisks(c *harness.Case) nemesis.Takes {
+	takes := func(d sim.DiskProfile) nemesis.Takes { return nemesis.SetDisk{Disk: d}.Takes() }
+	return takes(c.Disk) &^ takes(c.Scenario.Disk)
+}
+
+// without returns a copy of c that keeps the given assumptions, and the names of the faults that it has lost.
+func without(c *harness.Case, assumed nemesis.Takes) (_ *harness.Case, removed []string) {
+	rest := *c
+	removed = slices.Compact(Remove(&rest, assumed))
+	if takesOfLinks(c)&assumed != 0 {
+		rest.Network = c.Scenario.Network
+		removed = append(removed, "the defects of its network")
+	}
+	if takesOfDisks(c)&assumed != 0 {
+		rest.Disk = c.Scenario.Disk
+		removed = append(removed, "the defects of its disks")
+	}
+
+	if len(c.Places.Orphans(rest.Schedule)) > len(c.Places.Orphans(c.Schedule)) { // a removed stall is no need
+		rest.Places = places.Set{}
+	}
+	return &rest, removed
+}
