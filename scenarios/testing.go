@@ -12,6 +12,7 @@ import (
 
 	"schism/scenarios/harness"
 	"schism/scenarios/inflight"
+	"schism/scenarios/internal/cases/runname"
 	"schism/scenarios/internal/failure/corpus"
 	"schism/scenarios/internal/failure/pool"
 	"schism/scenarios/internal/hunt/testconfig"
@@ -58,7 +59,9 @@ type testHunt struct {
 	t TB
 	s *Scenario
 
-	runner *Runner
+	// testName is the name of t, whose methods a fuzz target must not call.
+	testName string
+	runner   *Runner
 	// test has the fields that all runs of the hunt have in common, for the watcher.
 	test inflight.Run
 	// sum adds up the runs so far.
@@ -205,6 +208,7 @@ func (h *testHunt) configure(options []Option) {
 		h.t.Fatalf("%v", h.setupErr)
 	}
 	warnOfVariables()
+	h.testName = h.t.Name()
 	h.test = watchTest(h.t, h.Package)
 }
 
@@ -217,10 +221,38 @@ var warnOfVariables = sync.OnceFunc(func() {
 
 // caseOf returns the run of a trial as a case.
 func (h *testHunt) caseOf(trial testconfig.Trial) *Case {
-	if trial.Case != nil {
-		return trial.Case
+	c := trial.Case
+	if c == nil {
+		c = DrawCase(h.s, trial.Seed, sim.NewSeeded(trial.Seed))
 	}
-	return DrawCase(h.s, trial.Seed, sim.NewSeeded(trial.Seed))
+	isOfSeed := !isNamesake(cmp.Or(h.s, c.Scenario)) && c.Name() == harness.NameOfSeed(c.Scenario, c.Seed)
+	if h.NamesCases || isOfSeed {
+		return c
+	}
+	return harness.NameAfterTest(c, h.nameOf(c.Scenario, trial))
+}
+
+// needsTest reports whether the runs of the hunt may differ from those that the name of its scenario stands for.
+func (h *testHunt) needsTest() bool { return h.CaseOf != nil || isNamesake(h.s) }
+
+// isNamesake reports whether s has the name of another scenario: of its original, or of a built-in one.
+func isNamesake(s *Scenario) bool {
+	isShadowed := func(builtIn *Scenario) bool { return builtIn.Name == s.Name && builtIn != s }
+	return harness.IsNamesake(s) || slices.ContainsFunc(All, isShadowed)
+}
+
+// nameOf identifies the run of a trial of s by the test.
+func (h *testHunt) nameOf(s *Scenario, trial testconfig.Trial) runname.InTest {
+	return runname.InTest{Test: h.testName, Scenario: s.Name, Seed: trial.Seed, IsDrawn: trial.Drawn,
+		RapidSeed: trial.RapidSeed}
+}
+
+// nameRunsIn makes a report name the runs of the hunt after its test, if they need it.
+func (h *testHunt) nameRunsIn(r *HuntReport) {
+	if h.needsTest() {
+		areDrawn := h.CaseOf != nil && !h.SeedsGiven
+		r.InTests = append(r.InTests, h.nameOf(h.s, testconfig.Trial{Drawn: areDrawn}))
+	}
 }
 
 // keep shrinks and saves the case of a failure. So that the message is not lost, shrinking is aborted after a third of

@@ -39,7 +39,7 @@ func TestTheLastFailingCaseIsToldAtTheEnd(t *testing.T) {
 
 	said := regexp.MustCompile(` -tags expensive\S*`).ReplaceAllString(f.said, "") // the tags of this binary
 	for _, want := range []string{"VIOLATION raft-leader-completeness: ", "\nshrunk   ",
-		dir + "/raft-kv-canary-1-raft-leader-completeness.txtar go test schism/scenarios -count=1 " +
+		dir + "/raft-kv-canary-" + t.Name() + "-raft-leader-completeness.txtar go test schism/scenarios -count=1 " +
 			"-run '^TestScenarios$/^raft$/^kv$/^canary$'\n",
 		"\nreplay   SCHISM_CASE="} {
 		if !strings.Contains(said, want) {

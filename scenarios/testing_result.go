@@ -26,6 +26,7 @@ import (
 func (h *testHunt) conclude() {
 	h.t.Helper()
 	r := huntreport.ReportOf(Table{h.s}, []HuntSummary{h.sum}, MergeOptions{Stopped: !h.complete})
+	h.nameRunsIn(r)
 	h.saveCoverage()
 	reason := r.Tallies[0].NoVerdict
 	if h.table != nil { // the result of the table covers what concerns the whole system
@@ -84,10 +85,9 @@ func (h *testHunt) conclude() {
 func (h *testHunt) failure(trial testconfig.Trial, r *Report) string {
 	f := &Failure{Report: r, Package: h.Package, Test: h.t.Name()}
 	from := corpus.Origin{First: trial.Case}
-	with := ""
+	with := h.nameOf(h.s, trial).With()
 	if !trial.Drawn {
 		from.Seed = fmt.Sprint(trial.Seed)
-		with = " with seed " + from.Seed
 	}
 	corpus.SetOrigin(f, from)
 	if r.Verdict != checker.Invalid {
@@ -174,6 +174,9 @@ func (t *tableHunt) merged() *HuntReport {
 	}
 	r := huntreport.ReportOf(table, sums, o)
 	r.Code = code
+	for _, h := range t.hunts {
+		h.nameRunsIn(r)
+	}
 	return r
 }
 

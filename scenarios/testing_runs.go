@@ -192,6 +192,9 @@ func (h *testHunt) flight(trial testconfig.Trial) inflight.Run {
 		r.Scenario, r.Case, r.Artifacts = trial.Case.Scenario.Name, string(trial.Case.Text()), h.artifacts()
 	} else {
 		r.Scenario, r.Seed = h.s.Name, trial.Seed
+		if h.needsTest() {
+			r.Name = h.nameOf(h.s, trial).String()
+		}
 	}
 	return r
 }

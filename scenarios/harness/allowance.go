@@ -1,7 +1,6 @@
 package harness
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
@@ -103,7 +102,7 @@ func (r *Runner) newMeter() *expense.Meter {
 	if !r.origin.hasSeed { // a trial run has the name of a scenario, but not its faults
 		return expense.NewMeter("a run")
 	}
-	return expense.NewMeter(fmt.Sprintf("%s seed %d", r.Scenario.Name, r.origin.seed))
+	return expense.NewMeter(NameOfSeed(r.Scenario, r.origin.seed))
 }
 
 // aborted returns the results of [Runner.run] for a run that was aborted.

@@ -91,6 +91,8 @@ type Case struct {
 	source string
 	// obstacle is that of the scenario from which the case was drawn; see [Scenario.obstacle].
 	obstacle error
+	// provenance decides the result of Name.
+	provenance provenance
 }
 
 // Clean is the value of Case.Expect for a run without a violation.
@@ -113,7 +115,9 @@ func DrawCase(s *Scenario, seed uint64, c sim.Chooser) *Case {
 	s = s.scaled()
 	plan := c
 	base := seed
-	if seeded, ok := c.(*sim.Seeded); ok && seeded.Seed() == seed {
+	seeded, isSeeded := c.(*sim.Seeded)
+	isOfSeed := isSeeded && seeded.Seed() == seed
+	if isOfSeed {
 		base = s.baseSeedOf(seed)
 	}
 	if base != seed {
@@ -136,12 +140,18 @@ func DrawCase(s *Scenario, seed uint64, c sim.Chooser) *Case {
 	if p := r.Host.Run.promises; p != nil && p.Workload != nil && len(p.Workload.Promises) > 1 {
 		drawn.Settings = append(drawn.Settings, Setting{Name: recorded.PromisedClass, Value: asStruck, usual: asStruck})
 	}
+	if isOfSeed {
+		drawn.provenance = provenance{name: NameOfSeed(s, seed), inputs: drawn.inputText()}
+	}
 	return drawn
 }
 
 // Settle runs the case, makes it expect the result of that run, and writes its story anew. It returns an error if the
 // run has no verdict, or differs from its repetition. A case that fails, or has failed until now, gets a [Guard].
 func (c *Case) Settle() error {
+	if c.hasProvenance() { // the inputs are spelled out, but the run stays
+		defer func() { c.provenance.inputs = c.inputText() }()
+	}
 	literal, err := c.Literal()
 	if err != nil {
 		return err
@@ -228,9 +238,6 @@ func (c *Case) Explain() (*Report, *Slice, error) {
 func (c *Case) Unknown(r *Report) error {
 	return fmt.Errorf("%s: the run has no verdict: %s", c.Name(), r.Reasons())
 }
-
-// Name returns the scenario and the seed, such as "raft/kv/canary seed 7".
-func (c *Case) Name() string { return fmt.Sprintf("%s seed %d", c.Scenario.Name, c.Seed) }
 
 // Run runs the case. It returns an error if the case has operations or states that the system does not have, or an
 // invalid value of a setting. A setting that the system does not have is no error; Report.Unread lists it.

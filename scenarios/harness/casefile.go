@@ -11,6 +11,7 @@ import (
 	"schism/nemesis"
 	"schism/scenarios/internal/cases/casefiles"
 	"schism/scenarios/internal/cases/recorded"
+	"schism/scenarios/internal/cases/runname"
 	"schism/scenarios/internal/faults/classify"
 	"schism/sim"
 )
@@ -43,7 +44,7 @@ const (
 // Text returns the case as a txtar archive with a file for its parameters and its expected result, and files for the
 // workload, the schedule, the pins, the story and the guard. ParseCase reads it back.
 func (c *Case) Text() []byte {
-	a := &txtar.Archive{Comment: []byte(c.Name() + ": " + cmp.Or(c.Expect, "unsettled") + "\n")}
+	a := &txtar.Archive{Comment: []byte(runname.OfCase(c.Scenario.Name) + ": " + cmp.Or(c.Expect, "unsettled") + "\n")}
 	a.Files = c.inputFiles("", c.forFile().head())
 	if c.Story != "" {
 		a.Files = append(a.Files, txtar.File{Name: fileStory, Data: casefiles.Prose(c.Story)})
@@ -77,12 +78,6 @@ func (c *Case) inputFiles(dir, head string) []txtar.File {
 // FileName returns the usual name of the file for this case, such as "raft-kv-canary-7.txtar".
 func (c *Case) FileName() string {
 	return c.RunName() + CaseExtension
-}
-
-// RunName returns FileName without the extension, such as "raft-kv-canary-7". It is exported for schism's own packages
-// only.
-func (c *Case) RunName() string {
-	return fmt.Sprintf("%s-%d", strings.ReplaceAll(c.Scenario.Name, "/", "-"), c.Seed)
 }
 
 // TestSnippet returns the source of a Go test that replays the case from the given file.

@@ -66,6 +66,7 @@ func (l *liveRun) caseEndingAt(at time.Duration) *Case {
 	c := DrawCase(s, l.seed, sim.NewSeeded(l.seed))
 	c.Scenario.Plan = planned
 	c.Probe = l.hasProbes
+	c.provenance = provenance{} // the seed has none of the steps
 	return c
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/internal/cases/casefiles"
+	"schism/scenarios/internal/cases/runname"
 	"schism/sim"
 )
 
@@ -58,7 +59,7 @@ func hasFile(a *txtar.Archive, name string) bool {
 }
 
 // retitled returns the opening comment with now in the place of its title, which is the line that Case.Text writes
-// above the files, such as "raft/kv/canary seed 1: clean". A comment without a title stays as it is.
+// above the files, such as "a case of raft/kv/canary: clean". A comment without a title stays as it is.
 func retitled(comment, now []byte) []byte {
 	at := 0
 	for line := range bytes.Lines(comment) {
@@ -70,9 +71,13 @@ func retitled(comment, now []byte) []byte {
 	return comment
 }
 
-// isTitle reports whether a line has the form "NAME seed NUMBER: EXPECTED".
+// isTitle reports whether a line has the form "a case of NAME: EXPECTED", or "NAME seed NUMBER: EXPECTED" as in
+// older files.
 func isTitle(line []byte) bool {
 	words := strings.Fields(string(line))
+	if len(words) == 5 && strings.HasSuffix(words[3], ":") {
+		return string(line) == runname.OfCase(words[3])+" "+words[4]+"\n"
+	}
 	if len(words) != 4 || words[1] != "seed" || !bytes.HasSuffix(line, []byte("\n")) {
 		return false
 	}

@@ -30,7 +30,8 @@ func TestRewriteRemovesOnlyFilesThatTheCaseNoLongerHas(t *testing.T) {
 }
 
 func TestTitleIsAWholeLineWithASeedAndAResult(t *testing.T) {
-	rigWant(t, "a title", isTitle([]byte("rig seed 7: clean\n")), true)
+	rigWant(t, "a title", isTitle([]byte("a case of rig: clean\n")), true)
+	rigWant(t, "an older title", isTitle([]byte("rig seed 7: clean\n")), true)
 	for _, line := range []string{
 		"rig seed 7: fails often\n", "rig issue 7: clean\n", "rig seed 7: clean", "rig seed x: clean\n",
 		"rig seed 7 clean\n",

@@ -78,6 +78,8 @@ type Scenario struct {
 	scale int
 	// listed points to the scenario itself if it is in the built-in table. In a copy it points elsewhere.
 	listed *Scenario
+	// equipped is like listed, for any scenario; see [IsNamesake].
+	equipped *Scenario
 	// changes holds the arguments of WithServers, WithFaults and WithSetting. unchanged is the scenario before the
 	// first two, or nil.
 	changes   experiment.Changes
@@ -173,6 +175,7 @@ func (s *Scenario) checkService(service Service) {
 // table. Equip is exported for schism's own packages only.
 func (s *Scenario) Equip(t Tools, inTable bool) {
 	s.tools = t
+	s.equipped = s
 	s.listed = nil
 	if inTable {
 		s.listed = s

@@ -43,9 +43,8 @@ func (r *Report) WriteStory(w io.Writer) error {
 	if causes != nil && (r.Scenario.System.Timeline == nil || !r.Brief) { // a short timeline consists of the causes
 		parts.happened = strings.TrimPrefix(parts.happened+"\n"+r.events(causes), "\n")
 	}
-	if shrunk := r.shrunkGuard(); shrunk != nil {
-		// The user knows the failure by the seed of the original run. Shrinking may have chosen another one.
-		parts.origin = fmt.Sprintf("shrunk from seed %d", shrunk.Original.Seed)
+	if r.shrunkGuard() != nil {
+		parts.heading = "a shrunk case of " + r.Scenario.Name
 	}
 	_, err := io.WriteString(w, r.tell(parts))
 	return err
@@ -96,8 +95,8 @@ func (r *Report) Explained(causes *Slice) string {
 type storyParts struct {
 	// happened is the timeline, or its substitute. The violations stand either before or after it.
 	before, happened, after string
-	// origin replaces the seed in the first line, and title the Doc of the scenario in the second.
-	origin, title string
+	// heading replaces the name of the run in the first line, and title the Doc of the scenario in the second.
+	heading, title string
 	// wayPast is the result of [Report.WayPast].
 	wayPast string
 	// causes gives the width of the text.
@@ -108,8 +107,8 @@ type storyParts struct {
 func (r *Report) tell(parts storyParts) string {
 	var b strings.Builder
 	s := r.Scenario
-	origin := cmp.Or(parts.origin, fmt.Sprintf("seed %d", r.Seed))
-	fmt.Fprintf(&b, "%s, %s: %s, %s, %.0f s\n%s\n", s.Name, origin, printable.Count(s.Servers, "server"),
+	heading := cmp.Or(parts.heading, r.heading())
+	fmt.Fprintf(&b, "%s: %s, %s, %.0f s\n%s\n", heading, printable.Count(s.Servers, "server"),
 		printable.Count(s.Clients, "client"), r.Virtual.Seconds(), cmp.Or(parts.title, s.Doc))
 	b.WriteString(parts.before)
 	opening := parts.before + parts.after

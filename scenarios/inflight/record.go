@@ -18,6 +18,10 @@ type Run struct {
 	Seed     uint64
 	// Without is the value of the flag --without that the seed needs, or "".
 	Without string `json:",omitempty"`
+	// Name, if not "", names the run in place of Scenario and Seed, which may not repeat it.
+	Name string `json:",omitempty"`
+	// RapidSeed, if not 0, repeats the run of a test in place of Seed.
+	RapidSeed uint64 `json:",omitempty"`
 	// File names a saved case.
 	File string `json:",omitempty"`
 	// Case is the text of a case that a generator has drawn. A lost one is saved in the directory Artifacts.
@@ -34,12 +38,12 @@ type Run struct {
 	Test, Command string `json:",omitempty"`
 }
 
-// String returns the file, or the scenario and the seed.
+// String returns the file, the name, or the scenario and the seed.
 func (r Run) String() string {
 	if r.Case != "" {
 		return r.Scenario + ", a drawn case"
 	}
-	return cmp.Or(r.File, fmt.Sprintf("%s seed %d", r.Scenario, r.Seed))
+	return cmp.Or(r.File, r.Name, fmt.Sprintf("%s seed %d", r.Scenario, r.Seed))
 }
 
 // same reports whether r and other are the same run.

@@ -58,6 +58,7 @@ func count(r Run, isFailure bool) {
 	}
 	key := tally{IsFailure: isFailure, First: r}
 	key.First.Seed = 0
+	key.First.Name = ""
 	key.First.Without = ""
 	key.First.Detail = ""
 	if line := t.lines[key]; line != nil {

@@ -81,10 +81,14 @@ func watch(dir string, signals <-chan os.Signal) {
 // testCommand returns the arguments and the variables with which the test binary repeats r. The arguments of the
 // watcher are those of TestArgs.
 func testCommand(r Run) (args, env []string) {
-	if r.File == "" {
+	args = append(slices.Clone(os.Args[1:]), "-test.run="+r.Test)
+	switch {
+	case r.RapidSeed != 0:
+		args = append(args, fmt.Sprint("-rapid.seed=", r.RapidSeed))
+	case r.File == "":
 		env = []string{fmt.Sprint("SCHISM_SEED=", r.Seed), "SCHISM_SHARD="}
 	}
-	return append(slices.Clone(os.Args[1:]), "-test.run="+r.Test), env
+	return args, env
 }
 
 // print prints the message about a run of a test.
@@ -107,6 +111,8 @@ func (l Loss) report() string {
 	case l.Command == "":
 	case l.File != "":
 		text += fmt.Sprintf("replay   %s\n", l.Command)
+	case l.RapidSeed != 0:
+		text += fmt.Sprintf("replay   %s -rapid.seed=%d\n", l.Command, l.RapidSeed)
 	default:
 		text += fmt.Sprintf("replay   SCHISM_SEED=%d %s\n", l.Seed, l.Command)
 	}

@@ -1,7 +1,6 @@
 package page
 
 import (
-	"cmp"
 	"encoding/json"
 	"io"
 
@@ -29,8 +28,7 @@ func (r *Report) Write(w io.Writer) error {
 	if err != nil {
 		return err
 	}
-	seed := cmp.Or(r.Recording.OriginalSeed, r.Recording.Seed)
-	d := document{title: r.Recording.Scenario + " seed " + seed, frame: "report/index.html",
+	d := document{title: r.Recording.Name, frame: "report/index.html",
 		style: "report/style.css", scripts: reportScripts, engine: r.Engine, data: string(data)}
 	return d.write(w)
 }

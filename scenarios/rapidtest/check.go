@@ -50,7 +50,8 @@ func check(t *testing.T, s *scenarios.Scenario, cases *rapid.Generator[*scenario
 		if cases != nil {
 			c.CaseOf = func(seed uint64) *scenarios.Case { return cases.Example(int(seed)) }
 			draw = func(t *rapid.T) testconfig.Trial {
-				return testconfig.Trial{Case: cases.Draw(t, "case"), Drawn: true}
+				seed := testconfig.RapidSeed(t)
+				return testconfig.Trial{Case: cases.Draw(t, "case"), Drawn: true, RapidSeed: seed}
 			}
 		}
 		c.Search = func(try func(testconfig.Trial) error) bool {

@@ -117,7 +117,7 @@ func TestFailuresAreShrunkAndReplay(t *testing.T) {
 		if !regexp.MustCompile(`check_test.go:\d+: *\n`).MatchString(out) {
 			t.Errorf("%v: want the report at the line of the test:\n%s", args, out)
 		}
-		ways := regexp.MustCompile(`SCHISM_\w+=\S+|-rapid\.\w+=\S+`).FindAllString(out, -1)
+		ways := regexp.MustCompile(`SCHISM_\w+=\S+|-rapid\.failfile=\S+`).FindAllString(out, -1)
 		if len(ways) != 1 || strings.Count(out, " go test ") != 1 || !strings.Contains(out, "replay   SCHISM_CASE=") {
 			t.Fatalf("%v: want one command that repeats the failure:\n%s", args, out)
 		}
@@ -128,17 +128,14 @@ func TestFailuresAreShrunkAndReplay(t *testing.T) {
 			!strings.Contains(again, "fails as saved: no-fault") {
 			t.Errorf("%v with %s: want the same failure:\n%s", args, ways[0], again)
 		}
-		seed := regexp.MustCompile(`fails with seed (\d+)`).FindStringSubmatch(out)
-		if seed == nil {
-			if len(args) > 1 || args[0] != "TestChildCases" { // no seed stands for a drawn case
-				t.Errorf("%v: want a seed:\n%s", args, out)
-			}
-			continue
+		seed := regexp.MustCompile(`fails with (?:seed |-rapid.seed=)\d+`).FindString(out)
+		if seed == "" {
+			t.Fatalf("%v: want a seed:\n%s", args, out)
 		}
+		seed = strings.Replace(strings.TrimPrefix(seed, "fails with "), "seed ", "SCHISM_SEED=", 1)
 		want := regexp.MustCompile(`(?s)VIOLATION .*shrunk [^(]*`).FindString(out)
-		if again, passed := child(t, t.TempDir(), args[0], "SCHISM_SEED="+seed[1]); passed ||
-			!strings.Contains(again, want) {
-			t.Errorf("%v with seed %s: want a failure with %q:\n%s", args, seed[1], want, again)
+		if again, passed := child(t, t.TempDir(), args[0], seed); passed || !strings.Contains(again, want) {
+			t.Errorf("%v with %s: want a failure with %q:\n%s", args, seed, want, again)
 		}
 	}
 }

@@ -54,13 +54,14 @@ func fuzz(f *testing.F, corpus scenarios.Seeds, try func(testconfig.Trial) error
 	for i := range corpus.Count() {
 		f.Add(corpus.At(i), uint64(0), uint64(0))
 	}
+	name := f.Name()
 	f.Fuzz(func(t *testing.T, a, b, c uint64) {
 		seed := a
 		if b|c != 0 {
 			seed = seedOf(a, b, c)
 		}
 		if err := try(testconfig.Trial{Seed: seed, Unreported: true}); err != nil {
-			t.Errorf("seed %d of %v", seed, err)
+			t.Errorf("%s fails with seed %d: %v", name, seed, err)
 			if err := os.WriteFile(filepath.Join(dir, strconv.FormatUint(seed, 10)), nil, 0o600); err != nil {
 				t.Errorf("the failure cannot be shrunk: %v", err)
 			}

@@ -20,7 +20,7 @@ func Of(c *harness.Case, o harness.Options) (*Recording, error) {
 	runner := c.Runner()
 	r := &recorder{servers: c.Servers, words: map[string]int{}, entries: map[changes.Entry]int{},
 		states: c.Scenario.System.Protocol.States, replica: runner.Host.Replica}
-	r.film = Recording{Format: Format, Scenario: c.Scenario.Name, Seed: fmt.Sprint(c.Seed),
+	r.film = Recording{Format: Format, Scenario: c.Scenario.Name, Name: c.Name(), Seed: fmt.Sprint(c.Seed),
 		Reign: c.Scenario.System.Protocol.Reign, Servers: c.Servers, Nodes: []string{""},
 		States: make([][]State, c.Servers), Checks: []Check{}, Found: []Violation{}, Entries: []Entry{},
 		Moments: []Moment{}, Ops: []Op{}, Cuts: []Cuts{}, Lost: []Loss{}, Schedule: []string{}, Needed: []Cause{}}

@@ -24,6 +24,8 @@ type Recording struct {
 	Format   int    `json:"format"`
 	Scenario string `json:"scenario"`
 	Doc      string `json:"doc"`
+	// Name names the run for people. It has the seed only if that repeats the run.
+	Name string `json:"name"`
 	// Seed is text, since JSON readers round numbers beyond 2^53.
 	Seed string `json:"seed"`
 	// OriginalSeed is the seed of the run that was shrunk to this one, if shrinking has changed the seed.

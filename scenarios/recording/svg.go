@@ -49,9 +49,9 @@ var spanClasses = [...]string{spanLeads: "leads", spanDown: "down", spanPaused: 
 func (r *Recording) WriteSVG(w io.Writer) error {
 	b := bufio.NewWriter(w)
 	height := svgTop + svgLane*(len(r.Nodes)-1) + svgBottom
-	fmt.Fprintf(b, `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 %d %d" role="img"><title>%s seed %s</title>`+
+	fmt.Fprintf(b, `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 %d %d" role="img"><title>%s</title>`+
 		"<style>%s</style>\n"+`<rect width="100%%" height="100%%" fill="#fff"/>`+"\n", svgWidth, height,
-		html.EscapeString(r.Scenario), r.Seed, svgStyle)
+		html.EscapeString(r.Name), svgStyle)
 	for node := 1; node < len(r.Nodes); node++ {
 		fmt.Fprintf(b, `<text class="name" x="16" y="%d">%s</text><path class="lane" d="M%d %dH%d"/>`+"\n",
 			lane(node)+4, r.Nodes[node], svgLeft, lane(node), svgWidth-svgRight)

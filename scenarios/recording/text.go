@@ -14,7 +14,7 @@ import (
 // WriteText writes the recording as text: the story, the events that led to a violation, and the results of the checks.
 func (r *Recording) WriteText(w io.Writer) error {
 	b := bufio.NewWriter(w)
-	fmt.Fprintf(b, "%s, seed %s: %s, %s, %.0f s\n%s\n", r.Scenario, r.Seed, printable.Count(r.Servers, "server"),
+	fmt.Fprintf(b, "%s: %s, %s, %.0f s\n%s\n", r.Name, printable.Count(r.Servers, "server"),
 		printable.Count(len(r.Nodes)-1-r.Servers, "client"), r.End.Sub(0).Seconds(), r.Doc)
 	if r.Headline != "" {
 		fmt.Fprintln(b, r.Headline)

@@ -30,7 +30,8 @@ func (r *run) enter() (leave func()) {
 
 // overlap returns the message about concurrent steps.
 func (r *run) overlap() string {
-	return fmt.Sprintf("%v: two goroutines take steps at the same time; to let steps overlap, use Cluster.Go", r.flight)
+	return fmt.Sprintf("%s: two goroutines take steps at the same time; to let steps overlap, use Cluster.Go",
+		r.name.Scenario)
 }
 
 // polls counts the calls of the test, or of one task, since it last let time pass.

@@ -98,7 +98,7 @@ func TestConcurrentStepPanics(t *testing.T) {
 	c = steps.Start(t, &s)
 	c.Fault("crash all")
 	c.Go(func() { c.Fault("restart all") })()
-	expect(t, text, "memory/calm seed 1: .* use Cluster.Go")
+	expect(t, text, "memory/calm: .* use Cluster.Go")
 	c.Want("x", "")
 }
 
@@ -132,5 +132,6 @@ func TestBlockedTestGetsAHint(t *testing.T) {
 	line, _ := bufio.NewReader(output).ReadString('\n')
 	cmd.Process.Kill()
 	cmd.Wait()
-	expect(t, strings.TrimSpace(line), "memory/calm seed 1 has had no step .* call the function that Go returns")
+	expect(t, strings.TrimSpace(line),
+		"memory/calm in Test.* with seed 1 has had no step .* call the function that Go returns")
 }

@@ -12,6 +12,7 @@ import (
 
 	"schism/scenarios"
 	"schism/scenarios/internal/cases/experiment"
+	"schism/scenarios/internal/cases/runname"
 	"schism/scenarios/internal/hunt/testconfig"
 	"schism/sim/printable"
 )
@@ -42,6 +43,7 @@ func Check(t *testing.T, s *scenarios.Scenario, test func(*rapid.T, *Cluster), o
 	}
 
 	p := &property{session: newSession(t, s, pkg, options), test: test}
+	p.flight.Command = p.commandOfDraws()
 	p.idle.areDrawn = true
 	p.countdown = testconfig.NewCountdown(t)
 
@@ -104,7 +106,9 @@ func (p *property) run(t *rapid.T) {
 		p.seeds = seedDraws{used: map[uint64]bool{}}
 	}
 
-	w := &walk{run: p.newRun(t, p.seeds.draw(t, p.Seeds)), t: t}
+	name := runname.InTest{IsDrawn: true, RapidSeed: testconfig.RapidSeed(t)}
+	name.Seed = p.seeds.draw(t, p.Seeds)
+	w := &walk{run: p.newRun(t, name), t: t}
 	w.endsAtLimit = true
 	t.Cleanup(func() { // it is the first, so the test's own cleanups can still take steps
 		t.Helper()

@@ -44,9 +44,14 @@ func (d *seedDraws) draw(t *rapid.T, seeds scenarios.Seeds) uint64 {
 // use records the seed of a run that has passed.
 func (d *seedDraws) use(seed uint64) { d.used[seed] = true }
 
-// command returns the command that repeats rapid's failure. Rapid records only random bits, so the command has all
-// variables and flags on which their meaning depends.
+// command returns the command that repeats rapid's failure.
 func (p *property) command() string {
+	return strings.Join(append([]string{p.flight.Command}, p.rapidFlags...), " ")
+}
+
+// commandOfDraws returns the command of the test. Rapid records only random bits, so the command has all variables and
+// flags on which their meaning depends.
+func (p *property) commandOfDraws() string {
 	var words []string
 	switch {
 	case p.Seeds == p.ownSeeds:
@@ -64,7 +69,7 @@ func (p *property) command() string {
 	if testing.Short() { // it halves the steps
 		words = append(words, "-test.short")
 	}
-	return strings.Join(append(words, p.rapidFlags...), " ")
+	return strings.Join(words, " ")
 }
 
 // rapidTest is the test as rapid sees it.

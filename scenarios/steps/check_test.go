@@ -146,7 +146,7 @@ func TestEachFailureOfCheckIsRepeated(t *testing.T) {
 				})
 			})
 			output := c.fails()
-			expect(t, output, tt.want, "draw n: 3", "the timeline of memory/calm seed 1:")
+			expect(t, output, tt.want, "draw n: 3", "the timeline of memory/calm in Test[^ ]*:")
 			reject(t, output, "flaky")
 			expect(t, c.fails(c.repeatArguments(output)...), "after 0 tests", tt.want)
 		})

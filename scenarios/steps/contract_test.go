@@ -100,7 +100,7 @@ func TestGuessedRoleIsReported(t *testing.T) {
 				strike(t, c)
 				t.Fatal("the assertion fails")
 			})
-			expect(t, failed.log, tt.notice, tt.timeline, `picture  .*TestGuessedRoleIsReported-[\w-]*calm-1-steps`)
+			expect(t, failed.log, tt.notice, tt.timeline, `picture  .*calm-TestGuessedRoleIsReported-[\w-]*1-steps`)
 			reject(t, failed.log, `crash leader \(n\d\); no leader`)
 		})
 	}

@@ -263,7 +263,7 @@ func TestRapidShrinksAFailedAssertion(t *testing.T) {
 			})
 		})
 	})
-	expect(t, output, `seed 1:\n.*asks n1: put x 1\n.*\n.*asks n1: get x\n.*\n *picture  .*html\n`+
+	expect(t, output, ` in Test\w+:\n.*asks n1: put x 1\n.*\n.*asks n1: get x\n.*\n *picture  .*html\n`+
 		` *repeat   go test .* -rapid.failfile=`)
 }
 

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -154,7 +153,7 @@ func (e *session) keepFiles(c *scenarios.Case, command string) (lines []string) 
 		return []string{"no picture was kept: " + err.Error()}
 	}
 	triage.MakeDir(dir)
-	stem := filepath.Join(dir, e.testInFileName()+"-"+c.RunName()+"-steps")
+	stem := filepath.Join(dir, c.RunName()+"-steps")
 
 	switch file, err := scenarios.KeepReport(c, stem, command); {
 	case err != nil:
@@ -170,13 +169,4 @@ func (e *session) keepFiles(c *scenarios.Case, command string) (lines []string) 
 		lines = append(lines, "logs     "+logs)
 	}
 	return lines
-}
-
-var nonWord = regexp.MustCompile(`\W+`)
-
-// testInFileName returns the name of the test without its scenario, in a form that any file system accepts.
-func (e *session) testInFileName() string {
-	const maxLength = 80
-	name := nonWord.ReplaceAllString(strings.TrimSuffix(e.t.Name(), "/"+e.scenario.Name), "-")
-	return name[:min(len(name), maxLength)]
 }

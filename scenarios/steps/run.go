@@ -15,6 +15,7 @@ import (
 	"schism/scenarios/harness"
 	"schism/scenarios/inflight"
 	"schism/scenarios/internal/cases/experiment"
+	"schism/scenarios/internal/cases/runname"
 	"schism/scenarios/internal/clients/calls"
 	"schism/sim"
 	"schism/sim/printable"
@@ -45,6 +46,7 @@ type run struct {
 	live live
 	// flight has the seed, and describes the run to the watcher, which reports a machine that ends the process.
 	flight inflight.Run
+	name   runname.InTest
 	// showsLeaders is set if the servers implement sim.Leader, and showsLogs if they have a checker.Replica.
 	showsLeaders, showsLogs bool
 	// logs has an element for each server.
@@ -142,7 +144,10 @@ func (r *run) add(line nemesis.Entry) {
 
 func (r *run) judge(o harness.Options) (c *harness.Case, report *harness.Report, err error) {
 	inflight.Do(r.flight, func() { c, report, err = r.live.Judge(o) })
-	return c, report, err
+	if err != nil {
+		return nil, nil, err
+	}
+	return harness.NameAfterTest(c, r.name), report, nil
 }
 
 // call lets a client, or any if that is 0, perform an operation, and returns its order.

@@ -1,6 +1,7 @@
 package steps
 
 import (
+	"errors"
 	"os"
 	"slices"
 	"strings"
@@ -15,6 +16,7 @@ import (
 	"schism/scenarios/harness"
 	"schism/scenarios/inflight"
 	"schism/scenarios/internal/cases/experiment"
+	"schism/scenarios/internal/cases/runname"
 	"schism/scenarios/internal/clients/calls"
 	"schism/scenarios/internal/hunt/testconfig"
 	"schism/scenarios/internal/observe/programio"
@@ -52,8 +54,11 @@ type session struct {
 
 func newSession(t testing.TB, s *scenarios.Scenario, pkg string, options []scenarios.Option) *session {
 	t.Helper()
-	inPackage := func(c *testconfig.Config) { c.Package = pkg }
-	options = append(slices.Clip(options), inPackage, scenarios.WithScenarios(s))
+	ofSteps := func(c *testconfig.Config) {
+		c.Package = pkg
+		c.NamesCases = true
+	}
+	options = append(slices.Clip(options), ofSteps, scenarios.WithScenarios(s))
 	e := &session{t: t, scenario: s, keep: scenarios.TellLast(t, options...)}
 	e.flight = inflight.Run{Scenario: s.Name, Test: inflight.TestPattern(t.Name()),
 		Command: inflight.GoTest(pkg, t.Name())}
@@ -88,14 +93,20 @@ func (e *session) isOver() bool {
 	return e.violation != nil || isLate
 }
 
-func (e *session) newRun(t rapid.TB, seed uint64) *run {
+// newRun starts a run, of whose name the caller sets only the seeds.
+func (e *session) newRun(t rapid.TB, name runname.InTest) *run {
 	t.Helper()
-	live, err := harness.NewRunner(e.scenario).Host.StartLive(e.scenario, seed)
+	live, err := harness.NewRunner(e.scenario).Host.StartLive(e.scenario, name.Seed)
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := &run{t: t, flight: e.flight, live: live}
-	r.flight.Seed = seed
+
+	name.Test = e.t.Name()
+	name.Scenario = e.scenario.Name
+	r := &run{t: t, name: name, flight: e.flight, live: live}
+	r.flight.Seed = name.Seed
+	r.flight.RapidSeed = name.RapidSeed
+	r.flight.Name = name.String()
 	return r
 }
 
@@ -106,7 +117,8 @@ func (e *session) newRun(t rapid.TB, seed uint64) *run {
 func (e *session) judge(r *run) (hasViolation bool, err error) {
 	c, report, err := r.judge(harness.Options{Audit: true, Coverage: true})
 	if err == nil && report.Verdict == checker.Unknown && !r.hasFailed && !r.isSkipped {
-		err = c.Unknown(report)
+		// Rapid compares the texts of failures, and only its first run has a seed, so the text must not name the run.
+		err = errors.New("the run has no verdict: " + report.Reasons())
 	}
 
 	e.mutex.Lock()

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"schism/scenarios"
+	"schism/scenarios/internal/cases/runname"
 	"schism/scenarios/internal/failure/pool"
 	"schism/scenarios/internal/hunt/testconfig"
 	"schism/sim/printable"
@@ -83,7 +84,7 @@ func (e *session) runSeed(t *testing.T, seed uint64, test func(*testing.T, *Clus
 // take steps.
 func (e *session) start(t testing.TB, seed uint64) *run {
 	t.Helper()
-	r := e.newRun(t, seed)
+	r := e.newRun(t, runname.InTest{Seed: seed})
 	isAbandoned := false
 	r.abandon = func() {
 		t.Helper()

@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"schism/scenarios"
+	"schism/scenarios/harness"
 	"schism/sim"
 )
 
@@ -37,7 +38,7 @@ func (p *program) newDiverge() *cobra.Command {
 				func(t sim.Tracer) { left.Run(seed, scenarios.Options{Trace: t}) },
 				func(t sim.Tracer) { right.Run(other, scenarios.Options{Trace: t}) })
 			if d == nil {
-				_, err := fmt.Fprintf(c.OutOrStdout(), "%s seed %d: both runs are equal\n", left.Name, seed)
+				_, err := fmt.Fprintf(c.OutOrStdout(), "%s: both runs are equal\n", harness.NameOfSeed(left, seed))
 				return err
 			}
 			if _, err := fmt.Fprint(forPeople(c.OutOrStdout()), d); err != nil {

@@ -51,10 +51,7 @@ func (p *program) newExplain() *cobra.Command {
 				var small *scenarios.Shrunk
 				by := scenarios.ShrinkOptions{Workers: o.Workers}
 				if small, err = p.makeSmaller(c.Context(), c.ErrOrStderr(), kept, by); err == nil {
-					if small.Case.Seed != kept.Seed {
-						remark = fmt.Sprintf(" (shrinking found a smaller run with it than with the seed %d)",
-							kept.Seed)
-					}
+					remark = ", after shrinking"
 					kept = small.Case
 				}
 			}
@@ -112,7 +109,7 @@ func (p *program) explain(c *cobra.Command, kept *scenarios.Case, remark string,
 	if slice.Overwritten || harness.HangOf(report) != nil {
 		advised = "" // the steps show the cause, and the usual ones would mislead
 	}
-	printForPeople(out, fmt.Sprintf("%s, seed %d%s\n%s\n", kept.Scenario.Name, kept.Seed, remark,
+	printForPeople(out, fmt.Sprintf("%s%s\n%s\n", kept.Name(), remark,
 		printable.Text(text+slice.Wrap(kept.Scenario.System.Protocol.Guide(text, advised)))))
 	err = p.analyze(c, kept, o, func(title, text string) error { return printForPeople(out, title+"\n"+text+"\n") })
 	if err != nil {

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"schism/scenarios"
+	"schism/scenarios/harness"
 	"schism/scenarios/inflight"
 	"schism/sim/printable"
 )
@@ -80,7 +81,8 @@ func expectedTime(ctx context.Context, chosen []*scenarios.Scenario, o *scenario
 	made := 0
 	for made < samples && time.Since(start) < sampleTime && ctx.Err() == nil {
 		s, seed := chosen[made*len(chosen)/samples], o.Seeds.First
-		inflight.Do(inflight.Run{Scenario: s.Name, Seed: seed}, func() { s.Run(seed, scenarios.Options{Audit: true}) })
+		run := inflight.Run{Scenario: s.Name, Seed: seed, Name: harness.NameOfSeed(s, seed)}
+		inflight.Do(run, func() { s.Run(seed, scenarios.Options{Audit: true}) })
 		made++
 	}
 	runs := 0.0

@@ -200,6 +200,7 @@ func (p *program) failureOfRun(r inflight.Run, id, detail string) failure {
 	if r.File == "" {
 		f.Seed = r.Seed
 		f.HasSeed = true
+		f.RunName = r.Name
 		f.Command = p.commandOf(scenarios.Finding{ID: id, Scenario: r.Scenario, Seed: r.Seed, Without: r.Without})
 	}
 	if slices.Contains([]string{harness.UnknownID, hangID, unfinishedID, ownPanicID}, id) {

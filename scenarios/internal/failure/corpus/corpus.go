@@ -216,10 +216,12 @@ func (r *CaseResult) Summary(c *harness.Case) string {
 func (r *CaseResult) outcome(c *harness.Case) string {
 	where := ""
 	if IsOfVariant(r, c) {
-		where = fmt.Sprintf(" in a variant of the case, with seed %d", r.Run.Seed)
+		where = " in a variant of the case"
 	}
+	joint := ", with"
 	for _, value := range r.values {
-		where += " and the setting " + printable.Excerpt(value.String())
+		where += joint + " the setting " + printable.Excerpt(value.String())
+		joint = " and"
 	}
 	id := r.Report.ID()
 	switch {

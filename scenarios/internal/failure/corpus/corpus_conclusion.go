@@ -134,8 +134,7 @@ func (v *Review) concludeFromVariants(ctx context.Context, r *CaseResult) error 
 		return nil
 	case runs.Failed != nil:
 		v.Variant = r
-		v.Conclusion = fmt.Sprintf("no verdict: in a variant of the case, with seed %d: %s", r.Run.Seed,
-			r.Report.Reasons()) + FurtherClauses(v)
+		v.Conclusion = "no verdict: in a variant of the case: " + r.Report.Reasons() + FurtherClauses(v)
 		return nil
 	}
 

@@ -2,11 +2,11 @@ package corpus
 
 import (
 	"context"
-	"fmt"
 	"slices"
 
 	"schism/checker"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/cases/runname"
 	"schism/scenarios/internal/clients/promise"
 	"schism/scenarios/internal/failure/caseedit"
 	"schism/scenarios/internal/hunt/result"
@@ -58,7 +58,7 @@ func (v *Review) triage(ctx context.Context, c *harness.Case, f *result.Failure)
 
 	run := caseedit.Inputs(c) // the new case must not inherit the guard of the saved one
 	t := &triage.Triage{Budget: v.Triage, Result: &result.Result{Checks: []*result.Check{check}}, Watcher: v.Watcher,
-		Keeper:    failureKeeper{replay: v.Replay, name: run.RunName()},
+		Keeper:    failureKeeper{replay: v.Replay, name: runname.Stem(c.Scenario.Name, "variant")},
 		Scenario:  func(string) *harness.Scenario { return c.Scenario },
 		Regressed: map[*result.Check]*harness.Case{check: run}}
 	v.Triage.Shrinks--
@@ -221,9 +221,9 @@ func (s *failureSorter) placeOf(c *harness.Case, r *harness.Report, isOriginal b
 	case c == s.saved:
 		return placeOfOwnRun(c, r)
 	case isOriginal:
-		return fmt.Sprintf("in the original run or a variant of it, with seed %d", c.Seed)
+		return "in the original run or a variant of it"
 	}
-	return fmt.Sprintf("in a variant of the case, with seed %d", c.Seed)
+	return "in a variant of the case"
 }
 
 // savedNeeds returns the needs of a saved failure, as far as its file shows them. Older files do not record whether

@@ -49,7 +49,7 @@ func TestRewriteKeepsWhatPeopleWrote(t *testing.T) {
 		}
 		at += i + len(line)
 	}
-	if strings.Contains(text, "old line") || !strings.HasPrefix(text, "raft/kv/calm seed 4: clean\n") {
+	if strings.Contains(text, "old line") || !strings.HasPrefix(text, "a case of raft/kv/calm: clean\n") {
 		t.Errorf("the text still has the old results:\n%s", text)
 	}
 }

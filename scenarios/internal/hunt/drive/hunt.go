@@ -248,11 +248,13 @@ func (s scenarioSubject) NewRunner() hunt.Runner[*scenarioRun] {
 			o.Watch = expense.AbortOnInterrupt(s.ctx)
 		}
 		flight := inflight.Run{Scenario: s.s.Name, Seed: job.Seed, Without: omitted.Words()}
+		flight.Name = huntreport.NameIn(s.s, &huntreport.Finding{Seed: job.Seed, Without: flight.Without})
 		run := s.precedents.run(job.Number, func(wait *proofs.Wait) *scenarioRun {
 			o.Wait = wait
 			start := time.Now()
 			inflight.Do(flight, func() { r = runners[omitted].Run(job.Seed, o) })
 			made := newScenarioRun(r, FindingOf(r, s.o.ExpectMutants))
+			made.name = flight.Name
 			made.spent = time.Since(start)
 			return made
 		})
@@ -334,6 +336,8 @@ func warnOnce(w io.Writer, text string) {
 
 // scenarioRun is the result of a run in a call of [HuntAll].
 type scenarioRun struct {
+	// name is the inflight.Run.Name of the run.
+	name string
 	// report is kept only until the hunt has decided on the run. Its hits are packed then.
 	report  *harness.Report
 	hits    []harness.PackedHit
@@ -386,7 +390,8 @@ func (run *scenarioRun) record() {
 		inflight.Passed(inflight.Run{Scenario: f.Scenario, Seed: f.Seed, Violation: f.ID})
 	default:
 		inflight.Found(inflight.Run{Scenario: f.Scenario, Seed: f.Seed, Violation: f.ID, Subkind: f.Subkind,
-			Without: f.Without, Place: f.Place, Detail: f.Reason + strings.Join(run.violations, "\nVIOLATION ")})
+			Name: run.name, Without: f.Without, Place: f.Place,
+			Detail: f.Reason + strings.Join(run.violations, "\nVIOLATION ")})
 	}
 }
 

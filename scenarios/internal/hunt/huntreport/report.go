@@ -17,6 +17,7 @@ import (
 	"schism/scenarios/ending"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/cases/edition"
+	"schism/scenarios/internal/cases/runname"
 	"schism/scenarios/internal/hunt/result"
 	"schism/sim/printable"
 )
@@ -111,6 +112,8 @@ type HuntReport struct {
 	// Samples lists some failing runs of each scenario and violation, with their faults. Merged reports have none. It
 	// is exported for schism's own packages only.
 	Samples []Sample
+	// InTests lists the scenarios whose runs need their Go test. It is exported for schism's own packages only.
+	InTests []runname.InTest `json:"-"`
 }
 
 // Sample is a failing run, with the kinds of fault that happened in it.
@@ -197,11 +200,15 @@ func (r *HuntReport) First() *Finding {
 func (f *Finding) Unknown() bool { return f.ID == harness.UnknownID }
 
 // String returns the finding on one line, such as "VIOLATION: raft/kv/swarm seed 7: linearizability".
-func (f Finding) String() string {
+func (f Finding) String() string { return f.line("") }
+
+// line is String with the given name for the run, unless that is "".
+func (f Finding) line(name string) string {
 	run := fmt.Sprintf("%s seed %d", f.Scenario, f.Seed)
 	if f.Without != "" {
 		run += " --without " + f.Without
 	}
+	run = cmp.Or(name, run)
 
 	label := "VIOLATION"
 	switch {
@@ -233,7 +240,8 @@ func (r *HuntReport) KnownSummary() []string {
 	}
 	var lines []string
 	for _, f := range firsts {
-		lines = append(lines, fmt.Sprintf("%v (%s)", f, printable.Count(runs[bug{f.ID, f.Reason, f.Place}], "run")))
+		count := printable.Count(runs[bug{f.ID, f.Reason, f.Place}], "run")
+		lines = append(lines, fmt.Sprintf("%s (%s)", f.line(r.nameOf(&f)), count))
 	}
 	return lines
 }

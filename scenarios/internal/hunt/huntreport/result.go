@@ -51,7 +51,8 @@ func (r *HuntReport) Result(o ResultOptions) *result.Result {
 	}
 	for _, g := range r.Groups() {
 		if g.Best.Known {
-			res.Known = append(res.Known, fmt.Sprintf("%v (%s)", g.Best, printable.Count(g.Runs, "run")))
+			line := g.Best.line(r.nameOf(&g.Best))
+			res.Known = append(res.Known, fmt.Sprintf("%s (%s)", line, printable.Count(g.Runs, "run")))
 		}
 	}
 	res.Verdict = res.VerdictWord()
@@ -69,6 +70,7 @@ func (r *HuntReport) addFailingRuns(c *result.Check, s *harness.Scenario, groups
 		}
 		f := FailureOfFinding(&g.Best, s, o.Command)
 		f.Runs = g.Runs
+		f.RunName = r.nameOf(&g.Best)
 		var runs []result.Run
 		for _, sample := range r.Samples {
 			if sample.Scenario == s.Name && KindOfFinding(&sample.Finding) == f.Kind &&
@@ -112,6 +114,7 @@ func FailureOfFinding(f *Finding, s *harness.Scenario, command func(string, ...s
 	}
 	failure := result.Failure{Status: f.status(), Kind: KindOfFinding(f), Runs: 1, HasSeed: true,
 		Run: result.Run{Seed: f.Seed, Command: command(subcommand, f.Scenario, "--seed", fmt.Sprint(f.Seed))}}
+	failure.RunName = NameIn(s, f)
 	if kinds, err := classify.ParseKinds(f.Without); err == nil {
 		failure.Omitted = result.Faults(kinds)
 	}

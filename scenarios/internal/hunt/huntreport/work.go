@@ -35,7 +35,7 @@ func (r *HuntReport) figures() (l figureList) {
 	const mostMutants = 20
 	for _, g := range r.Groups() {
 		if g.Best.Expected && len(l.all) < mostMutants {
-			l.addStatistics(g.Best.String())
+			l.addStatistics(g.Best.line(r.nameOf(&g.Best)))
 		}
 	}
 	if r.Mutants > 0 {
@@ -95,8 +95,9 @@ func (r *HuntReport) addWork(l *figureList) {
 		return nil
 	})
 	ofSystems := r.bySystem(func(sum *HuntSummary) []string {
-		return []string{sum.TimeScale, sum.Activity.isolations(), sum.Activity.LeaderOverlap.Figure(),
-			sum.Lines.Figure(), sum.Raft.figure()}
+		longest := sum.Activity.LeaderOverlap
+		overlap := longest.Figure(r.nameOf(&Finding{Scenario: longest.Scenario, Seed: longest.Seed}))
+		return []string{sum.TimeScale, sum.Activity.isolations(), overlap, sum.Lines.Figure(), sum.Raft.figure()}
 	})
 	for _, line := range ofSystems {
 		l.addShownIf(slices.Contains(weak, line), line)

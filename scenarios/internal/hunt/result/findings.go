@@ -172,7 +172,7 @@ func (l Located) label() string {
 // subject names the saved case or the run: "store/dense seed 7".
 func (l Located) subject() string {
 	if l.Check.File == "" && l.HasSeed {
-		return fmt.Sprintf("%s seed %d", l.Check.Name(), l.Seed)
+		return cmp.Or(l.RunName, fmt.Sprintf("%s seed %d", l.Check.Name(), l.Seed))
 	}
 	return l.Check.Name()
 }

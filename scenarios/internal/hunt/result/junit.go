@@ -162,10 +162,10 @@ func junitCaseOf(c *Check) junitCase {
 		fact("violation", f.ID)
 		fact("case", f.Case)
 		if f.Status == c.Status() && problem.Message == "" {
-			problem.Message = oneLine(f.summary())
+			problem.Message = oneLine(Located{c, f}.summary())
 			problem.Type = oneLine(f.ID)
 		}
-		problem.Text += oneLine(f.summary()) + "\n" + printable.Text(Located{c, f}.report().String())
+		problem.Text += oneLine(Located{c, f}.summary()) + "\n" + printable.Text(Located{c, f}.report().String())
 	}
 	switch c.Status() {
 	case Failed, Open, Stale:

@@ -30,7 +30,7 @@ func TestReportsReadBack(t *testing.T) {
 	if f := back.Suite.Cases[0].Failure; f.Type != "<id>" || !strings.Contains(f.Text, want) {
 		t.Errorf("got %+v, want %q", f, want)
 	}
-	const head = "::error file=cases/a%2Cb%3Ac.txtar,title=schism%3A a%2Cb%3Ac%3A <id>%2C seed 7::" +
+	const head = "::error file=cases/a%2Cb%3Ac.txtar,title=schism%3A a%2Cb%3Ac%3A <id>::" +
 		"a <b> & \"c\"%0A]]> 100%25, d"
 	if got := r.Annotations(filepath.ToSlash); !strings.HasPrefix(got, head) || strings.Count(got, "\n") != 1 {
 		t.Errorf("got  %q\nwant %q", got, head)

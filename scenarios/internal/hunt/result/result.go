@@ -227,6 +227,8 @@ func (k Kind) shownSubkind() string {
 // Run is a run that has failed.
 type Run struct {
 	Seed uint64
+	// RunName, if not "", names the run in place of its scenario and its seed, which may not repeat it.
+	RunName string `json:",omitempty"`
 	// Headline says on one line what has happened.
 	Headline string
 	// Violations holds the ID, the detail and the time of each violation, if the hunt has kept them. They describe the
@@ -335,15 +337,19 @@ type Shrunk struct {
 }
 
 // summary returns one line about the failure within its check: "raft-election-safety, seed 7, first of 12".
-func (f *Failure) summary() string {
-	text := cmp.Or(f.Title, f.ID)
-	if f.HasSeed {
-		text += fmt.Sprintf(", seed %d", f.Seed)
+func (l Located) summary() string {
+	text := cmp.Or(l.Title, l.ID)
+	switch {
+	case !l.HasSeed || l.Check.File != "": // no seed repeats a case
+	case l.RunName != "":
+		text += ", " + l.RunName
+	default:
+		text += fmt.Sprintf(", seed %d", l.Seed)
 	}
-	if f.Runs > 1 {
-		text += fmt.Sprintf(", first of %d", f.Runs)
+	if l.Runs > 1 {
+		text += fmt.Sprintf(", first of %d", l.Runs)
 	}
-	if f.IsOfVariant {
+	if l.IsOfVariant {
 		text += ", " + onlyVariant
 	}
 	return text

@@ -30,6 +30,8 @@ type Config struct {
 	Table []*harness.Scenario
 	// SkipsCases leaves out the regression cases, in a test of schism that replays them elsewhere.
 	SkipsCases bool
+	// NamesCases is set if the cases that the test passes to TellLast have the names of their runs already.
+	NamesCases bool
 	// Package is the import path of the test.
 	Package string
 	// CaseOf, if not nil, returns the run for one of Seeds, in place of the scenario's own.
@@ -50,6 +52,8 @@ type Trial struct {
 	Unreported bool
 	// Duplicate is set if an earlier trial had the same Seed.
 	Duplicate bool
+	// RapidSeed is the result of [RapidSeed] for a drawn case, or 0.
+	RapidSeed uint64
 }
 
 // ReadEnvironment applies the SCHISM_* variables.

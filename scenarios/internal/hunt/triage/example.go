@@ -91,7 +91,7 @@ func (t *Triage) caseOf(l result.Located) *harness.Case {
 // flightOf returns the run that is in flight during the work on a failure.
 func flightOf(l result.Located) inflight.Run {
 	return inflight.Run{Scenario: l.Check.Scenario, File: l.Check.File, Seed: l.Seed, Violation: l.ID,
-		Without: classify.Kinds(l.Omitted).Words()}
+		Without: classify.Kinds(l.Omitted).Words(), Name: l.RunName}
 }
 
 // repeat returns the example of a failure. Unless that is known, it makes the whole run once. That is all that a search

@@ -94,11 +94,13 @@ func (r *Record) Add(other Record) {
 	}
 }
 
-// Figure returns the line for the result of a hunt, or "" if there was no overlap.
-func (r Record) Figure() string {
+// Figure returns the line for the result of a hunt, or "" if there was no overlap. run, if not "", names the run
+// in place of its scenario and its seed.
+func (r Record) Figure(run string) string {
 	if r.Length == 0 {
 		return ""
 	}
-	return fmt.Sprintf("two healthy servers both claimed to lead for up to %v (%s seed %d)",
-		max(time.Millisecond, r.Length.Round(time.Millisecond)), r.Scenario, r.Seed)
+	run = cmp.Or(run, fmt.Sprintf("%s seed %d", r.Scenario, r.Seed))
+	return fmt.Sprintf("two healthy servers both claimed to lead for up to %v (%s)",
+		max(time.Millisecond, r.Length.Round(time.Millisecond)), run)
 }

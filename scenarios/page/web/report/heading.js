@@ -22,9 +22,7 @@ export function drawHeading() {
   part('verdict').textContent = violation?.id ?? recording.verdict;
   part('verdict').className = recording.verdict;
   part('rule').textContent = recording.rule?.rule ?? '';
-  // A shrunk run may have another seed. The reader knows the one that has failed.
-  const seed = recording.originalSeed ? `shrunk from seed ${recording.originalSeed}` : `seed ${recording.seed}`;
-  part('which').textContent = `${recording.scenario}, ${seed}`;
+  part('which').textContent = recording.name;
   const title = recording.headline ?? detail;
   part('title').textContent = title;
   part('title').classList.toggle('long', title.length > 100);

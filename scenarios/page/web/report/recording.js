@@ -18,7 +18,7 @@ export const FORMAT = 1;
  * @property {string} scenario
  * @property {string} doc
  * @property {string} seed
- * @property {string} [originalSeed]
+ * @property {string} name
  * @property {string} digest
  * @property {string} reign
  * @property {string[]} nodes

@@ -9,7 +9,7 @@
       <property name="summary" value="3 findings in 6 of 120 runs; 1 saved case has regressed; 1 saved case is stale; 2 scenarios have no verdict: failed"></property>
     </properties>
     <testcase classname="corpus" name="old" time="0.000">
-      <failure message="its run has changed, seed 4" type="stale">its run has changed, seed 4
+      <failure message="its run has changed" type="stale">its run has changed
 if this change is intended, run schism save
 mismatch its digest is 1, and was 2
 replay   schism replay cases/old.txtar
@@ -23,7 +23,7 @@ violation stale
 </system-out>
     </testcase>
     <testcase classname="corpus" name="vote" time="0.000">
-      <failure message="double-vote, seed 9" type="double-vote">double-vote, seed 9
+      <failure message="double-vote" type="double-vote">double-vote
 A server voted twice in one term
 VIOLATION double-vote: the detail
   1. at 1s n1 answers c1
