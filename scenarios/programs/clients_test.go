@@ -3,7 +3,6 @@
 package programs_test
 
 import (
-	"slices"
 	"testing"
 	"time"
 
@@ -38,7 +37,7 @@ func TestClientsFollowTheSetupOfTheirService(t *testing.T) {
 	if mustRun(t, c).FinalReads == 0 {
 		t.Error("the run lacks the final reads that Setup has added")
 	}
-	c.Settings = slices.DeleteFunc(c.Settings, func(s harness.Setting) bool { return s.Name == "clients.set-up" })
+	makeOlder(c, "clients.set-up")
 	if mustRun(t, c).FinalReads > 0 {
 		t.Error("a case that was saved without the setting has changed its run")
 	}

@@ -141,9 +141,7 @@ func TestServerThatAKnownFindingKeepsDownCausesNoViolation(t *testing.T) {
 	for bug, known := range map[string]scenarios.KnownFinding{"start": knownExit, "late": knownPanic} {
 		s := withKnown(usual(t, exitingSet("GET /list", "-bug="+bug), "split-2-3"), known)
 		old := scenarios.DrawCase(s, 1, sim.NewSeeded(1))
-		old.Settings = slices.DeleteFunc(old.Settings, func(s scenarios.Setting) bool {
-			return s.Name == "known-exits.end-early"
-		})
+		makeOlder(old, "known-exits.end-early")
 		r := mustRun(t, old)
 		// Without that setting, the run lasts until its time limit.
 		// Without a backoff, "start" would restart twice in each second.
@@ -173,7 +171,7 @@ func TestExpectedExitsBackOff(t *testing.T) {
 		t.Errorf("%v after %d restarts", r.Violations, r.Restarts)
 	}
 	text := string(scenarios.DrawCase(s, 1, sim.NewSeeded(1)).Text())
-	text = strings.Replace(text, "setting host.restarts backoff\n", "", 1)
+	text = strings.NewReplacer("setting host.restarts backoff\n", "", "setting rules.level 1\n", "").Replace(text)
 	old, err := harness.ParseCase([]byte(text), func(string) (*scenarios.Scenario, error) { return s, nil })
 	if err != nil {
 		t.Fatal(err)
@@ -297,9 +295,7 @@ func TestFrozenClockDoesNotDelayTheRestartAfterADiskError(t *testing.T) {
 		t.Errorf("%s after %d restarts: %s", r.ID(), r.Restarts, r.Reasons())
 	}
 	old := scenarios.DrawCase(s, 1, sim.NewSeeded(1))
-	old.Settings = slices.DeleteFunc(old.Settings, func(s scenarios.Setting) bool {
-		return s.Name == "host.timely-repair"
-	})
+	makeOlder(old, "host.timely-repair")
 	if r := mustRun(t, old); r.ID() != "liveness-answer" {
 		t.Errorf("a case without the setting has %s, want that it keeps its run", r.ID())
 	}

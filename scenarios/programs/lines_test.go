@@ -67,9 +67,7 @@ func TestOlderCasesHaveNoStallAtACreation(t *testing.T) {
 		if r, err := c.Run(scenarios.Options{}); err != nil || len(r.Stalls) != want {
 			t.Fatalf("with the settings %v: %v, want %d stalls", c.Settings, err, want)
 		}
-		c.Settings = slices.DeleteFunc(c.Settings, func(s scenarios.Setting) bool {
-			return s.Name == "edition.file-stalls"
-		})
+		makeOlder(c, "edition.file-stalls")
 	}
 }
 

@@ -124,3 +124,10 @@ func (p *pin) run(t *testing.T, s *scenarios.Scenario, value string) string {
 	t.Logf("with %q: %s after %v and %d operations %s", value, r.ID(), r.Virtual, len(r.History), r.Reasons())
 	return r.ID() + " " + r.Digest.String()
 }
+
+// makeOlder turns c into the case of a release that had neither the given setting nor levels of rules.
+func makeOlder(c *scenarios.Case, setting string) {
+	c.Settings = slices.DeleteFunc(c.Settings, func(s scenarios.Setting) bool {
+		return s.Name == setting || s.Name == "rules.level"
+	})
+}

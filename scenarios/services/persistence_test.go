@@ -41,7 +41,7 @@ func hinderedProgram(w services.Workload, ignores func(sim.NodeID, sim.Time, sim
 // runSavedBefore runs the case of a calm run as if it had been saved before the final reads were persistent.
 func runSavedBefore(t *testing.T, y scenarios.System) *scenarios.Report {
 	c := scenarios.DrawCase(scenario(y, "calm"), 1, sim.NewSeeded(1))
-	c.Settings = slices.DeleteFunc(c.Settings, func(s scenarios.Setting) bool { return s.Name == "clients.persist" })
+	makeOlder(c, "clients.persist")
 	r, err := c.Run(scenarios.Options{})
 	if err != nil {
 		t.Fatal(err)
@@ -204,4 +204,11 @@ func TestFinalReadIsRetried(t *testing.T) {
 	if r.ID() != "liveness-answer" || !strings.Contains(r.Violations[0].Detail, "at n3 got no reply") {
 		t.Error(r.Violations, r.Reasons())
 	}
+}
+
+// makeOlder turns c into the case of a release that had neither the given setting nor levels of rules.
+func makeOlder(c *scenarios.Case, setting string) {
+	c.Settings = slices.DeleteFunc(c.Settings, func(s scenarios.Setting) bool {
+		return s.Name == setting || s.Name == "rules.level"
+	})
 }

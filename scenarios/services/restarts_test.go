@@ -1,7 +1,6 @@
 package services_test
 
 import (
-	"slices"
 	"testing"
 	"time"
 
@@ -60,9 +59,7 @@ func TestRestartAfterTheProbesIsProbedAgain(t *testing.T) {
 			t.Errorf("%s: servers that take no write after the restart have %s: %s", w.Model, r.ID(), r.Reasons())
 		}
 		old := scenarios.DrawCase(lateQuitter(w, false), 1, sim.NewSeeded(1))
-		old.Settings = slices.DeleteFunc(old.Settings, func(s scenarios.Setting) bool {
-			return s.Name == "clients.reprobe"
-		})
+		makeOlder(old, "clients.reprobe")
 		r, err := old.Run(scenarios.Options{})
 		if err != nil {
 			t.Fatal(err)

@@ -2,7 +2,6 @@ package services_test
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -58,7 +57,7 @@ func TestQueueThatDeliversTwiceIsDrained(t *testing.T) {
 	if last := r.History[len(r.History)-1].Output; fmt.Sprint(last) != "nothing" {
 		t.Errorf("the last dequeue has returned %v", last)
 	}
-	c.Settings = slices.DeleteFunc(c.Settings, func(s scenarios.Setting) bool { return s.Name == "clients.full-drain" })
+	makeOlder(c, "clients.full-drain")
 	if r := run(t, c); r.Verdict != checker.Unknown || !strings.Contains(r.Reasons(), "before the queue was empty") {
 		t.Errorf("an older case is %v: %s", r.Verdict, r.Reasons())
 	}

@@ -78,7 +78,7 @@ func TestOperatorChangesTheMembership(t *testing.T) {
 
 func TestCaseWithTasksAmongItsOperationsReplays(t *testing.T) {
 	c, err := table(t, "").ParseCase([]byte("-- case --\nschema 2\nscenario hashicorp/transfers\nseed 1\n" +
-		"servers 3\n" +
+		"servers 3\nexpect clean\n" +
 		"-- workload --\nc1 3s append x 1.1\nc1 1s raft transfer\nc1 3s read x\n-- schedule --\n10s recover\n"))
 	if err != nil {
 		t.Fatal(err)

@@ -26,11 +26,11 @@ func TestWatchProtectsAQueue(t *testing.T) {
 	}
 }
 
-// A case without the setting has the first version of the stand-in, whose WATCH misses ZREM. A digest would depend on
+// An older case has the first version of the stand-in, whose WATCH misses ZREM. A digest would depend on
 // the build, but only that version lets the correct workers repeat a job.
 func TestCaseKeepsItsVersionOfTheStandIn(t *testing.T) {
 	table := scenarios.Table(scenarios.Usual("claims", claims().System(t)))
-	const saved = "-- case --\nschema 2\nscenario claims/calm\nseed 1\nservers 3\n"
+	const saved = "-- case --\nschema 2\nscenario claims/calm\nseed 1\nservers 3\nexpect clean\n"
 	for setting, want := range map[string]string{"": "item-repeated", "setting redis.version 2\n": scenarios.Clean} {
 		c, err := table.ParseCase([]byte(saved + setting + "-- workload --\n-- schedule --\n"))
 		if err != nil {

@@ -223,7 +223,9 @@ func TestOnlyCasesWithARunLackTheReads(t *testing.T) {
 	}
 
 	// An earlier release has saved the case without the setting.
-	readsBack := func(s scenarios.Setting) bool { return s.Name == recorded.ReadsAfterCalls }
+	readsBack := func(s scenarios.Setting) bool {
+		return s.Name == recorded.ReadsAfterCalls || s.Name == recorded.RulesLevel
+	}
 	c.Settings = slices.DeleteFunc(c.Settings, readsBack)
 	if _, id := result(string(c.Text())); id != scenarios.Clean {
 		t.Errorf("a printed case without the setting has the result %s", id)

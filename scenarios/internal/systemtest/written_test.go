@@ -76,7 +76,8 @@ func TestOnlyWrittenSchedulesKeepTheirOrder(t *testing.T) {
 			t.Errorf("scenario %d: its cases have other runs", i)
 		}
 
-		older := strings.NewReplacer("setting faults.as-written true\n", "", "setting faults.as-written false\n", "")
+		older := strings.NewReplacer("setting faults.as-written true\n", "", "setting faults.as-written false\n", "",
+			"setting rules.level 1\n", "", "setting rules.complete true\n", "")
 		if !isInOrder(replay(older.Replace(unsettled))) || isInOrder(replay(older.Replace(saved))) {
 			t.Errorf("scenario %d: without the setting, only the case without a digest should keep its order", i)
 		}
@@ -162,7 +163,7 @@ func TestOlderCaseKeepsItsFollower(t *testing.T) {
 		servers    int
 	}{
 		{"saved", saved, 2},
-		{"older", strings.Replace(saved, setting, "", 1), 1},
+		{"older", strings.NewReplacer(setting, "", "setting rules.level 1\n", "").Replace(saved), 1},
 		{"any fault moves on", strings.Replace(saved, setting, "setting faults.next-follower true\n", 1), 3},
 		{"handwritten", strings.Replace(unsettled, setting, "", 1), 2},
 	} {

@@ -246,7 +246,7 @@ func TestOlderCasesKeepTheirPacingAndEnding(t *testing.T) {
 	}
 
 	c.Settings = slices.DeleteFunc(c.Settings, func(s scenarios.Setting) bool {
-		return s.Name == recorded.Pacing || s.Name == "maelstrom.rules"
+		return s.Name == recorded.Pacing || s.Name == "maelstrom.rules" || s.Name == recorded.RulesLevel
 	})
 	clear(c.Workload)
 	c.Workload[0] = []string{"0s cas 1 0 1001", "10ms cas 1 0 1002"}

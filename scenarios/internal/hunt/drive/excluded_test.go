@@ -243,7 +243,8 @@ func TestRecordKeepsTheSettingsThatACaseLacks(t *testing.T) {
 				c := failureOf(tt.before, tt.now.scenario(), seed, tt.shrink)
 				record := &reported{offers: offersOf(tt.before.scenario(), c.Guard.Original)}
 				excluded := newDriver(NewPlan(TableOf([]*harness.Scenario{c.Scenario}))).fitToTest(c, record)
-				if got := strings.Trim(fmt.Sprint(c.Settings), "[]"); got != tt.want || len(excluded) != tt.excluded {
+				own := slices.DeleteFunc(c.Settings, func(s harness.Setting) bool { return isOwnSetting(s.Name) })
+				if got := strings.Trim(fmt.Sprint(own), "[]"); got != tt.want || len(excluded) != tt.excluded {
 					t.Errorf("seed %d has the settings %q, and has lost %q", seed, got, excluded)
 				}
 			}
