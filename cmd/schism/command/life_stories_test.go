@@ -247,7 +247,7 @@ func TestWiderSettingBlindsNoCase(t *testing.T) {
 	s.edit("bug.txtar", ageing.pattern, "")
 	s.edit("cases/bug.txtar", ageing.pattern, "")
 	s.expect("unsynced wider", "replay DIR/bug.txtar", 1, "exactly as saved")
-	s.expect("unsynced wider", "replay DIR/cases", 1, `and the setting "mode fast"`)
+	s.expect("unsynced wider", "replay DIR/cases", 1, `with the setting "mode fast"`)
 	s.expect("unsynced wider", "shrink DIR/bug.txtar --time 0 -o DIR/small.txtar", 1, "VIOLATION")
 	s.expect("unsynced wider", "save DIR/bug.txtar -o DIR/new/open.txtar", 0, "open.txtar: linearizability$")
 	s.expect("unsynced wider", "ci store/calm --require-cases"+storyFlags, 1, "1 case, 1 failed")

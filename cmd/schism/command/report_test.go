@@ -60,7 +60,7 @@ func TestEveryCommandShowsTheSameReport(t *testing.T) {
 		if again, _ := reportIn(t, out); again != report {
 			t.Errorf("%s shows\n%swant\n%s", command, again, report)
 		}
-		mustMatch(t, out, `cell/lose, (shrunk from )?seed 1000003: `)
+		mustMatch(t, out, `(cell/lose, seed 1000003|a (shrunk )?case of cell/lose): `)
 	}
 }
 
