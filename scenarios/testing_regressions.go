@@ -134,6 +134,7 @@ func (h *testHunt) reviewCase(k *CorpusCase, replay string) (corpus.Outcome, str
 	}
 
 	review := k.Review()
+	corpus.SetShared(review)
 	r, err := review.Check(ctx)
 	hint := "\nreplay   " + replay
 	switch {

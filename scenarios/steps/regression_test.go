@@ -178,7 +178,9 @@ func TestEachSystemOfANameRunsItsCasesInAnyOrder(t *testing.T) {
 			t.Run(mode, func(t *testing.T) {
 				s := modeOf(mode)
 				steps.Start(t, s)
-				scenarios.Table{s}.Replay(t, scenarios.CasesDir)
+				if !s.Mutant() {
+					scenarios.Table{s}.Replay(t, scenarios.CasesDir)
+				}
 			})
 		}
 	})

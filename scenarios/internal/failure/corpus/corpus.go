@@ -114,6 +114,8 @@ type CaseResult struct {
 	// Mismatches lists the differences between the case's own run and the saved one; see [harness.Case.Drift].
 	// Weaknesses lists the reasons why a regression case is weakened.
 	Mismatches, Weaknesses []string
+	// excusesPlanted is set if the violations in Scenario.Finds do not count; see [SetShared].
+	excusesPlanted bool
 	// fitted is the case without its unclaimed faults, or nil if its own run has none.
 	fitted *harness.Case
 	// replaced is the number of variants without a verdict, which Runs does not count.
@@ -154,8 +156,7 @@ type CaseResult struct {
 // weakened if less than half of the shrunk run's variants are left, or if the known finding has the violation that the
 // case guards against. It is also weakened if the test has lost one of its settings, or the check that found its bug.
 //
-// A violation that the scenario lists in Finds is treated like a known finding. The runs of a regression case lack the
-// faults that the system does not claim to survive; see System.Assumes.
+// The runs of a regression case lack the faults that the system does not claim to survive; see System.Assumes.
 //
 // Check returns an error if the case cannot be run, if the system is not deterministic, or if ctx ends first.
 func (k *CorpusCase) Check(ctx context.Context, strict bool) (*CaseResult, error) {
@@ -183,10 +184,10 @@ func (r *CaseResult) status(c *harness.Case, strict bool) CaseStatus {
 	return CasePassed
 }
 
-// verdict returns the verdict of r.Report as far as it concerns the case c. Neither a known finding nor the planted
-// bug of a mutant counts against a regression case.
+// verdict returns the verdict of r.Report as far as it concerns the case c. A known finding does not count against a
+// regression case.
 func (r *CaseResult) verdict(c *harness.Case) checker.Verdict {
-	if c.Regression() && (r.Report.Known != nil || c.Scenario.Found(r.Report)) {
+	if c.Regression() && (r.Report.Known != nil || r.excusesPlanted && c.Scenario.Found(r.Report)) {
 		return checker.Valid
 	}
 	return r.Report.Verdict

@@ -11,14 +11,19 @@ import (
 
 // This file holds a regression case to the claim of the system that runs it, which need not be the one that saved it.
 
-// addRegressionRuns is addVariants for a regression case. Like a known finding, the planted bug of a mutant does not
-// fail the case, but may weaken it.
+// SetShared records that the system has the case only because it shares the name of its scenario. Like a known finding,
+// the planted bug of a mutant then does not fail the case, but may weaken it. A user who replays a case with a mutant
+// on purpose wants to see that the case catches its bug.
+func SetShared(v *Review) { v.isShared = true }
+
+// addRegressionRuns is addVariants for a regression case.
 func (v *Review) addRegressionRuns(ctx context.Context, r *CaseResult) (*regression.Result, error) {
 	c := r.Run
-	if !c.Scenario.Mutant() {
+	if !v.isShared || !c.Scenario.Mutant() {
 		return v.addVariants(ctx, r, regression.Options{})
 	}
 
+	r.excusesPlanted = true
 	hidesGuarded := false
 	isPlanted := func(_ *harness.Case, report *harness.Report, isOriginal bool) bool {
 		isFound := c.Scenario.Found(report)

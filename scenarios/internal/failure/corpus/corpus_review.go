@@ -61,6 +61,8 @@ type Review struct {
 	Dropped []string
 
 	saved *CorpusCase
+	// isShared is set by SetShared.
+	isShared bool
 	// isPlain keeps the run of the case from hushing new log statements.
 	isPlain bool
 	// hasLostRun is set if the case must repeat its saved run, and has not.
