@@ -37,6 +37,9 @@ func TestHistoryWithCollidingZxidsIsJudgedByItsValues(t *testing.T) {
 			if reports[0].Verdict != no || writes.Verdict != test.writes || reports[3].Verdict != test.sequential {
 				t.Errorf("got %v", reports)
 			}
+			if writes.SecondOpinionOn != reports[0].Check || reports[3].SecondOpinionOn == "" {
+				t.Errorf("a known finding for the zxids would not cover %v", reports[2:])
+			}
 			if writes.Agreed != checker.ByPorcupine {
 				t.Errorf("porcupine has not confirmed %v", writes)
 			}
