@@ -61,6 +61,9 @@ func (l *checkedLog) find(k *CorpusCase, own *Report) (_ checkedCase, isChecked 
 
 // runCasesAlike reports whether two scenarios are copies of one, and differ only in the runs that they draw.
 func runCasesAlike(a, b *Scenario) bool {
+	if withoutProperty(a.Name) != a.Name { // two properties may have one name, and cannot be compared
+		return false
+	}
 	ofDraws := []string{"Doc", "Servers", "Plan", "Swarm", "Want", "Weight"}
 	for field, value := range reflect.ValueOf(a).Elem().Fields() {
 		matters := field.IsExported() && !slices.Contains(ofDraws, field.Name)
@@ -85,7 +88,10 @@ func isCopy(a, b reflect.Value) bool {
 
 	switch a.Kind() {
 	case reflect.Func:
-		return closureOf(a) == closureOf(b)
+		if !a.CanInterface() { // only schism sets it, and to the same function in each system
+			return a.IsNil() == b.IsNil()
+		}
+		return any(reflect.ValueOf(a.Interface())) == any(reflect.ValueOf(b.Interface())) // each holds its closure
 	case reflect.Interface:
 		return any(a.Elem()) == any(b.Elem()) // copies of an interface share the address of their value
 	case reflect.Struct:
@@ -93,13 +99,7 @@ func isCopy(a, b reflect.Value) bool {
 	case reflect.Slice, reflect.Array:
 		return a.Len() == b.Len() && areCopies(a.Len(), reflect.Value.Index)
 	case reflect.Map:
-		return a.Pointer() == b.Pointer() || a.CanInterface() && reflect.DeepEqual(a.Interface(), b.Interface())
+		return a.CanInterface() && reflect.DeepEqual(a.Interface(), b.Interface())
 	}
 	return a.Equal(b)
-}
-
-// closureOf returns a comparable value with the address of the closure in the variable f, which may be unexported. The
-// method Pointer has only the address of its code.
-func closureOf(f reflect.Value) any {
-	return reflect.ValueOf(reflect.NewAt(f.Type(), f.Addr().UnsafePointer()).Elem().Interface())
 }
