@@ -39,6 +39,9 @@ func (h *host) declareAdded() {
 	declare("Judge", y.Judge, original.Judge, parts.Judge)
 	declare("Pending", y.Pending, original.Pending, parts.Pending)
 	declare("Eventual", y.Eventual, original.Eventual, parts.Eventual)
+	if h.system.Protocol.Deployment.IsBuiltIn { // the command has other servers under the same name, which would pass
+		declare("Server", y.Server, original.Server, parts.Server)
+	}
 	if !y.isWholeProgram() {
 		declare("Service.Judge", judgeOf(y.Service), judgeOf(original.Service), judgeOf(parts.Service))
 	}

@@ -55,7 +55,7 @@ func (h *host) noticeUnusedInPlan() {
 	if len(y.Sizes) == 1 && y.Sizes[0] != s.Servers && !s.changes.FixesSizes() && isOther(y.Sizes, original.Sizes) {
 		h.noticeUnused("Sizes", fmt.Sprintf("with one size, where Scenario.Servers is %d; set that too", s.Servers))
 	}
-	if y.TimeScale != 0 && y.TimeScale != s.factor() {
+	if y.TimeScale != 0 && y.TimeScale != s.factor() && !h.Run.replays { // a case keeps its own scale
 		h.noticeUnused("TimeScale", "unless scenarios.Usual gets it")
 	}
 

@@ -214,7 +214,26 @@ func TestOtherServersNeedSetupAndHarmOnly(t *testing.T) {
 			if r := advised.Run(1, scenarios.Options{}); r.Verdict != tt.want {
 				t.Error(r.Story())
 			}
+			if tt.want == checker.Invalid {
+				wantNeedOfServers(t, advised)
+			}
 		})
+	}
+}
+
+// wantNeedOfServers requires that the failure of s has no verdict with the built-in servers.
+func wantNeedOfServers(t *testing.T, s *scenarios.Scenario) {
+	t.Helper()
+	saved, err := scenarios.CaseOf(s, 1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	plain, err := scenarios.ParseCase(saved.Text())
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := plain.Settle(); err == nil || !strings.Contains(err.Error(), "System.Server") {
+		t.Errorf("saving the case with the built-in servers: %v", err)
 	}
 }
 
