@@ -100,24 +100,38 @@ func (h *testHunt) guardCase(k *CorpusCase, replay string) (corpus.Outcome, stri
 		return corpus.NoVerdict, "is open: it expects " + k.Case.Expect +
 			", and guards nothing until it is saved after the fix\nreplay   " + replay
 	}
-	fitted, _ := unclaimed.Fit(k.Case)
-	if k.Case.Expect == harness.Clean && !k.Case.Regression() { // a review fits only regression cases
-		k.Case = fitted
-	}
+	fitted, removed := unclaimed.Fit(k.Case)
 	own, err := fitted.Run(Options{})
 	if err != nil {
 		return corpus.Unusable, "is not replayed: " + err.Error()
 	}
 
-	switch earlier, isChecked := checkedCases.find(k, own); {
-	case isChecked && earlier.outcome == corpus.Regressed:
-		return earlier.outcome, fmt.Sprintf("\n%s fails, as reported in %s", k.File, earlier.test)
-	case isChecked:
+	// A review fits only regression cases. Any other passing case keeps its faults only in the system that saved it.
+	if removed != nil && k.Case.Expect == harness.Clean && !k.Case.Regression() && !repeatsExactly(k.Case) {
+		if own.ID() == harness.Clean {
+			return corpus.NoVerdict, "does not repeat its saved run, and passes without " + removed[0] +
+				", which this system does not claim to survive\nreplay   " + replay
+		}
+		k.Case = fitted
+	}
+
+	// A failure is checked again, since it may rest on a variable that the earlier test has set.
+	earlier, isChecked := checkedCases.find(k, own)
+	if isChecked && earlier.outcome != corpus.Regressed {
 		return earlier.outcome, ""
 	}
 	outcome, text := h.reviewCase(k, replay)
+	if isChecked && outcome == corpus.Regressed {
+		return outcome, fmt.Sprintf("\n%s fails, as reported in %s", k.File, earlier.test)
+	}
 	checkedCases.add(k, own, outcome, h.t.Name())
 	return outcome, text
+}
+
+// repeatsExactly reports whether c has its saved run.
+func repeatsExactly(c *Case) bool {
+	r, err := c.Run(Options{})
+	return err == nil && r.Digest == c.Digest
 }
 
 // twoSystems follows the report of a case that has failed in a test which has not asked for it.

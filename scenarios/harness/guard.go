@@ -67,8 +67,8 @@ func (c *Case) updateGuard(before *Case) {
 	if fails || g.Marks == nil && g.Faults == 0 {
 		g.Marks = c.Settled.marksBeforeViolation()
 		g.Faults = len(c.Settled.EffectiveFaults())
-		g.Elections = ElectionsOf(c.Settled)
 		g.Unclaimed = c.unclaimed()
+		g.Elections = ElectionsOf(c.Settled)
 	}
 	c.Guard = &g
 }

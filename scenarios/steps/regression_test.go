@@ -221,6 +221,32 @@ func TestCaseKeepsAnUnclaimedFaultThatItsOwnTestHad(t *testing.T) {
 	expect(t, c.fails(), "is back")
 }
 
+func TestReplayKeepsTheWrittenFaultsOfAnOlderCase(t *testing.T) {
+	const script = "1s call put k0 1; 2s crash all; 3s restart all; 4s call get k0"
+	c := newChild(t, func() { scenarios.Table{modeOf("volatile")}.Replay(t, scenarios.CasesDir) })
+	failure, err := scenarios.CaseOf(modeOf("volatile").WithFaults(script), 1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	failure.Guard.Unclaimed = 0
+	failure.Expect = scenarios.Clean
+	c.keepCase(strings.Replace(string(failure.Text()), "setting rules.level 1\n", "", 1))
+	expect(t, c.fails(), "is back")
+}
+
+func TestPassingCaseWithAnUnclaimedFaultIsNotCalledStale(t *testing.T) {
+	s := registerOf(os.Getenv("BUG") != "", new(int))
+	s.System.Assumes = nemesis.TakesProcesses
+	c := newChild(t, func() { steps.Start(t, s) })
+	saved, err := scenarios.CaseOf(s.WithFaults("1s call put k0 1; 2s crash all for 1s; 4s call get k0"), 1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	c.keepCase(string(saved.Text()))
+	reject(t, c.passes(), "schism:")
+	expect(t, c.passes("BUG=1"), "does not repeat its saved run, and passes without its fault")
+}
+
 func TestCaseInASubdirectoryIsNamed(t *testing.T) {
 	c := newChild(t, func() { steps.Start(t, modeOf("broken")) })
 	_, regression := casesOfTheRegister(t)

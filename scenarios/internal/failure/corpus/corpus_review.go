@@ -143,7 +143,7 @@ func ExpectsViolation(c *harness.Case) bool { return c.Expect != harness.Clean &
 func RunCase(ctx context.Context, v *Review) (*CaseResult, *regression.Result, error) {
 	c := v.saved.Case
 	var removed []string
-	if c.Regression() {
+	if c.Regression() && (v.isShared || !unclaimed.MayBeIntended(c)) {
 		c, removed = unclaimed.Fit(c)
 	}
 	shown := c

@@ -8,6 +8,7 @@ import (
 	"schism/nemesis"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/cases/places"
+	"schism/scenarios/internal/cases/recorded"
 	"schism/sim"
 )
 
@@ -33,6 +34,19 @@ func Fit(c *harness.Case) (fitted *harness.Case, removed []string) {
 		guard.Marks = nil
 	}
 	return fitted, removed
+}
+
+// MayBeIntended reports whether the author of the regression case c may have exceeded the claim on purpose, although
+// the case does not say so. That holds for written faults in a case of level 0, which could not record it. A replay of
+// such a case must have all its faults, as in its own release.
+func MayBeIntended(c *harness.Case) bool {
+	hasLevel := func(s harness.Setting) bool { return s.Name == recorded.RulesLevel && s.Value != "0" }
+	isWritten := func(s harness.Setting) bool { return s.Name == recorded.AsWritten && s.Value == "true" }
+	if slices.ContainsFunc(c.Settings, hasLevel) {
+		return false
+	}
+	return c.Guard.Original == nil || harness.ChangesOf(c.Scenario).Script != nil ||
+		slices.ContainsFunc(c.Settings, isWritten)
 }
 
 // samples is the number of schedules that are drawn to see whether a plan exceeds the claim of its system.
