@@ -93,7 +93,7 @@ type Report struct {
 	// Confirmed is set if the history is valid, and an [Audit] has found each of its keys linearizable.
 	Confirmed bool
 	// SecondOpinionOn names another check of the same history, which has failed, if this report only shows the
-	// consequences of that failure. For example, a read that breaks "fresh-reads" may break linearizability too.
+	// consequences of that failure. For example, a stale read breaks fresh-reads, and may break linearizability too.
 	SecondOpinionOn string `json:",omitempty"`
 	// Effort says what the verdict cost.
 	Effort Effort

@@ -190,7 +190,7 @@ func (t Table) WithKnown(known ...KnownFinding) Table {
 	for i, s := range t {
 		c := *s
 		c.Known = slices.Concat(s.Known, known)
-		table[i] = Hosting(c, c.System)
+		table[i] = hosting(c, c.System)
 	}
 	return table
 }

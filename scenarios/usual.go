@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"schism/nemesis"
+	"schism/scenarios/harness"
 	"schism/scenarios/internal/plans/faultplan"
 	"schism/scenarios/internal/plans/usual"
 	"schism/sim"
@@ -94,4 +95,13 @@ func CommonFaults() nemesis.Budget { return faultplan.CommonFaults }
 //
 // It panics if y lacks a required part: Server or Setup, and those of its Service. With a Service, s needs at least
 // one client.
-func Hosting(s Scenario, y System) *Scenario { return noteName(usual.Hosting(s, withSeats(y))) }
+func Hosting(s Scenario, y System) *Scenario {
+	hosted := hosting(s, y)
+	if harness.IsNamesake(&s) { // the result must count as a copy too, since its name stands for another system
+		return new(*hosted)
+	}
+	return hosted
+}
+
+// hosting is Hosting for a scenario that takes the place of s.
+func hosting(s Scenario, y System) *Scenario { return noteName(usual.Hosting(s, withSeats(y))) }

@@ -54,7 +54,7 @@ func (p *program) huntBoth(ctx context.Context, all []built, args []string, stdo
 		if i == 0 {
 			code = ended
 		}
-		found, first := summary(r.Findings)
+		found, first := summary(r.Findings, flagsIn(args, experimentFlags))
 		fmt.Fprintf(table, "%s\t%d\t%s\t%s\n", b.release, r.Runs, found, first)
 		if r.First != nil {
 			again = append(again, fmt.Sprintf("    %s %s %s --seed %d%s", b.start, showing(*r.First), r.First.Scenario,
@@ -74,8 +74,9 @@ func (p *program) huntBoth(ctx context.Context, all []built, args []string, stdo
 	return code
 }
 
-// summary returns the number of runs with each violation, "4 dual-serve", and the first seed that found each.
-func summary(findings []scenarios.Finding) (found, first string) {
+// summary returns the number of runs with each violation, "4 dual-serve", and the first seed that found each. The
+// seeds need the given flags of an experiment, if there are any.
+func summary(findings []scenarios.Finding, flags string) (found, first string) {
 	count, by := map[string]int{}, map[string]scenarios.Finding{}
 	for _, f := range findings {
 		if f.Expected {
@@ -89,10 +90,14 @@ func summary(findings []scenarios.Finding) (found, first string) {
 	ids := slices.SortedFunc(maps.Keys(count), func(a, b string) int {
 		return cmp.Or(cmp.Compare(count[b], count[a]), cmp.Compare(a, b))
 	})
+	word := " seed"
+	if flags != "" {
+		word = flags + " --seed"
+	}
 	var counts, seeds []string
 	for _, id := range ids {
 		counts = append(counts, strconv.Itoa(count[id])+" "+id)
-		seeds = append(seeds, fmt.Sprintf("%s seed %d", by[id].Scenario, by[id].Seed))
+		seeds = append(seeds, fmt.Sprintf("%s%s %d", by[id].Scenario, word, by[id].Seed))
 	}
 	return cmp.Or(strings.Join(counts, ", "), "none"), cmp.Or(strings.Join(seeds, ", "), "-")
 }

@@ -57,11 +57,11 @@ func TestSummariesCountEachViolation(t *testing.T) {
 		{Scenario: "a", Seed: 9, ID: "stale"}, {Scenario: "b", Seed: 3, ID: "lost"},
 		{Scenario: "a", Seed: 2, ID: "stale"},
 		{Scenario: "c", Seed: 1, ID: "known", Expected: true},
-	})
+	}, "")
 	if diff := cmp.Diff([]string{"2 stale, 1 lost", "a seed 2, b seed 3"}, []string{found, first}); diff != "" {
 		t.Error(diff)
 	}
-	if found, first = summary(nil); found != "none" || first != "-" {
+	if found, first = summary(nil, ""); found != "none" || first != "-" {
 		t.Errorf("without findings: %q, %q", found, first)
 	}
 }
