@@ -185,6 +185,7 @@ func (c Control) Misdirect(id NodeID, count int) {
 func (c Control) Repair(id NodeID) {
 	if n := c.node(id); n != nil {
 		c.change(propertyDamage, id, 0)
+		n.endedByFault = n.endedByFault || n.isDamaged // only a restart could show that it still refuses its files
 		n.isDamaged = false
 		c.w.files(n).Repair()
 	}

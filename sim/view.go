@@ -42,7 +42,7 @@ func (v View) Dead(n NodeID) bool {
 }
 
 // DownByFault reports whether n is down because a fault has crashed it, or because it has exited at an error that a
-// fault has injected into its disk. It is exported for schism's own packages only.
+// fault has injected into its disk, or before the repair of its files. It is exported for schism's own packages only.
 func (v View) DownByFault(n NodeID) bool {
 	p := v.w.node(n)
 	return p != nil && p.machine == nil && p.endedByFault

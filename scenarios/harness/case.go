@@ -12,6 +12,7 @@ import (
 	"schism/scenarios/internal/cases/constants"
 	"schism/scenarios/internal/cases/places"
 	"schism/scenarios/internal/cases/recorded"
+	"schism/scenarios/internal/faults/classify"
 	"schism/sim"
 	"schism/sim/printable"
 )
@@ -149,6 +150,9 @@ func DrawCase(s *Scenario, seed uint64, c sim.Chooser) *Case {
 // Settle runs the case, makes it expect the result of that run, and writes its story anew. It returns an error if the
 // run has no verdict, or differs from its repetition. A case that fails, or has failed until now, gets a [Guard].
 func (c *Case) Settle() error {
+	if err := cmp.Or(classify.CheckTypes(c.Schedule), classify.CheckTexts(c.Schedule, c.Names())); err != nil {
+		return fmt.Errorf("%s: %w", c.Name(), err)
+	}
 	if c.hasProvenance() { // the inputs are spelled out, but the run stays
 		defer func() { c.provenance.inputs = c.inputText() }()
 	}
@@ -159,7 +163,7 @@ func (c *Case) Settle() error {
 	c.Settings = literal.Settings
 	c.Workload = literal.Workload
 	c.recordLastingDrift()
-	c.dropDrawnRules()
+	c.settleWrittenRules()
 	r, err := c.Run(Options{Story: true, Attachments: c.Scenario.System.Build != ""})
 	if err != nil {
 		return err

@@ -2,9 +2,11 @@ package harness
 
 import (
 	"slices"
+	"strings"
 
 	"schism/nemesis"
 	"schism/scenarios/internal/cases/experiment"
+	"schism/scenarios/internal/cases/recorded"
 	"schism/scenarios/internal/cases/scheduletext"
 	"schism/scenarios/internal/observe/leftover"
 	"schism/sim"
@@ -15,13 +17,30 @@ import (
 // parseSchedule reads a schedule for c, and checks that its run can have it.
 func (c *Case) parseSchedule(text string, isNew bool) (nemesis.Schedule, error) {
 	if !isNew {
-		return scheduletext.ParseStored(text, c.Names(), levelOf(c.Settings) == 0, c.checkCalls)
+		return c.parseStoredSchedule(text)
 	}
 	schedule, err := scheduletext.Parse(text, c.Names())
 	if err != nil {
 		return nil, err
 	}
 	return schedule, c.checkCalls(schedule)
+}
+
+// parseStoredSchedule is parseSchedule for a text that schism may have printed. A plan may draw a fault without any
+// effect, such as a split with an empty side, which the parser takes for a mistake if a user writes it.
+func (c *Case) parseStoredSchedule(text string) (nemesis.Schedule, error) {
+	names := c.Names()
+	schedule, err := scheduletext.ParseStored(text, names, levelOf(c.Settings) == 0, c.checkCalls)
+	if err == nil || !c.states(recorded.AsWritten, "false") {
+		return schedule, err
+	}
+
+	drawn, drawnErr := nemesis.ParseSchedule(text)
+	isPrinted := drawnErr == nil && strings.TrimSpace(drawn.String()) == strings.TrimSpace(text)
+	if isPrinted && names.Check(drawn) == nil && c.checkCalls(drawn) == nil {
+		return drawn, nil
+	}
+	return nil, err
 }
 
 // Reschedule gives c the schedule in text. As in a script, a recovery follows the faults that text adds. Reschedule is

@@ -181,7 +181,7 @@ func ParseCase(data []byte, find func(name string) (*Scenario, error)) (*Case, e
 			return nil, err
 		}
 	}
-	c.inheritLevel()
+	c.completeRaisedLevel()
 	c.Unread = files.names()
 	return c, nil
 }
@@ -201,7 +201,9 @@ func (c *Case) parseInputs(files archive, dir string, find func(name string) (*S
 	}
 	c.stated = slices.Clip(c.Settings)
 	isNew := dir == "" && c.adoptLevel()
-	c.dropSetting(recorded.Complete)
+	if c.states(recorded.Complete, "true") || c.states(recorded.Complete, "false") { // the run refuses other values
+		c.dropSetting(recorded.Complete)
+	}
 	factor, err := c.timeScale()
 	if err != nil {
 		return fmt.Errorf("case: %w", err)

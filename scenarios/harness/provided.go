@@ -92,9 +92,10 @@ func (h *host) addUsersChecks() {
 	}
 }
 
-// isDisplaced reports whether the user and the provider both have a function, and the run has another than the user's.
+// isDisplaced reports whether the run has the provider's function in the place of the user's. If a user's own Setup has
+// returned a third one, that replaces the field as in any system: it may well call the field itself.
 func isDisplaced[F any](user, provided, ofRun F) bool {
-	return isSet(user) && isSet(provided) && !isSame(user, ofRun)
+	return isSet(user) && isSet(provided) && isSame(provided, ofRun) && !isSame(user, ofRun)
 }
 
 func bothObservers(first, second func() []sim.Observer) func() []sim.Observer {
@@ -111,6 +112,19 @@ func (h *host) applyUsersDeadlines() {
 	if isSet(user.Availability) && isSame(y.Availability, provided.Availability) {
 		y.Availability = overlaidAvailability(user.Availability, provided.Availability)
 	}
+}
+
+// boundsOfServers returns the Bounds of the run. A built-in system derives the growth of the logs from the snapshots
+// that it configures, so that bound does not hold for the servers that a user has put in the place of its own.
+func (h *host) boundsOfServers() checker.Bounds {
+	provided, y := &h.Run.provider.parts, &h.y
+	bounds := y.Bounds
+	isProvided := bounds.Growth > 0 && bounds.Growth == provided.Bounds.Growth && h.system.Bounds.Growth == 0
+	if isProvided && y.HarmOnly && !isSame(y.Server, provided.Server) {
+		bounds.Growth = 0
+		h.Run.CheckOff("the growth of the logs, since Setup has replaced the servers: set Bounds.Growth")
+	}
+	return bounds
 }
 
 // overlaidBounds returns b with the bounds of base in the place of those that it leaves out. Otherwise a test that sets

@@ -107,8 +107,8 @@ func (c *Case) noticeFormerRules(r *Report, lacking []string) {
 			"the corrections"), printable.List(slices.Sorted(slices.Values(lacking))), recorded.RulesLevel,
 			recorded.Latest)
 	case isDrawn && (c.Guard == nil || classify.HasCalls(c.Schedule)):
-		r.formerRules = fmt.Sprintf(`the case has the rules for drawn faults; if you have written its faults, delete `+
-			`its line "setting %s false"`, recorded.AsWritten)
+		r.formerRules = fmt.Sprintf(`the case has the rules for drawn faults; if you have written its faults, give `+
+			`its setting %s the value true`, recorded.AsWritten)
 	default:
 		return
 	}

@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"schism/scenarios/internal/cases/recorded"
+	"schism/scenarios/internal/faults/classify"
 )
 
 // This file decides what a missing setting means in a case file. There are three kinds of files:
@@ -69,15 +70,23 @@ func (c *Case) adoptDefaults() {
 	}
 }
 
-// inheritLevel gives the original run of c the level that a user has added to the head of an older file.
-func (c *Case) inheritLevel() {
-	if c.Guard == nil || c.Guard.Original == nil {
+// completeRaisedLevel completes an older file to which a user has added a level. Such a file does not state that its
+// faults were drawn, and its original run has no level of its own.
+func (c *Case) completeRaisedLevel() {
+	level := levelOf(c.Settings)
+	if level == 0 || c.Digest == 0 {
 		return
 	}
-	original := c.Guard.Original
-	if _, hasLevel := valueOf(original.Settings, recorded.RulesLevel); !hasLevel && levelOf(c.Settings) > 0 {
-		original.recordLevel(levelOf(c.Settings))
-		original.recordOnce(recorded.AsWritten, "false")
+
+	// A passing case that was saved without any fault lacks the setting too, and a user may have added faults since.
+	_, isStated := valueOf(c.Settings, recorded.AsWritten)
+	mayBeDrawn := len(c.Schedule) > 0 && c.Scenario.changes.Script == nil && !classify.HasCalls(c.Schedule)
+	if !isStated && mayBeDrawn && (c.Guard != nil || !c.isEdited()) {
+		c.recordOnce(recorded.AsWritten, "false")
+	}
+	if c.Guard != nil && c.Guard.Original != nil && levelOf(c.Guard.Original.Settings) == 0 {
+		c.Guard.Original.recordLevel(level)
+		c.Guard.Original.recordOnce(recorded.AsWritten, "false")
 	}
 }
 

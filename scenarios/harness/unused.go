@@ -91,6 +91,9 @@ func (h *host) noticeUnusedParts() {
 		if user.Conformance != nil && h.isHarmOnly() {
 			h.noticeUnused("Conformance", "in a run that only shows the harm of a bug; use Observers")
 		}
+		if (user.Observers != nil || user.Conformance != nil) && user.Outside {
+			h.noticeUnused("Observers or Conformance", "under System.Outside")
+		}
 		if user.Bounds != (checker.Bounds{}) && p.parts.SafetyOnly {
 			h.noticeUnused("Bounds", "on the verdict of a run whose recovery is not judged")
 		}

@@ -27,6 +27,18 @@ func (h *host) runsAsWritten(schedule nemesis.Schedule) bool {
 	return h.Run.rule(recorded.AsWritten) == "true"
 }
 
+// awaitWrittenFaults applies recorded.LateRecovery. If a fault waits for a mark, a run counts as healed from its
+// scenario's HealAt. But a user may write later faults: in the scenario calm, that time is 0.
+func (h *host) awaitWrittenFaults() {
+	if !h.runsAsWritten(h.schedule) {
+		return
+	}
+	if last := LastInstant(h.schedule); last > h.healed && h.Run.follows(recorded.LateRecovery) {
+		h.healed = last
+		h.Run.Healed = last
+	}
+}
+
 // applyWrittenRules gives config the rules for written schedules, as far as the current run has them.
 func (h *host) applyWrittenRules(config *sim.Config, schedule nemesis.Schedule) {
 	if h.scenario.changes.Script != nil || h.hasCalls { // any other older case may have been drawn
@@ -88,10 +100,15 @@ func (c *Case) recordRules() {
 	}
 }
 
-// dropDrawnRules removes the rules for drawn faults from a case that has none, since any later fault will be a user's.
-func (c *Case) dropDrawnRules() {
-	if len(c.Schedule) == 0 && levelOf(c.Settings) > 0 && c.states(recorded.AsWritten, "false") {
+// settleWrittenRules makes a case that is being saved state whether its faults were written. A case without any faults
+// leaves that open, since any later one will be a user's.
+func (c *Case) settleWrittenRules() {
+	switch isDrawn := c.states(recorded.AsWritten, "false"); {
+	case levelOf(c.Settings) == 0:
+	case isDrawn && len(c.Schedule) == 0:
 		c.dropSetting(recorded.AsWritten)
+	case !isDrawn && len(c.Schedule) > 0:
+		c.recordAsWritten()
 	}
 }
 

@@ -1,6 +1,7 @@
 package systemtest
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -46,10 +47,15 @@ func TestEditedCaseHasTheRulesOfItsLevel(t *testing.T) {
 			"served-without-quorum", ""},
 		{"a late crash", script, []string{schedule, schedule + "18s crash n1\n"}, "unknown", ""},
 		{"a broken disk", script, []string{schedule, schedule + "18s disk n1 sync-error 100%\n"}, "unknown", ""},
+		{"a repair without a restart", scenarios.Must("zab/zk/calm").WithFaults("1s call put x 1"),
+			[]string{schedule, schedule + "18s crash n1; 19s rot n1 bits 30; 20s restart n1; 21s repair n1\n"},
+			"unknown", ""},
+		{"a fault that waits", calm,
+			[]string{schedule, schedule + "0s after leader-elected crash leader; 20s recover\n"}, "clean", ""},
 		{"a late crash at level 0", script, []string{schedule, schedule + "18s crash n1\n", level, ""}, "liveness-down",
 			"checks.left-down"},
 		{"drawn faults", scenarios.Must("raft/kv/split-2-3"), []string{schedule, schedule + "1s crash n1\n"}, "clean",
-			`delete its line "setting faults.as-written false"`},
+			"give its setting faults.as-written the value true"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			r, err := editedCase(t, test.s, test.edits...).Run(scenarios.Options{Story: true})
@@ -61,6 +67,18 @@ func TestEditedCaseHasTheRulesOfItsLevel(t *testing.T) {
 				t.Errorf("want %s and %q:\n%s", test.id, test.named, r.Story())
 			}
 		})
+	}
+}
+
+func TestRaisedLevelKeepsTheChecksOfDrawnFaults(t *testing.T) {
+	c := editedCase(t, scenarios.Must("etcd/partial-partition"), "setting faults.as-written false\n", "")
+	r, err := c.Run(scenarios.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	countsReigns := func(j harness.Judgement) bool { return j.Check == "few-reigns" }
+	if r.Digest != c.Digest || !slices.ContainsFunc(r.Judgements, countsReigns) {
+		t.Error(r.Story())
 	}
 }
 

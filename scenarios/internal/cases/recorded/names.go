@@ -45,6 +45,8 @@ const (
 	LastingDrift = "clocks.lasting-drift"
 	// Layout also has a row in the table of the host, which the tests of Maelstrom do not use.
 	Layout = "go.layout"
+	// LateRecovery alters runs, since the probes follow the recovery.
+	LateRecovery = "checks.late-recovery"
 	// LeftDown changes no event, but a saved case may expect the former violation.
 	LeftDown = "checks.left-down"
 	// OwnFaults alters runs, since a run whose recovery is not judged ends earlier.

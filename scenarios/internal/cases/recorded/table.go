@@ -55,6 +55,9 @@ var Table = []Row{
 			"saved failure has `impairs`."),
 	correction(Layout, 1, LayoutVisible, LayoutHidden,
 		"Line numbers and the addresses in the binary cannot change the run."),
+	correction(LateRecovery, 1, "false", "true",
+		"If a written fault waits for a mark, the recovery is judged from the last line on, even if that comes after "+
+			"`Scenario.HealAt`."),
 	correction(LeftDown, 1, "blamed", "excused",
 		"A run has no verdict if its schedule leaves a server down. With `blamed`, it violates `liveness-down`."),
 	correction(LivingClients, 1, "false", "true",

@@ -41,6 +41,6 @@ func (l Log) LacksAdded(needs []Check) string {
 	if i < 0 {
 		return ""
 	}
-	return "the case needs " + describe(needs[i].Name) + ", which this run lacks; run that test with SCHISM_CASE " +
-		`set to the file, or delete the line "needs check ` + needs[i].Name + `" to do without it`
+	return "the case needs " + describe(needs[i].Name) + ", which this run lacks; replay it with the scenario of " +
+		`that test, by SCHISM_CASE or a Table, or delete the line "needs check ` + needs[i].Name + `" to do without it`
 }

@@ -44,11 +44,19 @@ func foreignPart(f nemesis.Fault) nemesis.Fault {
 	return nil
 }
 
-// CheckTexts returns an error for the first fault whose text cannot be read, such as a split without a group.
-func CheckTexts(schedule nemesis.Schedule) error {
+// CheckTexts returns an error for the first fault that does not read back from its text, such as a split without a
+// group. The parser of a case corrects the spelling of the given names, but a run does not.
+func CheckTexts(schedule nemesis.Schedule, names *nemesis.Names) error {
 	for _, e := range schedule {
 		text := e.Do.String()
-		if _, err := nemesis.ParseFault(text); err != nil {
+		read, err := nemesis.ParseFault(text)
+		if named, _ := names.ParseSchedule(e.String()); len(named) == 1 {
+			read = named[0].Do
+		}
+		if err == nil && read.String() != text {
+			err = fmt.Errorf("it becomes %s", printable.Excerpt(read.String()))
+		}
+		if err != nil {
 			return fmt.Errorf("the fault %s does not read back from its text, so a case cannot hold it: %w",
 				printable.Excerpt(text), err)
 		}

@@ -13,6 +13,7 @@ import (
 	"schism/raft/kvserver"
 	"schism/raft/quorum"
 	"schism/scenarios"
+	"schism/scenarios/harness"
 	"schism/sim"
 	"schism/zab/zkserver"
 )
@@ -178,6 +179,25 @@ func TestOwnSetupReplacesAField(t *testing.T) {
 	}
 }
 
+func TestWrappingSetupReplacesAField(t *testing.T) {
+	s := changed("raft/kv/calm", func(y *scenarios.System) {
+		y.Judge = objection
+		inSetup(func(parts *scenarios.System) {
+			parts.Judge = func([]sim.Op, checker.Budget) []checker.Report { return nil }
+		})(y)
+	})
+	if r := s.Run(1, scenarios.Options{}); r.Verdict != checker.Valid {
+		t.Error(r.Story())
+	}
+}
+
+func TestHostedCopyIsANamesake(t *testing.T) {
+	s := usual(counters(), "calm")
+	if harness.IsNamesake(s) || !harness.IsNamesake(scenarios.Hosting(*s, counters())) {
+		t.Error("want that only the runs of the copy need their test")
+	}
+}
+
 func TestOtherServersNeedSetupAndHarmOnly(t *testing.T) {
 	type server = func(sim.NodeID, []sim.NodeID) sim.Machine
 	raftWith := func(rules *raft.Rules) server {
@@ -197,6 +217,7 @@ func TestOtherServersNeedSetupAndHarmOnly(t *testing.T) {
 		want           checker.Verdict
 	}{
 		{"Raft", "raft/kv/split-2-3", raftWith(nil), checker.Valid},
+		{"Raft with rare snapshots", "raft/kv/aimed", raftWith(nil), checker.Valid},
 		{"two of five commit", "raft/kv/split-2-3", raftWith(twoCommit), checker.Invalid},
 		{"ZAB", "zab/zk/split-2-3", func(id sim.NodeID, servers []sim.NodeID) sim.Machine {
 			return zkserver.NewServer(zkserver.DefaultConfig(id, servers))
@@ -270,6 +291,7 @@ func TestFaultThatDoesNotReadBackIsRefused(t *testing.T) {
 		{"nested", nemesis.Before{At: time.Minute, Do: reimage{crash}}, "fields.reimage"},
 		{"own text", renamed{crash}, "fields.renamed"},
 		{"invalid", nemesis.Split{}, "does not read back"},
+		{"other text", nemesis.Provoke{Target: nemesis.Leader, What: "Snapshot"}, "it becomes"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			s := *scenarios.Must("raft/kv/calm")
@@ -277,6 +299,15 @@ func TestFaultThatDoesNotReadBackIsRefused(t *testing.T) {
 			s.HealAt = scenarios.EpisodeSlot
 			wantRefusal(t, &s, tt.reason)
 		})
+	}
+}
+
+func TestDrawnFaultWithoutAnEffectReadsBack(t *testing.T) {
+	s := *scenarios.Must("raft/kv/calm")
+	s.Plan = scenarios.Episodes(nemesis.Split{Groups: [][]sim.NodeID{{1, 2}, {}}})
+	s.HealAt = scenarios.EpisodeSlot
+	if _, err := scenarios.ParseCase(scenarios.DrawCase(&s, 1, sim.NewSeeded(1)).Text()); err != nil {
+		t.Error(err)
 	}
 }
 
