@@ -182,7 +182,8 @@ func (h *host) refuseUsersMachines() {
 	}
 
 	refuse := func(field, machines, way string) {
-		h.refuse(fmt.Errorf("System.%s cannot be used, since this system makes its own %s; %s", field, machines, way))
+		h.refuse(fmt.Errorf("the field System.%s cannot be used, since this system makes its own %s; %s",
+			field, machines, way))
 	}
 	hasClients := user.Service != nil || user.Client != nil || user.Workload != nil
 	switch {

@@ -11,8 +11,15 @@ import (
 	"schism/sim"
 )
 
-func TestSliceTellsWhoWasSilenced(t *testing.T) {
+// blamingCase returns a case of Raft in which a server that stays down is a violation, as in earlier releases.
+func blamingCase() *harness.Case {
 	c := harness.DrawCase(scenarios.Must("raft/kv/calm"), 1, sim.NewSeeded(1))
+	c.Settings = append(c.Settings, harness.Setting{Name: "checks.left-down", Value: "blamed"})
+	return c
+}
+
+func TestSliceTellsWhoWasSilenced(t *testing.T) {
+	c := blamingCase()
 	schedule, err := nemesis.ParseSchedule("2s crash n1\n3s crash n2\n4s crash n3\n")
 	if err != nil {
 		t.Fatal(err)
@@ -27,7 +34,7 @@ func TestSliceTellsWhoWasSilenced(t *testing.T) {
 }
 
 func TestLossesCountForTheFaultThatBeganTheOutage(t *testing.T) {
-	c := harness.DrawCase(scenarios.Must("raft/kv/calm"), 1, sim.NewSeeded(1))
+	c := blamingCase()
 	schedule, err := nemesis.ParseSchedule("1s cut n5 -> n2\n1.5s drift n2 100ppm\n2s crash n2\n2.5s heal\n" +
 		"3s jump n2 by 1s\n4s restart n2\n5s crash all\n")
 	if err != nil {

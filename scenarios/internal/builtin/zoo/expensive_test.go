@@ -13,7 +13,6 @@ import (
 	"schism/scenarios"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/failure/explain"
-	"schism/sim"
 )
 
 func TestManyBugsFailPastViolations(t *testing.T) { testBugsPastViolations(t, 30) }
@@ -28,7 +27,7 @@ func TestShrinkingKeepsAnOldValue(t *testing.T) {
 }
 
 func TestWhatIsNotMendedInTheCaseIsNotMendedInItsNeighbours(t *testing.T) {
-	c := harness.DrawCase(scenarios.Must("raft/kv/calm"), 1, sim.NewSeeded(1))
+	c := blamingCase()
 	var err error
 	if c.Schedule, err = nemesis.ParseSchedule("2s crash n1\n3s crash n2\n4s crash n3\n"); err != nil {
 		t.Fatal(err)

@@ -127,9 +127,8 @@ var Table = []Row{
 	{Name: PerClient, Meaning: "The workload was drawn with this value of `Workload.PerClient`."},
 	{Name: ValueSize, Meaning: "The workload was drawn with this value of `Workload.ValueSize`."},
 
-	boolean(AllSettings, "false",
-		"The built-in Raft and ZAB also apply the settings that their scenario never draws. A case file has "+
-			"`true` by default, unless it has level 0 and a digest."),
+	boolean(AllSettings, "false", "The built-in Raft and ZAB also apply the settings that their scenario never draws. "+
+		"A case file has `true`, unless an earlier release has saved it."),
 	boolean(Complete, "false", "schism has printed this case without a digest, so it takes no defaults from its test."),
 	{Name: RulesLevel, Values: []string{"0", "1"},
 		Meaning: "The case has each correction up to this level, unless it names another value for it."},
