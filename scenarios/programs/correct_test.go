@@ -93,7 +93,7 @@ func TestCaseWithoutACorrectionKeepsItsRun(t *testing.T) {
 		if i < 0 {
 			t.Fatalf("the case lacks %s: %v", former, saved.Settings)
 		}
-		saved.Settings = slices.Delete(saved.Settings, i, i+1)
+		makeOlder(saved, name)
 		r, err := saved.Run(scenarios.Options{})
 		if err != nil {
 			t.Fatal(err)

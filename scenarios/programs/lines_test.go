@@ -215,7 +215,9 @@ func TestSweepRepeatsTheRunThatListedItsLine(t *testing.T) {
 		}
 		listed := scenarios.DrawCase(withoutOrigins(s), list.Origin(seed), sim.NewSeeded(list.Origin(seed)))
 		drawn := scenarios.DrawCase(s, seed, sim.NewSeeded(seed))
-		settings := slices.DeleteFunc(r.Settings, isOfSweep)
+		settings := append(slices.DeleteFunc(r.Settings, isOfSweep), // only a case has the last two
+			scenarios.Setting{Name: "rules.level", Value: "1"},
+			scenarios.Setting{Name: "faults.as-written", Value: "false"})
 		if fmt.Sprint(drawn.Workload, settings) != fmt.Sprint(listed.Workload, listed.Settings) {
 			t.Errorf("seed %d departs from its origin, with the settings %v for %v", seed, settings, listed.Settings)
 		}
