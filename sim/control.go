@@ -187,12 +187,24 @@ type Order struct {
 	// Forces, if not nil, is put on the disk of the server, which must be down, in the place of a delivery. It makes
 	// that server break the rules of its protocol, so Config.ExitOnPanic holds from then on.
 	Forces *File
+	// Empties wipes the disk before it gets the file of Forces.
+	Empties bool
 }
 
 // File is a file in an [Order]. It is for schism's own packages only.
 type File struct {
 	Name string
 	Data []byte
+	// IsConfig is set for a file that a real server keeps outside its data folder. It is put back after a wipe, unless
+	// the server is replaced.
+	IsConfig bool
+}
+
+// put writes a file durably to the disk of a node that is down.
+func (n *process) put(f *File) {
+	n.disk.replace(n.disk.slot(f.Name), f.Data, true)
+	n.disk.settleAll()
+	n.storage.settled(&n.disk)
 }
 
 // order delivers the order for a provocation, and reports whether it is one that a client carries out. The server need
@@ -214,9 +226,13 @@ func (c Control) order(id NodeID, what string) bool {
 	}
 	switch n := c.nodeUnless(id, o.Missed != "", o.Missed); {
 	case o.Forces != nil:
-		n.disk.replace(n.disk.slot(o.Forces.Name), o.Forces.Data, true)
-		n.disk.settleAll()
-		n.storage.settled(&n.disk)
+		if o.Empties {
+			c.w.files(n).Wipe()
+		}
+		if o.Forces.IsConfig {
+			n.config = o.Forces
+		}
+		n.put(o.Forces)
 		c.w.cfg.ExitOnPanic = true
 	case o.Missed == "":
 		c.node(o.Client)

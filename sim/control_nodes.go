@@ -59,12 +59,16 @@ func (c Control) Wipe(id NodeID) {
 	if n := c.stopped(id); n != nil && n.machine == nil {
 		c.w.files(n).Wipe()
 		n.storage.settled(&n.disk)
+		if n.config != nil {
+			n.put(n.config)
+		}
 	}
 }
 
 // Replace implements [Accidents].
 func (c Control) Replace(id NodeID) {
 	if n := c.stopped(id); n != nil && n.machine == nil {
+		n.config = nil
 		c.Wipe(id)
 		n.replaced++
 		n.dead = false

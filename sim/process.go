@@ -51,6 +51,8 @@ type process struct {
 	isDamaged bool
 	// replaced counts the machines that had the name of the node before.
 	replaced int
+	// config is the last file with File.IsConfig that the node has got, or nil.
+	config *File
 	// backlog is what became due during a pause, or while the node was busy.
 	backlog []pending
 	last    lastStep
@@ -124,6 +126,7 @@ func (n *process) reset(id NodeID, c *Config) {
 	n.dead = false
 	n.isDamaged = false
 	n.replaced = 0
+	n.config = nil
 	n.losses = 0
 	n.lostAt = 0
 	n.stalled = 0

@@ -93,7 +93,7 @@ func (p *Peer) AppendHash(b []byte) []byte {
 	p.learn.encode(&e)
 	e.image(&p.snapshots.last)
 	e.image(&p.snapshots.saving)
-	e.u64(flag(p.snapshots.restore), uint64(p.taken), uint64(len(p.inbox)))
+	e.u64(flag(p.snapshots.restore)|flag(p.joins)<<1, uint64(p.taken), uint64(len(p.inbox)))
 	for _, f := range p.inbox {
 		e.u64(uint64(f.From))
 		e.message(f.Body, true)

@@ -19,12 +19,35 @@ const forcedCounter = 1 << 31
 // does during a rolling change of zoo.cfg.
 func isForced(version Zxid) bool { return version&forcedCounter != 0 }
 
-// ForcedFile returns the file that makes a peer start with the ensemble e. It is exported for schism's own packages
-// only.
+// localCounter takes the place of forcedCounter in an ensemble that stays on its server. Only older saved cases have
+// forced ensembles that spread.
+const localCounter = forcedCounter | 1<<30
+
+func isLocal(version Zxid) bool { return version&localCounter == localCounter }
+
+// ForcedFile returns the file that makes a peer start with the ensemble e. If e.Version is 0, the other servers adopt
+// e in elections; with any other version, they keep their own. It is exported for schism's own packages only.
 func ForcedFile(e Ensemble) (name string, data []byte) { return forcedFile, appendEnsemble(nil, &e) }
 
-// loadForced puts the ensemble of forcedFile in force, if the disk has that file. Other servers learn the ensemble in
-// elections, as they learn any that they have missed.
+// learnEnsemble adopts the ensemble of another server if that is newer, and reports whether it did.
+//
+// An edit of zoo.cfg changes one server only: such a list has the version 0, and without reconfigEnabled no server
+// takes any list from another (QuorumPeer.processReconfig). Two kinds of server take it all the same, since their
+// operator would give them a file that names the present cluster: a replacement, and a spare that remains one.
+func (p *Peer) learnEnsemble(e *Ensemble) bool {
+	if e == nil || !isLocal(e.Version) {
+		return p.adopt(e)
+	}
+
+	isSpare := !(p.voters() | p.ensemble.Observers | e.Voters | e.Observers).Has(p.self)
+	hasOwnFile := isLocal(p.ensemble.Version)
+	return (isSpare || p.isNewcomer()) && !hasOwnFile && p.adopt(e)
+}
+
+// isNewcomer reports whether this server is a replacement that has not followed any leader yet.
+func (p *Peer) isNewcomer() bool { return p.joins && p.currentEpoch == 0 }
+
+// loadForced puts the ensemble of forcedFile in force, if the disk has that file.
 func (p *Peer) loadForced(d *sim.Disk, out *sim.Effects) error {
 	if size, _ := d.Size(forcedFile); size == 0 {
 		return nil
@@ -38,9 +61,18 @@ func (p *Peer) loadForced(d *sim.Disk, out *sim.Effects) error {
 		return errors.New("the forced ensemble is damaged")
 	}
 
+	counter := Zxid(forcedCounter)
+	if e.Version != 0 {
+		counter = localCounter
+	}
 	e.Version = p.ensemble.Version
-	if p.proposed != nil || !sameEnsemble(e, p.ensemble) {
-		e.Version = max(NewZxid(p.acceptedEpoch, forcedCounter), p.lastSeen().Version+1)
+
+	// An unchanged list keeps its version, unless learnEnsemble would then replace it.
+	if p.proposed != nil || !sameEnsemble(e, p.ensemble) || isLocal(counter) && p.isNewcomer() {
+		e.Version = max(NewZxid(p.acceptedEpoch, 0)|counter, p.lastSeen().Version+1)
+		if isLocal(counter) {
+			e.Version |= counter // the last version may be that of a later epoch
+		}
 		p.adopt(e)
 		p.logActive(out)
 	}

@@ -43,6 +43,8 @@ type Peer struct {
 	*settings
 	// ensemble is the configuration in force, proposed the one that is to replace it, nil for none.
 	ensemble, proposed *Ensemble
+	// joins is set if this server replaces an earlier one of the same name.
+	joins bool
 
 	acceptedEpoch, currentEpoch Epoch
 	history                     History
@@ -126,6 +128,7 @@ func (p *Peer) Handle(ev *sim.Event, out *sim.Effects) {
 	case sim.Synced:
 		p.synced(ev.Token, out)
 	case sim.Start:
+		p.joins = ev.Joins
 		p.start(ev.Disk, out)
 	case sim.SyncFailed, sim.WriteFailed:
 		// What the disk holds now nobody knows (fsyncgate); a restart finds out.

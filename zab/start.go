@@ -89,7 +89,7 @@ func (p *Peer) useSnapshot(m image) error {
 	}
 	p.snapshots.last, p.snapshots.restore = m, true
 	p.committed, p.handed = m.at.Index, m.at.Index
-	p.adopt(m.ensemble())
+	p.learnEnsemble(m.ensemble()) // the snapshot may be a leader's
 	if t, ok := p.history.At(m.at.Index); !ok || t.Zxid != m.at.Zxid {
 		p.history.restart(m.at)
 		p.proposed = nil

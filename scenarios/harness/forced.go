@@ -7,6 +7,7 @@ import (
 
 	"schism/checker"
 	"schism/nemesis"
+	"schism/scenarios/internal/cases/recorded"
 	"schism/scenarios/internal/faults/classify"
 	"schism/scenarios/internal/observe/forced"
 	"schism/sim"
@@ -47,11 +48,17 @@ func (s *Scenario) checkForced(schedule nemesis.Schedule, count int) error {
 	return nil
 }
 
+// chooseForced applies recorded.ForcedLists.
+func (h *host) chooseForced() {
+	h.hasFormerLists = h.forces && !Has(&h.Run, recorded.ForcedLists)
+}
+
 // prepareForced gives the run its monitor, if it needs one.
 func (h *host) prepareForced() {
 	h.forced = nil
 	if protocol := h.system.Protocol.Deployment.Forced; h.forces && protocol != nil {
-		h.forced = forced.New(protocol)
+		h.forced = forced.New(forced.Setup{Protocol: protocol, IsFormer: h.hasFormerLists, First: h.y.Members,
+			Notice: h.Run.Notice})
 	}
 }
 

@@ -108,6 +108,8 @@ var pins = []pin{
 		faults: "3s crash n1 losing 20% tearing 100% garbage 100%; 5s recover"},
 	{name: "faults.as-written", faults: "1s crash leader; 1500ms restart leader; 5s recover"},
 	{name: "faults.closing-replies", faults: "5ms when replied on n1 crash n1 losing 100%; 5s recover"},
+	{name: "faults.forced-lists", builtIn: "zab/zk/calm", servers: 5, ops: "c1 1s create /x 1",
+		faults: "2s crash all; 3s restart n1 with members=n1,n2; 5s recover"},
 	{name: "faults.likely-leader", servers: 5, settings: "faults.as-written true",
 		faults: "2500ms crash leader; 5s recover"},
 	{name: "faults.next-follower", servers: 5, settings: "faults.as-written true",

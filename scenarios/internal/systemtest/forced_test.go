@@ -218,3 +218,36 @@ func TestMembershipWithoutAQuorumIsNoBug(t *testing.T) {
 		})
 	}
 }
+
+// Real ZooKeeper has the results of the first three scripts.
+func TestEditedListStaysOnItsServer(t *testing.T) {
+	const (
+		five    = " with members=n1,n2,n3,n4,n5; "
+		twoLeft = "1s call create /x 1 at n1; 4s crash {n3 n4 n5} forever; "
+		repair  = twoLeft + "6s crash {n1 n2}; 7s restart {n1 n2} with members=n1,n2; "
+	)
+	zab := scenarios.Must("zab/zk/calm")
+	outcome{"", 5, "0s crash {n4 n5}; 2s call create /x 1 at n1 by c1; 4s restart {n4 n5}" + five + "8s crash n3; " +
+		"9s restart n3" + five + "15s split n1 n2 | n3 n4 n5; 40s call set /x 2 at n1 by c1; " +
+		"52s call delete /x at n4 by c2", "forced-split-brain", ""}.
+		check(t, zab.WithSetting("tick", "1s").WithSetting("members", "n1,n2,n3"), 2)
+
+	for _, o := range []outcome{
+		{"one file of two", 5, twoLeft + "6s crash n1; 7s restart n1 with members=n1,n2; 9s call set /x 2 at n1",
+			"unknown", `gives up "set /x 2"`},
+		{"both files", 5, repair + "9s call set /x 2 at n1", scenarios.Clean, ""},
+		{"a wipe keeps the file", 5, repair + "9s crash n2; 9s wipe n2; 10s restart n2", scenarios.Clean, ""},
+	} {
+		t.Run(o.name, func(t *testing.T) { o.check(t, zab, 2) })
+	}
+}
+
+// oneToThree grows a single server to three by edited lists, and starts the new servers first.
+const oneToThree = "1s call put x 1; 2s crash all; 3s restart {n2 n3} with members=n1,n2,n3; " +
+	"6s restart n1 with members=n1,n2,n3; 9s call get x"
+
+func TestSparesOfZABHaveData(t *testing.T) {
+	one := scenarios.Must("zab/zk/calm").WithSetting("members", "n1")
+	outcome{"", 3, oneToThree, scenarios.Clean, "difference from ZooKeeper: the spare n2"}.check(t, one, 2)
+	outcome{"", 3, "0s crash {n2 n3}; " + oneToThree, "forced-lost-write", ""}.check(t, one, 2)
+}

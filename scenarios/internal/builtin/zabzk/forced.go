@@ -10,14 +10,32 @@ import (
 	"schism/zab/zkapi"
 )
 
-// forcedLists is the forced.Protocol of ZAB, which documents its methods.
-type forcedLists struct{}
+// forcedLists is the forced.Protocol and the forced.Edited of ZAB, which document its methods.
+type forcedLists struct{ emptiesSpares bool }
 
 func (forcedLists) File(list string, servers []sim.NodeID) (name string, data []byte, err error) {
 	e, err := tuning.ParseMembers(list, servers)
 	name, data = zab.ForcedFile(e)
 	return name, data, err
 }
+
+func (forcedLists) EditedFile(list string, servers []sim.NodeID) []byte {
+	e, _ := tuning.ParseMembers(list, servers)
+	e.Version = 1 // see zab.ForcedFile
+	_, data := zab.ForcedFile(e)
+	return data
+}
+
+func (forcedLists) Adds(op *sim.Op, n sim.NodeID) bool {
+	in, _ := op.Input.(*zkapi.Op)
+	if in == nil || in.Change == nil {
+		return false
+	}
+	isMeant := func(m zkapi.Member) bool { return m.Server == n }
+	return slices.ContainsFunc(slices.Concat(in.Change.Members, in.Change.Joining), isMeant)
+}
+
+func (f forcedLists) EmptiesSpares() bool { return f.emptiesSpares }
 
 func (forcedLists) Membership(server sim.Machine) checker.Membership {
 	p := zabServerOf(server).Zab()

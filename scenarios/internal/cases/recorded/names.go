@@ -34,6 +34,8 @@ const (
 	ExcusesByEffect = "checks.excuses"
 	// FollowingChecks alters runs, since a run ends once its members have converged and its watches have their events.
 	FollowingChecks = "checks.follow-operations"
+	// ForcedLists is only in the runs whose schedule forces a member list.
+	ForcedLists = "faults.forced-lists"
 	// HoldersMayFail records edition.WorkerExits. It is no ordinary change of an edition, since the cases that lack it
 	// were saved under the strict rule.
 	HoldersMayFail = "lease.holders-may-fail"

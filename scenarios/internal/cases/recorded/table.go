@@ -37,6 +37,9 @@ var Table = []Row{
 			"also if their scenario has none."),
 	correction(FollowingOperator, 1, "false", "true",
 		"The learned replies show the operator which server to ask first, and which errors are probably refusals."),
+	correction(ForcedLists, 1, "lineages", "state",
+		"A forced list of ZAB stays on its server. The servers' state, and not their descent from a forced start, "+
+			"decides how long a run waits for progress."),
 	correction(FullDrain, 1, "false", "true",
 		"The final dequeues continue while a queue delivers elements, since it may deliver some twice."),
 	correction(HoldersMayFail, 1, "false", "true",

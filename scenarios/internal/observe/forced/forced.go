@@ -32,6 +32,7 @@ type Protocol interface {
 
 // Monitor is the observer of one run. It must precede those that ask it.
 type Monitor struct {
+	setup    Setup
 	protocol Protocol
 	view     sim.View
 	// lineages is indexed by lineage, and lineageOf by the slot of a server.
@@ -44,6 +45,8 @@ type Monitor struct {
 	acks []ack
 	// hasUnclearAck is set if a write was acknowledged by a group that was no quorum when the answer arrived.
 	hasUnclearAck bool
+	// hasData holds the servers that have followed a leader.
+	hasData checker.ServerSet
 
 	// split and lost are the first finding of each kind, or nil.
 	split, lost *checker.Report
@@ -61,41 +64,34 @@ type lineage struct {
 	at     sim.Time
 	seq    uint64
 	hasLed bool
+	// running holds the servers of the list that were running.
+	running checker.ServerSet
+}
+
+// Setup describes a run to its monitor.
+type Setup struct {
+	Protocol Protocol
+	// IsFormer is set for a case that lacks the correction recorded.ForcedLists.
+	IsFormer bool
+	// First is the first membership, or nil if all servers are members.
+	First checker.Membership
+	// Notice adds a notice to the result.
+	Notice func(string)
 }
 
 // New returns the monitor of a run.
-func New(p Protocol) *Monitor { return &Monitor{protocol: p, lineages: []lineage{{hasLed: true}}} }
+func New(s Setup) *Monitor {
+	return &Monitor{setup: s, protocol: s.Protocol, lineages: []lineage{{hasLed: true}}}
+}
 
 // HasBegun reports whether a list has been forced. m may be nil.
 func (m *Monitor) HasBegun() bool { return m != nil && len(m.lineages) > 1 }
 
-// Assign implements sim.Config.Operate.
-func (m *Monitor) Assign(v sim.View, n sim.NodeID, request string) (sim.Order, bool) {
-	list, isList := strings.CutPrefix(request, "members=")
-	if !isList {
-		return sim.Order{}, false
-	}
-
-	name, data, err := m.protocol.File(list, v.Servers())
-	switch {
-	case err != nil:
-		return sim.Order{Missed: "cannot have that list: " + err.Error()}, true
-	case !classify.IsServer(n):
-		return sim.Order{Missed: "was no server"}, true
-	case v.Dead(n):
-		return sim.Order{Missed: "was down forever"}, true
-	case v.Up(n):
-		return sim.Order{Missed: "was running"}, true
-	}
-
-	m.view = v
-	m.lineageOf[n.Number()-1] = len(m.lineages)
-	m.lineages = append(m.lineages, lineage{server: n, list: list, at: v.Now(), seq: v.Seq()})
-	return sim.Order{Forces: &sim.File{Name: name, Data: data}}, true
-}
-
 // Observe implements [sim.Observer].
 func (m *Monitor) Observe(v sim.View, s *sim.StepInfo) error {
+	if s.Machine != nil && classify.IsServer(s.Node) && m.protocol.Leader(s.Machine) != 0 {
+		m.hasData |= setOf(s.Node)
+	}
 	if !m.HasBegun() {
 		return nil
 	}
