@@ -59,6 +59,9 @@ type Liveness struct {
 	// whole says that the system is whole, since the time healed.
 	whole  bool
 	healed sim.Time
+	// delayed is the end of the work that faults have delayed. awaitsWork is set from the heal until then.
+	delayed    sim.Time
+	awaitsWork bool
 	// awaitsStop is set if a server was shutting down when whole was last computed.
 	awaitsStop bool
 	// begun says that healed has come. led says that a leader of the highest reign has been seen since, first at
@@ -249,7 +252,14 @@ func (l *Liveness) heal(v liveView) {
 			l.ledger.waive(o, waivedFault)
 		}
 	}
-	if !l.whole || was {
+	if !l.whole {
+		return
+	}
+
+	// This can change while the system stays whole: a server that crashes forever takes its delayed work with it.
+	l.delayed = max(delayedUntil(v, l.core.of(v.Servers())...), delayedUntil(v, v.Clients()...))
+	l.awaitsWork = l.delayed > max(v.Now(), l.after)
+	if was {
 		return
 	}
 	l.healed, l.begun, l.led, l.settled = max(v.Now(), l.after), false, false, false
@@ -364,6 +374,7 @@ func (l *Liveness) due(v liveView, now sim.Time) *sim.Violation {
 	} else if !l.led || l.mode == estimatedDeadlines {
 		l.lookForLeader(v)
 	}
+	l.excuseReigns(v)
 	if found := l.reviewElection(v, now); found != nil || !l.led {
 		return found
 	}
@@ -417,7 +428,7 @@ const reignsEvery = time.Second
 // reigns checks the number of reigns that have begun since the heal.
 func (l *Liveness) reigns(v liveView) *sim.Violation {
 	highest, _ := highestReign(v, l.adapt, l.members())
-	if highest <= l.reign+l.bounds.Reigns {
+	if highest <= l.reign+l.bounds.Reigns || l.awaitsWork {
 		return nil
 	}
 	return l.ledger.miss(v, &l.stability, func() string {
@@ -488,6 +499,9 @@ func (l *Liveness) report(v liveView, stop sim.Stop) Report {
 	case v.Now() < l.healed:
 		r.Reason = fmt.Sprintf("inconclusive: the run ended before the recovery at %s", l.healed)
 		return r
+	case v.Now() < l.delayed && stop == sim.StopLimit:
+		r.Reason = fmt.Sprintf("inconclusive: the run ended during work that a fault has delayed until %s", l.delayed)
+		return r
 	case !l.begun:
 		l.begin(v)
 	}
@@ -498,16 +512,7 @@ func (l *Liveness) report(v liveView, stop sim.Stop) Report {
 	lacks, found := l.unsettled(v), l.reigns(v)
 	if lacks == "" && found == nil {
 		r.Verdict, r.Effort.Operations = Valid, len(v.Servers())
-		then := "every answer"
-		if l.wrote {
-			then = "a write, " + then
-		}
-		if _, leads := l.adapt(v.Machine(v.Servers()[0])).(logless); leads {
-			r.Reason = then + " after " + l.beginning()
-			return r
-		}
-		r.Reason = fmt.Sprintf("a leader %s after %s, then %s and equal logs",
-			l.ledAt.Sub(l.healed).Round(100*time.Microsecond), l.beginning(), then)
+		r.Reason = l.describeRecovery(v)
 		return r
 	}
 	if found == nil {
@@ -519,5 +524,8 @@ func (l *Liveness) report(v liveView, stop sim.Stop) Report {
 	}
 	r.Reason = fmt.Sprintf("inconclusive: the run ended %s after %s, and %s", v.Now().Sub(l.healed), l.beginning(),
 		lacks)
+	if l.delayed > l.healed {
+		r.Reason += fmt.Sprintf("; a fault has delayed a sync, read, step or task until %s", l.delayed)
+	}
 	return r
 }

@@ -124,7 +124,7 @@ func (l *Liveness) client(v liveView, st *sim.StepInfo) *sim.Violation {
 // awaitAnswer opens the obligation to answer the client c. Its time runs from since, or from when a leader is due.
 func (l *Liveness) awaitAnswer(v liveView, c sim.NodeID, since sim.Time) {
 	o := &l.waiting[c.Number()-1].obligation
-	l.owe(v, o, &l.promises.answer, max(since, l.healed.Add(l.bounds.Leader)))
+	l.owe(v, o, &l.promises.answer, max(since, l.owedFrom().Add(l.bounds.Leader)))
 	o.node, l.next = c, min(l.next, o.due())
 }
 
@@ -144,7 +144,7 @@ func (l *Liveness) gaveUp(v liveView, w *waiting) *sim.Violation {
 			f.conclusive = true
 		}
 	}
-	if w.since < l.healed.Add(l.bounds.Leader) {
+	if w.since < l.owedFrom().Add(l.bounds.Leader) {
 		l.ledger.waive(&w.obligation, waivedUnknown)
 	}
 	return l.ledger.abandon(v, &w.obligation, f, func() string {

@@ -14,7 +14,7 @@ func (l *Liveness) converge(v liveView, now sim.Time) *sim.Violation {
 		l.aimed, l.goal, l.aimedAt = true, committed, v.Now()
 		l.receives(v)
 	}
-	idle := max(l.healed.Add(l.bounds.Leader), l.returned)
+	idle := max(l.owedFrom().Add(l.bounds.Leader), l.returned)
 	if equal := idle.Add(l.bounds.Converge); now <= equal {
 		l.next = min(l.next, equal.Add(1))
 		return nil

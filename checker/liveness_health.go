@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"schism/sim"
 )
@@ -189,4 +190,48 @@ func behind(v liveView, adapt Adapter, members ServerSet, goal Position) string 
 		}
 	}
 	return ""
+}
+
+// delayedUntil returns the end of the work that faults have delayed on the given nodes and on the dependencies.
+func delayedUntil(v liveView, nodes ...sim.NodeID) sim.Time {
+	whole, ok := v.(sim.View)
+	if !ok {
+		return 0
+	}
+	return max(whole.DelayedUntil(nodes...), whole.DelayedUntil(whole.Dependencies()...))
+}
+
+// owedFrom returns the time from which the deadlines of a whole system count.
+func (l *Liveness) owedFrom() sim.Time { return max(l.healed, l.delayed) }
+
+// excuseReigns leaves out the reigns that begin while delayed work is in flight, since elections can time out then.
+func (l *Liveness) excuseReigns(v liveView) {
+	if !l.awaitsWork {
+		return
+	}
+
+	highest, _ := highestReign(v, l.adapt, l.members())
+	l.reign = max(l.reign, highest)
+	l.awaitsWork = v.Now() < l.delayed
+	if l.awaitsWork {
+		l.next = min(l.next, l.delayed)
+	}
+}
+
+// describeRecovery returns the reason of a valid report.
+func (l *Liveness) describeRecovery(v liveView) string {
+	answers := "every answer"
+	caveat := ""
+	if l.wrote {
+		answers = "a write, every answer"
+	} else if l.writes != nil && l.postponed { // the clients may have given up all their writes before
+		answers = "no open operation"
+		caveat = "; no write has succeeded since"
+	}
+
+	if _, isLogless := l.adapt(v.Machine(v.Servers()[0])).(logless); isLogless {
+		return answers + " after " + l.beginning() + caveat
+	}
+	return fmt.Sprintf("a leader %s after %s, then %s and equal logs%s",
+		l.ledAt.Sub(l.healed).Round(100*time.Microsecond), l.beginning(), answers, caveat)
 }

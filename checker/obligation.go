@@ -212,7 +212,7 @@ func (l *Ledger) untimely(v liveView, o *obligation) (reason string, until sim.T
 		return waivedPartial, v.Now()
 	case until <= from:
 		return "", until
-	case t.Healthy > from:
+	case t.Healthy > from, max(delayedUntil(v, o.node), delayedUntil(v, o.servers.of(v.Servers())...)) > from:
 		return waivedFault, until
 	case t.Timely > from:
 		return waivedLate, until

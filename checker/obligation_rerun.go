@@ -172,7 +172,8 @@ func (l *Ledger) intolerable(v liveView, quorum ServerSet) (found ServerSet) {
 // by any time, so a timely network excludes them.
 func impaired(v liveView, quorum ServerSet) (found ServerSet) {
 	for i, n := range v.Servers() {
-		if !quorum.has(i) && (v.Condition(n) == sim.Impaired || linksTo(v, n, quorum)[sim.Impaired]) {
+		isSlow := v.Condition(n) == sim.Impaired || delayedUntil(v, n) > v.Now()
+		if !quorum.has(i) && (isSlow || linksTo(v, n, quorum)[sim.Impaired]) {
 			found |= 1 << i
 		}
 	}

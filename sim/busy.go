@@ -10,6 +10,7 @@ func (w *World) occupy(n *process) {
 	}
 	n.busy = true
 	d := w.span(DecideTask, n.id, stepDelay, n.stepMin, n.stepMax)
+	w.noteWork(n, d, 0)
 	w.schedule(w.now.Add(d), &pending{kind: pendIdle, dest: uint16(w.at(n.id)), life: n.life})
 }
 

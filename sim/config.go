@@ -28,6 +28,13 @@ type Config struct {
 	// AsWritten makes the faults of one instant happen in the order of Faults, and not in one that the chooser picks.
 	// In a fault that undoes another, it also makes a role mean the server that was hit.
 	AsWritten bool
+	// NeedsProcess, if not nil, takes the order of the first starts and the faults at time 0 from the chooser. These
+	// faults then precede the starts, until NeedsProcess returns true for the index of one in Faults. It needs
+	// AsWritten, replaces StartAt, and is exported for schism's own packages only.
+	NeedsProcess func(fault int) bool
+	// IgnoresDelayedWork selects the former rule, on which saved cases rely: [View.DelayedUntil] is always 0. It is
+	// exported for schism's own packages only.
+	IgnoresDelayedWork bool
 	// SpreadsFaults makes [Control.Unaffected] pass over servers that earlier faults affect. It needs AsWritten, and is
 	// exported for schism's own packages only.
 	SpreadsFaults bool

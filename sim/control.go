@@ -40,7 +40,10 @@ func (c Control) Dependencies() []NodeID { return c.w.View().Dependencies() }
 func (c Control) Leaders() []NodeID { return c.w.View().Leaders() }
 
 // Up implements [Faults].
-func (c Control) Up(n NodeID) bool { return c.w.View().Up(n) }
+func (c Control) Up(n NodeID) bool {
+	p := c.w.node(n)
+	return p != nil && p.isUp()
+}
 
 // Leader implements [Faults].
 func (c Control) Leader() (NodeID, bool) {

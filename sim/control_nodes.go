@@ -9,7 +9,7 @@ const downForever = "was down forever"
 func (c Control) Crash(id NodeID, loss PowerLoss) {
 	// The crash of a node that is down still has an effect if it changes the time of the restart.
 	isClaimed := len(c.w.claims[property{propertyDown, Touch{From: id}}]) > 0
-	isStarting := c.timed != nil && c.w.node(id) != nil && c.w.node(id).starting
+	isStarting := c.w.node(id) != nil && c.w.node(id).starting
 	misses := !c.Up(id) && !isClaimed && !isStarting
 
 	if n := c.nodeUnless(id, misses, "was down"); n != nil {
@@ -34,7 +34,9 @@ func (c Control) Dead(id NodeID) bool { return c.w.View().Dead(id) }
 
 // CrashMidway implements [Faults].
 func (c Control) CrashMidway(id NodeID, loss PowerLoss) {
-	if n := c.running(id); n != nil && (n.machine != nil || n.starting) {
+	isStarting := c.w.node(id) != nil && c.w.node(id).starting
+	misses := !c.Up(id) && !isStarting
+	if n := c.nodeUnless(id, misses, "was down"); n != nil && !misses {
 		c.change(propertyDown, id, 0)
 		n.doomed, n.doom = true, loss
 	}
@@ -56,7 +58,7 @@ func (c Control) Restart(id NodeID) {
 
 // Wipe implements [Faults].
 func (c Control) Wipe(id NodeID) {
-	if n := c.stopped(id); n != nil && n.machine == nil {
+	if n := c.stopped(id); n != nil && !n.isUp() {
 		c.w.files(n).Wipe()
 		n.storage.settled(&n.disk)
 		if n.config != nil {
@@ -67,7 +69,7 @@ func (c Control) Wipe(id NodeID) {
 
 // Replace implements [Accidents].
 func (c Control) Replace(id NodeID) {
-	if n := c.stopped(id); n != nil && n.machine == nil {
+	if n := c.stopped(id); n != nil && !n.isUp() {
 		n.config = nil
 		c.Wipe(id)
 		n.replaced++
@@ -78,7 +80,7 @@ func (c Control) Replace(id NodeID) {
 // RestoreDisk implements [Accidents].
 func (c Control) RestoreDisk(id NodeID, asOf Time) {
 	n, b := c.stopped(id), c.w.backup(asOf)
-	if n != nil && n.machine == nil && b != nil && b.disks != nil {
+	if n != nil && !n.isUp() && b != nil && b.disks != nil {
 		b.restore(n, c.w.at(id))
 		n.storage.settled(&n.disk)
 	}
@@ -86,7 +88,7 @@ func (c Control) RestoreDisk(id NodeID, asOf Time) {
 
 // LoseFile implements [Accidents].
 func (c Control) LoseFile(id NodeID, file string) {
-	if n := c.stopped(id); n != nil && n.machine == nil {
+	if n := c.stopped(id); n != nil && !n.isUp() {
 		c.w.files(n).LoseFile(file)
 		n.storage.settled(&n.disk)
 	}
@@ -94,7 +96,7 @@ func (c Control) LoseFile(id NodeID, file string) {
 
 // CutFile implements [Accidents].
 func (c Control) CutFile(id NodeID, file string, bytes int) {
-	if n := c.stopped(id); n != nil && n.machine == nil {
+	if n := c.stopped(id); n != nil && !n.isUp() {
 		c.w.files(n).CutFile(file, bytes)
 		n.storage.settled(&n.disk)
 	}
@@ -102,7 +104,7 @@ func (c Control) CutFile(id NodeID, file string, bytes int) {
 
 // Pause implements [Faults].
 func (c Control) Pause(id NodeID) {
-	if n := c.running(id); n != nil && n.machine != nil {
+	if n := c.running(id); n != nil && n.isUp() {
 		c.change(propertyPause, id, 0)
 		n.paused = true
 	}

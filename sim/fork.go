@@ -29,6 +29,7 @@ func (w *World) Fork(into *World, chooser Chooser, observers []Observer) *World 
 	into.pastAims = slices.Clone(w.pastAims)
 	into.claims = maps.Clone(w.claims)
 	into.postponed = slices.Clone(w.postponed)
+	into.holdsStarts = w.holdsStarts
 	into.mask = w.mask
 	into.serving = w.serving
 	into.backups = append([]backup(nil), w.backups...)

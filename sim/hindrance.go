@@ -10,6 +10,7 @@ type Hindrance struct {
 	//  2. A failing, full or lying disk counts only once it has failed a call or lied. A disk that is being filled
 	//     counts at once, since a server may watch its free space.
 	//  3. A crash that waits for a write does not count.
+	//  4. A step or a task that a fault has delayed counts until its end, also after the fault.
 	IsActive bool
 	// Since is the time from which the disk has held the node up until now, or else the present. It can be in the past
 	// without IsActive: observers see a step before its sync begins, and their next event may be the end of that sync.
@@ -42,7 +43,8 @@ func (v View) Hindrance(n NodeID) Hindrance {
 	}
 
 	waitsForDisk := disk.hasFailed || p.profile.FullIn > 0 || disk.hasSlowSync || disk.delayedUntil > v.w.now
-	isSlow := p.taskMin != v.w.cfg.TaskMin || p.taskMax != v.w.cfg.TaskMax || p.stepMax > 0 || len(p.stalls) > 0
+	isSlow := p.taskMin != v.w.cfg.TaskMin || p.taskMax != v.w.cfg.TaskMax || p.stepMax > 0 || len(p.stalls) > 0 ||
+		p.delayedUntil > v.w.now
 	h.IsActive = p.machine == nil || p.paused || waitsForDisk || isSlow || p.clock.step > 0 || p.clock.frozen
 	return h
 }

@@ -13,7 +13,9 @@ type process struct {
 	revisits observerSet
 	// starting is true from the decision to start the node until its Start event.
 	starting bool
-	paused   bool
+	// isAwaited is set while its first start waits for faults; see Config.NeedsProcess.
+	isAwaited bool
+	paused    bool
 	// busy says that the last step still goes on; stepMin and stepMax bound how long steps do.
 	busy bool
 	// blocked says that the process waits for its running sync, see DiskProfile.SyncBlocks.
@@ -76,6 +78,8 @@ type process struct {
 	volume Volume
 
 	diskEffects diskEffects
+	// delayedUntil is the result of [View.DelayedUntil] for the node.
+	delayedUntil Time
 }
 
 // timer is one timer of a node. At most one pending entry stands for it: setting it later than that entry
@@ -115,6 +119,7 @@ func (n *process) reset(id NodeID, c *Config) {
 	n.machine = nil
 	n.life = 1
 	n.starting = true
+	n.isAwaited = false
 	n.paused = false
 	n.dark = false
 	n.doomed = false
@@ -131,6 +136,7 @@ func (n *process) reset(id NodeID, c *Config) {
 	n.lostAt = 0
 	n.stalled = 0
 	n.late = 0
+	n.delayedUntil = 0
 	n.backlog = n.backlog[:0]
 	n.faultyAt = 0
 	n.revisits = 0
@@ -205,6 +211,7 @@ func (n *process) start(w *World) {
 func (w *World) end(n *process) {
 	n.machine = nil
 	n.starting = false
+	n.isAwaited = false
 	n.paused = false
 	n.busy = false
 	n.blocked = false
@@ -216,6 +223,7 @@ func (w *World) end(n *process) {
 	w.leaveStates(n)
 	n.storage.reset()
 	n.diskEffects.endSync(w.now)
+	n.delayedUntil = min(n.delayedUntil, w.now)
 	if n.open >= 0 { // nobody will ever know the outcome
 		n.open = -1
 		n.processNumber = -1
@@ -378,5 +386,6 @@ func (w *World) runTask(n *process, id TaskID) {
 	if n.taskMin < n.taskMax {
 		delay = w.chooser.Span(Key{DecideTask, n.id, NodeID(id)}, n.taskMin, n.taskMax)
 	}
+	w.noteWork(n, delay, max(w.cfg.TaskMin, w.cfg.TaskMax))
 	w.schedule(w.now.Add(delay), &pending{kind: pendTask, dest: uint16(w.at(n.id)), life: n.life, id: uint8(id)})
 }

@@ -155,11 +155,11 @@ func (c Control) Preferred(servers []NodeID) []NodeID {
 	v := c.w.View()
 	var first, second, last []NodeID
 	for _, n := range servers {
-		isActive := v.Up(n) && !v.Paused(n) && !v.isIsolated(n)
+		isActive := c.Up(n) && !v.Paused(n) && !v.isIsolated(n)
 		switch {
 		case c.undoes == "" && isActive, c.canUndo(Touch{From: n}), c.undoes == "cut" && v.isIsolated(n):
 			first = append(first, n)
-		case v.Up(n):
+		case c.Up(n):
 			second = append(second, n)
 		default:
 			last = append(last, n)
@@ -224,7 +224,7 @@ func (l *link) isIn(state string) bool {
 func (n *process) isIn(state string, cfg *Config) bool {
 	switch state {
 	case "down":
-		return n.machine == nil || n.doomed
+		return !n.isUp() || n.doomed
 	case "paused":
 		return n.paused
 	case "slowed":

@@ -83,7 +83,7 @@ func (c Control) Stall(id NodeID, s Stall) {
 	case !c.Up(id) && !s.outlastsProcess():
 		c.running(id)
 		return
-	case c.Up(id) && !ok:
+	case c.w.View().Up(id) && !ok:
 		c.nodeUnless(id, true, "was no server with a whole program")
 		return
 	}

@@ -138,6 +138,7 @@ func (w *World) beginSync(n *process) {
 	s.running, s.waiting = s.waiting, s.running[:0]
 	s.covers = n.disk.written()
 	d := w.span(DecideSync, n.id, 0, n.profile.SyncMin, n.profile.SyncMax)
+	w.noteWork(n, d, max(w.cfg.Disk.SyncMin, w.cfg.Disk.SyncMax))
 	w.schedule(w.now.Add(d), &pending{kind: pendSyncDone, dest: uint16(w.at(n.id)), life: n.life})
 }
 
@@ -229,7 +230,8 @@ func (w *World) nextAnswer(n *process, ev *Event) {
 func (w *World) read(n *process, f *Effect) {
 	w.storage.reads = append(w.storage.reads, readRequest{f.Name, int(f.Min), int(f.Max), f.Token})
 	d := w.span(DecideSync, n.id, 2, n.profile.ReadMin, n.profile.ReadMax)
-	if d > max(w.cfg.Disk.ReadMin, w.cfg.Disk.ReadMax) {
+	if usual := max(w.cfg.Disk.ReadMin, w.cfg.Disk.ReadMax); d > usual {
+		w.noteWork(n, d, usual)
 		n.diskEffects.delay(w.now, w.now.Add(d))
 	}
 	w.schedule(w.now.Add(d), &pending{kind: pendReadDone, dest: uint16(w.at(n.id)), life: n.life,

@@ -1,6 +1,9 @@
 package sim
 
-import "slices"
+import (
+	"slices"
+	"time"
+)
 
 // Timeliness holds the times since which a set of nodes, and the links between them, have kept their configured bounds.
 // A time is 0 if the bounds have always held, and the present or later if they do not hold now. Each level includes the
@@ -11,6 +14,7 @@ type Timeliness struct {
 	Healthy Time
 	// Timely is also after the arrival of the last late message, from any node: a datagram that a fault has delayed, or
 	// an item of a stalled channel. A server whose clocks are frozen is late for as long as the set can hear it.
+	// It is also after the end of the last sync, read, step or task of the set that a fault has delayed.
 	Timely Time
 	// Lossless is also after the last loss of a message between two nodes of the set.
 	Lossless Time
@@ -28,7 +32,7 @@ func (v View) Timeliness(nodes ...NodeID) Timeliness {
 			continue
 		}
 		t.Healthy = max(t.Healthy, v.nodeHealthySince(n))
-		t.Timely = max(t.Timely, v.lateUntil(n))
+		t.Timely = max(t.Timely, v.lateUntil(n), n.delayedUntil)
 		for _, b := range nodes {
 			if l := v.w.link(a, b); l != nil && a != b {
 				t.Healthy = max(t.Healthy, v.linkHealthySince(l, a, b))
@@ -76,6 +80,25 @@ func (v View) lateUntil(n *process) Time {
 		}
 	}
 	return until
+}
+
+// DelayedUntil returns the end of the last sync, read, step or task that a fault has delayed on one of the nodes, or 0.
+// Such work can outlast its fault: a sync of a minute continues after "reset disk". So the time may be in the future,
+// and a crash then moves it to the present. DelayedUntil is exported for schism's own packages only.
+func (v View) DelayedUntil(nodes ...NodeID) (until Time) {
+	for _, id := range nodes {
+		if n := v.w.node(id); n != nil {
+			until = max(until, n.delayedUntil)
+		}
+	}
+	return until
+}
+
+// noteWork records that n begins work which takes the time d. Without faults, it would take at most the time `usual`.
+func (w *World) noteWork(n *process, d, usual time.Duration) {
+	if d > usual && !w.cfg.IgnoresDelayedWork {
+		n.delayedUntil = max(n.delayedUntil, w.now.Add(d))
+	}
 }
 
 // recordFaulty records which nodes and links are faulty. It precedes every action, since any action may end a fault.

@@ -26,6 +26,8 @@ func (w *World) planFaults() {
 		switch {
 		case p.When.State != "":
 			w.watchFor(i, p.When)
+		case p.When.Mark == "" && p.When.After <= 0 && w.cfg.NeedsProcess != nil:
+			w.postponed = append(w.postponed, uint32(i))
 		case p.When.Mark == "":
 			w.scheduleFault(i, Time(0).Add(max(0, p.When.After)))
 		}

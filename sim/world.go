@@ -56,6 +56,8 @@ type World struct {
 	begun  *timedFault
 	// postponed lists the faults that are due now but wait for their turn, in order; see firstWritten.
 	postponed []uint32
+	// holdsStarts is set while the first starts wait for such faults.
+	holdsStarts bool
 	// sums are the digests of the messages of the step's effects, by their places.
 	sums []Digest
 	// kinds caches the digests of message kinds, indexed by the length of the kind's name.
@@ -129,9 +131,7 @@ func (w *World) Reset(c Config) {
 	w.resetNodes()
 	w.resetNetwork()
 	w.planFaults()
-	for i := range w.nodes {
-		w.schedule(c.StartAt, &pending{kind: pendStart, dest: uint16(i), life: w.nodes[i].life})
-	}
+	w.planStarts()
 }
 
 // check panics if c cannot be run.
@@ -341,6 +341,7 @@ func (w *World) handle(p *pending) {
 	switch p.kind {
 	case pendFault:
 		w.applyFault(int(w.firstWritten(p.aux)))
+		w.releaseStarts()
 		return
 	case pendStall:
 		w.tellStall(p)
@@ -363,7 +364,8 @@ func (w *World) handle(p *pending) {
 		w.idle(n)
 		return
 	}
-	if n.waits() && !w.unblocks(n, p) {
+	// A node that was paused before its start takes that one step, since it would otherwise look like one that is down.
+	if n.waits() && p.kind != pendStart && !w.unblocks(n, p) {
 		if p.kind == pendTimer {
 			n.timers[p.id].queued = Never // resume looks at the timers again
 			return

@@ -37,3 +37,35 @@ func (w *World) takePostponed() uint32 {
 	w.postponed = w.postponed[1:]
 	return first
 }
+
+// planStarts schedules the first start of each node, or lets it wait for the faults at time 0. Otherwise the seed would
+// decide whether "0s pause n1" finds a process, and whether the first sync escapes "0s disk n1 sync 1s".
+func (w *World) planStarts() {
+	w.holdsStarts = w.cfg.NeedsProcess != nil
+	for i := range w.nodes {
+		if w.holdsStarts {
+			w.nodes[i].isAwaited = true
+		} else {
+			w.schedule(w.cfg.StartAt, &pending{kind: pendStart, dest: uint16(i), life: w.nodes[i].life})
+		}
+	}
+	w.releaseStarts()
+}
+
+// releaseStarts schedules the starts that wait, unless the next fault must precede them too.
+func (w *World) releaseStarts() {
+	if !w.holdsStarts || len(w.postponed) > 0 && !w.cfg.NeedsProcess(int(w.postponed[0])) {
+		return
+	}
+
+	w.holdsStarts = false
+	for i := range w.nodes {
+		if n := &w.nodes[i]; n.isAwaited {
+			n.isAwaited = false
+			w.schedule(w.now, &pending{kind: pendStart, dest: uint16(i), life: n.life})
+		}
+	}
+}
+
+// isUp reports whether faults treat n as a running node.
+func (n *process) isUp() bool { return n.machine != nil || n.isAwaited }

@@ -186,7 +186,7 @@ func (e *Expiry) Observe(v sim.View, s *sim.StepInfo) error {
 // readySince returns the time since which nothing has kept the leader from closing a session. If its requests wait, so
 // does the closing, and the queue is only as fast as the links to the followers.
 func (e *Expiry) readySince(v sim.View) sim.Time {
-	since := v.Timeliness(e.leader).Healthy
+	since := max(v.Timeliness(e.leader).Healthy, v.DelayedUntil(e.leader))
 	if e.queues {
 		return max(since, v.Timeliness(v.Servers()...).Timely)
 	}

@@ -31,7 +31,7 @@ type stage struct {
 	isProven  bool
 	// recovery is the time that the system may take to recover.
 	recovery time.Duration
-	// extraTime extends the time limit of a run whose servers have long timeouts.
+	// extraTime extends the time limit of a run whose servers have long timeouts, or whose faults delay work.
 	extraTime time.Duration
 	// returns is Run.Returns.
 	returns func(sim.NodeID) bool
@@ -92,7 +92,7 @@ func (h *host) prepareStage() {
 		returns: h.Run.Returns, readable: h.remaining, turns: h.turnRules(), copies: h.newTracker(),
 		marksFewCopies: h.aims.fewCopies, clientHabits: h.habits, timeouts: h.Run.timeouts,
 		recovery: h.bounds.Leader, stops: h.stopRules(), withLargeValues: h.Run.withLargeValues,
-		extraTime: h.extraTime(), proberIndex: h.proberIndex}
+		extraTime: h.extraTime() + h.timeForDelayedWork(), proberIndex: h.proberIndex}
 	h.stageCalls()
 	h.stageReads()
 	if h.isBusy() {

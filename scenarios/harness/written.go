@@ -7,6 +7,7 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/internal/cases/recorded"
+	"schism/scenarios/internal/faults/classify"
 	"schism/sim"
 )
 
@@ -49,6 +50,10 @@ func (h *host) applyWrittenRules(config *sim.Config, schedule nemesis.Schedule) 
 		return
 	}
 
+	if slices.ContainsFunc(schedule, isFaultAtStart) && h.Run.follows(recorded.FaultsAtStart) {
+		config.NeedsProcess = func(i int) bool { return needsProcess(schedule[i]) }
+	}
+
 	switch h.Run.rule(recorded.NextFollower) {
 	case recorded.IfRepeated:
 		config.SpreadsFaults = true
@@ -60,6 +65,24 @@ func (h *host) applyWrittenRules(config *sim.Config, schedule nemesis.Schedule) 
 			h.Run.need(recorded.NextFollower)
 		}
 	}
+}
+
+// isFaultAtStart reports whether e is a fault or an operation at time 0. A recovery has nothing to undo then.
+func isFaultAtStart(e nemesis.Entry) bool {
+	_, recovers := e.Do.(nemesis.Recover)
+	return !e.When.Waits() && e.When.After == 0 && !recovers && e.Do.String() != "end"
+}
+
+// needsProcess reports whether e acts inside a process or looks for one, and so cannot precede its start.
+func needsProcess(e nemesis.Entry) bool {
+	fault, _ := classify.Fault(e.Do)
+	switch f := fault.(type) {
+	case nemesis.Provoke:
+		return true
+	case nemesis.StallGoroutine:
+		return !f.Stall.AcrossRestarts && f.Stall.Starting == 0
+	}
+	return classify.IsCall(e) || classify.ForcedMembers(fault) != ""
 }
 
 // passesOver is sim.Config.PassesOver. Some releases have passed over every affected server, and others over none. No

@@ -47,6 +47,8 @@ var pins = []pin{
 	{name: "calls.exact", faults: `2s call put x " padded "; 5s recover`},
 	{name: "calls.read-back", faults: "2s call put y 1; 5s recover"},
 	{name: "calls.routed", servers: 2, faults: "2s call put x 1 at n2; 5s recover"},
+	{name: "checks.delayed-work", builtIn: "raft/kv/calm", ops: "c1 3s put x 1",
+		faults: "2s disk all sync 1m blocking; 5s recover"},
 	{name: "checks.excuses", faults: "1s disk n1 sync 1s; 4s crash n1 losing 100%; 5s recover",
 		ops: "c1 2s n1 write only 1",
 		cluster: func(_ *programs.Cluster, h *programs.HTTP) {
@@ -107,6 +109,8 @@ var pins = []pin{
 	{name: "disk.power-loss", ops: "c1 1s n1 write x 1; c1 0s n1 write y 2; c1 0s n1 write z 3",
 		faults: "3s crash n1 losing 20% tearing 100% garbage 100%; 5s recover"},
 	{name: "faults.as-written", faults: "1s crash leader; 1500ms restart leader; 5s recover"},
+	{name: "faults.at-start", builtIn: "raft/kv/calm", settings: "faults.as-written true", ops: "c1 1s put x 1",
+		faults: "0s pause all; 5s recover"},
 	{name: "faults.closing-replies", faults: "5ms when replied on n1 crash n1 losing 100%; 5s recover"},
 	{name: "faults.forced-lists", builtIn: "zab/zk/calm", servers: 5, ops: "c1 1s create /x 1",
 		faults: "2s crash all; 3s restart n1 with members=n1,n2; 5s recover"},

@@ -22,6 +22,10 @@ const (
 	// DefaultSettle exists because the service of whole programs is known only once a run is set up. Runs with final
 	// reads have enough time without it.
 	DefaultSettle = "clients.settle"
+	// DelayedWork alters runs, since a violation ends a run, and the final reads wait for such work.
+	DelayedWork = "checks.delayed-work"
+	// FaultsAtStart matters only with AsWritten and a fault or a call at time 0.
+	FaultsAtStart = "faults.at-start"
 	// EndingEarly exists because the server's recovery would not be judged, and minutes of waiting can cost as much as
 	// ten other runs.
 	EndingEarly = "known-exits.end-early"

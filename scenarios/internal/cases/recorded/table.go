@@ -22,6 +22,8 @@ var Table = []Row{
 			"reply that shows no damage."),
 	correction(DefaultSettle, 1, "false", "true",
 		"Without final reads, whole programs get the default of `Scenario.Settle`."),
+	correction(DelayedWork, 1, "false", "true",
+		"No progress is owed during a sync, read, step or task that a fault has delayed, even after that fault."),
 	correction(EndingEarly, 1, "false", "true",
 		"A run does not wait for a server that a known finding keeps down."),
 	correction(EpilogueTime, 1, "false", "true",
@@ -32,6 +34,8 @@ var Table = []Row{
 		"For `MayLose`, leases and `LeaderOverlap`, a slow disk excuses only the time of its syncs and reads. A disk "+
 			"that has not failed yet, or a crash that waits for a write, excuses nothing. A drift only slows the "+
 			"countdown of `MayLose`."),
+	correction(FaultsAtStart, 1, "false", "true",
+		"With `faults.as-written`, the lines at time 0 do not race with the start of the nodes."),
 	correction(FollowingChecks, 1, "false", "true",
 		"The built-in Raft and ZAB get the checks for the membership changes, watches and leases of a script, "+
 			"also if their scenario has none."),

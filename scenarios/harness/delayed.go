@@ -1,0 +1,50 @@
+package harness
+
+import (
+	"time"
+
+	"schism/nemesis"
+	"schism/scenarios/internal/cases/recorded"
+	"schism/scenarios/internal/faults/classify"
+)
+
+// This file applies recorded.DelayedWork. A slow sync, read, step or task can outlast its fault, and the recovery too.
+
+// ignoresDelayedWork returns sim.Config.IgnoresDelayedWork for the current run.
+func (h *host) ignoresDelayedWork() bool {
+	if longestDelay(h.schedule) > 0 {
+		h.Run.need(recorded.DelayedWork)
+	}
+	return h.Run.rule(recorded.DelayedWork) != "true"
+}
+
+// timeForDelayedWork returns the time by which such work extends the limit of the run. A scenario that draws its faults
+// has chosen its limit for them.
+func (h *host) timeForDelayedWork() time.Duration {
+	if !h.runsAsWritten(h.schedule) || h.ignoresDelayedWork() {
+		return 0
+	}
+	return longestDelay(h.schedule)
+}
+
+// longestDelay returns the longest time that a fault of the schedule gives to one sync, read, step or task.
+func longestDelay(schedule nemesis.Schedule) (longest time.Duration) {
+	for _, e := range schedule {
+		fault, _ := classify.Fault(e.Do)
+		switch f := fault.(type) {
+		case nemesis.Slow:
+			longest = max(longest, f.Max)
+		case nemesis.Drag:
+			longest = max(longest, f.Max)
+		case nemesis.SetDisk:
+			longest = max(longest, f.Disk.SyncMax, f.Disk.ReadMax)
+		}
+	}
+	return longest
+}
+
+// hasDelayedWork reports whether a server or a dependency is still in work that a fault has delayed.
+func (s *stage) hasDelayedWork() bool {
+	v := s.view
+	return max(v.DelayedUntil(v.Servers()...), v.DelayedUntil(v.Dependencies()...)) > v.Now()
+}
