@@ -35,6 +35,8 @@ type Config struct {
 	// CheckQuorum makes a leader step down that has not heard from a quorum for ElectionMax, and
 	// nodes that hear from a leader ignore candidates (thesis §4.2.3, §6.2).
 	CheckQuorum bool
+	// EarlyQuorumCheck shortens that wait for a quorum to ElectionMin, as in etcd.
+	EarlyQuorumCheck bool
 	// Lease is how long a node helps nobody to replace a leader that it has answered, so that the leader may meanwhile
 	// confirm a LeaseRead by itself (thesis §6.4.1); 0 is no lease. It is the same at every node, and without
 	// CheckQuorum nobody relies on it.
@@ -44,6 +46,9 @@ type Config struct {
 	MaxDriftPPM int32
 	// ForwardProposals makes a node that does not lead pass proposals on to the leader that it knows.
 	ForwardProposals bool
+	// AnnounceCommits makes a leader send a new commit index at once, as etcd's does. Otherwise, followers get it with
+	// the next entry or heartbeat.
+	AnnounceCommits bool
 	// MaxBatchEntries and MaxBatchBytes bound one AppendEntries; it carries at least one entry.
 	MaxBatchEntries, MaxBatchBytes int
 	// MaxInflight and MaxInflightBytes bound the entries sent to one follower and not acknowledged yet; one may be

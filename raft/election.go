@@ -285,7 +285,7 @@ func (n *Node) becomeLeader(out *sim.Effects) {
 	n.dropLease()
 	n.unsettled = true
 	out.SetTimer(heartbeatTimer, n.Heartbeat, n.Heartbeat)
-	out.SetTimer(electionTimer, n.ElectionMax, n.ElectionMax)
+	n.awaitQuorumCheck(out)
 	if n.configs.isForced() {
 		n.lead(EntryConfig, forcedData(n.configs.forced), out)
 	}
@@ -303,5 +303,14 @@ func (n *Node) checkQuorum(out *sim.Effects) {
 		n.becomeFollower(n.term, 0, out)
 		return
 	}
-	out.SetTimer(electionTimer, n.ElectionMax, n.ElectionMax)
+	n.awaitQuorumCheck(out)
+}
+
+// awaitQuorumCheck sets the timer after which a leader checks that it has heard from a quorum.
+func (n *Node) awaitQuorumCheck(out *sim.Effects) {
+	every := n.ElectionMax
+	if n.EarlyQuorumCheck {
+		every = n.ElectionMin
+	}
+	out.SetTimer(electionTimer, every, every)
 }

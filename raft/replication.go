@@ -200,7 +200,11 @@ func (n *Node) handleAppendEntriesResponse(slot quorum.Slot, m *AppendEntriesRes
 		n.renewLease()
 	}
 	if m.Success {
+		isOwedCommit := n.AnnounceCommits && n.match[slot] < min(m.Match, n.commit)
 		n.acknowledged(slot, m.Match, out)
+		if isOwedCommit {
+			n.sendAlive(slot, nil, out)
+		}
 	} else {
 		n.rejected(slot, m, out)
 	}
@@ -281,6 +285,21 @@ func (n *Node) advanceCommit(out *sim.Effects) {
 		return
 	}
 	n.uncommitted -= sizeOf(n.log.Entries(n.commit, i))
+	before := n.commit
 	n.commit = i
+	if n.AnnounceCommits {
+		n.announceCommit(before, out)
+	}
 	n.registerWaiting(out)
+}
+
+// announceCommit sends the commit index to the followers that have acknowledged entries after the index before. A
+// slower follower could not use it yet, and gets it in reply to its acknowledgement.
+func (n *Node) announceCommit(before Index, out *sim.Effects) {
+	var shared *AppendEntries
+	for slot, match := range n.match {
+		if n.followers.Has(quorum.Slot(slot)) && match > before {
+			shared = n.sendAlive(quorum.Slot(slot), shared, out)
+		}
+	}
 }

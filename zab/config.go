@@ -27,6 +27,9 @@ type Config struct {
 	// ConnectTries and ConnectWait say how often a learner dials its leader, and the pause between two tries.
 	ConnectTries int
 	ConnectWait  time.Duration
+	// PatientDials makes only a refused dial count as a try. A learner then dials a silent leader for InitLimit ticks,
+	// as ZooKeeper's does.
+	PatientDials bool
 	// MaxOutstanding bounds the transactions that a leader proposes beyond what is committed.
 	MaxOutstanding int
 	// SnapshotTrailing is the number of transactions before a snapshot that stay in memory and in the log for

@@ -80,6 +80,8 @@ type learning struct {
 	ensemble *Ensemble
 	// acked is the last transaction acknowledged.
 	acked Index
+	// isDialing is set while connectTimer measures a dial, which it does only under Config.PatientDials.
+	isDialing bool
 }
 
 // startLeading begins to lead, as far as this server knows (Leader.lead): phase 1, discovery (ZAB 2011 §IV).
@@ -246,14 +248,35 @@ func (p *Peer) startLearning(s ServerState, out *sim.Effects) {
 
 // dialLeader dials the leader (Learner.connectToLeader).
 func (p *Peer) dialLeader(out *sim.Effects) {
-	if p.learn.channel == 0 {
-		out.Dial(p.leader, dialLeader)
+	if p.learn.channel != 0 {
+		return
 	}
+	out.Dial(p.leader, dialLeader)
+	if p.PatientDials {
+		p.learn.isDialing = true
+		out.SetTimer(connectTimer, silentDial, silentDial)
+	}
+}
+
+// silentDial is the time after which a dial counts as unanswered. The event that ends a dial does not give the reason,
+// but a refusal comes after one round trip, and a timeout only after sim.DialTimeout.
+const silentDial = sim.DialTimeout * 9 / 10
+
+// connectTimeout ends the pause between two dials, or discounts a dial that has no answer.
+func (p *Peer) connectTimeout(out *sim.Effects) {
+	if p.learn.isDialing {
+		p.learn.isDialing = false
+		p.learn.tries-- // dialFailed will count it
+		return
+	}
+	p.dialLeader(out)
 }
 
 // dialFailed dials again after a pause, some times.
 func (p *Peer) dialFailed(out *sim.Effects) {
-	if p.learn.tries++; p.learn.tries >= p.ConnectTries {
+	p.learn.isDialing = false
+	p.learn.tries++
+	if p.learn.tries >= p.ConnectTries {
 		p.look("the leader cannot be reached", out)
 		return
 	}
@@ -267,6 +290,7 @@ func (p *Peer) leaderReached(from sim.NodeID, c sim.ChanID, out *sim.Effects) {
 		return
 	}
 	p.learn.channel, p.learn.stage = c, registered
+	p.learn.isDialing = false
 	out.SendOn(c, &FollowerInfo{p.acceptedEpoch, p.ensemble.Version, p.state == Observing})
 	p.heardLeader(out)
 }

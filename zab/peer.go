@@ -152,7 +152,7 @@ func (p *Peer) timeout(t sim.TimerID, out *sim.Effects) {
 	case t == initTimer && p.isLearner() && p.phase != Broadcast:
 		p.look("not in line with the leader within initLimit", out)
 	case t == connectTimer && p.isLearner():
-		p.dialLeader(out)
+		p.connectTimeout(out)
 	}
 }
 

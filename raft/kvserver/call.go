@@ -21,6 +21,8 @@ type strictOrder interface {
 	AwaitsWatches() bool
 	// OverridesRoundRobin reports whether the server of the order is asked first even under ClientConfig.RoundRobin.
 	OverridesRoundRobin() bool
+	// SkipsSession reports whether a write is sent without a session, and so is not repeated after a timeout.
+	SkipsSession() bool
 }
 
 // handleOrder begins the operation of o.
@@ -37,6 +39,7 @@ func (c *Client) handleOrder(o order, out *sim.Effects) {
 	}
 
 	strict, isStrict := o.(strictOrder)
+	c.skipsSession = isStrict && strict.SkipsSession()
 	if isStrict && strict.AwaitsWatches() && subscribes(op.Kind) {
 		c.await(out)
 		return

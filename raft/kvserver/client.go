@@ -124,7 +124,9 @@ type Client struct {
 	doubtful bool
 	// isPinned is set if the open operation may ask no other server.
 	isPinned bool
-	link     link
+	// skipsSession is set if the open operation uses no session, despite ClientConfig.Sessions.
+	skipsSession bool
+	link         link
 	// watchCall is valid in the phase awaiting.
 	watchCall watchCall
 
@@ -256,7 +258,7 @@ func (c *Client) op() *kvapi.Op {
 
 // inSession reports whether the open operation belongs to a session.
 func (c *Client) inSession() bool {
-	return c.cfg.Sessions && c.op().Writes() && !isChange(c.op().Kind)
+	return c.cfg.Sessions && !c.skipsSession && c.op().Writes() && !isChange(c.op().Kind)
 }
 
 // repeats reports whether what is open may be asked for again while a server may be about to do it.
@@ -387,5 +389,6 @@ func (c *Client) end(output any, o sim.Outcome, out *sim.Effects) {
 	out.StopTimer(timerTimeout)
 	c.next++
 	c.isPinned = false
+	c.skipsSession = false
 	c.think(output, out)
 }

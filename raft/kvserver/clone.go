@@ -148,7 +148,7 @@ func (c *Client) AppendHash(b []byte) []byte {
 		uint64(c.attempt), uint64(c.server), uint64(c.redirects), sim.Bit(c.resting), sim.Bit(c.doubtful),
 		uint64(c.link.state), uint64(c.link.server), uint64(c.link.dials), uint64(c.link.channel),
 		uint64(created.Revision), created.Index, created.Term, uint64(created.Server), sim.Bit(c.watchCall.hasEcho),
-		sim.Bit(c.isPinned), sim.Bit(c.link.awaited), uint64(len(c.link.subscriptions))} {
+		sim.Bit(c.isPinned), sim.Bit(c.skipsSession), sim.Bit(c.link.awaited), uint64(len(c.link.subscriptions))} {
 		b = binary.AppendUvarint(b, v)
 	}
 	for _, s := range c.link.subscriptions {

@@ -38,8 +38,10 @@ func (s *Server) handleRequest(client sim.NodeID, r *kvapi.Request, out *sim.Eff
 
 // local reports whether any voter answers an operation from what it has.
 func (s *Server) local(op *kvapi.Op) bool {
+	// These two change the leader's own state, so no rule can give them to another server.
+	needsLeader := op.Kind == kvapi.MoveLeader || op.Kind == kvapi.LeaseKeepAlive
 	return op.Kind == kvapi.Leases && !s.policy.confirmLeases ||
-		!op.Writes() && op.Kind != kvapi.MoveLeader && !s.policy.rules.Confirms(op)
+		!op.Writes() && !needsLeader && !s.policy.rules.Confirms(op)
 }
 
 // payload returns about how many bytes the request for op has in etcd: those of its keys and values, and a few for
