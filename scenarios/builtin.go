@@ -21,7 +21,7 @@ var All = listed(raftkv.RaftKVScenarios, raftkv.EtcdScenarios, raftkv.EtcdRecipe
 	raftkv.EtcdStories, raftkv.EtcdIncidents, zabzk.ZabZKScenarios, zabzk.ZabZKStories, zabzk.ZabZKMoments,
 	zabzk.ZabZKCrowds, raftkv.EtcdTraps, zabzk.ZabZKTraps, raftkv.RaftKVElections, zabzk.ZabZKElections,
 	raftkv.AvailabilityScenarios, raftkv.Corners, zabzk.Corners, damageScenarios, raftkv.Outages, zabzk.Outages,
-	raftkv.Dense, zabzk.Dense, updatedelete.Scenarios)
+	raftkv.Dense, zabzk.Dense, updatedelete.Scenarios, []*harness.Scenario{raftkv.Defaults, zabzk.Defaults})
 
 // listed returns one table with the scenarios of all lists.
 func listed(lists ...[]*harness.Scenario) []*harness.Scenario {

@@ -1,24 +1,24 @@
 package raftkv
 
 import (
-	"strings"
-
 	"schism/raft"
 	"schism/raft/kvapi"
+	"schism/raft/quorum"
+	"schism/scenarios/internal/builtin/difference"
 	"schism/scenarios/internal/cases/recorded"
 	"schism/sim"
 )
 
-// The notices about differences from etcd, which the documentation of package kvserver lists too. They name no server,
-// so that a hunt prints each of them once.
+// The notices about differences from etcd name no server, so that a hunt prints each of them once.
 const (
 	noticeSlowSync = `a leader has kept sending during a slow sync; real etcd does not, and can lose the leadership ` +
 		`if a sync takes as long as its election timeout; for that effect, add "blocking" to the disk fault`
 	noticeEarlyAnswer = "a server has answered before it caught up after its start, so data may look lost; " +
 		"real etcd answers nothing until it has rejoined a quorum"
-	noticeRiskyAddition = "a leader has proposed a new member while a voter is unreachable; by default, real etcd " +
-		"refuses even a learner unless the connected voters would remain a quorum with one more voter"
 )
+
+// useDefaults ends the notices about differences that the scenario [Defaults] does not have.
+const useDefaults = ", as the scenario etcd/defaults does"
 
 // differences is an observer that records a notice when a server does something that etcd would not do.
 type differences struct {
@@ -28,6 +28,9 @@ type differences struct {
 	// committed is the highest commit index that any server has had.
 	committed raft.Index
 	servers   []incarnation
+	members   []member
+	clients   []openCall
+	links     difference.Links
 }
 
 // incarnation holds the facts about a server since its last start.
@@ -38,22 +41,43 @@ type incarnation struct {
 	backlog     raft.Index
 	// syncBegan is the time of the first request for a sync since one has ended, or 0.
 	syncBegan sim.Time
+	// waitsUntil is the time until which etcd would hold a call that this server has refused for want of a leader.
+	waitsUntil sim.Time
 }
 
 // NewDifferences returns the observer for one experiment.
 func (k *RaftKV) NewDifferences() sim.Observer {
-	return &differences{k: k, hasCalls: k.run.Setting(recorded.Calls) != "",
-		servers: make([]incarnation, len(k.run.Servers))}
+	return &differences{
+		k:        k,
+		hasCalls: k.run.Setting(recorded.Calls) != "",
+		servers:  make([]incarnation, len(k.run.Servers)),
+		members:  make([]member, len(k.run.Servers)),
+		clients:  make([]openCall, len(k.run.Clients)),
+	}
 }
+
+func (d *differences) notice(text string) { d.k.run.Notice(difference.FromEtcd + text) }
 
 // Observe implements [sim.Observer].
 func (d *differences) Observe(v sim.View, s *sim.StepInfo) error {
-	server := raftServerOf(s.Machine)
-	if server == nil || s.RefusesStart() {
-		return nil
+	// The recovery is not a part of the script, so the user reads no time after it.
+	if d.links.Follow(v, s) >= difference.LongStall && s.At < d.k.run.Healed {
+		d.notice(difference.Backoff)
 	}
 
-	node := server.Raft()
+	server := raftServerOf(s.Machine)
+	switch {
+	case s.Node.IsClient() && d.hasCalls:
+		d.observeClient(v, s)
+	case server != nil && !s.RefusesStart():
+		d.observeMember(v, s, server.Raft())
+		d.observeServer(v, s, server.Raft())
+	}
+	return nil
+}
+
+// observeServer compares the messages that a server sends with those of etcd.
+func (d *differences) observeServer(v sim.View, s *sim.StepInfo, node *raft.Node) {
 	life := &d.servers[s.Node.Number()-1]
 	switch s.Event.Kind {
 	case sim.Start:
@@ -63,6 +87,9 @@ func (d *differences) Observe(v sim.View, s *sim.StepInfo) error {
 	}
 	d.committed = max(d.committed, node.CommitIndex())
 	life.hasRejoined = life.hasRejoined || node.Leader() != 0 && node.AppliedIndex() >= life.backlog
+	if s.At < life.waitsUntil && hasWorkingLeader(v, node) {
+		d.notice(noticeEarlyRefusal)
+	}
 
 	// A sync that a pause has interrupted also looks long, but the server is sound when it resumes.
 	isSlow := life.syncBegan != 0 && s.At.Sub(life.syncBegan) >= d.k.heartbeat && v.Condition(s.Node) == sim.Impaired
@@ -73,14 +100,14 @@ func (d *differences) Observe(v sim.View, s *sim.StepInfo) error {
 		case f.Kind == sim.EffectSync && life.syncBegan == 0:
 			life.syncBegan = s.At
 		case isAppend && isSlow:
-			d.k.run.Notice(noticeSlowSync)
-		case !life.hasRejoined && d.answersCall(f.Msg, s.At):
-			d.k.run.Notice(noticeEarlyAnswer)
-		case f.Kind == sim.EffectMark && strings.HasPrefix(f.Name, "member-add-") && etcdRefusesAddition(v, node):
-			d.k.run.Notice(noticeRiskyAddition)
+			d.notice(noticeSlowSync)
+		case !d.answersCall(f.Msg, s.At):
+		case d.members[s.Node.Number()-1].hasExited:
+			d.notice(noticeRemovedAnswers)
+		case !life.hasRejoined:
+			d.notice(noticeEarlyAnswer)
 		}
 	}
-	return nil
 }
 
 // answersCall reports whether m, which may be nil, is an answer that the user reads. A refusal is none.
@@ -95,19 +122,30 @@ func (d *differences) answersCall(m sim.Message, now sim.Time) bool {
 	return false
 }
 
-// etcdRefusesAddition reports whether etcd's mayAddMember would refuse the member that the leader has just proposed.
-// It leaves out the demand that connections are 5 s old, which nearly every short script would fail.
-func etcdRefusesAddition(v sim.View, leader *raft.Node) bool {
-	before, _ := leader.AppliedMembership()
-	voters := before.Voters.Incoming
-
-	connected := 0
-	for _, id := range v.Servers() {
-		slot, _ := leader.Slot(id)
-		isReached := id == leader.ID() || v.Up(id) && !v.IsCut(leader.ID(), id) && !v.IsCut(id, leader.ID())
-		if voters.Has(slot) && isReached {
-			connected++
+// reachedBy returns the servers with which a server can talk, including itself.
+func reachedBy(v sim.View, node *raft.Node) (reached quorum.Members) {
+	for slot, id := range v.Servers() {
+		if difference.Reaches(v, node.ID(), id) && !v.Paused(id) {
+			reached = reached.With(quorum.Slot(slot))
 		}
 	}
-	return voters.Len() > 1 && connected <= (voters.Len()+1)/2
+	return reached
+}
+
+// isQuorum reports whether the servers are a quorum of m.
+func isQuorum(servers quorum.Members, m raft.Membership) bool {
+	return m.Voters.VoteResult(servers, 0) == quorum.Won
+}
+
+// hasWorkingLeader reports whether a server is or reaches its leader, and that leader reaches a quorum.
+func hasWorkingLeader(v sim.View, node *raft.Node) bool {
+	if node.Leader() == 0 || !difference.Reaches(v, node.ID(), node.Leader()) || v.Paused(node.Leader()) {
+		return false
+	}
+	leader := raftServerOf(v.Machine(node.Leader()))
+	if leader == nil || leader.Raft().Role() != raft.Leader {
+		return false
+	}
+	m, _ := leader.Raft().Membership()
+	return isQuorum(reachedBy(v, leader.Raft()), m)
 }

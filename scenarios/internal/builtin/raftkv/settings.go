@@ -11,6 +11,7 @@ import (
 	"schism/raft/kvserver"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/builtin/tuning"
+	"schism/scenarios/internal/cases/recorded"
 	"schism/scenarios/internal/clients/calls"
 	"schism/scenarios/internal/faults/classify"
 	"schism/sim"
@@ -33,7 +34,7 @@ func (k *RaftKV) drawSettings() {
 		}
 	}
 	k.applyConfigAt = raft.AtAppend
-	if harness.Pick(k.run, "config-at-apply", false, others(k.Setup.members.Ops > 0)...) {
+	if harness.Pick(k.run, "config-at-apply", k.Setup.hasEtcdDefaults, others(k.Setup.members.Ops > 0)...) {
 		k.applyConfigAt = raft.AtApply
 	}
 	k.snapshotEvery = harness.Pick(k.run, harness.SnapshotEvery, k.Setup.SnapshotEvery)
@@ -56,6 +57,8 @@ func (k *RaftKV) drawVariants() {
 			if harness.Vary(k.run, row.Name, false, others...) {
 				k.settings.Drawn = append(k.settings.Drawn, row)
 			}
+		case k.Setup.hasEtcdDefaults:
+			k.offerEtcdDefault(row)
 		case k.Setup.offers(row):
 			k.settings.Offer(row, harness.RequestsOf(k.run))
 		}
@@ -93,7 +96,7 @@ func (k *RaftKV) hindrance(name string) string {
 	case name != tuning.Forwarding:
 	case !k.Setup.Sessions:
 		return "clients without sessions cannot repeat a write that gets lost"
-	case k.Setup.mortal || !allReturn:
+	case (k.Setup.mortal || !allReturn) && !k.Setup.hasEtcdDefaults: // those clients stay with a server that answers
 		return "clients give up if too many servers are gone"
 	case k.settings.Has(tuning.SmallQueues):
 		return "a leader with small queues drops writes without an answer"
@@ -105,6 +108,7 @@ const disruptionByRemoved = "and without check-quorum, a removed server can depo
 
 // followSettings fits the deadlines and the checks of the run to its settings.
 func (k *RaftKV) followSettings() {
+	k.recordCorrections()
 	k.followMembers()
 	k.election = k.Setup.longestElection()
 	k.heartbeat = raftHeartbeat
@@ -129,6 +133,19 @@ func (k *RaftKV) followSettings() {
 
 	k.parts.Bounds = k.bounds()
 	k.parts.Availability = k.availability()
+}
+
+// recordCorrections decides the corrections that matter only with certain settings.
+func (k *RaftKV) recordCorrections() {
+	hasCalls := k.run.Setting(recorded.Calls) != ""
+	k.callsLeader = hasCalls && k.isRoundRobin() && harness.Has(k.run, recorded.CallsAtLeader)
+	k.unchecksLeader = k.settings.Has(tuning.UncheckedReads) && harness.Has(k.run, recorded.UncheckedLeader)
+}
+
+// isRoundRobin reports whether the clients begin each operation at another server, which exercises forwarding. etcd's
+// balancer skips a server that is down, but these clients would wait for it, which would distort the times of outages.
+func (k *RaftKV) isRoundRobin() bool {
+	return k.settings.Has(tuning.Forwarding) && !k.Setup.hasEtcdDefaults
 }
 
 // followMembers sets the first membership of the run.

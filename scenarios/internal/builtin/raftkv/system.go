@@ -50,6 +50,8 @@ type RaftKV struct {
 	leaseReads bool
 	// confirmsLeases reports whether requests about leases are linearizable.
 	confirmsLeases bool
+	// callsLeader and unchecksLeader are the values of recorded.CallsAtLeader and recorded.UncheckedLeader.
+	callsLeader, unchecksLeader bool
 
 	mail         raft.Mail
 	requests     raft.Slab[kvapi.Request]
@@ -77,6 +79,8 @@ type RaftSetup struct {
 	// varied makes each run draw its number of servers, which variants it has, and how often each kind of operation of
 	// Workload comes, see [kvserver.Mix.Varied].
 	varied bool
+	// hasEtcdDefaults is set for the scenario [Defaults].
+	hasEtcdDefaults bool
 	// sizes, if not nil, lists the numbers of servers that each run draws from.
 	sizes []int
 	// mortal keeps raft/kv/rare from drawing forwarding, which would change its runs. raft/kv/survivors draws it.
@@ -328,6 +332,8 @@ func (k *RaftKV) config(id sim.NodeID, servers []sim.NodeID) kvserver.Config {
 	c.SnapshotEvery = k.Setup.SnapshotEvery
 	c.ConfirmLeases, c.MaxLearners = true, cmp.Or(k.Setup.maxLearners, len(servers))
 	c.MaxSessions, c.LeaseEvery = maxSessions(len(k.run.Clients)), raftLeaseEvery
+	c.Raft.AnnounceCommits = k.Setup.hasEtcdDefaults
+	c.Raft.EarlyQuorumCheck = k.Setup.hasEtcdDefaults
 	k.settings.ApplyDrawn(&c)
 	if k.snapshotEvery != k.Setup.SnapshotEvery {
 		c.SnapshotEvery = k.snapshotEvery
@@ -340,6 +346,9 @@ func (k *RaftKV) config(id sim.NodeID, servers []sim.NodeID) kvserver.Config {
 		set(&c)
 	}
 	k.settings.ApplyRequested(&c)
+	if k.unchecksLeader {
+		tuning.UncheckOnlyLeaders(&c)
+	}
 	return c
 }
 
@@ -426,13 +435,15 @@ func (k *RaftKV) client(id sim.NodeID, servers []sim.NodeID,
 	c.Timeout = k.stretch * cmp.Or(k.Setup.GiveUp, raftTimeout)
 	c.Patience = k.stretch * raftPatience
 	c.Requests = &k.requests
-	c.Sessions, c.RoundRobin = k.Setup.Sessions, k.settings.Has(tuning.Forwarding)
+	c.Sessions = k.Setup.Sessions
+	c.RoundRobin = k.isRoundRobin()
 	c.WatchWithoutLeader = k.Setup.watchWithoutLeader
 	if k.run.Setting(recorded.Calls) == "" {
 		return kvserver.NewClient(c)
 	}
 	client := kvserver.NewClient(c)
-	return &calls.Desk{Client: client, Dialect: dialect{client: client, awaitsWatches: k.awaitsWatches()}}
+	return &calls.Desk{Client: client, Dialect: dialect{client: client, awaitsWatches: k.awaitsWatches(),
+		callsLeader: k.callsLeader, skipsSession: k.Setup.hasEtcdDefaults}}
 }
 
 // leaseWait is the time for which a run with a leader waits for the leases of a script to end. They may last for hours.

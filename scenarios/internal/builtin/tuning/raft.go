@@ -17,6 +17,8 @@ const (
 	Forwarding        = "forwarding"
 	UnconfirmedLeases = "unconfirmed-leases"
 	LeaseReads        = "lease-reads"
+	ElectionTimeout   = "election-timeout"
+	UncheckedReads    = "unchecked-reads"
 	HalfIsEnough      = "half-is-enough"
 )
 
@@ -50,14 +52,14 @@ var Raft = Table[kvserver.Config]{
 	{Name: "small-segments", OneIn: 2, TurnOn: func(c *kvserver.Config) { c.Raft.SegmentBytes = 700 }},
 	{Name: UnconfirmedLeases, OneIn: 2, TurnOn: func(c *kvserver.Config) { c.ConfirmLeases = false }},
 
-	{Name: "election-timeout", usual: 300 * time.Millisecond, least: 150 * time.Millisecond, most: 10 * time.Second,
+	{Name: ElectionTimeout, usual: 300 * time.Millisecond, least: 150 * time.Millisecond, most: 10 * time.Second,
 		setTimeout: setElectionTimeout},
 	{Name: "heartbeat", usual: 100 * time.Millisecond, least: 20 * time.Millisecond, most: time.Second,
 		setTimeout: func(c *kvserver.Config, d time.Duration) { c.Raft.Heartbeat = d }},
 	{Name: LeaseReads, Text: "Lease reads: a leader answers alone while a quorum has promised to follow it",
 		TurnOn: func(c *kvserver.Config) { c.LeaseReads, c.Raft.Lease = true, c.Raft.ElectionMin }},
 
-	{Name: "unchecked-reads", Breaks: true, Text: "A leader answers reads without asking whether it still leads",
+	{Name: UncheckedReads, Breaks: true, Text: "A server answers reads without asking whether it still leads",
 		TurnOn: func(c *kvserver.Config) { ownRules(&c.Rules).Confirms = func(*kvapi.Op) bool { return false } }},
 	{Name: "commit-old-terms", Breaks: true, Text: "A leader counts the copies of entries from earlier terms, too",
 		TurnOn: func(c *kvserver.Config) {
@@ -66,6 +68,13 @@ var Raft = Table[kvserver.Config]{
 		}},
 	{Name: HalfIsEnough, Breaks: true, Text: "No quorum rule: half of the servers, rounded down, are enough",
 		TurnOn: func(c *kvserver.Config) { splitbrain.WeakenRaft(ownRules(&c.Raft.Rules)) }},
+}
+
+// UncheckOnlyLeaders narrows the switch UncheckedReads, which must be on in c, to the servers that believe that they
+// lead. The row itself lets every server answer, since the teaching page's links and older cases keep their runs.
+func UncheckOnlyLeaders(c *kvserver.Config) {
+	ownRules(&c.Rules).Confirms = nil
+	ownRules(&c.Raft.Rules).ReadConfirmed = func(_, _ raft.Round) bool { return true }
 }
 
 func limit(name string, turnOn func(*kvserver.Config)) Row[kvserver.Config] {

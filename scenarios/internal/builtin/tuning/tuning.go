@@ -100,6 +100,12 @@ func (c *Choice[C]) Offer(r *Row[C], user Requests) {
 	}
 }
 
+// OfferTimeout adds the timeout of a row with the user's value, or else with the scenario's own default, usual.
+func (c *Choice[C]) OfferTimeout(r *Row[C], usual time.Duration, user Requests) {
+	value, _ := user.Timeout(r.Name, usual, r.least, r.most)
+	c.requested = append(c.requested, request[C]{Row: r, timeout: value})
+}
+
 // HasRequests reports whether Offer has added a setting.
 func (c *Choice[C]) HasRequests() bool { return len(c.requested) > 0 }
 

@@ -7,6 +7,9 @@ import (
 	"schism/zab/zkserver"
 )
 
+// Tick is the name of the setting for ZooKeeper's tickTime.
+const Tick = "tick"
+
 // ZAB lists the settings of the ZooKeeper-like store. The page takes the text of a switch from [Raft].
 var ZAB = Table[zkserver.Config]{
 	{Name: "fuzzy-snapshots", OneIn: 2, TurnOn: func(c *zkserver.Config) { c.SnapshotStep = 2 }},
@@ -18,7 +21,7 @@ var ZAB = Table[zkserver.Config]{
 	{Name: "quick-containers", OneIn: 2, TurnOn: func(c *zkserver.Config) { c.ContainerEvery = time.Second }},
 
 	// With a shorter tick, a leader would lose its quorum through the usual delays of the network.
-	{Name: "tick", usual: 100 * time.Millisecond, least: 100 * time.Millisecond, most: 3 * time.Second,
+	{Name: Tick, usual: 100 * time.Millisecond, least: 100 * time.Millisecond, most: 3 * time.Second,
 		setTimeout: func(c *zkserver.Config, d time.Duration) { c.Zab.Tick = d }},
 
 	{Name: HalfIsEnough, Breaks: true,

@@ -4,57 +4,170 @@ import (
 	"slices"
 	"time"
 
-	"schism/scenarios/harness"
+	"schism/scenarios/internal/builtin/difference"
 	"schism/scenarios/internal/cases/recorded"
 	"schism/sim"
+	"schism/zab"
 	"schism/zab/zkapi"
 )
 
-// noticeLateSession describes a difference that the documentation of package zkserver lists too.
-const noticeLateSession = "a client has resumed its session after more than 4/3 of its timeout; since 3.9.3, the " +
-	"Java client of real ZooKeeper gives such a session up, and so loses its ephemeral znodes"
+// The notices about differences from ZooKeeper name no server, so that a hunt prints each of them once.
+const (
+	noticeLateSession = "a client has resumed its session after no server accepted its connections for 4/3 of its " +
+		"timeout; since 3.9.3, the Java client gives such a session up, and so loses its ephemeral znodes"
+	noticeRepeatedRead = "a client has repeated a read or a sync after the loss of its connection; the Java client " +
+		"returns ConnectionLoss instead"
+	noticeShortDials = "a server has soon given up dialing a silent leader; real ZooKeeper waits for initLimit" +
+		useDefaults
+	noticeEagerObserver = "an observer has found the leader within 2 s after a long outage; real ZooKeeper doubles " +
+		"the pause between its tries up to a minute" + useDefaults
+)
 
-// differences is an observer that records a notice when a client does something that ZooKeeper's would not do.
+// useDefaults ends the notices about differences that the scenario [Defaults] does not have.
+const useDefaults = ", as the scenario zookeeper/defaults does"
+
+// longSearch is the time after which a server of ZooKeeper pauses for more than 6 s before it repeats its vote.
+const longSearch = 6200 * time.Millisecond
+
+// differences is an observer that records a notice when a server or a client does something that ZooKeeper's would
+// not do.
 type differences struct {
-	run     *harness.Run
-	clients []contact
+	k *ZabZK
+	// hasCalls is set if the user has written the operations, and so reads their answers.
+	hasCalls bool
+	servers  []spell
+	clients  []contact
+	links    difference.Links
 }
 
-// contact describes the present session of a client.
+// spell is the state of a server, and the time at which it has entered that state.
+type spell struct {
+	state zab.ServerState
+	since sim.Time
+}
+
+// contact describes the present session of a client, and its latest operation.
 type contact struct {
 	session zkapi.SessionID
-	// began is the arrival of the session's first message, and heard that of its latest.
+	// began is the arrival of the session's first message. heard is that of its latest, or the time of the latest
+	// connection: a server without a quorum accepts one and closes it, which is enough for the Java client.
 	began, heard sim.Time
+	// silence is the longest time without either since a server has last confirmed the session.
+	silence time.Duration
+	// call is nil unless the operation is a call. sendings counts its requests.
+	call     *zkapi.Op
+	sendings int
 }
 
 // NewDifferences returns the observer for one experiment.
 func (k *ZabZK) NewDifferences() sim.Observer {
-	return &differences{run: k.run, clients: make([]contact, len(k.run.Clients))}
+	return &differences{
+		k:        k,
+		hasCalls: k.run.Setting(recorded.Calls) != "",
+		servers:  make([]spell, len(k.run.Servers)),
+		clients:  make([]contact, len(k.run.Clients)),
+	}
 }
+
+func (d *differences) notice(text string) { d.k.run.Notice(difference.FromZooKeeper + text) }
 
 // Observe implements [sim.Observer].
 func (d *differences) Observe(v sim.View, s *sim.StepInfo) error {
-	if !s.Node.IsClient() || s.Event.Kind != sim.Receive || s.Event.Chan == 0 {
-		return nil
+	// The recovery is not a part of the script, so the user reads no time after it.
+	isInScript := s.At < d.k.run.Healed
+
+	// Only the connections for elections outlast a cut, and they are idle until a server has missed its leader.
+	c := &d.k.Config.Zab
+	stall := d.links.Follow(v, s) - time.Duration(c.SyncLimit)*c.Tick
+	if stall >= difference.LongStall && isInScript {
+		d.notice(difference.Backoff)
+	}
+
+	server := zabServerOf(s.Machine)
+	switch {
+	case s.Node.IsClient() && d.hasCalls:
+		d.observeSession(v, s)
+		d.observeCall(s, isInScript)
+	case server != nil && isInScript && !d.k.Setup.hasZooKeeperDefaults:
+		d.observeWaits(s, server.Zab())
+	}
+	return nil
+}
+
+// observeWaits finds the waits of a server that do not grow with its tick.
+func (d *differences) observeWaits(s *sim.StepInfo, p *zab.Peer) {
+	was := &d.servers[s.Node.Number()-1]
+	now := spell{state: p.State(), since: s.At}
+	if s.Event.Kind == sim.Start || p.Phase() == zab.Broadcast {
+		*was = now
+	}
+	if was.state == now.state {
+		return
+	}
+
+	c := &d.k.Config.Zab
+	took := s.At.Sub(was.since)
+	hasTimedOut := s.Event.Kind == sim.Closed && took >= time.Duration(c.ConnectTries)*sim.DialTimeout
+	switch {
+	case hasTimedOut && was.state != zab.Leading && took+sim.DialTimeout < time.Duration(c.InitLimit)*c.Tick:
+		d.notice(noticeShortDials)
+	case now.state == zab.Observing && took >= longSearch:
+		d.notice(noticeEagerObserver)
+	}
+	*was = now
+}
+
+// observeSession finds a session that the Java client would have given up.
+func (d *differences) observeSession(v sim.View, s *sim.StepInfo) {
+	isContact := s.Event.Kind == sim.Opened || s.Event.Kind == sim.Receive && s.Event.Chan != 0
+	if !isContact {
+		return
 	}
 
 	c := &d.clients[s.Node.Number()-1]
-	if r, ok := s.Event.Msg.(*zkapi.ConnectResponse); ok {
-		isLate := s.At.Sub(c.heard) > time.Duration(r.Timeout)*time.Millisecond*4/3
-		if r.Session != c.session || r.Session == 0 {
-			*c = contact{session: r.Session, began: s.At}
-		} else if isLate && d.reliesOnSession(v, s.Node, c.began) {
-			d.run.Notice(noticeLateSession)
+	c.silence = max(c.silence, s.At.Sub(c.heard))
+	c.heard = s.At
+	r, ok := s.Event.Msg.(*zkapi.ConnectResponse)
+	if !ok {
+		return
+	}
+
+	isLate := c.silence > time.Duration(r.Timeout)*time.Millisecond*4/3
+	if r.Session != c.session || r.Session == 0 {
+		c.session = r.Session
+		c.began = s.At
+	} else if isLate && reliesOnSession(v, s.Node, c.began) {
+		d.notice(noticeLateSession)
+	}
+	c.silence = 0
+}
+
+// observeCall finds a call that has succeeded only with its second request.
+func (d *differences) observeCall(s *sim.StepInfo, isInScript bool) {
+	c := &d.clients[s.Node.Number()-1]
+	for i := range s.Effects {
+		f := &s.Effects[i]
+		request, isRequest := f.Msg.(*zkapi.Request)
+		switch {
+		case f.Kind == sim.EffectInvoke && isInScript:
+			c.call, _ = f.Value.(*zkapi.Op)
+			c.sendings = 0
+		case c.call == nil:
+		case isRequest && request.Op.Kind == c.call.Kind && request.Op.Path == c.call.Path:
+			c.sendings++
+		case f.Kind == sim.EffectReturn:
+			c.call = nil
+			if f.Outcome == sim.OK && c.sendings > 1 && !d.k.Setup.impolite {
+				d.notice(noticeRepeatedRead)
+			}
 		}
 	}
-	c.heard = s.At
-	return nil
 }
 
 // reliesOnSession reports whether the user has made a client create an ephemeral znode since the given time. Without
 // this condition, every long outage would get the notice.
-func (d *differences) reliesOnSession(v sim.View, client sim.NodeID, since sim.Time) bool {
-	return d.run.Setting(recorded.Calls) != "" && slices.ContainsFunc(v.History(), func(op sim.Op) bool {
+func reliesOnSession(v sim.View, client sim.NodeID, since sim.Time) bool {
+	return slices.ContainsFunc(v.History(), func(op sim.Op) bool {
 		in, ok := op.Input.(*zkapi.Op)
 		return ok && op.Client == client && op.Return >= since && createsEphemeral(*in)
 	})

@@ -1,7 +1,6 @@
 package zabzk
 
 import (
-	"cmp"
 	"fmt"
 	"time"
 
@@ -26,10 +25,14 @@ func (k *ZabZK) drawSettings() {
 			if harness.Vary(k.run, row.Name, false, row.Draws()...) {
 				k.settings.Drawn = append(k.settings.Drawn, row)
 			}
+		case s.hasZooKeeperDefaults && row.Name == tuning.Tick:
+			k.settings.OfferTimeout(row, zooKeeperTick, harness.RequestsOf(k.run))
 		case mayBreak || !row.Breaks:
 			k.settings.Offer(row, harness.RequestsOf(k.run))
 		}
 	}
+	k.initLimit = initLimit.request(k.run)
+	k.syncLimit = syncLimit.request(k.run)
 	if mayBreak {
 		k.settings.OfferMembers(harness.RequestsOf(k.run))
 	}
@@ -60,10 +63,15 @@ func (k *ZabZK) followMembers() {
 	})
 }
 
-// drawSessionTimeout sets the timeout that the clients ask for, if the scenario has short sessions.
+// drawSessionTimeout sets the timeout that the clients ask for. Only a scenario with short sessions draws it.
 func (k *ZabZK) drawSessionTimeout() {
 	const name, usual, least = "session-timeout", zabAskedSession, 600 * time.Millisecond
 	if !k.Setup.shortSessions {
+		own := k.stretch * usual
+		if k.Setup.hasZooKeeperDefaults {
+			own = zkCliSession
+		}
+		k.sessionTimeout, _ = harness.RequestsOf(k.run).Timeout(name, own, least, max(own, time.Minute))
 		return
 	}
 	k.sessionTimeout = harness.Pick(k.run, name, usual, 1500*time.Millisecond, time.Second, least)
@@ -75,12 +83,14 @@ func (k *ZabZK) drawSessionTimeout() {
 // followSettings fits the deadlines and the checks of the run to its settings.
 func (k *ZabZK) followSettings() {
 	k.tick = k.Setup.tick
-	if k.settings.HasRequests() {
+	if k.settings.HasRequests() || k.initLimit > 0 || k.syncLimit > 0 {
 		c := k.config(k.run.Servers[0], k.run.Servers)
 		if err := k.settings.CheckOff(c); err != nil {
 			harness.Refuse(err)
 		}
 		k.tick = max(k.tick, c.Zab.Tick) // a shorter tick does not shorten the waits of an election
+		k.tick = max(k.tick, initLimit.equivalentTick(k.initLimit, &c.Zab))
+		k.tick = max(k.tick, syncLimit.equivalentTick(k.syncLimit, &c.Zab))
 	}
 	k.followTick()
 
@@ -103,16 +113,11 @@ func (k *ZabZK) followTick() {
 	}
 }
 
-// askedSessionTimeout returns the timeout that the clients ask for. The value of a setting is never stretched.
-func (k *ZabZK) askedSessionTimeout() time.Duration {
-	return cmp.Or(k.sessionTimeout, k.stretch*zabAskedSession)
-}
-
 // DescribeTimeouts returns the timeouts of the run, for the result of an experiment.
 func (k *ZabZK) DescribeTimeouts() string {
 	c := k.config(k.run.Servers[0], k.run.Servers)
 	ticks := func(n int) time.Duration { return time.Duration(n) * c.Zab.Tick }
-	granted := min(max(k.askedSessionTimeout(), ticks(c.MinTicks)), ticks(c.MaxTicks))
+	granted := min(max(k.sessionTimeout, ticks(c.MinTicks)), ticks(c.MaxTicks))
 	return fmt.Sprintf("tick %v, sync limit %v, session timeout %v", c.Zab.Tick, ticks(c.Zab.SyncLimit), granted)
 }
 

@@ -33,8 +33,10 @@ type ZabZK struct {
 	parts harness.System
 	// snapshotEvery is the number of transactions between two snapshots.
 	snapshotEvery int
-	// sessionTimeout is the timeout that clients ask for; 0 is their default.
+	// sessionTimeout is the timeout that clients ask for.
 	sessionTimeout time.Duration
+	// initLimit and syncLimit are the user's values of these settings, or 0.
+	initLimit, syncLimit int
 	// containerEvery is how often leaders look for nodes that they delete of their own accord.
 	containerEvery time.Duration
 	// mix is that of the workload in this run, ensemble its membership at the start; the zero value means that all
@@ -81,6 +83,8 @@ type ZabSetup struct {
 	// Workload comes, see [zkserver.Mix.Varied]. If majority is set, more than half of the servers are a quorum in each
 	// run, so that it survives the loss of the others.
 	varied, majority bool
+	// hasZooKeeperDefaults is set for the scenario [Defaults].
+	hasZooKeeperDefaults bool
 	// sizes, if not nil, replaces the numbers of servers that a varied run draws from.
 	sizes []int
 	// readerWorkload replaces Workload for the last clients, readers in number.
@@ -148,7 +152,7 @@ func NewZabZK(setup ZabSetup) harness.System {
 		Setup:    func(r *harness.Run) harness.System { return setUpZab(r, &setup) },
 	}
 	y.Protocol.Deployment.Needs = setup.needs
-	y.Protocol.Deployment.Forced = forcedLists{}
+	y.Protocol.Deployment.Forced = forcedLists{emptiesSpares: setup.hasZooKeeperDefaults}
 	if y.Sizes = setup.sizes; setup.varied && y.Sizes == nil {
 		y.Sizes = []int{5, 3, 4, 6, 7}
 	}
@@ -267,7 +271,7 @@ func (k *ZabZK) LacksConfig(s *sim.StepInfo) bool {
 // leader.
 func (k *ZabZK) timing() checker.Timing {
 	return checker.Timing{
-		Election: zabNotifyMax + 10*k.tick, RoundTrip: k.run.RoundTrip, Retry: k.stretch * zabConnect,
+		Election: k.Setup.notifyMax() + 10*k.tick, RoundTrip: k.run.RoundTrip, Retry: k.stretch * zabConnect,
 	}
 }
 
@@ -279,7 +283,7 @@ func (k *ZabZK) availability() checker.Availability {
 	}
 	a := k.timing().Availability()
 	a.Baseline = k.Setup.baseline()
-	a.Leader = checker.Allowance{Usual: 8 * k.tick, Reserve: 2*zabNotifyMax + 10*k.tick}
+	a.Leader = checker.Allowance{Usual: 8 * k.tick, Reserve: 2*k.Setup.notifyMax() + 10*k.tick}
 	a.Misled = true                  // a server may vote for one that it does not reach
 	a.Lag = k.tick + k.run.RoundTrip // commits are sent at once
 	a.Moves = k.changesMembers()     // leaders are removed
@@ -290,7 +294,10 @@ func (k *ZabZK) availability() checker.Availability {
 func (k *ZabZK) config(id sim.NodeID, servers []sim.NodeID) zkserver.Config {
 	c := zkserver.DefaultConfig(id, servers)
 	c.SnapshotEvery, c.Mail, c.ExtendedTypes = k.snapshotEvery, &k.mail, true
-	c.Zab.Tick, c.Zab.NotifyMax, c.Zab.SnapshotTrailing = k.Setup.tick, zabNotifyMax, c.SnapshotEvery/2
+	c.Zab.Tick = k.Setup.tick
+	c.Zab.NotifyMax = k.Setup.notifyMax()
+	c.Zab.PatientDials = k.Setup.hasZooKeeperDefaults
+	c.Zab.SnapshotTrailing = c.SnapshotEvery / 2
 	if k.ensemble.Voters != 0 {
 		c.Zab.Ensemble = k.ensemble
 	}
@@ -302,6 +309,8 @@ func (k *ZabZK) config(id sim.NodeID, servers []sim.NodeID) zkserver.Config {
 		set(&c)
 	}
 	k.settings.ApplyRequested(&c)
+	c.Zab.InitLimit = cmp.Or(k.initLimit, c.Zab.InitLimit)
+	c.Zab.SyncLimit = cmp.Or(k.syncLimit, c.Zab.SyncLimit)
 	return c
 }
 
@@ -387,7 +396,7 @@ func (k *ZabZK) client(id sim.NodeID, servers []sim.NodeID,
 	if k.Setup.corners && id.Number() == 1 {
 		c.Servers = twice(servers)
 	}
-	c.SessionTimeout = zkapi.Millis(k.askedSessionTimeout().Milliseconds())
+	c.SessionTimeout = zkapi.Millis(k.sessionTimeout.Milliseconds())
 	if k.Setup.MutateClient != nil {
 		k.Setup.MutateClient(&c)
 	}

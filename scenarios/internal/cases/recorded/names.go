@@ -8,6 +8,10 @@ const (
 	AwaitedWatches = "calls.await-watches"
 	// BorrowedClients exists because a client that waits for calls has timers, even if no call comes.
 	BorrowedClients = "calls.borrowed-clients"
+	// CallsAtLeader is only in the runs of the built-in Raft that have calls and the setting forwarding.
+	CallsAtLeader = "calls.at-leader"
+	// UncheckedLeader is only in the runs that have the setting unchecked-reads.
+	UncheckedLeader = "raft.unchecked-leader"
 	// LivingClients is only in the runs whose schedule crashes a client forever.
 	LivingClients = "clients.living"
 	// BackingOffClients exists because requests that are refused during elections would make up almost half of a run's

@@ -14,6 +14,8 @@ var Table = []Row{
 	correction(BorrowedClients, 1, "false", "true",
 		"The client of the built-in Raft or ZAB takes calls in a user's system too. At level 0, a case that calls "+
 			"an operation has `true` too."),
+	correction(CallsAtLeader, 1, "false", "true",
+		"With `forwarding`, a call without `at` asks the leader first, and not the server after it."),
 	correction(ClosingReplies, 1, "false", "true",
 		"`when replied` also fires if the server closes the connection in the same step, and not for a TCP "+
 			"segment without data. Drawn schedules of the built-in Raft and ZAB have `false`."),
@@ -119,6 +121,8 @@ var Table = []Row{
 		"A faulty or full disk selects the promise for disk errors only once a call has failed, or a sync has lied."),
 	correction(TimelyRepair, 1, "false", "true",
 		"The restart after a disk error comes on time, even if the server's clock has been frozen."),
+	correction(UncheckedLeader, 1, "false", "true",
+		"With `unchecked-reads`, only a leader answers reads alone. With `false`, every server does."),
 	correction(WaitInRerun, 1, "false", "true",
 		"A run does not wait ten minutes for servers that differ, if a rerun shows that their answers stay the same."),
 	correction(YieldingClients, ifStated, "false", "true",
