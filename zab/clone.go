@@ -154,7 +154,7 @@ func (l *leading) encode(e *encoder) {
 }
 
 func (n *learning) encode(e *encoder) {
-	e.u64(uint64(n.channel), uint64(n.tries), uint64(n.stage), uint64(n.epoch), sim.Bit(n.isDialing))
+	e.u64(uint64(n.channel), uint64(n.tries), uint64(n.stage), uint64(n.epoch))
 	e.message(n.sync, n.sync != nil)
 	e.u64(uint64(n.committed), uint64(n.logged), uint64(n.acked), uint64(len(n.queue)))
 	for i := range n.queue {

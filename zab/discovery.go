@@ -80,8 +80,6 @@ type learning struct {
 	ensemble *Ensemble
 	// acked is the last transaction acknowledged.
 	acked Index
-	// isDialing is set while connectTimer measures a dial, which it does only under Config.PatientDials.
-	isDialing bool
 }
 
 // startLeading begins to lead, as far as this server knows (Leader.lead): phase 1, discovery (ZAB 2011 §IV).
@@ -253,8 +251,7 @@ func (p *Peer) dialLeader(out *sim.Effects) {
 	}
 	out.Dial(p.leader, dialLeader)
 	if p.PatientDials {
-		p.learn.isDialing = true
-		out.SetTimer(connectTimer, silentDial, silentDial)
+		out.SetTimer(silenceTimer, silentDial, silentDial)
 	}
 }
 
@@ -262,19 +259,16 @@ func (p *Peer) dialLeader(out *sim.Effects) {
 // but a refusal comes after one round trip, and a timeout only after sim.DialTimeout.
 const silentDial = sim.DialTimeout * 9 / 10
 
-// connectTimeout ends the pause between two dials, or discounts a dial that has no answer.
-func (p *Peer) connectTimeout(out *sim.Effects) {
-	if p.learn.isDialing {
-		p.learn.isDialing = false
-		p.learn.tries-- // dialFailed will count it
-		return
+// endDial stops measuring a dial that has ended.
+func (p *Peer) endDial(out *sim.Effects) {
+	if p.PatientDials {
+		out.StopTimer(silenceTimer)
 	}
-	p.dialLeader(out)
 }
 
 // dialFailed dials again after a pause, some times.
 func (p *Peer) dialFailed(out *sim.Effects) {
-	p.learn.isDialing = false
+	p.endDial(out)
 	p.learn.tries++
 	if p.learn.tries >= p.ConnectTries {
 		p.look("the leader cannot be reached", out)
@@ -290,7 +284,7 @@ func (p *Peer) leaderReached(from sim.NodeID, c sim.ChanID, out *sim.Effects) {
 		return
 	}
 	p.learn.channel, p.learn.stage = c, registered
-	p.learn.isDialing = false
+	p.endDial(out)
 	out.SendOn(c, &FollowerInfo{p.acceptedEpoch, p.ensemble.Version, p.state == Observing})
 	p.heardLeader(out)
 }

@@ -14,6 +14,8 @@ const (
 	initTimer
 	// connectTimer is the pause before a learner dials its leader again.
 	connectTimer
+	// silenceTimer runs out when such a dial has no answer. It is set only under Config.PatientDials.
+	silenceTimer
 	// MaxTimer is the last timer, and the last task, that belongs to a peer.
 	MaxTimer = 7
 )
@@ -152,7 +154,9 @@ func (p *Peer) timeout(t sim.TimerID, out *sim.Effects) {
 	case t == initTimer && p.isLearner() && p.phase != Broadcast:
 		p.look("not in line with the leader within initLimit", out)
 	case t == connectTimer && p.isLearner():
-		p.connectTimeout(out)
+		p.dialLeader(out)
+	case t == silenceTimer && p.isLearner():
+		p.learn.tries-- // dialFailed will count this dial, although it was not refused
 	}
 }
 

@@ -53,7 +53,10 @@
 //
 // A client keeps its session until a server reports that it has expired, so the session and its ephemeral znodes can
 // survive a long outage of the whole cluster. Since release 3.9.3, ZooKeeper's Java client gives up its session when it
-// has heard from no server for 4/3 of the session's timeout (ZOOKEEPER-4508).
+// has heard from no server for 4/3 of the session's timeout (ZOOKEEPER-4508). Each accepted connection counts as a sign
+// of life, so it too keeps its session while the servers merely lack a quorum.
+//
+// After the loss of its connection, a client repeats an open read or sync. The Java client returns ConnectionLoss.
 //
 // # Checked rules
 //

@@ -108,7 +108,9 @@ func (k *ZabZK) followTick() {
 		k.stretch = stretch
 		k.parts.Service = k.clients()
 	}
-	if k.tick > k.Setup.tick {
+	if k.Setup.hasZooKeeperDefaults { // its long pauses between votes need a longer run at any tick
+		harness.RequestsOf(k.run).AllowLongTimeouts(max(k.stretch, 2))
+	} else if k.tick > k.Setup.tick {
 		harness.RequestsOf(k.run).AllowLongTimeouts(k.stretch)
 	}
 }
