@@ -327,3 +327,17 @@ func TestEntriesInFlightDoNotChange(t *testing.T) {
 		}
 	}
 }
+
+func TestCommitIsAnnouncedToEachFollowerThatHasTheEntry(t *testing.T) {
+	s := leading(t, func(c *raft.Config) { c.AnnounceCommits = true })
+	s.propose("x")
+	s.sync()
+	s.take()
+
+	s.ack(2, 2)
+	s.wantSent("n2 AppendEntries t1 prev 2^1 commit 2")
+	s.ack(2, 3)
+	s.wantSent("n3 AppendEntries t1 prev 2^1 commit 2")
+	s.ack(2, 2, 3) // the answers to the announcements
+	s.wantSent()
+}

@@ -36,10 +36,13 @@
 //     disarm.
 //   - MaxLearners is etcd's --max-learners, and is 1 by default.
 //   - ConfirmLeases makes requests about leases need a quorum. It is off by default, as in etcd. The scenarios
-//     etcd/swarm and etcd/crowd draw it, the traps for clients leave it off, and the others turn it on. Without it,
+//     etcd/swarm and etcd/crowd draw it, the traps for clients leave it off, and most others turn it on. Without it,
 //     pass the history through kvspec.WithoutDeposed before kvspec.JudgeLeases.
 //   - Raft.ForwardProposals makes followers pass writes and reads on, instead of naming the leader. It is off by
 //     default, unlike in etcd. Swarms draw it.
+//   - etcd also has Raft.AnnounceCommits, Raft.EarlyQuorumCheck, and raft.AtApply as its Raft.ApplyConfigAt.
+//
+// The scenario etcd/defaults has etcd's value for each of these.
 //
 // # Differences from etcd 3.7
 //
@@ -57,6 +60,9 @@
 //   - Both refuse a membership change after which the active voters would be no quorum (--strict-reconfig-check). But
 //     etcd counts a new learner as a voter, so it adds none while one of three voters is down. It also counts a voter
 //     as active only once that has been connected for 5 s.
+//   - Only the leader takes a membership change, whereas etcd's followers pass one on.
+//   - A removed member keeps running, whereas etcd exits. etcd also exits if its disk is empty and a peer knows it.
+//   - A new leader extends each lease by Raft.ElectionMax. etcd extends it by one election timeout, which is half that.
 //   - A member that is removed and added again keeps its identity, whereas etcd gives it a new ID. To empty its disk
 //     in between, use the fault "replace", and not "wipe".
 //   - etcd refuses a watch with the watch ID -1. The store answers with the requested ID, unless another watch has that

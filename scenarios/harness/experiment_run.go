@@ -60,11 +60,14 @@ type imitator interface {
 	NewDifferences() sim.Observer
 }
 
+// differences holds that observer. It is no check, so it continues after a forced member list.
+type differences struct{ sim.Observer }
+
 // watchDifferences adds that observer to a user's own experiment, whose result may be carried over to production.
 func (h *host) watchDifferences() {
 	isExperiment := h.scenario.changes.Script != nil || h.hasCalls
 	if m, ok := h.Run.Reuse.(imitator); ok && isExperiment {
-		h.watch = append(h.watch, m.NewDifferences())
+		h.watch = append(h.watch, &differences{m.NewDifferences()})
 	}
 }
 

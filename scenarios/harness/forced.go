@@ -71,7 +71,7 @@ func (h *host) watchForced() []sim.Observer {
 	all := []sim.Observer{h.forced}
 	for _, o := range h.watch {
 		switch o.(type) {
-		case *narrator:
+		case *narrator, *differences:
 			all = append(all, o)
 		case *checker.Liveness:
 			all = append(all, h.forced.WhileOwed(o))

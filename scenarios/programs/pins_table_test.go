@@ -41,6 +41,8 @@ const (
 )
 
 var pins = []pin{
+	{name: "calls.at-leader", builtIn: "raft/kv/calm", settings: "all-settings true; forwarding true",
+		ops: "c1 1s put x 1", faults: "1s call put x 2; 5s recover"},
 	{name: "calls.await-watches", builtIn: "raft/kv/calm", ops: "c1 1s put x 1",
 		faults: "1s call watch x id 1; 5s recover"},
 	{name: "calls.borrowed-clients", ops: "c1 1s put x 1", faults: "4s end; 5s recover", scenario: borrowingClients},
@@ -159,6 +161,8 @@ var pins = []pin{
 	{name: "sweep.read-back", ops: "c1 2s n1 write x 1; c1 1s n1 write x 2", faults: pinnedCrash},
 	{name: "sweep.yield", ops: "c1 2s n1 write x 1; c2 1900ms n1 write x refused", faults: pinnedCrash},
 	{name: "raft.rules", servers: 3, cluster: misreadingRaft},
+	{name: "raft.unchecked-leader", builtIn: "raft/kv/calm", settings: "all-settings true; unchecked-reads true",
+		ops: "c1 1s put x 1", faults: "1s call get x at follower; 5s recover"},
 }
 
 // misreadingRaft runs the example Raft with two names swapped, so that it breaks a rule without any fault.

@@ -319,7 +319,7 @@ var otherNumbers = []statement{
 	states("contributing/testing.md", "at least 11 of the 12 cases"),
 	states("guides/availability.md", "end with two turns"),
 	states("guides/quorums.md", "one round trip, and an election timeout of at least ten"),
-	states("guides/quorums.md", "etcd's default of 1 s, this run has no write for two seconds"),
+	states("guides/quorums.md", "etcd's default of 1 s, this run has no write for 1.5 s"),
 	states("reference/faults.md", "etcd's is 1 s"),
 	states("reference/faults.md", "ZooKeeper's sample has 2 s"),
 	states("guides/hunts.md", "a snapshot every 10,000 entries"),

@@ -40,47 +40,75 @@ func TestTeachingExperiments(t *testing.T) {
 	}
 }
 
-// TestQuestionsAboutQuorums runs the command of each question, and expects what its answer says.
+// TestQuestionsAboutQuorums runs the command of each question, and expects what its answer says. It then runs a
+// control, which lacks the fault or the remedy that the answer names. The answer must not hold for that control.
 func TestQuestionsAboutQuorums(t *testing.T) {
 	t.Chdir(manualDir)
-	answers := []struct {
+	const tenSeconds = `without a success: (9\.[5-9]|1[0-2]\.)\d*s`
+	const short = `without a success: (\d+ms|[0-2]\.\d+s)`
+	type result struct {
 		code int
 		want string
+	}
+	answers := []struct {
+		name   string
+		answer result
+		// The control is the command with old replaced by new.
+		old, new string
+		control  result
 	}{
-		{0, `reach 2 of 4 servers.*without a success: (9\.[5-9]|10\.)`},
-		{0, `n\d leads term 2.*5s ends.*without a success: (9\.[5-9]|10\.)\d*s, from 10\.`},
-		{0, `without a success: [2-6]\.\d+s.*median [2-4]\d\dms`},
-		{0, `reach 1 of 3 voters, which is no quorum.*without a success: (9\.[5-9]|10\.)`},
-		{0, `reach 4 of 9 [^\n]*which is a quorum.*reach 5 of 9 [^\n]*no quorum.*n[1245] leads epoch 2`},
-		{0, `t=6\.\d+s +n\d leads term 2.*without a success: (1\.[89]|2\.[01])`},
-		{0, `t=2\.\d+s +n\d leads term 2`},
-		{0, `"put x new": ok.*"get x serializable": \[x=old.*gives up "get x"`},
-		{0, `gives up "put x new" after "Err.*"get x": \[x=new`},
-		{0, `": then \{ok\}.*": else \{\}.*"get x": not found`},
-		{3, `gives up "put x 1".*no quorum of the proposed membership \{n1, n2\}`},
-		{0, `"member-add node n4": n1 n2 n4.*"put x 1": ok`},
-		{1, `wipe n2.*n3 leads term.*"get x": not found.*VIOLATION linearizability`},
-		{1, `VIOLATION forced-lost-write: n1 leads without the write "put x 1"`},
-		{1, `split-brain +invalid: \{n1, n2\}[^\n]*"put x 2"[^\n]*\{n3, n4, n5\}[^\n]*"delete x"`},
+		{"four servers", result{0, tenSeconds}, "2 followers", "follower", result{0, short}},
+		{"two sites", result{0, tenSeconds + `, from 10\.`}, "{n1 n2 n3}", "{n1 n2}", result{0, short}},
+		{"continents", result{0, `without a success: [2-6]\.\d+s.*median [2-4]\d\dms`},
+			"0s links all latency 100ms; ", "", result{0, `median \d\d?ms`}},
+		{"observers", result{0, tenSeconds}, "n4:observer,n5:observer", "n4,n5", result{0, short}},
+		{"groups", result{0, `n[1245] leads epoch 2`},
+			"--set members=n1:g1,n2:g1,n3:g1,n4:g2,n5:g2,n6:g2,n7:g3,n8:g3,n9:g3 ", "",
+			result{0, `reach 4 of 9 [^\n]*must not commit`}},
+		{"failover", result{0, `t=6\.\d+s +n\d leads term 2.*without a success: 1\.[45]`},
+			"crash leader", "crash follower", result{0, `without a success: \d+ms`}},
+		{"slow disk", result{0, `t=[45]\.\d+s +n\d leads term 2`}, "sync 3s", "sync 30ms", result{0, short}},
+		{"reads", result{0, `"put x new": ok.*"get x serializable": \[x=old.*gives up "get x"`},
+			"4s isolate n1; ", "", result{0, `"get x serializable": \[x=new.*t=11\.[^\n]*"get x": \[x=new`}},
+		{"failed write", result{0, `gives up "put x new" after "Err.*"get x": \[x=new`},
+			"4s deafen leader; ", "", result{0, `"put x new": ok`}},
+		{"lock", result{0, `": then \{ok\}.*": else \{\}.*"get x": not found`},
+			"txn {value lock = c1} then {put x 1} else {}", "put x 1", result{0, `": then \{ok\}.*"get x": \[x=1`}},
+		{"second member", result{3, `"member-add node n2": n1 n2.*gives up "put x 1".*no quorum of [^\n]*\{n1, n2\}`},
+			"node n2", "node n2 learner", result{0, `"put x 1": ok`}},
+		{"replacement", result{0, `"member-add node n4": n1 n2 n4.*"put x 1": ok`},
+			"8s call member-remove node n3; ", "", result{0, "ErrUnhealthy"}},
+		{"empty folder", result{1, `n3 leads term.*"get x": not found`},
+			"8s wipe n2; ", "", result{0, `"get x": \[x=1`}},
+		{"one survivor", result{1, `"get x": not found.*VIOLATION forced-lost-write: [^\n]*"put x 1"`},
+			" with members=n1", "", result{3, `gives up "get x"`}},
+		{"split-brain", result{1,
+			`split-brain +invalid: \{n1, n2\}[^\n]*"set /x 2"[^\n]*\{n3, n4, n5\}[^\n]*"delete /x"`},
+			" with members=n1,n2", "", result{0, `split-brain +valid`}},
 	}
 	commands := regexp.MustCompile(`(?m)^schism .*`).FindAllString(read(t, "guides/quorums.md"), -1)
 	if len(commands) != len(answers) {
 		t.Fatalf("the page has %d commands, and the test %d answers", len(commands), len(answers))
 	}
 	for i, a := range answers {
-		expectResult(t, commands[i], a.code, a.want)
-	}
+		t.Run(a.name, func(t *testing.T) {
+			expectResult(t, commands[i], a.answer.code, a.answer.want)
 
-	// Two answers also describe a variation of their command.
-	expectResult(t, strings.Replace(commands[10], "node n2", "node n2 learner", 1), 0, `"put x 1": ok`)
-	expectResult(t, strings.Replace(commands[11], "4s call member-remove node n3; ", "", 1), 0, "ErrUnhealthy")
+			control := strings.Replace(commands[i], a.old, a.new, 1)
+			out := expectResult(t, control, a.control.code, a.control.want)
+			if regexp.MustCompile("(?s)" + a.answer.want).MatchString(out) {
+				t.Errorf("the answer also holds for the control %s", control)
+			}
+		})
+	}
 }
 
-func expectResult(t *testing.T, line string, wantCode int, want string) {
+func expectResult(t *testing.T, line string, wantCode int, want string) (output string) {
 	t.Helper()
 	var out bytes.Buffer
 	code := command.Run(scenarios.All, shellWords(line)[1:], &out, &out)
 	if code != wantCode || !regexp.MustCompile("(?s)"+want).Match(out.Bytes()) {
 		t.Errorf("%s: exit code %d, want %d and %s in\n%s", line, code, wantCode, want, &out)
 	}
+	return out.String()
 }

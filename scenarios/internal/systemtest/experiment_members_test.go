@@ -12,7 +12,12 @@ import (
 
 // tunedCalm returns the scenario calm of a store such as "raft/kv", with settings such as "tick=2s members=n1".
 func tunedCalm(store string, servers int, settings string) *scenarios.Scenario {
-	s := scenarios.Must(store + "/calm").WithServers(servers)
+	return tuned(store+"/calm", servers, settings)
+}
+
+// tuned is tunedCalm for any scenario.
+func tuned(name string, servers int, settings string) *scenarios.Scenario {
+	s := scenarios.Must(name).WithServers(servers)
 	for word := range strings.FieldsSeq(settings) {
 		name, value, _ := strings.Cut(word, "=")
 		s = s.WithSetting(name, value)

@@ -86,7 +86,10 @@ func (d *differences) observeServer(v sim.View, s *sim.StepInfo, node *raft.Node
 		life.syncBegan = 0
 	}
 	d.committed = max(d.committed, node.CommitIndex())
-	life.hasRejoined = life.hasRejoined || node.Leader() != 0 && node.AppliedIndex() >= life.backlog
+	if leader := raftServerOf(v.Machine(node.Leader())); leader != nil {
+		// After a forced member list, the leader may lack entries that were committed.
+		life.hasRejoined = life.hasRejoined || node.AppliedIndex() >= min(life.backlog, leader.Raft().LastIndex())
+	}
 	if s.At < life.waitsUntil && hasWorkingLeader(v, node) {
 		d.notice(noticeEarlyRefusal)
 	}
