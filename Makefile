@@ -10,7 +10,7 @@ PROFILE    = auto
 # All packages but the commands, for the benchmarks and for fuzzing.
 CORE = $$(go list -tags expensive ./... | grep -v /cmd/)
 
-.PHONY: help build pgo dist run test test-all differential race lint bench bench-nats fuzz hunt etcd hosted workers platforms margins shrink shrink-machines shrink-programs survival survival-machines survival-programs weights mistakes pairs zoo ci container-test browser-test screenshots oracle
+.PHONY: help build pgo dist run test test-all differential race lint bench bench-nats fuzz hunt etcd hosted workers platforms margins shrink shrink-machines shrink-programs survival survival-machines survival-programs weights mistakes pairs zoo ci container-test browser-test screenshots oracle record
 
 help: ## list the targets
 	@sed -n 's/^\([a-z-]*\): ## /\1	/p' Makefile | while IFS='	' read -r name what; do \
@@ -97,6 +97,9 @@ platforms: ## test whole programs with Go 1.27, and for arm64 under qemu-aarch64
 
 oracle: ## compare both services with a real etcd and a real ZooKeeper, which needs Java (ORACLE="-lists 2000")
 	cd scenarios/oracle/real && GOWORK=off go run . $(ORACLE)
+
+record: ## record the oracle's scripts of faults on real clusters (Linux, as root; SCRIPTS="-parallel 4 z-grow e-*")
+	set -f; GOWORK=off go run -C scenarios/oracle/real . record $(SCRIPTS)
 
 margins: ## print how near healthy runs come to the bounds of availability (SEEDS=1-2000)
 	go run ./cmd/schism hunt all --seeds $(SEEDS) --margins

@@ -50,12 +50,21 @@ var etcdCodes = map[error]kvapi.Code{
 	rpctypes.ErrNoSpace: kvapi.ErrNoSpace, rpctypes.ErrLeaseNotFound: kvapi.ErrLeaseNotFound,
 	rpctypes.ErrLeaseExist: kvapi.ErrLeaseExist, rpctypes.ErrLeaseTTLTooLarge: kvapi.ErrLeaseTTLTooLarge,
 	rpctypes.ErrRequestTooLarge: kvapi.ErrRequestTooLarge, rpctypes.ErrTooManyLearners: kvapi.ErrTooManyLearners,
+	rpctypes.ErrMemberExist: kvapi.ErrMemberExist, rpctypes.ErrPeerURLExist: kvapi.ErrMemberExist,
+	rpctypes.ErrMemberNotFound: kvapi.ErrMemberNotFound, rpctypes.ErrMemberNotLearner: kvapi.ErrMemberNotLearner,
+	rpctypes.ErrMemberLearnerNotReady: kvapi.ErrLearnerNotReady, rpctypes.ErrUnhealthy: kvapi.ErrUnhealthy,
+	rpctypes.ErrBadLeaderTransferee: kvapi.ErrBadLeaderTransferee,
 }
 
 func (c *etcdClient) Call(op *kvapi.Op) (out kvapi.Output, err error) {
 	ctx, cancel := context.WithTimeout(context.Background(), c.patience)
 	defer cancel()
-	r, err := c.call(ctx, op)
+	return outputOf(c.call(ctx, op))
+}
+
+// outputOf returns the answer in a response or in an error, or that error if it is no answer.
+func outputOf(r response, err error) (kvapi.Output, error) {
+	var out kvapi.Output
 	if code, known := etcdCodes[rpctypes.Error(err)]; known {
 		out.Code = code
 		return out, nil

@@ -53,6 +53,14 @@ func (b jute) texts(list []string) jute {
 	return b
 }
 
+// list appends one text with commas between the elements.
+func (b jute) list(elements []string) jute {
+	if len(elements) == 0 {
+		return b.text(zkapi.Null)
+	}
+	return b.text(strings.Join(elements, ","))
+}
+
 func (b jute) acl(list []zkapi.ACL) jute {
 	if list == nil {
 		list = zkapi.OpenACL()
@@ -64,7 +72,7 @@ func (b jute) acl(list []zkapi.ACL) jute {
 	return b
 }
 
-// op appends the body of a request. Of a Reconfig, only the servers that leave are sent.
+// op appends the body of a request. Of a Reconfig, only the servers that join or leave are sent.
 func (b jute) op(op *zkapi.Op) jute {
 	switch op.Kind {
 	case zkapi.CloseSession:
@@ -77,7 +85,7 @@ func (b jute) op(op *zkapi.Op) jute {
 			texts(w.Recursive)
 	case zkapi.Reconfig:
 		leaving := each(op.Change.Leaving, func(n sim.NodeID) string { return strconv.Itoa(n.Number()) })
-		return b.text(zkapi.Null).text(strings.Join(leaving, ",")).text(zkapi.Null).long(int64(op.Change.From))
+		return b.list(each(op.Change.Joining, serverLine)).list(leaving).list(nil).long(int64(op.Change.From))
 	case zkapi.Multi:
 		for i := range op.Ops {
 			b = b.int(codeOf(&op.Ops[i])).bool(false).int(-1).op(&op.Ops[i])

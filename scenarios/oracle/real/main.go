@@ -4,6 +4,11 @@
 //	go run . [-lists 2000] [-steps 50] [-record] [etcd] [zookeeper]
 //
 // The exit code is 0 if all answers agree, 1 if some differ, and 2 if a server cannot be started or asked.
+//
+// The subcommand record, which is make record, plays scripts of faults to real clusters in network namespaces, and
+// writes their recordings. It compares nothing; the tests of package oracle do.
+//
+//	go run . record [-scripts FILE] [-parallel 4] [-missing] [-v] [NAME or PATTERN]...
 package main
 
 import (
@@ -39,7 +44,14 @@ func main() {
 	if len(names) == 0 {
 		names = []string{"etcd", "zookeeper"}
 	}
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	if names[0] == memberCommand {
+		exit(names[0], runEtcdMember(flag.Arg(1)))
+	}
+
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)
+	if names[0] == "record" {
+		exit(names[0], recordScripts(ctx, names[1:]))
+	}
 	code := 0
 	for _, name := range names {
 		err := compare(ctx, name)
@@ -53,6 +65,15 @@ func main() {
 	}
 	stop()
 	os.Exit(code)
+}
+
+// exit ends the process with the result of a subcommand.
+func exit(subcommand string, err error) {
+	if err != nil {
+		fmt.Fprintf(os.Stderr, "%s: %v\n", subcommand, err)
+		os.Exit(2)
+	}
+	os.Exit(0)
 }
 
 // compare runs the comparison with the given name in a temporary folder.

@@ -24,19 +24,26 @@ import (
 // jars of another one.
 const debianJar, classPath = "/usr/share/java/zookeeper.jar", "ZOOKEEPER_CLASSPATH"
 
-func compareZooKeeper(ctx context.Context, dir string) error {
+// findZooKeeper returns an error if Java or the server is missing.
+func findZooKeeper() error {
 	if _, err := exec.LookPath("java"); err != nil {
 		return errors.New("there is no java on the PATH; on Debian, apt install zookeeper brings it")
 	}
 	if _, err := os.Stat(debianJar); err != nil && os.Getenv(classPath) == "" {
 		return fmt.Errorf("there is no %s; apt install zookeeper, or set %s to its jars", debianJar, classPath)
 	}
+	return nil
+}
+
+func compareZooKeeper(ctx context.Context, dir string) error {
+	if err := findZooKeeper(); err != nil {
+		return err
+	}
 	servers, err := startZooKeepers(ctx, dir, 1, "extendedTypesEnabled=true")
 	if err != nil {
 		return err
 	}
-	release, _, _ := strings.Cut(servers[0].status("Zookeeper version"), "-")
-	fmt.Println("zookeeper: release", release)
+	fmt.Println("zookeeper: release", servers[0].release())
 	err = compareLists(ctx, oracle.ZooKeeper(servers[0].dialer(singlePatience)), 1)
 	if servers.stop(); err != nil || !*quorum {
 		return err
@@ -173,6 +180,12 @@ func (z *zooKeeper) status(field string) string {
 	_, rest, _ := strings.Cut(string(text), field+": ")
 	value, _, _ := strings.Cut(rest, "\n")
 	return value
+}
+
+// release returns a number such as "3.8.0", or "" if z does not serve.
+func (z *zooKeeper) release() string {
+	number, _, _ := strings.Cut(z.status("Zookeeper version"), "-")
+	return number
 }
 
 // leads reports whether z takes itself for the leader.

@@ -82,11 +82,20 @@ func (l *zooKeeperLink) Receive() (sim.Message, error) {
 	return m, nil
 }
 
+// isReadable reports whether a message, or the end of the connection, has arrived.
+func (l *zooKeeperLink) isReadable() bool {
+	l.conn.SetReadDeadline(time.Now().Add(time.Millisecond))
+	_, err := l.in.Peek(1)
+	l.conn.SetReadDeadline(time.Now().Add(l.patience))
+	return !errors.Is(err, os.ErrDeadlineExceeded)
+}
+
 // decode reads a message.
 func (l *zooKeeperLink) decode(r *juteReader) sim.Message {
 	if _, ok := l.asked.(*zkapi.ConnectRequest); ok {
 		_, timeout, session, password, _ := r.int(), r.int(), zkapi.SessionID(r.long()), r.text(), r.bool()
 		l.passwords[session] = password
+		l.asked = nil
 		return &zkapi.ConnectResponse{Session: session, Timeout: zkapi.Millis(timeout)}
 	}
 	xid, zxid, code := r.int(), zkapi.Zxid(r.long()), zkapi.Code(r.int())
