@@ -66,10 +66,15 @@ func fits(name string, history []byte) bool {
 // judgeStore judges the history of a store of schism.
 func judgeStore(j *job, r io.Reader) (*Result, error) {
 	store, _ := stores.Find(j.Model)
-	h, err := store.Read(r)
+	text, err := io.ReadAll(r)
 	if err != nil {
 		return nil, atLine(j.source, err)
 	}
+	h, err := store.Read(bytes.NewReader(text))
+	if err != nil {
+		return nil, fmt.Errorf("%w%s", atLine(j.source, err), adviceOnOutsideHistory(j.Model, text))
+	}
+
 	f := j.resultOf(h)
 	verdict := checker.Valid
 	f.Reason = fmt.Sprintf("%s %s right", printable.Count(len(h.Ops), "operation"),
@@ -86,6 +91,20 @@ func judgeStore(j *job, r io.Reader) (*Result, error) {
 		f.picture = f.drawHistory(h, describeRun)
 	}
 	return f, nil
+}
+
+// adviceOnOutsideHistory returns a clause with the model for a history that a store cannot read. It returns "" if the
+// history has the store's layout, and so only a mistake.
+func adviceOnOutsideHistory(store string, history []byte) string {
+	if len(history) == 0 || bytes.Contains(history, []byte(`"input":"`)) {
+		return ""
+	}
+
+	flags := "--model kv"
+	if store == "zab/zk" { // ZooKeeper's reads may be stale
+		flags += " --level osc"
+	}
+	return fmt.Sprintf("; %s is for the histories of schism's own runs, so for another history use %s", store, flags)
 }
 
 // describeRun returns an operation of a run of schism with its reply.

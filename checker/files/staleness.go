@@ -1,6 +1,10 @@
 package files
 
 import (
+	"cmp"
+	"slices"
+	"sort"
+
 	"schism/checker"
 	"schism/checker/model"
 	"schism/checker/record"
@@ -9,7 +13,7 @@ import (
 
 // keyHistory has the reads and writes of a key.
 type keyHistory struct {
-	reads, writes []int
+	reads, writes, deletes []int
 	// byValue has the write of each value. mixed is set if the values do not show their writes.
 	byValue map[string]int
 	mixed   bool
@@ -29,13 +33,16 @@ func versionsOf(h *record.History) (groups [][]checker.VersionedOp) {
 		}
 		out, _ := op.Output.(*model.Reply)
 		switch {
-		case op.Outcome == sim.Failed || in.Do == "cas" && out != nil && out.No:
+		case op.Outcome == sim.Failed || (in.Do == "cas" || in.Do == "delete") && out != nil && out.No:
 		case in.Do == "read" && out != nil:
 			k.reads = append(k.reads, i)
 		case in.Do == "write" || in.Do == "cas":
 			_, repeated := k.byValue[in.Value]
 			k.byValue[in.Value], k.mixed = i, k.mixed || repeated || in.Value == ""
 			k.writes = append(k.writes, i)
+		case in.Do == "delete":
+			k.writes = append(k.writes, i)
+			k.deletes = append(k.deletes, i)
 		case in.Do != "read":
 			k.mixed = true
 		}
@@ -54,6 +61,7 @@ func (k *keyHistory) versions(ops []sim.Op) (all []checker.VersionedOp) {
 	for _, i := range k.writes {
 		all = append(all, versioned(&ops[i], ops[i].CallSeq, true))
 	}
+	absence := k.versionOfAbsence(ops)
 	for _, i := range k.reads {
 		value := ops[i].Output.(*model.Reply).Value
 		at, written := k.byValue[value]
@@ -61,10 +69,25 @@ func (k *keyHistory) versions(ops []sim.Op) (all []checker.VersionedOp) {
 		case written:
 			all = append(all, versioned(&ops[i], ops[at].ReturnSeq, false))
 		case value == "":
-			all = append(all, versioned(&ops[i], 0, false))
+			all = append(all, versioned(&ops[i], absence(&ops[i]), false))
 		}
 	}
 	return all
+}
+
+// versionOfAbsence returns a function for the version of a read that has found no value. Such a read does not show its
+// delete, so it gets the latest one that it can have seen, and counts as stale only if it is so for all.
+func (k *keyHistory) versionOfAbsence(ops []sim.Op) func(read *sim.Op) uint64 {
+	slices.SortFunc(k.deletes, func(a, b int) int { return cmp.Compare(ops[a].CallSeq, ops[b].CallSeq) })
+	latest := []uint64{0} // by the number of deletes that have been called
+	for called, i := range k.deletes {
+		latest = append(latest, max(latest[called], ops[i].ReturnSeq))
+	}
+
+	return func(read *sim.Op) uint64 {
+		isLater := func(i int) bool { return ops[k.deletes[i]].CallSeq > read.ReturnSeq }
+		return latest[sort.Search(len(k.deletes), isLater)]
+	}
 }
 
 // versioned returns an operation with a version.

@@ -225,9 +225,12 @@ func (b *builder) errorMeaning(env *envelope, otherwise meaning, stated bool) me
 		switch class := b.errors.class(general); {
 		case class == surelyMissing:
 			m = meansMissing
-		case class == perhapsMissing && m != meansOK, class == unclear && mayRead && !stated:
+		case class == perhapsMissing && m != meansOK:
 			b.questions.add(ask(line, "outcome."+patternOf(general)+"=MEANING",
 				"the error %s may mean that the key has no value", quote(general)))
+		case class == unclear && mayRead && !stated:
+			b.questions.add(ask(line, "outcome."+patternOf(general)+"=MEANING",
+				"want the meaning of the error %s", quote(general)))
 		}
 	}
 	b.errors.add(general, m, line)
