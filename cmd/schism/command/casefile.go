@@ -96,6 +96,8 @@ func (p *program) lookUp(name string) (*scenarios.Scenario, error) {
 	case name != "" && strings.Trim(name, "0123456789") == "":
 		return nil, fmt.Errorf("unknown scenario %s; a seed follows its scenario: SCENARIO --seed N",
 			printable.Excerpt(name))
+	case p.firstScenarioOf(name) != "":
+		return nil, p.adviseFirstScenario(name)
 	case name == "all" || slices.Contains(p.groups(), strings.TrimSuffix(name, "...")+"..."):
 		return nil, fmt.Errorf("%s stands for several scenarios, which only list, hunt and ci take", name)
 	case slices.Contains(p.groups(), strings.TrimSuffix(name, "/")+"/..."):

@@ -30,10 +30,13 @@ func (p *program) knownVerb(root *cobra.Command, args []string) error {
 	return fmt.Errorf("unknown command %q for %q%s", args[0], root.Name(), printable.Suggest(args[0], verbs))
 }
 
-// comparing returns the arguments of run for those that a user has given to "compare". It keeps all of them, and adds
-// a comparison if they name nothing to run.
+// comparing returns the arguments of run for those that a user has given to "compare". It leaves out the names of
+// systems, as in "compare raft zab", and adds a comparison if the others name nothing to run.
 func (p *program) comparing(args []string) []string {
-	args = slices.Clone(args)
+	args = slices.DeleteFunc(slices.Clone(args), func(arg string) bool {
+		_, err := p.table.Find(arg)
+		return err != nil && firstScenarios[strings.ToLower(arg)] != ""
+	})
 	hasOperand := len(args) > 0 && !strings.HasPrefix(args[0], "-")
 	for i, arg := range args {
 		if both, ok := p.comparison("compare/" + arg); ok {
