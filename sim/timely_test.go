@@ -103,3 +103,46 @@ func TestStabilizeLiftsTheLimit(t *testing.T) {
 		}
 	}
 }
+
+func TestDelayedWorkOutlastsItsFaultButNotACrash(t *testing.T) {
+	slowDisk := func(f sim.Faults) {
+		f.SetDisk(n1, sim.DiskProfile{SyncMin: ms(500), SyncMax: ms(500)})
+	}
+	undo := func(f sim.Faults) {
+		f.SetDisk(n1, f.DefaultDisk())
+		f.SetTaskDelay(n1, 0, 0)
+		f.SetStepDelay(n1, 0, 0)
+	}
+	tests := []struct {
+		name  string
+		work  func(*sim.Effects)
+		fault func(sim.Faults)
+	}{
+		{"sync", func(out *sim.Effects) { out.Sync(1) }, slowDisk},
+		{"task", func(out *sim.Effects) { out.Run(0) }, func(f sim.Faults) { f.SetTaskDelay(n1, ms(500), ms(500)) }},
+		{"step", func(*sim.Effects) {}, func(f sim.Faults) { f.SetStepDelay(n1, ms(500), ms(500)) }},
+	}
+	for _, test := range tests {
+		t.Run(test.name, func(t *testing.T) {
+			worker := stepFunc(func(_ sim.Time, ev sim.Event, out *sim.Effects) {
+				if ev.Kind == sim.Start {
+					test.work(out)
+				}
+			})
+			timelySince := func(later ...sim.Planned) sim.Time {
+				faults := append([]sim.Planned{plan(0, "delay", test.fault), plan(20, "undo", undo)}, later...)
+				w := sim.NewWorld(sim.Config{Servers: 1, NewServer: func(sim.NodeID) sim.Machine { return worker },
+					Chooser: sim.NewSeeded(1), StartAt: at(10), Limit: at(1000), Faults: faults})
+				w.Run()
+				return w.View().Timeliness(n1).Timely
+			}
+
+			if got := timelySince(); got != at(510) {
+				t.Errorf("timely since %s, want the end of the work", got)
+			}
+			if got := timelySince(crashAt(30), restartAt(40)); got != at(40) {
+				t.Errorf("timely since %s, want the restart", got)
+			}
+		})
+	}
+}

@@ -83,8 +83,8 @@ func (h *host) addScriptNotices(r *Report) {
 	if text := r.unclaimedFaults(); text != "" && len(r.Violations) == 0 { // a failure has it in its report
 		r.Notices = append(r.Notices, text)
 	}
-	if r.Violation == nil && len(r.History) > 0 && !h.hasCalls && r.endsIdle(h.healed) {
-		r.Notices = append(r.Notices, "the clients finished before the last fault, so no operation met it")
+	if r.Violation == nil && len(r.Violations) == 0 && len(r.History) > 0 && !h.hasCalls && r.endsIdle(h.healed) {
+		r.Notices = append(r.Notices, "no operation was in flight between the last fault and the recovery")
 	}
 	if r.Violation == nil && !h.Run.replays { // the story of a case lists them among its results
 		r.Notices = append(r.Notices, r.idleFaults()...)

@@ -396,6 +396,8 @@ func (c *narrator) result(m sim.Message) string {
 
 // watchClient records the operations of a client.
 func (c *narrator) watchClient(v sim.View, s *sim.StepInfo) {
+	c.watchNotification(s)
+	c.watchRetries(v, s)
 	c.watchGiveUps(s)
 	c.watchReturns(v, s)
 	c.watchCalls(v, s)

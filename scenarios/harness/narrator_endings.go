@@ -12,7 +12,7 @@ import (
 
 // This file words the operations that get no answer. A refusal, a timeout and an open operation must read differently:
 //
-//	c1 gives up "put x 1" after "ErrNotLeader": it may or may not take effect
+//	c1 gives up "put x 1" after "ErrNotLeader": the only server that was asked has refused it
 //	c1 gives up "put x 1" after a timeout: it may or may not take effect
 //	"put x 1" of c1 is still open when the run ends
 
@@ -82,10 +82,26 @@ func giveUpText(s *sim.StepInfo, f *sim.Effect, o *openOp) string {
 	switch {
 	case f.Outcome == sim.Failed && (o == nil || o.writes):
 		return text + ": no server has accepted it"
+	case o != nil && o.writes && !o.isRetried && isRefusedCall(s):
+		return text + ": the only server that was asked has refused it"
 	case o == nil || o.writes:
 		return text + ": it may or may not take effect"
 	}
 	return text // a read has no effect in either case
+}
+
+// isRefusedCall reports whether a client ends a call in the step s because its server has done nothing with it. The
+// outcome in the history is still unknown, since the network may deliver a duplicate of the request later.
+func isRefusedCall(s *sim.StepInfo) bool {
+	desk, ok := s.Machine.(*calls.Desk)
+	return ok && desk.IsUntaken(s.Event.Msg)
+}
+
+// watchRetries records whether a client repeats its open operation in the step s.
+func (c *narrator) watchRetries(v sim.View, s *sim.StepInfo) {
+	if o := c.openOf(s.Node); o != nil && s.Event.Kind == sim.Timeout && askedIn(v, s, 0) != 0 {
+		o.isRetried = true
+	}
 }
 
 // giveUpCause returns the event that has made a client end an operation with the return f, or "" if it is not known.

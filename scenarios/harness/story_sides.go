@@ -75,13 +75,16 @@ func (c *narrator) describeSides(v sim.View) (lines []string) {
 		count := reached[i].Len()
 		subject := printable.List(strings.Fields(inSet(v.Servers(), group))) + " " +
 			printable.Plural(group.Len(), "reaches", "reach")
+		paused := c.describePaused(v, reached[i])
 		if c.membership != nil {
-			lines = append(lines, subject+" "+c.describeMembers(reached[i]))
+			lines = append(lines, subject+" "+c.describeMembers(reached[i])+paused)
 			continue
 		}
 
 		line := fmt.Sprintf("%s %d of %d servers, and a majority is %d", subject, count, c.servers, majority)
 		switch {
+		case paused != "":
+			line += paused
 		case !c.sideTale.needsMajority || !isClosed(v, group):
 		case count >= majority:
 			line += ": this side may commit new writes"
@@ -91,6 +94,23 @@ func (c *narrator) describeSides(v sim.View) (lines []string) {
 		lines = append(lines, line)
 	}
 	return lines
+}
+
+// describePaused returns a clause such as ", but n2 is paused" if a set is a quorum only with its paused servers.
+func (c *narrator) describePaused(v sim.View, set checker.ServerSet) string {
+	awake := set
+	var paused []string
+	for i, n := range v.Servers() {
+		if set>>i&1 != 0 && v.Paused(n) {
+			awake &^= 1 << i
+			paused = append(paused, n.String())
+		}
+	}
+
+	if c.sideOf(set.Len(), set) == Minority || c.sideOf(awake.Len(), awake) == Majority {
+		return ""
+	}
+	return fmt.Sprintf(", but %s %s paused", printable.List(paused), printable.Plural(len(paused), "is", "are"))
 }
 
 // describeMembers describes a set of servers by the committed membership. It does not conclude that they must not

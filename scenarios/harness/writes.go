@@ -30,6 +30,8 @@ type openOp struct {
 	copies  int
 	// isShown is set if the timeline shows the operation whatever its outcome is.
 	isShown bool
+	// isRetried is set once the client has sent anything after a timeout, so an earlier request may be unanswered.
+	isRetried bool
 	// failures is the number of earlier attempts, if the operation is a final read of a key that a call has written.
 	failures int
 }

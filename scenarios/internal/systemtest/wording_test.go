@@ -72,9 +72,9 @@ func TestStoriesWordEachEventOnce(t *testing.T) {
 			want: []string{`"get /x": "" version 0 \(`}},
 
 		{name: "refusal", scenario: "raft/kv/calm", script: refused, want: []string{
-			`c1 gives up "put x 2" after "ErrNotLeader": it may`, `gives up "get x" after "ErrNotLeader"\n`}},
+			`c1 gives up "put x 2" after "ErrNotLeader": the only`, `gives up "get x" after "ErrNotLeader"\n`}},
 		{name: "refusal in a short story", scenario: "raft/kv/update-delete", script: refused,
-			want: []string{`c1: put x 2 -> no result after "ErrNotLeader": it may`}, unwanted: `a timeout`},
+			want: []string{`c1: put x 2 -> no result after "ErrNotLeader": the only`}, unwanted: `a timeout`},
 		{name: "refusal by a user's machine", scenario: "forgetful/calm", script: "1s call put locked 1 at n1",
 			want: []string{`gives up "put locked 1" after a refusal: no server has accepted it`}},
 		{name: "timeout", scenario: "raft/kv/calm", script: cutOff,
