@@ -33,6 +33,7 @@ func (p *program) knownVerb(root *cobra.Command, args []string) error {
 // comparing returns the arguments of run for those that a user has given to "compare". It leaves out the names of
 // systems, as in "compare raft zab", and adds a comparison if the others name nothing to run.
 func (p *program) comparing(args []string) []string {
+	given := len(args)
 	args = slices.DeleteFunc(slices.Clone(args), func(arg string) bool {
 		_, err := p.table.Find(arg)
 		return err != nil && firstScenarios[strings.ToLower(arg)] != ""
@@ -50,6 +51,10 @@ func (p *program) comparing(args []string) []string {
 		return args
 	}
 
+	// A user who names the systems means the correct ones, and the last comparison breaks both on purpose.
+	if both, ok := p.comparison("compare/split-2-3"); ok && len(args) < given {
+		return slices.Insert(args, 0, both.Name)
+	}
 	all := p.table.Comparisons()
 	return slices.Insert(args, 0, all[len(all)-1].Name)
 }

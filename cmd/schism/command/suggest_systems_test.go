@@ -27,7 +27,7 @@ func TestNameOfASystemLeadsToACommandThatWorks(t *testing.T) {
 		{"run etcd/calm", "run etcd/defaults"},
 		{"run zookeeper", "run zookeeper/defaults"},
 		{"run ZooKeeper", "run zookeeper/defaults"},
-		{"compare raft zab", "run compare/split-brain"},
+		{"compare raft zab", "run compare/split-2-3"},
 		{"compare etcd zookeeper calm", "run compare/calm"},
 	}
 	for _, test := range tests {
