@@ -316,7 +316,7 @@ func (l *Liveness) unhealthy(v liveView) string {
 	}
 	if l.dead != 0 && !l.survivorsAreQuorum(v) {
 		return fmt.Sprintf("%s never start again, and the others are no quorum of the membership {%s}", l.dead,
-			l.membershipInForce(v).Members())
+			describeMembers(l.membershipInForce(v)))
 	}
 	if l.blocked != "" {
 		return fmt.Sprintf("the survivors {%s} are no quorum of %s", l.core&upTo(len(v.Servers())), l.blocked)

@@ -56,10 +56,17 @@ func (h *host) chooseForced() {
 // prepareForced gives the run its monitor, if it needs one.
 func (h *host) prepareForced() {
 	h.forced = nil
-	if protocol := h.system.Protocol.Deployment.Forced; h.forces && protocol != nil {
-		h.forced = forced.New(forced.Setup{Protocol: protocol, IsFormer: h.hasFormerLists, First: h.y.Members,
-			Notice: h.Run.Notice})
+	protocol := h.system.Protocol.Deployment.Forced
+	if !h.forces || protocol == nil {
+		return
 	}
+
+	first := h.y.Members
+	if first == nil {
+		first = checker.MajorityOf(1<<len(h.Run.Servers) - 1)
+	}
+	h.forced = forced.New(forced.Setup{Protocol: protocol, IsFormer: h.hasFormerLists, First: first,
+		Notice: h.Run.Notice})
 }
 
 // watchForced puts the monitor before the observers of a run, and lets their checks end when they no longer apply.

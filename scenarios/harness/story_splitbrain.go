@@ -107,8 +107,12 @@ func (c *narrator) noteSight(m sim.Machine) {
 
 // splitBrainResult returns the value of r.SplitBrain.
 func (h *host) splitBrainResult(r *Report) string {
-	if h.forced.HasBegun() && r.Violation == nil && r.kept == nil {
-		return h.forced.SplitBrainResult()
+	if h.forced.HasBegun() {
+		isComplete := r.Violation == nil && r.kept == nil
+		// A violation from before the forced restart may show a split-brain that the monitor does not.
+		if line := h.forced.SplitBrainResult(isComplete); line != "" || h.tale.describeSplitBrain(r) == "" {
+			return line
+		}
 	}
 	switch evidence := h.tale.describeSplitBrain(r); {
 	case evidence != "" && h.tale.servers == 1:

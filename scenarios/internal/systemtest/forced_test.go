@@ -250,4 +250,6 @@ func TestSparesOfZABHaveData(t *testing.T) {
 	one := scenarios.Must("zab/zk/calm").WithSetting("members", "n1")
 	outcome{"", 3, oneToThree, scenarios.Clean, "difference from ZooKeeper: the spare n2"}.check(t, one, 2)
 	outcome{"", 3, "0s crash {n2 n3}; " + oneToThree, "forced-lost-write", ""}.check(t, one, 2)
+	outcome{"", 3, oneToThree, "forced-lost-write", "the spare n2 starts empty"}.
+		check(t, scenarios.Must("zookeeper/defaults").WithSetting("members", "n1"), 1)
 }

@@ -1,15 +1,31 @@
 package raftkv
 
 import (
+	"fmt"
+
 	"schism/checker"
 	"schism/raft"
 	"schism/raft/kvapi"
+	"schism/raft/kvserver"
+	"schism/scenarios/internal/builtin/difference"
 	"schism/scenarios/internal/builtin/tuning"
+	"schism/scenarios/internal/faults/memberlist"
 	"schism/sim"
 )
 
 // forcedLists is the forced.Protocol of Raft, which documents its methods.
-type forcedLists struct{}
+type forcedLists struct {
+	// removes is set if the old members exit when they reach a forced server.
+	removes bool
+}
+
+func (f forcedLists) NoticeOnOldMembers() string {
+	if f.removes {
+		return ""
+	}
+	return difference.FromEtcd + "an old member has reached a forced server, and keeps running; real etcd stops it, " +
+		"and loses the writes that the forced server lacks" + useDefaults
+}
 
 func (forcedLists) File(list string, servers []sim.NodeID) (name string, data []byte, err error) {
 	m, err := tuning.ParseRaftMembers(list, servers)
@@ -26,6 +42,37 @@ func (forcedLists) Membership(server sim.Machine) checker.Membership {
 		demoted:  checker.ServerSet(m.LearnersNext),
 		leaves:   m.AutoLeave,
 	}
+}
+
+// DescribeMembers marks the learners, for messages.
+func (m raftMembership) DescribeMembers() string {
+	return memberlist.WithRole(m.Members(), m.incoming|m.outgoing, "learner")
+}
+
+func (f forcedLists) ListKey(server sim.Machine) string { return fmt.Sprint(f.Membership(server)) }
+
+func (forcedLists) Replica(server sim.Machine) memberlist.Replica {
+	return raftReplica{raftServerOf(server)}
+}
+
+// EntryAt relies on each command having the name of its client, and the number of its request.
+func (forcedLists) EntryAt(server sim.Machine, p checker.Position) memberlist.Entry {
+	e, _ := raftServerOf(server).Raft().Log().Entry(raft.Index(p))
+	entry := memberlist.Entry{Stamp: uint64(e.Term)<<32 | uint64(p), Operation: sim.Digest(e.Type).MixBytes(e.Data)}
+	if e.Type != raft.EntryNormal {
+		return entry
+	}
+
+	if c, err := kvserver.DecodeCommand(e.Data); err == nil {
+		entry.Session = int(c.Session)
+		entry.OpensSession = c.Op.Kind == kvapi.OpenSession
+	}
+	return entry
+}
+
+func (forcedLists) Stamp(op *sim.Op) uint64 {
+	out := op.Output.(*kvapi.Output)
+	return out.Term<<32 | out.Index
 }
 
 func (forcedLists) Leader(server sim.Machine) sim.NodeID { return raftServerOf(server).Raft().Leader() }

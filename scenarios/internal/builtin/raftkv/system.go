@@ -67,6 +67,8 @@ type RaftKV struct {
 	isObserved bool
 	// checksConformance and hasServer are set once the run has called conformance and server.
 	checksConformance, hasServer bool
+	// removals is used only after a forced restart.
+	removals removals
 	// journal is nil unless a check needs it.
 	journal *raftJournal
 	// memberChanges is used only if the membership changes.
@@ -168,7 +170,7 @@ func NewRaftKV(setup RaftSetup) harness.System {
 		Setup:    func(r *harness.Run) harness.System { return setUpRaft(r, &setup) },
 	}
 	y.Protocol.Deployment.Needs = setup.needs
-	y.Protocol.Deployment.Forced = forcedLists{}
+	y.Protocol.Deployment.Forced = forcedLists{removes: setup.hasEtcdDefaults}
 	if y.Sizes = setup.sizes; setup.varied && y.Sizes == nil {
 		y.Sizes = []int{5, 3, 4, 6, 7}
 	}
@@ -198,6 +200,7 @@ func setUpRaft(r *harness.Run, setup *RaftSetup) harness.System {
 	k.isObserved = false
 	k.checksConformance = false
 	k.hasServer = false
+	k.removals = removals{}
 	k.mail.Reset()
 	k.requests.Reset()
 	k.memory.Reset()
@@ -367,7 +370,7 @@ func (k *RaftKV) server(id sim.NodeID, servers []sim.NodeID) sim.Machine {
 	if k.Setup.Decorate != nil {
 		return k.Setup.Decorate(s)
 	}
-	return s
+	return k.withRemovals(s)
 }
 
 // clients returns the clients of the store.

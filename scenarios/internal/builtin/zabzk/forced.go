@@ -1,10 +1,12 @@
 package zabzk
 
 import (
+	"fmt"
 	"slices"
 
 	"schism/checker"
 	"schism/scenarios/internal/builtin/tuning"
+	"schism/scenarios/internal/faults/memberlist"
 	"schism/sim"
 	"schism/zab"
 	"schism/zab/zkapi"
@@ -55,6 +57,33 @@ func (c changing) Quorum(have checker.ServerSet) bool {
 func (c changing) Members() checker.ServerSet { return c.active.Members() | c.pending.Members() }
 
 func (changing) Passing() bool { return false }
+
+// DescribeMembers marks the observers, for messages.
+func (m zabMembership) DescribeMembers() string {
+	return memberlist.WithRole(m.Members(), checker.ServerSet(m.Voters), "observer")
+}
+
+// DescribeMembers marks the servers that vote in neither ensemble.
+func (c changing) DescribeMembers() string {
+	return memberlist.WithRole(c.Members(), checker.ServerSet(c.active.Voters|c.pending.Voters), "observer")
+}
+
+func (forcedLists) ListKey(server sim.Machine) string {
+	e := zabServerOf(server).Zab().Ensemble()
+	return fmt.Sprint(e.Voters, e.Observers, e.Groups)
+}
+
+func (forcedLists) Replica(server sim.Machine) memberlist.Replica {
+	return zabReplica{zabServerOf(server)}
+}
+
+// EntryAt makes the zxid a part of the operation, since no client repeats a write.
+func (forcedLists) EntryAt(server sim.Machine, p checker.Position) memberlist.Entry {
+	t, _ := zabServerOf(server).Zab().History().At(zab.Index(p))
+	return memberlist.Entry{Stamp: uint64(t.Zxid), Operation: sim.Digest(t.Zxid).MixBytes(t.Data)}
+}
+
+func (forcedLists) Stamp(op *sim.Op) uint64 { return uint64(op.Output.(*zkapi.Output).Zxid) }
 
 func (forcedLists) Leader(server sim.Machine) sim.NodeID {
 	if p := zabServerOf(server).Zab(); p.Serving() {

@@ -139,6 +139,8 @@ type causalTrace struct {
 	view *sim.View
 	// hasLogs is set once the log of a server could be read.
 	hasLogs bool
+	// isForced is set once a member list has been forced.
+	isForced bool
 	// changes lists the changes of logs and reigns, in order.
 	changes []change
 	// entries holds the operation of each log entry, and decided the latest value at each position of a system with
@@ -228,6 +230,7 @@ func (t *causalTrace) Trace(r *sim.Record) {
 func (t *causalTrace) traceFault(e *event, r *sim.Record) {
 	e.rank = RankPlot
 	e.action = r.Action
+	t.noteForced(r.Action)
 	e.Said = []string{nemesis.Happened(r.When, r.Action)}
 	broken := brokenBy(r.Action)
 	e.breaks = broken != 0

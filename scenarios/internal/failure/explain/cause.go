@@ -157,7 +157,8 @@ func (q *inquiry) standing(answer *event, call, since uint64) (text string) {
 	} else if applied.seq != 0 && applied.to < committed.to && q.violation.ID != forced.SplitBrain { // two logs
 		text += fmt.Sprintf("; it has applied up to %d, but %d is committed", applied.to, committed.to)
 	}
-	quorums := len(q.states) > 1 && q.Words.system.Eventual.State == nil
+	// With a forced list, a minority of all servers may well be a quorum.
+	quorums := len(q.states) > 1 && q.Words.system.Eventual.State == nil && !q.isForced
 	if q.damage.isOverwritten || slices.Contains(q.damage.steps, answer) {
 		return text // the step that did the damage says more than the number of servers
 	}

@@ -10,6 +10,7 @@ import (
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/observe/changes"
 	"schism/scenarios/internal/observe/copies"
+	"schism/scenarios/internal/observe/forced"
 	"schism/scenarios/internal/observe/programio"
 	"schism/sim"
 	"schism/sim/printable"
@@ -88,6 +89,8 @@ type words struct {
 	entry func(sim.Machine, checker.Position) (name, text string)
 	// system holds the parts of the system in the current run.
 	system *harness.System
+	// forced is nil unless the servers can restart with another member list.
+	forced forced.Protocol
 }
 
 // serverState is the state of a server after its last event.
@@ -108,6 +111,9 @@ type serverState struct {
 	decisions int
 	// hash is the last hash of its state in that list, or 0.
 	hash sim.Digest
+	// list and follows are its membership and its leader. They are known only after a forced restart.
+	list    checker.Membership
+	follows sim.NodeID
 }
 
 // describe fills in the input and the outcomes of e, in words and by kind, and its rank.
@@ -349,6 +355,7 @@ func (t *causalTrace) describeState(s *serverState, e *event, r *sim.Record, add
 	if replica != nil {
 		t.hasLogs = true
 		leader = replica
+		t.traceList(s, r.Machine)
 		t.traceVote(s, replica, e)
 	}
 	if leader != nil {
@@ -430,7 +437,7 @@ func (t *causalTrace) describeCommit(s *serverState, replica checker.Replica, e 
 		e.committed, e.holders = span{t.highestCommit + 1, c}, t.holders(s, c, e.Node)
 		t.highestCommit, t.FurthestAt, e.committedEntries = c, e.seq, t.contents(s, e.committed)
 		t.addChange(e, entryCommitted, e.committed, fmt.Sprintf("commits entry %s%s, in the log of %s", e.committed,
-			e.committedEntries, t.count(t.holders(s, c, 0))))
+			e.committedEntries, t.countFor(e.Node, t.holders(s, c, 0))))
 	case c > s.committed:
 		e.addOutcome(didLearn)
 		e.learned = span{s.committed + 1, c}
@@ -441,7 +448,7 @@ func (t *causalTrace) describeCommit(s *serverState, replica checker.Replica, e 
 // holders returns the running servers, without except, whose entry at position p is the same as in the log of s.
 func (t *causalTrace) holders(s *serverState, p checker.Position, except sim.NodeID) (all []sim.NodeID) {
 	for id, other := range t.states { // order: sorted below
-		if id != except && !other.down && other.has(p, s) {
+		if id != except && !other.down && s.lists(id) && other.has(p, s) {
 			all = append(all, id)
 		}
 	}

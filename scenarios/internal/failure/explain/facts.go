@@ -135,7 +135,7 @@ func (t *causalTrace) traceElection(e *event, reign sim.Reign) {
 	if voters := t.voters[ballot{reign, e.Node}]; voters != nil {
 		text += t.describeVotes(e, reign, voters)
 	} else if members := t.voters[ballot{reign, 0}]; members != nil {
-		text += ", entered by " + t.count(members)
+		text += ", entered by " + t.countFor(e.Node, t.withLeader(e.Node, members))
 	}
 	t.changes = append(t.changes, change{reignLed, e.seq, e.Node, uint64(reign), uint64(reign), text})
 }
@@ -154,9 +154,9 @@ func (t *causalTrace) describeVotes(e *event, reign sim.Reign, voters []sim.Node
 		}
 	}
 	if len(arrived) == 0 || len(missing) == 0 {
-		return " with votes cast by " + t.count(voters)
+		return " with votes cast by " + t.countFor(e.Node, voters)
 	}
-	return fmt.Sprintf(" with votes cast by %s (it has not received the %s of %s)", t.count(arrived),
+	return fmt.Sprintf(" with votes cast by %s (it has not received the %s of %s)", t.countFor(e.Node, arrived),
 		printable.Plural(len(missing), "vote", "votes"), harness.Names(missing))
 }
 

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"schism/checker"
+	"schism/scenarios/internal/faults/memberlist"
 	"schism/sim"
 	"schism/sim/printable"
 )
@@ -17,30 +18,23 @@ const (
 	LostWrite  = "forced-lost-write"
 )
 
-// ack is a write that a group has acknowledged. The group is a leader with its followers, and a quorum of its members.
-type ack struct {
-	op             sim.Op
-	lineage        int
-	group, members checker.ServerSet
+// write is an operation that a client has seen succeed, with its commit.
+type write struct {
+	op sim.Op
+	*commit
 }
 
-func (a ack) String() string {
-	return fmt.Sprintf("{%v}, a quorum of the members {%v}, acknowledged %s at %v", a.group, a.members,
-		textOf(&a.op), a.op.Return)
+func (w write) String() string {
+	return fmt.Sprintf("{%v}, a quorum of the members {%s}, acknowledged %s at %v", w.group,
+		memberlist.Describe(w.list), textOf(&w.op), w.op.Return)
 }
 
 func textOf(op *sim.Op) string { return printable.Excerpt(printable.Line(op.Input)) }
 
-// cause returns the end of a finding for which l is to blame.
-func (l lineage) cause() string {
-	return fmt.Sprintf("the cause is the list members=%s that was forced on %v at %v, and no bug of the protocol",
-		l.list, l.server, l.at)
-}
-
 // addReturns examines the operations that have returned since the last call.
-func (m *Monitor) addReturns(v sim.View) {
-	history := v.History()
-	before := max(m.seen, m.lineages[1].seq)
+func (m *Monitor) addReturns() {
+	history := m.view.History()
+	before := m.seen
 	for i := m.open; i < len(history); i++ {
 		op := &history[i]
 		if op.ReturnSeq == sim.StillOpen {
@@ -51,124 +45,154 @@ func (m *Monitor) addReturns(v sim.View) {
 		}
 		if op.ReturnSeq > before {
 			m.seen = max(m.seen, op.ReturnSeq)
-			m.addAck(op)
+			m.addWrite(op)
 		}
 	}
 }
 
-// addAck records an operation that has just returned, if it is a write, and compares it with those of other groups.
-func (m *Monitor) addAck(op *sim.Op) {
-	server := m.protocol.Acknowledger(op)
-	if server == 0 || m.view.Machine(server) == nil || m.split != nil {
+// addWrite records an operation that has just returned, if it is a write, and compares it with the earlier ones.
+func (m *Monitor) addWrite(op *sim.Op) {
+	server := m.Protocol.Acknowledger(op)
+	if server == 0 {
+		return
+	}
+	if m.former != nil && op.ReturnSeq > m.starts[0].seq {
+		m.former.addAck(op, server)
+	}
+
+	w := write{*op, m.replies[reply{server, m.Protocol.Stamp(op)}]}
+	if w.commit == nil || !w.list.Quorum(w.group) { // a rule is broken, or a disk has lost the entry
+		m.hasUnclearWrite = true
+	}
+	if w.commit == nil {
 		return
 	}
 
-	leader := m.protocol.Leader(m.view.Machine(server))
-	if leader == 0 || !m.leads(leader) {
-		return
+	if m.HasBegun() && m.split == nil {
+		m.split = m.findSplit(w)
 	}
-	membership := m.protocol.Membership(m.view.Machine(leader))
-	a := ack{op: *op, lineage: m.lineageOf[leader.Number()-1], members: membership.Members()}
-	for _, n := range m.running(a.members) {
-		if m.protocol.Leader(m.view.Machine(n)) == leader && m.areRelated(n, leader) {
-			a.group |= setOf(n)
-		}
-	}
-	if !membership.Quorum(a.group) { // the group has changed while the answer was in flight, or a rule is broken
-		m.hasUnclearAck = true
-		return
-	}
-
-	for _, earlier := range m.acks {
-		// A cluster that is replaced by a forced one has its writes before that start, and not beside it.
-		younger := m.lineages[max(a.lineage, earlier.lineage)]
-		areSideBySide := min(a.op.CallSeq, earlier.op.CallSeq) > younger.seq
-		if earlier.lineage != a.lineage && earlier.group&a.group == 0 && areSideBySide {
-			m.split = finding(SplitBrain, fmt.Sprintf("%v, and %v; %s", earlier, a, younger.cause()), op.Return,
-				op.ReturnSeq)
-			return
-		}
-	}
-	m.acks = slices.DeleteFunc(m.acks, func(b ack) bool { return b.lineage == a.lineage && b.group == a.group })
-	m.acks = append(m.acks, a)
+	m.writes = append(m.writes, w)
 }
 
-// findLostWrite examines the first leader of the lineage l, in the step s in which it has begun to lead. Its log then
-// becomes that of its cluster, and no new snapshot hides a gap in it yet.
-func (m *Monitor) findLostWrite(v sim.View, s *sim.StepInfo, l lineage) {
-	var lost []*sim.Op
-	history := v.History()
-	for i := range history {
-		op := &history[i]
-		if op.CallSeq <= l.seq && m.protocol.Acknowledger(op) != 0 && m.protocol.Lacks(s.Machine, op) {
-			lost = append(lost, op)
+// findSplit returns a split-brain between w and another write since the first forced start, or nil.
+func (m *Monitor) findSplit(w write) *checker.Report {
+	for _, other := range slices.Backward(m.writes) {
+		first, second := other.commit, w.commit
+		if first.then.seq > second.then.seq {
+			first, second = second, first
+		}
+		if first.then.seq > m.starts[0].seq && areSideBySide(first, second) {
+			reason := fmt.Sprintf("%v, and %v; %s", other, w, m.causeOfSplit(first, second))
+			return finding(SplitBrain, reason, w.op.Return, w.op.ReturnSeq)
 		}
 	}
-	if lost == nil || m.lost != nil {
-		return
+	return nil
+}
+
+// areSideBySide reports whether two commits are those of disjoint quorums that have existed at the same time.
+//
+// Disjoint quorums alone prove nothing. A cluster may have moved to other servers together with its log, or a forced
+// cluster may have taken the place of one that was gone.
+func areSideBySide(first, second *commit) bool {
+	areQuorums := first.list.Quorum(first.group) && second.list.Quorum(second.group)
+	if first.group&second.group != 0 || !areQuorums || second.then.of(second.leader).has(first) {
+		return false
 	}
 
-	text := leadsWithout(s.Node, lost[0])
+	firstRemains := second.then.isCluster(second.then.keepers(first))
+	secondWasThere := first.then.isCluster(second.group)
+	haveMerged := second.then.followers(second.leader)&first.group != 0
+	return firstRemains || secondWasThere && !haveMerged
+}
+
+// findLoss returns the report on the writes that no continuing cluster has now, or nil.
+func (m *Monitor) findLoss() *checker.Report {
+	leaders := m.now.leaders()
+	lost := slices.DeleteFunc(slices.Clone(m.writes), func(w write) bool { return m.survives(w, leaders) })
+	if len(lost) == 0 {
+		return nil
+	}
+
+	w := lost[0]
+	seen := &m.now
+	e, isElected := m.electionWithout(w)
+	if isElected && e.then.seq > w.op.ReturnSeq {
+		seen = e.then
+	}
+
+	subject := fmt.Sprint(e.leader, " has led")
+	if len(leaders) > 0 {
+		subject = fmt.Sprint(leaders[0], " leads")
+	}
+	text := fmt.Sprintf("%s without the write %s, which was acknowledged at %v", subject, textOf(&w.op), w.op.Return)
 	if len(lost) > 1 {
-		text += fmt.Sprintf(", and without %d more", len(lost)-1)
+		text += fmt.Sprintf(", and %d more %s lost", len(lost)-1, printable.Plural(len(lost)-1, "is", "are"))
 	}
-	m.lost = finding(LostWrite, text+"; "+l.cause(), s.At, s.Seq)
+	return finding(LostWrite, text+"; "+m.causeOfLoss(w), seen.at, seen.seq)
 }
 
-// findAbandonedWrite is called when a leader takes the place of other lineages, which isAbandoned selects. That leader
-// lacks all that they have acknowledged since they parted from its own.
-func (m *Monitor) findAbandonedWrite(leader sim.NodeID, isAbandoned func(lineage int) bool) {
-	own := m.lineageOf[leader.Number()-1]
-	for _, a := range m.acks {
-		younger := m.lineages[max(own, a.lineage)]
-		if m.lost == nil && m.split == nil && isAbandoned(a.lineage) && a.op.CallSeq > younger.seq {
-			m.lost = finding(LostWrite, leadsWithout(leader, &a.op)+"; "+younger.cause(), m.view.Now(), m.view.Seq())
+// survives reports whether a cluster that continues has w, or may come to have it.
+func (m *Monitor) survives(w write, leaders []sim.NodeID) bool {
+	keepers := m.now.keepers(w.commit)
+	keeps := func(n sim.NodeID) bool { return keepers&setOf(n) != 0 && !m.view.Dead(n) }
+	if len(leaders) > 0 {
+		return slices.ContainsFunc(leaders, keeps) || m.now.isCluster(keepers)
+	}
+
+	// Without a leader, any living server may be the next one.
+	_, hasContinued := m.electionWithout(w)
+	return !hasContinued || slices.ContainsFunc(m.view.Servers(), keeps)
+}
+
+// electionWithout returns the election since which no new leader has had w, if there is one.
+func (m *Monitor) electionWithout(w write) (first election, isFound bool) {
+	for _, e := range slices.Backward(m.elections) {
+		if e.then.seq < w.then.seq || e.then.of(e.leader).has(w.commit) {
+			break
 		}
+		first, isFound = e, true
 	}
-}
-
-func leadsWithout(leader sim.NodeID, op *sim.Op) string {
-	return fmt.Sprintf("%v leads without the write %s, which was acknowledged at %v", leader, textOf(op), op.Return)
-}
-
-// hasEnded reports whether no running server belongs to a lineage.
-func (m *Monitor) hasEnded(lineage int) bool {
-	belongs := func(n sim.NodeID) bool { return m.lineageOf[n.Number()-1] == lineage }
-	return !slices.ContainsFunc(m.running(checker.AllServers), belongs)
+	return first, isFound
 }
 
 func finding(id, reason string, at sim.Time, seq uint64) *checker.Report {
 	return &checker.Report{Check: id, Verdict: checker.Invalid, Reason: reason, Blocked: -1, SeenAt: at, Seen: seq}
 }
 
-// Reports ends the run, and returns its violations. m may be nil.
-func (m *Monitor) Reports() (reports []checker.Report) {
+// Reports ends the run, and returns its violations. Those in last go after the violations of all other checks: an older
+// case was saved without them, and must keep its first violation. m may be nil.
+func (m *Monitor) Reports() (first, last []checker.Report) {
 	if !m.HasBegun() {
-		return nil
+		return nil, nil
 	}
-	m.addReturns(m.view)
-	if speaker := m.speaker(checker.AllServers); speaker != 0 && m.leads(speaker) {
-		m.findAbandonedWrite(speaker, m.hasEnded)
-	}
+	m.followNodes()
+	m.addReturns()
+	m.lost = m.findLoss()
+	m.hasEnded = true
 	if m.doubt == "" {
-		m.doubt = m.disagreement(true)
+		m.doubt = m.rivalry()
 	}
 
 	for _, r := range []*checker.Report{m.split, m.lost} {
-		if r != nil {
-			reports = append(reports, *r)
+		switch {
+		case r == nil:
+		case m.former != nil && !m.former.hasFound(r.Check):
+			last = append(last, *r)
+		default:
+			first = append(first, *r)
 		}
 	}
-	return reports
+	return first, last
 }
 
-// SplitBrainResult returns the line "split-brain" of a finished run, or "" if it cannot be known.
-func (m *Monitor) SplitBrainResult() string {
+// SplitBrainResult returns the line "split-brain", or "" if it cannot be known. isComplete is false if a violation has
+// ended the run, or one of its checks.
+func (m *Monitor) SplitBrainResult(isComplete bool) string {
 	switch {
 	case m.split != nil:
 		return "invalid: " + m.split.Reason
-	case m.doubt != "" || m.hasUnclearAck:
+	case !isComplete || m.doubt != "" || m.hasUnclearWrite:
 		return ""
 	}
-	return "valid: no forced cluster has acknowledged writes beside another cluster"
+	return "valid: no two disjoint quorums have acknowledged writes side by side"
 }

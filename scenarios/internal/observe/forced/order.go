@@ -31,7 +31,7 @@ func (m *Monitor) Assign(v sim.View, n sim.NodeID, request string) (sim.Order, b
 		return sim.Order{}, false
 	}
 
-	name, data, err := m.protocol.File(list, v.Servers())
+	name, data, err := m.Protocol.File(list, v.Servers())
 	switch {
 	case err != nil:
 		return sim.Order{Missed: "cannot have that list: " + err.Error()}, true
@@ -45,42 +45,38 @@ func (m *Monitor) Assign(v sim.View, n sim.NodeID, request string) (sim.Order, b
 
 	m.view = v
 	order := sim.Order{Forces: &sim.File{Name: name, Data: data}}
-	if edited, isEdited := m.protocol.(Edited); isEdited && !m.setup.IsFormer {
+	if edited, isEdited := m.Protocol.(Edited); isEdited && !m.IsFormer {
 		order.Forces = &sim.File{Name: name, Data: edited.EditedFile(list, v.Servers()), IsConfig: true}
 		if m.isSpare(edited, n) {
 			// Once another server's list names a running spare, its copy of a write may be part of a quorum.
-			counts := func(l lineage) bool { return l.running&setOf(n) != 0 }
-			order.Empties = edited.EmptiesSpares() && !slices.ContainsFunc(m.lineages, counts)
+			counts := func(s start) bool { return s.running&setOf(n) != 0 }
+			order.Empties = edited.EmptiesSpares() && !slices.ContainsFunc(m.starts, counts)
 			m.noticeSpare(n, order.Empties)
 		}
 	}
 
-	m.lineageOf[n.Number()-1] = len(m.lineages)
-	m.lineages = append(m.lineages, lineage{server: n, list: list, at: v.Now(), seq: v.Seq(),
-		running: runningIn(v, list)})
+	m.starts = append(m.starts, start{server: n, list: list, at: v.Now(), seq: v.Seq(), running: runningIn(v, list)})
+	if m.IsFormer {
+		m.foundLineage(n)
+	}
 	return order, true
 }
 
 // isSpare reports whether n has never had a forced list, and has never been an agreed member.
 func (m *Monitor) isSpare(edited Edited, n sim.NodeID) bool {
-	if m.setup.First == nil || m.setup.First.Members()&setOf(n) != 0 {
-		return false
-	}
-
-	isOwn := func(l lineage) bool { return l.server == n }
 	adds := func(op sim.Op) bool { return edited.Adds(&op, n) }
-	return !slices.ContainsFunc(m.lineages, isOwn) && !slices.ContainsFunc(m.view.History(), adds)
+	return m.First.Members()&setOf(n) == 0 && m.lastStart(n) == 0 && !slices.ContainsFunc(m.view.History(), adds)
 }
 
 // noticeSpare reports the fate of the data that a spare has got from the leader, if it has any.
 func (m *Monitor) noticeSpare(n sim.NodeID, isEmptied bool) {
 	switch {
-	case m.hasData&setOf(n) == 0:
+	case m.now.where(func(x *server) bool { return len(x.log) > 0 })&setOf(n) == 0:
 	case isEmptied:
-		m.setup.Notice(fmt.Sprintf("the spare %v starts empty with its first list, as a newly created server does", n))
+		m.Notice(fmt.Sprintf("the spare %v starts empty with its first list, as a newly created server does", n))
 	default:
-		m.setup.Notice(fmt.Sprintf("difference from ZooKeeper: the spare %v has followed the leader, and keeps that "+
-			`data, but a newly created server is empty; for that, begin with "0s crash %[1]v"`, n))
+		m.Notice(fmt.Sprintf("difference from ZooKeeper: the spare %v has followed the leader, but a newly "+
+			`created server is empty; for that, begin with "0s crash %[1]v"`, n))
 	}
 }
 

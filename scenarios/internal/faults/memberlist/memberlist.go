@@ -1,0 +1,53 @@
+// Package memberlist holds the terms in which a system with forced member lists shows its servers to the monitor of
+// package forced. They are apart from that monitor, since a system imports none of its observers.
+package memberlist
+
+import (
+	"strings"
+
+	"schism/checker"
+	"schism/sim"
+)
+
+// Entry identifies an entry of a log. The zero value stands for one that the monitor has not seen.
+type Entry struct {
+	// Stamp is the name by which a reply refers to the entry. Two clusters may give one stamp to different entries.
+	Stamp uint64
+	// Operation is a digest of the request. It is the same in all entries that a client's retries have made.
+	Operation sim.Digest
+	// Session, if not 0, is the position of the entry that has opened the operation's session.
+	Session      int
+	OpensSession bool
+}
+
+// Removed is the reason with which an old member exits when it reaches a forced server, if its system does so.
+const Removed = "a forced server has removed this member for good"
+
+// Replica is the log of a server.
+type Replica interface {
+	checker.Replica
+	// Follows returns the leader from which the server takes entries, even before it serves, or 0.
+	Follows() sim.NodeID
+}
+
+// Describe returns the members of a list, with the roles that the list can name.
+func Describe(list checker.Membership) string {
+	if described, ok := list.(interface{ DescribeMembers() string }); ok {
+		return described.DescribeMembers()
+	}
+	return list.Members().String()
+}
+
+// WithRole returns a text such as "n1, n2, n3:learner", in which the members without a vote have the given role.
+func WithRole(members, voters checker.ServerSet, role string) string {
+	var names []string
+	for rest := members; rest != 0; rest &= rest - 1 {
+		lowest := rest & -rest
+		name := lowest.String()
+		if voters&lowest == 0 {
+			name += ":" + role
+		}
+		names = append(names, name)
+	}
+	return strings.Join(names, ", ")
+}

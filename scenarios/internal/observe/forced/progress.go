@@ -1,0 +1,167 @@
+package forced
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"schism/checker"
+	"schism/scenarios/internal/faults/memberlist"
+	"schism/sim"
+)
+
+// This file decides which servers owe progress after a forced start.
+
+// leaderOf returns the leader that n has accepted, or 0.
+func (m *Monitor) leaderOf(n sim.NodeID) sim.NodeID {
+	if machine := m.view.Machine(n); machine != nil {
+		return m.Protocol.Leader(machine)
+	}
+	return 0
+}
+
+func (m *Monitor) leads(n sim.NodeID) bool { return m.leaderOf(n) == n }
+
+// listOf returns the membership of a running server.
+func (m *Monitor) listOf(n sim.NodeID) checker.Membership {
+	return m.Protocol.Membership(m.view.Machine(n))
+}
+
+// running returns the running servers in a set, without those that their own list leaves out.
+func (m *Monitor) running(set checker.ServerSet) []sim.NodeID {
+	return slices.DeleteFunc(slices.Clone(m.view.Servers()), func(n sim.NodeID) bool {
+		return m.view.Machine(n) == nil || set&setOf(n)&m.listOf(n).Members() == 0
+	})
+}
+
+// speaker returns the running server whose list describes a set, or 0.
+func (m *Monitor) speaker(set checker.ServerSet) (best sim.NodeID) {
+	for _, n := range m.running(set) {
+		if best == 0 || m.rank(n, set) > m.rank(best, set) {
+			best = n
+		}
+	}
+	return best
+}
+
+// rank prefers a server for which the set is a quorum, then a leader, and then the one that was forced last.
+func (m *Monitor) rank(n sim.NodeID, set checker.ServerSet) int {
+	leads := int(sim.Bit(m.leads(n)))
+	if m.former != nil {
+		return 2*m.former.of[n] + leads
+	}
+
+	up := m.now.where(func(x *server) bool { return x.isUp })
+	hasQuorum := int(sim.Bit(m.listOf(n).Quorum(set & up)))
+	return (2*hasQuorum+leads)*(len(m.starts)+1) + m.lastStart(n)
+}
+
+// MembershipOf returns the membership by which a set of servers goes. It returns nil before the first forced start, and
+// if none of them is running. m may be nil.
+func (m *Monitor) MembershipOf(set checker.ServerSet) checker.Membership {
+	if !m.HasBegun() {
+		return nil
+	}
+	if speaker := m.speaker(set); speaker != 0 {
+		return m.listOf(speaker)
+	}
+	return nil
+}
+
+// Blocking is [checker.SplitBrain.Blocking] for the time after a forced start.
+func (m *Monitor) Blocking(survivors checker.ServerSet) string {
+	speaker := m.speaker(survivors)
+	for _, n := range m.running(survivors) {
+		isNeeded := m.listOf(speaker).Members()&setOf(n) != 0
+		if m.former != nil {
+			isNeeded = m.former.of[n] == m.former.of[speaker]
+		}
+		if (n == speaker || !m.leads(speaker)) && isNeeded && !m.listOf(n).Quorum(survivors) {
+			return fmt.Sprintf("the membership {%s} of %v", memberlist.Describe(m.listOf(n)), n)
+		}
+	}
+	return ""
+}
+
+// rivalry returns the reason why it is open which cluster continues, or "".
+func (m *Monitor) rivalry() string {
+	switch leaders := m.now.leaders(); {
+	case len(leaders) > 1:
+		return fmt.Sprintf("%v and %v lead separate clusters", leaders[0], leaders[1])
+	case len(leaders) == 1 && m.lost == nil:
+		return m.missingWrite(leaders[0])
+	}
+	return ""
+}
+
+// missingWrite names an acknowledged write that a leader lacks, or returns "".
+func (m *Monitor) missingWrite(leader sim.NodeID) string {
+	for _, w := range m.writes {
+		if !m.now.of(leader).has(w.commit) {
+			return fmt.Sprintf("%v has led without the write %s", leader, textOf(&w.op))
+		}
+	}
+	return ""
+}
+
+// disagreement names running servers whose lists or logs do not fit one cluster, or returns "".
+func (m *Monitor) disagreement() string {
+	speaker := m.speaker(checker.AllServers)
+	for _, n := range m.view.Servers() {
+		switch machine := m.view.Machine(n); {
+		case machine == nil:
+		case m.lastStart(n) > 0 && m.listOf(n).Members()&setOf(n) == 0:
+			return fmt.Sprintf("%v is not in its own member list {%s}", n, memberlist.Describe(m.listOf(n)))
+		case speaker == 0:
+		case m.Protocol.ListKey(machine) != m.Protocol.ListKey(m.view.Machine(speaker)):
+			return fmt.Sprintf("%v and %v have different member lists", n, speaker)
+		case m.hasForeignCommit(n, speaker):
+			return fmt.Sprintf("%v and %v have entries that different clusters have committed", n, speaker)
+		}
+	}
+	return ""
+}
+
+// hasForeignCommit reports whether n has a committed entry in whose place the speaker has another one that is
+// committed, or leads without it. Two clusters may have used one term, so the servers need not notice that.
+func (m *Monitor) hasForeignCommit(n, speaker sim.NodeID) bool {
+	other := m.now.of(speaker).log
+	for i, e := range m.now.of(n).log {
+		isShared := i < len(other) && other[i] == e
+		isDecided := m.leads(speaker) || i < len(other) && m.commits[other[i]] != nil
+		if !isShared && isDecided && m.commits[e] != nil {
+			return true
+		}
+	}
+	return false
+}
+
+// formerDoubt is the reason for a run that [lineages] has ended.
+const formerDoubt = "the rules of this older case stop waiting after its forced restart"
+
+// Doubt returns the reason why the run owes no progress any more, or "". m may be nil.
+func (m *Monitor) Doubt() string {
+	switch {
+	case m == nil:
+		return ""
+	case m.split != nil && (m.former == nil || m.hasEnded):
+		return "the cluster has split"
+	case m.lost != nil:
+		return "the cluster has lost a write"
+	case m.former != nil && (m.former.hasSplit || m.former.hasLost):
+		return formerDoubt
+	}
+	return m.doubt
+}
+
+// Excuses is called when progress is missing, and reports whether a forced list explains that. m may be nil.
+func (m *Monitor) Excuses() bool {
+	switch {
+	case !m.HasBegun() || m.Doubt() != "":
+	case m.former == nil:
+		m.doubt = cmp.Or(m.rivalry(), m.disagreement())
+	case m.former.excuses():
+		m.doubt = formerDoubt
+	}
+	return m.Doubt() != ""
+}

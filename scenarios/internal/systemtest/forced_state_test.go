@@ -1,0 +1,138 @@
+package systemtest
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"schism/scenarios"
+)
+
+func TestListBeforeAPartitionSplitsTheBrain(t *testing.T) {
+	const (
+		sides = "1s call put x 1; 2s crash n1; 3s restart n1 with members=n1; 5s split n1 c1 | n2 n3 c2; " +
+			"8s call lease-grant lease 7 ttl 600 by c1; "
+		line = `\n  split-brain +invalid`
+	)
+	for _, o := range []outcome{
+		{"one side dies", 3, sides + "11s call put x 2 by c2; 14s crash n1 forever", "forced-split-brain", line},
+		{"both sides live", 3, sides + "11s call put x 2 by c2", "forced-split-brain", line},
+		{"one side dies before the other writes", 3, sides + "10s crash n1 forever; 11s call put x 2 by c2",
+			"forced-split-brain", `VIOLATION forced-lost-write: n[23] leads without the write "lease-grant`},
+		{"a harmless list comes later", 3, sides + "9s crash n2; 9.1s restart n2 with members=n1,n2,n3; " +
+			"11s call put x 2 by c2", "forced-split-brain", "the cause is the list members=n1 that was forced on n1"},
+		{"update beside delete", 5, "1s call put x 1; 2s crash {n4 n5}; 3s restart {n4 n5} with members=n4,n5; " +
+			"5s split n4 n5 c1 | n1 n2 n3 c2; 8s call put x 2 by c1; 11s call delete x by c2; " +
+			"14s crash {n4 n5} forever", "forced-split-brain", line},
+	} {
+		t.Run(o.name, func(t *testing.T) { o.check(t, scenarios.Must("raft/kv/calm"), 1) })
+	}
+}
+
+func TestSnapshotsNeitherHideNorInventALoss(t *testing.T) {
+	writes := strings.Repeat("+100ms call put y 1; ", 40) + "+1s provoke all snapshot; "
+	for _, name := range []string{"raft/kv/calm", "zab/zk/calm"} {
+		t.Run(name, func(t *testing.T) {
+			s := scenarios.Must(name).WithSetting("snapshot-every", "4")
+			outcome{"", 3, "2s crash n1; 4s call put x 1; " + lastSurvivor + "9s call put z 1 by c2; " +
+				strings.ReplaceAll(writes, "y 1", "y 1 by c2"), "forced-lost-write", `without the write "\w+ /?x 1`}.
+				check(t, s, 1)
+			outcome{"", 3, "1s crash n1; 3s call put x 1; " + writes + "+1s restart n1; +3s crash {n2 n3} forever; " +
+				"+0s crash n1; +1s restart n1 with members=n1", scenarios.Clean, "n1 installs a snapshot"}.
+				check(t, s, 1)
+		})
+	}
+}
+
+func TestForcedListsRaiseNoFalseAlarm(t *testing.T) {
+	const outside = "2s crash n5; 3s restart n5 with members=n1,n2,n3"
+	for _, test := range []struct {
+		name, scenario string
+		servers        int
+		script, wrong  string
+	}{
+		{"outside its list on ZAB", "zab/zk/calm", 5, outside, "VIOLATION"},
+		{"outside its list on Raft", "raft/kv/calm", 5, outside, "VIOLATION"},
+		{"the old cluster keeps the write", "raft/kv/calm", 3,
+			"2s crash n1; 4s call put x 1; 6s restart n1 with members=n1", `leads without the write "put x 1"`},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			s := scenarios.Must(test.scenario).WithServers(test.servers).WithFaults(test.script)
+			for seed := uint64(1); seed <= 4; seed++ {
+				if story := s.Run(seed, scenarios.Options{Story: true}).Story(); strings.Contains(story, test.wrong) {
+					t.Fatal(story)
+				}
+			}
+		})
+	}
+}
+
+func TestMembersWithoutAVoteAreMarked(t *testing.T) {
+	for _, name := range []string{"raft/kv/calm", "zab/zk/calm"} {
+		outcome{"", 3, "2s crash n2 forever", "unknown", `membership \{n1, n2, n3:(learner|observer)\}`}.
+			check(t, scenarios.Must(name).WithSetting("members", "n1,n2,n3:learner"), 1)
+	}
+}
+
+func TestExplanationCountsByTheForcedList(t *testing.T) {
+	raft := scenarios.Must("raft/kv/calm")
+	one := scenarios.Must("zab/zk/calm").WithSetting("members", "n1")
+	for _, test := range []struct {
+		s            *scenarios.Scenario
+		script, want string
+	}{
+		{raft, "2s crash n1; 4s call put x 1; " + lastSurvivor, `cast by n1, of the members \{n1\}`},
+		{one, "0s crash {n2 n3}; " + oneToThree, `entered by n2 n3, of the members \{n1, n2, n3\}`},
+	} {
+		t.Run(test.s.Name, func(t *testing.T) {
+			c := must(scenarios.CaseOf(test.s.WithServers(3).WithFaults(test.script), 1))
+			r, slice, err := c.Explain()
+			if err != nil {
+				t.Fatal(err)
+			}
+			if text := r.Explained(slice); !regexp.MustCompile(test.want).MatchString(text) {
+				t.Error(text)
+			}
+		})
+	}
+}
+
+// A release without the correction faults.forced-lists has saved these failures.
+func TestOlderCasesWithForcedListsKeepTheirRuns(t *testing.T) {
+	for _, name := range []string{"raft-lost", "raft-order", "zab-split"} {
+		t.Run(name, func(t *testing.T) {
+			text := must(os.ReadFile(filepath.Join("testdata", "forced", name+".txtar")))
+			c := must(scenarios.Table(scenarios.All).ParseCase(text))
+			if r := must(c.Run(scenarios.Options{})); r.ID() != c.Expect || r.Digest != c.Digest {
+				t.Errorf("got %s with %v, want %s with %v", r.ID(), r.Digest, c.Expect, c.Digest)
+			}
+		})
+	}
+}
+
+// Real etcd loses x in the first script.
+func TestOldMembersOfEtcdExit(t *testing.T) {
+	const beside = "3s crash n1; 6s call put x 1; 7s restart n1 with members=n1; 13s call get x at n1"
+	etcd := scenarios.Must("etcd/defaults")
+	outcome{"", 3, beside, "forced-lost-write", `n1 leads without the write "put x 1"`}.check(t, etcd, 3)
+	outcome{"", 3, "4s call put x 1; " + lastSurvivor + growth, scenarios.Clean, ""}.check(t, etcd, 2)
+
+	r := scenarios.Must("raft/kv/calm").WithServers(3).WithFaults(beside).Run(1, scenarios.Options{})
+	if !strings.Contains(strings.Join(r.Notices, "\n"), "difference from etcd: an old member") {
+		t.Errorf("the notices are %q", r.Notices)
+	}
+}
+
+// n2 takes the entry of the write from the old leader, but has its own entry where that has opened the session.
+func TestEntryWithoutItsSessionIsALostWrite(t *testing.T) {
+	const script = "1.02s split {n1 n2} | rest for 1s; 4.02s call delete a; 4.021s call delete a; " +
+		"4.321s call get x; 4.621s heal; 4.622s call put c 1 lease 4d2; 7.622s call get x; " +
+		"10.622s call put b 3 at n2; 10.642s call put x 4 at n4; 13.642s crash leader losing 100%; " +
+		"16.642s crash {n2 n3}; 16.643s restart {n2 n3} with members=n2,n3:learner; " +
+		"16.644s isolate leader for 20ms; 16.645s call put a 5; 17.645s call put b 6 at n5; " +
+		"18.645s call delete a; 18.648s crash {n1 n4 n5} forever"
+	outcome{"", 5, script, "forced-split-brain", `forced-lost-write: n2 leads without the write "put a 5"`}.
+		check(t, scenarios.Must("raft/kv/core"), 1)
+}
