@@ -27,6 +27,8 @@ type experiment struct {
 	// forced lists the servers that restart with a list of just these. If hasRivals is set, the others stay alive.
 	forced    []string
 	hasRivals bool
+	// hasEdits is set if servers restart with arbitrary lists instead.
+	hasEdits bool
 }
 
 // subject is a scenario, and the facts about it that the test needs.
@@ -82,10 +84,16 @@ var experiments = rapid.Custom(func(t *rapid.T) experiment {
 
 	d := &drawer{t: t, subject: x.subject}
 	for range rapid.IntRange(1, 4).Draw(t, "episodes") {
-		choose(t, d.calls, d.calls, d.outage, d.partition, d.disturbance, d.ownCalls, d.changes)()
+		choose(t, d.calls, d.calls, d.outage, d.partition, d.disturbance, d.ownCalls, d.changes, d.delayedWork)()
 	}
-	if x.protocol != "machine" && x.scenario.Servers >= 3 && choose(t, false, false, true) {
-		x.forced, x.hasRivals = d.forcedRestart()
+	if x.protocol != "machine" && x.scenario.Servers >= 3 {
+		switch choose(t, "none", "none", "recovery", "edits") {
+		case "recovery":
+			x.forced, x.hasRivals = d.forcedRestart()
+		case "edits":
+			x.hasEdits = true
+			d.editedLists()
+		}
 	}
 	x.lines = d.lines
 	return x
@@ -290,6 +298,17 @@ func (d *drawer) disturbance() {
 	d.maybe(d.calls)
 }
 
+// minute is a delay that may outlast the whole run.
+const minute = " 1m "
+
+// delayedWork adds a fault that ends before the syncs, steps or tasks that it has delayed.
+func (d *drawer) delayedWork() {
+	target := choose(d.t, "all", "leader", d.server())
+	fault := choose(d.t, "disk %s sync%s", "disk %s sync%sblocking ", "drag %s%s", "slow %s%s")
+	d.add(fault+"for %s", target, choose(d.t, " 2s ", " 5s ", " 5s ", minute), choose(d.t, "1s", "4s"))
+	d.maybe(d.calls)
+}
+
 // ownCalls adds operations in the words of a built-in store, which most scenarios never draw.
 func (d *drawer) ownCalls() {
 	switch d.protocol {
@@ -353,6 +372,59 @@ func (d *drawer) forcedRestart() (forced []string, hasRivals bool) {
 	d.calls()
 	d.maybe(d.calls)
 	return forced, hasRivals
+}
+
+// subset draws some of the servers, and at least one.
+func (d *drawer) subset() []string {
+	var servers []string
+	for range choose(d.t, 1, 1, 2, 3, 2*d.scenario.Servers) {
+		servers = append(servers, d.server())
+	}
+	slices.Sort(servers)
+	return slices.Compact(servers)
+}
+
+// edit restarts servers with a list that need not include them.
+func (d *drawer) edit(servers []string) {
+	list := strings.Join(choose(d.t, servers, servers, d.subset()), ",")
+	if strings.Contains(list, ",") {
+		list += choose(d.t, "", "", "", ":learner")
+	}
+	d.add("crash {%s}", strings.Join(servers, " "))
+	d.add("restart {%s} with members=%s", strings.Join(servers, " "), list)
+}
+
+// editedLists ends a script with edited lists before or after a partition, and with writes on both of its sides.
+func (d *drawer) editedLists() {
+	side := d.subset()
+	side = side[:min(len(side), d.scenario.Servers-1)]
+	var rest []string
+	for i := range d.scenario.Servers {
+		if n := fmt.Sprint("n", i+1); !slices.Contains(side, n) {
+			rest = append(rest, n)
+		}
+	}
+
+	edit := func() { d.edit(side) }
+	another := func() { d.edit(d.subset()) }
+	split := func() { d.add("split %s | rest", strings.Join(side, " ")) }
+	orders := [][]func(){{edit, split}, {edit, split}, {split, edit}, {edit}, {another, split, edit},
+		{edit, split, another}, {edit, d.partition}}
+	for _, part := range choose(d.t, orders...) {
+		part()
+	}
+
+	for range choose(d.t, 1, 2) {
+		for i, servers := range [][]string{side, rest} {
+			d.add("call put %s %s at %s by c%d", d.key(), d.value(), choose(d.t, servers...),
+				min(i+1, d.scenario.Clients))
+		}
+	}
+	d.maybe(func() {
+		d.add("%s", choose(d.t, "provoke all snapshot", "heal", "crash {"+strings.Join(side, " ")+"} forever",
+			"crash {"+strings.Join(rest, " ")+"} forever"))
+	})
+	d.maybe(d.calls)
 }
 
 // options returns the options of the experiment's runs.

@@ -36,7 +36,7 @@ func TestScripts(t *testing.T) {
 	}
 
 	t.Logf("%+v", seen)
-	if *scriptRuns >= 60 && (seen.Harmful == 0 || seen.Correct == 0 || seen.Changed == 0 || seen.Recovered == 0) {
+	if *scriptRuns >= 60 && min(seen.Harmful, seen.Correct, seen.Changed, seen.Recovered, seen.Edited) == 0 {
 		t.Error("the sample lacks a kind of experiment")
 	}
 }
@@ -57,6 +57,8 @@ type coverage struct {
 	Harmful, Correct, Changed int
 	// Recovered ones are correct, and have a forced restart.
 	Recovered int
+	// Edited ones have correct servers with arbitrary lists. In Split ones, two sides have acknowledged writes.
+	Edited, Split int
 }
 
 // check returns an error if a verdict of the experiment is wrong.
@@ -64,6 +66,7 @@ func (x experiment) check(seen *coverage) error {
 	w := newWitness(x)
 	o := x.options()
 	o.Watch = w
+	o.Story = x.hasEdits || x.hasRivals // only a story has the line split-brain
 	r := x.scenario.WithFaults(x.script()).Run(x.seed, o)
 
 	if harm := w.harm(x, r); harm != "" {
@@ -72,18 +75,45 @@ func (x experiment) check(seen *coverage) error {
 			return fmt.Errorf("false pass: %s", harm)
 		}
 	}
-	if !x.isBroken && x.isTolerated(r) && (x.forced == nil || !x.hasRivals && w.isSurvivorComplete) {
+	isCorrect := !x.isBroken && x.isTolerated(r)
+	if isCorrect && !x.hasEdits && (x.forced == nil || !x.hasRivals && w.isSurvivorComplete) {
 		seen.Correct++
 		seen.Recovered += min(1, len(x.forced))
 		seen.Changed += min(1, x.count("member-", "reconfig"))
-		if r.Verdict != checker.Valid {
+		mayBeUnfinished := r.Verdict == checker.Unknown && x.count(minute) > 0
+		if r.Verdict != checker.Valid && !mayBeUnfinished {
 			return fmt.Errorf("false alarm: %v %s", r.Violations, r.Reasons())
 		}
 	}
-	if r.ID() == "forced-split-brain" && !x.hasRivals {
+	if r.ID() == "forced-split-brain" && !x.hasRivals && !x.hasEdits {
 		return fmt.Errorf("a split-brain without a second side: %v", r.Violations)
 	}
+	if isCorrect && (x.hasEdits || x.forced != nil) {
+		seen.Edited += int(sim.Bit(x.hasEdits))
+		seen.Split += min(1, len(w.split))
+		if err := w.checkLists(r); err != nil {
+			return err
+		}
+	}
 	return x.checkAsSteps()
+}
+
+// checkLists returns an error if the result for correct servers with forced lists contradicts the facts.
+func (w *witness) checkLists(r *scenarios.Report) error {
+	if w.split != "" && (r.Verdict != checker.Invalid || !strings.HasPrefix(r.SplitBrain, "invalid")) {
+		return fmt.Errorf("missed split-brain: %s, but the result is %s with %q", w.split, r.ID(), r.SplitBrain)
+	}
+
+	for _, v := range r.Violations {
+		value := scriptValue.FindString(v.Detail)
+		switch {
+		case strings.HasPrefix(v.ID, "liveness-"):
+			return fmt.Errorf("false alarm after a forced list: %v", v)
+		case v.ID == "forced-lost-write" && value != "" && w.isServed(value):
+			return fmt.Errorf("false loss: %v", v)
+		}
+	}
+	return nil
 }
 
 // admitsUnreadKeys reports whether a run says that it has not read the written keys.

@@ -47,6 +47,18 @@ type witness struct {
 	// isSurvivorComplete is set if one of the servers in forced had all committed entries at its forced restart.
 	forced             []string
 	isSurvivorComplete bool
+
+	// editedAt is the event of the first forced list, or 0. acks lists the acknowledged writes that were called since.
+	editedAt uint64
+	acks     []storedWrite
+	// split describes two of them that separate groups have acknowledged side by side, or is "".
+	split string
+}
+
+// storedWrite is a value, and the incarnation of each server that had stored it when it was acknowledged.
+type storedWrite struct {
+	value   string
+	holders map[sim.NodeID]int
 }
 
 func newWitness(x experiment) *witness {
@@ -59,6 +71,12 @@ func (w *witness) Observe(v sim.View, s *sim.StepInfo) error {
 	w.view = v
 	if w.forced != nil {
 		w.followCommits(s)
+	}
+	if w.editedAt == 0 && s.Action != nil && strings.Contains(s.Action.String(), "members=") {
+		w.editedAt = s.Seq
+	}
+	if w.editedAt != 0 {
+		w.followAcks(s)
 	}
 	for _, f := range s.Effects {
 		switch f.Kind {
@@ -76,6 +94,52 @@ func (w *witness) Observe(v sim.View, s *sim.StepInfo) error {
 		w.final[s.Node] = maps.Clone(m.values)
 	}
 	return nil
+}
+
+// followAcks looks for a split-brain when a write has returned in the event before s.
+func (w *witness) followAcks(s *sim.StepInfo) {
+	for _, op := range w.view.History() {
+		if op.ReturnSeq != s.Seq-1 || op.CallSeq < w.editedAt || op.Outcome != sim.OK {
+			continue
+		}
+		a, _ := accessOf(op.Input, op.Output)
+		if !a.isDone || !scriptValue.MatchString(a.value) {
+			continue
+		}
+
+		now := storedWrite{a.value, map[sim.NodeID]int{}}
+		for _, n := range w.stored[a.value] {
+			now.holders[n] = w.view.Incarnation(n)
+		}
+		for _, earlier := range w.acks {
+			if w.continuesBeside(earlier, now) {
+				w.split = fmt.Sprintf("%v have acknowledged %s, and %v %s", w.stored[earlier.value], earlier.value,
+					w.stored[now.value], now.value)
+			}
+		}
+		w.acks = append(w.acks, now)
+	}
+}
+
+// continuesBeside reports whether the servers of an earlier write have run ever since and have a leader, while no
+// server has stored both writes.
+func (w *witness) continuesBeside(earlier, now storedWrite) bool {
+	hasLeader := false
+	for _, n := range w.stored[earlier.value] {
+		_, hasBoth := now.holders[n]
+		if hasBoth || !w.view.Up(n) || w.view.Incarnation(n) != earlier.holders[n] {
+			return false
+		}
+		hasLeader = hasLeader || slices.Contains(w.view.Leaders(), n)
+	}
+	return hasLeader
+}
+
+// isServed reports whether the final state of a leader has the value.
+func (w *witness) isServed(value string) bool {
+	return slices.ContainsFunc(w.view.Leaders(), func(n sim.NodeID) bool {
+		return strings.Contains(fmt.Sprint(w.contents(w.view.Machine(n))), value)
+	})
 }
 
 // followCommits sets w.isSurvivorComplete. A restart may lose entries, so it resets the server's position.
@@ -149,6 +213,9 @@ func (w *witness) harm(x experiment, r *scenarios.Report) string {
 		if w.isLast(r.History, i) && !w.survives(a.value) {
 			return fmt.Sprintf("%v was acknowledged, and no server has it at the end", op.Input)
 		}
+		if w.editedAt != 0 && len(w.view.Leaders()) > 0 && w.isLast(r.History, i) && !w.isServed(a.value) {
+			return fmt.Sprintf("%v was acknowledged, and no leader has it at the end", op.Input)
+		}
 	}
 	return ""
 }
@@ -162,7 +229,7 @@ func leastQuorum(x experiment, r *scenarios.Report) int {
 	switch {
 	case x.protocol == "machine":
 		return 0
-	case hasOtherVotes || x.scenario.System.Members != nil || x.hasList() || x.forced != nil:
+	case hasOtherVotes || x.scenario.System.Members != nil || x.hasList() || x.forced != nil || x.hasEdits:
 		return 1
 	}
 	voters := r.Scenario.Servers - x.count("member-remove", "member-demote", "leaving", ":observer")
