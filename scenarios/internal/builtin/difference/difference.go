@@ -20,13 +20,40 @@ func Is(notice string) bool {
 	return strings.HasPrefix(notice, FromEtcd) || strings.HasPrefix(notice, FromZooKeeper)
 }
 
-// Backoff describes the difference after a cut that has stalled a connection for LongStall or more.
+// Backoff describes the difference after a cut for which [BacksOff] holds.
 const Backoff = "the servers have resumed at once after a long partition; real TCP backs off, and can stay silent " +
 	"for as long again, up to two minutes, so the times after the heal do not carry over"
 
-// LongStall is the time after which Linux has retransmitted a segment six times on a LAN. It doubles its pause from
-// 200 ms each time, so the next try is up to 13 s away.
-const LongStall = 13 * time.Second
+// Linux first retransmits a segment after firstPause on a LAN, and then doubles its pause. After longStall, a cut that
+// ends just before a retransmission is luck: with a slightly different round trip, the wait is half a minute.
+const (
+	firstPause = 210 * time.Millisecond
+	longStall  = 127 * firstPause
+)
+
+// negligible returns the distance up to which a real time equals that of a model with the given tick or election
+// timeout. Either side may notice a failure a tick later, or need a second election, and real processes compete for
+// the processor.
+func negligible(timeout time.Duration) time.Duration {
+	return 2*time.Second + 2*max(timeout, time.Second)
+}
+
+// BacksOff reports whether a real connection stays silent for more than a negligible time after a stall. For example,
+// it retransmits after 6.5, 13.2 and 26.7 s, so a stall of 15 s costs 12 s more, and one of 24 s only 3 s.
+func BacksOff(stall, timeout time.Duration) bool {
+	switch {
+	case stall <= 0:
+		return false
+	case stall >= longStall:
+		return true
+	}
+
+	next := firstPause
+	for next < stall {
+		next = 2*next + firstPause
+	}
+	return next-stall > negligible(timeout)
+}
 
 // Reaches reports whether two servers run, and no cut separates them. A running server reaches itself.
 func Reaches(v sim.View, a, b sim.NodeID) bool {

@@ -1,6 +1,8 @@
 package raftkv
 
 import (
+	"time"
+
 	"schism/raft"
 	"schism/raft/kvapi"
 	"schism/raft/quorum"
@@ -22,7 +24,8 @@ const useDefaults = ", as the scenario etcd/defaults does"
 
 // differences is an observer that records a notice when a server does something that etcd would not do.
 type differences struct {
-	k *RaftKV
+	k               *RaftKV
+	electionTimeout time.Duration
 	// hasCalls is set if the user has written the operations, and so reads their answers.
 	hasCalls bool
 	// committed is the highest commit index that any server has had.
@@ -48,11 +51,12 @@ type incarnation struct {
 // NewDifferences returns the observer for one experiment.
 func (k *RaftKV) NewDifferences() sim.Observer {
 	return &differences{
-		k:        k,
-		hasCalls: k.run.Setting(recorded.Calls) != "",
-		servers:  make([]incarnation, len(k.run.Servers)),
-		members:  make([]member, len(k.run.Servers)),
-		clients:  make([]openCall, len(k.run.Clients)),
+		k:               k,
+		electionTimeout: k.config(k.run.Servers[0], k.run.Servers).Raft.ElectionMin,
+		hasCalls:        k.run.Setting(recorded.Calls) != "",
+		servers:         make([]incarnation, len(k.run.Servers)),
+		members:         make([]member, len(k.run.Servers)),
+		clients:         make([]openCall, len(k.run.Clients)),
 	}
 }
 
@@ -61,7 +65,7 @@ func (d *differences) notice(text string) { d.k.run.Notice(difference.FromEtcd +
 // Observe implements [sim.Observer].
 func (d *differences) Observe(v sim.View, s *sim.StepInfo) error {
 	// The recovery is not a part of the script, so the user reads no time after it.
-	if d.links.Follow(v, s) >= difference.LongStall && s.At < d.k.run.Healed {
+	if difference.BacksOff(d.links.Follow(v, s), d.electionTimeout) && s.At < d.k.run.Healed {
 		d.notice(difference.Backoff)
 	}
 

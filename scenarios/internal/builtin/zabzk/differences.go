@@ -17,6 +17,8 @@ const (
 		"timeout; since 3.9.3, the Java client gives such a session up, and so loses its ephemeral znodes"
 	noticeRepeatedRead = "a client has repeated a read or a sync after the loss of its connection; the Java client " +
 		"returns ConnectionLoss instead"
+	noticeEmptyEpoch = "a follower has served a client that came from a new leader; real ZooKeeper refuses that " +
+		"client until the first write of the new epoch"
 	noticeShortDials = "a server has soon given up dialing a silent leader; real ZooKeeper waits for initLimit" +
 		useDefaults
 	noticeEagerObserver = "an observer has found the leader within 2 s after a long outage; real ZooKeeper doubles " +
@@ -54,6 +56,8 @@ type contact struct {
 	began, heard sim.Time
 	// silence is the longest time without either since a server has last confirmed the session.
 	silence time.Duration
+	// epoch is the highest one whose leader has answered the client.
+	epoch zab.Epoch
 	// call is nil unless the operation is a call. sendings counts its requests.
 	call     *zkapi.Op
 	sendings int
@@ -79,7 +83,7 @@ func (d *differences) Observe(v sim.View, s *sim.StepInfo) error {
 	// Only the connections for elections outlast a cut, and they are idle until a server has missed its leader.
 	c := &d.k.Config.Zab
 	stall := d.links.Follow(v, s) - time.Duration(c.SyncLimit)*c.Tick
-	if stall >= difference.LongStall && isInScript {
+	if difference.BacksOff(stall, c.Tick) && isInScript {
 		d.notice(difference.Backoff)
 	}
 
@@ -87,6 +91,7 @@ func (d *differences) Observe(v sim.View, s *sim.StepInfo) error {
 	switch {
 	case s.Node.IsClient() && d.hasCalls:
 		d.observeSession(v, s)
+		d.observeEpoch(v, s)
 		d.observeCall(s, isInScript)
 	case server != nil && isInScript && !d.k.Setup.hasZooKeeperDefaults:
 		d.observeWaits(s, server.Zab())
@@ -140,6 +145,33 @@ func (d *differences) observeSession(v sim.View, s *sim.StepInfo) {
 		d.notice(noticeLateSession)
 	}
 	c.silence = 0
+}
+
+// observeEpoch finds a call at a follower that would take its client for being ahead. A real leader answers with the
+// zxid 0 of its epoch from the start, whereas its followers stay at the zxid of their last transaction.
+func (d *differences) observeEpoch(v sim.View, s *sim.StepInfo) {
+	reply, ok := s.Event.Msg.(*zkapi.Reply)
+	if !ok {
+		return
+	}
+
+	c := &d.clients[s.Node.Number()-1]
+	switch server := zabServerOf(v.Machine(reply.Out.Server)); {
+	case server == nil:
+	case server.Zab().State() == zab.Leading:
+		c.epoch = max(c.epoch, server.Zab().CurrentEpoch())
+	case c.call != nil && c.epoch > 0 && isFirstOfEpoch(reply, c.epoch):
+		d.notice(noticeEmptyEpoch)
+	}
+}
+
+// isFirstOfEpoch reports whether no transaction of an epoch has come before the request of a reply.
+func isFirstOfEpoch(reply *zkapi.Reply, epoch zab.Epoch) bool {
+	before := zab.Zxid(reply.Out.Zxid)
+	if reply.Op.Writes() {
+		before--
+	}
+	return before <= zab.Zxid(epoch)<<32
 }
 
 // observeCall finds a call that has succeeded only with its second request.

@@ -13,16 +13,16 @@ import (
 	"schism/sim"
 )
 
-// Slack returns the distance up to which two times count as equal. Either side may notice a failure a tick later, or
-// need a second election, and real processes compete for the processor.
-func Slack(s script.Script) time.Duration {
+// slack returns the distance up to which two times count as equal. The notice on TCP has the same threshold in its
+// own code, so that no change of that notice can loosen its test.
+func slack(s script.Script) time.Duration {
 	return 2*time.Second + 2*max(s.Duration("tick"), s.Duration("election-timeout"))
 }
 
 // Differences compares the answers and watch events of each client, the elections, and the times of recovery.
 // etcd's elections are random, so only their times count.
 func Differences(s script.Script, real, model script.Take) []string {
-	c := comparison{slack: Slack(s), namesLeaders: s.Scenario == script.ZooKeeper}
+	c := comparison{slack: slack(s), namesLeaders: s.Scenario == script.ZooKeeper}
 	for _, line := range real.Of(script.Played) {
 		c.recovery = max(c.recovery, line.At+line.Took+script.RecoveryDelay)
 	}
