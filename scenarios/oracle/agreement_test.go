@@ -148,7 +148,8 @@ func TestRuleOfNoticesAndVerdicts(t *testing.T) {
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
 			got, err := agreement.Judge([2]agreement.Finding{test.first, test.second})
-			isExpected := (err == nil) == (test.problem == "") && (err == nil || strings.Contains(err.Error(), test.problem))
+			isExpected := (err == nil) == (test.problem == "") &&
+				(err == nil || strings.Contains(err.Error(), test.problem))
 			if got != test.want || !isExpected {
 				t.Errorf("got %s, %v", got, err)
 			}

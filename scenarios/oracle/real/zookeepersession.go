@@ -98,7 +98,8 @@ func (s *zooKeeperSession) connect(ctx context.Context) error {
 		return err
 	}
 
-	s.link = &zooKeeperLink{conn: conn, in: bufio.NewReader(conn), patience: s.script.Patience(), passwords: s.passwords}
+	s.link = &zooKeeperLink{conn: conn, in: bufio.NewReader(conn), patience: s.script.Patience(),
+		passwords: s.passwords}
 	granted, err := exchange[*zkapi.ConnectResponse](ctx, s, &zkapi.ConnectRequest{Session: s.granted.Session,
 		Timeout: zkapi.Millis(s.script.Duration("session-timeout").Milliseconds()), LastZxidSeen: s.watches.Relative})
 	if err != nil {

@@ -47,7 +47,8 @@ func HarmOf(s script.Script, take script.Take) (h Harm) {
 		}
 		for _, later := range acknowledged[i+1:] {
 			if v.areSideBySide(w, later) {
-				h.SplitBrain = fmt.Sprintf("%s has acknowledged %q, and %s %q", w.Server, w.Text, later.Server, later.Text)
+				h.SplitBrain = fmt.Sprintf("%s has acknowledged %q, and %s %q",
+					w.Server, w.Text, later.Server, later.Text)
 			}
 		}
 	}

@@ -149,13 +149,15 @@ var ErrEdited = errors.New("the recording has been edited")
 
 // ParseRecording accepts exactly the texts of [Recording.String].
 func ParseRecording(text string) (Recording, error) {
-	var r Recording
 	parts := strings.Split(text, "\n\n")
-	_, err := fmt.Sscanf(text, header, &r.Script, &r.Release)
-	if err != nil || len(parts) != len(r.Takes)+2 {
+	head := quotedText.FindAllString(parts[0], -1)
+	var r Recording
+	if len(head) != 2 || len(parts) != len(r.Takes)+2 {
 		return Recording{}, ErrEdited
 	}
 
+	r.Script, _ = strconv.Unquote(head[0])
+	r.Release, _ = strconv.Unquote(head[1])
 	for i := range r.Takes {
 		for _, line := range strings.Split(parts[i+1], "\n")[1:] {
 			r.Takes[i] = append(r.Takes[i], parseEvent(line))
@@ -167,7 +169,10 @@ func ParseRecording(text string) (Recording, error) {
 	return r, nil
 }
 
-var namedText = regexp.MustCompile(`(\w+)=("(?:[^"\\]|\\.)*")`)
+var (
+	quotedText = regexp.MustCompile(`"(?:[^"\\]|\\.)*"`)
+	namedText  = regexp.MustCompile(`(\w+)=(` + quotedText.String() + `)`)
+)
 
 // parseEvent skips the parts that it cannot read. The caller notices that, since the event then prints differently.
 func parseEvent(line string) (e Event) {
@@ -179,9 +184,10 @@ func parseEvent(line string) (e Event) {
 		*f.value = values[f.name]
 	}
 
-	var at string
-	_, _ = fmt.Sscan(line, &at, &e.Kind)
-	e.At, _ = time.ParseDuration(at)
+	if words := strings.Fields(line); len(words) >= 2 {
+		e.At, _ = time.ParseDuration(words[0])
+		e.Kind = Kind(words[1])
+	}
 	e.Took, _ = time.ParseDuration(values["took"])
 	return e
 }

@@ -11,7 +11,8 @@ import (
 )
 
 func TestFileOfScriptsIsRead(t *testing.T) {
-	got, err := ParseFile("# a comment\n\na etcd/defaults --past-violations --set members=n1\n\t--faults '1s heal;\n 2s end'")
+	got, err := ParseFile("# a comment\n\na etcd/defaults --past-violations --set members=n1\n" +
+		"\t--faults '1s heal;\n 2s end'")
 	want := []Script{{"a", Etcd, 5, []string{"members=n1"}, "1s heal; 2s end"}}
 	if diff := cmp.Diff(want, got); err != nil || diff != "" {
 		t.Error(err, diff)
