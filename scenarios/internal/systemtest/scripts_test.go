@@ -20,9 +20,12 @@ import (
 	"schism/sim"
 )
 
+// usualScripts is a sample that has each kind of experiment.
+const usualScripts = 34
+
 var (
 	firstScript = flag.Int("schism.first", 1, "the number of the first experiment of TestScripts")
-	scriptRuns  = flag.Int("schism.runs", 60, "the number of experiments of TestScripts")
+	scriptRuns  = flag.Int("schism.runs", usualScripts, "the number of experiments of TestScripts")
 )
 
 // TestScripts checks a fixed sample of experiments.
@@ -36,7 +39,8 @@ func TestScripts(t *testing.T) {
 	}
 
 	t.Logf("%+v", seen)
-	if *scriptRuns >= 60 && min(seen.Harmful, seen.Correct, seen.Changed, seen.Recovered, seen.Edited) == 0 {
+	rarest := min(seen.Harmful, seen.Correct, seen.Changed, seen.Recovered, seen.Edited)
+	if *scriptRuns >= usualScripts && rarest == 0 {
 		t.Error("the sample lacks a kind of experiment")
 	}
 }
