@@ -87,7 +87,7 @@ func TestRecordedScripts(t *testing.T) {
 	played := len(releases)
 	slices.Sort(releases)
 	summary := fmt.Sprintf("Of %d scripts recorded on %s, the models agree with both real runs in %d, "+
-		"with one in %d, and with neither in %d.", played, strings.Join(slices.Compact(releases), " and "),
+		"with one of them in %d, and with neither in %d.", played, strings.Join(slices.Compact(releases), " and "),
 		counts[agreement.Agrees], counts[agreement.Varies], counts[agreement.Differs])
 	t.Log(summary)
 
