@@ -49,6 +49,9 @@ type Config struct {
 	// AnnounceCommits makes a leader send a new commit index at once, as etcd's does. Otherwise, followers get it with
 	// the next entry or heartbeat.
 	AnnounceCommits bool
+	// PaceProbes makes a leader wait for its next heartbeat if a follower rejects an entry that it has acknowledged, as
+	// after the loss of its disk. Otherwise, the two repeat that exchange until the network loses a message.
+	PaceProbes bool
 	// MaxBatchEntries and MaxBatchBytes bound one AppendEntries; it carries at least one entry.
 	MaxBatchEntries, MaxBatchBytes int
 	// MaxInflight and MaxInflightBytes bound the entries sent to one follower and not acknowledged yet; one may be

@@ -255,6 +255,7 @@ func (n *Node) rejected(slot quorum.Slot, m *AppendEntriesResponse, out *sim.Eff
 	case p.flow == replicating && m.Prev > match:
 		n.setFlow(p, probing)
 		p.next = match + 1
+	case n.PaceProbes && m.Prev <= match: // the next probe would be the same
 	case p.flow == probing && m.Prev == p.next-1:
 		try := m.Hint.Index
 		if try > n.log.base.Index {

@@ -100,3 +100,11 @@ func TestBadLimitsOfZooKeeperAreRefused(t *testing.T) {
 		})
 	}
 }
+
+func TestEmptiedFollowerCausesNoFloodOfProbes(t *testing.T) {
+	s := tuned("etcd/defaults", 3, "").WithFaults("3s call put x 1; 4s crash n2; 4s wipe n2; 5s restart n2")
+	r := s.Run(1, scenarios.Options{Story: true, PastViolations: true})
+	if r.Verdict != checker.Invalid || strings.Contains(r.Story(), "livelock") {
+		t.Error(r.Story())
+	}
+}
