@@ -49,3 +49,10 @@ func (c *Client) handleOrder(o order, out *sim.Effects) {
 	}
 	c.call(out)
 }
+
+// waitsForLeader reports whether the client stays with a server that has refused a call for want of a leader. That
+// stands for etcd, whose server holds the request. The next server might be down, and swallow the only attempt.
+func (c *Client) waitsForLeader(r *kvapi.Response) bool {
+	hasNoLeader := r.Out.Code == kvapi.ErrNotLeader && r.Leader == 0
+	return c.skipsSession && hasNoLeader && r.Op != kvapi.MoveLeader && (c.isPinned || !c.repeats())
+}

@@ -334,6 +334,10 @@ func (c *Client) handleResponse(r *kvapi.Response, out *sim.Effects) {
 	case code == kvapi.ErrRequestTooLarge:
 		c.end(nil, sim.Failed, out)
 	case r.Attempt != c.attempt || c.resting:
+	case c.waitsForLeader(r):
+		out.Decide("the server has no leader", "pause, then ask it again")
+		c.resting = true
+		out.SetTimer(timerPatience, c.cfg.Backoff, c.cfg.Backoff)
 	case !c.isPinned && (code.Untaken() || c.repeats()):
 		c.handleRefusal(r, out)
 	default:

@@ -67,6 +67,39 @@ func examine(t *testing.T, s script.Script, r script.Recording) (findings [2]agr
 	return findings
 }
 
+// knownCauses has a row for each script that differs. The rule accepts any notice for any difference, so without this
+// table, a notice on TCP would excuse a new wrong answer.
+var knownCauses = map[string]struct {
+	// differences is their number in the first take, and notice a part of the notice that explains them.
+	differences int
+	notice      string
+}{
+	"z-split-major":       {1, "TCP backs off"},
+	"e-split-minor":       {1, "TCP backs off"},
+	"z-isolate":           {1, "TCP backs off"},
+	"z-mute":              {1, "TCP backs off"},
+	"z-link":              {1, "TCP backs off"},
+	"z-long":              {4, "TCP backs off"},
+	"e-long":              {4, "TCP backs off"},
+	"z-deafen":            {2, "cannot hear them"},
+	"z-empty-epoch":       {1, "first write of the new epoch"},
+	"z-wipe":              {1, "first write of the new epoch"},
+	"e-restart":           {1, "rejoined a quorum"},
+	"e-learner-unhealthy": {1, "learner counts as a voter"},
+	"e-removed":           {1, "removed member has answered"},
+	"e-wipe":              {2, "empty disk"},
+	"e-wipe-one":          {1, "empty disk"},
+	"e-wipe-existing":     {2, "identity and vote"},
+}
+
+func expectKnownCause(t *testing.T, name string, f agreement.Finding) {
+	t.Helper()
+	want := knownCauses[name]
+	if len(f.Differences) != want.differences || !strings.Contains(strings.Join(f.Notices, "\n"), want.notice) {
+		t.Errorf("knownCauses has %+v, but the differences are %q, and the notices %q", want, f.Differences, f.Notices)
+	}
+}
+
 func TestRecordedScripts(t *testing.T) {
 	all := readScripts(t, *scriptsFile)
 	counts := map[agreement.Standing]int{}
@@ -74,10 +107,14 @@ func TestRecordedScripts(t *testing.T) {
 	for _, s := range all {
 		t.Run(s.Name, func(t *testing.T) {
 			r := readRecording(t, *scriptsFile, s)
-			standing, err := agreement.Judge(examine(t, s, r))
+			findings := examine(t, s, r)
+			standing, err := agreement.Judge(findings)
 			t.Log(s.Name, standing)
 			if err != nil {
 				t.Error(err)
+			}
+			if *scriptsFile == ownScripts && standing == agreement.Differs {
+				expectKnownCause(t, s.Name, findings[0])
 			}
 			counts[standing]++
 			releases = append(releases, r.Release)

@@ -92,6 +92,8 @@ func TestDifferencesOfTheDefaults(t *testing.T) {
 			"3s crash n2 forever; 3.2s call member-remove node n2", "config-at-apply", ""},
 		{"a second member never starts", "raft/kv", 2, "members=n1",
 			"0s crash n2 forever; 3s call member-add node n2", "config-at-apply", ""},
+		{"the leader removes itself", "raft/kv", 3, "", "3s call member-remove node n1; 9s call put x 1", "", ""},
+		{"a call during an election", "raft/kv", 3, "", "3s crash {n1 n3} for 5s; 8s call put x 1 at n2", "holds", ""},
 		{"a healthy removal", "raft/kv", 3, "", "3s call member-remove node n2; 5s call put x 1", "", ""},
 		{"a removal just after a restart", "raft/kv", 3, "",
 			"3s crash n3 for 1s; 6s call member-remove node n2", risky, risky},
@@ -119,7 +121,8 @@ func TestDifferencesOfTheDefaults(t *testing.T) {
 
 		{"a long cut", "zab/zk", 3, "tick=2s", "4s cut all -> all; 70s heal", backoff, backoff},
 		{"a short cut", "zab/zk", 3, "tick=2s", "4s cut all -> all; 16s heal", "", ""},
-		{"a deaf leader", "zab/zk", 3, "tick=2s", "5s deafen leader; 45s end", "initLimit", ""},
+		{"a cut between followers", "zab/zk", 3, "tick=2s", "4s cut n1 <-> n2; 70s heal", "", ""},
+		{"a deaf leader", "zab/zk", 3, "tick=2s", "5s deafen leader; 45s end", "initLimit", "a race"},
 		{"a crashed leader", "zab/zk", 3, "tick=2s", "5s crash leader; 45s end", "", ""},
 		{"observers after an outage", "zab/zk", 4, "members=n1,n2,n3,n4:observer",
 			"2s crash {n1 n2} for 35s", "an observer", ""},

@@ -44,6 +44,10 @@ func (h handover) OverridesRoundRobin() bool { return h.dialect.callsLeader }
 // SkipsSession reports whether a write is sent without a session.
 func (h handover) SkipsSession() bool { return h.dialect.skipsSession }
 
+// NeedsConnection reports whether a call goes only to a server that its client reaches. A write without a session
+// cannot try one server after another.
+func (d dialect) NeedsConnection() bool { return d.skipsSession }
+
 // Translate implements [calls.Dialect].
 func (dialect) Translate(op calls.Operation) (any, error) {
 	switch op.Verb {

@@ -122,7 +122,8 @@ func (d *differences) answersCall(m sim.Message, now sim.Time) bool {
 	switch m := m.(type) {
 	case *kvapi.Response:
 		isProbe := m.Op == kvapi.HashKV && now > d.k.run.Healed
-		return d.hasCalls && m.Out.Code.Answered() && !isProbe
+		isOwnRemoval := m.Op == kvapi.MemberRemove // etcd answers that before it exits
+		return d.hasCalls && m.Out.Code.Answered() && !isProbe && !isOwnRemoval
 	case *kvapi.WatchResponse:
 		return d.hasCalls
 	}

@@ -15,7 +15,7 @@ const (
 	noticeChangeAtFollower = `a follower has refused a membership change; real etcd passes it on to the leader, so ` +
 		`leave out the "at" of that call`
 	noticeEarlyRefusal = "a server has refused a call shortly before it found a leader; real etcd holds the call " +
-		"until then, and so can still answer it"
+		"until then, and can still answer it" + useDefaults
 	noticeLostSession = "a write has failed with ErrSessionExpired; real etcd takes writes without a session" +
 		useDefaults
 	noticeRepeatedWrite = "a write has succeeded because its client repeated it in a session; the client of real " +

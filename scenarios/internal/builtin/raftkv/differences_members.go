@@ -22,6 +22,8 @@ const (
 	noticeRemovedAnswers = "a removed member has answered a call; real etcd exits as soon as it learns of its removal"
 	noticeEmptyStart     = "a member has started with an empty disk; with unchanged flags, real etcd refuses to " +
 		"start if it reaches a peer that knows the member"
+	noticeSameIdentity = "a replacement has started while its predecessor is still a member; real etcd gives it " +
+		"that member's identity and vote at once, which can lose writes"
 )
 
 // etcdHealthInterval is the time for which a peer must have been connected before etcd counts it as healthy.
@@ -45,7 +47,11 @@ type member struct {
 func (d *differences) observeMember(v sim.View, s *sim.StepInfo, node *raft.Node) {
 	m := &d.members[s.Node.Number()-1]
 	if s.Event.Kind == sim.Start && node.LastIndex() == 0 {
-		if m.hasData && d.isKnownToAPeer(v, s.Node) {
+		switch {
+		case !m.hasData || !d.isKnownToAPeer(v, s.Node):
+		case s.Event.Joins:
+			d.notice(noticeSameIdentity)
+		default:
 			d.notice(noticeEmptyStart)
 		}
 		*m = member{addedAt: m.addedAt}

@@ -21,6 +21,8 @@ const (
 		"client until the first write of the new epoch"
 	noticeShortDials = "a server has soon given up dialing a silent leader; real ZooKeeper waits for initLimit" +
 		useDefaults
+	noticeDeafLeader = "the servers have elected a leader that cannot hear them, and have waited for initLimit; in " +
+		"real ZooKeeper that is a race, and they often elect another one at once"
 	noticeEagerObserver = "an observer has found the leader within 2 s after a long outage; real ZooKeeper doubles " +
 		"the pause between its tries up to a minute" + useDefaults
 )
@@ -44,8 +46,11 @@ type differences struct {
 
 // spell is the state of a server, and the time at which it has entered that state.
 type spell struct {
-	state zab.ServerState
-	since sim.Time
+	state  zab.ServerState
+	leader sim.NodeID
+	since  sim.Time
+	// isJoining is set until the server is in the phase of broadcast.
+	isJoining bool
 }
 
 // contact describes the present session of a client, and its latest operation.
@@ -83,7 +88,7 @@ func (d *differences) Observe(v sim.View, s *sim.StepInfo) error {
 	// Only the connections for elections outlast a cut, and they are idle until a server has missed its leader.
 	c := &d.k.Config.Zab
 	stall := d.links.Follow(v, s) - time.Duration(c.SyncLimit)*c.Tick
-	if difference.BacksOff(stall, c.Tick) && isInScript {
+	if difference.BacksOff(stall, c.Tick) && isInScript && hasUnsettledServer(v) {
 		d.notice(difference.Backoff)
 	}
 
@@ -93,16 +98,25 @@ func (d *differences) Observe(v sim.View, s *sim.StepInfo) error {
 		d.observeSession(v, s)
 		d.observeEpoch(v, s)
 		d.observeCall(s, isInScript)
-	case server != nil && isInScript && !d.k.Setup.hasZooKeeperDefaults:
-		d.observeWaits(s, server.Zab())
+	case server != nil && isInScript:
+		d.observeWaits(v, s, server.Zab())
 	}
 	return nil
 }
 
-// observeWaits finds the waits of a server that do not grow with its tick.
-func (d *differences) observeWaits(s *sim.StepInfo, p *zab.Peer) {
+// hasUnsettledServer reports whether a running server lacks a working leader. Otherwise, no server waits for a stalled
+// connection, as after a cut between two followers.
+func hasUnsettledServer(v sim.View) bool {
+	return slices.ContainsFunc(v.Servers(), func(n sim.NodeID) bool {
+		s := zabServerOf(v.Machine(n))
+		return s != nil && !s.Zab().Serving()
+	})
+}
+
+// observeWaits finds the waits of a server that would be longer or shorter in ZooKeeper.
+func (d *differences) observeWaits(v sim.View, s *sim.StepInfo, p *zab.Peer) {
 	was := &d.servers[s.Node.Number()-1]
-	now := spell{state: p.State(), since: s.At}
+	now := spell{state: p.State(), leader: p.Leader(), since: s.At, isJoining: p.Phase() != zab.Broadcast}
 	if s.Event.Kind == sim.Start || p.Phase() == zab.Broadcast {
 		*was = now
 	}
@@ -113,8 +127,14 @@ func (d *differences) observeWaits(s *sim.StepInfo, p *zab.Peer) {
 	c := &d.k.Config.Zab
 	took := s.At.Sub(was.since)
 	hasTimedOut := s.Event.Kind == sim.Closed && took >= time.Duration(c.ConnectTries)*sim.DialTimeout
+	hasWaitedFully := took+sim.DialTimeout >= time.Duration(c.InitLimit)*c.Tick
+	isUnheard := was.state == zab.Following && v.IsCut(s.Node, was.leader) && !v.IsCut(was.leader, s.Node)
 	switch {
-	case hasTimedOut && was.state != zab.Leading && took+sim.DialTimeout < time.Duration(c.InitLimit)*c.Tick:
+	case d.k.Setup.hasZooKeeperDefaults:
+		if isUnheard && hasWaitedFully && was.isJoining {
+			d.notice(noticeDeafLeader)
+		}
+	case hasTimedOut && was.state != zab.Leading && !hasWaitedFully:
 		d.notice(noticeShortDials)
 	case now.state == zab.Observing && took >= longSearch:
 		d.notice(noticeEagerObserver)

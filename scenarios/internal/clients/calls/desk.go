@@ -113,6 +113,7 @@ func (d *Desk) begin(out *sim.Effects) {
 
 	d.isAsking = true
 	d.aimRead()
+	d.connect(o)
 	d.Dialect.Begin(o, o.request, out)
 }
 

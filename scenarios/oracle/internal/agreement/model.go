@@ -11,6 +11,7 @@ import (
 	"schism/raft/kvserver"
 	"schism/scenarios"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/builtin/raftkv"
 	"schism/scenarios/internal/clients/calls"
 	"schism/scenarios/oracle/internal/script"
 	"schism/sim"
@@ -166,6 +167,8 @@ func (w *witness) observeRejoining(v sim.View, s *sim.StepInfo) {
 
 func hasLeader(m sim.Machine) bool {
 	switch m := m.(type) {
+	case raftkv.RaftDecorator:
+		return hasLeader(m.Decorated())
 	case *kvserver.Server:
 		return m.Raft() != nil && m.Raft().Leader() != 0
 	case *zkserver.Server:
