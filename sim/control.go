@@ -198,9 +198,23 @@ type Order struct {
 type File struct {
 	Name string
 	Data []byte
-	// IsConfig is set for a file that a real server keeps outside its data folder. It is put back after a wipe, unless
-	// the server is replaced.
-	IsConfig bool
+	// Rewrite is set for a file that a real server keeps outside its data folder. Such a file is put back after a wipe,
+	// unless the server is replaced. Rewrite returns the data that a process leaves in it, or nil for no change.
+	Rewrite func(Machine) []byte
+}
+
+// rewriteConfig updates n.config when a process ends. A file that is still on the disk has not taken effect yet.
+func (n *process) rewriteConfig() {
+	if n.config == nil || n.machine == nil {
+		return
+	}
+	if size, _ := n.disk.Size(n.config.Name); size > 0 {
+		return
+	}
+
+	if data := n.config.Rewrite(n.machine); data != nil {
+		n.config = &File{n.config.Name, data, n.config.Rewrite}
+	}
 }
 
 // put writes a file durably to the disk of a node that is down.
@@ -232,7 +246,7 @@ func (c Control) order(id NodeID, what string) bool {
 		if o.Empties {
 			c.w.files(n).Wipe()
 		}
-		if o.Forces.IsConfig {
+		if o.Forces.Rewrite != nil {
 			n.config = o.Forces
 		}
 		n.put(o.Forces)

@@ -53,7 +53,7 @@ type process struct {
 	isDamaged bool
 	// replaced counts the machines that had the name of the node before.
 	replaced int
-	// config is the last file with File.IsConfig that the node has got, or nil.
+	// config is the last file with File.Rewrite that the node has got, or nil.
 	config *File
 	// backlog is what became due during a pause, or while the node was busy.
 	backlog []pending
@@ -209,6 +209,7 @@ func (n *process) start(w *World) {
 
 // end throws away the machine of n and everything that was meant for it.
 func (w *World) end(n *process) {
+	n.rewriteConfig()
 	n.machine = nil
 	n.starting = false
 	n.isAwaited = false

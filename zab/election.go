@@ -95,7 +95,7 @@ func (p *Peer) handleNotification(slot Slot, n *Notification, out *sim.Effects) 
 	}
 	switch {
 	case !p.voters().Has(slot):
-		if p.state != Looking || p.voters().Has(p.self) || n.counts(p.self) {
+		if p.answersOutsider(n) {
 			p.notify(slot, p.notification(), out) // it only asks
 		}
 	case p.state != Looking:
@@ -107,6 +107,16 @@ func (p *Peer) handleNotification(slot Slot, n *Notification, out *sim.Effects) 
 	case n.State != Observing:
 		p.handleSettledVote(slot, n, out)
 	}
+}
+
+// answersOutsider reports whether this server answers n, whose sender is none of its voters. Edited lists do not
+// spread, so two servers can remain outsiders for each other. Neither may then answer an answer.
+func (p *Peer) answersOutsider(n *Notification) bool {
+	isOfUse := p.state != Looking || n.counts(p.self)
+	if isLocal(p.ensemble.Version) || isLocal(n.Ensemble.Version) {
+		return isOfUse && n.State == Looking
+	}
+	return isOfUse || p.voters().Has(p.self)
 }
 
 // counts reports whether the sender of n counts the vote of s. One that does not, and hears it all the same, answers;

@@ -25,13 +25,27 @@ const localCounter = forcedCounter | 1<<30
 
 func isLocal(version Zxid) bool { return version&localCounter == localCounter }
 
-// ForcedFile returns the file that makes a peer start with the ensemble e. If e.Version is 0, the other servers adopt
-// e in elections; with any other version, they keep their own. It is exported for schism's own packages only.
+// ForcedFile returns the file that makes a peer start with the ensemble e, which the other servers adopt in elections.
+// It is exported for schism's own packages only.
 func ForcedFile(e Ensemble) (name string, data []byte) { return forcedFile, appendEnsemble(nil, &e) }
+
+// editedTag follows the ensemble in a result of EditedFile.
+const editedTag = "e"
+
+// EditedFile returns the data of a [ForcedFile] that stands for zoo.cfg. An operator's edit has the version 0, and
+// stays on its server. Any other version is that of an ensemble which the server has had in force before it lost its
+// data. It is exported for schism's own packages only.
+func EditedFile(e Ensemble) []byte { return append(appendEnsemble(nil, &e), editedTag...) }
+
+// replacesEdit reports whether e, which comes from the leader, takes the place of an edited list despite a lower
+// version. That holds for the leader's own reconfigs. Those of earlier epochs may be what the edit is meant to undo.
+func (p *Peer) replacesEdit(e *Ensemble) bool {
+	return e != nil && isLocal(p.lastSeen().Version) && !isForced(e.Version) && e.Version.Epoch() == p.acceptedEpoch
+}
 
 // learnEnsemble adopts the ensemble of another server if that is newer, and reports whether it did.
 //
-// An edit of zoo.cfg changes one server only: such a list has the version 0, and without reconfigEnabled no server
+// An edit of zoo.cfg changes one server only: ZooKeeper never takes it for newer, and without reconfigEnabled no server
 // takes any list from another (QuorumPeer.processReconfig). Two kinds of server take it all the same, since their
 // operator would give them a file that names the present cluster: a replacement, and a spare that remains one.
 func (p *Peer) learnEnsemble(e *Ensemble) bool {
@@ -56,26 +70,36 @@ func (p *Peer) loadForced(d *sim.Disk, out *sim.Effects) error {
 	if err != nil {
 		return err
 	}
-	e, _, ok := decodeEnsemble(data)
+	e, tag, ok := decodeEnsemble(data)
 	if !ok || !e.valid(len(p.Servers)) {
 		return errors.New("the forced ensemble is damaged")
 	}
 
-	counter := Zxid(forcedCounter)
-	if e.Version != 0 {
-		counter = localCounter
+	switch {
+	case string(tag) != editedTag:
+		e.Version = p.forcedVersion(*e, forcedCounter)
+	case e.Version == 0:
+		e.Version = p.forcedVersion(*e, localCounter)
 	}
-	e.Version = p.ensemble.Version
-
-	// An unchanged list keeps its version, unless learnEnsemble would then replace it.
-	if p.proposed != nil || !sameEnsemble(e, p.ensemble) || isLocal(counter) && p.isNewcomer() {
-		e.Version = max(NewZxid(p.acceptedEpoch, 0)|counter, p.lastSeen().Version+1)
-		if isLocal(counter) {
-			e.Version |= counter // the last version may be that of a later epoch
-		}
-		p.adopt(e)
+	if p.adopt(e) {
 		p.logActive(out)
 	}
 	p.after(duty{what: dutyForced}, out)
 	return nil
+}
+
+// forcedVersion returns the version, with the given counter, under which e overrides all that this server knows.
+func (p *Peer) forcedVersion(e Ensemble, counter Zxid) Zxid {
+	// An unchanged list keeps its version, unless learnEnsemble would then replace it.
+	e.Version = p.ensemble.Version
+	isAtRisk := isLocal(counter) && p.isNewcomer()
+	if p.proposed == nil && sameEnsemble(&e, p.ensemble) && !isAtRisk {
+		return e.Version
+	}
+
+	version := max(NewZxid(p.acceptedEpoch, 0)|counter, p.ensemble.Version+1, p.lastSeen().Version+1)
+	if isLocal(counter) {
+		version |= counter // the last version may be that of a later epoch
+	}
+	return version
 }

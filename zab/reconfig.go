@@ -135,7 +135,7 @@ func (p *Peer) everyQuorum(holds func(*Ensemble) bool) bool {
 // seen takes notice of a reconfig that is in the history now (QuorumPeer.setLastSeenQuorumVerifier). One before it is
 // committed.
 func (p *Peer) seen(e *Ensemble) {
-	if e == nil || e.Version <= p.lastSeen().Version {
+	if e == nil || e.Version <= p.lastSeen().Version && !p.replacesEdit(e) {
 		return
 	}
 	if p.proposed != nil {
@@ -156,11 +156,16 @@ func (p *Peer) adopt(e *Ensemble) bool {
 	if e == nil || e.Version <= p.ensemble.Version {
 		return false
 	}
+	p.enforce(e)
+	return true
+}
+
+// enforce puts e in force, whatever its version.
+func (p *Peer) enforce(e *Ensemble) {
 	p.ensemble = e
 	if p.proposed != nil && p.proposed.Version <= e.Version {
 		p.proposed = nil
 	}
-	return true
 }
 
 // activate puts the pending ensemble in force once its reconfig is committed, and reports whether it did
@@ -170,7 +175,7 @@ func (p *Peer) activate(out *sim.Effects) bool {
 	if e == nil || e.Version > p.history.position(p.committed).Zxid {
 		return false
 	}
-	p.adopt(e)
+	p.enforce(e)
 	p.logActive(out)
 	out.Mark("reconfig-activated")
 	return true

@@ -124,7 +124,11 @@ func (p *Peer) replay(rec []byte) error {
 	case recordTxn, recordReconfig:
 		return p.replayTxn(&r)
 	case recordActive:
-		p.adopt(r.ensemble)
+		if isLocal(p.ensemble.Version) { // see replacesEdit
+			p.enforce(r.ensemble)
+		} else {
+			p.adopt(r.ensemble)
+		}
 	}
 	return nil
 }

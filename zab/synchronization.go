@@ -118,7 +118,11 @@ func (p *Peer) installSnapshot(out *sim.Effects) {
 	s.last, s.restore = got, true
 	p.history.restart(got.at)
 	p.proposed = nil // what of it the leader's history has comes again
-	p.learnEnsemble(got.ensemble())
+	if e := got.ensemble(); p.replacesEdit(e) {
+		p.enforce(e)
+	} else {
+		p.learnEnsemble(e)
+	}
 	p.disk.cut(0)
 	p.committed, p.handed = got.at.Index, got.at.Index
 	p.rewriteLog(out)

@@ -66,7 +66,7 @@ func (h *host) prepareForced() {
 		first = checker.MajorityOf(1<<len(h.Run.Servers) - 1)
 	}
 	h.forced = forced.New(forced.Setup{Protocol: protocol, IsFormer: h.hasFormerLists, First: first,
-		Notice: h.Run.Notice})
+		Notice: h.Run.Notice, Exempt: h.exempt})
 }
 
 // watchForced puts the monitor before the observers of a run, and lets their checks end when they no longer apply.

@@ -64,7 +64,9 @@ func (h *host) watchLeftovers(config *sim.Config, schedule nemesis.Schedule) {
 }
 
 // isDown reports whether the server n is not running, although it should come back after the last fault.
-func (h *host) isDown(v sim.View, n sim.NodeID) bool { return !v.Up(n) && !v.Dead(n) && !h.without(n) }
+func (h *host) isDown(v sim.View, n sim.NodeID) bool {
+	return !v.Up(n) && !v.Dead(n) && !h.without(n) && !h.forced.IsRemoved(n)
+}
 
 // isLeftDown reports whether the schedule explains why the server n is down, and the run has recorded.LeftDown.
 func (h *host) isLeftDown(v sim.View, n sim.NodeID) bool {

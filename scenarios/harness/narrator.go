@@ -278,7 +278,13 @@ func (c *narrator) watchLeader(s *sim.StepInfo) {
 	}
 	beside := ""
 	for j, other := range c.roles {
-		if !other.Leads || other.Led == reign {
+		if !other.Leads || j == i {
+			continue
+		}
+		if other.Led == reign {
+			if c.forced.HasBegun() { // otherwise a violation says so
+				beside += fmt.Sprintf(", while %s still leads the same %s", sim.Server(j+1), c.reign)
+			}
 			continue
 		}
 		c.mark(s, MarkTwoLeaders)

@@ -101,7 +101,7 @@ func TestExplanationCountsByTheForcedList(t *testing.T) {
 
 // A release without the correction faults.forced-lists has saved these failures.
 func TestOlderCasesWithForcedListsKeepTheirRuns(t *testing.T) {
-	for _, name := range []string{"raft-lost", "raft-order", "zab-split"} {
+	for _, name := range []string{"raft-lost", "raft-order", "zab-split", "zab-fork"} {
 		t.Run(name, func(t *testing.T) {
 			text := must(os.ReadFile(filepath.Join("testdata", "forced", name+".txtar")))
 			c := must(scenarios.Table(scenarios.All).ParseCase(text))
@@ -135,4 +135,98 @@ func TestEntryWithoutItsSessionIsALostWrite(t *testing.T) {
 		"18.645s call delete a; 18.648s crash {n1 n4 n5} forever"
 	outcome{"", 5, script, "forced-split-brain", `forced-lost-write: n2 leads without the write "put a 5"`}.
 		check(t, scenarios.Must("raft/kv/core"), 1)
+}
+
+func TestClustersThatEachLackAWriteAreASplitBrain(t *testing.T) {
+	const (
+		apart = "3s split n1 c1 | n2 n3 c2; 3s crash n1; "
+		early = apart + "8s call put y 2 by c2; 10s restart n1 with members=n1; 15s call put z 2 at n1"
+		line  = `\n  split-brain +invalid`
+	)
+	for _, o := range []outcome{
+		{"one write precedes the list", 3, early, "forced-split-brain", line},
+		{"and its side dies later", 3, early + "; 18s crash {n2 n3} forever", "forced-split-brain", line},
+		{"in turns", 3, apart + "4s restart n1 with members=n1; 5s crash n2; 10s call put z 2 at n1; 12s crash n1; " +
+			"13s restart n2; 25s call put y 2 at n3 by c2; 28s restart n1", "forced-split-brain", line},
+	} {
+		t.Run(o.name, func(t *testing.T) { o.check(t, scenarios.Must("zab/zk/calm"), 1) })
+	}
+}
+
+// regrowth adds replacements of n2 and n3 to the forced n1, slowly enough for real timeouts.
+const regrowth = "12s replace n2; 12s restart n2; 14s call member-add node n2; 22s replace n3; 22s restart n3; " +
+	"24s call member-add node n3; 32s call put x 2; "
+
+func TestForcedServerOfEtcdContinuesAlone(t *testing.T) {
+	const alone = "3s call put x 1; 6s crash n1; 7s restart n1 with members=n1; "
+	missed := func(call string) string {
+		return "3s call put x 1; 5s crash n1; 12s call " + call + "; 20s crash {n2 n3} forever; " +
+			"21s restart n1 with members=n1"
+	}
+	for _, o := range []outcome{
+		{"the others exit", 3, alone + "12s call put x 2", scenarios.Clean,
+			`removed this member\n.*split-brain +valid`},
+		{"it grows again", 3, alone + "11s crash {n2 n3}; " + regrowth, scenarios.Clean, ""},
+		{"a removed server is no voter", 3, "5s crash all; 7s restart n1 with members=n1; " +
+			"14s call member-add node n2; 22s wipe n3; 22s restart n3", scenarios.Clean,
+			"n1 and n3 reach 1 of 2 voters, which is no quorum"},
+		{"a delete of nothing", 3, missed("delete y"), scenarios.Clean, ""},
+		{"a delete of a key", 3, missed("delete x"), "forced-lost-write", ""},
+		{"an empty branch", 3, missed("txn {} then {} else {put y 1}"), scenarios.Clean, ""},
+		{"a branch that writes", 3, missed("txn {} then {put y 1} else {}"), "forced-lost-write", ""},
+	} {
+		t.Run(o.name, func(t *testing.T) { o.check(t, scenarios.Must("etcd/defaults"), 1) })
+	}
+}
+
+func TestForcedListHasOneNoticeForEachDifference(t *testing.T) {
+	for _, test := range []struct {
+		name, scenario, script string
+		want                   int
+	}{
+		{"a list of one", "etcd/defaults", lastSurvivor, 0},
+		{"a list of two", "etcd/defaults",
+			"5s crash n3 forever; 6s crash {n1 n2}; 7s restart {n1 n2} with members=n1,n2", 1},
+		{"an old member answers", "raft/kv/calm",
+			"3s call put x 1; 4s crash n1; 5s restart n1 with members=n1; 14s call get x by c2", 1},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			r := scenarios.Must(test.scenario).WithServers(3).WithFaults(test.script).Run(1, scenarios.Options{})
+			if got := strings.Count(strings.Join(r.Notices, "\n"), "difference from etcd"); got != test.want {
+				t.Errorf("got %d differences, want %d: %q", got, test.want, r.Notices)
+			}
+		})
+	}
+}
+
+func TestReconfigReplacesAnEditedList(t *testing.T) {
+	const (
+		edit   = "2s crash n1; 3s restart n1 with members=n1,n3,n5; "
+		shrink = "6s call reconfig leaving n3; "
+		rest   = "10s crash {n3 n5} forever; 13s call put x 1"
+	)
+	for _, o := range []outcome{
+		{"through a wipe", 3, "3s call put x 1; " + lastSurvivor + regrowth + "34s crash n1; 34s wipe n1; " +
+			"35s restart n1; 38s call put y 1 at n1 by c3; 39s call put x 3 at n2", scenarios.Clean, ""},
+		{"in the same epoch", 5, edit + shrink + rest, scenarios.Clean, ""},
+		{"through a restart", 5, edit + shrink + "11s crash n1 for 1s; " + rest, scenarios.Clean, ""},
+	} {
+		t.Run(o.name, func(t *testing.T) { o.check(t, scenarios.Must("zab/zk/calm"), 1) })
+	}
+}
+
+func TestOutsidersDoNotAnswerEachOtherForever(t *testing.T) {
+	s := scenarios.Must("zookeeper/defaults").WithSetting("members", "n1,n2,n3")
+	s = s.WithFaults("5s crash n1; 6s restart n1 with members=n1; 14s split n4 n5 | rest; 18s crash n3; " +
+		"19s restart n3 with members=n3; 23s disk n4 sync 30s for 3s; 27s crash n2; 28s restart n2 with members=n2")
+	if r := s.Run(1, scenarios.Options{}); r.Events > 200_000 {
+		t.Errorf("the run has %d events", r.Events)
+	}
+}
+
+func TestSecondClusterWithoutWritesIsNamed(t *testing.T) {
+	const five = " with members=n1,n2,n3,n4,n5; "
+	outcome{"", 5, "0s crash {n4 n5}; 4s restart {n4 n5}" + five + "8s crash n3; 9s restart n3" + five, "unknown",
+		`n5 leads epoch 2, while n2 still leads.*one write "at n2" and another "at n5"`}.
+		check(t, scenarios.Must("zookeeper/defaults").WithSetting("members", "n1,n2,n3"), 1)
 }

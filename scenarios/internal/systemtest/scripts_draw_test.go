@@ -408,18 +408,33 @@ func (d *drawer) editedLists() {
 	edit := func() { d.edit(side) }
 	another := func() { d.edit(d.subset()) }
 	split := func() { d.add("split %s | rest", strings.Join(side, " ")) }
-	orders := [][]func(){{edit, split}, {edit, split}, {split, edit}, {edit}, {another, split, edit},
-		{edit, split, another}, {edit, d.partition}}
+	put := func(servers []string, client int) {
+		d.add("call put %s %s at %s by c%d", d.key(), d.value(), choose(d.t, servers...),
+			min(client, d.scenario.Clients))
+	}
+	putSide := func() { put(side, 1) }
+	putRest := func() { put(rest, 2) }
+	both := func() {
+		for range choose(d.t, 1, 2) {
+			putSide()
+			putRest()
+		}
+	}
+	inTurns := func() {
+		d.add("crash {%s}", strings.Join(rest, " "))
+		putSide()
+		d.add("crash {%s}", strings.Join(side, " "))
+		d.add("restart {%s}", strings.Join(rest, " "))
+		putRest()
+	}
+
+	orders := [][]func(){{edit, split, both}, {edit, split, both}, {split, edit, both}, {edit, both},
+		{another, split, edit, both}, {edit, split, another, both}, {edit, d.partition, both},
+		{split, putRest, edit, putSide}, {split, edit, inTurns}}
 	for _, part := range choose(d.t, orders...) {
 		part()
 	}
 
-	for range choose(d.t, 1, 2) {
-		for i, servers := range [][]string{side, rest} {
-			d.add("call put %s %s at %s by c%d", d.key(), d.value(), choose(d.t, servers...),
-				min(i+1, d.scenario.Clients))
-		}
-	}
 	d.maybe(func() {
 		d.add("%s", choose(d.t, "provoke all snapshot", "heal", "crash {"+strings.Join(side, " ")+"} forever",
 			"crash {"+strings.Join(rest, " ")+"} forever"))

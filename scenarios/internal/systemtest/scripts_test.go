@@ -21,7 +21,7 @@ import (
 )
 
 // usualScripts is a sample that has each kind of experiment.
-const usualScripts = 34
+const usualScripts = 60
 
 var (
 	firstScript = flag.Int("schism.first", 1, "the number of the first experiment of TestScripts")
@@ -39,7 +39,7 @@ func TestScripts(t *testing.T) {
 	}
 
 	t.Logf("%+v", seen)
-	rarest := min(seen.Harmful, seen.Correct, seen.Changed, seen.Recovered, seen.Edited)
+	rarest := min(seen.Harmful, seen.Correct, seen.Changed, seen.Recovered, seen.Edited, seen.Split)
 	if *scriptRuns >= usualScripts && rarest == 0 {
 		t.Error("the sample lacks a kind of experiment")
 	}
@@ -108,12 +108,18 @@ func (w *witness) checkLists(r *scenarios.Report) error {
 		return fmt.Errorf("missed split-brain: %s, but the result is %s with %q", w.split, r.ID(), r.SplitBrain)
 	}
 
+	isNamed := func(v *sim.Violation) bool { return strings.HasPrefix(v.ID, "forced-") }
+	if fork := w.fork(r.History); fork != "" && !slices.ContainsFunc(r.Violations, isNamed) {
+		return fmt.Errorf("missed harm: %s, but the result is %s", fork, r.ID())
+	}
+
 	for _, v := range r.Violations {
-		value := scriptValue.FindString(v.Detail)
+		values := scriptValue.FindAllString(v.Detail, -1)
+		namesAll := len(values) == 1+strings.Count(v.Detail, "has both") // a delete has no value
 		switch {
 		case strings.HasPrefix(v.ID, "liveness-"):
 			return fmt.Errorf("false alarm after a forced list: %v", v)
-		case v.ID == "forced-lost-write" && value != "" && w.isServed(value):
+		case v.ID == "forced-lost-write" && namesAll && w.isServed(values...):
 			return fmt.Errorf("false loss: %v", v)
 		}
 	}

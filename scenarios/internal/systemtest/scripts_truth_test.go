@@ -48,7 +48,9 @@ type witness struct {
 	forced             []string
 	isSurvivorComplete bool
 
-	// editedAt is the event of the first forced list, or 0. acks lists the acknowledged writes that were called since.
+	// hasLists is set if the script forces a list.
+	hasLists bool
+	// editedAt is the event of the first forced list, or 0. acks lists the acknowledged writes.
 	editedAt uint64
 	acks     []storedWrite
 	// split describes two of them that separate groups have acknowledged side by side, or is "".
@@ -64,7 +66,8 @@ type storedWrite struct {
 func newWitness(x experiment) *witness {
 	return &witness{contents: x.scenario.System.Contents, stored: map[string][]sim.NodeID{}, copies: map[string]int{},
 		open: map[sim.NodeID]string{}, final: map[sim.NodeID]map[string]string{},
-		replica: x.scenario.System.Replica, committed: map[string]checker.Position{}, forced: x.forced}
+		replica: x.scenario.System.Replica, committed: map[string]checker.Position{}, forced: x.forced,
+		hasLists: x.hasEdits || x.forced != nil}
 }
 
 func (w *witness) Observe(v sim.View, s *sim.StepInfo) error {
@@ -75,7 +78,7 @@ func (w *witness) Observe(v sim.View, s *sim.StepInfo) error {
 	if w.editedAt == 0 && s.Action != nil && strings.Contains(s.Action.String(), "members=") {
 		w.editedAt = s.Seq
 	}
-	if w.editedAt != 0 {
+	if w.hasLists {
 		w.followAcks(s)
 	}
 	for _, f := range s.Effects {
@@ -99,7 +102,7 @@ func (w *witness) Observe(v sim.View, s *sim.StepInfo) error {
 // followAcks looks for a split-brain when a write has returned in the event before s.
 func (w *witness) followAcks(s *sim.StepInfo) {
 	for _, op := range w.view.History() {
-		if op.ReturnSeq != s.Seq-1 || op.CallSeq < w.editedAt || op.Outcome != sim.OK {
+		if op.ReturnSeq != s.Seq-1 || op.Outcome != sim.OK {
 			continue
 		}
 		a, _ := accessOf(op.Input, op.Output)
@@ -112,7 +115,7 @@ func (w *witness) followAcks(s *sim.StepInfo) {
 			now.holders[n] = w.view.Incarnation(n)
 		}
 		for _, earlier := range w.acks {
-			if w.continuesBeside(earlier, now) {
+			if w.editedAt != 0 && w.continuesBeside(earlier, now) {
 				w.split = fmt.Sprintf("%v have acknowledged %s, and %v %s", w.stored[earlier.value], earlier.value,
 					w.stored[now.value], now.value)
 			}
@@ -135,11 +138,30 @@ func (w *witness) continuesBeside(earlier, now storedWrite) bool {
 	return hasLeader
 }
 
-// isServed reports whether the final state of a leader has the value.
-func (w *witness) isServed(value string) bool {
+// isServed reports whether the final state of one leader has all the values.
+func (w *witness) isServed(values ...string) bool {
 	return slices.ContainsFunc(w.view.Leaders(), func(n sim.NodeID) bool {
-		return strings.Contains(fmt.Sprint(w.contents(w.view.Machine(n))), value)
+		state := fmt.Sprint(w.contents(w.view.Machine(n)))
+		return !slices.ContainsFunc(values, func(value string) bool { return !strings.Contains(state, value) })
 	})
+}
+
+// fork describes acknowledged writes that are spread over the final leaders, so that none has all. It returns "" if
+// there are none.
+func (w *witness) fork(history []sim.Op) string {
+	var values []string
+	for i, op := range history {
+		a, _ := accessOf(op.Input, op.Output)
+		isAcked := op.Outcome == sim.OK && a.isDone && scriptValue.MatchString(a.value)
+		if isAcked && w.isLast(history, i) && w.isServed(a.value) {
+			values = append(values, a.value)
+		}
+	}
+
+	if len(values) == 0 || w.isServed(values...) {
+		return ""
+	}
+	return fmt.Sprintf("no leader has all of %v", values)
 }
 
 // followCommits sets w.isSurvivorComplete. A restart may lose entries, so it resets the server's position.

@@ -110,7 +110,7 @@ func (d *differences) observeServer(v sim.View, s *sim.StepInfo, node *raft.Node
 			d.notice(noticeSlowSync)
 		case !d.answersCall(f.Msg, s.At):
 		case d.members[s.Node.Number()-1].hasExited:
-			d.notice(noticeRemovedAnswers)
+			d.notice(d.members[s.Node.Number()-1].noticeOnAnswer())
 		case !life.hasRejoined:
 			d.notice(noticeEarlyAnswer)
 		}

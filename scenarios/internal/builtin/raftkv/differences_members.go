@@ -41,6 +41,16 @@ type member struct {
 	hasData bool
 	// hasExited is set from the moment at which etcd would have learned of its removal until it is added again.
 	hasExited bool
+	// isForcedOut is set if a forced list has left it out, in a scenario whose old members keep running.
+	isForcedOut bool
+}
+
+// noticeOnAnswer returns the notice on an answer of a member that would have exited.
+func (m *member) noticeOnAnswer() string {
+	if m.isForcedOut {
+		return noticeOldMember
+	}
+	return noticeRemovedAnswers
 }
 
 // observeMember follows the membership of a server, and examines the changes that it proposes.
@@ -55,6 +65,15 @@ func (d *differences) observeMember(v sim.View, s *sim.StepInfo, node *raft.Node
 			d.notice(noticeEmptyStart)
 		}
 		*m = member{addedAt: m.addedAt}
+	}
+
+	if s.Event.Kind == sim.Start && !d.k.Setup.hasEtcdDefaults && hasForcedList(s.Event.Disk) {
+		forced, _ := node.Membership()
+		for slot := range d.members {
+			if (m.listed &^ forced.All()).Has(quorum.Slot(slot)) {
+				d.members[slot].isForcedOut = true
+			}
+		}
 	}
 
 	if node.AppliedIndex() > m.applied {

@@ -13,6 +13,9 @@ import (
 	"schism/sim"
 )
 
+const noticeOldMember = "an old member has reached a forced server, and keeps running; real etcd stops it, " +
+	"and loses the writes that the forced server lacks" + useDefaults
+
 // forcedLists is the forced.Protocol of Raft, which documents its methods.
 type forcedLists struct {
 	// removes is set if the old members exit when they reach a forced server.
@@ -23,8 +26,15 @@ func (f forcedLists) NoticeOnOldMembers() string {
 	if f.removes {
 		return ""
 	}
-	return difference.FromEtcd + "an old member has reached a forced server, and keeps running; real etcd stops it, " +
-		"and loses the writes that the forced server lacks" + useDefaults
+	return difference.FromEtcd + noticeOldMember
+}
+
+func (forcedLists) NoticeOnList(n sim.NodeID, list string) string {
+	if list == n.String() {
+		return ""
+	}
+	return difference.FromEtcd + "a forced list names other servers, as Consul's peers.json can; " +
+		"--force-new-cluster always makes a cluster of one, so on two servers it makes two clusters"
 }
 
 func (forcedLists) File(list string, servers []sim.NodeID) (name string, data []byte, err error) {
@@ -86,9 +96,40 @@ func (forcedLists) Acknowledger(op *sim.Op) sim.NodeID {
 	return out.Server
 }
 
-// writesStore reports whether an operation goes through the log, and is no change of the membership. Even a delete that
-// finds nothing counts: if its entry is lost, another client may get its client's session, and with it wrong answers.
+// writesStore reports whether an operation goes through the log, and is no change of the membership.
 func writesStore(op *kvapi.Op) bool { return op.Writes() && op.Node == 0 }
+
+func (forcedLists) HasEffect(op *sim.Op) bool {
+	return hasEffect(op.Input.(*kvapi.Op), &op.Output.(*kvapi.Output).Result)
+}
+
+// hasEffect reports whether a successful operation, or a part of a transaction, has changed anything.
+func hasEffect(op *kvapi.Op, result *kvapi.Result) bool {
+	if op.Kind == kvapi.DeleteRange {
+		return result.Deleted > 0
+	}
+	if op.Kind != kvapi.Txn {
+		return op.Writes()
+	}
+
+	branch := op.Else
+	if result.Succeeded {
+		branch = op.Then
+	}
+	for i := range branch {
+		if i >= len(result.Responses) || hasEffect(&branch[i], &result.Responses[i]) {
+			return true
+		}
+	}
+	return false
+}
+
+// hasForcedList reports whether a server that starts with the given disk gets a forced list.
+func hasForcedList(disk *sim.Disk) bool {
+	file, _ := raft.ForcedFile(raft.Membership{})
+	size, _ := disk.Size(file)
+	return size > 0
+}
 
 func (forcedLists) Lacks(server sim.Machine, op *sim.Op) bool {
 	out := op.Output.(*kvapi.Output)

@@ -1,7 +1,6 @@
 package raftkv
 
 import (
-	"schism/raft"
 	"schism/raft/kvserver"
 	"schism/raft/quorum"
 	"schism/scenarios/internal/cases/recorded"
@@ -10,7 +9,7 @@ import (
 )
 
 // This file gives the scenario etcd/defaults the second effect of --force-new-cluster. The forced server removes the
-// other members for good, and each of them exits as soon as it reaches that server. So the forced cluster is the one
+// other members, and each of them exits as soon as it reaches that server. So the forced cluster is the one
 // that continues, even if the old one has a quorum and more writes.
 
 // removals stands for etcd's member IDs in one run, which our messages lack.
@@ -66,8 +65,7 @@ func (r removingServer) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
 
 // start gives a replacement a new identity, and lets a forced server remove all others. Step then exempts its members.
 func (r removingServer) start(self quorum.Slot, now sim.Time, ev sim.Event, out *sim.Effects) {
-	file, _ := raft.ForcedFile(raft.Membership{})
-	size, _ := ev.Disk.Size(file)
+	isForced := hasForcedList(ev.Disk)
 	r.Server.Step(now, ev, out)
 
 	all := r.removals
@@ -80,7 +78,7 @@ func (r removingServer) start(self quorum.Slot, now sim.Time, ev sim.Event, out 
 			all.by[i] = all.by[i].Without(self)
 		}
 	}
-	if size > 0 {
+	if isForced {
 		all.by[self] = all.used
 	}
 }

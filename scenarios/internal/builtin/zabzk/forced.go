@@ -23,9 +23,14 @@ func (forcedLists) File(list string, servers []sim.NodeID) (name string, data []
 
 func (forcedLists) EditedFile(list string, servers []sim.NodeID) []byte {
 	e, _ := tuning.ParseMembers(list, servers)
-	e.Version = 1 // see zab.ForcedFile
-	_, data := zab.ForcedFile(e)
-	return data
+	return zab.EditedFile(e)
+}
+
+func (forcedLists) RewrittenFile(server sim.Machine) []byte {
+	if e := zabServerOf(server).Zab().Ensemble(); e != nil && e.Version != 0 {
+		return zab.EditedFile(*e)
+	}
+	return nil
 }
 
 func (forcedLists) Adds(op *sim.Op, n sim.NodeID) bool {
@@ -100,6 +105,9 @@ func (forcedLists) Acknowledger(op *sim.Op) sim.NodeID {
 	}
 	return out.Server
 }
+
+// HasEffect always holds, since ZooKeeper answers with an error if a write finds nothing to do.
+func (forcedLists) HasEffect(*sim.Op) bool { return true }
 
 // changesNodes reports whether an operation that succeeds creates, changes or deletes a znode.
 func changesNodes(op zkapi.Op) bool {

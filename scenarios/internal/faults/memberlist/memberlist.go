@@ -21,7 +21,7 @@ type Entry struct {
 }
 
 // Removed is the reason with which an old member exits when it reaches a forced server, if its system does so.
-const Removed = "a forced server has removed this member for good"
+const Removed = "a forced server has removed this member"
 
 // Replica is the log of a server.
 type Replica interface {

@@ -4,7 +4,7 @@
 // place, and judges by the servers' lists and logs:
 //
 //  1. Two disjoint groups that acknowledge writes side by side, each a quorum of its own list, are a split-brain.
-//  2. A write is lost if the cluster that continues at the end lacks it.
+//  2. A write is lost if the cluster that continues at the end lacks it, or if no cluster has all writes.
 //  3. Servers whose lists or committed entries differ owe no progress.
 package forced
 
@@ -31,6 +31,8 @@ type Protocol interface {
 	Acknowledger(op *sim.Op) sim.NodeID
 	// Stamp returns the Entry.Stamp of such a write.
 	Stamp(op *sim.Op) uint64
+	// HasEffect reports whether such a write has changed anything, unlike a delete of a missing key.
+	HasEffect(op *sim.Op) bool
 	// Lacks reports whether a running server has neither that stamp nor a later snapshot. Only older cases need it.
 	Lacks(m sim.Machine, op *sim.Op) bool
 	// ListKey returns a text that is equal for running servers with the same members, roles and weights.
@@ -38,6 +40,14 @@ type Protocol interface {
 	// Replica returns the log of a running server, and EntryAt an entry that this log holds.
 	Replica(sim.Machine) memberlist.Replica
 	EntryAt(sim.Machine, checker.Position) memberlist.Entry
+}
+
+// differing is a [Protocol] that can differ from its real system. Each method returns a notice, or "".
+type differing interface {
+	// NoticeOnList is for a list that is forced on n.
+	NoticeOnList(n sim.NodeID, list string) string
+	// NoticeOnOldMembers is for a member that reaches a forced server whose list leaves it out.
+	NoticeOnOldMembers() string
 }
 
 // Setup describes a run to its monitor.
@@ -49,6 +59,8 @@ type Setup struct {
 	First checker.Membership
 	// Notice adds a notice to the result.
 	Notice func(string)
+	// Exempt is called whenever the set of servers changes that are down because a forced server has removed them.
+	Exempt func(checker.ServerSet)
 }
 
 // Monitor is the observer of one run. It must precede those that ask it.
@@ -66,6 +78,8 @@ type Monitor struct {
 	replies map[reply]*commit
 	// agreed is the last membership before the first forced start.
 	agreed checker.Membership
+	// removed holds the servers whose last step was an exit with memberlist.Removed.
+	removed checker.ServerSet
 
 	// open is the index of the first operation of the history that may not have returned. seen is the latest return.
 	open   int
@@ -127,8 +141,14 @@ func (m *Monitor) Observe(v sim.View, s *sim.StepInfo) error {
 	if m.former != nil {
 		m.former.followStep(s)
 	}
+	m.setRemoved(m.removed &^ setOf(s.Node))
 	for _, f := range s.Effects {
-		if f.Kind == sim.EffectExit && (strings.HasPrefix(f.Name, "panic") || f.Name == memberlist.Removed) {
+		switch {
+		case f.Kind != sim.EffectExit:
+		case f.Name == memberlist.Removed:
+			m.setRemoved(m.removed | setOf(s.Node))
+			return nil
+		case strings.HasPrefix(f.Name, "panic"):
 			if m.HasBegun() && m.doubt == "" {
 				m.doubt = fmt.Sprintf("%v has stopped at %v, after the forced restart: %s", s.Node, s.At, f.Name)
 			}
@@ -142,10 +162,20 @@ func (m *Monitor) Observe(v sim.View, s *sim.StepInfo) error {
 	return nil
 }
 
+// IsRemoved reports whether n is down because a forced server has removed it. m may be nil.
+func (m *Monitor) IsRemoved(n sim.NodeID) bool { return m != nil && m.removed&setOf(n) != 0 }
+
+func (m *Monitor) setRemoved(removed checker.ServerSet) {
+	if removed != m.removed {
+		m.removed = removed
+		m.Exempt(removed)
+	}
+}
+
 // noticeOldMember reports a message to a forced server from a member that its list leaves out, if the real system
 // would act differently then.
 func (m *Monitor) noticeOldMember(s *sim.StepInfo) {
-	differing, ok := m.Protocol.(interface{ NoticeOnOldMembers() string })
+	d, ok := m.Protocol.(differing)
 	from := s.Event.From
 	if !ok || s.Event.Kind != sim.Receive || !classify.IsServer(from) || m.lastStart(s.Node) == 0 {
 		return
@@ -153,7 +183,7 @@ func (m *Monitor) noticeOldMember(s *sim.StepInfo) {
 
 	leftOut := m.agreed.Members() &^ m.now.of(s.Node).list.Members()
 	isOld := leftOut&setOf(from) != 0 && m.view.Up(from) && m.view.Replaced(from) == 0
-	if text := differing.NoticeOnOldMembers(); isOld && text != "" {
+	if text := d.NoticeOnOldMembers(); isOld && text != "" {
 		m.Notice(text)
 	}
 }

@@ -1,6 +1,7 @@
 package forced
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -74,32 +75,46 @@ func (m *Monitor) addWrite(op *sim.Op) {
 	m.writes = append(m.writes, w)
 }
 
-// findSplit returns a split-brain between w and another write since the first forced start, or nil.
+// findSplit returns a split-brain between w and an earlier write, or nil.
 func (m *Monitor) findSplit(w write) *checker.Report {
 	for _, other := range slices.Backward(m.writes) {
 		first, second := other.commit, w.commit
 		if first.then.seq > second.then.seq {
 			first, second = second, first
 		}
-		if first.then.seq > m.starts[0].seq && areSideBySide(first, second) {
-			reason := fmt.Sprintf("%v, and %v; %s", other, w, m.causeOfSplit(first, second))
-			return finding(SplitBrain, reason, w.op.Return, w.op.ReturnSeq)
+		if m.areSideBySide(first, second) {
+			return m.splitBetween(other, w)
 		}
 	}
 	return nil
+}
+
+// splitBetween returns the report on a split-brain, in which b was acknowledged after a.
+func (m *Monitor) splitBetween(a, b write) *checker.Report {
+	reason := fmt.Sprintf("%v, and %v; %s", a, b, m.causeOfSplit(a.commit, b.commit))
+	return finding(SplitBrain, reason, b.op.Return, b.op.ReturnSeq)
+}
+
+func areDisjointQuorums(a, b *commit) bool {
+	return a.group&b.group == 0 && a.list.Quorum(a.group) && b.list.Quorum(b.group)
 }
 
 // areSideBySide reports whether two commits are those of disjoint quorums that have existed at the same time.
 //
 // Disjoint quorums alone prove nothing. A cluster may have moved to other servers together with its log, or a forced
 // cluster may have taken the place of one that was gone.
-func areSideBySide(first, second *commit) bool {
-	areQuorums := first.list.Quorum(first.group) && second.list.Quorum(second.group)
-	if first.group&second.group != 0 || !areQuorums || second.then.of(second.leader).has(first) {
+func (m *Monitor) areSideBySide(first, second *commit) bool {
+	if !areDisjointQuorums(first, second) || second.then.of(second.leader).has(first) {
 		return false
 	}
 
-	firstRemains := second.then.isCluster(second.then.keepers(first))
+	keepers := second.then.keepers(first)
+	firstRemains := second.then.isCluster(keepers)
+	if first.then.seq < m.starts[0].seq {
+		// Such a write does not show that the old cluster has outlived the forced start, but a leader does.
+		return firstRemains && keepers&second.then.where(func(x *server) bool { return x.leader != 0 }) != 0
+	}
+
 	secondWasThere := first.then.isCluster(second.group)
 	haveMerged := second.then.followers(second.leader)&first.group != 0
 	return firstRemains || secondWasThere && !haveMerged
@@ -131,17 +146,57 @@ func (m *Monitor) findLoss() *checker.Report {
 	return finding(LostWrite, text+"; "+m.causeOfLoss(w), seen.at, seen.seq)
 }
 
-// survives reports whether a cluster that continues has w, or may come to have it.
+// canBeLost reports whether the loss of w is harm. A write without an effect counts only if it has a session: once its
+// entry is lost, another client may get that session, and with it wrong answers.
+func (m *Monitor) canBeLost(w write) bool { return w.entry.Session != 0 || m.Protocol.HasEffect(&w.op) }
+
+// survives reports whether a cluster that continues has w, may come to have it, or does not need it.
 func (m *Monitor) survives(w write, leaders []sim.NodeID) bool {
-	keepers := m.now.keepers(w.commit)
-	keeps := func(n sim.NodeID) bool { return keepers&setOf(n) != 0 && !m.view.Dead(n) }
-	if len(leaders) > 0 {
-		return slices.ContainsFunc(leaders, keeps) || m.now.isCluster(keepers)
+	if !m.canBeLost(w) || m.mayContinue(m.now.keepers(w.commit), leaders) {
+		return true
+	}
+	_, hasContinued := m.electionWithout(w)
+	return len(leaders) == 0 && !hasContinued
+}
+
+// mayContinue reports whether a cluster may continue with the log of a server in the set.
+func (m *Monitor) mayContinue(set checker.ServerSet, leaders []sim.NodeID) bool {
+	isIn := func(n sim.NodeID) bool { return set&setOf(n) != 0 && !m.view.Dead(n) }
+	if len(leaders) == 0 { // any living server may be the next one
+		return slices.ContainsFunc(m.view.Servers(), isIn)
+	}
+	return slices.ContainsFunc(leaders, isIn) || m.now.isCluster(set)
+}
+
+// findFork looks for two writes of which either may survive, but not both. That is a certain loss. It is also a
+// split-brain if disjoint quorums have acknowledged them, even in turns, and both clusters run now.
+func (m *Monitor) findFork() (split, loss *checker.Report) {
+	leaders := m.now.leaders()
+	var writes []write
+	var keepers []checker.ServerSet
+	for _, w := range m.writes {
+		if set := m.now.keepers(w.commit); m.canBeLost(w) && m.mayContinue(set, leaders) {
+			writes = append(writes, w)
+			keepers = append(keepers, set)
+		}
 	}
 
-	// Without a leader, any living server may be the next one.
-	_, hasContinued := m.electionWithout(w)
-	return !hasContinued || slices.ContainsFunc(m.view.Servers(), keeps)
+	for j, b := range writes {
+		for i, a := range writes[:j] {
+			if keepers[i] == keepers[j] || m.mayContinue(keepers[i]&keepers[j], leaders) {
+				continue
+			}
+			if loss == nil {
+				text := fmt.Sprintf("no cluster has both of the acknowledged writes %s and %s, so one is lost "+
+					"whichever continues; %s", textOf(&a.op), textOf(&b.op), m.causeOfSplit(a.commit, b.commit))
+				loss = finding(LostWrite, text, b.op.Return, b.op.ReturnSeq)
+			}
+			if areDisjointQuorums(a.commit, b.commit) && m.now.isCluster(keepers[i]) && m.now.isCluster(keepers[j]) {
+				return m.splitBetween(a, b), loss
+			}
+		}
+	}
+	return nil, loss
 }
 
 // electionWithout returns the election since which no new leader has had w, if there is one.
@@ -167,7 +222,14 @@ func (m *Monitor) Reports() (first, last []checker.Report) {
 	}
 	m.followNodes()
 	m.addReturns()
+
+	split, loss := m.findFork()
+	m.split = cmp.Or(m.split, split)
 	m.lost = m.findLoss()
+	if m.split == nil || m.former != nil { // a split-brain implies that loss, but an older case may expect it
+		m.lost = cmp.Or(m.lost, loss)
+	}
+
 	m.hasEnded = true
 	if m.doubt == "" {
 		m.doubt = m.rivalry()

@@ -18,6 +18,8 @@ import (
 type Edited interface {
 	// EditedFile returns the data of [Protocol.File] for a valid list that stays on its server.
 	EditedFile(list string, servers []sim.NodeID) []byte
+	// RewrittenFile is the sim.File.Rewrite of that file, in which a server records each change of the membership.
+	RewrittenFile(sim.Machine) []byte
 	// Adds reports whether an operation may have made n a member.
 	Adds(op *sim.Op, n sim.NodeID) bool
 	// EmptiesSpares reports whether a spare that gets its first list stands for a newly created server.
@@ -43,10 +45,14 @@ func (m *Monitor) Assign(v sim.View, n sim.NodeID, request string) (sim.Order, b
 		return sim.Order{Missed: "was running"}, true
 	}
 
+	if d, ok := m.Protocol.(differing); ok && d.NoticeOnList(n, list) != "" {
+		m.Notice(d.NoticeOnList(n, list))
+	}
+
 	m.view = v
 	order := sim.Order{Forces: &sim.File{Name: name, Data: data}}
 	if edited, isEdited := m.Protocol.(Edited); isEdited && !m.IsFormer {
-		order.Forces = &sim.File{Name: name, Data: edited.EditedFile(list, v.Servers()), IsConfig: true}
+		order.Forces = &sim.File{Name: name, Data: edited.EditedFile(list, v.Servers()), Rewrite: edited.RewrittenFile}
 		if m.isSpare(edited, n) {
 			// Once another server's list names a running spare, its copy of a write may be part of a quorum.
 			counts := func(s start) bool { return s.running&setOf(n) != 0 }

@@ -51,8 +51,9 @@ func (m *Monitor) rank(n sim.NodeID, set checker.ServerSet) int {
 		return 2*m.former.of[n] + leads
 	}
 
-	up := m.now.where(func(x *server) bool { return x.isUp })
-	hasQuorum := int(sim.Bit(m.listOf(n).Quorum(set & up)))
+	// A server gives no vote to one that its own list leaves out.
+	willing := m.now.where(func(x *server) bool { return x.isUp && (x.leader == n || x.list.Members()&setOf(n) != 0) })
+	hasQuorum := int(sim.Bit(m.listOf(n).Quorum(set & willing)))
 	return (2*hasQuorum+leads)*(len(m.starts)+1) + m.lastStart(n)
 }
 
@@ -87,7 +88,8 @@ func (m *Monitor) Blocking(survivors checker.ServerSet) string {
 func (m *Monitor) rivalry() string {
 	switch leaders := m.now.leaders(); {
 	case len(leaders) > 1:
-		return fmt.Sprintf("%v and %v lead separate clusters", leaders[0], leaders[1])
+		return fmt.Sprintf("%v and %v lead separate clusters; to look for a split-brain, call one write "+
+			`"at %[1]v" and another "at %[2]v"`, leaders[0], leaders[1])
 	case len(leaders) == 1 && m.lost == nil:
 		return m.missingWrite(leaders[0])
 	}
@@ -97,7 +99,7 @@ func (m *Monitor) rivalry() string {
 // missingWrite names an acknowledged write that a leader lacks, or returns "".
 func (m *Monitor) missingWrite(leader sim.NodeID) string {
 	for _, w := range m.writes {
-		if !m.now.of(leader).has(w.commit) {
+		if m.canBeLost(w) && !m.now.of(leader).has(w.commit) {
 			return fmt.Sprintf("%v has led without the write %s", leader, textOf(&w.op))
 		}
 	}
@@ -109,6 +111,8 @@ func (m *Monitor) disagreement() string {
 	speaker := m.speaker(checker.AllServers)
 	for _, n := range m.view.Servers() {
 		switch machine := m.view.Machine(n); {
+		case m.IsRemoved(n) && (speaker == 0 || m.listOf(speaker).Members()&setOf(n) != 0):
+			return fmt.Sprintf("a forced server has removed %v, which another list still names", n)
 		case machine == nil:
 		case m.lastStart(n) > 0 && m.listOf(n).Members()&setOf(n) == 0:
 			return fmt.Sprintf("%v is not in its own member list {%s}", n, memberlist.Describe(m.listOf(n)))
