@@ -143,7 +143,9 @@ func checkGaps(t *testing.T, problem string, gaps []string, exceptions []excepti
 func TestEverythingIsDrawn(t *testing.T) {
 	c := newCensus()
 	total := len(c.missing)
-	for _, name := range []string{"raft/kv/calm", "zab/zk/standard", "zab/zk/crowd", "zab/zk/reconfig"} {
+	fixed := []string{"raft/kv/calm", "zab/zk/standard", "zab/zk/crowd", "zab/zk/reconfig", "etcd/defaults",
+		"zookeeper/defaults"}
+	for _, name := range fixed {
 		tapped(name, c.see).Run(1, harness.Options{})
 	}
 	gaps := func() []string { return slices.Collect(maps.Keys(c.missing)) }
