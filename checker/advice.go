@@ -25,10 +25,10 @@ func (s *Spec[S, I, O]) advice(ops []*operation[I, O]) string {
 	if most >= manyOpen {
 		help = append(help, fmt.Sprintf("fewer operations at once than %d", most))
 	}
-	if s.Position == nil {
+	if s.Position == nil && s.guard == nil {
 		help = append(help, "unique values and Spec.Position")
 	}
-	if s.Key == nil {
+	if s.Key == nil && (s.foreign == nil || !s.foreign.hasPartition()) {
 		help = append(help, "Spec.Key")
 	}
 	if s.Observes == nil && unknown > 0 {

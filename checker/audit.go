@@ -20,7 +20,7 @@ const AuditBudget = DefaultBudget + 1
 
 // Audits reports whether a judge with the budget b lets porcupine judge a valid history as a whole.
 func (b Budget) Audits(history []sim.Op) bool {
-	return b >= AuditBudget && b%AuditBudget == 0 || IsSample(history, AuditEvery)
+	return b >= AuditBudget && b%AuditBudget == 0 || b.visualizes() || IsSample(history, AuditEvery)
 }
 
 // The search of an audit has auditSteps steps, and auditStepsEach more for each operation of its key. Porcupine's
@@ -51,9 +51,12 @@ func Audit[S, I, O any](r *Report, spec *Spec[S, I, O], history []sim.Op) {
 	if r.Verdict != Valid || r.Confirmed {
 		return
 	}
-	if parts, err := spec.read(history); err == nil {
-		spec.audit(parts, int(DefaultBudget), r)
-	}
+	*r = spec.checked(history, func(s *Spec[S, I, O]) Report {
+		if parts, err := s.read(history); err == nil {
+			s.audit(parts, int(DefaultBudget), r)
+		}
+		return *r
+	})
 }
 
 // audit lets porcupine alone judge the parts of a valid history, each with at most limit steps.
@@ -66,6 +69,9 @@ func (s *Spec[S, I, O]) audit(parts []part[I, O], limit int, report *Report) {
 			report.Agreed |= by
 			confirmed++
 		case Invalid:
+			if s.foreign != nil && s.guard.lacksReplies { // the failure may rest on a stand-in
+				continue
+			}
 			report.disagree(ByPorcupine, fmt.Sprintf("%s: porcupine finds no explanation", keyed(parts[i].key)))
 			return
 		}

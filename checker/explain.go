@@ -130,7 +130,7 @@ func (f *finder[S, I, O]) without(ops []*operation[I, O], from, to int, blocked 
 	for settled := false; !settled; {
 		settled = true
 		for i, w := range ops {
-			if !goes[i] || f.spec.readOnly(w) {
+			if !goes[i] || w.isInert || f.spec.readOnly(w) {
 				continue
 			}
 			for j, o := range ops {
@@ -159,11 +159,14 @@ func (f *finder[S, I, O]) explain(found []operation[I, O], p *part[I, O], histor
 			blocked = max(blocked, found[i].ret)
 		}
 	}
-	core, last := f.blame(f.counterexample(pointers(found), blocked), blocked)
+	core, last := f.blame(f.trueCounterexample(pointers(found), blocked), blocked)
 	for i, op := range core {
 		h := history[op.index]
 		if !op.known() {
 			h.Outcome, h.Output, h.Return, h.ReturnSeq = sim.Unknown, nil, sim.Never, sim.StillOpen
+			if op.presumed != nil {
+				h.Output = *op.presumed
+			}
 		}
 		report.Core = append(report.Core, h)
 		if op == last {
@@ -226,7 +229,7 @@ func (f *finder[S, I, O]) tell(core []*operation[I, O], report *Report) string {
 		state := f.spec.Init()
 		fmt.Fprintf(&b, "without %s, this order explains the others:\n", f.suspect(blocked))
 		for _, op := range order {
-			state, _ = f.spec.Step(state, op.in, op.out)
+			state, _ = f.spec.apply(state, op)
 			report.Order = append(report.Order,
 				slices.IndexFunc(core, func(c *operation[I, O]) bool { return c.index == op.index }))
 			fmt.Fprintf(&b, "    %s; state: %s\n", f.spec.describe(op), f.spec.describeState(state))
@@ -262,12 +265,12 @@ func (s *Spec[S, I, O]) coreLines(core []*operation[I, O], report *Report) strin
 func (f *finder[S, I, O]) tooLate(order []*operation[I, O], blocked *operation[I, O], report *Report) string {
 	var culprit *operation[I, O]
 	state := f.spec.Init()
-	_, possible := f.spec.Step(state, blocked.in, blocked.out)
+	_, possible := f.spec.apply(state, blocked)
 	for i, op := range order {
 		hadReturned := op.ret < blocked.call && report.Core[report.Order[i]].Return <= report.Core[report.Blocked].Call
 		before := state
-		state, _ = f.spec.Step(state, op.in, op.out)
-		if _, ok := f.spec.Step(state, blocked.in, blocked.out); ok {
+		state, _ = f.spec.apply(state, op)
+		if _, ok := f.spec.apply(state, blocked); ok {
 			possible, culprit = true, nil
 		} else if hadReturned && (culprit == nil || !f.spec.same(before, state)) {
 			culprit = op
@@ -307,11 +310,12 @@ func (f *finder[S, I, O]) rest(core []*operation[I, O], blocked *operation[I, O]
 		case !f.spec.readOnly(op):
 			unanswered := *op
 			unanswered.forget()
+			unanswered.presumed = nil
 			others = append(others, &unanswered)
 		}
 	}
 	m := meter{limit: explainSteps}
-	result, info := porcupine.CheckOperationsVerbose(f.spec.model(&m), erase(others), 0)
+	result, info := porcupine.CheckOperationsVerbose(f.spec.modelFor(others, &m), erase(others), 0)
 	if result != porcupine.Ok || len(others) == 0 {
 		return nil
 	}

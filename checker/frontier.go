@@ -3,7 +3,6 @@ package checker
 import (
 	"cmp"
 	"math/bits"
-	"reflect"
 	"slices"
 )
 
@@ -118,7 +117,7 @@ func (f *frontier[S, I, O]) call(op *operation[I, O]) (slot int) {
 	}
 	if !op.known() {
 		for i := range f.open {
-			if t := &f.open[i]; f.lost.has(i) && reflect.DeepEqual(t.in, op.in) &&
+			if t := &f.open[i]; f.lost.has(i) && t.isLike(op) &&
 				(o.twin == none || t.call > f.open[o.twin].call) {
 				o.twin = i
 			}
@@ -218,7 +217,7 @@ func (f *frontier[S, I, O]) step(c *configuration[S], slot int) (next configurat
 	if c.done.has(slot) || op.twin != none && !c.done.has(op.twin) || !f.meter.take() {
 		return next, false
 	}
-	state, allowed := f.spec.Step(c.state, op.in, op.out)
+	state, allowed := f.spec.apply(c.state, op.operation)
 	if !allowed {
 		return next, false
 	}
@@ -243,7 +242,7 @@ func (f *frontier[S, I, O]) answerReads(c *configuration[S]) {
 	for i := range f.reads {
 		for left := f.reads[i] &^ c.free[i]; left != 0 && f.meter.take(); left &= left - 1 {
 			slot := 64*i + bits.TrailingZeros64(left)
-			if _, allowed := f.spec.Step(c.state, f.open[slot].in, f.open[slot].out); allowed {
+			if _, allowed := f.spec.apply(c.state, f.open[slot].operation); allowed {
 				c.free.add(slot)
 			}
 		}

@@ -10,16 +10,27 @@ import (
 type part[I, O any] struct {
 	key string
 	ops []*operation[I, O]
+	// doubt, if not empty, is the reason why a search that has found no order proves nothing.
+	doubt string
 }
 
 // read turns a history into typed operations, divided by key in order of first appearance. It leaves out
 // what says nothing about anything: operations that failed, and reads whose reply nobody knows.
 func (s *Spec[S, I, O]) read(history []sim.Op) ([]part[I, O], error) {
+	all, err := s.typed(history)
+	if err != nil {
+		return nil, err
+	}
+	return s.divide(all, history), nil
+}
+
+// typed is read without the division.
+func (s *Spec[S, I, O]) typed(history []sim.Op) ([]operation[I, O], error) {
 	if err := WellFormed(history); err != nil {
 		return nil, err
 	}
 	all := make([]operation[I, O], 0, len(history))
-	inputs, outputs := values[I]{most: len(history)}, values[O]{most: len(history)}
+	inputs, outputs := values[I]{most: len(history)}, values[O]{most: len(history), allowsNil: s.guard != nil}
 	for i := range history {
 		h := &history[i]
 		if h.Outcome == sim.Failed {
@@ -30,30 +41,41 @@ func (s *Spec[S, I, O]) read(history []sim.Op) ([]part[I, O], error) {
 			return nil, fmt.Errorf("operation %d has an input of type %T", i, h.Input)
 		}
 		if h.Outcome == sim.OK {
-			if op.out = outputs.pointer(replyOf(h)); op.out == nil {
+			if op.out = outputs.pointer(ReplyOf(h)); op.out == nil {
 				return nil, fmt.Errorf("operation %d has an output of type %T", i, h.Output)
 			}
 			op.ret = 2 * h.ReturnSeq
+			if s.guard != nil {
+				op.presumed = op.out
+			}
 			if s.Position != nil {
 				op.position = s.Position(op.out)
 			}
 		} else if s.readOnly(&op) {
 			continue
+		} else if s.guard != nil {
+			s.guard.lacksReplies = true
 		}
 		all = append(all, op)
 	}
-	return s.divide(all), nil
+	return all, nil
 }
 
 // values has the inputs or outputs of a history that are no pointers: at most most.
 type values[T any] struct {
 	most int
 	list []T
+	// allowsNil makes nil the zero T, as in [EachTyped].
+	allowsNil bool
 }
 
 // pointer returns a pointer to v, which is a T or points to one. It returns nil if v is neither.
 func (l *values[T]) pointer(v any) *T {
 	switch v := v.(type) {
+	case nil:
+		if l.allowsNil {
+			return new(T)
+		}
 	case *T:
 		return v
 	case T:
@@ -67,7 +89,10 @@ func (l *values[T]) pointer(v any) *T {
 }
 
 // divide divides all by key.
-func (s *Spec[S, I, O]) divide(all []operation[I, O]) []part[I, O] {
+func (s *Spec[S, I, O]) divide(all []operation[I, O], history []sim.Op) []part[I, O] {
+	if s.Key == nil && s.foreign != nil && s.foreign.hasPartition() {
+		return s.partition(all, history)
+	}
 	if s.Key == nil {
 		return []part[I, O]{{ops: pointers(all)}}
 	}

@@ -26,41 +26,59 @@ func LevelCheck(level string) string { return "level:" + level }
 // again, unless Spec.Decide has found it. With [AuditBudget] it also judges every valid history as a whole. With other
 // budgets it judges one of a hundred, and the events of the history decide which.
 func Judge[S, I, O any](spec *Spec[S, I, O], history []sim.Op, budget Budget) Report {
-	return spec.judge(history, int(budget), budget.Audits(history))
+	report := spec.checked(history, func(s *Spec[S, I, O]) Report {
+		return s.judge(history, int(budget), budget.Audits(history))
+	})
+	OfferVisualization(&report, spec, history, budget)
+	return report
 }
 
 // judge is Judge. If audit is set, porcupine judges a valid history as a whole.
 func (s *Spec[S, I, O]) judge(history []sim.Op, limit int, audit bool) Report {
-	report := Report{Check: Linearizability, Verdict: Valid, Blocked: -1}
 	parts, err := s.read(history)
 	if err != nil {
-		report.Verdict, report.Reason = Unknown, "the history is malformed: "+err.Error()
-		return report
+		return NotTold(Linearizability, "the history is malformed: "+err.Error())
 	}
+
+	report := reportOn(parts)
+	s.judgeAll(parts, history, limit, &report)
+	if report.Verdict == Valid && audit {
+		s.audit(parts, limit, &report)
+	}
+	return report
+}
+
+// reportOn returns a valid report that counts parts and their operations.
+func reportOn[I, O any](parts []part[I, O]) Report {
+	report := Report{Check: Linearizability, Verdict: Valid, Blocked: -1}
 	report.Effort.Keys = len(parts)
 	for i := range parts {
 		report.Effort.Operations += len(parts[i].ops)
 	}
-	hard := s.decideParts(parts, history, limit, &report)
+	return report
+}
+
+// judgeAll judges parts, and gives report its verdict and its reason.
+func (s *Spec[S, I, O]) judgeAll(parts []part[I, O], history []sim.Op, limit int, report *Report) {
+	hard := s.decideParts(parts, history, limit, report)
 	if len(hard) > 1 && limit > easySteps {
-		hard = s.judgeParts(hard, history, easySteps, &report)
+		hard = s.judgeParts(hard, history, easySteps, report)
 	}
-	hard = s.judgeParts(hard, history, limit, &report)
+	hard = s.judgeParts(hard, history, limit, report)
 	if report.Effort.Searched += len(hard); report.Verdict == Valid && len(hard) > 0 {
 		p := &hard[0]
 		report.Verdict, report.Key = Unknown, p.key
 		report.Reason = fmt.Sprintf("%s: no answer after %d steps over %d operations; %s", keyed(p.key), limit,
 			len(p.ops), s.advice(p.ops))
+		if p.doubt != "" {
+			report.Reason = keyed(p.key) + ": " + p.doubt
+		}
 	}
 	if report.Verdict == Valid {
 		report.Reason = fmt.Sprintf("%s on %s %s linearizable",
 			printable.Count(report.Effort.Operations, "operation"), printable.Count(report.Effort.Keys, "key"),
 			printable.Plural(report.Effort.Operations, "is", "are"))
-		if audit {
-			s.audit(parts, limit, &report)
-		}
 	}
-	return report
 }
 
 // easySteps is the bound of the searches of keys that are judged before those that need more.
@@ -107,7 +125,11 @@ func (s *Spec[S, I, O]) judgePart(p *part[I, O], history []sim.Op, limit int, re
 	finder.by = by
 	if verdict == Invalid {
 		var found []operation[I, O]
-		if verdict, found = finder.confirm(trimmed, p.ops); verdict == Invalid {
+		verdict, found = finder.confirm(trimmed, p.ops)
+		if verdict == Invalid && s.foreign != nil {
+			verdict, p.doubt = finder.review(pointers(found))
+		}
+		if verdict == Invalid {
 			finder.explain(found, p, history, report)
 		}
 	}

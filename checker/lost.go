@@ -129,7 +129,7 @@ func (g *guesser[S, I, O]) follow(from *guess[S], op *operation[I, O]) (then gue
 	if op.ret < from.latest || !g.meter.take() {
 		return then, false
 	}
-	state, allowed := g.spec.Step(from.state, op.in, op.out)
+	state, allowed := g.spec.apply(from.state, op)
 	return guess[S]{state, max(from.latest, op.call), from.placed}, allowed
 }
 

@@ -22,5 +22,11 @@ func JudgeWith[S, I, O any](spec *Spec[S, I, O], history []sim.Op, o Options) Re
 	if o.Ordering == Linearizable {
 		return Judge(&s, history, o.Budget)
 	}
-	return s.judgeSessions(history, o)
+	return s.checked(history, func(s *Spec[S, I, O]) Report {
+		report := s.judgeSessions(history, o)
+		if report.Verdict == Invalid && s.foreign != nil && s.guard.lacksReplies {
+			return NotTold(report.Check, "no order was found, but a missing reply may be the reason")
+		}
+		return report
+	})
 }

@@ -35,7 +35,7 @@ func (s *Spec[S, I, O]) ask(
 ) Verdict {
 	limit = min(limit, searchMemory/max(1, len(ops)))
 	m := meter{limit: limit, stop: s.stop}
-	legal := porcupine.CheckOperations(change(s.model(&m)), erase(ops))
+	legal := porcupine.CheckOperations(change(s.modelFor(ops, &m)), erase(ops))
 	effort.Steps += min(m.steps, limit)
 	switch {
 	case legal:
@@ -44,6 +44,61 @@ func (s *Spec[S, I, O]) ask(
 		return Unknown
 	}
 	return Invalid
+}
+
+// modelFor returns the model with which porcupine searches ops.
+func (s *Spec[S, I, O]) modelFor(ops []*operation[I, O], m *meter) porcupine.Model {
+	if s.guard == nil {
+		return s.model(m)
+	}
+	return withIdleLast(s.model(m), ops)
+}
+
+// counted is a state with a number that follows from the operations that have led to it.
+type counted struct {
+	state any
+	n     int
+}
+
+// counting returns a model whose states are those of m with a number, which begins at 0. Equal and Hash ignore the
+// number, since porcupine compares only states after the same operations.
+func counting(m porcupine.Model, step func(c counted, op any) (bool, counted)) porcupine.Model {
+	with := m
+	with.Init = func() any { return counted{state: m.Init()} }
+	with.Step = func(state, op, _ any) (bool, any) {
+		allowed, next := step(state.(counted), op)
+		if !allowed {
+			return false, state
+		}
+		return true, next
+	}
+	if m.Equal != nil {
+		with.Equal = func(a, b any) bool { return m.Equal(a.(counted).state, b.(counted).state) }
+	}
+	if m.Hash != nil {
+		with.Hash = func(state any) uint64 { return m.Hash(state.(counted).state) }
+	}
+	return with
+}
+
+// withIdleLast returns m, which must have Equal, with the condition that an unanswered operation without an effect
+// comes after all answered ones. Porcupine would otherwise try each subset of such operations at each place.
+func withIdleLast[I, O any](m porcupine.Model, ops []*operation[I, O]) porcupine.Model {
+	answered := 0
+	for _, op := range ops {
+		answered += b2i(op.known())
+	}
+
+	return counting(m, func(c counted, op any) (bool, counted) {
+		if c.n == answered {
+			return true, c
+		}
+		allowed, next := m.Step(c.state, op, nil)
+		if op.(*operation[I, O]).known() {
+			return allowed, counted{next, c.n + 1}
+		}
+		return allowed && !m.Equal(c.state, next), counted{next, c.n}
+	})
 }
 
 const (

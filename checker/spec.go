@@ -6,6 +6,7 @@ import (
 
 	"github.com/anishathalye/porcupine"
 
+	"schism/checker/internal/contents"
 	"schism/sim"
 	"schism/sim/printable"
 )
@@ -18,7 +19,8 @@ type Spec[S, I, O any] struct {
 	// Init returns the state before the first operation.
 	Init func() S
 	// Step returns the state after the operation, and whether the state before it allows that output. An
-	// operation with a nil output is always allowed. Step must not change s.
+	// operation with a nil output is always allowed. Step must not change s: if it is seen to do so in a
+	// counterexample, the verdict is Unknown.
 	Step func(s S, in *I, out *O) (next S, allowed bool)
 
 	// Equal compares states; nil compares them with ==. Hash returns equal numbers for equal states, which
@@ -54,6 +56,12 @@ type Spec[S, I, O any] struct {
 
 	// stop is Options.Stop.
 	stop func() bool
+	// foreign is set by [SpecOf].
+	foreign *foreignModel
+	// guard is set in the copy that judges one history for a porcupine model or for [JudgeApplied].
+	guard *guard
+	// onStep, if not nil, is called with each step that is allowed.
+	onStep func(before, after S, op *operation[I, O])
 }
 
 // operation is one operation of a history, typed.
@@ -61,6 +69,11 @@ type operation[I, O any] struct {
 	// in is the input. out is the reply, and nil if the outcome is unknown.
 	in  *I
 	out *O
+	// presumed, if not nil, is the only reply that the operation can have had if it took effect. It counts while out is
+	// nil. Only a guarded specification has such replies.
+	presumed *O
+	// isInert is set if the operation has changed no state in the search that refuted its history.
+	isInert bool
 	// call and ret are the order of events, each doubled: within one event of a client the operation that
 	// returns comes before the one that is called. ret is open for an unknown outcome.
 	call, ret uint64
@@ -76,7 +89,10 @@ const open = 1<<63 - 1
 // known reports whether the client got a reply.
 func (o *operation[I, O]) known() bool { return o.out != nil }
 
-// forget makes the outcome of o unknown.
+// reply returns the known or presumed reply, or nil.
+func (o *operation[I, O]) reply() *O { return cmp.Or(o.out, o.presumed) }
+
+// forget makes the outcome of o unknown. A presumed reply stays, so a porcupine model needs no stand-in for it.
 func (o *operation[I, O]) forget() { o.out, o.ret = nil, open }
 
 // meter counts the steps of a search and stops it.
@@ -101,6 +117,29 @@ func (m *meter) take() bool {
 // exhausted reports whether a step was refused.
 func (m *meter) exhausted() bool { return m.steps > m.limit }
 
+// apply is Step for an operation. Where its presumed reply does not fit, the operation counts as never having happened,
+// so an unknown outcome is always allowed.
+func (s *Spec[S, I, O]) apply(state S, op *operation[I, O]) (next S, allowed bool) {
+	if s.guard == nil {
+		return s.Step(state, op.in, op.out)
+	}
+
+	next, allowed = s.Step(state, op.in, op.reply())
+	if !allowed {
+		return state, !op.known()
+	}
+	if s.onStep != nil {
+		s.onStep(state, next, op)
+	}
+	return next, true
+}
+
+// stateOf returns a state that porcupine has held. A plain assertion would panic for the nil of an interface type.
+func stateOf[S any](state any) S {
+	typed, _ := state.(S)
+	return typed
+}
+
 // model returns s without its types, as porcupine wants it: the one place where they are erased. Inputs
 // are *operation[I, O], outputs are nil. When the meter is exhausted every step is refused, so that a
 // search soon comes to its end, wherever it is run; what it then says is worthless.
@@ -112,7 +151,7 @@ func (s *Spec[S, I, O]) model(m *meter) porcupine.Model {
 				return false, state
 			}
 			op := in.(*operation[I, O])
-			next, allowed := s.Step(state.(S), op.in, op.out)
+			next, allowed := s.apply(stateOf[S](state), op)
 			if !allowed {
 				return false, state
 			}
@@ -120,11 +159,16 @@ func (s *Spec[S, I, O]) model(m *meter) porcupine.Model {
 		},
 	}
 	if s.Equal != nil {
-		model.Equal = func(a, b any) bool { return s.Equal(a.(S), b.(S)) }
+		model.Equal = func(a, b any) bool {
+			if s.guard != nil { // without a hash, one step can take thousands of comparisons
+				m.tenths++
+			}
+			return s.Equal(stateOf[S](a), stateOf[S](b))
+		}
 	}
 	switch {
 	case s.Hash != nil:
-		model.Hash = func(state any) uint64 { return s.Hash(state.(S)) }
+		model.Hash = func(state any) uint64 { return s.Hash(stateOf[S](state)) }
 	case s.Equal == nil:
 		model.Hash = hashOfText
 	}
@@ -149,11 +193,14 @@ func (s *Spec[S, I, O]) same(a, b S) bool {
 	return any(a) == any(b)
 }
 
-// hashOf returns a hash of state; it is 0 for all if the specification has Equal and no Hash.
+// hashOf returns a hash of state; it is 0 for all if an unguarded specification has Equal and no Hash.
 func (s *Spec[S, I, O]) hashOf(state S) uint64 {
 	switch {
 	case s.Hash != nil:
 		return s.Hash(state)
+	case s.guard != nil: // equal states with different contents cost steps, but change no verdict
+		sum, _ := contents.Digest(state)
+		return uint64(sum)
 	case s.Equal != nil:
 		return 0
 	}
@@ -174,9 +221,9 @@ func (s *Spec[S, I, O]) readOnly(o *operation[I, O]) bool {
 func (s *Spec[S, I, O]) describe(o *operation[I, O]) string {
 	switch {
 	case s.Describe != nil:
-		return printable.Line(s.Describe(o.in, o.out))
-	case o.known():
-		return printable.Line(*o.in) + " -> " + visible(*o.out)
+		return printable.Line(s.Describe(o.in, o.reply()))
+	case o.reply() != nil:
+		return printable.Line(*o.in) + " -> " + visible(*o.reply())
 	}
 	return printable.Line(*o.in) + " -> ?"
 }

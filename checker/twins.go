@@ -20,6 +20,11 @@ type twin struct {
 	class, nth int
 }
 
+// isLike reports whether two operations with unknown outcomes are twins.
+func (o *operation[I, O]) isLike(other *operation[I, O]) bool {
+	return reflect.DeepEqual(o.in, other.in) && reflect.DeepEqual(o.presumed, other.presumed)
+}
+
 // maxTwins is the number of unknown outcomes up to which twins are worth the time to find them.
 const maxTwins = 1000
 
@@ -41,7 +46,7 @@ func twins[I, O any](ops []*operation[I, O]) (all map[any]twin, classes int) {
 		}
 		n := 1
 		for _, op := range open[i+1:] {
-			if !reflect.DeepEqual(first.in, op.in) {
+			if !first.isLike(op) {
 				continue
 			}
 			if all == nil {

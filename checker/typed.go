@@ -24,7 +24,7 @@ func EachTyped[I, O any](history []sim.Op, each func(op *sim.Op, in *I, out *O))
 		}
 		var out *O
 		if op.Outcome == sim.OK {
-			reply := replyOf(op)
+			reply := ReplyOf(op)
 			if _, pointer := op.Input.(*I); !pointer && reply == nil {
 				out = new(O)
 			} else if out, ok = pointerTo[O](reply); !ok {
@@ -36,8 +36,9 @@ func EachTyped[I, O any](history []sim.Op, each func(op *sim.Op, in *I, out *O))
 	return nil
 }
 
-// replyOf returns the server's reply to op, without the name of the server that the default client adds.
-func replyOf(op *sim.Op) any {
+// ReplyOf returns the server's reply to op. In the history of a report or a view, the default client wraps that reply
+// in a private type, which adds the name of the server.
+func ReplyOf(op *sim.Op) any {
 	if r, ok := op.Output.(interface{ ServiceOutput() any }); ok {
 		return r.ServiceOutput()
 	}

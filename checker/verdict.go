@@ -2,6 +2,7 @@ package checker
 
 import (
 	"fmt"
+	"io"
 	"strings"
 
 	"schism/sim"
@@ -65,7 +66,8 @@ type Report struct {
 	// Key is the key whose operations cannot be explained, if the specification has keys.
 	Key string
 	// Core is the smallest part of the history that was found to be inexplicable by itself, in order of
-	// calls. An operation that was still open when the blocked one returned has Outcome Unknown here.
+	// calls. An operation that was still open when the blocked one returned has Outcome Unknown here. It has an Output
+	// if the verdict relies on that reply, as with [SpecOf] and [JudgeApplied].
 	Core []sim.Op
 	// Blocked is the index in Core of the operation that could not be placed: everything that had
 	// returned before it has an explanation, and with it there is none. It is -1 if Core is empty, or if
@@ -97,6 +99,9 @@ type Report struct {
 	SecondOpinionOn string `json:",omitempty"`
 	// Effort says what the verdict cost.
 	Effort Effort
+	// Visualize writes porcupine's own page about the history, with notes as annotations. It is nil unless the judge
+	// had [VisualBudget]. It returns an error if porcupine decides no key within that budget.
+	Visualize func(w io.Writer, notes []Note) error `json:"-"`
 }
 
 // Checks is a set of ways in which [Judge] can reach a verdict on linearizability.

@@ -47,7 +47,7 @@ func (s *Spec[S, I, O]) proves(order []int, ops []*operation[I, O]) bool {
 			return false
 		}
 		latestCall = max(latestCall, op.call)
-		next, allowed := s.Step(state, op.in, op.out)
+		next, allowed := s.apply(state, op)
 		if !allowed {
 			return false
 		}

@@ -39,7 +39,9 @@ func JudgeKnowing(history []sim.Op, known func() []Told, budget checker.Budget) 
 	if o.revisions.Verdict.And(o.fresh.Verdict) == checker.Valid {
 		all, o.local = judgeStore(history, replies, o.local, known, budget)
 		if budget.Audits(history) {
-			checker.Audit(&all, New(), linearizedOps(replies))
+			spec, ops := New(), linearizedOps(replies)
+			checker.Audit(&all, spec, ops)
+			checker.OfferVisualization(&all, spec, ops, budget)
 		}
 	} else {
 		all = judgeValues(replies, budget)

@@ -62,7 +62,9 @@ func JudgeKnowing(history []sim.Op, commits *Commits, budget checker.Budget) []c
 			writes, sequential = judgeTree(history, updates, sequential, budget)
 		}
 		if budget.Audits(history) {
-			checker.Audit(&writes, New(), chosen(history, nil))
+			spec, ops := New(), chosen(history, nil)
+			checker.Audit(&writes, spec, ops)
+			checker.OfferVisualization(&writes, spec, ops, budget)
 		}
 	}
 	return []checker.Report{order, judgeSessions(returns), writes, sequential}

@@ -171,6 +171,7 @@ func (e *exception) allows(f *finding) bool {
 var exceptions = []exception{
 	{"sim/step.go", ruleImport, "runtime", "the functions of a panic name the violation; no addresses"},
 	{"sim/time.go", ruleFloat, "float64", "Ratio.String prints a percentage; it decides nothing"},
+	{"checker/porcupine.go", ruleImport, "context", "a model's StepContext gets a context that never ends"},
 	{"checker/model/*", rulePointerText, "(reflect.Value).Pointer", "compares two functions; prints nothing"},
 	{"scenarios/services/bind.go", rulePointerText, "(reflect.Value).Pointer", "recognises the judge of a workload"},
 	{"scenarios/harness/provided.go", rulePointerText, "(reflect.Value).Pointer", "recognises a user's function"},
