@@ -57,6 +57,7 @@ func judgeKV(history []sim.Op, budget checker.Budget) []checker.Report {
 	}
 	if budget.Audits(history) {
 		checker.AuditRegisters(&r, history, accessOfKV)
+		checker.OfferVisualization(&r, specOfKV, withAnswersOfKV(history), budget)
 	}
 	return []checker.Report{r}
 }

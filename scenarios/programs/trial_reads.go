@@ -282,7 +282,7 @@ func (t *trial) staleReads() []string {
 		r := requestOf(op.Input, op.Client.String())
 		r.Server = ""
 		if op.Outcome == sim.OK {
-			output := op.Output.(interface{ ServiceOutput() any }).ServiceOutput()
+			output := checker.ReplyOf(op)
 			if text, ok := output.(string); ok {
 				output = model.Reply{Value: text}
 			}

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"schism/checker"
 	"schism/checker/model"
 	"schism/sim"
 )
@@ -195,10 +196,7 @@ func requestOf(op *sim.Op) model.Request {
 
 // replyOf returns the output of an operation of a ready workload, or the zero value if it has none.
 func replyOf(op *sim.Op) model.Reply {
-	output := op.Output
-	if wrapped, ok := output.(interface{ ServiceOutput() any }); ok { // as in the history of a report
-		output = wrapped.ServiceOutput()
-	}
+	output := checker.ReplyOf(op)
 	if out, _ := output.(*model.Reply); out != nil {
 		return *out
 	}

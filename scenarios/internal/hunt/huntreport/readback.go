@@ -3,6 +3,7 @@ package huntreport
 import (
 	"slices"
 
+	"schism/checker"
 	"schism/checker/model"
 	"schism/scenarios/harness"
 	"schism/sim"
@@ -21,7 +22,7 @@ func countReads(history []sim.Op) (reads, withData int) {
 			continue
 		}
 		reads++
-		if op.Outcome == sim.OK && hasData(op.Output, isBank) {
+		if op.Outcome == sim.OK && hasData(checker.ReplyOf(op), isBank) {
 			withData++
 		}
 	}
@@ -47,8 +48,6 @@ func isRead(input any) bool {
 // hasData reports whether the output of a read differs from the initial state.
 func hasData(output any, isBank bool) bool {
 	switch out := output.(type) {
-	case interface{ ServiceOutput() any }: // the default client adds the name of the server
-		return hasData(out.ServiceOutput(), isBank)
 	case *model.Reply:
 		return out != nil && hasData(*out, isBank)
 	case model.Reply:
