@@ -15,12 +15,12 @@ import (
 
 	"schism/checker"
 	"schism/nemesis"
-	"schism/scenarios"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/cases/brief"
 	"schism/scenarios/internal/failure/shrink"
 	"schism/scenarios/internal/hunt/result"
 	"schism/scenarios/internal/hunt/triage"
+	"schism/scenarios/internal/plans/usual"
 	"schism/sim"
 )
 
@@ -72,7 +72,7 @@ func (f *fake) scenario(name string) *harness.Scenario {
 		return []checker.Report{r}
 	}
 	known := []harness.KnownFinding{{ID: "known", Reason: "open"}}
-	return scenarios.Hosting(harness.Scenario{Name: name, Servers: 1, Settle: time.Second, Known: known}, y)
+	return usual.Hosting(harness.Scenario{Name: name, Servers: 1, Settle: time.Second, Known: known}, y)
 }
 
 func (f *fake) Describe(in *result.Failure, r *harness.Report, _ *shrink.Shrunk) { in.Report = r.ID() }

@@ -1,19 +1,19 @@
-package usual
+package usual_test
 
 import (
 	"strings"
 	"testing"
 
-	"schism/scenarios/harness"
+	"schism/scenarios"
 	"schism/sim"
 )
 
 func TestOnlyMachinesWaitForAnUnsyncedSend(t *testing.T) {
 	servers := []sim.NodeID{sim.Server(1), sim.Server(2), sim.Server(3)}
 	for _, isProgram := range []bool{false, true} {
-		var y harness.System
+		y := scenarios.System{TimeScale: 1, Server: func(sim.NodeID, []sim.NodeID) sim.Machine { return nil }}
 		y.Protocol.Goroutines = isProgram
-		plan := aimedAt(&y, usualFaults(&y)).Plan
+		plan := scenarios.Table(scenarios.Usual("x", y)).Must("x/aimed").Plan
 
 		waits := 0
 		for seed := range uint64(30) {

@@ -43,18 +43,18 @@ func WeightOf(s *harness.Scenario) int {
 	case s.Swarm != nil:
 		least = swarmWeight
 	}
-	return max(least, weights[s.Name])
+	return max(least, Weights[s.Name])
 }
 
 // The weight of every-line suits a program that changes files at sitesPerWeight sites. A sweep is finite, and each site
 // that it has not tried can hide a bug that no other scenario is likely to hit. So a longer list multiplies the weight,
-// by up to maxSweepFactor, until each site has had a run. The scenario then gets nearly half of a hunt.
+// by up to MaxSweepFactor, until each site has had a run. The scenario then gets nearly half of a hunt.
 //
 // That holds for a single server. Most bugs of a cluster are in its protocol, where the other scenarios find them. So
 // its factor is at most maxClusterSweepFactor, and ends with the first round, which crashes once at each site.
 const (
 	sitesPerWeight        = 6
-	maxSweepFactor        = 12
+	MaxSweepFactor        = 12
 	maxClusterSweepFactor = 2
 )
 
@@ -64,12 +64,12 @@ func SweepWeight(s *harness.Scenario) func(runs int) int {
 	if lines == nil {
 		return nil
 	}
-	return func(runs int) int { return max(1, s.Weight) * sweepFactor(lines(), s.Servers, runs) }
+	return func(runs int) int { return max(1, s.Weight) * SweepFactor(lines(), s.Servers, runs) }
 }
 
-// sweepFactor returns the factor for the weight of a sweep that has made the given number of runs.
-func sweepFactor(l *sweep.List, servers, runs int) int {
-	limit, lastRun := maxSweepFactor, l.FirstRuns()
+// SweepFactor returns the factor for the weight of a sweep that has made the given number of runs.
+func SweepFactor(l *sweep.List, servers, runs int) int {
+	limit, lastRun := MaxSweepFactor, l.FirstRuns()
 	if servers > 1 {
 		limit, lastRun = maxClusterSweepFactor, l.FirstRound()
 	}
@@ -100,8 +100,8 @@ var programWeights = map[string]int{
 	"maintenance": 24, "full-disk": 3,
 }
 
-// weights holds the weights above 1 that "make weights" has measured on the planted bugs that are hardest to find.
-var weights = map[string]int{
+// Weights holds the weights above 1 that "make weights" has measured on the planted bugs that are hardest to find.
+var Weights = map[string]int{
 	"etcd/careful-lock-check": 3,
 	"etcd/corners":            6,
 	"etcd/crowd":              3,

@@ -1,8 +1,0 @@
-package usual
-
-const MaxSweepFactor = maxSweepFactor
-
-var (
-	SweepFactor = sweepFactor
-	Weights     = weights
-)
