@@ -6,6 +6,7 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/faults/classify"
 )
 
 // This file has the search for systems with expensive runs, whose budget is a few hundred of them.
@@ -173,9 +174,10 @@ func prolong(c *harness.Case, factor time.Duration) {
 			e.When.After = min(end, since+factor*(e.When.After-since))
 		default:
 			since = e.When.After
-			if clog, ok := e.Do.(nemesis.Clog); ok {
-				clog.For = max(clog.For, min(end-since, factor*clog.For))
-				e.Do = clog
+			if _, isClog := e.Do.(nemesis.Clog); isClog || classify.DurationOf(e.Do) > 0 {
+				e.Do = classify.WithLengths(e.Do, func(d time.Duration) time.Duration {
+					return max(d, min(end-since, factor*d))
+				})
 			}
 		}
 	}
@@ -185,13 +187,13 @@ func prolong(c *harness.Case, factor time.Duration) {
 // happen, and later edits no longer change which message or sync is the slow one.
 func slowDown(c *harness.Case) {
 	for i, e := range c.Schedule {
-		switch do := e.Do.(type) {
+		switch do := withoutDuration(e.Do).(type) {
 		case nemesis.SetLinks:
 			do.Link.Min = do.Link.Max
-			c.Schedule[i].Do = do
+			c.Schedule[i].Do = classify.AsLongAs(e.Do, do)
 		case nemesis.SetDisk:
 			do.Disk.SyncMin = do.Disk.SyncMax
-			c.Schedule[i].Do = do
+			c.Schedule[i].Do = classify.AsLongAs(e.Do, do)
 		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"schism/nemesis"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/failure/caseedit"
+	"schism/scenarios/internal/faults/classify"
 	"schism/sim"
 )
 
@@ -141,10 +142,19 @@ func (s *Shrinking) plainerFault(i int) bool {
 	return helped
 }
 
+// withoutDuration returns "pause n1" for "pause n1 for 2s", and [classify.AsLongAs] puts the duration back. A fault
+// with a time limit stays as it is, since that function would drop the limit.
+func withoutDuration(f nemesis.Fault) nemesis.Fault {
+	if do, expiry := classify.Fault(f); expiry == sim.Never {
+		return do
+	}
+	return f
+}
+
 // fullerDisks reduces the capacity of disks that fill up, so that fewer writes are needed.
 func (s *Shrinking) fullerDisks() bool {
 	for i, e := range s.Best.Schedule {
-		if d, ok := e.Do.(nemesis.SetDisk); ok && d.Disk.Capacity > 1 && s.plainerFault(i) {
+		if d, ok := withoutDuration(e.Do).(nemesis.SetDisk); ok && d.Disk.Capacity > 1 && s.plainerFault(i) {
 			return true
 		}
 	}
@@ -175,7 +185,7 @@ func raiseDiskErrors(c *harness.Case) bool {
 	const half = 50 * sim.Percent
 	changed := false
 	for i, e := range c.Schedule {
-		set, ok := e.Do.(nemesis.SetDisk)
+		set, ok := withoutDuration(e.Do).(nemesis.SetDisk)
 		if !ok {
 			continue
 		}
@@ -185,7 +195,7 @@ func raiseDiskErrors(c *harness.Case) bool {
 				changed = true
 			}
 		}
-		c.Schedule[i].Do = set
+		c.Schedule[i].Do = classify.AsLongAs(e.Do, set)
 	}
 	return changed
 }
