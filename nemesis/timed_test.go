@@ -2,6 +2,7 @@ package nemesis_test
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -29,6 +30,31 @@ func (w *written) troubles() (all []string) {
 		}
 	}
 	return all
+}
+
+// A new fault fails this test until it is listed either here or in canEnd.
+func TestEachExampleTakesADurationOrHasAReason(t *testing.T) {
+	undoOthers := []string{"mend", "reset links", "release", "blackhole .* off", "clear", "restart", "resume", "unslow",
+		"undrag", "reset disk", "repair", "undrift", "thaw", "heal", "recover", "core"}
+	cannotBeUndone := []string{"reset channels", "half-open", "crash .* forever", "provoke", "wipe", "replace",
+		"restore", "lose", "call", "end"}
+	haveOwnLength := []string{"clog", "rule", "stall goroutine", "slew"}
+	reasons := slices.Concat(undoOthers, cannotBeUndone, haveOwnLength)
+	hasReason := regexp.MustCompile("^(" + strings.Join(reasons, "|") + ")( |$)")
+
+	type timed interface {
+		Parts() (nemesis.Fault, time.Duration)
+	}
+	for _, e := range nemesis.Examples() {
+		t.Run(e.Text, func(t *testing.T) {
+			text, _, _ := strings.Cut(e.Text, " for ")
+			f, err := nemesis.ParseFault(text + " for 3s")
+			_, isTimed := f.(timed)
+			if got, want := isTimed && err == nil, !hasReason.MatchString(text); got != want {
+				t.Errorf("it takes a duration: got %t, want %t (%v); correct canEnd or this test", got, want, err)
+			}
+		})
+	}
 }
 
 // At any time, a cluster must be as if it had only ever had the faults that have not ended yet.
