@@ -7,8 +7,11 @@ TIME      ?= 2m
 PLATFORMS ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/amd64 windows/arm64
 PROFILE    = auto
 
-# All packages but the commands, for the benchmarks and for fuzzing.
+# All packages but the commands, for the benchmarks.
 CORE = $$(go list -tags expensive ./... | grep -v /cmd/)
+
+# The folders with fuzz targets, in all modules.
+FUZZED = $$(grep -rl --include '*_test.go' --exclude-dir testdata '^func Fuzz' ./* | sed 's|/[^/]*$$||' | sort -u)
 
 .PHONY: help build pgo dist run test test-all differential race lint bench bench-nats fuzz hunt etcd hosted workers platforms margins shrink shrink-machines shrink-programs survival survival-machines survival-programs weights mistakes pairs zoo ci container-test browser-test screenshots oracle record
 
@@ -58,12 +61,13 @@ bench-nats: ## measure the overhead and the capacity of a hunt on NATS (four min
 # Up to Go 1.26, go test may fail with "context deadline exceeded" when the time is over, although it found nothing. It
 # names the file of an input that does fail.
 fuzz: ## run every fuzz target for a time (FUZZTIME=20s) or a number of inputs (FUZZTIME=300000x)
-	@set -e; log=$$(mktemp); trap 'rm -f "$$log"' EXIT; for package in $(or $(PACKAGES),$(CORE)); do \
-		listed=$$(go test -tags expensive -list '^Fuzz' $$package); \
+	@set -e; log=$$(mktemp); trap 'rm -f "$$log"' EXIT; export GOWORK=off; \
+	for package in $(or $(PACKAGES),$(FUZZED)); do \
+		listed=$$(go test -C $$package -tags expensive -list '^Fuzz'); \
 		for target in $$(echo "$$listed" | grep '^Fuzz' || true); do \
 			echo "$$package $$target"; \
-			{ go test -tags expensive -run '^$$' -fuzz "^$$target\$$" -fuzztime $(FUZZTIME) -fuzzminimizetime 10x \
-				$$package 2>&1 || \
+			{ go test -C $$package -tags expensive -run '^$$' -fuzz "^$$target\$$" -fuzztime $(FUZZTIME) \
+				-fuzzminimizetime 10x 2>&1 || \
 				echo "$$target: go test failed"; } | tee "$$log"; \
 			if grep -q "^$$target: go test failed" "$$log" && \
 				{ grep -q 'Failing input' "$$log" || ! grep -q 'context deadline exceeded' "$$log"; }; then exit 1; fi; \
