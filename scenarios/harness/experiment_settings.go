@@ -19,9 +19,9 @@ import (
 //
 //	scenarios.Must("raft/kv/calm").WithSetting("no-check-quorum", "true").WithFaults("2s deafen leader; 12s heal")
 //
-// The name is one that the system passes to [Pick], one of Cluster.Settings, or one that docs/reference/faults.md lists
-// for the built-in Raft and ZAB. A seed draws the same servers and faults as before. Cases record the setting, and the
-// shrinker keeps it. The copy has the name of s and no Want, and a hunt need not find its planted bug.
+// The name is one that the system passes to [Pick], one of Cluster.Settings, or one that docs/reference/experiments.md
+// lists for the built-in Raft and ZAB. A seed draws the same servers and faults as before. Cases record the setting,
+// and the shrinker keeps it. The copy has the name of s and no Want, and a hunt need not find its planted bug.
 //
 // WithSetting calls System.Setup, and panics with an error if the system has no such setting or refuses the value. If
 // one setting depends on another, give the other one first.

@@ -100,6 +100,18 @@ func expectKnownCause(t *testing.T, name string, f agreement.Finding) {
 	}
 }
 
+// TestRecordedScripts plays both real runs of each script to the models, with the measured times and the lowest seed
+// that elects the same first leader. It compares answers, watch events, elections, and the time from a heal until all
+// servers have a leader. Without calls, it compares the first write after each fault. Only ZooKeeper's leaders must
+// have the same names. Times may differ by 2 s plus two ticks or election timeouts. A timeout equals a refusal to
+// serve.
+//
+//   - A script that agrees must print no notice of a difference, and one that differs must print one. If only one run
+//     agrees, both behaviours are real, and the rule must hold for one of them.
+//   - If the real answers of either run show a split-brain or a lost write, the verdict must be invalid.
+//   - An edited recording or script fails the test.
+//
+// -v -run RecordedScripts/z-grow prints both sides and the model's command. -schism.scripts FILE tests other scripts.
 func TestRecordedScripts(t *testing.T) {
 	all := readScripts(t, *scriptsFile)
 	counts := map[agreement.Standing]int{}

@@ -256,6 +256,8 @@ func elsewhere(t *testing.T) string {
 	return filepath.Join(root, "scenarios", "programs")
 }
 
+// A seed must give the same run even if the garbage collector runs more often. For other seeds, here and in
+// TestHealthyExamples, give the first one with -schism.first, and the number of runs with -schism.runs.
 func TestRunsRepeat(t *testing.T) {
 	other := elsewhere(t)
 	for name, cluster := range examples {

@@ -15,7 +15,7 @@ import (
 // mistake even in a run in which it harms no client. The check changes no event of a run.
 //
 // It reads net/rpc, HTTP with JSON, gRPC and the transport of hashicorp/raft, all without TLS. The servers must form
-// one group, in which a majority decides. docs/reference/programs.md lists the conditions under which rules are off.
+// one group, in which a majority decides. docs/reference/programs.md explains when rules are off.
 type Raft struct {
 	// Names maps the names of the Raft paper to the program's, where they differ: {"prevLogIndex": "Index"}. Case and
 	// punctuation are ignored, and common synonyms are built in. The trial run refuses names that do not fit.

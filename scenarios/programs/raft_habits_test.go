@@ -210,6 +210,9 @@ func testLeadersWithoutStepDowns(t *testing.T, dir habitServer) {
 }
 
 // The subtests share one build of the server.
+//
+// With a planted bug, each safe variation of the messages must find it, or name the part that it could not read.
+// -schism.variations sets their number.
 func TestSafeHabitsOfMessagesRaiseNoAlarmAndHideNoBug(t *testing.T) {
 	dir := newHabitServer(t)
 	for _, v := range []variation{

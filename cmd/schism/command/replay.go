@@ -40,8 +40,8 @@ func (p *program) newReplay() *cobra.Command {
 			"For one saved failure, the last line says whether your fix has worked. If the saved run now passes,\n" +
 			"replay first runs it with other seeds and timings. It says \"no longer fails\" if nothing fails, and\n" +
 			"\"the saved failure is gone\" if only something else does. Each further failure gets a shrunk case.\n" +
-			"The other conclusions are: still fails, fails differently, missed its fault, and no verdict. A\n" +
-			"changed run that fails has its timeline only with --details.\n\n" +
+			"The other conclusions are: still fails, fails differently, missed its fault, excluded, known, and\n" +
+			"no verdict. A changed run that fails has its timeline only with --details.\n\n" +
 			"A regression case is a failure that you saved again after fixing its bug. Replay also runs such a\n" +
 			"case with other seeds and timings, and fails if any of these runs has a violation. The digest of\n" +
 			"a regression case is compared only with --strict.\n\n" +

@@ -22,6 +22,9 @@ const programExit = "exit:main.(*server).use"
 // programDraws is the number of drawn programs. The build tag nightly raises it.
 var programDraws = 10
 
+// This test also draws the wording of the store's replies, the behaviour of its followers, and its shutdown. A store
+// that breaks the claim must not pass if the test declares its replies, and a saved case must keep its result if the
+// replies are reworded.
 func TestVerdictsOnProgramsAreTrue(t *testing.T) {
 	seen := checkVerdicts(t, programDraws, func(c chance) (*subject, scenarios.System, string) {
 		s := drawSubject(c, true)

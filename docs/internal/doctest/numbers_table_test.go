@@ -33,9 +33,7 @@ const (
 const (
 	defaultsPage     = "reference/default-scenarios.md"
 	measurementsPage = "contributing/measurements.md"
-	heuristicsPage   = "contributing/heuristics.md"
 	hostPage         = "reference/host.md"
-	internalsPage    = "contributing/program-internals.md"
 	labsPage         = "guides/labs.md"
 	maelstromPage    = "reference/maelstrom.md"
 	testPage         = "reference/test.md"
@@ -110,11 +108,8 @@ func statementsOfGuides(r sourceReader) []statement {
 		states("guides/ci.md", "fewer than {} runs", r.constant("scenarios/internal/hunt/drive/enough.go", "fewRuns")),
 		states("guides/ci.md", "each of them {},", r.constant("scenarios/internal/hunt/drive/enough.go", "enoughRuns")),
 		states("guides/ci.md", "picks up to {} runs", r.constant(commandDir+"ci_plan.go", "maxShrunk")),
-		states(heuristicsPage, "after {} searches in a row",
-			r.constant(internalDir+"hunt/result/order.go", "maxFruitless")),
 		states("guides/hunts.md", "with that failure, up to {},",
 			r.constant(internalDir+"hunt/result/others.go", "maxOtherScenarios")),
-		states(resultsPage, "so far within about {} s.", r.constant(commandDir+"supervise.go", "cancelGrace")),
 		states("guides/properties.md", "fuzz test runs the seeds 1 to {},",
 			r.constant("scenarios/rapidtest/fuzz.go", "corpusSeeds")),
 		states("reference/steps.md", "gives up after {} s", r.constant("scenarios/steps/cluster.go", "patience")),
@@ -158,7 +153,7 @@ func statementsOfHunts(r sourceReader) []statement {
 		states(hunts, "test with {} seeds or more", r.constant("scenarios/testing.go", "enoughSeeds")),
 		states(hunts, "before its {}th run", r.constant("scenarios/internal/hunt/huntreport/report.go", "enoughRuns")),
 		states(hunts, "about one run in {}.", r.constant(internalDir+"hunt/repeat.go", "repeatEvery")),
-		states(heuristicsPage, "at least {} in the whole hunt, or at least {} under",
+		states(hunts, "at least {} in the whole hunt, or at least {} under",
 			r.constant("scenarios/internal/hunt/huntreport/losses.go", "leastHiddenInAll"),
 			r.constant("scenarios/internal/hunt/huntreport/losses.go", "leastHiddenInClass")),
 
@@ -171,24 +166,26 @@ func statementsOfReference(r sourceReader) []statement {
 	const hosting, violations = "reference/machines.md", "reference/violations.md"
 	const cache, maelstromServer = "scenarios/cachedir/cachedir.go", maelstromDir + "cluster/server.go"
 	const incidents = internalDir + "builtin/raftkv/incidents.go"
-	const faults, script = "reference/faults.md", internalDir + "cases/experiment/script.go"
+	const script = internalDir + "cases/experiment/script.go"
 	return []statement{
-		states(faults, "by default is up to {} %", r.constant(harnessDir+"leftovers.go", "usualDriftPPM")),
-		states(faults, "recover {} s after the last fault, which must end within {} minutes",
+		states(faultsPage, "by default is up to {} %", r.constant(harnessDir+"leftovers.go", "usualDriftPPM")),
+		states(operationsPage, "recover {} s after the last fault, which must end within {} minutes",
 			r.constant(script, "RecoverAfter"), r.constant(script, "MaxLength")),
-		states(faults, "The default is {} ms, and etcd's",
+		states(operationsPage, "The default is {} ms, and etcd's",
 			r.constant(internalDir+"builtin/raftkv/system.go", "raftElectionMin")),
-		states(faults, "a weight, which is {} by default",
+		states(operationsPage, "a weight, which is {} by default",
 			r.literal(internalDir+"builtin/tuning/members.go", `+= ":w…"`)),
-		states(faults, "heartbeats, by default {} ms",
+		states(operationsPage, "heartbeats, by default {} ms",
 			r.constant(internalDir+"builtin/raftkv/system.go", "raftHeartbeat")),
-		states(faults, "The default is {} ms, and ZooKeeper's",
+		states(operationsPage, "The default is {} ms, and ZooKeeper's",
 			r.constant(internalDir+"builtin/zabzk/system.go", "zabTick")),
-		states(faults, "does so for at least {} s,", r.constant(script, "triggerWait")),
-		states(heuristicsPage, "pauses of up to {} s,",
+		states(operationsPage, "does so for at least {} s,", r.constant(script, "triggerWait")),
+		states(operationsPage, "pauses of up to {} s,",
 			r.constant(internalDir+"observe/writegap/writegap.go", "Pause")),
-		states(faults, "with at most {} operations", r.constant(harnessDir+"story_examples.go", "maxShownOps")),
-		states(faults, "can have up to {} servers", r.constant(harnessDir+"experiment.go", "maxBuiltInServers")),
+		states(operationsPage, "with at most {} operations",
+			r.constant(harnessDir+"story_examples.go", "maxShownOps")),
+		states(operationsPage, "can have up to {} servers",
+			r.constant(harnessDir+"experiment.go", "maxBuiltInServers")),
 
 		states(commandPage, "one event. The default is {} s,",
 			r.constant("scenarios/inflight/hang.go", "defaultHangLimit")),
@@ -199,7 +196,7 @@ func statementsOfReference(r sourceReader) []statement {
 		states("guides/hunts.md", "gets up to {} s more", r.constant("cmd/schism/command/supervise.go", "cancelGrace")),
 		states("guides/hunts.md", "After at least {} such runs",
 			r.constant(internalDir+"hunt/masking/masking.go", "leastHopelessRuns")),
-		states(internalsPage, "stays for up to {} days", r.constant(cache, "maxUnusedSource")),
+		states("guides/debugging.md", "stays for up to {} days", r.constant(cache, "maxUnusedSource")),
 		states(commandPage, "terminal. The default is {}.",
 			r.constant(internalDir+"failure/explain/program.go", "programWidth")),
 
@@ -224,27 +221,18 @@ func statementsOfPrograms(r sourceReader) []statement {
 	return []statement{
 		states(page, "still running {} s later", r.constant(internalDir+"faults/classify/stops.go", "GracePeriod")),
 		states(page, "`Limits.Goroutines` to {}.", r.literal(commandDir+"init_test.go.txt", "Goroutines: …}},")),
-		states(heuristicsPage, "from {} ms before SIGTERM", r.constant(nodeDir+"shutdown.go", "drainTime")),
 		states(upgradingPage, "the latest edition, {}.", r.constant(internalDir+"cases/edition/edition.go", "Latest")),
-		states(heuristicsPage, "avoid that server for {} s.",
-			r.constant(harnessDir+"readyclient_attempts.go", "avoidFor")),
-		states(heuristicsPage, "read again, up to {} times", r.constant(harnessDir+"lateprobes.go", "maxReprobes")),
 		states(page, "counts as ready after {} s ", r.constant(programsDir+"formation.go", "defaultPause")),
 		states(page, "reserves the first {} s ", r.constant(programsDir+"formation.go", "defaultWithin")),
 		states(page, "takes longer than {} s ",
 			r.constant(internalDir+"clients/maintenance/maintenance.go", "defaultWithin")),
 		states(hostPage, "each server is {} ms ahead", r.constant(nodeDir+"offset.go", "spreadStep")),
 		states(hostPage, "delays goroutines by up to {} ms", lags[len(lags)-1]),
-		states(heuristicsPage, "gaps of {} ms or more, or follow the first {} elections",
-			r.constant(internalDir+"failure/regression/variants.go", "shortGap"),
-			r.constant(harnessDir+"guard.go", "maxElections")),
-		states(heuristicsPage, "more than {} faults and operations does not move",
-			r.constant(internalDir+"failure/regression/variants.go", "smallCase")),
-		states(heuristicsPage, "finds the lines in {} runs",
+		states(defaultsPage, "lists the lines in {} runs",
 			r.constant("scenarios/internal/plans/usual/lines.go", "listingSeeds")),
-		states(internalsPage, "suspended for up to {} ms",
+		states(hostPage, "suspended for up to {} ms",
 			r.literal(spin, "maxSkip = millisecond, … * millisecond").(int64)*int64(time.Millisecond)),
-		states(internalsPage, "after {} s of retransmissions",
+		states(hostPage, "after {} s of retransmissions",
 			time.Duration(r.constant(nodeDir+"timeout.go", "retryLimit").(int64)).Round(time.Second)),
 		states(page, "use more than {} GiB of memory", r.constant(programsDir+"program.go", "defaultMemory")),
 		states(page, "log more than {} MiB", r.constant(programsDir+"program.go", "defaultLog")),
@@ -277,10 +265,6 @@ func statementsOfCosts(r sourceReader) []statement {
 		states(commandPage, "The default is {} minutes, but", runLimit),
 		states(upgradingPage, "After {} minutes of CPU time", runLimit),
 		states(hostPage, "Once a run has used {} CPU seconds", notice),
-		states(internalsPage, "reports again after {} s,", notice*r.constant(expense+"meter.go", "longFactor").(int64)),
-		states(internalsPage, "has at least {} goroutines", r.constant(expense+"notice.go", "manyGoroutines")),
-		states(internalsPage, "less than a millisecond {} times in a row",
-			r.constant(programsDir+"internal/guest/kernel/schedule.go", "maxNaps")),
 		states(maelstromPage, "has {} such goroutines, or after {} CPU seconds",
 			r.constant(maelstromDir+"cluster/cluster.go", "maxPollers"),
 			r.constant(programsDir+"maelstrom/maelstrom.go", "leastSeconds").(int64)*int64(time.Second)),
@@ -291,10 +275,6 @@ func statementsOfOtherPages(r sourceReader) []statement {
 	const testingPage = "contributing/testing.md"
 	const oracle, benchmark = "scenarios/oracle/real/main.go", "scenarios/hosted/benchmark/main.go"
 	return []statement{
-		states(testingPage, "alone within {} CPU seconds",
-			r.constant("scenarios/hosted/benchmark/pairs_test.go", "aloneWithin")),
-		states("contributing/program-internals.md", "a multiple of {} readings",
-			r.literal(programsDir+"internal/guest/kernel/layout.go", "initTime = … * clockTick")),
 		states(testingPage, "random sequences of {} operations", r.literal(oracle, `"steps", …, "the`)),
 		states(testingPage, "gets {} hunts with different seeds, of at most {} CPU seconds",
 			r.literal(benchmark, `"ranges", …, "the`), r.literal(benchmark, `"cpu", …, "the`)),
@@ -312,19 +292,13 @@ var otherNumbers = []statement{
 	states("contributing/testing.md", "takes more than ten minutes on two cores"),
 	states("contributing/testing.md", "takes at most 15 minutes"),
 	states("contributing/testing.md", "about one in 40 of the bugs"),
-	states("contributing/testing.md", "at least 80 % as often"),
-	states("contributing/testing.md", "each of 14 small disk, network and scheduling bugs within 160 runs"),
-	states("contributing/testing.md", "before one in five statements"),
-	states("contributing/testing.md", "At least 90 % of these replays"),
-	states("contributing/testing.md", "at least 11 of the 12 cases"),
 	states("guides/availability.md", "end with two turns"),
 	states("guides/quorums.md", "one round trip, and an election timeout of at least ten"),
 	states("guides/quorums.md", "etcd's default of 1 s, this run has no write for 1.5 s"),
-	states("reference/faults.md", "etcd's is 1 s"),
-	states("reference/faults.md", "ZooKeeper's sample has 2 s"),
+	states(operationsPage, "etcd's is 1 s"),
+	states(operationsPage, "ZooKeeper's sample has 2 s"),
 	states("guides/hunts.md", "a snapshot every 10,000 entries"),
 	states(hostPage, "network writes arrives in two parts"),
-	states(internalsPage, "after 150 s with Go's defaults"),
 	states("reference/machines.md", "If two logs share"),
 	states("reference/programs.md", "at least three workers, because some bugs involve three"),
 	states("reference/violations.md", "If two logs have"),

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -23,10 +25,34 @@ type resultRow struct {
 	code        string
 }
 
-// resultRows maps each word of the table to its first row.
+// outcomeRows returns the cells of each row in the table of a case's outcomes.
+func outcomeRows(t *testing.T) (rows [][]string) {
+	t.Helper()
+	_, text, _ := strings.Cut(read(t, resultsPage), "\n| outcome |")
+	text, _, _ = strings.Cut(text, "\n\n")
+	for _, line := range captures(`(?m)^\| (.*) \|$`, text) {
+		rows = append(rows, strings.Split(line, " | "))
+	}
+	return rows
+}
+
+// The columns of outcomeRows that these tests read.
+const (
+	wordsColumn = 1
+	ciColumn    = 4
+	saveColumn  = 6
+)
+
+// resultRows maps each word of the page to its first row. For the outcome of a case, that has the exit code of ci.
 func resultRows(t *testing.T) map[string]resultRow {
 	t.Helper()
 	rows := map[string]resultRow{}
+	for _, cells := range slices.Backward(outcomeRows(t)) {
+		for _, word := range captures("`(.+?)`", cells[wordsColumn]) {
+			rows[word] = resultRow{[]string{"ci"}, strings.Replace(cells[ciColumn], "warns", "0", 1)}
+		}
+	}
+
 	for _, line := range slices.Backward(captures("(?m)^\\| (`.*)$", read(t, resultsPage))) {
 		cells := strings.Split(line, " | ")
 		code, _, _ := strings.Cut(cells[2], ";")
@@ -36,6 +62,12 @@ func resultRows(t *testing.T) map[string]resultRow {
 	}
 	return rows
 }
+
+// The conclusions of replay about a fix are spelled here.
+const (
+	conclusionFile    = internalDir + "failure/corpus/corpus_conclusion.go"
+	conclusionPattern = `\.Conclusion = (?:fmt.Sprintf\()?(".*?")`
+)
 
 // wordSources lists the places in which the source spells the words of a result. The group of each pattern has string
 // literals, which begin with these words.
@@ -47,7 +79,7 @@ var wordSources = []struct{ file, pattern string }{
 	{"scenarios/internal/hunt/huntreport/result.go", `\.Label = (.*)`},
 	{"scenarios/internal/hunt/huntreport/report.go", `label :?= (.*)`},
 	{"scenarios/internal/failure/corpus/corpus.go", `return ("[a-z ]+: ")`},
-	{"scenarios/internal/failure/corpus/corpus_conclusion.go", `\.Conclusion = (?:fmt.Sprintf\()?(".*?")`},
+	{conclusionFile, conclusionPattern},
 	{harnessDir + "divergence.go", `("[A-Z ]+:.*?")`},
 	{commandDir + "replay_case.go", `summary = (".*?")`},
 	{gotestDir + "outcome.go", `(?s)status\) String\(\) string \{(.*?)\n\}`},
@@ -111,5 +143,33 @@ func TestResultsHaveTheExitCodesOfHunts(t *testing.T) {
 
 		r.End = ending.Interrupt
 		expect(r.VerdictWord(), "ci", r)
+	}
+}
+
+func TestHelpOfReplayListsEachConclusion(t *testing.T) {
+	t.Chdir(manualDir)
+	var help strings.Builder
+	command.Run(scenarios.All, []string{"help", "replay"}, &help, io.Discard)
+	for _, literal := range captures(conclusionPattern, read(t, "../"+conclusionFile)) {
+		if word, _, _ := strings.Cut(literal[1:], ":"); !strings.Contains(help.String(), word) {
+			t.Errorf("the help lacks %q", word)
+		}
+	}
+}
+
+func TestResultsHaveTheExitCodeOfSaveWithoutAVerdict(t *testing.T) {
+	t.Chdir(manualDir)
+	const text = "-- case --\nschema 2\nscenario raft/kv/calm\nseed 1\n" +
+		"-- schedule --\n1s call put x 1\n2s crash {n1 n2 n3} forever\n"
+	file := filepath.Join(t.TempDir(), "down.txtar")
+	if err := os.WriteFile(file, []byte(text), 0o644); err != nil {
+		t.Fatal(err)
+	}
+
+	var out strings.Builder
+	code := command.Run(scenarios.All, []string{"save", file, "-o", file}, &out, &out)
+	row := outcomeRows(t)[0]
+	if !strings.Contains(out.String(), row[0]) || !strings.HasPrefix(row[saveColumn], fmt.Sprint(code)) {
+		t.Errorf("the row %q has %q, but save exits with %d:\n%s", row[0], row[saveColumn], code, &out)
 	}
 }

@@ -16,14 +16,17 @@ import (
 	"schism/zab/zkapi"
 )
 
-const faultsPage = "reference/faults.md"
+const (
+	faultsPage     = "reference/faults.md"
+	operationsPage = "reference/experiments.md"
+)
 
 var builtInStores = []string{"raft/kv/calm", "zab/zk/calm"}
 
 // cells returns the pieces of code in one column of a section's table. The first column is 0.
-func cells(t *testing.T, heading string, column int) (all []string) {
+func cells(t *testing.T, page, heading string, column int) (all []string) {
 	t.Helper()
-	_, text, _ := strings.Cut(read(t, faultsPage), "# "+heading+"\n")
+	_, text, _ := strings.Cut(read(t, page), "# "+heading+"\n")
 	text, _, _ = strings.Cut(text, "\n#")
 	for line := range strings.Lines(text) {
 		if row := strings.Split(line, "|"); strings.HasPrefix(line, "|") {
@@ -31,7 +34,7 @@ func cells(t *testing.T, heading string, column int) (all []string) {
 		}
 	}
 	if len(all) == 0 {
-		t.Fatalf("%s has no table under %q", faultsPage, heading)
+		t.Fatalf("%s has no table under %q", page, heading)
 	}
 	return all
 }
@@ -61,7 +64,7 @@ func TestTableOfOperationsIsCompleteAndRuns(t *testing.T) {
 
 	for i, name := range builtInStores {
 		t.Run(name, func(t *testing.T) {
-			operations := cells(t, "Operations of Raft and ZAB", i+1)
+			operations := cells(t, operationsPage, "Operations of Raft and ZAB", i+1)
 			for _, kind := range kinds[i] {
 				isOfKind := func(op string) bool { return strings.Fields(op)[0] == kind }
 				if !slices.ContainsFunc(operations, isOfKind) && !slices.Contains(ofServers, kind) {
@@ -80,7 +83,7 @@ func TestTableOfOperationsIsCompleteAndRuns(t *testing.T) {
 func TestTableOfSettingsIsComplete(t *testing.T) {
 	t.Chdir(manualDir)
 	listed := map[string]bool{}
-	for _, setting := range cells(t, "Settings", 0) {
+	for _, setting := range cells(t, operationsPage, "Settings", 0) {
 		name, _, _ := strings.Cut(setting, "=")
 		listed[name] = true
 	}
@@ -92,13 +95,13 @@ func TestTableOfSettingsIsComplete(t *testing.T) {
 		}
 	}
 	if diff := cmp.Diff(slices.Sorted(maps.Keys(known)), slices.Sorted(maps.Keys(listed))); diff != "" {
-		t.Errorf("%s lists other settings than the systems have (-systems +page):\n%s", faultsPage, diff)
+		t.Errorf("%s lists other settings than the systems have (-systems +page):\n%s", operationsPage, diff)
 	}
 }
 
 func TestTableOfProvocationsIsComplete(t *testing.T) {
 	t.Chdir(manualDir)
-	listed := cells(t, "Provocations", 0)
+	listed := cells(t, faultsPage, "Provocations", 0)
 	for _, name := range builtInStores {
 		for _, p := range scenarios.Must(name).System.Protocol.Provocations {
 			if !slices.Contains(listed, "provoke n2 "+p.Name) {

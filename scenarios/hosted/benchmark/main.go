@@ -31,6 +31,30 @@
 // A heavier workload did not find bugs faster. We hunted six of the bugs for 15 CPU seconds each, in the scenarios
 // far-behind, new-leaders and blackout. The bugs showed in 40 runs with the default number of clients, and in 37 runs
 // with three times as many clients.
+//
+// A bug counts as found only if the same seed fails with the bug and passes without it. The benchmark fails if it finds
+// a violation that also occurs without the planted bug. It reads the moment of a failure from the record which ci keeps
+// of its runs, so it does not matter when a commit prints or shrinks the failure. The first hunt has the hash of the
+// commit 09738f65.
+//
+// The tests have the latest edition, unless you give -edition. All commits of a comparison get the same one, so the
+// benchmark ends with an error if one of them has only earlier editions. A commit from before the editions ignores the
+// flag.
+//
+// Six bugs are meant for the extreme conditions:
+//
+//   - a slow start: hashicorp/tick-before-members, kv/sleep-for-load
+//   - a slow disk: hashicorp/snapshot-draft-removed, journal/served-during-recovery
+//   - a large value: hashicorp/snapshot-line-too-long, raft/oversized-entry-not-sent
+//
+// # Adding a bug
+//
+// To add a bug to the benchmark, list the bug in hashicorp_mistakes.go or examples_mistakes.go, and put a regression
+// case for it into testdata/cases. The suite hosted checks that the case fails with the bug, and passes without the
+// bug.
+//
+// The benchmark plants its bugs in copies of the source code, which it keeps in the folder schism-benchmark inside your
+// cache folder. You can safely delete these copies.
 package main
 
 import (

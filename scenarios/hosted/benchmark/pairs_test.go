@@ -213,6 +213,15 @@ func confirmations(t *testing.T, pair [2]target) (areConfirmed []bool) {
 	return areConfirmed
 }
 
+// TestPairsOfMistakesAreToldApart draws six pairs of bugs by a seed. The bugs of a pair are in one program, differ in
+// their violation or in their class of faults, and are each found alone within the CPU time aloneWithin. With both bugs
+// active, one ci must print a case of each, with its steps or in a line "also". The benchmark then fixes each bug in
+// turn. For five pairs, replay must confirm the fix of the bug that was printed first. It must never call the failure
+// of an unfixed bug gone.
+//
+// A case belongs to a bug if its run or a variant fails with that bug alone. The benchmark only logs the answers for
+// other cases, which may need both bugs, or may have passed by chance. Run it on idle cores, since the hunts are
+// bounded by real time.
 func TestPairsOfMistakesAreToldApart(t *testing.T) {
 	if *flagPairs == 0 {
 		t.Skip("this measurement needs -schism.pairs")

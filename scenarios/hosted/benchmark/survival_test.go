@@ -110,6 +110,18 @@ type survival struct {
 
 // TestCasesOfProgramsSurviveEdits takes each mistake through the life of a bug: it is found, shrunk, debugged and
 // fixed, and returns after the program has been refactored.
+//
+//  1. A hunt finds the bug, and the failure is saved both as it is and shrunk.
+//  2. Both cases are replayed after new comments, and after a log statement before one in five statements. At least
+//     90 % of these replays must have the saved digest.
+//  3. A patch fixes the bug, and save makes a regression case.
+//  4. The program gets three of five kinds of generated edits: comments, log statements, renamed functions, moved
+//     functions and unused code. -schism.edits draws other edits. One program also gets an extracted function. For
+//     seven of the bugs, a helper that changes files gets a new caller. No case may fail now.
+//  5. The bug returns, and at least 11 of the 12 cases must catch it.
+//  6. If the case has a crash at a line, a last patch removes the call that leads there.
+//
+// If a replay passes although the servers' logs show that a fault has missed its line, it must call the case weakened.
 func TestCasesOfProgramsSurviveEdits(t *testing.T) {
 	selected := survivors[:1]
 	if *flagSurvival {

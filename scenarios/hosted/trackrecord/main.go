@@ -3,6 +3,22 @@
 // Command trackrecord hunts for publicly reported bugs in releases of etcd and hashicorp/raft, and writes the results
 // into the table of docs/evidence/track-record.md. Run it in its own directory. Its arguments are the issues to try;
 // the default is all.
+//
+// # The misses
+//
+// These are our best guesses at the reason for each miss. We have not confirmed them by experiment.
+//
+//   - 18055 and 20271 of etcd: These bugs occur only if a snapshot arrives while etcd is installing an earlier snapshot
+//     or defragmenting its database. With our small databases, either task takes only a few milliseconds.
+//   - 17529 of etcd: The bug occurs only if a watch blocks because its buffers are full. Our clients write too little
+//     to fill those buffers.
+//   - 20418 of etcd: The bug occurs only if the leader changes just as a server repeats its request for the read index.
+//     schism does find this bug when it tests etcd's Raft library alone, where runs are much faster.
+//   - 661 of hashicorp/raft: The bug occurs only if a server crashes between the two disk writes that save its vote.
+//     After the restart, another candidate must also ask that server for its vote in the same term.
+//   - 695 of hashicorp/raft: The bug is a race. It occurs only if a heartbeat from a newer term arrives while the old
+//     leader is between two particular statements of its code. The scenario hashicorp/clock-skew can reach it when a
+//     frozen leader resumes, but does so very rarely. With Raft's rules, hunts do find another effect of this race.
 package main
 
 import (

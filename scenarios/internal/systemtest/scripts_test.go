@@ -29,6 +29,10 @@ var (
 )
 
 // TestScripts checks a fixed sample of experiments.
+//
+// No script may pass a write that lacked a quorum or was lost, or a split-brain after edited member lists, and none may
+// blame correct servers. The test decides that from the disks and the final state. -schism.runs sets the number of
+// scripts.
 func TestScripts(t *testing.T) {
 	var seen coverage
 	for n := *firstScript; n < *firstScript+*scriptRuns; n++ {

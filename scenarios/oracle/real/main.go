@@ -9,6 +9,13 @@
 // writes their recordings. It compares nothing; the tests of package oracle do.
 //
 //	go run . record [-scripts FILE] [-parallel 4] [-missing] [-v] [NAME or PATTERN]...
+//
+// Each script is played twice, with our own clients. The servers have no route outside, and a partition drops packets.
+// The recorder's etcd keeps its flags after wipe, and joins as a new member after replace. Its ZooKeeper has
+// reconfigEnabled, and running spares, only if the script calls a reconfig.
+//
+// To use another installation of ZooKeeper, set ZOOKEEPER_CLASSPATH. The flag -record stores the real servers' answers,
+// so that a plain go test can check the models without starting the servers.
 package main
 
 import (

@@ -140,6 +140,8 @@ func checkGaps(t *testing.T, problem string, gaps []string, exceptions []excepti
 	}
 }
 
+// The built-in scenarios must exercise every request field and error code of the built-in stores, except the listed
+// ones.
 func TestEverythingIsDrawn(t *testing.T) {
 	c := newCensus()
 	total := len(c.missing)

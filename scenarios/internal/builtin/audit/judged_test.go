@@ -123,6 +123,8 @@ var underdetermined = []exception{
 	{`kvapi.Response hash ok Out.Hash`, "the hash function is not specified, so a hash needs a second one to compare"},
 }
 
+// The checks must notice a wrong value in any field of a reply. Fields with arbitrary values, such as a new session's
+// password, are exempt.
 func TestEveryFieldIsJudged(t *testing.T) {
 	for _, gap := range unexcused(unjudged(t, 3, func(sim.Message) string { return "" }), underdetermined) {
 		t.Errorf("no check rejects a change of %s", gap)

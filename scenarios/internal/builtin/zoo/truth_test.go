@@ -342,6 +342,7 @@ func auditMutants(t *testing.T, n int) map[string]int {
 	return checked
 }
 
+// For a sample of planted bugs, the statements in a report must match the events of its run.
 func TestLinesAreTrue(t *testing.T) {
 	if checked := auditMutants(t, 6); len(checked) < len(claims)/2 {
 		t.Errorf("only these claims were checked: %v", checked)

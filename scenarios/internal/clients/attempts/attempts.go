@@ -10,6 +10,10 @@
 //
 // These three attempts are one call: one line of a workload, and one obligation of the servers. A judge gets the
 // attempts, while counts and the shrinker use [Calls].
+//
+// A read simply goes to the next server. An update without a unique value, such as a cas or a delete, ends its call,
+// since a second attempt could take effect too. Later calls of these kinds avoid that server for a while. The calls
+// that test the recovery after the last fault are an exception: they go on to the other servers.
 package attempts
 
 import (

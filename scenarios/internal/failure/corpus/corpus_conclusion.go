@@ -19,6 +19,20 @@ import (
 )
 
 // This file answers two questions about a saved failure: is it gone, and does anything else fail?
+//
+// The answer depends on how a further failure compares with the saved one:
+//
+//  1. If it needs other faults, it is another bug. The saved failure is gone if the shrunk run and at least half of its
+//     variants are still judged.
+//  2. If it differs, but could have the same cause, the saved failure is gone if only the original run and its variants
+//     have it. The shrunk run's variants may have it too if the violations are unrelated, such as a panic and a stale
+//     read.
+//  3. If it has the same violation and needs the same faults, the saved failure is never gone.
+//
+// If shrinking has ended early and left many faults, only the first of these lets the saved failure count as gone.
+//
+// If the saved failure is a rule of Raft, the list applies only to runs that break this rule. Any other run is free of
+// it if the rule was on throughout, and the conclusion needs as many such runs as half of the variants.
 
 // conclude sets the conclusion about a saved failure, whose own run has the result own. After an edit, that run often
 // passes by chance. So conclude makes the same runs as Accept, on a copy of the case.

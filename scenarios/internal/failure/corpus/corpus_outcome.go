@@ -53,7 +53,8 @@ type Effects struct {
 	Replay Effect
 	// Corpus is that of ci for a saved case, and Earlier for a failure among its artifacts.
 	Corpus, Earlier Effect
-	// Save is that of save, for the case as it was written.
+	// Save is that of save, for the case as it was written. If its own run has no verdict, there is no result to
+	// record, so save ends with an error before it reaches this table.
 	Save Effect
 	// Guard is that of a Go test which has not asked for the case, and only shares its scenario.
 	Guard Effect

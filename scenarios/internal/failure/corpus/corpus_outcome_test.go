@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"regexp"
+	"strings"
 	"testing"
 )
 
@@ -13,8 +14,10 @@ func TestUncheckedCaseDoesNotPass(t *testing.T) {
 	}
 }
 
+// With UPDATE_DOCS=1, this test writes the effects into the table of the manual.
 func TestManualHasTheEffects(t *testing.T) {
-	page, err := os.ReadFile("../../../../docs/reference/results.md")
+	const file = "../../../../docs/reference/results.md"
+	page, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -22,18 +25,35 @@ func TestManualHasTheEffects(t *testing.T) {
 		Regressed: "regressed", Stale: "stale", Open: "open", Differs: "differs", Known: "known", Planted: "planted",
 		Gone: "gone", Excluded: "excluded"}
 
-	for outcome, e := range effects {
-		cells := ""
-		for _, effect := range []Effect{e.Replay, e.Corpus, e.Earlier, e.Save} {
-			if effect.Warns() {
-				cells += "| warns "
-			} else {
-				cells += fmt.Sprintf("| %d ", effect.ExitCode())
+	for outcome, name := range names {
+		row := regexp.MustCompile(`(?m)^(\| ` + name + ` \|[^|]+\|[^|]+)(.*)$`)
+		want := cellsOf(Outcome(outcome))
+		if os.Getenv("UPDATE_DOCS") != "" {
+			page = row.ReplaceAll(page, []byte("${1}"+want))
+			if err := os.WriteFile(file, page, 0o644); err != nil {
+				t.Fatal(err)
 			}
 		}
-		cells += "| " + map[Effect]string{Pass: "passes", Warn: "warns", Fail: "fails"}[e.Guard] + " |\n"
-		if !regexp.MustCompile(`\n\| ` + names[outcome] + ` \|[^|]+` + regexp.QuoteMeta(cells)).Match(page) {
-			t.Errorf("want a row %q that ends with %s", names[outcome], cells)
+		if m := row.FindSubmatch(page); m == nil || string(m[2]) != want {
+			t.Errorf("want a row %q that ends with %s", name, want)
 		}
 	}
+}
+
+// cellsOf returns the effects of an outcome as the end of its row in the manual.
+func cellsOf(o Outcome) string {
+	cell := func(e Effect) string {
+		if e.Warns() {
+			return "warns"
+		}
+		return fmt.Sprint(e.ExitCode())
+	}
+
+	e := effects[o]
+	save := cell(e.Save)
+	if o == NoVerdict { // see Effects.Save
+		save = cell(Refuse) + "; " + save + " if only variants lack it"
+	}
+	guard := map[Effect]string{Pass: "passes", Warn: "warns", Fail: "fails"}[e.Guard]
+	return "| " + strings.Join([]string{cell(e.Replay), cell(e.Corpus), cell(e.Earlier), save, guard}, " | ") + " |"
 }

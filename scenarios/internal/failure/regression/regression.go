@@ -1,5 +1,27 @@
 // Package regression runs regression cases. After a change of the code, the saved run alone rarely reaches its bug any
 // more. So the case is run together with a fixed list of variants of it, and of the run from which it was shrunk.
+//
+// # Variants that move with the elections
+//
+// If the elections of a run no longer come at their saved times, further variants keep the seed, and move the faults,
+// the operations and the pins with the first election. Some also scale the longer gaps, or follow the later elections.
+// A short run finds today's time of each election, while it holds back the lines that came after it.
+//
+//   - If a file records no elections, schism assumes that its lines after long gaps have followed one.
+//   - A run with a damaged disk or a forced member list only moves as a whole, and only with a recorded election.
+//   - A run with more than smallCase faults and operations does not move, unless it has calls, as that of a test in
+//     steps does.
+//   - In a system that shows no leader, no run moves. A moment for which Until has waited keeps only its distance to
+//     the last election.
+//
+// # Faults at a line
+//
+// The variants of a fault at a line also try other places:
+//
+//   - If the statements before that line have changed, some variants try the nearby lines.
+//   - If the statement is gone, the variants try the other lines of its function.
+//   - If the statement changes a file, some variants stall at the changes before and after it. They find a bug that an
+//     edit has only moved.
 package regression
 
 import (

@@ -4,6 +4,9 @@
 //
 // All results are suspicions, never violations. A system may hide its values by compression, or have unusual quorums.
 // A wrong suspicion only wastes a fault, since the verdict comes from the answers that clients get.
+//
+// The search covers only the latest values, so reports take one fact from it: that a server lacks the last acknowledged
+// value. All other sentences about copies come from a repetition of the run that records every write.
 package copies
 
 import (

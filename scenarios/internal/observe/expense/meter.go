@@ -8,6 +8,23 @@
 //
 //	SCHISM_EXPENSIVE  the CPU time after which a run explains itself, 3s by default; 0 is never
 //	SCHISM_CPUTIME    the CPU time after which a run is aborted, by default [Account.Limit]; 0 is no limit
+//
+// The explanation covers the time of the profile, and has these lines:
+//
+//   - "nodes" shows the CPU time of each node, of the simulator itself, and of the reruns after a missed deadline.
+//   - "events" shows the kinds of events that the programs have handled.
+//   - "lines" shows the source lines that a CPU profile has seen most often, with all that they call.
+//   - "polling" shows the loops that run without ever waiting.
+//   - "timers" shows the lines at which timers most often wake a goroutine, and after how long.
+//   - "goroutines" shows the most common stack, if a server has very many goroutines; a stack with lines of your
+//     program takes precedence unless it is rare.
+//
+// For the profile, node/account.go asks each process in frames that do not count as steps. The runtime then records a
+// stack at each SIGPROF. It also records the stacks of some goroutines that a timer has woken; see
+// overlay/hooks/runtime/profile.txt.
+//
+// A hunt does not repeat an explanation for each run. A very expensive run reports again later, and then whenever its
+// CPU time has doubled.
 package expense
 
 import (

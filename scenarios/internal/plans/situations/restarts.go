@@ -26,6 +26,10 @@ func makesClaimAboutStops(y *harness.System) bool {
 // rollingRestart stops each server gracefully. A careful operator waits until the previous server has started again,
 // and then a little longer. A careless one stops the next server while the previous one is still shutting down. A
 // single server is stopped three times, so that its runs try as many states as those of a small cluster.
+//
+// Each state in which a server gets the signal has its typical bug. A busy server acknowledges a write after its last
+// flush, and an idle one waits for a connection that sends nothing. A stalled server drops the backlog of a worker, and
+// one within an operator's request closes its store during a compaction.
 func (p *planBuilder) rollingRestart() {
 	begin := p.Within(1000*ms, 4000*ms)
 	isAlone := len(p.servers) == 1

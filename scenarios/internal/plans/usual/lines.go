@@ -20,6 +20,9 @@ import (
 // settings and operations, on which the lines depend. maxListedCalls bounds the calls that are kept of each run.
 //
 // If these runs lack a value of the test's own settings, further ones are chosen among the first candidateSeeds.
+//
+// In these runs, the operator sends each request, the leader is cut off and catches up, and all servers lose power,
+// recover, and get SIGTERM.
 const (
 	listingSeeds   = 4
 	candidateSeeds = 200

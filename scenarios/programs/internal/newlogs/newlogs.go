@@ -3,6 +3,18 @@
 //
 // The package sees syntax only, so it recognizes a log statement by the name of its function. A wrong guess does no
 // harm: a hushed statement keeps its other effects, and callers discard a build that does not repeat the earlier run.
+//
+// The replay of a saved run hushes new log statements in four stages:
+//
+//  1. build/revision.go finds the earlier source, in the cache or in Git.
+//  2. newlogs aligns the calls of each function with their earlier versions. It encloses each new log statement in two
+//     calls of the runtime, and moves no line. build/hush.go compiles the result through the overlay.
+//  3. Between these calls, the goroutine keeps the turn. overlay/hooks/runtime/hush.txt restores the random numbers
+//     afterwards, and overlay/hush.go keeps the statement away from locks, pools and lazy initialization.
+//  4. harness.Hushed makes one run, and discards the build unless that run has the saved digest and result.
+//
+// A hushed statement in a very short function can keep the compiler from inlining that function. This may move the lags
+// that the seed draws, but not those that a shrunk case lists.
 package newlogs
 
 import (

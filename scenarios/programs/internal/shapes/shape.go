@@ -4,6 +4,20 @@
 // acknowledgement by reading the value back, and that of an absent value by reading a key that has none. It cannot
 // prove that a reply means "no effect", nor show the replies that only faults bring out. All other replies therefore
 // leave the outcome unknown, and one that looks like success is an [attempts.Doubt].
+//
+// If the value is the whole body, then an empty body, control bytes, and a text that derives from a written value are
+// wrong answers. Other readable words, as in "200 not leader", may be an error. So may a constant reply that a follower
+// has given to all reads in the run without faults.
+//
+// A hunt asks the user about a reply if its apparent meaning would give a violation. It also asks in these cases:
+//
+//   - A reply looks like success, but the updates that get it are lost even without faults. Either the reply is a
+//     refusal, or the server drops the updates by mistake.
+//   - A follower answers an operation such as a delete or a dequeue with an error, but later answers show that the
+//     operation took effect. Either the error is not a refusal, or the server has a bug.
+//   - A violation rests on a reply that can mean both "no value" and an error, such as a bare "500".
+//   - A follower has answered the removal of a server with an error, and Cluster.LocalRead shows that this server has
+//     not caught up. To make that rare, the operator sends membership changes to the likely leader first.
 package shapes
 
 import (

@@ -21,7 +21,8 @@ import (
 // process whenever a copy could behave differently. For example, an init function that reads os.Args would have seen
 // the template's arguments.
 //
-// docs/contributing/program-internals.md has an overview.
+// A prepared process is a forked copy of a template, which is the test binary started in advance; see boot/template.go
+// and boot/snapshot.go. Runs with -race or on arm64 always get a new process.
 type Pool struct {
 	mu    sync.Mutex
 	shelf shelf

@@ -1,5 +1,16 @@
 // Package solo runs one simulated program to its end, without a world: there are no other hosts and no faults, and the
 // clock jumps to the next timer whenever all goroutines block. A test can start child processes on its host.
+//
+// We patch Go's testing package to send schism a wire.TestEvent whenever a test starts, fails or finishes. The package
+// scenarios/programs/gotest derives the results from these events. Begin reading at gotest/seed.go, which runs one
+// seed, and gotest/finding.go, which decides whether a run has failed.
+//
+// # Child processes
+//
+// A child is a real process, so that it has its own package variables and can be killed at any moment. Its simulated
+// kernel keeps only the scheduler, the clocks, the signals and the memory. The child forwards all other system calls to
+// the kernel of the test, through this package. Files, locks and sockets therefore exist only once, and behave alike in
+// all processes. Begin reading at children.go, which lets the processes take turns, and at kernel/serve.go.
 package solo
 
 import (

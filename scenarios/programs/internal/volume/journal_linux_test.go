@@ -41,6 +41,8 @@ var journalCases = []struct {
 	{"truncate;append;fdatasync b", true, true},
 }
 
+// A rename or truncation must survive a power loss exactly if it does on real ext4 and XFS. The comparison with these
+// needs -schism.mount, and root.
 func TestNamesAsOnLinux(t *testing.T) {
 	for _, tt := range journalCases {
 		for names, want := range map[Names]bool{Ext4: tt.ext4, XFS: tt.xfs} {
