@@ -47,7 +47,7 @@ func (s *Spec[S, I, O]) judgeApplied(history []sim.Op, applied []AppliedOp, budg
 	report := reportOn(parts)
 	var proven, rest []part[I, O]
 	for _, p := range parts {
-		if s.proves(logOrder(p.ops), p.ops) {
+		if s.followsLog(p.ops) {
 			proven = append(proven, p)
 			report.By |= ByPositions
 			report.Effort.Witnessed++
@@ -69,6 +69,19 @@ func (s *Spec[S, I, O]) judgeApplied(history []sim.Op, applied []AppliedOp, budg
 		s.auditLog(proven, &report)
 	}
 	return report
+}
+
+// followsLog reports whether the order of the log is a linearization of ops.
+func (s *Spec[S, I, O]) followsLog(ops []*operation[I, O]) bool {
+	order := logOrder(ops)
+	s.guard.hasRejected = false
+	if isProved := s.proves(order, ops); !isProved || !s.guard.hasRejected {
+		return isProved
+	}
+
+	// The replay has skipped an unanswered operation, whose rejected step may have changed the state in place.
+	s.guard.allowance = searchAllowance
+	return s.proves(order, ops)
 }
 
 // readApplied is read with a log. The position of an operation is its place in applied, from 1.

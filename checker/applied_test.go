@@ -169,6 +169,22 @@ func TestPorcupineCanRejectTheOrderOfALog(t *testing.T) {
 	}
 }
 
+func TestLateChangeInARejectedStepBlamesTheModel(t *testing.T) {
+	spec := &Spec[*int, int, int]{
+		Init: func() *int { return new(0) },
+		Step: func(sum *int, in, out *int) (*int, bool) {
+			*sum += *in
+			return new(*sum), out == nil || *out == *sum
+		},
+	}
+	h := inSequence(append(slices.Repeat([]any{0, 0}, replayAllowance), 1, lostReply{}, 0, 1)...)
+	log := make([]AppliedOp, len(h))
+	for i := range log {
+		log[i] = AppliedOp{Op: i, Output: 7}
+	}
+	wantReport(t, JudgeApplied(spec, h, log, DefaultBudget), Unknown, changesState)
+}
+
 func BenchmarkJudgeApplied(b *testing.B) {
 	for _, m := range machines {
 		b.Run(m.name, func(b *testing.B) {

@@ -42,6 +42,9 @@
 // for the stores over Raft and ZAB, and judge the operations that need not be linearizable. [Audit] lets porcupine
 // alone confirm a valid history.
 //
+// [SpecOf] makes a Spec of a porcupine model, and [Operations] hands a history back to porcupine. [JudgeApplied] judges
+// a replicated state machine with the help of its log.
+//
 // [SplitBrain] is an observer that ends a run at the event at which two sides both make progress. [Agreement] checks
 // logs that are unlike Raft's, and [Sessions] the histories of eventually consistent systems.
 //

@@ -104,7 +104,8 @@ func (f *frontier[S, I, O]) call(op *operation[I, O]) (slot int) {
 		o.access, o.isAccess = f.spec.Access(op.in, op.out)
 	}
 	switch {
-	case o.isAccess && !o.access.Write, f.spec.readOnly(op):
+	// In a nondeterministic porcupine model, even a read changes the state, which is the set of possible states.
+	case o.isAccess && !o.access.Write, f.spec.readOnly(op) && f.spec.foreign == nil:
 		f.reads.add(slot)
 	case !o.isAccess:
 		f.unclear++

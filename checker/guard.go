@@ -12,8 +12,8 @@ import (
 
 // The numbers of values that a guard reads from states.
 const (
-	// replayAllowance is small, since each run of a hunt has a replay. A replay uses each state once, so a change in
-	// place that the guard misses does not falsify it.
+	// replayAllowance is small, since each run of a hunt has a replay. Unless a reply is rejected, a replay uses each
+	// state once, so a change in place that the guard misses does not falsify it.
 	replayAllowance = 256
 	coreAllowance   = 100_000
 	searchAllowance = 2_000_000
@@ -32,6 +32,8 @@ type guard struct {
 	// allowance is the number of values that may still be read for states.
 	allowance int
 	states    []keptState
+	// hasRejected is set once Step has rejected a reply.
+	hasRejected bool
 
 	history []sim.Op
 	// lacksReplies is set if an operation that may change the state has neither a known nor a presumed reply.
@@ -131,6 +133,7 @@ func (s *Spec[S, I, O]) guarded(history []sim.Op, allowance int) *Spec[S, I, O] 
 			}
 		}()
 		if next, allowed = s.Step(state, in, out); !allowed {
+			g.hasRejected = true
 			return state, false
 		}
 		return kept(next), true

@@ -1,6 +1,10 @@
 package checker
 
-import "schism/sim"
+import (
+	"cmp"
+
+	"schism/sim"
+)
 
 // Options configures [JudgeWith].
 type Options struct {
@@ -23,10 +27,28 @@ func JudgeWith[S, I, O any](spec *Spec[S, I, O], history []sim.Op, o Options) Re
 		return Judge(&s, history, o.Budget)
 	}
 	return s.checked(history, func(s *Spec[S, I, O]) Report {
-		report := s.judgeSessions(history, o)
-		if report.Verdict == Invalid && s.foreign != nil && s.guard.lacksReplies {
-			return NotTold(report.Check, "no order was found, but a missing reply may be the reason")
+		if s.foreign != nil {
+			return s.judgeSessionsByModel(history, o)
 		}
-		return report
+		return s.judgeSessions(history, o)
 	})
+}
+
+// judgeSessionsByModel is judgeSessions for the guarded copy of a porcupine model. That search discards the state after
+// a read, so it cannot judge a model whose reads narrow a set of possible states.
+func (s *Spec[S, I, O]) judgeSessionsByModel(history []sim.Op, o Options) Report {
+	watched := *s
+	watched.Step = func(state S, in *I, out *O) (S, bool) {
+		next, allowed := s.Step(state, in, out)
+		if s.ReadOnly != nil && s.ReadOnly(in) && !s.same(state, next) {
+			s.guard.fault = cmp.Or(s.guard.fault, "a read changes the model's state, which this level cannot judge")
+		}
+		return next, allowed
+	}
+
+	report := watched.judgeSessions(history, o)
+	if report.Verdict == Invalid && s.guard.lacksReplies {
+		return NotTold(report.Check, mayLackReply)
+	}
+	return report
 }

@@ -36,8 +36,8 @@ func (s *Spec[S, I, O]) partition(all []operation[I, O], history []sim.Op) []par
 	if err != nil {
 		g.fault = err.Error()
 		if g.lacksReplies {
-			g.fault = "the history cannot be divided, perhaps since checker.SpecOf needs a stand-in for a missing " +
-				"reply: " + g.fault
+			g.fault = "a reply is missing, so checker.SpecOf may need a stand-in for it; with the output " +
+				visible(s.foreign.standIns[0]) + ", " + g.fault
 		}
 		return nil
 	}

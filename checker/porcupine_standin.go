@@ -12,6 +12,9 @@ import (
 // possible, so an order that is found this way is a proof. A search that finds none is a proof only if no other reply
 // could have led to another state, wherever the search has tried the operation.
 
+// mayLackReply is the reason for a missing verdict if no single operation is known to be its cause.
+const mayLackReply = "no order was found, but a missing reply may be the reason"
+
 // try is Step for an output that no server has given to this input. So a panic counts as a rejection.
 func (m *foreignModel) try(state, in, out any) (allowed bool, next any) {
 	defer func() { _ = recover() }()

@@ -292,3 +292,22 @@ func TestModelAgreesWithItsSpec(t *testing.T) {
 		}
 	})
 }
+
+func TestReadNarrowsANondeterministicModel(t *testing.T) {
+	coin := porcupine.NondeterministicModel{
+		Init: func() []any { return []any{0, 1} },
+		Step: func(side, _, out any) []any {
+			return slices.DeleteFunc([]any{side}, func(side any) bool { return side != out })
+		},
+	}
+	spec := SpecOf[string, int](coin.ToModel())
+	spec.ReadOnly = func(*string) bool { return true }
+	h := inSequence("look", 0, "look", 1)
+
+	s := spec.guarded(h, 0)
+	parts, _ := s.read(h)
+	if verdict, _ := s.frontierSearch(parts[0].ops, exactWidth, quickSteps, &Effort{}); verdict != Invalid {
+		t.Errorf("a coin shows both sides, and the frontier search returns %s", verdict)
+	}
+	wantReport(t, JudgeOrdering(spec, h, Sequential, DefaultBudget), Unknown, "a read changes")
+}

@@ -120,7 +120,7 @@ func (s *Spec[S, I, O]) drawable(
 
 	if verdict != Valid {
 		if reviewed, _ := f.review(ops); reviewed != Invalid {
-			return nil, porcupine.Model{}, "no order was found, but a missing reply may be the reason"
+			return nil, porcupine.Model{}, mayLackReply
 		}
 	}
 	return ops, s.modelFor(ops, unlimited), omission

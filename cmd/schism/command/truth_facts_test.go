@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"schism/checker"
 	"schism/checker/model"
 	"schism/cmd/schism/command/testdata/truth"
 	"schism/nemesis"
@@ -331,10 +332,7 @@ func sum(numbers ...string) (total int) {
 }
 
 func replyOf(op *sim.Op) model.Reply {
-	output := op.Output
-	if wrapped, ok := output.(interface{ ServiceOutput() any }); ok {
-		output = wrapped.ServiceOutput()
-	}
+	output := checker.ReplyOf(op)
 	if reply, ok := output.(*model.Reply); ok {
 		return *reply
 	}
