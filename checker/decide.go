@@ -42,8 +42,8 @@ func (s *Spec[S, I, O]) refute(key string, found, report *Report) {
 	core := make([]*operation[I, O], len(found.Core))
 	for i, op := range found.Core {
 		core[i] = &operation[I, O]{}
-		if core[i].in, _ = pointerTo[I](op.Input); op.Outcome == sim.OK {
-			core[i].out, _ = pointerTo[O](op.Output)
+		if core[i].in, _ = pointerTo[I](inputOf(&op)); op.Outcome == sim.OK {
+			core[i].out, _ = pointerTo[O](ReplyOf(&op))
 		}
 	}
 	report.Explanation = s.coreLines(core, report)

@@ -129,7 +129,7 @@ func (s *Spec[S, I, O]) guarded(history []sim.Op, allowance int) *Spec[S, I, O] 
 	with.Step = func(state S, in *I, out *O) (next S, allowed bool) {
 		defer func() {
 			if cause := recover(); cause != nil {
-				g.blame(fmt.Sprintf("Step for %#q", printable.Line(*in)), cause)
+				g.blame(fmt.Sprintf("Step for %#q", valueText(*in)), cause)
 			}
 		}()
 		if next, allowed = s.Step(state, in, out); !allowed {

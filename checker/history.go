@@ -37,12 +37,12 @@ func (s *Spec[S, I, O]) typed(history []sim.Op) ([]operation[I, O], error) {
 			continue
 		}
 		op := operation[I, O]{index: i, call: 2*h.CallSeq + 1, ret: open}
-		if op.in = inputs.pointer(h.Input); op.in == nil {
-			return nil, fmt.Errorf("operation %d has an input of type %T", i, h.Input)
+		if op.in = inputs.pointer(inputOf(h)); op.in == nil {
+			return nil, fmt.Errorf("operation %d has an input of type %T", i, inputOf(h))
 		}
 		if h.Outcome == sim.OK {
 			if op.out = outputs.pointer(ReplyOf(h)); op.out == nil {
-				return nil, fmt.Errorf("operation %d has an output of type %T", i, h.Output)
+				return nil, fmt.Errorf("operation %d has an output of type %T", i, ReplyOf(h))
 			}
 			op.ret = 2 * h.ReturnSeq
 			if s.guard != nil {

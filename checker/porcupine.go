@@ -8,7 +8,6 @@ import (
 
 	"schism/checker/internal/contents"
 	"schism/sim"
-	"schism/sim/printable"
 )
 
 // SpecOf returns a porcupine model as a specification. The model gets inputs of type I and outputs of type O, and a nil
@@ -51,7 +50,7 @@ func SpecOf[I, O any](model porcupine.Model, standIn ...O) *Spec[any, I, O] {
 	if model.DescribeOperation != nil {
 		spec.Describe = func(in *I, out *O) string {
 			if out == nil { // the model would print the stand-in as if it were the reply
-				return printable.Line(*in) + " -> ?"
+				return valueText(*in) + " -> ?"
 			}
 			return model.DescribeOperation(*in, *out)
 		}
@@ -95,7 +94,7 @@ func Operations(history []sim.Op, standIn any) []porcupine.Operation {
 			continue
 		}
 
-		op := porcupine.Operation{ClientId: h.Process, Input: h.Input, Call: int64(2*h.CallSeq + 1), Output: standIn,
+		op := porcupine.Operation{ClientId: h.Process, Input: inputOf(h), Call: int64(2*h.CallSeq + 1), Output: standIn,
 			Return: open}
 		if h.Outcome == sim.OK {
 			op.Output = ReplyOf(h)

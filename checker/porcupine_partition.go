@@ -37,7 +37,7 @@ func (s *Spec[S, I, O]) partition(all []operation[I, O], history []sim.Op) []par
 		g.fault = err.Error()
 		if g.lacksReplies {
 			g.fault = "a reply is missing, so checker.SpecOf may need a stand-in for it; with the output " +
-				visible(s.foreign.standIns[0]) + ", " + g.fault
+				valueText(s.foreign.standIns[0]) + ", " + g.fault
 		}
 		return nil
 	}
@@ -83,7 +83,7 @@ type opPlace int
 func (m *foreignModel) split(ops []porcupine.Operation) (groups [][]porcupine.Operation, err error) {
 	defer func() {
 		if cause := recover(); cause != nil {
-			err = fmt.Errorf("the model panics in its partition: %s", visible(cause))
+			err = fmt.Errorf("the model panics in its partition: %s", valueText(cause))
 		}
 	}()
 	if m.Partition != nil {
@@ -97,7 +97,7 @@ func (m *foreignModel) split(ops []porcupine.Operation) (groups [][]porcupine.Op
 		for i := range group {
 			if !restorePlace(&group[i], ops) {
 				return nil, fmt.Errorf("the model's partition changes the call or return of %#q",
-					visible(group[i].Input))
+					valueText(group[i].Input))
 			}
 		}
 		slices.SortStableFunc(group, compareOperations)

@@ -125,7 +125,7 @@ func (f *finder[S, I, O]) review(ops []*operation[I, O]) (_ Verdict, doubt strin
 		defer g.catch("Equal")
 		if reason := f.spec.foreign.doubt(before, *op.in, samples); reason != "" {
 			doubt = fmt.Sprintf("no order was found, but the reply to %#q by %s is missing, and %s",
-				visible(*op.in), g.history[op.index].Client, reason)
+				valueText(*op.in), g.history[op.index].Client, reason)
 		}
 	}
 

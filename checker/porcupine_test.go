@@ -201,7 +201,19 @@ func TestModelMayTakePointers(t *testing.T) {
 	m.Step = func(state, in, out any) (bool, any) { return counterModel.Step(state, *in.(*int), *out.(*int)) }
 	h := inSequence(new(1), new(1), new(1), lostReply{}, new(1), new(2))
 	wantReport(t, Judge(SpecOf[*int, *int](m), h, AuditBudget), Valid, "")
+
+	h = inSequence(wrapped{new(1)}, wrapped{new(2)})
+	wantReport(t, Judge(SpecOf[any, any](m), h, AuditBudget), Invalid, "1 -> 2 by c1")
+	if op := Operations(h, nil)[0]; *op.Input.(*int) != 1 || *op.Output.(*int) != 2 {
+		t.Errorf("got %v", op)
+	}
 }
+
+// wrapped is an input or an output as a service records it.
+type wrapped struct{ value any }
+
+func (w wrapped) ServiceInput() any  { return w.value }
+func (w wrapped) ServiceOutput() any { return w.value }
 
 func TestPartitionByAMissingReplyIsNoViolation(t *testing.T) {
 	byReply := changedModel(func(m *porcupine.Model) {

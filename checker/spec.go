@@ -222,8 +222,12 @@ func (s *Spec[S, I, O]) describe(o *operation[I, O]) string {
 	switch {
 	case s.Describe != nil:
 		return printable.Line(s.Describe(o.in, o.reply()))
-	case o.reply() != nil:
-		return printable.Line(*o.in) + " -> " + visible(*o.reply())
+	case s.guard != nil && o.reply() != nil:
+		return valueText(*o.in) + " -> " + valueText(*o.reply())
+	case s.guard != nil:
+		return valueText(*o.in) + " -> ?"
+	case o.known():
+		return printable.Line(*o.in) + " -> " + visible(*o.out)
 	}
 	return printable.Line(*o.in) + " -> ?"
 }
@@ -233,8 +237,14 @@ func (s *Spec[S, I, O]) describeState(state S) string {
 	if s.DescribeState != nil {
 		return printable.Line(s.DescribeState(state))
 	}
+	if s.guard != nil {
+		return valueText(state)
+	}
 	return visible(state)
 }
 
 // visible returns v on one line, or two quotes if that is empty.
 func visible(v any) string { return cmp.Or(printable.Line(v), `""`) }
+
+// valueText is visible for a value that may have pointers, whose addresses would differ between equal runs.
+func valueText(v any) string { return visible(contents.Text(v)) }

@@ -18,14 +18,14 @@ func EachTyped[I, O any](history []sim.Op, each func(op *sim.Op, in *I, out *O))
 	}
 	for i := range history {
 		op := &history[i]
-		in, ok := pointerTo[I](op.Input)
+		in, ok := pointerTo[I](inputOf(op))
 		if !ok {
-			return fmt.Errorf("the history is malformed: operation %d has an input of type %T", i, op.Input)
+			return fmt.Errorf("the history is malformed: operation %d has an input of type %T", i, inputOf(op))
 		}
 		var out *O
 		if op.Outcome == sim.OK {
 			reply := ReplyOf(op)
-			if _, pointer := op.Input.(*I); !pointer && reply == nil {
+			if _, pointer := inputOf(op).(*I); !pointer && reply == nil {
 				out = new(O)
 			} else if out, ok = pointerTo[O](reply); !ok {
 				return fmt.Errorf("the history is malformed: operation %d has no proper reply", i)
@@ -43,6 +43,14 @@ func ReplyOf(op *sim.Op) any {
 		return r.ServiceOutput()
 	}
 	return op.Output
+}
+
+// inputOf returns the input of op. A service may wrap an input that has pointers, so that it prints without addresses.
+func inputOf(op *sim.Op) any {
+	if in, ok := op.Input.(interface{ ServiceInput() any }); ok {
+		return in.ServiceInput()
+	}
+	return op.Input
 }
 
 // pointerTo returns v if it is a *T, and a pointer to a copy if it is a T.

@@ -57,6 +57,8 @@ func judgeKV(history []sim.Op, budget checker.Budget) []checker.Report {
 	}
 	if budget.Audits(history) {
 		checker.AuditRegisters(&r, history, accessOfKV)
+	}
+	if budget%checker.VisualBudget == 0 { // the runs of a hunt do not pay for the copy
 		checker.OfferVisualization(&r, specOfKV, withAnswersOfKV(history), budget)
 	}
 	return []checker.Report{r}

@@ -1,4 +1,4 @@
-// Package contents hashes a value together with all that it points to, so that a change in place can be detected.
+// Package contents hashes, compares and prints the values of a user's model together with all that they point to.
 package contents
 
 import (
@@ -37,7 +37,7 @@ func digest(v reflect.Value, depth, allowance int) (sum sim.Digest, cost int) {
 	case v.CanUint():
 		sum = sum.Mix(v.Uint())
 	case v.CanFloat(), v.CanComplex():
-		sum = sum.MixString(fmt.Sprintf("%b", v))
+		sum = sum.MixString(fmt.Sprintf("%#v", v))
 	case kind == reflect.Bool && v.Bool():
 		sum = sum.Mix(1)
 	case kind == reflect.String:

@@ -30,3 +30,10 @@ func TestDigestShowsChangesInPlace(t *testing.T) {
 		})
 	}
 }
+
+func TestTextHasNoAddresses(t *testing.T) {
+	v := &struct{ list []any }{[]any{nil, map[string]*int{"b": new(2), "a": nil}}}
+	if got, want := Text(v), "{[<nil> map[a:<nil> b:2]]}"; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
