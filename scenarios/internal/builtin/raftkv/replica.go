@@ -39,39 +39,27 @@ func raftReplicaOf(m sim.Machine) checker.Replica {
 }
 
 // FirstPosition implements [checker.Replica].
-func (r raftReplica) FirstPosition() checker.Position {
-	return checker.Position(r.Raft().Log().Base().Index) + 1
-}
+func (r raftReplica) FirstPosition() checker.Position { return Log{r.Raft()}.FirstPosition() }
 
 // LastPosition implements [checker.Replica].
-func (r raftReplica) LastPosition() checker.Position { return checker.Position(r.Raft().LastIndex()) }
+func (r raftReplica) LastPosition() checker.Position { return Log{r.Raft()}.LastPosition() }
 
 // CommittedPosition implements [checker.Replica].
-func (r raftReplica) CommittedPosition() checker.Position {
-	return checker.Position(r.Raft().CommitIndex())
-}
+func (r raftReplica) CommittedPosition() checker.Position { return Log{r.Raft()}.CommittedPosition() }
 
 // AppliedPosition implements [checker.Replica].
-func (r raftReplica) AppliedPosition() checker.Position {
-	return checker.Position(r.Raft().AppliedIndex())
-}
+func (r raftReplica) AppliedPosition() checker.Position { return Log{r.Raft()}.AppliedPosition() }
 
 // EntryAt implements [checker.Replica].
 func (r raftReplica) EntryAt(p checker.Position) (sim.Reign, sim.Digest, bool) {
-	e, ok := r.Raft().Log().Entry(raft.Index(p))
-	if !ok {
-		return 0, 0, false
-	}
-	return sim.Reign(e.Term), raft.Extend(0, &e), true
+	return Log{r.Raft()}.EntryAt(p)
 }
 
-// TouchedFrom implements [checker.Replica]. Raft does not record which entries have changed.
-func (r raftReplica) TouchedFrom() checker.Position { return 0 }
+// TouchedFrom implements [checker.Replica].
+func (r raftReplica) TouchedFrom() checker.Position { return Log{r.Raft()}.TouchedFrom() }
 
 // Vote implements [checker.Replica].
-func (r raftReplica) Vote() (sim.Reign, sim.NodeID) {
-	return sim.Reign(r.Raft().Term()), r.Raft().Vote()
-}
+func (r raftReplica) Vote() (sim.Reign, sim.NodeID) { return Log{r.Raft()}.Vote() }
 
 // StateHash implements [checker.Replica].
 func (r raftReplica) StateHash() (checker.Position, sim.Digest) {

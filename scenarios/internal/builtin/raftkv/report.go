@@ -2,6 +2,7 @@ package raftkv
 
 import (
 	"fmt"
+	"slices"
 
 	"schism/checker"
 	"schism/raft"
@@ -11,16 +12,20 @@ import (
 	"schism/sim"
 )
 
-// raftNotation explains the texts of Raft's messages and of the store's replies.
-var raftNotation = []harness.Notation{
+// bareNotation explains the texts of Raft's messages.
+var bareNotation = []harness.Notation{
 	{Pattern: `\bt(\d+)\b`, Meaning: "term $1"},
 	{Pattern: `\b0\^0\b`, Meaning: "the start of the log, before the first entry"},
 	{Pattern: `\b([1-9]\d*)\^(\d+)`, Meaning: "the entry at index $1, from term $2"},
+}
+
+// raftNotation also explains the store's replies.
+var raftNotation = slices.Concat(bareNotation, []harness.Notation{
 	{Pattern: `\bs(\d+)\b`, Meaning: "the client's session $1"},
 	{Pattern: `\(r(\d+) (n\d+)\)`, Meaning: "$2 answered, at revision $1 of its store"},
 	{Pattern: `\\x00`, Meaning: "the least key; with \"on\", all keys"},
 	{Pattern: `\btxn\b`, Meaning: "a transaction: {conditions} then {operations} else {operations}"},
-}
+})
 
 // raftContents implements [harness.System].Contents.
 func raftContents(m sim.Machine) map[string]string { return raftServerOf(m).Contents() }

@@ -265,7 +265,7 @@ func (k *RaftKV) system() harness.System {
 			k.isObserved = true
 			return watch
 		},
-		Topics:      new(changes).topics,
+		Topics:      NewTopics(),
 		Conformance: k.conformance,
 		Judge:       k.judge, Pending: k.pending,
 	}
@@ -504,16 +504,16 @@ var raftStates = []harness.State{
 // raftState returns the condition for a server's machine that corresponds to one for its Raft node.
 func raftState(in func(*raft.Node) bool) func(sim.Machine) bool {
 	return func(m sim.Machine) bool {
-		s := raftServerOf(m)
-		return s != nil && in(s.Raft())
+		n := nodeOf(m)
+		return n != nil && in(n)
 	}
 }
 
 // campaignNow returns the message with which the leader makes the server id start an election, and the leader as its
 // sender.
 func campaignNow(id sim.NodeID, m sim.Machine) (sim.NodeID, sim.Message) {
-	if s := raftServerOf(m); s != nil && s.Raft().Leader() != 0 && s.Raft().Leader() != id {
-		return s.Raft().Leader(), &raft.TimeoutNow{Term: s.Raft().Term()}
+	if n := nodeOf(m); n != nil && n.Leader() != 0 && n.Leader() != id {
+		return n.Leader(), &raft.TimeoutNow{Term: n.Term()}
 	}
 	return 0, nil
 }

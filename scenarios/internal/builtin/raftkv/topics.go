@@ -55,11 +55,7 @@ func (c *changes) start(st *sim.StepInfo) {
 	for len(c.servers) < st.Node.Number() {
 		c.servers = append(c.servers, serverState{})
 	}
-	var state serverState
-	if s := raftServerOf(st.Machine); s != nil {
-		state.node = s.Raft()
-	}
-	c.servers[st.Node.Number()-1] = state
+	c.servers[st.Node.Number()-1] = serverState{node: nodeOf(st.Machine)}
 }
 
 // topicsOf returns the topic of a message. Raft's heartbeats are part of its replication.

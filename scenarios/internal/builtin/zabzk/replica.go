@@ -61,33 +61,20 @@ func (r zabReplica) TxnAt(p checker.Position) (zkapi.Zxid, []byte, bool) {
 }
 
 // FirstPosition implements [checker.Replica].
-func (r zabReplica) FirstPosition() checker.Position {
-	return checker.Position(r.Zab().History().Base().Index) + 1
-}
+func (r zabReplica) FirstPosition() checker.Position { return Log{r.Zab()}.FirstPosition() }
 
 // LastPosition implements [checker.Replica].
-func (r zabReplica) LastPosition() checker.Position {
-	return checker.Position(r.Zab().History().LastIndex())
-}
+func (r zabReplica) LastPosition() checker.Position { return Log{r.Zab()}.LastPosition() }
 
 // CommittedPosition implements [checker.Replica].
-func (r zabReplica) CommittedPosition() checker.Position {
-	return checker.Position(r.Zab().CommittedIndex())
-}
+func (r zabReplica) CommittedPosition() checker.Position { return Log{r.Zab()}.CommittedPosition() }
 
 // AppliedPosition implements [checker.Replica].
-func (r zabReplica) AppliedPosition() checker.Position {
-	return checker.Position(r.Zab().AppliedIndex())
-}
+func (r zabReplica) AppliedPosition() checker.Position { return Log{r.Zab()}.AppliedPosition() }
 
 // EntryAt implements [checker.Replica].
 func (r zabReplica) EntryAt(p checker.Position) (sim.Reign, sim.Digest, bool) {
-	h := r.Zab().History()
-	t, ok := h.At(zab.Index(p))
-	if !ok || zab.Index(p) == h.Base().Index {
-		return 0, 0, false
-	}
-	return sim.Reign(t.Zxid.Epoch()), zab.Extend(0, &t), true
+	return Log{r.Zab()}.EntryAt(p)
 }
 
 // ChangeAt implements [checker.Reconfigurable].
@@ -114,11 +101,11 @@ func (m zabMembership) Members() checker.ServerSet { return checker.ServerSet(m.
 // Passing implements [checker.Membership]. ZAB changes the membership with a single entry, without a joint membership.
 func (m zabMembership) Passing() bool { return false }
 
-// TouchedFrom implements [checker.Replica]. ZAB does not record which entries have changed.
-func (r zabReplica) TouchedFrom() checker.Position { return 0 }
+// TouchedFrom implements [checker.Replica].
+func (r zabReplica) TouchedFrom() checker.Position { return Log{r.Zab()}.TouchedFrom() }
 
-// Vote implements [checker.Replica]. Votes in ZAB are not binding, but the current epoch must never decrease.
-func (r zabReplica) Vote() (sim.Reign, sim.NodeID) { return sim.Reign(r.Zab().CurrentEpoch()), 0 }
+// Vote implements [checker.Replica].
+func (r zabReplica) Vote() (sim.Reign, sim.NodeID) { return Log{r.Zab()}.Vote() }
 
 // StateHash implements [checker.Replica].
 func (r zabReplica) StateHash() (checker.Position, sim.Digest) {

@@ -1,20 +1,26 @@
 package zabzk
 
 import (
+	"slices"
+
 	"schism/checker"
 	"schism/scenarios/harness"
 	"schism/sim"
 	"schism/zab/zkapi"
 )
 
-// zabNotation explains the texts of ZAB's messages and of the store's replies.
-var zabNotation = []harness.Notation{
+// bareNotation explains the texts of ZAB's messages.
+var bareNotation = []harness.Notation{
 	{Pattern: `\b([1-9]\d*):([1-9]\d*)\b`, Meaning: "a zxid: transaction $2 of epoch $1"},
 	{Pattern: `\b(\d+)=(\d+:\d+)`, Meaning: "position $1 of the history, with the zxid $2"},
-	{Pattern: `\((\d+:\d+) (n\d+)\)`, Meaning: "$2 answered, at the zxid $1"},
 	{Pattern: `\bAck (\d+):0\b`, Meaning: "acknowledges NewLeader for epoch $1"},
-	{Pattern: `\b0x[0-9a-f]+`, Meaning: "a session"},
 }
+
+// zabNotation also explains the store's replies.
+var zabNotation = slices.Concat(bareNotation, []harness.Notation{
+	{Pattern: `\((\d+:\d+) (n\d+)\)`, Meaning: "$2 answered, at the zxid $1"},
+	{Pattern: `\b0x[0-9a-f]+`, Meaning: "a session"},
+})
 
 // zabContents implements [harness.System].Contents.
 func zabContents(m sim.Machine) map[string]string { return zabServerOf(m).Tree().Contents() }

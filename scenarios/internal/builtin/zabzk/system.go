@@ -225,7 +225,7 @@ func (k *ZabZK) system() harness.System {
 			k.isObserved = true
 			return k.forOlderCase(watch)
 		},
-		Topics:      new(changes).topics,
+		Topics:      NewTopics(),
 		Conformance: k.conformance,
 		Judge:       k.judge,
 		Pending:     k.pending,
@@ -441,8 +441,8 @@ var zabStates = []harness.State{
 // zabState returns the condition for a server's machine that corresponds to one for its ZAB peer.
 func zabState(in func(*zab.Peer) bool) func(sim.Machine) bool {
 	return func(m sim.Machine) bool {
-		s := zabServerOf(m)
-		return s != nil && in(s.Zab())
+		p := peerOf(m)
+		return p != nil && in(p)
 	}
 }
 

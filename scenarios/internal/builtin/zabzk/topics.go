@@ -52,11 +52,7 @@ func (c *changes) start(st *sim.StepInfo) {
 	for len(c.servers) < st.Node.Number() {
 		c.servers = append(c.servers, serverState{})
 	}
-	var state serverState
-	if s := zabServerOf(st.Machine); s != nil {
-		state.peer = s.Zab()
-	}
-	c.servers[st.Node.Number()-1] = state
+	c.servers[st.Node.Number()-1] = serverState{peer: peerOf(st.Machine)}
 }
 
 // traffic returns the topics of the messages of a step. A ping is a heartbeat if its receiver does nothing, or only
