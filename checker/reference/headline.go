@@ -13,6 +13,9 @@ func Headline(id, subkind string) string {
 	if text, found := subkindHeadlines[subkind]; found && isAboutHistory(id) {
 		return text
 	}
+	if id == "state-divergence" && subkind == "restore" { // it may have only one server
+		return "A server had a wrong state after it had restored a snapshot"
+	}
 	if text, found := headlines[id]; found {
 		return text
 	}
@@ -41,6 +44,7 @@ var subkindHeadlines = map[string]string{
 	"total":     "A read showed balances that do not add up",
 	"lost":      "An acknowledged update was lost",
 	"diverged":  "The servers ended with different data",
+	"retry":     "A request was applied more than once",
 }
 
 // familyHeadlines maps each family of IDs to a format, whose argument is the part of the ID after the colon.
@@ -85,6 +89,8 @@ var headlines = map[string]string{
 	"believed-exclusion": "Two clients believed that they held a lock at the same time",
 	"lock-given":         "No client got a free lock",
 	"lock-belief":        "A former holder was told that it still held the lock",
+
+	"nondeterministic-machine": "The state machine is not deterministic",
 
 	"one-leader-per-reign":   twoLeaders,
 	"leader-overlap":         "Two servers claimed to lead at the same time for too long",

@@ -68,6 +68,10 @@ var logs = Group{"Replicated logs", []Entry{
 			"without a log entry",
 		"the restarts and snapshots of the servers that differ; if you provide the function System.Contents, the " +
 			"report shows the differences"},
+	{"nondeterministic-machine",
+		"A state machine of package replicated must compute the same replies and snapshots from the same log.",
+		"iterating over a map; reading the time, random numbers or a global variable; a Snapshot with side effects",
+		"the code of Apply for the operation at the first differing position"},
 	{"membership-divergence",
 		"At each log position, all servers must agree on the cluster's members. For whole programs, schism reads the " +
 			"members from printed output, using your pattern Log.Members.",

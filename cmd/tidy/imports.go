@@ -19,7 +19,7 @@ type library struct {
 
 // libraries is the table of all that is not the project's own.
 var libraries = []library{
-	{path: "github.com/anishathalye/porcupine", dirs: []string{"checker"}},
+	{path: "github.com/anishathalye/porcupine", dirs: []string{"checker", "scenarios/replicated"}},
 	{path: "github.com/tidwall/btree", dirs: []string{"raft/mvcc"}},
 	{path: "pgregory.net/rapid", dirs: []string{"."}, testsOnly: true},
 	{path: "github.com/google/go-cmp", dirs: []string{"."}, testsOnly: true},

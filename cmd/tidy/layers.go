@@ -69,7 +69,8 @@ var fences = []fence{
 	only("checker/...", "sim", "sim/printable", "raft/kvapi", "zab/zkapi"),
 	// The tools work for any system, so they name no protocol.
 	{around: []string{"scenarios/...", "cmd/..."},
-		except:  []string{"scenarios", internal + "builtin/...", "scenarios/lesson/...", "scenarios/oracle/..."},
+		except: []string{"scenarios", internal + "builtin/...", "scenarios/lesson/...", "scenarios/oracle/...",
+			"scenarios/replicated"},
 		against: []string{"raft/...", "zab/...", "checker/kvspec", "checker/zkspec", internal + "builtin/..."}},
 	// The built-in systems use the contract of users' systems, and not the tools that run them.
 	{around: []string{internal + "builtin/..."},

@@ -173,6 +173,10 @@ var exceptions = []exception{
 	{"sim/time.go", ruleFloat, "float64", "Ratio.String prints a percentage; it decides nothing"},
 	{"checker/porcupine.go", ruleImport, "context", "a model's StepContext gets a context that never ends"},
 	{"checker/model/*", rulePointerText, "(reflect.Value).Pointer", "compares two functions; prints nothing"},
+	{internal + "clients/values/clone.go", rulePointerText, "(reflect.Value).UnsafePointer",
+		"sets unexported fields, and compares two machines; prints nothing"},
+	{internal + "clients/values/*", ruleOrder, "(reflect.Value).MapRange", "copies a map, or sorts its entries"},
+	{"scenarios/replicated/replicated.go", ruleThirdParty, "pgregory.net/rapid", "a generator draws the operations"},
 	{"scenarios/services/bind.go", rulePointerText, "(reflect.Value).Pointer", "recognises the judge of a workload"},
 	{"scenarios/harness/provided.go", rulePointerText, "(reflect.Value).Pointer", "recognises a user's function"},
 

@@ -75,6 +75,9 @@ func (h *host) noticeUnread(r *Report) {
 	if !h.wantsReads || r.Verdict != checker.Valid || !h.board.HasWritten() {
 		return
 	}
+	if h.system.Protocol.Deployment.ComparesStates && !h.roles {
+		return
+	}
 	// The final reads of a built-in workload cover all its keys, and its probes overwrite none of them.
 	// A lock has no value to read.
 	if w := WorkloadOf(&h.y); w != nil && (r.FinalReads > 0 || w.Model == "mutex") {

@@ -76,6 +76,17 @@ type Clients[O fmt.Stringer, In, Out any] struct {
 	// Judge returns reports on the history of a finished run, the most important first. budget bounds each search. If
 	// Judge is nil, the harness checks only that operations are answered.
 	Judge func(history []sim.Op, budget checker.Budget) []checker.Report
+
+	// format, if not nil, replaces the method String of an operation.
+	format func(O) string
+}
+
+// lineOf returns the line of an operation in a case.
+func (y *Clients[O, In, Out]) lineOf(op O) string {
+	if y.format != nil {
+		return y.format(op)
+	}
+	return op.String()
 }
 
 // Script is the work of one client of [Clients]: a list of operations, or a recipe.
@@ -147,7 +158,7 @@ func (p *clientsPlayer[O, In, Out]) draw(c sim.Chooser) {
 func (p *clientsPlayer[O, In, Out]) workload() Workload {
 	w := make(Workload, len(p.parts))
 	for i := range p.parts {
-		w[i] = p.parts[i].lines()
+		w[i] = p.parts[i].lines(p.lineOf)
 	}
 	return w
 }
@@ -178,7 +189,7 @@ func (p *clientsPlayer[O, In, Out]) plainer(operation string) []string {
 	}
 	var lines []string
 	for _, plain := range p.Plainer(o) {
-		lines = append(lines, plain.String())
+		lines = append(lines, p.lineOf(plain))
 	}
 	return lines
 }

@@ -23,6 +23,19 @@ type Request[I any] struct {
 
 	// reads is set if the operation changes nothing.
 	reads bool
+	// callSeq is the CallSeq of the operation in the history.
+	callSeq uint64
+}
+
+// CallSeqOf returns the CallSeq of the operation of r in the history. It is exported for schism's own packages only.
+func CallSeqOf(r *Request[any]) uint64 { return r.callSeq }
+
+// AnswerOutsideDigest is r.Answer for an output that the digest of the run leaves out. It is exported for schism's own
+// packages only.
+func AnswerOutsideDigest(r *Request[any], output any) *Reply {
+	reply := r.Answer(output)
+	reply.isOutsideDigest = true
+	return reply
 }
 
 // Answer returns the reply for a completed operation; send it to r.Client. output must have the type O of the
@@ -59,6 +72,8 @@ type Reply struct {
 	reads bool
 	// request is the request, for the text of the reply; nil for a reply that Answer and Refuse have not made.
 	request fmt.Stringer
+	// isOutsideDigest is set by [AnswerOutsideDigest].
+	isOutsideDigest bool
 }
 
 // Kind implements [sim.Message].
@@ -66,6 +81,9 @@ func (r *Reply) Kind() string { return "Reply" }
 
 // Fold implements [sim.Message].
 func (r *Reply) Fold(d sim.Digest) sim.Digest {
+	if r.isOutsideDigest {
+		return d.Mix(r.Number).Mix(uint64(r.At))
+	}
 	text := fmt.Sprintf("#%d refused", r.Number)
 	if !r.Refused {
 		text = fmt.Sprintf("#%d -> %v", r.Number, r.Output)
@@ -158,6 +176,8 @@ type answered struct {
 	output any
 	at     checker.Position
 	server sim.NodeID
+	// isOutsideDigest is that of the Reply.
+	isOutsideDigest bool
 	// reads is set if an empty output means that there was no value.
 	reads bool
 }
@@ -175,7 +195,12 @@ func (a *answered) String() string { return outputText(a.output, a.reads) }
 func (a *answered) ServiceOutput() any { return a.output }
 
 // Fold mixes the output into d.
-func (a *answered) Fold(d sim.Digest) sim.Digest { return d.MixString(fmt.Sprint(a.output)) }
+func (a *answered) Fold(d sim.Digest) sim.Digest {
+	if a.isOutsideDigest {
+		return d
+	}
+	return d.MixString(fmt.Sprint(a.output))
+}
 
 // outputs returns the history with the outputs of the service in the place of the default client's. It copies the
 // history if it has to change it.

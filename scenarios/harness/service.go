@@ -54,6 +54,9 @@ type ServiceOf[I, O any] struct {
 	// text: the harness checks this for the first operation that Op draws for each client, and panics if it is not
 	// so. If Parse returns an error for an operation of a case, the case is not run, and its error names the client.
 	Parse func(text string) (I, error)
+	// Format, if not nil, returns the text of an operation that cases store and Parse reads, in the place of
+	// fmt.Sprint.
+	Format func(op I) string
 	// Plainer returns simpler operations that the shrinker tries in the place of op, the simplest first. It may be nil.
 	Plainer func(op I) []I
 	// ReadOnly reports whether op changes nothing; nil means that every operation may change something. The default
@@ -157,6 +160,7 @@ func (y ServiceOf[I, O]) player(before player, r *Run) player {
 		}, Recipe: y.Recipe, Parse: y.parse, Writes: y.writes, Retry: y.Patience, Judge: y.Judge,
 		Input:   func(c *Call[I]) any { return c.Op },
 		Machine: y.Client,
+		format:  y.format,
 	}
 	if y.Plainer != nil {
 		c.Plainer = y.plainer
@@ -273,13 +277,21 @@ func (y *ServiceOf[I, O]) draw(calls []Call[I], c sim.Chooser, id sim.NodeID, se
 // readsBack panics if Parse does not read the text of a call back. Otherwise a case would have other operations than
 // its run.
 func (y *ServiceOf[I, O]) readsBack(c Call[I]) {
-	text := c.String()
-	if back, err := y.parse(text); err != nil || back.String() != text {
+	text := y.format(c)
+	if back, err := y.parse(text); err != nil || y.format(back) != text {
 		panic(fmt.Sprintf("harness: Parse of %q returns %v, %v", fmt.Sprint(c.Op), back.Op, err))
 	}
 }
 
-// parse reads a call that Call.String has printed.
+// format returns a call as it stands in a case.
+func (y *ServiceOf[I, O]) format(c Call[I]) string {
+	if y.Format == nil {
+		return c.String()
+	}
+	return Call[string]{c.Pause, c.First, y.Format(c.Op)}.String()
+}
+
+// parse reads a call that format has printed.
 func (y ServiceOf[I, O]) parse(text string) (call Call[I], err error) {
 	pause, rest, _ := strings.Cut(strings.TrimSpace(text), " ")
 	if call.Pause, err = time.ParseDuration(pause); err != nil || call.Pause < 0 {

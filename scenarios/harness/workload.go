@@ -115,7 +115,7 @@ type part[O fmt.Stringer, In, Out any] struct {
 const RecipeWord = "recipe"
 
 // lines returns the part as the lines of a [Workload].
-func (p *part[O, In, Out]) lines() []string {
+func (p *part[O, In, Out]) lines(format func(O) string) []string {
 	if p.recipe != nil {
 		switch {
 		case p.moves < 0:
@@ -127,7 +127,7 @@ func (p *part[O, In, Out]) lines() []string {
 	}
 	lines := make([]string, len(p.ops))
 	for i, op := range p.ops {
-		lines[i] = op.String()
+		lines[i] = format(op)
 	}
 	return lines
 }

@@ -28,7 +28,7 @@ func TestRecipeHasOneLineThatMayLimitItsMoves(t *testing.T) {
 	for line, wantCut := range map[string]bool{"recipe": false, "recipe for 7 moves": true} {
 		p := part[KVOp, string, string]{recipe: new(rigRecipe)}
 		rigFails(t, line, p.playRecipe([]string{line}), "")
-		rigWant(t, line, strings.Join(p.lines(), "\n"), line)
+		rigWant(t, line, strings.Join(p.lines(nil), "\n"), line)
 		rigWant(t, line+": is cut off", p.played() != p.recipe, wantCut)
 	}
 	for _, lines := range []string{

@@ -24,8 +24,8 @@ func (c *Cluster) State(server sim.NodeID) State {
 	replica := r.live.Replica(server)
 	if replica == nil && (!r.showsLogs || r.live.View().Up(server)) {
 		r.t.Helper()
-		r.t.Fatalf("%v shows no log: a machine must implement checker.Replica, or its system must set Replica; for "+
-			"a whole program, use Leads", server)
+		r.t.Fatalf("%v shows no log: a machine must implement checker.Replica, or its system must set Replica, "+
+			"such as replicated.Log; for a whole program, use Leads", server)
 	}
 	if replica == nil {
 		return State{}

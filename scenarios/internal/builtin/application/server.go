@@ -1,0 +1,113 @@
+package application
+
+import (
+	"encoding/binary"
+	"fmt"
+
+	"schism/checker"
+	"schism/scenarios/harness"
+	"schism/sim"
+)
+
+// server is the part of a server that both protocols share. It proposes requests, applies the committed ones, and
+// answers those that it has proposed itself.
+type server struct {
+	*replica
+	// ledger returns the record of the run. It is a function because explanations compare the fields of a server before
+	// and after a restart, and this is not the server's memory.
+	ledger func() *ledger
+	// waiting holds the requests that the server has proposed in its current reign, by their positions.
+	waiting map[checker.Position]*request
+}
+
+type request = harness.Request[any]
+
+// replica is the machine of one incarnation of a server.
+type replica struct {
+	id      sim.NodeID
+	machine Machine
+	// applied is the position of the machine's state.
+	applied checker.Position
+	// chain is a hash of the calls up to there. It names the snapshot of that state, also after a split-brain.
+	chain sim.Digest
+	// restores lists the calls of Restore. Between them, the machine has applied the log, so a rerun needs nothing
+	// else.
+	restores []restore
+}
+
+// restore is a call of Restore, which has taken a machine from one position to another.
+type restore struct {
+	from, to checker.Position
+	snapshot []byte
+}
+
+func (l *ledger) newServer(id sim.NodeID) server {
+	return server{replica: &replica{id: id}, ledger: func() *ledger { return l },
+		waiting: map[checker.Position]*request{}}
+}
+
+// start makes the machine. That happens in a step, so that a panic in the user's code is a violation.
+func (s *server) start() {
+	s.machine = s.ledger().app.New()
+	s.ledger().start(s.replica)
+}
+
+// keySize is the size of the number with which an entry names its call.
+const keySize = 8
+
+// encode returns the data of the entry for r. The text of the operation is only there for reports.
+func (s *server) encode(r *request) []byte {
+	c := s.ledger().callOf(r)
+	if c.data == nil {
+		c.data = fmt.Append(binary.BigEndian.AppendUint64(nil, harness.CallSeqOf(r)), r.Op)
+	}
+	return c.data
+}
+
+// textOf returns the operation in the data of an entry, or "" for an entry of the protocol.
+func textOf(data []byte) string { return string(data[min(len(data), keySize):]) }
+
+// apply applies the entry with the given data, which is at the next position.
+func (s *server) apply(data []byte, out *sim.Effects) {
+	l := s.ledger()
+	s.applied++
+	if len(data) == 0 {
+		l.applied(s.replica, nil, nil)
+		return
+	}
+
+	key := binary.BigEndian.Uint64(data)
+	s.chain = s.chain.Mix(key)
+	c := l.calls[key]
+	reply := c.applyTo(s.machine)
+	l.applied(s.replica, c, reply)
+
+	if s.waiting[s.applied] == c.request {
+		delete(s.waiting, s.applied)
+		answer := harness.AnswerOutsideDigest(c.request, reply)
+		answer.At = s.applied
+		out.Send(c.Client, answer)
+	}
+}
+
+// forgetUnlessLeading drops the open requests of a server that has lost the leadership. Their clients time out.
+func (s *server) forgetUnlessLeading(l sim.Leader) {
+	if len(s.waiting) == 0 {
+		return
+	}
+	if _, leads := l.Reign(); !leads {
+		clear(s.waiting)
+	}
+}
+
+// snapshot returns the data that stands for the machine's snapshot on disks and in messages.
+func (s *server) snapshot() []byte {
+	s.ledger().save(s.replica)
+	return binary.BigEndian.AppendUint64(nil, uint64(s.chain))
+}
+
+// restore loads a result of snapshot, which a server has taken at the position p.
+func (s *server) restore(p checker.Position, data []byte) {
+	s.chain = sim.Digest(binary.BigEndian.Uint64(data))
+	s.ledger().load(s.replica, p)
+}

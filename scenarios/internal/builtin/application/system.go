@@ -1,0 +1,97 @@
+// Package application runs a user's state machine on Raft or ZAB. It implements package replicated, without its type
+// parameters, so that a user's test does not compile it again.
+//
+// The events of a run do not depend on the machine. Snapshots travel as numbers, and the digest leaves out the replies.
+// So the run of a nondeterministic machine still repeats and shrinks, and a case survives a new format of snapshots.
+package application
+
+import (
+	"time"
+
+	"schism/checker"
+	"schism/scenarios/harness"
+	"schism/sim"
+)
+
+// Machine is a replicated.Machine without its types. Apply shares no memory with its caller.
+type Machine interface {
+	Apply(client sim.NodeID, number uint64, op any) any
+	Snapshot() []byte
+	Restore(snapshot []byte)
+}
+
+// App is a replicated.App without its types.
+type App struct {
+	New func() Machine
+	// Service lacks its Judge.
+	Service harness.ServiceOf[any, any]
+	Spec    *checker.Spec[any, any, any]
+}
+
+// protocol holds the parts in which a system on Raft differs from one on ZAB.
+type protocol struct {
+	harness.Protocol
+	// election is the longest time for an election without faults.
+	election  time.Duration
+	newServer func(s server, servers []sim.NodeID) sim.Machine
+	newGhost  func() ghost
+	newTopics func() func(*sim.StepInfo) sim.Topics
+}
+
+// ghost checks the invariants of a protocol. The runs of one worker reuse its memory.
+type ghost interface {
+	sim.Observer
+	Reset()
+}
+
+// patience is the time after which a client asks the next server.
+const patience = 500 * time.Millisecond
+
+// system returns the system of a on the protocol p.
+func (a *App) system(p protocol) harness.System {
+	p.Deployment.ComparesStates = true
+	return harness.Provided(harness.System{
+		Edition:   3,
+		TimeScale: 1,
+		Protocol:  p.Protocol,
+		Replica: func(m sim.Machine) checker.Replica {
+			r, _ := m.(checker.Replica)
+			return r
+		},
+		Setup: func(r *harness.Run) harness.System { return a.setUp(r, &p) },
+	})
+}
+
+// setUp returns the parts of the run r.
+func (a *App) setUp(r *harness.Run, p *protocol) harness.System {
+	every := harness.Pick(r, harness.SnapshotEvery, 10, 3, 30)
+	l := &ledger{app: a, run: r, snapshotEvery: max(every, 0), calls: map[uint64]*call{},
+		snapshots: map[sim.Digest][]byte{}, newest: map[sim.NodeID]uint64{}}
+
+	invariants, isReused := r.Reuse.(ghost)
+	if !isReused {
+		invariants = p.newGhost()
+		r.Reuse = invariants
+	}
+	invariants.Reset()
+
+	service := a.Service
+	service.Patience = patience
+	service.Judge = l.judgeHistory
+
+	bounds := checker.Timing{Election: p.election, RoundTrip: r.RoundTrip, Retry: patience}.Bounds()
+	bounds.Baseline = checker.DefaultBaseline
+
+	return harness.System{
+		Server: func(id sim.NodeID, servers []sim.NodeID) sim.Machine {
+			return p.newServer(l.newServer(id), servers)
+		},
+		Service: service,
+		Bounds:  bounds,
+		Topics:  p.newTopics(),
+		Observers: func() []sim.Observer {
+			l.comparesReplicas = true
+			return []sim.Observer{invariants, l}
+		},
+	}
+}

@@ -1,0 +1,42 @@
+package replicated_test
+
+import (
+	"runtime/debug"
+	"testing"
+
+	"schism/checker"
+	"schism/scenarios"
+	"schism/scenarios/harness"
+)
+
+// BenchmarkEvent measures the time for each event, over all default scenarios of each machine. With -cpu 1, that is CPU
+// time, which includes the garbage collector.
+func BenchmarkEvent(b *testing.B) {
+	defer debug.SetGCPercent(debug.SetGCPercent(scenarios.HuntGCPercent))
+	b.Run("raft/kv/standard", func(b *testing.B) { benchmarkEvent(b, scenarios.Must("raft/kv/standard")) })
+	for _, a := range correctApps {
+		b.Run("raft/"+a.name, func(b *testing.B) { benchmarkEvent(b, scenarios.Usual("app", a.OnRaft(nil))...) })
+		b.Run("zab/"+a.name, func(b *testing.B) { benchmarkEvent(b, scenarios.Usual("app", a.OnZAB(nil))...) })
+	}
+}
+
+// benchmarkEvent makes runs as the worker of a hunt does.
+func benchmarkEvent(b *testing.B, table ...*scenarios.Scenario) {
+	var runners []*harness.Runner
+	for _, s := range table {
+		runners = append(runners, harness.NewRunner(s))
+	}
+
+	var seed, events uint64
+	for b.Loop() {
+		seed++
+		for _, runner := range runners {
+			r := runner.Run(seed, scenarios.Options{NoDigest: true})
+			if r.Verdict != checker.Valid {
+				b.Fatal(r.Scenario.Name, seed, r.Reasons())
+			}
+			events += r.Events
+		}
+	}
+	b.ReportMetric(float64(b.Elapsed())/float64(events), "ns/event")
+}

@@ -1,0 +1,214 @@
+package replicated_test
+
+import (
+	"bytes"
+	"encoding/gob"
+	"encoding/json"
+	"maps"
+	"slices"
+	"testing"
+
+	"github.com/anishathalye/porcupine"
+	"pgregory.net/rapid"
+
+	"schism/raft"
+	"schism/scenarios"
+	"schism/scenarios/replicated"
+	"schism/zab"
+)
+
+// bug is a mistake in a store.
+type bug string
+
+const (
+	correct         bug = ""
+	noDeduplication bug = "no deduplication"
+	omitsSessions   bug = "the snapshot omits the sessions"
+	omitsData       bug = "the snapshot omits the data"
+	mergesOnRestore bug = "Restore keeps old keys"
+	usesGob         bug = "the snapshot is a gob"
+)
+
+// store is a machine that deduplicates the requests for a function on data of the type D.
+type store[D, I, O any] struct {
+	Data     D
+	Sessions map[int]session[O]
+	apply    func(*D, I) O
+	bug      bug
+}
+
+type session[O any] struct {
+	Number uint64
+	Reply  O
+}
+
+func machineOf[D, I, O any](b bug, apply func(*D, I) O) func() replicated.Machine[I, O] {
+	return func() replicated.Machine[I, O] { return &store[D, I, O]{apply: apply, bug: b} }
+}
+
+func (s *store[D, I, O]) Apply(r replicated.Request, op I) O {
+	if s.bug == noDeduplication {
+		return s.apply(&s.Data, op)
+	}
+	if s.Sessions == nil {
+		s.Sessions = map[int]session[O]{}
+	}
+	if r.Number > s.Sessions[r.Client].Number {
+		s.Sessions[r.Client] = session[O]{r.Number, s.apply(&s.Data, op)}
+	}
+	return s.Sessions[r.Client].Reply
+}
+
+func (s *store[D, I, O]) Snapshot() []byte {
+	saved := *s
+	switch s.bug {
+	case omitsSessions:
+		saved.Sessions = nil
+	case omitsData:
+		saved.Data = *new(D)
+	case usesGob:
+		var b bytes.Buffer
+		must(gob.NewEncoder(&b).Encode(saved))
+		return b.Bytes()
+	}
+	data, err := json.Marshal(saved)
+	must(err)
+	return data
+}
+
+func (s *store[D, I, O]) Restore(snapshot []byte) {
+	if s.bug != mergesOnRestore {
+		*s = store[D, I, O]{apply: s.apply, bug: s.bug}
+	}
+	if s.bug == usesGob {
+		must(gob.NewDecoder(bytes.NewReader(snapshot)).Decode(s))
+		return
+	}
+	must(json.Unmarshal(snapshot, s))
+}
+
+func must(err error) {
+	if err != nil {
+		panic(err)
+	}
+}
+
+// transfer moves money unless the first account lacks it. Each account begins with 10.
+type transfer struct{ from, to, amount int }
+
+type receipt struct {
+	OK      bool
+	Balance int
+}
+
+// bank keeps the changes of the balances, without those that are 0.
+func bank(b bug) replicated.App[transfer, receipt] {
+	return replicated.App[transfer, receipt]{
+		New: machineOf(b, func(data *map[int]int, op transfer) receipt {
+			if *data == nil {
+				*data = map[int]int{}
+			}
+			changes := *data
+			ok := 10+changes[op.from] >= op.amount
+			if ok {
+				changes[op.from] -= op.amount
+				changes[op.to] += op.amount
+				maps.DeleteFunc(changes, func(_, change int) bool { return change == 0 })
+			}
+			return receipt{ok, 10 + changes[op.from]}
+		}),
+		Op: func(pick func(int) int, _ string) transfer { return transfer{pick(3), pick(3), 1 + pick(9)} },
+		Model: porcupine.Model{
+			Init: func() any { return [3]int{10, 10, 10} },
+			Step: func(state, input, output any) (bool, any) {
+				balances, op := state.([3]int), input.(transfer)
+				if balances[op.from] < op.amount {
+					return output.(receipt) == receipt{false, balances[op.from]}, balances
+				}
+				balances[op.from] -= op.amount
+				balances[op.to] += op.amount
+				return output.(receipt) == receipt{true, balances[op.from]}, balances
+			},
+		},
+	}
+}
+
+func counter(b bug) replicated.App[int, int] {
+	return replicated.App[int, int]{
+		New: machineOf(b, func(n *int, amount int) int {
+			*n += amount
+			return *n
+		}),
+		Generator: rapid.IntRange(0, 9),
+		ReadOnly:  func(amount int) bool { return amount == 0 },
+		Model:     adder.Model,
+	}
+}
+
+// queue has the operation "pop". Any other text is pushed.
+func queue(b bug) replicated.App[string, string] {
+	return replicated.App[string, string]{
+		New: machineOf(b, func(items *[]string, op string) (first string) {
+			if op != "pop" {
+				*items = append(*items, op)
+			} else if len(*items) > 0 {
+				first, *items = (*items)[0], (*items)[1:]
+			}
+			return first
+		}),
+		Op: func(pick func(int) int, unique string) string { return []string{"pop", "push " + unique}[pick(2)] },
+		Model: porcupine.Model{
+			Init:  func() any { return []string{} },
+			Equal: func(a, b any) bool { return slices.Equal(a.([]string), b.([]string)) },
+			Step: func(state, input, output any) (bool, any) {
+				switch items := state.([]string); {
+				case input != "pop":
+					return output == "", append(slices.Clip(items), input.(string))
+				case len(items) == 0:
+					return output == "", items
+				default:
+					return output == items[0], items[1:]
+				}
+			},
+		},
+	}
+}
+
+// anyKey adds a key to a set, and replies with the first key of an iteration. Its model allows that.
+func anyKey() replicated.App[int, int] {
+	return replicated.App[int, int]{
+		New: machineOf(correct, func(set *map[int]bool, key int) int {
+			if *set == nil {
+				*set = map[int]bool{}
+			}
+			(*set)[key] = true
+			return slices.Collect(maps.Keys(*set))[0]
+		}),
+		Op: func(pick func(int) int, _ string) int { return pick(2) },
+		Model: porcupine.Model{
+			Init: func() any { return 0 },
+			Step: func(state, input, output any) (bool, any) {
+				set := state.(int) | 1<<input.(int)
+				return set&(1<<output.(int)) != 0, set
+			},
+		},
+	}
+}
+
+// app is any App.
+type app interface {
+	OnRaft(*raft.Rules) scenarios.System
+	OnZAB(*zab.Rules) scenarios.System
+}
+
+var correctApps = []struct {
+	name string
+	app
+}{{"bank", bank(correct)}, {"counter", counter(correct)}, {"queue", queue(correct)}}
+
+// onBoth calls test with the default scenarios of a on each protocol.
+func onBoth(t *testing.T, a app, test func(t *testing.T, table scenarios.Table)) {
+	t.Helper()
+	t.Run("raft", func(t *testing.T) { test(t, scenarios.Usual("app", a.OnRaft(nil))) })
+	t.Run("zab", func(t *testing.T) { test(t, scenarios.Usual("app", a.OnZAB(nil))) })
+}

@@ -1,0 +1,8 @@
+//go:build nightly
+
+package replicated_test
+
+import "testing"
+
+// TestCorrectMachinesAreValidInManyRuns makes over 3,000 runs.
+func TestCorrectMachinesAreValidInManyRuns(t *testing.T) { testCorrectMachines(t, 24) }
