@@ -6,8 +6,11 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode"
+	"unicode/utf8"
 
 	"schism/sim"
+	"schism/sim/printable"
 )
 
 // field is a text, a number or a flag in the memory of a machine.
@@ -17,8 +20,14 @@ type field struct {
 	text string
 }
 
-// fieldText returns the text of a field for a report. It is shortened, and quoted unless it is a single word.
+// fieldText returns the text of a field for a report. It is shortened, and quoted unless it is a single word. Of binary
+// data, it returns only the size.
 func fieldText(text string) string {
+	isBinary := func(c rune) bool { return c == utf8.RuneError || unicode.IsControl(c) && !unicode.IsSpace(c) }
+	if strings.ContainsFunc(text, isBinary) {
+		return "<" + printable.Count(len(text), "byte") + ">"
+	}
+
 	const maxLength = 16
 	text = Shortened(text, maxLength)
 	if strings.ContainsFunc(text, notInNodeName) {
@@ -81,9 +90,11 @@ func (w *fieldWalker) walkParts(path string, v reflect.Value) {
 		w.walk(path, v.Elem())
 	case reflect.Struct:
 		for i := range v.NumField() {
-			if f := v.Type().Field(i); f.Anonymous && f.Type.Kind() != reflect.Map {
+			switch f := v.Type().Field(i); {
+			case isPrivateToSchism(f):
+			case f.Anonymous && f.Type.Kind() != reflect.Map:
 				w.walk(path, v.Field(i))
-			} else {
+			default:
 				w.walk(path+"."+f.Name, v.Field(i))
 			}
 		}
@@ -165,6 +176,16 @@ func leafText(v reflect.Value) (string, bool) {
 // foreignPackages holds the packages whose structs are tools of a machine, and no part of its state.
 var foreignPackages = []string{"schism/sim", "schism/scenarios/harness", "math/rand", "math/rand/v2", "time", "sync",
 	"sync/atomic"}
+
+// libraries holds the folders of the packages from which users build machines.
+var libraries = []string{"schism/sim/", "schism/raft/", "schism/zab/", "schism/checker/",
+	"schism/scenarios/replicated/"}
+
+// isPrivateToSchism reports whether f is an unexported field of such a package, as the buffer of a write-ahead log is.
+// A user can neither look it up, nor make it last.
+func isPrivateToSchism(f reflect.StructField) bool {
+	return slices.ContainsFunc(libraries, func(folder string) bool { return strings.HasPrefix(f.PkgPath+"/", folder) })
+}
 
 // isOwnState reports whether values of the type t can be part of a machine's own state. A message that the machine
 // keeps, such as a pending request, is only passing through. A machine needs no lock, so a struct with one is probably

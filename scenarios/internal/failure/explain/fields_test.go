@@ -5,7 +5,9 @@ import (
 	"sync"
 	"testing"
 
+	"schism/raft/kvapi"
 	"schism/sim"
+	"schism/sim/wire"
 )
 
 type note struct{ text string }
@@ -53,5 +55,27 @@ func TestFieldsAreTheOwnStateOfAMachine(t *testing.T) {
 	}
 	if _, isWhole := fieldsOf(&keeper{log: make([]any, maxFields)}); isWhole {
 		t.Error("a machine of any size is read")
+	}
+}
+
+func TestPrivateFieldsOfSchismAreNotNamed(t *testing.T) {
+	buffer := wire.NewDecoder([]byte("private"))
+	fields, _ := fieldsOf(&keeper{log: []any{buffer, kvapi.KeyValue{Key: "x"}}})
+	if got := fmt.Sprint(fields); got != "[{log[1].Key x}]" {
+		t.Errorf("got %q, want only the exported field", got)
+	}
+}
+
+func TestBinaryFieldShowsOnlyItsSize(t *testing.T) {
+	for _, tt := range []struct{ name, text, want string }{
+		{"control characters", "O\x00\x01", "<3 bytes>"},
+		{"no UTF-8", "a\xff", "<2 bytes>"},
+		{"text", "grün\n", `"grün\n"`},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			if got := fieldText(tt.text); got != tt.want {
+				t.Errorf("got %s, want %s", got, tt.want)
+			}
+		})
 	}
 }
