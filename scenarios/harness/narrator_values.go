@@ -1,6 +1,8 @@
 package harness
 
 import (
+	"cmp"
+	"reflect"
 	"strings"
 
 	"schism/checker/model"
@@ -34,7 +36,36 @@ func answerText(input, output any, reads bool) string {
 			return strings.TrimPrefix(model.Describe(&in, &reply), in.String()+" -> ")
 		}
 	}
-	return printable.Line(outputText(output, reads))
+	return printable.Line(cmp.Or(emptyText(input, output), outputText(output, reads)))
+}
+
+// emptyText returns the text for an empty output of a user's own service, and "" for any other output. Only the user
+// knows its meaning: "pop" may have found nothing, and a struct may have a field OK that is false. So "ok" is left to
+// the outputs that cannot hold a result, nil and struct{}, and to the writes of schism's own services.
+func emptyText(input, output any) string {
+	switch input.(type) {
+	case nil, KVOp, SetOp, model.Request:
+		return ""
+	}
+
+	_, isOfModel := output.(model.Reply)
+	switch v := reflect.Indirect(reflect.ValueOf(output)); {
+	case isOfModel || !v.IsValid() || v.Type().Size() == 0 || withoutZeroFields(output) != "":
+		return ""
+	case v.Kind() == reflect.Struct && v.IsZero():
+		return "{}"
+	}
+	return `""`
+}
+
+// ReplyText returns the text of r for a report. Unlike Reply.String, it does not call an empty result "ok". It is
+// exported for schism's own packages only.
+func ReplyText(r *Reply) string {
+	request, isKnown := r.request.(interface{ input() any })
+	if r.Refused || !isKnown || emptyText(request.input(), r.Output) == "" {
+		return r.String()
+	}
+	return r.request.String() + " -> " + emptyText(request.input(), r.Output)
 }
 
 // describeKV is the Describe of the specification of [KV].

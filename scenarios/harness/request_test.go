@@ -31,6 +31,28 @@ func TestEmptyAnswerPrintsByTheKindOfItsRequest(t *testing.T) {
 	}
 }
 
+func TestReportsDoNotCallAnEmptyResultOK(t *testing.T) {
+	pop := &Request[string]{Op: "pop"}
+	for _, tt := range []struct {
+		name  string
+		reply *Reply
+		want  string
+	}{
+		{"an empty text", pop.Answer(""), `pop -> ""`},
+		{"a false flag", pop.Answer(struct{ OK bool }{}), "pop -> {}"},
+		{"a pointer to one", pop.Answer(&struct{ OK bool }{}), "pop -> {}"},
+		{"a true flag", pop.Answer(struct{ OK bool }{true}), "pop -> OK:true"},
+		{"no output", pop.Answer(nil), "pop -> ok"},
+		{"no fields", pop.Answer(struct{}{}), "pop -> ok"},
+		{"an ignored output", (&Request[KVOp]{Op: KVOp{true, "x", "1"}}).Answer(""), "put x 1 -> ok"},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			rigWant(t, "the timeline", tt.reply.describe(), tt.want)
+			rigWant(t, "the message", ReplyText(tt.reply), "#0 "+tt.want)
+		})
+	}
+}
+
 func TestReplyOfEtcdPrintsItsOwnFields(t *testing.T) {
 	reply := model.Reply{Value: "1.1"}
 	reply.Etcd = rigZeroOf(reply.Etcd)

@@ -246,7 +246,12 @@ func outcomeText(text string) string {
 }
 
 // messageText returns a message on one line. That of a machine may hold a user's value as it is.
-func messageText(m sim.Message) string { return printable.Line(strings.TrimSpace(programio.Text(m))) }
+func messageText(m sim.Message) string {
+	if r, ok := m.(*harness.Reply); ok {
+		return printable.Line(strings.TrimSpace(harness.ReplyText(r)))
+	}
+	return printable.Line(strings.TrimSpace(programio.Text(m)))
+}
 
 // addFunc adds an outcome of the given kind to an event.
 type addFunc func(m outcomeSet, format string, args ...any)

@@ -131,12 +131,13 @@ func (q *inquiry) missedWrite() *value {
 const lostUpdate = "lost"
 
 // isAcknowledged reports whether the write of v has succeeded. An answer may also be a refusal, as for a
-// compare-and-set, so only "ok", a position and the value itself count.
+// compare-and-set, so only "ok", an empty answer, a position and the value itself count.
 func (v *value) isAcknowledged() bool {
 	answer := printable.Answer(v.write.Input, v.write.Output)
 	_, ignoresAnswer := v.write.Input.(harness.KVOp)
+	isPlain := strings.HasPrefix(answer, "ok") || answer == `""` || answer == "{}"
 	return v.write.Outcome == sim.OK &&
-		(ignoresAnswer || strings.HasPrefix(answer, "ok") || answer == v.text || strings.Map(dropDigit, answer) == "")
+		(ignoresAnswer || isPlain || answer == v.text || strings.Map(dropDigit, answer) == "")
 }
 
 // isMissedBy reports whether a read that shows the given values should have shown v. It must be about the same key, and
