@@ -325,6 +325,7 @@ func Places(all []*harness.Scenario) map[string]int {
 func ReportOf(all []*harness.Scenario, sums []HuntSummary, o MergeOptions) *HuntReport {
 	r := &HuntReport{Summaries: sums, Interrupted: o.Interrupted}
 	for i, s := range all {
+		sums[i].Scenario = s.Name // a sum that began as the zero value has no name
 		CountSummary(r, &sums[i])
 		r.conclude(s, &sums[i], o)
 	}

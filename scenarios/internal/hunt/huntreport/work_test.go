@@ -58,3 +58,12 @@ func TestShortResultKeepsTheFiguresThatLimitAPass(t *testing.T) {
 		})
 	}
 }
+
+func TestSummariesOfAReportNameTheirScenarios(t *testing.T) {
+	var sum HuntSummary
+	sum.Add(&HuntSummary{Scenario: "bank/calm", Runs: 1})
+	r := ReportOf([]*harness.Scenario{{Name: "bank/calm"}}, []HuntSummary{sum}, MergeOptions{})
+	if got := r.Summaries[0].Scenario; got != "bank/calm" {
+		t.Errorf("the figures of the scenario begin with %q", got)
+	}
+}
