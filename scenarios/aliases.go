@@ -282,10 +282,15 @@ type Provocation = harness.Provocation
 // Workload has the operations of all clients as text, in order; the first element is for the client c1. A client that
 // plays a recipe has a single line instead: "recipe", or "recipe for 7 moves" if it stops early. The seed draws which
 // recipe it is. A client without lines does nothing.
+//
+// The line of an operation begins with the pause before it, as in "20ms put x 1" or "0s get x". For a ServiceOf, the
+// server that is asked first may follow the pause: "20ms n3 put x 1".
 type Workload = harness.Workload
 
 // ParseWorkload reads a workload that Workload.String has printed. It ignores empty lines and lines that begin with #.
 // It does not parse the operations, which only the system can do. An error names the line, counted from 1.
+//
+// A line has the client, the pause and the operation: "c1 20ms put x 1".
 func ParseWorkload(text string) (Workload, error) { return harness.ParseWorkload(text) }
 
 // ServiceOf describes clients whose operations have the type I and whose answers have the type O; see

@@ -40,7 +40,7 @@ type Case struct {
 	SnapshotEvery int
 	// Settings are the settings of the system that have a fixed value; the seed draws the others. See [Pick].
 	Settings []Setting
-	// Workload has the operations of the clients, Schedule the faults.
+	// Workload has the operations of the clients, each after its pause: "20ms put x 1". Schedule has the faults.
 	Workload Workload
 	Schedule nemesis.Schedule
 	// Pins fix the answers to single random choices, such as the latency of one message, which the seed would decide
