@@ -31,6 +31,8 @@ type liveRun struct {
 
 	runner *Runner
 	script experiment.Script
+	// planned lists the lines of the script that are from the scenario's plan, with the times of the run.
+	planned nemesis.Schedule
 	// latest has the last event that the observers have seen.
 	latest   digestProbe
 	lookouts lookouts
@@ -293,7 +295,8 @@ func (l *liveRun) bootAndReach(now sim.Time) error {
 	return l.Advance(now, nil)
 }
 
-// Effects returns the effect of each fault in a run of Judge with Options.Coverage or Options.Story.
+// Effects returns the effect of each fault in a run of Judge with Options.Coverage or Options.Story. It leaves out
+// those of the plan, since a random fault that misses is no mistake of the test.
 func (l *liveRun) Effects(r *Report) []experiment.Effect {
 	// The role of a single server is no guess, and neither is that of the holder of a lease.
 	needsLeader := len(l.runner.servers) > 1 && l.runner.Host.Run.lease == nil
@@ -306,7 +309,7 @@ func (l *liveRun) Effects(r *Report) []experiment.Effect {
 
 	var effects []experiment.Effect
 	for i, missed := range r.missedLines() {
-		if e := r.Schedule[i]; !classify.IsCall(e) {
+		if e := r.Schedule[i]; !classify.IsCall(e) && !l.isPlanned(e.When, e.Do) {
 			effects = append(effects, experiment.Effect{Line: experiment.StepText(e), Missed: missed,
 				IsLeaderless: isLeaderless[i]})
 		}
@@ -318,6 +321,18 @@ func (l *liveRun) Effects(r *Report) []experiment.Effect {
 // an error if that run lacks the events of the live one.
 func (l *liveRun) Judge(o Options) (*Case, *Report, error) {
 	end := max(l.now.Sub(0)-l.base.faultsBegin(), l.script.End())
+	c, report, err := l.judgeEndingAt(end, o)
+
+	// A world forgets a datagram that would arrive after its time limit, so a full queue may lose another one than in
+	// the live run. A later end keeps them all. It costs idle time, so it is only the second try.
+	if delay := l.script.LongestDelay(); err != nil && delay > 0 {
+		return l.judgeEndingAt(min(end+delay, experiment.MaxLength-time.Millisecond), o)
+	}
+	return c, report, err
+}
+
+// judgeEndingAt is Judge for a script that ends just after the given time.
+func (l *liveRun) judgeEndingAt(end time.Duration, o Options) (*Case, *Report, error) {
 	c := l.caseEndingAt((end + time.Millisecond).Truncate(time.Millisecond))
 
 	probe := &digestProbe{until: l.latest.event}
@@ -336,6 +351,7 @@ func (l *liveRun) Judge(o Options) (*Case, *Report, error) {
 	if l.violation != nil && report.Verdict != checker.Invalid {
 		return nil, nil, fmt.Errorf("%s: the steps have a violation that their script lacks: %w", c.Name(), l.violation)
 	}
+	l.dropPlannedNotices(report)
 	return c, report, nil
 }
 

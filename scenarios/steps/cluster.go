@@ -3,6 +3,7 @@ package steps
 import (
 	"errors"
 	"fmt"
+	"reflect"
 	"regexp"
 	"slices"
 	"strings"
@@ -64,6 +65,25 @@ func (c *Cluster) Delete(key string) error {
 func (c *Cluster) Do(operation string) (string, error) {
 	c.run.t.Helper()
 	return c.call(operation)
+}
+
+// Call is [Cluster.Do], but returns the server's reply itself, with its versions and revisions. O is *kvapi.Output for
+// the built-in Raft, *zkapi.Output for ZAB, and otherwise the type O of the system's ServiceOf. With another type, Call
+// ends the test.
+//
+// A reply that is an error of the store, such as a bad version, comes together with that error. Without an answer, as
+// after a timeout or a refusal, Call returns the zero O and an error. Of an operation with several requests, such as
+// "put x 1" on ZAB, it returns the last reply.
+//
+// The test may keep the reply, but must not change it, since the server may share its memory.
+func Call[O any](c *Cluster, operation string) (O, error) {
+	c.run.t.Helper()
+	o, err := c.perform(operation)
+	reply, ok := o.Output.(O)
+	if !ok && o.Output != nil {
+		c.run.t.Fatalf("the reply to %q has the type %T, not %v", operation, o.Output, reflect.TypeFor[O]())
+	}
+	return reply, err
 }
 
 // At returns the same cluster, but its operations go to the given server and to no other. A refusal or a redirect to
@@ -226,8 +246,18 @@ func (c *Cluster) Leader() sim.NodeID {
 // Servers returns all servers, whether or not they are running.
 func (c *Cluster) Servers() []sim.NodeID { return slices.Clone(c.run.live.View().Servers()) }
 
-// call performs an operation.
+// call performs an operation, and returns the text of its answer.
 func (c *Cluster) call(text string) (string, error) {
+	c.run.t.Helper()
+	o, err := c.perform(text)
+	if err != nil {
+		return "", err
+	}
+	return o.Result, nil
+}
+
+// perform performs an operation. It returns the order even with an error.
+func (c *Cluster) perform(text string) (*calls.Order, error) {
 	c.run.t.Helper()
 	defer c.run.enter()()
 	if c.server != 0 {
@@ -246,17 +276,17 @@ func (c *Cluster) call(text string) (string, error) {
 	isRead := strings.HasPrefix(o.WithLowerVerb(), calls.Get+" ")
 	switch {
 	case !o.HasEnded:
-		return "", fmt.Errorf("%s: it is still open, so %w", text, ErrUnknown)
+		return o, fmt.Errorf("%s: it is still open, so %w", text, ErrUnknown)
 	case o.Outcome == sim.Unknown && o.Refusal != "" && isRead:
-		return "", refusedRead(text)
+		return o, refusedRead(text)
 	case o.Outcome == sim.Unknown:
-		return "", fmt.Errorf("%s: %w", text, ErrUnknown)
+		return o, fmt.Errorf("%s: %w", text, ErrUnknown)
 	case o.Err != nil:
-		return "", fmt.Errorf("%s: %w", text, o.Err)
+		return o, fmt.Errorf("%s: %w", text, o.Err)
 	case o.Outcome == sim.Failed:
-		return "", fmt.Errorf("%s: no server has accepted it", text)
+		return o, fmt.Errorf("%s: no server has accepted it", text)
 	default:
-		return o.Result, nil
+		return o, nil
 	}
 }
 

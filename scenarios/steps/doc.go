@@ -15,10 +15,11 @@
 //		c.Want("color", "")
 //	}
 //
-// The scenario supplies the servers, the clients, the network and the disks. The steps replace its faults and its
-// workload. Virtual time passes only within a step.
+// The scenario supplies the servers, the clients, the network and the disks. The steps replace its workload, and its
+// faults happen only after [Cluster.StartFaults]. Virtual time passes only within a step.
 //
-// [Start] runs one seed, [Run] runs many, and [Check] lets rapid draw the steps.
+// [Start] runs one seed, [Run] runs many, and [Check] lets rapid draw the steps. For a client's recipe, such as a
+// compare-and-swap, [Call] returns the typed reply of an operation.
 //
 // # Looking at the servers
 //

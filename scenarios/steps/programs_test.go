@@ -10,6 +10,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"schism/checker/model"
 	"schism/scenarios"
 	"schism/scenarios/programs"
 	"schism/scenarios/steps"
@@ -54,6 +55,17 @@ func TestSameStepsOnAProgram(t *testing.T) {
 		c.Must(c.At(sim.Server(c.Leader().Number()%5+1)).Put("x", "1"))
 	})
 	expect(t, r.log, `gives up "put x 1" after "503`)
+}
+
+func TestProgramUnderTheFaultsOfItsScenario(t *testing.T) {
+	s := calmOf(t, "journal", journalProgram).WithFaults("1s crash n1; 2s restart n1")
+	r := record(t, s, func(t testing.TB, c *steps.Cluster) {
+		c.Go(func() { writeUnderFaults(c) })()
+		reply, err := steps.Call[model.Reply](c, "get x")
+		c.Must(err)
+		t.Log("x is", reply.Value)
+	})
+	expect(t, r.log, "x is last", "1 valid run .* with 1 of its faults")
 }
 
 func TestProgramShowsOnlyItsClaimToLead(t *testing.T) {

@@ -35,7 +35,7 @@ func (e *session) conclude(command string) {
 		return
 	}
 
-	for _, text := range append(e.idle.sentences(), e.warnings...) {
+	for _, text := range slices.Concat(e.idle.sentences(), e.plan.warnings(e.scenario), e.warnings) {
 		e.t.Log("notice:", printable.Log(text))
 		if !testing.Verbose() { // the log of a passing test is hidden
 			fmt.Fprintf(os.Stderr, "schism: %s: %s\n", e.t.Name(), printable.Log(text))
@@ -79,6 +79,11 @@ func (e *session) logChecksOff() {
 // summary returns the line about a session that has passed.
 func (e *session) summary() string {
 	text := printable.Count(e.valid, "valid run") + " of " + e.scenario.Name
+	if e.plan.injected > 0 {
+		text += fmt.Sprintf(" with %d of its faults during the steps", e.plan.injected)
+	} else if e.plan.exists {
+		text += " without its faults during the steps"
+	}
 	if e.known > 0 {
 		text += fmt.Sprintf(", and %d with a known finding", e.known)
 	}

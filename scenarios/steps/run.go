@@ -34,6 +34,10 @@ type live interface {
 	Hurry()
 	Parse(text string) (nemesis.Entry, error)
 	Add(nemesis.Entry) error
+	PlansFaults() bool
+	DrawPlan() experiment.Script
+	AddPlan(experiment.Script) (end time.Duration, err error)
+	CountPlanned() int
 	Advance(end sim.Time, isDone func() bool) error
 	Close()
 	Judge(harness.Options) (*harness.Case, *harness.Report, error)
@@ -61,6 +65,9 @@ type run struct {
 	hasGuessedClaim bool
 	// supersededClaims lists the claims of such servers that a successor has been able to end.
 	supersededClaims []claim
+	// hasStartedFaults is set by StartFaults. Once the run is closed, injectedFaults counts those that have happened.
+	hasStartedFaults bool
+	injectedFaults   int
 	// openUntils counts the calls of Until that have not returned.
 	openUntils int
 	// abandon ends the steps after a violation, and does not return. If endsAtLimit is set, it also ends them at the
@@ -211,5 +218,8 @@ func (r *run) close() {
 	r.isClosed = true
 	r.stopTasks()
 	r.unwatchTasks()
+	if r.hasStartedFaults {
+		r.injectedFaults = r.live.CountPlanned()
+	}
 	r.live.Close()
 }

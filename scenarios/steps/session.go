@@ -41,6 +41,7 @@ type session struct {
 	valid, known, skipped int
 	audits                harness.Audits
 	idle                  idleFaults
+	plan                  planUse
 	// notices are only for the log. warnings show that the test may not do what it says, so they need no -v.
 	notices, warnings []string
 	// checksOff lists the checks that were off in all valid runs.
@@ -77,9 +78,6 @@ func newSession(t testing.TB, s *scenarios.Scenario, pkg string, options []scena
 
 	if err := (scenarios.Table{s}).Try(os.Stderr); err != nil {
 		t.Fatal(err)
-	}
-	if harness.ChangesOf(s).Script != nil {
-		e.warnings = append(e.warnings, "the steps replace the faults of WithFaults, so these do not happen")
 	}
 	e.began = time.Now()
 	return e
@@ -167,6 +165,7 @@ func (e *session) addValid(r *run, report *scenarios.Report) {
 	e.valid++
 	e.audits.Add(report.Audits)
 	e.idle.add(r, report)
+	e.plan.add(r)
 	if r.hasGuessedClaim {
 		e.warn(guessedClaim)
 	}

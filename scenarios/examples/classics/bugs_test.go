@@ -1,6 +1,7 @@
 package classics
 
 import (
+	"flag"
 	"os"
 	"os/exec"
 	"regexp"
@@ -31,7 +32,15 @@ func init() {
 		t.Helper()
 		steps.Run(t, withPlantedBug(t, s), test, append(optionsForBug(), o...)...)
 	}
+	if os.Getenv("CLASSICS_BUG") == wrongRecipe {
+		unanswered = failed
+	} else if os.Getenv("RAPID_CHECKS") == "" {
+		flag.Set("rapid.checks", "10") // like the other classics, the counters make few runs unless a flag asks
+	}
 }
+
+// wrongRecipe is a bug of the clients of the counters. Their servers are correct.
+const wrongRecipe = "no-answer-is-failure"
 
 // bug breaks one rule. It is a setting, or else a change of the servers.
 type bug struct {
@@ -202,6 +211,18 @@ func TestEachClassicFailsWithItsBug(t *testing.T) {
 			}
 		})
 	}
+	t.Run(wrongRecipe, func(t *testing.T) {
+		for _, name := range []string{"TestCounterByRevision", "TestCounterByVersion"} {
+			unbroken = slices.DeleteFunc(unbroken, func(other string) bool { return other == name })
+
+			// Shrinking would take many seconds. Package steps tests it with a smaller system.
+			out := child(t, wrongRecipe, "-test.run="+name, "-rapid.seed=1", "-rapid.checks=1000",
+				"-rapid.nofailfile", "-rapid.shrinktime=0s")
+			if !strings.Contains(out, "done and 0 in doubt") {
+				t.Errorf("%s does not fail at its assertion:\n%s", name, out)
+			}
+		}
+	})
 	if !slices.Equal(unbroken, []string{t.Name()}) && !t.Failed() && isWholeRun() {
 		t.Errorf("these tests have no bug: %q", unbroken)
 	}
@@ -227,7 +248,7 @@ func child(t *testing.T, bug string, flags ...string) string {
 // s.
 func withPlantedBug(t *testing.T, s *scenarios.Scenario) *scenarios.Scenario {
 	name := os.Getenv("CLASSICS_BUG")
-	if name == "" {
+	if name == "" || name == wrongRecipe {
 		return s
 	}
 	i := slices.IndexFunc(bugs, func(b bug) bool { return b.name == name })

@@ -118,6 +118,17 @@ func endOf(e nemesis.Entry) time.Duration {
 	return e.When.Since + triggerWait + e.When.After + classify.LengthOf(fault)
 }
 
+// LongestDelay returns the longest time for which the script's properties of links may keep a datagram in flight.
+func (s Script) LongestDelay() (longest time.Duration) {
+	for _, e := range s {
+		fault, _ := classify.Fault(e.Do)
+		if f, ok := fault.(nemesis.SetLinks); ok {
+			longest = max(longest, f.Link.Max+f.Link.TailMax+f.Link.ReorderMax+f.Link.DuplicateMax)
+		}
+	}
+	return longest
+}
+
 // Recovery returns the time at which all nodes recover.
 func (s Script) Recovery() time.Duration { return s.End() + RecoverAfter }
 

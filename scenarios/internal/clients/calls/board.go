@@ -37,6 +37,8 @@ type Order struct {
 	// Result is the answer. Err is set if that answer is an error of the store, such as a bad version.
 	Result string
 	Err    error
+	// Output is the typed answer to the last request, or nil if that has had none.
+	Output any
 	// Refusal describes the reply with which a server has made the client give up, or is "".
 	Refusal string
 	// Problem is the error with which the client of a program has given up, if it has no reply to show.

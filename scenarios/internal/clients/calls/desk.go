@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"schism/checker"
 	"schism/sim"
 )
 
@@ -168,6 +169,9 @@ func (d *Desk) conclude(outcome sim.Outcome, output any) {
 	o.Outcome = outcome
 	if outcome == sim.OK {
 		o.request = d.Dialect.Conclude(o, o.request, output)
+	}
+	if outcome == sim.OK && o.request == nil {
+		o.Output = checker.ReplyOf(&sim.Op{Output: output})
 	}
 	if outcome != sim.OK || o.request == nil {
 		o.HasEnded = true

@@ -35,6 +35,9 @@ func RapidSeed(t any) uint64 {
 	return 0
 }
 
+// RapidReplays reports whether t, a *rapid.T, draws recorded bits, as while rapid shrinks a failure or replays a file.
+func RapidReplays(t any) bool { return fieldAt(reflect.ValueOf(t), "s", "buf").IsValid() }
+
 // fieldAt follows a path of fields through pointers and interfaces. It returns the zero Value if one is missing.
 func fieldAt(v reflect.Value, path ...string) reflect.Value {
 	for _, name := range path {
