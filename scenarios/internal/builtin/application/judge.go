@@ -70,9 +70,7 @@ func (l *ledger) judgeReplies(history []sim.Op, budget checker.Budget) checker.R
 			return other
 		}
 	}
-	if report.Verdict == checker.Invalid {
-		l.showRetry(&report, history)
-	}
+	l.showRetry(&report, history)
 	return report
 }
 

@@ -10,7 +10,8 @@ import (
 	"schism/sim/printable"
 )
 
-// showRetry adds a request that was applied twice to the report of a violation, if there is one.
+// showRetry adds a request that was applied twice to a report that is not valid, if there is one. Without a
+// verdict, it is the likely reason why the order of the log has failed.
 func (l *ledger) showRetry(report *checker.Report, history []sim.Op) {
 	retry := l.findRetry(report, history)
 	if retry == nil {
@@ -44,7 +45,11 @@ func (l *ledger) showRetry(report *checker.Report, history []sim.Op) {
 // findRetry returns a retry that the machine has taken for a new request, or nil. It prefers the
 // last one of the counterexample.
 func (l *ledger) findRetry(report *checker.Report, history []sim.Op) (retry *entry) {
-	before := report.Violation().Seq
+	var before uint64
+	if v := report.Violation(); v != nil {
+		before = v.Seq
+	}
+
 	for _, e := range l.log {
 		// The retry itself may come after the violation, if another client has seen the first effect.
 		if e.call == nil || e == e.call.first() || before != 0 && e.call.first().seq > before {
