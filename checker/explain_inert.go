@@ -19,7 +19,8 @@ func (f *finder[S, I, O]) trueCounterexample(ops []*operation[I, O], blocked uin
 	}
 	watched.decide(ops, f.limit, f.effort)
 	for _, op := range ops {
-		op.isInert = !hasWritten[op] && op.ret != blocked
+		// The presumed reply of a write may fit no state of the search, but a reader needs that write.
+		op.isInert = !hasWritten[op] && (op.known() || op.presumed == nil) && op.ret != blocked
 	}
 	core := f.counterexample(ops, blocked)
 

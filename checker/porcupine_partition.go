@@ -41,6 +41,10 @@ func (s *Spec[S, I, O]) partition(all []operation[I, O], history []sim.Op) []par
 		}
 		return nil
 	}
+	if len(groups) == 0 && len(all) > 0 {
+		g.fault = "the model's partition drops all operations, so nothing was judged"
+		return nil
+	}
 	g.isDivisionUnsure = func() bool {
 		return slices.ContainsFunc(sampleReplies[O](history), func(out any) bool {
 			others, err := split(out)

@@ -29,6 +29,7 @@ var observers = []observer{
 			"raft/ghost*.go", "raft/invariants*.go", "raft/kvserver/ghost*.go",
 			"scenarios/internal/builtin/raftkv/membership.go", "scenarios/internal/builtin/kvcheck/*.go",
 			"scenarios/internal/builtin/raftkv/journal.go", "scenarios/internal/builtin/raftkv/judge.go",
+			"scenarios/internal/builtin/raftkv/bare.go",
 			"scenarios/internal/builtin/raftkv/replica.go", "scenarios/internal/builtin/raftkv/witness.go",
 		},
 		judges: "raft", language: "raft/kvapi",
@@ -48,7 +49,7 @@ var observers = []observer{
 	{
 		files: []string{
 			"zab/ghost*.go", "zab/invariants*.go", "zab/zkserver/ghost*.go",
-			"scenarios/internal/builtin/zabzk/judge.go",
+			"scenarios/internal/builtin/zabzk/bare.go", "scenarios/internal/builtin/zabzk/judge.go",
 			"scenarios/internal/builtin/zabzk/replica.go", "scenarios/internal/builtin/zkcheck/*.go",
 		},
 		judges: "zab", language: "zab/zkapi",

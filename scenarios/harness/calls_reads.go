@@ -75,7 +75,7 @@ func (h *host) noticeUnread(r *Report) {
 	if !h.wantsReads || r.Verdict != checker.Valid || !h.board.HasWritten() {
 		return
 	}
-	if h.system.Protocol.Deployment.ComparesStates && !h.roles {
+	if h.system.Protocol.Deployment.IsReplicated && !h.roles {
 		return
 	}
 	// The final reads of a built-in workload cover all its keys, and its probes overwrite none of them.

@@ -43,8 +43,8 @@ type Deployment struct {
 	FromFlags bool
 	// IsBuiltIn is set for schism's own Raft and ZAB, also in a copy of their scenario. Reports give no advice on them.
 	IsBuiltIn bool
-	// ComparesStates is set if the checks of the logs and the states find each lost write, even without a read.
-	ComparesStates bool
+	// IsReplicated is set by package replicated, whose checks of the logs find each lost write, even without a read.
+	IsReplicated bool
 	// PastViolations makes System.Outside mean Options.PastViolations.
 	PastViolations bool
 	// Needs, if not nil, returns the checks that an operation needs besides those of the scenario; see [NeedsOf].

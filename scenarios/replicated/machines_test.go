@@ -26,6 +26,7 @@ const (
 	omitsSessions   bug = "the snapshot omits the sessions"
 	omitsData       bug = "the snapshot omits the data"
 	mergesOnRestore bug = "Restore keeps old keys"
+	countsEntries   bug = "it counts the retries too, which is no mistake"
 	usesGob         bug = "the snapshot is a gob"
 )
 
@@ -33,6 +34,7 @@ const (
 type store[D, I, O any] struct {
 	Data     D
 	Sessions map[int]session[O]
+	Entries  int `json:",omitempty"`
 	apply    func(*D, I) O
 	bug      bug
 }
@@ -49,6 +51,9 @@ func machineOf[D, I, O any](b bug, apply func(*D, I) O) func() replicated.Machin
 func (s *store[D, I, O]) Apply(r replicated.Request, op I) O {
 	if s.bug == noDeduplication {
 		return s.apply(&s.Data, op)
+	}
+	if s.bug == countsEntries {
+		s.Entries++
 	}
 	if s.Sessions == nil {
 		s.Sessions = map[int]session[O]{}
@@ -169,6 +174,29 @@ func queue(b bug) replicated.App[string, string] {
 				default:
 					return output == items[0], items[1:]
 				}
+			},
+		},
+	}
+}
+
+// register has the operation "get", which replies with a string. Any other text is written, and its reply is true.
+func register(b bug) replicated.App[string, any] {
+	return replicated.App[string, any]{
+		New: machineOf(b, func(value *string, op string) any {
+			if op == "get" {
+				return *value
+			}
+			*value = op
+			return true
+		}),
+		Op: func(pick func(int) int, unique string) string { return []string{"get", unique}[pick(2)] },
+		Model: porcupine.Model{
+			Init: func() any { return "" },
+			Step: func(state, input, output any) (bool, any) {
+				if input == "get" {
+					return output.(string) == state, state
+				}
+				return output.(bool), input
 			},
 		},
 	}

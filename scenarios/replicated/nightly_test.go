@@ -1,4 +1,4 @@
-//go:build nightly
+//go:build expensive && nightly
 
 package replicated_test
 

@@ -12,7 +12,8 @@
 //	}
 //
 // The servers put every operation into the log, reads too. They take a snapshot after every 3, 10 or 30 entries, and
-// restore one after a crash or when they have fallen behind. Their membership is fixed.
+// restore one after a crash or when they have fallen behind. Their membership is fixed. In half of the runs with random
+// operations, they lose every fourth reply, so that clients retry often; the setting is lose-replies.
 //
 // Besides the invariants of the protocol, split-brain and recovery, each run checks for these violations:
 //   - linearizability: the model does not allow the replies.
@@ -44,7 +45,8 @@ import (
 
 // Machine is a state machine with operations of the type I and replies of the type O. Its methods must depend only on
 // its state and their arguments: not on the time, random numbers, global variables or the order of a map. Arguments and
-// results are copied, so it may keep the former and return parts of its state.
+// results are copied, so it may keep the former and return parts of its state. Replies are compared as by
+// reflect.DeepEqual, so a nil slice differs from an empty one.
 type Machine[I, O any] interface {
 	// Apply executes a committed operation, and returns its reply.
 	//
@@ -88,8 +90,8 @@ type App[I, O any] struct {
 	ReadOnly func(op I) bool
 	// Parse, if not nil, reads an operation as fmt.Sprint prints it. Cases, the lines "call" of a schedule and the step
 	// Do use that text. Without Parse, a string stands for itself, and other operations are written as in
-	// {Do:transfer Accounts:[a "b c"] Amount:3}. That works for unexported fields too, but not for functions or
-	// channels.
+	// {Do:transfer Accounts:[a "b c"] Amount:3}, or with all fields and no names. That works for unexported fields too,
+	// but not for functions or channels.
 	Parse func(text string) (I, error)
 }
 

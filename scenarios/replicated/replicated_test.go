@@ -95,6 +95,7 @@ func TestBugsAreFoundShrunkAndReplayed(t *testing.T) {
 		{"bank without deduplication", bank(noDeduplication), "linearizability", retry},
 		{"counter without deduplication", counter(noDeduplication), "linearizability", retry},
 		{"queue without deduplication", queue(noDeduplication), "linearizability", retry},
+		{"register without deduplication", register(noDeduplication), "linearizability", retry},
 		{"wrong reply", wrongReply, "linearizability", `-> 20 by c\d cannot be linearized[^;]*(;[^;]* show it)?$`},
 		{string(omitsSessions), bank(omitsSessions), "state-divergence", `first differs at position \d+ \(a retry of`},
 		{string(omitsData), counter(omitsData), "state-divergence", `first differs at position .*: its reply is`},
@@ -122,6 +123,38 @@ func TestBugsAreFoundShrunkAndReplayed(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestIgnoredRetryIsNotBlamed(t *testing.T) {
+	a := counter(correct)
+	a.New = machineOf(countsEntries, func(n *int, amount int) int {
+		*n += amount
+		return min(*n, 100)
+	})
+	s := scenarios.Table(scenarios.Usual("app", a.OnRaft(nil))).Must("app/calm").WithSetting("lose-replies", "true")
+	if r := s.Run(1, scenarios.Options{}); r.ID() != checker.Linearizability || r.Violations[0].Subkind == "retry" {
+		t.Error(findingsOf(r))
+	}
+}
+
+// A request behind a later one of its client gets that one's reply, on which the model of the register would panic.
+func TestAbandonedRequestsMayArriveLate(t *testing.T) {
+	for _, b := range []bug{correct, countsEntries} {
+		s := scenarios.Table(scenarios.Usual("app", register(b).OnRaft(nil))).Must("app/calm")
+		late := s.WithFaults("100ms links c1 -> all tail 60% to 5s reorder 100% within 1ms; 15s recover")
+		for seed := range uint64(10) {
+			if r := late.Run(seed+1, scenarios.Options{}); r.Verdict != checker.Valid {
+				t.Error(b, seed+1, findingsOf(r))
+			}
+		}
+	}
+}
+
+func TestPartitionWithoutPartsGivesNoVerdict(t *testing.T) {
+	a := adder
+	a.Model.Partition = func([]porcupine.Operation) [][]porcupine.Operation { return nil }
+	r := scenarios.Usual("app", a.OnRaft(nil))[0].Run(1, scenarios.Options{})
+	wantMatch(t, r.Reasons(), "partition drops all operations")
 }
 
 func TestTwoOfFiveIsASplitBrain(t *testing.T) {

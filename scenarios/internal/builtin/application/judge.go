@@ -12,14 +12,14 @@ import (
 const replicasTitle = "equal replicas"
 
 // judgeHistory returns the reports on a finished run. The replies of a nondeterministic machine are not judged, since
-// the verdict would change from run to run.
+// the verdict would change from run to run. Only porcupine's page shows them.
 func (l *ledger) judgeHistory(history []sim.Op, budget checker.Budget) []checker.Report {
 	if !l.comparesReplicas || l.strays != nil {
 		return []checker.Report{l.judgeReplies(history, budget)}
 	}
 
 	replicas := l.judgeReplicas()
-	if replicas.Verdict == checker.Invalid {
+	if replicas.Verdict == checker.Invalid && budget != checker.VisualBudget {
 		return []checker.Report{replicas}
 	}
 	return []checker.Report{l.judgeReplies(history, budget), replicas}
@@ -56,18 +56,22 @@ func (l *ledger) judgeReplicas() (report checker.Report) {
 }
 
 // judgeReplies judges the history, with the order of the log as a proposal.
+//
+// The log does not show which entry of an unanswered request has taken effect, if any. For example, a machine ignores
+// a request behind a later one of its client, and returns a meaningless reply. Or it refuses a withdrawal, whose retry
+// then succeeds. So the history is linearizable if that holds with any of three readings.
 func (l *ledger) judgeReplies(history []sim.Op, budget checker.Budget) checker.Report {
-	report := checker.JudgeApplied(l.app.Spec, history, l.propose(history, (*call).first), budget)
+	likely := l.propose(history, (*call).firstUnlessIgnored)
+	report := checker.JudgeApplied(l.app.Spec, history, likely, budget)
 	if report.Verdict == checker.Valid {
 		return report
 	}
 
-	// A request without an answer has several replies if it was applied twice. For example, a withdrawal is refused at
-	// first, and its retry succeeds. That is one effect, so the history may be linearizable with the second reply.
-	if slices.ContainsFunc(l.log, (*entry).isAppliedAgain) {
-		other := checker.JudgeApplied(l.app.Spec, history, l.propose(history, (*call).lastChange), budget)
-		if other.Verdict == checker.Valid {
-			return other
+	for _, choose := range []func(*call) *entry{(*call).firstUnlessOld, (*call).lastChange} {
+		if other := l.propose(history, choose); !isEqual(other, likely) {
+			if r := checker.JudgeApplied(l.app.Spec, history, other, budget); r.Verdict == checker.Valid {
+				return r
+			}
 		}
 	}
 	l.showRetry(&report, history)
@@ -75,6 +79,22 @@ func (l *ledger) judgeReplies(history []sim.Op, budget checker.Budget) checker.R
 }
 
 func (c *call) first() *entry { return c.copies[0] }
+
+// firstUnlessOld returns the first entry of c, or nil if that follows a later request of the client.
+func (c *call) firstUnlessOld() *entry {
+	if c.first().isOld {
+		return nil
+	}
+	return c.first()
+}
+
+// firstUnlessIgnored is like firstUnlessOld, but also returns an old entry that has changed the state.
+func (c *call) firstUnlessIgnored() *entry {
+	if c.first().hasChanged {
+		return c.first()
+	}
+	return c.firstUnlessOld()
+}
 
 // lastChange returns the last retry of c that has changed the state, or else its first entry.
 func (c *call) lastChange() *entry {
@@ -86,11 +106,8 @@ func (c *call) lastChange() *entry {
 	return c.first()
 }
 
-// isAppliedAgain reports whether e is a retry that has changed the state.
-func (e *entry) isAppliedAgain() bool { return e.hasChanged && e != e.call.first() }
-
 // propose returns the operations of history in the order of the log. Of the entries of one operation, it takes the
-// first with the reply that the client has got. Without a reply, choose decides.
+// first with the reply that the client has got. Without a reply, choose returns the entry, or nil for none.
 func (l *ledger) propose(history []sim.Op, choose func(*call) *entry) []checker.AppliedOp {
 	indexes := make(map[*entry]int, len(history))
 	for i, op := range history {
@@ -98,23 +115,19 @@ func (l *ledger) propose(history []sim.Op, choose func(*call) *entry) []checker.
 		if c == nil || len(c.copies) == 0 || op.Outcome == sim.Failed {
 			continue
 		}
-		e := choose(c)
-		if op.Outcome == sim.OK && len(c.copies) > 1 {
-			e = c.copies[max(0, slices.IndexFunc(c.copies, func(e *entry) bool { return isEqual(e.reply, op.Output) }))]
+		if op.Outcome != sim.OK {
+			indexes[choose(c)] = i
+			continue
 		}
-		indexes[e] = i
+		hasReply := func(e *entry) bool { return isEqual(e.reply, op.Output) }
+		indexes[c.copies[max(0, slices.IndexFunc(c.copies, hasReply))]] = i
 	}
 
-	// A request that the machine seems to have ignored comes last, where it affects no other one.
-	var order, ignored []checker.AppliedOp
+	var order []checker.AppliedOp
 	for _, e := range slices.Concat(l.log, l.strays) {
-		switch i, isChosen := indexes[e]; {
-		case !isChosen:
-		case e.isOld && !e.hasChanged && history[i].Outcome != sim.OK:
-			ignored = append(ignored, checker.AppliedOp{Op: i, Output: e.reply})
-		default:
+		if i, isChosen := indexes[e]; isChosen {
 			order = append(order, checker.AppliedOp{Op: i, Output: e.reply})
 		}
 	}
-	return append(order, ignored...)
+	return order
 }

@@ -19,6 +19,7 @@ type ledger struct {
 	app           *App
 	run           *harness.Run
 	snapshotEvery int
+	losesReplies  bool
 	// comparesReplicas is set unless the run is judged from outside.
 	comparesReplicas bool
 

@@ -1,7 +1,6 @@
 package application
 
 import (
-	"bytes"
 	"fmt"
 	"slices"
 
@@ -14,7 +13,7 @@ import (
 // verdict, it is the likely reason why the order of the log has failed.
 func (l *ledger) showRetry(report *checker.Report, history []sim.Op) {
 	retry := l.findRetry(report, history)
-	if retry == nil {
+	if retry == nil || l.nondeterminism != nil {
 		return
 	}
 
@@ -33,7 +32,11 @@ func (l *ledger) showRetry(report *checker.Report, history []sim.Op) {
 		report.Evidence = append(report.Evidence, sim.Fact{Kind: sim.FactStep, Number: seq, Text: text})
 	}
 	cite(retry.seq, fmt.Sprintf("applies %s again, at position %d", c.name(), retry.position))
-	cite(c.first().seq, fmt.Sprintf("applies %s at position %d", c.name(), c.first().position))
+	first := fmt.Sprintf("applies %s at position %d", c.name(), c.first().position)
+	if l.losesReply(c, c.first().position) {
+		first += "; the reply is lost"
+	}
+	cite(c.first().seq, first)
 	for _, seq := range slices.Backward(c.receipts) {
 		if seq <= retry.seq {
 			cite(seq, "proposes a retry of "+c.name())
@@ -65,22 +68,22 @@ func (l *ledger) findRetry(report *checker.Report, history []sim.Op) (retry *ent
 	return retry
 }
 
-// isTakenForNew reports whether the machine has executed e, a retry of the write op. That may change nothing: a
-// withdrawal empties an account, and the client gets the refusal of its retry.
+// isTakenForNew reports whether the machine has executed e, a retry of the write op. A changed snapshot does not show
+// that, since a machine may count all entries. Nor need the retry change anything: a withdrawal empties an account, and
+// the client gets the refusal of its retry.
 func (l *ledger) isTakenForNew(e *entry, op *sim.Op) bool {
-	if isReadOnly := l.app.Service.ReadOnly; l.unstable != nil || isReadOnly != nil && isReadOnly(e.call.Op) {
-		return false
-	}
-	if e.hasChanged {
-		return true
-	}
-
 	first := e.call.first()
-	if op.Outcome != sim.OK || !isEqual(op.Output, e.reply) || isEqual(first.reply, e.reply) {
-		return false
-	}
-	m := l.machineAt(first.position - 1)
-	before := snapshotOf(m)
-	first.applyTo(m)
-	return !bytes.Equal(before, m.Snapshot())
+	hasOwnReply := op.Outcome == sim.OK && isEqual(op.Output, e.reply) && !isEqual(first.reply, e.reply)
+	return hasOwnReply && l.affectsReplies(first) || l.affectsReplies(e)
+}
+
+// affectsReplies reports whether a later request would get another reply if the log lacked e.
+func (l *ledger) affectsReplies(e *entry) (affects bool) {
+	defer func() { affects = recover() != nil || affects }() // the whole log has caused no panic
+
+	m := l.machineAt(e.position - 1)
+	return slices.ContainsFunc(l.log[e.position:], func(later *entry) bool {
+		reply := later.applyTo(m)
+		return (!later.isOld || later.call == e.call) && !isEqual(reply, later.reply)
+	})
 }

@@ -82,12 +82,28 @@ func (s *server) apply(data []byte, out *sim.Effects) {
 	reply := c.applyTo(s.machine)
 	l.applied(s.replica, c, reply)
 
-	if s.waiting[s.applied] == c.request {
-		delete(s.waiting, s.applied)
-		answer := harness.AnswerOutsideDigest(c.request, reply)
-		answer.At = s.applied
-		out.Send(c.Client, answer)
+	if s.waiting[s.applied] != c.request {
+		return
 	}
+	delete(s.waiting, s.applied)
+	if l.losesReply(c, s.applied) {
+		out.Decide("the setting "+loseReplies+" is on", "lose the reply")
+		return
+	}
+
+	answer := harness.AnswerOutsideDigest(c.request, reply)
+	answer.At = s.applied
+	out.Send(c.Client, answer)
+}
+
+// loseReplies is the setting with which servers lose some replies, as if their connections had broken. Faults alone put
+// few requests into the log twice: a repeated put shows only if another put and a read follow at the right times.
+const loseReplies = "lose-replies"
+
+// losesReply reports whether the reply to c at the position p is lost. That of a retry never is, so clients progress.
+func (l *ledger) losesReply(c *call, p checker.Position) bool {
+	const every = 4
+	return l.losesReplies && p%every == every/2 && c.first().position == p
 }
 
 // forgetUnlessLeading drops the open requests of a server that has lost the leadership. Their clients time out.

@@ -10,6 +10,7 @@ import (
 
 	"schism/checker"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/cases/recorded"
 	"schism/sim"
 )
 
@@ -49,7 +50,7 @@ const patience = 500 * time.Millisecond
 
 // system returns the system of a on the protocol p.
 func (a *App) system(p protocol) harness.System {
-	p.Deployment.ComparesStates = true
+	p.Deployment.IsReplicated = true
 	return harness.Provided(harness.System{
 		Edition:   3,
 		TimeScale: 1,
@@ -68,6 +69,12 @@ func (a *App) setUp(r *harness.Run, p *protocol) harness.System {
 	l := &ledger{app: a, run: r, snapshotEvery: max(every, 0), calls: map[uint64]*call{},
 		snapshots: map[sim.Digest][]byte{}, newest: map[sim.NodeID]uint64{}}
 
+	if a.Service.Repeats && r.Setting(recorded.Calls) == "" { // the author of a script expects an answer to each call
+		l.losesReplies = harness.Vary(r, loseReplies, false, true)
+	} else {
+		l.losesReplies = harness.Vary(r, loseReplies, false)
+	}
+
 	invariants, isReused := r.Reuse.(ghost)
 	if !isReused {
 		invariants = p.newGhost()
@@ -81,6 +88,9 @@ func (a *App) setUp(r *harness.Run, p *protocol) harness.System {
 
 	bounds := checker.Timing{Election: p.election, RoundTrip: r.RoundTrip, Retry: patience}.Bounds()
 	bounds.Baseline = checker.DefaultBaseline
+	if l.losesReplies {
+		bounds.Answer += patience
+	}
 
 	return harness.System{
 		Server: func(id sim.NodeID, servers []sim.NodeID) sim.Machine {

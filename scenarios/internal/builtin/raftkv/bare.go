@@ -33,7 +33,7 @@ func nodeOf(m sim.Machine) *raft.Node {
 }
 
 // Reign implements [checker.Replica].
-func (l Log) Reign() (sim.Reign, bool) { return l.Node.Reign() }
+func (l Log) Reign() (sim.Reign, bool) { return sim.Reign(l.Node.Term()), l.Node.Role() == raft.Leader }
 
 // FirstPosition implements [checker.Replica].
 func (l Log) FirstPosition() checker.Position { return checker.Position(l.Node.Log().Base().Index) + 1 }

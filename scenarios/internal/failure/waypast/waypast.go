@@ -94,7 +94,9 @@ func isWrongAnswer(k harness.KnownFinding) bool { return promise.IsWrongAnswer(k
 // pastWrongAnswer returns the ways past a wrong answer. A ready workload needs no assumption, since its promises keep
 // the faults in the hunt, and only ask less of the system under them.
 func pastWrongAnswer(r, original *harness.Report, n needs) []way {
-	isProgram := r.Scenario.System.Protocol.Goroutines
+	if r.Scenario.System.Protocol.Deployment.IsReplicated { // it takes no workload
+		return avoiding(r, n)
+	}
 	if harness.ReadyRunOf(r) == nil {
 		return append(avoiding(r, n), way{"if the system promises less, give it a services.Workload, whose levels " +
 			"the subcommand survey measures"})
@@ -106,7 +108,7 @@ func pastWrongAnswer(r, original *harness.Report, n needs) []way {
 	if start := cmp.Or(r.Command, original.Command, inflight.Schism(false)); start != "" {
 		survey = append(survey, "  "+start+" survey "+path.Dir(r.Scenario.Name))
 	}
-	return append([]way{survey}, n.withoutSettings(isProgram, n.takes == 0)...)
+	return append([]way{survey}, n.withoutSettings(&r.Scenario.System.Protocol, n.takes == 0)...)
 }
 
 // listing returns the way that lists the findings as known.
@@ -149,7 +151,7 @@ func avoiding(r *harness.Report, n needs) []way {
 		ways[0] = append(ways[0], "other faults restart servers too; if the system need not survive any restart:",
 			"  "+promise.AssumeLine(nemesis.TakesProcesses))
 	}
-	return append(ways, n.withoutSettings(r.Scenario.System.Protocol.Goroutines, ways == nil)...)
+	return append(ways, n.withoutSettings(&r.Scenario.System.Protocol, ways == nil)...)
 }
 
 // isDivergence reports whether k is about final reads that still differed when their time was over, without a
@@ -266,18 +268,22 @@ func (n needs) withoutFaults() []way {
 
 // withoutSettings returns the ways that leave out the needed settings. Those of the timing count only if the violation
 // needs nothing else.
-func (n needs) withoutSettings(isProgram, needsNoFault bool) (ways []way) {
+func (n needs) withoutSettings(p *harness.Protocol, needsNoFault bool) (ways []way) {
 	settings := n.settings
 	if needsNoFault && settings == nil {
 		settings = n.timing
 	}
 	var names, values []string
 	for _, s := range settings {
-		ways = append(ways, way{fmt.Sprintf("leave the value %s out of the scenarios.Pick of %q", s.Value, s.Name)})
+		advice := fmt.Sprintf("leave the value %s out of the scenarios.Pick of %q", s.Value, s.Name)
+		if p.Deployment.IsReplicated { // the Pick is ours
+			advice = fmt.Sprintf("use the scenario's WithSetting(%q, %q)", s.Name, s.Usual().Value)
+		}
+		ways = append(ways, way{advice})
 		names = append(names, s.Name)
 		values = append(values, s.Usual().Value)
 	}
-	if !isProgram || settings == nil {
+	if !p.Goroutines || settings == nil {
 		return ways
 	}
 	return []way{{"leave out the settings that it may need, in the programs.Cluster:",
