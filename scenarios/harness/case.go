@@ -238,9 +238,12 @@ func (c *Case) Explain() (*Report, *Slice, error) {
 	return c.Scenario.tools.Explain(literal)
 }
 
+// ErrNoVerdict is wrapped by the error of [Case.Unknown]. It is exported for schism's own packages only.
+var ErrNoVerdict = errors.New("the run has no verdict")
+
 // Unknown returns the error for a run of the case that has no verdict. It is exported for schism's own packages only.
 func (c *Case) Unknown(r *Report) error {
-	return fmt.Errorf("%s: the run has no verdict: %s", c.Name(), r.Reasons())
+	return fmt.Errorf("%s: %w: %s", c.Name(), ErrNoVerdict, r.Reasons())
 }
 
 // Run runs the case. It returns an error if the case has operations or states that the system does not have, or an

@@ -110,10 +110,7 @@ func BriefOf(r *Report, causes *Slice) (b brief.Report) {
 	if r.Known != nil {
 		b.Notes += "known    " + r.Known.Reason + "\n"
 	}
-	for _, text := range r.warnings {
-		b.Notes += "notice   " + text + "\n"
-	}
-	if text := r.unclaimedFaults(); text != "" {
+	for _, text := range r.failureNotices() {
 		b.Notes += "notice   " + text + "\n"
 	}
 	if causes == nil {

@@ -9,7 +9,6 @@ import (
 
 	"schism/checker"
 	"schism/nemesis"
-	"schism/scenarios/internal/cases/recorded"
 	"schism/scenarios/internal/faults/classify"
 	"schism/sim"
 	"schism/sim/printable"
@@ -43,9 +42,7 @@ func (r *Report) WriteStory(w io.Writer) error {
 	if causes != nil && (r.Scenario.System.Timeline == nil || !r.Brief) { // a short timeline consists of the causes
 		parts.happened = strings.TrimPrefix(parts.happened+"\n"+r.events(causes), "\n")
 	}
-	if r.shrunkGuard() != nil {
-		parts.heading = "a shrunk case of " + r.Scenario.Name
-	}
+	parts.heading = r.shownName()
 	_, err := io.WriteString(w, r.tell(parts))
 	return err
 }
@@ -107,19 +104,14 @@ type storyParts struct {
 func (r *Report) tell(parts storyParts) string {
 	var b strings.Builder
 	s := r.Scenario
-	heading := cmp.Or(parts.heading, r.heading())
-	fmt.Fprintf(&b, "%s: %s, %s, %.0f s\n%s\n", heading, printable.Count(s.Servers, "server"),
-		printable.Count(s.Clients, "client"), r.Virtual.Seconds(), cmp.Or(parts.title, s.Doc))
+	fmt.Fprintf(&b, "%s\n%s\n", r.firstLine(cmp.Or(parts.heading, r.heading())), cmp.Or(parts.title, s.Doc))
 	b.WriteString(parts.before)
 	opening := parts.before + parts.after
 	happened := parts.happened
-	for _, setting := range r.Settings {
-		isUnusual := setting != setting.Usual() || setting.Name == recorded.TimeScale
-		if isUnusual && setting.Name != recorded.SkipLate { // the story shows the late operations
-			fmt.Fprintf(&b, "setting %s\n", setting)
-			if opening != "" { // the notation explains the settings of a failure
-				opening += "setting " + setting.String() + "\n"
-			}
+	for _, setting := range r.unusualSettings() {
+		fmt.Fprintf(&b, "setting %s\n", setting)
+		if opening != "" { // the notation explains the settings of a failure
+			opening += "setting " + setting + "\n"
 		}
 	}
 	for _, text := range r.Notices {
@@ -137,8 +129,7 @@ func (r *Report) tell(parts storyParts) string {
 	if parts.wayPast != "" {
 		b.WriteString("\n" + parts.wayPast)
 	}
-	fmt.Fprintf(&b, "\nverdict %s   %s, %s delivered, %d lost   digest %s\n", strings.ToUpper(r.Verdict.String()),
-		printable.Count(r.Events, "event"), printable.Count(r.Delivered, "message"), r.Dropped, r.Digest)
+	b.WriteString("\n" + r.verdictLine() + "\n")
 	return printable.Text(b.String())
 }
 

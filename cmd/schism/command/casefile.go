@@ -15,6 +15,7 @@ import (
 	"schism/scenarios"
 	"schism/scenarios/harness"
 	"schism/scenarios/wholefile"
+	"schism/sim"
 	"schism/sim/printable"
 )
 
@@ -26,46 +27,52 @@ func namesCase(arg string) bool { return hasCaseExtension(arg) && !namesLink(arg
 
 func hasCaseExtension(name string) bool { return strings.EqualFold(filepath.Ext(name), caseExtension) }
 
-// casesOf is caseOf for a subcommand that also takes a link with two runs.
-func (p *program) casesOf(c *cobra.Command, arg string, seed uint64) ([]*scenarios.Case, error) {
-	if !namesLink(arg) {
-		kept, err := p.caseOf(c, arg, seed)
-		return []*scenarios.Case{kept}, err
-	}
-
-	all, err := p.linkedCases(c, arg)
-	for _, linked := range all {
-		if err := linked.Settle(); err != nil {
-			return nil, err
-		}
-	}
-	return all, err
-}
-
-// caseOf returns the case in the file arg, or else the run of the link arg, or that of the scenario arg with the given
-// seed, as a case.
-func (p *program) caseOf(c *cobra.Command, arg string, seed uint64) (*scenarios.Case, error) {
+// unsettledCases returns the case in the file arg, or else the runs of the link arg, or that of the scenario arg with
+// the given seed, as cases. It runs none of them.
+func (p *program) unsettledCases(c *cobra.Command, arg string, seed uint64) ([]*scenarios.Case, error) {
 	if namesLink(arg) {
-		all, err := p.casesOf(c, arg, seed)
-		switch {
-		case err != nil:
-			return nil, err
-		case len(all) > 1:
-			return nil, errTwoRuns("save them as case files, and name one")
-		}
-		return all[0], nil
+		return p.linkedCases(c, arg)
 	}
 	if namesCase(arg) {
 		if c.Flags().Changed("seed") {
 			return nil, errors.New("a case file has its own seed: leave out --seed")
 		}
-		return p.readCase(c, arg)
+		kept, err := p.readCase(c, arg)
+		return []*scenarios.Case{kept}, err
 	}
+
 	s, err := p.find(arg)
 	if err != nil {
 		return nil, err
 	}
-	return scenarios.CaseOf(s, seed)
+	return []*scenarios.Case{harness.DrawCase(s, seed, sim.NewSeeded(seed))}, nil
+}
+
+// casesOf is unsettledCases, but the case of a link or a seed expects the result of its run.
+func (p *program) casesOf(c *cobra.Command, arg string, seed uint64) ([]*scenarios.Case, error) {
+	all, err := p.unsettledCases(c, arg, seed)
+	if err != nil || namesCase(arg) {
+		return all, err
+	}
+
+	for _, drawn := range all {
+		if err := drawn.Settle(); err != nil {
+			return nil, err
+		}
+	}
+	return all, nil
+}
+
+// caseOf is casesOf for a subcommand that takes only one run.
+func (p *program) caseOf(c *cobra.Command, arg string, seed uint64) (*scenarios.Case, error) {
+	all, err := p.casesOf(c, arg, seed)
+	switch {
+	case err != nil:
+		return nil, err
+	case len(all) > 1:
+		return nil, errTwoRuns("save them as case files, and name one")
+	}
+	return all[0], nil
 }
 
 // find returns the scenario with the given name, with the servers and faults of the flags.

@@ -77,8 +77,7 @@ func (p *program) newRun() *cobra.Command {
 		},
 	}
 	c.Flags().Uint64Var(&seed, "seed", 1, "the seed of the run")
-	c.Flags().BoolVar(&show.past, "past-violations", false,
-		"continue after a broken invariant, and also report the harm that clients see")
+	c.Flags().BoolVar(&show.past, "past-violations", false, pastUsage)
 	c.Flags().BoolVar(&show.json, "json", false,
 		"print the result as a JSON object; with --trace, print each event as one, too")
 	c.Flags().BoolVar(&show.details, "details", false, detailsUsage)
@@ -100,6 +99,11 @@ type display struct {
 	traceFile string
 	// historyFile is the file for the history; "" is none.
 	historyFile string
+}
+
+// options returns the options of a run that is shown in the form d, without a tracer.
+func (d display) options() scenarios.Options {
+	return scenarios.Options{Story: true, Audit: true, PastViolations: d.past}
 }
 
 // withFlags returns the arguments of the subcommand run, followed by the flags of d that change the run.
@@ -131,7 +135,7 @@ func (d display) outputFlags() (flags []string) {
 func (p *program) show(c *cobra.Command, d display, run func(scenarios.Options) (*scenarios.Report, error)) (
 	*scenarios.Report, error) {
 
-	o := scenarios.Options{Story: true, Audit: true, PastViolations: d.past}
+	o := d.options()
 	finish, err := openTrace(&o, c.OutOrStdout(), d)
 	if err != nil {
 		return nil, err
@@ -150,6 +154,8 @@ func (p *program) show(c *cobra.Command, d display, run func(scenarios.Options) 
 	}
 	return report, err
 }
+
+const pastUsage = "continue after a broken invariant, and also report the harm that clients see"
 
 const detailsUsage = "also print the checks that passed, the deadlines for progress, and how stale reads were"
 

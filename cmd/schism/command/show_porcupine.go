@@ -11,8 +11,9 @@ import (
 )
 
 // writePorcupine runs a case, and writes porcupine's page about its history.
-func writePorcupine(w io.Writer, c *scenarios.Case) error {
-	o := scenarios.Options{Story: true, Budget: checker.VisualBudget}
+func writePorcupine(w io.Writer, run shownRun) error {
+	c := run.kept
+	o := scenarios.Options{Story: true, Budget: checker.VisualBudget, PastViolations: run.options.PastViolations}
 	report, err := c.Runner().RunCase(c, o)
 	if err != nil {
 		return err
