@@ -187,7 +187,7 @@ func cutReplies(r *harness.Report, s harness.Side) string {
 
 // writeGap returns the longest time of a run without a successful write, as text.
 func writeGap(r *harness.Report) string {
-	if r.Updates == 0 {
+	if r.WriteGap.To == 0 {
 		return "none"
 	}
 	return "longest time without a success: " + r.WriteGap.String()

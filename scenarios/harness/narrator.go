@@ -11,6 +11,7 @@ import (
 	"schism/scenarios/internal/faults/classify"
 	"schism/scenarios/internal/observe/changes"
 	"schism/scenarios/internal/observe/forced"
+	"schism/scenarios/internal/observe/phases"
 	"schism/sim"
 	"schism/sim/printable"
 )
@@ -137,6 +138,9 @@ type narrator struct {
 	sideTale sideTale
 	sight    leaderSight
 	unbacked unbackedWrites
+	// followsPhases is set for a story, and for each run of an experiment.
+	followsPhases bool
+	phases        phases.Tracker
 }
 
 // begin resets c for a run of the protocol p with the given number of servers.
@@ -185,6 +189,9 @@ func (c *narrator) Observe(v sim.View, s *sim.StepInfo) error {
 		}
 	}
 	c.watchSides(v, s)
+	if c.followsPhases {
+		c.watchPhases(v, s)
+	}
 	return nil
 }
 
@@ -328,6 +335,9 @@ func (c *narrator) watchReplies(v sim.View, s *sim.StepInfo) {
 		}
 
 		client := receiver(v, s, f)
+		if said == replyAcked {
+			c.phases.Hear(client, s.Node)
+		}
 		result := c.result(f.Msg)
 		if said == replyAcked && on == Minority && !strings.HasPrefix(result, errorResult) {
 			c.noteMinorityAck(v, s, c.openOf(client), side)

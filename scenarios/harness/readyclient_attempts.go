@@ -226,6 +226,7 @@ func (c *readyClient[I, O]) supersede(out *sim.Effects) bool {
 	c.born++ // a server that recognises repeated requests must see a new one
 	op := c.nextAttempt()
 	c.open = &Request[I]{Client: c.id, Number: c.born + uint64(c.next), Op: op}
+	c.noteProbe()
 	out.Invoke(op)
 	c.beginWrite()
 	return true

@@ -14,6 +14,7 @@ import (
 	"schism/scenarios/internal/clients/promise"
 	"schism/scenarios/internal/observe/cover"
 	"schism/scenarios/internal/observe/lease"
+	"schism/scenarios/internal/observe/phases"
 	"schism/scenarios/internal/observe/programio"
 	"schism/scenarios/internal/observe/writegap"
 	"schism/sim"
@@ -114,12 +115,15 @@ type Report struct {
 	// of those with the outcome OK.
 	Updates, UpdatesSucceeded int
 	// WriteGap is the longest time without a successful write while clients were trying. It has the durations Length,
-	// From and To, and prints as text. It is zero if no client has tried to write.
+	// From and To, and prints as text. It is zero if no client has tried to write. Probes do not count.
 	WriteGap writegap.Gap
 	// SplitBrain is the story's text on the checks for split-brain. It is "" if they were not made, if another
 	// violation has cut them short, or without Options.Story. It is exported for schism's own packages only.
 	SplitBrain string
 
+	// phases is nil without Options.Story. showsPhases is set if the story prints them.
+	phases      phases.Table
+	showsPhases bool
 	// timing is the result of TimingOf.
 	timing  writegap.Timing
 	profile *cover.Profile
@@ -175,9 +179,8 @@ func (r *Report) addNarration(c *narrator) {
 	r.observed = c.observed
 }
 
-// countUpdates sets r.Updates, r.UpdatesSucceeded and r.WriteGap.
+// countUpdates sets r.Updates and r.UpdatesSucceeded.
 func (r *Report) countUpdates(isWrite func(input any) bool) {
-	r.WriteGap = writegap.Longest(r.History, isWrite, r.End, writegap.Pause*time.Duration(r.Scenario.factor()))
 	for _, op := range attempts.Calls(r.History) {
 		if !isWrite(op.Input) {
 			continue
@@ -279,6 +282,8 @@ type ReportJSON struct {
 	Audits Audits `json:"porcupine,omitzero"`
 	// WriteGap is Report.WriteGap.
 	WriteGap writegap.Gap `json:"write_gap,omitzero"`
+	// Phases has a row for each time in which the faults did not change. It needs Options.Story.
+	Phases phases.Table `json:"phases,omitempty"`
 	// Notices and ChecksOff are those of the Report.
 	Notices   []string `json:"notices,omitempty"`
 	ChecksOff []string `json:"checks_off,omitempty"`
@@ -310,7 +315,7 @@ func (r *Report) JSON() *ReportJSON {
 		Violations: []ViolationJSON{}, Digest: r.Digest.String(), Events: r.Events,
 		Delivered: r.Delivered, Dropped: r.Dropped, VirtualS: r.Virtual.Seconds(),
 		Marks: map[string]int{}, Schedule: r.Schedule.String(), SeedText: strconv.FormatUint(r.Seed, 10),
-		Obligations: r.Obligations, Audits: r.Audits, WriteGap: r.WriteGap,
+		Obligations: r.Obligations, Audits: r.Audits, WriteGap: r.WriteGap, Phases: r.phases,
 		Notices: r.Notices, ChecksOff: r.ChecksOff,
 	}
 	j.NotJudged = r.NotJudged

@@ -4,7 +4,6 @@ import (
 	"time"
 
 	"schism/nemesis"
-	"schism/scenarios/internal/clients/attempts"
 	"schism/scenarios/internal/faults/classify"
 	"schism/scenarios/internal/observe/writegap"
 	"schism/sim"
@@ -33,29 +32,10 @@ func (l *liveRun) Stretched(d time.Duration) time.Duration {
 // exported for schism's own packages only.
 func TimingOf(r *Report) writegap.Timing { return r.timing }
 
-// addTiming adds the timing of an experiment to its report, and keeps long timeouts from misleading the reader.
-func (h *host) addTiming(r *Report) {
-	hasLongTimeouts := h.Run.stretch > 0
-	if h.scenario.changes.IsZero() && !hasLongTimeouts {
+// noticeFixedTimes keeps long timeouts from misleading the reader of a report.
+func (h *host) noticeFixedTimes(r *Report) {
+	if h.Run.stretch == 0 {
 		return
-	}
-
-	first, hasFault := r.firstFault(0)
-	history := attempts.Calls(r.History)
-	if hasFault && h.healed != sim.Never {
-		r.timing = writegap.LatencyBetween(history, h.clients.isWrite, first, h.healed)
-	} else {
-		r.timing = writegap.Latency(history, h.clients.isWrite)
-	}
-	if system, ok := h.Run.Reuse.(interface{ DescribeTimeouts() string }); ok {
-		r.timing.Timeouts = system.DescribeTimeouts()
-	}
-	if !hasLongTimeouts {
-		return
-	}
-
-	if !hasFault || sim.Time(r.WriteGap.To) <= first {
-		r.WriteGap = writegap.WithoutStart(r.WriteGap, r.History, h.clients.isWrite, r.End)
 	}
 
 	// A fault at the time 0 is meant to precede the first leader.

@@ -13,6 +13,10 @@ import (
 
 // stage holds the facts about a run that the default client needs beside its script.
 type stage struct {
+	// probeCalls lists the events at which the default client has called probes. listsProbes is set if the run has that
+	// client.
+	probeCalls  []uint64
+	listsProbes bool
 	// world is that of the run, and view its view.
 	world *sim.World
 	view  sim.View

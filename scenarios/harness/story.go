@@ -160,12 +160,7 @@ func (r *Report) writeResults(b *strings.Builder, short bool) {
 	} else if len(r.History) == 0 {
 		fmt.Fprintf(b, "  %-*s none, so no answer was judged\n", width, "operations")
 	}
-	if r.Updates > 0 {
-		fmt.Fprintf(b, "  %-*s longest time without a success: %v\n", width, "writes", r.WriteGap)
-	}
-	if text := r.timing.String(); text != "" {
-		fmt.Fprintf(b, "  %-*s %s\n", width, "timing", text)
-	}
+	b.WriteString(ServiceLines(r, width))
 	r.writeMissed(b, width)
 	r.writeLeaderless(b, width)
 	if r.SplitBrain != "" {
@@ -224,19 +219,13 @@ func (r *Report) timeline() string {
 	return b.String()
 }
 
-// writeOutcomes writes the number of operations by outcome, and the answers to writes during partitions.
+// writeOutcomes writes the number of operations by outcome.
 func (r *Report) writeOutcomes(b *strings.Builder, width int) {
 	ok, failed, unknown := r.Outcomes()
 	fmt.Fprintf(b, "  %-*s %d: %d ok, %d failed, %d unknown\n", width,
 		"operations", ok+failed+unknown, ok, failed, unknown)
 	if r.NotJudged {
 		fmt.Fprintf(b, "  %-*s not judged: the system has no Judge\n", width, "answers")
-	}
-	if r.CutAcked != [2]int{} || r.CutRefused != [2]int{} {
-		for side, who := range []string{"with a quorum", "without one"} {
-			fmt.Fprintf(b, "  %-*s servers %s acknowledged %s and refused %d\n", width,
-				"during cuts", who, printable.Count(r.CutAcked[side], "write"), r.CutRefused[side])
-		}
 	}
 	if s := checker.StalenessOf(checker.VersionedOps(outputs(r.History))); s.Stale > 0 && !r.Brief {
 		fmt.Fprintf(b, "  %-*s %s\n", width, "staleness", s)

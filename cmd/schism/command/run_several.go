@@ -75,12 +75,8 @@ func outline(r *scenarios.Report, d display) string {
 	}
 	b.WriteString(r.Scenario.System.Protocol.Guide(answers, ""))
 	// A short timeline has too few operations for a figure about the protocol.
-	isShort := r.Scenario.System.Timeline != nil
-	if r.Updates > 0 && !isShort {
-		fmt.Fprintf(&b, "  %-15s longest time without a success: %v\n", "writes", r.WriteGap)
-	}
-	if text := harness.TimingOf(r).String(); text != "" && !isShort {
-		fmt.Fprintf(&b, "  %-15s %s\n", "timing", text)
+	if r.Scenario.System.Timeline == nil {
+		b.WriteString(harness.ServiceLines(r, 15))
 	}
 	if text := linearizabilityOf(r); text != "" {
 		fmt.Fprintf(&b, "  %-15s %s\n", "linearizability", text)

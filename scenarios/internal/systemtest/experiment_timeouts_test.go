@@ -13,11 +13,11 @@ func TestExperimentsWithTimeouts(t *testing.T) {
 		want                    []string
 	}{
 		{"raft/kv", "", "2s isolate leader",
-			[]string{`timing +election timeout 300ms, heartbeat 100ms; successful writes from 2s to 7s: median \d+ms`,
+			[]string{`timing +election timeout 300ms, heartbeat 100ms\n`, `2s to 7s .* \d+ms +isolate leader`,
 				"!notice"}},
-		{"zab/zk", "", "2s isolate leader", []string{"timing +tick 100ms, sync limit 500ms, session timeout 2s;"}},
+		{"zab/zk", "", "2s isolate leader", []string{"timing +tick 100ms, sync limit 500ms, session timeout 2s\n"}},
 		{"zab/zk", "tick=2s", "0s links all latency 150ms; 30s reset links all",
-			[]string{`success: \d\.\d+s`, "tick 2s, sync limit 10s, session timeout 28s;", "!notice"}},
+			[]string{`success: \d\.\d+s`, "tick 2s, sync limit 10s, session timeout 28s\n", "!notice"}},
 		{"zab/zk", "tick=2s", "5s isolate leader; 30s heal", []string{`success: (9|1\d)\.\d+s`}},
 		{"raft/kv", "election-timeout=5s", "2s isolate leader", []string{"notice +a fault came before the first"}},
 		{"raft/kv", "election-timeout=10s heartbeat=1s", "30s crash follower",

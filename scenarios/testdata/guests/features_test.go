@@ -31,7 +31,7 @@ type feature struct {
 
 var features = []feature{
 	{"a story gives reasons", func(t *testing.T, g *guest) {
-		shows(t, run(t, 0, "run", g.sound), g.reason, `during cuts +servers with a quorum acknowledged [1-9]`,
+		shows(t, run(t, 0, "run", g.sound), g.reason, `\} (acknowledged )?[1-9]`,
 			`linearizability valid: [0-9]+ operations`)
 	}},
 	{"a trace has every event with its reasons", func(t *testing.T, g *guest) {

@@ -62,3 +62,12 @@ func raftWriteResult(m sim.Message) string {
 	}
 	return fmt.Sprintf("committed; the store is at revision %d", r.Out.Revision)
 }
+
+// IsRefusedChange reports whether op is a change of the membership that was answered with an error. The harness calls
+// it.
+func (*RaftKV) IsRefusedChange(op *sim.Op) bool {
+	in, isOwn := op.Input.(*kvapi.Op)
+	out, isAnswered := op.Output.(*kvapi.Output)
+	return isOwn && isAnswered && op.Outcome == sim.OK && out.Code != kvapi.OK &&
+		in.Kind >= kvapi.MemberAdd && in.Kind < kvapi.MemberList
+}

@@ -65,3 +65,10 @@ func (*ZabZK) NewMarkWording() func(sim.View, sim.NodeID, *sim.Effect) string {
 		return ""
 	}
 }
+
+// IsRefusedChange reports whether op is a reconfig that was answered with an error. The harness calls it.
+func (*ZabZK) IsRefusedChange(op *sim.Op) bool {
+	in, isOwn := op.Input.(*zkapi.Op)
+	out, isAnswered := op.Output.(*zkapi.Output)
+	return isOwn && isAnswered && op.Outcome == sim.OK && out.Code != zkapi.OK && in.Kind == zkapi.Reconfig
+}

@@ -13,33 +13,20 @@ import (
 type Timing struct {
 	// Timeouts describes the timeouts of the servers. It is empty if they are unknown.
 	Timeouts string `json:"timeouts,omitempty"`
-	// Median and Slowest are latencies of successful writes, or 0 if there are none.
+	// Median and Slowest are latencies of the successful writes that were called under a fault, or 0 if there are none.
 	Median  time.Duration `json:"median_ns,omitempty"`
 	Slowest time.Duration `json:"slowest_ns,omitempty"`
-	// From and To bound the calls of those writes. Both are 0 if all writes of the run count.
+	// From and To bound the calls of those writes. Both are 0 if the run had no fault; then all writes count.
 	From time.Duration `json:"from_ns,omitempty"`
 	To   time.Duration `json:"to_ns,omitempty"`
 }
 
-// LatencyBetween is [Latency] for the writes that were called in a period, or for all if none of those has succeeded.
-// The many quick writes after the recovery would otherwise hide what a slow network costs.
-func LatencyBetween(history []sim.Op, isWrite func(input any) bool, from, to sim.Time) Timing {
-	isOutside := func(op sim.Op) bool { return op.Call < from || op.Call >= to }
-	t := Latency(slices.DeleteFunc(slices.Clone(history), isOutside), isWrite)
-	if t.Slowest == 0 {
-		return Latency(history, isWrite)
-	}
-
-	t.From = time.Duration(from)
-	t.To = time.Duration(to)
-	return t
-}
-
-// Latency returns the timing of a history, without the timeouts. Of two middle values, the median is the lower.
-func Latency(history []sim.Op, isWrite func(input any) bool) Timing {
+// Latency returns the timing of writes that were called between two times, without the timeouts. Of two middle values,
+// the median is the lower.
+func Latency(writes []sim.Op, from, to sim.Time) Timing {
 	var latencies []time.Duration
-	for i := range history {
-		if op := &history[i]; op.Outcome == sim.OK && isWrite(op.Input) {
+	for i := range writes {
+		if op := &writes[i]; op.Outcome == sim.OK {
 			latencies = append(latencies, op.Return.Sub(op.Call))
 		}
 	}
@@ -49,7 +36,7 @@ func Latency(history []sim.Op, isWrite func(input any) bool) Timing {
 
 	slices.Sort(latencies)
 	last := len(latencies) - 1
-	return Timing{Median: latencies[last/2], Slowest: latencies[last]}
+	return Timing{Median: latencies[last/2], Slowest: latencies[last], From: time.Duration(from), To: time.Duration(to)}
 }
 
 // String returns the known parts of t on one line, or "".
@@ -61,7 +48,7 @@ func (t Timing) String() string {
 	if t.Slowest > 0 {
 		writes := "successful writes"
 		if t.To > 0 {
-			writes += fmt.Sprintf(" from %v to %v", rounded(t.From), rounded(t.To))
+			writes += fmt.Sprintf(" under the faults from %v to %v", rounded(t.From), rounded(t.To))
 		}
 		parts = append(parts, fmt.Sprintf("%s: median %v, slowest %v", writes, rounded(t.Median), rounded(t.Slowest)))
 	}

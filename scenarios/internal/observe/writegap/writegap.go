@@ -51,6 +51,10 @@ const Pause = time.Second
 
 // Longest returns the longest gap in the history of a run that lasted until end. pause is [Pause] at its time scale.
 func Longest(history []sim.Op, isWrite func(input any) bool, end sim.Time, pause time.Duration) Gap {
+	if !slices.ContainsFunc(history, func(op sim.Op) bool { return isWrite(op.Input) }) {
+		return Gap{}
+	}
+
 	var s sweep
 	returns := make([]time.Duration, 0, 16) // of the successful writes in flight, in order
 	for i := range history {
@@ -67,13 +71,15 @@ func Longest(history []sim.Op, isWrite func(input any) bool, end sim.Time, pause
 			// A client that is stuck in a read is not idle: the outage keeps it from its next write.
 			if op.Outcome != sim.OK || until-call > pause {
 				s.wait(call, until, pause)
+			} else if until-call > pause/4 {
+				s.wait(call, until, 0)
 			}
 		case op.Outcome == sim.OK:
-			s.write(call, until, 0)
+			s.wait(call, until, 0)
 			at, _ := slices.BinarySearch(returns, until)
 			returns = slices.Insert(returns, at, until)
 		default:
-			s.write(call, until, pause)
+			s.wait(call, until, pause)
 		}
 	}
 
@@ -111,32 +117,24 @@ func WithoutStart(longest Gap, history []sim.Op, isWrite func(input any) bool, e
 // sweep follows the operations of a history in the order of their calls.
 type sweep struct {
 	gap, longest Gap
-	// isOpen is set if a write has been in flight since the last success. gap.To is then the end of the last one.
+	// isOpen is set if a client has waited since the last success. gap.To is the end of the last wait.
 	isOpen bool
-	// busy is the time until which some client waits.
-	busy time.Duration
-	// idle is the idle time since gap.From, and idleInGap the part of it that precedes the latest write.
-	idle, idleInGap time.Duration
+	// idle is the idle time since gap.From.
+	idle time.Duration
 }
 
-// wait records that a client waits for an answer. The time before the call is idle if it exceeds the tolerance.
+// wait records that a client waits for an answer, which opens or extends the gap. The time before the call is idle if
+// it exceeds the tolerance.
 func (s *sweep) wait(call, until, tolerance time.Duration) {
-	if call-s.busy > tolerance {
-		s.idle += call - s.busy
+	if call-s.gap.To > tolerance {
+		s.idle += call - s.gap.To
 	}
-	s.busy = max(s.busy, until)
-}
-
-// write is wait for a write, which opens or extends the gap.
-func (s *sweep) write(call, until, tolerance time.Duration) {
-	s.wait(call, until, tolerance)
 	if !s.isOpen {
 		s.isOpen = true
 		s.gap.From = call
 		s.idle = 0
 	}
 	s.gap.To = max(s.gap.To, until)
-	s.idleInGap = s.idle
 }
 
 // succeed ends the gap. The next one begins at once if another write is in flight.
@@ -145,14 +143,13 @@ func (s *sweep) succeed(at time.Duration) {
 	s.isOpen = s.gap.To > at
 	s.gap.From = at
 	s.idle = 0
-	s.idleInGap = 0
 }
 
 // record keeps the open gap, up to the given time, if it is the longest so far.
 func (s *sweep) record(to time.Duration) {
 	g := s.gap
 	g.To = to
-	g.Length = to - g.From - s.idleInGap
+	g.Length = to - g.From - s.idle
 	if s.isOpen && g.Length >= s.longest.Length {
 		s.longest = g
 	}

@@ -34,7 +34,8 @@ func TestLongest(t *testing.T) {
 		{"others succeed", "put 1 9 unknown; put 2 7 ok; put 2 3 ok", "4s, from 3s to 7s"},
 		{"stuck in a read", "put 1 4 unknown; get 4 7 unknown; put 7 8 ok", "7s, from 1s to 8s"},
 		{"only reads around", "get 0 3 unknown; put 3 4 failed; get 9 20 unknown",
-			"1s, from 3s to 4s; none succeeded later"},
+			"15s, from 0s to 20s except for 5s in which no client tried; none succeeded later"},
+		{"all wait for reads", "put 1 1.25 ok; get 2 5 ok; put 5 5.5 ok", "3.5s, from 2s to 5.5s"},
 		{"open at the end", "put 1 2 ok; put 50 999 unknown", "10s, from 50s to 1m0s; none succeeded later"},
 	} {
 		isWrite := func(input any) bool { return input == "put" }
@@ -77,8 +78,8 @@ func TestWithoutStart(t *testing.T) {
 }
 
 func TestLatencyCountsOnlySuccessfulWrites(t *testing.T) {
-	history := historyOf(t, "put 0 4 ok; get 0 9 ok; put 1 9 failed; put 2 3 ok; put 3 5 ok")
-	got := Latency(history, func(input any) bool { return input == "put" })
+	history := historyOf(t, "put 0 4 ok; put 1 9 failed; put 2 3 ok; put 3 5 ok")
+	got := Latency(history, 0, 0)
 	if want := (Timing{Median: 2 * time.Second, Slowest: 4 * time.Second}); got != want {
 		t.Errorf("got %v, want %v", got, want)
 	}

@@ -1,0 +1,161 @@
+package harness
+
+import (
+	"fmt"
+	"reflect"
+	"slices"
+	"time"
+
+	"schism/checker"
+	"schism/scenarios/internal/clients/attempts"
+	"schism/scenarios/internal/observe/writegap"
+	"schism/sim"
+)
+
+// This file measures the service that clients have got: in each phase of a run, and as the longest gap across phases.
+
+// watchPhases passes a step on to the tracker of phases. A hunt needs only the times of an experiment's faults.
+func (c *narrator) watchPhases(v sim.View, s *sim.StepInfo) {
+	if s.Event.Kind == sim.Faulted || s.Event.Kind == sim.Start {
+		step := *s
+		if w, ok := s.Action.(watchedFault); ok {
+			step.Action = w.Action
+		}
+		c.phases.FollowFaults(v, &step, c.telling)
+	}
+
+	switch {
+	case !c.telling:
+	case s.Node.IsClient() && s.Event.Kind != sim.Faulted:
+		c.phases.FollowClient(s)
+	default:
+		hasQuorum := func(leader sim.NodeID) bool { return c.hasQuorum(v, leader) }
+		c.phases.FollowLeader(s.At, slices.ContainsFunc(v.Leaders(), hasQuorum))
+	}
+}
+
+// hasQuorum reports whether a leader exchanges messages with a quorum of running servers that know no later reign.
+func (c *narrator) hasQuorum(v sim.View, leader sim.NodeID) bool {
+	reign, _ := v.Machine(leader).(sim.Leader).Reign()
+	delivers := func(from, to sim.NodeID) bool {
+		return from == to || v.LinkCondition(from, to) != sim.Broken && !v.LosesAll(from, to)
+	}
+
+	var set checker.ServerSet
+	for i, n := range v.Servers() {
+		if !v.Up(n) || v.Paused(n) || !delivers(leader, n) || !delivers(n, leader) {
+			continue
+		}
+		if r := c.ops.replica(v.Machine(n)); r != nil {
+			if known, _ := r.Reign(); known > reign {
+				continue
+			}
+		}
+		set |= 1 << i
+	}
+	return !v.Paused(leader) && c.sideOf(set.Len(), set) == Majority
+}
+
+// isExperiment reports whether the user has chosen the faults, the size or the settings of the run, or its real
+// timeouts.
+func (h *host) isExperiment() bool { return !h.scenario.changes.IsZero() || h.Run.stretch > 0 }
+
+// addService sets r.WriteGap, and the timing and the phases of r.
+func (h *host) addService(r *Report) {
+	ops := h.measuredOps(r.History)
+	isWrite := h.clients.isWrite
+	r.WriteGap = writegap.Longest(ops, isWrite, r.End, writegap.Pause*time.Duration(r.Scenario.factor()))
+	if !h.tale.followsPhases {
+		return
+	}
+
+	// With long timeouts, the first election would hide the outage that a later fault has caused.
+	_, hasFault := r.firstFault(0)
+	later, _ := r.firstFault(1)
+	isOfStart := sim.Time(r.WriteGap.From) < h.tale.firstLeaderAt
+	if h.Run.stretch > 0 && isOfStart && (!hasFault || sim.Time(r.WriteGap.To) <= later) {
+		r.WriteGap = writegap.WithoutStart(r.WriteGap, ops, isWrite, r.End)
+	}
+
+	writes := slices.DeleteFunc(attempts.Calls(ops), func(op sim.Op) bool { return !isWrite(op.Input) })
+	if h.tale.telling {
+		r.phases = h.tale.phases.Table(writes, r.End, r.Leaders > 0 || h.y.Replica != nil)
+		r.showsPhases = h.isExperiment() || h.hasCalls || r.CutAcked != [2]int{} || r.CutRefused != [2]int{}
+	}
+	if h.isExperiment() {
+		r.timing = writegap.Latency(h.tale.phases.UnderFaults(writes, r.End))
+		if system, ok := h.Run.Reuse.(interface{ DescribeTimeouts() string }); ok {
+			r.timing.Timeouts = system.DescribeTimeouts()
+		}
+	}
+}
+
+// measuredOps returns a copy of history without the operations that say nothing about the service to the user's
+// clients: probes, and changes of the membership that the servers have refused. It also leaves out the reads of a
+// script, which keep no client from writing.
+func (h *host) measuredOps(history []sim.Op) []sim.Op {
+	probes := h.stage.probeCalls
+	if p, ok := h.clients.(interface{ probesIn([]sim.Op) []uint64 }); ok && !h.stage.listsProbes {
+		probes = p.probesIn(history)
+	}
+	members, _ := h.Run.Reuse.(interface{ IsRefusedChange(*sim.Op) bool })
+
+	isScript := h.hasCalls || h.showsAll || h.y.Timeline != nil
+	ops := make([]sim.Op, 0, len(history))
+	for i := range history {
+		op := &history[i]
+		isProbe := op.Client == h.stage.prober() && slices.Contains(probes, op.CallSeq)
+		isRefused := members != nil && members.IsRefusedChange(op)
+		if !isProbe && !isRefused && (!isScript || h.clients.isWrite(op.Input)) {
+			ops = append(ops, *op)
+		}
+	}
+	return ops
+}
+
+// probesIn returns the events at which a client machine of the system has called its probes. They are its last writes,
+// and the reads that follow them.
+func (p *clientsPlayer[O, In, Out]) probesIn(history []sim.Op) (calls []uint64) {
+	confirmed := 0
+	for _, op := range slices.Backward(history) {
+		if op.Client != p.stage.prober() {
+			continue
+		}
+
+		calls = append(calls, op.CallSeq)
+		if slices.ContainsFunc(p.probes, func(probe O) bool { return reflect.DeepEqual(p.Input(&probe), op.Input) }) {
+			confirmed = len(calls)
+		} else if len(calls) > confirmed+1 || p.stage.healed > op.Call { // one other operation may open a session
+			break
+		}
+	}
+	return calls[:confirmed]
+}
+
+// noteProbe records the open operation if it is a probe, a final read or a part of a turn.
+func (c *readyClient[I, O]) noteProbe() {
+	s := c.script.stage
+	if s == nil || s.view == (sim.View{}) {
+		return
+	}
+
+	s.listsProbes = true
+	if c.scriptDone() || !c.player.Plays() && c.next >= len(c.script.Ops)-len(c.script.NotBefore) {
+		s.probeCalls = append(s.probeCalls, s.view.Seq())
+	}
+}
+
+// ServiceLines returns the table of the phases of a run, and the lines "writes" and "timing", for labels of the given
+// width. It is exported for schism's own packages only.
+func ServiceLines(r *Report, width int) (lines string) {
+	if r.showsPhases {
+		lines = r.phases.Text(width)
+	}
+	if r.WriteGap != (writegap.Gap{}) {
+		lines += fmt.Sprintf("  %-*s longest time without a success: %v\n", width, "writes", r.WriteGap)
+	}
+	if r.timing.Timeouts != "" {
+		lines += fmt.Sprintf("  %-*s %s\n", width, "timing", r.timing.Timeouts)
+	}
+	return lines
+}

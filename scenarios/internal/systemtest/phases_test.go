@@ -1,0 +1,86 @@
+package systemtest
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"schism/scenarios"
+	"schism/scenarios/harness"
+)
+
+func TestPhasesListTheFaultsThatStillAct(t *testing.T) {
+	t.Parallel()
+	for _, tt := range []struct{ faults, want string }{
+		{"2s crash n1 for 1s", "0s; 2s crash n1; 3s"},
+		{"0s pause n1; 1s resume n1", "0s pause n1; 1s"},
+		{"2s crash n1 forever", "0s; 2s crash n1 forever"},
+		{"2s crash n1 for 9s; 3s restart n1", "0s; 2s crash n1; 3s"},
+		{"2s crash {n1 n2}; 3s restart n1; 4s restart all", "0s; 2s crash {n1 n2}; 3s crash {n1 n2}, restart n1; 4s"},
+		{"2s isolate n1; 3s crash n2; 4s heal", "0s; 2s isolate n1; 3s isolate n1, crash n2; 4s crash n2; 9s"},
+		{"2s clog n1 -> n2 for 1s", "0s; 2s clog n1 -> n2 for 1s; 3s"},
+		{"2s isolate n1 for 2s; 3s isolate n1; 5s pause n2; 6s recover",
+			"0s; 2s isolate n1; 3s isolate n1, isolate n1; 4s isolate n1; 5s isolate n1, pause n2; 6s"},
+		{"2s links all loss 10%; 2s links all latency 50ms; 3s heal; 4s reset links all",
+			"0s; 2s links all loss 10%, links all latency 50ms; 4s"},
+		{"2s drift n1 10%; 2s disk n1 sync 1s; 3s undrift all",
+			"0s; 2s drift n1 100000ppm, disk n1 sync 1s; 3s disk n1 sync 1s; 8s"},
+		{"1s call put x 1; 2s call get x", "0s"},
+	} {
+		t.Run(tt.faults, func(t *testing.T) {
+			r := scenarios.Must("raft/kv/calm").WithFaults(tt.faults).Run(1, scenarios.Options{Story: true})
+			var rows []string
+			for _, p := range r.JSON().Phases {
+				rows = append(rows, strings.TrimSpace(fmt.Sprint(p.From, " ", strings.Join(p.Faults, ", "))))
+			}
+			if diff := cmp.Diff(tt.want, strings.Join(rows, "; ")); diff != "" {
+				t.Error(diff)
+			}
+		})
+	}
+}
+
+func TestPhasesShowWhatAFaultCosts(t *testing.T) {
+	t.Parallel()
+	for _, tt := range []struct {
+		name, store, settings, faults string
+		want                          []string
+	}{
+		{"latency", "raft/kv", "", "2s links all latency 100ms for 5s", []string{`2s to 7s +- .* 2\d\dms +links all`}},
+		{"lost quorum", "zab/zk", "", "2s crash 2 followers for 6s", []string{`2s to 8s +6s +0 of `}},
+		{"paused quorum", "raft/kv", "no-check-quorum=true", "2s pause 2 followers for 3s", []string{`2s to 5s +3s `}},
+		{"dead links", "raft/kv", "no-check-quorum=true", "2s links all loss 100% for 3s", []string{`2s to 5s +3s `}},
+		{"only probes", "raft/kv", "election-timeout=1s", "5s call move-leader node n1; 6s crash n1 for 5s",
+			[]string{`6s to 11s +1\.\d+s +none tried`, `11s to \S+ +- +none tried`, "!without a success"}},
+		{"probes of ZAB", "zab/zk", "", "1s call get x; 2s crash n1", []string{`7s to \S+ +- +none tried`}},
+		{"refused change", "raft/kv", "", "2s crash n3; 8s call member-remove node n2",
+			[]string{"ErrUnhealthy", `2s to 13s +\S+ +none tried`}},
+		{"sides", "raft/kv", "", "2s isolate n1; 4s call put x 1 at n1; 8s call put x 2",
+			[]string{`1 of 2 .*: \{n1\} acknowledged 0, \{n2 n3\} 1\n`, "!during cuts"}},
+		{"many phases", "raft/kv", "", "1s pause n3 for 1s; 3s pause n3 for 1s; 5s pause n3 for 1s; " +
+			"7s pause n3 for 1s; 9s pause all for 2s", []string{`9s to 11s +2s `, "worst 8 of 11 phases"}},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			wantValidStory(t, tunedCalm(tt.store, 3, tt.settings).WithFaults(tt.faults), tt.want...)
+		})
+	}
+}
+
+// A hunt makes its runs without a story.
+func TestFiguresOfAHuntCoverTheFaults(t *testing.T) {
+	t.Parallel()
+	calm := scenarios.Must("raft/kv/calm")
+	timing := harness.TimingOf(calm.WithFaults("2s links all latency 100ms for 5s").Run(1, scenarios.Options{}))
+	if timing.Median < 200*time.Millisecond || timing.From != 2*time.Second || timing.To != 7*time.Second {
+		t.Error(timing)
+	}
+
+	// All clients are in reads when the leader crashes.
+	r := calm.WithSetting("election-timeout", "1s").WithFaults("5s crash leader for 10s").Run(28, scenarios.Options{})
+	if r.WriteGap.Length < 1800*time.Millisecond {
+		t.Error(r.WriteGap)
+	}
+}
