@@ -59,13 +59,13 @@ func TestQuestionsAboutQuorums(t *testing.T) {
 	}{
 		{"four servers", result{0, tenSeconds}, "2 followers", "follower", result{0, short}},
 		{"two sites", result{0, tenSeconds + `, from 10\.`}, "{n1 n2 n3}", "{n1 n2}", result{0, short}},
-		{"continents", result{0, `without a success: [2-6]\.\d+s.*median [2-4]\d\dms`},
-			"0s links all latency 100ms; ", "", result{0, `median \d\d?ms`}},
+		{"continents", result{0, `10s to 20s +[2-6]\.\d+s [^\n]* [2-4]\d\dms `},
+			"0s links all latency 100ms; ", "", result{0, `10s to 20s [^\n]* \d\d?ms `}},
 		{"observers", result{0, tenSeconds}, "n4:observer,n5:observer", "n4,n5", result{0, short}},
 		{"groups", result{0, `n[1245] leads epoch 2`},
 			"--set members=n1:g1,n2:g1,n3:g1,n4:g2,n5:g2,n6:g2,n7:g3,n8:g3,n9:g3 ", "",
 			result{0, `reach 4 of 9 [^\n]*must not commit`}},
-		{"failover", result{0, `t=6\.\d+s +n\d leads term 2.*without a success: 1\.[45]`},
+		{"failover", result{0, `t=6\.\d+s +n\d leads term 2.*5s to 15s +1\.(6[5-9]|7[0-4])`},
 			"crash leader", "crash follower", result{0, `without a success: \d+ms`}},
 		{"slow disk", result{0, `t=[45]\.\d+s +n\d leads term 2`}, "sync 3s", "sync 30ms", result{0, short}},
 		{"reads", result{0, `"put x new": ok.*"get x serializable": \[x=old.*gives up "get x"`},
@@ -86,7 +86,7 @@ func TestQuestionsAboutQuorums(t *testing.T) {
 			`split-brain +invalid: \{n1, n2\}[^\n]*"set /x 2"[^\n]*\{n3, n4, n5\}[^\n]*"delete /x"`},
 			" with members=n1,n2", "", result{0, `split-brain +valid`}},
 	}
-	commands := regexp.MustCompile(`(?m)^schism .*`).FindAllString(read(t, "guides/quorums.md"), -1)
+	commands := regexp.MustCompile(`(?m)^schism run .*`).FindAllString(read(t, "guides/quorums.md"), -1)
 	if len(commands) != len(answers) {
 		t.Fatalf("the page has %d commands, and the test %d answers", len(commands), len(answers))
 	}

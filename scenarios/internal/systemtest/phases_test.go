@@ -25,7 +25,7 @@ func TestPhasesListTheFaultsThatStillAct(t *testing.T) {
 		{"2s isolate n1 for 2s; 3s isolate n1; 5s pause n2; 6s recover",
 			"0s; 2s isolate n1; 3s isolate n1, isolate n1; 4s isolate n1; 5s isolate n1, pause n2; 6s"},
 		{"2s links all loss 10%; 2s links all latency 50ms; 3s heal; 4s reset links all",
-			"0s; 2s links all loss 10%, links all latency 50ms; 4s"},
+			"0s; 2s links all latency 50ms; 4s"},
 		{"2s drift n1 10%; 2s disk n1 sync 1s; 3s undrift all",
 			"0s; 2s drift n1 100000ppm, disk n1 sync 1s; 3s disk n1 sync 1s; 8s"},
 		{"1s call put x 1; 2s call get x", "0s"},

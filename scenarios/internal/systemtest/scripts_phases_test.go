@@ -3,6 +3,7 @@
 package systemtest
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -31,18 +32,25 @@ func TestPhasesAgreeWithTheHistory(t *testing.T) {
 	}
 }
 
+var probeValue = regexp.MustCompile(` (probe|0)\.\d`)
+
 var refusedChange = regexp.MustCompile(`^(member-|reconfig).* -> (Err|[A-Z][a-z])`)
 
 func checkPhases(r *scenarios.Report, isCorrect bool, successes *int) error {
 	writes := slices.DeleteFunc(slices.Clone(r.History), func(op sim.Op) bool {
 		text := fmt.Sprint(op.Input, " -> ", op.Output)
-		return !op.Input.(interface{ Writes() bool }).Writes() || strings.Contains(text, " probe.") ||
+		isWrite := !strings.HasPrefix(text, "get ") && !strings.HasPrefix(text, "read ")
+		if in, ok := op.Input.(interface{ Writes() bool }); ok {
+			isWrite = in.Writes()
+		}
+		return !isWrite || probeValue.MatchString(fmt.Sprint(op.Input)) ||
 			op.Outcome == sim.OK && refusedChange.MatchString(text)
 	})
 
 	var end time.Duration
 	for _, p := range r.JSON().Phases {
-		if p.From != end || *p.NoLeader < 0 || *p.NoLeader > p.To-p.From || p.Tried > len(writes) {
+		noLeader := *cmp.Or(p.NoLeader, new(time.Duration))
+		if p.From != end || noLeader < 0 || noLeader > p.To-p.From || p.Tried > len(writes) {
 			return fmt.Errorf("the row %+v does not follow %v, with %d writes left", p, end, len(writes))
 		}
 		end = p.To
@@ -70,7 +78,7 @@ func checkPhases(r *scenarios.Report, isCorrect bool, successes *int) error {
 			return fmt.Errorf("the row %+v has the latencies %v", p, latencies)
 		case p.Sides != nil && acknowledged != p.Succeeded:
 			return fmt.Errorf("the sides of %+v do not add up", p)
-		case isCorrect && *p.NoLeader == p.To-p.From && p.Succeeded > 0:
+		case isCorrect && noLeader == p.To-p.From && p.Succeeded > 0:
 			return fmt.Errorf("the row %+v has successes without a leader", p)
 		}
 		*successes += p.Succeeded

@@ -2,6 +2,7 @@ package phases
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -37,14 +38,29 @@ const (
 //  2. for a repair, a fault acts that it has undone in part, as "restart n1" undoes a part of "crash {n1 n2}"; or
 //  3. for a fault of one instant, such as "wipe n1", no later line has happened.
 type fault struct {
-	do      nemesis.Fault
-	text    string
-	at, end sim.Time
-	caused  []effect
-	lessens []*fault
+	do nemesis.Fault
+	// text and sets are the results of textOf and setBy.
+	text, sets string
+	at, end    sim.Time
+	caused     []effect
+	lessens    []*fault
 }
 
 func (a *fault) isRepair() bool { return a.do.Takes() == 0 }
+
+// isReplacedBy reports whether a later line sets the properties of the same links or disks, which keep only the latest.
+func (a *fault) isReplacedBy(later *fault) bool { return a.sets != "" && a.sets == later.sets }
+
+// setBy names the links or the disks whose properties a line sets, or returns "".
+func setBy(v sim.View, do nemesis.Fault) string {
+	switch do := do.(type) {
+	case nemesis.SetLinks:
+		return fmt.Sprint("links ", do.From, do.To, v.Aimed())
+	case nemesis.SetDisk:
+		return fmt.Sprint("disk ", do.Target, v.Aimed())
+	}
+	return ""
+}
 
 // effect is the trouble that a fault has added to an element of faults.troubles.
 type effect struct {
@@ -87,6 +103,7 @@ func (f *faults) update(v sim.View, s *sim.StepInfo, needsText bool) bool {
 	}
 	if needsText {
 		line.text = textOf(v, do)
+		line.sets = setBy(v, do)
 	}
 	if f.acts(line, s.At) {
 		f.active = append(f.active, line)
@@ -232,7 +249,7 @@ func (f *faults) prune(now sim.Time) (lessened []*fault) {
 	f.active = make([]*fault, 0, len(before)+1)
 	for _, a := range before {
 		count := len(a.caused)
-		a.caused = slices.DeleteFunc(a.caused, func(e effect) bool { return f.troubles[e.index]&e.trouble != e.trouble })
+		a.caused = slices.DeleteFunc(a.caused, func(e effect) bool { return e.trouble&^f.troubles[e.index] != 0 })
 		if !f.acts(a, now) {
 			continue
 		}

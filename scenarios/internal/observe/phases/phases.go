@@ -54,7 +54,8 @@ type cut struct {
 	sides  [][]sim.NodeID
 }
 
-// FollowFaults must see each fault and each start of a node. Without isDetailed, t serves only for [Tracker.UnderFaults].
+// FollowFaults must see each fault and each start of a node. Without isDetailed, t serves only for
+// [Tracker.UnderFaults].
 func (t *Tracker) FollowFaults(v sim.View, s *sim.StepInfo, isDetailed bool) {
 	t.expire(s.At - 1)
 	if !t.faults.update(v, s, isDetailed) {
@@ -192,8 +193,10 @@ func (t *Tracker) Table(writes []sim.Op, end sim.Time, showsLeaders bool) Table 
 	for i, c := range t.cuts {
 		to := t.endOf(i, end)
 		table[i] = Phase{From: time.Duration(c.at), To: time.Duration(to)}
-		for _, f := range c.faults {
-			table[i].Faults = append(table[i].Faults, f.text)
+		for j, f := range c.faults {
+			if !slices.ContainsFunc(c.faults[j+1:], f.isReplacedBy) {
+				table[i].Faults = append(table[i].Faults, f.text)
+			}
 		}
 		if showsLeaders {
 			table[i].NoLeader = new(t.withoutLeader(c.at, to))

@@ -28,8 +28,9 @@ func TestLongest(t *testing.T) {
 	for _, tt := range []struct{ name, history, want string }{
 		{"no write", "get 1 9 unknown", Gap{}.String()},
 		{"idle between successes", "put 1 1.5 ok; put 30 30.25 ok", "500ms, from 1s to 1.5s"},
-		{"idle after a failure", "put 1 4 unknown; get 9 9.5 ok; put 30 31 ok",
+		{"idle after a failure", "put 1 4 unknown; get 9 9.125 ok; put 30 31 ok",
 			"4s, from 1s to 31s except for 26s in which no client tried"},
+		{"slow read", "get 1 1.5 ok; put 1.5 1.75 ok", "750ms, from 1s to 1.75s"},
 		{"quick refusals", "put 1 1 failed; put 2 2 failed; put 3 3 failed", "2s, from 1s to 3s; none succeeded later"},
 		{"others succeed", "put 1 9 unknown; put 2 7 ok; put 2 3 ok", "4s, from 3s to 7s"},
 		{"stuck in a read", "put 1 4 unknown; get 4 7 unknown; put 7 8 ok", "7s, from 1s to 8s"},

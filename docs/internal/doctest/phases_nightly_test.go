@@ -1,0 +1,7 @@
+//go:build expensive && nightly
+
+package doctest
+
+import "testing"
+
+func TestAnswersOnAvailabilityHoldForManySeeds(t *testing.T) { testAnswersOnAvailability(t, 40) }

@@ -1,0 +1,70 @@
+//go:build expensive
+
+package doctest
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"regexp"
+	"testing"
+	"time"
+
+	"schism/cmd/schism/command"
+	"schism/scenarios"
+	"schism/scenarios/harness"
+)
+
+func TestAnswersOnAvailabilityAreInTheTable(t *testing.T) { testAnswersOnAvailability(t, 1) }
+
+// testAnswersOnAvailability checks that the rows of the phases and the line "writes" give each answer of the guide that
+// is about availability or time.
+func testAnswersOnAvailability(t *testing.T, seeds int) {
+	t.Chdir(manualDir)
+	const s = time.Second
+	type run = *harness.ReportJSON
+	stops := func(r run, i int) bool {
+		p := r.Phases[i]
+		return *p.NoLeader == 10*s && p.Succeeded == 0 && r.WriteGap.Length > 9*s
+	}
+	failsOver := func(r run, least, most time.Duration) bool {
+		p := r.Phases[1]
+		return least < *p.NoLeader && *p.NoLeader < most && p.Succeeded > 0
+	}
+
+	commands := regexp.MustCompile(`(?m)^schism run .*`).FindAllString(read(t, "guides/quorums.md"), -1)
+	for _, tt := range []struct {
+		name   string
+		number int
+		holds  func(run) bool
+	}{
+		{"four servers", 1, func(r run) bool { return stops(r, 1) }},
+		{"two sites", 2, func(r run) bool { return r.Phases[1].Succeeded > 0 && stops(r, 3) }},
+		{"continents", 3, func(r run) bool { return r.Phases[1].Median >= s/5 && failsOver(r, 2*s, 10*s) }},
+		{"observers", 4, func(r run) bool { return stops(r, 1) }},
+		{"groups", 5, func(r run) bool {
+			sides := r.Phases[1].Sides
+			return len(sides[0].Servers) == 4 && sides[0].Acknowledged > 0 && sides[1].Acknowledged == 0
+		}},
+		{"failover", 6, func(r run) bool { return failsOver(r, 9*s/10, 4*s) && r.WriteGap.From >= 4*s }},
+		{"slow disk", 7, func(r run) bool { return *r.Phases[1].NoLeader > 0 && r.WriteGap.Length > 9*s/10 }},
+		{"second member", 11, func(r run) bool { return *r.Phases[0].NoLeader > 60*s && r.WriteGap.IsFinal }},
+		{"replacement", 12, func(r run) bool { return r.Phases[1].Succeeded == 3 && r.Phases[1].Tried == 3 }},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			for seed := 1; seed <= seeds; seed++ {
+				var out bytes.Buffer
+				line := fmt.Sprint(commands[tt.number-1], " --json --seed ", seed)
+				command.Run(scenarios.All, shellWords(line)[1:], &out, t.Output())
+
+				var r harness.ReportJSON
+				if err := json.Unmarshal(out.Bytes(), &r); err != nil {
+					t.Fatal(err)
+				}
+				if !tt.holds(&r) {
+					t.Errorf("seed %d:\n%s  %v", seed, r.Phases.Text(15), r.WriteGap)
+				}
+			}
+		})
+	}
+}
