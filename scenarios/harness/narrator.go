@@ -12,6 +12,7 @@ import (
 	"schism/scenarios/internal/observe/changes"
 	"schism/scenarios/internal/observe/forced"
 	"schism/scenarios/internal/observe/phases"
+	"schism/scenarios/internal/observe/sides"
 	"schism/sim"
 	"schism/sim/printable"
 )
@@ -100,6 +101,9 @@ type narrator struct {
 	membership func() checker.Membership
 	// forced is that of the host.
 	forced *forced.Monitor
+	// lists reads the own member lists of built-in servers in world. It is nil for other systems.
+	lists forced.Protocol
+	world sim.View
 
 	telling bool
 	// turn is the number of the last event at which a server began or ceased to lead or refused a write, turnAt the
@@ -154,6 +158,7 @@ func (c *narrator) begin(p *Protocol, servers int, telling bool) {
 
 // Observe implements [sim.Observer].
 func (c *narrator) Observe(v sim.View, s *sim.StepInfo) error {
+	c.world = v
 	if !c.telling {
 		v.Subscribe(c, sim.TopicRole|sim.TopicMessage)
 	} else if classify.IsServer(s.Node) {
@@ -446,12 +451,8 @@ func (c *narrator) watchMarks(v sim.View, s *sim.StepInfo) {
 
 // reach returns the set of running servers that n can reach and that can reach n, itself included, and their number.
 func (c *narrator) reach(v sim.View, n sim.NodeID) (count int, set checker.ServerSet) {
-	for i, m := range v.Servers() {
-		if v.Up(m) && !v.IsCut(n, m) && !v.IsCut(m, n) {
-			count, set = count+1, set|1<<i
-		}
-	}
-	return count, set
+	set = sides.Reach(v, n)
+	return set.Len(), set
 }
 
 // sideOf returns the side of a server that reaches the servers in set; count is their number.
@@ -464,14 +465,6 @@ func (c *narrator) sideOf(count int, set checker.ServerSet) Side {
 		return Majority
 	}
 	return Minority
-}
-
-// membershipOf returns the membership by which a set of servers goes. After a forced restart, each side has its own.
-func (c *narrator) membershipOf(set checker.ServerSet) checker.Membership {
-	if m := c.forced.MembershipOf(set); m != nil {
-		return m
-	}
-	return c.membership()
 }
 
 // anyCut reports whether a link between two servers is cut.

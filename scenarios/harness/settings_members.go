@@ -6,6 +6,7 @@ import (
 
 	"schism/checker"
 	"schism/scenarios/internal/clients/calls"
+	"schism/scenarios/internal/observe/sides"
 	"schism/sim"
 )
 
@@ -47,7 +48,7 @@ func (h *host) aimedMembership(v sim.View) checker.Membership {
 
 // voters is sim.Config.Voters.
 func (h *host) voters(v sim.View) []sim.NodeID {
-	set := votersOf(h.aimedMembership(v), len(v.Servers()))
+	set := sides.Voters(h.aimedMembership(v), len(v.Servers()))
 	return slices.DeleteFunc(slices.Clone(v.Servers()), func(n sim.NodeID) bool { return set>>(n.Number()-1)&1 == 0 })
 }
 
@@ -60,7 +61,7 @@ func (h *host) minorityOfVoters(v sim.View) (minority []sim.NodeID) {
 	}
 
 	members := h.aimedMembership(v)
-	left := votersOf(members, len(v.Servers()))
+	left := sides.Voters(members, len(v.Servers()))
 	for _, n := range slices.Concat(preferred, v.Servers()) {
 		if others := left &^ (1 << (n.Number() - 1)); others != left && members.Quorum(others) {
 			left = others

@@ -113,7 +113,7 @@ func (c *narrator) describePaused(v sim.View, set checker.ServerSet) string {
 	return fmt.Sprintf(", but %s %s paused", printable.List(paused), printable.Plural(len(paused), "is", "are"))
 }
 
-// describeMembers describes a set of servers by the committed membership. It does not conclude that they must not
+// describeMembers describes a set of servers by their membership. It does not conclude that they must not
 // commit, since a change that is under way may make them a quorum.
 func (c *narrator) describeMembers(set checker.ServerSet) string {
 	share := c.shareOf(set)

@@ -46,11 +46,6 @@ func (c *narrator) noteMinorityAck(v sim.View, s *sim.StepInfo, o *openOp, side 
 		quoted(o.text), s.At, c.shareOf(side))
 }
 
-// shareOf returns a text such as "2 of 5 servers".
-func (c *narrator) shareOf(set checker.ServerSet) string {
-	return cmp.Or(c.shareOfVoters(set), fmt.Sprintf("%d of %s", set.Len(), printable.Count(c.servers, "server")))
-}
-
 // noteAcknowledged records a write that has just succeeded, if the logs of no quorum have it.
 func (c *narrator) noteAcknowledged(v sim.View, s *sim.StepInfo, o *openOp) {
 	if o.holders == 0 || c.unbacked.cutOff != "" || c.sideOf(o.holders.Len(), o.holders) == Majority {

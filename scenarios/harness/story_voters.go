@@ -1,58 +1,48 @@
 package harness
 
 import (
-	"fmt"
-
 	"schism/checker"
-	"schism/sim/printable"
+	"schism/scenarios/internal/observe/sides"
+	"schism/sim"
 )
 
-// weighted is a membership whose votes may differ in weight.
-type weighted interface {
-	// WeightedVoters returns the voters whose weight is not 0.
-	WeightedVoters() checker.ServerSet
-	// DescribeWeight returns a text such as "weight 3 of 5", or "" if the membership has no weights.
-	DescribeWeight(set checker.ServerSet) string
-}
-
-// shareOfVoters returns a text such as "3 of 5 voters" for a set of servers. It returns "" if every server has one
-// vote.
-func (c *narrator) shareOfVoters(set checker.ServerSet) string {
+// tally counts the voters in a set of servers.
+func (c *narrator) tally(set checker.ServerSet) sides.Tally {
 	if c.membership == nil {
-		return ""
+		return sides.Count(nil, set, c.servers)
 	}
-	voters := votersOf(c.membershipOf(set), c.servers)
-	share := fmt.Sprintf("%d of %s", (set & voters).Len(), printable.Count(voters.Len(), "voter"))
-	if m, ok := c.membershipOf(set).(weighted); ok {
-		if weight := m.DescribeWeight(set); weight != "" {
-			return share + " (" + weight + ")"
-		}
-	}
-	if voters.Len() == c.servers {
-		return ""
-	}
-	return share
+	return sides.Count(c.membershipOf(set), set, c.servers)
 }
 
-// votersOf returns the members that some quorum needs, which leaves out observers and learners. A membership does not
-// list them, so each server in turn is kept while the others leave, in several orders, for as long as a quorum remains.
-func votersOf(m checker.Membership, servers int) (voters checker.ServerSet) {
-	if w, ok := m.(weighted); ok { // a light voter counts even if no quorum needs it
-		return w.WeightedVoters()
+// shareOf returns a text such as "2 of 5 servers".
+func (c *narrator) shareOf(set checker.ServerSet) string { return c.tally(set).String() }
+
+// membershipOf returns the membership by which a set of servers goes. That is the committed one, unless the servers
+// show their own lists.
+func (c *narrator) membershipOf(set checker.ServerSet) checker.Membership {
+	if c.lists == nil || c.world == (sim.View{}) {
+		return c.membership()
 	}
-	for i := range servers {
-		own := checker.ServerSet(1) << i
-		for first := 0; first < servers && voters&own == 0; first++ {
-			quorum := m.Members()
-			for j := range servers {
-				if other := checker.ServerSet(1) << ((first + j) % servers); other != own && m.Quorum(quorum&^other) {
-					quorum &^= other
-				}
-			}
-			if !m.Quorum(quorum &^ own) {
-				voters |= own
-			}
+
+	side := make([]sides.Server, 0, maxBuiltInServers)
+	for i, n := range c.world.Servers() {
+		m := c.world.Machine(n)
+		if set>>i&1 == 0 || m == nil {
+			continue
 		}
+		replica := c.ops.replica(m)
+		if replica == nil { // a user's machine has replaced the built-in one
+			continue
+		}
+
+		s := sides.Server{Index: i, List: c.lists.Membership(m), Reach: set, Last: replica.LastPosition()}
+		if reign, leads := replica.Reign(); leads {
+			s.Leads = reign
+		}
+		side = append(side, s)
 	}
-	return voters
+	if len(side) == 0 {
+		return c.membership()
+	}
+	return sides.Speaker(side).List
 }

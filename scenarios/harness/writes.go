@@ -1,7 +1,6 @@
 package harness
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -166,7 +165,7 @@ func (c *narrator) countCopies(o *openOp) string {
 	if len(names) > 1 {
 		has = "have"
 	}
-	share := cmp.Or(c.shareOfVoters(o.holders), fmt.Sprintf("%d of %d", len(names), c.servers))
+	share := c.tally(o.holders).Short()
 	text := fmt.Sprintf("%s %s %s: %s", printable.List(names), has, quoted(o.text), share)
 	if missing := c.servers/2 + 1 - len(names); c.membership == nil && missing > 0 {
 		text += fmt.Sprintf(", %d short of a majority", missing)

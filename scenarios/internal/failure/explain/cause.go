@@ -163,7 +163,7 @@ func (q *inquiry) standing(answer *event, call, since uint64) (text string) {
 		return text // the step that did the damage says more than the number of servers
 	}
 	if heard := q.influences(answer, since); quorums && 2*len(heard) <= len(q.states) {
-		text += "; this involved only " + q.count(heard)
+		text += "; this involved only " + q.countBy(nil, heard)
 		q.addLastReplies(answer, since)
 	}
 	return text

@@ -74,7 +74,7 @@ func (t *trail) describeCopies(value *value, writes []*fileWrite, seq uint64) st
 	if holders == nil {
 		return fmt.Sprintf("no server has been seen to write %s to a file yet", value)
 	}
-	text := fmt.Sprintf("by now %s has been written to files of %s", value, t.count(holders))
+	text := fmt.Sprintf("by now %s has been written to files of %s", value, t.countBy(nil, holders))
 	unsynced := slices.DeleteFunc(losers, func(n sim.NodeID) bool { return slices.Contains(durable, n) })
 	if len(unsynced) > 0 {
 		text += ", but not synced on " + harness.Names(unsynced)

@@ -100,12 +100,6 @@ func (t *causalTrace) contentsOf(entries []changes.Entry) string {
 	return " (" + text + ")"
 }
 
-// count returns a set of servers with their share of all: "n1 n3, 2 of 5 servers".
-func (t *causalTrace) count(servers []sim.NodeID) string {
-	return fmt.Sprintf("%s, %d of %s", harness.Names(union(servers, nil)), len(servers),
-		printable.Count(len(t.states), "server"))
-}
-
 // traceVote records that a server has entered a reign, or has voted.
 func (t *causalTrace) traceVote(s *serverState, replica checker.Replica, e *event) {
 	var now ballot

@@ -5,13 +5,13 @@ import (
 	"slices"
 	"strings"
 
+	"schism/checker"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/faults/memberlist"
+	"schism/scenarios/internal/observe/sides"
 	"schism/sim"
 )
 
-// This file counts servers after a forced restart. Each server then has its own list, and two clusters may use one
-// reign.
+// This file counts servers by their own member lists. After a forced restart, two clusters may even use one reign.
 
 // noteForced records whether a fault forces a list. The world sees faults through a wrapper, which leaves their text.
 func (t *causalTrace) noteForced(fault sim.Action) {
@@ -20,7 +20,7 @@ func (t *causalTrace) noteForced(fault sim.Action) {
 
 // traceList records the list and the leader of a running server.
 func (t *causalTrace) traceList(s *serverState, m sim.Machine) {
-	if protocol := t.Words.forced; t.isForced && protocol != nil {
+	if protocol := t.Words.forced; protocol != nil {
 		s.list = protocol.Membership(m)
 		s.follows = protocol.Replica(m).Follows()
 	}
@@ -31,13 +31,18 @@ func (s *serverState) lists(n sim.NodeID) bool {
 	return s.list == nil || s.list.Members()>>(n.Number()-1)&1 != 0
 }
 
-// countFor is count by the present list of a leader: "n1, of the members {n1}".
+// countFor counts servers by the present list of a leader: "n1, 1 of 1 voter".
 func (t *causalTrace) countFor(leader sim.NodeID, servers []sim.NodeID) string {
-	list := t.states[leader].list
-	if list == nil {
-		return t.count(servers)
+	return t.countBy(t.states[leader].list, servers)
+}
+
+// countBy returns servers with their share of the votes in a list. If that is nil, each server has one vote.
+func (t *causalTrace) countBy(list checker.Membership, servers []sim.NodeID) string {
+	var set checker.ServerSet
+	for _, n := range servers {
+		set |= 1 << (n.Number() - 1)
 	}
-	return fmt.Sprintf("%s, of the members {%s}", harness.Names(union(servers, nil)), memberlist.Describe(list))
+	return fmt.Sprintf("%s, %s", harness.Names(union(servers, nil)), sides.Count(list, set, len(t.states)))
 }
 
 // withLeader leaves out the servers that are no members of a leader's cluster, although they have entered its reign.

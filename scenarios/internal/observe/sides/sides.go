@@ -1,0 +1,62 @@
+// Package sides decides which servers reach each other, by whose member list a side goes, and how many voters it has.
+// The stage, the timeline and the explanations all count with it. It only describes runs: no check relies on it.
+//
+// The engine of the teaching page imports this package, so it must not import the harness.
+package sides
+
+import (
+	"slices"
+
+	"schism/checker"
+	"schism/sim"
+)
+
+// Connected reports whether messages pass between two nodes in both directions. A link that loses or holds back every
+// message separates them as a cut does.
+func Connected(v sim.View, a, b sim.NodeID) bool {
+	return a == b || !v.LosesAll(a, b) && !v.LosesAll(b, a)
+}
+
+// Reach returns the servers that are up and connected with n. That includes n itself, and paused servers.
+func Reach(v sim.View, n sim.NodeID) (set checker.ServerSet) {
+	for i, other := range v.Servers() {
+		if v.Up(other) && Connected(v, n, other) {
+			set |= 1 << i
+		}
+	}
+	return set
+}
+
+// Server is the state by which a server may speak for its side.
+type Server struct {
+	// Index is 0 for n1.
+	Index int
+	// List is the member list that the server obeys, committed or not.
+	List checker.Membership
+	// Reach holds the servers on which it can count.
+	Reach checker.ServerSet
+	// Leads is the reign that the server leads, or 0.
+	Leads sim.Reign
+	// Last is the end of its log.
+	Last checker.Position
+}
+
+// isListed reports whether the server is a member by its own list. A spare server is not, nor is a removed one.
+func (s Server) isListed() bool { return s.List.Members()>>s.Index&1 != 0 }
+
+// HasQuorum reports whether the server reaches a quorum of its own list. A leader that removes itself still counts,
+// since it leads until that change is committed.
+func (s Server) HasQuorum() bool { return (s.isListed() || s.Leads != 0) && s.List.Quorum(s.Reach) }
+
+// Speaker returns the server by whose list a side goes. The side must not be empty.
+//
+// Lists differ during a membership change, and after a forced restart. A side can continue if any of its servers has a
+// quorum, so such a server comes first. For example, n1 with the forced list {n1} speaks for a side on which n2 still
+// lists five servers. Among equals, the newest leader and then the longest log have the newest list.
+func Speaker(side []Server) Server {
+	rank := func(s Server) []uint64 {
+		return []uint64{sim.Bit(s.HasQuorum()), uint64(s.Reach.Len()), uint64(s.Leads), sim.Bit(s.isListed()),
+			uint64(s.Last)}
+	}
+	return slices.MaxFunc(side, func(a, b Server) int { return slices.Compare(rank(a), rank(b)) })
+}
