@@ -43,3 +43,22 @@ func (v View) LinkCondition(from, to NodeID) Condition {
 	}
 	return Sound
 }
+
+// LinkProperties returns the present properties of a directed link, and those that it has without faults. It is
+// exported for schism's own packages only.
+func (v View) LinkProperties(from, to NodeID) (present, configured Link) {
+	l := v.w.link(from, to)
+	if l == nil {
+		return Link{}, Link{}
+	}
+	return l.Link, v.w.cfg.defaultLink(from, to)
+}
+
+// DriftPPM returns the parts per million by which the clocks of n run fast, or slow if it is negative. It is exported
+// for schism's own packages only.
+func (v View) DriftPPM(n NodeID) int32 {
+	if p := v.w.node(n); p != nil {
+		return p.clock.ppm
+	}
+	return 0
+}

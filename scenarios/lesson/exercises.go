@@ -113,7 +113,7 @@ func frozenByCrashes(f *film.Film) result {
 		return at > 0 && !slices.ContainsFunc(f.Network.At(at).Sides, func(s film.Side) bool { return s.Live })
 	})
 	switch down := crashed(at); {
-	case at != film.Never && len(f.Servers)-len(down) < f.Quorum:
+	case at != film.Never && len(f.Servers)-len(down) < quorumOf(f):
 		return solved(at, "%s have crashed, and the others are frozen.", film.Names(down...))
 	case at != film.Never:
 		return missed(at, "The cluster froze, but a cut or a pause helped. Use only crashes.")
@@ -142,7 +142,7 @@ func votesLost(f *film.Film) result {
 			}
 		}
 		name, others := film.Names(b.Who), len(f.Servers)-1
-		switch fatal := len(f.Servers) - f.Quorum + 1; {
+		switch fatal := len(f.Servers) - quorumOf(f) + 1; {
 		case f.Servers[b.Who].At(end).Role == film.Leader:
 			last = missed(end, "%s won, with %d of %d votes from the others lost. Drop more of its requests.", name,
 				lost, others)

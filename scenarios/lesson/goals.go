@@ -55,7 +55,7 @@ func leaderCutOff(f *film.Film, at sim.Time) bool {
 			leader = n.Is.Leaders[0]
 		}
 	}
-	return leader != film.None && len(now.Sides[now.SideOf(leader)].Members) < f.Quorum
+	return leader != film.None && len(now.Sides[now.SideOf(leader)].Members) < quorumOf(f)
 }
 
 // frozen: a write is stuck on the side of the old leader, and another one commits during the partition. With the leader
@@ -200,7 +200,7 @@ func staleThenSynced(f *film.Film) result {
 func allFrozen(f *film.Film) result {
 	sizes := func(at sim.Time) (text []string) {
 		for _, side := range f.Network.At(at).Sides {
-			if len(side.Members) >= f.Quorum {
+			if len(side.Members) >= side.Need {
 				return nil
 			}
 			text = append(text, strconv.Itoa(len(side.Members)))
@@ -209,7 +209,8 @@ func allFrozen(f *film.Film) result {
 	}
 	for _, op := range f.Ops {
 		if s := sizes(op.Call); s != nil && updates(op) && stuck(f, op) {
-			return solved(op.Call.Add(stuckFor), "%s: no side had the quorum of %d.", strings.Join(s, " | "), f.Quorum)
+			return solved(op.Call.Add(stuckFor), "%s: no side had the quorum of %d.", strings.Join(s, " | "),
+				quorumOf(f))
 		}
 	}
 	if sizes(f.End) != nil {
@@ -226,7 +227,7 @@ func deposed(f *film.Film) result {
 			return l.At < b.At && f.Servers[l.Who].At(l.At).Reign > was.Reign
 		})
 		earlier := f.Network.At(b.At.Add(-200 * time.Millisecond))
-		if now.Reign > was.Reign && !replaced && len(earlier.Links) > 0 && earlier.Reach[b.Who] >= f.Quorum {
+		if now.Reign > was.Reign && !replaced && len(earlier.Links) > 0 && earlier.Reach[b.Who] >= quorumOf(f) {
 			return solved(b.At, "%s led term %d with a quorum, and stepped down for term %d.", film.Names(b.Who),
 				was.Reign, now.Reign)
 		}
@@ -287,3 +288,7 @@ func twoHolders(f *film.Film) result {
 	}
 	return next
 }
+
+// quorumOf returns the number of servers that commit an entry. The page's cluster has one fixed member list, so every
+// side has the same.
+func quorumOf(f *film.Film) int { return f.Network.At(f.End).Sides[0].Need }

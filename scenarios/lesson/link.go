@@ -139,7 +139,7 @@ func (f linkFields) experiment() (Experiment, error) {
 		return Experiment{}, fmt.Errorf("it has the version %s, and this schism reads 1 and 2",
 			printable.Excerpt(version))
 	}
-	// The page ignores an unknown field. Here, a misspelled "schedule" would give a pass without its faults.
+	// A misspelled "schedule" would give a pass without its faults.
 	for _, name := range slices.Sorted(maps.Keys(f)) {
 		if !slices.Contains(fieldNames, name) {
 			return Experiment{}, fmt.Errorf("it has the unknown field %s; the fields are %s", printable.Excerpt(name),

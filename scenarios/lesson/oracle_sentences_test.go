@@ -103,7 +103,7 @@ func (o *oracle) aboutElections(c claim) bool {
 		invented := slices.ContainsFunc(n[2:], func(voter int) bool {
 			return voter != n[0] && !o.event(n[0], voter, 0, fmt.Sprintf("RequestVoteResponse t%d granted", n[1]))
 		})
-		return !invented && (c.has("epoch") || len(n[2:]) >= o.film.Quorum) &&
+		return !invented && (c.has("epoch") || len(n[2:]) >= o.quorum) &&
 			o.is(n[0], func(s state) bool { return s.Leads && int(s.Reign) == n[1] })
 	case c.has("still believe"):
 		return !slices.ContainsFunc(n, func(old int) bool { return !o.is(old, func(s state) bool { return s.Leads }) })
@@ -128,7 +128,7 @@ func (o *oracle) aboutLogs(c claim) bool {
 			return int(e.Position) == n[1] && o.during(holds)
 		case c.has(" commits “"):
 			holders := o.holders(i, e.Saved)
-			return e.Saved > o.before && o.committed(e) && len(holders) >= o.film.Quorum &&
+			return e.Saved > o.before && o.committed(e) && len(holders) >= o.quorum &&
 				slices.Equal(n[1:], append(holders, len(holders), o.Servers))
 		case c.has(" removes "):
 			return o.during(holds) && !holds(o.after)

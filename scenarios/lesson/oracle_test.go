@@ -17,6 +17,8 @@ import (
 type oracle struct {
 	*recording.Recording
 	film *film.Film
+	// quorum is the number of servers that commit an entry.
+	quorum int
 	// correct is set if no switch breaks the protocol.
 	correct bool
 	// leadersStepDown is set if a leader without a quorum steps down by itself.
@@ -201,15 +203,15 @@ func (o *oracle) side(s film.Side) bool {
 	most := 0
 	for _, i := range s.Members {
 		most = max(most, o.reach(i+1))
-		if s.Status == film.Frozen && o.reach(i+1) >= o.film.Quorum &&
+		if s.Status == film.Frozen && o.reach(i+1) >= o.quorum &&
 			(!leads || o.leadersStepDown || o.cut(s.Leader+1, i+1)) {
 			return false
 		}
 	}
-	if leads && most >= o.film.Quorum {
+	if leads && most >= o.quorum {
 		most = o.reach(s.Leader + 1)
 	}
-	return s.Reach == most && (s.Status == film.Frozen) == (most < o.film.Quorum) && (leads ||
+	return s.Reach == most && (s.Status == film.Frozen) == (most < o.quorum) && (leads ||
 		s.Status != film.CanCommit)
 }
 
@@ -223,9 +225,9 @@ func (o *oracle) leaders(listed []int) bool {
 				(m == n || s.Follows == n && s.Reign == leader.Reign)
 		})
 		if slices.Contains(listed, n-1) {
-			return !leader.Leads || o.reach(n) < o.film.Quorum
+			return !leader.Leads || o.reach(n) < o.quorum
 		}
-		return leader.Leads && !leader.Paused && len(followers) >= o.film.Quorum
+		return leader.Leads && !leader.Paused && len(followers) >= o.quorum
 	}) == nil
 }
 

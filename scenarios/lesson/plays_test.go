@@ -63,6 +63,8 @@ func checkPlay(t *testing.T, name string, x Experiment) (*film.Film, int) {
 	}
 	stays := slices.Contains(x.Switches, "no-check-quorum") || slices.Contains(x.Switches, halfIsEnough)
 	o := oracle{Recording: r, film: f, correct: !x.breaks(), leadersStepDown: x.Protocol == "zab" || !stays}
+	c, _ := x.cluster() // the film has been made from it
+	o.quorum = c.Quorum
 	o.checkAll()
 	for _, text := range o.wrong[:min(2, len(o.wrong))] {
 		t.Errorf("play %s (%s %v): false: %s", name, x.Protocol, x.Switches, text)

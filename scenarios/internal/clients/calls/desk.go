@@ -2,6 +2,7 @@ package calls
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"schism/checker"
@@ -64,6 +65,14 @@ type Desk struct {
 
 // Done reports whether all operations of the client have ended.
 func (d *Desk) Done() bool { return d.isClosed && d.Client.Done() }
+
+// CallNumber returns the number of the line "call" on which the client works, from 1, or 0 if it works on none.
+func (d *Desk) CallNumber() int {
+	if len(d.orders) == 0 || d.orders[0].isReadBack {
+		return 0
+	}
+	return 1 + slices.Index(d.board.Orders, d.orders[0])
+}
 
 // Close leaves the client to itself at once.
 func (d *Desk) Close() { d.isClosed = true }

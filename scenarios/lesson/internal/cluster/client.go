@@ -97,6 +97,9 @@ func (c *Client) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
 	}
 }
 
+// Line returns the line that the client has begun last.
+func (c *Client) Line() Line { return c.lines[c.Begun-1] }
+
 // Done reports whether all lines have ended.
 func (c *Client) Done() bool { return c.Begun > len(c.lines) || len(c.lines) == 0 }
 

@@ -106,7 +106,7 @@ func (r *recorder) unexplained(op *Op) string {
 		return fmt.Sprintf("No real-time order explains the answer to %s's request to %s.", op.Name(), op.Text)
 	}
 	text := fmt.Sprintf("No real-time order of the operations explains why %s read that %s.", op.Name(), op.Result())
-	if r.cluster.ZAB && 2*r.Quorum > len(r.Servers) {
+	if r.cluster.ZAB && 2*r.cluster.Quorum > len(r.Servers) {
 		text += " ZooKeeper allows this: sync does not consult a quorum."
 	}
 	return text

@@ -64,7 +64,7 @@ func (f *Film) conflictAt(at sim.Time) []Version {
 
 // valueOf returns the Version.Value of a store that has applied the given log.
 func (f *Film) valueOf(s Store, log []int) string {
-	if _, value, exists := strings.Cut(s.Copy, " = "); exists {
+	if value, exists := strings.CutPrefix(s.Copy, f.Key+" = "); exists {
 		return value
 	}
 	for _, id := range log {

@@ -1,6 +1,7 @@
 package film
 
 import (
+	"cmp"
 	"strings"
 
 	"schism/sim"
@@ -34,6 +35,9 @@ func record(key, value string) string {
 	return key + " = " + value
 }
 
+// shown returns the value of a record that exists. The empty text stands for a missing record, so it gets quotes.
+func shown(value string) string { return cmp.Or(value, `""`) }
+
 // String returns the entry as a noun for sentences.
 func (e *Entry) String() string { return "“" + e.Text + "”" }
 
@@ -53,5 +57,8 @@ func haltReason(reason string) string {
 	if strings.Contains(reason, "committed") {
 		return "the leader's log conflicts with an entry that it has already committed"
 	}
-	return "it has detected an inconsistency (" + strings.TrimPrefix(reason, "panic: ") + ")"
+	if detail, isPanic := strings.CutPrefix(reason, "panic: "); isPanic {
+		return "it has detected an inconsistency (" + detail + ")"
+	}
+	return reason
 }

@@ -1,0 +1,42 @@
+package command
+
+import (
+	"errors"
+	"fmt"
+	"net/url"
+	"path/filepath"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"schism/scenarios/lesson"
+	"schism/scenarios/page"
+)
+
+// writeStage writes the teaching page with the film of a run. That page runs nothing, so it needs no engine.
+func (p *program) writeStage(c *cobra.Command, run shownRun, to *pageFile) error {
+	watched, err := lesson.Watch(run.kept, run.options)
+	if errors.Is(err, lesson.ErrNoStage) {
+		return fmt.Errorf("%w; the HTML report shows any run: leave out --format stage", err)
+	} else if err != nil {
+		return err
+	}
+
+	stage := page.Page{Title: run.kept.Scenario.Name, Run: watched.Catalog(p.repeating(run))}
+	if err := to.write(c, stage.Write); err != nil {
+		return err
+	}
+	return p.warnIfStale(c, run, watched.Film.Digest)
+}
+
+// openFile opens a file that has been written in the user's browser. The file remains useful if that fails.
+func (p *program) openFile(c *cobra.Command, f *pageFile) {
+	path, err := filepath.Abs(f.name)
+	if err == nil {
+		address := url.URL{Scheme: "file", Path: "/" + strings.TrimPrefix(filepath.ToSlash(path), "/")}
+		err = openBrowser(address.String())
+	}
+	if err != nil {
+		fmt.Fprintf(c.ErrOrStderr(), "%s: no browser could be started: %v\n", p.name, err)
+	}
+}

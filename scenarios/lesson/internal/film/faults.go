@@ -1,0 +1,206 @@
+package film
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"schism/nemesis"
+	"schism/scenarios/internal/faults/classify"
+	"schism/scenarios/lesson/internal/cluster"
+	"schism/sim"
+)
+
+// faultOf returns the fault that an action begins or ends, or nil for a user's own type. The harness wraps its faults,
+// which leaves only their text.
+func faultOf(action sim.Action) (fault nemesis.Fault, isEnd bool) {
+	text := action.String()
+	parsed, err := nemesis.ParseFault(text)
+	if err != nil {
+		text, isEnd = strings.CutSuffix(text, " ends")
+		parsed, _ = nemesis.ParseFault(text)
+	}
+	fault, _ = classify.Fault(parsed)
+	return fault, isEnd
+}
+
+// fault describes a fault. It records no state of links or clocks, since the view has that.
+func (r *recorder) fault(t *sim.Record) {
+	fault, isEnd := faultOf(t.Action)
+	if split, ok := fault.(nemesis.Split); ok && !isEnd {
+		r.groups = split.Groups
+	}
+	if fault != nil && fault.Takes()&nemesis.TakesDurable != 0 && !isEnd {
+		r.damageDisks(t, fault)
+	}
+
+	switch {
+	case isToldByEffects(t, fault):
+	case isEnd:
+		r.say(KindFault, None, "A fault ends: %s.", strings.TrimSuffix(t.Action.String(), " ends")).Mark = "end"
+	default:
+		text, mark := r.describeFault(t, fault)
+		if text == "" {
+			text = "A fault is injected: " + t.Action.String() + "."
+		}
+		r.say(KindFault, None, "%s", text).Mark = mark
+	}
+}
+
+// isToldByEffects reports whether the sentences on the network and on the servers describe a fault, and its end.
+func isToldByEffects(t *sim.Record, fault nemesis.Fault) bool {
+	switch f := fault.(type) {
+	case nemesis.Split, nemesis.SplitRest, nemesis.SplitLeader, nemesis.Heal, nemesis.Cut, nemesis.Mend:
+		return true
+	case nemesis.Crash, nemesis.Restart, nemesis.Pause, nemesis.Resume:
+		return !slices.ContainsFunc(t.Touched, func(x sim.Touch) bool { return x.From.IsClient() })
+	case nemesis.Provoke:
+		return f.What == cluster.Timeout
+	}
+	return false
+}
+
+// describeFault returns the sentence and the mark of a fault. The sentence is "" if the page has no words for it.
+func (r *recorder) describeFault(t *sim.Record, fault nemesis.Fault) (text, mark string) {
+	const clock = "From now on, the clock of %s runs at %d%% of the true speed."
+	if list := classify.ForcedMembers(fault); list != "" {
+		return "An operator forces a member list: " + t.Action.String() + ".", "forced list"
+	}
+
+	switch f := fault.(type) {
+	case nemesis.AddRule:
+		if f.Action == sim.RuleDrop {
+			return describeDrop(f), "drop"
+		}
+	case nemesis.SetLinks:
+		if text = r.describeLinks(t, r.linkEffect(f)); f.Link.Max > 0 {
+			return text, "delay"
+		}
+	case nemesis.ResetLinks:
+		if text = r.describeLinks(t, "travel normally"); text == "" {
+			text = "The links get their usual properties back: " + f.String() + "."
+		}
+	case nemesis.Drift:
+		if f.PPM%10_000 == 0 && f.PPM >= sim.MinDriftPPM {
+			text = fmt.Sprintf(clock, f.Target, 100+f.PPM/10_000)
+		}
+	case nemesis.Undrift:
+		text = fmt.Sprintf(clock, f.Target, 100)
+	case nemesis.Wipe, nemesis.Replace:
+		if hit := r.stoppedTargets(t); hit != nil {
+			return subject(hit, "loses its disk, with its log.", "lose their disks, with their logs."), "wipe"
+		}
+	case nemesis.Recover:
+		return "The recovery begins: every fault that can be undone ends.", "recover"
+	case nemesis.Release, nemesis.ClearRules, nemesis.ResetDisk, nemesis.Unslow, nemesis.Undrag, nemesis.Thaw,
+		nemesis.Repair, nemesis.Restart, nemesis.Resume:
+		return "A fault is undone: " + t.Action.String() + ".", "end"
+	case nemesis.CrashForever, nemesis.Isolate, nemesis.Deafen, nemesis.Mute, nemesis.Bridge, nemesis.Ring:
+		return "", "" // its effect has the mark
+	}
+	return text, "fault"
+}
+
+// describeDrop describes a rule that drops one message, and returns "" for any other.
+func describeDrop(f nemesis.AddRule) string {
+	isNext := f.Count == 1 && f.Share == sim.Always && f.For == 0 && !f.WithEntries
+	if !isNext || f.MessageKind == "" || len(f.From.Nodes) != 1 || len(f.To.Nodes) != 1 {
+		return ""
+	}
+	return fmt.Sprintf("The next %s from %s to %s will be dropped.", f.MessageKind, f.From, f.To)
+}
+
+// linkEffect returns the effect of a fault on messages, as the end of a sentence, or "" if it has no simple one.
+func (r *recorder) linkEffect(f nemesis.SetLinks) (effect string) {
+	switch l := f.Link; {
+	case f.None != 0 || l == sim.Link{}:
+		return ""
+	case l == sim.Link{Min: l.Max, Max: l.Max} && l.Max%time.Millisecond == 0:
+		return fmt.Sprintf("take %d ms", l.Max.Milliseconds())
+	case l == sim.Link{Loss: sim.Always / 2}:
+		effect = "are lost half of the time"
+	case l == sim.Link{Duplicate: sim.Always, DuplicateMax: l.DuplicateMax}:
+		effect = "arrive twice"
+	case l == sim.Link{Reorder: l.Reorder, ReorderMax: l.ReorderMax}:
+		effect = "may overtake each other"
+	}
+
+	if effect != "" && r.cluster.ZAB {
+		return "are disturbed, but ZAB's TCP connections hide lost, repeated and reordered packets"
+	}
+	return effect
+}
+
+// describeLinks returns a sentence on the links between servers that a fault has changed, or "" if there is none.
+func (r *recorder) describeLinks(t *sim.Record, effect string) string {
+	var senders, receivers []int
+	for _, link := range t.Touched {
+		if classify.IsServer(link.From) && classify.IsServer(link.To) {
+			senders = append(senders, index(link.From))
+			receivers = append(receivers, index(link.To))
+		}
+	}
+	if effect == "" || senders == nil {
+		return ""
+	}
+
+	senders = slices.Compact(slices.Sorted(slices.Values(senders)))
+	receivers = slices.Compact(slices.Sorted(slices.Values(receivers)))
+	if len(senders) == len(r.Servers) && len(receivers) == len(r.Servers) {
+		return fmt.Sprintf("From now on, messages between the servers %s.", effect)
+	}
+	return fmt.Sprintf("From now on, messages from %s to %s %s.", Names(senders...), Names(receivers...), effect)
+}
+
+// stoppedTargets returns the servers that a fault has acted on, and that are down.
+func (r *recorder) stoppedTargets(t *sim.Record) []int {
+	return r.where(func(i int) bool {
+		id := sim.Server(i + 1)
+		return !r.view.Up(id) && slices.Contains(t.Touched, sim.Touch{From: id})
+	})
+}
+
+// diskState is the harm that a server's disk has had since its last start.
+type diskState int
+
+const (
+	intact diskState = iota
+	damaged
+	wiped
+)
+
+// diskSurvives ends the sentence on a crash, unless the disk is harmed before the restart.
+const diskSurvives = " Its disk survives."
+
+// damageDisks records a fault that harms stored data.
+func (r *recorder) damageDisks(t *sim.Record, fault nemesis.Fault) {
+	if classify.ForcedMembers(fault) != "" {
+		return
+	}
+
+	for _, i := range r.stoppedTargets(t) {
+		for k, b := range slices.Backward(r.Beats) {
+			if b.Kind == KindFault && b.Who == i {
+				r.Beats[k].Text = strings.TrimSuffix(b.Text, diskSurvives)
+				break
+			}
+		}
+
+		r.disks[i] = damaged
+		switch fault.(type) {
+		case nemesis.Wipe, nemesis.Replace:
+			r.wipe(i)
+		}
+	}
+}
+
+// wipe empties the log and the store of server i, which is down.
+func (r *recorder) wipe(i int) {
+	r.disks[i] = wiped
+	r.applied[i] = 0
+	r.Stores[i].set(r.now, r.emptyStore())
+
+	old := r.Servers[i].At(r.now)
+	r.Servers[i].set(r.now, Server{Role: old.Role, Seat: old.Seat, Vote: None, Follows: None, Log: []int{}})
+}
