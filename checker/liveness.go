@@ -315,7 +315,8 @@ func (l *Liveness) unhealthy(v liveView) string {
 		}
 	}
 	if l.dead != 0 && !l.survivorsAreQuorum(v) {
-		return fmt.Sprintf("%s never start again, and the others are no quorum of the membership {%s}", l.dead,
+		verb := printable.Plural(l.dead.Len(), "starts", "start")
+		return fmt.Sprintf("%s never %s again, and the others are no quorum of the membership {%s}", l.dead, verb,
 			describeMembers(l.membershipInForce(v)))
 	}
 	if l.blocked != "" {

@@ -71,7 +71,8 @@ func TestForcedListsRaiseNoFalseAlarm(t *testing.T) {
 
 func TestMembersWithoutAVoteAreMarked(t *testing.T) {
 	for _, name := range []string{"raft/kv/calm", "zab/zk/calm"} {
-		outcome{"", 3, "2s crash n2 forever", "unknown", `membership \{n1, n2, n3:(learner|observer)\}`}.
+		outcome{"", 3, "2s crash n2 forever", "unknown",
+			`n2 never starts .* membership \{n1, n2, n3:(learner|observer)\}`}.
 			check(t, scenarios.Must(name).WithSetting("members", "n1,n2,n3:learner"), 1)
 	}
 }
