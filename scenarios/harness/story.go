@@ -26,7 +26,14 @@ const minLabel = 15
 // WriteStory writes the story of the run for people: the faults and the leaders in order, the outcomes of the
 // operations, and at last the verdict. For a failing run it adds the events that led to the violation, the report that
 // a test would print, and [Report.WayPast]. It repeats such a run to find its [Report.Causes].
+//
+// If Report.Brief is set and a forced member list is to blame, the story has only a short timeline and one violation.
 func (r *Report) WriteStory(w io.Writer) error {
+	if r.Brief && r.hasKnownCause() {
+		_, err := io.WriteString(w, r.storyOfKnownCause(r.Causes()))
+		return err
+	}
+
 	causes := r.Causes().Within(r.Columns)
 	failure := BriefOf(r, causes)
 	if len(r.Violations) > 0 {
@@ -98,6 +105,8 @@ type storyParts struct {
 	wayPast string
 	// causes gives the width of the text.
 	causes *Slice
+	// omitsGuide leaves out the notation and the advice.
+	omitsGuide bool
 }
 
 // tell returns a story with the given parts.
@@ -135,6 +144,10 @@ func (r *Report) tell(parts storyParts) string {
 
 // guide returns the notation of text, then parts.after, and then the advice for the first violation.
 func (r *Report) guide(text string, parts storyParts) string {
+	if parts.omitsGuide {
+		return parts.after
+	}
+
 	p := &r.Scenario.System.Protocol
 	legend := parts.causes.Wrap(p.Guide(text, ""))
 	if legend != "" && parts.after != "" {
@@ -201,20 +214,22 @@ func (r *Report) writeResults(b *strings.Builder, short bool) {
 
 // timeline returns the events of the story, one a line.
 func (r *Report) timeline() string {
-	var b strings.Builder
 	m := r.Moments
-	tell := func(part []TimelineEvent) {
-		for i := range part {
-			fmt.Fprintf(&b, "  t=%-11s %s\n", part[i].At, part[i].Text)
-		}
+	limit := r.momentLimit()
+	if len(m) <= limit || r.of.isShortAndHandwritten() && len(m) <= maxShownMoments {
+		return momentLines(m)
 	}
-	if limit := r.momentLimit(); len(m) <= limit || r.of.isShortAndHandwritten() && len(m) <= maxShownMoments {
-		tell(m)
-	} else {
-		half := limit / 2
-		tell(m[:half])
-		fmt.Fprintf(&b, "  … %s left out …\n", printable.Count(len(m)-2*half, "moment"))
-		tell(m[len(m)-half:])
+
+	half := limit / 2
+	gap := fmt.Sprintf("  … %s left out …\n", printable.Count(len(m)-2*half, "moment"))
+	return momentLines(m[:half]) + gap + momentLines(m[len(m)-half:])
+}
+
+// momentLines returns a line of a timeline for each moment.
+func momentLines(moments []TimelineEvent) string {
+	var b strings.Builder
+	for _, m := range moments {
+		fmt.Fprintf(&b, "  t=%-11s %s\n", m.At, m.Text)
 	}
 	return b.String()
 }

@@ -16,6 +16,9 @@ import (
 // That run needs Options.Story and Options.Audit. OverviewOf is exported for schism's own packages only.
 func OverviewOf(report *Report) brief.Overview {
 	r := *report
+	if r.hasKnownCause() {
+		r = *r.withOneViolation()
+	}
 	r.Brief = true
 	if r.of != nil && r.of.Name() == NameOfSeed(r.of.Scenario, r.Seed) { // the case only stands in for its seed
 		r.of = nil

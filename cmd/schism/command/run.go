@@ -157,7 +157,7 @@ func (p *program) show(c *cobra.Command, d display, run func(scenarios.Options) 
 
 const pastUsage = "continue after a broken invariant, and also report the harm that clients see"
 
-const detailsUsage = "also print the checks that passed, the deadlines for progress, and how stale reads were"
+const detailsUsage = "also print passed checks, deadlines for progress, staleness, and all of a forced failure"
 
 // printStory prints the story of a run.
 func (p *program) printStory(stdout io.Writer, report *scenarios.Report, details bool) error {

@@ -6,6 +6,7 @@ import (
 	"unicode/utf8"
 
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/observe/forced"
 	"schism/sim"
 )
 
@@ -31,6 +32,9 @@ const firstClues, firstFaults = 2, 2
 func (q *inquiry) cause(lines []sliceLine, loop []harness.SliceLine) []harness.CauseStep {
 	if alarm := harness.BrokenRuleOf(q.report); alarm != nil {
 		return q.causeOfRule(alarm)
+	}
+	if known := forced.KnownCause(q.violation); known != nil {
+		return q.causeOfForcedHarm(known[0], known[1:])
 	}
 	if q.blockage != nil {
 		return q.causeOfBlockage(q.blockage)

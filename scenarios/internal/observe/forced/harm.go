@@ -91,8 +91,8 @@ func (m *Monitor) findSplit(w write) *checker.Report {
 
 // splitBetween returns the report on a split-brain, in which b was acknowledged after a.
 func (m *Monitor) splitBetween(a, b write) *checker.Report {
-	reason := fmt.Sprintf("%v, and %v; %s", a, b, m.causeOfSplit(a.commit, b.commit))
-	return finding(SplitBrain, reason, b.op.Return, b.op.ReturnSeq)
+	split := finding(SplitBrain, fmt.Sprintf("%v, and %v", a, b), b.op.Return, b.op.ReturnSeq)
+	return withCause(split, m.causeOfSplit(a.commit, b.commit), a, b)
 }
 
 func areDisjointQuorums(a, b *commit) bool {
@@ -143,7 +143,7 @@ func (m *Monitor) findLoss() *checker.Report {
 	if len(lost) > 1 {
 		text += fmt.Sprintf(", and %d more %s lost", len(lost)-1, printable.Plural(len(lost)-1, "is", "are"))
 	}
-	return finding(LostWrite, text+"; "+m.causeOfLoss(w), seen.at, seen.seq)
+	return withCause(finding(LostWrite, text, seen.at, seen.seq), m.causeOfLoss(w), w)
 }
 
 // canBeLost reports whether the loss of w is harm. A write without an effect counts only if it has a session: once its
@@ -188,8 +188,9 @@ func (m *Monitor) findFork() (split, loss *checker.Report) {
 			}
 			if loss == nil {
 				text := fmt.Sprintf("no cluster has both of the acknowledged writes %s and %s, so one is lost "+
-					"whichever continues; %s", textOf(&a.op), textOf(&b.op), m.causeOfSplit(a.commit, b.commit))
-				loss = finding(LostWrite, text, b.op.Return, b.op.ReturnSeq)
+					"whichever continues", textOf(&a.op), textOf(&b.op))
+				cause := m.causeOfSplit(a.commit, b.commit)
+				loss = withCause(finding(LostWrite, text, b.op.Return, b.op.ReturnSeq), cause, a, b)
 			}
 			if areDisjointQuorums(a.commit, b.commit) && m.now.isCluster(keepers[i]) && m.now.isCluster(keepers[j]) {
 				return m.splitBetween(a, b), loss
