@@ -9,10 +9,9 @@ import (
 
 // reportScripts are the modules of reports.
 var reportScripts = []string{"engine.js", "dom.js", "report/recording.js", "report/run.js", "report/partitions.js",
-	"report/scene.js", "report/view.js", "report/sheet.js", "report/lanes.js", "report/diagram.js", "report/lines.js",
-	"report/heading.js", "report/story.js", "report/search.js", "report/event.js", "report/servers.js",
-	"report/faults.js",
-	"report/steer.js", "report/main.js"}
+	"report/scene.js", "report/view.js", "report/sheet.js", "report/lanes.js", "report/axis.js", "report/diagram.js",
+	"report/lines.js", "report/heading.js", "report/overview.js", "report/story.js", "report/search.js",
+	"report/event.js", "report/servers.js", "report/faults.js", "report/steer.js", "report/main.js"}
 
 // Report is a page about one run, which shows who sent what to whom.
 type Report struct {

@@ -41,19 +41,25 @@ type Passing struct {
 // violation, if it has one.
 func Report(c *harness.Case, o harness.Options) (*Recording, error) {
 	o.Attachments = true
-	r, err := Of(c, o)
+	recorder, report, err := record(c, o)
 	if err != nil {
 		return nil, err
 	}
-	if len(r.Found) > 0 && c.Scenario.Equipped() {
-		needed := c.Needed
-		if needed == nil || c.Digest.String() != r.Digest {
-			if _, needed, err = c.Explain(); err != nil {
-				return nil, err
-			}
-		}
-		r.Explain(needed)
+	r := &recorder.film
+	if err := r.addCauses(c, report); err != nil {
+		return nil, err
 	}
+
+	// The narrator selects its examples while the run is made, so the shorter timeline needs a run of its own.
+	if len(r.Needed) == 0 {
+		told, err := c.Run(harness.Options{Story: true, Repeats: true, Budget: o.Budget, MaxEvents: o.MaxEvents,
+			Outside: o.Outside, PastViolations: o.PastViolations})
+		if err != nil {
+			return nil, err
+		}
+		r.Timeline = recorder.moments(told)
+	}
+
 	const sample = 500 // the first texts of a run have all kinds of abbreviations
 	texts := slices.Concat(r.Schedule, r.Words[:min(len(r.Words), sample)])
 	for _, line := range r.Needed {
@@ -61,6 +67,27 @@ func Report(c *harness.Case, o harness.Options) (*Recording, error) {
 	}
 	r.Legend = c.Scenario.System.Protocol.Legend(strings.Join(texts, "\n"))
 	return r, nil
+}
+
+// addCauses explains the first violation in report, the run of c, if there is one.
+func (r *Recording) addCauses(c *harness.Case, report *harness.Report) error {
+	switch {
+	case len(r.Found) == 0 || !c.Scenario.Equipped():
+	case r.PastViolations: // the case alone may end at another violation, whose causes would mislead
+		r.Headline = printable.Text(report.Headline(nil))
+		if needed := report.Causes(); needed != nil {
+			r.Explain(needed)
+		}
+	case c.Needed != nil && c.Digest.String() == r.Digest:
+		r.Explain(c.Needed)
+	default:
+		_, needed, err := c.Explain()
+		if err != nil {
+			return err
+		}
+		r.Explain(needed)
+	}
+	return nil
 }
 
 // Explain adds the events that the violation needed, which [harness.Case.Explain] returned.

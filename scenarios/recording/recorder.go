@@ -17,6 +17,15 @@ import (
 // Of runs a case and returns the recording of the run. It returns an error if the case cannot be run. Story, Trace and
 // Watch of o are set here.
 func Of(c *harness.Case, o harness.Options) (*Recording, error) {
+	r, _, err := record(c, o)
+	if err != nil {
+		return nil, err
+	}
+	return &r.film, nil
+}
+
+// record runs a case, and returns the finished recorder and the report of the run.
+func record(c *harness.Case, o harness.Options) (*recorder, *harness.Report, error) {
 	runner := c.Runner()
 	r := &recorder{servers: c.Servers, words: map[string]int{}, entries: map[changes.Entry]int{},
 		states: c.Scenario.System.Protocol.States, replica: runner.Host.Replica}
@@ -46,12 +55,14 @@ func Of(c *harness.Case, o harness.Options) (*Recording, error) {
 	o.Watch = r
 	report, err := runner.RunCase(c, o)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
+
+	r.film.PastViolations = o.PastViolations
 	r.film.Doc = report.Scenario.Doc
 	r.conclude(c, report)
 	details.finish(report)
-	return &r.film, nil
+	return r, report, nil
 }
 
 // recorder is a tracer and an observer, which fills a recording.
@@ -272,10 +283,18 @@ func (r *recorder) conclude(c *harness.Case, report *harness.Report) {
 	for _, v := range report.Violations {
 		f.Found = append(f.Found, Violation{v.ID, printable.Text(v.Detail), v.At, v.Seq, r.number(v.Node)})
 	}
-	for _, m := range report.Moments {
-		f.Moments = append(f.Moments, Moment{m.At, r.number(m.Node), m.Kind, m.Op, printable.Text(m.Text), m.Seq})
-	}
+	f.Overview = harness.OverviewOf(report)
+	f.Moments = r.moments(report)
 	r.ops(report.History)
+}
+
+// moments returns the timeline of a report.
+func (r *recorder) moments(report *harness.Report) []Moment {
+	moments := []Moment{}
+	for _, m := range report.Moments {
+		moments = append(moments, Moment{m.At, r.number(m.Node), m.Kind, m.Op, printable.Text(m.Text), m.Seq})
+	}
+	return moments
 }
 
 var (

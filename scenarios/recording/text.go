@@ -16,6 +16,12 @@ func (r *Recording) WriteText(w io.Writer) error {
 	b := bufio.NewWriter(w)
 	fmt.Fprintf(b, "%s: %s, %s, %.0f s\n%s\n", r.Name, printable.Count(r.Servers, "server"),
 		printable.Count(len(r.Nodes)-1-r.Servers, "client"), r.End.Sub(0).Seconds(), r.Doc)
+	for _, setting := range r.Overview.Settings {
+		fmt.Fprintf(b, "setting %s\n", setting)
+	}
+	for _, notice := range r.Overview.Notices {
+		fmt.Fprintf(b, "notice  %s\n", notice)
+	}
 	if r.Headline != "" {
 		fmt.Fprintln(b, r.Headline)
 	}
@@ -41,7 +47,7 @@ func (r *Recording) WriteText(w io.Writer) error {
 	for _, a := range r.Analyses {
 		fmt.Fprintf(b, "\n%s\n%s", a[0], a[1])
 	}
-	b.WriteByte('\n')
+	fmt.Fprintf(b, "\n%s\n", r.Overview.Summary)
 	for _, c := range r.Checks {
 		fmt.Fprintf(b, "  %s: %s: %s\n", c.Name, c.Verdict, c.Reason)
 	}

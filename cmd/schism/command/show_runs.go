@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"schism/checker"
 	"schism/scenarios"
 	"schism/scenarios/harness"
 )
@@ -42,8 +43,8 @@ func (r shownRun) stem() string {
 	return fmt.Sprintf("%s-%d", strings.ReplaceAll(r.kept.Scenario.Name, "/", "-"), r.kept.Seed)
 }
 
-// settle adds the expected result to a case that a report offers for download. A file stays as it is, and a run without
-// a verdict has no result to expect.
+// settle adds the expected result to a case whose text becomes part of a recording. A file stays as it is, and a run
+// without a verdict has no result to expect.
 func (r shownRun) settle() error {
 	if namesCase(r.arg) {
 		return nil
@@ -69,6 +70,15 @@ func (p *program) repeating(r shownRun) string {
 		return p.again("replay", r.arg)
 	}
 	return p.again("run", d.withFlags(r.arguments()...)...)
+}
+
+// noticesOn returns the notices that the subcommand run adds to those of the harness.
+func (p *program) noticesOn(r shownRun, verdict string) []string {
+	isOfSeed := !namesLink(r.arg) && !namesCase(r.arg)
+	if !isOfSeed || !r.kept.Scenario.Mutant() || verdict != checker.Valid.String() {
+		return nil
+	}
+	return []string{p.adviceOnMissedBug(r.kept.Scenario, display{past: r.options.PastViolations})}
 }
 
 // warnIfStale returns exitStale if the run of a case, which has the given digest, is no longer the one that was saved.

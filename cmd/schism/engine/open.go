@@ -15,8 +15,9 @@ func init() { define("schismOpen", open) }
 // opening is the argument of schismOpen: the text of a case file, and the schedule with which the case runs instead of
 // its own, if it is not null.
 type opening struct {
-	Case     string  `json:"case"`
-	Schedule *string `json:"schedule"`
+	Case           string  `json:"case"`
+	Schedule       *string `json:"schedule"`
+	PastViolations bool    `json:"pastViolations"`
 }
 
 // open runs a case.
@@ -34,6 +35,6 @@ func open(text []byte) (any, error) {
 			return nil, err
 		}
 	}
-	r, err := recording.Report(c, scenarios.Options{})
+	r, err := recording.Report(c, scenarios.Options{Audit: true, PastViolations: o.PastViolations})
 	return map[string]any{"recording": r}, err
 }

@@ -216,6 +216,47 @@ test('P15: without its fault the same case ends otherwise', async () => {
   await shown(page, '#outcome', 'Another run: valid');
 });
 
+const OUTAGE = ['--set', 'members=n1,n2,n3,n4:observer,n5:observer', '--faults', '2s crash {n1 n2} for 10s', '--light'];
+
+test('a report has the settings, the summary and the timeline of the terminal', async () => {
+  const page = await report(['zab/zk/calm', ...OUTAGE], SCREENS.phone);
+  assert.match(await page.locator('#remarks').innerText(), /n4:observer/);
+  assert.match(await page.locator('#summary').innerText(), /without a success: 10\.[^]*split-brain[^]*porcupine/);
+  assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), SCREENS.phone.width);
+  assert.ok((await page.locator('#story li').count()) < 20);
+  await page.getByLabel('every operation').check();
+  assert.ok((await page.locator('#story li').count()) > 100);
+});
+
+test('a run without a violation is to scale, and opens at its faults', async () => {
+  const page = await report(['zookeeper/defaults', ...OUTAGE]);
+  const lane = await page.locator('#diagram .lane').first().boundingBox();
+  const share = async () => Number(await page.locator('#diagram .gap').first().getAttribute('width')) / lane.width;
+  assert.ok((await share()) > 0.4);
+  assert.ok((await page.locator('#diagram text').allTextContents()).includes('crash {n1 n2} for 10s'));
+  assert.deepEqual(await page.evaluate(coveredLabels), []);
+
+  await page.getByRole('button', { name: 'Whole run' }).click();
+  const { end } = await page.evaluate(() => JSON.parse(document.getElementById('data').textContent));
+  const drawn = ((await share()) * end) / 1e9;
+  assert.ok(Math.abs(drawn - 10) < 0.1, `the outage is drawn as ${drawn} s`);
+
+  const warning = page.getByText('The axis is not to scale');
+  assert.ok(await warning.isHidden());
+  await page.getByLabel('time to scale').uncheck();
+  assert.ok(await warning.isVisible());
+  assert.deepEqual(page.errors, []);
+});
+
+test('the engine repeats a run past its violation', async () => {
+  const faults = '1s crash n3; 3s call put x 1; 5s crash {n1 n2}; 5s wipe n2; 6s restart {n2 n3}; 9s call get x';
+  const page = await report(['raft/kv/calm', '--servers', '3', '--past-violations', '--faults', faults]);
+  assert.match(await page.locator('#remarks').innerText(), /does not claim to tolerate "wipe n2"/);
+  assert.match(await page.locator('#further').innerText(), /not found/);
+  await page.getByRole('button', { name: 'Run it' }).click();
+  assert.match(await (await shown(page, '#outcome', /./)).innerText(), /The same run again/);
+});
+
 const MARKUP = '</script><img/src=x/onerror=document.title=1>';
 
 test('text of a case stays text', async () => {

@@ -1,8 +1,10 @@
 // The diagram: a lane for each node, with the messages between them and the numbers of the steps of the cause.
 
 import { part } from '../dom.js';
-import { drawAxis, drawFaults, drawLanes, drawOperations, drawPartitions } from './lanes.js';
+import { drawAxis } from './axis.js';
+import { drawFaults, drawLanes, drawOperations, drawPartitions } from './lanes.js';
 import { countBelow, kindOf } from './run.js';
+import { IDLE, UNIT } from './scene.js';
 import { LEFT, shape, Sheet, TOP } from './sheet.js';
 import { view } from './view.js';
 
@@ -10,6 +12,9 @@ import { view } from './view.js';
 
 /** The greatest numbers of messages that are drawn, and that get labels. */
 const [MOST_DRAWN, MOST_LABELLED] = [900, 160];
+
+/** To scale, most arrows are upright, and hide the lanes unless each has this many pixels on average. */
+const ARROW_ROOM = 5;
 
 /** The least and the greatest height of a lane, and the room for the legend below them, in pixels. */
 const [LOW_LANE, HIGH_LANE, LEGEND] = [27, 64, 36];
@@ -112,8 +117,10 @@ function drawMessages(sheet) {
   const first = scene.anchors[countBelow(scene.places, view.from)];
   const last = scene.anchors[countBelow(scene.places, view.to) - 1];
   const visible = scene.messages.filter((m) => m.ended >= first && m.sent <= last);
-  part('closer').hidden = visible.length <= MOST_DRAWN;
-  if (visible.length > MOST_DRAWN) return;
+  const isWide = scene.toScale && view.to - view.from > IDLE / UNIT;
+  const most = isWide ? sheet.width / ARROW_ROOM : MOST_DRAWN;
+  part('closer').hidden = visible.length <= most;
+  if (visible.length > most) return;
   /** @param {Message} m */
   const isKey = (m) => m.ended === event || scene.isBold(m);
   const ordered = visible.toSorted((a, b) => Number(isKey(b)) - Number(isKey(a)) || b.ended - a.ended);

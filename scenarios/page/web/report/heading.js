@@ -1,7 +1,7 @@
-// The parts of the report that depend on the run alone: its cause, the reference, the checks and the commands.
+// The parts of the report that depend on the run alone: its cause, the reference and the commands.
 
 import { make, part, refill } from '../dom.js';
-import { numberedItem } from './lines.js';
+import { lineItem, numberedItem } from './lines.js';
 import { view } from './view.js';
 
 /**
@@ -18,11 +18,11 @@ export function fillSection(id, children) {
 export function drawHeading() {
   const { recording, violation, cause } = view.run;
   const undecided = recording.checks.find((c) => c.verdict !== 'valid');
-  const [detail, ...stack] = (violation?.detail || undecided?.reason || recording.doc).split('\n');
+  const [detail, ...stack] = (violation?.detail || undecided?.reason || recording.overview.title).split('\n');
   part('verdict').textContent = violation?.id ?? recording.verdict;
   part('verdict').className = recording.verdict;
   part('rule').textContent = recording.rule?.rule ?? '';
-  part('which').textContent = recording.name;
+  part('which').textContent = recording.overview.heading;
   const title = recording.headline ?? detail;
   part('title').textContent = title;
   part('title').classList.toggle('long', title.length > 100);
@@ -41,7 +41,7 @@ const definition = (term, ...description) => [make('dt', {}, term), make('dd', {
 
 /** Writes the sections below the story. */
 export function drawAppendix() {
-  const { rule, again, digest, checks, commands = [], analyses = [], legend = [] } = view.run.recording;
+  const { rule, again, digest, found, commands = [], analyses = [], legend = [] } = view.run.recording;
   fillSection('next', [
     ...(rule ? [...definition('Usual causes', rule.causes), ...definition('Look at', rule.look)] : []),
     ...[...(again ? [[`Repeat the run (digest ${digest})`, again]] : []), ...commands].flatMap(([title, command]) =>
@@ -54,10 +54,7 @@ export function drawAppendix() {
     legend.map((line) => make('li', {}, line)),
   );
   fillSection(
-    'checks',
-    checks.map(({ name, verdict, reason, text }) => {
-      const details = text && verdict !== 'valid' ? [make('pre', {}, text)] : [];
-      return make('li', {}, make('b', {}, name), ` ${verdict}: ${reason}`, ...details);
-    }),
+    'further',
+    found.slice(1).map(({ id, detail, at, event }) => lineItem({ at, event, text: `${id}: ${detail}` })),
   );
 }

@@ -1,17 +1,18 @@
-// The background of the diagram: partitions, the lanes with their leaders, gaps and operations, faults, and the axis.
+// The background of the diagram: partitions, the lanes with their leaders, gaps and operations, and faults.
 
-import { countBelow, seconds } from './run.js';
-import { IDLE } from './scene.js';
 import { LEFT, shape, TOP } from './sheet.js';
 import { view } from './view.js';
 
 /** @import { Sheet } from './sheet.js' */
 
-/** The least distance between two times on the axis, in pixels. */
-const TICK = 130;
-
 /** The distances of a label from the start of its bar, in pixels. The second one leaves room for a number. */
 const INDENTS = [6, 17];
+
+/** The least width of an operation, in pixels. */
+const BRIEF = 2;
+
+/** In a run with at most this many operations, such as written calls, a brief one has a label below it. */
+const FEW_OPERATIONS = 30;
 
 /** The widths to which the label of a fault is cut, in turn, until it fits. */
 const FAULT_WIDTHS = [300, 170, 100, 46];
@@ -73,26 +74,40 @@ export function drawLanes(sheet) {
 /** Draws the operations of the clients, from call to return. @param {Sheet} sheet */
 export function drawOperations(sheet) {
   const { run, filter, scene } = view;
+  /** The spots that have a brief operation. A long run has thousands at each. @type {Set<string>} */
+  const marked = new Set();
   for (const op of run.recording.ops) {
     if (filter.narrow && ![op.called, op.returned].some((e) => run.needed.has(e) || scene.chain.has(e))) continue;
     const extent = sheet.extent(op.called, op.returned || (op.return < 0 ? Infinity : run.eventAt(op.return)));
-    if (!extent || extent.width < 1) continue;
+    if (!extent) continue;
     const [y, text] = [sheet.y(op.client), `${op.text} → ${op.outcome === 'ok' ? op.answer : op.outcome}`];
     const event = op.returned || op.called;
+    if (extent.width < BRIEF) {
+      const spot = `${op.client} ${Math.round(extent.x / BRIEF)} ${op.outcome}`;
+      const mark = { x: extent.x, y: y - 7, width: BRIEF, height: 14, class: `op brief ${op.outcome}` };
+      if (!marked.has(spot)) sheet.add('rect', { ...mark, 'data-event': event }, text);
+      marked.add(spot);
+      if (run.recording.ops.length <= FEW_OPERATIONS) sheet.label(text, 'op', [[extent.x, y + 15]]);
+      continue;
+    }
     sheet.add('rect', { ...extent, y: y - 7, height: 14, rx: 3, class: `op ${op.outcome}`, 'data-event': event }, text);
     INDENTS.some((indent) => sheet.label(text, 'op', [[extent.x + indent, y]], extent.width - indent - 4));
   }
 }
 
 /**
- * Draws a line for some faults, the latest first. Those among the steps of the cause are bold.
+ * Draws a line for some faults, the latest first. Those among the steps of the cause are bold. The end of a fault gets
+ * a label only if the faults themselves leave room, and faults at one place share a label.
  * @param {Sheet} sheet
  * @param {boolean} numbered whether to draw the faults among the steps, or the others
  */
 export function drawFaults(sheet, numbered) {
   const { run, filter } = view;
-  for (const { kind, event, text } of run.recording.moments.toReversed()) {
-    if (kind !== 'fault' || !sheet.extent(event, event)) continue;
+  const faults = run.recording.moments.filter(({ kind, event }) => kind === 'fault' && sheet.extent(event, event));
+  const atPlace = Map.groupBy(faults, ({ event }) => sheet.x(event));
+  /** @type {Set<number>} */
+  const labelled = new Set();
+  for (const { event, text } of faults.toReversed().sort((a, b) => Number(isEnd(a.text)) - Number(isEnd(b.text)))) {
     const isStep = run.cause.some((step) => step.event === event && step.fault);
     if (isStep !== numbered || (filter.narrow && !isStep && !run.needed.has(event))) continue;
     const [x, y] = [sheet.x(event), sheet.y(0)];
@@ -100,32 +115,14 @@ export function drawFaults(sheet, numbered) {
     sheet.add('path', { ...line, 'data-event': event }, text);
     const offsets = numbered ? [18, -18] : [0, -1]; // a numbered fault has its badge above its line
     const spots = offsets.map((offset) => [x + offset, y, offset < 0 ? 1 : 0]);
-    const widths = numbered ? FAULT_WIDTHS : FAULT_WIDTHS.slice(0, 1);
-    widths.some((width) => sheet.label(text.split(': {')[0], numbered ? 'breaks' : 'soft', spots, width));
+    if (labelled.has(x)) continue;
+    labelled.add(x);
+    const label = (atPlace.get(x) ?? []).map((fault) => fault.text.split(': {')[0]).join('; ');
+    // A shortened end would read like the fault itself.
+    const widths = isEnd(text) ? [Infinity] : numbered || !filter.narrow ? FAULT_WIDTHS : FAULT_WIDTHS.slice(0, 1);
+    widths.some((width) => sheet.label(label, numbered ? 'breaks' : 'soft', spots, width));
   }
 }
 
-/** Draws the times of some events, and a mark where idle time is left out. @param {Sheet} sheet */
-export function drawAxis(sheet) {
-  const { anchors, places } = view.scene;
-  const [first, end] = [countBelow(places, view.from), countBelow(places, view.to)];
-  let [free, shown] = [0, -1];
-  for (let i = first; i < end; i += Math.ceil((end - first) / 500)) {
-    const [x, time] = [sheet.x(anchors[i]), view.run.timeOf(anchors[i])];
-    if (
-      x >= free &&
-      time > shown &&
-      Number.isInteger(anchors[i]) &&
-      sheet.label(`${seconds(time)} s`, 'soft', [[x + 4, 9]])
-    ) {
-      sheet.add('path', { d: `M${x} 2v16`, class: 'lane' });
-      [free, shown] = [x + TICK, time];
-    }
-    if (i === first) continue;
-    const [before, idle] = [sheet.x(anchors[i - 1]), time - view.run.timeOf(anchors[i - 1])];
-    if (idle >= IDLE && x - before > 14) {
-      const d = `M${(x + before) / 2 - 6} 21l2 -3l3 6l3 -6l3 6l2 -3`;
-      sheet.add('path', { d, class: 'idle' }, `${(idle / 1e9).toFixed(3)} s pass`);
-    }
-  }
-}
+/** Reports whether a line of the story only ends faults. @param {string} text */
+const isEnd = (text) => /^(recover|heal)\b| ends\b/.test(text);

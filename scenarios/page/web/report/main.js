@@ -6,6 +6,7 @@ import { drawDiagram } from './diagram.js';
 import { drawEvent } from './event.js';
 import { useEngine } from './faults.js';
 import { drawAppendix, drawHeading } from './heading.js';
+import { drawOverview } from './overview.js';
 import { FORMAT } from './recording.js';
 import { drawMatches } from './search.js';
 import { drawServers } from './servers.js';
@@ -16,7 +17,7 @@ import { look, view, watch } from './view.js';
 /** Draws the parts that depend on the changed values. @param {Partial<import('./view.js').View>} changed */
 function drawChanges(changed) {
   if (changed.run) {
-    for (const draw of [drawHeading, drawAppendix, drawMatches]) draw();
+    for (const draw of [drawHeading, drawOverview, drawAppendix, drawMatches]) draw();
     drawPassing();
   }
   if (changed.filter) drawSteering();
@@ -34,6 +35,7 @@ async function start() {
   useSteering();
   part('search').addEventListener('input', drawMatches);
   part('wholeLogs').addEventListener('change', drawServers);
+  part('everyOperation').addEventListener('change', drawStory);
   addEventListener('resize', drawDiagram);
   if (part('program').textContent) useEngine(recording, (await startEngine()).open);
 }

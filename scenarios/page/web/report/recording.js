@@ -30,6 +30,10 @@ export const FORMAT = 1;
  * @property {string[]} schedule
  * @property {string} case
  * @property {string} again
+ * @property {boolean} [pastViolations]
+ * @property {{heading: string, title: string, settings: string[], notices: string[], summary: string,
+ *   verdict: string}} overview
+ * @property {Line[]} [timeline]
  * @property {Line[]} needed
  * @property {Line[]} moments
  * @property {Op[]} ops

@@ -1,5 +1,5 @@
-// The scene: the messages that the diagram draws, the order of its lanes, and its axis. The axis keeps the order of
-// events but not their distance in time: each drawn event gets about one unit, so idle time takes almost no room.
+// The scene: the messages that the diagram draws, the order of its lanes, and its axis. An axis that is not to scale
+// keeps only the order of events: each drawn event gets about one unit, so idle time takes almost no room.
 
 import { partitionsOf } from './partitions.js';
 import { countBelow, kindOf } from './run.js';
@@ -15,9 +15,13 @@ const EMPHASIS = 3.5;
 /** The time between two drawn events that counts as idle, in nanoseconds. */
 export const IDLE = 50e6;
 
+/** The unit of an axis that is to scale, in nanoseconds. */
+export const UNIT = 1e6;
+
 /**
  * @typedef {object} Filter
  * @property {boolean} narrow whether only the messages of the explanation are drawn
+ * @property {boolean} toScale whether distances on the axis are proportional to time
  * @property {Set<string>} hidden the kinds of messages, and the names of nodes, that are left out otherwise
  */
 
@@ -26,8 +30,9 @@ export class Scene {
    * @param {Run} run
    * @param {Filter} filter
    */
-  constructor(run, { narrow, hidden }) {
+  constructor(run, { narrow, hidden, toScale }) {
     this.run = run;
+    this.toScale = toScale;
     this.partitions = partitionsOf(run.recording);
     /** The steps of the cause, and those whose messages led to them. */
     this.chain = this.#chain();
@@ -44,7 +49,9 @@ export class Scene {
     /** The drawn events in order, and their places on the axis. */
     this.anchors = [...new Float64Array(events).sort().filter((e, i, all) => e && e < Infinity && e !== all[i - 1])];
     this.length = 0;
+    /** @type {number[]} */
     this.places = this.anchors.map((event, i) => {
+      if (toScale) return (this.length = this.placeOf(event));
       const before = this.anchors[i - 1] ?? event;
       const idle = run.timeOf(event) - run.timeOf(before) >= IDLE;
       return (this.length += (this.chain.has(event) ? EMPHASIS : 1) + (idle ? 1 : 0));
@@ -99,6 +106,7 @@ export class Scene {
 
   /** Returns the place of any event on the axis. @param {number} event */
   placeOf(event) {
+    if (this.toScale) return this.run.timeOf(Math.min(event, this.run.count)) / UNIT;
     const { anchors, places } = this;
     const i = countBelow(anchors, event);
     if (i === 0 || i === anchors.length) return i ? this.length + EMPHASIS : places[0];

@@ -69,7 +69,12 @@ export class Sheet {
 
   /** @param {number} event */
   x(event) {
-    return LEFT + ((view.scene.placeOf(event) - view.from) / (view.to - view.from)) * (this.width - LEFT);
+    return this.xOfPlace(view.scene.placeOf(event));
+  }
+
+  /** @param {number} place */
+  xOfPlace(place) {
+    return LEFT + ((place - view.from) / (view.to - view.from)) * (this.width - LEFT);
   }
 
   /** Returns the height of the lane of a node, or of the faults for 0. @param {number} node */

@@ -41,6 +41,7 @@ export function drawSteering() {
   part('toViolation').hidden = !run.violation;
   part('narrowing').hidden = !run.needed.size;
   /** @type {HTMLInputElement} */ (part('narrow')).checked = filter.narrow;
+  /** @type {HTMLInputElement} */ (part('toScale')).checked = filter.toScale;
   part('filters').hidden = filter.narrow;
   const names = [...[...new Set(run.messages.map(kindOf))].sort(), ...run.recording.nodes.slice(1)];
   const boxes = names.map((value) => {
@@ -67,9 +68,10 @@ export function useSteering() {
     ACTIONS[press.key]();
   });
   part('narrow').addEventListener('change', () => setFilter({ ...view.filter, narrow: !view.filter.narrow }));
+  part('toScale').addEventListener('change', () => setFilter({ ...view.filter, toScale: !view.filter.toScale }));
   part('kinds').addEventListener('change', () => {
     const unchecked = [...part('kinds').querySelectorAll('input')].filter((box) => !box.checked);
-    setFilter({ narrow: false, hidden: new Set(unchecked.map((box) => box.value)) });
+    setFilter({ ...view.filter, narrow: false, hidden: new Set(unchecked.map((box) => box.value)) });
   });
   usePointer(part('diagram'));
 }

@@ -23,10 +23,11 @@ export function logLines() {
 /** Writes the lists of lines, and marks those of the selected event. */
 export function drawStory() {
   const { run, event } = view;
-  const { needed, loop = [], summary, moments } = run.recording;
+  const { needed, loop = [], summary, moments, timeline = [] } = run.recording;
+  const isWhole = /** @type {HTMLInputElement} */ (part('everyOperation')).checked || !timeline.length;
   fillSection('needed', [...needed.map((line) => numberedItem(line, run.cause)), ...remark(summary)]);
   fillSection('loop', loop.map(lineItem));
-  fillSection('story', needed.length ? [] : lineItems(moments, event));
+  fillSection('story', needed.length ? [] : lineItems(isWhole ? moments : timeline, event));
   fillSection('logs', lineItems(logLines(), event));
   for (const id of ['needed', 'story', 'logs']) {
     for (const link of part(id).querySelectorAll(`[data-event="${event}"]`)) link.setAttribute('aria-current', 'true');

@@ -9,6 +9,9 @@ import { Scene } from './scene.js';
 /** Widths on the axis: the least that can be shown, the most at which messages are still readable, and a margin. */
 const [NARROWEST, READABLE, MARGIN] = [6, 70, 4];
 
+/** The share of a run within which its faults count as early, and the factor by which the view then exceeds them. */
+const [EARLY, AFTERMATH] = [0.25, 1.25];
+
 /**
  * @typedef {object} View
  * @property {Run} run
@@ -49,9 +52,23 @@ function edges(scene, from, to) {
   return { from: start, to: start + width };
 }
 
-/** Returns the edges that show the violation and its cause, or else the whole run. @param {Scene} scene */
+/**
+ * Returns the place up to which a run without a violation is shown at first. That is its end, unless most of the run
+ * follows its last fault and election. With ZooKeeper's defaults, for example, the final checks take 800 s.
+ * @param {Scene} scene
+ */
+function endOfInterest(scene) {
+  const { moments } = scene.run.recording;
+  const last = moments.findLast(({ kind }) => kind === 'fault' || kind === 'lead');
+  if (!last || !moments.some(({ kind, at }) => kind === 'fault' && at > 0)) return Infinity;
+  const place = scene.placeOf(last.event);
+  return place < scene.length * EARLY ? place * AFTERMATH : Infinity;
+}
+
+/** Returns the edges that show the violation and its cause, or else the faults. @param {Scene} scene */
 function opening(scene) {
-  if (!scene.run.violation) return edges(scene, 0, Infinity);
+  if (!scene.run.violation) return edges(scene, 0, endOfInterest(scene));
+  if (scene.toScale) return edges(scene, 0, scene.placeOf(scene.run.violation.event) * AFTERMATH);
   const to = scene.placeOf(Math.max(...scene.chain)) + MARGIN;
   return edges(scene, Math.min(scene.placeOf(Math.min(...scene.chain)) - MARGIN, to - READABLE / 2), to);
 }
@@ -65,10 +82,10 @@ function around(scene, event) {
   return edges(scene, scene.placeOf(event) - READABLE * 0.7, scene.placeOf(event) + READABLE * 0.3);
 }
 
-/** Shows a recording at its violation. @param {Recording} recording */
+/** Shows a recording at the causes of its violation, or else to scale. @param {Recording} recording */
 export function look(recording) {
   const run = new Run(recording);
-  const filter = { narrow: run.needed.size > 0, hidden: new Set() };
+  const filter = { narrow: run.needed.size > 0, toScale: !run.needed.size, hidden: new Set() };
   const scene = new Scene(run, filter);
   change({ run, scene, filter, event: run.violation?.event ?? 0, ...opening(scene) });
 }
