@@ -41,6 +41,8 @@
 // A violation is shrunk, and saved as an ordinary case. A case does not hold the test's own assertions. If one of these
 // fails, the test prints the timeline, the name of a picture, and a command that repeats it.
 //
+// With SCHISM_SEED and SCHISM_ARTIFACTS, a test that passes saves its case too, and prints how to watch it.
+//
 // [Run] and [Check] also replay the regression cases of their scenario in testdata/cases. Only a bug that is back fails
 // the test.
 package steps

@@ -49,6 +49,7 @@ func (e *session) conclude(command string) {
 	switch {
 	case e.valid > 0:
 		e.t.Log(e.summary())
+		e.keepPassed()
 	case e.skipped > 0 && e.known > 0:
 		e.t.Skip("every run was skipped, or has had a known finding")
 	case e.skipped > 0:
@@ -124,7 +125,7 @@ func (e *session) account(r *run, command string) string {
 	}
 
 	c.Events = report.Events // a long run gets no picture
-	return strings.Join(append(lines, e.keepFiles(c, command)...), "\n")
+	return strings.Join(append(lines, keepFiles(c, cmp.Or(e.Artifacts, os.TempDir()), command)...), "\n")
 }
 
 // maxMoments is the number of lines of a timeline. The last ones matter most.
@@ -151,9 +152,9 @@ func timeline(r *run, report *scenarios.Report) (lines []string) {
 	return lines
 }
 
-// keepFiles writes the page of a run and the logs of its programs among the artifacts, and returns a line for each.
-func (e *session) keepFiles(c *scenarios.Case, command string) (lines []string) {
-	dir, err := filepath.Abs(cmp.Or(e.Artifacts, os.TempDir()))
+// keepFiles writes the page of a run and the logs of its programs into a folder, and returns a line for each.
+func keepFiles(c *scenarios.Case, folder, command string) (lines []string) {
+	dir, err := filepath.Abs(folder)
 	if err != nil {
 		return []string{"no picture was kept: " + err.Error()}
 	}

@@ -51,6 +51,8 @@ type session struct {
 	report    *scenarios.Report
 	// failed is the run that has failed an assertion or has no verdict, or nil.
 	failed *run
+	// passed is the case of the first valid run, or nil.
+	passed *scenarios.Case
 }
 
 func newSession(t testing.TB, s *scenarios.Scenario, pkg string, options []scenarios.Option) *session {
@@ -142,7 +144,7 @@ func (e *session) judge(r *run) (hasViolation bool, err error) {
 	case r.isSkipped:
 		e.skipped++
 	default:
-		e.addValid(r, report)
+		e.addValid(r, c, report)
 	}
 	return false, err
 }
@@ -155,8 +157,9 @@ func (e *session) keepFailed(r *run) {
 }
 
 // addValid adds a run that has passed.
-func (e *session) addValid(r *run, report *scenarios.Report) {
+func (e *session) addValid(r *run, c *scenarios.Case, report *scenarios.Report) {
 	if e.valid == 0 {
+		e.passed = c
 		e.checksOff = slices.Clone(report.ChecksOff)
 	}
 	isOn := func(check string) bool { return !slices.Contains(report.ChecksOff, check) }
