@@ -258,6 +258,29 @@ onPage('a slow link is marked at the server that lags, and only the replies to c
   assert.ok(Math.abs(first.x - second.x) > first.width, 'each reply has its own end');
 });
 
+onPage('the arrow keys move a client across the cut and back', async (page) => {
+  await page.locator('[data-client="0"] button').focus();
+  await page.keyboard.press('ArrowRight');
+  await shows(page, '.client.live button', /^c1 \| c2$/);
+  await page.keyboard.press('ArrowLeft');
+  await shows(page, '.client.live button', /^c2$/);
+});
+
+onPage('a client that reaches both sides commits on the live one', async (page) => {
+  await visit(page, played('raft', 4.3, '2s split n1 n2 | n3 n4 n5', `${CREATE}\nat 4s put color green`));
+  await shows(page, '.client.live', /green✓ committed/);
+});
+
+onPage("the faults of a link are drawn, also those that the page's menus lack", async (page) => {
+  const schedule = '2s links n5 -> n1 latency 400ms for 1s\n4s links all loss 100%';
+  await visit(page, played('raft', 2.5, schedule, CREATE));
+  await shows(page, '#wires', /^slow to n1$/);
+  await seek(page, 3.5);
+  await shows(page, '#wires', /^$/);
+  await seek(page, 4.1);
+  assert.doesNotMatch(await text(page, '#sides'), /can commit/);
+});
+
 onPage('a client can be dragged away from all servers', async (page) => {
   await press(page, 'Two clients hold the lock');
   await drag(page, 'c1', 'left');

@@ -1,7 +1,7 @@
 // Reports for the tests and the pictures, written by the command that SCHISM names.
 
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -23,6 +23,10 @@ export function removeReports() {
 
 const schism = (...args) =>
   execFileSync(process.env.SCHISM, args, { argv0: 'schism', cwd: folder, stdio: ['ignore', 'pipe', 'pipe'] });
+
+/** Returns the output of schism run, whatever its verdict. */
+export const printed = (args) =>
+  spawnSync(process.env.SCHISM, ['run', ...args], { argv0: 'schism', cwd: folder, encoding: 'utf8' }).stdout;
 
 /** Writes the first run of a scenario as a case, and returns the name of the file. */
 export function save(scenario) {

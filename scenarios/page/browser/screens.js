@@ -48,6 +48,23 @@ export function sizeDefects() {
   return [...found];
 }
 
+/** Returns the labels of the timeline that cover another or an operation, or leave the window. It runs in the page. */
+export function timelineDefects() {
+  const boxes = (selector) =>
+    [...document.querySelectorAll(selector)]
+      .map((element) => Object.assign(element.getBoundingClientRect(), { text: element.textContent || 'a bar' }))
+      .filter((box) => box.width);
+  const labels = boxes('#ribbon text');
+  const bars = boxes('#ribbon .op');
+  // The box of a text is higher than its letters.
+  const meet = (a, b) =>
+    a.left < b.right && b.left < a.right && a.top + a.height / 5 < b.bottom && b.top < a.bottom - a.height / 5;
+  return labels.flatMap((a, i) => [
+    ...[...labels.slice(0, i), ...bars].filter((b) => meet(a, b)).map((b) => `${a.text} covers ${b.text}`),
+    ...(a.left < 0 || a.right > innerWidth ? [`${a.text} leaves the window`] : []),
+  ]);
+}
+
 /** Returns the defects of the layout. It runs in the page. */
 export function layoutDefects() {
   dispatchEvent(new Event('resize')); // the browser's own event may come later
@@ -138,7 +155,8 @@ export async function inspect(page, name) {
     await page.waitForFunction((width) => innerWidth === width, viewport.width);
     for (const [font, families] of Object.entries(FONTS)) {
       await page.evaluate(useFonts, families);
-      const defects = [...(await page.evaluate(layoutDefects)), ...(await page.evaluate(sizeDefects))];
+      const defects = [];
+      for (const find of [layoutDefects, sizeDefects, timelineDefects]) defects.push(...(await page.evaluate(find)));
       found.push(...defects.map((defect) => `${name}, ${size}, ${font} font: ${defect}`));
       if (folder) await page.screenshot({ path: `${folder}/${name}-${size}-${font}.png` });
     }

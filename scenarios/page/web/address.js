@@ -114,6 +114,9 @@ export function openLink(link) {
   }
 }
 
+/** The fields that any version of the page has written. */
+const FIELD_NAMES = 'v protocol servers seed at seconds schedule run chapter step challenge panel messages switch work';
+
 /** @param {URLSearchParams} fields */
 function openFields(fields) {
   const {
@@ -128,6 +131,9 @@ function openFields(fields) {
     ...rest
   } = Object.fromEntries(fields);
   if (v !== '1' && v !== '2') throw new Error('it is not from this version of the page');
+  // Without a field such as "set" or a misspelled "schedule", the page would show another experiment.
+  const unknown = [...fields.keys()].find((name) => !FIELD_NAMES.split(' ').includes(name));
+  if (unknown !== undefined) throw new Error(`it has the unknown field “${unknown}”`);
   if (chapter) openLinkedStep(chapter, step);
   if (chapter && !protocol) return;
   if (!(Number(at) >= 0) || !/^\d+$/.test(seed)) throw new Error('a part of it is missing');

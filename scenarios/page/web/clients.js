@@ -2,15 +2,17 @@
 
 /** @import {Op} from './film.js' */
 /** @import {Layout} from './layout.js' */
-import { button, labelled, prose, rem } from './controls.js';
+import { clientName, isRecording } from './catalog.js';
+import { button, labelled, rem, unbroken } from './controls.js';
 import { make, part, refill } from './dom.js';
 import { opsOf } from './film.js';
 import { markOf } from './focus.js';
 import { LEAN } from './ground.js';
+import { CLIENTS_MARGIN, CLIENT_BOX, clientColumns } from './layout.js';
 import { current, systemName, view } from './state.js';
 import { plain } from './terms.js';
 import { lookOf, sidesNow } from './verdicts.js';
-import { SECOND, clientName, range, serverName } from './words.js';
+import { SECOND, range, serverName } from './words.js';
 
 /** Reports whether a client has written to the storage that the lock protects. */
 export const hasStorage = () => view.films[0].exchanges.some((e) => e.server < 0 && e.sent <= view.t);
@@ -41,29 +43,54 @@ function holdingOf(c) {
   return [make('small', { class: 'holding' }, bar, ` lease: ${(left / SECOND).toFixed(1)} s`)];
 }
 
-/** Draws the first two clients, and any other that has a side of its own or has been used. @param {Layout} layout */
+/**
+ * Draws the first two clients, and any other that has a side of its own or has been used. A recording shows all its
+ * clients, in several rows if necessary.
+ * @param {Layout} layout
+ */
 export function drawClients(layout) {
   // The cuts are slanted, so at the foot of the stage they are further left.
   const edges = layout.edges.map((x) => (x > 0 && x < layout.width - 1 ? x - layout.height * LEAN : x));
   const { homes } = current(view.films[0].network);
   const sides = sidesNow();
-  const shown = range(homes.length).filter((c) => c < 2 || homes[c] === c || opsOf(view.films[0], c, view.t).length);
+  const shown = range(homes.length).filter(
+    (c) => isRecording || c < 2 || homes[c] === c || opsOf(view.films[0], c, view.t).length,
+  );
   const boxes = [...Map.groupBy(shown, (c) => Math.max(0, homes[c]))].flatMap(([k, here]) =>
     here.map((c, place) => {
-      const width = (edges[k + 1] - edges[k]) / here.length;
+      const fitting = isRecording ? clientColumns(layout.edges[k + 1] - layout.edges[k], layout.wide) : Infinity;
+      const columns = Math.min(here.length, fitting);
+      const width = (edges[k + 1] - edges[k]) / columns;
       const box = make(
         'div',
         { class: `client ${lookOf(sides[k])} ${markOf(clientName(c))}`, 'data-client': c },
         labelled(`${clientName(c)}, a client`, button('', clientName(c), 'card', `client 0 ${c}`)),
         make('div', {}, ...clientLines(c, homes[c] < 0, lookOf(sides[k]) === '')),
       );
-      Object.assign(box.style, { left: `${edges[k] + place * width}px`, width: `${width}px` });
+      Object.assign(box.style, { left: `${edges[k] + (place % columns) * width}px`, width: `${width}px` });
+      if (isRecording) stackClient(box, layout, Math.floor(place / columns), Math.ceil(here.length / columns));
       box.classList.toggle('slim', width < 17 * rem());
-      box.classList.toggle('tight', width < 7.5 * rem());
+      box.classList.toggle(isRecording ? 'cramped' : 'tight', width < 7.5 * rem());
       return box;
     }),
   );
   refill(part('clients'), ...boxes);
+}
+
+/**
+ * Puts a client into one of the rows that share the foot of its side.
+ * @param {HTMLElement|SVGElement} box
+ * @param {Layout} layout
+ * @param {number} row
+ * @param {number} rows
+ */
+function stackClient(box, layout, row, rows) {
+  const top = layout.top(1) + CLIENTS_MARGIN * rem();
+  const wanted = CLIENT_BOX[layout.wide ? 'wide' : 'narrow'].height * rem();
+  const height = Math.min(wanted, (layout.height - top) / rows);
+  box.style.top = `${top + row * height}px`;
+  box.classList.toggle('behind', row > 0);
+  box.classList.toggle('crowded', height < wanted - 1);
 }
 
 /**
@@ -80,7 +107,7 @@ function clientLines(c, cutOff, frozen) {
   if (!latest) return [make('span', {}, 'a client'), make('small', {}, connection)];
   // An old result fades. On a frozen side it also needs a word, since "committed" seems to contradict the heading.
   const earlier = frozen && ops.every((op) => !op || view.t >= op.old);
-  const request = make('span', {}, earlier ? 'earlier: ' : '', ...prose(latest.text));
+  const request = make('span', {}, earlier ? 'earlier: ' : '', unbroken(latest.text));
   const holding = holdingOf(c);
   if (ops.length > 1) {
     const results = view.films.map((film, row) => resultOf(ops[row], latest.line, `${systemName(film)} `));

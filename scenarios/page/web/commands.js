@@ -2,7 +2,7 @@
 
 import { openLink, share } from './address.js';
 import { closeCard, openCard } from './card.js';
-import { catalog } from './catalog.js';
+import { catalog, isRecording } from './catalog.js';
 import { openChallenge, tryQuorum } from './challenge.js';
 import { openChapter, turnStep } from './chapter.js';
 import { dialog, field, targetOf } from './controls.js';
@@ -144,6 +144,9 @@ const SHORTCUTS = {
   y: ['redo'],
 };
 
+/** The keys that a recording lacks: it has no engine and no chapters, and does not tell of single entries. */
+const LIVE_KEYS = ['m', 't', 'z', 'y', 's', 'd'];
+
 /** Brings the stage into view, with the focus just before the buttons of a prediction. */
 function focusText() {
   scrollTo(0, 0);
@@ -162,14 +165,14 @@ function isTaken(event) {
   if (event.defaultPrevented || event.ctrlKey || event.metaKey || event.altKey) return true;
   if (document.querySelector('dialog[open]') || targetOf(event, '#seed')) return true;
   if (event.key === ' ') return targetOf(event, 'button, summary, select, [type=checkbox]') !== null;
-  if (event.key.startsWith('Arrow')) return targetOf(event, 'select, [type=radio], [type=range]') !== null;
+  if (event.key.startsWith('Arrow')) return targetOf(event, 'select, [type=radio], [type=range], pre') !== null;
   return event.key.startsWith('Page') && !isGuided() && !view.opening;
 }
 
 export function useCommands() {
   document.addEventListener('keydown', (event) => {
     const [name, argument = ''] = SHORTCUTS[event.key] ?? [];
-    if (!name || isTaken(event)) return;
+    if (!name || isTaken(event) || (isRecording && LIVE_KEYS.includes(event.key))) return;
     event.preventDefault();
     COMMANDS[name](argument);
   });

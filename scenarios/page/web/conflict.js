@@ -1,6 +1,7 @@
 // Split-brain on the stage: the committed values that contradict each other, in place of the headings of the sides.
 
 /** @import {Layout} from './layout.js' */
+import { isRecording } from './catalog.js';
 import { make, part, refill } from './dom.js';
 import { isPredicting } from './focus.js';
 import { LEAN } from './ground.js';
@@ -61,7 +62,7 @@ export function drawConflict(layout) {
       'p',
       {},
       k ? make('i', { role: 'img', 'aria-label': 'contradicts' }, '≠') : '',
-      make('b', {}, value),
+      make('b', {}, isRecording ? `${film.key}: ${value}` : value),
       make('span', {}, ` ${system}committed on ${servers.map(serverName).join(', ')}`),
     );
     box.style.width = `${widths[k]}px`;
@@ -78,7 +79,8 @@ export function drawConflict(layout) {
 function fitValues(widths) {
   const sign = 1; // the room for ≠, in em
   const sizes = [...part('conflict').querySelectorAll('b')].map((value, k) => {
-    const length = value.getBoundingClientRect().width / parseFloat(getComputedStyle(value).fontSize);
+    const width = Math.max(value.getBoundingClientRect().width, value.scrollWidth); // a recording cuts it off
+    const length = width / parseFloat(getComputedStyle(value).fontSize);
     return widths[k] / (length + sign);
   });
   part('conflict').style.setProperty('--fit', `${Math.floor(Math.min(...sizes))}px`);

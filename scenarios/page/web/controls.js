@@ -50,10 +50,12 @@ export function table(caption, heads, rows) {
   );
 }
 
-/** Returns a text with its *terms* in bold, and without a line break in "color = blue". @param {string} text */
+/** Returns a text without a line break in "color = blue". @param {string} text */
+export const unbroken = (text) => text.replaceAll(' = ', '\u00a0=\u00a0');
+
+/** Returns a text of the lesson with its *terms* in bold. In a run, an asterisk is data. @param {string} text */
 export function prose(text) {
-  return text
-    .replaceAll(' = ', '\u00a0=\u00a0')
+  return unbroken(text)
     .split('*')
     .map((piece, i) => (i % 2 ? make('b', {}, piece) : piece));
 }

@@ -1,9 +1,9 @@
 // The experiment that the engine runs, and the changes that the reader makes to it.
 
 /** @import {Film} from './film.js' */
-import { catalog } from './catalog.js';
+import { catalog, clientName } from './catalog.js';
 import { opsOf } from './film.js';
-import { SECOND, clientName, range, serverName } from './words.js';
+import { SECOND, range, serverName } from './words.js';
 
 /**
  * See lesson/lesson.go. The protocol may also be "both", and challenge or exercise names the task to grade.

@@ -7,21 +7,23 @@
 
 /**
  * @typedef {{role: string, paused?: boolean, reign: number, vote: number, follows: number, votes?: number[],
- *   log: number[], commit: number, match?: number[], next?: number[], driftPPM: number}} Server
+ *   log: number[], kept?: number, commit: number, match?: number[], next?: number[], driftPPM: number,
+ *   seat?: string}} Server
  * @typedef {{version: string, key: string, value: string, note: string}} Row
- * @typedef {{copy: string, applied: number, revision: number, compacted: number, rows: Row[]}} Store
- * @typedef {{members: number[], leader: number, reach: number, live: boolean, status: string}} Side
+ * @typedef {{copy: string, applied: number, revision: number, compacted: number, rows: Row[], omitted?: number}} Store
+ * @typedef {{members: number[], leader: number, reach: number, live: boolean, status: string, votes: number,
+ *   voters: number, need: number, rule?: string, weight?: string}} Side
  * @typedef {{from: number, to: number, trouble: string}} Link
  * @typedef {{sides: Side[], reach: number[], leaders: number[], homes: number[], links: Link[]}} Network
  * @typedef {{index: number, stamp: string, text: string, short: string, committed: number, holders?: number[]}} Entry
  * @typedef {{client: number, line: number, text: string, call: number, return: number, old: number,
- *   badge: Track<{state: string, reason: string}>}} Op
+ *   written?: boolean, badge: Track<{state: string, reason: string}>}} Op
  * @typedef {{from: number, to: number, sent: number, end: number, lost?: boolean, kind: string, sign: string,
  *   text: string}} Message
  * @typedef {{client: number, server: number, sent: number, end: number, lost?: boolean, kind: string}} Exchange
  * @typedef {{client: number, kind: 'lock'|'lease', from: number, until: number, noticed: number}} Holding
  * @typedef {{value: string, servers: number[]}} Version
- * @typedef {{at: number, kind: string, text: string, mark?: string}} Beat
+ * @typedef {{at: number, kind: string, text: string, mark?: string, stop?: boolean}} Beat
  */
 
 /**
@@ -29,7 +31,7 @@
  * @property {'Raft'|'ZAB'} name
  * @property {string} reign
  * @property {string} digest
- * @property {number} quorum
+ * @property {string[]} clients
  * @property {number} end
  * @property {string} key
  * @property {Track<Server>[]} servers
@@ -72,3 +74,15 @@ export const opsOf = (film, client, t) => film.ops.filter((op) => op.client === 
 
 /** @param {Server} server */
 export const isDown = (server) => server.role === 'crashed' || server.role === 'halted';
+
+/**
+ * Completes the logs of a recording, in which each state of a server omits the entries that it has kept.
+ * @param {Film} film
+ */
+export function expandLogs(film) {
+  for (const track of film.servers) {
+    track.forEach(({ is }, n) => {
+      if (is.kept) is.log = track[n - 1].is.log.slice(0, is.kept).concat(is.log);
+    });
+  }
+}

@@ -65,10 +65,13 @@ function putDown(event) {
   if (side) regroupTo(event.type === 'pointerup' ? side : sideOfEach());
 }
 
+/** Returns -1 for the left arrow key, and 1 for the right one. @param {KeyboardEvent} event */
+const directionOf = (event) => ({ ArrowLeft: -1, ArrowRight: 1 })[event.key];
+
 /** @param {KeyboardEvent} event */
 function keyOnServer(event) {
   const element = targetOf(event, '.server');
-  const step = { ArrowLeft: -1, ArrowRight: 1 }[event.key];
+  const step = directionOf(event);
   if (!element || !step) return;
   event.preventDefault();
   const side = sideOfEach();
@@ -92,8 +95,18 @@ function shiftClient(element, direction) {
   playOn();
 }
 
+/** @param {KeyboardEvent} event */
+function keyOnClient(event) {
+  const element = targetOf(event, 'button');
+  const direction = directionOf(event);
+  if (!element || !direction) return;
+  event.preventDefault();
+  shiftClient(element, direction);
+}
+
 function useClients() {
   const clients = part('clients');
+  clients.addEventListener('keydown', keyOnClient);
   clients.addEventListener('pointerdown', (event) => {
     const element = targetOf(event, 'button');
     if (!element || event.button) return;

@@ -1,6 +1,7 @@
 // The places on the stage. Servers stand in a row, with their links as arcs above and their labels below, so that no
 // line crosses a text.
 
+/** @import {Film} from './film.js' */
 import { rem } from './controls.js';
 import { range } from './words.js';
 
@@ -81,6 +82,50 @@ function withHead(heights, head) {
   return { ...heights, head, arch };
 }
 
+/** The least width and the height of a client in a recording, in rem. */
+export const CLIENT_BOX = { wide: { width: 13, height: 4.3 }, narrow: { width: 10, height: 3.1 } };
+
+/** The room for the wires above the clients, and the height of a client that shows only its result, in rem. */
+export const CLIENTS_MARGIN = 1.3;
+const CROWDED_CLIENT = 1.7;
+
+/** Returns the number of clients that fit beside each other. @param {number} width @param {boolean} wide */
+export const clientColumns = (width, wide) =>
+  Math.max(1, Math.floor(width / (CLIENT_BOX[wide ? 'wide' : 'narrow'].width * rem())));
+
+/** Returns the widths of the sides. @param {number} width @param {number[][]} groups the servers of each */
+const widthsOf = (width, groups) =>
+  groups.map((group) => (width * (group.length + 1)) / (groups.flat().length + groups.length));
+
+/**
+ * Returns heights with room for the seats, the rules and the clients of a recording. They suit its most crowded
+ * instant, so that the stage does not jump whenever a client changes sides.
+ * @param {Film} film
+ * @param {number} width
+ * @param {boolean} wide
+ * @returns {Heights}
+ */
+function recordedHeights(film, width, wide) {
+  const size = wide ? 'wide' : 'narrow';
+  const { head, arch, disc, label } = HEIGHTS[size][0];
+  const clientRows = film.network.flatMap(({ is: { sides, homes } }) => {
+    const groups = sides.map(({ members }) => members);
+    return widthsOf(width, groups).map((room, k) =>
+      Math.ceil(homes.filter((home) => Math.max(0, home) === k).length / clientColumns(room, wide)),
+    );
+  });
+  const most = Math.max(...clientRows);
+  const hasSeats = film.servers.some((track) => track.some(({ is }) => is.seat));
+  const hasRule = film.network.some(({ is }) => is.sides.some((side) => side.rule));
+  return {
+    head: hasRule ? 6.4 : wide ? head : 3.4,
+    arch,
+    disc,
+    label: label + (hasSeats ? 1.2 : 0),
+    foot: CLIENTS_MARGIN + Math.max(Math.min(2, most) * CLIENT_BOX[size].height, most * CROWDED_CLIENT),
+  };
+}
+
 /**
  * Lays out the servers. A side is about as wide as its share of them.
  * @param {number} stageWidth
@@ -92,22 +137,24 @@ function withHead(heights, head) {
  * @param {boolean} needs.conflict whether the values of a conflict are shown
  * @param {number[]} needs.order all servers, in the order in which they stand within their sides
  * @param {number} needs.room the least height, in pixels
+ * @param {?Film} needs.recording
  * @returns {Layout}
  */
-export function layOut(stageWidth, side, rows, { tables, storage, conflict, order, room }) {
+export function layOut(stageWidth, side, rows, { tables, storage, conflict, order, room, recording }) {
   const unit = rem();
   const wide = stageWidth > Math.max(40, 7.6 * side.length) * unit;
   const size = wide ? 'wide' : 'narrow';
   const width = stageWidth - (storage ? STORAGE_WIDTH[size] * unit : 0);
   const compact = tables && !wide && rows > 1;
   const groups = range(Math.max(...side) + 1).map((k) => order.filter((i) => side[i] === k));
-  const widths = groups.map((group) => (width * (group.length + 1)) / (side.length + groups.length));
+  const widths = widthsOf(width, groups);
   const edges = widths.reduce((all, w) => [...all, all[all.length - 1] + w], [0]);
   const columns = groups.map((group, k) =>
     Math.max(1, Math.min(group.length, Math.floor(widths[k] / ((wide ? 7.6 : 4.2) * unit)))),
   );
   const lines = Math.max(...groups.map((group, k) => Math.ceil(group.length / columns[k])));
-  const least = withHead(compact ? COMPACT : HEIGHTS[size][rows - 1], conflict ? CONFLICT_HEAD[size] : 0);
+  const usual = recording ? recordedHeights(recording, width, wide) : HEIGHTS[size][rows - 1];
+  const least = withHead(compact ? COMPACT : usual, conflict ? CONFLICT_HEAD[size] : 0);
   const { head, arch, disc, label, foot } = stretch(least, GROWTH[size], rows * lines, room / unit);
   const line = (arch + disc + label) * unit;
   const top = (/** @type {number} */ row) => head * unit + row * lines * line;

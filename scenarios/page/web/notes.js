@@ -1,6 +1,7 @@
 // The cards of servers, messages and steps.
 
 /** @import {Film} from './film.js' */
+import { isRecording } from './catalog.js';
 import { button, menu, prose } from './controls.js';
 import { make } from './dom.js';
 import { isDown } from './film.js';
@@ -16,6 +17,7 @@ export function serverCard(film, i) {
   const name = serverName(i);
   const facts = [
     `${film.name}, ${film.reign} ${server.reign}${server.vote < 0 ? '' : `, voted for ${serverName(server.vote)}`}.`,
+    server.seat ? `In the member list: ${server.seat}.` : '',
     `Reaches ${current(film.network).reach[i]} of ${film.servers.length} servers.`,
     `Commit index ${server.commit}.`,
     timeLeft(film, i) ? `Election timeout in ${Math.ceil(timeLeft(film, i) / 1e6)} ms.` : '',
@@ -32,6 +34,18 @@ export function serverCard(film, i) {
         make('small', {}, plain(`${stamp}, ${index <= server.commit ? 'committed' : 'pending'}`)),
       ),
     );
+  return [
+    make('h2', {}, `${name}: ${roleOf(film, i)}`),
+    make('p', {}, plain(facts.join(' '))),
+    make('ul', { 'aria-label': 'The end of its log' }, ...log),
+    ...(isRecording ? [] : serverFaults(film, i)),
+  ];
+}
+
+/** Returns the controls with which the reader disturbs a server. @param {Film} film @param {number} i */
+function serverFaults(film, i) {
+  const server = current(film.servers[i]);
+  const name = serverName(i);
   const clocks = [
     [`drift ${name} 1000000ppm`, 'run twice as fast'],
     [`drift ${name} -500000ppm`, 'run half as fast'],
@@ -40,9 +54,6 @@ export function serverCard(film, i) {
   const actions = isDown(server) ? ['Restart'] : ['Crash', server.paused ? 'Resume' : 'Pause'];
   const timed = film.name === 'Raft' && !isDown(server) && !server.paused && server.role !== 'leader';
   return [
-    make('h2', {}, `${name}: ${roleOf(film, i)}`),
-    make('p', {}, plain(facts.join(' '))),
-    make('ul', { 'aria-label': 'The end of its log' }, ...log),
     make(
       'p',
       { class: 'buttons' },
@@ -70,11 +81,13 @@ export const stepCard = () => [
 /** @param {Film} film @param {number} index */
 export function messageCard(film, index) {
   const { kind, from, to, text, lost } = film.messages[index];
+  const canDrop = !lost && !isRecording;
   return [
     make('h2', {}, kind),
     make('p', {}, `From ${serverName(from)} to ${serverName(to)}: “${plain(text)}”`),
-    lost ? make('p', {}, 'This message will not arrive.') : button('plain', 'Drop it', 'drop'),
-    !lost && film.name === 'ZAB'
+    lost ? make('p', {}, 'This message will not arrive.') : '',
+    canDrop ? button('plain', 'Drop it', 'drop') : '',
+    canDrop && film.name === 'ZAB'
       ? make('p', {}, 'ZAB runs over TCP, so dropping a message breaks its connection.')
       : '',
   ];

@@ -84,7 +84,7 @@ function logLegend() {
 function dataOf(film) {
   const stores = film.stores.map(current);
   const i = stores.findLastIndex((store) => stores.every((other) => other.applied <= store.applied));
-  const { rows, revision, compacted } = stores[i];
+  const { rows, revision, compacted, omitted } = stores[i];
   const name = `${STORES[film.name]} on ${serverName(i)}${stores[i].copy === 'not applied yet' ? ' (rebuilding)' : ''}`;
   const events = film.beats.filter((beat) => beat.kind === 'watch' && beat.at <= view.t).slice(-3);
   const indented = (/** @type {string} */ path) => `${'\u2003'.repeat(path.split('/').length - 2)}└\u00a0${path}`;
@@ -104,6 +104,7 @@ function dataOf(film) {
           ['znode', 'value', 'zxid'],
           rows.map((row) => [keyOf(row, indented(row.key)), content(row), row.version]),
         ),
+    ...(omitted ? [make('p', {}, `Only the last ${rows.length} of ${rows.length + omitted} rows are shown.`)] : []),
     ...events.map((beat) => make('p', { class: markOf('events') }, beat.text)),
   ];
 }

@@ -1,5 +1,6 @@
 // The player: time runs between events, and rests on each so that its sentence can be read.
 
+import { isRecording } from './catalog.js';
 import { calm } from './dom.js';
 import { changed, isGuided, seek, sentenceNow, story, view } from './state.js';
 import { SECOND } from './words.js';
@@ -8,6 +9,9 @@ export const player = { playing: false, gliding: false, speed: 1 };
 
 /** The duration of a glide from one event to the next, in seconds. */
 const GLIDE = 1.8;
+
+/** The seconds that a recording takes at most, without its rests. */
+const LONGEST_PLAY = 30;
 
 let frame = 0;
 
@@ -30,15 +34,18 @@ function animate(advance) {
   });
 }
 
-/** Returns the next instant with a sentence, a solved challenge, or the end of the run. */
-function nextStop() {
-  const stops = [story().find((beat) => beat.at > view.t)?.at ?? 0, view.grade?.at ?? 0];
+/**
+ * Returns the next instant with one of the sentences, a solved challenge, or the end of the run.
+ * @param {import('./film.js').Beat[]} beats
+ */
+function nextStop(beats) {
+  const stops = [beats.find((beat) => beat.at > view.t)?.at ?? 0, view.grade?.at ?? 0];
   return Math.min(view.films[0].end, ...stops.filter((at) => at > view.t));
 }
 
 /** Returns the simulated time that passes in a second. Messages are shown in slow motion. */
 function pace() {
-  if (!view.messages) return 0.9 * SECOND;
+  if (!view.messages) return Math.max(0.9 * SECOND, isRecording ? view.films[0].end / LONGEST_PLAY : 0);
   const near = 4e6;
   const busy = view.films.some((film) =>
     film.messages.some((m) => m.sent - near <= view.t && view.t < m.sent + 3 * near),
@@ -55,7 +62,7 @@ function play(rest = 0) {
   animate((passed) => {
     rest -= passed * player.speed;
     if (rest > 0 || !passed) return;
-    const stop = nextStop();
+    const stop = nextStop(story().filter((beat) => beat.stop || !isRecording));
     const t = calm.matches ? stop : Math.min(stop, view.t + passed * player.speed * pace());
     if (t === view.films[0].end || t === view.grade?.at) halt();
     seek(t);
@@ -102,7 +109,7 @@ export function glideTo(goal) {
   changed();
 }
 
-export const nextEvent = () => goTo(nextStop());
+export const nextEvent = () => goTo(nextStop(story()));
 
 export const previousEvent = () => goTo(story().findLast((beat) => beat.at < view.t)?.at ?? 0);
 

@@ -1,13 +1,13 @@
 // The card of a client: its latest operations, and those that it can call next.
 
 /** @import {Film} from './film.js' */
+import { clientName, isRecording } from './catalog.js';
 import { button } from './controls.js';
 import { make } from './dom.js';
 import { freshValue, withoutLaterWork } from './experiment.js';
 import { opsOf } from './film.js';
 import { current, view } from './state.js';
 import { plain } from './terms.js';
-import { clientName } from './words.js';
 
 /** Returns the label and the operation of each choice. @param {Film} film */
 function choicesOf({ key, name, stores }) {
@@ -47,6 +47,7 @@ export function clientCard(film, client) {
     make('h2', {}, `${clientName(client)}: a client`),
     make('ul', { 'aria-label': 'Its latest operations' }, ...past),
   ];
+  if (isRecording) return head;
   if (free === undefined) return [...head, make('p', {}, 'It is waiting for an answer. Let time run first.')];
   return [
     ...head,

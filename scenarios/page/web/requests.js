@@ -2,6 +2,7 @@
 
 /** @import {Exchange, Film} from './film.js' */
 /** @import {Layout} from './layout.js' */
+import { clientName, isRecording } from './catalog.js';
 import { rem } from './controls.js';
 import { make, part, refill } from './dom.js';
 import { opsOf } from './film.js';
@@ -9,7 +10,6 @@ import { isOnStep, markOf } from './focus.js';
 import { player } from './player.js';
 import { current, view } from './state.js';
 import { lookOf, sidesNow } from './verdicts.js';
-import { clientName } from './words.js';
 
 /** The time for which a watch event stays on its wire. */
 const EVENT_SHOWN = 0.9e9;
@@ -43,7 +43,8 @@ function portOf(selector) {
  * @param {number} row
  */
 function routeOf(layout, { client, server }, row) {
-  const port = portOf(`[data-client="${client}"] button`);
+  // The wire of a client in a lower row would cross the clients above it.
+  const port = portOf(`[data-client="${client}"]:not(.behind) button`);
   if (!port) return [];
   const unit = rem();
   const foot = layout.top(view.films.length);
@@ -87,10 +88,12 @@ function wireOf(layout, exchange, row) {
 
 /**
  * Returns the clients whose wires are drawn. A step leaves out those that its text is not about. If it is about no
- * client, it has all wires with one system, and none with two, which would have twice as many.
+ * client, it has all wires with one system, and none with two, which would have twice as many. A recording has
+ * only those of written calls, since the wires of a random workload would flicker.
  */
 function wiredClients() {
   const all = [...view.films[0].connections.keys()];
+  if (isRecording) return all.filter((c) => opsOf(view.films[0], c, view.t).at(-1)?.written);
   if (!isOnStep() || player.gliding) return all;
   const marked = all.filter((c) => markOf(clientName(c)));
   return marked.length || view.films.length > 1 ? marked : all;

@@ -1,5 +1,6 @@
 // The stage: the picture of the cluster at one instant.
 
+import { isRecording } from './catalog.js';
 import { drawClients, drawStorage, hasStorage } from './clients.js';
 import { drawConflict, filmInConflict, orderOfServers } from './conflict.js';
 import { button, rem } from './controls.js';
@@ -30,7 +31,7 @@ function roomForStage() {
   const isBesidePanel = view.panel !== '' && innerWidth >= 1000; // likewise
   if (isBesidePanel) return PANEL_HEIGHT * rem();
   if (!isPhone) return view.opening ? Math.min(clientHeight - 14 * rem(), 32 * rem()) : 0;
-  const spare = view.panel ? 0 : clientHeight - (view.opening ? 21 : 25) * rem();
+  const spare = view.panel || isRecording ? 0 : clientHeight - (view.opening ? 21 : 25) * rem();
   return Math.ceil(Math.max(PHONE_SHARE * clientHeight, Math.min(spare, 30 * rem())));
 }
 
@@ -42,6 +43,7 @@ export function layoutNow() {
     conflict: Boolean(filmInConflict()),
     order: orderOfServers(),
     room: roomForStage(),
+    recording: isRecording ? view.films[0] : null,
   });
 }
 
@@ -75,12 +77,13 @@ export function drawStage() {
   stage.classList.toggle('both', both);
   stage.classList.toggle('split', looks.includes('split'));
   stage.classList.toggle('narrow', !layout.wide);
-  stage.classList.toggle('tall', !layout.wide && layout.top(0) > 4.5 * rem());
+  stage.classList.toggle('tall', !isRecording && !layout.wide && layout.top(0) > 4.5 * rem());
   stage.classList.toggle('compact', layout.compact);
   stage.classList.toggle('wrapped', layout.lines > 1);
   stage.style.height = `${height}px`;
   part('page').style.setProperty('--stage', `${height}px`);
   stage.style.setProperty('--disc', `${layout.disc}px`);
+  stage.style.setProperty('--pitch', `${layout.pitch}px`);
   stage.style.setProperty('--head', `${layout.top(0)}px`);
   stage.style.setProperty('--foot', `${height - layout.top(view.films.length)}px`);
   slideGround(layout, looks);

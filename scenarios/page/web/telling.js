@@ -2,7 +2,7 @@
 
 import { challengeNamed, challengeSpeech } from './challenge.js';
 import { stepSpeech, withSteps } from './chapter.js';
-import { button, labelled, prose } from './controls.js';
+import { button, labelled, prose, unbroken } from './controls.js';
 import { make, part, refill } from './dom.js';
 import { exerciseSpeech } from './exercise.js';
 import { isOnStep, isPredicting } from './focus.js';
@@ -64,7 +64,8 @@ export function drawText() {
     view.after.length ? button('link', 'Redo', 'redo') : '',
   );
   refill(part('details'), speech.hasDetails ? button('link', 'Details', 'card', 'step 0 0') : '');
-  refill(part('say'), ...prose(speech.text || plain(sentence.text) || (view.opening ? sentence.text : '')));
+  const told = plain(sentence.text) || (view.opening ? sentence.text : '');
+  refill(part('say'), ...(speech.text ? prose(speech.text) : [unbroken(told)]));
   refill(part('more'), ...(speech.more ?? []));
   refill(part('guide'), ...(speech.buttons ?? []));
   const play = button(

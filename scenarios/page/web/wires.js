@@ -20,19 +20,34 @@ export function drawWires(layout) {
 /** @param {Network} network @param {number} from @param {number} to */
 const troubleOf = ({ links }, from, to) => links.find((link) => link.from === from && link.to === to)?.trouble;
 
+/** Returns the word for the trouble of a link, which need not be in the menu. @param {Link} link */
+const signOf = ({ trouble }) => TROUBLES[trouble]?.mark ?? 'faulty';
+
 /** @param {Layout} layout @param {Film} film @param {number} row */
 function wiresOf(layout, film, row) {
   const network = current(film.network);
-  return network.sides.map((side) => {
+  return network.sides.map((side, k) => {
     const { members, leader } = side;
-    const followers = members.filter((i) => leader >= 0 && i !== leader && current(film.servers[i]).follows === leader);
+    // After a forced member list, one side can have two leaders.
+    const leaders = members.filter((i) => i === leader || network.leaders.includes(i));
+    const followed = members
+      .map((to) => ({ from: current(film.servers[to]).follows, to }))
+      .filter(({ from, to }) => from !== to && leaders.includes(from) && !troubleOf(network, from, to));
     const impaired = network.links.filter(({ from, to }) => members.includes(from) && members.includes(to));
+    // If all links have the same trouble, one label says more than a tangle of arcs.
+    const isUniform =
+      members.length > 2 &&
+      impaired.length === members.length * (members.length - 1) &&
+      impaired.every(({ trouble }) => trouble === impaired[0].trouble);
+    if (isUniform) {
+      const x = (layout.edges[k] + layout.edges[k + 1]) / 2;
+      const label = make('text', { x, y: layout.top(row) + layout.arch / 3 }, `all links: ${signOf(impaired[0])}`);
+      return make('g', { class: lookOf(side) }, label);
+    }
     return make(
       'g',
       { class: lookOf(side) },
-      ...followers
-        .filter((to) => !troubleOf(network, leader, to))
-        .map((to) => make('path', { d: arcOf(layout, row, { from: leader, to }).path })),
+      ...followed.map((link) => make('path', { d: arcOf(layout, row, link).path })),
       ...impaired.map((link) => make('path', { class: 'trouble', d: arcOf(layout, row, link).path })),
       ...troubleLabels(layout, row, impaired),
     );
@@ -48,7 +63,7 @@ function wiresOf(layout, film, row) {
  */
 function troubleLabels(layout, row, impaired) {
   return [...Map.groupBy(impaired, (link) => link.to)].map(([to, links]) => {
-    const marks = new Set(links.map((link) => TROUBLES[link.trouble].mark));
+    const marks = new Set(links.map(signOf));
     const [x, centre] = layout.spot(to, row);
     const y = centre - layout.disc / 2 - Math.min(layout.arch / 2, rem());
     return make('text', { x, y }, `${[...marks].join(', ')} to ${serverName(to)}`);

@@ -9,9 +9,6 @@ export const SECOND = 1e9;
 /** @param {number} i counts from 0 */
 export const serverName = (i) => `n${i + 1}`;
 
-/** @param {number} c counts from 0 */
-export const clientName = (c) => `c${c + 1}`;
-
 /** Returns a time as "5.062 s". @param {number} t */
 export const seconds = (t) => `${(t / SECOND).toFixed(3)} s`;
 
