@@ -22,6 +22,8 @@ func (p *program) writeStage(c *cobra.Command, run shownRun, to *pageFile) error
 		return err
 	}
 
+	report := watched.Report
+	report.Notices = append(report.Notices, p.noticesOn(run, report.Verdict.String())...)
 	stage := page.Page{Title: run.kept.Scenario.Name, Run: watched.Catalog(p.repeating(run))}
 	if err := to.write(c, stage.Write); err != nil {
 		return err

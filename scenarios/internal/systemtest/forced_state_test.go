@@ -84,8 +84,8 @@ func TestExplanationCountsByTheForcedList(t *testing.T) {
 		s            *scenarios.Scenario
 		script, want string
 	}{
-		{raft, "2s crash n1; 4s call put x 1; " + lastSurvivor, `cast by n1, of the members \{n1\}`},
-		{one, "0s crash {n2 n3}; " + oneToThree, `entered by n2 n3, of the members \{n1, n2, n3\}`},
+		{raft, "2s crash n1; 4s call put x 1; " + lastSurvivor, `cast by n1, 1 of 1 voter`},
+		{one, "0s crash {n2 n3}; " + oneToThree, `entered by n2 n3, 2 of 3 servers`},
 	} {
 		t.Run(test.s.Name, func(t *testing.T) {
 			c := must(scenarios.CaseOf(test.s.WithServers(3).WithFaults(test.script), 1))

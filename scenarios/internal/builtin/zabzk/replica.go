@@ -1,8 +1,6 @@
 package zabzk
 
 import (
-	"slices"
-
 	"schism/checker"
 	"schism/checker/zkspec"
 	"schism/sim"
@@ -99,12 +97,6 @@ func (m zabMembership) Quorum(have checker.ServerSet) bool {
 
 // Members implements [checker.Membership].
 func (m zabMembership) Members() checker.ServerSet { return checker.ServerSet(m.Voters | m.Observers) }
-
-// VoteOf implements sides.Weighted.
-func (m zabMembership) VoteOf(i int) (group, weight int) {
-	slot := zab.Slot(i)
-	return 1 + slices.IndexFunc(m.Groups, func(g zab.Group) bool { return g.Members.Has(slot) }), m.Weight(slot)
-}
 
 // Passing implements [checker.Membership]. ZAB changes the membership with a single entry, without a joint membership.
 func (m zabMembership) Passing() bool { return false }

@@ -38,7 +38,8 @@ func (r *recorder) fault(t *sim.Record) {
 	switch {
 	case isToldByEffects(t, fault):
 	case isEnd:
-		r.say(KindFault, None, "A fault ends: %s.", strings.TrimSuffix(t.Action.String(), " ends")).Mark = "end"
+		ended := strings.TrimSuffix(t.Action.String(), " ends")
+		r.say(KindFault, None, "A fault ends: %s.", ended).Mark = keywordOf(t) + " ends"
 	default:
 		text, mark := r.describeFault(t, fault)
 		if text == "" {
@@ -54,7 +55,8 @@ func isToldByEffects(t *sim.Record, fault nemesis.Fault) bool {
 	case nemesis.Split, nemesis.SplitRest, nemesis.SplitLeader, nemesis.Heal, nemesis.Cut, nemesis.Mend:
 		return true
 	case nemesis.Crash, nemesis.Restart, nemesis.Pause, nemesis.Resume:
-		return !slices.ContainsFunc(t.Touched, func(x sim.Touch) bool { return x.From.IsClient() })
+		// At the time 0, a server may crash before it has started.
+		return t.At > 0 && !slices.ContainsFunc(t.Touched, func(x sim.Touch) bool { return x.From.IsClient() })
 	case nemesis.Provoke:
 		return f.What == cluster.Timeout
 	}
@@ -95,11 +97,19 @@ func (r *recorder) describeFault(t *sim.Record, fault nemesis.Fault) (text, mark
 		return "The recovery begins: every fault that can be undone ends.", "recover"
 	case nemesis.Release, nemesis.ClearRules, nemesis.ResetDisk, nemesis.Unslow, nemesis.Undrag, nemesis.Thaw,
 		nemesis.Repair, nemesis.Restart, nemesis.Resume:
-		return "A fault is undone: " + t.Action.String() + ".", "end"
+		return "A fault is undone: " + t.Action.String() + ".", keywordOf(t)
 	case nemesis.CrashForever, nemesis.Isolate, nemesis.Deafen, nemesis.Mute, nemesis.Bridge, nemesis.Ring:
-		return "", "" // its effect has the mark
+		if t.At > 0 {
+			return "", "" // its effect has the mark
+		}
 	}
-	return text, "fault"
+	return text, keywordOf(t)
+}
+
+// keywordOf returns the first word of a fault, such as "disk".
+func keywordOf(t *sim.Record) string {
+	word, _, _ := strings.Cut(t.Action.String(), " ")
+	return word
 }
 
 // describeDrop describes a rule that drops one message, and returns "" for any other.

@@ -90,6 +90,9 @@ func busiestKey(history []sim.Op) string {
 	writes := map[string]int{}
 	for _, op := range history {
 		key, _ := operandsOf(op.Input)
+		if zk, ok := op.Input.(*zkapi.Op); ok && zk.Mode.IsSequential() { // no znode gets this path itself
+			continue
+		}
 		if key == "" || !isWrite(op.Input) || looksLikeProbe(op.Input) {
 			continue
 		}

@@ -1,0 +1,174 @@
+package film
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"schism/sim"
+)
+
+// This file edits the film of a camera. A run of the harness has far more events than a viewer wants to see.
+
+// dropIdleClients removes the last clients if none of their operations is drawn. One client remains.
+func (f *Film) dropIdleClients() {
+	count := 1
+	for _, op := range f.Ops {
+		count = max(count, op.Client+1)
+	}
+
+	f.Clients = f.Clients[:count]
+	f.Connections = f.Connections[:count]
+	f.Exchanges = slices.DeleteFunc(f.Exchanges, func(e Exchange) bool { return e.Client >= count })
+	for i := range f.Network {
+		f.Network[i].Is.Homes = f.Network[i].Is.Homes[:count]
+	}
+}
+
+// shortWorkload is the greatest number of operations that a viewer can follow one by one.
+const shortWorkload = 16
+
+// adoptShortWorkload treats the few operations of a fixed story, or of a shrunk case, as written calls.
+func (f *Film) adoptShortWorkload() {
+	if len(f.Ops) > shortWorkload || f.hasScript() {
+		return
+	}
+	for _, op := range f.Ops {
+		op.Written = true
+	}
+}
+
+func (f *Film) hasScript() bool {
+	return slices.ContainsFunc(f.Ops, func(op *Op) bool { return op.Written })
+}
+
+// chooseStops sets Beat.Stop for faults, leaders and violations. The written calls have theirs already.
+func (f *Film) chooseStops() {
+	hasScript := f.hasScript()
+	for i := range f.Beats {
+		switch b := &f.Beats[i]; {
+		case b.Kind == KindFault, b.Kind == KindLead, b.Kind == KindStepDown, b.Kind == KindBroken:
+			b.Stop = true
+		case !hasScript: // the expiries of a drawn workload would crowd the timeline
+			b.Mark = ""
+		}
+	}
+}
+
+// joinBeats sorts the sentences, with the faults of an instant before its calls. Equal sentences on several servers
+// become one.
+func (f *Film) joinBeats() {
+	isNoFault := func(b Beat) uint64 { return sim.Bit(b.Kind != KindFault) }
+	slices.SortStableFunc(f.Beats, func(a, b Beat) int {
+		return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(isNoFault(a), isNoFault(b)))
+	})
+
+	var joined []Beat
+	for rest := f.Beats; len(rest) > 0; {
+		b := rest[0]
+		var others []int
+		for rest = rest[1:]; len(rest) > 0 && isSameFault(b, rest[0]); rest = rest[1:] {
+			others = append(others, rest[0].Who)
+		}
+		if others != nil {
+			slices.Sort(others)
+			b.Text += " The same goes for " + Names(others...) + "."
+			b.Mark = pluralMark(b, others)
+		}
+		joined = append(joined, b)
+	}
+	f.Beats = joined
+}
+
+// isSameFault reports whether two sentences of one instant differ only in the server with which they begin.
+func isSameFault(a, b Beat) bool {
+	predicate := func(b Beat) string { return strings.TrimPrefix(b.Text, Names(b.Who)) }
+	isOnServer := func(b Beat) bool { return b.Kind == KindFault && b.Who != None && b.Mark != "" }
+	return a.At == b.At && isOnServer(a) && isOnServer(b) && predicate(a) == predicate(b)
+}
+
+// pluralMark turns a mark such as "n1 crashes" into "n1 and n2 crash".
+func pluralMark(b Beat, others []int) string {
+	verb := strings.TrimPrefix(b.Mark, Names(b.Who))
+	verb = strings.TrimSuffix(strings.Replace(verb, "crashes", "crash", 1), "s")
+	return Names(slices.Sorted(slices.Values(append(others, b.Who)))...) + verb
+}
+
+// hideProbes ends the film before the first probe takes effect, since that overwrites the record of the experiment. If
+// there is more to see, the film ends after that instead, and a sentence explains the probes' values.
+func (r *recorder) hideProbes() {
+	first := Never
+	for _, e := range r.Entries {
+		if e.isProbe {
+			first = min(first, e.Committed)
+		}
+	}
+
+	end := first - 1
+	if last := r.lastNews(); first <= last || first == Never {
+		end = min(r.End, last.Add(recent))
+	}
+	if first <= end {
+		r.now = first
+		r.say(KindNote, None, "To check the recovery, schism now overwrites x. These requests are not drawn.")
+	}
+	if end < r.End && r.watched.hasProbes {
+		r.now = end
+		r.say(KindNote, None, "The rest of the run only checks whether the cluster has recovered, and is not drawn.")
+		r.endAt(end)
+	}
+}
+
+// lastNews returns the time of the last stop, operation, or change of a role. Only the first violation counts, since
+// the probes often run into the same harm again.
+func (f *Film) lastNews() (last sim.Time) {
+	for _, b := range f.Beats {
+		if b.Stop && !(b.Kind == KindBroken && f.Verdict.At(b.At-1).Broken) {
+			last = max(last, b.At)
+		}
+	}
+	for _, op := range f.Ops {
+		last = max(last, min(op.Return, f.End))
+	}
+	for _, track := range f.Servers {
+		for k := 1; k < len(track); k++ {
+			if track[k].Is.Role != track[k-1].Is.Role {
+				last = max(last, track[k].At)
+			}
+		}
+	}
+	return last
+}
+
+// endAt shortens the film, and drops the bulk of its later events.
+func (f *Film) endAt(end sim.Time) {
+	f.End = end
+	f.Beats = slices.DeleteFunc(f.Beats, func(b Beat) bool { return b.At > end })
+	f.Messages = slices.DeleteFunc(f.Messages, func(m Message) bool { return m.Sent > end })
+	for i := range f.Servers {
+		f.Servers[i] = slices.DeleteFunc(f.Servers[i], func(c Change[Server]) bool { return c.At > end })
+		f.Stores[i] = slices.DeleteFunc(f.Stores[i], func(c Change[Store]) bool { return c.At > end })
+	}
+}
+
+// Packed returns a copy for encoding/json, in which Server.Kept replaces the part of each log that has not changed. The
+// size of a film would otherwise grow with the square of its writes.
+func (f *Film) Packed() *Film {
+	packed := *f
+	packed.Servers = nil
+	for _, track := range f.Servers {
+		track = slices.Clone(track)
+		packed.Servers = append(packed.Servers, track)
+
+		var previous []int
+		for k := range track {
+			s := &track[k].Is
+			for s.Kept < min(len(previous), len(s.Log)) && previous[s.Kept] == s.Log[s.Kept] {
+				s.Kept++
+			}
+			previous = s.Log
+			s.Log = s.Log[s.Kept:]
+		}
+	}
+	return &packed
+}
