@@ -50,11 +50,14 @@ func drawnJudgement(r *scenarios.Report) (*checker.Report, error) {
 		}
 	}
 
+	succeeded, _, _ := r.Outcomes()
 	switch {
 	case worst != nil:
 		return worst, nil
 	case len(r.Judgements) == 0:
 		return nil, errors.New("it ended before its history was judged; use --format html")
+	case succeeded == 0:
+		return nil, errors.New("no operation has succeeded, so it has no history to draw; use --format html")
 	}
 	return nil, errors.New("none of its judges has a model for porcupine; a judge of your own must pass its budget " +
 		"to checker.Judge or checker.JudgeApplied, and return that report")
