@@ -259,6 +259,7 @@ var exceptions = []exception{
 	{"scenarios/steps/check.go", ruleImport, "runtime/debug", "only the goroutine of the test recovers a panic"},
 	{"scenarios/steps/", ruleImport, "runtime", "a task ends with its test, and a test with its task"},
 	{"scenarios/steps/", ruleImport, "os", "warnings go to standard error, and pictures to the artifacts"},
+	{"scenarios/steps/passed.go", ruleImport, "path/filepath", "a passing seed can be saved as a case"},
 	{"scenarios/steps/report.go", ruleImport, "path/filepath", "a failed assertion gets a picture"},
 	{"scenarios/steps/report.go", ruleImport, "sync", "parallel tests share one list of the checks that were off"},
 	{"scenarios/steps/run.go", ruleImport, "sync", "it detects a step beside another one"},
