@@ -95,13 +95,13 @@ for (const [name, link, isAccepted] of [
   });
 }
 
-// In the command, a misspelled schedule would give a pass without its faults.
-test('only the command refuses an unknown field', async () => {
+// A misspelled schedule would give a run without its faults.
+test('the page and the command refuse an unknown field', async () => {
   const link = `${SMALL}&shedule=1s+crash+n1`;
   await visit(page, link);
   const { status, stderr } = spawnSync(process.env.SCHISM, ['run', link], options);
 
-  assert.equal(await text(page, '#notice'), '');
+  assert.match(await text(page, '#notice'), /the unknown field “shedule”/);
   assert.equal(status, 2, stderr);
   assert.match(stderr, /the unknown field "shedule"/);
 });

@@ -88,7 +88,7 @@ onFilm(
     assert.doesNotMatch(told.join(' '), /c\d asks/);
     assert.ok(told.length < 15, told.join('\n'));
     await shows(page, '#given', /n4:observer/);
-    await shows(page, '#printout', /writes/);
+    await shows(page, '#printout span:not(.sentence)', /2s to 12s +10s/);
 
     await seek(page, 8);
     await drag(page, 'n3', 'left');
@@ -127,7 +127,14 @@ onFilm(
     const record = `${KEY} = ${VALUE}`;
     assert.ok(told.join(' ').includes(record), told.join('\n'));
 
+    await page.locator('#messages').check();
     await seek(page, 3);
+    for (let ms = 0; ms < 200 && !(await page.locator('.message').count()); ms++) await page.keyboard.press('>');
+    await page.locator('.message').first().click();
+    await shows(page, '#card button', /^×$/);
+    await press(page, 'Close');
+    await page.locator('#messages').uncheck();
+
     await until(page, /2 of 5/, '#sides');
     await page.locator('#data').check();
     await openCard(page, 'n1');

@@ -71,7 +71,6 @@ for (const [what, hash] of Object.entries({
   'with a part missing': 'v=1&protocol=raft',
   'with an unknown fault': 'v=1&protocol=raft&servers=5&seed=1&at=1&seconds=8&schedule=1s+explode+n1&work=1s+put+x+1',
   'with markup': 'v=1&at=1&protocol=<img src=x onerror=alert(1)>',
-  'with an unknown field': 'v=2&protocol=raft&servers=5&at=1&seconds=8&work=at+1s+put+x+1&work=&set=members=n1',
   'to an unknown step': 'v=2&chapter=etcd&step=99',
 })) {
   onPage(`a link ${what} is reported`, async (page) => {

@@ -3,7 +3,7 @@
 import { mkdirSync } from 'node:fs';
 import { open, stop } from './browser.js';
 import { removeReports, report } from './report.js';
-import { freePlay, visit } from './reader.js';
+import { freePlay, seek, visit } from './reader.js';
 import { FONTS, SIZES, useFonts } from './screens.js';
 
 const FOLDER = new URL('../../../docs/pictures/', import.meta.url).pathname;
@@ -15,6 +15,17 @@ const PICTURES = {
   partition: { ...SIZES.projector, act: freePlay },
   election: { ...SIZES.projector, dark: true, act: (page) => visit(page, '#v=2&chapter=election&step=8') },
   'raft-and-zab': { ...SIZES.projector, act: (page) => visit(page, '#v=2&chapter=comparison&step=6') },
+  film: {
+    width: 1280,
+    height: 800,
+    of: [
+      'zookeeper/defaults',
+      '--set=members=n1,n2,n3,n4:observer,n5:observer',
+      '--faults=2s split n2 n3 | rest for 20s',
+      '--format=stage',
+    ],
+    act: (page) => seek(page, 18).then(() => page.locator('#scrubber').blur()),
+  },
   report: { width: 1280, height: 720, of: ['raft/kv/canary', '--seed', '1'] },
 };
 
