@@ -129,7 +129,7 @@ func (l *liveRun) Leader() sim.NodeID {
 			backers |= 1 << i
 		}
 	}
-	if l.runner.Host.tale.sideOf(backers.Len(), backers) != Majority {
+	if l.runner.Host.tale.countedSideOf(backers) != Majority {
 		return 0
 	}
 	return leader

@@ -320,8 +320,7 @@ func (c *narrator) watchReplies(v sim.View, s *sim.StepInfo) {
 			c.watchUndecided(v, s, f)
 			continue
 		}
-		reach, side := c.reach(v, s.Node)
-		on := c.sideOf(reach, side)
+		on := c.countedSideOf(uncutFrom(v, s.Node))
 		verb, kind := "acknowledges", MomentSave
 		if said == replyAcked {
 			c.acked[on]++
@@ -339,6 +338,8 @@ func (c *narrator) watchReplies(v sim.View, s *sim.StepInfo) {
 			continue
 		}
 
+		reach, side := c.reach(v, s.Node)
+		on = c.sideOf(reach, side)
 		client := receiver(v, s, f)
 		if said == replyAcked {
 			c.phases.Hear(client, s.Node)

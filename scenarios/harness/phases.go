@@ -8,6 +8,7 @@ import (
 
 	"schism/checker"
 	"schism/scenarios/internal/clients/attempts"
+	"schism/scenarios/internal/observe/sides"
 	"schism/scenarios/internal/observe/writegap"
 	"schism/sim"
 )
@@ -37,13 +38,10 @@ func (c *narrator) watchPhases(v sim.View, s *sim.StepInfo) {
 // hasQuorum reports whether a leader exchanges messages with a quorum of running servers that know no later reign.
 func (c *narrator) hasQuorum(v sim.View, leader sim.NodeID) bool {
 	reign, _ := v.Machine(leader).(sim.Leader).Reign()
-	delivers := func(from, to sim.NodeID) bool {
-		return from == to || v.LinkCondition(from, to) != sim.Broken && !v.LosesAll(from, to)
-	}
 
 	var set checker.ServerSet
 	for i, n := range v.Servers() {
-		if !v.Up(n) || v.Paused(n) || !delivers(leader, n) || !delivers(n, leader) {
+		if !v.Up(n) || v.Paused(n) || !sides.Connected(v, leader, n) {
 			continue
 		}
 		if r := c.ops.replica(v.Machine(n)); r != nil {

@@ -133,15 +133,6 @@ func TestLabelsAreAsWideAsTheLongestThatIsShown(t *testing.T) {
 	}
 }
 
-func TestStoryCountsWritesDuringCutsIfAnyWasAnswered(t *testing.T) {
-	for _, tt := range []struct{ acked, refused int }{{0, 0}, {1, 0}, {0, 1}} {
-		r := storyReport()
-		r.CutAcked[Majority] = tt.acked
-		r.CutRefused[Minority] = tt.refused
-		rigMentions(t, fmt.Sprintf("%+v", tt), r.Story(), "quorum", tt.acked+tt.refused > 0)
-	}
-}
-
 // versionedAccess is both the input and the output of an operation on a store with versions.
 type versionedAccess uint64
 

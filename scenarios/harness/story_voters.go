@@ -46,3 +46,30 @@ func (c *narrator) membershipOf(set checker.ServerSet) checker.Membership {
 	}
 	return sides.Speaker(side).List
 }
+
+// countedSideOf is like sideOf, but goes by the committed or the forced membership. Marks, Report.CutAcked and the
+// leader of a test in steps rest on it, so a change of it can alter runs and results.
+func (c *narrator) countedSideOf(set checker.ServerSet) Side {
+	isQuorum := set.Len() > c.servers/2
+	if m := c.forced.MembershipOf(set); m != nil {
+		isQuorum = m.Quorum(set)
+	} else if c.membership != nil {
+		isQuorum = c.membership().Quorum(set)
+	}
+
+	if isQuorum {
+		return Majority
+	}
+	return Minority
+}
+
+// uncutFrom returns the running servers that no cut separates from n. Unlike a sentence, a count of answers during cuts
+// ignores a link that is clogged at this moment, since the quorum may have answered before.
+func uncutFrom(v sim.View, n sim.NodeID) (set checker.ServerSet) {
+	for i, other := range v.Servers() {
+		if v.Up(other) && !v.IsCut(n, other) && !v.IsCut(other, n) {
+			set |= 1 << i
+		}
+	}
+	return set
+}

@@ -29,6 +29,8 @@ func TestPhasesListTheFaultsThatStillAct(t *testing.T) {
 		{"2s drift n1 10%; 2s disk n1 sync 1s; 3s undrift all",
 			"0s; 2s drift n1 100000ppm, disk n1 sync 1s; 3s disk n1 sync 1s; 8s"},
 		{"1s call put x 1; 2s call get x", "0s"},
+		{"1s call get x; 2s crash all; 3s restart n1 with members=n1",
+			"0s; 2s crash all; 3s crash all, restart n1 with members=n1; 8s"},
 	} {
 		t.Run(tt.faults, func(t *testing.T) {
 			r := scenarios.Must("raft/kv/calm").WithFaults(tt.faults).Run(1, scenarios.Options{Story: true})
@@ -67,6 +69,12 @@ func TestPhasesShowWhatAFaultCosts(t *testing.T) {
 			wantValidStory(t, tunedCalm(tt.store, 3, tt.settings).WithFaults(tt.faults), tt.want...)
 		})
 	}
+}
+
+func TestStoryOfAScenarioHasPhasesIfAWriteWasAnsweredDuringACut(t *testing.T) {
+	t.Parallel()
+	wantValidStory(t, scenarios.Must("raft/kv/calm"), "!no leader with quorum")
+	wantValidStory(t, scenarios.Must("raft/kv/split-2-3"), "no leader with quorum", `\} acknowledged \d`)
 }
 
 // A hunt makes its runs without a story.

@@ -27,8 +27,8 @@ func TestStories(t *testing.T) {
 			t.Errorf("%s: the large side has not deleted the record during the partition", s.Name)
 		}
 		if !s.Mutant() {
-			if !frozen.MatchString(story) || strings.Count(story, "\n") > 22 {
-				t.Errorf("%s: want at most 22 lines that match %s", s.Name, frozen)
+			if !frozen.MatchString(story) || len(r.JSON().Phases) != 3 || strings.Count(story, "\n") > 22+3 {
+				t.Errorf("%s: want three rows of phases, and at most 22 other lines that match %s", s.Name, frozen)
 			}
 			continue
 		}

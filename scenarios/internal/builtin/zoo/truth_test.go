@@ -143,7 +143,7 @@ func (a *auditor) server(s *step, m sim.Machine) {
 	for _, n := range a.view.Servers() {
 		if a.view.IsCut(n, s.node) {
 			s.deaf = append(s.deaf, n)
-		} else if a.view.Up(n) && !a.view.IsCut(s.node, n) {
+		} else if n == s.node || a.view.Up(n) && !a.view.LosesAll(s.node, n) && !a.view.LosesAll(n, s.node) {
 			s.reached = append(s.reached, n)
 		}
 	}

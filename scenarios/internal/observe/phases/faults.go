@@ -119,11 +119,27 @@ func (f *faults) start(v sim.View, s *sim.StepInfo) bool {
 
 	i := slices.Index(f.nodes, s.Node) * (len(f.nodes) + 1)
 	f.troubles[i] = troubleOfNode(v, s.Node, f.troubles[i])
-	if lessened := f.prune(s.At); lessened != nil {
-		f.active = append(f.active,
-			&fault{do: nemesis.Restart{}, text: "restart " + s.Node.String(), end: sim.Never, lessens: lessened})
+	lessened := f.prune(s.At)
+	if lessened == nil {
+		return true
 	}
+
+	for _, a := range f.active {
+		if a.at == s.At && a.forces(s.Node) { // this line already tells of the restart
+			a.lessens = append(a.lessens, lessened...)
+			return true
+		}
+	}
+	f.active = append(f.active,
+		&fault{do: nemesis.Restart{}, text: "restart " + s.Node.String(), end: sim.Never, lessens: lessened})
 	return true
+}
+
+// forces reports whether the text of a names n as a server that restarts with a forced list.
+func (a *fault) forces(n sim.NodeID) bool {
+	targets, _, isForced := strings.Cut(a.text, " with members=")
+	names := strings.FieldsFunc(targets, func(r rune) bool { return strings.ContainsRune(" {}", r) })
+	return isForced && slices.Contains(names, n.String())
 }
 
 // hiddenEffects returns the troubles that a fault may have caused, had they not been there already.

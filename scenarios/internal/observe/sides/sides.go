@@ -48,6 +48,17 @@ func (s Server) isListed() bool { return s.List.Members()>>s.Index&1 != 0 }
 // since it leads until that change is committed.
 func (s Server) HasQuorum() bool { return (s.isListed() || s.Leads != 0) && s.List.Quorum(s.Reach) }
 
+// canLead is like HasQuorum, but a server with an outdated list cannot count on those with a longer log, which would
+// not vote for it. For example, a wiped server starts with the first list of a cluster that has since removed it.
+func (s Server) canLead(side []Server) bool {
+	for _, other := range side {
+		if s.Leads == 0 && other.Last > s.Last && other.List.Members() != s.List.Members() {
+			s.Reach &^= 1 << other.Index
+		}
+	}
+	return s.HasQuorum()
+}
+
 // Speaker returns the server by whose list a side goes. The side must not be empty.
 //
 // Lists differ during a membership change, and after a forced restart. A side can continue if any of its servers has a
@@ -55,7 +66,7 @@ func (s Server) HasQuorum() bool { return (s.isListed() || s.Leads != 0) && s.Li
 // lists five servers. Among equals, the newest leader and then the longest log have the newest list.
 func Speaker(side []Server) Server {
 	rank := func(s Server) []uint64 {
-		return []uint64{sim.Bit(s.HasQuorum()), uint64(s.Reach.Len()), uint64(s.Leads), sim.Bit(s.isListed()),
+		return []uint64{sim.Bit(s.canLead(side)), uint64(s.Reach.Len()), uint64(s.Leads), sim.Bit(s.isListed()),
 			uint64(s.Last)}
 	}
 	return slices.MaxFunc(side, func(a, b Server) int { return slices.Compare(rank(a), rank(b)) })

@@ -61,6 +61,7 @@ func TestSpeakerHasTheListThatDecides(t *testing.T) {
 		{"a forced list beats a stale leader", Server{List: five, Leads: 3}, Server{List: checker.MajorityOf(0b10)}},
 		{"the newer leader", Server{List: five, Leads: 1, Last: 9}, Server{List: five, Leads: 2}},
 		{"the longer log", Server{List: five, Last: 1}, Server{List: five, Last: 2}},
+		{"an outdated list", Server{List: checker.MajorityOf(0b111)}, Server{List: checker.MajorityOf(0b110), Last: 5}},
 		{"a spare server has no quorum", Server{List: checker.MajorityOf(0b10)}, Server{List: five}},
 	} {
 		t.Run(tt.name, func(t *testing.T) {

@@ -66,8 +66,14 @@ func Longest(history []sim.Op, isWrite func(input any) bool, end sim.Time, pause
 			returns = slices.Delete(returns, 0, 1)
 		}
 
+		writes := isWrite(op.Input)
+		if writes {
+			s.tryWrite(call, pause/4)
+		}
+
 		switch {
-		case !isWrite(op.Input):
+		case !writes:
+			s.hasOnlyReads = s.hasOnlyReads || !s.isOpen
 			// A client that is stuck in a read is not idle: the outage keeps it from its next write.
 			if op.Outcome != sim.OK || until-call > pause {
 				s.wait(call, until, pause)
@@ -119,8 +125,19 @@ type sweep struct {
 	gap, longest Gap
 	// isOpen is set if a client has waited since the last success. gap.To is the end of the last wait.
 	isOpen bool
+	// hasOnlyReads is set if a read has opened the gap, and no client has called a write since.
+	hasOnlyReads bool
 	// idle is the idle time since gap.From.
 	idle time.Duration
+}
+
+// tryWrite records the call of a write. If it follows the stuck read that has opened the gap within an ordinary pause,
+// that read has not kept the clients from writing, and the gap begins with the write.
+func (s *sweep) tryWrite(call, ordinary time.Duration) {
+	if s.hasOnlyReads && call-s.gap.From <= ordinary {
+		s.isOpen = false
+	}
+	s.hasOnlyReads = false
 }
 
 // wait records that a client waits for an answer, which opens or extends the gap. The time before the call is idle if

@@ -37,6 +37,7 @@ func TestLongest(t *testing.T) {
 		{"only reads around", "get 0 3 unknown; put 3 4 failed; get 9 20 unknown",
 			"15s, from 0s to 20s except for 5s in which no client tried; none succeeded later"},
 		{"all wait for reads", "put 1 1.25 ok; get 2 5 ok; put 5 5.5 ok", "3.5s, from 2s to 5.5s"},
+		{"another client writes at once", "get 1 3 failed; put 1.125 4 ok", "2.875s, from 1.125s to 4s"},
 		{"open at the end", "put 1 2 ok; put 50 999 unknown", "10s, from 50s to 1m0s; none succeeded later"},
 	} {
 		isWrite := func(input any) bool { return input == "put" }
