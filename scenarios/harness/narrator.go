@@ -300,7 +300,9 @@ func (c *narrator) watchLeader(s *sim.StepInfo) {
 			continue
 		}
 		c.mark(s, MarkTwoLeaders)
-		if c.telling {
+		if c.telling && c.forced.HasBegun() && c.hasQuorum(c.world, sim.Server(j+1)) {
+			beside += fmt.Sprintf(", while %s still leads %s %d with a quorum", sim.Server(j+1), c.reign, other.Led)
+		} else if c.telling {
 			beside += fmt.Sprintf(", while %s still believes that it leads %s %d",
 				sim.Server(j+1), c.reign, other.Led)
 		}

@@ -30,6 +30,7 @@ func (c *narrator) watchPhases(v sim.View, s *sim.StepInfo) {
 	case s.Node.IsClient() && s.Event.Kind != sim.Faulted:
 		c.phases.FollowClient(s)
 	default:
+		c.phases.FollowLinks(v, s.At)
 		hasQuorum := func(leader sim.NodeID) bool { return c.hasQuorum(v, leader) }
 		c.phases.FollowLeader(s.At, slices.ContainsFunc(v.Leaders(), hasQuorum))
 	}
@@ -63,16 +64,16 @@ func (h *host) addService(r *Report) {
 	ops := h.measuredOps(r.History)
 	isWrite := h.clients.isWrite
 	r.WriteGap = writegap.Longest(ops, isWrite, r.End, writegap.Pause*time.Duration(r.Scenario.factor()))
+
+	if h.tale.followsPhases && h.Run.stretch > 0 && h.isGapOfStart(r) {
+		r.WriteGap = writegap.WithoutStart(r.WriteGap, ops, isWrite, r.End)
+	}
+	// A probe does not lengthen the gap, but its success shows that the cluster has recovered.
+	r.WriteGap.IsFinal = r.WriteGap.IsFinal && !slices.ContainsFunc(r.History, func(op sim.Op) bool {
+		return op.Outcome == sim.OK && op.Return > sim.Time(r.WriteGap.From) && isWrite(op.Input) && !h.isRefusal(&op)
+	})
 	if !h.tale.followsPhases {
 		return
-	}
-
-	// With long timeouts, the first election would hide the outage that a later fault has caused.
-	_, hasFault := r.firstFault(0)
-	later, _ := r.firstFault(1)
-	isOfStart := sim.Time(r.WriteGap.From) < h.tale.firstLeaderAt
-	if h.Run.stretch > 0 && isOfStart && (!hasFault || sim.Time(r.WriteGap.To) <= later) {
-		r.WriteGap = writegap.WithoutStart(r.WriteGap, ops, isWrite, r.End)
 	}
 
 	writes := slices.DeleteFunc(attempts.Calls(ops), func(op sim.Op) bool { return !isWrite(op.Input) })
@@ -88,6 +89,20 @@ func (h *host) addService(r *Report) {
 	}
 }
 
+// isGapOfStart reports whether the longest gap is that of the first election. With long timeouts, it would hide the
+// outage that a later fault has caused.
+func (h *host) isGapOfStart(r *Report) bool {
+	_, hasFault := r.firstFault(0)
+	later, _ := r.firstFault(1)
+	return sim.Time(r.WriteGap.From) < h.tale.firstLeaderAt && (!hasFault || sim.Time(r.WriteGap.To) <= later)
+}
+
+// isRefusal reports whether op is a change of the membership that the servers have refused.
+func (h *host) isRefusal(op *sim.Op) bool {
+	members, ok := h.Run.Reuse.(interface{ IsRefusedChange(*sim.Op) bool })
+	return ok && members.IsRefusedChange(op)
+}
+
 // measuredOps returns a copy of history without the operations that say nothing about the service to the user's
 // clients: probes, and changes of the membership that the servers have refused. It also leaves out the reads of a
 // script, which keep no client from writing.
@@ -96,15 +111,16 @@ func (h *host) measuredOps(history []sim.Op) []sim.Op {
 	if p, ok := h.clients.(interface{ probesIn([]sim.Op) []uint64 }); ok && !h.stage.listsProbes {
 		probes = p.probesIn(history)
 	}
-	members, _ := h.Run.Reuse.(interface{ IsRefusedChange(*sim.Op) bool })
+	if h.board != nil {
+		history = h.board.JoinPuts(history)
+	}
 
 	isScript := h.hasCalls || h.showsAll || h.y.Timeline != nil
 	ops := make([]sim.Op, 0, len(history))
 	for i := range history {
 		op := &history[i]
 		isProbe := op.Client == h.stage.prober() && slices.Contains(probes, op.CallSeq)
-		isRefused := members != nil && members.IsRefusedChange(op)
-		if !isProbe && !isRefused && (!isScript || h.clients.isWrite(op.Input)) {
+		if !isProbe && !h.isRefusal(op) && (!isScript || h.clients.isWrite(op.Input)) {
 			ops = append(ops, *op)
 		}
 	}

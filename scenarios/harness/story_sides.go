@@ -15,6 +15,8 @@ type sideTale struct {
 	isOn bool
 	// needsMajority is set if the checks of the run forbid a commit without a majority.
 	needsMajority bool
+	// isBlocked is set while a dead link is not cut. Its fault, such as a clog, may end without an event.
+	isBlocked bool
 	// lines holds the latest description. Its moments begin at the index first, and have the time at.
 	lines []string
 	first int
@@ -28,9 +30,13 @@ func (c *narrator) watchSides(v sim.View, s *sim.StepInfo) {
 	if mayChange {
 		c.unbacked.steadySince = s.Seq
 	}
-	if !t.isOn || !mayChange {
+	if !t.isOn || !mayChange && !t.isBlocked {
 		return
 	}
+	t.isBlocked = slices.ContainsFunc(v.Servers(), func(n sim.NodeID) bool {
+		_, set := c.reach(v, n)
+		return set != uncutFrom(v, n)
+	})
 	lines := c.describeSides(v)
 	// The event of a crash comes before that of its fault, but the sides belong below the fault.
 	mustMove := s.At == t.at && s.Event.Kind == sim.Faulted
@@ -46,6 +52,9 @@ func (c *narrator) watchSides(v sim.View, s *sim.StepInfo) {
 	t.lines = lines
 	t.first = len(c.moments)
 	t.at = s.At
+	if lines == nil && !mayChange {
+		c.noteOp(s, 0, MomentMark, "all servers reach each other again")
+	}
 	for _, line := range lines {
 		c.noteOp(s, 0, MomentMark, line)
 	}

@@ -30,7 +30,14 @@ func TestPhasesListTheFaultsThatStillAct(t *testing.T) {
 			"0s; 2s drift n1 100000ppm, disk n1 sync 1s; 3s disk n1 sync 1s; 8s"},
 		{"1s call put x 1; 2s call get x", "0s"},
 		{"1s call get x; 2s crash all; 3s restart n1 with members=n1",
-			"0s; 2s crash all; 3s crash all, restart n1 with members=n1; 8s"},
+			"0s; 2s crash all; 3s crash all, restart n1 with members=n1; 8s restart n1 with members=n1"},
+		{"2s crash n2; 2s wipe n2; 3s restart n2", "0s; 2s crash n2, wipe n2"},
+		{"2s links all loss 10% for 2s; 3s links all latency 100ms for 5s",
+			"0s; 2s links all loss 10%; 3s links all latency 100ms; 8s"},
+		{"2s disk n1 sync 1s; 3s drift n1 10%; 5s reset disk n1",
+			"0s; 2s disk n1 sync 1s; 3s disk n1 sync 1s, drift n1 100000ppm; 5s drift n1 100000ppm; 10s"},
+		{"2s crash n1; 2s crash n2; 4s crash n1; 5s restart n1; 8s restart n2",
+			"0s; 2s crash n1, crash n2; 4s crash n1, crash n2, crash n1; 5s crash n2; 8s"},
 	} {
 		t.Run(tt.faults, func(t *testing.T) {
 			r := scenarios.Must("raft/kv/calm").WithFaults(tt.faults).Run(1, scenarios.Options{Story: true})
@@ -62,6 +69,14 @@ func TestPhasesShowWhatAFaultCosts(t *testing.T) {
 			[]string{"ErrUnhealthy", `2s to 13s +\S+ +none tried`}},
 		{"sides", "raft/kv", "", "2s isolate n1; 4s call put x 1 at n1; 8s call put x 2",
 			[]string{`1 of 2 .*: \{n1\} acknowledged 0, \{n2 n3\} 1\n`, "!during cuts"}},
+		{"call at a fault", "raft/kv", "", "2s call put x 1; 2s pause all for 1s", []string{`2s to 3s +1s +0 of 1`}},
+		{"open write", "raft/kv", "", "1s pause all; 2s call put x 1; 3s isolate n1", []string{`3s to 8s .* 1 waiting`,
+			"!none succeeded later"}},
+		{"put of a new znode", "zab/zk", "", "1s call put x 1", []string{`0s to .* 1 of 1 `}},
+		{"sides of a clog", "raft/kv", "", "2s clog n1 for 3s",
+			[]string{`\{n1\} acknowledged 0`, `t=5\.\S+ +all servers reach each other again`}},
+		{"one lost message", "raft/kv", "", "2s rule drop * from n1 to * count 1",
+			[]string{`!\} acknowledged`, `t=2\.\S+ +all servers reach each other again`}},
 		{"many phases", "raft/kv", "", "1s pause n3 for 1s; 3s pause n3 for 1s; 5s pause n3 for 1s; " +
 			"7s pause n3 for 1s; 9s pause all for 2s", []string{`9s to 11s +2s `, "worst 8 of 11 phases"}},
 	} {

@@ -36,8 +36,27 @@ var probeValue = regexp.MustCompile(` (probe|0)\.\d`)
 
 var refusedChange = regexp.MustCompile(`^(member-|reconfig).* -> (Err|[A-Z][a-z])`)
 
+// withWholePuts joins each pair of a set and a create of one value, of which a put on ZAB consists.
+func withWholePuts(history []sim.Op) (ops []sim.Op) {
+	for _, op := range history {
+		verb, arguments, _ := strings.Cut(fmt.Sprint(op.Input), " ")
+		other := map[string]string{"set": "create ", "create": "set "}[verb] + arguments
+		i := slices.IndexFunc(ops, func(half sim.Op) bool {
+			return half.Client == op.Client && half.Outcome == sim.OK && fmt.Sprint(half.Input) == other &&
+				strings.HasPrefix(fmt.Sprint(half.Output), "No") // NoNode or NodeExists
+		})
+		if i < 0 {
+			ops = append(ops, op)
+			continue
+		}
+		op.Call = ops[i].Call
+		ops[i] = op
+	}
+	return ops
+}
+
 func checkPhases(r *scenarios.Report, isCorrect bool, successes *int) error {
-	writes := slices.DeleteFunc(slices.Clone(r.History), func(op sim.Op) bool {
+	writes := slices.DeleteFunc(withWholePuts(r.History), func(op sim.Op) bool {
 		text := fmt.Sprint(op.Input, " -> ", op.Output)
 		isWrite := !strings.HasPrefix(text, "get ") && !strings.HasPrefix(text, "read ")
 		if in, ok := op.Input.(interface{ Writes() bool }); ok {

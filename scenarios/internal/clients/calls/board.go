@@ -88,6 +88,8 @@ type Board struct {
 
 	// lines lists the calls that have happened. The world does not record them, since they are no faults.
 	lines []string
+	// halfPuts lists the events at which a put has got an answer that calls for another request.
+	halfPuts []uint64
 	// desks lists the desk of each client's latest incarnation.
 	desks []*Desk
 	// stepping is the desk of the client that has had the latest step.
@@ -208,4 +210,27 @@ func (b *Board) place(v sim.View, server sim.NodeID, call classify.Call) (*Order
 	o.IsPinned = isPinned
 	d.orders = append(d.orders, o)
 	return o, nil
+}
+
+// JoinPuts returns a history with one operation for each put. On ZAB, the put of a new key is a set that finds no
+// znode, and then a create. The result has the last request, with the start of the first.
+func (b *Board) JoinPuts(history []sim.Op) (joined []sim.Op) {
+	open := map[sim.NodeID]int{}
+	for _, op := range history {
+		at, continues := open[op.Client]
+		if continues {
+			op.Call = joined[at].Call
+			op.CallSeq = joined[at].CallSeq
+			joined[at] = op
+		} else {
+			at = len(joined)
+			joined = append(joined, op)
+		}
+
+		delete(open, op.Client)
+		if _, isHalf := slices.BinarySearch(b.halfPuts, op.ReturnSeq); isHalf {
+			open[op.Client] = at
+		}
+	}
+	return joined
 }

@@ -185,6 +185,8 @@ func (d *Desk) conclude(outcome sim.Outcome, output any) {
 	if outcome != sim.OK || o.request == nil {
 		o.HasEnded = true
 		d.orders = d.orders[1:]
+	} else if o.Verb == Put {
+		d.board.halfPuts = append(d.board.halfPuts, d.board.View().Seq())
 	}
 }
 

@@ -37,6 +37,8 @@ const (
 //  1. one of the troubles that it has caused lasts;
 //  2. for a repair, a fault acts that it has undone in part, as "restart n1" undoes a part of "crash {n1 n2}"; or
 //  3. for a fault of one instant, such as "wipe n1", no later line has happened.
+//
+// A forced member list acts until the end, since no repair undoes it.
 type fault struct {
 	do nemesis.Fault
 	// text and sets are the results of textOf and setBy.
@@ -44,6 +46,7 @@ type fault struct {
 	at, end    sim.Time
 	caused     []effect
 	lessens    []*fault
+	isForced   bool
 }
 
 func (a *fault) isRepair() bool { return a.do.Takes() == 0 }
@@ -51,11 +54,15 @@ func (a *fault) isRepair() bool { return a.do.Takes() == 0 }
 // isReplacedBy reports whether a later line sets the properties of the same links or disks, which keep only the latest.
 func (a *fault) isReplacedBy(later *fault) bool { return a.sets != "" && a.sets == later.sets }
 
-// setBy names the links or the disks whose properties a line sets, or returns "".
+// setBy names the links or the disks whose properties a line sets or resets, or returns "".
 func setBy(v sim.View, do nemesis.Fault) string {
 	switch do := do.(type) {
 	case nemesis.SetLinks:
 		return fmt.Sprint("links ", do.From, do.To, v.Aimed())
+	case nemesis.ResetLinks:
+		return setBy(v, nemesis.SetLinks{From: do.From, To: do.To})
+	case nemesis.ResetDisk:
+		return setBy(v, nemesis.SetDisk{Target: do.Target})
 	case nemesis.SetDisk:
 		return fmt.Sprint("disk ", do.Target, v.Aimed())
 	}
@@ -81,12 +88,20 @@ func (f *faults) update(v sim.View, s *sim.StepInfo, needsText bool) bool {
 	added := f.look(v)
 	f.lastLine = s.At
 	before := len(f.active)
+	sets := setBy(v, do)
+	if do.Takes() == 0 && sets != "" { // another fault may keep the same links or nodes impaired
+		f.active = slices.DeleteFunc(f.active, func(a *fault) bool { return a.sets == sets })
+		sets = ""
+	}
 	lessened := f.prune(s.At)
 
-	line := &fault{do: do, at: s.At, end: sim.Never}
+	line := &fault{do: do, sets: sets, at: s.At, end: sim.Never, isForced: classify.ForcedMembers(do) != ""}
 	switch {
+	case line.isForced:
 	case isRecovery(do):
-		f.active = slices.DeleteFunc(f.active, func(a *fault) bool { return a.caused == nil && !a.isRepair() })
+		f.active = slices.DeleteFunc(f.active, func(a *fault) bool {
+			return a.caused == nil && !a.isRepair() && !a.isForced
+		})
 	case line.isRepair() && (lessened != nil || len(f.active) < before):
 		line.lessens = lessened
 	case line.isRepair():
@@ -103,7 +118,6 @@ func (f *faults) update(v sim.View, s *sim.StepInfo, needsText bool) bool {
 	}
 	if needsText {
 		line.text = textOf(v, do)
-		line.sets = setBy(v, do)
 	}
 	if f.acts(line, s.At) {
 		f.active = append(f.active, line)
@@ -120,32 +134,51 @@ func (f *faults) start(v sim.View, s *sim.StepInfo) bool {
 	i := slices.Index(f.nodes, s.Node) * (len(f.nodes) + 1)
 	f.troubles[i] = troubleOfNode(v, s.Node, f.troubles[i])
 	lessened := f.prune(s.At)
-	if lessened == nil {
-		return true
+	tellsOfIt := func(a *fault) bool { return a.at == s.At && a.forces(s.Node) }
+	if lessened != nil && !slices.ContainsFunc(f.active, tellsOfIt) {
+		f.active = append(f.active,
+			&fault{do: nemesis.Restart{}, text: "restart " + s.Node.String(), end: sim.Never, lessens: lessened})
 	}
-
-	for _, a := range f.active {
-		if a.at == s.At && a.forces(s.Node) { // this line already tells of the restart
-			a.lessens = append(a.lessens, lessened...)
-			return true
-		}
-	}
-	f.active = append(f.active,
-		&fault{do: nemesis.Restart{}, text: "restart " + s.Node.String(), end: sim.Never, lessens: lessened})
 	return true
 }
 
 // forces reports whether the text of a names n as a server that restarts with a forced list.
 func (a *fault) forces(n sim.NodeID) bool {
-	targets, _, isForced := strings.Cut(a.text, " with members=")
-	names := strings.FieldsFunc(targets, func(r rune) bool { return strings.ContainsRune(" {}", r) })
-	return isForced && slices.Contains(names, n.String())
+	targets, _, _ := strings.Cut(a.text, " with ")
+	return a.isForced && names(targets, n)
+}
+
+// names reports whether the text of a fault has the name of n.
+func names(text string, n sim.NodeID) bool {
+	words := strings.FieldsFunc(text, func(r rune) bool { return strings.ContainsRune(" {}", r) })
+	return slices.Contains(words, n.String())
+}
+
+// mayTouch returns a function that reports whether a line may have acted on an element of f.troubles. It rules out only
+// the plain cases: "crash n1" has not touched n2, nor "cut n1 -> n2" a link of n3.
+func (f *faults) mayTouch(do nemesis.Fault) func(index int) bool {
+	text := do.String()
+	named := slices.DeleteFunc(slices.Clone(f.nodes), func(n sim.NodeID) bool { return !names(text, n) })
+	isOneLink := len(named) == 2 && strings.Contains(text, "->") && !strings.Contains(text, "{")
+
+	return func(index int) bool {
+		from := slices.Contains(named, f.nodes[index/len(f.nodes)])
+		to := slices.Contains(named, f.nodes[index%len(f.nodes)])
+		if isOneLink {
+			return from && to
+		}
+		return len(named) != 1 || from || to
+	}
 }
 
 // hiddenEffects returns the troubles that a fault may have caused, had they not been there already.
 func (f *faults) hiddenEffects(do nemesis.Fault) (effects []effect) {
+	mayTouch := f.mayTouch(do)
 	for _, other := range f.overlapping(do) {
 		for _, e := range other.caused {
+			if !mayTouch(e.index) {
+				continue
+			}
 			if _, drifts := do.(nemesis.Drift); !drifts && e.trouble&isDrifted != 0 {
 				e.trouble = isWorse // the line outlasts the end of the drift
 			}
@@ -282,6 +315,8 @@ func (f *faults) acts(a *fault, now sim.Time) bool {
 	switch {
 	case now >= a.end:
 		return false
+	case a.isForced:
+		return true
 	case a.caused != nil:
 		return len(a.caused) > 0
 	case !a.isRepair() && (a.at == f.lastLine || a.end != sim.Never):

@@ -3,9 +3,11 @@
 package phases
 
 import (
+	"math"
 	"slices"
 	"time"
 
+	"schism/scenarios/internal/observe/sides"
 	"schism/sim"
 )
 
@@ -22,6 +24,8 @@ type Phase struct {
 	Tried     int `json:"tried"`
 	Succeeded int `json:"succeeded"`
 	Late      int `json:"succeeded_later,omitempty"`
+	// Waiting counts the writes of earlier phases that were still open at From.
+	Waiting int `json:"waiting,omitempty"`
 	// Median is the latency of both kinds of successes. Of two middle values, it is the lower.
 	Median time.Duration `json:"median_ns,omitempty"`
 	// Sides divides Succeeded among the sides of a split. It is nil if the servers that have answered are not known.
@@ -51,7 +55,8 @@ type cut struct {
 	at     sim.Time
 	seq    uint64
 	faults []*fault
-	sides  [][]sim.NodeID
+	// sides goes by all dead links, and cutSides only by cuts, which never end without an event.
+	sides, cutSides [][]sim.NodeID
 }
 
 // FollowFaults must see each fault and each start of a node. Without isDetailed, t serves only for
@@ -64,9 +69,21 @@ func (t *Tracker) FollowFaults(v sim.View, s *sim.StepInfo, isDetailed bool) {
 
 	next := cut{at: s.At, seq: s.Seq}
 	if isDetailed {
-		next.sides = sidesOf(v)
+		next.sides = sidesOf(v, sides.Connected)
+		next.cutSides = sidesOf(v, isUncut)
 	}
 	t.begin(next)
+}
+
+// FollowLinks must see each step of a server in a detailed run. It withdraws the sides of a phase if they do not last
+// to its end, as when a rule drops only a few messages.
+func (t *Tracker) FollowLinks(v sim.View, now sim.Time) {
+	t.expire(now - 1)
+	last := &t.cuts[len(t.cuts)-1]
+	mayEnd := len(last.sides) > len(last.cutSides) && now < t.faults.nextEnd()
+	if mayEnd && len(sidesOf(v, sides.Connected)) < len(last.sides) {
+		last.sides = last.cutSides
+	}
 }
 
 // expire ends the faults that run out without an event, such as a clog, up to the time now.
@@ -76,13 +93,19 @@ func (t *Tracker) expire(now sim.Time) {
 	}
 	for at := t.faults.nextEnd(); at <= now; at = t.faults.nextEnd() {
 		t.faults.prune(at)
-		t.begin(cut{at: at, sides: t.cuts[len(t.cuts)-1].sides})
+		lasting := t.cuts[len(t.cuts)-1].cutSides
+		t.begin(cut{at: at, sides: lasting, cutSides: lasting})
 	}
 }
 
 // begin begins a phase with the current faults, unless the last phase has these. It replaces one of no length.
 func (t *Tracker) begin(next cut) {
-	next.faults = slices.Clone(t.faults.active)
+	for i, f := range t.faults.active {
+		if !slices.ContainsFunc(t.faults.active[i+1:], f.isReplacedBy) {
+			next.faults = append(next.faults, f)
+		}
+	}
+
 	if last := t.cuts[len(t.cuts)-1]; last.at == next.at {
 		next.seq = last.seq
 		t.cuts = t.cuts[:len(t.cuts)-1]
@@ -92,14 +115,16 @@ func (t *Tracker) begin(next cut) {
 	}
 }
 
-// sidesOf returns the groups of servers between which no link works in both directions, or nil if there is only one.
-func sidesOf(v sim.View) (sides [][]sim.NodeID) {
+func isUncut(v sim.View, a, b sim.NodeID) bool { return !v.IsCut(a, b) && !v.IsCut(b, a) }
+
+// sidesOf returns the groups of servers between which no link works, or nil if there is only one.
+func sidesOf(v sim.View, works func(v sim.View, a, b sim.NodeID) bool) (groups [][]sim.NodeID) {
 	for rest := slices.Clone(v.Servers()); len(rest) > 0; {
 		side := []sim.NodeID{rest[0]}
 		rest = rest[1:]
 		for i := 0; i < len(side); i++ {
 			rest = slices.DeleteFunc(rest, func(n sim.NodeID) bool {
-				isLinked := !v.IsCut(side[i], n) && !v.IsCut(n, side[i])
+				isLinked := works(v, side[i], n)
 				if isLinked {
 					side = append(side, n)
 				}
@@ -107,13 +132,13 @@ func sidesOf(v sim.View) (sides [][]sim.NodeID) {
 			})
 		}
 		slices.Sort(side)
-		sides = append(sides, side)
+		groups = append(groups, side)
 	}
 
-	if len(sides) == 1 {
+	if len(groups) == 1 {
 		return nil
 	}
-	return sides
+	return groups
 }
 
 // FollowLeader records whether the cluster has a leader with a quorum from the given time on.
@@ -153,6 +178,10 @@ func (t *Tracker) indexAt(at sim.Time, seq uint64) int {
 	return next - 1
 }
 
+// indexOfCall returns the index of the phase of a write. One that is called at the instant of a fault meets that fault,
+// whichever line comes first.
+func (t *Tracker) indexOfCall(op sim.Op) int { return t.indexAt(op.Call, math.MaxUint64) }
+
 // endOf returns the end of the phase with the index i, in a run that has lasted until end.
 func (t *Tracker) endOf(i int, end sim.Time) sim.Time {
 	if i+1 < len(t.cuts) {
@@ -176,32 +205,38 @@ func (t *Tracker) UnderFaults(writes []sim.Op, end sim.Time) (_ []sim.Op, from, 
 	}
 
 	return slices.DeleteFunc(slices.Clone(writes), func(op sim.Op) bool {
-		return len(t.cuts[t.indexAt(op.Call, op.CallSeq)].faults) == 0
+		return len(t.cuts[t.indexOfCall(op)].faults) == 0
 	}), from, to
 }
 
 // Table returns the phases of a run that has lasted until end.
 func (t *Tracker) Table(writes []sim.Op, end sim.Time, showsLeaders bool) Table {
 	t.expire(end)
+	waiting := make([]int, len(t.cuts))
 	called := make([][]sim.Op, len(t.cuts))
 	for _, op := range writes {
-		i := t.indexAt(op.Call, op.CallSeq)
+		i := t.indexOfCall(op)
 		called[i] = append(called[i], op)
+		for later := i + 1; later < len(t.cuts) && t.cuts[later].at < op.Return; later++ {
+			waiting[later]++
+		}
 	}
 
 	table := make(Table, len(t.cuts))
 	for i, c := range t.cuts {
 		to := t.endOf(i, end)
-		table[i] = Phase{From: time.Duration(c.at), To: time.Duration(to)}
-		for j, f := range c.faults {
-			if !slices.ContainsFunc(c.faults[j+1:], f.isReplacedBy) {
-				table[i].Faults = append(table[i].Faults, f.text)
-			}
+		table[i] = Phase{From: time.Duration(c.at), To: time.Duration(to), Waiting: waiting[i]}
+		for _, f := range c.faults {
+			table[i].Faults = append(table[i].Faults, f.text)
 		}
 		if showsLeaders {
 			table[i].NoLeader = new(t.withoutLeader(c.at, to))
 		}
 		t.count(&table[i], i, called[i])
+	}
+
+	if last := len(table) - 1; last > 0 && t.cuts[last].at == end && called[last] == nil {
+		return table[:last]
 	}
 	return table
 }

@@ -68,6 +68,8 @@ func (p *Phase) noLeader() time.Duration {
 // writes returns a text such as "3 of 9, +2 later".
 func (p *Phase) writes() string {
 	switch {
+	case p.Tried == 0 && p.Waiting > 0:
+		return fmt.Sprintf("%d waiting", p.Waiting)
 	case p.Tried == 0:
 		return "none tried"
 	case p.Late > 0:

@@ -68,7 +68,7 @@ func Longest(history []sim.Op, isWrite func(input any) bool, end sim.Time, pause
 
 		writes := isWrite(op.Input)
 		if writes {
-			s.tryWrite(call, pause/4)
+			s.tryWrite(call, until, pause/4)
 		}
 
 		switch {
@@ -79,6 +79,8 @@ func Longest(history []sim.Op, isWrite func(input any) bool, end sim.Time, pause
 				s.wait(call, until, pause)
 			} else if until-call > pause/4 {
 				s.wait(call, until, 0)
+			} else if s.hasOnlyReads && call < s.gap.To {
+				s.succeed(call) // this client is served, and is free to write
 			}
 		case op.Outcome == sim.OK:
 			s.wait(call, until, 0)
@@ -127,17 +129,20 @@ type sweep struct {
 	isOpen bool
 	// hasOnlyReads is set if a read has opened the gap, and no client has called a write since.
 	hasOnlyReads bool
+	// writesEnd is the latest return of the writes so far.
+	writesEnd time.Duration
 	// idle is the idle time since gap.From.
 	idle time.Duration
 }
 
 // tryWrite records the call of a write. If it follows the stuck read that has opened the gap within an ordinary pause,
 // that read has not kept the clients from writing, and the gap begins with the write.
-func (s *sweep) tryWrite(call, ordinary time.Duration) {
+func (s *sweep) tryWrite(call, until, ordinary time.Duration) {
 	if s.hasOnlyReads && call-s.gap.From <= ordinary {
 		s.isOpen = false
 	}
 	s.hasOnlyReads = false
+	s.writesEnd = max(s.writesEnd, until)
 }
 
 // wait records that a client waits for an answer, which opens or extends the gap. The time before the call is idle if
@@ -154,10 +159,11 @@ func (s *sweep) wait(call, until, tolerance time.Duration) {
 	s.gap.To = max(s.gap.To, until)
 }
 
-// succeed ends the gap. The next one begins at once if another write is in flight.
+// succeed ends the gap. The next one begins at once if a client still waits.
 func (s *sweep) succeed(at time.Duration) {
 	s.record(at)
 	s.isOpen = s.gap.To > at
+	s.hasOnlyReads = s.writesEnd <= at
 	s.gap.From = at
 	s.idle = 0
 }

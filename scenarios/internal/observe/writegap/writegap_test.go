@@ -38,6 +38,7 @@ func TestLongest(t *testing.T) {
 			"15s, from 0s to 20s except for 5s in which no client tried; none succeeded later"},
 		{"all wait for reads", "put 1 1.25 ok; get 2 5 ok; put 5 5.5 ok", "3.5s, from 2s to 5.5s"},
 		{"another client writes at once", "get 1 3 failed; put 1.125 4 ok", "2.875s, from 1.125s to 4s"},
+		{"others are served", "get 1 4 failed; get 2 2 ok; get 3.5 3.5 ok; put 4 4 ok", "1.5s, from 2s to 3.5s"},
 		{"open at the end", "put 1 2 ok; put 50 999 unknown", "10s, from 50s to 1m0s; none succeeded later"},
 	} {
 		isWrite := func(input any) bool { return input == "put" }
