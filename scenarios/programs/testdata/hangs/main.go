@@ -1,5 +1,6 @@
 // Command hangs is a store in memory that stops working at its third write, in the way that its argument names. A
-// comment that begins with "line:" marks a line for the tests.
+// comment that begins with "line:" marks a line for the tests. If the variable BUG is set, the command is a server of
+// the package primary instead, which saves the tests a build.
 package main
 
 import (
@@ -11,6 +12,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"schism/scenarios/programs/testdata/hangs/primary"
 )
 
 var (
@@ -247,6 +250,10 @@ func startNoise() {
 }
 
 func main() {
+	if os.Getenv("BUG") != "" {
+		primary.Serve()
+	}
+
 	var loops sync.WaitGroup
 	loops.Go(serveJobs)
 	startHabit()
