@@ -42,6 +42,8 @@ type Liveness struct {
 	// since the heal.
 	writes func(input any) bool
 	wrote  bool
+	// lastWrite is the last write that has failed since the heal, unless one has succeeded after it.
+	lastWrite failedWrite
 	// postponed is set if the heal counts from a later time than clients know of: they may have made all their writes.
 	postponed bool
 
@@ -264,6 +266,7 @@ func (l *Liveness) heal(v liveView) {
 	}
 	l.healed, l.begun, l.led, l.settled = max(v.Now(), l.after), false, false, false
 	l.wrote, l.aimed, l.postponed = false, false, false
+	l.lastWrite = failedWrite{}
 	l.next = l.healed
 }
 

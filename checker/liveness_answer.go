@@ -104,7 +104,7 @@ func (l *Liveness) client(v liveView, st *sim.StepInfo) *sim.Violation {
 				}
 			}
 			l.ledger.meet(&w.obligation)
-			l.wrote = l.wrote || l.writes != nil && l.whole && w.since >= l.healed && looksDone(f) && l.writes(w.input)
+			l.noteWrite(v, st.Node, f)
 			w.pending = false
 			l.returned = st.At
 			if w.disrupts {

@@ -18,7 +18,8 @@ type trial struct {
 	suspect *obligation
 	seq     uint64
 	at      sim.Time
-	// failed is set once the suspect, an operation, was given up inconclusively. Later operations decide then.
+	// failed is set once the suspect, an operation, was given up inconclusively. Later operations decide then,
+	// or else [Liveness.RetryLastWrite].
 	failed bool
 	// over is set once the trial is decided. evidence is "" unless the suspect is stuck.
 	over     bool
@@ -99,19 +100,23 @@ type trialResult struct {
 
 // try returns the result of the reruns for o, which are stabilized after the event seq.
 func (l *Ledger) try(o *obligation, seq uint64) trialResult {
-	decide := func() any {
+	return l.decideOnce(o, seq, func() trialResult {
 		t := &trial{suspect: o, seq: seq}
 		l.Rerun(seq, t.run)
 		if t.evidence != "" && t.recovering != nil {
 			return l.awaitRecovery(t)
 		}
 		return trialResult{at: t.at, evidence: t.evidence, end: t.end}
-	}
+	})
+}
+
+// decideOnce returns the result of decide, which makes the reruns for o at the event seq, or that of an equal run.
+func (l *Ledger) decideOnce(o *obligation, seq uint64, decide func() trialResult) trialResult {
 	if l.Once == nil {
-		return decide().(trialResult)
+		return decide()
 	}
 	question := fmt.Sprintln(seq, o.id, o.node, o.seq, o.servers, o.patience, o.horizon, l.misled, l.lingers)
-	return l.Once(question, decide).(trialResult)
+	return l.Once(question, func() any { return decide() }).(trialResult)
 }
 
 // run stabilizes w, whose ledger is l, and runs it until the trial is decided. A rerun that ends with another violation
@@ -134,10 +139,16 @@ func (t *trial) run(w *sim.World, l *Ledger) {
 	for _, poll := range l.polls {
 		poll(v)
 	}
-	since := l.timeliness(v, o)
-	if !t.over && since.Healthy <= t.at && since.Timely <= t.at.Add(waited/settlingDivisor) {
+	if !t.over && t.wasTimely(v, l, waited) {
 		t.evidence = fmt.Sprintf("this lasts for another %s", waited.Truncate(time.Millisecond))
 	}
+}
+
+// wasTimely reports whether the rerun with the ledger l, which has lasted for the time `waited`, has had no fault, and
+// no late message in its last part.
+func (t *trial) wasTimely(v liveView, l *Ledger, waited time.Duration) bool {
+	since := l.timeliness(v, t.suspect)
+	return since.Healthy <= t.at && since.Timely <= t.at.Add(waited/settlingDivisor)
 }
 
 // stabilize begins the trial in the world w, whose ledger is l.

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"schism/checker"
+	"schism/scenarios/harness"
 	"schism/scenarios/internal/observe/expense"
 	"schism/sim"
 )
@@ -90,13 +91,77 @@ func TestAVerdictDescribesTheEndOfItsRerun(t *testing.T) {
 				Service:   ServiceOf[string, string]{Op: func(func(int) int, string) string { return "write" }},
 			}).Run(1, Options{})
 
-			got := fmt.Sprint(r.Verdict, " ", r.Reasons())
-			if v := r.Violation; v != nil {
-				got = fmt.Sprintf("%v %s/%s: %s", r.Verdict, v.ID, v.Subkind, v.Detail)
-			}
+			got := describeVerdict(r)
 			if !regexp.MustCompile("(?s)"+tt.want).MatchString(got) || strings.Contains(got, "is stuck") != tt.isStuck {
 				t.Errorf("got %s\nwant %s, stuck: %v", got, tt.want, tt.isStuck)
 			}
 		})
 	}
+}
+
+// deafWriter is a server that ignores all requests between two times.
+type deafWriter struct{ from, until time.Duration }
+
+func (s *deafWriter) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
+	request, isRequest := ev.Msg.(*Request[string])
+	if isRequest && (now < sim.Time(s.from) || now >= sim.Time(s.until)) {
+		out.Send(request.Client, request.Answer(""))
+	}
+}
+
+// probingMachine has the methods of the default client that excusedClient keeps.
+type probingMachine interface {
+	sim.Machine
+	Done() bool
+	KeepWriting(succeeded func())
+}
+
+// excusedClient has an excuse for each single write that it gives up.
+type excusedClient struct{ probingMachine }
+
+func (excusedClient) SuspectsElection() bool { return true }
+
+func TestAClusterThatNeverWritesAgainIsStuck(t *testing.T) {
+	const stuck = `^invalid liveness-answer/stuck: .*it is stuck.*keeps writing without success`
+	forever := deafWriter{time.Second, time.Hour}
+	for _, tt := range []struct {
+		name    string
+		servers []deafWriter
+		want    string
+	}{
+		{"no write after the recovery", []deafWriter{forever, forever}, stuck},
+		{"only the first probes succeed", []deafWriter{{8 * time.Second, time.Hour}}, stuck},
+		{"only the last probes fail", []deafWriter{{8 * time.Second, 40 * time.Second}}, `^valid`},
+		{"a slow recovery", []deafWriter{{time.Second, 40 * time.Second}}, `^unknown`},
+		{"only the first server recovers", []deafWriter{{time.Second, 40 * time.Second}, forever}, `^unknown`},
+		{"only the second server recovers", []deafWriter{forever, {time.Second, 40 * time.Second}}, `^unknown`},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			plain := ServiceOf[string, string]{Op: func(func(int) int, string) string { return "write" }}
+			service := plain
+			service.PerClient = 1
+			service.Client = func(id sim.NodeID, servers []sim.NodeID,
+				script harness.Script[harness.Call[string], string, string]) sim.Machine {
+				return excusedClient{plain.DefaultClient(id, servers, script).(probingMachine)}
+			}
+			r := Hosting(Scenario{Name: "deaf", Servers: len(tt.servers), Clients: 1, Plan: Scripted("2s recover"),
+				HealAt: 2 * time.Second}, System{
+				Server:  func(id sim.NodeID, _ []sim.NodeID) sim.Machine { return &tt.servers[id.Number()-1] },
+				Service: service,
+			}).Run(1, Options{})
+
+			if got := describeVerdict(r); !regexp.MustCompile("(?s)" + tt.want).MatchString(got) {
+				t.Errorf("got %s\nwant %s", got, tt.want)
+			}
+		})
+	}
+}
+
+// describeVerdict returns the verdict of r with its first violation, or with its reasons.
+func describeVerdict(r *Report) string {
+	if len(r.Violations) == 0 {
+		return fmt.Sprint(r.Verdict, " ", r.Reasons())
+	}
+	v := r.Violations[0]
+	return fmt.Sprintf("%v %s/%s: %s", r.Verdict, v.ID, v.Subkind, v.Detail)
 }

@@ -81,6 +81,7 @@ func (r *Runner) run(o Options) (result *sim.Result, cut []Judgement) {
 			}
 		}
 		result = r.world.Result()
+		r.retryLastWrite(result, &o)
 		long := o.MaxEvents == 0 && result.End.Sub(begin) > usualLength
 		switch abort := r.abortOf(result); {
 		case r.meter.Reason() != "": // a violation of this event may rest on an aborted rerun

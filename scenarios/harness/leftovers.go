@@ -115,6 +115,8 @@ func (h *host) settlingAdvice(v sim.View, r *sim.Result) string {
 		return "no majority is left, since nothing undoes a crash with the word forever"
 	case hasLost && (!h.membership().Quorum(alive) || h.blocking(alive) != ""):
 		return "no quorum is left, since nothing undoes a crash with the word forever"
+	case h.lastWrite.Reason != "" && allDone(v):
+		return h.lastWrite.Reason + ", so a longer System.Bounds.Leader can help"
 	}
 	return "a longer Scenario.Settle can help"
 }

@@ -27,9 +27,31 @@ func (c *readyClient[I, O]) WasServed(from, to sim.Time) bool {
 // effect twice, which does no harm because the history of a rerun is not judged.
 func (c *readyClient[I, O]) Persist(succeeded func()) { c.succeeded = succeeded }
 
+// KeepWriting is like Persist, but c follows its open write with new probes, at each server in turn. So neither a value
+// that the system rightly refuses nor a server that owes no answer can keep it from succeeding.
+func (c *readyClient[I, O]) KeepWriting(succeeded func()) {
+	c.Persist(succeeded)
+	c.roams = true
+}
+
+// roam chooses the next server and the next write for KeepWriting.
+func (c *readyClient[I, O]) roam() {
+	c.server = c.roamed % len(c.servers)
+	c.roamed++
+	if c.script.stage == nil {
+		return
+	}
+	if probe, ok := c.service.writeOf(c.script.stage.nextProbeValue()); ok {
+		c.repeated = &Request[I]{Op: probe}
+	}
+}
+
 // prepareRepeat ends the open operation of a client that persists, and sets the timer for the next call of it.
 func (c *readyClient[I, O]) prepareRepeat(out *sim.Effects) {
 	c.repeated = c.open
+	if c.roams {
+		c.roam()
+	}
 	c.open = nil
 	c.born++ // the next request needs a number of its own
 	c.hangUp(out)

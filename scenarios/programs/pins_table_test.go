@@ -58,6 +58,7 @@ var pins = []pin{
 		}},
 	{name: "checks.follow-operations", builtIn: "raft/kv/calm", ops: "c1 1s put x 1",
 		faults: "1s call member-remove node n1; 5s recover"},
+	{name: "checks.last-write", quirk: "refuses-writes"},
 	{name: "checks.late-recovery", builtIn: "raft/kv/calm", settings: "faults.as-written true", ops: "c1 1s put x 1",
 		faults: "0s after leader-elected crash leader; 5s recover"},
 	{name: "checks.left-down", builtIn: "raft/kv/calm", ops: "c1 1s put x 1", faults: "2s crash n1"},

@@ -55,6 +55,8 @@ const (
 	LastingDrift = "clocks.lasting-drift"
 	// Layout also has a row in the table of the host, which the tests of Maelstrom do not use.
 	Layout = "go.layout"
+	// LastWrite changes no event, but the verdict.
+	LastWrite = "checks.last-write"
 	// LateRecovery alters runs, since the probes follow the recovery.
 	LateRecovery = "checks.late-recovery"
 	// LeftDown changes no event, but a saved case may expect the former violation.

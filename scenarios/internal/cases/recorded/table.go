@@ -62,6 +62,8 @@ var Table = []Row{
 	correction(LastingDrift, 1, DriftImpairs, DriftTolerated,
 		"A small drift that the schedule never undoes does not keep the run from being judged. At level 0, only a "+
 			"saved failure has `impairs`."),
+	correction(LastWrite, 1, "false", "true",
+		"If the last write after the recovery fails, a rerun keeps writing. If none succeeds, the cluster is stuck."),
 	correction(Layout, 1, LayoutVisible, LayoutHidden,
 		"Line numbers and the addresses in the binary cannot change the run."),
 	correction(LateRecovery, 1, "false", "true",
