@@ -102,6 +102,14 @@ func LargeWriteOf(r *Report) int {
 	return 0
 }
 
+// largeCallIn returns the index of the first moment at which a client calls the write of [LargeWriteOf], or -1.
+func (r *Report) largeCallIn(moments []TimelineEvent) int {
+	size := LargeWriteOf(r)
+	return slices.IndexFunc(moments, func(m TimelineEvent) bool {
+		return size > 0 && m.Kind == MomentAsk && padding.Size(m.Text) == size
+	})
+}
+
 // largeValues is the part of a run's state that concerns its large value.
 type largeValues struct {
 	// large is the drawn value, until an operation has got it.

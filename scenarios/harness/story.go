@@ -221,8 +221,20 @@ func (r *Report) timeline() string {
 	}
 
 	half := limit / 2
-	gap := fmt.Sprintf("  … %s left out …\n", printable.Count(len(m)-2*half, "moment"))
+	middle := m[half : len(m)-half]
+	gap := leftOut(middle)
+	if i := r.largeCallIn(middle); i >= 0 {
+		gap = leftOut(middle[:i]) + momentLines(middle[i:i+1]) + leftOut(middle[i+1:])
+	}
 	return momentLines(m[:half]) + gap + momentLines(m[len(m)-half:])
+}
+
+// leftOut returns the line of a timeline that stands for the given moments, or "" if there are none.
+func leftOut(moments []TimelineEvent) string {
+	if len(moments) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("  … %s left out …\n", printable.Count(len(moments), "moment"))
 }
 
 // momentLines returns a line of a timeline for each moment.
@@ -342,7 +354,13 @@ func (r *Report) writeLeaderless(b *strings.Builder, width int) {
 			lines = append(lines, h.entry+": "+standIn+" stood in for the leader")
 		}
 	}
-	r.writeAtMost(b, width, "no leader", lines)
+
+	// A program may have a leader that its log does not show, and a machine may show no roles at all.
+	label := "no leader"
+	if len(lines) > 0 && (r.Leaderless || r.Scenario.System.isWholeProgram()) {
+		label = "no leader seen"
+	}
+	r.writeAtMost(b, width, label, lines)
 }
 
 // unchecked returns a remark for the story if a fault in vain has a name that may be wrong: the system does not list

@@ -7,7 +7,9 @@ import (
 
 	"schism/checker"
 	"schism/scenarios/internal/clients/calls"
+	"schism/scenarios/internal/clients/promise"
 	"schism/scenarios/internal/faults/classify"
+	"schism/scenarios/internal/faults/extreme"
 	"schism/sim"
 	"schism/sim/printable"
 )
@@ -51,6 +53,8 @@ type opTale struct {
 	showsAll bool
 	// showsUnanswered is set if every operation without an answer is shown.
 	showsUnanswered bool
+	// withLargeValues is that of the run. A write that is large for this workload is always shown, as a fault is.
+	withLargeValues *promise.Workload
 	// prober is the client that has begun its probes, or 0.
 	prober sim.NodeID
 	// futile maps a client and its final read to the index of the moment that counts the attempts.
@@ -68,7 +72,8 @@ func (c *narrator) watchCalls(v sim.View, s *sim.StepInfo) {
 		number++
 		o := openOp{number: number, client: s.Node, input: f.Value, called: s.Seq, text: operationText(f.Value),
 			plain: fmt.Sprint(f.Value), copies: -1, writes: c.ops.isWrite(f.Value)}
-		if c.ops.showsOwn(&o) || (c.ops.isCalled != nil && c.ops.isCalled()) {
+		isLarge := extreme.IsLarge(c.ops.withLargeValues, f.Value)
+		if c.ops.showsOwn(&o) || isLarge || (c.ops.isCalled != nil && c.ops.isCalled()) {
 			o.isShown = true
 			c.ops.told[number] = true
 		}
@@ -76,7 +81,7 @@ func (c *narrator) watchCalls(v sim.View, s *sim.StepInfo) {
 			o.failures = desk.FailedReads()
 		}
 		c.ops.open = append(c.ops.open, o)
-		text := fmt.Sprintf("%s has no connection yet: %s", s.Node, o.text)
+		text := fmt.Sprintf("%s calls: %s", s.Node, o.text)
 		if asked := askedIn(v, s, i); asked != 0 {
 			text = fmt.Sprintf("%s asks %s: %s", s.Node, asked, o.text)
 		}

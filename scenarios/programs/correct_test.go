@@ -123,7 +123,7 @@ func TestTrialExplainsNoncommittalStatuses(t *testing.T) {
 
 func TestStoryNamesTheServerOfEachCall(t *testing.T) {
 	story := usual(t, correct("control"), "calm").Run(1, scenarios.Options{Story: true, EveryOperation: true}).Story()
-	if !strings.Contains(story, " asks n1: ") || strings.Contains(story, "has no connection yet") {
+	if !strings.Contains(story, " asks n1: ") || strings.Contains(story, " calls: ") {
 		t.Error(story)
 	}
 }

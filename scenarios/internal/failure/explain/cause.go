@@ -153,7 +153,8 @@ func (q *inquiry) standing(answer *event, call, since uint64) (text string) {
 	applied := q.lastChange(entryApplied, answer.seq, answer.Node)
 	committed := q.lastChange(entryCommitted, call, 0)
 	if answer.program != nil && committed.seq != 0 && applied.seq < q.startBefore(answer) {
-		text += fmt.Sprintf("; it has applied nothing since it started, but %d is committed", committed.to)
+		text += fmt.Sprintf("; it has not been seen to apply an entry since it started, but %d is committed",
+			committed.to)
 	} else if applied.seq != 0 && applied.to < committed.to && q.violation.ID != forced.SplitBrain { // two logs
 		text += fmt.Sprintf("; it has applied up to %d, but %d is committed", applied.to, committed.to)
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/observe/programio"
 	"schism/sim"
 )
 
@@ -53,7 +54,7 @@ func (q *inquiry) ceased() (steps []harness.CauseStep) {
 			continue
 		}
 		seen[s] = true
-		if end.at.Sub(e.at) <= quiet || slices.Contains(kinds, kind) {
+		if end.at.Sub(e.at) <= quiet || slices.Contains(kinds, kind) || q.mayRecur(e) {
 			continue
 		}
 		kinds = append(kinds, kind)
@@ -61,6 +62,28 @@ func (q *inquiry) ceased() (steps []harness.CauseStep) {
 		steps = append(steps, harness.CauseStep{Seq: e.seq, At: e.at, Text: text})
 	}
 	return steps
+}
+
+// mayRecur reports whether the server of e may later get the same kind of message from the same peer.
+func (t *causalTrace) mayRecur(e *event) bool {
+	last := t.lastStepOf(e.Node, func(other *event) bool {
+		return other.from == e.from && other.mayReceive(e.kindOfMessage())
+	})
+	return last != nil && last.seq > e.seq
+}
+
+// mayReceive reports whether the input of e may have a message of the given kind. The segment of a program can have
+// it behind another message, or in bytes that no decoder has recognized.
+func (e *event) mayReceive(kind string) bool {
+	if e.kindOfMessage() == kind {
+		return true
+	}
+	if e.program == nil || e.program.segment == nil {
+		return false
+	}
+
+	hasKind := func(m *programio.Message) bool { return strings.HasPrefix(m.String()+" ", kind+" ") }
+	return isUndecoded(e.program.segment) || slices.ContainsFunc(e.program.segment.Messages(), hasKind)
 }
 
 // kindOfMessage returns the first word of the message that e receives, or "".

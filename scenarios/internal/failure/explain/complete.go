@@ -251,10 +251,11 @@ func (t *causalTrace) addRepliesWithoutCopy(e *event, v *value, writes []*fileWr
 			case p == nil || arrival.from.IsClient() || arrival.isReply():
 			case len(p.replies) > 0 && p.replied <= e.seq:
 				replied := t.Happening(p.replied)
-				text = fmt.Sprintf("%s got %s and replied %s at %s without having written it%s", n, v, p.replies[0],
-					replied.at, afterDiskError(t.lastDiskError(replied)))
+				text = fmt.Sprintf("%s got %s and replied %s at %s before it was seen to write it%s", n, v,
+					p.replies[0], replied.at, afterDiskError(t.lastDiskError(replied)))
 			case text == "" && t.lastDiskError(last) != nil:
-				text = fmt.Sprintf("%s got %s and has not written it%s", n, v, afterDiskError(t.lastDiskError(last)))
+				text = fmt.Sprintf("%s got %s and has not been seen to write it%s", n, v,
+					afterDiskError(t.lastDiskError(last)))
 			}
 		}
 		if text != "" {

@@ -49,7 +49,7 @@ func TestARewrittenLogDoesNotBringTheOlderValueBack(t *testing.T) {
 	}
 	c := &conflict{older: &value{text: "1.1"}, newer: &value{text: "2.1"}}
 	got := c.describeWrite(writes[2], writes, writes[1:2])
-	if !strings.HasSuffix(got, `log still has the older "1.1", but no longer "2.1"`) {
+	if !strings.HasSuffix(got, `log still has the older "1.1", but "2.1" is not seen in it`) {
 		t.Errorf("got %q", got)
 	}
 }

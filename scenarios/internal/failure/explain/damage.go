@@ -165,7 +165,7 @@ func (c *conflict) lastFileWith(last *event) *event {
 		return nil
 	}
 	e := c.Happening(erasing.head)
-	e.remark("this removes %s from %s, its last file with that value", c.newer, erasing.Name)
+	e.remark("this removes %s from %s", c.newer, erasing.Name)
 	return e
 }
 

@@ -33,6 +33,9 @@
 // reply, they show the last step that the request caused. A machine without a running timer will retry nothing, so the
 // end of its last timer is shown too.
 //
+// A program may encode its values, messages and log lines in ways that schism does not recognize. A sentence about
+// something missing there must therefore say "is not seen", or be left out.
+//
 // For a long run, Explain first puts similar steps on one line. If that is not enough, it leaves out the operations
 // that are unrelated to the violation, and then routine elections and old faults. If the system is stuck, it keeps the
 // faults around the last progress, because the cause is usually among them. The last progress of a single stuck server

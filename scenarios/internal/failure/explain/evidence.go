@@ -106,7 +106,7 @@ func (q *inquiry) findClues() {
 	}
 	var losses []*event
 	losses, q.needsLoss = q.neededLosses()
-	q.required = withoutNil(slices.Concat(q.complaints(), losses, q.required))
+	q.required = withoutNil(slices.Concat(q.complaints(), losses, []*event{q.largeWrite()}, q.required))
 
 	q.blockage = q.blockedStep()
 	if q.blockage == nil {

@@ -109,6 +109,25 @@ func (q *inquiry) extremeCondition(needed map[extreme.Condition]bool) string {
 	return ""
 }
 
+// largeWrite returns the call that writes the large value of a stalled run. It returns nil if there is none, or if the
+// progress has continued after it. The headline names that value only once the run is shrunk.
+func (q *inquiry) largeWrite() *event {
+	size := harness.LargeWriteOf(q.report)
+	if size == 0 || !q.endsInWaiting() {
+		return nil
+	}
+
+	since := q.progressUntil()
+	for _, op := range q.report.History {
+		isRecent := op.ReturnSeq == sim.StillOpen || op.Return >= since
+		if call := q.Happening(op.CallSeq); call != nil && isRecent && extreme.SizeOf(op.Input) == size {
+			call.details = append(call.details, "this writes "+nameLargeValue(size))
+			return call
+		}
+	}
+	return nil
+}
+
 // nameLargeValue names the large value of a run. Workload.MaxValueSize or the shrinker may have made it small.
 func nameLargeValue(size int) string {
 	const leastLarge = 4 << 10

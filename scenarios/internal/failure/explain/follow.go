@@ -269,7 +269,7 @@ func (t *trail) way(value *value, facts []*event) (steps []*event) {
 		if p := e.program; len(wrote) > 0 && p.replied != 0 && p.receives(value) && !e.from.IsClient() &&
 			(wrote[e.Node] == 0 || wrote[e.Node] > p.replied) && !strings.Contains(p.replies[0], "=false") {
 			e.addOutcome(didDecide)
-			e.Said = append(e.Said, "it replies without having written "+value.String()+" to a file")
+			e.Said = append(e.Said, "it replies before it is seen to write "+value.String()+" to a file")
 		}
 	}
 	if steps == nil && offered != nil {
@@ -387,7 +387,7 @@ func (t *trail) interruptions(facts []*event) []*event {
 	}
 
 	mayMatter := func(e *event) bool {
-		isElsewhere := t.blocked != nil && e.Node != t.blocked.Server
+		isElsewhere := t.blocked != nil && e.Node != t.blocked.Server || t.isInOtherProcess(e)
 		return len(e.program.lags) > 0 && since <= e.at && e.at <= until && !isElsewhere
 	}
 	for _, e := range t.latest(maxLags, mayMatter) {
@@ -395,6 +395,14 @@ func (t *trail) interruptions(facts []*event) []*event {
 		e.Said = append(e.Said, e.program.lags...)
 	}
 	return nil
+}
+
+// isInOtherProcess reports whether the violation has happened within one process, as a panic or a data race does, and e
+// is a step of another node.
+func (q *inquiry) isInOtherProcess(e *event) bool {
+	family, _, _ := strings.Cut(q.violation.ID, ":")
+	isLocal := slices.Contains([]string{"data-race", "exit", "fatal", "panic"}, family)
+	return isLocal && q.violation.Node != 0 && e.Node != q.violation.Node
 }
 
 // firstCallOr returns the earliest of the given time and the calls of the contradicting operations.

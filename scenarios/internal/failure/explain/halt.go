@@ -2,6 +2,7 @@ package explain
 
 import (
 	"slices"
+	"time"
 
 	"schism/sim"
 )
@@ -78,7 +79,7 @@ func (q *inquiry) lastAcknowledgement() *event {
 		}
 		returned := q.Happening(op.ReturnSeq)
 		if answer := q.answerOf(returned); answer != nil {
-			answer.remark("no later write is acknowledged")
+			answer.remark("no later write is seen to succeed")
 			return returned
 		}
 	}
@@ -94,4 +95,37 @@ func (q *inquiry) focus(lines []sliceLine) int {
 		}
 	}
 	return len(lines) - 1
+}
+
+// haltLookBack is the time by which the cause of a stall may precede the last progress, since the operations in flight
+// can still succeed.
+const haltLookBack = time.Second
+
+// healthyUntil returns the time up to which a stalled cluster had no fault and still made progress, or 0 if that is not
+// known. Many servers log harmless errors while their cluster forms.
+func (q *inquiry) healthyUntil() sim.Time {
+	if !q.endsInWaiting() {
+		return 0
+	}
+
+	until := q.progressUntil()
+	if i := slices.IndexFunc(q.Events, func(e event) bool { return e.breaks }); i >= 0 {
+		return min(until, q.Events[i].at)
+	}
+	return until
+}
+
+// progressUntil returns a time shortly before the last progress in a stall, or 0 if that is not known.
+func (q *inquiry) progressUntil() sim.Time {
+	last := q.haltedAt()
+
+	// The checks of service report no halt. The successes of the cluster show nothing about one stuck server.
+	if q.blocked == nil && q.halt == nil && q.violation.ID != "service-lag" && q.violation.ID != "liveness-converge" {
+		for _, op := range q.report.History {
+			if op.Outcome == sim.OK && op.ReturnSeq <= q.violation.Seq && !q.returns[op.ReturnSeq].isRead {
+				last = max(last, op.Call)
+			}
+		}
+	}
+	return max(0, last.Add(-haltLookBack))
 }

@@ -49,12 +49,8 @@ func (c *conflict) addRefusal(d *damage) bool {
 	}
 	e := arrivals[max(0, slices.IndexFunc(arrivals, func(e *event) bool { return e.wrote }))]
 	source, path := c.sourceOfOlder(last)
-	isWritten := c.writesUpTo(c.newer, last) != nil
-	switch {
-	case source != nil && source.seq < e.seq && path != "":
+	if source != nil && source.seq < e.seq && path != "" {
 		e.remark("%s stays %s", path, c.older)
-	case e.wrote && !isWritten && c.writesUpTo(c.older, last) != nil:
-		e.remark("the data does not include %s", c.newer)
 	}
 	d.steps = append(d.steps, e)
 	d.support = append(d.support, source)

@@ -163,7 +163,7 @@ func (c *conflict) describeWrite(w *fileWrite, ofOlder, ofNewer []*fileWrite) st
 	if slices.ContainsFunc(ofOlder, isWithUpdate) && !slices.Contains(ofNewer, w) {
 		text := fmt.Sprintf("this write to %s still has the older %s", file, c.older)
 		if c.newer != nil {
-			text += ", but no longer " + c.newer.String()
+			text += fmt.Sprintf(", but %s is not seen in it", c.newer)
 		}
 		return text
 	}

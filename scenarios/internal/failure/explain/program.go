@@ -68,8 +68,6 @@ type programLog struct {
 	deletions []deletion
 	// opened holds the ends of connections that have been open.
 	opened map[connectionEnd]bool
-	// decoded holds the connections between servers on which a message has been decoded.
-	decoded map[sim.ChanID]bool
 }
 
 // connectionEnd is the end of a connection at one node.
@@ -145,7 +143,7 @@ func (t *causalTrace) recordProgram(e *event, r *sim.Record) {
 	if !l.any {
 		*l = programLog{any: true, syncs: map[sim.NodeID][]pendingSync{}, dirty: map[sim.NodeID][]*fileWrite{},
 			received: map[*programio.Message]uint64{}, written: map[string]bool{},
-			lagging: map[sim.NodeID]laggingTask{}, opened: map[connectionEnd]bool{}, decoded: map[sim.ChanID]bool{}}
+			lagging: map[sim.NodeID]laggingTask{}, opened: map[connectionEnd]bool{}}
 	}
 	e.program = &programStep{head: e.seq}
 	if p, ok := r.Machine.(programio.Program); ok {

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"schism/checker"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/failure/caseedit"
 	"schism/scenarios/internal/faults/interruptions"
@@ -214,6 +215,9 @@ func (q *inquiry) showRaces() (opening []*event) {
 		if len(races) > maxRacing && q.endsInWaiting() && e.at > q.haltedAt() {
 			continue // it has only changed the timing of the wait
 		}
+		if len(races) > maxRacing && q.isInOtherProcess(e) {
+			continue // it has only changed the timing of the messages to the process that fails
+		}
 		texts, resumed := r.describe()
 		e.addOutcome(didDecide)
 		e.Said = append(e.Said, texts[0])
@@ -255,5 +259,5 @@ func (q *inquiry) passesWithoutInterruptions() bool {
 	c := caseedit.Inputs(q.of)
 	c.Interruptions = []string{}
 	r, err := c.Run(harness.Options{Repeats: true})
-	return err == nil && r.ID() != q.report.ID()
+	return err == nil && r.Verdict != checker.Unknown && r.ID() != q.report.ID()
 }

@@ -55,18 +55,23 @@ func (t *causalTrace) remarkOnRound(e *event, op sim.Op, needed sim.NodeID) bool
 	if request == nil || len(t.states) < 2 || request.asks < len(t.states)/2 {
 		return false
 	}
-	var senders, stale []sim.NodeID
+	var senders, stale, possible []sim.NodeID
 	for other := e; other != nil && other.seq > op.CallSeq; other = t.Happening(other.Before) {
-		if other.from.IsClient() || other.kindOfMessage() != e.kindOfMessage() {
+		if other.from.IsClient() || !other.mayReceive(e.kindOfMessage()) {
 			continue
 		}
-		if asked := t.requestOf(other); asked != nil && asked.seq < op.CallSeq {
+		if other.kindOfMessage() != e.kindOfMessage() {
+			possible = append(possible, other.from)
+		} else if asked := t.requestOf(other); asked != nil && asked.seq < op.CallSeq {
 			stale = append(stale, other.from)
 		} else {
 			senders = append(senders, other.from)
 		}
 	}
 	heard := union(senders, []sim.NodeID{e.Node})
+	if len(stale) == 0 && len(union(heard, possible)) > len(heard) {
+		return false // another server may have replied too
+	}
 	if 2*len(heard) > len(t.states) && (needed == 0 || slices.Contains(heard, needed)) {
 		return false
 	}

@@ -3,6 +3,7 @@ package explain
 import (
 	"cmp"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -24,33 +25,39 @@ func (t *causalTrace) recordRequestToPeer(e *event, r *sim.Record) {
 			continue
 		}
 		if to := t.receiverOf(r, f); to != 0 && to != r.Node && !to.IsClient() {
-			e.toPeer = cmp.Or(e.toPeer, t.requestIn(f))
+			e.toPeer = cmp.Or(e.toPeer, requestIn(f.Msg))
 		}
 	}
 }
 
-// requestIn describes the message that f sends. It returns "" for a heartbeat, and for the reply of a program.
-func (t *causalTrace) requestIn(f sim.Effect) string {
-	s, isSegment := f.Msg.(programio.Segment)
+// endpoint matches the name of an HTTP request such as "GET /ping". A longer path, or that of a PUT, often has a key.
+var endpoint = regexp.MustCompile(`^(GET|HEAD|POST) /[\w-]+([ ?]|$)`)
+
+// requestIn describes a message. It returns "" for a heartbeat, and for the reply of a program. Only the name makes a
+// heartbeat, since the fields may hold a client's data. Bytes that no decoder has recognized may be anything.
+func requestIn(message sim.Message) string {
+	s, isSegment := message.(programio.Segment)
 	if !isSegment {
-		if heartbeatWords.MatchString(f.Msg.Kind()) {
+		if heartbeatWords.MatchString(message.Kind()) {
 			return ""
 		}
-		return f.Msg.Kind()
+		return message.Kind()
 	}
 
+	if isUndecoded(s) {
+		return "data"
+	}
 	for _, m := range s.Messages() {
-		t.programs.decoded[f.Chan] = true
-		if m.Request == nil && !heartbeatWords.MatchString(m.String()) {
+		name := cmp.Or(endpoint.FindString(m.String()), m.Method)
+		if m.Request == nil && !heartbeatWords.MatchString(name) {
 			return m.String()
 		}
 	}
-	// On a decoded connection, other bytes are flow control or a part of a message. Elsewhere they may be anything.
-	if len(s.Bytes()) > 0 && !t.programs.decoded[f.Chan] {
-		return "data"
-	}
 	return ""
 }
+
+// isUndecoded reports whether a segment has bytes, but no decoded message.
+func isUndecoded(s programio.Segment) bool { return len(s.Bytes()) > 0 && len(s.Messages()) == 0 }
 
 // hasEffect reports whether the step of a server changes its files, its log or its role, or sends a peer a request.
 func (e *event) hasEffect() bool {
@@ -165,16 +172,17 @@ func (t *causalTrace) lastActivity(e *event, middle sim.Time) (*event, string) {
 
 // showSilence returns the step that shows e, the last activity of a silent server, with a line of its log or "".
 func (t *causalTrace) showSilence(e *event, line string) *event {
-	shown, unit := e, "message"
-	if e.program != nil {
-		shown, unit = t.Happening(e.program.head), "request"
+	shown := e
+	sends := "sends its peers no message"
+	if e.program != nil { // a decoder may take a request for the reply to an earlier message
+		shown = t.Happening(e.program.head)
+		sends = "is not seen to send its peers a request"
 	}
 
 	shown.quote(line)
 	if e.toPeer != "" {
 		shown.finally = append(shown.finally, Shortened("sends "+e.toPeer, MaxSliceCall))
 	}
-	shown.remark("after this, %s is silent: it stores nothing, and sends its peers no %s other than heartbeats",
-		e.Node, unit)
+	shown.remark("after this, %s is silent: it writes no file, and %s other than heartbeats", e.Node, sends)
 	return shown
 }

@@ -18,7 +18,7 @@ type script struct{ *causalTrace }
 // newScript returns a trace in which three servers have started.
 func newScript() script {
 	s := script{newCausalTrace(words{system: new(harness.System)})}
-	s.programs = programLog{any: true, decoded: map[sim.ChanID]bool{}}
+	s.programs = programLog{any: true}
 	for n := 1; n <= 3; n++ {
 		s.states[sim.Server(n)] = new(serverState)
 		s.step(0, n, event{kind: sim.Start})
@@ -118,21 +118,24 @@ func (opaqueSegment) Bytes() []byte                  { return []byte{1} }
 func (opaqueSegment) Messages() []*programio.Message { return nil }
 
 func TestUndecodedDataMayBeARequest(t *testing.T) {
-	s := newScript()
 	vote := &programio.Message{Method: "Vote"}
-	for i, tt := range []struct {
-		effect sim.Effect
-		want   string
+	for _, tt := range []struct {
+		name    string
+		segment sim.Message
+		want    string
 	}{
-		{sim.Effect{Chan: 1, Msg: fakeSegment{message: vote}}, "Vote"},
-		{sim.Effect{Chan: 1, Msg: fakeSegment{message: &programio.Message{Request: vote}}}, ""},
-		{sim.Effect{Chan: 1, Msg: fakeSegment{message: &programio.Message{Method: "Ping"}}}, ""},
-		{sim.Effect{Chan: 1, Msg: opaqueSegment{}}, ""},
-		{sim.Effect{Chan: 2, Msg: opaqueSegment{}}, "data"},
+		{"a request", fakeSegment{message: vote}, "Vote"},
+		{"a reply", fakeSegment{message: &programio.Message{Request: vote}}, ""},
+		{"a heartbeat", fakeSegment{message: &programio.Message{Method: "Ping"}}, ""},
+		{"a heartbeat over HTTP", fakeSegment{message: &programio.Message{Method: "GET", Fields: "/ping"}}, ""},
+		{"a client's word", fakeSegment{message: &programio.Message{Method: "PUT", Fields: "/ping"}}, "PUT /ping"},
+		{"undecoded", opaqueSegment{}, "data"},
 	} {
-		if got := s.requestIn(tt.effect); got != tt.want {
-			t.Errorf("segment %d: got %q, want %q", i, got, tt.want)
-		}
+		t.Run(tt.name, func(t *testing.T) {
+			if got := requestIn(tt.segment); got != tt.want {
+				t.Errorf("got %q, want %q", got, tt.want)
+			}
+		})
 	}
 }
 

@@ -57,10 +57,11 @@ func (q *inquiry) complaints() (steps []*event) {
 
 // lastErrorLine returns the last step before the violation in which a server has logged an error, with that line. If
 // the server is 0, all servers count. Only the last incarnation of a server matters, and errors that follow from any
-// crash or partition do not. The result is nil if there is no such line.
+// crash or partition do not. Neither do those of a healthy cluster. The result is nil if there is no such line.
 func (q *inquiry) lastErrorLine(server sim.NodeID) *event {
 	isDone := map[sim.NodeID]bool{}
-	for seq := min(q.violation.Seq, uint64(len(q.Events)-1)); seq > 0; seq-- {
+	since := q.healthyUntil()
+	for seq := min(q.violation.Seq, uint64(len(q.Events)-1)); seq > 0 && q.Events[seq].at >= since; seq-- {
 		e := &q.Events[seq]
 		if e.program == nil || e.Node.IsClient() || isDone[e.Node] || server != 0 && e.Node != server {
 			continue

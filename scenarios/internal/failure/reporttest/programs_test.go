@@ -129,7 +129,7 @@ func TestACountOfCopiesShowsTheReplyWithoutOne(t *testing.T) {
 	c := caseOfProgram(t, "careless", "c1 1s n1 put x 1.1\nc1 1s n1 get x\n",
 		"500ms disk n2 write-error 100%\n3s recover\n")
 	wantInOrder(t, stepsOf(t, c), "files of n1, 1 of 3 servers", `n2 got "1.1" and replied 200 OK at 1.0`,
-		"without having written it, after a disk error", "input/output error")
+		"before it was seen to write it, after a disk error", "input/output error")
 }
 
 func TestARunawayIsAViolationWithItsMostCommonStack(t *testing.T) {
