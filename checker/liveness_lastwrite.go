@@ -48,7 +48,7 @@ func (l *Liveness) noteWrite(v liveView, c sim.NodeID, f *sim.Effect) {
 	}
 }
 
-// RetryLastWrite finds out whether a system that has failed the last write of a finished run ever writes again. It calls
+// RetryLastWrite checks whether a system that has failed the last write of a finished run ever writes again. It calls
 // mayRerun first if it needs a rerun for that. The report is invalid if the system is stuck. Otherwise it has no
 // verdict, and it has a reason only if the rerun has made a write that the run lacks. RetryLastWrite is exported for
 // schism's own packages only.
