@@ -28,6 +28,9 @@ func Picture(f *film.Film, when time.Duration) string {
 	for i, track := range f.Servers {
 		s := track.At(at)
 		fmt.Fprintf(&b, "%s (%s) has %s, drift %d\n", film.Names(i), s.Seat, f.Stores[i].At(at).Copy, s.DriftPPM)
+		if s.Impaired {
+			fmt.Fprintln(&b, film.Names(i), "is impaired")
+		}
 	}
 	for _, op := range f.Ops {
 		if op.Call <= at && at < op.Old {

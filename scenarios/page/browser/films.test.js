@@ -82,7 +82,7 @@ const OBSERVERS = 'members=n1,n2,n3,n4:observer,n5:observer';
 
 onFilm(
   'a film counts only voters, skips random operations, and cannot be changed',
-  ['zookeeper/defaults', '--set', OBSERVERS, '--faults', '2s crash {n1 n2} for 10s'],
+  ['zookeeper/defaults', '--set', OBSERVERS, '--faults', '2s crash {n1 n2} for 10s; 2s disk n5 sync 9ms for 10s'],
   async (page, told) => {
     assert.match(told.join(' '), /n1 crashes.*n1 restarts/);
     assert.doesNotMatch(told.join(' '), /c\d asks/);
@@ -94,7 +94,7 @@ onFilm(
     await drag(page, 'n3', 'left');
     for (const key of ['m', 't', 'z']) await page.keyboard.press(key);
     await shows(page, '.verdict', /^1 of 3 voters: frozen\s*quorum: 2$/);
-    await shows(page, '.voteless', /^n4 .*observer \| n5 .*observer$/);
+    await shows(page, '.voteless', /^n4 .*observer \| n5 .*observer impaired$/);
     for (const node of ['n3', 'c1']) {
       await openCard(page, node);
       await shows(page, '#card :is(button, select)', /^×$/);

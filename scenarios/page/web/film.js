@@ -8,7 +8,7 @@
 /**
  * @typedef {{role: string, paused?: boolean, reign: number, vote: number, follows: number, votes?: number[],
  *   log: number[], kept?: number, commit: number, match?: number[], next?: number[], driftPPM: number,
- *   seat?: string}} Server
+ *   seat?: string, impaired?: boolean}} Server
  * @typedef {{version: string, key: string, value: string, note: string}} Row
  * @typedef {{copy: string, applied: number, revision: number, compacted: number, rows: Row[], omitted?: number}} Store
  * @typedef {{members: number[], leader: number, reach: number, live: boolean, status: string, votes: number,

@@ -116,12 +116,13 @@ function recordedHeights(film, width, wide) {
   });
   const most = Math.max(...clientRows);
   const hasSeats = film.servers.some((track) => track.some(({ is }) => is.seat));
+  const hasImpaired = film.servers.some((track) => track.some(({ is }) => is.impaired));
   const hasRule = film.network.some(({ is }) => is.sides.some((side) => side.rule));
   return {
     head: hasRule ? 6.4 : wide ? head : 3.4,
     arch,
     disc,
-    label: label + (hasSeats ? 1.2 : 0),
+    label: label + (hasSeats ? 1.2 : 0) + (hasImpaired ? 1.2 : 0),
     foot: CLIENTS_MARGIN + Math.max(Math.min(2, most) * CLIENT_BOX[size].height, most * CROWDED_CLIENT),
   };
 }

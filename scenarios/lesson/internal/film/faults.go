@@ -39,7 +39,7 @@ func (r *recorder) fault(t *sim.Record) {
 	case isToldByEffects(t, fault):
 	case isEnd:
 		ended := strings.TrimSuffix(t.Action.String(), " ends")
-		r.say(KindFault, None, "A fault ends: %s.", ended).Mark = keywordOf(t) + " ends"
+		r.say(KindFault, None, "A fault ends: %s.", ended).Mark = markOf(t, fault) + " ends"
 	default:
 		text, mark := r.describeFault(t, fault)
 		if text == "" {
@@ -56,11 +56,15 @@ func isToldByEffects(t *sim.Record, fault nemesis.Fault) bool {
 		return true
 	case nemesis.Crash, nemesis.Restart, nemesis.Pause, nemesis.Resume:
 		// At the time 0, a server may crash before it has started.
-		return t.At > 0 && !slices.ContainsFunc(t.Touched, func(x sim.Touch) bool { return x.From.IsClient() })
+		return t.At > 0 && !touchesClient(t)
 	case nemesis.Provoke:
 		return f.What == cluster.Timeout
 	}
 	return false
+}
+
+func touchesClient(t *sim.Record) bool {
+	return slices.ContainsFunc(t.Touched, func(x sim.Touch) bool { return x.From.IsClient() })
 }
 
 // describeFault returns the sentence and the mark of a fault. The sentence is "" if the page has no words for it.
@@ -83,6 +87,8 @@ func (r *recorder) describeFault(t *sim.Record, fault nemesis.Fault) (text, mark
 		if text = r.describeLinks(t, "travel normally"); text == "" {
 			text = "The links get their usual properties back: " + f.String() + "."
 		}
+	case nemesis.SetDisk:
+		text = describeSync(f, r.targets(t))
 	case nemesis.Drift:
 		if f.PPM%10_000 == 0 && f.PPM >= sim.MinDriftPPM {
 			text = fmt.Sprintf(clock, f.Target, 100+f.PPM/10_000)
@@ -91,25 +97,55 @@ func (r *recorder) describeFault(t *sim.Record, fault nemesis.Fault) (text, mark
 		text = fmt.Sprintf(clock, f.Target, 100)
 	case nemesis.Wipe, nemesis.Replace:
 		if hit := r.stoppedTargets(t); hit != nil {
-			return subject(hit, "loses its disk, with its log.", "lose their disks, with their logs."), "wipe"
+			text = subject(hit, "loses its disk, with its log.", "lose their disks, with their logs.")
+			return text, Names(hit...) + " wiped"
 		}
 	case nemesis.Recover:
 		return "The recovery begins: every fault that can be undone ends.", "recover"
 	case nemesis.Release, nemesis.ClearRules, nemesis.ResetDisk, nemesis.Unslow, nemesis.Undrag, nemesis.Thaw,
 		nemesis.Repair, nemesis.Restart, nemesis.Resume:
-		return "A fault is undone: " + t.Action.String() + ".", keywordOf(t)
-	case nemesis.CrashForever, nemesis.Isolate, nemesis.Deafen, nemesis.Mute, nemesis.Bridge, nemesis.Ring:
+		return "A fault is undone: " + t.Action.String() + ".", markOf(t, fault)
+	case nemesis.CrashForever:
+		if hit := r.stoppedTargets(t); hit != nil && !touchesClient(t) {
+			text = subject(hit, "stays down, unless it is replaced.", "stay down, unless they are replaced.")
+		}
+		if t.At > 0 {
+			return text, "" // the crash has the mark
+		}
+	case nemesis.Isolate, nemesis.Deafen, nemesis.Mute, nemesis.Bridge, nemesis.Ring:
 		if t.At > 0 {
 			return "", "" // its effect has the mark
 		}
 	}
-	return text, keywordOf(t)
+	return text, markOf(t, fault)
 }
 
-// keywordOf returns the first word of a fault, such as "disk".
-func keywordOf(t *sim.Record) string {
+// markOf returns the name of a fault on the timeline. That is its first word, unless this is only a noun.
+func markOf(t *sim.Record, fault nemesis.Fault) string {
+	switch fault.(type) {
+	case nemesis.SetDisk:
+		return "disk fault"
+	case nemesis.SetLinks:
+		return "link fault"
+	}
+
 	word, _, _ := strings.Cut(t.Action.String(), " ")
 	return word
+}
+
+// describeSync describes a fault that only sets a fixed time for the syncs of servers, and returns "" for any other.
+func describeSync(f nemesis.SetDisk, servers []int) string {
+	d := f.Disk
+	fixed := sim.DiskProfile{SyncMin: d.SyncMax, SyncMax: d.SyncMax, SyncBlocks: d.SyncBlocks}
+	if servers == nil || f.None != 0 || d.SyncMax == 0 || d != fixed {
+		return ""
+	}
+
+	text := fmt.Sprintf("From now on, each sync to disk on %s takes %v", Names(servers...), d.SyncMax)
+	if d.SyncBlocks {
+		text += ", and the whole server waits for it"
+	}
+	return text + "."
 }
 
 // describeDrop describes a rule that drops one message, and returns "" for any other.
@@ -163,12 +199,15 @@ func (r *recorder) describeLinks(t *sim.Record, effect string) string {
 	return fmt.Sprintf("From now on, messages from %s to %s %s.", Names(senders...), Names(receivers...), effect)
 }
 
-// stoppedTargets returns the servers that a fault has acted on, and that are down.
+// targets returns the servers that a fault has acted on.
+func (r *recorder) targets(t *sim.Record) []int {
+	return r.where(func(i int) bool { return slices.Contains(t.Touched, sim.Touch{From: sim.Server(i + 1)}) })
+}
+
+// stoppedTargets returns those targets of a fault that are down.
 func (r *recorder) stoppedTargets(t *sim.Record) []int {
-	return r.where(func(i int) bool {
-		id := sim.Server(i + 1)
-		return !r.view.Up(id) && slices.Contains(t.Touched, sim.Touch{From: id})
-	})
+	targets := r.targets(t)
+	return r.where(func(i int) bool { return !r.view.Up(sim.Server(i+1)) && slices.Contains(targets, i) })
 }
 
 // diskState is the harm that a server's disk has had since its last start.

@@ -8,6 +8,7 @@ import (
 	"schism/raft/kvapi"
 	"schism/scenarios/lesson/internal/cluster"
 	"schism/sim"
+	"schism/sim/printable"
 	"schism/sim/recipe"
 	"schism/zab/zkapi"
 )
@@ -41,6 +42,8 @@ func lineOf(input any) cluster.Line {
 		return cluster.Line{Verb: cluster.Get, Key: key}
 	case is(&kvapi.Op{Kind: kvapi.Range, Span: span, Flags: kvapi.FlagSerializable}):
 		return cluster.Line{Verb: cluster.GetLocal, Key: key}
+	case is(&kvapi.Op{Kind: kvapi.Range, Span: kvapi.Prefix("")}):
+		return cluster.Line{Verb: otherRead, Value: "read all keys"}
 	}
 
 	if _, ok := input.(*recipe.Write); ok {
@@ -50,6 +53,32 @@ func lineOf(input any) cluster.Line {
 		return cluster.Line{Verb: otherWrite, Value: fmt.Sprint(input)}
 	}
 	return cluster.Line{Verb: otherRead, Value: fmt.Sprint(input)}
+}
+
+// readOther sets the answer of an operation for which the page has no words. The origin, such as "(r4 n5)", is left
+// out, since the sentence names the server and the version in full.
+func (o *Op) readOther(output any) {
+	o.Value = printable.Answer(o.input, output)
+	if origin := strings.LastIndex(o.Value, " ("); origin >= 0 && o.Version != "" {
+		o.Value = o.Value[:origin]
+	}
+
+	in, _ := o.input.(*kvapi.Op)
+	switch out, _ := output.(*kvapi.Output); {
+	case in == nil || out == nil:
+	case out.Members != nil:
+		o.Value = "members " + o.Value
+	case len(in.If) > 0:
+		o.remark = fmt.Sprintf(" Its condition was %t.", out.Succeeded)
+	}
+}
+
+// otherResult returns the answer that readOther has set, as the end of a sentence.
+func (o *Op) otherResult() string {
+	if o.Version == "" {
+		return o.Value + "."
+	}
+	return fmt.Sprintf("%s (%s).%s", o.Value, o.Version, o.remark)
 }
 
 // isPlainCreate reports whether an input creates a persistent znode with data.
