@@ -20,7 +20,7 @@ func Picture(f *film.Film, when time.Duration) string {
 	at := sim.Time(when)
 	n := f.Network.At(at)
 	for _, s := range n.Sides {
-		fmt.Fprintf(&b, "%s: %s, quorum %d%s\n", s.Short(), s.Status, s.Need, s.Rule)
+		fmt.Fprintf(&b, "%s: %s, quorum %d%s %s\n", s.Short(), s.Status, s.Need, s.Rule, s.Rivals)
 	}
 	for _, l := range n.Links {
 		fmt.Fprintf(&b, "%s to %s: %s\n", film.Names(l.From), film.Names(l.To), l.Trouble)

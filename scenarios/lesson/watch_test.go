@@ -84,6 +84,16 @@ func TestFilmTellsAScript(t *testing.T) {
 		{"all keys", "raft/kv", `1s call get "\x00" on`, []string{"“read all keys”: not found (revision 1)."}},
 		{"children", "zab/zk", "1s call children /", []string{"cversion -1 (zxid 1:4)."}},
 		{"a crash for ever", "raft/kv", "1s call get x; 2s crash n1 forever", []string{"n1 stays down", "!injected"}},
+		{"a client's link", "raft/kv", "1s call get x; 2s cut c1 <-> n5 for 1s",
+			[]string{"injected: cut c1 <-> n5", "ends: cut c1 <-> n5"}},
+		{"a split", "raft/kv", "1s call get x; 2s split 2|3 for 1s", []string{"partitioned", "!A fault"}},
+		{"a rule", "raft/kv", "1s call get x; 2s rule drop AppendEntries from n5 to n1 for 1s", []string{"is over"}},
+		{"a cleared rule", "raft/kv", "1s call get x; 2s rule drop * from n5 to n1 for 2s; 3s clear rules",
+			[]string{"!is over"}},
+		{"a role's clock", "raft/kv", "1s call get x; 2s drift leader 10%", []string{"the clock of n5 runs"}},
+		{"no parent", "zab/zk", "1s call create /a/b 1", []string{"its parent does not exist"}},
+		{"two clusters", "zab/zk", "1s call get /x; 2s isolate n1 for 2s; 2s crash n1; 3s restart n1 with members=n1",
+			[]string{"by the list of n1; n5 leads another cluster"}},
 		{"two violations", "raft/kv", "1s call put x 1; 2s crash all; 2s wipe all; 3s restart all; 6s call get x",
 			[]string{"✕ The check raft-", "and linearizability fail.", "The same goes for n2, n3, n4 and n5."}},
 	} {
@@ -98,7 +108,7 @@ func TestPlayStopsAtFaultsLeadersAndWrittenCalls(t *testing.T) {
 	for _, tt := range []struct{ script, want string }{
 		{"2s crash leader for 1s", "fault lead fault lead fault fault"},
 		// The put takes a set and a create, and a read follows the recovery.
-		{"2s call put k 1", "fault lead ask answer fault"},
+		{"2s call put k 1", "fault lead ask answer"},
 	} {
 		t.Run(tt.script, func(t *testing.T) {
 			var stops []string

@@ -47,7 +47,7 @@ func (r *Recording) WriteText(w io.Writer) error {
 	for _, a := range r.Analyses {
 		fmt.Fprintf(b, "\n%s\n%s", a[0], a[1])
 	}
-	fmt.Fprintf(b, "\n%s\n", r.Overview.Summary)
+	fmt.Fprintf(b, "\n%s\nAll checks\n", r.Overview.Summary)
 	for _, c := range r.Checks {
 		fmt.Fprintf(b, "  %s: %s: %s\n", c.Name, c.Verdict, c.Reason)
 	}

@@ -117,7 +117,7 @@ function recordedHeights(film, width, wide) {
   const most = Math.max(...clientRows);
   const hasSeats = film.servers.some((track) => track.some(({ is }) => is.seat));
   const hasImpaired = film.servers.some((track) => track.some(({ is }) => is.impaired));
-  const hasRule = film.network.some(({ is }) => is.sides.some((side) => side.rule));
+  const hasRule = film.network.some(({ is }) => is.sides.some((side) => side.rule || side.rivals));
   return {
     head: hasRule ? 6.4 : wide ? head : 3.4,
     arch,

@@ -66,14 +66,17 @@ func (f *Film) joinBeats() {
 	var joined []Beat
 	for rest := f.Beats; len(rest) > 0; {
 		b := rest[0]
-		var others []int
+		servers := []int{b.Who}
 		for rest = rest[1:]; len(rest) > 0 && isSameFault(b, rest[0]); rest = rest[1:] {
-			others = append(others, rest[0].Who)
+			servers = append(servers, rest[0].Who)
+			if rest[0].Who < b.Who { // the order within an instant is a matter of chance
+				b = rest[0]
+			}
 		}
-		if others != nil {
-			slices.Sort(others)
-			b.Text += " The same goes for " + Names(others...) + "."
-			b.Mark = pluralMark(b, others)
+		if len(servers) > 1 {
+			slices.Sort(servers)
+			b.Text += " The same goes for " + Names(servers[1:]...) + "."
+			b.Mark = pluralMark(b, servers)
 		}
 		joined = append(joined, b)
 	}
@@ -88,10 +91,10 @@ func isSameFault(a, b Beat) bool {
 }
 
 // pluralMark turns a mark such as "n1 crashes" into "n1 and n2 crash".
-func pluralMark(b Beat, others []int) string {
+func pluralMark(b Beat, servers []int) string {
 	verb := strings.TrimPrefix(b.Mark, Names(b.Who))
 	verb = strings.TrimSuffix(strings.Replace(verb, "crashes", "crash", 1), "s")
-	return Names(slices.Sorted(slices.Values(append(others, b.Who)))...) + verb
+	return Names(servers...) + verb
 }
 
 // hideProbes ends the film before the first probe takes effect, since that overwrites the record of the experiment. If

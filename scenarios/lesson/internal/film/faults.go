@@ -35,8 +35,13 @@ func (r *recorder) fault(t *sim.Record) {
 		r.damageDisks(t, fault)
 	}
 
+	r.noteRuleEnds(fault)
+	_, isRecovery := fault.(nemesis.Recover)
+	r.hasFault = r.hasFault || !isRecovery
+
 	switch {
-	case isToldByEffects(t, fault):
+	case !r.hasFault: // there is nothing to recover from
+	case r.isToldByEffects(t, fault):
 	case isEnd:
 		ended := strings.TrimSuffix(t.Action.String(), " ends")
 		r.say(KindFault, None, "A fault ends: %s.", ended).Mark = markOf(t, fault) + " ends"
@@ -50,10 +55,11 @@ func (r *recorder) fault(t *sim.Record) {
 }
 
 // isToldByEffects reports whether the sentences on the network and on the servers describe a fault, and its end.
-func isToldByEffects(t *sim.Record, fault nemesis.Fault) bool {
+func (r *recorder) isToldByEffects(t *sim.Record, fault nemesis.Fault) bool {
 	switch f := fault.(type) {
 	case nemesis.Split, nemesis.SplitRest, nemesis.SplitLeader, nemesis.Heal, nemesis.Cut, nemesis.Mend:
-		return true
+		// The sentence on the network omits a client that still reaches some server.
+		return r.watched == nil || r.changesCuts()
 	case nemesis.Crash, nemesis.Restart, nemesis.Pause, nemesis.Resume:
 		// At the time 0, a server may crash before it has started.
 		return t.At > 0 && !touchesClient(t)
@@ -63,13 +69,35 @@ func isToldByEffects(t *sim.Record, fault nemesis.Fault) bool {
 	return false
 }
 
+// changesCuts records the network after a fault, and reports whether the sentence on it has changed.
+func (r *recorder) changesCuts() bool {
+	before := ""
+	if r.Network != nil {
+		before = r.cuts(r.Network.At(r.now))
+	}
+	r.recordNetwork()
+	return r.cuts(r.Network.At(r.now)) != before
+}
+
+// noteRuleEnds keeps the sentences on the ends of rules up to date. A rule runs out without an event of its own.
+func (r *recorder) noteRuleEnds(fault nemesis.Fault) {
+	switch f := fault.(type) {
+	case nemesis.AddRule:
+		if end := r.now.Add(f.For); f.For > 0 && end <= r.End {
+			r.ruleEnds = append(r.ruleEnds, Beat{At: end, Kind: KindFault, Who: None, Mark: "rule ends",
+				Text: "The time of a fault is over: " + f.String() + "."})
+		}
+	case nemesis.ClearRules, nemesis.Recover:
+		r.ruleEnds = slices.DeleteFunc(r.ruleEnds, func(b Beat) bool { return b.At > r.now })
+	}
+}
+
 func touchesClient(t *sim.Record) bool {
 	return slices.ContainsFunc(t.Touched, func(x sim.Touch) bool { return x.From.IsClient() })
 }
 
 // describeFault returns the sentence and the mark of a fault. The sentence is "" if the page has no words for it.
 func (r *recorder) describeFault(t *sim.Record, fault nemesis.Fault) (text, mark string) {
-	const clock = "From now on, the clock of %s runs at %d%% of the true speed."
 	if list := classify.ForcedMembers(fault); list != "" {
 		return "An operator forces a member list: " + t.Action.String() + ".", "forced list"
 	}
@@ -91,10 +119,10 @@ func (r *recorder) describeFault(t *sim.Record, fault nemesis.Fault) (text, mark
 		text = describeSync(f, r.targets(t))
 	case nemesis.Drift:
 		if f.PPM%10_000 == 0 && f.PPM >= sim.MinDriftPPM {
-			text = fmt.Sprintf(clock, f.Target, 100+f.PPM/10_000)
+			text = r.describeClocks(t, f.Target, 100+int(f.PPM/10_000))
 		}
 	case nemesis.Undrift:
-		text = fmt.Sprintf(clock, f.Target, 100)
+		text = r.describeClocks(t, f.Target, 100)
 	case nemesis.Wipe, nemesis.Replace:
 		if hit := r.stoppedTargets(t); hit != nil {
 			text = subject(hit, "loses its disk, with its log.", "lose their disks, with their logs.")
@@ -103,7 +131,7 @@ func (r *recorder) describeFault(t *sim.Record, fault nemesis.Fault) (text, mark
 	case nemesis.Recover:
 		return "The recovery begins: every fault that can be undone ends.", "recover"
 	case nemesis.Release, nemesis.ClearRules, nemesis.ResetDisk, nemesis.Unslow, nemesis.Undrag, nemesis.Thaw,
-		nemesis.Repair, nemesis.Restart, nemesis.Resume:
+		nemesis.Repair, nemesis.Restart, nemesis.Resume, nemesis.Heal, nemesis.Mend:
 		return "A fault is undone: " + t.Action.String() + ".", markOf(t, fault)
 	case nemesis.CrashForever:
 		if hit := r.stoppedTargets(t); hit != nil && !touchesClient(t) {
@@ -131,6 +159,15 @@ func markOf(t *sim.Record, fault nemesis.Fault) string {
 
 	word, _, _ := strings.Cut(t.Action.String(), " ")
 	return word
+}
+
+// describeClocks describes a new speed of clocks. It names the server that a role such as "leader" has stood for.
+func (r *recorder) describeClocks(t *sim.Record, target nemesis.Target, percent int) string {
+	who := target.String()
+	if hit := r.targets(t); hit != nil && !touchesClient(t) {
+		who = Names(hit...)
+	}
+	return fmt.Sprintf("From now on, the clock of %s runs at %d%% of the true speed.", who, percent)
 }
 
 // describeSync describes a fault that only sets a fixed time for the syncs of servers, and returns "" for any other.

@@ -87,6 +87,11 @@ func isPlainCreate(input any) bool {
 	return ok && op.Kind == zkapi.Create && op.Mode == zkapi.Persistent && op.Data != ""
 }
 
+func isCreate(input any) bool {
+	op, ok := input.(*zkapi.Op)
+	return ok && op.Kind == zkapi.Create
+}
+
 func isWrite(input any) bool {
 	op, ok := input.(interface{ Writes() bool })
 	return ok && op.Writes()
