@@ -90,7 +90,7 @@ func (l *values[T]) pointer(v any) *T {
 
 // divide divides all by key.
 func (s *Spec[S, I, O]) divide(all []operation[I, O], history []sim.Op) []part[I, O] {
-	if s.Key == nil && s.foreign != nil && s.foreign.hasPartition() {
+	if hasExtras && s.Key == nil && s.foreign != nil && s.foreign.hasPartition() {
 		return s.partition(all, history)
 	}
 	if s.Key == nil {

@@ -16,7 +16,7 @@ const unseenValue = "\xff unseen"
 func (s *Spec[S, I, O]) asRegister(ops []*operation[I, O]) (
 	register *Spec[string, RegisterAccess, bool], accesses []*operation[RegisterAccess, bool], ok bool,
 ) {
-	if s.Access == nil {
+	if !hasExtras || s.Access == nil {
 		return nil, nil, false
 	}
 	answered := true

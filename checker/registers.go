@@ -99,7 +99,7 @@ func AuditRegisters(r *Report, history []sim.Op, access func(*sim.Op) (RegisterA
 // value for each write. Unknown means that they are not. If they are not linearizable, chained returns some that show
 // it, and the subkind of the violation.
 func (s *Spec[S, I, O]) chained(ops []*operation[I, O]) (Verdict, []*operation[I, O], string) {
-	if s.Access == nil {
+	if !hasExtras || s.Access == nil {
 		return Unknown, nil, ""
 	}
 	c := newChains(len(ops))

@@ -118,7 +118,7 @@ func (s *Spec[S, I, O]) decide(ops []*operation[I, O], limit int, effort *Effort
 	if s.stop != nil && s.stop() {
 		return Unknown, 0
 	}
-	if register, accesses, ok := s.asRegister(ops); ok {
+	if register, accesses, ok := s.asRegister(ops); hasExtras && ok {
 		register.stop = s.stop
 		return register.searchInTurns(accesses, limit, effort)
 	}

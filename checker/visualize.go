@@ -23,7 +23,7 @@ func (b Budget) visualizes() bool { return b >= VisualBudget && b%VisualBudget =
 // OfferVisualization sets r.Visualize if budget is [VisualBudget]. [Judge] and [JudgeApplied] do that by themselves, so
 // only a judge that reaches its verdict in another way needs it.
 func OfferVisualization[S, I, O any](r *Report, spec *Spec[S, I, O], history []sim.Op, budget Budget) {
-	if budget.visualizes() {
+	if hasExtras && budget.visualizes() {
 		spec.offer(r, history, (*Spec[S, I, O]).read)
 	}
 }

@@ -1,7 +1,6 @@
 package zkapi
 
 import (
-	"crypto/sha1"
 	"encoding/base64"
 	"fmt"
 	"strconv"
@@ -106,7 +105,7 @@ var Anyone = Identity{"world", "anyone"}
 // DigestIdentity returns who authenticates as "user:password" (DigestAuthenticationProvider.generateDigest).
 func DigestIdentity(userPassword string) Identity {
 	user, _, _ := strings.Cut(userPassword, ":")
-	sum := sha1.Sum([]byte(userPassword))
+	sum := hashPassword(userPassword)
 	return Identity{"digest", user + ":" + base64.StdEncoding.EncodeToString(sum[:])}
 }
 

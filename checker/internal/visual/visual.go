@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"html"
 	"io"
 	"slices"
 	"strings"
@@ -15,6 +14,10 @@ import (
 	"schism/sim"
 	"schism/sim/printable"
 )
+
+// escaper does the work of html.EscapeString. An import of that package would add its table of 2,000 entities to the
+// engine of the teaching page.
+var escaper = strings.NewReplacer("&", "&amp;", "'", "&#39;", "<", "&lt;", ">", "&gt;", `"`, "&#34;")
 
 // Page is the content of a visualization. All its texts are plain text.
 type Page struct {
@@ -95,9 +98,9 @@ func modelOf(parts [][]porcupine.Operation) porcupine.Model {
 		},
 
 		DescribeOperation:         func(in, _ any) string { return in.(input).Text },
-		DescribeOperationMetadata: func(text any) string { return html.EscapeString(text.(string)) },
+		DescribeOperationMetadata: func(text any) string { return escaper.Replace(text.(string)) },
 		DescribeState: func(s any) string {
-			return html.EscapeString(s.(state).model.DescribeState(s.(state).value))
+			return escaper.Replace(s.(state).model.DescribeState(s.(state).value))
 		},
 	}
 }

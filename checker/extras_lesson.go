@@ -1,0 +1,5 @@
+//go:build lessononly
+
+package checker
+
+const hasExtras = false // see extras.go
