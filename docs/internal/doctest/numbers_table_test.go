@@ -115,6 +115,7 @@ func statementsOfGuides(r sourceReader) []statement {
 		states("reference/steps.md", "gives up after {} s", r.constant("scenarios/steps/cluster.go", "patience")),
 		states("reference/steps.md", "may take {} minutes",
 			r.constant(internalDir+"cases/experiment/script.go", "MaxLength")),
+		states("guides/reports.md", "with up to {} servers", r.constant("scenarios/lesson/lesson.go", "maxServers")),
 		states("guides/reports.md", "up to {} steps", r.constant(internalDir+"failure/explain/choice.go", "maxSteps")),
 		states("tour/6-teaching.md", "at most {} servers, and lasts at most {} simulated",
 			r.constant("scenarios/lesson/lesson.go", "maxServers"),
