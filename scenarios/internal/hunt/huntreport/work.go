@@ -43,14 +43,7 @@ func (r *HuntReport) figures() (l figureList) {
 	}
 
 	r.addWork(&l)
-	for i := range r.Summaries {
-		if s := &r.Summaries[i]; s.WriteGaps.Runs > 0 {
-			l.add(fmt.Sprintf("%s: longest time without a successful write: %v", s.Scenario, s.WriteGaps))
-			if timing := s.WriteGaps.Timing.String(); timing != "" {
-				l.add(fmt.Sprintf("%s: timing of seed %d: %s", s.Scenario, s.WriteGaps.Seed, timing))
-			}
-		}
-	}
+	r.addWriteGaps(&l)
 	if e := r.Elections; e.Count() > 1 {
 		l.addStatistics(fmt.Sprintf("a new leader: half of %s within %v, 99 %% within %v, all within %v "+
 			"(counting only time with a working quorum)",
@@ -58,6 +51,24 @@ func (r *HuntReport) figures() (l figureList) {
 	}
 	r.addDeadlines(&l)
 	return l
+}
+
+// addWriteGaps adds the outages and the latencies of an experiment. They are its answer if it compares a few scenarios.
+// A hunt of many, such as one with the race detector, looks for findings, which these lines would bury.
+func (r *HuntReport) addWriteGaps(l *figureList) {
+	const mostCompared = 3
+	isShown := len(r.Summaries) <= mostCompared
+	for i := range r.Summaries {
+		s := &r.Summaries[i]
+		if s.WriteGaps.Runs == 0 {
+			continue
+		}
+
+		l.addShownIf(isShown, fmt.Sprintf("%s: longest time without a successful write: %v", s.Scenario, s.WriteGaps))
+		if timing := s.WriteGaps.Timing.String(); timing != "" {
+			l.addShownIf(isShown, fmt.Sprintf("%s: timing of seed %d: %s", s.Scenario, s.WriteGaps.Seed, timing))
+		}
+	}
 }
 
 // addWork adds the figures of [HuntReport.Covered].
