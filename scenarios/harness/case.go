@@ -149,7 +149,15 @@ func DrawCase(s *Scenario, seed uint64, c sim.Chooser) *Case {
 
 // Settle runs the case, makes it expect the result of that run, and writes its story anew. It returns an error if the
 // run has no verdict, or differs from its repetition. A case that fails, or has failed until now, gets a [Guard].
-func (c *Case) Settle() error {
+func (c *Case) Settle() error { return c.settleWith(c.repeatAndExplain) }
+
+// SettleByOneRun is like [Case.Settle], but neither repeats nor explains the run. It is exported for schism's own
+// packages only.
+func SettleByOneRun(c *Case) error {
+	return c.settleWith(func(*Report) (explanation, error) { return explanation{}, nil })
+}
+
+func (c *Case) settleWith(explain func(*Report) (explanation, error)) error {
 	if err := cmp.Or(classify.CheckTypes(c.Schedule), classify.CheckTexts(c.Schedule, c.Names())); err != nil {
 		return fmt.Errorf("%s: %w", c.Name(), err)
 	}
@@ -171,7 +179,7 @@ func (c *Case) Settle() error {
 	if r.Verdict == checker.Unknown {
 		return c.Unknown(r)
 	}
-	causes, err := c.repeatAndExplain(r)
+	causes, err := explain(r)
 	if err != nil {
 		return err
 	}

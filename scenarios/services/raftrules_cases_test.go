@@ -101,7 +101,7 @@ func TestTriageOfARuleMakesTheWholeRunOnce(t *testing.T) {
 		shrinks     int
 		first, note string
 	}{
-		{"with a search", 1, "s-votes-1-cut-raft-one-vote.txtar", "shrunk   2 -> 1 fault, "},
+		{"with a search", 1, "s-votes-1-draft-raft-one-vote.txtar", "shrunk   2 -> 1 fault, "},
 		{"without a search", 0, name, "events; the whole run also has linearizability\n"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {

@@ -91,45 +91,20 @@ func (k failureKeeper) Save(ctx context.Context, in *result.Failure, c *harness.
 	f := &Failure{Report: r, cut: o.Cut, isRepeated: true}
 	options := SaveOptions{Shrink: o.Shrink, Dir: o.Dir, Name: cmp.Or(k.name, o.Name), File: o.File,
 		OptionalTime: o.OptionalTime}
-	options.Replay = func(file string) string { return k.replay(filepath.ToSlash(file)) }
-
-	draft := f.saveDraft(options)
-	if draft != nil {
-		draft.Describe(in)
-		o.Written()
-	}
+	options.Replay = k.Replay
 	options.Written = func() {
 		f.Describe(in)
 		o.Written()
-		if draft != nil { // only now does no stored result name it
-			_ = os.Remove(draft.File) // a file that stays does no harm
-		}
 	}
 
-	switch err := f.Save(ctx, c, options); {
-	case err == nil:
-		f.Describe(in)
-	case draft != nil:
-		Note(draft, "the shrunk case was not kept", err)
-		draft.Describe(in)
-	default:
+	if err := f.Save(ctx, c, options); err != nil {
 		return "", err
 	}
+	f.Describe(in)
 	return f.logs, nil
 }
 
-// saveDraft writes the cut case of f before a search, so that a case exists even if the process ends during that. It
-// returns the failure with that file, or nil if it has written none.
-func (f *Failure) saveDraft(o SaveOptions) *Failure {
-	if f.cut == nil || o.Shrink == nil || o.File != "" {
-		return nil
-	}
-	file, err := KeepFailure(f.cut.Case, o.Dir, o.Name+"-cut")
-	if err != nil { // the write after the search will report it
-		return nil
-	}
-	return &Failure{Report: f.Report, File: file, cut: f.cut, replay: o.Replay}
-}
+func (k failureKeeper) Replay(file string) string { return k.replay(filepath.ToSlash(file)) }
 
 // keepBeside writes the logs and the page of the case in File, which is settled. The page takes a run, which for whole
 // programs is too long after an interrupt.

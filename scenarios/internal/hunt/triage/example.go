@@ -120,6 +120,7 @@ func (t *Triage) settle(l result.Located) *example {
 			l.Place = e.report.Violations[0].Place
 		}
 		t.Keeper.Describe(l.Failure, e.report, e.cut)
+		l.Case = t.drafts[l.Failure].file
 	})
 }
 
@@ -172,6 +173,9 @@ func (t *Triage) examine(l result.Located, fill func(*example)) *example {
 		fill(e)
 	})
 	noteLostCase(l, e.err)
+	if e.err != nil {
+		t.removeDraft(l.Failure)
+	}
 	if e.err == nil && !l.Without.IsZero() {
 		l.Text += fmt.Sprintf("shrinking began with this run, changed so that it lacks %v\n", l.Without)
 	}
@@ -219,7 +223,14 @@ func (t *Triage) save(ctx context.Context, l result.Located, e *example, search 
 	MakeDir(t.Dir)
 	inflight.Do(flightOf(l), func() {
 		logs, err := t.Keeper.Save(ctx, l.Failure, e.run, e.report, o)
-		noteLostCase(l, err)
+		switch _, hasDraft := t.drafts[l.Failure]; {
+		case err == nil:
+			t.removeDraft(l.Failure)
+		case hasDraft:
+			l.Text += fmt.Sprintf("only a draft of the case was kept: %v\n", err)
+		default:
+			noteLostCase(l, err)
+		}
 		t.addLogs(l.Case, logs)
 	})
 	if e.isTooSlow && l.Case != "" {

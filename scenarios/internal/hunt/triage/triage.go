@@ -6,6 +6,7 @@
 package triage
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -41,6 +42,8 @@ type Budget struct {
 type Keeper interface {
 	// Describe sets the report of f, whose example is the run r. If cut is not nil, the report shows that part of r.
 	Describe(f *result.Failure, r *harness.Report, cut *shrink.Shrunk)
+	// Replay returns the command that replays the case in a file.
+	Replay(file string) string
 	// Save shrinks and saves the case c, and then sets the report of f. The run r of c is known to repeat. Save returns
 	// the directory with the logs, or "". It returns an error only if no case was written.
 	Save(ctx context.Context, f *result.Failure, c *harness.Case, r *harness.Report, o SaveOptions) (string, error)
@@ -53,8 +56,7 @@ type SaveOptions struct {
 	Dir, Name, File string
 	OptionalTime    time.Duration
 	Written         func()
-	// Cut is the result of [shrink.Cut] for the run, or nil. Its case takes the place of the whole one. It is also
-	// written before a search, and remains until that has yielded a smaller case.
+	// Cut is the result of [shrink.Cut] for the run, or nil. Its case takes the place of the whole one.
 	Cut *shrink.Shrunk
 }
 
@@ -103,6 +105,8 @@ type Triage struct {
 
 	// examples holds the failures that were repeated.
 	examples map[*result.Failure]*example
+	// drafts holds the cases that are not final.
+	drafts map[*result.Failure]draft
 	// logs maps the files of the saved cases to the directories of their logs.
 	logs map[string]string
 	// searches counts the failures that were chosen for shrinking, and searchTime is the real time spent on them.
@@ -133,7 +137,12 @@ func (t *Triage) First(ctx context.Context, l result.Located) {
 	// A try of the search may hang or end the process, so the result gets the steps of the run before that.
 	set, end := t.Watcher.Counting("describe", "finding")
 	set(0, 1)
-	t.settle(l)
+	if t.costOf(l) > longRun {
+		t.draftLongRuns(ctx, []result.Located{l})
+	}
+	if e := t.settle(l); t.shrinks() {
+		t.draftExample(l, e)
+	}
 	end()
 
 	// The other kinds of failure are not known yet, so half of the time stays for them.
@@ -156,6 +165,7 @@ func (t *Triage) Run(ctx context.Context) {
 		t.shrinkFailures(ctx)
 	}
 	t.keepFindings(ctx)
+	t.removeNeedlessDrafts()
 	t.removeDebuggerFiles()
 	t.spent += time.Since(start)
 }
@@ -173,31 +183,42 @@ func (t *Triage) unsaved() (all []result.Located) {
 	return all
 }
 
-// describeFirsts describes the first failure of each kind that will be shrunk, so that every finding has a report
-// before the first search begins.
+// describeFirsts describes the first failure of each kind that will be shrunk, so that every finding has a report and a
+// draft before the first search begins.
 func (t *Triage) describeFirsts(ctx context.Context) {
-	kinds := len(t.unsaved())
+	if ctx.Err() != nil {
+		return
+	}
+
+	var firsts []result.Located
 	order := t.Result.NewOrder(func(*result.Check, *result.Failure) bool { return false })
-	for i := range kinds {
-		next, found := order.Next() // it serves each kind once before any is served twice
-		if !found || ctx.Err() != nil {
-			return
+	for range t.unsaved() {
+		if next, found := order.Next(); found { // it serves each kind once before any is served twice
+			firsts = append(firsts, next)
+		}
+	}
+
+	t.cheapestFirst(ctx, firsts, func(i int, l result.Located) bool {
+		if ctx.Err() != nil {
+			return false
 		}
 
 		start := time.Now()
 		set, end := t.Watcher.Counting("describe", "finding")
-		set(i, kinds-i)
-		e := t.settle(next)
+		set(i, len(firsts)-i)
+		e := t.settle(l)
+		t.draftExample(l, e)
 		end()
 		if e.err == nil {
 			t.Watcher.Described(func(columns int) string {
-				report := next.Account
-				report.Command = next.Command
+				report := l.Account
+				report.Command = cmp.Or(t.drafts[l.Failure].command, l.Command) // the log outlasts the draft
 				report.Width = columns
 				return report.String()
 			}, time.Since(start))
 		}
-	}
+		return true
+	})
 }
 
 // shrinkFailures shrinks and saves failures while the budget lasts.
@@ -238,12 +259,17 @@ func (t *Triage) keepFindings(ctx context.Context) {
 
 	start := time.Now()
 	all := t.unsaved()
-	for i, l := range all {
-		mayContinue := t.SavesAfterInterrupt && time.Since(start) < afterInterrupt
-		if ctx.Err() != nil && !mayContinue {
-			return
+	t.cheapestFirst(ctx, all, func(i int, l result.Located) bool {
+		if !t.maySave(ctx, start) {
+			return false
 		}
 		set(i, len(all)-i)
 		t.keep(ctx, l)
-	}
+		return true
+	})
+}
+
+// maySave reports whether saving, which began at the given time, may continue.
+func (t *Triage) maySave(ctx context.Context, start time.Time) bool {
+	return ctx.Err() == nil || t.SavesAfterInterrupt && time.Since(start) < afterInterrupt
 }

@@ -36,7 +36,8 @@ type fake struct {
 	saved   int
 	saveErr error
 	// runs counts the runs of each scenario.
-	runs map[string]int
+	runs       map[string]int
+	onDescribe func(scenario string)
 }
 
 // newFake returns the triage of ci for a result in which the given number of scenarios have the violation "bug".
@@ -75,7 +76,14 @@ func (f *fake) scenario(name string) *harness.Scenario {
 	return usual.Hosting(harness.Scenario{Name: name, Servers: 1, Settle: time.Second, Known: known}, y)
 }
 
-func (f *fake) Describe(in *result.Failure, r *harness.Report, _ *shrink.Shrunk) { in.Report = r.ID() }
+func (f *fake) Describe(in *result.Failure, r *harness.Report, _ *shrink.Shrunk) {
+	in.Report = r.ID()
+	if f.onDescribe != nil {
+		f.onDescribe(r.Scenario.Name)
+	}
+}
+
+func (f *fake) Replay(file string) string { return "replay " + file }
 
 func (f *fake) Save(_ context.Context, in *result.Failure, _ *harness.Case, r *harness.Report, o triage.SaveOptions) (
 	string, error) {
@@ -86,6 +94,7 @@ func (f *fake) Save(_ context.Context, in *result.Failure, _ *harness.Case, r *h
 	f.Describe(in, r, nil)
 	in.Account = brief.Report{Headline: in.Headline, Violations: in.Violations}
 	in.Case = o.Name
+	in.Command = ""
 	if o.Shrink != nil {
 		in.Shrunk = &result.Shrunk{Needs: f.needs[min(len(f.bounds), len(f.needs)-1)], HasRestart: true}
 		f.bounds = append(f.bounds, o.Shrink.Time)
@@ -128,7 +137,11 @@ func TestWhichFailuresAreShrunkAndSaved(t *testing.T) {
 			f.first().Check.File = "a.txtar"
 		}},
 		{name: "a full disk", change: func(f *fake) { f.saveErr = errors.New("full") }, hasReport: true,
-			text: "no case was kept: full"},
+			text: "only a draft of the case was kept: full"},
+		{name: "a full disk without a search", change: func(f *fake) {
+			f.saveErr = errors.New("full")
+			f.Shrinks = 0
+		}, hasReport: true, text: "no case was kept: full"},
 		{name: "a violation that does not repeat", change: func(f *fake) { f.outcome = "valid" },
 			text: "the run ended with bug, and its repetition with clean"},
 	} {
@@ -307,5 +320,60 @@ func TestRunThatWasSlowInTheHuntIsNamedAndNotRepeated(t *testing.T) {
 				t.Errorf("%d runs:\n%s", f.runs["s1"], text)
 			}
 		})
+	}
+}
+
+func TestEveryFindingHasACaseBeforeALongDescription(t *testing.T) {
+	for _, shrinks := range []int{0, 10} {
+		t.Run(fmt.Sprint(shrinks, " searches"), func(t *testing.T) {
+			f := newFake(t, 3)
+			f.Shrinks = shrinks
+			f.RunTimes = map[triage.RunKey]time.Duration{}
+			for i, spent := range []time.Duration{time.Minute, 5 * time.Second, time.Millisecond} {
+				c := f.Result.Checks[i]
+				c.Failures[0].Subkind = c.Scenario
+				f.RunTimes[triage.RunKey{Scenario: c.Scenario, Seed: 1}] = spent
+			}
+
+			var order []string
+			f.onDescribe = func(scenario string) {
+				order = append(order, scenario)
+				for _, c := range f.Result.Checks {
+					_, err := os.Stat(c.Failures[0].Case)
+					if err != nil && scenario != "s2" && !c.Failures[0].IsTriaged {
+						t.Errorf("%s is described, and %s has no case", scenario, c.Scenario)
+					}
+				}
+			}
+			f.Run(t.Context())
+
+			if got := slices.Compact(order)[:3]; !slices.Equal(got, []string{"s2", "s1", "s0"}) {
+				t.Errorf("the order is %q", got)
+			}
+			if drafts, _ := fs.Glob(os.DirFS(f.Dir), "*.txtar"); drafts != nil {
+				t.Errorf("the drafts %q are left", drafts)
+			}
+		})
+	}
+}
+
+func TestDraftOutlastsAnInterruptAndReplays(t *testing.T) {
+	f := newFake(t, 1)
+	f.RunTimes = map[triage.RunKey]time.Duration{{Scenario: "s0", Seed: 1}: time.Minute}
+	ctx, interrupt := context.WithCancel(t.Context())
+	defer interrupt()
+	f.onDescribe = func(string) { interrupt() }
+	f.Run(ctx)
+
+	text, err := os.ReadFile(strings.TrimPrefix(f.first().Command, "replay "))
+	if err != nil {
+		t.Fatal(err)
+	}
+	c, err := harness.ParseCase(text, func(name string) (*harness.Scenario, error) { return f.scenario(name), nil })
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := triage.Repeat(c, c.Expect, c.Digest); err != nil || c.Expect != "bug" || c.Digest == 0 {
+		t.Errorf("got %v for\n%s", err, text)
 	}
 }

@@ -1,0 +1,148 @@
+package triage
+
+import (
+	"cmp"
+	"context"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"schism/scenarios/harness"
+	"schism/scenarios/inflight"
+	"schism/scenarios/internal/hunt/result"
+	"schism/scenarios/internal/observe/raftrules"
+	"schism/scenarios/wholefile"
+)
+
+// A draft is a case that stands for a failure until its final case is written. A time limit may end the process during
+// the explanation of one long run, which can take minutes, and each finding must have a case by then.
+type draft struct {
+	file string
+	// command is the one that the failure had before.
+	command string
+	// isOlder is set if an earlier hunt has left the same file, which must stay.
+	isOlder bool
+}
+
+// longRun is the real time of a run beyond which a draft is worth a run of its own.
+const longRun = time.Second
+
+// costOf returns the real time of a failing run in its hunt, or 0 if that is not known.
+func (t *Triage) costOf(l result.Located) time.Duration {
+	if l.Check.File != "" {
+		return 0
+	}
+	return t.RunTimes[RunKey{l.Check.Scenario, l.Seed}]
+}
+
+// cheapestFirst calls work for each failure, in the order of their costs, until it returns false. Before the first long
+// run, it writes the drafts of all the remaining ones.
+func (t *Triage) cheapestFirst(ctx context.Context, all []result.Located, work func(int, result.Located) bool) {
+	// Short runs keep their order, so that the output does not depend on the noise in their times.
+	slices.SortStableFunc(all, func(a, b result.Located) int {
+		return cmp.Compare(max(t.costOf(a), longRun), max(t.costOf(b), longRun))
+	})
+
+	firstLong := slices.IndexFunc(all, func(l result.Located) bool { return t.costOf(l) > longRun })
+	for i, l := range all {
+		if i == firstLong {
+			t.draftLongRuns(ctx, all[i:])
+		}
+		if !work(i, l) {
+			return
+		}
+	}
+}
+
+func (t *Triage) writesDrafts() bool { return t.Dir != "" && t.File == "" }
+
+// draftLongRuns gives each failure that has not been repeated yet a draft, at the cost of one run.
+func (t *Triage) draftLongRuns(ctx context.Context, all []result.Located) {
+	start := time.Now()
+	for _, l := range all {
+		if !t.writesDrafts() || !t.maySave(ctx, start) {
+			return
+		}
+
+		_, hasDraft := t.drafts[l.Failure]
+		switch {
+		case hasDraft || t.examples[l.Failure] != nil:
+		case raftrules.IsRule(l.ID): // its run is cut at the alarm before it is explained
+			t.draftExample(l, t.settle(l))
+		default:
+			inflight.Do(flightOf(l), func() {
+				if c := t.caseOf(l); harness.SettleByOneRun(c) == nil && c.Expect == l.ID {
+					t.writeDraft(l, c)
+				}
+			})
+		}
+	}
+}
+
+// draftExample gives a failure whose example is settled a draft.
+func (t *Triage) draftExample(l result.Located, e *example) {
+	switch {
+	case !t.writesDrafts() || e.err != nil:
+	case e.cut != nil:
+		t.writeDraft(l, e.cut.Case)
+	default:
+		t.writeDraft(l, e.run)
+	}
+}
+
+// writeDraft makes c the draft of a failure, unless that has one.
+func (t *Triage) writeDraft(l result.Located, c *harness.Case) {
+	if _, hasDraft := t.drafts[l.Failure]; hasDraft {
+		return
+	}
+
+	MakeDir(t.Dir)
+	older, _ := os.ReadDir(t.Dir)
+	file, err := wholefile.Create(t.Dir, c.RunName()+"-draft-"+wholefile.Stem(l.ID), harness.CaseExtension, c.Text())
+	if err != nil { // the write of the final case will report it
+		return
+	}
+
+	d := draft{file: filepath.ToSlash(file), command: l.Command}
+	d.isOlder = slices.ContainsFunc(older, func(e os.DirEntry) bool { return e.Name() == filepath.Base(file) })
+	if t.drafts == nil {
+		t.drafts = make(map[*result.Failure]draft)
+	}
+	t.drafts[l.Failure] = d
+
+	l.Case = d.file
+	l.Command = t.Keeper.Replay(d.file)
+	t.Watcher.Changed()
+}
+
+// removeDraft removes the draft of a failure, if it has one.
+func (t *Triage) removeDraft(f *result.Failure) {
+	d, hasDraft := t.drafts[f]
+	if !hasDraft {
+		return
+	}
+
+	delete(t.drafts, f)
+	if f.Case == d.file {
+		f.Case = ""
+		f.Command = d.command
+		t.Watcher.Changed() // no stored result may name a file that is gone
+	}
+	if !d.isOlder {
+		_ = os.Remove(d.file) // a file that stays does no harm
+	}
+}
+
+// removeNeedlessDrafts keeps only those drafts that are the case of a finding. Another failure may have turned out to
+// show the same bug.
+func (t *Triage) removeNeedlessDrafts() {
+	findings, _ := t.Result.Findings()
+	for _, c := range t.Result.Checks {
+		for _, f := range c.Failures {
+			if !slices.ContainsFunc(findings, func(found *result.Finding) bool { return found.Failure == f }) {
+				t.removeDraft(f)
+			}
+		}
+	}
+}
