@@ -13,14 +13,21 @@ import (
 func (h *host) addHangs(r *Report, v sim.View) {
 	wasAsked := false
 	for _, violation := range r.Violations {
+		if violation.ID == "hang:shutdown" { // the server has described it
+			if program, ok := v.Machine(violation.Node).(interface{ HangAliases() []string }); ok {
+				r.hangAliases = program.HangAliases()
+			}
+		}
 		if !programio.MayComeFromHang(violation.ID, violation.Subkind) {
 			continue
 		}
 		if !wasAsked {
 			wasAsked = true
-			text, first := programio.DescribeHangs(h.hangsBehind(violation, v))
+			hangs := h.hangsBehind(violation, v)
+			text, first := programio.DescribeHangs(hangs)
 			violation.Detail += text
 			r.hang = first
+			r.hangAliases = programio.AliasesOf(hangs, first)
 		}
 		if r.hang.Place != "" {
 			violation.Place = r.hang.Place
@@ -56,7 +63,8 @@ func (h *host) hangsBehind(violation *sim.Violation, v sim.View) (all []programi
 			lastWrite = max(lastWrite, op.Call)
 		}
 	}
-	return programio.DiscountHangs(all, len(v.Servers()), lastWrite)
+	programio.DiscountHangs(all, len(v.Servers()), lastWrite)
+	return all
 }
 
 // HangOf returns the hang that has given the first violation of r its place, or nil. It is exported for

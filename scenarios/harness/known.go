@@ -105,7 +105,7 @@ func (k *KnownFinding) matches(v *sim.Violation, r *Report, settings []Setting) 
 		})
 	}
 	detail := r.Scenario.System.Protocol.inOwnTerms(k.Detail)
-	return k.hasIDOf(v) && (k.Subkind == "" || k.Subkind == v.Subkind) && k.hasSourceOf(v) &&
+	return k.hasIDOf(v) && (k.Subkind == "" || k.Subkind == v.Subkind) && k.hasSourceOf(v, r) &&
 		(strings.Contains(v.Detail, k.Detail) || strings.Contains(v.Detail, detail)) &&
 		(k.Servers == 0 || k.Servers == r.Scenario.Servers) && k.Takes&^r.Schedule.Takes() == 0 &&
 		!slices.ContainsFunc(k.Settings, lacksSetting) && !lacks(k.Marks, func(sim.NodeID) bool { return true }) &&
@@ -120,8 +120,9 @@ func (k *KnownFinding) hasIDOf(v *sim.Violation) bool {
 }
 
 // hasSourceOf reports whether v meets the condition Source. A data race has two lines, either of which may be named.
-func (k *KnownFinding) hasSourceOf(v *sim.Violation) bool {
-	return k.Source == "" || k.Source == v.Source ||
+func (k *KnownFinding) hasSourceOf(v *sim.Violation, r *Report) bool {
+	isHang := programio.MayComeFromHang(v.ID, v.Subkind) || v.ID == "hang:shutdown"
+	return k.Source == "" || k.Source == v.Source || isHang && slices.Contains(r.hangAliases, k.Source) ||
 		strings.Contains(v.Detail+"\n", programio.OtherAccess+k.Source+"\n")
 }
 

@@ -154,6 +154,8 @@ type Report struct {
 	halt *Halt
 	// hang is the one that has given the violation its place, if it has a Place.
 	hang programio.Hang
+	// hangAliases holds further values of KnownFinding.Source that name a hang of the run.
+	hangAliases []string
 	// of is the case of the run, nil if it was not made from one.
 	of *Case
 	// model is ServiceOf.Model.

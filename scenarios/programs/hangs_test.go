@@ -4,7 +4,7 @@ package programs_test
 
 import (
 	"fmt"
-	"os"
+	"path"
 	"regexp"
 	"strings"
 	"testing"
@@ -24,13 +24,12 @@ func hanging(bug string) programs.Cluster {
 
 // withMarks replaces the places of testdata/hangs in a text by the marks of their lines, as in "<order>".
 func withMarks(t *testing.T, text string) string {
-	source, err := os.ReadFile("testdata/hangs/main.go")
-	if err != nil {
-		t.Fatal(err)
-	}
-	for i, line := range strings.Split(string(source), "\n") {
-		if _, mark, found := strings.Cut(line, "// line: "); found {
-			text = regexp.MustCompile(fmt.Sprintf(`main\.go:%d\b`, i+1)).ReplaceAllString(text, "<"+mark+">")
+	for _, file := range []string{"main.go", "primary/primary.go"} {
+		for i, line := range strings.Split(readFile(t, "testdata/hangs/"+file), "\n") {
+			if _, mark, found := strings.Cut(line, "// line: "); found {
+				place := regexp.MustCompile(fmt.Sprintf(`%s:%d\b`, path.Base(file), i+1))
+				text = place.ReplaceAllString(text, "<"+mark+">")
+			}
 		}
 	}
 	return text
@@ -55,7 +54,10 @@ func TestReportNamesTheRootOfAHang(t *testing.T) {
 			`has returned\n +and no longer receives at <serve>, while a sender waits at <offer>$`},
 		{"server-waits", "<server-waits>", `waits to receive at <server-waits>\n +and no longer receives at <serve>`},
 		{"server-sends", "<server-sends>", `waits to send at <server-sends>\n.*\n +these waits form a cycle`},
-		{"exit", "", `may be harmless:\n +the goroutine that was started at <exit> has ended$`},
+		{"exit", "", `without faults:\n +no goroutine runs main.loop, which every server had at <exit>$`},
+		{"cond", "", `without faults:\n +a goroutine waits in sync.\(\*Cond\).Wait at <cond>\n +in main.loop$`},
+		{"backoff", "", `a goroutine waits in time.Sleep at <backoff>`},
+		{"campaign", "", `a goroutine waits again and again to receive at <campaign>`},
 		{"stubborn", "", ``},
 		{"late-tokens", "", ``},
 		{"late-handover", "", ``},
@@ -74,7 +76,7 @@ func TestReportNamesTheRootOfAHang(t *testing.T) {
 				place, detail := withMarks(t, r.Violations[0].Place), withMarks(t, r.Violations[0].Detail)
 				contains(t, detail, tt.want)
 				if place != tt.place || strings.Contains(detail, "<noise>") ||
-					strings.Count(detail, "on n1 since") != min(1, len(tt.want)) ||
+					strings.Count(detail, "\n    on n1") != min(1, len(tt.want)) ||
 					strings.Contains(detail, "deadlock") != strings.Contains(tt.want, "deadlock") {
 					t.Errorf("the hang is at %q: %s", place, detail)
 				}

@@ -40,6 +40,7 @@ func (b *blueprint) learnReplies(y harness.System) {
 		plain := *b
 		plain.shapes = nil
 		plain.lockUse = nil
+		plain.healthy = nil
 		plain.raft = nil // a broken rule must not change the shapes, and with them the events of later runs
 		y.Setup = plain.setUp
 		calm, err := plain.calmRun(y)

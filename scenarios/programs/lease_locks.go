@@ -30,6 +30,7 @@ func (b *blueprint) surveyLocks(y harness.System) {
 	b.lockUse = sync.OnceValues(func() (use lockUse, _ error) {
 		plain := *b
 		plain.lockUse = nil
+		plain.healthy = nil
 		y.Setup = plain.setUp
 		// A lock must outlast the default runs. A single use must not count as steady, however late it comes.
 		until := max(2*b.lease.Takeover, deployment.LongestPlan(b.lease.Duration)+b.lease.Watch())

@@ -83,7 +83,8 @@ func (b *blueprint) try(s *harness.Scenario) (warnings []string, err error) {
 	if len(problems) > 0 {
 		whole := t.withAllChecks(c)
 		if whole.fails() {
-			problems = slices.Concat(t.withViolation(t.isolationProblems(), problems), t.offsetAdvice(*c))
+			problems = slices.Concat(t.withViolation(t.isolationProblems(), problems), whole.hangs(t),
+				t.offsetAdvice(*c))
 			return nil, trialError(append(whole.raftAlarm(), problems...))
 		}
 		// The final reads may have shown values that the few other reads have missed, as where gossip is slow.
@@ -108,7 +109,7 @@ func (b *blueprint) try(s *harness.Scenario) (warnings []string, err error) {
 	case problem == "":
 		return append(problems, t.staleReads()...), nil
 	case replicas <= mayBeDown:
-		return nil, trialError(t.afterViolation(problem))
+		return nil, trialError(append(t.afterViolation(problem), t.hangs(t)...))
 	case b.allReplicate:
 		return nil, trialError(t.afterViolation(problem,
 			"If that is intended, as for a witness or a shard without replicas, remove Cluster.AllReplicate."))

@@ -2,6 +2,7 @@ package programs
 
 import (
 	"slices"
+	"time"
 
 	"schism/scenarios/harness"
 )
@@ -16,6 +17,10 @@ func (t *trial) offsetAdvice(c harness.Case) []string {
 	c.Settings = slices.Clone(c.Settings)
 	for _, offsets := range []struct{ value, distance string }{{"spread", "1.1 ms"}, {"seconds", "a second"}} {
 		c.Settings[i].Value = offsets.value
+		if t.refusesAgain(c) {
+			continue
+		}
+
 		other, err := t.survey(c)
 		var result string
 		switch {
@@ -33,4 +38,18 @@ func (t *trial) offsetAdvice(c harness.Case) []string {
 			`    Settings: map[string][]string{"clock.offsets": {"` + offsets.value + `"}},`}
 	}
 	return nil
+}
+
+// refusesAgain reports whether all updates of t have failed, and those at the start of c fail too. Clients that are
+// refused try again at once, so the whole of such a run is expensive, and it could only add advice.
+func (t *trial) refusesAgain(c harness.Case) bool {
+	if len(t.acknowledged()) > 0 || !slices.ContainsFunc(t.Attempts, isUpdate) {
+		return false
+	}
+
+	short := *c.Scenario
+	short.Settle = 15 * time.Second // enough for a slow election
+	c.Scenario = &short
+	start, err := t.survey(c)
+	return err == nil && len(start.acknowledged()) == 0
 }

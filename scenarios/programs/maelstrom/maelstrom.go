@@ -12,6 +12,7 @@ import (
 	"io"
 	"regexp"
 	"slices"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -21,6 +22,7 @@ import (
 	"schism/scenarios/programs/internal/maelstrom/cluster"
 	"schism/scenarios/programs/internal/maelstrom/service"
 	"schism/scenarios/programs/internal/node"
+	"schism/scenarios/programs/internal/stacks"
 	"schism/sim"
 )
 
@@ -69,6 +71,8 @@ func (t *Test) Build(ctx context.Context, source string, args []string, stderr i
 func (t *Test) begin(c *cluster.Test, firstNode int, logs io.Writer) (harness.Scenario, harness.System) {
 	c.Record = t.figures.add
 	c.Logs = t.logsOfFirstRun(logs)
+	healthy := sync.OnceValue(c.HealthyNodes)
+	c.Healthy = func(bool) *stacks.Healthy { return healthy() }
 	t.cluster = c
 	c.ExpectedCPU = t.expectedCPU()
 	c.CPULimit = t.cpuLimit()

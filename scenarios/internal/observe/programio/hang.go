@@ -13,7 +13,7 @@ import (
 // HangFinder is a program that can tell where it hangs. It must take no step after the call.
 type HangFinder interface{ Hangs() []Hang }
 
-// Hang describes a goroutine of a server that is blocked or has ended, or a cycle of blocked ones.
+// Hang describes a goroutine of a server that waits or is missing, or a cycle of blocked ones.
 type Hang struct {
 	Server   sim.NodeID
 	Since    sim.Time
@@ -22,9 +22,15 @@ type Hang struct {
 	FeltSince sim.Time
 	// IsEndless is set for a deadlock, and for a lock whose holder has returned.
 	IsEndless bool
-	// Place and Source are for [sim.Violation]. They are "" if the hang may be harmless.
+	// Place and Source are for [sim.Violation], which gets them only if the evidence gives a place.
 	Place, Source string
-	Lines         []string
+	// Aliases holds the texts by which a known finding may name the hang, and Weight is its evidence for that purpose.
+	// Neither depends on a healthy run.
+	Aliases []string
+	Weight  Evidence
+	// Remark qualifies the lines, as in "unlike in a run without faults". It may be "".
+	Remark string
+	Lines  []string
 }
 
 // Evidence tells how likely a [Hang] is to be the cause of a violation.
@@ -32,67 +38,115 @@ type Evidence int
 
 // The degrees of evidence, the weakest first.
 const (
-	MayBeHarmless Evidence = iota
+	// NoEvidence is that of a wait that healthy servers have too, or may have. No report shows it.
+	NoEvidence Evidence = iota
+
+	// These are only facts, since an unusual wait may be a consequence of the stall, or of a fault.
+	MayBeHarmless
+	UnusualRequest
+	UnusualJob
+	UnusualLoop
+	BlockedLoop
+	MissingLoop
+
+	// These give the violation a place.
 	BlockedAlone
 	HoldsOthersUp
 	HoldsUpRequests
 )
 
-// DiscountHangs returns the hangs as far as they can explain that a cluster of some size has stopped serving. lastWrite
-// is the call of its last successful write. A wait that most servers had long before that, such as the one of a full
-// bucket of tokens, has not kept them from working.
-func DiscountHangs(hangs []Hang, servers int, lastWrite sim.Time) (rest []Hang) {
+// GivesPlace reports whether a report may call the wait a hang.
+func (e Evidence) GivesPlace() bool { return e >= BlockedAlone }
+
+// DiscountHangs lowers the evidence of the waits during which a cluster of some size has still served. lastWrite is the
+// call of its last successful write. A healthy run is short, and shows neither a large bucket of tokens that is full,
+// nor the goroutines that timeouts leave behind.
+func DiscountHangs(hangs []Hang, servers int, lastWrite sim.Time) {
+	isEarly := func(h Hang) bool { return lastWrite.Sub(h.FeltSince) > time.Second && h.Evidence != MissingLoop }
 	early := map[string]int{}
 	for _, h := range hangs {
-		if lastWrite.Sub(h.FeltSince) > time.Second {
+		if isEarly(h) && h.Evidence != NoEvidence {
 			early[h.Place]++
 		}
 	}
 
-	for _, h := range hangs {
-		switch {
-		case early[h.Place] <= servers/2 || h.IsEndless || h.Evidence == HoldsUpRequests:
-			rest = append(rest, h)
-		case h.Evidence != BlockedAlone:
-			rest = append(rest, Hang{Server: h.Server, Since: h.Since, Lines: h.Lines})
+	for i, h := range hangs {
+		// A cluster can work without the loops of a minority, until it loses another server.
+		isOutlasted := early[h.Place] > servers/2 || isEarly(h) && h.Evidence <= UnusualJob
+		if isOutlasted && !h.IsEndless && h.Evidence != HoldsUpRequests {
+			hangs[i].Evidence = min(h.Evidence, MayBeHarmless)
+			hangs[i].Remark = Harmless
 		}
 	}
-	return rest
 }
 
-// maxHangs is the number of hangs that a violation describes.
+// Harmless is the remark on a wait that a correct server could have.
+const Harmless = "which may be harmless"
+
+// maxHangs is the number of waits that a violation describes.
 const maxHangs = 3
 
 // DescribeHangs returns lines for the detail of a violation, each after a newline, and the hang that gives it its
-// place. That is the oldest one with the best evidence. Hangs that may be harmless are shown only if there is no other.
+// place, or the zero Hang. That is the oldest one with the best evidence. One missing loop follows the waits.
 func DescribeHangs(hangs []Hang) (text string, first Hang) {
-	if len(hangs) == 0 {
-		return "", Hang{}
-	}
-	rest := slices.SortedStableFunc(slices.Values(hangs), func(a, b Hang) int {
+	sorted := slices.SortedStableFunc(slices.Values(hangs), func(a, b Hang) int {
 		return cmp.Or(cmp.Compare(b.Evidence, a.Evidence), cmp.Compare(a.Since, b.Since))
 	})
-	first = rest[0]
-	remark := ", which may be harmless"
-	if first.Evidence != MayBeHarmless {
-		remark = ""
-		rest = slices.DeleteFunc(rest, func(h Hang) bool { return h.Evidence == MayBeHarmless })
+	least := MayBeHarmless
+	if len(sorted) > 0 && sorted[0].Evidence.GivesPlace() {
+		first = sorted[0]
+		least = UnusualJob // requests wait behind every hang
 	}
 
-	for shown := 0; shown < maxHangs && len(rest) > 0; shown++ {
+	var waits, missing []Hang
+	for _, h := range sorted {
+		switch {
+		case h.Evidence < least:
+		case h.Evidence != MissingLoop:
+			waits = append(waits, h)
+		case h.Place != first.Place:
+			missing = append(missing, h)
+		}
+	}
+	return describePlaces(waits, maxHangs) + describePlaces(missing, 1), first
+}
+
+// describePlaces describes the first n places of the hangs, each with all servers that have it.
+func describePlaces(rest []Hang, n int) (text string) {
+	for shown := 0; shown < n && len(rest) > 0; shown++ {
 		example := rest[0]
-		isAlike := func(h Hang) bool { return cmp.Or(h.Place, h.Lines[0]) == cmp.Or(example.Place, example.Lines[0]) }
-		var servers []string
+		isAlike := func(h Hang) bool { return h.Place == example.Place }
+		var heading []string
 		for _, h := range rest {
-			if isAlike(h) {
-				servers = append(servers, fmt.Sprintf("%s since %s", h.Server, h.Since))
+			switch {
+			case !isAlike(h):
+			case h.Evidence == MissingLoop:
+				heading = append(heading, h.Server.String())
+			default:
+				heading = append(heading, fmt.Sprintf("%s since %s", h.Server, h.Since))
 			}
 		}
+		if example.Remark != "" {
+			heading = append(heading, example.Remark)
+		}
+
 		rest = slices.DeleteFunc(rest, isAlike)
-		text += "\n    on " + strings.Join(servers, ", ") + remark + ":"
+		text += "\n    on " + strings.Join(heading, ", ") + ":"
 		text += strings.ReplaceAll("\n"+strings.Join(example.Lines, "\n"), "\n", "\n      ")
 	}
-	return text, first
+	return text
+}
+
+// AliasesOf returns the texts by which a known finding may name the hangs of a run, of which first gives the place. A
+// finding must keep matching if a healthy run prefers another line, but one for a lone sender must not hide a deadlock.
+func AliasesOf(hangs []Hang, first Hang) (sources []string) {
+	for _, h := range hangs {
+		isRunnerUp := h.Evidence >= HoldsOthersUp && h.Place != first.Place
+		if h.Weight.GivesPlace() && h.Weight >= first.Weight && !isRunnerUp {
+			sources = append(sources, h.Aliases...)
+		}
+	}
+	return sources
 }
 
 // IsAboutProgress reports whether id is that of a violation of liveness.

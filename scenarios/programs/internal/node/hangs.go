@@ -1,10 +1,12 @@
 package node
 
 import (
+	"io"
 	"path"
 	"slices"
 	"time"
 
+	"schism/scenarios/internal/faults/classify"
 	"schism/scenarios/internal/observe/programio"
 	"schism/scenarios/programs/internal/guest/wire"
 	"schism/scenarios/programs/internal/stacks"
@@ -42,13 +44,28 @@ func (h clockHistory) timeOf(clock int64) sim.Time {
 	return h[0].at
 }
 
-// askForGoroutines returns the stacks and the waits of the process, which must not continue afterwards. The request
-// carries the time, since a process in a deadlock takes no steps, and so has an old clock.
-func (p *process) askForGoroutines() wire.Goroutines {
+// askForGoroutines returns the stacks and the waits of the process, which must not continue in a run that is judged.
+func (p *process) askForGoroutines() wire.Goroutines { return p.goroutinesAt(p.clock()) }
+
+// clock returns the present time of the program.
+func (p *process) clock() int64 { return p.clocks.clockAt(p.host.View().Now()) }
+
+// goroutinesAt is askForGoroutines at a time of the program's clock. A process in a deadlock takes no steps, and so
+// has an old time.
+func (p *process) goroutinesAt(clock int64) wire.Goroutines {
 	var request wire.Frame
-	request.Add(wire.Record{Op: wire.Stacks, B: p.clocks.clockAt(p.host.View().Now())})
+	request.Add(wire.Record{Op: wire.Stacks, B: clock})
 	answer, _ := p.child.Step(request)
 	return wire.GoroutinesOf(answer)
+}
+
+// saveStacks is like askForGoroutines, but also attaches the stacks to the run.
+func (p *process) saveStacks() wire.Goroutines {
+	all := p.askForGoroutines()
+	if file := p.run.Attachment(p.id.String() + ".stacks"); file != nil {
+		_, _ = io.WriteString(file, all.Stacks)
+	}
+	return all
 }
 
 // Hangs implements [programio.HangFinder].
@@ -56,23 +73,42 @@ func (p *process) Hangs() []programio.Hang {
 	if p.child == nil || p.host.View().Condition(p.id) != sim.Sound {
 		return nil
 	}
-	return p.hangsIn(p.askForGoroutines())
+	return p.hangsIn(p.stateOf(p.askForGoroutines()), p.healthy())
 }
 
-func (p *process) hangsIn(all wire.Goroutines) (hangs []programio.Hang) {
-	now := p.host.View().Now()
+// healthy returns the servers with which the process is compared, or nil. It may make a run.
+func (p *process) healthy() *stacks.Healthy {
+	if p.run.Healthy == nil || !classify.IsServer(p.id) {
+		return nil
+	}
+	return p.run.Healthy(p.program.IsUpgrade)
+}
+
+// stateOf adds the present circumstances of the process to its goroutines.
+func (p *process) stateOf(all wire.Goroutines) *stacks.Server {
 	linesOf := p.program.Binary.SourceLines
-	server := stacks.Server{
-		Goroutines: all, BornAt: p.clocks[0].clock, Now: p.clocks.clockAt(now),
-		HasFaults:  now.Sub(p.faultlessSince()) <= wire.LongWait,
+	return &stacks.Server{
+		Goroutines: all, Now: p.clock(),
+		HasFaults:  p.host.View().Now().Sub(p.faultlessSince()) <= wire.LongWait,
 		IsStandard: func(file string) bool { return isStandard(file, linesOf) },
 	}
-	for _, r := range server.Roots() {
+}
+
+func (p *process) hangsIn(state *stacks.Server, healthy *stacks.Healthy) (hangs []programio.Hang) {
+	linesOf := p.program.Binary.SourceLines
+	for _, r := range state.Roots(healthy) {
+		if r.Evidence == programio.MissingLoop && p.terminating { // a shutdown ends the loops
+			continue
+		}
+
 		h := programio.Hang{Server: p.id, Since: p.clocks.timeOf(r.Since), FeltSince: p.clocks.timeOf(r.FeltSince),
-			Evidence: r.Evidence, IsEndless: r.IsEndless, Lines: r.Lines}
-		if r.Evidence != programio.MayBeHarmless {
-			h.Place = r.At.Place()
+			Evidence: r.Evidence, Weight: r.Weight, IsEndless: r.IsEndless, Place: r.At.Place(), Remark: r.Remark,
+			Lines: r.Lines}
+		if r.Weight.GivesPlace() {
 			h.Source = sourceOfHang(r.At, linesOf)
+			for _, f := range r.Aliases {
+				h.Aliases = append(h.Aliases, sourceOfHang(f, linesOf))
+			}
 		}
 		hangs = append(hangs, h)
 	}
@@ -86,11 +122,4 @@ func sourceOfHang(f frame, linesOf func(file string) []string) string {
 		return ""
 	}
 	return path.Base(f.File) + ": " + text
-}
-
-// describeHangs returns the lines on the hangs for a violation that has stacks of its own, and the first hang. It
-// leaves out those that may be harmless, such as all the loops that a shutdown has ended.
-func (p *process) describeHangs(all wire.Goroutines) (text string, first programio.Hang) {
-	isHarmless := func(h programio.Hang) bool { return h.Evidence == programio.MayBeHarmless }
-	return programio.DescribeHangs(slices.DeleteFunc(p.hangsIn(all), isHarmless))
 }

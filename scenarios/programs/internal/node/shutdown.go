@@ -7,6 +7,7 @@ import (
 
 	"schism/scenarios/internal/cases/recorded"
 	"schism/scenarios/internal/faults/classify"
+	"schism/scenarios/internal/observe/programio"
 	"schism/scenarios/programs/internal/guest/wire"
 	"schism/sim"
 )
@@ -63,7 +64,12 @@ type shutdown struct {
 	used, excused time.Duration
 	// seenChanges is Run.stopChanges as of reviewedAt.
 	seenChanges int
+	// hangAliases is set once the stop is overdue.
+	hangAliases []string
 }
+
+// HangAliases returns the further texts by which a known finding may name an overdue stop. It is for the harness.
+func (p *process) HangAliases() []string { return p.hangAliases }
 
 // IsStopping is for [classify.IsStopping], and for package checker.
 func (p *process) IsStopping() bool { return p.run.AwaitsStops && p.isOrdered && p.child != nil }
@@ -198,10 +204,11 @@ func (p *process) longestBound() time.Duration {
 func (p *process) failAsHung() {
 	all := p.saveStacks()
 	goroutines := groupGoroutines(all.Stacks)
-	hangs, first := p.describeHangs(all)
+	hangs := p.hangsIn(p.stateOf(all), p.healthy())
+	waits, first := programio.DescribeHangs(hangs)
 	reason := fmt.Sprintf("it is still running %v after SIGTERM, and has had the %v of Program.StopsWithin without "+
 		"any fault", p.host.View().Now().Sub(p.signaledAt).Round(time.Millisecond), p.stopsWithin())
-	reason += hangs + goroutines.describe(p.program.Binary.SourceLines)
+	reason += waits + goroutines.describe(p.program.Binary.SourceLines)
 
 	violation := p.violation("hang:shutdown", reason, nil)
 	violation.Place = first.Place
@@ -211,6 +218,8 @@ func (p *process) failAsHung() {
 		line := main[max(0, main.ownFrame(linesOf))]
 		violation.Place = line.Place()
 		violation.Source = sourceOfHang(line, linesOf)
+	} else {
+		p.hangAliases = programio.AliasesOf(hangs, first)
 	}
 	p.failWith(violation, reason)
 }

@@ -22,7 +22,11 @@ type Survey struct {
 	held map[sim.NodeID][]byte
 	// lastHeard holds the last time at which one server has received data from another.
 	lastHeard map[[2]sim.NodeID]sim.Time
-	run       *Run
+	// unanswered maps the connections on which a client has sent the last data to their servers.
+	unanswered map[sim.ChanID]sim.NodeID
+	// ends holds the processes that were running at the end.
+	ends map[sim.NodeID]processEnd
+	run  *Run
 }
 
 type listener struct {
@@ -54,11 +58,13 @@ const maxHeld = 64 << 20
 // NewSurvey returns an observer for one run.
 func NewSurvey() *Survey {
 	return &Survey{ports: map[uint16]bool{}, listeners: map[listener]bool{}, held: map[sim.NodeID][]byte{},
-		lastHeard: map[[2]sim.NodeID]sim.Time{}}
+		lastHeard: map[[2]sim.NodeID]sim.Time{}, ends: map[sim.NodeID]processEnd{},
+		unanswered: map[sim.ChanID]sim.NodeID{}}
 }
 
 // Observe implements [sim.Observer].
 func (s *Survey) Observe(_ sim.View, st *sim.StepInfo) error {
+	s.trackRequests(st)
 	p := processOf(st.Machine)
 	if p == nil {
 		return nil

@@ -1,10 +1,12 @@
 // Package stacks reads the stack traces of a program, and finds the goroutines that hold others up. It serves the
 // reports of stuck servers, of shutdowns and of schism test.
 //
-// No stack shows who holds a lock, who has served a channel, or which loop has ended. The runtime records that in every
-// run, in locks.txt and waits.txt of the overlay, with return addresses from the frame pointers. These hooks pass no
-// scheduling point and draw no random number, so they do not change a run. In a server, the constant simMaxHolds bounds
-// the locks that are recorded at one time, and a further one has no known holder.
+// No stack shows who holds a lock, who has served a channel, or how long a wait has lasted. The runtime records that in
+// every run, in locks.txt and waits.txt of the overlay, with return addresses from the frame pointers. These hooks pass
+// no scheduling point and draw no random number, so they do not change a run. In a server, the constant simMaxHolds
+// bounds the locks that are recorded at one time, and a further one has no known holder.
+//
+// Nor does a stack show whether its wait is normal. That is decided by a comparison with [Healthy] servers.
 package stacks
 
 import (

@@ -3,67 +3,64 @@ package stacks
 import (
 	"cmp"
 	"slices"
-	"time"
 
 	"schism/scenarios/internal/observe/programio"
 	"schism/scenarios/programs/internal/guest/wire"
 )
 
-// An idle server has many goroutines that wait for input, but none that waits long for a lock or for a receiver. This
-// file follows such waits to their roots: from a lock to its holder, and from a channel to the loop that serves it.
-
-// startUp is the time, in nanoseconds, in which the goroutines of a new process finish their first jobs.
-const startUp = int64(100 * time.Millisecond)
+// This file follows long waits to their roots: from a lock to its holder, and from a channel to its receiver.
 
 // Server describes a process at the end of a run. Its times are those of the program's clock.
 type Server struct {
 	wire.Goroutines
-	BornAt, Now int64
+	Now int64
 	// HasFaults is set if a fault may be the reason for a wait on the network.
 	HasFaults bool
 	// IsStandard reports whether a file belongs to the standard library.
 	IsStandard func(file string) bool
 }
 
-// Root is a goroutine that holds others up, a cycle of such goroutines, or a loop that has ended.
+// Root is a goroutine that holds others up, a cycle of such goroutines, or a difference from the healthy servers.
 type Root struct {
 	// At is the line that identifies the root. It does not depend on the goroutines that wait behind it.
 	At Frame
 	// The other fields are as in [programio.Hang].
+	Aliases          []Frame
 	Since, FeltSince int64
-	Evidence         programio.Evidence
+	Evidence, Weight programio.Evidence
 	IsEndless        bool
+	Remark           string
 	Lines            []string
 }
 
 // search holds the waits of a server.
 type search struct {
 	*Server
+	// healthy may be nil.
+	healthy *Healthy
 	waiters map[int64]*waiter
-	graph   Graph
+	// own lists the goroutines that are in the program's code, the oldest first.
+	own   []*waiter
+	graph Graph
+	// isCovered holds the goroutines that are part of a root which a report may show, or that wait behind one.
+	isCovered map[*waiter]bool
 }
 
-// Roots returns the roots of the long waits in s, one for each line, and then the loops that have ended.
-func (s *Server) Roots() (roots []Root) {
-	q := newSearch(s)
+// Roots returns the roots of the long waits in s, and its differences from the healthy servers, one for each line.
+// healthy is nil if there is no healthy run.
+func (s *Server) Roots(healthy *Healthy) (roots []Root) {
+	q := newSearch(s, healthy)
 	var all []Root
-	for _, wait := range s.Waiters {
-		w := q.waiters[wait.Goroutine]
-		if w == nil || !q.isSuspect(w) {
+	for _, w := range q.own {
+		if !q.waitsForAnother(w) {
 			continue
 		}
-		r := q.rootOf(w)
-		if r.Lines == nil {
-			continue
+		if r := q.rootOf(w); r.Lines != nil {
+			all = append(all, r)
 		}
-		r.FeltSince = r.Since
-		if w.isNeeded() {
-			r.FeltSince = max(r.Since, wait.Since)
-		}
-		if w.isHandler() && r.Evidence == programio.HoldsOthersUp {
-			r.Evidence = programio.HoldsUpRequests
-		}
-		all = append(all, r)
+	}
+	if healthy != nil {
+		all = slices.Concat(all, q.unusualWaits(), q.missingLoops())
 	}
 
 	// Of two descriptions of one root, the longer one also has the lock that a blocked sender holds.
@@ -76,23 +73,41 @@ func (s *Server) Roots() (roots []Root) {
 		if i < 0 {
 			roots = append(roots, r)
 		} else {
-			roots[i].FeltSince = max(roots[i].FeltSince, r.FeltSince)
-		}
-	}
-
-	for _, e := range s.Ended {
-		if e.At-s.BornAt > startUp {
-			roots = append(roots, rootOfEnd(e))
+			roots[i].absorb(r)
 		}
 	}
 	return roots
 }
 
-func newSearch(s *Server) *search {
-	q := &search{Server: s, waiters: map[int64]*waiter{}, graph: Graph{}}
-	for _, g := range Parse(s.Stacks) {
-		q.waiters[g.Number] = newWaiter(g, s.IsStandard)
+// absorb merges a weaker root at the same line into r.
+func (r *Root) absorb(other Root) {
+	if other.Evidence.GivesPlace() {
+		r.FeltSince = max(r.FeltSince, other.FeltSince)
 	}
+	if other.Weight == programio.MayBeHarmless && r.Weight == programio.NoEvidence && other.Remark != "" {
+		r.Lines = other.Lines // they also show the lock that the unusual wait holds
+		r.Remark = other.Remark
+	}
+	r.Weight = max(r.Weight, other.Weight)
+	for _, f := range other.Aliases {
+		if !slices.Contains(r.Aliases, f) {
+			r.Aliases = append(r.Aliases, f)
+		}
+	}
+}
+
+func newSearch(s *Server, healthy *Healthy) *search {
+	q := &search{Server: s, healthy: healthy, waiters: map[int64]*waiter{}, graph: Graph{},
+		isCovered: map[*waiter]bool{}}
+	for _, g := range Parse(s.Stacks) {
+		w := newWaiter(g, s.IsStandard)
+		q.waiters[g.Number] = w
+		if w.calls != nil {
+			q.own = append(q.own, w)
+		}
+	}
+	slices.SortFunc(q.own, func(a, b *waiter) int { return cmp.Compare(a.Number, b.Number) })
+
 	for _, wait := range s.Waiters {
 		if w := q.waiters[wait.Goroutine]; w != nil {
 			w.wait = wait
@@ -117,24 +132,14 @@ func newSearch(s *Server) *search {
 	return q
 }
 
-// isSuspect reports whether the wait of w is a sign of a hang.
-func (q *search) isSuspect(w *waiter) bool {
-	edges := q.graph[w.Number]
-	switch {
-	case !w.wait.IsLong || w.calls == nil:
-		return false
-	case w.wait.ForLock:
-		return len(edges) > 0 || w.isHandler()
-	case w.sendsOnSocket():
-		return w.isNeeded()
-	case len(edges) > 0:
-		return w.isNeeded() || slices.ContainsFunc(edges, func(h wire.Holder) bool { return h.IsOfMain })
-	}
-
-	// A generator of IDs or tokens waits for its receivers for most of its life, or ever since the start.
-	isGenerator := w.wait.UsuallySends || w.Parent == mainGoroutine && w.wait.Since-q.BornAt <= startUp
-	return w.isNeeded() && w.sendsOnChannel() && !isGenerator
+// waitsForAnother reports whether w has long waited for a lock or for a receiver.
+func (q *search) waitsForAnother(w *waiter) bool {
+	return w.wait.IsLong && (w.wait.ForLock || len(q.graph[w.Number]) > 0 || w.sendsOnChannel() || w.sendsOnSocket())
 }
+
+// isNeeded reports whether w is a loop that healthy servers have, or the handler of a request. Other goroutines may
+// have leaked without harm: many programs leave a sender behind after each timeout.
+func (q *search) isNeeded(w *waiter) bool { return q.healthy.hasLoop(w) || w.isHandler() }
 
 // link is a step along the graph.
 type link struct {
@@ -160,18 +165,61 @@ func (q *search) rootOf(w *waiter) Root {
 		end = q.waiters[h.Goroutine]
 	}
 
+	r := Root{At: w.calls[0], Since: w.wait.Since, Evidence: programio.BlockedAlone, Lines: []string{w.String()}}
 	switch {
 	case hasCycle:
 		first := slices.IndexFunc(links, func(l link) bool { return l.from == end })
-		return rootOfCycle(links[first:], w.calls[0])
+		r = rootOfCycle(links[first:], w.calls[0])
 	case links != nil:
-		return q.rootOfChain(links)
-	}
-	r := Root{At: w.calls[0], Since: w.wait.Since, Evidence: programio.BlockedAlone, Lines: []string{w.String()}}
-	if w.isInKernel() && q.HasFaults { // a send to an isolated server may block by design
+		r = q.rootOfChain(links)
+	case w.isInKernel() && q.HasFaults: // a send to an isolated server may block by design
 		r.Evidence = programio.MayBeHarmless
 	}
+	q.weigh(&r, w, links)
+
+	if r.Evidence != programio.NoEvidence || r.Lines == nil {
+		q.isCovered[w] = true
+	}
+	if r.Evidence.GivesPlace() {
+		for _, l := range links {
+			q.isCovered[l.to] = true
+		}
+	}
 	return r
+}
+
+// weigh completes the evidence for the root r, to which the links lead from w.
+func (q *search) weigh(r *Root, w *waiter, links []link) {
+	r.FeltSince = r.Since
+	if q.isNeeded(w) {
+		r.FeltSince = max(r.Since, w.wait.Since)
+	}
+	if w.isHandler() && r.Evidence == programio.HoldsOthersUp {
+		r.Evidence = programio.HoldsUpRequests
+	}
+	r.Weight = r.Evidence
+	r.Aliases = append(r.Aliases, r.At)
+
+	if !q.isSignOfHang(r, w, links) {
+		r.Evidence = programio.NoEvidence
+	}
+	if r.Evidence == programio.MayBeHarmless {
+		r.Remark = programio.Harmless
+	}
+}
+
+// isSignOfHang reports whether a report may show the root r because of w. If not, w can still be an unusual wait.
+func (q *search) isSignOfHang(r *Root, w *waiter, links []link) bool {
+	switch {
+	case links == nil:
+		return q.isNeeded(w) && !q.healthy.hasWait(w)
+	case w.wait.ForLock:
+		return r.IsEndless || !q.healthy.provesIdle(w)
+	case q.healthy.hasWait(w): // a loop that offers a value to anybody outlives its receivers
+		return false
+	}
+	receiver := links[0].to
+	return q.isNeeded(w) || receiver != nil && q.healthy.hasLoop(receiver) && !q.healthy.hasWait(receiver)
 }
 
 // rootOfCycle returns the root for goroutines that wait for each other. If the cycle lies wholly in the standard
@@ -226,8 +274,11 @@ func (q *search) rootOfChain(links []link) Root {
 	// The line of a holder that still runs, such as a loop of retries, would differ from run to run. That of a loop
 	// whose function has returned with the lock is the one at which it is idle.
 	if end != nil && end.isBlocked() && (!last.from.wait.ForLock || end.IsIn(last.Call.Function)) {
-		r.At = end.calls[0]
-		r.Since = end.wait.Since
+		r.Aliases = []Frame{end.calls[0]}
+		if !q.healthy.provesIdle(end) { // otherwise the loop has forgotten to unlock, or to receive
+			r.At = end.calls[0]
+			r.Since = end.wait.Since
+		}
 	}
 
 	const maxLinks = 3
@@ -248,7 +299,7 @@ func (q *search) mayBeHarmless(links []link) bool {
 		return !first.isHandler() || q.Now-last.Since <= wire.LongWait
 	}
 	// Many servers dial a peer under a lock, behind which their calls queue for as long as that peer is down.
-	return last.to.isInKernel() && q.HasFaults && !first.isNeeded()
+	return last.to.isInKernel() && q.HasFaults && !q.isNeeded(first)
 }
 
 // hasReturned reports whether the goroutine has left the program's code, as the handler of a request does at its end.
@@ -277,14 +328,4 @@ func (l link) lines() []string {
 		reason = "  and holds the read lock that it took at " + own + ", which holds up " + wanted
 	}
 	return []string{subject, reason}
-}
-
-// rootOfEnd returns the root for a goroutine that has ended. That may be harmless, as with a finished join.
-func rootOfEnd(e wire.EndedGoroutine) Root {
-	var calls []Frame
-	for _, c := range e.Calls {
-		calls = append(calls, Frame(c))
-	}
-	return Root{At: calls[0], Since: e.At, Evidence: programio.MayBeHarmless,
-		Lines: []string{"the goroutine that was started at " + placesOf(calls) + " has ended"}}
 }

@@ -57,7 +57,11 @@ func TestParseRaces(t *testing.T) {
 
 func goroutineAt(number, parent int64, state, callee string) *Goroutine {
 	own := Frame{"m.f", "m/a.go", int(number)}
-	return &Goroutine{number, state, []Frame{{callee, "std/b.go", 1}, own}, own, parent}
+	frames := []Frame{{callee, "std/b.go", 1}, own}
+	if parent == mainGoroutine {
+		frames = append(frames, Frame{"m.loop", "m/a.go", 99})
+	}
+	return &Goroutine{number, state, frames, own, parent}
 }
 
 func lockedOut(number int64, holders ...int64) wire.Waiter {
@@ -78,6 +82,7 @@ func TestRoots(t *testing.T) {
 	report := format(goroutineAt(2, 1, locks, locks), goroutineAt(3, 9, locks, locks), goroutineAt(4, 9, locks, locks),
 		goroutineAt(5, 1, "IO wait", writes), goroutineAt(6, 9, "IO wait", writes),
 		goroutineAt(7, 9, "IO wait", "kernel.(*Kernel).stall"))
+	healthy := healthyWith(idleAt(100, "m.loop"))
 	long := func(number int64) wire.Waiter { return wire.Waiter{Goroutine: number, IsLong: true} }
 	short, moving := lockedOut(2, 6), lockedOut(2, 6)
 	short.IsLong = false
@@ -102,10 +107,10 @@ func TestRoots(t *testing.T) {
 		s := serverOf(report, tt.waiters...)
 		s.HasFaults = tt.hasFaults
 		got := ""
-		for _, r := range s.Roots() {
-			if r.Evidence == programio.MayBeHarmless {
+		for _, r := range s.Roots(healthy) {
+			if r.Remark == programio.Harmless {
 				got += "harmless"
-			} else {
+			} else if r.Evidence.GivesPlace() {
 				got += r.At.Place()
 			}
 		}
@@ -124,7 +129,8 @@ func FuzzReports(f *testing.F) {
 				t.Errorf("a race has the accesses %v", accesses)
 			}
 		}
-		for _, r := range serverOf(report, lockedOut(2, 3), lockedOut(3, 4), lockedOut(4, 3), lockedOut(5, 6)).Roots() {
+		s := serverOf(report, lockedOut(2, 3), lockedOut(3, 4), lockedOut(4, 3), lockedOut(5, 6))
+		for _, r := range s.Roots(healthyWith(idleAt(100, "m.loop"))) {
 			if r.At.File == "" || len(r.Lines) == 0 {
 				t.Errorf("got the root %+v", r)
 			}

@@ -14,7 +14,7 @@ const mainGoroutine = 1
 // waiter is a goroutine of a server at the end of a run.
 type waiter struct {
 	*Goroutine
-	// wait is zero if the goroutine sleeps, or can run.
+	// wait is zero if the goroutine can run.
 	wait wire.Waiter
 	// calls holds the frames outside the standard library. callee is the function that the first of them has called.
 	calls  []Frame
@@ -35,12 +35,6 @@ func newWaiter(g *Goroutine, isStandard func(file string) bool) *waiter {
 		}
 	}
 	return w
-}
-
-// isNeeded reports whether w is the main goroutine, one that this has started, or the handler of a request. Other
-// goroutines may have leaked without harm: many programs leave a sender behind after each timeout.
-func (w *waiter) isNeeded() bool {
-	return w.Number == mainGoroutine || w.Parent == mainGoroutine || w.isHandler()
 }
 
 // isHandler reports whether w serves a request or a connection. A server without a library for that starts such a
@@ -72,6 +66,15 @@ func (w *waiter) isBlocked() bool {
 	return w.wait.IsLong && !w.wait.HasTimer && w.calls != nil && !w.IsSuspended() && !w.IsDelayed()
 }
 
+// stays reports whether w has long waited at its line, at once or in many rounds. A handler that is in a short wait
+// may have served many requests at that line.
+func (w *waiter) stays(now int64) bool {
+	if w.wait.Goroutine == 0 || w.calls == nil || w.IsSuspended() || w.IsDelayed() {
+		return false
+	}
+	return w.wait.IsLong || now-w.wait.StaysSince > wire.LongWait && (w.wait.HasTimer || !w.isHandler())
+}
+
 func (w *waiter) isInKernel() bool { return strings.HasPrefix(w.State, "IO wait") }
 
 func (w *waiter) sendsOnChannel() bool { return strings.HasPrefix(w.State, "chan send") }
@@ -89,7 +92,7 @@ func (w *waiter) String() string {
 
 	verb := "waits in " + cmp.Or(w.callee, "a "+w.State)
 	switch {
-	case w.IsSuspended() || w.IsDelayed() || w.wait.Goroutine == 0 && w.callee != "time.Sleep":
+	case w.IsSuspended() || w.IsDelayed() || w.wait.Goroutine == 0:
 		verb = "is running"
 	case w.callee != "":
 	case w.sendsOnChannel():

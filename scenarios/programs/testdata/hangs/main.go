@@ -111,7 +111,7 @@ func fail() {
 		table.RLock()
 		time.Sleep(2 * time.Second)
 		table.RLock() // line: reader
-	case "exit", "send", "socket", "stubborn":
+	case "exit", "send", "socket", "stubborn", "cond", "backoff", "campaign":
 		lock()
 		isBroken = true
 		mu.Unlock()
@@ -161,13 +161,22 @@ func serveJobs() {
 }
 
 func loop() {
-	<-breakLoop
+	<-breakLoop // line: exit
 	time.Sleep(200 * time.Millisecond)
 	switch bug {
 	case "exit":
 		return
 	case "send":
 		terms <- 1 // line: send
+	case "cond":
+		other.Lock()
+		sync.NewCond(&other).Wait() // line: cond
+	case "backoff":
+		time.Sleep(time.Hour) // line: backoff
+	case "campaign":
+		for {
+			<-time.After(300 * time.Millisecond) // line: campaign
+		}
 	case "socket":
 		listener, _ := net.Listen("tcp", ":7000")
 		defer listener.Close()
@@ -257,7 +266,7 @@ func main() {
 	var loops sync.WaitGroup
 	loops.Go(serveJobs)
 	startHabit()
-	loops.Go(loop) // line: exit
+	loops.Go(loop)
 	startNoise()
 	for range 4 {
 		time.Sleep(time.Microsecond)

@@ -8,7 +8,6 @@ type Goroutines struct {
 	Stacks string
 	// Waiters is sorted by the numbers of the goroutines.
 	Waiters []Waiter
-	Ended   []EndedGoroutine
 }
 
 // GoroutinesOf returns the content of the answer to a Stacks record.
@@ -19,15 +18,13 @@ func GoroutinesOf(answer Frame) (all Goroutines) {
 			all.Stacks = string(r.Data)
 		case Blocked:
 			all.Waiters = append(all.Waiters, WaiterOf(r))
-		case GoroutineEnded:
-			all.Ended = append(all.Ended, EndedGoroutine{At: r.A, Calls: SampleOf(r).Stack})
 		}
 	}
 	return all
 }
 
 // Waiter is the content of a Blocked record: a goroutine that waits for a channel or for the package sync. In a server,
-// it may also wait in the kernel.
+// it may also wait in the kernel, or sleep.
 type Waiter struct {
 	Goroutine int64
 	Test      int
@@ -38,9 +35,10 @@ type Waiter struct {
 	// is set in a server or a child process if that was more than LongWait ago.
 	Since          int64
 	IsLate, IsLong bool
-	// HasTimer is set in a server if one of its channels is that of a running timer. UsuallySends is set if earlier
-	// sends have taken most of its life.
-	HasTimer, UsuallySends bool
+	// StaysSince is the time since which a goroutine of a server has mostly waited at this place.
+	// HasTimer is set in a server if it sleeps, or if one of its channels is that of a running timer.
+	StaysSince int64
+	HasTimer   bool
 	// Holders lists the holders of its mutex, the oldest first. In a server, Receivers lists the goroutines that have
 	// served the channels to which it wants to send.
 	Holders, Receivers []Holder
@@ -57,8 +55,6 @@ type Holder struct {
 	Reads bool
 	// HandsOver is set if another goroutine has earlier released a lock that the same call had taken.
 	HandsOver bool
-	// IsOfMain is set for a receiver that is the main goroutine, or was started by that.
-	IsOfMain bool
 	// Call is the line at which it has taken the mutex or has received. It is zero in the standard library.
 	Call Caller
 }
@@ -79,13 +75,13 @@ func (w Waiter) Record() Record {
 	for _, h := range w.Receivers {
 		nested.Add(h.record(true))
 	}
-	flags := pack(w.ForLock, w.Leaked, w.Settled, w.IsLate, w.IsLong, w.HasTimer, w.UsuallySends)
+	flags := pack(w.ForLock, w.Leaked, w.Settled, w.IsLate, w.IsLong, w.HasTimer)
 	return Record{Op: Blocked, A: w.Goroutine, B: int64(w.Test), C: flags,
-		Data: append(appendNumbers(nil, w.Since), nested...)}
+		Data: append(appendNumbers(nil, w.Since, w.StaysSince), nested...)}
 }
 
 func (h Holder) record(isReceiver bool) Record {
-	flags := pack(isReceiver, h.Reads, h.HandsOver, h.IsOfMain)
+	flags := pack(isReceiver, h.Reads, h.HandsOver)
 	return Record{A: h.Goroutine, B: flags, C: int64(h.Call.Line), S: h.Call.Function,
 		Data: append(appendNumbers(nil, h.Since), h.Call.File...)}
 }
@@ -93,12 +89,12 @@ func (h Holder) record(isReceiver bool) Record {
 // WaiterOf returns the content of a Blocked record.
 func WaiterOf(r Record) Waiter {
 	w := Waiter{Goroutine: r.A, Test: int(r.B)}
-	unpack(r.C, &w.ForLock, &w.Leaked, &w.Settled, &w.IsLate, &w.IsLong, &w.HasTimer, &w.UsuallySends)
-	for nested := range Frame(cutNumbers(r.Data, &w.Since)).Records() {
+	unpack(r.C, &w.ForLock, &w.Leaked, &w.Settled, &w.IsLate, &w.IsLong, &w.HasTimer)
+	for nested := range Frame(cutNumbers(r.Data, &w.Since, &w.StaysSince)).Records() {
 		h := Holder{Goroutine: nested.A, Call: Caller{Function: nested.S, Line: int(nested.C)}}
 		h.Call.File = string(cutNumbers(nested.Data, &h.Since))
 		var isReceiver bool
-		unpack(nested.B, &isReceiver, &h.Reads, &h.HandsOver, &h.IsOfMain)
+		unpack(nested.B, &isReceiver, &h.Reads, &h.HandsOver)
 		if isReceiver {
 			w.Receivers = append(w.Receivers, h)
 		} else {
@@ -106,17 +102,4 @@ func WaiterOf(r Record) Waiter {
 		}
 	}
 	return w
-}
-
-// EndedGoroutine is the content of a GoroutineEnded record: the only goroutine of a go statement that the main
-// goroutine has run.
-type EndedGoroutine struct {
-	// At is the time of the end. Calls holds the statement and its callers outside the standard library.
-	At    int64
-	Calls []Caller
-}
-
-// Record returns e as a record.
-func (e EndedGoroutine) Record() Record {
-	return Record{Op: GoroutineEnded, A: e.At, Data: Sample{Stack: e.Calls}.Record().Data}
 }

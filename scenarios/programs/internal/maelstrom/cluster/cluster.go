@@ -47,6 +47,7 @@ import (
 	"schism/scenarios/programs/internal/maelstrom/workload"
 	"schism/scenarios/programs/internal/node"
 	"schism/scenarios/programs/internal/raftwire"
+	"schism/scenarios/programs/internal/stacks"
 	"schism/sim"
 )
 
@@ -86,6 +87,8 @@ type Test struct {
 	Logs func() Logs
 	// Record, if not nil, gets the figures of each run that is judged. Several runs may call it at once.
 	Record func(Figures)
+	// Healthy is that of node.Run; see [Test.HealthyNodes].
+	Healthy func(isUpgrade bool) *stacks.Healthy
 
 	// hasScript is set if a user's script has replaced the faults of Nemeses.
 	hasScript bool
@@ -191,7 +194,7 @@ func (t *Test) setUp(h *harness.Run) harness.System {
 	r := &run{Test: t, id: RunID(h), nodes: map[string]sim.NodeID{}, busy: len(h.Clients)}
 	yields := node.Yields()
 	r.host = &node.Run{Run: h, KeyedDraws: true, CheapPolling: true, MaxPollers: maxPollers,
-		CPULimit: t.CPULimit, ExpectedCPU: t.ExpectedCPU, FromFlags: true,
+		CPULimit: t.CPULimit, ExpectedCPU: t.ExpectedCPU, FromFlags: true, Healthy: t.Healthy,
 		Yield: max(0, harness.Pick(h, node.YieldSetting, yields[0], yields[1:]...)),
 		Lag:   max(0, harness.Pick(h, node.LagSetting, 0, maxLag)),
 	}

@@ -40,6 +40,7 @@ var nodes = map[string]func(){
 	"proxy-lin":          func() { proxy("lin-kv") },
 	"proxy-seq":          func() { proxy("seq-kv") },
 	"proxy-lww":          func() { proxy("lww-kv") },
+	"echo-waits":         echoWaits,
 	"primary":            func() { primary(false) },
 	"primary-hangs":      func() { primary(true) },
 	"raft-right":         func() { raftkv.Main(raftkv.None) },

@@ -115,3 +115,9 @@ func slowEcho(slow string) {
 		replyRight(m)
 	})
 }
+
+// echoWaits awaits a result that no goroutine computes.
+func echoWaits() {
+	wire.Handlers["echo"] = func(m wire.Msg) { wire.Reply(m, <-make(chan wire.Body)) }
+	wire.Run(nil)
+}

@@ -1,0 +1,93 @@
+package stacks
+
+import (
+	"path"
+	"slices"
+	"strings"
+
+	"schism/scenarios/internal/observe/programio"
+)
+
+// This file lists the differences between a stalled server and healthy ones. They are facts, and give no place.
+
+// remark names the run with which a server was compared.
+func (h *Healthy) remark() string {
+	if h.isProven {
+		return "unlike in a run without faults"
+	}
+	return "unlike in an idle run without faults"
+}
+
+// unusualWaits returns a root for each long wait that no healthy server has, and that no other root covers.
+func (q *search) unusualWaits() (roots []Root) {
+	for _, w := range q.own {
+		isParked := strings.HasPrefix(w.State, "select (no cases)") // on purpose, and for good
+		if !w.stays(q.Now) || isParked || q.isCovered[w] || q.healthy.hasWait(w) {
+			continue
+		}
+
+		since := w.wait.Since
+		text := w.String()
+		if !w.wait.IsLong {
+			since = w.wait.StaysSince
+			text = strings.Replace(text, " waits ", " waits again and again ", 1)
+		}
+		roots = append(roots, Root{At: w.calls[0], Since: since, FeltSince: since, Evidence: q.rankOf(w),
+			Remark: q.healthy.remark(), Lines: []string{text, "  in " + functionsOf(w.calls)}})
+	}
+	return roots
+}
+
+// rankOf orders the unusual waits. Requests pile up behind any stall, and must not crowd out a loop that has left its
+// usual line.
+func (q *search) rankOf(w *waiter) programio.Evidence {
+	isLoop := q.healthy.hasLoop(w)
+	switch {
+	case q.healthy.lines[w.line()]: // only the callers differ
+		return programio.MayBeHarmless
+	case w.isHandler():
+		return programio.UnusualRequest
+	case isLoop && w.isBlocked():
+		return programio.BlockedLoop
+	case isLoop:
+		return programio.UnusualLoop
+	}
+	return programio.UnusualJob
+}
+
+// functionsOf names the innermost function of a stack. If that lies in a library, the user's own caller follows with
+// its line, which a deep stack would lose.
+func functionsOf(calls []Frame) string {
+	text := path.Base(calls[0].Function)
+	own := slices.IndexFunc(calls, func(f Frame) bool { return !strings.Contains(f.File, "@") })
+	if own > 0 {
+		text += ", below " + path.Base(calls[own].Function) + " at " + calls[own].Place()
+	}
+	return text
+}
+
+// missingLoops returns a root for each loop that all healthy servers have, and this one lacks.
+func (q *search) missingLoops() (roots []Root) {
+	if len(q.own) == 0 { // the process has not answered
+		return nil
+	}
+	isPresent := map[string]bool{}
+	for _, w := range q.own {
+		job, _ := q.healthy.jobOf(w)
+		isPresent[job] = true
+		for _, f := range w.calls {
+			isPresent[f.Function] = true
+		}
+	}
+
+	for _, w := range q.healthy.common {
+		job, f := q.healthy.jobOf(w)
+		if isPresent[job] || isPresent[f.Function] {
+			continue
+		}
+		text := "no goroutine runs " + path.Base(f.Function) + ", which every server had at " + f.Place()
+		roots = append(roots, Root{At: f, Since: q.Now, FeltSince: q.Now, Evidence: programio.MissingLoop,
+			Remark: q.healthy.remark(), Lines: []string{text}})
+	}
+	return roots
+}
