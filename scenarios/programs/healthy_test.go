@@ -50,6 +50,11 @@ func TestFailingTrialNamesTheWaitingLines(t *testing.T) {
 	_, err = try(t, c)
 	contains(t, withMarks(t, fmt.Sprint(err)), `the goroutines of n1`, `chan send.*\n.*dispatch .*<tickets>`,
 		`chan send.*\n.*ready.func1 .*<tickets>`)
+
+	c = primary("tickets")
+	c.Server.Args = []string{"backup"}
+	_, err = try(t, c)
+	contains(t, withMarks(t, fmt.Sprint(err)), `not the leader`, `chan send.*\n.*dispatch .*<tickets>`)
 }
 
 // An earlier release has taken the idle loop for the hang, and has suggested this finding.

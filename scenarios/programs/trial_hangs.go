@@ -40,6 +40,14 @@ func (t *trial) hangs(shown *trial) (parts []string) {
 		return parts
 	}
 
+	// A server whose election is blocked in a send still answers, with a refusal.
+	if silent == nil && len(t.acknowledged()) == 0 {
+		for _, h := range t.Hangs(t.servers, nil) {
+			if h.Weight.GivesPlace() {
+				silent = append(silent, h.Server)
+			}
+		}
+	}
 	for _, id := range silent {
 		if stacks := t.Goroutines(id); stacks != "" {
 			return append(parts, "These were the goroutines of "+id.String()+" at the end:"+stacks)
