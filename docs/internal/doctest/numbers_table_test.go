@@ -198,6 +198,8 @@ func statementsOfReference(r sourceReader) []statement {
 		states("guides/hunts.md", "After at least {} such runs",
 			r.constant(internalDir+"hunt/masking/masking.go", "leastHopelessRuns")),
 		states("guides/debugging.md", "stays for up to {} days", r.constant(cache, "maxUnusedSource")),
+		states("guides/debugging.md", "lists at most {} waits",
+			r.constant(internalDir+"observe/programio/hang.go", "maxHangs")),
 		states(commandPage, "terminal. The default is {}.",
 			r.constant(internalDir+"failure/explain/program.go", "programWidth")),
 
