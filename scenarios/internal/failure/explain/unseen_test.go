@@ -75,7 +75,8 @@ func TestAStallQuotesNoErrorOfAHealthyCluster(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			s := newScript()
 			for second := range 60 {
-				if step := s.step(second, 1, event{breaks: second == tt.fault}); second == tt.line {
+				step := s.step(second, 1, event{breaks: second == tt.fault})
+				if second == tt.line {
 					step.printed = []string{"err: the log is closed"}
 				}
 			}
