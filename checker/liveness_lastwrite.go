@@ -66,7 +66,7 @@ func (l *Liveness) RetryLastWrite(v sim.View, mayRerun func() bool) Report {
 	result := l.ledger.decideOnce(o, last.seq, func() trialResult { return l.ledger.awaitWrite(o, last.seq-1) })
 
 	if result.recovers && !l.wrote && !l.postponed {
-		r.Reason = fmt.Sprintf("in a rerun with more writes, one succeeds at %s", result.end.at)
+		r.Reason = fmt.Sprintf("in a rerun with more writes, one is accepted at %s", result.end.at)
 	}
 	if result.evidence == "" {
 		return r

@@ -66,3 +66,10 @@ func TestAStallShowsTheLargeWriteBeforeIt(t *testing.T) {
 		t.Errorf("the middle of a long timeline lacks the write:\n%s", story)
 	}
 }
+
+func TestNoncommittalAnswersAfterALoneErrorAreNoStall(t *testing.T) {
+	r := isolatedBackup(t, "accepted").WithSetting("lag", "50ms").Run(1, scenarios.Options{})
+	if _, _, unknown := r.Outcomes(); r.Verdict != checker.Valid || unknown == 0 {
+		t.Errorf("the run is %v, with %d unknown operations: %v", r.Verdict, unknown, r.Violations)
+	}
+}

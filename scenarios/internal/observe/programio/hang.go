@@ -25,7 +25,7 @@ type Hang struct {
 	// Place and Source are for [sim.Violation], which gets them only if the evidence gives a place.
 	Place, Source string
 	// Aliases holds the texts by which a known finding may name the hang, and Weight is its evidence for that purpose.
-	// Neither depends on a healthy run.
+	// A healthy run never takes either away.
 	Aliases []string
 	Weight  Evidence
 	// Remark qualifies the lines, as in "unlike in a run without faults". It may be "".
@@ -64,9 +64,13 @@ func (e Evidence) GivesPlace() bool { return e >= BlockedAlone }
 func DiscountHangs(hangs []Hang, servers int, lastWrite sim.Time) {
 	isEarly := func(h Hang) bool { return lastWrite.Sub(h.FeltSince) > time.Second && h.Evidence != MissingLoop }
 	early := map[string]int{}
+	earlyAliases := map[string]int{}
 	for _, h := range hangs {
 		if isEarly(h) && h.Evidence != NoEvidence {
 			early[h.Place]++
+		}
+		if isEarly(h) && h.Aliases != nil {
+			earlyAliases[h.Place]++
 		}
 	}
 
@@ -76,6 +80,9 @@ func DiscountHangs(hangs []Hang, servers int, lastWrite sim.Time) {
 		if isOutlasted && !h.IsEndless && h.Evidence != HoldsUpRequests {
 			hangs[i].Evidence = min(h.Evidence, MayBeHarmless)
 			hangs[i].Remark = Harmless
+		}
+		if earlyAliases[h.Place] > servers/2 && !h.IsEndless && h.Weight != HoldsUpRequests {
+			hangs[i].Aliases = nil // a finding for this line would hide every other stall
 		}
 	}
 }

@@ -40,3 +40,12 @@ func TestFindingForAnotherWaitDoesNotHideADeadlock(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+func TestFindingDoesNotMatchAWaitThatWritesHaveOutlasted(t *testing.T) {
+	hangs := []Hang{hangAt("bucket", BlockedAlone, 0)}
+	hangs[0].Evidence = NoEvidence
+	DiscountHangs(hangs, 1, sim.Time(time.Minute))
+	if got := AliasesOf(hangs, Hang{}); got != nil {
+		t.Error(got)
+	}
+}

@@ -88,7 +88,7 @@ func (p *process) healthy() *stacks.Healthy {
 func (p *process) stateOf(all wire.Goroutines) *stacks.Server {
 	linesOf := p.program.Binary.SourceLines
 	return &stacks.Server{
-		Goroutines: all, Now: p.clock(),
+		Goroutines: all, BornAt: p.clocks[0].clock, Now: p.clock(),
 		HasFaults:  p.host.View().Now().Sub(p.faultlessSince()) <= wire.LongWait,
 		IsStandard: func(file string) bool { return isStandard(file, linesOf) },
 	}

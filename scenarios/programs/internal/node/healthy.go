@@ -107,6 +107,9 @@ func (c *census) Observe(_ sim.View, st *sim.StepInfo) error {
 	if p == nil || p.run.census != c || !classify.IsServer(p.id) {
 		return nil
 	}
+	if len(p.clocks) == 0 { // the program has not started, for example because it waits for a dependency
+		return nil
+	}
 	if s := c.servers[p.id]; s == nil || s.process != p {
 		c.servers[p.id] = &sampledProcess{process: p, due: p.clock() + sampleInterval}
 	}

@@ -20,11 +20,17 @@ type Healthy struct {
 	// loops holds the jobs that some server has at the end. common has an example of each that all servers have.
 	loops  map[string]bool
 	common []*waiter
+	// senders holds those of the jobs that wait in a send.
+	senders map[string]bool
+	// age is the greatest age of a process in a sample.
+	age int64
 }
 
 // Samples adds up the states of one process at regular times. Its zero value is empty.
 type Samples struct {
 	count int
+	// age is that of the process in the last sample.
+	age int64
 	// seen counts the samples that have a signature.
 	seen map[string]int
 	// examples has a goroutine for each signature, and isLong holds those at which one has stayed.
@@ -41,6 +47,7 @@ func (s *Samples) Add(state *Server, n int) {
 		s.isLong = map[string]bool{}
 	}
 	s.count += n
+	s.age = state.Now - state.BornAt
 	s.last = newSearch(state, nil).own
 
 	isCounted := map[string]bool{}
@@ -64,7 +71,7 @@ func (s *Samples) isNormal(signature string) bool {
 // NewHealthy returns the description of the servers of one run. isProven is set if they have worked to its end.
 func NewHealthy(servers []*Samples, isProven bool) *Healthy {
 	h := &Healthy{isProven: isProven, waits: map[string]bool{}, lines: map[string]bool{}, starters: map[string]bool{},
-		loops: map[string]bool{}}
+		loops: map[string]bool{}, senders: map[string]bool{}}
 	for _, s := range servers {
 		for key, w := range s.examples { // order: fills maps
 			if s.isNormal(key) {
@@ -73,6 +80,7 @@ func NewHealthy(servers []*Samples, isProven bool) *Healthy {
 			}
 		}
 		h.addStarters(s.last)
+		h.age = max(h.age, s.age)
 	}
 
 	for i, s := range servers {
@@ -87,6 +95,7 @@ func NewHealthy(servers []*Samples, isProven bool) *Healthy {
 			}
 			jobs[job] = true
 			h.loops[job] = true
+			h.senders[job] = h.senders[job] || w.sendsOnChannel()
 		}
 		h.common = slices.DeleteFunc(h.common, func(w *waiter) bool {
 			job, _ := h.jobOf(w)

@@ -107,3 +107,36 @@ func TestIdleHolderIsNamedByItsLock(t *testing.T) {
 		t.Errorf("got %+v", roots)
 	}
 }
+
+func TestLoneSenderIsAHangOnlyIfTheHealthyRunRulesOutIdleness(t *testing.T) {
+	sender := func(line int) *Goroutine {
+		g := idleAt(line, "m.feed")
+		g.State = "chan send"
+		return g
+	}
+	for _, tt := range []struct {
+		name    string
+		healthy *Goroutine
+		since   int64
+		// remark is "" for a hang, and "-" for a wait that is not shown.
+		remark string
+	}{
+		{"a loop that normally receives", idleAt(4, "m.feed"), 0, ""},
+		{"a generator at another line", sender(4), 0, "unlike in a run without faults"},
+		{"a bucket that fills slowly", idleAt(4, "m.feed"), 9 * wire.LongWait,
+			"unlike in a shorter run without faults"},
+		{"a leak", sender(5), 0, "-"},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			s := waitingServer(sender(5))
+			s.Waiters[0].Since = tt.since
+			r := s.Roots(healthyWith(tt.healthy))[0]
+
+			isHang := tt.remark == ""
+			if r.Evidence.GivesPlace() != isHang || (r.Aliases != nil) != isHang ||
+				r.Remark != strings.Trim(tt.remark, "-") {
+				t.Errorf("got %+v", r)
+			}
+		})
+	}
+}

@@ -13,7 +13,8 @@ import (
 // Server describes a process at the end of a run. Its times are those of the program's clock.
 type Server struct {
 	wire.Goroutines
-	Now int64
+	// BornAt is the time of its start.
+	BornAt, Now int64
 	// HasFaults is set if a fault may be the reason for a wait on the network.
 	HasFaults bool
 	// IsStandard reports whether a file belongs to the standard library.
@@ -202,6 +203,10 @@ func (q *search) weigh(r *Root, w *waiter, links []link) {
 
 	if !q.isSignOfHang(r, w, links) {
 		r.Evidence = programio.NoEvidence
+		// No release has named another lone sender, so a finding for a real hang at its line must not match a leak.
+		if links == nil && w.Number != mainGoroutine && w.Parent != mainGoroutine && !w.isHandler() {
+			r.Aliases = nil
+		}
 	}
 	if r.Evidence == programio.MayBeHarmless {
 		r.Remark = programio.Harmless
@@ -211,8 +216,10 @@ func (q *search) weigh(r *Root, w *waiter, links []link) {
 // isSignOfHang reports whether a report may show the root r because of w. If not, w can still be an unusual wait.
 func (q *search) isSignOfHang(r *Root, w *waiter, links []link) bool {
 	switch {
+	case links == nil && w.isHandler():
+		return !q.healthy.hasWait(w)
 	case links == nil:
-		return q.isNeeded(w) && !q.healthy.hasWait(w)
+		return q.healthy.hasLoop(w) && !q.healthy.hasWait(w) && !q.mayBeIdleSender(w)
 	case w.wait.ForLock:
 		return r.IsEndless || !q.healthy.provesIdle(w)
 	case q.healthy.hasWait(w): // a loop that offers a value to anybody outlives its receivers
@@ -220,6 +227,13 @@ func (q *search) isSignOfHang(r *Root, w *waiter, links []link) bool {
 	}
 	receiver := links[0].to
 	return q.isNeeded(w) || receiver != nil && q.healthy.hasLoop(receiver) && !q.healthy.hasWait(receiver)
+}
+
+// mayBeIdleSender reports whether the healthy run leaves open that the loop w normally waits in a send. A generator of
+// IDs may have moved to another line, and a bucket of tokens may take longer to fill than that run has lasted.
+func (q *search) mayBeIdleSender(w *waiter) bool {
+	job, _ := q.healthy.jobOf(w)
+	return w.sendsOnChannel() && (q.healthy.senders[job] || q.isBeyondHealthyRun(w.wait.Since))
 }
 
 // rootOfCycle returns the root for goroutines that wait for each other. If the cycle lies wholly in the standard

@@ -6,17 +6,25 @@ import (
 	"strings"
 
 	"schism/scenarios/internal/observe/programio"
+	"schism/scenarios/programs/internal/guest/wire"
 )
 
 // This file lists the differences between a stalled server and healthy ones. They are facts, and give no place.
 
-// remark names the run with which a server was compared.
-func (h *Healthy) remark() string {
-	if h.isProven {
-		return "unlike in a run without faults"
+// remark names the run with which the server was compared, for a difference that has appeared by the given time.
+func (q *search) remark(at int64) string {
+	switch {
+	case !q.healthy.isProven:
+		return "unlike in an idle run without faults"
+	case q.isBeyondHealthyRun(at):
+		return "unlike in a shorter run without faults"
 	}
-	return "unlike in an idle run without faults"
+	return "unlike in a run without faults"
 }
+
+// isBeyondHealthyRun reports whether no healthy process has been seen for a long wait past the age that the server had
+// at some time. A timer of several minutes changes the goroutines of a healthy server too.
+func (q *search) isBeyondHealthyRun(at int64) bool { return at-q.BornAt+wire.LongWait > q.healthy.age }
 
 // unusualWaits returns a root for each long wait that no healthy server has, and that no other root covers.
 func (q *search) unusualWaits() (roots []Root) {
@@ -33,7 +41,7 @@ func (q *search) unusualWaits() (roots []Root) {
 			text = strings.Replace(text, " waits ", " waits again and again ", 1)
 		}
 		roots = append(roots, Root{At: w.calls[0], Since: since, FeltSince: since, Evidence: q.rankOf(w),
-			Remark: q.healthy.remark(), Lines: []string{text, "  in " + functionsOf(w.calls)}})
+			Remark: q.remark(since), Lines: []string{text, "  in " + functionsOf(w.calls)}})
 	}
 	return roots
 }
@@ -87,7 +95,7 @@ func (q *search) missingLoops() (roots []Root) {
 		}
 		text := "no goroutine runs " + path.Base(f.Function) + ", which every server had at " + f.Place()
 		roots = append(roots, Root{At: f, Since: q.Now, FeltSince: q.Now, Evidence: programio.MissingLoop,
-			Remark: q.healthy.remark(), Lines: []string{text}})
+			Remark: q.remark(q.Now), Lines: []string{text}})
 	}
 	return roots
 }
