@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"schism/checker"
 	"schism/scenarios"
@@ -68,8 +69,10 @@ func TestAStallShowsTheLargeWriteBeforeIt(t *testing.T) {
 }
 
 func TestNoncommittalAnswersAfterALoneErrorAreNoStall(t *testing.T) {
-	r := isolatedBackup(t, "accepted").WithSetting("lag", "50ms").Run(1, scenarios.Options{})
-	if _, _, unknown := r.Outcomes(); r.Verdict != checker.Valid || unknown == 0 {
-		t.Errorf("the run is %v, with %d unknown operations: %v", r.Verdict, unknown, r.Violations)
+	const script = "1s call write x 7.1; 2s call write y 8.1; 3s isolate n2; 3100ms call write x 9.1; 6s heal"
+	r := isolatedBackup(t, "accepted").WithFaults(script).WithSetting("lag", "50ms").Run(1, scenarios.Options{})
+	isOpenProbe := func(op sim.Op) bool { return op.Outcome == sim.Unknown && op.Call > sim.Time(20*time.Second) }
+	if r.Verdict != checker.Valid || !slices.ContainsFunc(r.History, isOpenProbe) {
+		t.Errorf("want a valid run whose last probe fails, got\n%s", r.Story())
 	}
 }
