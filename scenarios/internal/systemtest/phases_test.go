@@ -17,6 +17,7 @@ func TestPhasesListTheFaultsThatStillAct(t *testing.T) {
 	for _, tt := range []struct{ faults, want string }{
 		{"2s crash n1 for 1s", "0s; 2s crash n1; 3s"},
 		{"0s pause n1; 1s resume n1", "0s pause n1; 1s"},
+		{"2s fill disk n1 4096 in 250ms; 5s reset disk n1", "0s; 2s fill disk n1 4096 in 250ms; 5s"},
 		{"2s crash n1 forever", "0s; 2s crash n1 forever"},
 		{"2s crash n1 for 9s; 3s restart n1", "0s; 2s crash n1; 3s"},
 		{"2s crash {n1 n2}; 3s restart n1; 4s restart all", "0s; 2s crash {n1 n2}; 3s crash {n1 n2}, restart n1; 4s"},

@@ -113,7 +113,11 @@ func (f *faults) update(v sim.View, s *sim.StepInfo, needsText bool) bool {
 	}
 
 	whole, _ := classify.WithoutExpiry(s.Action)
-	if length := classify.LengthOf(whole); length > 0 {
+	length := classify.LengthOf(whole)
+	if _, fills := do.(nemesis.FillDisk); fills { // the disk stays full after the time in which it fills
+		length = classify.DurationOf(whole)
+	}
+	if length > 0 {
 		line.end = s.At.Add(length)
 	}
 	if needsText {
