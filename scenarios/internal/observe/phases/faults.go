@@ -63,6 +63,8 @@ func setBy(v sim.View, do nemesis.Fault) string {
 		return setBy(v, nemesis.SetLinks{From: do.From, To: do.To})
 	case nemesis.ResetDisk:
 		return setBy(v, nemesis.SetDisk{Target: do.Target})
+	case nemesis.FillDisk:
+		return setBy(v, nemesis.SetDisk{Target: do.Target})
 	case nemesis.SetDisk:
 		return fmt.Sprint("disk ", do.Target, v.Aimed())
 	}
