@@ -101,7 +101,7 @@ func TestKilledWorkerLosesNoResult(t *testing.T) {
 		"ci hunts": {"7" + unshrunk + " --artifacts /dev/null", `^    steps    see the first failure above$`,
 			`^1 finding in 2 of 6 runs; 1 run has no verdict; `},
 		"ci describes":   {"3" + ci, detail, first},
-		"ci shrinks":     {"6" + ci, detail, steps, first, `^    replay   cell run cell/tire --seed 1000003$`},
+		"ci shrinks":     {"6" + ci, detail, steps, first, `^    replay   cell replay \S+-1000003-draft-`},
 		"ci draws":       {"6" + unshrunk, detail, steps, first, `^    replay   cell replay schism-artifacts/`},
 		"hunt hunts":     {"4" + hunt, detail, `^1 finding in 2 of 3 runs; 1 run has no verdict; `},
 		"hunt for JSON":  {"4" + hunt + " --json", `^{"runs":3,"violations":2,.*"unknown":1,.*"end":"interrupt"`},
