@@ -61,6 +61,8 @@ func checkPhases(r *scenarios.Report, isCorrect bool, successes *int) error {
 		isWrite := !strings.HasPrefix(text, "get ") && !strings.HasPrefix(text, "read ")
 		if in, ok := op.Input.(interface{ Writes() bool }); ok {
 			isWrite = in.Writes()
+		} else if strings.HasSuffix(r.Scenario.Name, "lock") { // the holder works on a resource outside the cluster
+			isWrite = false
 		}
 		return !isWrite || probeValue.MatchString(fmt.Sprint(op.Input)) ||
 			op.Outcome == sim.OK && refusedChange.MatchString(text)
