@@ -174,11 +174,12 @@ func prolong(c *harness.Case, factor time.Duration) {
 			e.When.After = min(end, since+factor*(e.When.After-since))
 		default:
 			since = e.When.After
-			if _, isClog := e.Do.(nemesis.Clog); isClog || classify.DurationOf(e.Do) > 0 {
-				e.Do = classify.WithLengths(e.Do, func(d time.Duration) time.Duration {
-					return max(d, min(end-since, factor*d))
-				})
+			longer := func(d time.Duration) time.Duration { return max(d, min(end-since, factor*d)) }
+			if clog, ok := e.Do.(nemesis.Clog); ok {
+				clog.For = longer(clog.For)
+				e.Do = clog
 			}
+			e.Do = classify.WithDuration(e.Do, longer)
 		}
 	}
 }

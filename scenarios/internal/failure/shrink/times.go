@@ -6,6 +6,7 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/faults/classify"
 )
 
 // rounderFaults rounds the times of faults down: first of all together, then of each one.
@@ -40,7 +41,8 @@ func (s *Shrinking) sooner() bool {
 	return helped
 }
 
-// scale multiplies the times of all faults and all pauses by percent/100. It reports whether that changed any.
+// scale multiplies the times and durations of all faults, and all pauses, by percent/100. It reports whether that
+// changed any.
 func scale(c *harness.Case, percent int) bool {
 	changed := false
 	move := func(d time.Duration) time.Duration {
@@ -51,6 +53,12 @@ func scale(c *harness.Case, percent int) bool {
 	for i := range c.Schedule {
 		e := &c.Schedule[i]
 		e.When.After = move(e.When.After)
+		e.Do = classify.WithDuration(e.Do, func(d time.Duration) time.Duration {
+			if d*time.Duration(percent)/100 < time.Millisecond { // a duration of 0 is invalid
+				return d
+			}
+			return move(d)
+		})
 	}
 	for client := range c.Workload {
 		for i, line := range c.Workload[client] {

@@ -40,6 +40,20 @@ func WithLengths(f nemesis.Fault, change func(time.Duration) time.Duration) neme
 	return f
 }
 
+// WithDuration returns f after applying change to its [DurationOf], if it has one. Unlike [WithLengths], it leaves the
+// fault itself as it is: in "fill disk n1 4000 in 2s for 7s", only the 7s change.
+func WithDuration(f nemesis.Fault, change func(time.Duration) time.Duration) nemesis.Fault {
+	switch f := f.(type) {
+	case nemesis.Before:
+		f.Do = WithDuration(f.Do, change)
+		return f
+	case timed:
+		do, d := f.Parts()
+		return f.WithParts(do, change(d))
+	}
+	return f
+}
+
 // LengthOf returns the time after which a result of [WithoutExpiry] ends by itself, or 0 if it names none.
 func LengthOf(f nemesis.Fault) (sum time.Duration) {
 	if d := DurationOf(f); d > 0 {
