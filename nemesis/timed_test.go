@@ -34,13 +34,14 @@ func (w *written) troubles() (all []string) {
 
 // A new fault fails this test until it is listed either here or in canEnd.
 func TestEachExampleTakesADurationOrHasAReason(t *testing.T) {
-	undoOthers := []string{"mend", "reset links", "release", "blackhole .* off", "clear", "restart", "resume", "unslow",
-		"undrag", "reset disk", "repair", "undrift", "thaw", "heal", "recover", "core"}
+	// A target follows most of these words, so "lose n3" does not excuse a new fault such as "lose packets n3".
+	undoOthers := []string{"mend", "reset links", "release", "blackhole .* off", "clear rules", "restart", "resume",
+		"unslow", "undrag", "reset disk", "repair", "undrift", "thaw", "heal", "recover", "core"}
 	cannotBeUndone := []string{"reset channels", "half-open", "crash .* forever", "provoke", "wipe", "replace",
-		"restore", "lose", "call", "end"}
-	haveOwnLength := []string{"clog", "rule", "stall goroutine", "slew"}
+		"restore", "lose", "call .*", "end"}
+	haveOwnLength := []string{"clog", "rule .*", "stall goroutine", "slew"}
 	reasons := slices.Concat(undoOthers, cannotBeUndone, haveOwnLength)
-	hasReason := regexp.MustCompile("^(" + strings.Join(reasons, "|") + ")( |$)")
+	hasReason := regexp.MustCompile("^(" + strings.Join(reasons, "|") + `)($| all$| \{?n\d)`)
 
 	type timed interface {
 		Parts() (nemesis.Fault, time.Duration)
