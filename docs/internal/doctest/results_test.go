@@ -38,9 +38,10 @@ func outcomeRows(t *testing.T) (rows [][]string) {
 
 // The columns of outcomeRows that these tests read.
 const (
-	wordsColumn = 1
-	ciColumn    = 4
-	saveColumn  = 6
+	wordsColumn  = 1
+	replayColumn = 3
+	ciColumn     = 4
+	saveColumn   = 6
 )
 
 // resultRows maps each word of the page to its first row. For the outcome of a case, that has the exit code of ci.
@@ -169,7 +170,41 @@ func TestResultsHaveTheExitCodeOfSaveWithoutAVerdict(t *testing.T) {
 	var out strings.Builder
 	code := command.Run(scenarios.All, []string{"save", file, "-o", file}, &out, &out)
 	row := outcomeRows(t)[0]
-	if !strings.Contains(out.String(), row[0]) || !strings.HasPrefix(row[saveColumn], fmt.Sprint(code)) {
+	if !strings.Contains(out.String(), row[0]) || !strings.Contains(row[saveColumn], fmt.Sprint(code, " if")) {
 		t.Errorf("the row %q has %q, but save exits with %d:\n%s", row[0], row[saveColumn], code, &out)
+	}
+}
+
+func TestResultsHaveTheExitCodesOfChangedRuns(t *testing.T) {
+	t.Chdir(manualDir)
+	saved := read(t, "../scenarios/testdata/cases/raft-kv-canary-1.txtar")
+	for _, tt := range []struct {
+		word  string
+		edits []string
+	}{
+		{"missed its fault", []string{"raft/kv/canary", "raft/kv/calm", "340ms split leader+2 | rest", "340ms restart n1"}},
+		{"fails differently", []string{"raft-leader-completeness", "linearizability"}},
+		{"still fails", []string{"340ms split", "341ms split"}},
+	} {
+		t.Run(tt.word, func(t *testing.T) {
+			dir := t.TempDir()
+			t.Setenv("TMPDIR", dir) // replay saves further failures there
+			file := filepath.Join(dir, "edited.txtar")
+			if err := os.WriteFile(file, []byte(strings.NewReplacer(tt.edits...).Replace(saved)), 0o644); err != nil {
+				t.Fatal(err)
+			}
+
+			var out strings.Builder
+			code := command.Run(scenarios.All, []string{"replay", file}, &out, &out)
+			if !strings.Contains(out.String(), file+": "+tt.word+":") {
+				t.Fatalf("replay has another conclusion:\n%s", &out)
+			}
+			for _, row := range outcomeRows(t) {
+				cell := row[replayColumn]
+				if strings.Contains(row[wordsColumn], tt.word) && !strings.Contains(cell, fmt.Sprint(code, " if")) {
+					t.Errorf("the row %q has %q, but replay exits with %d", row[0], cell, code)
+				}
+			}
+		})
 	}
 }

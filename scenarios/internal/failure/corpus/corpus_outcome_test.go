@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -50,10 +51,15 @@ func cellsOf(o Outcome) string {
 	}
 
 	e := effects[o]
+	replay := cell(e.Replay)
+	if slices.Contains([]Outcome{NoVerdict, Open, Differs, Known, Planted}, o) { // a changed run can have these too
+		changed := Review{Outcome: o, hasLostRun: true}
+		replay += "; " + cell(changed.Effects().Replay) + " if the run has changed"
+	}
 	save := cell(e.Save)
 	if o == NoVerdict { // see Effects.Save
-		save = cell(Refuse) + "; " + save + " if only variants lack it"
+		save += "; " + cell(Refuse) + " if its own run has no verdict"
 	}
 	guard := map[Effect]string{Pass: "passes", Warn: "warns", Fail: "fails"}[e.Guard]
-	return "| " + strings.Join([]string{cell(e.Replay), cell(e.Corpus), cell(e.Earlier), save, guard}, " | ") + " |"
+	return "| " + strings.Join([]string{replay, cell(e.Corpus), cell(e.Earlier), save, guard}, " | ") + " |"
 }
