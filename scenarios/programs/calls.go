@@ -14,20 +14,7 @@ import (
 )
 
 // This file refuses the calls of a script whose keys or values the clients cannot send or compare exactly.
-//
-// That depends on the place of the text:
-//
-//   - In the path of a URL, it refuses ".", "..", and a value with a space; a key with a space, unless its read has the
-//     key in the path too.
-//   - In a body in JSON, it refuses text that would need escapes, unless the placeholder has ":base64".
-//   - In a form, if HTTP has neither Requests nor Workload, it refuses text with "&", ";", "+" or "%".
-//   - In a reply without a path into JSON or HTTP.Value, it refuses white space at an end of the value, and a value
-//     that reads as one of the other replies.
-//   - In a regular expression, it refuses a value that its group does not match, or that has a quote, a backslash or a
-//     control character.
-//   - In a list without a path into JSON, it refuses an element with white space or a comma.
-//   - In a list in a transaction, it refuses an element with white space.
-//   - In a reply in JSON, or a client's program, it refuses bytes that are not UTF-8.
+// docs/reference/programs.md lists them under "Keys and values of scripts".
 
 // callCheck returns an error if the clients of a run must refuse a call with the given input.
 type callCheck func(input any) error

@@ -220,6 +220,7 @@ func statementsOfReference(r sourceReader) []statement {
 
 func statementsOfPrograms(r sourceReader) []statement {
 	const page, spin = "reference/programs.md", programsDir + "internal/guest/kernel/spin.go"
+	const schedule = programsDir + "internal/guest/kernel/schedule.go"
 	lags := r.list(nodeDir+"process.go", "return []time.Duration{…}")
 	return []statement{
 		states(page, "still running {} s later", r.constant(internalDir+"faults/classify/stops.go", "GracePeriod")),
@@ -233,6 +234,8 @@ func statementsOfPrograms(r sourceReader) []statement {
 		states(hostPage, "delays goroutines by up to {} ms", lags[len(lags)-1]),
 		states(defaultsPage, "lists the lines in {} runs",
 			r.constant("scenarios/internal/plans/usual/lines.go", "listingSeeds")),
+		states(hostPage, "After {} million scheduling points",
+			r.constant(schedule, "fuel").(int64)*r.constant(schedule, "maxBusySteps").(int64)/1e6),
 		states(hostPage, "suspended for up to {} ms",
 			r.literal(spin, "maxSkip = millisecond, … * millisecond").(int64)*int64(time.Millisecond)),
 		states(hostPage, "after {} s of retransmissions",
