@@ -182,7 +182,7 @@ func TestResultsHaveTheExitCodesOfChangedRuns(t *testing.T) {
 		word  string
 		edits []string
 	}{
-		{"missed its fault", []string{"raft/kv/canary", "raft/kv/calm", "340ms split leader+2 | rest", "340ms restart n1"}},
+		{"missed its fault", []string{"raft/kv/canary", "raft/kv/calm", "split leader+2 | rest", "restart n1"}},
 		{"fails differently", []string{"raft-leader-completeness", "linearizability"}},
 		{"still fails", []string{"340ms split", "341ms split"}},
 	} {

@@ -26,7 +26,7 @@ func TestEditsReachFaultsWithADuration(t *testing.T) {
 		{"shorter", halve, "pause n1 for 2s", "pause n1 for 1s"},
 		{"never 0", halve, "pause n1 for 1ms", "pause n1 for 1ms"},
 		{"longer with a time limit", triple, "before 5s pause n1 for 2s", "before 5s pause n1 for 6s"},
-		{"keeps a time limit", slowDown, "before 5s disk n1 sync 1ms..1s for 2s", "before 5s disk n1 sync 1ms..1s for 2s"},
+		{"keeps a time limit", slowDown, "before 5s disk n1 sync 1s..2s", "before 5s disk n1 sync 1s..2s"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			c := caseWith(t, "1s "+tt.fault+"\n9s recover")
