@@ -150,9 +150,12 @@ func (p *past) vary(c *harness.Case) {
 	if p.oneIn(3) {
 		c.Network = evenLink
 	}
+	// Only a setting that can become simpler takes a random number. Otherwise each line that a release adds to its
+	// cases, such as the level of rules, would shift all later choices, and the same run would shrink to another case.
 	for i, setting := range c.Settings {
-		if p.oneIn(4) {
-			c.Settings[i] = p.usual(setting)
+		usual := p.usual(setting)
+		if !sameSetting(setting, usual) && p.oneIn(4) {
+			c.Settings[i] = usual
 		}
 	}
 	if smaller := p.smallerSizes(); len(smaller) > 0 && p.oneIn(3) {
