@@ -1,6 +1,7 @@
 package nemesis_test
 
 import (
+	"reflect"
 	"strings"
 	"testing"
 	"time"
@@ -242,9 +243,15 @@ func TestParserSaysWhatIsWrong(t *testing.T) {
 	}
 }
 
+// allFields lets cmp compare a call, whose fields are not exported.
+var allFields = cmp.Exporter(func(reflect.Type) bool { return true })
+
 func FuzzParseFault(f *testing.F) {
 	for _, form := range forms {
 		f.Add(form.text)
+	}
+	for _, e := range nemesis.Examples() { // these include calls and durations
+		f.Add(e.Text)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
 		first, err := nemesis.ParseFault(text)
@@ -255,7 +262,7 @@ func FuzzParseFault(f *testing.F) {
 		if err != nil {
 			t.Fatalf("%q prints %q, which is not read: %v", text, first, err)
 		}
-		if d := cmp.Diff(first, second); d != "" {
+		if d := cmp.Diff(first, second, allFields); d != "" {
 			t.Fatalf("%q prints %q, which is read as something else:\n%s", text, first, d)
 		}
 	})

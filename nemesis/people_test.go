@@ -145,6 +145,9 @@ func FuzzCheckedSchedule(f *testing.F) {
 	for _, form := range forms {
 		f.Add("1s " + form.text)
 	}
+	for _, e := range nemesis.Examples() {
+		f.Add("1s " + e.Text)
+	}
 	f.Fuzz(func(t *testing.T, text string) {
 		first, err := names.ParseSchedule(text)
 		if err != nil {

@@ -246,6 +246,9 @@ func FuzzParseSchedule(f *testing.F) {
 		f.Add(fmt.Sprintf("%dms %s\n%ds after m#%d %s\n%dns when s#%d on n1 %s\n0s when s %s", i, form.text, i, i+1,
 			form.text, i, i+1, form.text, form.text))
 	}
+	for _, e := range nemesis.Examples() {
+		f.Add("1s " + e.Text)
+	}
 	f.Fuzz(func(t *testing.T, text string) {
 		first, err := nemesis.ParseSchedule(text)
 		if err != nil {
@@ -255,7 +258,7 @@ func FuzzParseSchedule(f *testing.F) {
 		if err != nil {
 			t.Fatalf("%q prints %q, which is not read: %v", text, first, err)
 		}
-		if d := cmp.Diff(first, second); d != "" {
+		if d := cmp.Diff(first, second, allFields); d != "" {
 			t.Fatalf("%q prints %q, which is read as something else:\n%s", text, first, d)
 		}
 	})
