@@ -43,7 +43,14 @@ func (s *Spec[S, I, O]) offer(r *Report, history []sim.Op, read func(*Spec[S, I,
 			return err
 		}
 
-		page := guarded.page(parts, &judged)
+		// Porcupine repeats the searches of the parts in parallel, so each part needs a guard of its own. These guards
+		// record no states, since the first searches have done that.
+		repeating := make([]*Spec[S, I, O], len(parts))
+		for i := range repeating {
+			repeating[i] = s.guarded(history, 0)
+		}
+
+		page := guarded.page(parts, repeating, &judged)
 		if fault := guarded.guard.conclude(Report{}).Reason; fault != "" {
 			return errors.New(fault)
 		}
@@ -51,24 +58,28 @@ func (s *Spec[S, I, O]) offer(r *Report, history []sim.Op, read func(*Spec[S, I,
 			page.Notes = append(page.Notes, visual.Note{At: int64(2 * n.Seq), Row: n.Kind, Text: n.Text})
 		}
 
-		// Porcupine repeats the searches in parallel, so the guard must record no more states.
-		guarded.guard.allowance = 0
-		if err := page.Write(w); err != nil || guarded.guard.fault == "" {
+		if err := page.Write(w); err != nil {
 			return err
 		}
-		return errors.New(guarded.guard.fault)
+		for _, used := range append(repeating, guarded) {
+			if used.guard.fault != "" {
+				return errors.New(used.guard.fault)
+			}
+		}
+		return nil
 	}
 }
 
-// page returns the parts that porcupine can decide. It would draw a search that ran out of steps as a violation.
-func (s *Spec[S, I, O]) page(parts []part[I, O], judged *Report) *visual.Page {
+// page returns the parts that porcupine can decide. It would draw a search that ran out of steps as a violation. The
+// model of each part comes from the specification with the same index in repeating.
+func (s *Spec[S, I, O]) page(parts []part[I, O], repeating []*Spec[S, I, O], judged *Report) *visual.Page {
 	page := &visual.Page{}
-	for _, p := range parts {
+	for at, p := range parts {
 		var core []sim.Op
 		if p.key == judged.Key {
 			core = judged.Core
 		}
-		ops, model, omission := s.drawable(p.ops, core)
+		ops, model, omission := s.drawable(p.ops, core, repeating[at])
 		if omission != "" {
 			page.Omissions = append(page.Omissions, keyed(p.key)+": "+omission)
 		}
@@ -90,16 +101,16 @@ func (s *Spec[S, I, O]) page(parts []part[I, O], judged *Report) *visual.Page {
 	return page
 }
 
-// drawable returns those of ops that porcupine is to draw, and a model with which its search ends. If some are left
-// out, omission gives the reason. core is the judge's counterexample, or nil.
+// drawable returns those of ops that porcupine is to draw, and a model of repeating with which its search ends. If
+// some are left out, omission gives the reason. core is the judge's counterexample, or nil.
 func (s *Spec[S, I, O]) drawable(
-	ops []*operation[I, O], core []sim.Op,
+	ops []*operation[I, O], core []sim.Op, repeating *Spec[S, I, O],
 ) (_ []*operation[I, O], _ porcupine.Model, omission string) {
 	unlimited := &meter{limit: math.MaxInt}
 	proposed, _ := s.propose(ops)
 	for _, order := range [][]int{logOrder(ops), proposed} {
 		if s.proves(order, ops) {
-			return ops, inOrder(s.model(unlimited), order, ops), ""
+			return ops, inOrder(repeating.model(unlimited), order, ops), ""
 		}
 	}
 
@@ -107,7 +118,7 @@ func (s *Spec[S, I, O]) drawable(
 	verdict := s.plain(ops, f.limit, f.effort)
 	if verdict == Unknown {
 		if likely := s.likely(ops); len(likely) < len(ops) && s.plain(likely, f.limit, f.effort) == Valid {
-			return likely, s.modelFor(likely, unlimited),
+			return likely, repeating.modelFor(likely, unlimited),
 				printable.Count(len(ops)-len(likely), "unanswered operation") + " that no reply needs"
 		}
 
@@ -123,7 +134,7 @@ func (s *Spec[S, I, O]) drawable(
 			return nil, porcupine.Model{}, mayLackReply
 		}
 	}
-	return ops, s.modelFor(ops, unlimited), omission
+	return ops, repeating.modelFor(ops, unlimited), omission
 }
 
 // asInCore returns the operations of ops that core lists, with the outcomes that they have there.

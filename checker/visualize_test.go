@@ -6,6 +6,8 @@ import (
 	"io"
 	"strings"
 	"testing"
+
+	"github.com/anishathalye/porcupine"
 )
 
 // pageData is the data in porcupine's page.
@@ -74,5 +76,32 @@ func TestPageShowsNoViolationForAMissingReply(t *testing.T) {
 	}
 	if Judge(spec, h[:2], VisualBudget).Visualize(io.Discard, nil) == nil {
 		t.Error("a page without any key was written")
+	}
+}
+
+// Porcupine searches the keys in parallel. If they shared a guard, the scheduler would choose the panic to report.
+func TestPageReportsThePanicOfTheFirstKey(t *testing.T) {
+	h := inSequence(cellIn{Op: "get", Key: "x"}, saw(""), cellIn{Op: "get", Key: "y"}, saw(""))
+	for range 20 {
+		// The last operation is described after schism's own searches, and before those of porcupine.
+		isDescribed := false
+		spec := SpecOf[cellIn, cellOut](changedModel(func(m *porcupine.Model) {
+			step := m.Step
+			m.Step = func(state, input, output any) (bool, any) {
+				if isDescribed {
+					panic("key " + input.(cellIn).Key)
+				}
+				return step(state, input, output)
+			}
+			m.DescribeOperation = func(input, _ any) string {
+				isDescribed = input.(cellIn).Key == "y"
+				return "get"
+			}
+		}))
+
+		err := Judge(spec, h, VisualBudget).Visualize(io.Discard, nil)
+		if err == nil || !strings.HasSuffix(err.Error(), ": key x") {
+			t.Fatalf("got the error %v, want the panic of the key x", err)
+		}
 	}
 }
