@@ -53,8 +53,8 @@ func TestEveryFieldReachesCloneAndHash(t *testing.T) {
 	}
 	simtest.CheckCloner(t, machines,
 		simtest.Ignore("mvcc.Rules", "never change; clones share them"),
-		simtest.Ignore("mvcc.Store.keys", "follow from the log (Store, property 2)"),
-		simtest.Ignore("mvcc.Store.attached", "follow from the log (Store, property 3)"),
+		simtest.Ignore("mvcc.trees.keys", "follow from the log (Store, property 2)"),
+		simtest.Ignore("mvcc.trees.attached", "follow from the log (Store, property 3)"),
 		simtest.Ignore("mvcc.Store.options", "never change"),
 		simtest.Ignore("mvcc.Store.size", "follows from the log"),
 		simtest.Ignore("mvcc.Store.logSum", "follows from the log (Store, property 4)"),
