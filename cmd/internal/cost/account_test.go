@@ -1,0 +1,68 @@
+package main
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"testing/fstest"
+
+	"github.com/google/go-cmp/cmp"
+)
+
+func folderOf(files map[string]string) fstest.MapFS {
+	folder := fstest.MapFS{}
+	for name, text := range files {
+		folder[name] = &fstest.MapFile{Data: []byte(text)}
+	}
+	return folder
+}
+
+func TestAccountDividesTheTimeOfEachStage(t *testing.T) {
+	var out strings.Builder
+	err := printAccount(&out, folderOf(map[string]string{
+		"lint/total": "50 10\n",
+		"lint/tools": "6.5 0.5 compile x/x p [p.test]\n3,000 0,000 vet - p\n",
+		"test/total": "90 10\n",
+		"test/tools": "8 0 compile x/x p [p.test]\n1 0 asm - q\n4 1 link y/y p.test\n2 0 vet - p\n",
+		"test/tests": "1.50 p TestQuick\n30.00 p TestSlow\n",
+	}))
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	want := `  CPU seconds  total  compiling  linking  analysis  running
+         test    100          9        5         2       84
+         lint     60          7        0        53        0
+          all    160         16        5        55       84
+Compiling the same package again with the same flags took 8 of these seconds.
+
+The slowest tests, in seconds of real time while they shared the cores:
+  30.0  test: p TestSlow
+   1.5  test: p TestQuick
+`
+	if diff := cmp.Diff(want, out.String()); diff != "" {
+		t.Errorf("-want +got:\n%s", diff)
+	}
+}
+
+func TestAccountListsTwentyTests(t *testing.T) {
+	var tests, out strings.Builder
+	for i := range 30 {
+		fmt.Fprintf(&tests, "%d p Test%d\n", i, i)
+	}
+	if err := printAccount(&out, folderOf(map[string]string{"core/tests": tests.String()})); err != nil {
+		t.Fatal(err)
+	}
+	if got := out.String(); strings.Count(got, "core: p") != 20 || !strings.HasSuffix(got, " Test10\n") {
+		t.Errorf("want the tests 29 to 10, got:\n%s", got)
+	}
+}
+
+func TestAccountRefusesADamagedLine(t *testing.T) {
+	for _, line := range []string{"1 2 compile\n", "1 x compile - p\n"} {
+		err := printAccount(&strings.Builder{}, folderOf(map[string]string{"core/tools": line}))
+		if err == nil || !strings.Contains(err.Error(), "core/tools") {
+			t.Errorf("%q: got %v, want an error that names the file", line, err)
+		}
+	}
+}
