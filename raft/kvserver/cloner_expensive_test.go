@@ -20,8 +20,6 @@ func TestEveryFieldOfAServerReachesCloneAndHash(t *testing.T) {
 
 		// What follows is about the store inside, whose own test has the rest.
 		simtest.Ignore("mvcc.Rules", "never change; clones share them"),
-		simtest.Ignore("mvcc.trees.keys", "follow from the log (Store, property 2)"),
-		simtest.Ignore("mvcc.trees.attached", "follow from the log (Store, property 3)"),
 		simtest.Ignore("mvcc.Store.options", "never change"),
 		simtest.Ignore("mvcc.Store.size", "follows from the log"),
 		simtest.Ignore("mvcc.Store.logSum", "follows from the log (Store, property 4)"),
@@ -29,8 +27,7 @@ func TestEveryFieldOfAServerReachesCloneAndHash(t *testing.T) {
 		simtest.Ignore("mvcc.Store.transcript", "follows from the log (Store, property 5)"),
 		simtest.Ignore("mvcc.Store.memory", "has what has not been made yet"),
 		simtest.Ignore("kvserver.Server.memory", "has what has not been made yet, and what can be decoded again"),
-		simtest.Ignore("mvcc.trees.log", "see the store's own test"),
-		simtest.Ignore("mvcc.trees.leases", "see the store's own test"),
+		simtest.Ignore("mvcc.Store.trees", "see the store's own test"),
 
 		// What follows is about the raft.Node inside.
 		simtest.Ignore("raft.settings", "the configuration, which never changes; clones share it"),
