@@ -210,7 +210,15 @@ func (s *shell) run(script string, fails bool) {
 	// A limit of real time would give other runs on a busy machine.
 	script = strings.ReplaceAll(script, "schism ci .\n", "schism ci . --seeds-per-scenario 2\n")
 	s.runAsWritten(script, fails)
+
+	// The reader types all blocks into one shell, where an exported variable stays.
+	for _, m := range export.FindAllStringSubmatch(script, -1) {
+		s.env = append(slices.Clip(s.env), m[1])
+	}
 }
+
+// export matches a line that exports one of schism's variables with a plain value.
+var export = regexp.MustCompile(`(?m)^export (SCHISM_\w+=\w+)(\s|$)`)
 
 // runAsWritten is run without its substitutions.
 func (s *shell) runAsWritten(script string, fails bool) {
