@@ -12,8 +12,11 @@ import (
 	"schism/sim"
 )
 
+// lastSeed ends the seeds of each scenario in TestPaxos. The nightly tests raise it.
+var lastSeed uint64 = 2
+
 func TestPaxos(t *testing.T) {
-	scenarios.HuntEach(t, Table, scenarios.WithSeeds(scenarios.Seeds{First: 1, Last: 5}))
+	scenarios.HuntEach(t, Table, scenarios.WithSeeds(scenarios.Seeds{First: 1, Last: lastSeed}))
 }
 
 // A bug replaces the step of a server.

@@ -14,10 +14,13 @@ import (
 	"schism/sim"
 )
 
+// drawnSchedules is the number of seeds for each scenario. The nightly tests raise it.
+var drawnSchedules uint64 = 25
+
 // TestDrawnSchedulesAreAccepted: a run accepts every schedule that its scenario draws.
 func TestDrawnSchedulesAreAccepted(t *testing.T) {
 	for _, s := range scenarios.All {
-		for seed := range uint64(100) {
+		for seed := range drawnSchedules {
 			c := harness.DrawCase(s, seed+1, sim.NewSeeded(seed+1))
 			if err := c.Names().Check(c.Schedule); err != nil {
 				t.Errorf("%s: %v", c.Name(), err)

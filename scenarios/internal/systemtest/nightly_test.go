@@ -6,8 +6,10 @@ import "schism/scenarios"
 
 func init() {
 	*scriptRuns = 5000
+	drawnSchedules = 100
 	observedScenarios = scenarios.All
 }
 
 var _ = TestScripts
+var _ = TestDrawnSchedulesAreAccepted
 var _ = TestCorrectServersAreNotBlamedWithoutObservers

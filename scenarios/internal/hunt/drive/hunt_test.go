@@ -3,6 +3,7 @@ package drive
 import (
 	"context"
 	"errors"
+	"flag"
 	"fmt"
 	"strings"
 	"testing"
@@ -23,9 +24,17 @@ import (
 	"schism/sim"
 )
 
+// comparedHunts is the number of hunts that the next test draws by default. The nightly tests raise it.
+var comparedHunts = "25"
+
 // TestHuntDoesNotDependOnTheWorkers: the report is the same as with a single worker, whichever worker finishes first.
 // Its first violation is the first one by seed.
 func TestHuntDoesNotDependOnTheWorkers(t *testing.T) {
+	if checks := flag.Lookup("rapid.checks"); checks.Value.String() == checks.DefValue {
+		checks.Value.Set(comparedHunts)
+		t.Cleanup(func() { checks.Value.Set(checks.DefValue) })
+	}
+
 	mutant := toys.Dice("mutant", 30)
 	mutant.Finds = []string{"zero"}
 	rapid.Check(t, func(t *rapid.T) {

@@ -1,0 +1,7 @@
+//go:build expensive && nightly
+
+package paxos
+
+func init() { lastSeed = 5 }
+
+var _ = TestPaxos

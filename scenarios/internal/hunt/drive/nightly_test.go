@@ -1,0 +1,7 @@
+//go:build expensive && nightly
+
+package drive
+
+func init() { comparedHunts = "100" }
+
+var _ = TestHuntDoesNotDependOnTheWorkers
