@@ -1,5 +1,3 @@
-//go:build expensive
-
 package systemtest
 
 import "runtime/debug"
