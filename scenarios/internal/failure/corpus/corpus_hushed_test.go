@@ -4,7 +4,6 @@ import (
 	"strings"
 	"testing"
 
-	"schism/scenarios"
 	"schism/scenarios/internal/failure/corpus"
 	"schism/scenarios/internal/systemtest/toys"
 )
@@ -12,8 +11,8 @@ import (
 func TestHushedRunDoesNotOverruleAPlainFailure(t *testing.T) {
 	var outcome string
 	s := toys.Dictated("a", &outcome)
-	hushed := &scenarios.CaseResult{Status: scenarios.CaseStale, Report: toys.SavedAs(t, s, &outcome, "other").Settled}
-	review := (&scenarios.CorpusCase{Case: toys.SavedAs(t, s, &outcome, "bug")}).Review()
+	hushed := &corpus.CaseResult{Status: corpus.CaseStale, Report: toys.SavedAs(t, s, &outcome, "other").Settled}
+	review := (&corpus.CorpusCase{Case: toys.SavedAs(t, s, &outcome, "bug")}).Review()
 	review.Concludes = true
 	review.Triage.Dir = t.TempDir()
 

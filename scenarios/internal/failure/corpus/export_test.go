@@ -1,10 +1,3 @@
 package corpus
 
-import "schism/scenarios/harness"
-
-var (
-	ConcludePlainly  = (*Review).concludePlainly
-	WriteAttachments = writeAttachments
-)
-
-func KeptCase(f *Failure) *harness.Case { return f.kept }
+var ConcludePlainly = (*Review).concludePlainly

@@ -1,4 +1,4 @@
-package huntreport_test
+package systemtest
 
 import (
 	"strings"

@@ -1,4 +1,4 @@
-package regression_test
+package saved
 
 import (
 	"strings"

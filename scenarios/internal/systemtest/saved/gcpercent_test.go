@@ -1,4 +1,4 @@
-package corpus
+package saved
 
 import "runtime/debug"
 
