@@ -21,7 +21,7 @@ func limitsText(code, own, other int) string {
 // sample returns weights of 1,100 bytes, in which schism/small has grown since limitsText.
 func sample() weights {
 	w := weights{packages: map[string]int{}, generics: map[string]map[string]int{}}
-	w.add("schism/big", `    10        900 T schism/big.Plain
+	w.add("schism/big", `    10        940 T schism/big.Plain
     20         60 T schism/big.(*Spec[go.shape.struct { A int }]).read
     20         60 T schism/big.(*Spec[go.shape.struct { A int }]).read
     30         40 T type:.eq.[2]string

@@ -25,6 +25,15 @@ type transcript struct {
 	times io.Writer
 	// held maps each running package to its output so far, without that of the tests that have passed.
 	held map[string][]event
+	// isParallel holds the tests that have called t.Parallel. The time of a test leaves out its parallel subtests,
+	// so inParallel sums them. Both have keys of the form "PACKAGE TEST".
+	isParallel map[string]bool
+	inParallel map[string]float64
+}
+
+func newTranscript(out, times io.Writer) *transcript {
+	return &transcript{out: out, times: times, held: map[string][]event{}, isParallel: map[string]bool{},
+		inParallel: map[string]float64{}}
 }
 
 // timeTests copies the events of in to out as text, and appends the times of the tests to a file.
@@ -33,8 +42,7 @@ func timeTests(in io.Reader, out io.Writer, file string) error {
 	if err != nil {
 		return err
 	}
-	t := transcript{out: out, times: times, held: map[string][]event{}}
-	return errors.Join(t.copy(in), times.Close())
+	return errors.Join(newTranscript(out, times).copy(in), times.Close())
 }
 
 // copy handles all lines of in. A line that is no event is printed as it is.
@@ -71,6 +79,8 @@ func (t *transcript) handle(e event) {
 		if !isProgress(e.Output) {
 			t.held[e.Package] = append(t.held[e.Package], e)
 		}
+	case e.Action == "pause":
+		t.isParallel[e.Package+" "+e.Test] = true
 	case isEnd && e.Test != "":
 		t.endTest(e)
 	case isEnd && e.Action == "fail":
@@ -86,9 +96,15 @@ func (t *transcript) handle(e event) {
 // endTest records the time of a test, and drops its output unless it has failed. A test that panics or times out has no
 // such event, so its output stays too.
 func (t *transcript) endTest(end event) {
-	if !strings.Contains(end.Test, "/") {
-		fmt.Fprintf(t.times, "%.2f %s %s\n", end.Elapsed, end.Package, end.Test)
+	top, _, isSubtest := strings.Cut(end.Test, "/")
+	key := end.Package + " " + top
+	switch {
+	case !isSubtest:
+		fmt.Fprintf(t.times, "%.2f %s\n", end.Elapsed+t.inParallel[key], key)
+	case t.isParallel[end.Package+" "+end.Test]:
+		t.inParallel[key] += end.Elapsed
 	}
+
 	if end.Action != "fail" {
 		t.held[end.Package] = slices.DeleteFunc(t.held[end.Package], func(e event) bool { return e.Test == end.Test })
 	}

@@ -20,6 +20,10 @@ func TestTranscriptKeepsOnlyTheOutputOfFailures(t *testing.T) {
 			[]event{printed("TestA", "=== RUN   TestA\n"), printed("TestA/b", "log\n"), ended("pass", "TestA/b"),
 				ended("pass", "TestA"), printed("", "PASS\n"), printed("", "ok p\n"), ended("pass", "")},
 			"ok p\n", "1.50 p TestA\n"},
+		{"a subtest is parallel",
+			[]event{ended("pause", "TestA/b"), ended("pass", "TestA/b/c"), ended("pass", "TestA/b"),
+				ended("pass", "TestA")},
+			"", "3.00 p TestA\n"},
 		{"a package has no tests", []event{printed("", "? p\n"), ended("skip", "")}, "? p\n", ""},
 		{"parallel tests fail",
 			[]event{printed("TestA", "a1\n"), printed("TestB", "b1\n"), printed("TestC", "c\n"), ended("pass", "TestC"),
@@ -44,8 +48,7 @@ func TestTranscriptKeepsOnlyTheOutputOfFailures(t *testing.T) {
 				}
 			}
 
-			transcript := transcript{out: &out, times: &times, held: map[string][]event{}}
-			if err := transcript.copy(strings.NewReader(in.String())); err != nil {
+			if err := newTranscript(&out, &times).copy(strings.NewReader(in.String())); err != nil {
 				t.Fatal(err)
 			}
 			want := []string{"no event\n" + tt.want, tt.wantTimes}

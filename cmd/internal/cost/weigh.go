@@ -71,7 +71,9 @@ func (w weights) add(pkg, symbols string) {
 			continue
 		}
 		size, err := strconv.Atoi(fields[1])
-		if err != nil {
+		// Go generates functions that compare and hash values, and more of them if it writes debug information. They
+		// are left out, so that the sizes are the same with and without .ci/tool.
+		if err != nil || strings.HasPrefix(fields[3], "type:") {
 			continue
 		}
 
@@ -90,7 +92,7 @@ func (w weights) add(pkg, symbols string) {
 // example, "schism/checker.(*Spec[int]).read" belongs to "schism/checker.Spec".
 func genericDeclaration(symbol string) string {
 	name, _, isGeneric := strings.Cut(symbol, "[")
-	if !isGeneric || strings.HasPrefix(name, "type:") { // the latter compare and hash values, also of arrays
+	if !isGeneric {
 		return ""
 	}
 	return strings.Replace(name, "(*", "", 1)
