@@ -43,11 +43,14 @@ type testTime struct {
 
 // account is the cost of a run.
 type account struct {
+	folder fs.FS
 	stages []stageCost
 	tests  []testTime
 	// isCompiled holds the IDs of the compiler's jobs so far, and repeated is the time of the jobs that repeat one.
 	isCompiled map[string]bool
 	repeated   float64
+	// unread holds the lines without times. The shell writes one, for example, if a tool is killed.
+	unread []string
 }
 
 // printAccount prints the account of the run whose stages have written to folder.
@@ -57,9 +60,9 @@ func printAccount(out io.Writer, folder fs.FS) error {
 		return err
 	}
 
-	a := account{isCompiled: map[string]bool{}}
+	a := account{folder: folder, isCompiled: map[string]bool{}}
 	for _, stage := range stages {
-		if err := a.add(folder, stage.Name()); err != nil {
+		if err := a.add(stage.Name()); err != nil {
 			return err
 		}
 	}
@@ -67,14 +70,14 @@ func printAccount(out io.Writer, folder fs.FS) error {
 }
 
 // add reads the files of a stage.
-func (a *account) add(folder fs.FS, stage string) error {
+func (a *account) add(stage string) error {
 	c := stageCost{name: stage}
 	err := errors.Join(
-		eachRow(folder, stage+"/"+totalFile, 2, 0, func(seconds float64, _ []string) { c.total += seconds }),
-		eachRow(folder, stage+"/"+toolsFile, 2, 2, func(seconds float64, words []string) {
+		a.eachRow(stage+"/"+totalFile, 2, 0, func(seconds float64, _ []string) { c.total += seconds }),
+		a.eachRow(stage+"/"+toolsFile, 2, 2, func(seconds float64, words []string) {
 			a.addTool(&c, words[0], words[1], seconds)
 		}),
-		eachRow(folder, stage+"/"+testsFile, 1, 2, func(seconds float64, words []string) {
+		a.eachRow(stage+"/"+testsFile, 1, 2, func(seconds float64, words []string) {
 			a.tests = append(a.tests, testTime{seconds, stage, strings.Join(words, " ")})
 		}),
 	)
@@ -96,7 +99,7 @@ func (a *account) addTool(c *stageCost, tool, id string, seconds float64) {
 		c.linking += seconds
 	case "vet":
 		c.analysis += seconds
-	default: // this includes the assembler, cgo and the C compiler
+	default: // this includes the assembler and cgo
 		c.compiling += seconds
 	}
 
@@ -109,30 +112,35 @@ func (a *account) addTool(c *stageCost, tool, id string, seconds float64) {
 }
 
 // eachRow calls visit for each line of a file, which may be missing. A line begins with some numbers, whose sum visit
-// gets, and has at least minWords further words.
-func eachRow(folder fs.FS, file string, numbers, minWords int, visit func(sum float64, words []string)) error {
-	text, err := fs.ReadFile(folder, file)
+// gets, and has at least minWords further words. Any other line goes into a.unread.
+func (a *account) eachRow(file string, numbers, minWords int, visit func(sum float64, words []string)) error {
+	text, err := fs.ReadFile(a.folder, file)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
 
 	for line := range strings.Lines(string(text)) {
 		fields := strings.Fields(line)
-		if len(fields) < numbers+minWords {
-			return fmt.Errorf("%s: the line %q is too short", file, line)
+		sum, ok := sumOf(fields[:min(numbers, len(fields))])
+		if ok && len(fields) >= numbers+minWords {
+			visit(sum, fields[numbers:])
+		} else {
+			a.unread = append(a.unread, file+": "+strings.TrimSpace(line))
 		}
-		sum := 0.0
-		for _, field := range fields[:numbers] {
-			// The shell prints times with the decimal sign of the user's language.
-			n, err := strconv.ParseFloat(strings.Replace(field, ",", ".", 1), 64)
-			if err != nil {
-				return fmt.Errorf("%s: %w", file, err)
-			}
-			sum += n
-		}
-		visit(sum, fields[numbers:])
 	}
 	return nil
+}
+
+// sumOf adds up times, which the shell prints with the decimal sign of the user's language.
+func sumOf(times []string) (sum float64, ok bool) {
+	for _, time := range times {
+		seconds, err := strconv.ParseFloat(strings.Replace(time, ",", ".", 1), 64)
+		if err != nil {
+			return 0, false
+		}
+		sum += seconds
+	}
+	return sum, true
 }
 
 func (a *account) print(out io.Writer) error {
@@ -156,9 +164,12 @@ func (a *account) print(out io.Writer) error {
 		return err
 	}
 	fmt.Fprintf(out, "Compiling the same package again with the same flags took %.0f of these seconds.\n", a.repeated)
+	for _, line := range a.unread {
+		fmt.Fprintln(out, "Not counted:", line)
+	}
 
 	if len(a.tests) > 0 {
-		fmt.Fprintln(out, "\nThe slowest tests, in seconds of real time while they shared the cores:")
+		fmt.Fprintln(out, "\nThe slowest tests, in real seconds on shared cores, summed over parallel subtests:")
 	}
 	slices.SortStableFunc(a.tests, func(x, y testTime) int { return cmp.Compare(y.seconds, x.seconds) })
 	for _, t := range a.tests[:min(len(a.tests), slowestTests)] {

@@ -36,7 +36,7 @@ func TestAccountDividesTheTimeOfEachStage(t *testing.T) {
           all    160         16        5        55       84
 Compiling the same package again with the same flags took 8 of these seconds.
 
-The slowest tests, in seconds of real time while they shared the cores:
+The slowest tests, in real seconds on shared cores, summed over parallel subtests:
   30.0  test: p TestSlow
    1.5  test: p TestQuick
 `
@@ -58,11 +58,12 @@ func TestAccountListsTwentyTests(t *testing.T) {
 	}
 }
 
-func TestAccountRefusesADamagedLine(t *testing.T) {
-	for _, line := range []string{"1 2 compile\n", "1 x compile - p\n"} {
-		err := printAccount(&strings.Builder{}, folderOf(map[string]string{"core/tools": line}))
-		if err == nil || !strings.Contains(err.Error(), "core/tools") {
-			t.Errorf("%q: got %v, want an error that names the file", line, err)
+func TestAccountShowsALineWithoutTimes(t *testing.T) {
+	for _, line := range []string{"1 2 compile\n", "1\n", "tool: line 43: 15267 Killed\n"} {
+		var out strings.Builder
+		err := printAccount(&out, folderOf(map[string]string{"core/tools": line}))
+		if err != nil || !strings.Contains(out.String(), "Not counted: core/tools: "+line) {
+			t.Errorf("%q: got %v, and:\n%s", line, err, &out)
 		}
 	}
 }

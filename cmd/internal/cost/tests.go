@@ -17,13 +17,13 @@ type event struct {
 	Elapsed                       float64
 }
 
-// transcript prints events as go test does without -v: it leaves out the output of tests that pass. Only go test
+// transcript prints events as go test does without -v: it leaves out the logs of tests that pass. Only go test
 // decides the exit code of a stage, so a mistake here cannot hide a failure.
 type transcript struct {
 	out io.Writer
 	// times gets a line "SECONDS PACKAGE TEST" for each test that has ended, except for subtests.
 	times io.Writer
-	// held maps each running package to its output so far, without that of the tests that have passed.
+	// held maps each running package to its output so far, without the logs of the tests that have passed.
 	held map[string][]event
 	// isParallel holds the tests that have called t.Parallel. The time of a test leaves out its parallel subtests,
 	// so inParallel sums them. Both have keys of the form "PACKAGE TEST".
@@ -93,40 +93,65 @@ func (t *transcript) handle(e event) {
 	}
 }
 
-// endTest records the time of a test, and drops its output unless it has failed. A test that panics or times out has no
-// such event, so its output stays too.
+// endTest records the time of a test, and drops its log unless it has failed. A test that panics or times out has no
+// such event, so its log stays too.
 func (t *transcript) endTest(end event) {
 	top, _, isSubtest := strings.Cut(end.Test, "/")
 	key := end.Package + " " + top
 	switch {
 	case !isSubtest:
 		fmt.Fprintf(t.times, "%.2f %s\n", end.Elapsed+t.inParallel[key], key)
-	case t.isParallel[end.Package+" "+end.Test]:
+	case t.isOutsideOfItsTest(end):
 		t.inParallel[key] += end.Elapsed
 	}
-
-	if end.Action != "fail" {
-		t.held[end.Package] = slices.DeleteFunc(t.held[end.Package], func(e event) bool { return e.Test == end.Test })
+	if end.Action == "fail" {
+		return
 	}
+
+	// Package testing indents a log. Other lines were printed directly, perhaps by a parallel test that will fail.
+	t.held[end.Package] = slices.DeleteFunc(t.held[end.Package], func(e event) bool {
+		return e.Test == end.Test && (strings.HasPrefix(e.Output, "    ") || isResult(e.Output))
+	})
 }
 
-// release prints the output that is held for a package. Parallel tests write in turn, so their lines are grouped first.
-// The log of a test comes before its line "--- FAIL", as under -v.
+// isOutsideOfItsTest reports whether the time of a subtest is missing from that of its top-level test. A serial subtest
+// waits for all that lie below it, so this one and all in between must be parallel.
+func (t *transcript) isOutsideOfItsTest(subtest event) bool {
+	for name := subtest.Test; strings.Contains(name, "/"); name = name[:strings.LastIndex(name, "/")] {
+		if !t.isParallel[subtest.Package+" "+name] {
+			return false
+		}
+	}
+	return true
+}
+
+// release prints the output that is held for a package, test by test. The line "--- FAIL" comes before the log of its
+// test, as it does without -v, since .ci/run repeats the lines after it at the end of a run.
 func (t *transcript) release(name string) {
 	held := t.held[name]
 	delete(t.held, name)
 
-	rank := map[string]int{"": len(held)} // the lines of the package itself come last
+	first := map[string]int{"": len(held)} // the lines of the package itself come last
 	for i, e := range held {
-		if _, ok := rank[e.Test]; !ok {
-			rank[e.Test] = i
+		if _, ok := first[e.Test]; !ok {
+			first[e.Test] = i
 		}
 	}
-	slices.SortStableFunc(held, func(a, b event) int { return rank[a.Test] - rank[b.Test] })
+	rank := func(e event) int {
+		if isResult(e.Output) {
+			return 2 * first[e.Test]
+		}
+		return 2*first[e.Test] + 1
+	}
+
+	slices.SortStableFunc(held, func(a, b event) int { return rank(a) - rank(b) })
 	for _, e := range held {
 		fmt.Fprint(t.out, e.Output)
 	}
 }
+
+// isResult reports whether a line of output is the result of a test, such as "--- FAIL: TestSplit (0.01s)".
+func isResult(line string) bool { return strings.HasPrefix(line, "--- ") }
 
 // isProgress reports whether a line of output only announces that a test starts, pauses or continues.
 func isProgress(line string) bool {

@@ -30,7 +30,10 @@ var comparedHunts = "25"
 // TestHuntDoesNotDependOnTheWorkers: the report is the same as with a single worker, whichever worker finishes first.
 // Its first violation is the first one by seed.
 func TestHuntDoesNotDependOnTheWorkers(t *testing.T) {
-	if checks := flag.Lookup("rapid.checks"); checks.Value.String() == checks.DefValue {
+	isSet := false
+	flag.Visit(func(f *flag.Flag) { isSet = isSet || f.Name == "rapid.checks" })
+	if !isSet {
+		checks := flag.Lookup("rapid.checks")
 		checks.Value.Set(comparedHunts)
 		t.Cleanup(func() { checks.Value.Set(checks.DefValue) })
 	}
