@@ -102,8 +102,8 @@ platforms: ## test whole programs with Go 1.27, and for arm64 under qemu-aarch64
 oracle: ## compare both services with a real etcd and a real ZooKeeper, which needs Java (ORACLE="-lists 2000")
 	cd scenarios/oracle/real && GOWORK=off go run . $(ORACLE)
 
-record: ## record the oracle's scripts of faults on real clusters (Linux, as root; SCRIPTS="-parallel 4 z-grow e-*")
-	set -f; GOWORK=off go run -C scenarios/oracle/real . record $(SCRIPTS)
+record: ## play faults to real clusters (Linux, as root; RUN="arguments of schism run" ETCD=etcd, or SCRIPTS="z-grow e-*")
+	set -f; GOWORK=off go run -C scenarios/oracle/real -tags recorder . record -run "$$RUN" -etcd "$$ETCD" $(SCRIPTS)
 
 margins: ## print how near healthy runs come to the bounds of availability (SEEDS=1-2000)
 	go run ./cmd/schism hunt all --seeds $(SEEDS) --margins

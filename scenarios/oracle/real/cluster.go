@@ -91,7 +91,9 @@ type process struct {
 	state state
 	// complaint is the line of the log that best explains an exit.
 	complaint string
-	done      chan struct{}
+	// isStandalone is set for a server of ZooKeeper that runs without elections.
+	isStandalone bool
+	done         chan struct{}
 }
 
 // folder returns the data folder of a server.

@@ -1,3 +1,5 @@
+//go:build !recorder
+
 package main
 
 import (
@@ -15,6 +17,8 @@ import (
 	"go.etcd.io/etcd/server/v3/embed"
 	"go.etcd.io/etcd/server/v3/storage/wal"
 	"go.uber.org/zap"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/credentials/insecure"
 
 	"schism/scenarios/oracle"
 )
@@ -122,3 +126,17 @@ func (s *etcdServer) ready() bool {
 
 // leads reports whether s takes itself for the leader.
 func (s *etcdServer) leads() bool { return s.Server.Leader() == s.Server.MemberID() }
+
+// connect returns a client of s that waits for each answer for patience at most. Its Close calls atClose.
+func (s *etcdServer) connect(patience time.Duration, atClose func()) *etcdClient {
+	conn, err := grpc.NewClient("passthrough:///"+s.Clients[0].Addr().String(), grpc.WithNoProxy(),
+		grpc.WithTransportCredentials(insecure.NewCredentials()))
+	if err != nil {
+		panic("real: the options of gRPC are wrong: " + err.Error())
+	}
+	return &etcdClient{server: s, conn: conn, patience: patience, atClose: []func(){atClose}}
+}
+
+func (s *etcdServer) memberID() uint64 { return uint64(s.Server.MemberID()) }
+
+func (s *etcdServer) revision() int64 { return s.Server.KV().Rev() }

@@ -9,14 +9,14 @@ import (
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	"google.golang.org/grpc"
-	"google.golang.org/grpc/credentials/insecure"
 
 	"schism/raft/kvapi"
 )
 
 // etcdClient is an oracle.EtcdMember over gRPC. It does not use clientv3, which checks and repeats requests.
 type etcdClient struct {
-	server   *etcdServer
+	// server is nil in the recorder.
+	server   embeddedEtcd
 	conn     *grpc.ClientConn
 	patience time.Duration
 	stream   *etcdStream
@@ -24,14 +24,10 @@ type etcdClient struct {
 	atClose []func()
 }
 
-// connect returns a client of s that waits for each answer for patience at most. Its Close calls atClose.
-func (s *etcdServer) connect(patience time.Duration, atClose func()) *etcdClient {
-	conn, err := grpc.NewClient("passthrough:///"+s.Clients[0].Addr().String(), grpc.WithNoProxy(),
-		grpc.WithTransportCredentials(insecure.NewCredentials()))
-	if err != nil {
-		panic("real: the options of gRPC are wrong: " + err.Error())
-	}
-	return &etcdClient{server: s, conn: conn, patience: patience, atClose: []func(){atClose}}
+// embeddedEtcd is a server within this process.
+type embeddedEtcd interface {
+	memberID() uint64
+	revision() int64
 }
 
 func (c *etcdClient) Close() {
@@ -93,7 +89,7 @@ func (c *etcdClient) call(ctx context.Context, op *kvapi.Op) (response, error) {
 		return pb.NewMaintenanceClient(c.conn).HashKV(ctx, &pb.HashKVRequest{Revision: int64(op.Revision)})
 	case kvapi.Disarm:
 		return pb.NewMaintenanceClient(c.conn).Alarm(ctx, &pb.AlarmRequest{Action: pb.AlarmRequest_DEACTIVATE,
-			Alarm: pb.AlarmType_NOSPACE, MemberID: uint64(c.server.Server.MemberID())})
+			Alarm: pb.AlarmType_NOSPACE, MemberID: c.server.memberID()})
 	case kvapi.LeaseGrant:
 		return leases.LeaseGrant(ctx, &pb.LeaseGrantRequest{ID: id, TTL: int64(op.TTL)})
 	case kvapi.LeaseRevoke:

@@ -11,10 +11,6 @@ import (
 	"time"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
-	"go.etcd.io/etcd/api/v3/version"
-	"go.etcd.io/etcd/server/v3/embed"
-	"go.etcd.io/etcd/server/v3/etcdserver"
-	"go.etcd.io/etcd/server/v3/storage/wal"
 
 	"schism/raft/kvapi"
 	"schism/sim"
@@ -22,34 +18,15 @@ import (
 
 const (
 	etcdPort = 2379
-	// memberCommand is the subcommand with which the recorder starts itself as a member of etcd.
-	memberCommand = "etcd-member"
+	// healthInterval is the time for which etcd's members must be connected before it changes its membership.
+	healthInterval = 5 * time.Second
 )
-
-// runEtcdMember runs a member until it stops by itself, as the command etcd does with --config-file.
-func runEtcdMember(file string) error {
-	wal.SegmentSizeBytes = 1 << 20 // each server would reserve 128 MB
-	config, err := embed.ConfigFromFile(file)
-	if err != nil {
-		return err
-	}
-	e, err := embed.StartEtcd(config)
-	if err != nil {
-		return err
-	}
-
-	select {
-	case <-e.Server.StopNotify():
-		return nil
-	case err := <-e.Err():
-		return err
-	}
-}
 
 // etcdCluster is the [store] of etcd. A spare has no process until member-add has added it, since etcd does not start
 // outside a cluster.
 type etcdCluster struct {
 	*cluster
+	program  etcdProgram
 	founders []sim.NodeID
 	// ids maps the members in the latest answer about the membership to their IDs. It is replaced under cluster.mu.
 	ids map[sim.NodeID]uint64
@@ -88,8 +65,8 @@ func (e *etcdCluster) form(servers []sim.NodeID) (release string, err error) {
 		}
 		return err == nil && e.leader() == last
 	})
-	e.sleep(etcdserver.HealthInterval + time.Second) // a younger cluster refuses changes of its membership
-	return "etcd " + version.Version, err
+	e.sleep(healthInterval + time.Second)
+	return e.program.release, err
 }
 
 // restart starts the servers with data first. The others ask them about the cluster.
@@ -120,11 +97,11 @@ func (e *etcdCluster) restart(servers []sim.NodeID, forced string) error {
 // start gives a first member its first flags, also after a wipe. A new member gets those that member-add prints.
 func (e *etcdCluster) start(n sim.NodeID, isForced bool) error {
 	members := e.founders
-	clusterState := embed.ClusterStateFlagNew
+	clusterState := "new"
 	e.mu.Lock()
 	if e.isNew[n] {
 		members = slices.Sorted(maps.Keys(e.ids))
-		clusterState = embed.ClusterStateFlagExisting
+		clusterState = "existing"
 	}
 	e.mu.Unlock()
 
@@ -142,7 +119,9 @@ func (e *etcdCluster) start(n sim.NodeID, isForced bool) error {
 		"force-new-cluster":           isForced,
 		"election-timeout":            e.script.Duration("election-timeout").Milliseconds(),
 		"heartbeat-interval":          e.script.Duration("heartbeat").Milliseconds(),
-		"unsafe-no-fsync":             true, // a killed process loses no writes
+		"unsafe-no-fsync":             true,  // a killed process loses no writes
+		"logger":                      "zap", // the default since 3.5
+		"log-outputs":                 []string{"stderr"},
 	})
 	if err != nil {
 		return err
@@ -152,10 +131,11 @@ func (e *etcdCluster) start(n sim.NodeID, isForced bool) error {
 	if err := os.WriteFile(file, config, 0o644); err != nil {
 		return err
 	}
-	return e.spawn(n, []string{"/proc/self/exe", memberCommand, file}, readEtcdLog)
+	return e.spawn(n, []string{e.program.path, "--config-file", file}, readEtcdLog)
 }
 
-var etcdComplaint = regexp.MustCompile(`^panic: .*|^` + memberCommand + `: .*|the member has been permanently removed`)
+var etcdComplaint = regexp.MustCompile(
+	`^panic: .*|^etcd-member: .*|the member has been permanently removed|member \w+ has already been bootstrapped`)
 
 func readEtcdLog(p *process, line string) {
 	switch {

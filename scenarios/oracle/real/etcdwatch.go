@@ -99,7 +99,7 @@ func (c *etcdClient) catchUp() error {
 		return err
 	}
 	op := barrier
-	op.Revision = kvapi.Revision(c.server.Server.KV().Rev())
+	op.Revision = kvapi.Revision(c.server.revision())
 	for ; ; op.Kind = kvapi.ProgressRequest {
 		if err := s.Send(watchRequest(&op)); err != nil {
 			return err

@@ -6,13 +6,17 @@
 // The exit code is 0 if all answers agree, 1 if some differ, and 2 if a server cannot be started or asked.
 //
 // The subcommand record, which is make record, plays scripts of faults to real clusters in network namespaces, and
-// writes their recordings. It compares nothing; the tests of package oracle do.
+// writes their recordings. The tests of package oracle compare the models with those.
 //
-//	go run . record [-scripts FILE] [-parallel 4] [-missing] [-v] [NAME or PATTERN]...
+//	go run -tags recorder . record [-scripts FILE] [-parallel 4] [-missing] [-etcd PROGRAM] [-v] [NAME or PATTERN]...
+//	go run -tags recorder . record [-etcd PROGRAM] [-v] -run "ARGUMENTS of schism run"
+//
+// The tag leaves etcd's server out of the build. With -run, the recorder writes no file, but prints both real runs and
+// their differences from the model.
 //
 // Each script is played twice, with our own clients. The servers have no route outside, and a partition drops packets.
 // The recorder's etcd keeps its flags after wipe, and joins as a new member after replace. Its ZooKeeper has
-// reconfigEnabled, and running spares, only if the script calls a reconfig.
+// reconfigEnabled=true, standaloneEnabled=false and running spares only if the script calls a reconfig.
 //
 // To use another installation of ZooKeeper, set ZOOKEEPER_CLASSPATH. The flag -record stores the real servers' answers,
 // so that a plain go test can check the models without starting the servers.
@@ -50,9 +54,6 @@ func main() {
 	names := flag.Args()
 	if len(names) == 0 {
 		names = []string{"etcd", "zookeeper"}
-	}
-	if names[0] == memberCommand {
-		exit(names[0], runEtcdMember(flag.Arg(1)))
 	}
 
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)

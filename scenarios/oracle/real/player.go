@@ -42,7 +42,7 @@ type ending struct {
 const overtime = 10 * time.Minute
 
 // recordTake plays a script once. It leaves no process, namespace or folder behind.
-func recordTake(ctx context.Context, s script.Script, log io.Writer) (_ script.Take, release string, err error) {
+func (r *recorder) recordTake(ctx context.Context, s script.Script) (_ script.Take, release string, err error) {
 	lines, err := s.Lines()
 	if err != nil {
 		return nil, "", err
@@ -57,12 +57,15 @@ func recordTake(ctx context.Context, s script.Script, log io.Writer) (_ script.T
 	ctx, cancel := context.WithTimeoutCause(ctx, length+overtime, errors.New("the take has not ended in time"))
 	defer cancel()
 	ctx, abort := context.WithCancelCause(ctx)
-	c := &cluster{ctx: ctx, abort: abort, script: s, dir: dir, log: log,
+	c := &cluster{ctx: ctx, abort: abort, script: s, dir: dir, log: io.Discard,
 		processes: map[sim.NodeID]*process{}, down: map[sim.NodeID]bool{}, isNew: map[sim.NodeID]bool{},
 		cuts: map[link]bool{}}
+	if r.isVerbose {
+		c.log = os.Stderr
+	}
 	p := &player{cluster: c, lines: lines, store: &zooKeeperCluster{cluster: c}}
 	if s.Scenario == script.Etcd {
-		p.store = &etcdCluster{cluster: c}
+		p.store = &etcdCluster{cluster: c, program: r.etcd}
 	}
 
 	err = p.play(length)

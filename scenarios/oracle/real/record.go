@@ -5,7 +5,6 @@ import (
 	"errors"
 	"flag"
 	"fmt"
-	"io"
 	"os"
 	"os/exec"
 	"path"
@@ -23,6 +22,10 @@ type recorder struct {
 	parallel    int
 	onlyMissing bool
 	isVerbose   bool
+	// own holds the arguments of -run, and installedEtcd the value of -etcd.
+	own, installedEtcd string
+	// etcd is zero unless a script needs it.
+	etcd etcdProgram
 }
 
 // recordScripts is the subcommand record.
@@ -34,6 +37,8 @@ func recordScripts(ctx context.Context, args []string) error {
 	flags.IntVar(&r.parallel, "parallel", 4, "the number of scripts at a time")
 	flags.BoolVar(&r.onlyMissing, "missing", false, "skip the scripts that have a valid recording")
 	flags.BoolVar(&r.isVerbose, "v", false, "print the logs of the servers")
+	flags.StringVar(&r.own, "run", "", "play these `arguments` of schism run, and compare the model with the result")
+	flags.StringVar(&r.installedEtcd, "etcd", "", "an installed `program` to use in the place of the modelled etcd")
 	_ = flags.Parse(args) // it exits after an error
 	if r.parallel < 1 || path.Ext(r.file) == "" {
 		return errors.New("-parallel must be positive, and -scripts a file with an extension")
@@ -47,6 +52,24 @@ func recordScripts(ctx context.Context, args []string) error {
 		return err
 	}
 
+	dir, err := os.MkdirTemp("", "schism-oracle-")
+	if err != nil {
+		return err
+	}
+	defer os.RemoveAll(dir)
+	if slices.ContainsFunc(scripts, func(s script.Script) bool { return s.Scenario == script.Etcd }) {
+		if r.etcd, err = findEtcd(ctx, r.installedEtcd, dir); err != nil {
+			return err
+		}
+	}
+
+	if r.own != "" {
+		return r.compare(ctx, scripts[0])
+	}
+	return r.recordAll(ctx, scripts)
+}
+
+func (r *recorder) recordAll(ctx context.Context, scripts []script.Script) error {
 	var workers sync.WaitGroup
 	slots := make(chan struct{}, r.parallel)
 	failures := make([]error, len(scripts))
@@ -69,6 +92,10 @@ func recordScripts(ctx context.Context, args []string) error {
 
 // choose returns the scripts that match one of the patterns, or all if there is none. Each must be playable.
 func (r *recorder) choose(patterns []string) (chosen []script.Script, err error) {
+	if r.own != "" {
+		return r.ownScript(patterns)
+	}
+
 	text, err := os.ReadFile(r.file)
 	if err != nil {
 		return nil, err
@@ -134,17 +161,22 @@ func checkTools(scripts []script.Script) error {
 	return trial.open([]sim.NodeID{sim.Server(1)})
 }
 
-// record writes the recording of a script, once both takes are complete.
-func (r *recorder) record(ctx context.Context, s script.Script) (err error) {
-	log := io.Discard
-	if r.isVerbose {
-		log = os.Stderr
-	}
-	recording := script.Recording{Script: s.String()}
+// playTwice returns the recording of a script.
+func (r *recorder) playTwice(ctx context.Context, s script.Script) (recording script.Recording, err error) {
+	recording.Script = s.String()
 	for i := range recording.Takes {
-		if recording.Takes[i], recording.Release, err = recordTake(ctx, s, log); err != nil {
-			return err
+		if recording.Takes[i], recording.Release, err = r.recordTake(ctx, s); err != nil {
+			break
 		}
+	}
+	return recording, err
+}
+
+// record writes the recording of a script, once both takes are complete.
+func (r *recorder) record(ctx context.Context, s script.Script) error {
+	recording, err := r.playTwice(ctx, s)
+	if err != nil {
+		return err
 	}
 
 	file := script.RecordingFile(r.file, s.Name)

@@ -28,7 +28,8 @@ const (
 type zooKeeperCluster struct {
 	*cluster
 	members zab.Ensemble
-	// isDynamic is the value of reconfigEnabled. It is off, as by default, unless the script has a reconfig.
+	// isDynamic is set if the script has a reconfig. Only then do reconfigEnabled and standaloneEnabled differ from
+	// their defaults, as ZooKeeper's manual advises.
 	isDynamic bool
 }
 
@@ -132,6 +133,10 @@ func readZooKeeperLog(p *process, line string) {
 	switch {
 	case strings.Contains(line, "changed: leading - broadcast"):
 		p.state = leading
+	case strings.Contains(line, "running in standalone mode"):
+		p.isStandalone = true
+	case p.isStandalone && strings.Contains(line, "Using checkIntervalMs"): // its last line before it serves
+		p.state = leading
 	case strings.Contains(line, " - broadcast"):
 		p.state = following
 	case strings.HasSuffix(line, " - LOOKING\n"):
@@ -146,6 +151,7 @@ func (z *zooKeeperCluster) command(n sim.NodeID) []string {
 	return []string{"java", "-Xmx64m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData",
 		"-Djdk.net.hosts.file=hosts", "-Dzookeeper.jmx.log4j.disable=true",
 		logger + "defaultLogLevel=error", logger + "log." + quorum + "QuorumPeer=info",
+		logger + "log." + quorum + "QuorumPeerMain=warn", logger + "log.org.apache.zookeeper.server.ContainerManager=info",
 		"-cp", loggerJar + ":" + cmp.Or(os.Getenv(classPath), debianJar),
 		quorum + "QuorumPeerMain", z.folder(n) + ".cfg"}
 }
@@ -156,7 +162,7 @@ tickTime=%d
 initLimit=%s
 syncLimit=%s
 reconfigEnabled=%t
-standaloneEnabled=false
+standaloneEnabled=%t
 skipACL=yes
 forceSync=no
 preAllocSize=64
@@ -186,7 +192,7 @@ func (z *zooKeeperCluster) configure(n sim.NodeID, forced string) error {
 
 	s := z.script
 	text := fmt.Sprintf(ensembleConfig, dir, s.Duration("tick").Milliseconds(), s.Setting("init-limit"),
-		s.Setting("sync-limit"), z.isDynamic)
+		s.Setting("sync-limit"), z.isDynamic, !z.isDynamic)
 	return os.WriteFile(dir+".cfg", []byte(text+z.memberLines(members)), 0o644)
 }
 

@@ -45,7 +45,8 @@ var (
 )
 
 // ParseFile reads a list of scripts. Each is a name and the arguments of "schism run". An indented line continues the
-// previous one, and a line that begins with # is a comment.
+// previous one, and a line that begins with # is a comment. The line "draw 1-30" stands for the results of [Draw] with
+// these seeds, for both scenarios.
 func ParseFile(text string) ([]Script, error) {
 	text = comment.ReplaceAllString(text, "")
 	text = lineBreak.ReplaceAllString(text, " ")
@@ -54,6 +55,14 @@ func ParseFile(text string) ([]Script, error) {
 	for line := range strings.Lines(text) {
 		name, arguments, _ := strings.Cut(strings.TrimSpace(line), " ")
 		if name == "" {
+			continue
+		}
+		if name == "draw" {
+			drawn, err := drawAll(arguments)
+			if err != nil {
+				return nil, err
+			}
+			all = append(all, drawn...)
 			continue
 		}
 		isTaken := slices.ContainsFunc(all, func(s Script) bool { return s.Name == name })
@@ -67,6 +76,24 @@ func ParseFile(text string) ([]Script, error) {
 		}
 		s.Name = name
 		all = append(all, s)
+	}
+	return all, nil
+}
+
+// maxDrawn bounds the seeds of one line, since each script takes minutes to record.
+const maxDrawn = 1000
+
+// drawAll returns the scripts for a range of seeds, such as "1-30".
+func drawAll(seeds string) (all []Script, err error) {
+	from, to, _ := strings.Cut(seeds, "-")
+	first, errFirst := strconv.ParseUint(from, 10, 32)
+	last, errLast := strconv.ParseUint(to, 10, 32)
+	if errFirst != nil || errLast != nil || last < first || last-first >= maxDrawn {
+		return nil, fmt.Errorf("draw: want a range of at most %d seeds, such as 1-30, not %q", maxDrawn, seeds)
+	}
+
+	for seed := first; seed <= last; seed++ {
+		all = append(all, Draw(Etcd, seed), Draw(ZooKeeper, seed))
 	}
 	return all, nil
 }
