@@ -52,6 +52,12 @@ type Config struct {
 	// PaceProbes makes a leader wait for its next heartbeat if a follower rejects an entry that it has acknowledged, as
 	// after the loss of its disk. Otherwise, the two repeat that exchange until the network loses a message.
 	PaceProbes bool
+	// NewcomersVote lets a server that replaces another grant votes before a leader has sent it any entry, as etcd's
+	// does. That is safe only if its predecessor was removed first.
+	NewcomersVote bool
+	// SavedCommit, if not nil, is the last entry that the node knew to be committed before this start, which etcd
+	// keeps on its disk. A start with a forced membership discards all later entries, as --force-new-cluster does.
+	SavedCommit *Position
 	// MaxBatchEntries and MaxBatchBytes bound one AppendEntries; it carries at least one entry.
 	MaxBatchEntries, MaxBatchBytes int
 	// MaxInflight and MaxInflightBytes bound the entries sent to one follower and not acknowledged yet; one may be

@@ -136,6 +136,11 @@ func (n *Node) votes() bool { return !n.awaited() && n.configs.now.Voters.Member
 // not use, and no leader has sent it anything.
 func (n *Node) awaited() bool { return n.joins && n.log.LastIndex() == 0 && !n.configs.isForced() }
 
+// grantsVotes reports whether the node may answer a candidate with yes.
+func (n *Node) grantsVotes() bool {
+	return (n.NewcomersVote || !n.awaited()) && n.rules.MayVote(n.votes())
+}
+
 // needed reports whether the node may be needed as a leader: it is a voter, or it was one before a change
 // that is in force and, as far as it knows, not committed. Those who would elect each other without it may
 // not have heard of that change (thesis §4.2.2).

@@ -165,7 +165,7 @@ func (n *Node) handlePreVote(from sim.NodeID, m *RequestVote, out *sim.Effects) 
 		out.Decide("hears from "+n.leader.String(), "refuse the pre-vote")
 	case n.pledged():
 		out.Decide("a leader may rely on it", "refuse the pre-vote")
-	case n.awaited() || !n.rules.MayVote(n.votes()):
+	case !n.grantsVotes():
 		out.Decide("has no vote", "refuse the pre-vote")
 	case m.Term <= n.term:
 		out.Decide("the term is not new", "refuse the pre-vote")
@@ -200,7 +200,7 @@ func (n *Node) handleRequestVote(from sim.NodeID, m *RequestVote, out *sim.Effec
 	switch {
 	case m.Term < n.term:
 		out.Decide("the term is old", "refuse")
-	case n.awaited() || !n.rules.MayVote(n.votes()):
+	case !n.grantsVotes():
 		out.Decide("has no vote", "refuse")
 	case !n.rules.VoteFree(n.vote, from):
 		out.Decide("voted for "+n.vote.String(), "refuse")

@@ -214,7 +214,7 @@ func (m *monitor) objection(r *RequestVote) string {
 		return "the term is not new"
 	case r.Term == was.term && was.vote != 0 && was.vote != m.step.Event.From:
 		return "it has voted for another server"
-	case m.isNewcomer():
+	case m.isNewcomer() && !m.n.NewcomersVote:
 		return "the vote belongs to an earlier server with its name"
 	case isBehind(r.Last, was.last):
 		return "its own log is more up to date"

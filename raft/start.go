@@ -48,9 +48,23 @@ func (n *Node) load(d *sim.Disk, out *sim.Effects) error {
 	if err := n.loadForced(d); err != nil {
 		return err
 	}
+	n.useSavedCommit()
 	n.restoreConfigs()
 	n.inferCommit()
 	return nil
+}
+
+// useSavedCommit applies Config.SavedCommit to the log just read. A damaged disk may have lost that entry.
+func (n *Node) useSavedCommit() {
+	if n.SavedCommit == nil {
+		return
+	}
+	if n.log.matches(*n.SavedCommit) {
+		n.commit = max(n.commit, n.SavedCommit.Index)
+	}
+	if last := max(n.commit, n.SavedCommit.Index); n.configs.isForced() && last < n.log.LastIndex() {
+		n.log.cut(last)
+	}
 }
 
 // inferCommit learns from the log that the change of the membership before the last one in it is

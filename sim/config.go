@@ -68,6 +68,9 @@ type Config struct {
 	// Operate, if not nil, is asked before Provoke. If a client performs the named action for the server n, it returns
 	// the order for that client and true. It is for schism's own packages only.
 	Operate func(v View, n NodeID, what string) (o Order, ok bool)
+	// ServerFile, if not nil, is a file with File.Rewrite that each server has from its start. Such a server is meant
+	// to survive a wipe as a new one, so [View.Replaced] counts that too. It is for schism's own packages only.
+	ServerFile *File
 	// States, if not nil, returns the state of servers with the given name, or nil if there is none. It is called
 	// before the run, for each trigger that waits for a state.
 	States func(name string) State

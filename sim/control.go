@@ -1,6 +1,9 @@
 package sim
 
-import "time"
+import (
+	"cmp"
+	"time"
+)
 
 // Control is the [Faults] that an [Action] gets from a world: f.(sim.Control). It also implements [Accidents]. Both
 // interfaces are complete, so that other implementations stay valid: newer abilities are methods of Control alone.
@@ -206,16 +209,18 @@ type File struct {
 }
 
 // rewriteConfig updates n.config when a process ends. A file that is still on the disk has not taken effect yet.
-func (n *process) rewriteConfig() {
-	if n.config == nil || n.machine == nil {
+// first is Config.ServerFile.
+func (n *process) rewriteConfig(first *File) {
+	file := cmp.Or(n.config, first)
+	if file == nil || n.machine == nil || n.id.IsClient() {
 		return
 	}
-	if size, _ := n.disk.Size(n.config.Name); size > 0 {
+	if size, _ := n.disk.Size(file.Name); size > 0 {
 		return
 	}
 
-	if data := n.config.Rewrite(n.machine); data != nil {
-		n.config = &File{n.config.Name, data, n.config.Rewrite}
+	if data := file.Rewrite(n.machine); data != nil {
+		n.config = &File{file.Name, data, file.Rewrite}
 	}
 }
 

@@ -69,6 +69,9 @@ func (c Control) Wipe(id NodeID) {
 		if n.config != nil {
 			n.put(n.config)
 		}
+		if c.w.cfg.ServerFile != nil {
+			n.wipes++
+		}
 	}
 }
 

@@ -53,6 +53,8 @@ type process struct {
 	isDamaged bool
 	// replaced counts the machines that had the name of the node before.
 	replaced int
+	// wipes counts the wipes of its disk under Config.ServerFile.
+	wipes int
 	// config is the last file with File.Rewrite that the node has got, or nil.
 	config *File
 	// backlog is what became due during a pause, or while the node was busy.
@@ -132,6 +134,7 @@ func (n *process) reset(id NodeID, c *Config) {
 	n.dead = false
 	n.isDamaged = false
 	n.replaced = 0
+	n.wipes = 0
 	n.config = nil
 	n.losses = 0
 	n.lostAt = 0
@@ -211,7 +214,7 @@ func (n *process) start(w *World) {
 
 // end throws away the machine of n and everything that was meant for it.
 func (w *World) end(n *process) {
-	n.rewriteConfig()
+	n.rewriteConfig(w.cfg.ServerFile)
 	n.machine = nil
 	n.starting = false
 	n.isAwaited = false

@@ -51,7 +51,7 @@ func (v View) DownByFault(n NodeID) bool {
 // Replaced returns how many machines have had the name of n before this one; see [Accidents].Replace.
 func (v View) Replaced(n NodeID) int {
 	if p := v.w.node(n); p != nil {
-		return p.replaced
+		return p.replaced + p.wipes
 	}
 	return 0
 }

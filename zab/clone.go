@@ -127,6 +127,9 @@ func (x *election) encode(e *encoder) {
 	e.u64(uint64(x.round), uint64(x.timeout), flag(x.finalizing), uint64(x.joining))
 	e.vote(x.vote)
 	e.vote(x.current)
+	if x.refused.Leader != 0 {
+		e.vote(x.refused)
+	}
 	for _, set := range [...][]heard{x.received, x.settled} {
 		for _, h := range set {
 			e.vote(h.vote)

@@ -30,6 +30,13 @@ type Config struct {
 	// PatientDials makes only a refused dial count as a try. A learner then dials a silent leader for InitLimit ticks,
 	// as ZooKeeper's does.
 	PatientDials bool
+	// Standalone makes a server whose edited list names only itself serve without an election or a new epoch. It is
+	// ZooKeeper's standaloneEnabled.
+	Standalone bool
+	// Rewinds lets a learner give up committed transactions that its leader lacks, as ZooKeeper's does, instead of
+	// panicking. Only a lost disk or an edited list leads there. TakeRestore may then return a snapshot without a
+	// State, which stands for the application's first state.
+	Rewinds bool
 	// MaxOutstanding bounds the transactions that a leader proposes beyond what is committed.
 	MaxOutstanding int
 	// SnapshotTrailing is the number of transactions before a snapshot that stay in memory and in the log for

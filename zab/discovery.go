@@ -306,6 +306,9 @@ func (p *Peer) handleLeaderInfo(m *LeaderInfo, out *sim.Effects) {
 		p.look("an epoch out of turn", out)
 		return
 	case !follows:
+		if p.Rewinds {
+			p.election.refused = Vote{Leader: p.leader, PeerEpoch: m.Epoch}
+		}
 		p.look("the leader's epoch is old", out)
 		return
 	}

@@ -22,6 +22,9 @@ type election struct {
 	finalizing bool
 	// joining are the voters of the next ensembles that others have told of in this election.
 	joining Servers
+	// refused is the last leader whose epoch was too old for this server, with that epoch. It is set only under
+	// Config.Rewinds.
+	refused Vote
 }
 
 // heard is what a server has told last.
@@ -34,6 +37,11 @@ type heard struct {
 
 // startElection begins a new round with a vote for this server itself.
 func (p *Peer) startElection(out *sim.Effects) {
+	if p.isStandalone() {
+		p.serveAlone(out)
+		return
+	}
+
 	e := &p.election
 	p.state, p.phase, p.leader = Looking, Election, 0
 	e.round++
@@ -155,6 +163,11 @@ func (p *Peer) better(n *Notification, b Vote) bool {
 // ZooKeeper ignores what n5 says (validVoter), so that both wait for each other until one of them restarts.
 func (p *Peer) handleLookingVote(slot Slot, n *Notification, out *sim.Effects) {
 	e := &p.election
+	if e.refused.Leader != 0 && n.PeerEpoch <= e.refused.PeerEpoch { // a learner of that leader has lost it
+		e.refused = Vote{}
+		p.startElection(out)
+	}
+
 	switch {
 	case n.Round < e.round:
 		out.Decide("an old round", "tell it the new one")
@@ -203,6 +216,12 @@ func (p *Peer) handleSettledVote(slot Slot, n *Notification, out *sim.Effects) {
 		return
 	}
 	e := &p.election
+	if n.Leader == e.refused.Leader && n.PeerEpoch == e.refused.PeerEpoch {
+		// ZooKeeper tries that leader again and again, each time in a new round. To wait for the next election, and
+		// to begin a new round then, has the same effect.
+		return
+	}
+
 	h := heard{n.Vote, n.Round, n.State, true}
 	if n.Round == e.round {
 		e.received[slot] = h

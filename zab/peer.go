@@ -202,6 +202,10 @@ func (p *Peer) receive(ev *sim.Event, out *sim.Effects) {
 	if !ok || p.disk.unfit {
 		return
 	}
+	if p.isStandalone() { // it has no ports for other servers
+		out.Close(ev.Chan)
+		return
+	}
 	switch m := ev.Msg.(type) {
 	case *Hello:
 		p.handleHello(slot, ev.Chan, out)
@@ -305,7 +309,10 @@ func (p *Peer) Serving() bool { return p.state != Looking && p.phase == Broadcas
 
 // Reign implements [sim.Leader]: a server leads once a quorum has accepted its history.
 func (p *Peer) Reign() (sim.Reign, bool) {
-	return sim.Reign(p.currentEpoch), p.state == Leading && p.phase == Broadcast
+	if p.state == Leading && p.phase == Broadcast {
+		return sim.Reign(p.lead.epoch), true // this is the current epoch, unless the server is standalone
+	}
+	return sim.Reign(p.currentEpoch), false
 }
 
 // NextCommitted returns transactions that are committed and have not been returned before, at most max of them, in

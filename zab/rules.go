@@ -27,7 +27,8 @@ type Rules struct {
 	// the promise counts for this leader (Learner.registerWithLeader).
 	Promises func(accepted, proposed Epoch) (follows, counts bool)
 	// Yields says whether the leader of the epoch leading gives up because a voter has accepted the epoch accepted.
-	// That voter would never follow it. ZooKeeper's leader goes on, and leaves the voter outside for its reign.
+	// That voter would never follow it. ZooKeeper's leader goes on, and leaves the voter outside for its reign, as it
+	// does in the scenario zookeeper/defaults.
 	Yields func(leading, accepted Epoch) bool
 	// Ahead says whether a follower knows more than the leader, which must not lead it then (Leader.waitForEpochAck).
 	Ahead func(followerEpoch Epoch, follower Zxid, leaderEpoch Epoch, leader Zxid) bool

@@ -140,5 +140,8 @@ func (p *Peer) TakeRestore() (Snapshot, bool) {
 	}
 	s.restore = false
 	p.applied = s.last.at.Index
+	if s.last.file == nil { // see Config.Rewinds
+		return Snapshot{}, true
+	}
 	return Snapshot{s.last.at, s.last.state()}, true
 }

@@ -259,6 +259,9 @@ func (p *Peer) cutHistory(last Index, out *sim.Effects) {
 	if last >= p.history.LastIndex() {
 		return
 	}
+	if last < p.committed && p.canRewind(last) {
+		p.rewind()
+	}
 	if last < p.committed {
 		panic("zab: a committed transaction is cut off")
 	}

@@ -52,10 +52,15 @@ func (p *Peer) handleSync(m *Sync, out *sim.Effects) {
 		p.look("a synchronization out of turn", out)
 		return
 	}
-	if m.Mode != Snap {
-		if t, ok := p.history.At(m.At.Index); !ok || t.Zxid != m.At.Zxid {
+	if t, ok := p.history.At(m.At.Index); m.Mode != Snap && (!ok || t.Zxid != m.At.Zxid) {
+		if !p.canRewind(0) {
 			panic("zab: a synchronization from a transaction that is not here")
 		}
+		// The history is that of another cluster, which ZooKeeper's leader replaces by a snapshot. Without a history,
+		// this server gets all of the leader's at its next try.
+		p.cutHistory(0, out)
+		p.look("the leader has another history", out)
+		return
 	}
 	n.stage, n.sync = syncing, m
 }
@@ -112,7 +117,7 @@ func (p *Peer) handleNewLeader(m *NewLeader, out *sim.Effects) {
 func (p *Peer) installSnapshot(out *sim.Effects) {
 	got, _ := openImage(p.learn.sync.Snapshot)
 	s := &p.snapshots
-	if got.at.Index < p.committed {
+	if got.at.Index < p.committed && !p.Rewinds {
 		panic("zab: a snapshot takes back what is committed")
 	}
 	s.last, s.restore = got, true

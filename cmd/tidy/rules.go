@@ -221,6 +221,7 @@ var exceptions = []exception{
 	{"scenarios/oracle/*", ruleImport, "sync", "real servers play many lists at once"},
 	{"scenarios/oracle/*", ruleImport, "sync/atomic", "real servers play many lists at once"},
 	{"scenarios/oracle/*", ruleImport, "math/rand/v2", "a list is drawn from its seed"},
+	{"scenarios/oracle/internal/script/draw.go", ruleImport, "math/rand/v2", "a script is drawn from its seed"},
 	{"scenarios/internal/observe/proofs/", ruleImport, "sync",
 		"workers share results that follow from their keys alone"},
 	{"scenarios/internal/cases/sites/", ruleImport, "sync", "each package of a program is parsed once for all workers"},

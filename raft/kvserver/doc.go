@@ -40,7 +40,8 @@
 //     pass the history through kvspec.WithoutDeposed before kvspec.JudgeLeases.
 //   - Raft.ForwardProposals makes followers pass writes and reads on, instead of naming the leader. It is off by
 //     default, unlike in etcd. Swarms draw it.
-//   - etcd also has Raft.AnnounceCommits, Raft.EarlyQuorumCheck, and raft.AtApply as its Raft.ApplyConfigAt.
+//   - etcd also has Raft.AnnounceCommits, Raft.EarlyQuorumCheck, Raft.NewcomersVote and Raft.SavedCommit, and
+//     raft.AtApply as its Raft.ApplyConfigAt.
 //
 // The scenario etcd/defaults has etcd's value for each of these.
 //
@@ -61,7 +62,8 @@
 //     etcd counts a new learner as a voter, so it adds none while one of three voters is down. It also counts a voter
 //     as active only once that has been connected for 5 s.
 //   - Only the leader takes a membership change, whereas etcd's followers pass one on.
-//   - A removed member keeps running, whereas etcd exits. etcd also exits if its disk is empty and a peer knows it.
+//   - A removed member keeps running, whereas etcd exits, as it does in the scenario etcd/defaults. etcd also exits if
+//     its disk is empty and a peer knows it.
 //   - A new leader extends each lease by Raft.ElectionMax. etcd extends it by one election timeout, which is half that.
 //   - A member that is removed and added again keeps its identity, whereas etcd gives it a new ID. To empty its disk
 //     in between, use the fault "replace", and not "wipe".

@@ -57,7 +57,8 @@ func (h *host) chooseForced() {
 func (h *host) prepareForced() {
 	h.forced = nil
 	protocol := h.system.Protocol.Deployment.Forced
-	if !h.forces || protocol == nil {
+	isFaithful := protocol != nil && h.Run.Setting(recorded.Faithful) == "true"
+	if !isFaithful && (!h.forces || protocol == nil) {
 		return
 	}
 
@@ -65,8 +66,8 @@ func (h *host) prepareForced() {
 	if first == nil {
 		first = checker.MajorityOf(1<<len(h.Run.Servers) - 1)
 	}
-	h.forced = forced.New(forced.Setup{Protocol: protocol, IsFormer: h.hasFormerLists, First: first,
-		Notice: h.Run.Notice, Exempt: h.exempt})
+	h.forced = forced.New(forced.Setup{Protocol: protocol, IsFormer: h.hasFormerLists, IsFaithful: isFaithful,
+		Forces: h.forces, First: first, Notice: h.Run.Notice, Exempt: h.exempt})
 }
 
 // watchForced puts the monitor before the observers of a run, and lets their checks end when they no longer apply.
@@ -76,6 +77,9 @@ func (h *host) watchForced() []sim.Observer {
 	}
 
 	all := []sim.Observer{h.forced}
+	if !h.forces {
+		return append(all, h.watch...)
+	}
 	for _, o := range h.watch {
 		switch o.(type) {
 		case *narrator, *differences:
@@ -94,6 +98,11 @@ func (h *host) takeForced(config *sim.Config) {
 	if h.forced == nil {
 		return
 	}
+	config.ServerFile = h.forced.ServerFile()
+	if !h.forces {
+		return
+	}
+
 	operate := config.Operate
 	config.Operate = func(v sim.View, n sim.NodeID, what string) (sim.Order, bool) {
 		order, isList := h.forced.Assign(v, n, what)

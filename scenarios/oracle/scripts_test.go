@@ -86,25 +86,39 @@ var knownCauses = map[string]struct {
 	"z-wipe":              {1, "first write of the new epoch"},
 	"e-restart":           {1, "rejoined a quorum"},
 	"e-learner-unhealthy": {1, "learner counts as a voter"},
-	"e-removed":           {1, "removed member has answered"},
-	"e-wipe":              {2, "empty disk"},
-	"e-wipe-one":          {1, "empty disk"},
-	"e-wipe-existing":     {2, "identity and vote"},
+	"e-wipe":              {3, "empty disk"},
+	"e-wipe-one":          {2, "empty disk"},
+	"z-grow-empty":        {1, "began with a list of one"},
+	"z-grow-spares":       {1, "began with a list of one"},
 }
+
+// drawnCauses lists the notices that may explain a difference in a drawn script.
+var drawnCauses = []string{"its leader lacks an entry that it has applied", "election between equal histories"}
+
+func isDrawn(name string) bool { return strings.Contains(name, "-drawn-") }
 
 func expectKnownCause(t *testing.T, name string, f agreement.Finding) {
 	t.Helper()
+	notices := strings.Join(f.Notices, "\n")
+	isGiven := func(cause string) bool { return strings.Contains(notices, cause) }
+	if isDrawn(name) {
+		if !slices.ContainsFunc(drawnCauses, isGiven) {
+			t.Errorf("drawnCauses explains none of %q; the notices are %q", f.Differences, f.Notices)
+		}
+		return
+	}
+
 	want := knownCauses[name]
-	if len(f.Differences) != want.differences || !strings.Contains(strings.Join(f.Notices, "\n"), want.notice) {
+	if len(f.Differences) != want.differences || !isGiven(want.notice) {
 		t.Errorf("knownCauses has %+v, but the differences are %q, and the notices %q", want, f.Differences, f.Notices)
 	}
 }
 
 // TestRecordedScripts plays both real runs of each script to the models, with the measured times and the lowest seed
-// that elects the same first leader. It compares answers, watch events, elections, and the time from a heal until all
-// servers have a leader. Without calls, it compares the first write after each fault. Only ZooKeeper's leaders must
-// have the same names. Times may differ by 2 s plus two ticks or election timeouts. A timeout equals a refusal to
-// serve.
+// that elects the same first leader. It compares answers, watch events, elections, exits, and the time from a heal
+// until all servers have a leader. Without calls, it compares the first write after each fault. Only ZooKeeper's
+// leaders must have the same names. Times may differ by 2 s plus two ticks or election timeouts. A timeout equals a
+// refusal to serve.
 //
 //   - A script that agrees must print no notice of a difference, and one that differs must print one. If only one run
 //     agrees, both behaviours are real, and the rule must hold for one of them.
@@ -112,6 +126,7 @@ func expectKnownCause(t *testing.T, name string, f agreement.Finding) {
 //   - An edited recording or script fails the test.
 //
 // -v -run RecordedScripts/z-grow prints both sides and the model's command. -schism.scripts FILE tests other scripts.
+// The recorder runs in another folder, so give both an absolute path.
 func TestRecordedScripts(t *testing.T) {
 	all := readScripts(t, *scriptsFile)
 	counts := map[agreement.Standing]int{}

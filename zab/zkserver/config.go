@@ -69,6 +69,7 @@ type policy struct {
 	reconfigs      bool
 	extendedTypes  bool
 	singleVoter    bool
+	rewinds        bool
 	maxRequest     int
 	// config is the first membership, as the tree has it.
 	config string
@@ -97,6 +98,7 @@ func newPolicy(c *Config) *policy {
 		reconfigs:      c.ReconfigEnabled,
 		extendedTypes:  c.ExtendedTypes,
 		singleVoter:    c.SingleVoter,
+		rewinds:        c.Zab.Rewinds,
 		maxRequest:     cmp.Or(c.MaxRequestBytes, zkapi.MaxRequest),
 		config:         membership(&c.Zab.Ensemble, c.Zab.Servers).String(),
 		rules:          c.Rules.complete(),

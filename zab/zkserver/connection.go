@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"schism/sim"
+	"schism/zab"
 	"schism/zab/zkapi"
 	"schism/zab/ztree"
 )
@@ -119,12 +120,23 @@ func (s *Server) receive(ev *sim.Event, out *sim.Effects) {
 	s.cut(c, out)
 }
 
+// reached returns the highest zxid that a client may have seen if this server is to take it. ZooKeeper's leader counts
+// the beginning of its epoch, so it takes a client that has seen writes which the cluster has lost since.
+func (s *Server) reached() zkapi.Zxid {
+	last := s.tree.LastProcessed()
+	if !s.policy.rewinds || !s.leads() || s.applied < s.peer.CommittedIndex() {
+		return last
+	}
+	epoch, _ := s.peer.Reign()
+	return max(last, zkapi.Zxid(zab.NewZxid(zab.Epoch(epoch), 0)))
+}
+
 // connect handles what a client says first (ZooKeeperServer.processConnectRequest). Who has seen more than this
 // server is sent away: it would go back in time.
 func (s *Server) connect(c *connection, m *zkapi.ConnectRequest, out *sim.Effects) {
 	timeout := min(max(m.Timeout, s.policy.minTimeout), s.policy.maxTimeout)
 	switch {
-	case !s.policy.rules.Serves(m.LastZxidSeen, s.tree.LastProcessed()):
+	case !s.policy.rules.Serves(m.LastZxidSeen, s.reached()):
 		out.Decide("the client has seen more", "close")
 		out.Mark("client-ahead")
 		s.cut(c, out)

@@ -201,7 +201,8 @@ func (s *Server) noop(r *ztree.Request) zkapi.Txn {
 
 // nextZxid returns the number of the next transaction that this server proposes.
 func (s *Server) nextZxid() zab.Zxid {
-	if last := s.peer.History().Last().Zxid; last.Epoch() == s.epoch {
+	epoch, _ := s.peer.Reign() // that of a standalone server may be older than s.epoch
+	if last := s.peer.History().Last().Zxid; last.Epoch() == zab.Epoch(epoch) {
 		return last + 1
 	}
 	return zab.NewZxid(s.epoch, 1)

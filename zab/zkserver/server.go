@@ -137,7 +137,7 @@ func (s *Server) follow(out *sim.Effects) {
 	if s.peer.Serving() {
 		for s.applied < s.exact && s.apply(out) {
 		}
-		epoch = s.peer.CurrentEpoch()
+		epoch = max(s.peer.CurrentEpoch(), 1) // a standalone server may never have had an epoch
 	}
 	if epoch != s.epoch {
 		s.stopServing(out)

@@ -79,6 +79,15 @@ func frame(exact zab.Index, tree []byte) []byte {
 // restore replaces the tree by that of a snapshot. If it is fuzzy, what it has seen of later transactions is in the
 // history of every leader, since it was applied: it is applied again, in order, before anybody is served.
 func (s *Server) restore(snap *zab.Snapshot) {
+	if snap.State == nil { // see zab.Config.Rewinds
+		s.tree = ztree.New(s.policy.tree, s.policy.config)
+		s.applied = 0
+		s.saved = 0
+		s.exact = 0
+		s.saving = saving{}
+		return
+	}
+
 	exact, n := binary.Uvarint(snap.State)
 	if n <= 0 {
 		panic("zkserver: restore: no index")

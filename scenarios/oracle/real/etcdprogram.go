@@ -19,7 +19,7 @@ func findEtcd(ctx context.Context, installed, dir string) (etcdProgram, error) {
 		installed = filepath.Join(dir, "etcd")
 		build := exec.CommandContext(ctx, "go", "build", "-o", installed, "schism/scenarios/oracle/real/member")
 		if output, err := build.CombinedOutput(); err != nil {
-			return etcdProgram{}, fmt.Errorf("build etcd in the recorder's own folder, or set -etcd: %w: %s", err, output)
+			return etcdProgram{}, fmt.Errorf("build etcd, which needs the recorder's folder: %w: %s", err, output)
 		}
 	}
 

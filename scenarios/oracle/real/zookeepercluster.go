@@ -151,7 +151,8 @@ func (z *zooKeeperCluster) command(n sim.NodeID) []string {
 	return []string{"java", "-Xmx64m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData",
 		"-Djdk.net.hosts.file=hosts", "-Dzookeeper.jmx.log4j.disable=true",
 		logger + "defaultLogLevel=error", logger + "log." + quorum + "QuorumPeer=info",
-		logger + "log." + quorum + "QuorumPeerMain=warn", logger + "log.org.apache.zookeeper.server.ContainerManager=info",
+		logger + "log." + quorum + "QuorumPeerMain=warn",
+		logger + "log.org.apache.zookeeper.server.ContainerManager=info",
 		"-cp", loggerJar + ":" + cmp.Or(os.Getenv(classPath), debianJar),
 		quorum + "QuorumPeerMain", z.folder(n) + ".cfg"}
 }

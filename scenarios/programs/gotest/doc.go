@@ -208,6 +208,8 @@
 //
 // # Properties with rapid
 //
+// rapid 1.2.0 and older name a file with the failure, which is lost with the simulated disk; replay the seed instead.
+//
 // rapid's draws follow from the seed. To shrink an input, rapid needs a property that has the same result each time.
 // rapid.SyncTest, or any other bubble of testing/synctest in a property, restarts the scheduler and the random numbers.
 // A property without a bubble does so with this first line, which has no effect under go test:

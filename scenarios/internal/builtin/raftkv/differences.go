@@ -5,6 +5,7 @@ import (
 
 	"schism/raft"
 	"schism/raft/kvapi"
+	"schism/raft/kvserver"
 	"schism/raft/quorum"
 	"schism/scenarios/internal/builtin/difference"
 	"schism/scenarios/internal/cases/recorded"
@@ -32,6 +33,7 @@ type differences struct {
 	committed raft.Index
 	servers   []incarnation
 	members   []member
+	disks     []disk
 	clients   []openCall
 	links     difference.Links
 }
@@ -56,6 +58,7 @@ func (k *RaftKV) NewDifferences() sim.Observer {
 		hasCalls:        k.run.Setting(recorded.Calls) != "",
 		servers:         make([]incarnation, len(k.run.Servers)),
 		members:         make([]member, len(k.run.Servers)),
+		disks:           make([]disk, len(k.run.Servers)),
 		clients:         make([]openCall, len(k.run.Clients)),
 	}
 }
@@ -69,11 +72,17 @@ func (d *differences) Observe(v sim.View, s *sim.StepInfo) error {
 		d.notice(difference.Backoff)
 	}
 
+	if s.Event.Kind == sim.Crashed && !s.Node.IsClient() {
+		d.disks[s.Node.Number()-1].ranUntil = s.At
+	}
+
 	server := raftServerOf(s.Machine)
 	switch {
 	case s.Node.IsClient() && d.hasCalls:
 		d.observeClient(v, s)
 	case server != nil && !s.RefusesStart():
+		d.observePanic(s)
+		d.observeDisk(s, server.Raft())
 		d.observeMember(v, s, server.Raft())
 		d.observeServer(v, s, server.Raft())
 	}
@@ -96,6 +105,10 @@ func (d *differences) observeServer(v sim.View, s *sim.StepInfo, node *raft.Node
 	}
 	if s.At < life.waitsUntil && hasWorkingLeader(v, node) {
 		d.notice(noticeEarlyRefusal)
+	}
+
+	if read, ok := s.Event.Msg.(*kvserver.Relayed); ok && d.hasCalls && v.IsCut(s.Node, read.Client) {
+		d.notice(noticeRelayedRead)
 	}
 
 	// A sync that a pause has interrupted also looks long, but the server is sound when it resumes.

@@ -14,6 +14,8 @@ const (
 		"forwarding=true and the scenario etcd/defaults do"
 	noticeChangeAtFollower = `a follower has refused a membership change; real etcd passes it on to the leader, so ` +
 		`leave out the "at" of that call`
+	noticeRelayedRead = "a follower has passed a read on to a leader that cannot reach the client; in real etcd, the " +
+		"follower answers it"
 	noticeEarlyRefusal = "a server has refused a call shortly before it found a leader; real etcd holds the call " +
 		"until then, and can still answer it" + useDefaults
 	noticeLostSession = "a write has failed with ErrSessionExpired; real etcd takes writes without a session" +

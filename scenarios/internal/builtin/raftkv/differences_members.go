@@ -20,10 +20,6 @@ const (
 	noticeEarlyChange   = "the new members have decided on a membership change, and the old ones would have decided " +
 		"otherwise; real etcd asks the old ones, as the setting config-at-apply=true and the scenario etcd/defaults do"
 	noticeRemovedAnswers = "a removed member has answered a call; real etcd exits as soon as it learns of its removal"
-	noticeEmptyStart     = "a member has started with an empty disk; with unchanged flags, real etcd refuses to " +
-		"start if it reaches a peer that knows the member"
-	noticeSameIdentity = "a replacement has started while its predecessor is still a member; real etcd gives it " +
-		"that member's identity and vote at once, which can lose writes"
 )
 
 // etcdHealthInterval is the time for which a peer must have been connected before etcd counts it as healthy.
@@ -39,6 +35,8 @@ type member struct {
 	addedAt sim.Time
 	// hasData is set once it has had a log as a member.
 	hasData bool
+	// hasOldData is set if it has been added again, and has not started with an empty disk since its removal.
+	hasOldData bool
 	// hasExited is set from the moment at which etcd would have learned of its removal until it is added again.
 	hasExited bool
 	// isForcedOut is set if a forced list has left it out, in a scenario whose old members keep running.
@@ -57,12 +55,8 @@ func (m *member) noticeOnAnswer() string {
 func (d *differences) observeMember(v sim.View, s *sim.StepInfo, node *raft.Node) {
 	m := &d.members[s.Node.Number()-1]
 	if s.Event.Kind == sim.Start && node.LastIndex() == 0 {
-		switch {
-		case !m.hasData || !d.isKnownToAPeer(v, s.Node):
-		case s.Event.Joins:
-			d.notice(noticeSameIdentity)
-		default:
-			d.notice(noticeEmptyStart)
+		if m.hasData {
+			d.examineEmptyStart(v, s)
 		}
 		*m = member{addedAt: m.addedAt}
 	}
@@ -74,6 +68,10 @@ func (d *differences) observeMember(v sim.View, s *sim.StepInfo, node *raft.Node
 				d.members[slot].isForcedOut = true
 			}
 		}
+	}
+
+	if _, isAppend := s.Event.Msg.(*raft.AppendEntries); isAppend && m.hasOldData && !d.k.isFaithful {
+		d.notice(noticeOldData)
 	}
 
 	if node.AppliedIndex() > m.applied {
@@ -88,7 +86,7 @@ func (d *differences) observeMember(v sim.View, s *sim.StepInfo, node *raft.Node
 	}
 	// etcd's members keep dialing each other, and a peer answers a removed one with the news of its removal.
 	for slot, id := range v.Servers() {
-		if m.removed.Has(quorum.Slot(slot)) && difference.Reaches(v, s.Node, id) {
+		if m.removed.Has(quorum.Slot(slot)) && difference.Reaches(v, s.Node, id) && !d.k.isFaithful {
 			d.members[slot].hasExited = true
 		}
 	}
@@ -127,7 +125,7 @@ func (d *differences) examineChange(v sim.View, leader *raft.Node, op *kvapi.Op)
 		m := &d.members[slot]
 		m.removed &^= added
 		if added.Has(quorum.Slot(slot)) {
-			*m = member{applied: m.applied, addedAt: v.Now()}
+			*m = member{applied: m.applied, addedAt: v.Now(), hasOldData: m.hasData}
 		}
 	}
 }

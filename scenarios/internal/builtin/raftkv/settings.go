@@ -145,6 +145,7 @@ func (k *RaftKV) recordCorrections() {
 	hasCalls := k.run.Setting(recorded.Calls) != ""
 	k.callsLeader = hasCalls && k.isRoundRobin() && harness.Has(k.run, recorded.CallsAtLeader)
 	k.unchecksLeader = k.settings.Has(tuning.UncheckedReads) && harness.Has(k.run, recorded.UncheckedLeader)
+	k.isFaithful = k.Setup.hasEtcdDefaults && harness.Revise(k.run, recorded.Faithful, false, true)
 }
 
 // isRoundRobin reports whether the clients begin each operation at another server, which exercises forwarding. etcd's

@@ -68,8 +68,9 @@ type RaftKV struct {
 	isObserved bool
 	// checksConformance and hasServer are set once the run has called conformance and server.
 	checksConformance, hasServer bool
-	// removals is used only after a forced restart.
-	removals removals
+	// isFaithful is the value of recorded.Faithful. identities is used only by the scenario [Defaults].
+	isFaithful bool
+	identities identities
 	// journal is nil unless a check needs it.
 	journal *raftJournal
 	// memberChanges is used only if the membership changes.
@@ -202,7 +203,7 @@ func setUpRaft(r *harness.Run, setup *RaftSetup) harness.System {
 	k.isObserved = false
 	k.checksConformance = false
 	k.hasServer = false
-	k.removals = removals{}
+	k.identities = identities{}
 	k.mail.Reset()
 	k.requests.Reset()
 	k.memory.Reset()
@@ -265,7 +266,7 @@ func (k *RaftKV) system() harness.System {
 		Server: k.server, Service: k.clients(), Replies: k.replies,
 		Observers: func() []sim.Observer {
 			k.isObserved = true
-			return watch
+			return k.forIdentities(watch...)
 		},
 		Topics:      NewTopics(),
 		Conformance: k.conformance,
@@ -288,7 +289,7 @@ func (s *RaftSetup) baseline() sim.Ratio {
 // conformance returns the checks of the rules of Raft and of the store.
 func (k *RaftKV) conformance() []sim.Observer {
 	k.checksConformance = true
-	return []sim.Observer{raft.NewConformance(k.ghost), kvcheck.New(&k.Ledger, raftServerOf)}
+	return k.forIdentities(raft.NewConformance(k.ghost), kvcheck.New(&k.Ledger, raftServerOf))
 }
 
 // LacksConfig reports whether the checks of conformance lack the configuration of a server, which they need from
@@ -340,6 +341,7 @@ func (k *RaftKV) config(id sim.NodeID, servers []sim.NodeID) kvserver.Config {
 	c.Raft.AnnounceCommits = k.Setup.hasEtcdDefaults
 	c.Raft.EarlyQuorumCheck = k.Setup.hasEtcdDefaults
 	c.Raft.PaceProbes = k.Setup.hasEtcdDefaults // its network loses no message
+	c.Raft.NewcomersVote = k.isFaithful
 	k.settings.ApplyDrawn(&c)
 	if k.snapshotEvery != k.Setup.SnapshotEvery {
 		c.SnapshotEvery = k.snapshotEvery
@@ -369,11 +371,10 @@ func (k *RaftKV) server(id sim.NodeID, servers []sim.NodeID) sim.Machine {
 		electOften(&c.Raft, k.run.Rand(id).Uint64())
 	}
 	k.leaseReads, k.confirmsLeases = c.LeaseReads, c.ConfirmLeases
-	s := kvserver.NewServer(c)
 	if k.Setup.Decorate != nil {
-		return k.Setup.Decorate(s)
+		return k.Setup.Decorate(kvserver.NewServer(c))
 	}
-	return k.withRemovals(s)
+	return k.withIdentity(c)
 }
 
 // clients returns the clients of the store.

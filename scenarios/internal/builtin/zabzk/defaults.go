@@ -4,7 +4,10 @@ import (
 	"time"
 
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/clients/calls"
 	"schism/scenarios/internal/plans/faultplan"
+	"schism/zab"
+	"schism/zab/zkserver"
 )
 
 // zooKeeperTick is the tickTime of ZooKeeper's sample configuration, and zkCliSession the session timeout for which its
@@ -34,4 +37,14 @@ func (s *ZabSetup) notifyMax() time.Duration {
 		return zooKeeperNotifyMax
 	}
 	return zabNotifyMax
+}
+
+// followZooKeeper turns off the ways in which our ZAB is more careful than ZooKeeper after an operator's mistake. A
+// script with a reconfig implies standaloneEnabled=false, which ZooKeeper's manual advises beside reconfigEnabled.
+func (k *ZabZK) followZooKeeper(c *zkserver.Config) {
+	isDynamic := k.needs.Has(calls.Members)
+	c.SingleVoter = isDynamic
+	c.Zab.Standalone = !isDynamic
+	c.Zab.Rewinds = true
+	c.Zab.Rules = &zab.Rules{Yields: func(_, _ zab.Epoch) bool { return false }}
 }

@@ -40,6 +40,7 @@ type differences struct {
 	// hasCalls is set if the user has written the operations, and so reads their answers.
 	hasCalls bool
 	servers  []spell
+	pasts    []past
 	clients  []contact
 	links    difference.Links
 }
@@ -74,6 +75,7 @@ func (k *ZabZK) NewDifferences() sim.Observer {
 		k:        k,
 		hasCalls: k.run.Setting(recorded.Calls) != "",
 		servers:  make([]spell, len(k.run.Servers)),
+		pasts:    make([]past, len(k.run.Servers)),
 		clients:  make([]contact, len(k.run.Clients)),
 	}
 }
@@ -98,8 +100,13 @@ func (d *differences) Observe(v sim.View, s *sim.StepInfo) error {
 		d.observeSession(v, s)
 		d.observeEpoch(v, s)
 		d.observeCall(s, isInScript)
-	case server != nil && isInScript:
-		d.observeWaits(v, s, server.Zab())
+	case s.Event.Kind == sim.Crashed && !s.Node.IsClient():
+		d.observeCrash(s)
+	case server != nil && !s.RefusesStart():
+		d.observeRecovery(v, s, server.Zab())
+		if isInScript {
+			d.observeWaits(v, s, server.Zab())
+		}
 	}
 	return nil
 }

@@ -12,7 +12,7 @@ import (
 	"schism/zab/zkapi"
 )
 
-// forcedLists is the forced.Protocol and the forced.Edited of ZAB, which document its methods.
+// forcedLists is the forced.Protocol, forced.Edited and forced.Refusing of ZAB, which document its methods.
 type forcedLists struct{ emptiesSpares bool }
 
 func (forcedLists) File(list string, servers []sim.NodeID) (name string, data []byte, err error) {
@@ -43,6 +43,11 @@ func (forcedLists) Adds(op *sim.Op, n sim.NodeID) bool {
 }
 
 func (f forcedLists) EmptiesSpares() bool { return f.emptiesSpares }
+
+func (forcedLists) Refuses(s *sim.StepInfo) bool {
+	m, ok := s.Event.Msg.(*zab.LeaderInfo)
+	return ok && m.Epoch < zabServerOf(s.Machine).Zab().AcceptedEpoch()
+}
 
 func (forcedLists) Membership(server sim.Machine) checker.Membership {
 	p := zabServerOf(server).Zab()

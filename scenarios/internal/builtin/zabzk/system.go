@@ -59,6 +59,8 @@ type ZabZK struct {
 	// Config is the intended configuration of the servers, and corners holds the corner settings of this run.
 	Config  zkserver.Config
 	corners []func(*zkserver.Config)
+	// isFaithful is the value of recorded.Faithful.
+	isFaithful bool
 	// contended is set if the clients of this run compete for a few nodes.
 	contended bool
 	// isObserved is set unless Options.Outside leaves out the observers. Commits is empty then.
@@ -181,6 +183,7 @@ func setUpZab(r *harness.Run, setup *ZabSetup) harness.System {
 	k.snapshotEvery = harness.Pick(r, harness.SnapshotEvery, setup.SnapshotEvery)
 	k.drawSettings()
 	k.drawCorners()
+	k.isFaithful = setup.hasZooKeeperDefaults && harness.Revise(r, recorded.Faithful, false, true)
 	k.followSettings()
 	// These clients abandon requests on purpose, so their scenarios let them finish before the faults end.
 	if span := r.Setting(recorded.Span); span != "" && span != "0s" && (setup.corners || setup.impolite) {
@@ -302,6 +305,9 @@ func (k *ZabZK) config(id sim.NodeID, servers []sim.NodeID) zkserver.Config {
 	c.Zab.SnapshotTrailing = c.SnapshotEvery / 2
 	if k.ensemble.Voters != 0 {
 		c.Zab.Ensemble = k.ensemble
+	}
+	if k.isFaithful {
+		k.followZooKeeper(&c)
 	}
 	k.settings.ApplyDrawn(&c)
 	if k.Setup.Tune != nil {

@@ -139,6 +139,7 @@ const (
 	Description      = "client.described"
 	EndedProcesses   = "checks.ended-processes"
 	LivingServers    = "probes.living-servers"
+	Faithful         = "servers.faithful"
 	HalfLeads        = "half-is-enough.leads"
 	HardDeadlines    = "hard-deadlines"
 	KnownExits       = "known-exits"

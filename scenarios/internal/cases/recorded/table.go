@@ -156,6 +156,8 @@ var Table = []Row{
 		"return. New runs have `true`."),
 	boolean(HalfLeads, "false", "On the built-in Raft, `half-is-enough` also turns on `no-check-quorum`, unless that "+
 		"is given. New runs have `true`."),
+	boolean(Faithful, "false", "`etcd/defaults` and `zookeeper/defaults` also follow the real servers after a "+
+		"removal, a wipe or a forced list. New runs have `true`."),
 	{Name: MachineVersion, Values: []string{"2", "1"}, Absent: "1",
 		Meaning: "With 2, package `replicated` restores a twin of the machine, and `lose-replies` also makes late " +
 			"copies of requests."},

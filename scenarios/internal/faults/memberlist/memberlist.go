@@ -23,6 +23,12 @@ type Entry struct {
 // Removed is the reason with which an old member exits when it reaches a forced server, if its system does so.
 const Removed = "a forced server has removed this member"
 
+// RemovedByChange is that reason in a run without a forced list.
+const RemovedByChange = "the cluster has removed this member, and takes its name back only with a new disk"
+
+// IsRemoval reports whether the reason for an exit is one of those two.
+func IsRemoval(reason string) bool { return reason == Removed || reason == RemovedByChange }
+
 // Replica is the log of a server.
 type Replica interface {
 	checker.Replica

@@ -55,11 +55,16 @@ type Setup struct {
 	Protocol Protocol
 	// IsFormer is set for a case that lacks the correction recorded.ForcedLists.
 	IsFormer bool
+	// IsFaithful is the value of recorded.Faithful. Such a run has a monitor even if Forces is not set, for the servers
+	// that are absent.
+	IsFaithful bool
+	// Forces is set if the schedule has a forced list.
+	Forces bool
 	// First is the first membership.
 	First checker.Membership
 	// Notice adds a notice to the result.
 	Notice func(string)
-	// Exempt is called whenever the set of servers changes that are down because a forced server has removed them.
+	// Exempt is called whenever the set of servers changes that are absent; see absent.go.
 	Exempt func(checker.ServerSet)
 }
 
@@ -78,8 +83,11 @@ type Monitor struct {
 	replies map[reply]*commit
 	// agreed is the last membership before the first forced start.
 	agreed checker.Membership
-	// removed holds the servers whose last step was an exit with memberlist.Removed.
-	removed checker.ServerSet
+	// removed holds the servers whose last step was an exit as a removed member, and outside those that refuse the
+	// leader refused.
+	removed, outside checker.ServerSet
+	refused          sim.NodeID
+	hasHadOutsider   bool
 
 	// open is the index of the first operation of the history that may not have returned. seen is the latest return.
 	open   int
@@ -132,8 +140,10 @@ func (m *Monitor) lastStart(n sim.NodeID) int {
 // Observe implements [sim.Observer].
 func (m *Monitor) Observe(v sim.View, s *sim.StepInfo) error {
 	m.view = v
-	m.followNodes()
-	m.addReturns()
+	if m.Forces {
+		m.followNodes()
+		m.addReturns()
+	}
 	if s.Machine == nil || !classify.IsServer(s.Node) {
 		return nil
 	}
@@ -141,12 +151,12 @@ func (m *Monitor) Observe(v sim.View, s *sim.StepInfo) error {
 	if m.former != nil {
 		m.former.followStep(s)
 	}
-	m.setRemoved(m.removed &^ setOf(s.Node))
+	m.setAbsent(m.removed&^setOf(s.Node), m.outside)
 	for _, f := range s.Effects {
 		switch {
 		case f.Kind != sim.EffectExit:
-		case f.Name == memberlist.Removed:
-			m.setRemoved(m.removed | setOf(s.Node))
+		case memberlist.IsRemoval(f.Name):
+			m.setAbsent(m.removed|setOf(s.Node), m.outside)
 			return nil
 		case strings.HasPrefix(f.Name, "panic"):
 			if m.HasBegun() && m.doubt == "" {
@@ -155,21 +165,16 @@ func (m *Monitor) Observe(v sim.View, s *sim.StepInfo) error {
 			return nil // the state may be that of half a step
 		}
 	}
-	if !s.RefusesStart() {
+	if s.RefusesStart() {
+		return nil
+	}
+
+	m.followOutsiders(s)
+	if m.Forces {
 		m.followStep(s)
 		m.noticeOldMember(s)
 	}
 	return nil
-}
-
-// IsRemoved reports whether n is down because a forced server has removed it. m may be nil.
-func (m *Monitor) IsRemoved(n sim.NodeID) bool { return m != nil && m.removed&setOf(n) != 0 }
-
-func (m *Monitor) setRemoved(removed checker.ServerSet) {
-	if removed != m.removed {
-		m.removed = removed
-		m.Exempt(removed)
-	}
 }
 
 // noticeOldMember reports a message to a forced server from a member that its list leaves out, if the real system

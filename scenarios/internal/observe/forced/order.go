@@ -26,6 +26,16 @@ type Edited interface {
 	EmptiesSpares() bool
 }
 
+// ServerFile returns sim.Config.ServerFile. With it, a wiped server keeps the list of its last reconfig.
+func (m *Monitor) ServerFile() *sim.File {
+	edited, isEdited := m.Protocol.(Edited)
+	if !isEdited || !m.IsFaithful {
+		return nil
+	}
+	name, _, _ := m.Protocol.File("n1", []sim.NodeID{sim.Server(1)})
+	return &sim.File{Name: name, Rewrite: edited.RewrittenFile}
+}
+
 // Assign implements sim.Config.Operate.
 func (m *Monitor) Assign(v sim.View, n sim.NodeID, request string) (sim.Order, bool) {
 	list, isList := strings.CutPrefix(request, "members=")

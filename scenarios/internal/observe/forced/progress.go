@@ -112,7 +112,7 @@ func (m *Monitor) disagreement() string {
 	for _, n := range m.view.Servers() {
 		switch machine := m.view.Machine(n); {
 		case m.IsRemoved(n) && (speaker == 0 || m.listOf(speaker).Members()&setOf(n) != 0):
-			return fmt.Sprintf("a forced server has removed %v, which another list still names", n)
+			return fmt.Sprintf("%v has exited as a removed member, and a list still names it", n)
 		case machine == nil:
 		case m.lastStart(n) > 0 && m.listOf(n).Members()&setOf(n) == 0:
 			return fmt.Sprintf("%v is not in its own member list {%s}", n, memberlist.Describe(m.listOf(n)))

@@ -19,8 +19,8 @@ func slack(s script.Script) time.Duration {
 	return 2*time.Second + 2*max(s.Duration("tick"), s.Duration("election-timeout"))
 }
 
-// Differences compares the answers and watch events of each client, the elections, and the times of recovery.
-// etcd's elections are random, so only their times count.
+// Differences compares the answers and watch events of each client, the elections, the exits, and the times of
+// recovery. etcd's elections are random, so only their times count.
 func Differences(s script.Script, real, model script.Take) []string {
 	c := comparison{slack: slack(s), namesLeaders: s.Scenario == script.ZooKeeper}
 	for _, line := range real.Of(script.Played) {
@@ -30,6 +30,7 @@ func Differences(s script.Script, real, model script.Take) []string {
 	// The real cluster forms before the time 0, and Play has matched its first leader.
 	c.compare(real.Of(script.Leads)[1:], model.Of(script.Leads)[1:])
 	c.compare(real.Of(script.Rejoined), model.Of(script.Rejoined))
+	c.compareExits(real, model)
 	if !hasCalls(real) {
 		c.compare(real.Of(script.Wrote), model.Of(script.Wrote))
 		return c.differences
@@ -60,6 +61,23 @@ func (c *comparison) compare(real, model script.Take) {
 		if m := model[i]; (c.counts(r) || c.counts(m)) && !c.areAlike(r, m) {
 			c.differences = append(c.differences, fmt.Sprintf("real: %s; model: %s", describe(r), describe(m)))
 		}
+	}
+}
+
+// compareExits compares the servers that end by themselves before the recovery. Their times do not count, since a
+// real member asks its peers at once, and that of the model only after its election timeout.
+func (c *comparison) compareExits(real, model script.Take) {
+	exiting := func(t script.Take) (servers []string) {
+		for _, e := range t.Of(script.Exits) {
+			if e.At < c.recovery {
+				servers = append(servers, e.Server)
+			}
+		}
+		slices.Sort(servers)
+		return slices.Compact(servers)
+	}
+	if theirs, ours := exiting(real), exiting(model); !slices.Equal(theirs, ours) {
+		c.differences = append(c.differences, fmt.Sprintf("real: %v exit; model: %v exit", theirs, ours))
 	}
 }
 

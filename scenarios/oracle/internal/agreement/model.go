@@ -95,6 +95,11 @@ func (w *witness) Observe(v sim.View, s *sim.StepInfo) error {
 	}
 	w.leaders = append(w.leaders[:0], leaders...)
 
+	for _, f := range s.Effects {
+		if f.Kind == sim.EffectExit {
+			w.add(s, script.Event{Kind: script.Exits, Server: s.Node.String(), Note: f.Name})
+		}
+	}
 	if len(w.repairs) > 0 {
 		w.observeRejoining(v, s)
 	}

@@ -1,0 +1,236 @@
+package raftkv
+
+import (
+	"schism/raft"
+	"schism/raft/kvserver"
+	"schism/raft/quorum"
+	"schism/scenarios/internal/cases/recorded"
+	"schism/scenarios/internal/faults/memberlist"
+	"schism/sim"
+)
+
+// This file gives the scenario etcd/defaults two things that etcd keeps on a member's disk, and our Raft does not.
+//
+// The first is the member's ID. A removal is final for it, whether by member-remove or by --force-new-cluster: the
+// member exits as soon as it reaches a server that knows of its removal, even if its name has been added again. So a
+// forced cluster is the one that continues, even if the old one has a quorum and more writes.
+//
+// The second is the commit index, after which --force-new-cluster discards the log.
+
+// identities stands for those facts in one run. It is indexed by slot.
+type identities struct {
+	// used holds the servers that have had a log since they were last replaced.
+	used quorum.Members
+	// by holds the members of whose removal each server knows.
+	by []quorum.Members
+	// commits holds the last entry that each server has had on its disk, and known to be committed.
+	commits []raft.Position
+	// applied holds the highest index that each has applied, and listed its members at that index.
+	applied []raft.Index
+	listed  []quorum.Members
+	// hasForced is set once a server has forced a new cluster.
+	hasForced bool
+}
+
+// noVoter is the reason with which a learner or a removed member exits if it is to force a new cluster.
+const noVoter = "panic: only a voter can force a new cluster, since it removes all other members"
+
+// withIdentity returns the server for a configuration, and wraps it if its run needs the facts above.
+func (k *RaftKV) withIdentity(c kvserver.Config) sim.Machine {
+	isForcing := k.Setup.hasEtcdDefaults && k.run.Setting(recorded.ForcedLists) != ""
+	if !k.isFaithful && !isForcing {
+		return kvserver.NewServer(c)
+	}
+
+	all := &k.identities
+	if count := len(k.run.Servers); all.by == nil {
+		*all = identities{by: make([]quorum.Members, count), commits: make([]raft.Position, count),
+			applied: make([]raft.Index, count), listed: make([]quorum.Members, count)}
+	}
+	if k.isFaithful {
+		saved := all.commits[c.Raft.ID.Number()-1]
+		c.Raft.SavedCommit = &saved
+	}
+	return removingServer{kvserver.NewServer(c), all, k.isFaithful}
+}
+
+// removingServer is the [RaftDecorator] that turns removed members away. Without isFaithful, as in an older case, only
+// a forced list removes a member, and only until its name is added again.
+type removingServer struct {
+	*kvserver.Server
+	all        *identities
+	isFaithful bool
+}
+
+func (r removingServer) Decorated() *kvserver.Server { return r.Server }
+
+func (r removingServer) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
+	node := r.Raft()
+	self, _ := node.Slot(node.ID())
+	sender, isServer := node.Slot(ev.From)
+	isFromServer := ev.Kind == sim.Receive && isServer
+
+	switch _, isTold := ev.Msg.(removal); {
+	case ev.Kind == sim.Start:
+		r.start(self, now, ev, out)
+	case isFromServer && !isTold && r.all.by[self].Has(sender):
+		out.Send(ev.From, removal{})
+		return
+	case isTold || r.isFaithful && (r.all.by[self].Has(self) || isFromServer && r.all.by[sender].Has(self)):
+		r.exit(self, out)
+		return
+	default:
+		r.Server.Step(now, ev, out)
+	}
+
+	if node.LastIndex() > 0 {
+		r.all.used = r.all.used.With(self)
+	}
+	if !r.isFaithful {
+		members, _ := node.Membership()
+		r.all.by[self] &^= members.All() // they have been added again
+		return
+	}
+
+	if isFromServer && ev.From == node.Leader() {
+		r.all.by[self] |= r.all.by[sender]
+	}
+	r.all.followApplied(self, node)
+	if known := min(node.CommitIndex(), node.DurableIndex()); known > r.all.commits[self].Index {
+		term, _ := node.Log().Term(known)
+		r.all.commits[self] = raft.Position{Term: term, Index: known}
+	}
+}
+
+// exit ends a removed member. If its log has its removal, etcd's leader has also sent it the commit.
+func (r removingServer) exit(self quorum.Slot, out *sim.Effects) {
+	last, index := r.Raft().LastMembership()
+	if r.isFaithful && !last.All().Has(self) && index > r.all.commits[self].Index {
+		term, _ := r.Raft().Log().Term(index)
+		r.all.commits[self] = raft.Position{Term: term, Index: index}
+	}
+
+	if r.all.hasForced {
+		out.Exit(memberlist.Removed)
+	} else {
+		out.Exit(memberlist.RemovedByChange)
+	}
+}
+
+// followApplied notes the members whose removal a server is the first to apply. One that catches up passes through old
+// memberships, whose removals concern earlier disks, so it learns from its leader instead.
+func (all *identities) followApplied(self quorum.Slot, node *raft.Node) {
+	applied := node.AppliedIndex()
+	if applied <= all.applied[self] {
+		return
+	}
+
+	isFirst := true
+	for _, other := range all.applied {
+		isFirst = isFirst && applied > other
+	}
+	members, _ := node.AppliedMembership()
+	left := all.listed[self] &^ members.All() & all.used
+	switch {
+	case isFirst || node.Role() == raft.Leader:
+		all.by[self] |= left
+	case left.Has(self) && all.isRemoved(self):
+		all.by[self] = all.by[self].With(self)
+	}
+	all.applied[self] = applied
+	all.listed[self] = members.All()
+}
+
+// isRemoved reports whether any server knows of the removal of the present disk of a slot.
+func (all *identities) isRemoved(slot quorum.Slot) bool {
+	var removed quorum.Members
+	for _, known := range all.by {
+		removed |= known
+	}
+	return removed.Has(slot)
+}
+
+// start gives an empty disk a new identity, and lets a forced server remove all others.
+func (r removingServer) start(self quorum.Slot, now sim.Time, ev sim.Event, out *sim.Effects) {
+	isForced := hasForcedList(ev.Disk)
+	r.Server.Step(now, ev, out)
+
+	all := r.all
+	node := r.Raft()
+	if node.LastIndex() == 0 {
+		all.empty(self, ev.Joins)
+	}
+	if !isForced {
+		return
+	}
+
+	if r.isFaithful && !mayForce(node) {
+		out.Exit(noVoter)
+		return
+	}
+	all.hasForced = true
+	all.by[self] = all.used
+	if r.isFaithful {
+		members, _ := node.Membership()
+		all.by[self] &^= members.All()
+	}
+}
+
+// empty handles the start of a server without a log. Only a replacement is a new member to the others.
+func (all *identities) empty(self quorum.Slot, isReplacement bool) {
+	all.by[self] = 0
+	all.commits[self] = raft.Position{}
+	all.applied[self] = 0
+	all.listed[self] = 0
+	if !isReplacement {
+		return
+	}
+
+	all.used = all.used.Without(self)
+	for i := range all.by {
+		all.by[i] = all.by[i].Without(self)
+	}
+}
+
+// mayForce reports whether a server that has just started with a forced list is a voter by its own log. etcd makes the
+// new cluster by removing all other members, which leaves no voter otherwise (etcd#13213, etcd#13848).
+func mayForce(node *raft.Node) bool {
+	last, _ := node.LastMembership()
+	self, _ := node.Slot(node.ID())
+	return node.LastIndex() == 0 || last.Voters.Members().Has(self)
+}
+
+// forIdentities returns checks that suit the servers of withIdentity.
+func (k *RaftKV) forIdentities(checks ...sim.Observer) []sim.Observer {
+	if !k.isFaithful {
+		return checks
+	}
+	suited := make([]sim.Observer, len(checks))
+	for i, check := range checks {
+		suited[i] = unlessTurnedAway{check}
+	}
+	return suited
+}
+
+// unlessTurnedAway hides from a check the events that a [removingServer] has kept from its server.
+type unlessTurnedAway struct{ check sim.Observer }
+
+func (u unlessTurnedAway) Observe(v sim.View, s *sim.StepInfo) error {
+	for i := range s.Effects {
+		f := &s.Effects[i]
+		_, turnsAway := f.Msg.(removal)
+		if turnsAway || f.Kind == sim.EffectExit && memberlist.IsRemoval(f.Name) {
+			return nil
+		}
+	}
+	return u.check.Observe(v, s)
+}
+
+// removal is the answer to any message of a removed member.
+type removal struct{}
+
+func (removal) Kind() string { return "Removed" }
+
+func (m removal) Fold(d sim.Digest) sim.Digest { return d.MixString(m.Kind()) }
+
+func (removal) String() string { return "from the cluster" }

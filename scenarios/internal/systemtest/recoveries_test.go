@@ -1,0 +1,171 @@
+package systemtest
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"schism/checker"
+	"schism/scenarios"
+	"schism/scenarios/internal/builtin/difference"
+)
+
+// recoveries lists the scripts in which the scenarios with the real defaults follow the real servers, and the others do
+// not. Package oracle compares their answers with recordings.
+var recoveries = []struct {
+	name, store      string
+	servers          int
+	settings, script string
+	// id is the result with the real defaults, and story a part of its report. onCalm is a part of a notice on the
+	// scenario for hunts.
+	id, story, onCalm string
+}{
+	{
+		name: "a higher epoch returns", store: "zookeeper", servers: 5, settings: "tick=1s",
+		script: "2s call put k 1; 3s split n1 n2 | n3 n4 n5; 3s crash {n1 n2}; " +
+			"4s restart {n1 n2} with members=n1,n2; 8s crash {n1 n2}; 9s heal; " +
+			"10s restart {n1 n2} with members=n1,n2,n3,n4,n5; 16s call put k 2 at n5; 20s crash n5; " +
+			"26s call get k by c3",
+		id: "forced-lost-write", story: "stays outside", onCalm: "later epoch",
+	},
+	{
+		name: "a forced member has not seen a commit", store: "etcd", servers: 3,
+		script: "3s call move-leader node n3; 5s call put x 1; 6s pause n2; 6s cut n1 -> n3; " +
+			"6.05s call put x 2 at n3; 6.3s crash n1; 6.4s resume n2; 9s crash {n2 n3} forever; " +
+			"10s restart n1 with members=n1; 15s call get x at n1",
+		id: "forced-lost-write", story: "", onCalm: "did not know to be committed",
+	},
+	{
+		name: "a server has run alone", store: "zookeeper", servers: 3, settings: "tick=1s",
+		script: "2s call put x 1 at n1; 3s crash n3; 7s crash {n1 n2}; 8s restart n3 with members=n3; " +
+			"11s call put x 2 at n3; 14s crash n3; 15s restart all with members=n1,n2,n3; " +
+			"20s call get x by c2",
+		id: "forced-lost-write", story: "", onCalm: "standalone",
+	},
+	{
+		name: "two wiped servers are a quorum after a reconfig", store: "zookeeper", servers: 5, settings: "tick=1s",
+		script: "2s call put x 1; 7s call reconfig leaving n1,n2; 10s crash {n1 n2} forever; " +
+			"11s crash {n3 n4 n5}; 11s wipe {n3 n4}; 12s restart {n3 n4}; 18s restart n5; " +
+			"23s call get x by c2",
+		id: "zab-one-leader-per-epoch", story: "", onCalm: "empty disk",
+	},
+	{
+		name: "a replacement votes without a removal", store: "etcd", servers: 3,
+		script: "3s crash n3; 7s call put x 1; 9s crash {n1 n2}; 9s replace n2; 10s restart n3; " +
+			"11s restart n2; 18s call get x at n3",
+		id: "raft-durability", story: "", onCalm: "identity and vote",
+	},
+	{
+		name: "a learner is forced", store: "etcd", servers: 2, settings: "members=n1",
+		script: "3s call put x 1; 7s call member-add node n2 learner; 10s call put y 1; " +
+			"11s crash n1 forever; 11s crash n2; 12s restart n2 with members=n2; 17s call get x at n2",
+		id: "unknown", story: "only a voter can force", onCalm: "no voter is left",
+	},
+	{
+		name: "a removed member returns with its data", store: "etcd", servers: 3,
+		script: "3s call put x 1; 4s crash n1; 7s call member-remove node n1; 9s call member-add node n1; " +
+			"10s restart n1; 15s crash n2; 17s call put x 2; 23s end",
+		id: "clean", story: "has removed this member", onCalm: "old data",
+	},
+	{
+		name: "servers are emptied one at a time", store: "zookeeper", servers: 3, settings: "tick=1s",
+		script: "2s call put x 1; 3s crash n3; 3s wipe n3; 4s restart n3; 8s crash n2; 8s wipe n2; " +
+			"9s restart n2; 13s crash n1; 13s wipe n1; 14s restart n1; 19s call get x by c2",
+		id: "clean", story: "", onCalm: "empty disk",
+	},
+}
+
+func hasDifference(r *scenarios.Report, part string) bool {
+	return slices.ContainsFunc(r.Notices, func(n string) bool { return difference.Is(n) && strings.Contains(n, part) })
+}
+
+func TestRecoveriesEndAsOnTheRealServers(t *testing.T) {
+	for _, tt := range recoveries {
+		t.Run(tt.name, func(t *testing.T) {
+			s := tuned(tt.store+"/defaults", tt.servers, tt.settings).WithFaults(tt.script)
+			for seed := uint64(1); seed <= forcedSeeds; seed++ {
+				r := s.Run(seed, scenarios.Options{Story: true, Audit: true})
+				if r.ID() != tt.id || !strings.Contains(r.Story(), tt.story) || hasDifference(r, tt.onCalm) {
+					t.Fatalf("seed %d: got %q, want %q with %q:\n%s", seed, r.ID(), tt.id, tt.story, r.Story())
+				}
+			}
+		})
+	}
+}
+
+func TestOtherScenariosSayThatTheyRecoverDifferently(t *testing.T) {
+	calm := map[string]string{"etcd": "raft/kv/calm", "zookeeper": "zab/zk/calm"}
+	for _, tt := range recoveries {
+		t.Run(tt.name, func(t *testing.T) {
+			s := tuned(calm[tt.store], tt.servers, tt.settings).WithFaults(tt.script)
+			if r := s.Run(1, scenarios.Options{Story: true, PastViolations: true}); !hasDifference(r, tt.onCalm) {
+				t.Errorf("want a notice with %q:\n%s", tt.onCalm, r.Story())
+			}
+		})
+	}
+}
+
+// The cases were saved at 06d9734f, before the setting servers.faithful.
+func TestOlderCasesOfRecoveriesKeepTheirRuns(t *testing.T) {
+	table := scenarios.Table{scenarios.Must("etcd/defaults"), scenarios.Must("zookeeper/defaults")}
+	files := must(filepath.Glob("testdata/recoveries/*.txtar"))
+	if len(files) == 0 {
+		t.Fatal("there are no cases")
+	}
+
+	for _, file := range files {
+		t.Run(filepath.Base(file), func(t *testing.T) {
+			c := must(table.ParseCase(must(os.ReadFile(file))))
+			if r := must(c.Run(scenarios.Options{})); r.Digest != c.Digest || r.ID() != c.Expect {
+				t.Errorf("got %s with the digest %v, want %s with %v", r.ID(), r.Digest, c.Expect, c.Digest)
+			}
+		})
+	}
+}
+
+func TestRemovedMembersMayExitInAnyRole(t *testing.T) {
+	const script = "3s call put x 1; 4s call member-remove node n1; 6s crash n1; 6s replace n1; 7s restart n1; " +
+		"9s call member-add node n1; 13s crash all for 1s; 20s call member-remove node n2; 24s call put x 2"
+	s := tuned("etcd/defaults", 3, "").WithFaults(script)
+	for seed := uint64(1); seed <= 5*forcedSeeds; seed++ {
+		if r := s.Run(seed, scenarios.Options{Story: true, Audit: true}); r.Verdict != checker.Valid {
+			t.Fatalf("seed %d:\n%s", seed, r.Story())
+		}
+	}
+}
+
+func TestModelsSayWhereTheyStillDiffer(t *testing.T) {
+	const etcd, zooKeeper = "etcd/defaults", "zookeeper/defaults"
+	tests := []struct {
+		name, scenario         string
+		servers                int
+		settings, script, want string
+	}{
+		{"a write just before the crash", etcd, 3, "",
+			"3s call put x 1; 3.03s crash all; 4s restart n1 with members=n1", "every 100 ms"},
+		{"an empty disk is forced", etcd, 3, "",
+			"3s crash all; 3s replace n1; 4s restart n1 with members=n1", "ignores"},
+		{"a replacement alone", etcd, 3, "", "3s crash all; 3s replace n1; 4s restart n1", "without reaching a peer"},
+		{"a replacement under its old leader", etcd, 3, "",
+			"3s call move-leader node n3; 5s crash n1; 5s replace n1; 6s restart n1", "predecessor's log"},
+		{"a read through a follower", etcd, 3, "",
+			"3s call move-leader node n3; 5s cut n3 <-> c1; 6s call get x at n1 by c1", "the follower answers"},
+		{"a change that only one knows to be committed", "raft/kv/calm", 2, "config-at-apply=true",
+			"3s call member-remove node leader", "during an election"},
+		{"one voter with an observer", zooKeeper, 2, "members=n1,n2:observer", "2s call put x 1", "one voter"},
+		{"a crash during a synchronization", zooKeeper, 3, "",
+			"2s crash n1; 3s call put x 1; 4s disk n1 sync 200ms; 4s restart n1; 4.7s crash n1", "ZOOKEEPER-4643"},
+		{"an election during a reconfig", zooKeeper, 4, "members=n1,n2,n3",
+			"2s call reconfig joining n4; 3ms after reconfig-proposed crash leader", "reconfig was pending"},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			s := tuned(tt.scenario, tt.servers, tt.settings).WithFaults(tt.script)
+			if r := s.Run(1, scenarios.Options{Story: true, PastViolations: true}); !hasDifference(r, tt.want) {
+				t.Errorf("want a notice with %q:\n%s", tt.want, r.Story())
+			}
+		})
+	}
+}
