@@ -103,7 +103,8 @@ oracle: ## compare both services with a real etcd and a real ZooKeeper, which ne
 	cd scenarios/oracle/real && GOWORK=off go run . $(ORACLE)
 
 record: ## play faults to real clusters (Linux, as root; RUN="arguments of schism run" ETCD=etcd, or SCRIPTS="z-grow e-*")
-	set -f; GOWORK=off go run -C scenarios/oracle/real -tags recorder . record -run "$$RUN" -etcd "$$ETCD" $(SCRIPTS)
+	set -f; GOWORK=off go run -C scenarios/oracle/real -tags recorder . record -run "$$RUN" \
+		-etcd "$(if $(findstring /,$(ETCD)),$(abspath $(ETCD)),$(ETCD))" $(SCRIPTS)
 
 margins: ## print how near healthy runs come to the bounds of availability (SEEDS=1-2000)
 	go run ./cmd/schism hunt all --seeds $(SEEDS) --margins

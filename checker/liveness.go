@@ -327,7 +327,7 @@ func (l *Liveness) unhealthy(v liveView) string {
 	}
 	if l.core != AllServers && l.membership != nil {
 		if m := l.membership(); m != nil && !m.Quorum(m.Members()&l.core) {
-			return fmt.Sprintf("the servers that recover (%s) are no quorum", l.core)
+			return fmt.Sprintf("the servers that recover (%s) are no quorum", l.core&upTo(len(v.Servers())))
 		}
 	}
 	return unhealthy(v, l.core)

@@ -28,12 +28,25 @@ func (p *Peer) serveAlone(out *sim.Effects) {
 	out.Mark("leader-elected")
 }
 
-// canRewind reports whether the history may be cut back to last, although later transactions are committed.
-func (p *Peer) canRewind(last Index) bool { return p.Rewinds && last >= p.snapshots.last.at.Index }
-
 // rewind makes the application begin again with the last snapshot, or with its first state (ZKDatabase.truncateLog).
 func (p *Peer) rewind() {
 	p.committed = p.snapshots.last.at.Index
 	p.handed = p.committed
 	p.snapshots.restore = true
+}
+
+// forgetHistory drops a history that cannot be cut back to the leader's, together with its snapshot. ZooKeeper's leader
+// would replace it by a snapshot. Without a history, this server gets all of the leader's at its next try.
+func (p *Peer) forgetHistory(out *sim.Effects) {
+	p.disk.write(recordCut, p.history.base, nil, out)
+	p.history.restart(Position{})
+	p.proposed = nil
+	p.disk.cut(0)
+	p.rewriteLog(out)
+
+	if p.snapshots.last.file != nil || p.Saving() {
+		out.Remove(SnapshotFile)
+	}
+	p.snapshots = snapshots{}
+	p.rewind()
 }

@@ -259,7 +259,7 @@ func (p *Peer) cutHistory(last Index, out *sim.Effects) {
 	if last >= p.history.LastIndex() {
 		return
 	}
-	if last < p.committed && p.canRewind(last) {
+	if last < p.committed && p.Rewinds {
 		p.rewind()
 	}
 	if last < p.committed {

@@ -52,15 +52,17 @@ func (p *Peer) handleSync(m *Sync, out *sim.Effects) {
 		p.look("a synchronization out of turn", out)
 		return
 	}
-	if t, ok := p.history.At(m.At.Index); m.Mode != Snap && (!ok || t.Zxid != m.At.Zxid) {
-		if !p.canRewind(0) {
-			panic("zab: a synchronization from a transaction that is not here")
-		}
-		// The history is that of another cluster, which ZooKeeper's leader replaces by a snapshot. Without a history,
-		// this server gets all of the leader's at its next try.
-		p.cutHistory(0, out)
+
+	t, ok := p.history.At(m.At.Index)
+	hasStart := m.Mode == Snap || ok && t.Zxid == m.At.Zxid
+	cutsSnapshot := m.Mode != Snap && m.At.Index < max(p.snapshots.last.at.Index, p.snapshots.saving.at.Index)
+	if p.Rewinds && (!hasStart || cutsSnapshot) {
+		p.forgetHistory(out)
 		p.look("the leader has another history", out)
 		return
+	}
+	if !hasStart {
+		panic("zab: a synchronization from a transaction that is not here")
 	}
 	n.stage, n.sync = syncing, m
 }

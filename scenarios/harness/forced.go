@@ -21,6 +21,9 @@ const forcedOff = "after a forced restart: the invariants of the servers, such a
 	"commit, and the checks of service during faults, member lists, watches, the final log, and the " +
 	"ends of leases and sessions"
 
+// outsiderOff names the check that ends once a server refuses its leader.
+const outsiderOff = "after a server has stayed outside its leader's epoch: service during faults"
+
 // IsForced reports whether a member list has been forced in the run r, so that its observers have missed the later
 // events. It is exported for schism's own packages only.
 func IsForced(r *Run) bool { return slices.Contains(r.checksOff, forcedOff) }
@@ -77,20 +80,27 @@ func (h *host) watchForced() []sim.Observer {
 	}
 
 	all := []sim.Observer{h.forced}
-	if !h.forces {
-		return append(all, h.watch...)
-	}
 	for _, o := range h.watch {
-		switch o.(type) {
-		case *narrator, *differences:
-			all = append(all, o)
-		case *checker.Liveness:
-			all = append(all, h.forced.WhileOwed(o))
-		default:
-			all = append(all, h.forced.UntilBegun(o))
+		if o == sim.Observer(h.service) {
+			o = h.forced.UntilOutsider(o, func() { h.Run.CheckOff(outsiderOff) })
 		}
+		if h.forces {
+			o = h.untilForced(o)
+		}
+		all = append(all, o)
 	}
 	return all
+}
+
+// untilForced returns an observer that ends its check once a forced list has made it void.
+func (h *host) untilForced(o sim.Observer) sim.Observer {
+	switch o.(type) {
+	case *narrator, *differences:
+		return o
+	case *checker.Liveness:
+		return h.forced.WhileOwed(o)
+	}
+	return h.forced.UntilBegun(o)
 }
 
 // takeForced lets the world pass the forced lists to the disks.

@@ -110,6 +110,9 @@ func (h *host) settlingAdvice(v sim.View, r *sim.Result) string {
 		return "no majority is left, since nothing undoes a crash with the word forever"
 	case hasLost && (!h.membership().Quorum(alive) || h.blocking(alive) != ""):
 		return "no quorum is left, since nothing undoes a crash with the word forever"
+	case h.forced.Removed() != 0 && !h.membership().Quorum(alive&^h.forced.Removed()):
+		return fmt.Sprintf("no quorum is left without {%v}, since a removed member returns only after replace",
+			h.forced.Removed())
 	case h.lastWrite.Reason != "" && allDone(v):
 		return h.lastWrite.Reason + ", so a longer System.Bounds.Leader can help"
 	}

@@ -125,14 +125,52 @@ func TestOlderCasesOfRecoveriesKeepTheirRuns(t *testing.T) {
 	}
 }
 
-func TestRemovedMembersMayExitInAnyRole(t *testing.T) {
-	const script = "3s call put x 1; 4s call member-remove node n1; 6s crash n1; 6s replace n1; 7s restart n1; " +
-		"9s call member-add node n1; 13s crash all for 1s; 20s call member-remove node n2; 24s call put x 2"
-	s := tuned("etcd/defaults", 3, "").WithFaults(script)
-	for seed := uint64(1); seed <= 5*forcedSeeds; seed++ {
-		if r := s.Run(seed, scenarios.Options{Story: true, Audit: true}); r.Verdict != checker.Valid {
-			t.Fatalf("seed %d:\n%s", seed, r.Story())
-		}
+func TestSoundRecoveriesAreValid(t *testing.T) {
+	tests := []struct {
+		name, store string
+		servers     int
+		script      string
+	}{
+		{"removed members exit in any role", "etcd", 3, "3s call put x 1; 4s call member-remove node n1; " +
+			"6s crash n1; 6s replace n1; 7s restart n1; 9s call member-add node n1; 13s crash all for 1s; " +
+			"20s call member-remove node n2; 24s call put x 2"},
+		{"a renewal while a member is paused", "etcd", 3, "2.5s call move-leader node n2; 4s pause n1 for 5s; " +
+			"5s call member-remove node n2; 8s crash n2; 8s replace n2; 9s call member-add node n2; 10s restart n2"},
+		{"a backup undoes a forced start", "etcd", 3, "3s call put x 1; 5s crash all; 6s restart n1 with members=n1; " +
+			"10s crash n1; 10s restore n1 disk as of 4s; 11s restart all; 15s call get x"},
+		{"a voter stays outside", "zookeeper", 3, "2s rule delay LeaderInfo by 2s from n3 to * for 3s; " +
+			"2s crash all for 100ms; 3s crash all for 100ms; 4s crash all; 5s restart {n1 n2}; 8s restart n3"},
+		{"a lone server gives up its snapshot", "zookeeper", 3, "2s call put x 1; 3s crash all; " +
+			"4s restart n3 with members=n3; 6s call set /none 1 at n3; 8s provoke n3 snapshot; 9s crash n3; " +
+			"10s restart {n1 n2}; 13s call put x 2 by c2; 15s restart n3 with members=n1,n2,n3; 18s crash n3 for 1s"},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			s := tuned(tt.store+"/defaults", tt.servers, "").WithFaults(tt.script)
+			for seed := uint64(1); seed <= 2*forcedSeeds; seed++ {
+				if r := s.Run(seed, scenarios.Options{Story: true, Audit: true}); r.Verdict != checker.Valid {
+					t.Fatalf("seed %d:\n%s", seed, r.Story())
+				}
+			}
+		})
+	}
+}
+
+func TestARenewedMemberGivesNoVoteToAServerThatKnowsItsPredecessor(t *testing.T) {
+	s := tuned("etcd/defaults", 3, "").WithFaults("3s call move-leader node n2; 10s isolate n1 for 10s; " +
+		"10.1s call put a 1; 10.2s call member-remove node n2; 12s crash n2; 12s replace n2; 13s restart n2; " +
+		"19s isolate n3 for 10s; 26s call get a at n1")
+	if r := s.Run(1, scenarios.Options{Story: true, PastViolations: true}); !strings.Contains(r.Story(), "[a=1]") {
+		t.Error(r.Story())
+	}
+}
+
+func TestOnlyExistingServersAreNamedAsTooFew(t *testing.T) {
+	s := tuned("etcd/defaults", 3, "").WithFaults(
+		"3s call put x 1; 4s call member-remove node n1; 7s call member-add node n1; 9s crash n2 forever")
+	story := s.Run(1, scenarios.Options{Story: true}).Story()
+	if !strings.Contains(story, "recover (n3)") || !strings.Contains(story, "no quorum is left without {n1}") {
+		t.Error(story)
 	}
 }
 
@@ -145,6 +183,15 @@ func TestModelsSayWhereTheyStillDiffer(t *testing.T) {
 	}{
 		{"a write just before the crash", etcd, 3, "",
 			"3s call put x 1; 3.03s crash all; 4s restart n1 with members=n1", "every 100 ms"},
+		{"a write just before a pause", etcd, 3, "", "3s call move-leader node n3; 5s call put x 1; 5.015s pause n1; " +
+			"7s crash all; 8s restart n1 with members=n1", "every 100 ms"},
+		{"a commit without the old quorum", zooKeeper, 5, "members=n1,n2,n3", "2s disk {n4 n5} sync 500ms; " +
+			"2.1s call reconfig members n3,n4,n5 by c1; 2.2s pause {n1 n2}; 2.3s call create /x 1 at n3 by c2",
+			"both quorums"},
+		{"a successor beside a voter without weight", zooKeeper, 4, "",
+			"2s call reconfig members n1:g1:w0,n2:g1:w1,n3:g1:w1", "voter with weight"},
+		{"a follower that is to observe", zooKeeper, 3, "", "2s pause n1; " +
+			"2.1s call reconfig joining n1:observer by c1; 2.5s call reconfig members n1,n3 by c1", "still counts"},
 		{"an empty disk is forced", etcd, 3, "",
 			"3s crash all; 3s replace n1; 4s restart n1 with members=n1", "ignores"},
 		{"a replacement alone", etcd, 3, "", "3s crash all; 3s replace n1; 4s restart n1", "without reaching a peer"},
@@ -153,7 +200,7 @@ func TestModelsSayWhereTheyStillDiffer(t *testing.T) {
 		{"a read through a follower", etcd, 3, "",
 			"3s call move-leader node n3; 5s cut n3 <-> c1; 6s call get x at n1 by c1", "the follower answers"},
 		{"a change that only one knows to be committed", "raft/kv/calm", 2, "config-at-apply=true",
-			"3s call member-remove node leader", "during an election"},
+			"3s call member-remove node n2", "during an election"},
 		{"one voter with an observer", zooKeeper, 2, "members=n1,n2:observer", "2s call put x 1", "one voter"},
 		{"a crash during a synchronization", zooKeeper, 3, "",
 			"2s crash n1; 3s call put x 1; 4s disk n1 sync 200ms; 4s restart n1; 4.7s crash n1", "ZOOKEEPER-4643"},

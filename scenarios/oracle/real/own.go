@@ -32,11 +32,17 @@ func (r *recorder) compare(ctx context.Context, s script.Script) error {
 		return err
 	}
 
+	lines, _ := s.Lines() // ownScript has checked them
+	noHarm := "none was seen"
+	if !slices.ContainsFunc(lines, script.Line.IsCall) {
+		noHarm = "not checked, since the script has no calls"
+	}
+
 	for i, take := range recording.Takes {
 		harm := agreement.HarmOf(s, take)
 		fmt.Printf("run %d on %s\n%v", i+1, recording.Release, take)
-		fmt.Println("lost write:", cmp.Or(harm.Loss, "none was seen"))
-		fmt.Println("split-brain:", cmp.Or(harm.SplitBrain, "none was seen"))
+		fmt.Println("lost write:", cmp.Or(harm.Loss, noHarm))
+		fmt.Println("split-brain:", cmp.Or(harm.SplitBrain, noHarm))
 
 		run, err := agreement.Play(s, take)
 		if err != nil {

@@ -72,8 +72,8 @@ func (d *differences) Observe(v sim.View, s *sim.StepInfo) error {
 		d.notice(difference.Backoff)
 	}
 
-	if s.Event.Kind == sim.Crashed && !s.Node.IsClient() {
-		d.disks[s.Node.Number()-1].ranUntil = s.At
+	if s.Event.Kind == sim.Crashed || s.Event.Kind == sim.Faulted {
+		d.observeStops(v)
 	}
 
 	server := raftServerOf(s.Machine)

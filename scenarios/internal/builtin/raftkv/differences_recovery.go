@@ -14,26 +14,28 @@ import (
 
 const (
 	noticeKeptEntries = "a forced server has kept entries that it did not know to be committed; real etcd discards " +
-		"them, and so can lose an acknowledged write" + useDefaults
+		"them, and so can lose an acknowledged write" + seeDefaults
 	noticeFreshCommit = "a forced server has kept a write of whose commit it learned just before its crash; real " +
 		"etcd saves that knowledge only every 100 ms, and can lose the write"
 	noticeForcedNoVoter = "a learner or a removed member has forced a new cluster; real etcd panics, since no " +
-		"voter is left" + useDefaults
+		"voter is left" + seeDefaults
 	noticeForcedEmpty = "a server without data has forced a new cluster; real etcd then ignores the flag"
-	noticeOldData     = "a removed member has been added again with its old data; real etcd makes it exit" +
-		useDefaults
-	noticeEmptyStart = "a member has started with an empty disk; with unchanged flags, real etcd refuses to " +
+	noticeOldData     = "a removed member has returned with its old data; real etcd makes it exit" + seeDefaults
+	noticeEmptyStart  = "a member has started with an empty disk; with unchanged flags, real etcd refuses to " +
 		"start if it reaches a peer that knows the member, and panics when a leader counts on its lost entries"
 	noticeSameIdentity = "a replacement has started while its predecessor is still a member; real etcd gives it " +
-		"that member's identity and vote at once, which can lose writes" + useDefaults
+		"that member's identity and vote at once, which can lose writes" + seeDefaults
 	noticeSameProgress = "a replacement has started under a leader that counts on its predecessor's log; real etcd " +
 		"panics then"
 	noticeLoneReplacement = "a replacement has started without reaching a peer; real etcd exits then"
-	noticeConflict        = "a member has stopped, since its leader lacks an entry that it has applied; real etcd can keep " +
-		"running with that write, so that its members answer differently for good"
+	noticeConflict        = "a member has stopped, since its leader lacks an entry that it has applied; " +
+		"real etcd can keep running with that write, so that its members answer differently for good"
 	noticeToldCommit = "a server has learned during an election that a membership change is committed; real " +
 		"etcd learns that only from a leader, and can remain without one"
 )
+
+// seeDefaults ends the notices about differences that only other scenarios and older cases have.
+const seeDefaults = "; see a new run of etcd/defaults"
 
 // etcdSaveInterval is twice the time for which etcd keeps its commit index only in memory, to allow for a busy server.
 const etcdSaveInterval = 200 * time.Millisecond
@@ -42,9 +44,9 @@ const etcdSaveInterval = 200 * time.Millisecond
 type disk struct {
 	// commit is the highest index that the server has known to be committed.
 	commit raft.Index
-	// wroteAt is the time at which it has last learned of the commit of a client's entry, and ranUntil that of its
-	// last crash.
-	wroteAt, ranUntil sim.Time
+	// wroteAt is the time at which it has last learned of the commit of a client's entry, and stoppedAt that of the
+	// first pause or crash since its last step, or 0.
+	wroteAt, stoppedAt sim.Time
 }
 
 // observeDisk follows the commit index of a server, and examines its starts.
@@ -59,6 +61,8 @@ func (d *differences) observeDisk(s *sim.StepInfo, node *raft.Node) {
 		}
 	}
 
+	own.stoppedAt = 0
+
 	learned := entriesBetween(node, own.commit, node.CommitIndex())
 	if slices.ContainsFunc(learned, isOfClient) {
 		own.wroteAt = s.At
@@ -67,6 +71,15 @@ func (d *differences) observeDisk(s *sim.StepInfo, node *raft.Node) {
 		d.notice(noticeToldCommit)
 	}
 	own.commit = max(own.commit, node.CommitIndex())
+}
+
+// observeStops notes the servers that a fault has just kept from saving anything.
+func (d *differences) observeStops(v sim.View) {
+	for slot, id := range v.Servers() {
+		if own := &d.disks[slot]; own.stoppedAt == 0 && (!v.Up(id) || v.Paused(id)) {
+			own.stoppedAt = v.Now()
+		}
+	}
 }
 
 // observePanic finds a member that has met a cluster which has lost one of its committed entries. etcd may not have
@@ -113,7 +126,7 @@ func (d *differences) examineForcedStart(node *raft.Node, own *disk) {
 		}
 	case slices.ContainsFunc(entriesBetween(node, own.commit, node.LastIndex()), isOfClient):
 		d.notice(noticeKeptEntries)
-	case own.wroteAt != 0 && own.ranUntil.Sub(own.wroteAt) < etcdSaveInterval:
+	case own.wroteAt != 0 && own.stoppedAt.Sub(own.wroteAt) < etcdSaveInterval:
 		d.notice(noticeFreshCommit)
 	}
 }

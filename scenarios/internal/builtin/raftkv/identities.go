@@ -28,9 +28,14 @@ type identities struct {
 	// applied holds the highest index that each has applied, and listed its members at that index.
 	applied []raft.Index
 	listed  []quorum.Members
+	// renewedAt holds the index from which on the cluster lists each name under its latest ID. It is 0 for a founder,
+	// and unlisted from a removal until the next addition.
+	renewedAt []raft.Index
 	// hasForced is set once a server has forced a new cluster.
 	hasForced bool
 }
+
+const unlisted = ^raft.Index(0)
 
 // noVoter is the reason with which a learner or a removed member exits if it is to force a new cluster.
 const noVoter = "panic: only a voter can force a new cluster, since it removes all other members"
@@ -45,7 +50,8 @@ func (k *RaftKV) withIdentity(c kvserver.Config) sim.Machine {
 	all := &k.identities
 	if count := len(k.run.Servers); all.by == nil {
 		*all = identities{by: make([]quorum.Members, count), commits: make([]raft.Position, count),
-			applied: make([]raft.Index, count), listed: make([]quorum.Members, count)}
+			applied: make([]raft.Index, count), listed: make([]quorum.Members, count),
+			renewedAt: make([]raft.Index, count)}
 	}
 	if k.isFaithful {
 		saved := all.commits[c.Raft.ID.Number()-1]
@@ -80,6 +86,8 @@ func (r removingServer) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
 		r.exit(self, out)
 		return
 	default:
+		// A candidate that has missed the renewal of this name asks the earlier ID, which no longer answers.
+		node.NewcomersVote = r.isFaithful && isFromServer && r.all.applied[sender] >= r.all.renewedAt[self]
 		r.Server.Step(now, ev, out)
 	}
 
@@ -92,7 +100,8 @@ func (r removingServer) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
 		return
 	}
 
-	if isFromServer && ev.From == node.Leader() {
+	// A message may be older than its sender's knowledge, so only a follower that has caught up shares that.
+	if isFromServer && ev.From == node.Leader() && node.CommitIndex() >= r.all.applied[sender] {
 		r.all.by[self] |= r.all.by[sender]
 	}
 	r.all.followApplied(self, node)
@@ -117,8 +126,8 @@ func (r removingServer) exit(self quorum.Slot, out *sim.Effects) {
 	}
 }
 
-// followApplied notes the members whose removal a server is the first to apply. One that catches up passes through old
-// memberships, whose removals concern earlier disks, so it learns from its leader instead.
+// followApplied notes the members whose removal a server has applied. One that catches up passes through old
+// memberships, whose removals may concern earlier disks, so only the first to apply one marks a disk as removed.
 func (all *identities) followApplied(self quorum.Slot, node *raft.Node) {
 	applied := node.AppliedIndex()
 	if applied <= all.applied[self] {
@@ -131,23 +140,33 @@ func (all *identities) followApplied(self quorum.Slot, node *raft.Node) {
 	}
 	members, _ := node.AppliedMembership()
 	left := all.listed[self] &^ members.All() & all.used
-	switch {
-	case isFirst || node.Role() == raft.Leader:
+	if isFirst || node.Role() == raft.Leader {
 		all.by[self] |= left
-	case left.Has(self) && all.isRemoved(self):
-		all.by[self] = all.by[self].With(self)
+		all.renew(all.listed[self]&^members.All(), unlisted)
+		if all.listed[self] != 0 {
+			all.renew(members.All()&^all.listed[self], applied)
+		}
+	} else {
+		all.by[self] |= left & all.removed()
 	}
 	all.applied[self] = applied
 	all.listed[self] = members.All()
 }
 
-// isRemoved reports whether any server knows of the removal of the present disk of a slot.
-func (all *identities) isRemoved(slot quorum.Slot) bool {
-	var removed quorum.Members
+func (all *identities) renew(slots quorum.Members, at raft.Index) {
+	for slot := range all.renewedAt {
+		if slots.Has(quorum.Slot(slot)) {
+			all.renewedAt[slot] = at
+		}
+	}
+}
+
+// removed returns the slots of whose present disk any server knows the removal.
+func (all *identities) removed() (removed quorum.Members) {
 	for _, known := range all.by {
 		removed |= known
 	}
-	return removed.Has(slot)
+	return removed
 }
 
 // start gives an empty disk a new identity, and lets a forced server remove all others.
@@ -159,6 +178,9 @@ func (r removingServer) start(self quorum.Slot, now sim.Time, ev sim.Event, out 
 	node := r.Raft()
 	if node.LastIndex() == 0 {
 		all.empty(self, ev.Joins)
+	}
+	if r.isFaithful && node.LastIndex() < all.commits[self].Index { // a backup has replaced the disk
+		all.empty(self, false)
 	}
 	if !isForced {
 		return
@@ -173,10 +195,11 @@ func (r removingServer) start(self quorum.Slot, now sim.Time, ev sim.Event, out 
 	if r.isFaithful {
 		members, _ := node.Membership()
 		all.by[self] &^= members.All()
+		all.renew(all.by[self], unlisted)
 	}
 }
 
-// empty handles the start of a server without a log. Only a replacement is a new member to the others.
+// empty handles the start of a server that has lost its log. Only a replacement is a new member to the others.
 func (all *identities) empty(self quorum.Slot, isReplacement bool) {
 	all.by[self] = 0
 	all.commits[self] = raft.Position{}
@@ -193,11 +216,13 @@ func (all *identities) empty(self quorum.Slot, isReplacement bool) {
 }
 
 // mayForce reports whether a server that has just started with a forced list is a voter by its own log. etcd makes the
-// new cluster by removing all other members, which leaves no voter otherwise (etcd#13213, etcd#13848).
+// new cluster by removing all other members, which leaves no voter otherwise (etcd#13213, etcd#13848). A
+// longer list is no command of etcd.
 func mayForce(node *raft.Node) bool {
 	last, _ := node.LastMembership()
 	self, _ := node.Slot(node.ID())
-	return node.LastIndex() == 0 || last.Voters.Members().Has(self)
+	forced, _ := node.Membership()
+	return node.LastIndex() == 0 || forced.All().Len() > 1 || last.Voters.Members().Has(self)
 }
 
 // forIdentities returns checks that suit the servers of withIdentity.

@@ -14,27 +14,30 @@ import (
 
 const (
 	noticeYielded = "a leader has stepped down for a voter with a later epoch; real ZooKeeper leaves that voter " +
-		"outside, and it can win the next election without the latest writes" + useDefaults
+		"outside, and it can win the next election without the latest writes" + seeDefaults
 	noticeStandalone = "a server with a list of one has taken a new epoch; by default, real ZooKeeper runs " +
-		"standalone and takes none, so it can lose a later election and its writes" + useDefaults
+		"standalone and takes none, so it can lose a later election and its writes" + seeDefaults
 	noticeFirstAlone = "a server that began with a list of one has met an ensemble; by default, real ZooKeeper runs " +
 		"standalone with such a list and takes no epoch, so it loses to any server that has one"
 	noticeEmptyTie = "an election between equal histories has gone to the higher server; real ZooKeeper prefers one " +
 		"that got a snapshot before the first write of the epoch"
 	noticeLoneVoter = "a list has one voter and observers; real ZooKeeper refuses it unless standaloneEnabled=false"
 	noticeWiped     = "a server has started with an empty disk, which our checks take for a broken promise; real " +
-		"ZooKeeper rejoins, and keeps the list of its last reconfig" + useDefaults
+		"ZooKeeper rejoins, and keeps the list of its last reconfig" + seeDefaults
 	noticeBrokenSync = "a server has crashed while it took over a leader's history; real ZooKeeper has known bugs " +
 		"there that can lose writes (ZOOKEEPER-4643, ZOOKEEPER-3911), which the model lacks"
 	noticePendingElection = "the servers have elected while a reconfig was pending; real ZooKeeper ignores more " +
 		"votes then, and can remain without a leader"
 	noticeNewQuorumOnly = "a leader has committed what it proposed during a reconfig without a quorum of the old " +
 		"members; real ZooKeeper waits for both quorums"
-	noticeWeightless = "a removed leader has handed over to a voter with weight; real ZooKeeper may choose one " +
-		"without, and then needs an election"
+	noticeWeightless = "a leader that has lost its vote has handed over to a voter with weight; real " +
+		"ZooKeeper may choose one without, and then needs an election"
 	noticeFormerFollower = "a reconfig has been refused since a follower is about to become an observer; real " +
 		"ZooKeeper still counts that follower"
 )
+
+// seeDefaults ends the notices about differences that only other scenarios and older cases have.
+const seeDefaults = "; see a new run of zookeeper/defaults"
 
 // past holds the facts about a server that outlast its steps and its restarts.
 type past struct {
@@ -93,7 +96,8 @@ func (d *differences) observeRecovery(v sim.View, s *sim.StepInfo, p *zab.Peer) 
 			d.notice(noticePendingElection)
 		}
 	}
-	own.isSyncing = own.isSyncing && p.Phase() == zab.Synchronization
+	exits := slices.ContainsFunc(s.Effects, func(f sim.Effect) bool { return f.Kind == sim.EffectExit })
+	own.isSyncing = own.isSyncing && p.Phase() == zab.Synchronization && !exits
 
 	d.observeLoneServer(v, p, own)
 	if p.State() == zab.Leading && own.state == zab.Looking {
@@ -149,15 +153,18 @@ func (d *differences) observeTie(v sim.View, p *zab.Peer, own *past) {
 
 // observeReconfig finds the decisions of a leader around a reconfig that ZooKeeper's would make differently.
 func (d *differences) observeReconfig(v sim.View, s *sim.StepInfo, p *zab.Peer, own *past) {
-	var reached, demoted zab.Servers
+	var followers, demoted, holders zab.Servers
 	for slot, n := range v.Servers() {
 		other := zabServerOf(v.Machine(n))
-		if other == nil || other.Zab().Leader() != p.ID() || v.IsCut(n, p.ID()) {
+		if other == nil || other.Zab().Leader() != p.ID() {
 			continue
 		}
-		reached = reached.With(zab.Slot(slot))
-		if other.Zab().State() == zab.Following && p.Ensemble().Observers.Has(zab.Slot(slot)) {
-			demoted = demoted.With(zab.Slot(slot))
+		if other.Zab().History().LastIndex() >= min(p.CommittedIndex(), own.proposed) {
+			holders = holders.With(zab.Slot(slot))
+		}
+		if other.Zab().State() != zab.Observing {
+			followers = followers.With(zab.Slot(slot))
+			demoted |= p.Ensemble().Observers & zab.Servers(0).With(zab.Slot(slot))
 		}
 	}
 
@@ -167,22 +174,51 @@ func (d *differences) observeReconfig(v sim.View, s *sim.StepInfo, p *zab.Peer, 
 		case f.Kind == sim.EffectMark && f.Name == "reconfig-activated" && p.Serving():
 			own.old = own.ensemble
 			own.proposed = p.History().LastIndex()
-			if self := zab.Slot(p.ID().Number() - 1); p.Ensemble().Weight(self) == 0 && hasWeightless(p.Ensemble()) {
+			if p.Ensemble().Weight(slotOf(p.ID())) == 0 && hasWeightless(p.Ensemble()) {
 				d.notice(noticeWeightless)
 			}
 		case isReply && reply.Out.Code == zkapi.NewConfigNoQuorum && demoted != 0:
-			d.notice(noticeFormerFollower)
+			if wouldHaveQuorum(v, p, followers) {
+				d.notice(noticeFormerFollower)
+			}
 		}
 	}
 
 	commitsOlder := own.committed < own.proposed && p.CommittedIndex() > own.committed
-	if own.old != nil && own.old != own.ensemble && commitsOlder && !own.old.Quorum(reached) {
+	if own.old != nil && own.old != own.ensemble && commitsOlder && !own.old.Quorum(holders) {
 		d.notice(noticeNewQuorumOnly)
 	}
 	if !p.Serving() {
 		own.old = nil
 	}
 }
+
+// wouldHaveQuorum reports whether the followers are a majority of the voters that an open reconfig asks for.
+func wouldHaveQuorum(v sim.View, p *zab.Peer, followers zab.Servers) bool {
+	return slices.ContainsFunc(v.History(), func(op sim.Op) bool {
+		in, _ := op.Input.(*zkapi.Op)
+		if in == nil || in.Change == nil || op.Return != sim.Never {
+			return false
+		}
+
+		next := zab.Ensemble{Voters: p.Ensemble().Voters}
+		if in.Change.Members != nil {
+			next.Voters = 0
+		}
+		for _, m := range slices.Concat(in.Change.Members, in.Change.Joining) {
+			next.Voters = next.Voters.Without(slotOf(m.Server))
+			if !m.Observer {
+				next.Voters = next.Voters.With(slotOf(m.Server))
+			}
+		}
+		for _, n := range in.Change.Leaving {
+			next.Voters = next.Voters.Without(slotOf(n))
+		}
+		return next.Quorum(followers)
+	})
+}
+
+func slotOf(n sim.NodeID) zab.Slot { return zab.Slot(n.Number() - 1) }
 
 func hasWeightless(e *zab.Ensemble) bool {
 	for slot := range zab.Slot(zab.MaxServers) {

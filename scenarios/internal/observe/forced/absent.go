@@ -16,8 +16,16 @@ type Refusing interface {
 	Refuses(s *sim.StepInfo) bool
 }
 
-// IsRemoved reports whether n is down because it has learned of its removal. m may be nil.
-func (m *Monitor) IsRemoved(n sim.NodeID) bool { return m != nil && m.removed&setOf(n) != 0 }
+// Removed returns the servers that are down because they have learned of their removal. m may be nil.
+func (m *Monitor) Removed() checker.ServerSet {
+	if m == nil {
+		return 0
+	}
+	return m.removed
+}
+
+// IsRemoved reports whether n is among those. m may be nil.
+func (m *Monitor) IsRemoved(n sim.NodeID) bool { return m.Removed()&setOf(n) != 0 }
 
 func (m *Monitor) setAbsent(removed, outside checker.ServerSet) {
 	hasChanged := removed|outside != m.removed|m.outside
@@ -45,9 +53,20 @@ func (m *Monitor) followOutsiders(s *sim.StepInfo) {
 	m.hasHadOutsider = true
 	m.setAbsent(m.removed, m.outside|setOf(s.Node))
 	m.Notice(fmt.Sprintf("%v has accepted a later epoch than that of the leader %v, so it stays outside and owes no "+
-		"progress, as in real ZooKeeper; after an edited list, it can win the next election without the latest writes",
-		s.Node, m.refused))
+		"progress, as in real ZooKeeper; a voter that returns from an edited list can thus win the next election "+
+		"without the latest writes", s.Node, m.refused))
 }
 
 // HasHadOutsider reports whether a voter has ever stayed outside. m may be nil.
 func (m *Monitor) HasHadOutsider() bool { return m != nil && m.hasHadOutsider }
+
+// UntilOutsider returns an observer that passes the events on to o until a server stays outside, and then calls ended.
+func (m *Monitor) UntilOutsider(o sim.Observer, ended func()) sim.Observer {
+	return observerFunc(func(v sim.View, s *sim.StepInfo) error {
+		if m.hasHadOutsider {
+			ended()
+			return nil
+		}
+		return o.Observe(v, s)
+	})
+}

@@ -39,7 +39,8 @@ type Script struct {
 
 var (
 	validName = regexp.MustCompile(`^[a-z][a-z0-9-]*$`)
-	shellWord = regexp.MustCompile(`'[^']*'|\S+`)
+	shellWord = regexp.MustCompile(`'[^']*'|"[^"]*"|\S+`)
+	flagValue = regexp.MustCompile(`(--(?:servers|set|seed|faults))=`)
 	comment   = regexp.MustCompile(`(?m)^#.*$`)
 	lineBreak = regexp.MustCompile(`\n[ \t]+`)
 )
@@ -101,6 +102,7 @@ func drawAll(seeds string) (all []Script, err error) {
 // Parse reads the arguments of "schism run". It skips --seed, --details and --past-violations, which mean nothing to a
 // real server.
 func Parse(arguments string) (Script, error) {
+	arguments = flagValue.ReplaceAllString(strings.TrimPrefix(arguments, "schism run "), "$1 ")
 	words := slices.DeleteFunc(shellWord.FindAllString(arguments, -1), func(w string) bool {
 		return w == "--past-violations" || w == "--details"
 	})
@@ -110,7 +112,7 @@ func Parse(arguments string) (Script, error) {
 
 	s := Script{Scenario: words[0], Servers: defaultServers}
 	for pair := range slices.Chunk(words[1:], 2) {
-		value := strings.Trim(pair[1], "'")
+		value := unquote(pair[1])
 		switch pair[0] {
 		case "--seed":
 		case "--faults":
@@ -124,10 +126,17 @@ func Parse(arguments string) (Script, error) {
 			}
 			s.Servers = n
 		default:
-			return Script{}, fmt.Errorf("want --servers, --set or --faults, not %q", pair[0])
+			return Script{}, fmt.Errorf("want --servers, --set, or --faults with its lines in quotes, not %q", pair[0])
 		}
 	}
 	return s, nil
+}
+
+func unquote(word string) string {
+	if last := len(word) - 1; last > 0 && word[0] == word[last] && strings.Contains(`'"`, word[:1]) {
+		return word[1:last]
+	}
+	return word
 }
 
 // String returns the arguments of "schism run".

@@ -25,6 +25,14 @@ func TestFileOfScriptsIsRead(t *testing.T) {
 	}
 }
 
+func TestArgumentsMayBeCopiedFromACommand(t *testing.T) {
+	got, err := Parse(`schism run etcd/defaults --servers=3 --set=members=n1 --faults="1s heal; 2s end"`)
+	want := Script{"", Etcd, 3, []string{"members=n1"}, "1s heal; 2s end"}
+	if diff := cmp.Diff(want, got); err != nil || diff != "" {
+		t.Error(err, diff)
+	}
+}
+
 func TestRecorderRefusesOnlyScriptsThatItCannotPlay(t *testing.T) {
 	const playable, refused, wrong = "playable", "refused", "wrong"
 	tests := []struct{ flags, want string }{
