@@ -169,7 +169,7 @@ func TestForcedServerOfEtcdContinuesAlone(t *testing.T) {
 			`removed this member\n.*split-brain +valid`},
 		{"it grows again", 3, alone + "11s crash {n2 n3}; " + regrowth, scenarios.Clean, ""},
 		{"a removed server is no voter", 3, "5s crash all; 7s restart n1 with members=n1; " +
-			"14s call member-add node n2; 22s wipe n3; 22s restart n3", scenarios.Clean,
+			"8s replace n2; 14s call member-add node n2; 22s wipe n3; 22s restart n3", scenarios.Clean,
 			"n1 and n3 reach 1 of 2 voters, which is no quorum"},
 		{"a delete of nothing", 3, missed("delete y"), scenarios.Clean, ""},
 		{"a delete of a key", 3, missed("delete x"), "forced-lost-write", ""},
@@ -187,7 +187,7 @@ func TestForcedListHasOneNoticeForEachDifference(t *testing.T) {
 	}{
 		{"a list of one", "etcd/defaults", lastSurvivor, 0},
 		{"a list of two", "etcd/defaults",
-			"5s crash n3 forever; 6s crash {n1 n2}; 7s restart {n1 n2} with members=n1,n2", 1},
+			"3s call put x 1; 5s crash n3 forever; 6s crash {n1 n2}; 7s restart {n1 n2} with members=n1,n2", 1},
 		{"an old member answers", "raft/kv/calm",
 			"3s call put x 1; 4s crash n1; 5s restart n1 with members=n1; 14s call get x by c2", 1},
 	} {
