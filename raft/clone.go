@@ -64,12 +64,12 @@ func (e *encoder) config(c *config) {
 func (n *Node) AppendHash(b []byte) []byte {
 	e := encoder{b}
 	e.u64(uint64(n.term), uint64(n.vote), uint64(n.role), uint64(n.leader))
-	e.u64(uint64(n.commit), uint64(n.handed), uint64(n.applied))
-	e.u64(uint64(n.contact), uint64(n.armed)) // now is set by every step
-	e.u64(uint64(n.granted), uint64(n.refused), uint64(n.active), uint64(n.before))
+	e.u64(uint64(n.commit), uint64(n.applying), uint64(n.applied))
+	e.u64(uint64(n.lastContact), uint64(n.timerContact)) // now is set by every step
+	e.u64(uint64(n.granted), uint64(n.refused), uint64(n.recentActive), uint64(n.earlierActive))
 	n.configs.encode(&e)
 	e.u64(uint64(n.members.Incoming)<<32|uint64(n.members.Outgoing), uint64(n.followers),
-		sim.Bit(n.joins)<<1|sim.Bit(n.unsettled))
+		sim.Bit(n.joins)<<1|sim.Bit(n.configChanged))
 	e.u64(uint64(n.uncommitted))
 	n.log.encode(&e)
 	n.disk.encode(&e)
@@ -96,7 +96,7 @@ func (l *Log) encode(e *encoder) {
 
 func (d *disk) encode(e *encoder) {
 	e.b = d.wal.AppendHash(e.b)
-	e.u64(uint64(d.durable), sim.Bit(d.dirty), sim.Bit(d.snapshot), uint64(d.segment), sim.Bit(d.unfit))
+	e.u64(uint64(d.durable), sim.Bit(d.dirty), sim.Bit(d.snapshot), uint64(d.segment), sim.Bit(d.missesSnapshot))
 	e.u64(sim.Bit(d.busy), uint64(d.token), uint64(d.covers.last), uint64(d.covers.term))
 	e.u64(sim.Bit(d.covers.snapshot), uint64(d.covers.segment))
 }
@@ -112,8 +112,9 @@ func (c *configs) encode(e *encoder) {
 	}
 }
 
-func (p *peer) encode(e *encoder) {
-	e.u64(uint64(p.next), uint64(p.session), uint64(p.flow), sim.Bit(p.paused), uint64(p.beat), uint64(p.inflight))
+func (p *progress) encode(e *encoder) {
+	e.u64(uint64(p.next), uint64(p.session), uint64(p.flow), sim.Bit(p.paused), uint64(p.matchAtHeartbeat),
+		uint64(p.inflight))
 	e.image(&p.sending)
 	e.u64(uint64(p.offset), sim.Bit(p.moved))
 }
@@ -131,7 +132,7 @@ func (q *reads) encode(e *encoder) {
 }
 
 func (l *lease) encode(e *encoder) {
-	e.u64(uint64(l.until), sim.Bit(l.over), uint64(l.loyal), uint64(len(l.begun)))
+	e.u64(uint64(l.until), sim.Bit(l.over), uint64(l.grantedUntil), uint64(len(l.begun)))
 	for _, b := range l.begun {
 		e.u64(uint64(b.round), uint64(b.at))
 	}

@@ -66,7 +66,7 @@ func (n *Node) addConfig(e *Entry) {
 		}
 	}
 	n.configs.list = append(n.configs.list, config{e.Index, next})
-	n.enforce()
+	n.updateConfig()
 }
 
 // cutConfigs handles that the log has been cut after last.
@@ -75,7 +75,7 @@ func (n *Node) cutConfigs(last Index) {
 	for k := len(c.list) - 1; k > 0 && !n.rules.ConfigKept(c.list[k].index, last); k-- {
 		c.list = c.list[:k]
 	}
-	n.enforce()
+	n.updateConfig()
 }
 
 // restoreConfigs begins anew with the membership of the last snapshot and those in the log after it.
@@ -91,11 +91,11 @@ func (n *Node) restoreConfigs() {
 			n.addConfig(e)
 		}
 	}
-	n.enforce()
+	n.updateConfig()
 }
 
 // enforce puts the membership in force that the log, or what is applied of it, makes.
-func (n *Node) enforce() {
+func (n *Node) updateConfig() {
 	c := &n.configs
 	next := *c.last()
 	switch {
@@ -112,48 +112,48 @@ func (n *Node) enforce() {
 	before := n.followers
 	n.followers = next.All().Without(n.self)
 	if n.role == Leader {
-		n.admit(n.followers &^ before)
-		n.unsettled = true
+		n.initProgress(n.followers &^ before)
+		n.configChanged = true
 	}
 }
 
 // admit begins to replicate to new members, in a session of their own: what they may have acknowledged
 // as members before does not count. They count as heard from, so that they get time to answer.
-func (n *Node) admit(joined quorum.Members) {
+func (n *Node) initProgress(joined quorum.Members) {
 	for slot := range n.peers {
 		if joined.Has(quorum.Slot(slot)) {
-			n.peers[slot] = peer{next: n.log.LastIndex() + 1, session: n.configs.now.index}
+			n.peers[slot] = progress{next: n.log.LastIndex() + 1, session: n.configs.now.index}
 			n.match[slot], n.answered[slot] = 0, 0
 		}
 	}
-	n.active |= joined
+	n.recentActive |= joined
 }
 
 // votes reports whether the node is a voter as far as it knows.
-func (n *Node) votes() bool { return !n.awaited() && n.configs.now.Voters.Members().Has(n.self) }
+func (n *Node) isVoter() bool { return !n.isNewcomer() && n.configs.now.Voters.Members().Has(n.self) }
 
 // awaited reports whether the node has yet to become a member: it has the name of an earlier server, whose vote it must
 // not use, and no leader has sent it anything.
-func (n *Node) awaited() bool { return n.joins && n.log.LastIndex() == 0 && !n.configs.isForced() }
+func (n *Node) isNewcomer() bool { return n.joins && n.log.LastIndex() == 0 && !n.configs.isForced() }
 
 // grantsVotes reports whether the node may answer a candidate with yes.
 func (n *Node) grantsVotes() bool {
-	return (n.NewcomersVote || !n.awaited()) && n.rules.MayVote(n.votes())
+	return (n.NewcomersVote || !n.isNewcomer()) && n.rules.MayVote(n.isVoter())
 }
 
 // needed reports whether the node may be needed as a leader: it is a voter, or it was one before a change
 // that is in force and, as far as it knows, not committed. Those who would elect each other without it may
 // not have heard of that change (thesis §4.2.2).
-func (n *Node) needed() bool {
+func (n *Node) promotable() bool {
 	if n.configs.isForced() {
-		return n.votes()
+		return n.isVoter()
 	}
-	return n.votes() ||
-		!n.awaited() && n.ApplyConfigAt == AtAppend && n.configs.at(n.commit).Voters.Members().Has(n.self)
+	return n.isVoter() ||
+		!n.isNewcomer() && n.ApplyConfigAt == AtAppend && n.configs.at(n.commit).Voters.Members().Has(n.self)
 }
 
 // unapplied reports whether a committed change of the membership waits to be applied.
-func (n *Node) unapplied() bool {
+func (n *Node) hasUnappliedConfig() bool {
 	return n.ApplyConfigAt == AtApply && !n.configs.isForced() && n.configs.at(n.commit).index > n.configs.now.index
 }
 

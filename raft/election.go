@@ -11,12 +11,12 @@ import (
 // quorum, others campaign if they have not heard from a leader.
 func (n *Node) electionTimeout(out *sim.Effects) {
 	switch {
-	case n.disk.unfit:
+	case n.disk.missesSnapshot:
 		n.restartTimeout(out)
 	case n.role == Leader:
 		n.checkQuorum(out)
-	case n.contact != n.armed:
-		n.rearm(out)
+	case n.lastContact != n.timerContact:
+		n.setElectionTimer(out)
 	default:
 		out.Decide("hears from no leader", "campaign")
 		n.campaign(out)
@@ -24,22 +24,22 @@ func (n *Node) electionTimeout(out *sim.Effects) {
 }
 
 // rearm sets the election timer to what is left of a timeout that began at contact.
-func (n *Node) rearm(out *sim.Effects) {
-	passed := n.now.Sub(n.contact)
-	n.armed = n.contact
+func (n *Node) setElectionTimer(out *sim.Effects) {
+	passed := n.now.Sub(n.lastContact)
+	n.timerContact = n.lastContact
 	out.SetTimer(electionTimer, max(n.ElectionMin-passed, 0), max(n.ElectionMax-passed, 0))
 }
 
 // restartTimeout begins a new election timeout now.
 func (n *Node) restartTimeout(out *sim.Effects) {
-	n.contact = n.now
-	n.rearm(out)
+	n.lastContact = n.now
+	n.setElectionTimer(out)
 }
 
 // campaign begins a pre-vote, or an election where there are none.
 func (n *Node) campaign(out *sim.Effects) {
 	switch {
-	case !n.rules.MayCampaign(n.needed(), n.unapplied()):
+	case !n.rules.MayCampaign(n.promotable(), n.hasUnappliedConfig()):
 		out.Decide("no voter, or a committed change of the membership is not applied", "do not campaign")
 		n.becomeFollower(n.term, 0, out) // it hears from no leader, and may vote for others
 		n.restartTimeout(out)
@@ -101,7 +101,7 @@ func (n *Node) requestVotes(r RequestVote, out *sim.Effects) {
 		return
 	}
 	m := n.mail.requestVote.Take()
-	r.Last, r.Commit = n.log.Last(), n.tellCommit()
+	r.Last, r.Commit = n.log.Last(), n.commitForVotes()
 	*m = r
 	for slot, to := range n.Servers {
 		switch {
@@ -150,20 +150,20 @@ func (n *Node) noteCount(voters quorum.Members, answer, result string, out *sim.
 }
 
 // sticky reports whether this node disregards candidates: it leads, or hears from a leader.
-func (n *Node) sticky() bool {
-	recent := n.role == Leader || n.now.Sub(n.contact) < n.ElectionMin
+func (n *Node) hearsFromLeader() bool {
+	recent := n.role == Leader || n.now.Sub(n.lastContact) < n.ElectionMin
 	return n.CheckQuorum && n.rules.Sticky(n.leader != 0, recent)
 }
 
 // handlePreVote answers whether this node would vote for the sender in the term m.Term.
 func (n *Node) handlePreVote(from sim.NodeID, m *RequestVote, out *sim.Effects) {
-	n.learnsFrom(m)
+	n.commitFromCandidate(m)
 	r := n.mail.requestVoteResponse.Take()
-	*r = RequestVoteResponse{Term: n.term, PreVote: true, Commit: n.tellCommit()}
+	*r = RequestVoteResponse{Term: n.term, PreVote: true, Commit: n.commitForVotes()}
 	switch {
-	case n.sticky():
+	case n.hearsFromLeader():
 		out.Decide("hears from "+n.leader.String(), "refuse the pre-vote")
-	case n.pledged():
+	case n.hasGrantedLease():
 		out.Decide("a leader may rely on it", "refuse the pre-vote")
 	case !n.grantsVotes():
 		out.Decide("has no vote", "refuse the pre-vote")
@@ -182,13 +182,13 @@ func (n *Node) handlePreVote(from sim.NodeID, m *RequestVote, out *sim.Effects) 
 
 // handleRequestVote votes for the sender or does not (Raft §5.2, §5.4.1).
 func (n *Node) handleRequestVote(from sim.NodeID, m *RequestVote, out *sim.Effects) {
-	n.learnsFrom(m)
+	n.commitFromCandidate(m)
 	switch {
 	case m.Transfer: // the leader itself wants this election
-	case n.pledged():
+	case n.hasGrantedLease():
 		out.Decide("a leader may rely on it", "disregard the candidate")
 		return
-	case m.Term > n.term && n.sticky():
+	case m.Term > n.term && n.hearsFromLeader():
 		out.Decide("hears from "+n.leader.String(), "disregard the candidate")
 		return
 	}
@@ -196,7 +196,7 @@ func (n *Node) handleRequestVote(from sim.NodeID, m *RequestVote, out *sim.Effec
 		n.becomeFollower(m.Term, 0, out)
 	}
 	r := n.mail.requestVoteResponse.Take()
-	*r = RequestVoteResponse{Term: n.term, Commit: n.tellCommit()}
+	*r = RequestVoteResponse{Term: n.term, Commit: n.commitForVotes()}
 	switch {
 	case m.Term < n.term:
 		out.Decide("the term is old", "refuse")
@@ -209,7 +209,7 @@ func (n *Node) handleRequestVote(from sim.NodeID, m *RequestVote, out *sim.Effec
 	default:
 		out.Decide("its log is up to date", "grant")
 		r.Granted = true
-		n.contact = n.now
+		n.lastContact = n.now
 		if n.vote != from {
 			n.vote = from
 			n.saveState(out)
@@ -226,7 +226,7 @@ func (n *Node) handleRequestVote(from sim.NodeID, m *RequestVote, out *sim.Effec
 //	n2           {n1}     log … 39 40                   40 makes it refuse its vote for ever
 //
 // So can the server that has the longer log be the one that does not know, and that it is a voter again.
-func (n *Node) tellCommit() Position {
+func (n *Node) commitForVotes() Position {
 	if n.ApplyConfigAt != AtApply || n.commit == 0 {
 		return Position{}
 	}
@@ -235,7 +235,7 @@ func (n *Node) tellCommit() Position {
 }
 
 // learnsCommit learns of a committed entry at p, and reports whether that is news and the log has it.
-func (n *Node) learnsCommit(p Position) bool {
+func (n *Node) commitIfMatches(p Position) bool {
 	if p.Index <= n.commit || !n.log.matches(p) {
 		return false
 	}
@@ -244,9 +244,9 @@ func (n *Node) learnsCommit(p Position) bool {
 }
 
 // learnsFrom learns from a candidate what is committed. Candidates learn it from the answers that they get.
-func (n *Node) learnsFrom(m *RequestVote) {
+func (n *Node) commitFromCandidate(m *RequestVote) {
 	if n.role == Follower {
-		n.learnsCommit(m.Commit)
+		n.commitIfMatches(m.Commit)
 	}
 }
 
@@ -259,7 +259,7 @@ func (n *Node) handleVoteResponse(slot quorum.Slot, m *RequestVoteResponse, out 
 	switch {
 	case m.Term > term:
 		n.becomeFollower(m.Term, 0, out)
-	case (n.role == PreCandidate || n.role == Candidate) && !m.Granted && n.learnsCommit(m.Commit):
+	case (n.role == PreCandidate || n.role == Candidate) && !m.Granted && n.commitIfMatches(m.Commit):
 		out.Decide("it knows what is committed", "campaign when that is applied")
 		n.becomeFollower(n.term, 0, out)
 	case m.Term == term && n.rules.VoteCounts(n.role, m.PreVote):
@@ -276,28 +276,28 @@ func (n *Node) becomeLeader(out *sim.Effects) {
 	out.Mark("leader-elected")
 	next := n.log.LastIndex() + 1
 	for i := range n.peers {
-		n.peers[i] = peer{next: next}
+		n.peers[i] = progress{next: next}
 		n.match[i], n.answered[i] = 0, 0
 	}
-	n.active, n.before = 0, 0
+	n.recentActive, n.earlierActive = 0, 0
 	n.reads.round = 0
 	n.uncommitted = sizeOf(n.log.Entries(n.commit, n.log.LastIndex()))
 	n.dropLease()
-	n.unsettled = true
+	n.configChanged = true
 	out.SetTimer(heartbeatTimer, n.Heartbeat, n.Heartbeat)
 	n.awaitQuorumCheck(out)
 	if n.configs.isForced() {
-		n.lead(EntryConfig, forcedData(n.configs.forced), out)
+		n.appendAsLeader(EntryConfig, forcedData(n.configs.forced), out)
 	}
-	n.lead(EntryNoop, nil, out)
-	n.ownAck(out)
+	n.appendAsLeader(EntryNoop, nil, out)
+	n.ackOwnLog(out)
 }
 
 // checkQuorum makes a leader step down that has not heard from a quorum since the last check: it may
 // have been replaced, and its clients had better ask another (thesis §6.2).
 func (n *Node) checkQuorum(out *sim.Effects) {
-	heard := n.active.With(n.self)
-	n.active, n.before = 0, n.active
+	heard := n.recentActive.With(n.self)
+	n.recentActive, n.earlierActive = 0, n.recentActive
 	if n.CheckQuorum && n.members.VoteResult(heard, 0) != quorum.Won {
 		out.Mark("check-quorum-failed")
 		n.becomeFollower(n.term, 0, out)

@@ -25,13 +25,13 @@ func fitting(es []Entry, limit int) int {
 }
 
 // setFlow makes flow the way in which entries are sent to a follower. What was under way to it is forgotten.
-func (n *Node) setFlow(p *peer, f flow) {
+func (n *Node) setFlow(p *progress, f flow) {
 	p.flow, p.paused, p.inflight = f, false, n.rules.InflightKept(p.inflight)
 }
 
 // landed takes what the follower at slot has acknowledged off what is under way to it. Part of that may be compacted
 // here by now.
-func (n *Node) landed(slot quorum.Slot) {
+func (n *Node) freeInflight(slot quorum.Slot) {
 	p, match := &n.peers[slot], n.match[slot]
 	switch {
 	case p.flow != replicating || p.inflight == 0:
@@ -45,7 +45,7 @@ func (n *Node) landed(slot quorum.Slot) {
 
 // refuses reports whether a leader has too much uncommitted to take a proposal of so many bytes. A single one may be of
 // any size.
-func (n *Node) refuses(size int) bool {
+func (n *Node) exceedsUncommitted(size int) bool {
 	return n.log.LastIndex() >= n.commit+Index(n.MaxUncommitted) ||
 		n.uncommitted > 0 && n.uncommitted+size > n.MaxUncommittedBytes
 }

@@ -23,7 +23,7 @@ func (n *Node) handleAppendEntries(from sim.NodeID, m *AppendEntries, out *sim.E
 		out.Decide("no match", "reject")
 	default:
 		matched := n.accept(m, out)
-		n.learnCommit(m.Commit, matched)
+		n.followLeaderCommit(m.Commit, matched)
 		r.Success, r.Match = true, n.rules.AckIndex(matched, n.log.LastIndex())
 	}
 	n.reply(from, r, out)
@@ -44,8 +44,8 @@ func (n *Node) follow(leader sim.NodeID, t Term, out *sim.Effects) bool {
 	if t > n.term || n.role != Follower || n.leader != leader {
 		n.becomeFollower(t, leader, out)
 	}
-	n.contact = n.now
-	n.pledge()
+	n.lastContact = n.now
+	n.grantLease()
 	return true
 }
 
@@ -74,6 +74,6 @@ func (n *Node) accept(m *AppendEntries, out *sim.Effects) Index {
 }
 
 // learnCommit follows the leader's commit index as far as the log is known to match.
-func (n *Node) learnCommit(commit, matched Index) {
+func (n *Node) followLeaderCommit(commit, matched Index) {
 	n.commit = max(n.commit, n.rules.FollowerCommit(commit, matched, n.log.LastIndex()))
 }

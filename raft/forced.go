@@ -72,7 +72,7 @@ func (n *Node) endForced(out *sim.Effects) {
 	}
 
 	n.configs.forced = Membership{}
-	n.enforce()
+	n.updateConfig()
 	out.Remove(forcedFile)
 	n.disk.dirty = true
 }

@@ -19,7 +19,7 @@ type followerState struct {
 
 // isAtRest reports whether n is a follower without unsynced writes or pending reads.
 func (n *Node) isAtRest() bool {
-	return n.role == Follower && !n.disk.dirty && !n.disk.unfit && len(n.reads.pending) == 0
+	return n.role == Follower && !n.disk.dirty && !n.disk.missesSnapshot && len(n.reads.pending) == 0
 }
 
 // recordRest records the state of n after a step that was checked in full.
@@ -30,7 +30,7 @@ func (s *shadow) recordRest(n *Node) {
 	}
 	f.vote, f.leader, f.transferee, f.members = n.vote, n.leader, n.transfer.to, n.configs.now.Membership
 	f.term, f.last, f.base, f.saved = n.term, s.last, n.log.base.Index, n.snapshots.last.last.Index
-	f.durable, f.commit, f.handed, f.applied = n.disk.durable, n.commit, n.handed, n.applied
+	f.durable, f.commit, f.handed, f.applied = n.disk.durable, n.commit, n.applying, n.applied
 	f.uncommitted, f.finishedReads = n.uncommitted, n.reads.finished
 }
 
@@ -40,7 +40,7 @@ func (f *followerState) matches(n *Node) bool {
 		f.vote == n.vote && f.leader == n.leader && f.transferee == n.transfer.to &&
 		f.members == n.configs.now.Membership && f.term == n.term && f.last == n.log.Last() &&
 		f.base == n.log.base.Index && f.saved == n.snapshots.last.last.Index && f.durable == n.disk.durable &&
-		f.commit == n.commit && f.handed == n.handed && f.applied == n.applied &&
+		f.commit == n.commit && f.handed == n.applying && f.applied == n.applied &&
 		f.uncommitted == n.uncommitted && f.finishedReads == n.reads.finished
 }
 
@@ -60,5 +60,5 @@ func (s *shadow) isIdle(st *sim.StepInfo) bool {
 	r, ok := sent.Msg.(*AppendEntriesResponse)
 	return ok && sent.Kind == sim.EffectSendSafe && sent.To == ev.From &&
 		r.Success && r.Term == a.Term && r.Session == a.Session && r.Round == a.Round && r.Match == a.Prev.Index &&
-		s.node.contact == s.node.now && f.matches(s.node)
+		s.node.lastContact == s.node.now && f.matches(s.node)
 }

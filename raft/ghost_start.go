@@ -97,9 +97,9 @@ func (g *Ghost) checkState(s *shadow, r *record) {
 // node takes to be on it.
 func (g *Ghost) checkNode(s *shadow, n *Node) {
 	saved := n.snapshots.last.last.Index
-	if n.applied > n.handed || n.handed > n.commit || n.log.base.Index > saved || saved > n.commit {
+	if n.applied > n.applying || n.applying > n.commit || n.log.base.Index > saved || saved > n.commit {
 		g.fail(IndexOrder, "%s has committed %d, handed out %d, applied %d, saved %d and compacted %d", s.id, n.commit,
-			n.handed, n.applied, saved, n.log.base.Index)
+			n.applying, n.applied, saved, n.log.base.Index)
 	}
 	if i := n.disk.durable; i != s.ownMatch || i > s.written.log.last() {
 		s.ownMatch = i

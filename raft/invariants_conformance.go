@@ -84,7 +84,7 @@ func (c *Conformance) Observe(v sim.View, st *sim.StepInfo) error {
 	}
 	m := &c.monitors[i]
 	if c.ghost.idle {
-		m.was.contact = m.n.contact
+		m.was.contact = m.n.lastContact
 		m.pledged()
 		return nil
 	}
@@ -114,8 +114,8 @@ func (c *Conformance) start(st *sim.StepInfo) {
 func (m *monitor) remember() {
 	n, w := m.n, &m.was
 	w.role, w.term, w.vote, w.leader, w.transferee = n.role, n.term, n.vote, n.leader, n.transfer.to
-	w.commit, w.last, w.contact = n.commit, n.log.Last(), n.contact
-	w.members, w.finishedReads, w.deaf = n.configs.now.Membership, n.reads.finished, n.disk.unfit
+	w.commit, w.last, w.contact = n.commit, n.log.Last(), n.lastContact
+	w.members, w.finishedReads, w.deaf = n.configs.now.Membership, n.reads.finished, n.disk.missesSnapshot
 }
 
 // fail records the first violation of a step. The text follows the name of the server.
@@ -170,7 +170,7 @@ func (m *monitor) started() {
 	if n.term > 0 && n.Lease > 0 {
 		m.loyal = n.now.Add(n.Lease) // it may have answered a leader just before the crash
 	}
-	if at := n.snapshots.last.last; m.ghost.shadow(m.step.Node).foundGap(at) && !n.disk.unfit {
+	if at := n.snapshots.last.last; m.ghost.shadow(m.step.Node).foundGap(at) && !n.disk.missesSnapshot {
 		m.fail(snapshotRule, "continues a log on its disk that does not reach its snapshot at %v", at)
 	}
 	changes := 0

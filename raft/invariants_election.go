@@ -28,7 +28,7 @@ func (m *monitor) timerSet(f *sim.Effect) {
 	}
 	passed := time.Duration(0)
 	if n.role != Leader {
-		passed, m.armed = n.now.Sub(n.contact), n.contact
+		passed, m.armed = n.now.Sub(n.lastContact), n.lastContact
 	}
 	fixed := least == most && n.ElectionMin < n.ElectionMax && passed == 0 && n.role != Leader && m.was.role != Leader
 	if passed+least < n.ElectionMin || most > max(n.ElectionMax-passed, 0) || fixed {
@@ -40,9 +40,9 @@ func (m *monitor) timerSet(f *sim.Effect) {
 // restartsTimeout checks that a message restarts the election timeout if and only if it must (Raft figure 2).
 func (m *monitor) restartsTimeout(must bool) {
 	switch n := m.n; {
-	case must && n.contact != n.now:
+	case must && n.lastContact != n.now:
 		m.fail(timerRule, "accepts %s, and does not restart its election timeout", m.step.Event.Msg.Kind())
-	case !must && n.contact != m.was.contact && m.was.role != Leader:
+	case !must && n.lastContact != m.was.contact && m.was.role != Leader:
 		m.fail(timerRule, "restarts its election timeout for %s that it does not accept", m.step.Event.Msg.Kind())
 	}
 }

@@ -142,7 +142,7 @@ func (g *Ghost) checkMatch(s *shadow, n *Node, from sim.NodeID) {
 }
 
 // checkInflight checks what the leader s counts as under way to the follower p, which has acknowledged match.
-func (g *Ghost) checkInflight(s *shadow, n *Node, p *peer, match Index) {
+func (g *Ghost) checkInflight(s *shadow, n *Node, p *progress, match Index) {
 	want := 0
 	if p.flow == replicating {
 		for _, e := range n.log.Entries(match, p.next-1) {

@@ -27,7 +27,7 @@ type lease struct {
 	over bool
 	// loyal is until when a node, whatever its term, helps nobody to replace the leader it has answered; 0 if it has
 	// answered none. After a restart it may have answered one just before.
-	loyal sim.Time
+	grantedUntil sim.Time
 }
 
 // begunRound is a round and the time at which it began, before any of its messages was sent.
@@ -104,15 +104,15 @@ func (n *Node) dropLease() {
 
 // pledge makes the node loyal from now on to the leader that it answers. A node that restarts keeps what it may have
 // pledged before.
-func (n *Node) pledge() {
+func (n *Node) grantLease() {
 	if n.Lease > 0 {
-		n.lease.loyal = n.now.Add(n.Lease)
+		n.lease.grantedUntil = n.now.Add(n.Lease)
 	}
 }
 
 // pledged reports whether the node owes a leader loyalty, whichever it was and whatever the term is by now.
-func (n *Node) pledged() bool {
-	return n.CheckQuorum && n.lease.loyal != 0 && n.rules.PledgeBinds(n.lease.loyal.Sub(n.now))
+func (n *Node) hasGrantedLease() bool {
+	return n.CheckQuorum && n.lease.grantedUntil != 0 && n.rules.PledgeBinds(n.lease.grantedUntil.Sub(n.now))
 }
 
 // leaseLength is how long a leader relies, by a clock that may be slow, on loyalty that followers measure with clocks

@@ -39,28 +39,28 @@ type Node struct {
 	// joins says that the node has the name of an earlier server. Until a leader sends it entries, it has no vote.
 	joins bool
 	// unsettled says that the leader may owe something to the membership in force.
-	unsettled bool
+	configChanged bool
 
 	role   Role
 	leader sim.NodeID // of term, 0 if unknown
 
-	commit  Index
-	handed  Index // given out by NextCommitted
-	applied Index // as told by Applied
+	commit   Index
+	applying Index // given out by NextCommitted
+	applied  Index // as told by Applied
 
 	// contact is when the election timeout began: when the node last heard from the leader, granted
 	// a vote or campaigned. armed is what it was when the election timer was set; the timer is not
 	// set anew for every message but, if contact has moved, when it runs out.
-	contact, armed sim.Time
-	now            sim.Time
+	lastContact, timerContact sim.Time
+	now                       sim.Time
 
 	granted, refused quorum.Members // the votes of this campaign
 
-	peers    []peer
-	match    []Index        // how far a follower's durable log is known to equal this one
-	answered []Round        // the last round that a follower has answered
-	active   quorum.Members // who was heard from since the last check of the quorum
-	before   quorum.Members // and between the last two checks
+	peers         []progress
+	match         []Index        // how far a follower's durable log is known to equal this one
+	answered      []Round        // the last round that a follower has answered
+	recentActive  quorum.Members // who was heard from since the last check of the quorum
+	earlierActive quorum.Members // and between the last two checks
 
 	// uncommitted is the number of bytes of the entries after commit, on a leader, else 0.
 	uncommitted int
@@ -85,7 +85,7 @@ func New(c Config) *Node {
 	}
 	n := &Node{
 		settings: s, mail: mail, log: log,
-		peers: make([]peer, count), match: make([]Index, count), answered: make([]Round, count),
+		peers: make([]progress, count), match: make([]Index, count), answered: make([]Round, count),
 	}
 	n.restoreConfigs()
 	return n
@@ -136,8 +136,8 @@ func (n *Node) Handle(now sim.Time, ev *sim.Event, out *sim.Effects) {
 	if n.configs.isForced() {
 		n.endForced(out)
 	}
-	if n.unsettled && n.role == Leader {
-		n.settleMembership(out)
+	if n.configChanged && n.role == Leader {
+		n.switchToConfig(out)
 	}
 	n.disk.flush(n.log.LastIndex(), n.term, out)
 }
@@ -146,7 +146,7 @@ func (n *Node) Handle(now sim.Time, ev *sim.Event, out *sim.Effects) {
 // (thesis §4.1). Others are ignored, and all while the disk is unfit.
 func (n *Node) receive(from sim.NodeID, m sim.Message, out *sim.Effects) {
 	slot, ok := n.slot(from)
-	if !ok || slot == n.self || n.disk.unfit || n.configs.ignores(slot) {
+	if !ok || slot == n.self || n.disk.missesSnapshot || n.configs.ignores(slot) {
 		return
 	}
 	switch m := m.(type) {
@@ -188,7 +188,7 @@ func (n *Node) fromFollower(t Term, session Index, slot quorum.Slot, out *sim.Ef
 		!n.rules.SessionMatches(n.peers[slot].session, session) {
 		return false
 	}
-	n.active = n.active.With(slot)
+	n.recentActive = n.recentActive.With(slot)
 	return true
 }
 
@@ -258,24 +258,24 @@ func (n *Node) Reign() (sim.Reign, bool) { return sim.Reign(n.term), n.role == L
 // NextCommitted returns entries that are committed and have not been returned before, at most max of
 // them and of MaxCommittedBytes, in order; none while a snapshot waits in TakeRestore. They are the log's own.
 func (n *Node) NextCommitted(max int) []Entry {
-	if n.handed >= n.commit || n.snapshots.restore {
+	if n.applying >= n.commit || n.snapshots.restore {
 		return nil
 	}
-	to := min(n.commit, n.handed+Index(max))
-	es := n.log.Entries(n.handed, to)
+	to := min(n.commit, n.applying+Index(max))
+	es := n.log.Entries(n.applying, to)
 	es = es[:fitting(es, n.MaxCommittedBytes)]
-	n.handed = n.rules.Handed(n.handed+Index(len(es)), n.commit)
+	n.applying = n.rules.Handed(n.applying+Index(len(es)), n.commit)
 	return es
 }
 
 // Applied tells the node that the application has applied every entry up to i. A change of the membership
 // among them is the node's own business; what a leader has to do about it is done by the next step.
 func (n *Node) Applied(i Index) {
-	if i > n.handed {
+	if i > n.applying {
 		panic("raft: applied an entry that was not handed out")
 	}
 	n.applied = max(n.applied, i)
 	if len(n.configs.list) > 1 {
-		n.enforce()
+		n.updateConfig()
 	}
 }

@@ -41,7 +41,7 @@ func (n *Node) ReadIndex(id ReadID, out *sim.Effects) bool {
 		return true
 	}
 	n.reads.pending = append(n.reads.pending, pendingRead{id, n.commit, n.reads.round + 1})
-	n.confirmRound(out)
+	n.beginReadRound(out)
 	n.confirmReads()
 	return true
 }
@@ -67,7 +67,7 @@ func (n *Node) registerWaiting(out *sim.Effects) {
 		q.pending[i].index, q.pending[i].round = n.commit, q.round+1
 	}
 	q.unregistered = 0
-	n.confirmRound(out)
+	n.beginReadRound(out)
 	n.confirmReads()
 }
 

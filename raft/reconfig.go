@@ -66,8 +66,8 @@ func (n *Node) ProposeConfig(c Change, context []byte, out *sim.Effects) (Index,
 		return 0, 0, why
 	}
 	out.Mark("config-proposed")
-	n.lead(EntryConfig, append(c.Append(nil), context...), out)
-	n.ownAck(out)
+	n.appendAsLeader(EntryConfig, append(c.Append(nil), context...), out)
+	n.ackOwnLog(out)
 	n.disk.flush(n.log.LastIndex(), n.term, out)
 	return n.log.LastIndex(), n.term, Accepted
 }
@@ -81,7 +81,7 @@ func (n *Node) configProposal(c Change) ConfigProposal {
 	}
 	p.Pending = n.configs.last().index > done || n.configs.isForced()
 	p.Committed, _ = n.log.Term(n.commit)
-	p.Active = (n.active | n.before).With(n.self)
+	p.Active = (n.recentActive | n.earlierActive).With(n.self)
 	p.Next, p.Err = n.rules.Next(p.Now, c)
 	if p.Err == nil && !p.Next.valid(len(n.Servers)) {
 		p.Err = ErrNoServer
@@ -118,20 +118,20 @@ func refusesConfig(p *ConfigProposal) Refusal {
 
 // settleMembership does what a leader owes to the membership in force: it counts anew, steps down if it
 // does not belong to it (thesis §4.2.2), and leaves a joint one that is to be left by itself.
-func (n *Node) settleMembership(out *sim.Effects) {
-	n.unsettled = false
+func (n *Node) switchToConfig(out *sim.Effects) {
+	n.configChanged = false
 	n.advanceCommit(out)
 	n.confirmReads()
 	c := &n.configs.now
 	switch {
-	case n.rules.Retires(n.votes()):
-		if n.unsettled = c.index > n.commit; !n.unsettled {
+	case n.rules.Retires(n.isVoter()):
+		if n.configChanged = c.index > n.commit; !n.configChanged {
 			out.Mark("removed-leader-stepped-down")
 			n.becomeFollower(n.term, 0, out)
 		}
 	case c.AutoLeave && n.rules.LeavesJoint(n.configTerm() == n.term):
 		n.ProposeConfig(Change{Transition: Leave}, nil, out)
-		n.unsettled = n.configs.last().index == c.index // refused, so that it has to try again
+		n.configChanged = n.configs.last().index == c.index // refused, so that it has to try again
 	}
 }
 

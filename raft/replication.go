@@ -21,7 +21,7 @@ const (
 // peer is what a leader knows of a follower besides its match index.
 //
 //	match < next ≤ log.LastIndex+1
-type peer struct {
+type progress struct {
 	// next is the next entry to send.
 	next Index
 	// session is the entry by which the follower has become a member in this term, 0 if it was one
@@ -34,7 +34,7 @@ type peer struct {
 	inflight int
 	// beat is the match index at the last heartbeat: a follower that owes an answer and has not
 	// moved since then has probably lost a message.
-	beat Index
+	matchAtHeartbeat Index
 	// sending is the snapshot being sent, offset the number of bytes that have arrived, and moved
 	// whether any have since the last heartbeat.
 	sending image
@@ -48,18 +48,18 @@ type peer struct {
 // The node keeps data. With ForwardProposals one that is not the leader passes data on if it can, and
 // returns true and the index 0: nobody will tell it what becomes of that.
 func (n *Node) Propose(data []byte, out *sim.Effects) (Index, Term, bool) {
-	if n.role != Leader || !n.rules.ProposalAllowed(n.transfer.to != 0) || n.refuses(len(data)) {
+	if n.role != Leader || !n.rules.ProposalAllowed(n.transfer.to != 0) || n.exceedsUncommitted(len(data)) {
 		return 0, 0, n.forward(data, out)
 	}
-	n.lead(EntryNormal, data, out)
-	n.ownAck(out)
+	n.appendAsLeader(EntryNormal, data, out)
+	n.ackOwnLog(out)
 	n.disk.flush(n.log.LastIndex(), n.term, out)
 	return n.log.LastIndex(), n.term, true
 }
 
 // lead appends an entry of the leader's own and sends it out. Followers write it while the leader
 // does (thesis §10.2.1).
-func (n *Node) lead(t EntryType, data []byte, out *sim.Effects) {
+func (n *Node) appendAsLeader(t EntryType, data []byte, out *sim.Effects) {
 	e := Entry{n.term, n.log.LastIndex() + 1, t, data}
 	n.uncommitted += e.size()
 	n.appendLog(e, out)
@@ -88,16 +88,16 @@ func (n *Node) heartbeat(out *sim.Effects) {
 			continue
 		}
 		p, match := &n.peers[slot], n.match[slot]
-		if p.flow == replicating && match+1 < p.next && match == p.beat {
+		if p.flow == replicating && match+1 < p.next && match == p.matchAtHeartbeat {
 			n.setFlow(p, probing)
 			p.next = match + 1
 		}
-		p.beat, p.paused = match, n.rules.ProbePaused(p.paused)
+		p.matchAtHeartbeat, p.paused = match, n.rules.ProbePaused(p.paused)
 		if p.flow == probing && !p.paused {
 			shared = n.sendAppend(quorum.Slot(slot), shared, out)
 			continue
 		}
-		shared = n.sendAlive(quorum.Slot(slot), shared, out)
+		shared = n.sendHeartbeat(quorum.Slot(slot), shared, out)
 		if p.flow == snapshotting {
 			n.resendChunk(quorum.Slot(slot), out)
 		}
@@ -105,12 +105,12 @@ func (n *Node) heartbeat(out *sim.Effects) {
 }
 
 // confirmRound asks every follower to confirm that this node leads.
-func (n *Node) confirmRound(out *sim.Effects) {
+func (n *Node) beginReadRound(out *sim.Effects) {
 	n.reads.round++
 	var shared *AppendEntries
 	for slot := range n.peers {
 		if n.followers.Has(quorum.Slot(slot)) {
-			shared = n.sendAlive(quorum.Slot(slot), shared, out)
+			shared = n.sendHeartbeat(quorum.Slot(slot), shared, out)
 		}
 	}
 }
@@ -133,7 +133,7 @@ func (n *Node) sendAppend(slot quorum.Slot, shared *AppendEntries, out *sim.Effe
 	if p.flow == replicating && last == prev {
 		return shared
 	}
-	shared = n.share(shared, Position{prevTerm, prev}, last, p.session)
+	shared = n.appendMessage(shared, Position{prevTerm, prev}, last, p.session)
 	out.Send(n.Servers[slot], shared)
 	if p.flow == probing {
 		p.paused = true
@@ -165,19 +165,19 @@ func (n *Node) lastOfBatch(slot quorum.Slot) Index {
 }
 
 // sendAlive sends a message without entries that the follower will accept as it is.
-func (n *Node) sendAlive(slot quorum.Slot, shared *AppendEntries, out *sim.Effects) *AppendEntries {
+func (n *Node) sendHeartbeat(slot quorum.Slot, shared *AppendEntries, out *sim.Effects) *AppendEntries {
 	prev := n.match[slot]
 	t, ok := n.log.Term(prev)
 	if !ok { // compacted: every log matches before its first entry
 		prev, t = 0, 0
 	}
-	shared = n.share(shared, Position{t, prev}, prev, n.peers[slot].session)
+	shared = n.appendMessage(shared, Position{t, prev}, prev, n.peers[slot].session)
 	out.Send(n.Servers[slot], shared)
 	return shared
 }
 
 // share returns m if it carries the entries after prev up to last in the session, a new message if not.
-func (n *Node) share(m *AppendEntries, prev Position, last, session Index) *AppendEntries {
+func (n *Node) appendMessage(m *AppendEntries, prev Position, last, session Index) *AppendEntries {
 	if m != nil && m.Prev == prev && Index(len(m.Entries)) == last-prev.Index && m.Session == session {
 		return m
 	}
@@ -203,7 +203,7 @@ func (n *Node) handleAppendEntriesResponse(slot quorum.Slot, m *AppendEntriesRes
 		isOwedCommit := n.AnnounceCommits && n.match[slot] < min(m.Match, n.commit)
 		n.acknowledged(slot, m.Match, out)
 		if isOwedCommit {
-			n.sendAlive(slot, nil, out)
+			n.sendHeartbeat(slot, nil, out)
 		}
 	} else {
 		n.rejected(slot, m, out)
@@ -230,7 +230,7 @@ func (n *Node) acknowledged(slot quorum.Slot, match Index, out *sim.Effects) {
 	if news {
 		n.match[slot] = match
 		p.next = max(p.next, match+1)
-		n.landed(slot)
+		n.freeInflight(slot)
 		if n.transfer.to != 0 {
 			n.handOver(slot, out)
 		}
@@ -268,7 +268,7 @@ func (n *Node) rejected(slot quorum.Slot, m *AppendEntriesResponse, out *sim.Eff
 }
 
 // ownAck counts what the leader's own disk holds.
-func (n *Node) ownAck(out *sim.Effects) {
+func (n *Node) ackOwnLog(out *sim.Effects) {
 	own := n.rules.LeaderAck(n.disk.durable, n.log.LastIndex())
 	if own > n.match[n.self] {
 		n.match[n.self] = own
@@ -300,7 +300,7 @@ func (n *Node) announceCommit(before Index, out *sim.Effects) {
 	var shared *AppendEntries
 	for slot, match := range n.match {
 		if n.followers.Has(quorum.Slot(slot)) && match > before {
-			shared = n.sendAlive(quorum.Slot(slot), shared, out)
+			shared = n.sendHeartbeat(quorum.Slot(slot), shared, out)
 		}
 	}
 }

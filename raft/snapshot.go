@@ -171,7 +171,7 @@ func (n *Node) install(last Position, out *sim.Effects) {
 		n.log.restart(last)
 	}
 	n.disk.durable = max(n.disk.durable, last.Index)
-	n.commit, n.handed = last.Index, last.Index
+	n.commit, n.applying = last.Index, last.Index
 	n.snapshots.restore = true
 	n.restoreConfigs()
 	n.rewriteLog(out)

@@ -19,7 +19,7 @@ func (n *Node) start(d *sim.Disk, out *sim.Effects) {
 	}
 	n.disk.dirty = true
 	if n.term > 0 {
-		n.pledge()
+		n.grantLease()
 	}
 	n.restartTimeout(out)
 }
@@ -87,10 +87,10 @@ func (n *Node) useSnapshot(m image) error {
 		return nil
 	}
 	n.snapshots.last, n.snapshots.restore = m, true
-	n.commit, n.handed = m.last.Index, m.last.Index
+	n.commit, n.applying = m.last.Index, m.last.Index
 	if !n.log.matches(m.last) {
 		n.log.restart(m.last)
-		n.disk.unfit = true
+		n.disk.missesSnapshot = true
 	}
 	return nil
 }

@@ -94,7 +94,7 @@ type disk struct {
 	// unfit says that the log on the disk does not fit the snapshot that was found there at the start. It
 	// is rewritten when that snapshot is surely durable, since a loss of power could take the snapshot
 	// alone; until then the node is deaf, so that nothing is written behind what does not fit.
-	unfit bool
+	missesSnapshot bool
 
 	// busy says that the sync token is under way; covers is what will be durable after it.
 	busy   bool
@@ -164,8 +164,8 @@ func (n *Node) synced(t sim.Token, out *sim.Effects) {
 	d.busy = false
 	done := d.covers
 	d.durable = max(d.durable, done.last)
-	if d.unfit {
-		d.unfit = false
+	if d.missesSnapshot {
+		d.missesSnapshot = false
 		n.rewriteLog(out)
 	}
 	if done.segment != 0 {
@@ -179,6 +179,6 @@ func (n *Node) synced(t sim.Token, out *sim.Effects) {
 	case n.role == Candidate && done.term == n.term:
 		n.countVote(n.self, true, out)
 	case n.role == Leader:
-		n.ownAck(out)
+		n.ackOwnLog(out)
 	}
 }

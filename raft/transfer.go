@@ -67,7 +67,7 @@ func (n *Node) handleTimeoutNow(from sim.NodeID, m *TimeoutNow, out *sim.Effects
 	switch {
 	case m.Term != n.term || n.role != Follower || n.leader != from:
 		out.Decide("the sender does not lead here", "ignore")
-	case !n.rules.MayCampaign(n.votes(), n.unapplied()):
+	case !n.rules.MayCampaign(n.isVoter(), n.hasUnappliedConfig()):
 		out.Decide("no voter, or a committed change of the membership is not applied", "ignore")
 	default:
 		out.Mark("transfer-campaign")

@@ -181,7 +181,7 @@ var violationExamples = []violationExample{
 		c.endStep()
 	}},
 	{IndexOrder, "handed out 1", func(c scene) {
-		c.n.handed++
+		c.n.applying++
 		c.endStep()
 	}},
 	{MatchSanity, "match 4 and next 4", func(c scene) {

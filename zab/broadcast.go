@@ -17,7 +17,7 @@ func (p *Peer) proposeTxn(data []byte, e *Ensemble, out *sim.Effects) (Zxid, boo
 		return 0, false
 	}
 	if l.counter == maxCounter {
-		p.look("the epoch has no numbers left", out)
+		p.lookForLeader("the epoch has no numbers left", out)
 		return 0, false
 	}
 	l.counter++
@@ -33,7 +33,7 @@ func (p *Peer) proposeTxn(data []byte, e *Ensemble, out *sim.Effects) (Zxid, boo
 			out.SendOn(x.channel, m)
 		}
 	}
-	p.after(duty{what: DutyAck, epoch: l.epoch}, out)
+	p.afterSync(duty{what: DutyAck, epoch: l.epoch}, out)
 	p.disk.flush(out)
 	return t.Zxid, true
 }
@@ -147,8 +147,8 @@ func (p *Peer) commitMessage() sim.Message {
 // inform tells an observer of everything that is committed.
 func (p *Peer) inform(slot Slot, out *sim.Effects) {
 	x := &p.lead.learners[slot]
-	for ; x.observer && x.told < p.committed; x.told++ {
-		t, _ := p.history.At(x.told + 1)
+	for ; x.observer && x.informed < p.committed; x.informed++ {
+		t, _ := p.history.At(x.informed + 1)
 		if p.proposed != nil && p.proposed.Version == t.Zxid {
 			out.SendOn(x.channel, &InformAndActivate{t, p.lead.designated})
 			continue
@@ -162,14 +162,14 @@ func (p *Peer) handlePropose(t Txn, out *sim.Effects) {
 	n := &p.learn
 	switch {
 	case n.stage < syncing:
-		p.look("a proposal out of turn", out)
+		p.lookForLeader("a proposal out of turn", out)
 	case n.stage < serving:
 		p.queueTxn(t, out)
 	case !t.Zxid.follows(p.history.Last().Zxid):
-		p.look("a proposal is missing", out)
+		p.lookForLeader("a proposal is missing", out)
 	default:
 		p.logTxn(t, out)
-		p.after(duty{what: DutyAck, epoch: n.epoch}, out)
+		p.afterSync(duty{what: DutyAck, epoch: n.epoch}, out)
 	}
 }
 
@@ -179,7 +179,7 @@ func (p *Peer) handleCommit(z Zxid, designated sim.NodeID, out *sim.Effects) {
 	n := &p.learn
 	switch {
 	case n.stage < syncing:
-		p.look("a commit out of turn", out)
+		p.lookForLeader("a commit out of turn", out)
 	case n.stage < serving:
 		p.commitQueued(z, out)
 	default:
@@ -200,14 +200,14 @@ func (p *Peer) handleInform(t Txn, designated sim.NodeID, out *sim.Effects) {
 	n := &p.learn
 	switch {
 	case n.stage < syncing:
-		p.look("a transaction out of turn", out)
+		p.lookForLeader("a transaction out of turn", out)
 	case n.stage < serving:
 		p.queueTxn(t, out)
 		if n.stage >= syncing {
 			n.committed = len(n.queue)
 		}
 	case !t.Zxid.follows(p.history.Last().Zxid):
-		p.look("a transaction is missing", out)
+		p.lookForLeader("a transaction is missing", out)
 	default:
 		p.logTxn(t, out)
 		p.committed = p.history.LastIndex()
@@ -241,25 +241,25 @@ func (p *Peer) halfTick(out *sim.Effects) {
 		if x.stage == absent {
 			continue
 		}
-		p.checkOwed(Slot(i), out)
+		p.checkSyncLimit(Slot(i), out)
 		if x.stage >= accepted && x.deadline >= l.tick {
 			alive = alive.With(Slot(i))
 		}
 	}
 	if !p.everyQuorum(func(e *Ensemble) bool { return p.rules.MayLead(e, alive) }) {
 		out.Mark("quorum-lost")
-		p.look("a quorum is not heard any more", out)
+		p.lookForLeader("a quorum is not heard any more", out)
 	}
 }
 
 // checkOwed drops a follower that owes the acknowledgement of a proposal for longer than syncLimit, and any learner
 // that is silent for too long (LearnerHandler.SyncLimitCheck).
-func (p *Peer) checkOwed(slot Slot, out *sim.Effects) {
+func (p *Peer) checkSyncLimit(slot Slot, out *sim.Effects) {
 	l, x := &p.lead, &p.lead.learners[slot]
-	if x.observer || l.acked[slot] >= x.owed {
-		x.owed, x.owedSince = p.history.LastIndex(), l.tick
+	if x.observer || l.acked[slot] >= x.awaitedAck {
+		x.awaitedAck, x.awaitedSince = p.history.LastIndex(), l.tick
 	}
-	if x.deadline < l.tick || x.stage == serving && l.tick-x.owedSince > p.SyncLimit {
+	if x.deadline < l.tick || x.stage == serving && l.tick-x.awaitedSince > p.SyncLimit {
 		out.Decide("a learner does not keep up", "drop it")
 		p.dropLearner(slot, out)
 	}

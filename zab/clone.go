@@ -21,7 +21,7 @@ func (p *Peer) CloneInto(c *Peer) *Peer {
 	c.disk.waiting = append(old.disk.waiting[:0], p.disk.waiting...)
 	c.disk.covered = append(old.disk.covered[:0], p.disk.covered...)
 	c.election.received = append(old.election.received[:0], p.election.received...)
-	c.election.settled = append(old.election.settled[:0], p.election.settled...)
+	c.election.outOfElection = append(old.election.outOfElection[:0], p.election.outOfElection...)
 	c.links = append(old.links[:0], p.links...)
 	c.lead.learners = append(old.lead.learners[:0], p.lead.learners...)
 	c.lead.acked = append(old.lead.acked[:0], p.lead.acked...)
@@ -82,7 +82,7 @@ func (p *Peer) AppendHash(b []byte) []byte {
 	e.ensemble(p.ensemble)
 	e.ensemble(p.proposed)
 	e.u64(uint64(p.acceptedEpoch), uint64(p.currentEpoch), uint64(p.state), uint64(p.phase), uint64(p.leader))
-	e.u64(uint64(p.committed), uint64(p.handed), uint64(p.applied))
+	e.u64(uint64(p.committed), uint64(p.applying), uint64(p.applied))
 	p.history.encode(&e)
 	p.disk.encode(&e)
 	p.election.encode(&e)
@@ -114,7 +114,8 @@ func (h *History) encode(e *encoder) {
 func (d *disk) encode(e *encoder) {
 	e.b = d.wal.AppendHash(e.b)
 	e.u64(uint64(d.logged), uint64(d.durable), uint64(d.covers))
-	e.u64(flag(d.dirty), flag(d.busy), uint64(d.token), flag(d.unfit), flag(d.pledged), flag(d.pledging))
+	e.u64(flag(d.dirty), flag(d.busy), uint64(d.token), flag(d.missesSnapshot), flag(d.epochDirty),
+		flag(d.epochSyncing))
 	for _, duties := range [...][]duty{d.waiting, d.covered} {
 		e.u64(uint64(len(duties)))
 		for _, x := range duties {
@@ -130,10 +131,10 @@ func (x *election) encode(e *encoder) {
 	if x.refused.Leader != 0 {
 		e.vote(x.refused)
 	}
-	for _, set := range [...][]heard{x.received, x.settled} {
+	for _, set := range [...][]lastVote{x.received, x.outOfElection} {
 		for _, h := range set {
 			e.vote(h.vote)
-			e.u64(uint64(h.round), uint64(h.state), flag(h.any))
+			e.u64(uint64(h.round), uint64(h.state), flag(h.isSet))
 		}
 	}
 }
@@ -145,14 +146,14 @@ func (l *link) encode(e *encoder) {
 }
 
 func (l *leading) encode(e *encoder) {
-	e.u64(uint64(l.epoch), flag(l.decided), flag(l.settled), flag(l.finished))
+	e.u64(uint64(l.epoch), flag(l.epochChosen), flag(l.epochDurable), flag(l.electionFinished))
 	e.u64(uint64(l.connected), uint64(l.electing), uint64(l.accepted), uint64(l.initialEpoch))
 	e.position(l.initial)
 	e.u64(uint64(l.counter), uint64(l.designated), uint64(l.tick), flag(l.half))
 	for i := range l.learners {
 		x := &l.learners[i]
 		e.u64(uint64(x.channel), flag(x.observer), uint64(x.stage), uint64(x.last), uint64(x.synced))
-		e.u64(uint64(x.told), uint64(x.deadline), uint64(x.owed), uint64(x.owedSince), uint64(l.acked[i]))
+		e.u64(uint64(x.informed), uint64(x.deadline), uint64(x.awaitedAck), uint64(x.awaitedSince), uint64(l.acked[i]))
 	}
 }
 

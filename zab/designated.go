@@ -88,7 +88,7 @@ func (p *Peer) retire(out *sim.Effects) {
 		p.turnTo(next, why, out)
 		return
 	}
-	p.look(why, out)
+	p.lookForLeader(why, out)
 }
 
 // activated gives this learner the role that the ensemble has for it which has just come in force, under the leader
@@ -110,7 +110,7 @@ func (p *Peer) activated(designated sim.NodeID, out *sim.Effects) {
 func (p *Peer) turnTo(next sim.NodeID, why string, out *sim.Effects) {
 	out.Decide(why, "turn to "+next.String())
 	p.leave(out)
-	p.join(Vote{next, p.history.position(p.committed).Zxid, p.currentEpoch}, out)
+	p.endElection(Vote{next, p.history.position(p.committed).Zxid, p.currentEpoch}, out)
 	if next == p.ID() {
 		out.Mark("designated-leader")
 	}

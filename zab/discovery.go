@@ -6,13 +6,13 @@ import "schism/sim"
 type leading struct {
 	// epoch is the one to be proposed or, once decided, the one that this server leads; settled says that the
 	// leader's own disk has accepted it.
-	epoch            Epoch
-	decided, settled bool
+	epoch                     Epoch
+	epochChosen, epochDurable bool
 	// connected are the voters whose accepted epochs count, electing those that have promised the epoch, accepted
 	// those that have accepted the history (connectingFollowers, electingFollowers, newLeaderProposal's acks).
 	connected, electing, accepted Servers
 	// finished says that a quorum has promised (electionFinished).
-	finished bool
+	electionFinished bool
 	// initialEpoch and initial are how advanced this server was when it began (leaderStateSummary).
 	initialEpoch Epoch
 	initial      Position
@@ -56,12 +56,12 @@ type learner struct {
 	last Zxid
 	// synced is the index up to which accepting the history makes everything durable there; told is up to where an
 	// observer has been told.
-	synced, told Index
+	synced, informed Index
 	// deadline is the tick until which the leader counts on it. owed is what it had to acknowledge at the tick
 	// owedSince and has not (SyncLimitCheck).
-	deadline  int
-	owed      Index
-	owedSince int
+	deadline     int
+	awaitedAck   Index
+	awaitedSince int
 }
 
 // learning is what a learner knows (Learner).
@@ -91,7 +91,7 @@ func (p *Peer) startLeading(out *sim.Effects) {
 	l.connected = l.connected.With(p.self)
 	l.epoch = p.rules.NextEpoch(0, p.acceptedEpoch)
 	out.SetTimer(initTimer, p.ticks(p.InitLimit), p.ticks(p.InitLimit))
-	p.decideEpoch(out)
+	p.chooseEpoch(out)
 }
 
 // handleFollowerInfo registers a learner (LearnerHandler.run, Leader.getEpochToPropose).
@@ -102,8 +102,8 @@ func (p *Peer) handleFollowerInfo(slot Slot, c sim.ChanID, m *FollowerInfo, out 
 		return
 	}
 	l := &p.lead
-	if l.decided && p.voters().Has(slot) && p.rules.Yields(l.epoch, m.AcceptedEpoch) {
-		p.look("a voter has promised a later epoch", out)
+	if l.epochChosen && p.voters().Has(slot) && p.rules.Yields(l.epoch, m.AcceptedEpoch) {
+		p.lookForLeader("a voter has promised a later epoch", out)
 		return
 	}
 	if old := l.learners[slot].channel; old != 0 {
@@ -113,25 +113,25 @@ func (p *Peer) handleFollowerInfo(slot Slot, c sim.ChanID, m *FollowerInfo, out 
 		deadline: l.tick + p.InitLimit + p.SyncLimit}
 	l.acked[slot] = 0
 	switch {
-	case l.settled:
+	case l.epochDurable:
 		out.SendOn(c, &LeaderInfo{l.epoch})
-	case !l.decided && p.voters().Has(slot):
+	case !l.epochChosen && p.voters().Has(slot):
 		l.connected = l.connected.With(slot)
 		l.epoch = p.rules.NextEpoch(l.epoch, m.AcceptedEpoch)
-		p.decideEpoch(out)
+		p.chooseEpoch(out)
 	}
 }
 
 // decideEpoch fixes the epoch once a quorum has told what it accepted, and accepts it here.
-func (p *Peer) decideEpoch(out *sim.Effects) {
+func (p *Peer) chooseEpoch(out *sim.Effects) {
 	l := &p.lead
 	open := func(e *Ensemble) bool { return p.rules.EpochOpen(e, l.connected, p.self) }
-	if l.decided || !p.everyQuorum(open) {
+	if l.epochChosen || !p.everyQuorum(open) {
 		return
 	}
-	l.decided = true
+	l.epochChosen = true
 	p.acceptEpoch(l.epoch, out)
-	p.after(duty{what: DutyProposeEpoch, epoch: l.epoch}, out)
+	p.afterSync(duty{what: DutyProposeEpoch, epoch: l.epoch}, out)
 }
 
 // leaderDuty does what a leader owes once its writes are durable.
@@ -139,17 +139,17 @@ func (p *Peer) leaderDuty(what Duty, out *sim.Effects) {
 	l := &p.lead
 	switch what {
 	case DutyProposeEpoch:
-		l.settled = true
+		l.epochDurable = true
 		for i := range l.learners {
 			if x := &l.learners[i]; x.stage == registered {
 				out.SendOn(x.channel, &LeaderInfo{l.epoch})
 			}
 		}
 		l.electing = l.electing.With(p.self)
-		p.finishElection(out)
+		p.finishDiscovery(out)
 	case DutyHistory:
 		p.writeEpoch(CurrentEpochFile, l.epoch, out)
-		p.after(duty{what: DutyCurrentEpoch, epoch: l.epoch}, out)
+		p.afterSync(duty{what: DutyCurrentEpoch, epoch: l.epoch}, out)
 	case DutyCurrentEpoch:
 		p.currentEpoch = l.epoch
 		l.accepted = l.accepted.With(p.self)
@@ -163,13 +163,13 @@ func (p *Peer) leaderDuty(what Duty, out *sim.Effects) {
 func (p *Peer) handleAckEpoch(slot Slot, m *AckEpoch, out *sim.Effects) {
 	l := &p.lead
 	x := &l.learners[slot]
-	if x.stage != registered || !l.settled {
+	if x.stage != registered || !l.epochDurable {
 		p.dropLearner(slot, out)
 		return
 	}
 	x.stage, x.last = promised, m.Last
 	switch {
-	case l.finished:
+	case l.electionFinished:
 		p.syncLearner(slot, out)
 	case !m.Counts:
 	case p.rules.Ahead(m.CurrentEpoch, m.Last, l.initialEpoch, l.initial.Zxid):
@@ -178,19 +178,19 @@ func (p *Peer) handleAckEpoch(slot Slot, m *AckEpoch, out *sim.Effects) {
 		p.dropLearner(slot, out)
 	case p.voters().Has(slot):
 		l.electing = l.electing.With(slot)
-		p.finishElection(out)
+		p.finishDiscovery(out)
 	}
 }
 
 // finishElection ends discovery once a quorum has promised the epoch: phase 2, synchronization.
-func (p *Peer) finishElection(out *sim.Effects) {
+func (p *Peer) finishDiscovery(out *sim.Effects) {
 	l := &p.lead
 	open := func(e *Ensemble) bool { return p.rules.EpochOpen(e, l.electing, p.self) }
-	if l.finished || !p.everyQuorum(open) {
+	if l.electionFinished || !p.everyQuorum(open) {
 		return
 	}
-	l.finished, p.phase = true, Synchronization
-	p.after(duty{what: DutyHistory, epoch: l.epoch}, out)
+	l.electionFinished, p.phase = true, Synchronization
+	p.afterSync(duty{what: DutyHistory, epoch: l.epoch}, out)
 	for i := range l.learners {
 		if l.learners[i].stage == promised {
 			p.syncLearner(Slot(i), out)
@@ -203,10 +203,10 @@ func (p *Peer) dropLearner(slot Slot, out *sim.Effects) {
 	l := &p.lead
 	out.Close(l.learners[slot].channel)
 	l.learners[slot] = learner{}
-	if !l.decided {
+	if !l.epochChosen {
 		l.connected = l.connected.Without(slot)
 	}
-	if !l.finished {
+	if !l.electionFinished {
 		l.electing = l.electing.Without(slot)
 	}
 	if p.phase != Broadcast {
@@ -271,7 +271,7 @@ func (p *Peer) dialFailed(out *sim.Effects) {
 	p.endDial(out)
 	p.learn.tries++
 	if p.learn.tries >= p.ConnectTries {
-		p.look("the leader cannot be reached", out)
+		p.lookForLeader("the leader cannot be reached", out)
 		return
 	}
 	out.SetTimer(connectTimer, p.ConnectWait, p.ConnectWait)
@@ -303,28 +303,28 @@ func (p *Peer) handleLeaderInfo(m *LeaderInfo, out *sim.Effects) {
 	follows, counts := p.rules.Promises(p.acceptedEpoch, m.Epoch)
 	switch {
 	case p.learn.stage != registered || p.learn.epoch != 0:
-		p.look("an epoch out of turn", out)
+		p.lookForLeader("an epoch out of turn", out)
 		return
 	case !follows:
 		if p.Rewinds {
 			p.election.refused = Vote{Leader: p.leader, PeerEpoch: m.Epoch}
 		}
-		p.look("the leader's epoch is old", out)
+		p.lookForLeader("the leader's epoch is old", out)
 		return
 	}
 	p.learn.epoch, p.phase = m.Epoch, Synchronization
 	if !counts {
 		out.Decide("promised before", "do not count")
-		if p.disk.pledged || p.disk.pledging {
+		if p.disk.epochDirty || p.disk.epochSyncing {
 			// After a loss of power, there must be no transactions of an epoch that was not accepted.
-			p.after(duty{what: DutyPromiseAgain, epoch: m.Epoch}, out)
+			p.afterSync(duty{what: DutyPromiseAgain, epoch: m.Epoch}, out)
 			return
 		}
 		p.promiseAgain(out)
 		return
 	}
 	p.acceptEpoch(m.Epoch, out)
-	p.after(duty{what: DutyPromise, epoch: m.Epoch}, out)
+	p.afterSync(duty{what: DutyPromise, epoch: m.Epoch}, out)
 }
 
 // promiseAgain answers a leader whose epoch this server has accepted before.
@@ -360,7 +360,7 @@ func (p *Peer) fromLeader(m sim.Message, out *sim.Effects) {
 	case *Forward:
 		p.inbox = append(p.inbox, Forwarded{p.leader, m.Body})
 	default:
-		p.look("the leader makes no sense", out)
+		p.lookForLeader("the leader makes no sense", out)
 	}
 }
 
@@ -378,7 +378,7 @@ func (p *Peer) learnerDuty(what Duty, out *sim.Effects) {
 		p.acceptHistory(out)
 	case DutyHistory:
 		p.writeEpoch(CurrentEpochFile, n.epoch, out)
-		p.after(duty{what: DutyCurrentEpoch, epoch: n.epoch}, out)
+		p.afterSync(duty{what: DutyCurrentEpoch, epoch: n.epoch}, out)
 	case DutyCurrentEpoch:
 		p.currentEpoch, n.stage = n.epoch, accepted
 		n.acked = p.history.LastIndex()

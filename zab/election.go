@@ -15,7 +15,7 @@ type election struct {
 	vote, current Vote
 	// received are the votes of this round (recvset), settled those of servers that look no more (outofelection), by
 	// slot.
-	received, settled []heard
+	received, outOfElection []lastVote
 	// timeout is how long the server waits for notifications before it repeats its own.
 	timeout time.Duration
 	// finalizing says that a quorum agrees, and that the server waits for a better vote.
@@ -28,11 +28,11 @@ type election struct {
 }
 
 // heard is what a server has told last.
-type heard struct {
+type lastVote struct {
 	vote  Vote
 	round Round
 	state ServerState
-	any   bool
+	isSet bool
 }
 
 // startElection begins a new round with a vote for this server itself.
@@ -47,9 +47,9 @@ func (p *Peer) startElection(out *sim.Effects) {
 	e.round++
 	e.vote, e.joining = p.ownVote(), 0
 	clear(e.received)
-	clear(e.settled)
+	clear(e.outOfElection)
 	e.timeout = p.NotifyMin
-	p.propose(e.vote, out)
+	p.updateProposal(e.vote, out)
 	out.SetTimer(electionTimer, e.timeout, e.timeout)
 	p.countVotes(out)
 }
@@ -64,13 +64,13 @@ func (p *Peer) ownVote() Vote {
 }
 
 // propose makes v this server's vote and tells everybody whom it concerns (sendNotifications).
-func (p *Peer) propose(v Vote, out *sim.Effects) {
+func (p *Peer) updateProposal(v Vote, out *sim.Effects) {
 	e := &p.election
 	e.vote, e.finalizing = v, false
-	e.received[p.self] = heard{v, e.round, Looking, true}
+	e.received[p.self] = lastVote{v, e.round, Looking, true}
 	n := p.notification()
 	for slot := range p.links {
-		if s := Slot(slot); p.tells(s) {
+		if s := Slot(slot); p.notifies(s) {
 			p.notify(s, n, out)
 		}
 	}
@@ -79,7 +79,7 @@ func (p *Peer) propose(v Vote, out *sim.Effects) {
 // tells reports whether this server tells s its vote: s is a voter, or one that others say will be. A candidate that
 // is to join needs the votes of those, too, who have missed that. ZooKeeper's servers tell those only that they know
 // (getCurrentAndNextConfigVoters); the candidate finds out when it asks, and by then they may have given it up.
-func (p *Peer) tells(s Slot) bool { return s != p.self && (p.voters() | p.election.joining).Has(s) }
+func (p *Peer) notifies(s Slot) bool { return s != p.self && (p.voters() | p.election.joining).Has(s) }
 
 // notification says what this server thinks.
 func (p *Peer) notification() *Notification {
@@ -113,7 +113,7 @@ func (p *Peer) handleNotification(slot Slot, n *Notification, out *sim.Effects) 
 	case n.State == Looking:
 		p.handleLookingVote(slot, n, out)
 	case n.State != Observing:
-		p.handleSettledVote(slot, n, out)
+		p.handleEstablishedVote(slot, n, out)
 	}
 }
 
@@ -142,7 +142,7 @@ func (p *Peer) candidate(n *Notification) (Slot, bool) {
 }
 
 // better reports whether the vote that n tells beats b.
-func (p *Peer) better(n *Notification, b Vote) bool {
+func (p *Peer) isBetter(n *Notification, b Vote) bool {
 	slot, ok := p.candidate(n)
 	if !ok {
 		return false
@@ -179,19 +179,19 @@ func (p *Peer) handleLookingVote(slot Slot, n *Notification, out *sim.Effects) {
 		e.round = n.Round
 		clear(e.received)
 		v := p.ownVote()
-		if p.better(n, v) {
+		if p.isBetter(n, v) {
 			v = n.Vote
 		}
 		out.Decide("a new round", "vote for "+v.Leader.String())
-		p.propose(v, out)
-	case p.better(n, e.vote):
+		p.updateProposal(v, out)
+	case p.isBetter(n, e.vote):
 		out.Decide("a better vote", "vote for "+n.Leader.String())
-		p.propose(n.Vote, out)
+		p.updateProposal(n.Vote, out)
 	case e.finalizing:
 		out.SetTimer(electionTimer, p.FinalizeWait, p.FinalizeWait)
 		return
 	}
-	e.received[slot] = heard{n.Vote, n.Round, Looking, true}
+	e.received[slot] = lastVote{n.Vote, n.Round, Looking, true}
 	p.countVotes(out)
 }
 
@@ -200,7 +200,7 @@ func (p *Peer) countVotes(out *sim.Effects) {
 	e := &p.election
 	var agree Servers
 	for i := range e.received {
-		if h := &e.received[i]; h.any && h.state == Looking && h.vote == e.vote {
+		if h := &e.received[i]; h.isSet && h.state == Looking && h.vote == e.vote {
 			agree = agree.With(Slot(i))
 		}
 	}
@@ -211,7 +211,7 @@ func (p *Peer) countVotes(out *sim.Effects) {
 }
 
 // handleSettledVote handles the word of a server that follows or leads.
-func (p *Peer) handleSettledVote(slot Slot, n *Notification, out *sim.Effects) {
+func (p *Peer) handleEstablishedVote(slot Slot, n *Notification, out *sim.Effects) {
 	if _, ok := p.candidate(n); !ok {
 		return
 	}
@@ -222,18 +222,18 @@ func (p *Peer) handleSettledVote(slot Slot, n *Notification, out *sim.Effects) {
 		return
 	}
 
-	h := heard{n.Vote, n.Round, n.State, true}
+	h := lastVote{n.Vote, n.Round, n.State, true}
 	if n.Round == e.round {
 		e.received[slot] = h
-		if p.elected(e.received, n) {
-			p.join(n.Vote, out)
+		if p.hasElected(e.received, n) {
+			p.endElection(n.Vote, out)
 			return
 		}
 	}
-	e.settled[slot] = h
-	if p.elected(e.settled, n) {
+	e.outOfElection[slot] = h
+	if p.hasElected(e.outOfElection, n) {
 		e.round = n.Round
-		p.join(n.Vote, out)
+		p.endElection(n.Vote, out)
 	}
 }
 
@@ -244,11 +244,11 @@ func (p *Peer) handleSettledVote(slot Slot, n *Notification, out *sim.Effects) {
 // that can be less than what this server knows: a reconfig that never got to a quorum is pending here, and its leader
 // is gone. Those who are to join by it would wait for each other for good, as they do in ZooKeeper (getVoteTracker),
 // while nothing but joining can rid them of it.
-func (p *Peer) elected(set []heard, n *Notification) bool {
+func (p *Peer) hasElected(set []lastVote, n *Notification) bool {
 	var agree Servers
 	for i := range set {
 		h := &set[i]
-		if h.any && h.vote.Leader == n.Leader && h.vote.PeerEpoch == n.PeerEpoch {
+		if h.isSet && h.vote.Leader == n.Leader && h.vote.PeerEpoch == n.PeerEpoch {
 			agree = agree.With(Slot(i))
 		}
 	}
@@ -257,25 +257,25 @@ func (p *Peer) elected(set []heard, n *Notification) bool {
 
 // checkLeader reports whether the leader that n names says itself that it leads, or, if it is this server, whether n
 // is about this round (FastLeaderElection.checkLeader, ZK-1514).
-func (p *Peer) checkLeader(set []heard, n *Notification) bool {
+func (p *Peer) checkLeader(set []lastVote, n *Notification) bool {
 	if n.Leader == p.ID() {
 		return n.Round == p.election.round
 	}
 	slot, _ := p.slot(n.Leader)
-	return set[slot].any && set[slot].state == Leading
+	return set[slot].isSet && set[slot].state == Leading
 }
 
 // electionTimeout ends the wait for a better vote, or repeats this server's vote.
 func (p *Peer) electionTimeout(out *sim.Effects) {
 	e := &p.election
 	if e.finalizing {
-		p.join(e.vote, out)
+		p.endElection(e.vote, out)
 		return
 	}
 	n := p.notification()
 	for slot := range p.links {
 		s := Slot(slot)
-		if !p.tells(s) {
+		if !p.notifies(s) {
 			continue
 		}
 		if l := &p.links[slot]; l.channel != 0 && l.queued == nil {
@@ -289,11 +289,11 @@ func (p *Peer) electionTimeout(out *sim.Effects) {
 }
 
 // join ends the election with the vote v.
-func (p *Peer) join(v Vote, out *sim.Effects) {
+func (p *Peer) endElection(v Vote, out *sim.Effects) {
 	e := &p.election
 	e.current, e.finalizing = v, false
 	clear(e.received)
-	clear(e.settled)
+	clear(e.outOfElection)
 	out.StopTimer(electionTimer)
 	p.leader = v.Leader
 	switch {

@@ -84,7 +84,7 @@ func (p *Peer) loadForced(d *sim.Disk, out *sim.Effects) error {
 	if p.adopt(e) {
 		p.logActive(out)
 	}
-	p.after(duty{what: dutyForced}, out)
+	p.afterSync(duty{what: dutyForced}, out)
 	return nil
 }
 

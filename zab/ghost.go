@@ -152,7 +152,7 @@ func (g *Ghost) Observe(v sim.View, info *sim.StepInfo) error {
 	if info.Event.Kind == sim.Receive && onlyPings(info.Effects) && leads == s.led && p.committed == s.committed &&
 		p.applied == s.applied { // nobody can see yet what else it changed: that is looked at with its next step
 		g.hears(s, p, info)
-		s.open = p.state == Leading && !p.lead.decided
+		s.open = p.state == Leading && !p.lead.epochChosen
 		return nil
 	}
 	g.world, g.cur, g.err, g.seq = v, s, nil, 0
@@ -186,7 +186,7 @@ func (g *Ghost) Observe(v sim.View, info *sim.StepInfo) error {
 	if p.phase == Discovery || p.phase == Synchronization {
 		g.checkHandshake(s, p, info)
 	}
-	s.led, s.open = leads, p.state == Leading && !p.lead.decided
+	s.led, s.open = leads, p.state == Leading && !p.lead.epochChosen
 	return g.err
 }
 

@@ -84,9 +84,9 @@ func (s *shadow) foundGap(snapshot Position) bool {
 // peer takes to be on it.
 func (g *Ghost) checkPeer(s *shadow, p *Peer) {
 	saved := p.snapshots.last.at.Index
-	if p.applied > p.handed || p.handed > p.committed || p.history.base.Index > saved || saved > p.committed {
+	if p.applied > p.applying || p.applying > p.committed || p.history.base.Index > saved || saved > p.committed {
 		g.fail(IndexOrder, "%s has committed %d, handed out %d, applied %d, saved %d and compacted %d", s.id,
-			p.committed, p.handed, p.applied, saved, p.history.base.Index)
+			p.committed, p.applying, p.applied, saved, p.history.base.Index)
 	}
 	if i := p.disk.durable; i != s.ownAck || i > s.written.history.last() {
 		s.ownAck = i

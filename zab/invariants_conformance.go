@@ -108,7 +108,7 @@ func (m *monitor) remember() {
 	p, w := m.p, &m.was
 	w.state, w.phase, w.accepted = p.state, p.phase, p.acceptedEpoch
 	w.last, w.committed, w.active, w.proposed = p.history.LastIndex(), p.committed, p.ensemble, p.proposed
-	w.round, w.vote, w.deaf = p.election.round, p.election.vote, p.disk.unfit
+	w.round, w.vote, w.deaf = p.election.round, p.election.vote, p.disk.missesSnapshot
 }
 
 // fail records the first violation of a step. The text follows the name of the server.
@@ -127,10 +127,11 @@ func (m *monitor) check() {
 		}
 		return
 	}
-	if at := p.snapshots.last.at; ev.Kind == sim.Start && m.ghost.shadow(m.step.Node).foundGap(at) && !p.disk.unfit {
+	if at := p.snapshots.last.at; ev.Kind == sim.Start && m.ghost.shadow(m.step.Node).foundGap(at) &&
+		!p.disk.missesSnapshot {
 		m.fail(snapshotRule, "continues a log on its disk that does not reach its snapshot at %v", at)
 	}
-	if !m.AnyLeader && !p.disk.unfit {
+	if !m.AnyLeader && !p.disk.missesSnapshot {
 		m.checkElection()
 	}
 	switch p.state {
@@ -179,7 +180,7 @@ func (m *monitor) checkTimer() {
 	case p.state == Leading:
 		needed = tickTimer
 	}
-	if m.timers>>needed&1 == 0 && !p.disk.unfit {
+	if m.timers>>needed&1 == 0 && !p.disk.missesSnapshot {
 		m.fail(timerRule, "is %v in the %v phase without a timeout", p.state, p.phase)
 	}
 }

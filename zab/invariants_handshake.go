@@ -31,11 +31,11 @@ func owedByLeader(p *Peer) string {
 		return IsQuorum(p.ensemble, have) && (p.proposed == nil || IsQuorum(p.proposed, have))
 	}
 	switch {
-	case !l.settled && (l.decided || quorum(l.connected)):
+	case !l.epochDurable && (l.epochChosen || quorum(l.connected)):
 		return "propose its epoch"
-	case l.settled && !l.finished && quorum(l.electing.With(p.self)):
+	case l.epochDurable && !l.electionFinished && quorum(l.electing.With(p.self)):
 		return "begin the synchronization"
-	case l.finished && (!l.accepted.Has(p.self) || quorum(l.accepted)):
+	case l.electionFinished && (!l.accepted.Has(p.self) || quorum(l.accepted)):
 		return "establish its epoch"
 	}
 	return ""

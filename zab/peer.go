@@ -57,7 +57,7 @@ type Peer struct {
 	leader sim.NodeID // whom this server follows, itself if it leads, 0 while it looks
 
 	committed Index
-	handed    Index // given out by NextCommitted
+	applying  Index // given out by NextCommitted
 	applied   Index // as told by Applied
 
 	election  election
@@ -86,7 +86,7 @@ func New(c Config) *Peer {
 	e := c.Ensemble
 	return &Peer{
 		settings: s, ensemble: &e, links: make([]link, n),
-		election: election{received: make([]heard, n), settled: make([]heard, n)},
+		election: election{received: make([]lastVote, n), outOfElection: make([]lastVote, n)},
 		lead:     leading{learners: make([]learner, n), acked: make([]Index, n)},
 	}
 }
@@ -148,11 +148,11 @@ func (p *Peer) timeout(t sim.TimerID, out *sim.Effects) {
 	case t == tickTimer && p.state == Leading:
 		p.halfTick(out)
 	case t == readTimer && p.isLearner():
-		p.look("nothing heard from the leader", out)
+		p.lookForLeader("nothing heard from the leader", out)
 	case t == initTimer && p.state == Leading && p.phase != Broadcast:
-		p.look("no quorum within initLimit", out)
+		p.lookForLeader("no quorum within initLimit", out)
 	case t == initTimer && p.isLearner() && p.phase != Broadcast:
-		p.look("not in line with the leader within initLimit", out)
+		p.lookForLeader("not in line with the leader within initLimit", out)
 	case t == connectTimer && p.isLearner():
 		p.dialLeader(out)
 	case t == silenceTimer && p.isLearner():
@@ -192,14 +192,14 @@ func (p *Peer) closed(ev *sim.Event, out *sim.Effects) {
 		p.learn.channel = 0 // it does not lead, or not yet
 		p.dialFailed(out)
 	case p.isLearner() && p.learn.channel == ev.Chan:
-		p.look("the leader closed the channel", out)
+		p.lookForLeader("the leader closed the channel", out)
 	}
 }
 
 // receive handles a message of another server.
 func (p *Peer) receive(ev *sim.Event, out *sim.Effects) {
 	slot, ok := p.slot(ev.From)
-	if !ok || p.disk.unfit {
+	if !ok || p.disk.missesSnapshot {
 		return
 	}
 	if p.isStandalone() { // it has no ports for other servers
@@ -226,7 +226,7 @@ func (p *Peer) receive(ev *sim.Event, out *sim.Effects) {
 }
 
 // look gives up following or leading, for the reason why, and elects anew.
-func (p *Peer) look(why string, out *sim.Effects) {
+func (p *Peer) lookForLeader(why string, out *sim.Effects) {
 	out.Decide(why, "look for a leader")
 	p.leave(out)
 	p.startElection(out)
@@ -318,18 +318,18 @@ func (p *Peer) Reign() (sim.Reign, bool) {
 // NextCommitted returns transactions that are committed and have not been returned before, at most max of them, in
 // order; none while a snapshot waits in TakeRestore. They are the history's own.
 func (p *Peer) NextCommitted(max int) []Txn {
-	if p.handed >= p.committed || p.snapshots.restore {
+	if p.applying >= p.committed || p.snapshots.restore {
 		return nil
 	}
-	to := min(p.committed, p.handed+Index(max))
-	txns := p.history.Txns(p.handed, to)
-	p.handed = to
+	to := min(p.committed, p.applying+Index(max))
+	txns := p.history.Txns(p.applying, to)
+	p.applying = to
 	return txns
 }
 
 // Applied tells the peer that the application has applied every transaction up to i.
 func (p *Peer) Applied(i Index) {
-	if i > p.handed {
+	if i > p.applying {
 		panic("zab: applied a transaction that was not handed out")
 	}
 	p.applied = max(p.applied, i)

@@ -134,7 +134,7 @@ func (p *Peer) everyQuorum(holds func(*Ensemble) bool) bool {
 
 // seen takes notice of a reconfig that is in the history now (QuorumPeer.setLastSeenQuorumVerifier). One before it is
 // committed.
-func (p *Peer) seen(e *Ensemble) {
+func (p *Peer) noteReconfig(e *Ensemble) {
 	if e == nil || e.Version <= p.lastSeen().Version && !p.replacesEdit(e) {
 		return
 	}
@@ -145,7 +145,7 @@ func (p *Peer) seen(e *Ensemble) {
 }
 
 // unseen forgets a pending reconfig that is not in the history any more.
-func (p *Peer) unseen() {
+func (p *Peer) dropCutReconfig() {
 	if p.proposed != nil && p.proposed.Version > p.history.Last().Zxid {
 		p.proposed = nil
 	}
@@ -192,7 +192,7 @@ func (p *Peer) logActive(out *sim.Effects) {
 // it does not have commits nothing more (allowedToCommit) and leaves at its next half tick.
 func (p *Peer) takeRole(out *sim.Effects) {
 	if p.isLearner() && p.state != p.role() {
-		p.look("the new ensemble has another role for this server", out)
+		p.lookForLeader("the new ensemble has another role for this server", out)
 	}
 }
 

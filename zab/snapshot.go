@@ -91,7 +91,7 @@ func (p *Peer) Snapshot(i Index, state []byte, out *sim.Effects) {
 	}
 	s.saving = newImage(p.history.position(i), p.ensemble, state)
 	out.Replace(SnapshotFile, s.saving.file)
-	p.after(duty{what: DutyOwnSnapshot}, out)
+	p.afterSync(duty{what: DutyOwnSnapshot}, out)
 	p.disk.flush(out)
 }
 
@@ -119,7 +119,7 @@ func (p *Peer) rewriteLog(out *sim.Effects) {
 	}
 	p.logActive(out)
 	d.logged = p.history.LastIndex()
-	p.after(duty{what: DutySegment, segment: segment}, out)
+	p.afterSync(duty{what: DutySegment, segment: segment}, out)
 }
 
 // SnapshotUnderWay reports whether the peer is saving a snapshot, or gets its leader's history by one.

@@ -31,7 +31,7 @@ func (p *Peer) serveAlone(out *sim.Effects) {
 // rewind makes the application begin again with the last snapshot, or with its first state (ZKDatabase.truncateLog).
 func (p *Peer) rewind() {
 	p.committed = p.snapshots.last.at.Index
-	p.handed = p.committed
+	p.applying = p.committed
 	p.snapshots.restore = true
 }
 

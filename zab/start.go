@@ -17,8 +17,8 @@ func (p *Peer) start(d *sim.Disk, out *sim.Effects) {
 		out.Exit("start: " + err.Error())
 		return
 	}
-	p.disk.dirty, p.disk.pledged = true, true
-	if !p.disk.unfit {
+	p.disk.dirty, p.disk.epochDirty = true, true
+	if !p.disk.missesSnapshot {
 		p.startElection(out)
 	}
 }
@@ -88,12 +88,12 @@ func (p *Peer) useSnapshot(m image) error {
 		return nil
 	}
 	p.snapshots.last, p.snapshots.restore = m, true
-	p.committed, p.handed = m.at.Index, m.at.Index
+	p.committed, p.applying = m.at.Index, m.at.Index
 	p.learnEnsemble(m.ensemble()) // the snapshot may be a leader's
 	if t, ok := p.history.At(m.at.Index); !ok || t.Zxid != m.at.Zxid {
 		p.history.restart(m.at)
 		p.proposed = nil
-		p.disk.unfit = true
+		p.disk.missesSnapshot = true
 	}
 	return nil
 }
@@ -119,7 +119,7 @@ func (p *Peer) replay(rec []byte) error {
 		}
 		if r.at.Index < h.LastIndex() {
 			h.cut(r.at.Index)
-			p.unseen()
+			p.dropCutReconfig()
 		}
 	case recordTxn, recordReconfig:
 		return p.replayTxn(&r)
@@ -147,9 +147,9 @@ func (p *Peer) replayTxn(r *record) error {
 			return nil
 		}
 		h.cut(r.at.Index - 1)
-		p.unseen()
+		p.dropCutReconfig()
 	}
 	h.append(Txn{r.at.Zxid, r.data, r.ensemble})
-	p.seen(r.ensemble)
+	p.noteReconfig(r.ensemble)
 	return nil
 }

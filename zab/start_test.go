@@ -99,10 +99,10 @@ func TestStartTrustsNoEpochThatMayNotBeDurable(t *testing.T) {
 		w.Run()
 		return w.View().Machine(id).(*Peer)
 	}
-	if d := look(restart).disk; !d.pledged && !d.pledging {
+	if d := look(restart).disk; !d.epochDirty && !d.epochSyncing {
 		t.Error("the epoch counts as durable as soon as it is read")
 	}
-	if d := look(sim.Time(time.Second)).disk; d.pledged || d.pledging {
+	if d := look(sim.Time(time.Second)).disk; d.epochDirty || d.epochSyncing {
 		t.Error("the epoch does not count as durable after a second")
 	}
 }

@@ -126,13 +126,13 @@ type disk struct {
 	token sim.Token
 	// pledged is set while no sync has been asked for since the accepted epoch was written or read, pledging while the
 	// sync that makes it durable is under way.
-	pledged, pledging bool
-	covers            Index
-	covered           []duty
+	epochDirty, epochSyncing bool
+	covers                   Index
+	covered                  []duty
 	// unfit says that the log on the disk does not fit the snapshot that was found there at the start. It is rewritten
 	// when that snapshot is surely durable, since a loss of power could take the snapshot alone; until then the server
 	// takes no part in anything.
-	unfit bool
+	missesSnapshot bool
 }
 
 // flush asks for a sync if there is something to make durable and none is under way.
@@ -141,7 +141,7 @@ func (d *disk) flush(out *sim.Effects) {
 		return
 	}
 	d.covers, d.dirty, d.busy = d.logged, false, true
-	d.pledged, d.pledging = false, d.pledged
+	d.epochDirty, d.epochSyncing = false, d.epochDirty
 	d.covered, d.waiting = append(d.covered[:0], d.waiting...), d.waiting[:0]
 	d.token++
 	out.Sync(d.token)
@@ -177,7 +177,7 @@ func (d *disk) write(kind recordKind, at Position, data []byte, out *sim.Effects
 }
 
 // after does what the duty is once everything written so far is durable.
-func (p *Peer) after(d duty, out *sim.Effects) {
+func (p *Peer) afterSync(d duty, out *sim.Effects) {
 	if !p.rules.Waits(d.what) {
 		p.do(d, out)
 		return
@@ -195,10 +195,10 @@ func (p *Peer) synced(t sim.Token, out *sim.Effects) {
 	if !d.busy || t != d.token {
 		return
 	}
-	d.busy, d.pledging = false, false
+	d.busy, d.epochSyncing = false, false
 	d.durable = max(d.durable, d.covers)
-	if d.unfit {
-		d.unfit = false
+	if d.missesSnapshot {
+		d.missesSnapshot = false
 		p.rewriteLog(out)
 		p.startElection(out)
 	}
@@ -242,7 +242,7 @@ func (p *Peer) logTxn(t Txn, out *sim.Effects) {
 	last := p.history.Last()
 	p.writeTxn(&t, last, out)
 	p.disk.logged = last.Index
-	p.seen(t.Ensemble)
+	p.noteReconfig(t.Ensemble)
 }
 
 // writeTxn writes the record of t, whose place is at.
@@ -266,7 +266,7 @@ func (p *Peer) cutHistory(last Index, out *sim.Effects) {
 		panic("zab: a committed transaction is cut off")
 	}
 	p.history.cut(last)
-	p.unseen()
+	p.dropCutReconfig()
 	p.disk.cut(last)
 	p.disk.write(recordCut, p.history.Last(), nil, out)
 	out.Mark("history-truncated")
@@ -282,7 +282,7 @@ const epochFileSize = 8
 func (p *Peer) acceptEpoch(e Epoch, out *sim.Effects) {
 	p.acceptedEpoch = e
 	p.writeEpoch(AcceptedEpochFile, e, out)
-	p.disk.pledged = true
+	p.disk.epochDirty = true
 }
 
 // writeEpoch replaces an epoch file.

@@ -4,7 +4,7 @@ import "schism/sim"
 
 // end is the last transaction that the leader's history makes committed: all of what it began with, and what has been
 // committed since.
-func (p *Peer) end() Index { return max(p.lead.initial.Index, p.committed) }
+func (p *Peer) committedEnd() Index { return max(p.lead.initial.Index, p.committed) }
 
 // syncLearner brings a learner's history in line with the leader's, and from then on sends it everything new
 // (LearnerHandler.syncFollower, Leader.startForwarding).
@@ -13,7 +13,7 @@ func (p *Peer) end() Index { return max(p.lead.initial.Index, p.committed) }
 //	                  what is committed by the epoch    outstanding
 func (p *Peer) syncLearner(slot Slot, out *sim.Effects) {
 	l, x := &p.lead, &p.lead.learners[slot]
-	end := p.end()
+	end := p.committedEnd()
 	choice := p.rules.ChooseSync(x.last, LogView{
 		Base: p.history.base.Zxid, Txns: p.history.Txns(p.history.base.Index, end), Last: p.history.position(end).Zxid})
 	m := &Sync{Mode: choice.Mode}
@@ -40,8 +40,8 @@ func (p *Peer) syncLearner(slot Slot, out *sim.Effects) {
 		}
 	}
 	out.SendOn(x.channel, &NewLeader{l.epoch, p.lastSeen()})
-	x.stage, x.synced, x.told = syncing, end, p.rules.Informed(end, p.history.LastIndex())
-	x.owed, x.owedSince = end, l.tick
+	x.stage, x.synced, x.informed = syncing, end, p.rules.Informed(end, p.history.LastIndex())
+	x.awaitedAck, x.awaitedSince = end, l.tick
 }
 
 // handleSync begins a synchronization. Nothing of it touches the history before the leader's NewLeader has come, so
@@ -49,7 +49,7 @@ func (p *Peer) syncLearner(slot Slot, out *sim.Effects) {
 func (p *Peer) handleSync(m *Sync, out *sim.Effects) {
 	n := &p.learn
 	if n.stage != promised {
-		p.look("a synchronization out of turn", out)
+		p.lookForLeader("a synchronization out of turn", out)
 		return
 	}
 
@@ -58,7 +58,7 @@ func (p *Peer) handleSync(m *Sync, out *sim.Effects) {
 	cutsSnapshot := m.Mode != Snap && m.At.Index < max(p.snapshots.last.at.Index, p.snapshots.saving.at.Index)
 	if p.Rewinds && (!hasStart || cutsSnapshot) {
 		p.forgetHistory(out)
-		p.look("the leader has another history", out)
+		p.lookForLeader("the leader has another history", out)
 		return
 	}
 	if !hasStart {
@@ -75,7 +75,7 @@ func (p *Peer) queueTxn(t Txn, out *sim.Effects) {
 		last = n.queue[len(n.queue)-1].Zxid
 	}
 	if t.Zxid <= last {
-		p.look("a proposal out of order", out)
+		p.lookForLeader("a proposal out of order", out)
 		return
 	}
 	n.queue = append(n.queue, t)
@@ -88,7 +88,7 @@ func (p *Peer) commitQueued(z Zxid, out *sim.Effects) {
 		n.committed++
 	}
 	if n.committed == 0 || n.queue[n.committed-1].Zxid != z {
-		p.look("a commit of an unknown transaction", out)
+		p.lookForLeader("a commit of an unknown transaction", out)
 	}
 }
 
@@ -97,7 +97,7 @@ func (p *Peer) commitQueued(z Zxid, out *sim.Effects) {
 func (p *Peer) handleNewLeader(m *NewLeader, out *sim.Effects) {
 	n := &p.learn
 	if n.stage != syncing || m.Epoch != n.epoch || n.ensemble != nil {
-		p.look("a NewLeader out of turn", out)
+		p.lookForLeader("a NewLeader out of turn", out)
 		return
 	}
 	n.ensemble = m.Ensemble
@@ -112,7 +112,7 @@ func (p *Peer) handleNewLeader(m *NewLeader, out *sim.Effects) {
 	}
 	p.snapshots.saving = image{} // the leader's takes its place
 	out.Replace(SnapshotFile, got.file)
-	p.after(duty{what: DutySnapshot, epoch: n.epoch}, out)
+	p.afterSync(duty{what: DutySnapshot, epoch: n.epoch}, out)
 }
 
 // installSnapshot makes the history that of the leader's snapshot, which is durable.
@@ -131,7 +131,7 @@ func (p *Peer) installSnapshot(out *sim.Effects) {
 		p.learnEnsemble(e)
 	}
 	p.disk.cut(0)
-	p.committed, p.handed = got.at.Index, got.at.Index
+	p.committed, p.applying = got.at.Index, got.at.Index
 	p.rewriteLog(out)
 	p.disk.durable = got.at.Index
 	out.Mark("snapshot-installed")
@@ -149,7 +149,7 @@ func (p *Peer) acceptHistory(out *sim.Effects) {
 	for _, t := range n.queue[:n.logged] {
 		p.logTxn(t, out)
 	}
-	p.after(duty{what: DutyHistory, epoch: n.epoch}, out)
+	p.afterSync(duty{what: DutyHistory, epoch: n.epoch}, out)
 }
 
 // establish makes this server the leader of the epoch once a quorum has accepted its history, which is committed by
@@ -201,7 +201,7 @@ func (p *Peer) upToDate(slot Slot, out *sim.Effects) {
 func (p *Peer) handleUpToDate(out *sim.Effects) {
 	n := &p.learn
 	if n.stage != accepted {
-		p.look("an UpToDate out of turn", out)
+		p.lookForLeader("an UpToDate out of turn", out)
 		return
 	}
 	n.stage, p.phase = serving, Broadcast
@@ -214,7 +214,7 @@ func (p *Peer) handleUpToDate(out *sim.Effects) {
 	}
 	p.committed += Index(n.committed - n.logged)
 	n.queue, n.sync = nil, nil
-	p.after(duty{what: DutyAck, epoch: n.epoch}, out)
+	p.afterSync(duty{what: DutyAck, epoch: n.epoch}, out)
 	out.Mark("learner-serves")
 	p.activate(out)
 	p.takeRole(out)

@@ -226,7 +226,7 @@ var violationExamples = []violationExample{
 		c.endStep()
 	}},
 	{IndexOrder, "handed out 2", func(c scene) {
-		c.p.handed = 2
+		c.p.applying = 2
 		c.endStep()
 	}},
 	{HandshakeMoves, "does not propose its epoch", func(c scene) {

@@ -71,7 +71,7 @@ var slips = []slip{
 	}},
 	{mutant[struct{}]{"", "a server that restarts has forgotten a reconfig that is pending", nil,
 		"zab/zk/reconfig", 4, []string{zab.ActiveCommitted}}, []change{
-		{"zab/reconfig.go", "func (p *Peer) seen(e *Ensemble)", "if p.state == Looking { return }"},
+		{"zab/reconfig.go", "func (p *Peer) noteReconfig(e *Ensemble)", "if p.state == Looking { return }"},
 	}},
 	{mutant[struct{}]{"", "ZAB mistakes exactly half of the voters for a quorum", nil,
 		"zab/zk/reconfig", 1, []string{zab.CommitQuorum}}, []change{
