@@ -296,6 +296,22 @@ func TestCandidateLearnsWhatIsCommitted(t *testing.T) {
 	s.want(raft.Leader, 3, 1)
 }
 
+// A learner has the longest log, with its own promotion. The candidate knows that to be committed, and cannot win.
+func TestLearnerLearnsFromACandidateThatItVotes(t *testing.T) {
+	s := newSolo(t, 3, func(c *raft.Config) {
+		fiveOf(raft.AtApply)(c)
+		c.Voters = []sim.NodeID{sim.Server(2)}
+		c.Learners = []sim.NodeID{sim.Server(1)}
+	})
+	promotion := changeAt(1, 1, raft.Change{Voters: 0b00001})
+	s.receive(2, &raft.AppendEntries{Term: 1, Entries: []raft.Entry{promotion, {Term: 1, Index: 2}}})
+	s.sync()
+
+	s.receive(2, &raft.RequestVote{Term: 2, Last: entryAt(1, 1), Commit: entryAt(1, 1)})
+	s.use()
+	s.wantMembership("{n1 n2}")
+}
+
 // Thesis §3.10: a leader that hands its leadership over takes no proposals, changes of the membership among them.
 func TestLeaderThatHandsOverChangesNothing(t *testing.T) {
 	s := ofFive(t, raft.AtAppend, nil)
