@@ -70,6 +70,9 @@ func (m Membership) Next(c Change) (Membership, error) {
 	case m.Joint():
 		return m, ErrJoint
 	}
+
+	// A joint membership keeps the old voters as its outgoing half. A voter that is to become a learner still votes
+	// there, so it becomes a learner only when that half is dropped.
 	before := m.Voters.Incoming
 	next := Membership{AutoLeave: c.Transition == JointAuto}
 	next.Voters.Incoming = (before | c.Voters) &^ (c.Learners | c.Removed)
@@ -78,10 +81,13 @@ func (m Membership) Next(c Change) (Membership, error) {
 	}
 	next.LearnersNext = c.Learners & next.Voters.Outgoing
 	next.Learners = m.Learners&^(c.Voters|c.Removed) | c.Learners&^next.LearnersNext
+
 	switch {
 	case next.Voters.Incoming == 0:
 		return m, ErrNoVoter
 	case c.Transition == Simple && (before^next.Voters.Incoming).Len() > 1:
+		// Servers switch at different times. From three voters to five in one step, two of the old three and three of
+		// the new five would be disjoint majorities, and could elect two leaders (Raft figure 10; TestNextMembership).
 		return m, ErrManyVoters
 	}
 	return next, nil

@@ -20,12 +20,11 @@ type config struct {
 	Membership
 }
 
-// configs are the memberships that a node knows of.
+// configs holds the memberships that a node knows.
 //
-//  1. list[0] is that after the last entry of the last snapshot, or the initial one, or an older one if not all of that
-//     snapshot is applied here. The others are those that the config entries of the log after it make, each from the
-//     one before.
-//  2. now is the one in force.
+//  1. list[0] is the membership at the end of the last snapshot, or the initial one. It is an older one while a part
+//     of that snapshot is not applied. Each later element results from a config entry of the log.
+//  2. now is the membership in force.
 type configs struct {
 	list []config
 	now  config
@@ -45,7 +44,7 @@ func (c *configs) at(i Index) config {
 	return c.list[k]
 }
 
-// trim forgets what was before the membership after the entry i.
+// trim forgets the memberships that had been replaced by the entry i.
 func (c *configs) trim(i Index) {
 	k := 0
 	for k+1 < len(c.list) && c.list[k+1].index <= i {
@@ -54,8 +53,8 @@ func (c *configs) trim(i Index) {
 	c.list = c.list[:copy(c.list, c.list[k:])]
 }
 
-// addConfig handles that the config entry e has been added to the log. If its change does not fit, the
-// membership stays as it is.
+// addConfig records a config entry that has been appended. An invalid change leaves the membership as it is, on every
+// server alike.
 func (n *Node) addConfig(e *Entry) {
 	next := n.configs.last().Membership
 	if forced, ok := n.decodeForced(e.Data); ok {
@@ -69,7 +68,8 @@ func (n *Node) addConfig(e *Entry) {
 	n.updateConfig()
 }
 
-// cutConfigs handles that the log has been cut after last.
+// cutConfigs forgets the memberships whose entries have been cut off the log. Otherwise the node would count by a
+// change that no other server has (thesis §4.1; TestFollowerUsesTheLastMembership).
 func (n *Node) cutConfigs(last Index) {
 	c := &n.configs
 	for k := len(c.list) - 1; k > 0 && !n.rules.ConfigKept(c.list[k].index, last); k-- {
@@ -78,7 +78,7 @@ func (n *Node) cutConfigs(last Index) {
 	n.updateConfig()
 }
 
-// restoreConfigs begins anew with the membership of the last snapshot and those in the log after it.
+// restoreConfigs rebuilds the list from the last snapshot and the log after it.
 func (n *Node) restoreConfigs() {
 	c, s := &n.configs, &n.snapshots.last
 	base := config{Membership: n.initial}
@@ -94,7 +94,7 @@ func (n *Node) restoreConfigs() {
 	n.updateConfig()
 }
 
-// enforce puts the membership in force that the log, or what is applied of it, makes.
+// updateConfig puts the right membership in force: the last one in the log, or with AtApply the last applied one.
 func (n *Node) updateConfig() {
 	c := &n.configs
 	next := *c.last()
@@ -107,6 +107,7 @@ func (n *Node) updateConfig() {
 	if next == c.now {
 		return
 	}
+
 	c.now = next
 	n.members = n.rules.Counts(&c.now.Membership)
 	before := n.followers
@@ -117,8 +118,9 @@ func (n *Node) updateConfig() {
 	}
 }
 
-// admit begins to replicate to new members, in a session of their own: what they may have acknowledged
-// as members before does not count. They count as heard from, so that they get time to answer.
+// initProgress begins to replicate to new members. They get a new session, since their acknowledgements from an earlier
+// time as members may describe a disk that is gone. They count as active, so that the leader does not fail its check of
+// the quorum before they can answer.
 func (n *Node) initProgress(joined quorum.Members) {
 	for slot := range n.peers {
 		if joined.Has(quorum.Slot(slot)) {
@@ -129,21 +131,22 @@ func (n *Node) initProgress(joined quorum.Members) {
 	n.recentActive |= joined
 }
 
-// votes reports whether the node is a voter as far as it knows.
+// isVoter reports whether the node is a voter of the membership in force.
 func (n *Node) isVoter() bool { return !n.isNewcomer() && n.configs.now.Voters.Members().Has(n.self) }
 
-// awaited reports whether the node has yet to become a member: it has the name of an earlier server, whose vote it must
-// not use, and no leader has sent it anything.
+// isNewcomer reports whether the node replaces an earlier server, and has no entry yet. Candidates may still mean its
+// predecessor, whose votes and entries it lacks, so it must not vote before a leader has taken it in.
 func (n *Node) isNewcomer() bool { return n.joins && n.log.LastIndex() == 0 && !n.configs.isForced() }
 
-// grantsVotes reports whether the node may answer a candidate with yes.
+// grantsVotes reports whether the node may answer a candidate with yes. Even a learner does, since it may have been
+// promoted by an entry that it has not received, and the election may need it.
 func (n *Node) grantsVotes() bool {
 	return (n.NewcomersVote || !n.isNewcomer()) && n.rules.MayVote(n.isVoter())
 }
 
-// needed reports whether the node may be needed as a leader: it is a voter, or it was one before a change
-// that is in force and, as far as it knows, not committed. Those who would elect each other without it may
-// not have heard of that change (thesis §4.2.2).
+// promotable reports whether the node may campaign. A voter may, and so may a server whose removal is not committed
+// yet. It may have the only log that can win, while the others still need its vote (thesis §4.2.2;
+// TestRemovedServerIsNeededUntilItsRemovalIsCommitted).
 func (n *Node) promotable() bool {
 	if n.configs.isForced() {
 		return n.isVoter()
@@ -152,7 +155,7 @@ func (n *Node) promotable() bool {
 		!n.isNewcomer() && n.ApplyConfigAt == AtAppend && n.configs.at(n.commit).Voters.Members().Has(n.self)
 }
 
-// unapplied reports whether a committed change of the membership waits to be applied.
+// hasUnappliedConfig reports whether a committed membership change waits to be applied.
 func (n *Node) hasUnappliedConfig() bool {
 	return n.ApplyConfigAt == AtApply && !n.configs.isForced() && n.configs.at(n.commit).index > n.configs.now.index
 }

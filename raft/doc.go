@@ -1,5 +1,26 @@
 // Package raft is the Raft consensus protocol as a state machine that only steps.
 //
+// # A map of the files
+//
+// Read the protocol in this order. The sections are those of the Raft paper; "thesis" means Ongaro's dissertation.
+//
+//	types.go, message.go     terms, entries and messages (figure 2)
+//	node.go                  the state of a server, and the dispatch of its events
+//	election.go              votes and pre-votes (§5.2, §5.4.1)
+//	replication.go, flow.go  the leader's side of replication, and the rule for commits (§5.3, §5.4.2)
+//	follower.go, log.go      the follower's side (§5.3)
+//	storage.go, start.go     the disk, and the restart from it
+//	read.go, lease.go        linearizable reads (§8)
+//	reconfig.go, change.go   membership changes (§6), with membership.go and configs.go
+//	snapshot.go              compaction (§7)
+//	transfer.go, forward.go  leadership transfer, and proposals at a follower
+//	rules.go                 each decision as a small function, which a test can replace by a bug
+//
+// The files ghost*.go and invariants*.go are the checks, which watch the protocol from outside. Begin with
+// invariants.go. A comment that names a test, such as TestElectionRejectsStaleLog, says where the rule is shown.
+//
+// # An example
+//
 //	// machine is a server with a node of Raft. As a leader it proposes one entry. It prints the committed entries.
 //	type machine struct {
 //		*raft.Node

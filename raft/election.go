@@ -7,8 +7,16 @@ import (
 	"schism/sim"
 )
 
-// electionTimeout handles the end of the election timer: a leader makes sure that it still has a
-// quorum, others campaign if they have not heard from a leader.
+// This file elects a leader (Raft §5.2, §5.4.1). Two facts make an election safe. Each server has one vote in a term,
+// and any two majorities share a server, so a term has at most one leader. A server also refuses a candidate whose log
+// is behind its own, so the winner has every entry that a majority has committed.
+//
+//	follower --timeout--> pre-candidate --quorum of pre-votes--> candidate --quorum of votes--> leader
+//
+// Each role returns to follower when it learns of a later term.
+
+// electionTimeout handles the end of the election timer. A leader uses that timer to check its quorum, and any other
+// node to start an election.
 func (n *Node) electionTimeout(out *sim.Effects) {
 	switch {
 	case n.disk.missesSnapshot:
@@ -16,6 +24,8 @@ func (n *Node) electionTimeout(out *sim.Effects) {
 	case n.role == Leader:
 		n.checkQuorum(out)
 	case n.lastContact != n.timerContact:
+		// The node has heard from a leader since the timer was set. To campaign now would depose that healthy leader
+		// (TestFollowerRemainsOneWhileItHearsFromALeader).
 		n.setElectionTimer(out)
 	default:
 		out.Decide("hears from no leader", "campaign")
@@ -23,7 +33,8 @@ func (n *Node) electionTimeout(out *sim.Effects) {
 	}
 }
 
-// rearm sets the election timer to what is left of a timeout that began at contact.
+// setElectionTimer sets the timer to the rest of a timeout that began at lastContact. The world draws the length from
+// the given range. With equal timeouts, the same candidates could split the vote in every term (Raft §5.2).
 func (n *Node) setElectionTimer(out *sim.Effects) {
 	passed := n.now.Sub(n.lastContact)
 	n.timerContact = n.lastContact
@@ -36,12 +47,14 @@ func (n *Node) restartTimeout(out *sim.Effects) {
 	n.setElectionTimer(out)
 }
 
-// campaign begins a pre-vote, or an election where there are none.
+// campaign begins a pre-vote, or an election if Config.PreVote is off.
 func (n *Node) campaign(out *sim.Effects) {
 	switch {
 	case !n.rules.MayCampaign(n.promotable(), n.hasUnappliedConfig()):
+		// A learner must not lead (TestLearnersVoteAndDoNotCampaign). Nor may a node that has not applied a committed
+		// membership change, since it would count its votes by an outdated membership (etcd#12133).
 		out.Decide("no voter, or a committed change of the membership is not applied", "do not campaign")
-		n.becomeFollower(n.term, 0, out) // it hears from no leader, and may vote for others
+		n.becomeFollower(n.term, 0, out) // it forgets its leader, and so may vote for others
 		n.restartTimeout(out)
 	case n.PreVote:
 		n.becomePreCandidate(out)
@@ -50,11 +63,14 @@ func (n *Node) campaign(out *sim.Effects) {
 	}
 }
 
-// becomeFollower enters the term t, if it is new, as a follower of leader, 0 if unknown.
+// becomeFollower makes the node a follower in the term t. leader is 0 if the leader of that term is unknown.
 func (n *Node) becomeFollower(t Term, leader sim.NodeID, out *sim.Effects) {
 	was := n.role
 	n.role, n.leader = Follower, leader
 	n.enterTerm(t, out)
+
+	// A deposed leader can no longer confirm that it leads, so its pending reads must fail. Otherwise they would wait
+	// for ever, or be confirmed in a later term with an outdated index (TestReadsAreRejectedOnStepDown).
 	if was == Leader {
 		out.Mark("leader-stepped-down")
 		out.StopTimer(heartbeatTimer)
@@ -65,7 +81,8 @@ func (n *Node) becomeFollower(t Term, leader sim.NodeID, out *sim.Effects) {
 	}
 }
 
-// enterTerm makes t the current term, and writes that if anything changes.
+// enterTerm makes t the current term. The vote is cleared only if the term is new: a candidate that steps down within
+// its term has already voted for itself, and must not vote again.
 func (n *Node) enterTerm(t Term, out *sim.Effects) {
 	vote := n.rules.VoteKept(n.term, t, n.vote)
 	if t == n.term && vote == n.vote {
@@ -75,7 +92,9 @@ func (n *Node) enterTerm(t Term, out *sim.Effects) {
 	n.saveState(out)
 }
 
-// becomePreCandidate asks everyone whether an election could be won. Nothing durable changes.
+// becomePreCandidate asks the voters whether they would elect this node, without raising any term (thesis §9.6).
+// Without this round, a node that is cut off would raise its term at each timeout, and depose the leader when it
+// returns (TestPreVoteDoesNotRaiseTerms).
 func (n *Node) becomePreCandidate(out *sim.Effects) {
 	n.role, n.leader = PreCandidate, 0
 	n.restartTimeout(out)
@@ -83,8 +102,11 @@ func (n *Node) becomePreCandidate(out *sim.Effects) {
 	n.countVote(n.self, true, out)
 }
 
-// becomeCandidate votes for itself in a new term and asks for votes (Raft §5.2). Its own vote counts
-// when it is durable. byTransfer says that the leader wants it so.
+// becomeCandidate votes for this node in a new term, and asks for the other votes (Raft §5.2). byTransfer is set if the
+// leader has asked for this election.
+//
+// The node counts its own vote only once that is on its disk; see synced. Otherwise it could win, lose power, and give
+// the same term's vote to another candidate (TestCandidateCountsItsOwnVoteWhenItIsDurable).
 func (n *Node) becomeCandidate(byTransfer bool, out *sim.Effects) {
 	n.role, n.leader = Candidate, 0
 	n.term, n.vote = n.term+1, n.ID()
@@ -93,13 +115,14 @@ func (n *Node) becomeCandidate(byTransfer bool, out *sim.Effects) {
 	n.requestVotes(RequestVote{Term: n.term, Transfer: byTransfer}, out)
 }
 
-// requestVotes begins to collect votes by the request r, with the end of this node's log.
+// requestVotes sends r to all other voters, together with the term and the index of this node's last entry.
 func (n *Node) requestVotes(r RequestVote, out *sim.Effects) {
 	n.granted, n.refused = 0, 0
 	voters := n.members.Members().Without(n.self)
 	if voters == 0 {
 		return
 	}
+
 	m := n.mail.requestVote.Take()
 	r.Last, r.Commit = n.log.Last(), n.commitForVotes()
 	*m = r
@@ -107,20 +130,24 @@ func (n *Node) requestVotes(r RequestVote, out *sim.Effects) {
 		switch {
 		case !voters.Has(quorum.Slot(slot)):
 		case r.PreVote:
-			out.Send(to, m) // promises nothing
+			out.Send(to, m) // a pre-vote changes nothing, so it need not wait for the disk
 		default:
 			n.reply(to, m, out)
 		}
 	}
 }
 
-// countVote counts the vote of the member at slot in this campaign.
+// countVote counts one answer in this campaign. The votes are a set of servers, so an answer that the network has
+// duplicated counts once.
 func (n *Node) countVote(slot quorum.Slot, yes bool, out *sim.Effects) {
 	if yes {
 		n.granted = n.rules.VoteAdded(n.granted, slot)
 	} else {
 		n.refused = n.refused.With(slot)
 	}
+
+	// A majority of all voters is needed, and not of those that answer. Otherwise each side of a partition would elect
+	// a leader (TestCandidateWinsWithAMajority). A joint membership needs a majority of each half.
 	switch n.rules.VoteResult(n.members, n.granted, n.refused&^n.granted) {
 	case quorum.Won:
 		n.noteCount(n.granted, "yes", "win", out)
@@ -149,17 +176,24 @@ func (n *Node) noteCount(voters quorum.Members, answer, result string, out *sim.
 		result+campaign)
 }
 
-// sticky reports whether this node disregards candidates: it leads, or hears from a leader.
+// hearsFromLeader reports whether this node leads, or has heard from its leader within the shortest election timeout.
+// It then disregards candidates (thesis §4.2.3), so that a removed server, or one with a bad link, cannot depose a
+// leader that works (TestFollowerOfALiveLeaderDisregardsCandidates).
+//
+// That is sound only with CheckQuorum. Without it, a leader that cannot hear its followers would keep them from
+// electing another one.
 func (n *Node) hearsFromLeader() bool {
 	recent := n.role == Leader || n.now.Sub(n.lastContact) < n.ElectionMin
 	return n.CheckQuorum && n.rules.Sticky(n.leader != 0, recent)
 }
 
-// handlePreVote answers whether this node would vote for the sender in the term m.Term.
+// handlePreVote answers whether this node would vote for the sender in the term m.Term. It changes neither the term nor
+// the vote, so it may say yes to several pre-candidates.
 func (n *Node) handlePreVote(from sim.NodeID, m *RequestVote, out *sim.Effects) {
 	n.commitFromCandidate(m)
 	r := n.mail.requestVoteResponse.Take()
 	*r = RequestVoteResponse{Term: n.term, PreVote: true, Commit: n.commitForVotes()}
+
 	switch {
 	case n.hearsFromLeader():
 		out.Decide("hears from "+n.leader.String(), "refuse the pre-vote")
@@ -172,29 +206,40 @@ func (n *Node) handlePreVote(from sim.NodeID, m *RequestVote, out *sim.Effects) 
 	case !n.rules.UpToDate(m.Last, n.log.Last()):
 		out.Decide("its log is behind", "refuse the pre-vote")
 	default:
+		// A granted pre-vote echoes the term that was asked about. With this node's own term, which may be lower, the
+		// pre-candidate would take it for a late answer and drop it.
 		r.Granted, r.Term = true, n.rules.PreVoteTerm(m.Term, n.term)
 	}
+
 	if !r.Granted {
 		out.Mark("pre-vote-refused")
 	}
-	out.Send(from, r) // promises nothing
+	out.Send(from, r) // nothing was written, so it need not wait for the disk
 }
 
-// handleRequestVote votes for the sender or does not (Raft §5.2, §5.4.1).
+// handleRequestVote grants or refuses this node's vote (Raft §5.2, §5.4.1).
 func (n *Node) handleRequestVote(from sim.NodeID, m *RequestVote, out *sim.Effects) {
 	n.commitFromCandidate(m)
+
+	// First decide whether to listen at all. A disregarded candidate must not even raise this node's term, since that
+	// alone would depose the leader.
 	switch {
 	case m.Transfer: // the leader itself wants this election
 	case n.hasGrantedLease():
+		// A leader may be answering reads by its lease. A new leader could commit writes that those reads miss
+		// (TestLoyaltyOutlivesTheTerm).
 		out.Decide("a leader may rely on it", "disregard the candidate")
 		return
 	case m.Term > n.term && n.hearsFromLeader():
 		out.Decide("hears from "+n.leader.String(), "disregard the candidate")
 		return
 	}
+
+	// A later term is adopted even if the vote is then refused (Raft §5.1).
 	if m.Term > n.term {
 		n.becomeFollower(m.Term, 0, out)
 	}
+
 	r := n.mail.requestVoteResponse.Take()
 	*r = RequestVoteResponse{Term: n.term, Commit: n.commitForVotes()}
 	switch {
@@ -203,10 +248,18 @@ func (n *Node) handleRequestVote(from sim.NodeID, m *RequestVote, out *sim.Effec
 	case !n.grantsVotes():
 		out.Decide("has no vote", "refuse")
 	case !n.rules.VoteFree(n.vote, from):
+		// With two votes in one term, this node could be part of two majorities, and the term could have two leaders
+		// (TestFirstCandidateGetsTheOnlyVote).
 		out.Decide("voted for "+n.vote.String(), "refuse")
 	case !n.rules.VoteStands(n.vote, from) && !n.rules.UpToDate(m.Last, n.log.Last()):
+		// This is the election restriction of §5.4.1. A log is behind if its last entry has an earlier term, or the
+		// same term and a lower index. A committed entry is on a majority, so each majority of voters has a server that
+		// refuses a candidate without that entry. Otherwise the new leader would overwrite it
+		// (TestElectionRejectsStaleLog).
 		out.Decide("its log is behind", "refuse")
 	default:
+		// Only a granted vote restarts the election timeout. If a refusal did too, a candidate that can never win could
+		// keep the others from campaigning.
 		out.Decide("its log is up to date", "grant")
 		r.Granted = true
 		n.lastContact = n.now
@@ -215,17 +268,25 @@ func (n *Node) handleRequestVote(from sim.NodeID, m *RequestVote, out *sim.Effec
 			n.saveState(out)
 		}
 	}
+
+	// The answer waits until the vote is on the disk. Otherwise the node could restart, forget its vote, and vote again
+	// in the same term (TestVoteLeavesWhenItIsDurable).
 	n.reply(from, r, out)
 }
 
-// tellCommit returns what candidates tell, and are told, of the commit index. With AtApply it may campaign with a
-// membership that needs the vote of a server that knows better, and is not a voter any more: it was removed
-// by a change that the candidate has, and does not know to be committed (raft-rs learns so, too).
+// commitForVotes returns the committed position that requests for votes and their answers carry, as in raft-rs. It is
+// needed only with AtApply, where a change takes effect after its commit, and only a leader would spread that news. In
+// this example, the leader n2 has committed its own removal, and has stepped down before telling n1:
 //
-//	n1 follower  {n1 n2}  log … 39, which removes n2    39 is not committed as far as it knows
-//	n2           {n1}     log … 39 40                   40 makes it refuse its vote for ever
+//	server  voters in force  log
+//	n1      {n1 n2}          … 39      39 removes n2, but n1 does not know that it is committed
+//	n2      {n1}             … 39 40   n2 has applied 39, and no longer campaigns
 //
-// So can the server that has the longer log be the one that does not know, and that it is a voter again.
+// n1 asks for the vote of n2, which refuses because its own log is longer, so no server could ever win. From the
+// refusal, n1 learns that 39 is committed, applies it, and elects itself (TestCandidateLearnsWhatIsCommitted).
+//
+// The news must also travel with the requests. The server with the longest log may hold a change that makes it a voter,
+// and campaigns only once it knows that this change is committed (TestLearnerLearnsFromACandidateThatItVotes).
 func (n *Node) commitForVotes() Position {
 	if n.ApplyConfigAt != AtApply || n.commit == 0 {
 		return Position{}
@@ -234,7 +295,8 @@ func (n *Node) commitForVotes() Position {
 	return Position{t, n.commit}
 }
 
-// learnsCommit learns of a committed entry at p, and reports whether that is news and the log has it.
+// commitIfMatches raises the commit index to p, which another server knows to be committed, and reports whether it did.
+// The log must have that very entry, with the same term. Another entry at that index is one that has lost.
 func (n *Node) commitIfMatches(p Position) bool {
 	if p.Index <= n.commit || !n.log.matches(p) {
 		return false
@@ -243,37 +305,44 @@ func (n *Node) commitIfMatches(p Position) bool {
 	return true
 }
 
-// learnsFrom learns from a candidate what is committed. Candidates learn it from the answers that they get.
+// commitFromCandidate takes over the commit index of a candidate; see commitForVotes.
 func (n *Node) commitFromCandidate(m *RequestVote) {
 	if n.role == Follower {
 		n.commitIfMatches(m.Commit)
 	}
 }
 
-// handleVoteResponse counts a vote.
+// handleVoteResponse counts a vote or a pre-vote, if it belongs to the present campaign.
 func (n *Node) handleVoteResponse(slot quorum.Slot, m *RequestVoteResponse, out *sim.Effects) {
 	term := n.term
 	if m.PreVote && m.Granted && n.role != Candidate {
-		term++ // it echoes the term that was asked about, in which a candidate is by now
+		term++ // a granted pre-vote echoes the next term, which only a candidate has entered
 	}
+
 	switch {
 	case m.Term > term:
 		n.becomeFollower(m.Term, 0, out)
 	case (n.role == PreCandidate || n.role == Candidate) && !m.Granted && n.commitIfMatches(m.Commit):
+		// The newly committed entries may change the voters, so this campaign may be asking the wrong servers.
 		out.Decide("it knows what is committed", "campaign when that is applied")
 		n.becomeFollower(n.term, 0, out)
 	case m.Term == term && n.rules.VoteCounts(n.role, m.PreVote):
+		// Only an answer for this term and this kind of campaign counts. A late vote of an earlier term, or a pre-vote,
+		// does not keep its sender from voting for a rival now (TestVotesOfAnEarlierTermDoNotCount).
 		n.countVote(slot, m.Granted, out)
 	case m.Term < term && m.Granted && (n.role == PreCandidate || n.role == Candidate):
 		out.Decide("given in an older term", "do not count the vote")
 	}
 }
 
-// becomeLeader begins to lead the term (Raft §5.2). The empty entry lets it commit what its
-// predecessors left behind (§5.4.2, §8).
+// becomeLeader begins to lead the term (Raft §5.2).
 func (n *Node) becomeLeader(out *sim.Effects) {
 	n.role, n.leader = Leader, n.ID()
 	out.Mark("leader-elected")
+
+	// The leader knows nothing of the other logs yet. It guesses that they equal its own, and probes backwards from
+	// there. Acknowledgements from a term that it led earlier must go, since another leader may have overwritten those
+	// entries (the planted bug "a leader keeps the rounds of its earlier term" shows that for reads).
 	next := n.log.LastIndex() + 1
 	for i := range n.peers {
 		n.peers[i] = progress{next: next}
@@ -281,23 +350,33 @@ func (n *Node) becomeLeader(out *sim.Effects) {
 	}
 	n.recentActive, n.earlierActive = 0, 0
 	n.reads.round = 0
+
+	// It inherits the uncommitted entries of its predecessors, and perhaps a membership change that it must finish.
 	n.uncommitted = sizeOf(n.log.Entries(n.commit, n.log.LastIndex()))
 	n.dropLease()
 	n.configChanged = true
+
 	out.SetTimer(heartbeatTimer, n.Heartbeat, n.Heartbeat)
 	n.awaitQuorumCheck(out)
+
 	if n.configs.isForced() {
 		n.appendAsLeader(EntryConfig, forcedData(n.configs.forced), out)
 	}
+
+	// A leader may commit only entries of its own term by counting (§5.4.2). Without this empty entry, the inherited
+	// ones would stay uncommitted until a client writes, and no read could be answered either (§8;
+	// TestCommitCoversWhatPreviousLeadersLeft).
 	n.appendAsLeader(EntryNoop, nil, out)
 	n.ackOwnLog(out)
 }
 
-// checkQuorum makes a leader step down that has not heard from a quorum since the last check: it may
-// have been replaced, and its clients had better ask another (thesis §6.2).
+// checkQuorum makes a leader step down if it has not heard from a quorum since the last check (thesis §6.2). Safety
+// does not need this, since such a leader cannot commit. But on the small side of a partition it would hold its clients
+// for ever, while they could be served by the other side (TestLeaderWithoutAQuorumStepsDown).
 func (n *Node) checkQuorum(out *sim.Effects) {
 	heard := n.recentActive.With(n.self)
 	n.recentActive, n.earlierActive = 0, n.recentActive
+
 	if n.CheckQuorum && n.members.VoteResult(heard, 0) != quorum.Won {
 		out.Mark("check-quorum-failed")
 		n.becomeFollower(n.term, 0, out)

@@ -29,8 +29,8 @@ func (n *Node) setFlow(p *progress, f flow) {
 	p.flow, p.paused, p.inflight = f, false, n.rules.InflightKept(p.inflight)
 }
 
-// landed takes what the follower at slot has acknowledged off what is under way to it. Part of that may be compacted
-// here by now.
+// freeInflight recounts the bytes in flight to a follower after an acknowledgement. Entries that the leader has
+// compacted meanwhile no longer count, since their sizes are unknown.
 func (n *Node) freeInflight(slot quorum.Slot) {
 	p, match := &n.peers[slot], n.match[slot]
 	switch {
@@ -43,8 +43,8 @@ func (n *Node) freeInflight(slot quorum.Slot) {
 	}
 }
 
-// refuses reports whether a leader has too much uncommitted to take a proposal of so many bytes. A single one may be of
-// any size.
+// exceedsUncommitted reports whether a proposal of the given size would exceed the limits on uncommitted entries. These
+// bound the log of a leader that has lost its quorum. A single proposal may have any size.
 func (n *Node) exceedsUncommitted(size int) bool {
 	return n.log.LastIndex() >= n.commit+Index(n.MaxUncommitted) ||
 		n.uncommitted > 0 && n.uncommitted+size > n.MaxUncommittedBytes

@@ -7,26 +7,28 @@ import (
 	"schism/sim"
 )
 
-// lease is what makes a read without a round of messages safe (thesis §6.4.1). A follower that answers a leader owes
-// it loyalty for Config.Lease from then on: it helps nobody to replace it. Hence a leader that a quorum has answered
-// is the only one until the first of them is free, and counts that time from before they can have begun to count:
+// lease lets a leader answer reads without a round of messages (thesis §6.4.1). With each answer to its leader, a
+// follower grants a lease: it votes for no other server during Config.Lease. Once a quorum has answered, no other
+// leader can be elected until the first of these grants ends. The leader counts from the beginning of the round, which
+// is before any follower has begun to count:
 //
-//		leader    round 7 begins |-------- lease --------|
-//		follower          hears it |------------ loyal ------------|
+//	leader    round 7 begins |-------- lease --------|
+//	follower          hears it |----------- granted -----------|
 //
-//	 1. begun is in ascending order of rounds and of times, and has at most maxBegun elements.
-//	 2. On a node that does not lead begun is empty, until is 0 and over is false.
+// Unlike the rest of Raft, this relies on clocks whose drift is bounded. The fields have these invariants:
+//
+//  1. begun is in ascending order of rounds and of times, and has at most maxBegun elements.
+//  2. On a node that does not lead, begun is empty, until is 0 and over is false.
 type lease struct {
 	// begun are rounds that no quorum has answered yet: of heartbeats and of reads that found no lease. Others, and
 	// those that found no room, are taken for the one before, which began earlier.
 	begun []begunRound
 	// until is when the lease ends, on the node's own clock; 0 if there never was one in this term.
 	until sim.Time
-	// over says that the leader has told another to campaign: in this term it relies on nobody's loyalty any more,
-	// since that message may arrive late.
+	// over is set once the leader has told another server to campaign. Voters obey a transfer despite their grants, and
+	// that message may arrive late, so no lease is valid for the rest of this term.
 	over bool
-	// loyal is until when a node, whatever its term, helps nobody to replace the leader it has answered; 0 if it has
-	// answered none. After a restart it may have answered one just before.
+	// grantedUntil is the end of the last lease that this node has granted, in any term, or 0.
 	grantedUntil sim.Time
 }
 
@@ -102,22 +104,23 @@ func (n *Node) dropLease() {
 	l.begun, l.until, l.over = l.begun[:0], 0, false
 }
 
-// pledge makes the node loyal from now on to the leader that it answers. A node that restarts keeps what it may have
-// pledged before.
+// grantLease promises the leader not to vote for another server during the next Config.Lease. A node also calls it
+// after a restart, since it may have answered a leader just before its crash.
 func (n *Node) grantLease() {
 	if n.Lease > 0 {
 		n.lease.grantedUntil = n.now.Add(n.Lease)
 	}
 }
 
-// pledged reports whether the node owes a leader loyalty, whichever it was and whatever the term is by now.
+// hasGrantedLease reports whether a lease that this node has granted may still be in use. A later term does not end it,
+// since the leader that relies on it need not have heard of that term.
 func (n *Node) hasGrantedLease() bool {
 	return n.CheckQuorum && n.lease.grantedUntil != 0 && n.rules.PledgeBinds(n.lease.grantedUntil.Sub(n.now))
 }
 
-// leaseLength is how long a leader relies, by a clock that may be slow, on loyalty that followers measure with clocks
-// that may be fast. A clock that is off by d measures, in a true time t, between t(1-d) and t(1+d): of the follower's
-// length the leader may use (1-d)/(1+d).
+// leaseLength returns the part of a granted lease that the leader may use. Its own clock may be slow, and that of a
+// follower fast. A clock with the drift d measures a true time t as between t(1-d) and t(1+d), so the part is
+// (1-d)/(1+d).
 func leaseLength(length time.Duration, maxDriftPPM int32) time.Duration {
 	const million = 1_000_000
 	fast, slow := million+time.Duration(maxDriftPPM), million-time.Duration(maxDriftPPM)

@@ -10,7 +10,7 @@ import (
 	"schism/sim/wire"
 )
 
-// Membership says who takes part and how, by slots: places in [Config].Servers.
+// Membership lists the voters and the learners. It names them by slot, which is an index into [Config].Servers.
 //
 //  1. Somebody votes: Voters.Incoming is not empty.
 //  2. Learners are not voters, of either half.
@@ -30,10 +30,10 @@ type Membership struct {
 // Joint reports whether the membership is in the middle of a change.
 func (m *Membership) Joint() bool { return m.Voters.Outgoing != 0 }
 
-// All is everybody who takes part.
+// All returns the voters and the learners.
 func (m *Membership) All() quorum.Members { return m.Voters.Members() | m.Learners }
 
-// valid reports whether m has every numbered property, and no slot from servers on.
+// valid reports whether m has all numbered properties, and uses only the slots below servers.
 func (m *Membership) valid(servers int) bool {
 	joint := m.Joint()
 	return m.Voters.Incoming != 0 &&

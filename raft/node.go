@@ -20,7 +20,7 @@ const (
 // TakeRestore, NextCommitted and TakeReads.
 //
 //  1. Term never decreases; Vote is 0 or what this node voted for in Term.
-//  2. applied ≤ handed ≤ commit ≤ log.LastIndex, and log.Base ≤ snapshot.last ≤ commit, where
+//  2. applied ≤ applying ≤ commit ≤ log.LastIndex, and log.Base ≤ snapshot.last ≤ commit, where
 //     applied and commit never decrease.
 //  3. durable ≤ log.LastIndex: the entries up to durable would survive a loss of power.
 //  4. peers, match and answered are indexed by slot and mean something on a leader only.
@@ -33,12 +33,12 @@ type Node struct {
 	disk disk
 
 	configs configs
-	// members decide by the membership in force, followers are everybody in it but the node itself.
+	// members are the voters of the membership in force. followers are all its servers except this node.
 	members   quorum.Joint
 	followers quorum.Members
-	// joins says that the node has the name of an earlier server. Until a leader sends it entries, it has no vote.
+	// joins is set if the node replaces an earlier server of the same name; see isNewcomer.
 	joins bool
-	// unsettled says that the leader may owe something to the membership in force.
+	// configChanged is set while a leader has yet to act on the membership in force; see switchToConfig.
 	configChanged bool
 
 	role   Role
@@ -48,9 +48,9 @@ type Node struct {
 	applying Index // given out by NextCommitted
 	applied  Index // as told by Applied
 
-	// contact is when the election timeout began: when the node last heard from the leader, granted
-	// a vote or campaigned. armed is what it was when the election timer was set; the timer is not
-	// set anew for every message but, if contact has moved, when it runs out.
+	// lastContact is the beginning of the election timeout: the node has then heard from its leader, granted a vote or
+	// campaigned. timerContact is its value when the timer was set. A message only moves lastContact, which is cheaper
+	// than setting the timer each time.
 	lastContact, timerContact sim.Time
 	now                       sim.Time
 
@@ -59,8 +59,8 @@ type Node struct {
 	peers         []progress
 	match         []Index        // how far a follower's durable log is known to equal this one
 	answered      []Round        // the last round that a follower has answered
-	recentActive  quorum.Members // who was heard from since the last check of the quorum
-	earlierActive quorum.Members // and between the last two checks
+	recentActive  quorum.Members // the followers that have answered since the last check of the quorum
+	earlierActive quorum.Members // those that have answered between the last two checks
 
 	// uncommitted is the number of bytes of the entries after commit, on a leader, else 0.
 	uncommitted int
@@ -128,27 +128,32 @@ func (n *Node) Handle(now sim.Time, ev *sim.Event, out *sim.Effects) {
 		n.joins = ev.Joins
 		n.start(ev.Disk, out)
 	case sim.SyncFailed, sim.WriteFailed:
-		// What the disk holds now nobody knows (fsyncgate); a restart finds out.
+		// After a failed sync, the system may have dropped the written data, and a second sync would still succeed. So
+		// the node must stop, and read its disk again (TestNodeExitsWhenItsDiskFails).
 		out.Mark("disk-failed")
 		out.Exit("disk: " + ev.Err.Error())
 		return
 	}
+
 	if n.configs.isForced() {
 		n.endForced(out)
 	}
 	if n.configChanged && n.role == Leader {
 		n.switchToConfig(out)
 	}
+
+	// One sync covers all writes of this step.
 	n.disk.flush(n.log.LastIndex(), n.term, out)
 }
 
-// receive handles a message from another server, member or not: who is one is not the same everywhere
-// (thesis §4.1). Others are ignored, and all while the disk is unfit.
+// receive handles a message of another server. The sender need not be a member here, since this node may lack the entry
+// that has added it (thesis §4.1).
 func (n *Node) receive(from sim.NodeID, m sim.Message, out *sim.Effects) {
 	slot, ok := n.slot(from)
 	if !ok || slot == n.self || n.disk.missesSnapshot || n.configs.ignores(slot) {
 		return
 	}
+
 	switch m := m.(type) {
 	case *AppendEntries:
 		n.handleAppendEntries(from, m, out)
@@ -177,22 +182,28 @@ func (n *Node) receive(from sim.NodeID, m sim.Message, out *sim.Effects) {
 	}
 }
 
-// fromFollower handles the term of a follower's answer, and reports whether this node leads that
-// term, and the follower is a member and answers to what it was sent as that member.
+// fromFollower handles the term of a follower's answer, and reports whether the answer counts.
 func (n *Node) fromFollower(t Term, session Index, slot quorum.Slot, out *sim.Effects) bool {
+	// A later term means that an election has begun or ended without this node, so it no longer leads (Raft §5.1).
 	if t > n.term {
 		n.becomeFollower(t, 0, out)
 		return false
 	}
+
+	// An answer from an earlier term describes a log that may have been overwritten since. One from an earlier session
+	// comes from before the server was removed and added again, perhaps with an empty disk. Either could commit an
+	// entry that no quorum has (TestNewMembersDoNotCountWhatTheyAcknowledgedBefore).
 	if t < n.term || n.role != Leader || !n.followers.Has(slot) ||
 		!n.rules.SessionMatches(n.peers[slot].session, session) {
 		return false
 	}
+
 	n.recentActive = n.recentActive.With(slot)
 	return true
 }
 
-// reply sends m, which may promise something, when everything written so far is durable.
+// reply sends m once everything that the node has written so far is durable. This is the rule of figure 2 that term,
+// vote and log are on stable storage before a server responds.
 func (n *Node) reply(to sim.NodeID, m sim.Message, out *sim.Effects) {
 	if n.rules.WaitsForDisk(m) {
 		out.SendSafe(to, m)

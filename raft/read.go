@@ -5,6 +5,14 @@ import (
 	"schism/sim"
 )
 
+// This file answers linearizable reads without writing to the log (Raft §8, thesis §6.4). A leader cannot simply read
+// its own state, for two reasons. If it is new, it may not know yet which of its entries are committed. And it may have
+// been replaced without knowing, while its successor commits writes. So a read takes three steps:
+//
+//  1. Wait until the leader has committed an entry of its term, and note the commit index.
+//  2. Send a round of heartbeats, and wait until a quorum has answered it.
+//  3. Wait until the application has applied the noted index. That is the caller's part.
+
 // reads are the linearizable reads that a leader confirms, in order of their registration.
 type reads struct {
 	// round is the last round begun.
@@ -27,19 +35,26 @@ type pendingRead struct {
 	round Round
 }
 
-// ReadIndex asks a leader for an index that is safe to read at: once the node is sure that it led
-// when this was called, TakeReads returns the commit index of that time (Raft §8, thesis §6.4). It
-// returns false on a node that is not the leader, and on one with too many reads waiting.
+// ReadIndex asks a leader for an index at which a read is linearizable. TakeReads returns that index once the node is
+// sure that it still led at the time of this call. ReadIndex returns false if the node does not lead, or has too many
+// reads waiting.
 func (n *Node) ReadIndex(id ReadID, out *sim.Effects) bool {
 	if n.role != Leader || len(n.reads.pending) >= n.MaxReads {
 		return false
 	}
+
+	// A new leader has all committed entries, but its commit index may lag behind that of its predecessor. A read at
+	// that index could miss a write that a client has seen succeed. Its first own commit covers them all
+	// (TestNewLeaderReadsAfterItsFirstCommit).
 	committed, _ := n.log.Term(n.commit)
 	if !n.rules.ReadAllowed(committed, n.term) {
 		n.reads.pending = append(n.reads.pending, pendingRead{id: id})
 		n.reads.unregistered++
 		return true
 	}
+
+	// Only a round that begins after the read can confirm it. The answers to an earlier one may have left before
+	// another leader was elected (TestReadIsConfirmedByARoundBegunAfterIt).
 	n.reads.pending = append(n.reads.pending, pendingRead{id, n.commit, n.reads.round + 1})
 	n.beginReadRound(out)
 	n.confirmReads()
@@ -57,12 +72,13 @@ func (n *Node) TakeReads() []Read {
 	return r
 }
 
-// registerWaiting registers the reads that waited for a commit in this term.
+// registerWaiting gives an index and a round to the reads that have waited for the first commit of this term.
 func (n *Node) registerWaiting(out *sim.Effects) {
 	q := &n.reads
 	if q.unregistered == 0 {
 		return
 	}
+
 	for i := len(q.pending) - q.unregistered; i < len(q.pending); i++ {
 		q.pending[i].index, q.pending[i].round = n.commit, q.round+1
 	}
@@ -71,15 +87,19 @@ func (n *Node) registerWaiting(out *sim.Effects) {
 	n.confirmReads()
 }
 
-// confirmReads finishes the reads whose round a quorum has answered.
+// confirmReads finishes the reads whose round a quorum has answered. A later leader needs the vote of one of those
+// servers, so none had been elected when that round began.
 func (n *Node) confirmReads() {
 	q := &n.reads
 	registered := len(q.pending) - q.unregistered
 	if registered == 0 {
 		return
 	}
+
+	// The highest round that a quorum has answered is found in the same way as the highest index that a quorum has.
 	n.answered[n.self] = q.round
 	answered := quorum.CommittedIndex(n.members, n.answered)
+
 	count := 0
 	for count < registered && n.rules.ReadConfirmed(answered, q.pending[count].round) {
 		q.finish(q.pending[count].answer(true))

@@ -5,6 +5,11 @@ import (
 	"schism/sim"
 )
 
+// This file lets a leader change the membership (Raft §6, thesis chapter 4). The servers learn of a change at different
+// times, so for a while some count by the old membership and others by the new one. That is safe as long as each
+// majority of one shares a server with each majority of the other. A change of one voter ensures that, and so does a
+// joint membership, which needs both majorities. The leader's duty is to keep a third membership from being in use.
+
 // Refusal says why a node does not propose a change of the membership.
 type Refusal uint8
 
@@ -61,10 +66,12 @@ func (n *Node) ProposeConfig(c Change, context []byte, out *sim.Effects) (Index,
 	case !n.rules.ProposalAllowed(n.transfer.to != 0):
 		return 0, 0, HandingOver
 	}
+
 	p := n.configProposal(c)
 	if why := n.rules.RefusesConfig(&p); why != Accepted {
 		return 0, 0, why
 	}
+
 	out.Mark("config-proposed")
 	n.appendAsLeader(EntryConfig, append(c.Append(nil), context...), out)
 	n.ackOwnLog(out)
@@ -72,7 +79,7 @@ func (n *Node) ProposeConfig(c Change, context []byte, out *sim.Effects) (Index,
 	return n.log.LastIndex(), n.term, Accepted
 }
 
-// configProposal returns what decides about c.
+// configProposal collects the facts by which refusesConfig decides on c.
 func (n *Node) configProposal(c Change) ConfigProposal {
 	p := ConfigProposal{Change: c, Now: n.configs.now.Membership, Term: n.term}
 	done := n.commit
@@ -82,10 +89,12 @@ func (n *Node) configProposal(c Change) ConfigProposal {
 	p.Pending = n.configs.last().index > done || n.configs.isForced()
 	p.Committed, _ = n.log.Term(n.commit)
 	p.Active = (n.recentActive | n.earlierActive).With(n.self)
+
 	p.Next, p.Err = n.rules.Next(p.Now, c)
 	if p.Err == nil && !p.Next.valid(len(n.Servers)) {
 		p.Err = ErrNoServer
 	}
+
 	for slot, match := range n.match {
 		promoted := c.Voters & p.Now.Learners
 		if promoted.Has(quorum.Slot(slot)) && !n.rules.CaughtUp(match, n.log.LastIndex()) {
@@ -95,41 +104,56 @@ func (n *Node) configProposal(c Change) ConfigProposal {
 	return p
 }
 
-// refusesConfig is the right RefusesConfig.
+// refusesConfig is the default of Rules.RefusesConfig. The first two refusals protect safety, and the last two
+// availability.
 func refusesConfig(p *ConfigProposal) Refusal {
 	switch {
 	case p.Pending:
+		// Memberships that are two changes apart can have disjoint majorities (TestLeaderChangesTheMembershipOneByOne).
 		return ConfigPending
 	case p.Committed != p.Term:
+		// An earlier leader may have left another uncommitted change on a few servers. It could still be elected, and
+		// count by that membership. After a commit in this term, it no longer can. Ongaro added this rule in 2015,
+		// after his thesis.
 		return NoCommitInTerm
 	case p.Err != nil:
 		return BadChange
 	case p.Change.Transition == Leave:
-		return Accepted // what has begun is to end
+		return Accepted // a joint membership must be able to end, however many servers are down
 	case p.Behind != 0:
+		// If the new voter is needed for a quorum, commits would stop until it has caught up (thesis §4.2.1).
 		return LearnerBehind
 	case p.Now.Voters.Incoming.Len() == 1 && p.Next.Voters.Incoming.Len() == 2:
-		return Accepted // two voters need each other, and there is no other way to have two
+		return Accepted // the second voter cannot have answered yet, so the next case would always refuse it
 	case p.Next.Voters.VoteResult(p.Active, 0) != quorum.Won:
+		// Without a live quorum of the new membership, nothing could be committed any more, not even the reverse
+		// change.
 		return Unhealthy
 	}
 	return Accepted
 }
 
-// settleMembership does what a leader owes to the membership in force: it counts anew, steps down if it
-// does not belong to it (thesis §4.2.2), and leaves a joint one that is to be left by itself.
+// switchToConfig does the work of a leader after a new membership has come into force.
 func (n *Node) switchToConfig(out *sim.Effects) {
 	n.configChanged = false
+
+	// The quorum may have become smaller, so the answers that are already here may be enough.
 	n.advanceCommit(out)
 	n.confirmReads()
+
 	c := &n.configs.now
 	switch {
 	case n.rules.Retires(n.isVoter()):
+		// A removed leader continues until its removal is committed, without counting itself. If it left earlier, it
+		// might be the only server that can be elected, and would have to return (thesis §4.2.2;
+		// TestLeaderRemovesItself).
 		if n.configChanged = c.index > n.commit; !n.configChanged {
 			out.Mark("removed-leader-stepped-down")
 			n.becomeFollower(n.term, 0, out)
 		}
 	case c.AutoLeave && n.rules.LeavesJoint(n.configTerm() == n.term):
+		// Any leader ends a joint membership, since the one that has begun it may be gone
+		// (TestNextLeaderLeavesTheJointMembership).
 		n.ProposeConfig(Change{Transition: Leave}, nil, out)
 		n.configChanged = n.configs.last().index == c.index // refused, so that it has to try again
 	}

@@ -5,6 +5,10 @@ import (
 	"schism/sim"
 )
 
+// This file is the leader's half of log replication (Raft §5.3), and ends with the rule for commits (§5.4.2). For each
+// follower, the leader keeps two indexes: next is a guess at the next entry to send, and match is the last entry that
+// the follower has confirmed. Only match counts towards a commit, so a wrong guess costs time but never safety.
+
 // flow is how a leader sends entries to a follower.
 type flow uint8
 
@@ -18,22 +22,21 @@ const (
 	snapshotting
 )
 
-// peer is what a leader knows of a follower besides its match index.
+// progress is a leader's view of one follower. The follower's match index is in Node.match.
 //
 //	match < next ≤ log.LastIndex+1
 type progress struct {
 	// next is the next entry to send.
 	next Index
-	// session is the entry by which the follower has become a member in this term, 0 if it was one
-	// before. It answers with the session of the message that it answers to.
+	// session is the index of the entry that has added the follower in this term, or 0. Answers echo it, so that those
+	// from before a removal do not count after the follower has been added again.
 	session Index
 	flow    flow
 	// paused says that a probe is under way; the next heartbeat sends another.
 	paused bool
 	// inflight is the number of bytes of the entries after match and before next, if flow is replicating, else 0.
 	inflight int
-	// beat is the match index at the last heartbeat: a follower that owes an answer and has not
-	// moved since then has probably lost a message.
+	// matchAtHeartbeat is the match index at the last heartbeat.
 	matchAtHeartbeat Index
 	// sending is the snapshot being sent, offset the number of bytes that have arrived, and moved
 	// whether any have since the last heartbeat.
@@ -42,27 +45,31 @@ type progress struct {
 	moved   bool
 }
 
-// Propose appends data to the log of a leader, which replicates it. It returns where the entry will
-// be if it is ever committed; another entry may be committed there instead. It returns false on a
-// node that is not the leader, and on one that has too much uncommitted or hands its leadership over.
-// The node keeps data. With ForwardProposals one that is not the leader passes data on if it can, and
-// returns true and the index 0: nobody will tell it what becomes of that.
+// Propose appends data to the log of a leader, which replicates it. It returns the index and the term that the entry
+// has if it is ever committed; after a change of the leader, another entry may be committed at that index instead. The
+// node keeps data.
+//
+// It returns false if the node does not lead, has too many uncommitted entries, or is transferring its leadership. With
+// ForwardProposals, a follower that knows its leader passes data on, and returns the index 0 and true. It does not
+// learn the fate of that proposal.
 func (n *Node) Propose(data []byte, out *sim.Effects) (Index, Term, bool) {
 	if n.role != Leader || !n.rules.ProposalAllowed(n.transfer.to != 0) || n.exceedsUncommitted(len(data)) {
 		return 0, 0, n.forward(data, out)
 	}
+
 	n.appendAsLeader(EntryNormal, data, out)
 	n.ackOwnLog(out)
 	n.disk.flush(n.log.LastIndex(), n.term, out)
 	return n.log.LastIndex(), n.term, true
 }
 
-// lead appends an entry of the leader's own and sends it out. Followers write it while the leader
-// does (thesis §10.2.1).
+// appendAsLeader appends an entry of the current term, and sends it to the followers at once. They may write it while
+// the leader does, since the leader counts its own copy only once that is durable (thesis §10.2.1).
 func (n *Node) appendAsLeader(t EntryType, data []byte, out *sim.Effects) {
 	e := Entry{n.term, n.log.LastIndex() + 1, t, data}
 	n.uncommitted += e.size()
 	n.appendLog(e, out)
+
 	var shared *AppendEntries
 	for slot := range n.peers {
 		if n.followers.Has(quorum.Slot(slot)) {
@@ -71,27 +78,36 @@ func (n *Node) appendAsLeader(t EntryType, data []byte, out *sim.Effects) {
 	}
 }
 
-// heartbeat tells every follower that the leader lives, and repeats what may have been lost.
+// heartbeat keeps the followers from starting an election, and repeats the messages that may have been lost.
 func (n *Node) heartbeat(out *sim.Effects) {
 	if n.role != Leader {
 		return
 	}
+
 	out.SetTimer(heartbeatTimer, n.Heartbeat, n.Heartbeat)
 	n.watchTransfer(out)
+	// With leases, each heartbeat is a round, whose answers renew the lease.
 	if n.Lease > 0 {
 		n.reads.round++
 		n.noteRound(n.now)
 	}
+
 	var shared *AppendEntries
 	for slot := range n.peers {
 		if !n.followers.Has(quorum.Slot(slot)) {
 			continue
 		}
+
+		// Entries are in flight, and none has been acknowledged for a whole interval, so a message is probably lost.
+		// The leader goes back to the last confirmed entry. Otherwise the follower would get the lost entries only
+		// after the next proposal (TestLostEntriesAreSentAgain).
 		p, match := &n.peers[slot], n.match[slot]
 		if p.flow == replicating && match+1 < p.next && match == p.matchAtHeartbeat {
 			n.setFlow(p, probing)
 			p.next = match + 1
 		}
+
+		// A probe may have been lost too, so each heartbeat allows another.
 		p.matchAtHeartbeat, p.paused = match, n.rules.ProbePaused(p.paused)
 		if p.flow == probing && !p.paused {
 			shared = n.sendAppend(quorum.Slot(slot), shared, out)
@@ -104,7 +120,7 @@ func (n *Node) heartbeat(out *sim.Effects) {
 	}
 }
 
-// confirmRound asks every follower to confirm that this node leads.
+// beginReadRound sends a heartbeat with a new round to every follower; see ReadIndex.
 func (n *Node) beginReadRound(out *sim.Effects) {
 	n.reads.round++
 	var shared *AppendEntries
@@ -115,26 +131,31 @@ func (n *Node) beginReadRound(out *sim.Effects) {
 	}
 }
 
-// sendAppend sends the entries from next on to a follower, as far as its flow allows, one empty
-// message if it is probed and there are none. Followers at the same place share one message: shared
-// is the last one sent, and the one sent now is returned.
+// sendAppend sends the entries from next on to a follower, as far as its flow allows. A probe may be empty. Followers
+// at the same index share one message: shared is the last one sent, and so is the result.
 func (n *Node) sendAppend(slot quorum.Slot, shared *AppendEntries, out *sim.Effects) *AppendEntries {
 	p := &n.peers[slot]
 	if p.flow == snapshotting || p.flow == probing && p.paused {
 		return shared
 	}
+
+	// The follower checks the term of the previous entry. If that is compacted, only a snapshot can help (Raft §7;
+	// TestSnapshotIsSentWhenTheNextEntryIsCompacted).
 	prev := p.next - 1
 	prevTerm, ok := n.log.Term(prev)
 	if n.rules.NeedsSnapshot(ok) {
 		n.startSnapshot(slot, out)
 		return shared
 	}
+
 	last := n.lastOfBatch(slot)
 	if p.flow == replicating && last == prev {
 		return shared
 	}
 	shared = n.appendMessage(shared, Position{prevTerm, prev}, last, p.session)
 	out.Send(n.Servers[slot], shared)
+
+	// A probe waits for its answer. Otherwise next moves on at once, so that the next proposal need not wait.
 	if p.flow == probing {
 		p.paused = true
 	} else {
@@ -144,7 +165,8 @@ func (n *Node) sendAppend(slot quorum.Slot, shared *AppendEntries, out *sim.Effe
 	return shared
 }
 
-// lastOfBatch returns the last entry that may be sent to a follower now; next-1 is none.
+// lastOfBatch returns the last entry that the limits allow to send to a follower now, or next-1 for none. Without them,
+// a slow follower would make the leader queue its whole log.
 func (n *Node) lastOfBatch(slot quorum.Slot) Index {
 	p := &n.peers[slot]
 	last := min(n.log.LastIndex(), p.next-1+Index(min(n.MaxBatchEntries, n.MaxInflight)))
@@ -154,6 +176,8 @@ func (n *Node) lastOfBatch(slot quorum.Slot) Index {
 	if last < p.next {
 		return last
 	}
+
+	// An entry that exceeds the limit of bytes goes alone, or else it could never be sent.
 	es, room := n.log.Entries(p.next-1, last), n.MaxInflightBytes-p.inflight
 	switch {
 	case p.inflight > 0 && es[0].size() > room:
@@ -164,7 +188,8 @@ func (n *Node) lastOfBatch(slot quorum.Slot) Index {
 	return p.next - 1 + Index(fitting(es, min(n.MaxBatchBytes, room)))
 }
 
-// sendAlive sends a message without entries that the follower will accept as it is.
+// sendHeartbeat sends a message without entries. It names the follower's match index as the previous entry, so the
+// follower accepts it, and commits no further than that.
 func (n *Node) sendHeartbeat(slot quorum.Slot, shared *AppendEntries, out *sim.Effects) *AppendEntries {
 	prev := n.match[slot]
 	t, ok := n.log.Term(prev)
@@ -176,7 +201,7 @@ func (n *Node) sendHeartbeat(slot quorum.Slot, shared *AppendEntries, out *sim.E
 	return shared
 }
 
-// share returns m if it carries the entries after prev up to last in the session, a new message if not.
+// appendMessage returns a message with the entries after prev up to last. It reuses m if that has the same content.
 func (n *Node) appendMessage(m *AppendEntries, prev Position, last, session Index) *AppendEntries {
 	if m != nil && m.Prev == prev && Index(len(m.Entries)) == last-prev.Index && m.Session == session {
 		return m
@@ -190,15 +215,19 @@ func (n *Node) appendMessage(m *AppendEntries, prev Position, last, session Inde
 	return m
 }
 
-// handleAppendEntriesResponse learns how far the follower's log matches, and sends it more.
+// handleAppendEntriesResponse updates the progress of a follower, and sends it more entries.
 func (n *Node) handleAppendEntriesResponse(slot quorum.Slot, m *AppendEntriesResponse,
 	out *sim.Effects) {
 	p := &n.peers[slot]
+
+	// Even a rejection shows that the follower was in this term when it got the message, which is all that a read
+	// needs.
 	if m.Round > n.answered[slot] {
 		n.answered[slot] = m.Round
 		n.confirmReads()
 		n.renewLease()
 	}
+
 	if m.Success {
 		isOwedCommit := n.AnnounceCommits && n.match[slot] < min(m.Match, n.commit)
 		n.acknowledged(slot, m.Match, out)
@@ -208,6 +237,7 @@ func (n *Node) handleAppendEntriesResponse(slot quorum.Slot, m *AppendEntriesRes
 	} else {
 		n.rejected(slot, m, out)
 	}
+
 	if p.flow == probing || p.next <= n.log.LastIndex() {
 		n.sendMore(slot, out)
 	}
@@ -224,7 +254,8 @@ func (n *Node) sendMore(slot quorum.Slot, out *sim.Effects) {
 	}
 }
 
-// acknowledged handles that the follower's durable log equals this one up to match.
+// acknowledged records that the follower's durable log equals this one up to match. Answers can overtake each other, so
+// a lower index than the known one changes nothing.
 func (n *Node) acknowledged(slot quorum.Slot, match Index, out *sim.Effects) {
 	p, news := &n.peers[slot], match > n.match[slot]
 	if news {
@@ -235,6 +266,8 @@ func (n *Node) acknowledged(slot quorum.Slot, match Index, out *sim.Effects) {
 			n.handOver(slot, out)
 		}
 	}
+
+	// Once the leader knows where the logs match, it sends without waiting again.
 	switch {
 	case p.flow == probing && (news || match+1 == p.next):
 		n.setFlow(p, replicating)
@@ -242,21 +275,25 @@ func (n *Node) acknowledged(slot quorum.Slot, match Index, out *sim.Effects) {
 	case p.flow == snapshotting && match >= max(p.sending.last.Index, n.log.base.Index):
 		n.stopSnapshot(slot)
 	}
+
 	if news && match > n.commit {
 		n.advanceCommit(out)
 	}
 }
 
-// rejected handles that the follower's log does not match at m.Prev. Answers to messages older than
-// what is known by now are ignored.
+// rejected handles the answer that the follower's log does not match at m.Prev. The leader steps back until it finds
+// the last common entry, and the follower then replaces the rest of its log (TestFigure7LeaderBringsEveryLogInLine). A
+// rejection of an older message is ignored, since it would undo later progress.
 func (n *Node) rejected(slot quorum.Slot, m *AppendEntriesResponse, out *sim.Effects) {
 	p, match := &n.peers[slot], n.match[slot]
 	switch {
 	case p.flow == replicating && m.Prev > match:
 		n.setFlow(p, probing)
 		p.next = match + 1
-	case n.PaceProbes && m.Prev <= match: // the next probe would be the same
+	case n.PaceProbes && m.Prev <= match: // the follower has lost its disk; the next probe would be the same
 	case p.flow == probing && m.Prev == p.next-1:
+		// Each side skips its entries with a later term than the other has there, since none of them can match. To step
+		// back by one entry would cost a round trip for each (TestProbesSkipWholeTerms).
 		try := m.Hint.Index
 		if try > n.log.base.Index {
 			try = n.log.hint(try, m.Hint.Term).Index
@@ -267,7 +304,8 @@ func (n *Node) rejected(slot quorum.Slot, m *AppendEntriesResponse, out *sim.Eff
 	}
 }
 
-// ownAck counts what the leader's own disk holds.
+// ackOwnLog counts the leader as one more replica, but only for the entries on its disk. Otherwise an entry could be
+// committed with one durable copy less than a majority (TestLeaderCountsItsOwnDisk).
 func (n *Node) ackOwnLog(out *sim.Effects) {
 	own := n.rules.LeaderAck(n.disk.durable, n.log.LastIndex())
 	if own > n.match[n.self] {
@@ -276,15 +314,21 @@ func (n *Node) ackOwnLog(out *sim.Effects) {
 	}
 }
 
-// advanceCommit commits what a quorum has acknowledged, if it is of this term (Raft §5.4.2).
+// advanceCommit commits the highest entry that a quorum has on its disks, and with it all earlier ones (Raft §5.3). The
+// small side of a partition has no quorum, so its leader commits nothing.
 func (n *Node) advanceCommit(out *sim.Effects) {
 	i := n.rules.Committed(n.members, n.match)
 	if i <= n.commit {
 		return
 	}
+
+	// A quorum is not enough for an entry of an earlier term (§5.4.2, figure 8). A server whose last entry has a term
+	// in between could still win an election, and overwrite it on all of them. Once an entry of this term is on a
+	// quorum, every winner must have that entry, and so all before it (TestFigure8EntryOfAnOldTermCanBeOverwritten).
 	if t, _ := n.log.Term(i); !n.rules.CommitAllowed(t, n.term) {
 		return
 	}
+
 	n.uncommitted -= sizeOf(n.log.Entries(n.commit, i))
 	before := n.commit
 	n.commit = i

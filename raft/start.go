@@ -19,6 +19,7 @@ func (n *Node) start(d *sim.Disk, out *sim.Effects) {
 	}
 	n.disk.dirty = true
 	if n.term > 0 {
+		// It may have granted a lease just before its crash (TestLoyaltyOutlivesARestart).
 		n.grantLease()
 	}
 	n.restartTimeout(out)
@@ -67,9 +68,9 @@ func (n *Node) useSavedCommit() {
 	}
 }
 
-// inferCommit learns from the log that the change of the membership before the last one in it is
-// committed: no leader appends the one before the other is, and, with AtApply, in force. Without that
-// a node that restarts could campaign with a membership that is two changes old.
+// inferCommit concludes that the last but one membership change in the log is committed, since no leader appends a
+// change while an earlier one is pending. With AtApply, a restarted node could otherwise campaign with a membership
+// that is two changes old, whose majorities need not overlap with the present ones.
 func (n *Node) inferCommit() {
 	if l := n.configs.list; n.ApplyConfigAt == AtApply && len(l) > 1 {
 		n.commit = n.rules.CommitAtStart(n.commit, l[len(l)-2].index)

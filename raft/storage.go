@@ -7,6 +7,12 @@ import (
 	"schism/sim/wal"
 )
 
+// This file keeps the state that must survive a crash: the term, the vote and the log (Raft figure 2). A write is not
+// durable until a sync has ended, and the node keeps working meanwhile. So each promise waits for the sync that covers
+// it: messages wait in reply, and the node's own vote and acknowledgement in synced.
+//
+// The commit index is not saved, since the next leader tells it again.
+
 // LogFile and SnapshotFile name the files of a node: the segments of its write-ahead log begin with
 // the one, the other is its last snapshot.
 const (
@@ -91,9 +97,9 @@ type disk struct {
 	// file was written, and that the log was rewritten into this segment.
 	snapshot bool
 	segment  wal.SegmentID
-	// unfit says that the log on the disk does not fit the snapshot that was found there at the start. It
-	// is rewritten when that snapshot is surely durable, since a loss of power could take the snapshot
-	// alone; until then the node is deaf, so that nothing is written behind what does not fit.
+	// missesSnapshot is set if the log on the disk did not reach the snapshot at the start, as after a crash in the
+	// middle of its installation. The log can be rewritten only once that snapshot is surely durable. Until then the
+	// node ignores all messages, since an entry behind the old log would leave a gap.
 	missesSnapshot bool
 
 	// busy says that the sync token is under way; covers is what will be durable after it.
@@ -110,11 +116,13 @@ type covered struct {
 	segment  wal.SegmentID
 }
 
-// flush asks for a sync if there is something to make durable and none is under way.
+// flush asks for a sync if there are new writes, and no sync is in flight.
 func (d *disk) flush(last Index, t Term, out *sim.Effects) {
 	if !d.dirty || d.busy {
 		return
 	}
+
+	// The sync covers only the writes so far. Entries that arrive while it runs must wait for the next one.
 	d.covers = covered{last, t, d.snapshot, d.segment}
 	d.dirty, d.snapshot, d.segment = false, false, 0
 	d.busy = true
@@ -129,7 +137,7 @@ func (d *disk) write(rec []byte, out *sim.Effects) {
 	d.dirty = true
 }
 
-// saveState writes the term and the vote.
+// saveState writes the term and the vote as one record, so that a crash cannot keep one without the other.
 func (n *Node) saveState(out *sim.Effects) {
 	n.disk.write(appendState(n.disk.scratch[:0], n.rules.TermSaved(n.role, n.term), n.vote), out)
 }
@@ -143,14 +151,16 @@ func (n *Node) appendLog(e Entry, out *sim.Effects) {
 	}
 }
 
-// cutLog removes every entry after last from the log in memory. The disk learns of it by the next
-// entry; until then a restart finds the old ones, which is as if the message that conflicts with
-// them had not arrived. What a sync under way makes durable after last is not in the log any more.
+// cutLog removes every entry after last from the log in memory. On the disk, the record of the next entry does that. A
+// restart before then finds the old entries, as if the conflicting message had never arrived.
 func (n *Node) cutLog(last Index) {
 	n.log.cut(last)
 	if len(n.configs.list) > 1 {
 		n.cutConfigs(last)
 	}
+
+	// New entries will reuse these indexes. Neither an earlier sync nor the one in flight has covered them, so they
+	// must not count as durable (TestSyncOfReplacedEntriesDoesNotCoverTheNewOnes).
 	n.disk.durable = n.rules.DurableAfterCut(n.disk.durable, last)
 	n.disk.covers.last = n.rules.DurableAfterCut(n.disk.covers.last, last)
 }
@@ -161,9 +171,14 @@ func (n *Node) synced(t sim.Token, out *sim.Effects) {
 	if !d.busy || t != d.token {
 		return
 	}
+
 	d.busy = false
 	done := d.covers
 	d.durable = max(d.durable, done.last)
+
+	// Each step of a compaction waits until the one before is durable: first the snapshot, then the new segment of the
+	// log, and then the removal of the old segments. In another order, a loss of power could leave neither the entries
+	// nor the snapshot that replaces them (TestSnapshotCompactsTheLogWhenItIsDurable).
 	if d.missesSnapshot {
 		d.missesSnapshot = false
 		n.rewriteLog(out)
@@ -175,6 +190,8 @@ func (n *Node) synced(t sim.Token, out *sim.Effects) {
 	if done.snapshot {
 		n.snapshotSaved(out)
 	}
+
+	// The node can now count itself: a candidate has its own vote on the disk, and a leader its new entries.
 	switch {
 	case n.role == Candidate && done.term == n.term:
 		n.countVote(n.self, true, out)

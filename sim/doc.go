@@ -1,6 +1,22 @@
 // Package sim is a deterministic simulated world for distributed protocols. It runs machines, each of which handles
 // one event at a time, and simulates everything around them: time, network, clocks, disks and crashes.
 //
+// # A map of the files
+//
+// Read the simulator in this order:
+//
+//	machine.go, effects.go    the events that a machine gets, and the effects that it may ask for
+//	world.go, queue.go        the loop that takes the next event
+//	step.go, carry.go         one step of a machine, and the carrying out of its effects
+//	chooser.go, seeded.go     the source of all random decisions
+//	network.go, channel.go    datagrams and connections
+//	clock.go, disk.go         clocks and disks; disk_crash.go has the loss of power
+//	faults.go, control.go     the faults that a nemesis can inject
+//
+// Checks watch a run through observers.go and view.go, and judge the operations of history.go.
+//
+// # An example
+//
 //	// greeting is a message without contents.
 //	type greeting struct{}
 //

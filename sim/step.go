@@ -45,16 +45,27 @@ func eventSum(ev *Event, now Time) Digest {
 	return d
 }
 
-// step steps the machine of n with w.event, shows the step to the observers, and carries it out.
+// step lets the machine of n handle w.event. This is the centre of the simulator.
+//
+// A machine never acts on the world itself. It only lists its effects, such as messages, writes and timers, and the
+// world carries them out afterwards. That is why a run needs no threads, and why the checks can see each step before it
+// has consequences.
 func (w *World) step(n *process) {
+	// The machine sees its own clocks, which may drift or jump, and never the world's true time.
 	ev := &w.event
 	ev.Wall = n.clock.wallAt(w.now)
 	now := n.clock.monotonic(w.now)
+
+	// The digest covers the input of the step here, and its effects below. Two runs that differ in either get different
+	// digests, which is how a replay proves that it is exact (TestDigestCoversWhatAMachineIsTold).
 	var sum Digest
 	if !w.cfg.NoDigest {
 		sum = eventSum(ev, now) ^ w.arriving
 	}
 	w.begin(n.id, ev.Kind, sum)
+
+	// While stepping is set, a panic is the machine's, and recoverMachine turns it into a violation
+	// (TestMachinePanicIsAViolation). A step takes no simulated time.
 	w.stepping = true
 	if w.cfg.ExitOnPanic {
 		w.stepOrExit(n, now)
@@ -62,14 +73,21 @@ func (w *World) step(n *process) {
 		n.machine.Step(now, *ev, &w.out)
 	}
 	w.stepping = false
+
 	w.info.Machine, w.info.Effects = n.machine, w.out.list
 	if w.sums = w.sums[:0]; !w.cfg.NoDigest || w.cfg.CheckMessages {
 		w.foldEffects()
 	}
+
+	// The observers see the step before its effects are carried out. After a violation they are not carried out at all,
+	// so the run ends in the state that shows the cause.
 	if (n.external == nil || w.result.Violation == nil) && w.observeStep(n) {
 		if w.cfg.Trace != nil {
 			w.traceStep()
 		}
+
+		// Each effect becomes a future event, with a delay or a loss that the chooser decides. Then the faults that
+		// wait for such a step can strike, such as a crash just after a reply.
 		hasReplied := len(w.watches) > 0 && w.repliesOnChannel(n)
 		w.carryOut(n)
 		if len(w.watches) > 0 || w.cfg.LeaderMarks {
@@ -78,6 +96,7 @@ func (w *World) step(n *process) {
 	} else if w.cfg.Trace != nil {
 		w.traceStep()
 	}
+
 	w.out.list, w.out.notes = w.out.list[:0], w.out.notes[:0]
 }
 

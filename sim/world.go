@@ -208,6 +208,7 @@ func (w *World) advanceBefore(until uint64, end Time) {
 	defer w.recoverMachine()
 	defer w.recoverCheck(&returned)
 	for w.result.Events < until && w.result.Stop == 0 {
+		// Time jumps to the next event, so an idle hour costs nothing.
 		slot, ok := w.next(end)
 		if !ok {
 			if end == Never {
@@ -338,9 +339,11 @@ func (w *World) settle(slot uint32) bool {
 	return due
 }
 
-// handle lets p happen.
+// handle carries out the next scheduled item. A fault changes the world, and anything else becomes an event of a node.
 func (w *World) handle(p *pending) {
 	w.cause = 0
+	// The fate of a message is decided when it arrives, so a partition also drops those that are in flight
+	// (TestCutDropsWhatIsInFlight).
 	switch p.kind {
 	case pendFault:
 		w.applyFault(int(w.firstWritten(p.aux)))
@@ -362,12 +365,15 @@ func (w *World) handle(p *pending) {
 			return
 		}
 	}
+
 	n := &w.nodes[p.dest]
 	if p.kind == pendIdle {
 		w.idle(n)
 		return
 	}
-	// A node that was paused before its start takes that one step, since it would otherwise look like one that is down.
+
+	// A paused or busy node loses nothing: it gets these events in a burst when it continues. One that was paused
+	// before its start takes that one step, since it would otherwise look like a node that is down.
 	if n.waits() && p.kind != pendStart && !w.unblocks(n, p) {
 		if p.kind == pendTimer {
 			n.timers[p.id].queued = Never // resume looks at the timers again
@@ -376,16 +382,19 @@ func (w *World) handle(p *pending) {
 		n.backlog = append(n.backlog, *p)
 		return
 	}
+
 	if !w.present(n, p) {
 		return
 	}
 	w.step(n)
+
 	if len(w.watches) > 0 {
 		w.lookAtStates(n)
 	}
 	if n.stepMax > 0 {
 		w.occupy(n)
 	}
+
 	if (w.askUntil || w.result.Events%untilEvery == 0) && w.result.Stop == 0 {
 		w.askUntil = false
 		if w.cfg.Until != nil && w.cfg.Until(View{w}) {

@@ -2,9 +2,21 @@ package zab
 
 import "schism/sim"
 
-// Propose proposes a transaction with the given data, which the peer keeps. It returns the transaction's name; it is
-// committed later, or, if this server loses the lead, perhaps never. It returns false on a server that does not lead,
-// on one that has too much outstanding, and when the epoch has no numbers left.
+// This file is phase 3, broadcast (ZAB 2011 §IV). It resembles a two-phase commit without aborts, and a quorum is
+// enough:
+//
+//	leader                             follower
+//	Propose(zxid, data)           -->  appends it to its log
+//	waits for a quorum            <--  Ack(zxid), once that is durable
+//	Commit(zxid)                  -->  applies it
+//
+// A zxid is the leader's epoch and a counter. The channels keep their order, so a follower gets the proposals without
+// gaps, and needs no check of the previous entry as in Raft. It never refuses a single proposal: if anything is wrong,
+// it leaves the leader, and synchronizes again.
+
+// Propose proposes a transaction with the given data, which the peer keeps, and returns its zxid. It may never be
+// committed if this server loses the leadership. Propose returns false if the server does not lead, has too many
+// outstanding proposals, or has used all counters of its epoch.
 func (p *Peer) Propose(data []byte, out *sim.Effects) (Zxid, bool) {
 	return p.proposeTxn(data, nil, out)
 }
@@ -17,15 +29,20 @@ func (p *Peer) proposeTxn(data []byte, e *Ensemble, out *sim.Effects) (Zxid, boo
 		return 0, false
 	}
 	if l.counter == maxCounter {
+		// The next counter would overflow into the epoch, and name a transaction of another leader (ZK-1277).
 		p.lookForLeader("the epoch has no numbers left", out)
 		return 0, false
 	}
+
 	l.counter++
 	t := Txn{NewZxid(l.epoch, l.counter), data, e}
 	if e != nil {
 		e.Version = t.Zxid
 	}
 	p.logTxn(t, out)
+
+	// Followers that are still synchronizing get it too, since their difference ended before it. Observers get only
+	// committed transactions.
 	m := p.mail.proposals.Take()
 	m.Txn = t
 	for i := range l.learners {
@@ -33,18 +50,21 @@ func (p *Peer) proposeTxn(data []byte, e *Ensemble, out *sim.Effects) (Zxid, boo
 			out.SendOn(x.channel, m)
 		}
 	}
+
 	p.afterSync(duty{what: DutyAck, epoch: l.epoch}, out)
 	p.disk.flush(out)
 	return t.Zxid, true
 }
 
-// acknowledge acknowledges what is durable: to the leader, or to itself (SendAckRequestProcessor,
-// AckRequestProcessor).
+// acknowledge confirms the durable transactions: a follower to its leader, and a leader to itself
+// (SendAckRequestProcessor, AckRequestProcessor). If it confirmed one that is only in memory, a loss of power could
+// leave a committed transaction on less than a quorum.
 func (p *Peer) acknowledge(out *sim.Effects) {
 	upTo := p.disk.durable
 	if !p.rules.Waits(DutyAck) {
 		upTo = p.disk.logged
 	}
+
 	switch n := &p.learn; {
 	case p.state == Leading && p.phase == Broadcast && upTo > p.lead.acked[p.self]:
 		p.lead.acked[p.self] = upTo
@@ -57,9 +77,11 @@ func (p *Peer) acknowledge(out *sim.Effects) {
 	}
 }
 
-// handleAck counts what a follower has durable. The first one of every follower accepts the history.
+// handleAck records that a follower has all transactions up to a zxid on its disk. One acknowledgement covers all
+// earlier ones, since the log has no gaps.
 func (p *Peer) handleAck(slot Slot, m *Ack, out *sim.Effects) {
 	l, x := &p.lead, &p.lead.learners[slot]
+	// The counter 0 names no transaction. It acknowledges NewLeader, or later UpToDate.
 	if m.Zxid.Counter() == 0 {
 		switch {
 		case m.Zxid.Epoch() != l.epoch || x.stage < syncing:
@@ -69,39 +91,38 @@ func (p *Peer) handleAck(slot Slot, m *Ack, out *sim.Effects) {
 		}
 		return
 	}
+
 	i, ok := p.history.find(m.Zxid)
 	if base := p.history.base; m.Zxid < base.Zxid && m.Zxid.Epoch() == base.Zxid.Epoch() {
-		// A slow follower's, of what is committed and compacted away: an epoch has no gaps.
+		// A slow follower may acknowledge a transaction that is already compacted. Its index follows from its counter.
 		i, ok = base.Index-Index(base.Zxid-m.Zxid), true
 	}
 	if !ok || x.stage < accepted {
 		p.dropLearner(slot, out)
 		return
 	}
+
 	if i > l.acked[slot] {
-		l.acked[slot] = i // of one without a vote, too: a reconfig may give it one
+		l.acked[slot] = i // also for a server without a vote, since a reconfig may give it one
 		p.tryCommit(out)
 	}
 }
 
-// tryCommit commits what a quorum has durable, of every configuration that counts, in order and without gaps
-// (Leader.tryToCommit).
+// tryCommit commits the transactions that a quorum has on its disks, in order and without gaps (Leader.tryToCommit).
+// Each later leader needs the promise of a server of that quorum, and must not be behind it, so it has them too. Unlike
+// Raft, ZAB needs no rule for the transactions of earlier epochs: the synchronization has committed them.
 //
-// What was proposed after a reconfig, and before that was committed, needs a quorum of the new ensemble only, once the
-// reconfig is committed. In ZooKeeper it goes on needing both (SyncedLearnerTracker), which makes nothing safer:
-//
-//	reconfig     on quorums of the old and of the new ensemble: committed
-//	txn          on a quorum of the new one: committed
-//
-// A later leader has had the promises of a quorum of whatever it takes to be in force, and knows as much as any of
-// them. If that is the old ensemble, one of them has the reconfig, and so has the leader, to whom it is pending then;
-// so in any case it has had a quorum of the new ensemble, one of which has txn, and has txn itself. And it would be
-// worse: the servers that were removed may be gone as soon as the reconfig is committed, and with them every quorum of
-// the old ensemble.
+// Once a reconfig is committed, the proposals behind it need only a quorum of the new ensemble. The removed servers may
+// be gone by then (TestOutstandingTransactionsNeedTheNewQuorumOnly). That is safe, since a later leader that starts
+// from the old ensemble finds the reconfig in its quorum, and then needs a quorum of the new ensemble too. ZooKeeper
+// keeps asking for both (SyncedLearnerTracker).
 func (p *Peer) tryCommit(out *sim.Effects) {
 	if p.phase != Broadcast || !p.rules.Remains(p.ensemble, p.self) {
 		return
 	}
+
+	// While a reconfig is pending, the next leader may count by either ensemble, so both must have the transaction (the
+	// planted bug "a reconfig needs no quorum of the new ensemble").
 	l := &p.lead
 	a, b := p.rules.InForce(p.ensemble, p.proposed)
 	i := p.rules.Committed(a, l.acked)
@@ -110,12 +131,13 @@ func (p *Peer) tryCommit(out *sim.Effects) {
 	}
 	if p.proposed != nil && i > p.committed {
 		if at, ok := p.history.find(p.proposed.Version); ok {
-			i = min(i, at) // who commits the rest the new ensemble says
+			i = min(i, at) // the rest may be up to another leader, if the reconfig removes this one
 		}
 	}
 	if i <= p.committed {
 		return
 	}
+
 	p.committed = i
 	m := p.commitMessage()
 	for s := range l.learners {
@@ -127,12 +149,13 @@ func (p *Peer) tryCommit(out *sim.Effects) {
 			out.SendOn(x.channel, m)
 		}
 	}
+
 	if p.activate(out) {
 		p.tryCommit(out) // what waited for the old ensemble only
 	}
 }
 
-// commitMessage is what followers are told of what is committed now.
+// commitMessage returns the message that tells the followers the present commit.
 func (p *Peer) commitMessage() sim.Message {
 	z := p.history.position(p.committed).Zxid
 	if p.proposed != nil && p.proposed.Version == z {
@@ -144,7 +167,7 @@ func (p *Peer) commitMessage() sim.Message {
 	return m
 }
 
-// inform tells an observer of everything that is committed.
+// inform sends an observer the committed transactions that it lacks.
 func (p *Peer) inform(slot Slot, out *sim.Effects) {
 	x := &p.lead.learners[slot]
 	for ; x.observer && x.informed < p.committed; x.informed++ {
@@ -157,7 +180,7 @@ func (p *Peer) inform(slot Slot, out *sim.Effects) {
 	}
 }
 
-// handlePropose logs a proposal, or keeps it until this server is in line with the leader.
+// handlePropose logs a proposal, or queues it during the synchronization.
 func (p *Peer) handlePropose(t Txn, out *sim.Effects) {
 	n := &p.learn
 	switch {
@@ -166,6 +189,7 @@ func (p *Peer) handlePropose(t Txn, out *sim.Effects) {
 	case n.stage < serving:
 		p.queueTxn(t, out)
 	case !t.Zxid.follows(p.history.Last().Zxid):
+		// To acknowledge this proposal would also confirm the missing one.
 		p.lookForLeader("a proposal is missing", out)
 	default:
 		p.logTxn(t, out)
@@ -173,8 +197,8 @@ func (p *Peer) handlePropose(t Txn, out *sim.Effects) {
 	}
 }
 
-// handleCommit commits everything up to z. While channels keep their order there is no commit of what was never
-// proposed: the server stops (Follower.processPacket, exit code UNMATCHED_TXN_COMMIT).
+// handleCommit commits all transactions up to z. The channel keeps its order, so their proposals have arrived. If not,
+// the history is damaged, and the server stops (Follower.processPacket, exit code UNMATCHED_TXN_COMMIT).
 func (p *Peer) handleCommit(z Zxid, designated sim.NodeID, out *sim.Effects) {
 	n := &p.learn
 	switch {
@@ -217,14 +241,14 @@ func (p *Peer) handleInform(t Txn, designated sim.NodeID, out *sim.Effects) {
 	}
 }
 
-// halfTick is the leader's clock (Leader.lead): every half tick it pings its learners, every tick it looks who is
-// still there.
+// halfTick is the leader's clock (Leader.lead). It pings the learners twice in a tick, and checks its quorum once.
 func (p *Peer) halfTick(out *sim.Effects) {
 	l := &p.lead
 	if !p.rules.Remains(p.ensemble, p.self) {
 		p.retire(out)
 		return
 	}
+
 	out.SetTimer(tickTimer, p.Tick/2, p.Tick/2)
 	for i := range l.learners {
 		if l.learners[i].stage == serving {
@@ -234,6 +258,7 @@ func (p *Peer) halfTick(out *sim.Effects) {
 	if l.half = !l.half; l.half {
 		return
 	}
+
 	l.tick++
 	alive := Servers(0).With(p.self)
 	for i := range l.learners {
@@ -246,14 +271,18 @@ func (p *Peer) halfTick(out *sim.Effects) {
 			alive = alive.With(Slot(i))
 		}
 	}
+
+	// A leader without a quorum cannot commit, but its side of a partition would keep answering reads with old data. So
+	// it steps down, and its followers stop serving with it (the planted bug "observers keep a leader in office").
 	if !p.everyQuorum(func(e *Ensemble) bool { return p.rules.MayLead(e, alive) }) {
 		out.Mark("quorum-lost")
 		p.lookForLeader("a quorum is not heard any more", out)
 	}
 }
 
-// checkOwed drops a follower that owes the acknowledgement of a proposal for longer than syncLimit, and any learner
-// that is silent for too long (LearnerHandler.SyncLimitCheck).
+// checkSyncLimit drops a learner that has been silent for too long (LearnerHandler.SyncLimitCheck). It also drops a
+// follower that answers pings but acknowledges nothing, as with a hung disk. Such followers would otherwise keep a
+// leader in office that cannot commit (TestLeaderCutsOffWhoAcknowledgesNothing).
 func (p *Peer) checkSyncLimit(slot Slot, out *sim.Effects) {
 	l, x := &p.lead, &p.lead.learners[slot]
 	if x.observer || l.acked[slot] >= x.awaitedAck {

@@ -2,18 +2,35 @@ package zab
 
 import "schism/sim"
 
-// leading is what a leader knows (Leader).
+// This file is phase 1, discovery (ZAB 2011 §IV). The elected server chooses a new epoch, and a quorum promises to
+// follow no earlier one. A learner is any server that is not the leader: a follower, or an observer without a vote.
+//
+//	learner                      leader
+//	FollowerInfo(accepted)  -->  waits for a quorum, and takes an epoch later than all of theirs   (CEPOCH)
+//	                        <--  LeaderInfo(epoch)                                                 (NEWEPOCH)
+//	AckEpoch(current, last) -->  waits for a quorum of promises                                    (ACK-E)
+//
+// Each server has two epochs on its disk. The accepted epoch is the last one that it has promised, and the current
+// epoch is the last one whose history it has taken over. Any two quorums share a server, so after this phase no earlier
+// leader can commit anything, and no other server can get this epoch.
+//
+// In the paper, the leader now fetches the best history of the quorum. Here, as in ZooKeeper, the election has chosen
+// the server with that history, and the leader only checks that no follower is ahead.
+
+// leading is the state of a leader (Leader).
 type leading struct {
-	// epoch is the one to be proposed or, once decided, the one that this server leads; settled says that the
-	// leader's own disk has accepted it.
+	// epoch is the lowest one that the leader can propose, until epochChosen makes it final. epochDurable is set once
+	// the leader's own disk has accepted it.
 	epoch                     Epoch
 	epochChosen, epochDurable bool
-	// connected are the voters whose accepted epochs count, electing those that have promised the epoch, accepted
-	// those that have accepted the history (connectingFollowers, electingFollowers, newLeaderProposal's acks).
+	// These are the three quorums that a leader needs in turn. connected holds the voters that have reported their
+	// accepted epochs, electing those that have promised the new epoch, and accepted those that have accepted the
+	// history (connectingFollowers, electingFollowers, newLeaderProposal's acks).
 	connected, electing, accepted Servers
-	// finished says that a quorum has promised (electionFinished).
+	// electionFinished is set once a quorum has promised, which ends discovery.
 	electionFinished bool
-	// initialEpoch and initial are how advanced this server was when it began (leaderStateSummary).
+	// initialEpoch and initial are the leader's current epoch and the end of its history when it was elected
+	// (leaderStateSummary).
 	initialEpoch Epoch
 	initial      Position
 	// learners and acked are indexed by slot: up to where a server is known to have everything durable.
@@ -47,24 +64,24 @@ const (
 	serving          // it serves
 )
 
-// learner is what a leader knows of one learner (LearnerHandler).
+// learner is a leader's view of one learner (LearnerHandler).
 type learner struct {
 	channel  sim.ChanID
 	observer bool
 	stage    stage
 	// last is where its history ended when it came.
 	last Zxid
-	// synced is the index up to which accepting the history makes everything durable there; told is up to where an
-	// observer has been told.
+	// synced is the last transaction that the learner has on its disk once it accepts the history. informed is the last
+	// one that an observer has been sent.
 	synced, informed Index
-	// deadline is the tick until which the leader counts on it. owed is what it had to acknowledge at the tick
-	// owedSince and has not (SyncLimitCheck).
+	// deadline is the tick until which the learner counts as alive. awaitedAck is the transaction that it has had to
+	// acknowledge since the tick awaitedSince (SyncLimitCheck).
 	deadline     int
 	awaitedAck   Index
 	awaitedSince int
 }
 
-// learning is what a learner knows (Learner).
+// learning is the state of a follower or an observer (Learner).
 type learning struct {
 	channel sim.ChanID
 	tries   int
@@ -82,9 +99,11 @@ type learning struct {
 	acked Index
 }
 
-// startLeading begins to lead, as far as this server knows (Leader.lead): phase 1, discovery (ZAB 2011 §IV).
+// startLeading begins discovery on the server that believes it has won (Leader.lead). The others may have chosen
+// another one, so it gives up unless it has a quorum within InitLimit.
 func (p *Peer) startLeading(out *sim.Effects) {
 	p.state, p.phase = Leading, Discovery
+
 	l := &p.lead
 	l.reset()
 	l.initialEpoch, l.initial = p.currentEpoch, p.historyEnd()
@@ -97,44 +116,56 @@ func (p *Peer) startLeading(out *sim.Effects) {
 // handleFollowerInfo registers a learner (LearnerHandler.run, Leader.getEpochToPropose).
 func (p *Peer) handleFollowerInfo(slot Slot, c sim.ChanID, m *FollowerInfo, out *sim.Effects) {
 	if p.state != Leading || m.Version > p.lastSeen().Version && !isForced(m.Version) {
+		// A learner with a newer ensemble knows of a committed reconfig that this server lacks.
 		out.Decide("no leader for this learner", "close the channel")
 		out.Close(c)
 		return
 	}
+
+	// A voter that has promised a later epoch will never follow this leader, and would stay outside for the whole
+	// reign. A new election gives a later epoch, which all can accept (TestLeaderYieldsToALaterPromise).
 	l := &p.lead
 	if l.epochChosen && p.voters().Has(slot) && p.rules.Yields(l.epoch, m.AcceptedEpoch) {
 		p.lookForLeader("a voter has promised a later epoch", out)
 		return
 	}
+
 	if old := l.learners[slot].channel; old != 0 {
 		p.dropLearner(slot, out)
 	}
 	l.learners[slot] = learner{channel: c, observer: m.Observer, stage: registered,
 		deadline: l.tick + p.InitLimit + p.SyncLimit}
 	l.acked[slot] = 0
+
 	switch {
 	case l.epochDurable:
 		out.SendOn(c, &LeaderInfo{l.epoch})
 	case !l.epochChosen && p.voters().Has(slot):
+		// The epoch must exceed all that a quorum has accepted. Each earlier leader had a quorum too, so this one is
+		// later than theirs, and its zxids cannot repeat theirs (TestLeaderProposesALaterEpochThanItsFollowersHave).
 		l.connected = l.connected.With(slot)
 		l.epoch = p.rules.NextEpoch(l.epoch, m.AcceptedEpoch)
 		p.chooseEpoch(out)
 	}
 }
 
-// decideEpoch fixes the epoch once a quorum has told what it accepted, and accepts it here.
+// chooseEpoch makes the epoch final once a quorum has reported its accepted epochs. The leader promises it like any
+// follower, and proposes it only once that is on its disk. Otherwise it could restart, and propose the same epoch again
+// with another history.
 func (p *Peer) chooseEpoch(out *sim.Effects) {
 	l := &p.lead
 	open := func(e *Ensemble) bool { return p.rules.EpochOpen(e, l.connected, p.self) }
 	if l.epochChosen || !p.everyQuorum(open) {
 		return
 	}
+
 	l.epochChosen = true
 	p.acceptEpoch(l.epoch, out)
 	p.afterSync(duty{what: DutyProposeEpoch, epoch: l.epoch}, out)
 }
 
-// leaderDuty does what a leader owes once its writes are durable.
+// leaderDuty takes a leader's next step, once its earlier writes are durable. The leader counts itself towards each
+// quorum only then, under the same conditions as a follower in learnerDuty.
 func (p *Peer) leaderDuty(what Duty, out *sim.Effects) {
 	l := &p.lead
 	switch what {
@@ -158,8 +189,7 @@ func (p *Peer) leaderDuty(what Duty, out *sim.Effects) {
 	}
 }
 
-// handleAckEpoch counts a promise (Leader.waitForEpochAck). A follower that knows more than this server must not be
-// led by it, as long as there is a choice; later ones are cut back.
+// handleAckEpoch counts a promise (Leader.waitForEpochAck).
 func (p *Peer) handleAckEpoch(slot Slot, m *AckEpoch, out *sim.Effects) {
 	l := &p.lead
 	x := &l.learners[slot]
@@ -167,12 +197,19 @@ func (p *Peer) handleAckEpoch(slot Slot, m *AckEpoch, out *sim.Effects) {
 		p.dropLearner(slot, out)
 		return
 	}
+
 	x.stage, x.last = promised, m.Last
 	switch {
 	case l.electionFinished:
+		// A quorum has confirmed that the leader has all committed transactions. If this latecomer has more, those were
+		// never committed, and the synchronization removes them (TestLeaderCutsBackWhoKnowsMoreAndComesLate).
 		p.syncLearner(slot, out)
 	case !m.Counts:
+		// The learner had accepted this epoch before, perhaps from a rival that chose the same number. If its promise
+		// counted twice, one epoch could have two leaders (the planted bug "a repeated promise counts").
 	case p.rules.Ahead(m.CurrentEpoch, m.Last, l.initialEpoch, l.initial.Zxid):
+		// The follower may have committed transactions that this server lacks, so its promise must not count. A quorum
+		// without such followers proves that the leader has them all (TestLeaderDoesNotLeadWhoKnowsMore).
 		out.Decide("the follower knows more", "do not lead it")
 		out.Mark("follower-ahead")
 		p.dropLearner(slot, out)
@@ -182,13 +219,15 @@ func (p *Peer) handleAckEpoch(slot Slot, m *AckEpoch, out *sim.Effects) {
 	}
 }
 
-// finishElection ends discovery once a quorum has promised the epoch: phase 2, synchronization.
+// finishDiscovery begins phase 2, synchronization, once a quorum has promised the epoch. The leader's history is now
+// that of the new epoch.
 func (p *Peer) finishDiscovery(out *sim.Effects) {
 	l := &p.lead
 	open := func(e *Ensemble) bool { return p.rules.EpochOpen(e, l.electing, p.self) }
 	if l.electionFinished || !p.everyQuorum(open) {
 		return
 	}
+
 	l.electionFinished, p.phase = true, Synchronization
 	p.afterSync(duty{what: DutyHistory, epoch: l.epoch}, out)
 	for i := range l.learners {
@@ -198,11 +237,13 @@ func (p *Peer) finishDiscovery(out *sim.Effects) {
 	}
 }
 
-// dropLearner closes the channel of a learner.
+// dropLearner closes the channel of a learner, which then looks for a leader again. It no longer counts towards a
+// quorum that is still incomplete.
 func (p *Peer) dropLearner(slot Slot, out *sim.Effects) {
 	l := &p.lead
 	out.Close(l.learners[slot].channel)
 	l.learners[slot] = learner{}
+
 	if !l.epochChosen {
 		l.connected = l.connected.Without(slot)
 	}
@@ -220,6 +261,7 @@ func (p *Peer) fromLearner(slot Slot, m sim.Message, out *sim.Effects) {
 	if x.stage >= syncing {
 		x.deadline = p.lead.tick + p.SyncLimit
 	}
+
 	switch m := m.(type) {
 	case *AckEpoch:
 		p.handleAckEpoch(slot, m, out)
@@ -266,7 +308,8 @@ func (p *Peer) endDial(out *sim.Effects) {
 	}
 }
 
-// dialFailed dials again after a pause, some times.
+// dialFailed dials again after a pause, up to ConnectTries times. The leader may end its election a little later than
+// this server.
 func (p *Peer) dialFailed(out *sim.Effects) {
 	p.endDial(out)
 	p.learn.tries++
@@ -283,13 +326,15 @@ func (p *Peer) leaderReached(from sim.NodeID, c sim.ChanID, out *sim.Effects) {
 		out.Close(c)
 		return
 	}
+
 	p.learn.channel, p.learn.stage = c, registered
 	p.endDial(out)
 	out.SendOn(c, &FollowerInfo{p.acceptedEpoch, p.ensemble.Version, p.state == Observing})
 	p.heardLeader(out)
 }
 
-// heardLeader begins the wait for the leader's next message.
+// heardLeader restarts the wait for the leader's next message. When that wait ends, the learner looks for another
+// leader.
 func (p *Peer) heardLeader(out *sim.Effects) {
 	limit := p.InitLimit
 	if p.learn.stage >= accepted {
@@ -298,7 +343,7 @@ func (p *Peer) heardLeader(out *sim.Effects) {
 	out.SetTimer(readTimer, p.ticks(limit), p.ticks(limit))
 }
 
-// handleLeaderInfo promises the epoch, to one leader only (Learner.registerWithLeader).
+// handleLeaderInfo promises the epoch that the leader proposes (Learner.registerWithLeader).
 func (p *Peer) handleLeaderInfo(m *LeaderInfo, out *sim.Effects) {
 	follows, counts := p.rules.Promises(p.acceptedEpoch, m.Epoch)
 	switch {
@@ -306,23 +351,32 @@ func (p *Peer) handleLeaderInfo(m *LeaderInfo, out *sim.Effects) {
 		p.lookForLeader("an epoch out of turn", out)
 		return
 	case !follows:
+		// This server has promised a later epoch, whose leader relies on it to acknowledge no earlier one. To follow
+		// would let the earlier leader commit transactions that the later one lacks
+		// (TestFollowerFollowsNoEarlierEpoch).
 		if p.Rewinds {
 			p.election.refused = Vote{Leader: p.leader, PeerEpoch: m.Epoch}
 		}
 		p.lookForLeader("the leader's epoch is old", out)
 		return
 	}
+
+	// A server may follow an epoch that it has already accepted, as it must after a restart. But it promises each epoch
+	// only once (TestFollowerPromisesAnEpochOnce).
 	p.learn.epoch, p.phase = m.Epoch, Synchronization
 	if !counts {
 		out.Decide("promised before", "do not count")
 		if p.disk.epochDirty || p.disk.epochSyncing {
-			// After a loss of power, there must be no transactions of an epoch that was not accepted.
+			// The earlier promise may not be durable yet. A loss of power could then leave transactions of an epoch
+			// that the disk has never accepted.
 			p.afterSync(duty{what: DutyPromiseAgain, epoch: m.Epoch}, out)
 			return
 		}
 		p.promiseAgain(out)
 		return
 	}
+
+	// The promise leaves only once it is durable, so that a restart cannot take it back.
 	p.acceptEpoch(m.Epoch, out)
 	p.afterSync(duty{what: DutyPromise, epoch: m.Epoch}, out)
 }
@@ -364,7 +418,8 @@ func (p *Peer) fromLeader(m sim.Message, out *sim.Effects) {
 	}
 }
 
-// learnerDuty does what a learner owes once its writes are durable.
+// learnerDuty takes a learner's next step, once its earlier writes are durable. The cases are in the order of the
+// protocol.
 func (p *Peer) learnerDuty(what Duty, out *sim.Effects) {
 	n := &p.learn
 	switch what {
@@ -377,9 +432,13 @@ func (p *Peer) learnerDuty(what Duty, out *sim.Effects) {
 		p.installSnapshot(out)
 		p.acceptHistory(out)
 	case DutyHistory:
+		// The current epoch is written after the history. In the other order, a crash could leave a server with the new
+		// epoch and an old history. It would win the next election by its epoch, and remove committed transactions from
+		// the others (ZK-4643).
 		p.writeEpoch(CurrentEpochFile, n.epoch, out)
 		p.afterSync(duty{what: DutyCurrentEpoch, epoch: n.epoch}, out)
 	case DutyCurrentEpoch:
+		// The zxid with the counter 0 acknowledges NewLeader, and with it the whole history.
 		p.currentEpoch, n.stage = n.epoch, accepted
 		n.acked = p.history.LastIndex()
 		out.SendOn(n.channel, &Ack{NewZxid(n.epoch, 0)})

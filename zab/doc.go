@@ -1,5 +1,25 @@
 // Package zab is ZAB, the atomic broadcast protocol of ZooKeeper, as a state machine that only steps.
 //
+// # A map of the files
+//
+// Read the protocol in this order. The phases are those of the paper by Junqueira, Reed and Serafini (ZAB 2011 §IV).
+//
+//	types.go, message.go         epochs, zxids and messages
+//	peer.go                      the state of a server, and the dispatch of its events
+//	election.go, connection.go   Fast Leader Election, and its channels
+//	discovery.go                 phase 1: a quorum promises a new epoch
+//	synchronization.go           phase 2: a quorum takes over the leader's history
+//	broadcast.go, history.go     phase 3: proposals and commits
+//	storage.go, start.go         the disk, and the restart from it; snapshot.go has compaction
+//	quorum.go, reconfig.go       ensembles and their changes, with designated.go
+//	rules.go                     each decision as a small function, which a test can replace by a bug
+//
+// The files ghost*.go and invariants*.go are the checks, which watch the protocol from outside. Begin with
+// invariants.go. A comment that names a test says where the rule is shown. The planted bugs that comments name are in
+// scenarios/internal/builtin/zoo.
+//
+// # An example
+//
 //	// machine is a server with a peer of ZAB. As a leader it proposes one transaction. It prints the committed ones.
 //	type machine struct {
 //		*zab.Peer
@@ -41,8 +61,7 @@
 // each step, this machine takes the results: a snapshot to restore ([Peer.TakeRestore]), committed transactions to
 // apply ([Peer.NextCommitted], [Peer.Applied]) and requests that other servers forwarded ([Peer.TakeForwarded]).
 //
-// Each phase has a file of its own: election (Fast Leader Election), discovery, synchronization and broadcast (ZAB
-// 2011 §IV). Terms are those of Apache ZooKeeper, and functions name the ZooKeeper classes that they follow. Where
+// Terms are those of Apache ZooKeeper, and functions name the ZooKeeper classes that they follow. Where
 // ZooKeeper is known to be wrong, this package follows the paper: a snapshot has only committed transactions, an
 // interrupted synchronization leaves nothing behind, and each write of a synchronization is durable before the next
 // one.

@@ -6,28 +6,35 @@ import (
 	"schism/sim"
 )
 
-// election is Fast Leader Election (FastLeaderElection.lookForLeader). It is only a hint: discovery checks anew
-// whatever safety depends on.
+// This file is Fast Leader Election, which comes before the three phases of the paper. Each server first votes for
+// itself, and changes its vote whenever it hears a better one: a later epoch, then a later zxid, then a higher ID. When
+// a quorum agrees, the winner tries to lead.
+//
+// Unlike in Raft, a vote promises nothing and is not written to the disk, so two servers may both believe that they
+// have won. Safety comes from discovery, in which only one of them gets a quorum for its epoch. The election serves
+// progress: it finds the server with the best history, so that discovery succeeds, and the leader needs to fetch none.
+
+// election is the state of one server in an election (FastLeaderElection.lookForLeader).
 type election struct {
-	// round numbers this server's elections (logicalclock), vote is its proposal in this one; current is what the
-	// last election ended with, told to servers that still look.
+	// round numbers this server's elections (logicalclock), and vote is its vote in this one. current is the result of
+	// the last election, with which it answers servers that are still looking.
 	round         Round
 	vote, current Vote
-	// received are the votes of this round (recvset), settled those of servers that look no more (outofelection), by
-	// slot.
+	// received holds the votes of this round (recvset), and outOfElection those of servers that follow or lead. Both
+	// are indexed by slot.
 	received, outOfElection []lastVote
 	// timeout is how long the server waits for notifications before it repeats its own.
 	timeout time.Duration
-	// finalizing says that a quorum agrees, and that the server waits for a better vote.
+	// finalizing is set while a quorum agrees, and the server waits briefly for a better vote.
 	finalizing bool
-	// joining are the voters of the next ensembles that others have told of in this election.
+	// joining holds the voters of the pending ensembles that other servers have named in this election.
 	joining Servers
 	// refused is the last leader whose epoch was too old for this server, with that epoch. It is set only under
 	// Config.Rewinds.
 	refused Vote
 }
 
-// heard is what a server has told last.
+// lastVote is the latest notification of a server, if isSet is true.
 type lastVote struct {
 	vote  Vote
 	round Round
@@ -44,18 +51,25 @@ func (p *Peer) startElection(out *sim.Effects) {
 
 	e := &p.election
 	p.state, p.phase, p.leader = Looking, Election, 0
+
+	// A new round sets this election apart from earlier ones. Their votes may be for a server that has died since, or
+	// describe histories that have grown.
 	e.round++
 	e.vote, e.joining = p.ownVote(), 0
 	clear(e.received)
 	clear(e.outOfElection)
+
 	e.timeout = p.NotifyMin
 	p.updateProposal(e.vote, out)
 	out.SetTimer(electionTimer, e.timeout, e.timeout)
 	p.countVotes(out)
 }
 
-// ownVote is the vote for this server, or for nobody if it has no vote (getInitId, getInitLastLoggedZxid,
+// ownVote returns the vote for this server, or for no server if it is not a voter (getInitId, getInitLastLoggedZxid,
 // getPeerEpoch).
+//
+// The vote has the current epoch, and not the accepted one. A server can accept an epoch without ever getting its
+// history, and must not beat those that have more (the planted bug "a candidate claims its accepted epoch").
 func (p *Peer) ownVote() Vote {
 	if !p.voters().Has(p.self) {
 		return Vote{}
@@ -63,7 +77,8 @@ func (p *Peer) ownVote() Vote {
 	return p.rules.Candidacy(p.election.round, Vote{p.ID(), p.historyEnd().Zxid, p.currentEpoch})
 }
 
-// propose makes v this server's vote and tells everybody whom it concerns (sendNotifications).
+// updateProposal makes v this server's vote, and sends it to the voters (sendNotifications). A changed vote needs a new
+// quorum.
 func (p *Peer) updateProposal(v Vote, out *sim.Effects) {
 	e := &p.election
 	e.vote, e.finalizing = v, false
@@ -76,12 +91,13 @@ func (p *Peer) updateProposal(v Vote, out *sim.Effects) {
 	}
 }
 
-// tells reports whether this server tells s its vote: s is a voter, or one that others say will be. A candidate that
-// is to join needs the votes of those, too, who have missed that. ZooKeeper's servers tell those only that they know
-// (getCurrentAndNextConfigVoters); the candidate finds out when it asks, and by then they may have given it up.
+// notifies reports whether s gets this server's votes: it is a voter, or others say that it will be one. A candidate
+// that is about to join also needs the votes of servers that have missed its reconfig
+// (TestVotesAreToldToThoseWhoAreToJoin). ZooKeeper notifies only the voters that it knows
+// (getCurrentAndNextConfigVoters), and can stall there.
 func (p *Peer) notifies(s Slot) bool { return s != p.self && (p.voters() | p.election.joining).Has(s) }
 
-// notification says what this server thinks.
+// notification returns this server's vote, or the result of its last election if it has a leader.
 func (p *Peer) notification() *Notification {
 	v := p.election.vote
 	if p.state != Looking {
@@ -90,8 +106,10 @@ func (p *Peer) notification() *Notification {
 	return &Notification{v, p.election.round, p.state, p.ensemble, p.proposed}
 }
 
-// handleNotification handles what another server thinks.
+// handleNotification handles the vote of another server.
 func (p *Peer) handleNotification(slot Slot, n *Notification, out *sim.Effects) {
+	// A server that has missed a reconfig would wait for the votes of servers that may be gone. An ensemble that is in
+	// force anywhere is committed, so it is safe to adopt (TestServersThatLookAdoptANewerEnsemble).
 	if p.state == Looking && p.rules.Adopts(p.ensemble, n.Ensemble) && p.learnEnsemble(n.Ensemble) {
 		out.Decide("a newer ensemble", "adopt it and begin anew")
 		out.Mark("ensemble-adopted")
@@ -101,12 +119,14 @@ func (p *Peer) handleNotification(slot Slot, n *Notification, out *sim.Effects) 
 	if n.Next != nil && p.state == Looking {
 		p.election.joining |= n.Next.Voters
 	}
+
 	switch {
 	case !p.voters().Has(slot):
 		if p.answersOutsider(n) {
-			p.notify(slot, p.notification(), out) // it only asks
+			p.notify(slot, p.notification(), out) // its vote does not count, but it needs to find the leader
 		}
 	case p.state != Looking:
+		// A server with a leader keeps it, however good the vote is. It only names that leader to the sender.
 		if n.State == Looking {
 			p.notify(slot, p.notification(), out)
 		}
@@ -127,21 +147,21 @@ func (p *Peer) answersOutsider(n *Notification) bool {
 	return isOfUse || p.voters().Has(p.self)
 }
 
-// counts reports whether the sender of n counts the vote of s. One that does not, and hears it all the same, answers;
-// if that were answered, too, the two would never end.
+// counts reports whether the sender of n takes s for a voter. Otherwise it would answer each notification of s, so s
+// must not answer in turn, or the two would never stop.
 func (n *Notification) counts(s Slot) bool {
 	return n.Ensemble.Voters.Has(s) || n.Next != nil && n.Next.Voters.Has(s)
 }
 
-// candidate returns the slot of the server that n is a vote for; false if that is no voter, nor about to be one. A
-// server that has missed a reconfig that is pending must not stand in the way of those that need its vote for a
-// candidate of the next ensemble.
+// candidate returns the slot of the server for which n votes, or false if that is no voter and not about to become one.
+// The sender's pending ensemble counts too, since this server may have missed that reconfig.
 func (p *Peer) candidate(n *Notification) (Slot, bool) {
 	slot, ok := p.slot(n.Leader)
 	return slot, ok && (p.voters().Has(slot) || n.Next != nil && n.Next.Voters.Has(slot))
 }
 
-// better reports whether the vote that n tells beats b.
+// isBetter reports whether the vote in n beats b. The epoch comes before the zxid, since a server with a later current
+// epoch has a history that a later leader has chosen. A server without weight can never lead.
 func (p *Peer) isBetter(n *Notification, b Vote) bool {
 	slot, ok := p.candidate(n)
 	if !ok {
@@ -154,13 +174,15 @@ func (p *Peer) isBetter(n *Notification, b Vote) bool {
 	return p.rules.Supersedes(n.Vote, b, weight)
 }
 
-// handleLookingVote handles the vote of a server that looks, too. Its round counts even if its vote is for nobody: a
-// server that is to join, and has missed that, has no vote as far as it knows, and those who know better wait for it.
+// handleLookingVote handles the vote of a server that is looking for a leader too.
 //
-//	n4: round 7, n4, pending {n4 n5}      needs the vote of n5 for n4
-//	n5: round 8, nobody                   takes no vote of round 7
+// The sender's round counts even if it votes for no server. In this example, n5 has missed the reconfig that adds it:
 //
-// ZooKeeper ignores what n5 says (validVoter), so that both wait for each other until one of them restarts.
+//	n4: round 7, votes for n4, pending {n4 n5}   needs the vote of n5
+//	n5: round 8, votes for no server             takes no vote of round 7
+//
+// n4 must move to round 8 (TestRoundsCountWithoutAVote). ZooKeeper ignores n5 (validVoter), so both wait until one of
+// them restarts.
 func (p *Peer) handleLookingVote(slot Slot, n *Notification, out *sim.Effects) {
 	e := &p.election
 	if e.refused.Leader != 0 && n.PeerEpoch <= e.refused.PeerEpoch { // a learner of that leader has lost it
@@ -176,6 +198,7 @@ func (p *Peer) handleLookingVote(slot Slot, n *Notification, out *sim.Effects) {
 		}
 		return
 	case n.Round > e.round:
+		// The votes of the old round no longer count. This server begins again with the better of the two votes.
 		e.round = n.Round
 		clear(e.received)
 		v := p.ownVote()
@@ -188,14 +211,17 @@ func (p *Peer) handleLookingVote(slot Slot, n *Notification, out *sim.Effects) {
 		out.Decide("a better vote", "vote for "+n.Leader.String())
 		p.updateProposal(n.Vote, out)
 	case e.finalizing:
+		// Votes are still arriving, so a better one may follow.
 		out.SetTimer(electionTimer, p.FinalizeWait, p.FinalizeWait)
 		return
 	}
+
 	e.received[slot] = lastVote{n.Vote, n.Round, Looking, true}
 	p.countVotes(out)
 }
 
-// countVotes waits for a better vote once a quorum votes as this server does.
+// countVotes checks whether a quorum votes as this server does. It then waits for FinalizeWait, since a server with a
+// better history may be just a little slower. Discovery would refuse to lead that server.
 func (p *Peer) countVotes(out *sim.Effects) {
 	e := &p.election
 	var agree Servers
@@ -204,13 +230,15 @@ func (p *Peer) countVotes(out *sim.Effects) {
 			agree = agree.With(Slot(i))
 		}
 	}
+
 	if !e.finalizing && e.vote.Leader != 0 && p.rules.Agreed(agree, p.quorum(agree)) {
 		e.finalizing = true
 		out.SetTimer(electionTimer, p.FinalizeWait, p.FinalizeWait)
 	}
 }
 
-// handleSettledVote handles the word of a server that follows or leads.
+// handleEstablishedVote handles the notification of a server that follows or leads. That lets a late or restarted
+// server join the existing leader, without disturbing it by an election (TestLateServerJoinsALeaderThatAQuorumFollows).
 func (p *Peer) handleEstablishedVote(slot Slot, n *Notification, out *sim.Effects) {
 	if _, ok := p.candidate(n); !ok {
 		return
@@ -230,6 +258,8 @@ func (p *Peer) handleEstablishedVote(slot Slot, n *Notification, out *sim.Effect
 			return
 		}
 	}
+
+	// The others may have elected their leader in any earlier or later round.
 	e.outOfElection[slot] = h
 	if p.hasElected(e.outOfElection, n) {
 		e.round = n.Round
@@ -237,13 +267,14 @@ func (p *Peer) handleEstablishedVote(slot Slot, n *Notification, out *sim.Effect
 	}
 }
 
-// elected reports whether a quorum of the servers in set says what n says, and its leader, too. Transactions and rounds
-// are not compared: they may have gone on since (ZK-1805, ZK-1818).
+// hasElected reports whether a quorum of the servers in set names the same leader and epoch as n, and that leader
+// confirms it. Zxids and rounds are not compared, since they differ among servers that joined at different times
+// (ZK-1805, ZK-1818).
 //
-// The quorum is one of the ensemble in force alone. Whoever leads has the quorums that it needs, by what it knows, and
-// that can be less than what this server knows: a reconfig that never got to a quorum is pending here, and its leader
-// is gone. Those who are to join by it would wait for each other for good, as they do in ZooKeeper (getVoteTracker),
-// while nothing but joining can rid them of it.
+// Only the ensemble in force must have a quorum. This server may hold a pending reconfig that no quorum has received,
+// and that the present leader has never seen. Only by joining that leader does it get rid of the reconfig
+// (TestEstablishedLeaderNeedsNoQuorumOfAPendingEnsemble). ZooKeeper asks for both quorums (getVoteTracker), and can
+// stall there.
 func (p *Peer) hasElected(set []lastVote, n *Notification) bool {
 	var agree Servers
 	for i := range set {
@@ -255,8 +286,9 @@ func (p *Peer) hasElected(set []lastVote, n *Notification) bool {
 	return p.rules.Agreed(agree, p.rules.Quorum(p.ensemble, agree)) && p.checkLeader(set, n)
 }
 
-// checkLeader reports whether the leader that n names says itself that it leads, or, if it is this server, whether n
-// is about this round (FastLeaderElection.checkLeader, ZK-1514).
+// checkLeader reports whether the leader that n names has itself claimed to lead (FastLeaderElection.checkLeader,
+// ZK-1514). Its followers may not have noticed yet that it has crashed. If they name this server, they must mean this
+// round, and not its life before a restart (TestRestartedLeaderDoesNotLeadByOldVotes).
 func (p *Peer) checkLeader(set []lastVote, n *Notification) bool {
 	if n.Leader == p.ID() {
 		return n.Round == p.election.round
@@ -272,6 +304,8 @@ func (p *Peer) electionTimeout(out *sim.Effects) {
 		p.endElection(e.vote, out)
 		return
 	}
+
+	// A notification is lost with its channel, and no server asks for it again (TestLostVotesAreRepeated).
 	n := p.notification()
 	for slot := range p.links {
 		s := Slot(slot)
@@ -284,17 +318,19 @@ func (p *Peer) electionTimeout(out *sim.Effects) {
 			p.connect(s, out)
 		}
 	}
+
 	e.timeout = min(2*e.timeout, p.NotifyMax)
 	out.SetTimer(electionTimer, e.timeout, e.timeout)
 }
 
-// join ends the election with the vote v.
+// endElection begins discovery, as the leader or as a learner of the server in v.
 func (p *Peer) endElection(v Vote, out *sim.Effects) {
 	e := &p.election
 	e.current, e.finalizing = v, false
 	clear(e.received)
 	clear(e.outOfElection)
 	out.StopTimer(electionTimer)
+
 	p.leader = v.Leader
 	switch {
 	case v.Leader == p.ID():

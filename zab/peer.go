@@ -37,7 +37,7 @@ const (
 // and TakeForwarded.
 //
 //  1. currentEpoch ≤ acceptedEpoch, and neither decreases. The second is what has been written, the first durable.
-//  2. applied ≤ handed ≤ committed ≤ history.LastIndex, and history.Base ≤ snapshot ≤ committed; applied and
+//  2. applied ≤ applying ≤ committed ≤ history.LastIndex, and history.Base ≤ snapshot ≤ committed; applied and
 //     committed never decrease.
 //  3. durable ≤ history.LastIndex: everything up to there would survive a loss of power.
 //  4. Only a peer that is Serving answers clients: a leader that a quorum has accepted, and its learners.
@@ -225,7 +225,8 @@ func (p *Peer) receive(ev *sim.Event, out *sim.Effects) {
 	}
 }
 
-// look gives up following or leading, for the reason why, and elects anew.
+// lookForLeader stops following or leading for the given reason, and begins an election. It is the answer to every
+// failure and every unexpected message.
 func (p *Peer) lookForLeader(why string, out *sim.Effects) {
 	out.Decide(why, "look for a leader")
 	p.leave(out)

@@ -132,8 +132,8 @@ func (p *Peer) everyQuorum(holds func(*Ensemble) bool) bool {
 	return holds(a) && (b == nil || holds(b))
 }
 
-// seen takes notice of a reconfig that is in the history now (QuorumPeer.setLastSeenQuorumVerifier). One before it is
-// committed.
+// noteReconfig makes e the pending ensemble, since its reconfig has entered the history
+// (QuorumPeer.setLastSeenQuorumVerifier). A leader proposes one reconfig at a time, so the previous one is committed.
 func (p *Peer) noteReconfig(e *Ensemble) {
 	if e == nil || e.Version <= p.lastSeen().Version && !p.replacesEdit(e) {
 		return
@@ -144,7 +144,7 @@ func (p *Peer) noteReconfig(e *Ensemble) {
 	p.proposed = e
 }
 
-// unseen forgets a pending reconfig that is not in the history any more.
+// dropCutReconfig forgets a pending reconfig that is no longer in the history.
 func (p *Peer) dropCutReconfig() {
 	if p.proposed != nil && p.proposed.Version > p.history.Last().Zxid {
 		p.proposed = nil

@@ -124,14 +124,13 @@ type disk struct {
 	// covered are due.
 	busy  bool
 	token sim.Token
-	// pledged is set while no sync has been asked for since the accepted epoch was written or read, pledging while the
-	// sync that makes it durable is under way.
+	// epochDirty is set while no sync has been asked for since the accepted epoch was written or read. epochSyncing is
+	// set while the sync that makes it durable is in flight.
 	epochDirty, epochSyncing bool
 	covers                   Index
 	covered                  []duty
-	// unfit says that the log on the disk does not fit the snapshot that was found there at the start. It is rewritten
-	// when that snapshot is surely durable, since a loss of power could take the snapshot alone; until then the server
-	// takes no part in anything.
+	// missesSnapshot is set if the log on the disk did not reach the snapshot at the start. The log can be rewritten
+	// only once that snapshot is surely durable, and until then the server takes part in nothing.
 	missesSnapshot bool
 }
 
@@ -176,7 +175,7 @@ func (d *disk) write(kind recordKind, at Position, data []byte, out *sim.Effects
 	d.dirty = true
 }
 
-// after does what the duty is once everything written so far is durable.
+// afterSync does the duty d once everything written so far is durable.
 func (p *Peer) afterSync(d duty, out *sim.Effects) {
 	if !p.rules.Waits(d.what) {
 		p.do(d, out)

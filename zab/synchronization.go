@@ -2,18 +2,33 @@ package zab
 
 import "schism/sim"
 
-// end is the last transaction that the leader's history makes committed: all of what it began with, and what has been
-// committed since.
+// This file is phase 2, synchronization (ZAB 2011 §IV). The leader makes each learner's history equal to its own, and
+// proposes nothing new until a quorum has that history on its disks. This commits all of it, including proposals that
+// the previous leader had not committed. The new leader cannot tell which of those a client has seen succeed.
+//
+//	leader                                  learner
+//	Sync, the missing transactions     -->  keeps them in memory
+//	NewLeader(epoch)                   -->  writes the history, and then the current epoch   (NEWLEADER)
+//	waits for a quorum                 <--  Ack(epoch:0)                                     (ACK-LD)
+//	UpToDate                           -->  begins to serve                                  (COMMIT-LD)
+//
+// Raft has no such phase: its leader repairs each log while it already takes proposals.
+
+// committedEnd returns the last transaction that a learner must take as committed: the end of the leader's initial
+// history, or its last commit since.
 func (p *Peer) committedEnd() Index { return max(p.lead.initial.Index, p.committed) }
 
-// syncLearner brings a learner's history in line with the leader's, and from then on sends it everything new
-// (LearnerHandler.syncFollower, Leader.startForwarding).
+// syncLearner sends a learner the difference between their histories. From then on, the learner also gets each new
+// proposal (LearnerHandler.syncFollower, Leader.startForwarding).
 //
 //	Diff|Trunc|Snap   Propose Commit Propose Commit …   Propose …      NewLeader
-//	                  what is committed by the epoch    outstanding
+//	                  up to committedEnd                outstanding
 func (p *Peer) syncLearner(slot Slot, out *sim.Effects) {
 	l, x := &p.lead, &p.lead.learners[slot]
 	end := p.committedEnd()
+
+	// Find the last transaction that both have. With Diff, the learner only lacks some. With Trunc, it also has
+	// proposals of an earlier leader that this one lacks, so no quorum had them. With Snap, it is too far behind.
 	choice := p.rules.ChooseSync(x.last, LogView{
 		Base: p.history.base.Zxid, Txns: p.history.Txns(p.history.base.Index, end), Last: p.history.position(end).Zxid})
 	m := &Sync{Mode: choice.Mode}
@@ -29,6 +44,9 @@ func (p *Peer) syncLearner(slot Slot, out *sim.Effects) {
 	out.Decide("its history ends at "+x.last.String(), m.Mode.String())
 	out.Mark("sync-" + m.Kind())
 	out.SendOn(x.channel, m)
+
+	// Send everything after it. A follower also gets the outstanding proposals, or it would later find a gap before the
+	// next one (the planted bug "a new follower gets no outstanding proposals").
 	for i := m.At.Index + 1; i <= p.history.LastIndex(); i++ {
 		t, _ := p.history.At(i)
 		switch {
@@ -39,13 +57,14 @@ func (p *Peer) syncLearner(slot Slot, out *sim.Effects) {
 			out.SendOn(x.channel, &Propose{t})
 		}
 	}
+
 	out.SendOn(x.channel, &NewLeader{l.epoch, p.lastSeen()})
 	x.stage, x.synced, x.informed = syncing, end, p.rules.Informed(end, p.history.LastIndex())
 	x.awaitedAck, x.awaitedSince = end, l.tick
 }
 
-// handleSync begins a synchronization. Nothing of it touches the history before the leader's NewLeader has come, so
-// that one that is interrupted leaves nothing behind (ZK-3642, ZK-5094).
+// handleSync begins a synchronization. The learner changes its history only when NewLeader arrives, so a leader that
+// dies halfway leaves no mixture of two histories behind (ZK-3642, ZK-5094; TestFollowerForgetsAnInterruptedSnapshot).
 func (p *Peer) handleSync(m *Sync, out *sim.Effects) {
 	n := &p.learn
 	if n.stage != promised {
@@ -56,6 +75,7 @@ func (p *Peer) handleSync(m *Sync, out *sim.Effects) {
 	t, ok := p.history.At(m.At.Index)
 	hasStart := m.Mode == Snap || ok && t.Zxid == m.At.Zxid
 	cutsSnapshot := m.Mode != Snap && m.At.Index < max(p.snapshots.last.at.Index, p.snapshots.saving.at.Index)
+	// The histories can be unrelated only after an operator's mistake; see standalone.go.
 	if p.Rewinds && (!hasStart || cutsSnapshot) {
 		p.forgetHistory(out)
 		p.lookForLeader("the leader has another history", out)
@@ -64,10 +84,11 @@ func (p *Peer) handleSync(m *Sync, out *sim.Effects) {
 	if !hasStart {
 		panic("zab: a synchronization from a transaction that is not here")
 	}
+
 	n.stage, n.sync = syncing, m
 }
 
-// queueTxn keeps a transaction that comes before this server is in line with the leader.
+// queueTxn keeps a transaction in memory that arrives during the synchronization.
 func (p *Peer) queueTxn(t Txn, out *sim.Effects) {
 	n := &p.learn
 	last := n.sync.At.Zxid
@@ -92,20 +113,26 @@ func (p *Peer) commitQueued(z Zxid, out *sim.Effects) {
 	}
 }
 
-// handleNewLeader accepts the history that the leader has sent: the snapshot, the committed transactions, and only
-// then the epoch, each durable before the next (ZK-4643, ZK-3911). What is outstanding stays queued (ZK-4394).
+// handleNewLeader accepts the history that the leader has sent. It writes the snapshot, the committed transactions and
+// the epoch, each durably before the next, and only then acknowledges. The leader commits on that acknowledgement, so a
+// loss of power must not undo any of them (ZK-4643, ZK-3911). The outstanding proposals stay in the queue (ZK-4394).
 func (p *Peer) handleNewLeader(m *NewLeader, out *sim.Effects) {
 	n := &p.learn
 	if n.stage != syncing || m.Epoch != n.epoch || n.ensemble != nil {
 		p.lookForLeader("a NewLeader out of turn", out)
 		return
 	}
+
 	n.ensemble = m.Ensemble
 	if n.sync.Mode != Snap {
+		// A follower may drop a logged proposal only here, or for a snapshot below: a leader with a quorum of promises
+		// lacks it, so it was never committed. If it stayed, this follower alone would apply it
+		// (TestFollowerCutsOffWhatFailedWithItsLeader).
 		p.cutHistory(n.sync.At.Index, out)
 		p.acceptHistory(out)
 		return
 	}
+
 	got, ok := openImage(n.sync.Snapshot)
 	if !ok || got.at != n.sync.At {
 		panic("zab: a snapshot arrived damaged")
@@ -122,14 +149,16 @@ func (p *Peer) installSnapshot(out *sim.Effects) {
 	if got.at.Index < p.committed && !p.Rewinds {
 		panic("zab: a snapshot takes back what is committed")
 	}
+
 	s.last, s.restore = got, true
 	p.history.restart(got.at)
-	p.proposed = nil // what of it the leader's history has comes again
+	p.proposed = nil // a pending reconfig comes again if the leader has it
 	if e := got.ensemble(); p.replacesEdit(e) {
 		p.enforce(e)
 	} else {
 		p.learnEnsemble(e)
 	}
+
 	p.disk.cut(0)
 	p.committed, p.applying = got.at.Index, got.at.Index
 	p.rewriteLog(out)
@@ -137,12 +166,13 @@ func (p *Peer) installSnapshot(out *sim.Effects) {
 	out.Mark("snapshot-installed")
 }
 
-// historyEnd is where this server's history ends.
+// historyEnd returns the last logged transaction, committed or not. Elections and promises must report that one. The
+// leader may have committed a proposal by this server's acknowledgement without having told it (ZK-2845).
 func (p *Peer) historyEnd() Position {
 	return p.rules.HistoryEnd(p.history.Last(), p.history.position(p.committed), p.snapshots.last.at)
 }
 
-// acceptHistory writes what of the leader's history has been committed.
+// acceptHistory writes the committed part of the queue to the log.
 func (p *Peer) acceptHistory(out *sim.Effects) {
 	n := &p.learn
 	n.logged = p.rules.Accepts(len(n.queue), n.committed)
@@ -152,19 +182,24 @@ func (p *Peer) acceptHistory(out *sim.Effects) {
 	p.afterSync(duty{what: DutyHistory, epoch: n.epoch}, out)
 }
 
-// establish makes this server the leader of the epoch once a quorum has accepted its history, which is committed by
-// that: phase 3, broadcast (Leader.waitForNewLeaderAck, Leader.startZkServer).
+// establish begins phase 3, broadcast, once a quorum has accepted the leader's history (Leader.waitForNewLeaderAck,
+// Leader.startZkServer).
+//
+// Each later leader hears from a server of this quorum, and so has this history too. To serve earlier would show
+// clients transactions that a later leader could still remove.
 func (p *Peer) establish(out *sim.Effects) {
 	l := &p.lead
 	if p.phase != Synchronization || !l.accepted.Has(p.self) || !p.quorum(l.accepted) {
 		return
 	}
+
 	p.phase = Broadcast
 	p.committed = max(p.committed, l.initial.Index)
 	p.election.current.PeerEpoch = l.epoch // for late joiners (QuorumPeer.updateElectionVote)
 	out.StopTimer(initTimer)
 	out.SetTimer(tickTimer, p.Tick/2, p.Tick/2)
 	out.Mark("leader-elected")
+
 	for i := range l.learners {
 		if l.learners[i].stage == accepted {
 			p.upToDate(Slot(i), out)
@@ -173,7 +208,8 @@ func (p *Peer) establish(out *sim.Effects) {
 	p.activate(out)
 }
 
-// newLeaderAcked handles that a learner has accepted the history.
+// newLeaderAcked counts a learner that has accepted the history. It has only the committed part on its disk, so the
+// outstanding proposals do not count as acknowledged.
 func (p *Peer) newLeaderAcked(slot Slot, out *sim.Effects) {
 	l, x := &p.lead, &p.lead.learners[slot]
 	x.stage = accepted
@@ -181,6 +217,7 @@ func (p *Peer) newLeaderAcked(slot Slot, out *sim.Effects) {
 		l.accepted = l.accepted.With(slot)
 		l.acked[slot] = max(l.acked[slot], x.synced)
 	}
+
 	if p.phase == Broadcast {
 		p.upToDate(slot, out)
 		p.tryCommit(out)
@@ -197,24 +234,29 @@ func (p *Peer) upToDate(slot Slot, out *sim.Effects) {
 	p.inform(slot, out)
 }
 
-// handleUpToDate begins to serve: the history that was accepted is committed, and what came since is caught up with.
+// handleUpToDate lets a learner serve clients. A quorum has accepted the history, so all of it is committed.
 func (p *Peer) handleUpToDate(out *sim.Effects) {
 	n := &p.learn
 	if n.stage != accepted {
 		p.lookForLeader("an UpToDate out of turn", out)
 		return
 	}
+
 	n.stage, p.phase = serving, Broadcast
 	p.committed = p.history.LastIndex()
 	p.election.current.PeerEpoch = n.epoch
 	out.StopTimer(initTimer)
 	out.SendOn(n.channel, &Ack{NewZxid(n.epoch, 0)})
+
+	// The leader does not repeat the proposals that arrived meanwhile, and may need their acknowledgements to commit
+	// (TestFollowerCommitsAfterNewLeaderWhatCameBefore).
 	for _, t := range n.queue[n.logged:] {
 		p.logTxn(t, out)
 	}
 	p.committed += Index(n.committed - n.logged)
 	n.queue, n.sync = nil, nil
 	p.afterSync(duty{what: DutyAck, epoch: n.epoch}, out)
+
 	out.Mark("learner-serves")
 	p.activate(out)
 	p.takeRole(out)
