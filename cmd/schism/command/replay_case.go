@@ -77,12 +77,25 @@ func (p *program) replayCase(c *cobra.Command, file string, o replayOptions) err
 		p.summarizeCase(c, file, kept, r, o)
 		return code
 	}
-	conclusion := review.WithAdvice(p.again("save", file, "-o", p.placeInCorpus(file)))
+	save := p.again("save", file, "-o", p.placeInCorpus(file))
 	if review.IsFixed {
-		conclusion += "; a half fix can pass this case, so then run ci again"
+		io.WriteString(out, fixedLines(file, review.Conclusion, save, o.brief))
+		return code
 	}
-	fmt.Fprintf(out, "%s: %s\n", file, conclusion)
+	fmt.Fprintf(out, "%s: %s\n", file, review.WithAdvice(save))
 	return code
+}
+
+// fixedLines returns the conclusion on a fixed failure, with the command that keeps its case. The advice comes first,
+// since scripts read the conclusion from the last line.
+func fixedLines(file, conclusion, save string, brief bool) string {
+	const warning = "an incomplete fix can pass it, so also test with new seeds"
+	if brief { // each case of a folder has one line
+		return fmt.Sprintf("%s: %s; to keep it as a regression case, run %s; %s\n", file, conclusion, save, warning)
+	}
+	return "save     " + save + "\n" +
+		"note     this saves a regression case; " + warning + "\n" +
+		file + ": " + conclusion + "\n"
 }
 
 // printReplayed prints the run r of the case in file, and the further failures. After an edit, a user needs the steps

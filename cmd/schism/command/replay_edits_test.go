@@ -117,8 +117,7 @@ func TestReplayLeadsFromAFailureToARegressionCase(t *testing.T) {
 	// The right fix also replaces the statement, which returns with the bug.
 	s.edit(fix, newComment, sourceEdit{rename, "err = os.Rename(`draft`, name)\nmust(err)"})
 	out = s.expect(replay, 4, lastLine("crash.txtar: no longer fails: "))
-	_, keep, _ := strings.Cut(out, "regression case, run ")
-	keep, _, _ = strings.Cut(keep, "; ")
+	keep := printedLine(t, out, "save  ")
 	s.expect(keep, 0, "guards against linearizability$")
 	const corpus = "installed replay simulation/testdata/cases"
 	s.expect(corpus+" --strict", 0, lastLine(".*: passed: "))
