@@ -149,6 +149,30 @@ const CasesDir = "testdata/cases"
 
 // CorpusCase is a case of a corpus, with the name of its file.
 //
+// Its method Check runs a regression case with its own seed, and as a fixed list of variants.
+//
+// The shrunk run and the original run each have variants. A run with up to 32 faults and operations has 150 variants.
+// They change the seed, drop the pins, or scale the gaps between events to between 75 and 300 %. A larger run has 50
+// variants, which have other seeds. Both numbers are divided by System.Cost, but are at least 4.
+//
+// If the elections of a small run, or of a test in steps, now come at other times, further variants move with them.
+//
+// A stall of a whole program aims at the statement that it hit in the failure. If that statement is gone, some variants
+// try the other lines of its function. If the stall hits none of them either, the case is weakened. A stall at a change
+// of a file is also tried at the changes around it.
+//
+// A fault that waits for the mark few-copies cannot happen once the bug is fixed. If no run reaches that mark, half of
+// the variants inject the fault after one of the first acknowledged writes instead.
+//
+// If the case lacks a setting for which the test now lists several values, it also runs with each of them.
+//
+// A variant without a verdict is replaced by another one. If a run needs more replacements than half its number of
+// variants, the case has no verdict.
+//
+// A run with a known finding neither fails a regression case nor counts for it, and is replaced too. The case is
+// weakened if less than half of the shrunk run's variants are left, or if the known finding has the violation that the
+// case guards against. It is also weakened if the test has lost one of its settings, or the check that found its bug.
+//
 // This command shows its fields and methods:
 //
 //	go doc schism/scenarios/internal/failure/corpus.CorpusCase

@@ -25,4 +25,33 @@
 //
 // docs/start/your-cluster.md is a tutorial, docs/reference/programs.md the reference, and docs/reference/host.md
 // describes the simulated Linux.
+//
+// # Errors of the network
+//
+// A socket that listens on either address of its node receives the traffic for both. SO_REUSEPORT and SO_REUSEADDR work
+// as on Linux, and so do these errors:
+//
+//   - If nothing listens on a port, a dial fails with ECONNREFUSED. A connected UDP socket gets that error too.
+//   - If the link is cut or the peer has no power, a dial fails with ETIMEDOUT after 127 s. An open connection fails
+//     with ETIMEDOUT when keep-alive gives up (after 150 s with Go's defaults), when TCP_USER_TIMEOUT expires, or after
+//     925 s of retransmissions.
+//   - A connection to a paused or slow peer stays open.
+//   - If the peer's process has ended, reads return EOF. The first write succeeds, and the second fails with EPIPE.
+//   - A connection fails with ECONNRESET if a fault resets it, if data reaches a peer that has rebooted, or if the peer
+//     closes it or dies with unread data.
+//   - Writes block once the peer has 256 KiB of unread data, or 64 KiB in a pipe.
+//
+// # Durable file names
+//
+// The creation, renaming or removal of a file becomes durable when the file system commits its journal. With the
+// setting disk.names any-sync, every sync commits the journal. With the other values, these syncs do:
+//
+//	ext4  xfs  sync
+//	yes   yes  any sync of a changed directory
+//	yes   yes  any sync of a new file, or of one with a new size or new blocks
+//	yes   yes  fsync of a file that was overwritten, renamed or given attributes
+//	no    yes  fdatasync of a file that was only renamed or given attributes
+//	yes   no   any sync of an unchanged directory
+//	no    no   fdatasync of a file that was only overwritten
+//	no    no   any sync of an unchanged file
 package programs

@@ -21,13 +21,7 @@
 //  10. A candidate's vote for itself counts only if it leads that term.
 //
 // Some variants of Raft are safe for reasons that no message shows, and can still break a rule. So the rules also
-// assume that the servers follow the paper in these points:
-//
-//   - Only the leader of a term sends its appends, and each request names the true end or position of its sender's log.
-//   - A quorum is a majority, and every server stores whole entries.
-//   - A rejection acknowledges nothing. A granted vote, or a success for entries, is no rejection even if it names a
-//     later term than its request.
-//   - A leader commits an entry of an earlier term by counting its copies only if all servers have one.
+// assume that the servers follow the paper in the points that [schism/scenarios/programs.Raft] lists.
 //
 // No rule demands that a server accepts a request, since it may have reasons that no message shows. The rules see
 // neither reads, nor the state machine, nor liveness.

@@ -5,40 +5,7 @@
 // same holds for each part of a reply, since an unread field may overrule or limit a success. Every such gap names the
 // method or the field, and has a remedy.
 //
-// # When rules are off
-//
-// Each of these events turns some rules off for the rest of its run. The last four apply to the whole run, since they
-// show that earlier messages may have been misread.
-//
-//   - The voters may change. The cluster has Formation.Join, JoinArgs or an argument such as -join, an operator changes
-//     the membership, or an entry looks like a new configuration. This turns off raft:elected, raft:commit-majority and
-//     raft:commit-own-term.
-//   - The elections do not show that all servers vote. The first leader has asked for no vote, or some server has not
-//     yet taken part in an election; in the latter case, the rules apply once it has. This turns off the same three.
-//   - Traffic between the servers cannot be decoded, a reply has no request, or an unknown message may carry entries or
-//     a snapshot. An unread record or list with a term counts as such a message. This turns off all but raft:one-vote,
-//     raft:one-leader and raft:older-term.
-//   - A message lacks a field whose name never occurs in the run, its entries cannot be read, or the index of an entry
-//     does not follow from prevLogIndex. This turns off all but raft:one-vote, raft:one-leader and raft:older-term.
-//   - A disk is wiped or damaged, a disk lies, or a fault exceeds the claim of the test. This turns off all rules.
-//   - Nodes or Upgrade has another program than Server, or no entry has a field that is named like a command. This
-//     turns off the comparison of contents in raft:log-matching.
-//   - The requests belong to several groups, or followers send the same heartbeats as leaders. A request for a vote has
-//     an unknown flag or kind, or is repeated with another value in an unread field. This turns off all rules.
-//   - A reply has an unread record or list with a term. A reply without a term of its own is read from a record that
-//     has both a term and a verdict. This turns off all but raft:one-leader.
-//   - An unread flag or status differs between the successes of a method. This turns off all but raft:one-leader,
-//     raft:log-matching, raft:leader-appends-only and raft:committed-stays.
-//   - An unread number or list differs between one server's successes for appends, and has not covered each request as
-//     its last or its next index. This turns off raft:vote-up-to-date, raft:keeps-entries and raft:previous-entry.
-//
-// A constant field is cleared only by the first commit. Fields that are named like a conflict, a time or an ID are
-// never a gap. Those named like LastLog, a commit index or a hint are none if they stay 0, if the replies have a
-// matchIndex, or if they grow with the log and a leader commits beyond them. The LastLog of hashicorp/raft is
-// recognized by the field NoRetryBackoff.
-//
-// Two copies of an entry are compared only in the fields that are named like a command, such as Command, Data, Key and
-// Value. Flags, times and the order of lists are ignored.
+// [schism/scenarios/programs.Raft] lists the events that turn rules off.
 package raftwire
 
 import (

@@ -11,19 +11,7 @@
 //     POSIX mode and ReordersNames do not have this rule.
 //  6. After a failed sync of a file, later syncs neither save the writes that it covered nor report an error.
 //
-// # The journal
-//
-// The creation, renaming or removal of a file becomes durable when the file system commits its journal. With the
-// setting disk.names any-sync, every sync commits the journal. With the other values, these syncs do:
-//
-//	ext4  xfs  sync
-//	yes   yes  any sync of a changed directory
-//	yes   yes  any sync of a new file, or of one with a new size or new blocks
-//	yes   yes  fsync of a file that was overwritten, renamed or given attributes
-//	no    yes  fdatasync of a file that was only renamed or given attributes
-//	yes   no   any sync of an unchanged directory
-//	no    no   fdatasync of a file that was only overwritten
-//	no    no   any sync of an unchanged file
+// Package [schism/scenarios/programs] lists the syncs that commit the journal.
 package volume
 
 import (

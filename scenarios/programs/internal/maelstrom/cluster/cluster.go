@@ -14,16 +14,9 @@
 //
 // Besides the differences in docs/reference/maelstrom.md, the clients differ from Maelstrom's in these details:
 //
-//   - If a type of request has never succeeded, Maelstrom fails the test. Our client first tries it again at each node,
-//     after the last fault.
 //   - In g-counter, Maelstrom has more reads than additions. Here they have equal shares.
 //   - Maelstrom's values in transactions and kafka count from 1 for each key. Ours are unique in the run.
-//   - In Maelstrom's final polls, each client polls all keys at once, and commits. Our client polls each key at each
-//     node, and does not commit. The messages count in the figures, but these polls do not count as operations.
-//   - Maelstrom's final polls end after 10 s in all. Ours continue while they return new messages, and give up on a key
-//     after 10 s without one.
-//   - A client starts a newly assigned key at 0, as in Maelstrom's source. Its documentation lets a client resume at
-//     the committed offset.
+//   - The messages of the final polls count in the figures, but these polls do not count as operations.
 //   - If a poll returns a key unasked, Maelstrom's client polls it from then on. Here its messages are judged, but the
 //     client keeps its keys.
 //   - After a timeout, Maelstrom's client may get a new name. Ours keeps its name.
