@@ -80,7 +80,7 @@ func TestEveryFaultHasALine(t *testing.T) {
 // zooPage lists the bugs that the tests plant.
 const zooPage = "scenarios/internal/builtin/zoo/README.md"
 
-// TestPagesCountTheBugs compares the number of bugs in the link to the zoo's list with the heading of that list.
+// TestPagesCountTheBugs compares the number of bugs that two pages state with the heading of the zoo's list.
 func TestPagesCountTheBugs(t *testing.T) {
 	t.Chdir(manualDir)
 	heading := regexp.MustCompile(`(?m)^## All (\d+ bugs)$`).FindStringSubmatch(read(t, "../"+zooPage))
@@ -90,6 +90,9 @@ func TestPagesCountTheBugs(t *testing.T) {
 	const page = "contributing/testing.md"
 	if want := "[" + heading[1] + "](../../" + zooPage + ")"; !strings.Contains(read(t, page), want) {
 		t.Errorf("%s lacks %s", page, want)
+	}
+	if want := "| all " + strings.Fields(heading[1])[0] + ","; !strings.Contains(read(t, "../README.md"), want) {
+		t.Errorf("README.md lacks %q", want)
 	}
 }
 
