@@ -1,47 +1,23 @@
-// Package scenarios hunts for bugs in replicated systems. To test the built-in Raft or ZAB, get a scenario such as
-// "raft/kv/calm" from [Must], and pass it to [schism/scenarios/steps.Run], as the README does. An unmodified Go server
-// becomes a [System] through a [schism/scenarios/programs.Cluster], and "schism init" writes such a test. Existing Go
-// tests run under "schism test", without this package. Your own protocol, or a library without I/O, is a machine:
+// Package scenarios runs replicated systems under faults: in property tests, to replay a failing seed, to keep fixed
+// bugs fixed, and to teach quorums. This test splits five servers 2|3, on the built-in Raft and ZAB:
 //
-//	// store is a server that does not replicate its data.
-//	type store struct{ data map[string]string }
-//
-//	func newStore(id sim.NodeID, servers []sim.NodeID) sim.Machine {
-//		return &store{data: map[string]string{}}
+//	func TestSplit(t *testing.T) {
+//		steps.Run(t, scenarios.Must("raft/kv/calm"), updateAndDelete) // five servers, 100 seeds
+//		steps.Run(t, scenarios.Must("zab/zk/calm"), updateAndDelete)
 //	}
 //
-//	// Step handles an event: here, the request of a client to put or get a key.
-//	func (s *store) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
-//		if r, ok := ev.Msg.(*scenarios.Request[scenarios.KVOp]); ok {
-//			if r.Op.Put {
-//				s.data[r.Op.Key] = r.Op.Value
-//			}
-//			out.Send(r.Client, r.Answer(s.data[r.Op.Key]))
-//		}
-//	}
+//	func updateAndDelete(t *testing.T, c *steps.Cluster) {
+//		c.Must(c.Put("color", "blue"))
 //
-//	// Five stores are split into two groups, and both groups acknowledge writes. The judge finds a client that read
-//	// nothing after another one had put a value.
-//	func Example() {
-//		system := scenarios.System{Edition: 3, Server: newStore, Service: scenarios.KV(3)}
-//		table := scenarios.Table(scenarios.Usual("store", system))
-//		report := table.Must("store/split-2-3").Run(1, scenarios.Options{Story: true})
-//		for _, event := range report.Moments {
-//			fmt.Println(event.At, event.Text)
+//		old := c.Leader()
+//		c.Fault("split leader+1 | rest")
+//		if err := c.At(old).Put("color", "green"); err == nil {
+//			t.Error("two of five servers have accepted a write")
 //		}
-//		fmt.Println(report.Verdict, report.Violations)
-//		// Output:
-//		// 2.741690s split leader+1 | rest: {n1 n2} | {n3 n4 n5}
-//		// 2.804000s c4 asks n1: put z 4.5
-//		// 2.804000s n1, which reaches 2 of 5 servers, acknowledges a write of c4: put z 4.5 -> 4.5
-//		// 2.894000s c3 asks n2: put x 3.9
-//		// 2.894000s n2, which reaches 2 of 5 servers, acknowledges a write of c3: put x 3.9 -> 3.9
-//		// 3.798000s c1 asks n5: put z 1.5
-//		// 3.798000s n5, which reaches 3 of 5 servers, acknowledges a write of c1: put z 1.5 -> 1.5
-//		// 3.914000s c3 asks n4: put x 3.11
-//		// 3.914000s n4, which reaches 3 of 5 servers, acknowledges a write of c3: put x 3.11 -> 3.11
-//		// 6.121565s recover
-//		// invalid [linearizability: c2 read "" after "2.2" had replaced it]
+//		c.Must(c.At(c.Leader()).Delete("color")) // the other three elect a leader
+//
+//		c.Fault("heal")
+//		c.Want("color", "")
 //	}
 //
 // # The names to know
@@ -51,14 +27,21 @@
 //
 //   - [Must] returns a scenario of [All]: a Raft with an etcd-like store, or a ZAB with a ZooKeeper-like tree.
 //   - [schism/scenarios/steps.Run] runs your own sequence of operations, faults and assertions on a scenario.
-//   - [System] describes the servers and their clients.
+//   - [Table.Replay] replays saved cases, and [schism/scenarios/steps.Check] lets rapid draw the steps of a test.
+//   - [schism/scenarios/replicated] runs your own state machine on both protocols.
+//   - [System] describes the servers and their clients, if you bring your own.
 //   - [KV] is a built-in key-value service. Its servers get a [Request] with a [KVOp].
 //   - [Usual] returns the default scenarios of a system, which form a [Table]. [Hosting] makes one from a [Scenario].
 //   - [HuntEach] and [Hunt] run them in a test.
 //
 // Package [schism/scenarios/services] has more workloads and judges. The manual begins at docs/README.md.
 //
+// An unmodified Go server becomes a [System] through a [schism/scenarios/programs.Cluster], and "schism init" writes
+// such a test. Existing Go tests run under "schism test", without this package.
+//
 // # Describe a system of machines
+//
+// Your own protocol, or a library without I/O, consists of machines. The package's Example has a whole one, newStore.
 //
 // Write each server as a [sim.Machine], whose method Step handles one event at a time, and describe the system as a
 // [System]. [KV] provides clients and a judge for a key-value store. [ServiceOf] does so for operations of your own,

@@ -47,21 +47,17 @@ func (p *program) newCI() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "ci [SCENARIO|PATTERN|all ...]",
 		Short: "Test a commit: replay the saved cases, then try new seeds",
-		Long: "Ci tests one commit. It replays your saved cases, and then runs each scenario with new seeds. The\n" +
-			"first seed comes from the first 12 digits of the commit's hash, or is 1 if there is no commit.\n\n" +
+		Long: "This subcommand tests one commit. It replays your saved cases, and then runs each scenario with\n" +
+			"new seeds. The first seed comes from the first 12 digits of the commit's hash, or is 1 if there\n" +
+			"is no commit.\n\n" +
 			"Before the new seeds, ci spends up to 5m on the findings that its earlier calls have left in\n" +
 			"--artifacts, and says whether each is fixed. One that is not gone, known or excluded fails the\n" +
 			"call, or leaves it without a verdict. --corpus '' turns this off.\n\n" +
 			"Scenarios that tend to find more bugs get more of --time, and each gets a run. With\n" +
 			"--seeds-per-scenario, all get the same number of runs instead.\n\n" +
-			"Ci shrinks, saves and prints the first failure at once, and then continues. At the end it shrinks\n" +
+			"It shrinks, saves and prints the first failure at once, and then continues. At the end it shrinks\n" +
 			"further failures, up to 10 in all, and prints a report for each finding. It writes the cases, their\n" +
 			"pages and the page index.html into the directory that --artifacts names.\n\n" +
-			"--shrink-time bounds the search for each smaller case, and once more the optional runs that explain\n" +
-			"and group it. About seven runs of each failure are not optional. A failure is not shrunk if its\n" +
-			"runs are too slow for that time, or once all shrinking has taken 20 times as long. With 0, ci\n" +
-			"shrinks none. Without the flag, the first failure of each kind gets about 25 tries if they fit\n" +
-			"into that total.\n\n" +
 			timeoutHelp +
 			"A saved case fails if its bug is still open or has come back. A scenario with a planted bug fails\n" +
 			"if 200 runs do not find that bug. If ci notices case files outside the default directory, it ends\n" +

@@ -32,8 +32,7 @@ func (p *program) newHunt() *cobra.Command {
 			timeoutHelp +
 			"With --time, each scenario gets a share of the time, so fast scenarios run more seeds. With\n" +
 			"--shard 1/4 --json, hunt does a quarter of the work, and prints a result for the subcommand\n" +
-			"merge.\n" +
-			seedText + "\n" +
+			"merge.\n\n" +
 			"Exit code: 0 no violation, 1 violation or too many slow runs, 3 no verdict, 130 interrupted.",
 		Example: p.example("hunt raft/kv/split-2-3 --seeds 1-10000",
 			"hunt raft/... --seeds 1-1000000 --time 10m --json"),

@@ -18,9 +18,6 @@ import (
 	"schism/sim"
 )
 
-// seedText is the help about the seeds in JSON.
-const seedText = "The JSON output repeats the seed as a string in seed_text, since some parsers round large numbers.\n"
-
 func (p *program) newRun() *cobra.Command {
 	var seed uint64
 	var show display
@@ -36,8 +33,7 @@ func (p *program) newRun() *cobra.Command {
 			experimentHelp + linkHelp +
 			"If you name several scenarios, run prints only the timeline and the verdict of each. In that\n" +
 			"form, finding a scenario's planted bug does not count as a failure.\n" +
-			side +
-			seedText + "\n" +
+			side + "\n" +
 			"Exit code: 0 valid, 1 violation, 3 no verdict, 4 the result differs from the one in the case.",
 		Example: p.example("run raft/kv/update-delete --seed 7", "run raft-kv-canary-1.txtar --trace",
 			"run raft/kv/split-2-3 --servers 4 --faults '2s split 2|2 for 7s'"),

@@ -16,18 +16,25 @@ import (
 var code = regexp.MustCompile(`(?m)^//\t.*\n(?:(?://\n)?//\t.*\n)*`)
 
 // TestPackagesBeginWithAnExample compares the first code block in the documentation of each top-level package with its
-// example, which go test runs. UPDATE_DOCS=1 copies the example.
+// example, which go test runs. Only a map of the files may come before it. UPDATE_DOCS=1 copies the example.
 func TestPackagesBeginWithAnExample(t *testing.T) {
 	t.Chdir(manualDir)
 	for _, name := range []string{"sim", "raft", "zab", "nemesis", "checker", "scenarios"} {
 		file := filepath.Join("..", name, "doc.go")
 		doc, example := read(t, file), exampleOf(t, filepath.Join("..", name, "example_test.go"))
-		at := code.FindStringIndex(doc)
+		if name == "scenarios" {
+			example = testOfReadme(t)
+		}
+
+		start := max(0, strings.Index(doc, "// # An example\n"))
+		at := code.FindStringIndex(doc[start:])
 		if at == nil {
 			t.Errorf("%s has no code", file)
 			continue
 		}
-		if paragraphs := strings.Count(doc[:at[0]], "\n//\n"); paragraphs != 1 {
+		at[0] += start
+		at[1] += start
+		if paragraphs := strings.Count(doc[start:at[0]], "\n//\n"); paragraphs != 1 {
 			t.Errorf("%s has %d paragraphs before the example, want 1", file, paragraphs)
 		}
 		if doc[at[0]:at[1]] == example {
@@ -52,8 +59,18 @@ func exampleOf(t *testing.T, file string) string {
 		t.Fatal(err)
 	}
 	end := files.Position(parsed.Decls[len(parsed.Decls)-1].End()).Offset
+	return asComment(text[end:])
+}
+
+// testOfReadme returns the README's test in steps, which TestShellCommandsOfPages runs, as a block of a comment.
+func testOfReadme(t *testing.T) string {
+	t.Helper()
+	return asComment(strings.Join(captures("(?s)(func TestSplit\\(.*?)```", read(t, "../README.md")), ""))
+}
+
+func asComment(source string) string {
 	var b strings.Builder
-	for line := range strings.Lines(strings.TrimSpace(text[end:]) + "\n") {
+	for line := range strings.Lines(strings.TrimSpace(source) + "\n") {
 		if line != "\n" {
 			line = "\t" + line
 		}
