@@ -6,11 +6,16 @@ import "schism/raft/quorum"
 type ConfigTime uint8
 
 const (
-	// AtAppend lets a node use the last membership in its log, committed or not (thesis §4.1). It falls
-	// back to the one before if the entry is removed.
+	// AtAppend lets a node use the last membership in its log, committed or not (thesis §4.1). It falls back to the one
+	// before if the entry is removed.
+	//
+	// The reason is that the commit of a change then proves that a majority already uses it, so the leader may begin
+	// the next one. If servers switched only when they learn of the commit, the leader could not tell when they have,
+	// and some might still count by a membership that is two changes old.
 	AtAppend ConfigTime = iota
-	// AtApply lets a node use the last membership that it has applied (as etcd does). A node does not
-	// campaign while it knows of a committed change that it has not applied.
+	// AtApply lets a node use the last membership that it has applied (as etcd does). That needs further rules: a node
+	// does not campaign while it knows of a committed change that it has not applied, and see inferCommit and
+	// commitForVotes.
 	AtApply
 )
 
@@ -22,8 +27,8 @@ type config struct {
 
 // configs holds the memberships that a node knows.
 //
-//  1. list[0] is the membership at the end of the last snapshot, or the initial one. It is an older one while a part
-//     of that snapshot is not applied. Each later element results from a config entry of the log.
+//  1. list[0] is the membership at the end of the last snapshot, or the initial one. It is an older one while the
+//     application has not reached that snapshot. Each later element results from a config entry of the log.
 //  2. now is the membership in force.
 type configs struct {
 	list []config
@@ -69,7 +74,7 @@ func (n *Node) addConfig(e *Entry) {
 }
 
 // cutConfigs forgets the memberships whose entries have been cut off the log. Otherwise the node would count by a
-// change that no other server has (thesis §4.1; TestFollowerUsesTheLastMembership).
+// change that its leader does not have (thesis §4.1; TestFollowerUsesTheLastMembership).
 func (n *Node) cutConfigs(last Index) {
 	c := &n.configs
 	for k := len(c.list) - 1; k > 0 && !n.rules.ConfigKept(c.list[k].index, last); k-- {

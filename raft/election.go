@@ -9,7 +9,7 @@ import (
 
 // This file elects a leader (Raft §5.2, §5.4.1). Two facts make an election safe. Each server has one vote in a term,
 // and any two majorities share a server, so a term has at most one leader. A server also refuses a candidate whose log
-// is behind its own, so the winner has every entry that a majority has committed.
+// is behind its own, so the winner has every committed entry.
 //
 //	follower --timeout--> pre-candidate --quorum of pre-votes--> candidate --quorum of votes--> leader
 //
@@ -24,8 +24,8 @@ func (n *Node) electionTimeout(out *sim.Effects) {
 	case n.role == Leader:
 		n.checkQuorum(out)
 	case n.lastContact != n.timerContact:
-		// The node has heard from a leader since the timer was set. To campaign now would depose that healthy leader
-		// (TestFollowerRemainsOneWhileItHearsFromALeader).
+		// The node has heard from a leader, or granted a vote, since the timer was set. To campaign now would disturb
+		// that server (TestFollowerRemainsOneWhileItHearsFromALeader).
 		n.setElectionTimer(out)
 	default:
 		out.Decide("hears from no leader", "campaign")
@@ -180,7 +180,7 @@ func (n *Node) noteCount(voters quorum.Members, answer, result string, out *sim.
 // It then disregards candidates (thesis §4.2.3), so that a removed server, or one with a bad link, cannot depose a
 // leader that works (TestFollowerOfALiveLeaderDisregardsCandidates).
 //
-// That is sound only with CheckQuorum. Without it, a leader that cannot hear its followers would keep them from
+// For progress, that needs CheckQuorum. Without it, a leader that cannot hear its followers would keep them from
 // electing another one.
 func (n *Node) hearsFromLeader() bool {
 	recent := n.role == Leader || n.now.Sub(n.lastContact) < n.ElectionMin
@@ -189,6 +189,10 @@ func (n *Node) hearsFromLeader() bool {
 
 // handlePreVote answers whether this node would vote for the sender in the term m.Term. It changes neither the term nor
 // the vote, so it may say yes to several pre-candidates.
+//
+// A comparison of the logs is not enough. If no client has written during a partition, the server that returns has an
+// up-to-date log. It would get the pre-votes, raise the term, and depose a healthy leader. So a node also refuses while
+// it hears from a leader (thesis §9.6).
 func (n *Node) handlePreVote(from sim.NodeID, m *RequestVote, out *sim.Effects) {
 	n.commitFromCandidate(m)
 	r := n.mail.requestVoteResponse.Take()
@@ -341,8 +345,9 @@ func (n *Node) becomeLeader(out *sim.Effects) {
 	out.Mark("leader-elected")
 
 	// The leader knows nothing of the other logs yet. It guesses that they equal its own, and probes backwards from
-	// there. Acknowledgements from a term that it led earlier must go, since another leader may have overwritten those
-	// entries (the planted bug "a leader keeps the rounds of its earlier term" shows that for reads).
+	// there. It forgets the answers from any term that it led earlier. Another leader may have overwritten the entries
+	// that they confirmed, and their rounds would confirm new reads (the planted bug "a leader keeps the rounds of its
+	// earlier term").
 	next := n.log.LastIndex() + 1
 	for i := range n.peers {
 		n.peers[i] = progress{next: next}

@@ -44,7 +44,7 @@ func (n *Node) freeInflight(slot quorum.Slot) {
 }
 
 // exceedsUncommitted reports whether a proposal of the given size would exceed the limits on uncommitted entries. These
-// bound the log of a leader that has lost its quorum. A single proposal may have any size.
+// bound the log of a leader that has lost its quorum. The first uncommitted proposal may have any size.
 func (n *Node) exceedsUncommitted(size int) bool {
 	return n.log.LastIndex() >= n.commit+Index(n.MaxUncommitted) ||
 		n.uncommitted > 0 && n.uncommitted+size > n.MaxUncommittedBytes

@@ -11,8 +11,9 @@ func (n *Node) handleAppendEntries(from sim.NodeID, m *AppendEntries, out *sim.E
 	r := n.mail.appendResponse.Take()
 	if !n.follow(from, m.Term, out) {
 		// The sender leads an earlier term, so its entries must not enter this log. It still gets an answer, from which
-		// it learns the later term and steps down. Otherwise this node would reject that leader for ever, while its own
-		// pre-votes fail because the others are content (TestStrandedNodeBringsTheLeaderDown).
+		// it learns the later term and steps down. This node may have its term from an election that it lost while it
+		// was cut off. Without the answer, it would reject the leader for ever, and the other followers would refuse
+		// its pre-votes (TestStrandedNodeBringsTheLeaderDown).
 		*r = AppendEntriesResponse{Term: n.term, Session: m.Session, Prev: m.Prev.Index}
 		n.tellTerm(from, r, out)
 		return
@@ -67,12 +68,14 @@ func (n *Node) follow(leader sim.NodeID, t Term, out *sim.Effects) bool {
 	return true
 }
 
-// accept brings the log in line with the entries of m, and returns the last index up to which it is
-// now known to equal the leader's.
+// accept stores the entries of m, and returns the last index up to which this log is now known to equal the leader's.
+// An entry conflicts if this log has another term at its index. It is then removed together with all later ones, and
+// that is the only time at which a follower cuts its log. The example shows the term of each entry:
 //
-//	leader  1 1 2 2 3       m: prev 2^1, entries 3^2 4^2 5^3
-//	before  1 1 2 1 1       4^1 conflicts: it and 5^1 are removed
-//	after   1 1 2 2 3
+//	index   1 2 3 4 5 6
+//	leader  1 1 2 4 4     m has the entries 3 to 5
+//	before  1 1 2 3 3 3   3 is already here; 4 conflicts, so 4 to 6 are removed
+//	after   1 1 2 4 4
 func (n *Node) accept(m *AppendEntries, out *sim.Effects) Index {
 	for i := range m.Entries {
 		e := &m.Entries[i]

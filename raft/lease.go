@@ -20,8 +20,8 @@ import (
 //  1. begun is in ascending order of rounds and of times, and has at most maxBegun elements.
 //  2. On a node that does not lead, begun is empty, until is 0 and over is false.
 type lease struct {
-	// begun are rounds that no quorum has answered yet: of heartbeats and of reads that found no lease. Others, and
-	// those that found no room, are taken for the one before, which began earlier.
+	// begun holds the start times of rounds that no quorum has answered yet. A round that is not listed counts as the
+	// last listed one before it, which is safe because that began earlier.
 	begun []begunRound
 	// until is when the lease ends, on the node's own clock; 0 if there never was one in this term.
 	until sim.Time
@@ -59,8 +59,8 @@ func (n *Node) LeaseRead(now sim.Time, id ReadID, out *sim.Effects) bool {
 	return true
 }
 
-// LeaseHeld reports whether the node leads, is sure at the time now of the step in progress that nobody has led since
-// its term began, and knows what is committed.
+// LeaseHeld reports whether the node leads, is sure at the time now of the step in progress that no other server has
+// led since its term began, and knows what is committed.
 func (n *Node) LeaseHeld(now sim.Time) bool {
 	if n.role != Leader || now >= n.lease.until {
 		return false

@@ -17,10 +17,10 @@ import (
 type reads struct {
 	// round is the last round begun.
 	round Round
-	// pending wait for a quorum to answer their round; those from unregistered on wait for the
-	// leader to commit in its term, before which it does not know what is committed.
+	// pending holds the reads that wait for a quorum to answer their round. The last ones, unregistered in number, have
+	// no round yet, since they wait for the leader's first commit.
 	pending      []pendingRead
-	unregistered int // how many at the end of pending
+	unregistered int
 	// done are answered; those before taken have been taken, and go with the next step. finished
 	// counts all that ever were.
 	done     []Read

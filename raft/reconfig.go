@@ -104,8 +104,8 @@ func (n *Node) configProposal(c Change) ConfigProposal {
 	return p
 }
 
-// refusesConfig is the default of Rules.RefusesConfig. The first two refusals protect safety, and the last two
-// availability.
+// refusesConfig is the default of Rules.RefusesConfig. ConfigPending and NoCommitInTerm protect safety, and
+// LearnerBehind and Unhealthy availability.
 func refusesConfig(p *ConfigProposal) Refusal {
 	switch {
 	case p.Pending:
@@ -124,7 +124,7 @@ func refusesConfig(p *ConfigProposal) Refusal {
 		// If the new voter is needed for a quorum, commits would stop until it has caught up (thesis §4.2.1).
 		return LearnerBehind
 	case p.Now.Voters.Incoming.Len() == 1 && p.Next.Voters.Incoming.Len() == 2:
-		return Accepted // the second voter cannot have answered yet, so the next case would always refuse it
+		return Accepted // a new second voter cannot have answered yet, so the next case would refuse it
 	case p.Next.Voters.VoteResult(p.Active, 0) != quorum.Won:
 		// Without a live quorum of the new membership, nothing could be committed any more, not even the reverse
 		// change.
@@ -144,8 +144,8 @@ func (n *Node) switchToConfig(out *sim.Effects) {
 	c := &n.configs.now
 	switch {
 	case n.rules.Retires(n.isVoter()):
-		// A removed leader continues until its removal is committed, without counting itself. If it left earlier, it
-		// might be the only server that can be elected, and would have to return (thesis §4.2.2;
+		// A removed leader continues until its removal is committed, without counting itself. Until then, it may be the
+		// only server whose log can win an election, so stepping down would gain nothing (thesis §4.2.2;
 		// TestLeaderRemovesItself).
 		if n.configChanged = c.index > n.commit; !n.configChanged {
 			out.Mark("removed-leader-stepped-down")

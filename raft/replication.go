@@ -193,7 +193,7 @@ func (n *Node) lastOfBatch(slot quorum.Slot) Index {
 func (n *Node) sendHeartbeat(slot quorum.Slot, shared *AppendEntries, out *sim.Effects) *AppendEntries {
 	prev := n.match[slot]
 	t, ok := n.log.Term(prev)
-	if !ok { // compacted: every log matches before its first entry
+	if !ok { // that entry is compacted, but all logs match at the index 0
 		prev, t = 0, 0
 	}
 	shared = n.appendMessage(shared, Position{t, prev}, prev, n.peers[slot].session)
@@ -290,10 +290,12 @@ func (n *Node) rejected(slot quorum.Slot, m *AppendEntriesResponse, out *sim.Eff
 	case p.flow == replicating && m.Prev > match:
 		n.setFlow(p, probing)
 		p.next = match + 1
-	case n.PaceProbes && m.Prev <= match: // the follower has lost its disk; the next probe would be the same
+	case n.PaceProbes && m.Prev <= match:
+		// The answer is late, or the follower has lost its disk. Another probe now would only be rejected again.
 	case p.flow == probing && m.Prev == p.next-1:
-		// Each side skips its entries with a later term than the other has there, since none of them can match. To step
-		// back by one entry would cost a round trip for each (TestProbesSkipWholeTerms).
+		// The hint is the follower's last entry that can match. The leader also skips its own entries whose terms are
+		// later than that of the hint. To step back by one entry would cost a round trip for each
+		// (TestProbesSkipWholeTerms).
 		try := m.Hint.Index
 		if try > n.log.base.Index {
 			try = n.log.hint(try, m.Hint.Term).Index
@@ -323,7 +325,7 @@ func (n *Node) advanceCommit(out *sim.Effects) {
 	}
 
 	// A quorum is not enough for an entry of an earlier term (§5.4.2, figure 8). A server whose last entry has a term
-	// in between could still win an election, and overwrite it on all of them. Once an entry of this term is on a
+	// in between could still win an election, and overwrite it on every server. Once an entry of this term is on a
 	// quorum, every winner must have that entry, and so all before it (TestFigure8EntryOfAnOldTermCanBeOverwritten).
 	if t, _ := n.log.Term(i); !n.rules.CommitAllowed(t, n.term) {
 		return

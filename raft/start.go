@@ -55,7 +55,8 @@ func (n *Node) load(d *sim.Disk, out *sim.Effects) error {
 	return nil
 }
 
-// useSavedCommit applies Config.SavedCommit to the log just read. A damaged disk may have lost that entry.
+// useSavedCommit restores the commit index from Config.SavedCommit, unless a damaged disk has lost that entry. After a
+// forced membership, it also cuts the log there, as etcd does.
 func (n *Node) useSavedCommit() {
 	if n.SavedCommit == nil {
 		return

@@ -11,7 +11,9 @@ import (
 // durable until a sync has ended, and the node keeps working meanwhile. So each promise waits for the sync that covers
 // it: messages wait in reply, and the node's own vote and acknowledgement in synced.
 //
-// The commit index is not saved, since the next leader tells it again.
+// The commit index may be lost. Committed entries stay in the logs of a majority, so the next leader has them. It
+// commits them again with the first entry of its own term, and tells the followers. Only membership changes need more;
+// see inferCommit.
 
 // LogFile and SnapshotFile name the files of a node: the segments of its write-ahead log begin with
 // the one, the other is its last snapshot.
@@ -93,8 +95,8 @@ type disk struct {
 	durable Index
 	// dirty says that something was written that no sync has been asked for.
 	dirty bool
-	// snapshot and segment are what the writes since the last sync were also about: that a snapshot
-	// file was written, and that the log was rewritten into this segment.
+	// snapshot is set if a snapshot file has been written since the last sync began. segment, if not 0, is the new
+	// segment into which the log has been rewritten since then.
 	snapshot bool
 	segment  wal.SegmentID
 	// missesSnapshot is set if the log on the disk did not reach the snapshot at the start, as after a crash in the

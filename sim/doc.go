@@ -53,10 +53,10 @@
 //		// digest 1e3c3e724d44a7e7
 //	}
 //
-// A [Machine] is one process. Its method Step gets an [Event] and responds with [Effects], such as messages, writes
-// and timers. The [World] takes the earliest event, steps the machine, shows the step to every [Observer], carries
-// out the effects, and goes on with the next event. All of this happens in one thread. Whatever nothing forces, such
-// as the delay of a message, its loss, or the order of simultaneous events, is a decision of the [Chooser].
+// A [Machine] is one process. Its method Step gets an [Event] and responds with [Effects], such as messages, writes and
+// timers. The [World] takes the earliest event, steps the machine, shows the step to every [Observer], carries out the
+// effects, and goes on with the next event. All of this happens in one thread. Each open question, such as the delay of
+// a message, its loss, or the order of simultaneous events, is a decision of the [Chooser].
 //
 // Equal [Config] and equal choices give equal runs, event by event, and so equal 64-bit digests: on every
 // architecture, in every process, and at every GOMAXPROCS.
@@ -90,7 +90,7 @@
 // observer sees all steps. [View.Revisit] asks for a server's next step, and [View.RevisitAt] for a step by a
 // deadline.
 //
-// The function in [Config].Topics reports the changes of a server's role, log, committed position and applied
-// position. Without it, each step has all these topics. The function must compare the server's state with a copy of
-// its own, since a faulty server would not announce a change.
+// The function in [Config].Topics reports the changes of a server's role, log, committed position and applied position.
+// Without it, each step has all these topics. The function must keep the previous state itself, and compare with that,
+// since a faulty server would not announce a change.
 package sim

@@ -80,7 +80,8 @@ func (w *World) step(n *process) {
 	}
 
 	// The observers see the step before its effects are carried out. After a violation they are not carried out at all,
-	// so the run ends in the state that shows the cause.
+	// so the run ends in the state that shows the cause. An external machine, which stands for a whole program, can end
+	// the run within its step; the observers are then skipped.
 	if (n.external == nil || w.result.Violation == nil) && w.observeStep(n) {
 		if w.cfg.Trace != nil {
 			w.traceStep()
@@ -116,8 +117,8 @@ func (w *World) stepOrExit(n *process, now Time) {
 	returned = true
 }
 
-// ownsPanic reports whether m is a machine of the harness, such as its default client, that is panicking in schism's
-// own code. Such a panic is no bug of the system under test, so the world does not recover from it.
+// ownsPanic reports whether m is a machine of the harness, such as its default client, that is panicking in the
+// harness's own code. Such a panic is no bug of the system under test, so the world does not recover from it.
 func ownsPanic(m Machine) bool {
 	harness, ok := m.(interface{ OwnsPanic() bool })
 	return ok && harness.OwnsPanic()

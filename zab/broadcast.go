@@ -11,8 +11,8 @@ import "schism/sim"
 //	Commit(zxid)                  -->  applies it
 //
 // A zxid is the leader's epoch and a counter. The channels keep their order, so a follower gets the proposals without
-// gaps, and needs no check of the previous entry as in Raft. It never refuses a single proposal: if anything is wrong,
-// it leaves the leader, and synchronizes again.
+// gaps, and the leader never has to search for the place where their logs match, as it does in Raft. It never refuses a
+// single proposal: if anything is wrong, it leaves the leader, and synchronizes again.
 
 // Propose proposes a transaction with the given data, which the peer keeps, and returns its zxid. It may never be
 // committed if this server loses the leadership. Propose returns false if the server does not lead, has too many

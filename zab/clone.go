@@ -146,8 +146,8 @@ func (l *link) encode(e *encoder) {
 }
 
 func (l *leading) encode(e *encoder) {
-	e.u64(uint64(l.epoch), flag(l.epochChosen), flag(l.epochDurable), flag(l.electionFinished))
-	e.u64(uint64(l.connected), uint64(l.electing), uint64(l.accepted), uint64(l.initialEpoch))
+	e.u64(uint64(l.epoch), flag(l.epochChosen), flag(l.epochDurable), flag(l.discovered))
+	e.u64(uint64(l.connected), uint64(l.promised), uint64(l.synced), uint64(l.initialEpoch))
 	e.position(l.initial)
 	e.u64(uint64(l.counter), uint64(l.designated), uint64(l.tick), flag(l.half))
 	for i := range l.learners {

@@ -12,7 +12,7 @@ import "schism/sim"
 //
 // Each server has two epochs on its disk. The accepted epoch is the last one that it has promised, and the current
 // epoch is the last one whose history it has taken over. Any two quorums share a server, so after this phase no earlier
-// leader can commit anything, and no other server can get this epoch.
+// leader can get a quorum for a new proposal, and no other server can get this epoch.
 //
 // In the paper, the leader now fetches the best history of the quorum. Here, as in ZooKeeper, the election has chosen
 // the server with that history, and the leader only checks that no follower is ahead.
@@ -24,11 +24,11 @@ type leading struct {
 	epoch                     Epoch
 	epochChosen, epochDurable bool
 	// These are the three quorums that a leader needs in turn. connected holds the voters that have reported their
-	// accepted epochs, electing those that have promised the new epoch, and accepted those that have accepted the
+	// accepted epochs, promised those that have promised the new epoch, and synced those that have taken over the
 	// history (connectingFollowers, electingFollowers, newLeaderProposal's acks).
-	connected, electing, accepted Servers
-	// electionFinished is set once a quorum has promised, which ends discovery.
-	electionFinished bool
+	connected, promised, synced Servers
+	// discovered is set once a quorum has promised, which ends discovery (electionFinished).
+	discovered bool
 	// initialEpoch and initial are the leader's current epoch and the end of its history when it was elected
 	// (leaderStateSummary).
 	initialEpoch Epoch
@@ -141,8 +141,8 @@ func (p *Peer) handleFollowerInfo(slot Slot, c sim.ChanID, m *FollowerInfo, out 
 	case l.epochDurable:
 		out.SendOn(c, &LeaderInfo{l.epoch})
 	case !l.epochChosen && p.voters().Has(slot):
-		// The epoch must exceed all that a quorum has accepted. Each earlier leader had a quorum too, so this one is
-		// later than theirs, and its zxids cannot repeat theirs (TestLeaderProposesALaterEpochThanItsFollowersHave).
+		// The epoch must exceed all that a quorum has accepted. Each earlier leader had a quorum too, so the new epoch
+		// is later than theirs, and its zxids cannot repeat theirs (TestLeaderProposesALaterEpochThanItsFollowersHave).
 		l.connected = l.connected.With(slot)
 		l.epoch = p.rules.NextEpoch(l.epoch, m.AcceptedEpoch)
 		p.chooseEpoch(out)
@@ -176,14 +176,14 @@ func (p *Peer) leaderDuty(what Duty, out *sim.Effects) {
 				out.SendOn(x.channel, &LeaderInfo{l.epoch})
 			}
 		}
-		l.electing = l.electing.With(p.self)
+		l.promised = l.promised.With(p.self)
 		p.finishDiscovery(out)
 	case DutyHistory:
 		p.writeEpoch(CurrentEpochFile, l.epoch, out)
 		p.afterSync(duty{what: DutyCurrentEpoch, epoch: l.epoch}, out)
 	case DutyCurrentEpoch:
 		p.currentEpoch = l.epoch
-		l.accepted = l.accepted.With(p.self)
+		l.synced = l.synced.With(p.self)
 		l.acked[p.self] = max(l.acked[p.self], l.initial.Index)
 		p.establish(out)
 	}
@@ -200,7 +200,7 @@ func (p *Peer) handleAckEpoch(slot Slot, m *AckEpoch, out *sim.Effects) {
 
 	x.stage, x.last = promised, m.Last
 	switch {
-	case l.electionFinished:
+	case l.discovered:
 		// A quorum has confirmed that the leader has all committed transactions. If this latecomer has more, those were
 		// never committed, and the synchronization removes them (TestLeaderCutsBackWhoKnowsMoreAndComesLate).
 		p.syncLearner(slot, out)
@@ -208,13 +208,14 @@ func (p *Peer) handleAckEpoch(slot Slot, m *AckEpoch, out *sim.Effects) {
 		// The learner had accepted this epoch before, perhaps from a rival that chose the same number. If its promise
 		// counted twice, one epoch could have two leaders (the planted bug "a repeated promise counts").
 	case p.rules.Ahead(m.CurrentEpoch, m.Last, l.initialEpoch, l.initial.Zxid):
-		// The follower may have committed transactions that this server lacks, so its promise must not count. A quorum
+		// The follower has a later current epoch, or the same and a later zxid; isBetter gives the reason for that
+		// order. It may have committed transactions that this server lacks, so its promise must not count. A quorum
 		// without such followers proves that the leader has them all (TestLeaderDoesNotLeadWhoKnowsMore).
 		out.Decide("the follower knows more", "do not lead it")
 		out.Mark("follower-ahead")
 		p.dropLearner(slot, out)
 	case p.voters().Has(slot):
-		l.electing = l.electing.With(slot)
+		l.promised = l.promised.With(slot)
 		p.finishDiscovery(out)
 	}
 }
@@ -223,12 +224,12 @@ func (p *Peer) handleAckEpoch(slot Slot, m *AckEpoch, out *sim.Effects) {
 // that of the new epoch.
 func (p *Peer) finishDiscovery(out *sim.Effects) {
 	l := &p.lead
-	open := func(e *Ensemble) bool { return p.rules.EpochOpen(e, l.electing, p.self) }
-	if l.electionFinished || !p.everyQuorum(open) {
+	open := func(e *Ensemble) bool { return p.rules.EpochOpen(e, l.promised, p.self) }
+	if l.discovered || !p.everyQuorum(open) {
 		return
 	}
 
-	l.electionFinished, p.phase = true, Synchronization
+	l.discovered, p.phase = true, Synchronization
 	p.afterSync(duty{what: DutyHistory, epoch: l.epoch}, out)
 	for i := range l.learners {
 		if l.learners[i].stage == promised {
@@ -247,11 +248,11 @@ func (p *Peer) dropLearner(slot Slot, out *sim.Effects) {
 	if !l.epochChosen {
 		l.connected = l.connected.Without(slot)
 	}
-	if !l.electionFinished {
-		l.electing = l.electing.Without(slot)
+	if !l.discovered {
+		l.promised = l.promised.Without(slot)
 	}
 	if p.phase != Broadcast {
-		l.accepted = l.accepted.Without(slot)
+		l.synced = l.synced.Without(slot)
 	}
 }
 

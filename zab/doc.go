@@ -61,10 +61,9 @@
 // each step, this machine takes the results: a snapshot to restore ([Peer.TakeRestore]), committed transactions to
 // apply ([Peer.NextCommitted], [Peer.Applied]) and requests that other servers forwarded ([Peer.TakeForwarded]).
 //
-// Terms are those of Apache ZooKeeper, and functions name the ZooKeeper classes that they follow. Where
-// ZooKeeper is known to be wrong, this package follows the paper: a snapshot has only committed transactions, an
-// interrupted synchronization leaves nothing behind, and each write of a synchronization is durable before the next
-// one.
+// Terms are those of Apache ZooKeeper, and functions name the ZooKeeper classes that they follow. Where ZooKeeper is
+// known to be wrong, this package keeps the guarantees of the paper: a snapshot has only committed transactions, a
+// learner changes nothing before NewLeader arrives, and each write of a synchronization is durable before the next one.
 //
 // Quorums can be majorities, weighted or hierarchical. There can be observers, and a reconfiguration changes the
 // ensemble. Servers communicate over FIFO channels.

@@ -11,8 +11,9 @@ import (
 // a quorum agrees, the winner tries to lead.
 //
 // Unlike in Raft, a vote promises nothing and is not written to the disk, so two servers may both believe that they
-// have won. Safety comes from discovery, in which only one of them gets a quorum for its epoch. The election serves
-// progress: it finds the server with the best history, so that discovery succeeds, and the leader needs to fetch none.
+// have won. Safety comes from discovery, in which each epoch gets at most one leader, and a later epoch shuts out the
+// earlier ones. The election serves progress: it finds the server with the best history, so that discovery succeeds,
+// and the leader needs to fetch none.
 
 // election is the state of one server in an election (FastLeaderElection.lookForLeader).
 type election struct {
@@ -133,12 +134,13 @@ func (p *Peer) handleNotification(slot Slot, n *Notification, out *sim.Effects) 
 	case n.State == Looking:
 		p.handleLookingVote(slot, n, out)
 	case n.State != Observing:
-		p.handleEstablishedVote(slot, n, out)
+		p.handleDecidedVote(slot, n, out)
 	}
 }
 
-// answersOutsider reports whether this server answers n, whose sender is none of its voters. Edited lists do not
-// spread, so two servers can remain outsiders for each other. Neither may then answer an answer.
+// answersOutsider reports whether this server answers n, whose sender is none of its voters. If an operator has edited
+// a member list by hand (isLocal; see forced.go), two servers can remain outsiders for each other. They then answer
+// only a server that is looking, or their answers would never stop.
 func (p *Peer) answersOutsider(n *Notification) bool {
 	isOfUse := p.state != Looking || n.counts(p.self)
 	if isLocal(p.ensemble.Version) || isLocal(n.Ensemble.Version) {
@@ -147,8 +149,8 @@ func (p *Peer) answersOutsider(n *Notification) bool {
 	return isOfUse || p.voters().Has(p.self)
 }
 
-// counts reports whether the sender of n takes s for a voter. Otherwise it would answer each notification of s, so s
-// must not answer in turn, or the two would never stop.
+// counts reports whether the sender of n takes s for a voter. A server answers each notification of a non-voter. So if
+// the result is false, s must not answer in turn, or the two would never stop.
 func (n *Notification) counts(s Slot) bool {
 	return n.Ensemble.Voters.Has(s) || n.Next != nil && n.Next.Voters.Has(s)
 }
@@ -160,8 +162,11 @@ func (p *Peer) candidate(n *Notification) (Slot, bool) {
 	return slot, ok && (p.voters().Has(slot) || n.Next != nil && n.Next.Voters.Has(slot))
 }
 
-// isBetter reports whether the vote in n beats b. The epoch comes before the zxid, since a server with a later current
-// epoch has a history that a later leader has chosen. A server without weight can never lead.
+// isBetter reports whether the vote in n beats b. A server without weight can never lead.
+//
+// The current epoch is compared before the zxid, here and in discovery. Suppose that only n1 has logged 1:5. The leader
+// of the epoch 2 lacks it, so a quorum commits a history that ends at 1:4, and clients read that state. If n1 later won
+// by its higher zxid, a proposal of the epoch 1 would be delivered after the epoch 2 had begun without it.
 func (p *Peer) isBetter(n *Notification, b Vote) bool {
 	slot, ok := p.candidate(n)
 	if !ok {
@@ -185,7 +190,7 @@ func (p *Peer) isBetter(n *Notification, b Vote) bool {
 // them restarts.
 func (p *Peer) handleLookingVote(slot Slot, n *Notification, out *sim.Effects) {
 	e := &p.election
-	if e.refused.Leader != 0 && n.PeerEpoch <= e.refused.PeerEpoch { // a learner of that leader has lost it
+	if e.refused.Leader != 0 && n.PeerEpoch <= e.refused.PeerEpoch { // the refused leader is losing its learners
 		e.refused = Vote{}
 		p.startElection(out)
 	}
@@ -221,7 +226,7 @@ func (p *Peer) handleLookingVote(slot Slot, n *Notification, out *sim.Effects) {
 }
 
 // countVotes checks whether a quorum votes as this server does. It then waits for FinalizeWait, since a server with a
-// better history may be just a little slower. Discovery would refuse to lead that server.
+// better history may be just a little slower. The winner could not count that server's promise.
 func (p *Peer) countVotes(out *sim.Effects) {
 	e := &p.election
 	var agree Servers
@@ -237,16 +242,16 @@ func (p *Peer) countVotes(out *sim.Effects) {
 	}
 }
 
-// handleEstablishedVote handles the notification of a server that follows or leads. That lets a late or restarted
-// server join the existing leader, without disturbing it by an election (TestLateServerJoinsALeaderThatAQuorumFollows).
-func (p *Peer) handleEstablishedVote(slot Slot, n *Notification, out *sim.Effects) {
+// handleDecidedVote handles the notification of a server that follows or leads. That lets a late or restarted server
+// join the existing leader, without disturbing it by an election (TestLateServerJoinsALeaderThatAQuorumFollows).
+func (p *Peer) handleDecidedVote(slot Slot, n *Notification, out *sim.Effects) {
 	if _, ok := p.candidate(n); !ok {
 		return
 	}
 	e := &p.election
 	if n.Leader == e.refused.Leader && n.PeerEpoch == e.refused.PeerEpoch {
-		// ZooKeeper tries that leader again and again, each time in a new round. To wait for the next election, and
-		// to begin a new round then, has the same effect.
+		// This server has refused that leader for its old epoch. ZooKeeper keeps trying it in ever new rounds, and so
+		// is heard in the next election. This server waits instead, and begins a new round when that election comes.
 		return
 	}
 

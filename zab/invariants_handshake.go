@@ -33,9 +33,9 @@ func owedByLeader(p *Peer) string {
 	switch {
 	case !l.epochDurable && (l.epochChosen || quorum(l.connected)):
 		return "propose its epoch"
-	case l.epochDurable && !l.electionFinished && quorum(l.electing.With(p.self)):
+	case l.epochDurable && !l.discovered && quorum(l.promised.With(p.self)):
 		return "begin the synchronization"
-	case l.electionFinished && (!l.accepted.Has(p.self) || quorum(l.accepted)):
+	case l.discovered && (!l.synced.Has(p.self) || quorum(l.synced)):
 		return "establish its epoch"
 	}
 	return ""

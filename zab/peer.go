@@ -8,8 +8,8 @@ const (
 	electionTimer sim.TimerID = iota
 	// tickTimer is the leader's clock.
 	tickTimer
-	// readTimer runs out when a learner has not heard from its leader, and initTimer when it, or a leader that
-	// begins, has not got anywhere.
+	// readTimer ends a learner's wait for the next message of its leader. A learner is a follower or an observer.
+	// initTimer ends the time in which a leader or a learner must reach the phase of broadcast.
 	readTimer
 	initTimer
 	// connectTimer is the pause before a learner dials its leader again.
@@ -36,7 +36,7 @@ const (
 // that Handles is true for, and after every Step takes what has become available, from TakeRestore, NextCommitted
 // and TakeForwarded.
 //
-//  1. currentEpoch ≤ acceptedEpoch, and neither decreases. The second is what has been written, the first durable.
+//  1. currentEpoch ≤ acceptedEpoch, and neither decreases. currentEpoch changes only once it is durable.
 //  2. applied ≤ applying ≤ committed ≤ history.LastIndex, and history.Base ≤ snapshot ≤ committed; applied and
 //     committed never decrease.
 //  3. durable ≤ history.LastIndex: everything up to there would survive a loss of power.
@@ -225,8 +225,8 @@ func (p *Peer) receive(ev *sim.Event, out *sim.Effects) {
 	}
 }
 
-// lookForLeader stops following or leading for the given reason, and begins an election. It is the answer to every
-// failure and every unexpected message.
+// lookForLeader stops following or leading for the given reason, and begins an election. It is the usual answer to a
+// timeout, a lost channel or an unexpected message.
 func (p *Peer) lookForLeader(why string, out *sim.Effects) {
 	out.Decide(why, "look for a leader")
 	p.leave(out)

@@ -14,8 +14,12 @@ import "schism/sim"
 //
 // Raft has no such phase: its leader repairs each log while it already takes proposals.
 
-// committedEnd returns the last transaction that a learner must take as committed: the end of the leader's initial
-// history, or its last commit since.
+// committedEnd returns the last transaction that a learner gets with a Commit: the end of the leader's initial history,
+// or its last commit since.
+//
+// The initial history is truly committed only once a quorum has accepted it. Its Commit messages can leave earlier
+// because a learner applies nothing before UpToDate. Until then, they only mark the transactions that it must write
+// before it acknowledges.
 func (p *Peer) committedEnd() Index { return max(p.lead.initial.Index, p.committed) }
 
 // syncLearner sends a learner the difference between their histories. From then on, the learner also gets each new
@@ -28,7 +32,8 @@ func (p *Peer) syncLearner(slot Slot, out *sim.Effects) {
 	end := p.committedEnd()
 
 	// Find the last transaction that both have. With Diff, the learner only lacks some. With Trunc, it also has
-	// proposals of an earlier leader that this one lacks, so no quorum had them. With Snap, it is too far behind.
+	// proposals of an earlier leader that this one lacks, so they were never committed. With Snap, it is too far
+	// behind.
 	choice := p.rules.ChooseSync(x.last, LogView{
 		Base: p.history.base.Zxid, Txns: p.history.Txns(p.history.base.Index, end), Last: p.history.position(end).Zxid})
 	m := &Sync{Mode: choice.Mode}
@@ -116,6 +121,10 @@ func (p *Peer) commitQueued(z Zxid, out *sim.Effects) {
 // handleNewLeader accepts the history that the leader has sent. It writes the snapshot, the committed transactions and
 // the epoch, each durably before the next, and only then acknowledges. The leader commits on that acknowledgement, so a
 // loss of power must not undo any of them (ZK-4643, ZK-3911). The outstanding proposals stay in the queue (ZK-4394).
+//
+// The paper stores the history and the epoch in one atomic step. Two files cannot be written in that way, so the order
+// takes its place. A crash in between leaves the new history with the old epoch. That is harmless: the history has all
+// committed transactions, and the server has acknowledged nothing. The reverse would be fatal; see learnerDuty.
 func (p *Peer) handleNewLeader(m *NewLeader, out *sim.Effects) {
 	n := &p.learn
 	if n.stage != syncing || m.Epoch != n.epoch || n.ensemble != nil {
@@ -125,8 +134,8 @@ func (p *Peer) handleNewLeader(m *NewLeader, out *sim.Effects) {
 
 	n.ensemble = m.Ensemble
 	if n.sync.Mode != Snap {
-		// A follower may drop a logged proposal only here, or for a snapshot below: a leader with a quorum of promises
-		// lacks it, so it was never committed. If it stayed, this follower alone would apply it
+		// In the protocol, a follower drops a logged proposal only here, or for a snapshot below: a leader with a
+		// quorum of promises lacks it, so it was never committed. If it stayed, this follower alone would apply it
 		// (TestFollowerCutsOffWhatFailedWithItsLeader).
 		p.cutHistory(n.sync.At.Index, out)
 		p.acceptHistory(out)
@@ -189,7 +198,7 @@ func (p *Peer) acceptHistory(out *sim.Effects) {
 // clients transactions that a later leader could still remove.
 func (p *Peer) establish(out *sim.Effects) {
 	l := &p.lead
-	if p.phase != Synchronization || !l.accepted.Has(p.self) || !p.quorum(l.accepted) {
+	if p.phase != Synchronization || !l.synced.Has(p.self) || !p.quorum(l.synced) {
 		return
 	}
 
@@ -214,7 +223,7 @@ func (p *Peer) newLeaderAcked(slot Slot, out *sim.Effects) {
 	l, x := &p.lead, &p.lead.learners[slot]
 	x.stage = accepted
 	if !x.observer {
-		l.accepted = l.accepted.With(slot)
+		l.synced = l.synced.With(slot)
 		l.acked[slot] = max(l.acked[slot], x.synced)
 	}
 

@@ -36,8 +36,8 @@ func (z Zxid) follows(prev Zxid) bool {
 	return z.Epoch() > prev.Epoch() && z.Counter() == 1
 }
 
-// Index is the place of a transaction in the history, from 1 without gaps; 0 is before the first. The protocol
-// itself names transactions by Zxid only.
+// Index is the place of a transaction in the history, from 1 without gaps; 0 is before the first. ZooKeeper has only
+// zxids; the index makes comparisons and lookups simple.
 type Index uint64
 
 // Position is a place in the history by both names.
