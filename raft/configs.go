@@ -49,7 +49,7 @@ func (c *configs) at(i Index) config {
 	return c.list[k]
 }
 
-// trim forgets the memberships that had been replaced by the entry i.
+// trim forgets the memberships that are no longer in force at the entry i.
 func (c *configs) trim(i Index) {
 	k := 0
 	for k+1 < len(c.list) && c.list[k+1].index <= i {

@@ -17,7 +17,8 @@
 //	rules.go                 each decision as a small function, which a test can replace by a bug
 //
 // The files ghost*.go and invariants*.go are the checks, which watch the protocol from outside. Begin with
-// invariants.go. A comment that names a test, such as TestElectionRejectsStaleLog, says where the rule is shown.
+// invariants.go. A comment that names a test, such as TestElectionRejectsStaleLog, says where the rule is shown. The
+// tests in scenarios/examples/classics show the main rules on a whole cluster.
 //
 // # An example
 //
@@ -85,17 +86,17 @@
 // A [Conformance] and a [Ghost] check these rules, which are listed by the ID of their violation. The sections are
 // those of the Raft paper, or of Ongaro's thesis.
 //   - raft-term-rule: a later term is adopted; a leader of an earlier one is rejected (§5.1).
-//   - raft-timer-rule: timeouts are random, in range and always set; only a leader's message or a granted vote
-//     restarts one (figure 2).
+//   - raft-timer-rule: timeouts are random, in range and always set; of all messages, only a leader's
+//     or a granted request for a vote restarts one (figure 2).
 //   - raft-vote-rule: a vote or pre-vote is granted exactly if term, earlier vote, log, current leader and lease
 //     allow it (§5.4.1, thesis §4.2.3, §9.6).
-//   - raft-one-vote: term and vote are durable before they are sent (figure 2).
+//   - raft-one-vote: term and vote are durable before they are sent, except in a pre-vote (figure 2).
 //   - raft-campaign-rule: only an eligible voter campaigns; it asks all voters, and needs a quorum of this campaign
 //     in both halves of a joint membership (§5.2, thesis §4.3).
 //   - raft-follower-rule: a follower accepts exactly the matching entries, commits no further, and acknowledges them
 //     once durable (§5.3).
 //   - raft-replication-rule: a leader appends an empty entry, sends heartbeats to all members, and commits exactly
-//     when a quorum of its present members has acknowledged in its term (§5.3, §8).
+//     when a quorum of its present members has acknowledged it to this leader (§5.3, §8).
 //   - raft-commit-quorum: only an entry of the current term is committed by counting (§5.4.2).
 //   - raft-limit-rule: batches, chunks, entries in flight and uncommitted entries keep their limits (thesis §10.2).
 //   - raft-step-down-rule: a leader without a quorum steps down and releases its transfer and lease; a disk error
@@ -103,7 +104,7 @@
 //   - raft-transfer-rule: a transfer stops proposals, and goes to a voter with the whole log; only the current
 //     leader's is obeyed (thesis §3.10).
 //   - raft-config-safety: one membership change at a time, after a commit in the term; a removed leader steps down
-//     (thesis §4.1).
+//     (thesis §4.1, and its correction of 2015).
 //   - raft-membership-rule: a promoted learner has caught up; a change leaves a live quorum; removed servers get no
 //     entries (thesis §4.2.1).
 //   - raft-read-rule: a read needs a commit in the term, and a quorum's answers to a round that began after it

@@ -13,7 +13,7 @@ import (
 //
 //	follower --timeout--> pre-candidate --quorum of pre-votes--> candidate --quorum of votes--> leader
 //
-// Each role returns to follower when it learns of a later term.
+// Each role returns to follower when it adopts a later term.
 
 // electionTimeout handles the end of the election timer. A leader uses that timer to check its quorum, and any other
 // node to start an election.
@@ -24,8 +24,8 @@ func (n *Node) electionTimeout(out *sim.Effects) {
 	case n.role == Leader:
 		n.checkQuorum(out)
 	case n.lastContact != n.timerContact:
-		// The node has heard from a leader, or granted a vote, since the timer was set. To campaign now would disturb
-		// that server (TestFollowerRemainsOneWhileItHearsFromALeader).
+		// The node has heard from a leader, or granted a vote, since the timer was set, so its timeout is not over
+		// (TestFollowerRemainsOneWhileItHearsFromALeader).
 		n.setElectionTimer(out)
 	default:
 		out.Decide("hears from no leader", "campaign")
@@ -105,8 +105,9 @@ func (n *Node) becomePreCandidate(out *sim.Effects) {
 // becomeCandidate votes for this node in a new term, and asks for the other votes (Raft §5.2). byTransfer is set if the
 // leader has asked for this election.
 //
-// The node counts its own vote only once that is on its disk; see synced. Otherwise it could win, lose power, and give
-// the same term's vote to another candidate (TestCandidateCountsItsOwnVoteWhenItIsDurable).
+// The requests leave, and the node's own vote counts, only once that vote is on the disk; see synced. Otherwise it
+// could win, lose power, and give the same term's vote to another candidate
+// (TestCandidateCountsItsOwnVoteWhenItIsDurable).
 func (n *Node) becomeCandidate(byTransfer bool, out *sim.Effects) {
 	n.role, n.leader = Candidate, 0
 	n.term, n.vote = n.term+1, n.ID()
@@ -180,8 +181,8 @@ func (n *Node) noteCount(voters quorum.Members, answer, result string, out *sim.
 // It then disregards candidates (thesis §4.2.3), so that a removed server, or one with a bad link, cannot depose a
 // leader that works (TestFollowerOfALiveLeaderDisregardsCandidates).
 //
-// For progress, that needs CheckQuorum. Without it, a leader that cannot hear its followers would keep them from
-// electing another one.
+// Without CheckQuorum, the result is always false. A leader that cannot hear its followers would otherwise keep them
+// from electing another one.
 func (n *Node) hearsFromLeader() bool {
 	recent := n.role == Leader || n.now.Sub(n.lastContact) < n.ElectionMin
 	return n.CheckQuorum && n.rules.Sticky(n.leader != 0, recent)
@@ -300,7 +301,8 @@ func (n *Node) commitForVotes() Position {
 }
 
 // commitIfMatches raises the commit index to p, which another server knows to be committed, and reports whether it did.
-// The log must have that very entry, with the same term. Another entry at that index is one that has lost.
+// The log must have that very entry, with the same term. Another entry at that index comes from another leader, and
+// will be overwritten.
 func (n *Node) commitIfMatches(p Position) bool {
 	if p.Index <= n.commit || !n.log.matches(p) {
 		return false
@@ -346,8 +348,8 @@ func (n *Node) becomeLeader(out *sim.Effects) {
 
 	// The leader knows nothing of the other logs yet. It guesses that they equal its own, and probes backwards from
 	// there. It forgets the answers from any term that it led earlier. Another leader may have overwritten the entries
-	// that they confirmed, and their rounds would confirm new reads (the planted bug "a leader keeps the rounds of its
-	// earlier term").
+	// that they confirmed, and since rounds begin at 0 again, they would confirm new reads (the planted bug "a leader
+	// keeps the rounds of its earlier term").
 	next := n.log.LastIndex() + 1
 	for i := range n.peers {
 		n.peers[i] = progress{next: next}

@@ -69,8 +69,8 @@ func (n *Node) follow(leader sim.NodeID, t Term, out *sim.Effects) bool {
 }
 
 // accept stores the entries of m, and returns the last index up to which this log is now known to equal the leader's.
-// An entry conflicts if this log has another term at its index. It is then removed together with all later ones, and
-// that is the only time at which a follower cuts its log. The example shows the term of each entry:
+// An entry conflicts if this log has another term at its index. It is then removed together with all later ones, and no
+// other AppendEntries removes anything. The example shows the term of each entry:
 //
 //	index   1 2 3 4 5 6
 //	leader  1 1 2 4 4     m has the entries 3 to 5

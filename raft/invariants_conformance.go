@@ -47,9 +47,9 @@ type monitor struct {
 	was nodeState
 	// joins is set if the node has the name of an earlier server.
 	joins bool
-	// armed is the start of the election timeout for which the timer was set. loyal is the end of the last lease that a
-	// leader may have derived from the node's answers.
-	armed, loyal sim.Time
+	// timerContact is the start of the election timeout for which the timer was set. grantedUntil is the end of the
+	// last lease that a leader may have derived from the node's answers.
+	timerContact, grantedUntil sim.Time
 	// votes holds the servers that have granted the current campaign their vote or pre-vote.
 	votes quorum.Members
 	reign reign
@@ -85,7 +85,7 @@ func (c *Conformance) Observe(v sim.View, st *sim.StepInfo) error {
 	m := &c.monitors[i]
 	if c.ghost.idle {
 		m.was.contact = m.n.lastContact
-		m.pledged()
+		m.noteGrant()
 		return nil
 	}
 	m.step, m.err = st, nil
@@ -168,7 +168,7 @@ func (m *monitor) started() {
 	n := m.n
 	m.needsTimer(electionTimer)
 	if n.term > 0 && n.Lease > 0 {
-		m.loyal = n.now.Add(n.Lease) // it may have answered a leader just before the crash
+		m.grantedUntil = n.now.Add(n.Lease) // it may have answered a leader just before the crash
 	}
 	if at := n.snapshots.last.last; m.ghost.shadow(m.step.Node).foundGap(at) && !n.disk.missesSnapshot {
 		m.fail(snapshotRule, "continues a log on its disk that does not reach its snapshot at %v", at)

@@ -28,7 +28,7 @@ func (m *monitor) timerSet(f *sim.Effect) {
 	}
 	passed := time.Duration(0)
 	if n.role != Leader {
-		passed, m.armed = n.now.Sub(n.lastContact), n.lastContact
+		passed, m.timerContact = n.now.Sub(n.lastContact), n.lastContact
 	}
 	fixed := least == most && n.ElectionMin < n.ElectionMax && passed == 0 && n.role != Leader && m.was.role != Leader
 	if passed+least < n.ElectionMin || most > max(n.ElectionMax-passed, 0) || fixed {
@@ -52,7 +52,7 @@ func (m *monitor) timedOut() {
 	n := m.n
 	m.needsTimer(electionTimer)
 	campaigns := n.term > m.was.term || n.role == PreCandidate && m.recipients().Len() > 1
-	due := m.armed == m.was.contact
+	due := m.timerContact == m.was.contact
 	switch silence := n.now.Sub(m.was.contact); {
 	case campaigns && !due && silence < n.ElectionMin:
 		m.fail(timerRule, "campaigns %v after its election timeout began", silence)
@@ -166,7 +166,7 @@ func (m *monitor) voteRequested(r *RequestVote) {
 	n, from := m.n, m.step.Event.From
 	reply := answer[*RequestVoteResponse](m.step)
 	granted := reply != nil && reply.Granted
-	objection := m.loyalty(r)
+	objection := m.reasonToDisregard(r)
 	if r.PreVote || objection != "" {
 		if n.term != m.was.term || n.vote != m.was.vote {
 			m.fail(voteRule, "changes its term or vote for a pre-vote, or while it is bound to a leader")
@@ -192,11 +192,12 @@ func (m *monitor) voteRequested(r *RequestVote) {
 	m.restartsTimeout(granted && !r.PreVote)
 }
 
-// loyalty returns the reason why the node must disregard r in favour of a leader, or "" (thesis §4.2.3, §6.4.1).
-func (m *monitor) loyalty(r *RequestVote) string {
+// reasonToDisregard returns the reason why the node must disregard r in favour of a leader, or "" (thesis §4.2.3,
+// §6.4.1).
+func (m *monitor) reasonToDisregard(r *RequestVote) string {
 	switch n, was := m.n, &m.was; {
 	case !n.CheckQuorum || r.Transfer:
-	case m.loyal != 0 && n.now < m.loyal:
+	case m.grantedUntil != 0 && n.now < m.grantedUntil:
 		return "the lease of a leader may rely on it"
 	case r.Term <= was.term:
 	case was.role == Leader:

@@ -17,14 +17,14 @@ func (m *monitor) follows(t Term) bool {
 	if n.role != Follower || n.leader != from {
 		m.fail(followerRule, "hears from %s, the leader of its term, and is a %v under %s", from, n.role, n.leader)
 	}
-	m.pledged()
+	m.noteGrant()
 	return true
 }
 
-// pledged records that the leader may derive a lease from the answer of this step.
-func (m *monitor) pledged() {
+// noteGrant records that the leader may derive a lease from the answer of this step.
+func (m *monitor) noteGrant() {
 	if n := m.n; n.Lease > 0 {
-		m.loyal = n.now.Add(n.Lease)
+		m.grantedUntil = n.now.Add(n.Lease)
 	}
 }
 

@@ -49,7 +49,7 @@ func (m *monitor) checkLeaseRead() {
 	}
 }
 
-// checkLeaseEnd checks that a lease ends before the loyalty of a quorum does, at the greatest clock drift allowed.
+// checkLeaseEnd checks that a lease ends before the grants of a quorum do, at the greatest clock drift allowed.
 func (m *monitor) checkLeaseEnd() {
 	n, r := m.n, &m.reign
 	for Round(len(r.begun)) <= n.reads.round && n.Handles(m.step.Event) { // other events leave n.now behind

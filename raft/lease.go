@@ -59,8 +59,8 @@ func (n *Node) LeaseRead(now sim.Time, id ReadID, out *sim.Effects) bool {
 	return true
 }
 
-// LeaseHeld reports whether the node leads, is sure at the time now of the step in progress that no other server has
-// led since its term began, and knows what is committed.
+// LeaseHeld reports whether the node leads, is sure at the time now of the step in progress that no later term has a
+// leader, and knows what is committed.
 func (n *Node) LeaseHeld(now sim.Time) bool {
 	if n.role != Leader || now >= n.lease.until {
 		return false
@@ -112,8 +112,8 @@ func (n *Node) grantLease() {
 	}
 }
 
-// hasGrantedLease reports whether a lease that this node has granted may still be in use. A later term does not end it,
-// since the leader that relies on it need not have heard of that term.
+// hasGrantedLease reports whether a lease that this node has granted may still be in use. The tests call this loyalty.
+// A later term does not end it, since the leader that relies on it need not have heard of that term.
 func (n *Node) hasGrantedLease() bool {
 	return n.CheckQuorum && n.lease.grantedUntil != 0 && n.rules.PledgeBinds(n.lease.grantedUntil.Sub(n.now))
 }

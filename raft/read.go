@@ -21,8 +21,8 @@ type reads struct {
 	// no round yet, since they wait for the leader's first commit.
 	pending      []pendingRead
 	unregistered int
-	// done are answered; those before taken have been taken, and go with the next step. finished
-	// counts all that ever were.
+	// done holds the answers. TakeReads has returned the first ones, taken in number, and the next step discards them.
+	// finished counts all answers so far.
 	done     []Read
 	taken    int
 	finished uint64

@@ -112,9 +112,9 @@ func refusesConfig(p *ConfigProposal) Refusal {
 		// Memberships that are two changes apart can have disjoint majorities (TestLeaderChangesTheMembershipOneByOne).
 		return ConfigPending
 	case p.Committed != p.Term:
-		// An earlier leader may have left another uncommitted change on a few servers. It could still be elected, and
-		// count by that membership. After a commit in this term, it no longer can. Ongaro added this rule in 2015,
-		// after his thesis.
+		// An earlier leader may have left another uncommitted change on a few servers. One of them could still be
+		// elected, and count by that membership. After a commit in this term, its log is too old for that. Ongaro added
+		// this rule in 2015, after his thesis.
 		return NoCommitInTerm
 	case p.Err != nil:
 		return BadChange
@@ -124,7 +124,7 @@ func refusesConfig(p *ConfigProposal) Refusal {
 		// If the new voter is needed for a quorum, commits would stop until it has caught up (thesis §4.2.1).
 		return LearnerBehind
 	case p.Now.Voters.Incoming.Len() == 1 && p.Next.Voters.Incoming.Len() == 2:
-		return Accepted // a new second voter cannot have answered yet, so the next case would refuse it
+		return Accepted // a second voter that was no learner cannot have answered yet, and the quorum needs both
 	case p.Next.Voters.VoteResult(p.Active, 0) != quorum.Won:
 		// Without a live quorum of the new membership, nothing could be committed any more, not even the reverse
 		// change.

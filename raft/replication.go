@@ -13,7 +13,7 @@ import (
 type flow uint8
 
 const (
-	// probing sends one message per heartbeat until the follower has answered where its log matches.
+	// probing sends one message for each heartbeat or rejection, until the follower has answered where its log matches.
 	probing flow = iota
 	// replicating sends without waiting, up to MaxInflight entries ahead of the answers.
 	replicating
@@ -325,8 +325,9 @@ func (n *Node) advanceCommit(out *sim.Effects) {
 	}
 
 	// A quorum is not enough for an entry of an earlier term (§5.4.2, figure 8). A server whose last entry has a term
-	// in between could still win an election, and overwrite it on every server. Once an entry of this term is on a
-	// quorum, every winner must have that entry, and so all before it (TestFigure8EntryOfAnOldTermCanBeOverwritten).
+	// between that one and this could still win an election, and overwrite it on every server
+	// (TestFigure8EntryOfAnOldTermCanBeOverwritten). Once an entry of this term is on a quorum, every winner must have
+	// that entry, and so all before it.
 	if t, _ := n.log.Term(i); !n.rules.CommitAllowed(t, n.term) {
 		return
 	}

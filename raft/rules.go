@@ -97,13 +97,13 @@ type Rules struct {
 	// LeaseStart is when a lease begins that is confirmed by a round that began at begun and that a quorum has
 	// answered by answered, on the leader's clock. Thesis §6.4.1.
 	LeaseStart func(begun, answered sim.Time) sim.Time
-	// LeaseLength is how long a leader relies on followers that are loyal for length, if no clock is off by more
-	// than maxDriftPPM. Thesis §6.4.1.
+	// LeaseLength is how long a leader relies on a lease that followers have granted for length, if no clock is off by
+	// more than maxDriftPPM. Thesis §6.4.1.
 	LeaseLength func(length time.Duration, maxDriftPPM int32) time.Duration
-	// LeaseTrusted says whether a leader may rely on its lease: followers are loyal only if they check the quorum,
-	// and not to one who has told another to campaign (over). Thesis §6.4.1, §3.10.
+	// LeaseTrusted says whether a leader may rely on its lease: followers keep their grants only with CheckQuorum, and
+	// not once the leader has told another server to campaign (over). Thesis §6.4.1, §3.10.
 	LeaseTrusted func(checkQuorum, over bool) bool
-	// PledgeBinds says whether a node that owes a leader loyalty for the time left disregards all candidates.
+	// PledgeBinds says whether a node whose granted lease has the given time left disregards all candidates.
 	PledgeBinds func(left time.Duration) bool
 	// ProposalAllowed says whether a leader takes proposals: not while it hands its leadership over, for then the log
 	// of its successor would never be complete. Thesis §3.10.

@@ -9,7 +9,7 @@ import (
 
 // This file keeps the state that must survive a crash: the term, the vote and the log (Raft figure 2). A write is not
 // durable until a sync has ended, and the node keeps working meanwhile. So each promise waits for the sync that covers
-// it: messages wait in reply, and the node's own vote and acknowledgement in synced.
+// it: Node.reply holds messages back, and Node.synced counts the node's own vote and copy.
 //
 // The commit index may be lost. Committed entries stay in the logs of a majority, so the next leader has them. It
 // commits them again with the first entry of its own term, and tells the followers. Only membership changes need more;
@@ -99,9 +99,10 @@ type disk struct {
 	// segment into which the log has been rewritten since then.
 	snapshot bool
 	segment  wal.SegmentID
-	// missesSnapshot is set if the log on the disk did not reach the snapshot at the start, as after a crash in the
-	// middle of its installation. The log can be rewritten only once that snapshot is surely durable. Until then the
-	// node ignores all messages, since an entry behind the old log would leave a gap.
+	// missesSnapshot is set if the log on the disk ended before the snapshot at the start, or disagreed with it, as
+	// after a crash in the middle of its installation. The log can be rewritten only once that snapshot is surely
+	// durable, since a loss of power could take the snapshot alone. Until then the node ignores all messages, since an
+	// entry behind the old log would leave a gap.
 	missesSnapshot bool
 
 	// busy says that the sync token is under way; covers is what will be durable after it.

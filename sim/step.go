@@ -56,8 +56,9 @@ func (w *World) step(n *process) {
 	ev.Wall = n.clock.wallAt(w.now)
 	now := n.clock.monotonic(w.now)
 
-	// The digest covers the input of the step here, and its effects below. Two runs that differ in either get different
-	// digests, which is how a replay proves that it is exact (TestDigestCoversWhatAMachineIsTold).
+	// The digest covers the input of the step here, and its effects below. Two runs that differ in either almost
+	// certainly get different digests, which is how a replay checks that it is exact
+	// (TestDigestCoversWhatAMachineIsTold).
 	var sum Digest
 	if !w.cfg.NoDigest {
 		sum = eventSum(ev, now) ^ w.arriving
@@ -65,7 +66,7 @@ func (w *World) step(n *process) {
 	w.begin(n.id, ev.Kind, sum)
 
 	// While stepping is set, a panic is the machine's, and recoverMachine turns it into a violation
-	// (TestMachinePanicIsAViolation). A step takes no simulated time.
+	// (TestMachinePanicIsAViolation), unless ExitOnPanic makes it an exit. A step takes no simulated time.
 	w.stepping = true
 	if w.cfg.ExitOnPanic {
 		w.stepOrExit(n, now)
@@ -87,7 +88,7 @@ func (w *World) step(n *process) {
 			w.traceStep()
 		}
 
-		// Each effect becomes a future event, with a delay or a loss that the chooser decides. Then the faults that
+		// Messages, timers and syncs become future events, with delays that the chooser decides. Then the faults that
 		// wait for such a step can strike, such as a crash just after a reply.
 		hasReplied := len(w.watches) > 0 && w.repliesOnChannel(n)
 		w.carryOut(n)
@@ -190,7 +191,7 @@ func (w *World) recoverCheck(returned *bool) {
 }
 
 // panicSite returns the first function of a panic's path that is not a logger's, such as Panicf: all assertions of a
-// library may end in that one.
+// library may end in such a logger.
 func panicSite(path []string) string {
 	for _, f := range path {
 		switch f[strings.LastIndexByte(f, '.')+1:] {

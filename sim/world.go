@@ -342,8 +342,8 @@ func (w *World) settle(slot uint32) bool {
 // handle carries out the next scheduled item. A fault changes the world, and anything else becomes an event of a node.
 func (w *World) handle(p *pending) {
 	w.cause = 0
-	// The fate of a message is decided when it arrives, so a partition also drops those that are in flight
-	// (TestCutDropsWhatIsInFlight).
+	// The fate of a message is decided when it arrives. So a partition also stalls a channel, and drops the datagrams
+	// in flight (TestCutDropsWhatIsInFlight).
 	switch p.kind {
 	case pendFault:
 		w.applyFault(int(w.firstWritten(p.aux)))

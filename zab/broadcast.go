@@ -11,8 +11,8 @@ import "schism/sim"
 //	Commit(zxid)                  -->  applies it
 //
 // A zxid is the leader's epoch and a counter. The channels keep their order, so a follower gets the proposals without
-// gaps, and the leader never has to search for the place where their logs match, as it does in Raft. It never refuses a
-// single proposal: if anything is wrong, it leaves the leader, and synchronizes again.
+// gaps, and the leader never has to search for the place where their logs match, as it does in Raft. A follower cannot
+// refuse just one proposal: if anything is wrong, it leaves the leader, and synchronizes again.
 
 // Propose proposes a transaction with the given data, which the peer keeps, and returns its zxid. It may never be
 // committed if this server loses the leadership. Propose returns false if the server does not lead, has too many
@@ -29,7 +29,7 @@ func (p *Peer) proposeTxn(data []byte, e *Ensemble, out *sim.Effects) (Zxid, boo
 		return 0, false
 	}
 	if l.counter == maxCounter {
-		// The next counter would overflow into the epoch, and name a transaction of another leader (ZK-1277).
+		// The counter would wrap to 0, and zxids would repeat. In ZooKeeper, it overflowed into the epoch (ZK-1277).
 		p.lookForLeader("the epoch has no numbers left", out)
 		return 0, false
 	}
@@ -273,7 +273,8 @@ func (p *Peer) halfTick(out *sim.Effects) {
 	}
 
 	// A leader without a quorum cannot commit, but its side of a partition would keep answering reads with old data. So
-	// it steps down, and its followers stop serving with it (the planted bug "observers keep a leader in office").
+	// it steps down, and its followers stop serving with it. Only voters count here (the planted bug "observers keep a
+	// leader in office").
 	if !p.everyQuorum(func(e *Ensemble) bool { return p.rules.MayLead(e, alive) }) {
 		out.Mark("quorum-lost")
 		p.lookForLeader("a quorum is not heard any more", out)

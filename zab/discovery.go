@@ -3,7 +3,8 @@ package zab
 import "schism/sim"
 
 // This file is phase 1, discovery (ZAB 2011 §IV). The elected server chooses a new epoch, and a quorum promises to
-// follow no earlier one. A learner is any server that is not the leader: a follower, or an observer without a vote.
+// follow no earlier one. A learner is any server that has a leader other than itself: a follower, or an observer
+// without a vote.
 //
 //	learner                      leader
 //	FollowerInfo(accepted)  -->  waits for a quorum, and takes an epoch later than all of theirs   (CEPOCH)
@@ -11,8 +12,9 @@ import "schism/sim"
 //	AckEpoch(current, last) -->  waits for a quorum of promises                                    (ACK-E)
 //
 // Each server has two epochs on its disk. The accepted epoch is the last one that it has promised, and the current
-// epoch is the last one whose history it has taken over. Any two quorums share a server, so after this phase no earlier
-// leader can get a quorum for a new proposal, and no other server can get this epoch.
+// epoch is the last one whose history it has taken over; ownVote says why one number would not do. Any two quorums
+// share a server, so after this phase no earlier leader can get a quorum for a new proposal, and no other server can
+// get this epoch.
 //
 // In the paper, the leader now fetches the best history of the quorum. Here, as in ZooKeeper, the election has chosen
 // the server with that history, and the leader only checks that no follower is ahead.
@@ -88,7 +90,7 @@ type learning struct {
 	stage   stage
 	epoch   Epoch
 	// sync says how the leader brings the history in line, queue holds the transactions that came since
-	// (packetsNotLogged), of which the first committed are known to be committed.
+	// (packetsNotLogged), and committed counts those at its beginning that came with a Commit.
 	sync      *Sync
 	queue     []Txn
 	committed int
@@ -135,6 +137,7 @@ func (p *Peer) handleFollowerInfo(slot Slot, c sim.ChanID, m *FollowerInfo, out 
 	}
 	l.learners[slot] = learner{channel: c, observer: m.Observer, stage: registered,
 		deadline: l.tick + p.InitLimit + p.SyncLimit}
+	// Its earlier acknowledgements no longer count, since the synchronization may cut those proposals off.
 	l.acked[slot] = 0
 
 	switch {
@@ -164,8 +167,8 @@ func (p *Peer) chooseEpoch(out *sim.Effects) {
 	p.afterSync(duty{what: DutyProposeEpoch, epoch: l.epoch}, out)
 }
 
-// leaderDuty takes a leader's next step, once its earlier writes are durable. The leader counts itself towards each
-// quorum only then, under the same conditions as a follower in learnerDuty.
+// leaderDuty takes a leader's next step, once its earlier writes are durable. The leader counts itself towards the
+// quorums of promises and of histories only then, under the same conditions as a follower in learnerDuty.
 func (p *Peer) leaderDuty(what Duty, out *sim.Effects) {
 	l := &p.lead
 	switch what {

@@ -85,7 +85,8 @@
 //     ahead; learners report their true state (§IV, phase 1).
 //   - zab-history-first, zab-ack-durable: the history is durable before the epoch is current, and both before they
 //     are acknowledged (§IV, phase 2).
-//   - zab-sync-rule: a learner accepts the whole history; no peer serves before a quorum has (§IV, phase 2).
+//   - zab-sync-rule: a learner accepts the whole history; peers serve only once a quorum has accepted it
+//     (§IV, phase 2).
 //   - zab-broadcast-rule: learners get and log every transaction and commit; a leader commits exactly when each
 //     ensemble's quorum has acknowledged (§IV, phase 3).
 //   - zab-step-down-rule: a leader without a quorum steps down; a disk error stops a peer (syncLimit).

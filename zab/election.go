@@ -149,8 +149,8 @@ func (p *Peer) answersOutsider(n *Notification) bool {
 	return isOfUse || p.voters().Has(p.self)
 }
 
-// counts reports whether the sender of n takes s for a voter. A server answers each notification of a non-voter. So if
-// the result is false, s must not answer in turn, or the two would never stop.
+// counts reports whether the sender of n takes s for a voter. If it does not, the sender takes each message of s for a
+// question, and answers it. So s must not answer that answer, or the two would never stop.
 func (n *Notification) counts(s Slot) bool {
 	return n.Ensemble.Voters.Has(s) || n.Next != nil && n.Next.Voters.Has(s)
 }
@@ -165,8 +165,9 @@ func (p *Peer) candidate(n *Notification) (Slot, bool) {
 // isBetter reports whether the vote in n beats b. A server without weight can never lead.
 //
 // The current epoch is compared before the zxid, here and in discovery. Suppose that only n1 has logged 1:5. The leader
-// of the epoch 2 lacks it, so a quorum commits a history that ends at 1:4, and clients read that state. If n1 later won
-// by its higher zxid, a proposal of the epoch 1 would be delivered after the epoch 2 had begun without it.
+// of the epoch 2 lacks it, so a quorum commits a history that ends at 1:4, and clients read that state. While the epoch
+// 2 has no transaction, n1 has the highest zxid. If it won by that, a proposal of the epoch 1 would be delivered after
+// the epoch 2 had begun without it, against the order of the epochs.
 func (p *Peer) isBetter(n *Notification, b Vote) bool {
 	slot, ok := p.candidate(n)
 	if !ok {
@@ -190,7 +191,8 @@ func (p *Peer) isBetter(n *Notification, b Vote) bool {
 // them restarts.
 func (p *Peer) handleLookingVote(slot Slot, n *Notification, out *sim.Effects) {
 	e := &p.election
-	if e.refused.Leader != 0 && n.PeerEpoch <= e.refused.PeerEpoch { // the refused leader is losing its learners
+	// A server of the refused leader's epoch is looking again, so the next election may have begun.
+	if e.refused.Leader != 0 && n.PeerEpoch <= e.refused.PeerEpoch {
 		e.refused = Vote{}
 		p.startElection(out)
 	}
@@ -226,7 +228,8 @@ func (p *Peer) handleLookingVote(slot Slot, n *Notification, out *sim.Effects) {
 }
 
 // countVotes checks whether a quorum votes as this server does. It then waits for FinalizeWait, since a server with a
-// better history may be just a little slower. The winner could not count that server's promise.
+// better history may be just a little slower. Otherwise discovery would turn that server away, or later cut its history
+// back.
 func (p *Peer) countVotes(out *sim.Effects) {
 	e := &p.election
 	var agree Servers
@@ -310,7 +313,8 @@ func (p *Peer) electionTimeout(out *sim.Effects) {
 		return
 	}
 
-	// A notification is lost with its channel, and no server asks for it again (TestLostVotesAreRepeated).
+	// A receiver may have ignored the vote, or its channel may be gone, and no server asks for it again
+	// (TestLostVotesAreRepeated).
 	n := p.notification()
 	for slot := range p.links {
 		s := Slot(slot)

@@ -38,7 +38,7 @@ const (
 //
 //  1. currentEpoch ≤ acceptedEpoch, and neither decreases. currentEpoch changes only once it is durable.
 //  2. applied ≤ applying ≤ committed ≤ history.LastIndex, and history.Base ≤ snapshot ≤ committed; applied and
-//     committed never decrease.
+//     committed never decrease, except under Config.Rewinds.
 //  3. durable ≤ history.LastIndex: everything up to there would survive a loss of power.
 //  4. Only a peer that is Serving answers clients: a leader that a quorum has accepted, and its learners.
 type Peer struct {
@@ -156,7 +156,7 @@ func (p *Peer) timeout(t sim.TimerID, out *sim.Effects) {
 	case t == connectTimer && p.isLearner():
 		p.dialLeader(out)
 	case t == silenceTimer && p.isLearner():
-		p.learn.tries-- // dialFailed will count this dial, although it was not refused
+		p.learn.tries-- // only a refused dial is a try, so this cancels the count in dialFailed
 	}
 }
 
@@ -247,6 +247,8 @@ func (p *Peer) leave(out *sim.Effects) {
 		out.Close(p.learn.channel)
 	}
 	p.lead.reset()
+	// This also drops the proposals that a synchronization has queued but not logged. None of them was acknowledged, so
+	// no commit relies on this server's copy.
 	p.learn = learning{}
 	p.disk.forget()
 	for _, t := range [...]sim.TimerID{tickTimer, readTimer, initTimer, connectTimer} {

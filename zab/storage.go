@@ -129,8 +129,9 @@ type disk struct {
 	epochDirty, epochSyncing bool
 	covers                   Index
 	covered                  []duty
-	// missesSnapshot is set if the log on the disk did not reach the snapshot at the start. The log can be rewritten
-	// only once that snapshot is surely durable, and until then the server takes part in nothing.
+	// missesSnapshot is set if the log on the disk ended before the snapshot at the start, or disagreed with it. It is
+	// rewritten only once that snapshot is surely durable, since a loss of power could take the snapshot alone. Until
+	// then, the server takes part in nothing.
 	missesSnapshot bool
 }
 

@@ -32,8 +32,7 @@ func (p *Peer) syncLearner(slot Slot, out *sim.Effects) {
 	end := p.committedEnd()
 
 	// Find the last transaction that both have. With Diff, the learner only lacks some. With Trunc, it also has
-	// proposals of an earlier leader that this one lacks, so they were never committed. With Snap, it is too far
-	// behind.
+	// proposals that are not committed. With Snap, it is too far behind.
 	choice := p.rules.ChooseSync(x.last, LogView{
 		Base: p.history.base.Zxid, Txns: p.history.Txns(p.history.base.Index, end), Last: p.history.position(end).Zxid})
 	m := &Sync{Mode: choice.Mode}
@@ -68,8 +67,9 @@ func (p *Peer) syncLearner(slot Slot, out *sim.Effects) {
 	x.awaitedAck, x.awaitedSince = end, l.tick
 }
 
-// handleSync begins a synchronization. The learner changes its history only when NewLeader arrives, so a leader that
-// dies halfway leaves no mixture of two histories behind (ZK-3642, ZK-5094; TestFollowerForgetsAnInterruptedSnapshot).
+// handleSync begins a synchronization. In the protocol, the learner changes its history only when NewLeader arrives, so
+// a leader that dies halfway leaves no mixture of two histories behind (ZK-3642, ZK-5094;
+// TestFollowerForgetsAnInterruptedSnapshot).
 func (p *Peer) handleSync(m *Sync, out *sim.Effects) {
 	n := &p.learn
 	if n.stage != promised {
@@ -118,13 +118,15 @@ func (p *Peer) commitQueued(z Zxid, out *sim.Effects) {
 	}
 }
 
-// handleNewLeader accepts the history that the leader has sent. It writes the snapshot, the committed transactions and
-// the epoch, each durably before the next, and only then acknowledges. The leader commits on that acknowledgement, so a
-// loss of power must not undo any of them (ZK-4643, ZK-3911). The outstanding proposals stay in the queue (ZK-4394).
+// handleNewLeader accepts the history that the leader has sent. It writes the snapshot, the transactions that came with
+// a Commit, and the epoch, each durably before the next, and only then acknowledges. The leader commits on that
+// acknowledgement, so a loss of power must not undo any of them (ZK-4643, ZK-3911). The outstanding proposals stay in
+// the queue (ZK-4394).
 //
 // The paper stores the history and the epoch in one atomic step. Two files cannot be written in that way, so the order
-// takes its place. A crash in between leaves the new history with the old epoch. That is harmless: the history has all
-// committed transactions, and the server has acknowledged nothing. The reverse would be fatal; see learnerDuty.
+// takes its place. A crash in between leaves the old epoch with a part or all of the leader's history. That is
+// harmless: the server has lost no committed transaction, and has acknowledged nothing. The reverse would be fatal; see
+// learnerDuty.
 func (p *Peer) handleNewLeader(m *NewLeader, out *sim.Effects) {
 	n := &p.learn
 	if n.stage != syncing || m.Epoch != n.epoch || n.ensemble != nil {
@@ -134,9 +136,10 @@ func (p *Peer) handleNewLeader(m *NewLeader, out *sim.Effects) {
 
 	n.ensemble = m.Ensemble
 	if n.sync.Mode != Snap {
-		// In the protocol, a follower drops a logged proposal only here, or for a snapshot below: a leader with a
-		// quorum of promises lacks it, so it was never committed. If it stayed, this follower alone would apply it
-		// (TestFollowerCutsOffWhatFailedWithItsLeader).
+		// In the protocol, a follower drops a logged proposal only here, or for a snapshot below, which replaces the
+		// committed ones. A dropped proposal is never committed. Either it is still outstanding, and the leader sends
+		// it again. Or the leader lacks it although a quorum has promised, and this follower alone would apply it if it
+		// stayed (TestFollowerCutsOffWhatFailedWithItsLeader).
 		p.cutHistory(n.sync.At.Index, out)
 		p.acceptHistory(out)
 		return
@@ -176,12 +179,13 @@ func (p *Peer) installSnapshot(out *sim.Effects) {
 }
 
 // historyEnd returns the last logged transaction, committed or not. Elections and promises must report that one. The
-// leader may have committed a proposal by this server's acknowledgement without having told it (ZK-2845).
+// leader may have committed a proposal by this server's acknowledgement without having told it. And a leader can cut
+// off only the proposals of which it is told (ZK-2845).
 func (p *Peer) historyEnd() Position {
 	return p.rules.HistoryEnd(p.history.Last(), p.history.position(p.committed), p.snapshots.last.at)
 }
 
-// acceptHistory writes the committed part of the queue to the log.
+// acceptHistory writes the queued transactions that came with a Commit to the log.
 func (p *Peer) acceptHistory(out *sim.Effects) {
 	n := &p.learn
 	n.logged = p.rules.Accepts(len(n.queue), n.committed)
@@ -194,8 +198,8 @@ func (p *Peer) acceptHistory(out *sim.Effects) {
 // establish begins phase 3, broadcast, once a quorum has accepted the leader's history (Leader.waitForNewLeaderAck,
 // Leader.startZkServer).
 //
-// Each later leader hears from a server of this quorum, and so has this history too. To serve earlier would show
-// clients transactions that a later leader could still remove.
+// Each later leader needs the promise of a server of this quorum, and must not be behind it, so it has this history
+// too. To serve earlier would show clients transactions that a later leader could still remove.
 func (p *Peer) establish(out *sim.Effects) {
 	l := &p.lead
 	if p.phase != Synchronization || !l.synced.Has(p.self) || !p.quorum(l.synced) {
@@ -217,8 +221,8 @@ func (p *Peer) establish(out *sim.Effects) {
 	p.activate(out)
 }
 
-// newLeaderAcked counts a learner that has accepted the history. It has only the committed part on its disk, so the
-// outstanding proposals do not count as acknowledged.
+// newLeaderAcked counts a learner that has accepted the history. It has only the transactions up to committedEnd on its
+// disk, so the outstanding proposals do not count as acknowledged.
 func (p *Peer) newLeaderAcked(slot Slot, out *sim.Effects) {
 	l, x := &p.lead, &p.lead.learners[slot]
 	x.stage = accepted
