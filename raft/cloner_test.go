@@ -39,7 +39,7 @@ func nodeExcuses() []simtest.Excuse {
 		simtest.FixedLength("raft.Node.answered", "one for each server, as peers"),
 		simtest.Shared("raft.Log.entries", "entries are immutable, and appending copies (Log, property 3)"),
 		simtest.Shared("raft.snapshots.incoming", "grows at its end only, and the clone has no room there"),
-		simtest.Shared("raft.peer.sending", "the file of a snapshot is immutable"),
+		simtest.Shared("raft.progress.sending", "the file of a snapshot is immutable"),
 		simtest.CopyOnWrite("raft.snapshots.saving", "a complete file, which is never appended to"),
 		simtest.CopyOnWrite("raft.snapshots.last", "a complete file, which is never appended to"),
 	}
