@@ -87,7 +87,8 @@ func (r removingServer) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
 		return
 	default:
 		// A candidate that has missed the renewal of this name asks the earlier ID, which no longer answers.
-		node.NewcomersVote = r.isFaithful && isFromServer && r.all.applied[sender] >= r.all.renewedAt[self]
+		isStale := isFromServer && r.all.applied[sender] < r.all.renewedAt[self]
+		node.NewcomersVote = r.isFaithful && !isStale
 		r.Server.Step(now, ev, out)
 	}
 

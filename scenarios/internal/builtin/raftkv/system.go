@@ -341,6 +341,7 @@ func (k *RaftKV) config(id sim.NodeID, servers []sim.NodeID) kvserver.Config {
 	c.Raft.AnnounceCommits = k.Setup.hasEtcdDefaults
 	c.Raft.EarlyQuorumCheck = k.Setup.hasEtcdDefaults
 	c.Raft.PaceProbes = k.Setup.hasEtcdDefaults // its network loses no message
+	c.Raft.NewcomersVote = k.isFaithful
 	k.settings.ApplyDrawn(&c)
 	if k.snapshotEvery != k.Setup.SnapshotEvery {
 		c.SnapshotEvery = k.snapshotEvery
