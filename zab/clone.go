@@ -128,7 +128,7 @@ func (x *election) encode(e *encoder) {
 	e.u64(uint64(x.round), uint64(x.timeout), flag(x.finalizing), uint64(x.joining))
 	e.vote(x.vote)
 	e.vote(x.current)
-	if x.refused.Leader != 0 {
+	if x.refused != (Vote{}) {
 		e.vote(x.refused)
 	}
 	for _, set := range [...][]lastVote{x.received, x.outOfElection} {
