@@ -85,7 +85,7 @@ func TestForwarding(t *testing.T) {
 		expect(t, top, "installed replay 'docs/a case.txtar'", 1, "VIOLATION")
 		expect(t, top, "installed replay docs", 1, "b.txtar")
 		expect(t, "/", "FLAW= installed replay "+shellWord(docs+"/b.txtar"), 4, "no longer fails",
-			"run installed --in ")
+			"^save +installed --in ")
 		expect(t, docs, "installed shrink b.txtar --events 1 -o c.txtar", 3)
 	})
 	t.Run("JSON", func(t *testing.T) {
