@@ -41,7 +41,24 @@
 //
 // # Describe a system of machines
 //
-// Your own protocol, or a library without I/O, consists of machines. The package's Example has a whole one, newStore.
+// Your own protocol, or a library without I/O, consists of machines such as this one:
+//
+//	// store is a server that does not replicate its data.
+//	type store struct{ data map[string]string }
+//
+//	func newStore(id sim.NodeID, servers []sim.NodeID) sim.Machine {
+//		return &store{data: map[string]string{}}
+//	}
+//
+//	// Step handles an event: here, the request of a client to put or get a key.
+//	func (s *store) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
+//		if r, ok := ev.Msg.(*scenarios.Request[scenarios.KVOp]); ok {
+//			if r.Op.Put {
+//				s.data[r.Op.Key] = r.Op.Value
+//			}
+//			out.Send(r.Client, r.Answer(s.data[r.Op.Key]))
+//		}
+//	}
 //
 // Write each server as a [sim.Machine], whose method Step handles one event at a time, and describe the system as a
 // [System]. [KV] provides clients and a judge for a key-value store. [ServiceOf] does so for operations of your own,
