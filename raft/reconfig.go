@@ -147,7 +147,8 @@ func (n *Node) switchToConfig(out *sim.Effects) {
 		// A removed leader continues until its removal is committed, without counting itself. Until then, it may be the
 		// only server whose log can win an election, so stepping down would gain nothing (thesis §4.2.2;
 		// TestLeaderRemovesItself).
-		if n.configChanged = c.index > n.commit; !n.configChanged {
+		n.configChanged = c.index > n.commit
+		if !n.configChanged {
 			out.Mark("removed-leader-stepped-down")
 			n.becomeFollower(n.term, 0, out)
 		}

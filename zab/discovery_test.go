@@ -30,7 +30,8 @@ func TestLeaderYieldsToALaterPromise(t *testing.T) {
 				p.Step(0, sim.Event{Kind: sim.Receive, From: sim.Server(n), Chan: sim.ChanID(n),
 					Msg: &FollowerInfo{AcceptedEpoch: accepted}}, out)
 			}
-			if join(1, 0); !p.lead.epochChosen || p.lead.epoch != 1 {
+			join(1, 0)
+			if !p.lead.epochChosen || p.lead.epoch != 1 {
 				t.Fatalf("a quorum has not decided on epoch 1, but on %d", p.lead.epoch)
 			}
 			if join(2, test.promised); p.state != test.want {
