@@ -11,13 +11,16 @@ import (
 // etcdProgram is the server that plays the scripts on etcd. release is a text such as "etcd 3.7.4".
 type etcdProgram struct{ path, release string }
 
+// memberPackage is the command that runs the modelled release.
+const memberPackage = "schism/scenarios/oracle/real/internal/member"
+
 var etcdVersion = regexp.MustCompile(`^etcd Version: (\S+)`)
 
 // findEtcd returns the installed server with the given name. If that is "", it builds the modelled release into dir.
 func findEtcd(ctx context.Context, installed, dir string) (etcdProgram, error) {
 	if installed == "" {
 		installed = filepath.Join(dir, "etcd")
-		build := exec.CommandContext(ctx, "go", "build", "-o", installed, "schism/scenarios/oracle/real/member")
+		build := exec.CommandContext(ctx, "go", "build", "-o", installed, memberPackage)
 		if output, err := build.CombinedOutput(); err != nil {
 			return etcdProgram{}, fmt.Errorf("build etcd, which needs the recorder's folder: %w: %s", err, output)
 		}
