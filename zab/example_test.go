@@ -17,13 +17,13 @@ type machine struct {
 
 func (m *machine) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
 	m.Peer.Step(now, ev, out)
-	if m.Leader() == m.ID() && !m.proposed {
-		_, m.proposed = m.Propose([]byte("hello"), out)
-	}
 	for _, txn := range m.NextCommitted(64) {
 		fmt.Printf("%s %s applies %s: %q\n", now, m.ID(), txn.Zxid, txn.Data)
 		m.applied++
 		m.Applied(m.applied)
+	}
+	if m.Leader() == m.ID() && !m.proposed {
+		_, m.proposed = m.Propose([]byte("hello"), out)
 	}
 }
 
