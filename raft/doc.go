@@ -95,8 +95,8 @@
 //     in both halves of a joint membership (§5.2, thesis §4.3).
 //   - raft-follower-rule: a follower accepts exactly the matching entries, commits no further, and acknowledges them
 //     once durable (§5.3).
-//   - raft-replication-rule: a leader appends an empty entry, sends heartbeats to all members, and commits exactly
-//     when a quorum of its present members has acknowledged it to this leader (§5.3, §8).
+//   - raft-replication-rule: a leader appends an empty entry, and sends heartbeats to all members; it commits an
+//     entry of its term exactly when a quorum of its present members has acknowledged that entry to it (§5.3, §8).
 //   - raft-commit-quorum: only an entry of the current term is committed by counting (§5.4.2).
 //   - raft-limit-rule: batches, chunks, entries in flight and uncommitted entries keep their limits (thesis §10.2).
 //   - raft-step-down-rule: a leader without a quorum steps down and releases its transfer and lease; a disk error

@@ -258,9 +258,12 @@ func (n *Node) handleRequestVote(from sim.NodeID, m *RequestVote, out *sim.Effec
 		out.Decide("voted for "+n.vote.String(), "refuse")
 	case !n.rules.VoteStands(n.vote, from) && !n.rules.UpToDate(m.Last, n.log.Last()):
 		// This is the election restriction of §5.4.1. A log is behind if its last entry has an earlier term, or the
-		// same term and a lower index. A committed entry is on a majority, so each majority of voters has a server that
-		// refuses a candidate without that entry. Otherwise the new leader would overwrite it
-		// (TestElectionRejectsStaleLog).
+		// same term and a lower index. The term comes first, since a leader that is cut off can append any number of
+		// entries, and still miss those that its successor commits.
+		//
+		// A leader commits by getting an entry of its own term to a majority; see advanceCommit. Each majority of
+		// voters then has a server that refuses a candidate without that entry. Otherwise the new leader would
+		// overwrite it (TestElectionRejectsStaleLog).
 		out.Decide("its log is behind", "refuse")
 	default:
 		// Only a granted vote restarts the election timeout. If a refusal did too, a candidate that can never win could

@@ -17,12 +17,12 @@ import (
 type reads struct {
 	// round is the last round begun.
 	round Round
-	// pending holds the reads that wait for a quorum to answer their round. The last ones, unregistered in number, have
-	// no round yet, since they wait for the leader's first commit.
+	// pending holds the reads that wait for a quorum to answer their round. unregistered counts those at the end that
+	// have no round yet, since they wait for the leader's first commit.
 	pending      []pendingRead
 	unregistered int
-	// done holds the answers. TakeReads has returned the first ones, taken in number, and the next step discards them.
-	// finished counts all answers so far.
+	// done holds the answers. taken counts those at the beginning that TakeReads has returned, and that the next step
+	// discards. finished counts all answers so far.
 	done     []Read
 	taken    int
 	finished uint64
@@ -61,8 +61,8 @@ func (n *Node) ReadIndex(id ReadID, out *sim.Effects) bool {
 	return true
 }
 
-// TakeReads returns the reads that have been answered since it was last called, in the order in which
-// they were asked, but for those that a lease has confirmed at once. The slice is valid until the next call or step.
+// TakeReads returns the reads that have been answered since it was last called, in the order in which they were asked.
+// Only a read that a lease confirms at once can overtake others. The slice is valid until the next call or step.
 func (n *Node) TakeReads() []Read {
 	if n.reads.taken == len(n.reads.done) {
 		return nil

@@ -124,7 +124,9 @@ func refusesConfig(p *ConfigProposal) Refusal {
 		// If the new voter is needed for a quorum, commits would stop until it has caught up (thesis §4.2.1).
 		return LearnerBehind
 	case p.Now.Voters.Incoming.Len() == 1 && p.Next.Voters.Incoming.Len() == 2:
-		return Accepted // a second voter that was no learner cannot have answered yet, and the quorum needs both
+		// Two voters need each other for a quorum, and a new server cannot have answered yet. The next case would thus
+		// keep a single server from ever growing, so etcd makes this exception too.
+		return Accepted
 	case p.Next.Voters.VoteResult(p.Active, 0) != quorum.Won:
 		// Without a live quorum of the new membership, nothing could be committed any more, not even the reverse
 		// change.

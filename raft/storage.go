@@ -11,6 +11,9 @@ import (
 // durable until a sync has ended, and the node keeps working meanwhile. So each promise waits for the sync that covers
 // it: Node.reply holds messages back, and Node.synced counts the node's own vote and copy.
 //
+// A node that forgot its vote could help to elect two leaders in one term. One that forgot its term could acknowledge
+// the entries of a deposed leader, which would then commit what its successor lacks.
+//
 // The commit index may be lost. Committed entries stay in the logs of a majority, so the next leader has them. It
 // commits them again with the first entry of its own term, and tells the followers. Only membership changes need more;
 // see inferCommit.
@@ -101,8 +104,8 @@ type disk struct {
 	segment  wal.SegmentID
 	// missesSnapshot is set if the log on the disk ended before the snapshot at the start, or disagreed with it, as
 	// after a crash in the middle of its installation. The log can be rewritten only once that snapshot is surely
-	// durable, since a loss of power could take the snapshot alone. Until then the node ignores all messages, since an
-	// entry behind the old log would leave a gap.
+	// durable, since a loss of power could otherwise keep the new log and lose the snapshot. Until then the node
+	// ignores all messages, since a new entry would leave a gap after the old log.
 	missesSnapshot bool
 
 	// busy says that the sync token is under way; covers is what will be durable after it.

@@ -17,6 +17,10 @@ import "schism/sim"
 // Propose proposes a transaction with the given data, which the peer keeps, and returns its zxid. It may never be
 // committed if this server loses the leadership. Propose returns false if the server does not lead, has too many
 // outstanding proposals, or has used all counters of its epoch.
+//
+// A new leader's machine must first apply the whole inherited history, which the paper calls primary integrity. In
+// ZooKeeper, a transaction is a change that the leader has computed from its state, such as "set the version to 4". If
+// that state lacked an inherited transaction, the change would be wrong on every server.
 func (p *Peer) Propose(data []byte, out *sim.Effects) (Zxid, bool) {
 	return p.proposeTxn(data, nil, out)
 }
@@ -112,7 +116,7 @@ func (p *Peer) handleAck(slot Slot, m *Ack, out *sim.Effects) {
 // Each later leader needs the promise of a server of that quorum, and must not be behind it, so it has them too. Unlike
 // Raft, ZAB needs no rule for the transactions of earlier epochs: the synchronization has committed them.
 //
-// Once a reconfig is committed, the proposals behind it need only a quorum of the new ensemble. The removed servers may
+// Once a reconfig is committed, the proposals after it need only a quorum of the new ensemble. The removed servers may
 // be gone by then (TestOutstandingTransactionsNeedTheNewQuorumOnly). That is safe, since a later leader that starts
 // from the old ensemble finds the reconfig in its quorum, and then needs a quorum of the new ensemble too. ZooKeeper
 // keeps asking for both (SyncedLearnerTracker).

@@ -63,7 +63,8 @@
 //
 // Terms are those of Apache ZooKeeper, and functions name the ZooKeeper classes that they follow. Where ZooKeeper is
 // known to be wrong, this package keeps the guarantees of the paper: a snapshot has only committed transactions, a
-// learner changes nothing before NewLeader arrives, and each write of a synchronization is durable before the next one.
+// follower leaves its history as it is until NewLeader arrives, and each write of a synchronization is durable before
+// the next one.
 //
 // Quorums can be majorities, weighted or hierarchical. There can be observers, and a reconfiguration changes the
 // ensemble. Servers communicate over FIFO channels.

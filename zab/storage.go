@@ -130,8 +130,8 @@ type disk struct {
 	covers                   Index
 	covered                  []duty
 	// missesSnapshot is set if the log on the disk ended before the snapshot at the start, or disagreed with it. It is
-	// rewritten only once that snapshot is surely durable, since a loss of power could take the snapshot alone. Until
-	// then, the server takes part in nothing.
+	// rewritten only once that snapshot is surely durable, since a loss of power could otherwise keep the new log and
+	// lose the snapshot. Until then, the server takes part in nothing.
 	missesSnapshot bool
 }
 

@@ -4,7 +4,8 @@ import "schism/sim"
 
 // This file is phase 2, synchronization (ZAB 2011 §IV). The leader makes each learner's history equal to its own, and
 // proposes nothing new until a quorum has that history on its disks. This commits all of it, including proposals that
-// the previous leader had not committed. The new leader cannot tell which of those a client has seen succeed.
+// the previous leader had not committed. The new leader cannot tell those from the committed ones, which a client may
+// have seen succeed.
 //
 //	leader                                  learner
 //	Sync, the missing transactions     -->  keeps them in memory
@@ -67,8 +68,8 @@ func (p *Peer) syncLearner(slot Slot, out *sim.Effects) {
 	x.awaitedAck, x.awaitedSince = end, l.tick
 }
 
-// handleSync begins a synchronization. In the protocol, the learner changes its history only when NewLeader arrives, so
-// a leader that dies halfway leaves no mixture of two histories behind (ZK-3642, ZK-5094;
+// handleSync begins a synchronization. Unless Config.Rewinds is set, the learner changes its history only when
+// NewLeader arrives, so a leader that dies halfway leaves no mixture of two histories behind (ZK-3642, ZK-5094;
 // TestFollowerForgetsAnInterruptedSnapshot).
 func (p *Peer) handleSync(m *Sync, out *sim.Effects) {
 	n := &p.learn
@@ -125,8 +126,8 @@ func (p *Peer) commitQueued(z Zxid, out *sim.Effects) {
 //
 // The paper stores the history and the epoch in one atomic step. Two files cannot be written in that way, so the order
 // takes its place. A crash in between leaves the old epoch with a part or all of the leader's history. That is
-// harmless: the server has lost no committed transaction, and has acknowledged nothing. The reverse would be fatal; see
-// learnerDuty.
+// harmless: no commit relies on a copy that the server has dropped, and it has acknowledged nothing new. The reverse
+// would be fatal; see learnerDuty.
 func (p *Peer) handleNewLeader(m *NewLeader, out *sim.Effects) {
 	n := &p.learn
 	if n.stage != syncing || m.Epoch != n.epoch || n.ensemble != nil {
@@ -136,10 +137,10 @@ func (p *Peer) handleNewLeader(m *NewLeader, out *sim.Effects) {
 
 	n.ensemble = m.Ensemble
 	if n.sync.Mode != Snap {
-		// In the protocol, a follower drops a logged proposal only here, or for a snapshot below, which replaces the
-		// committed ones. A dropped proposal is never committed. Either it is still outstanding, and the leader sends
-		// it again. Or the leader lacks it although a quorum has promised, and this follower alone would apply it if it
-		// stayed (TestFollowerCutsOffWhatFailedWithItsLeader).
+		// A follower drops logged proposals only here, or when the leader's snapshot replaces its whole log. No commit
+		// relies on the dropped copies. If the leader has such a proposal, it is outstanding, and the leader sends it
+		// again. If the leader lacks it although a quorum has promised, it was never committed, and this follower alone
+		// would apply it if it stayed (TestFollowerCutsOffWhatFailedWithItsLeader).
 		p.cutHistory(n.sync.At.Index, out)
 		p.acceptHistory(out)
 		return
