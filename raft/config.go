@@ -25,6 +25,10 @@ type Config struct {
 	Voters, Learners []sim.NodeID
 	// ApplyConfigAt says when a change of the membership takes effect, the same at every node.
 	ApplyConfigAt ConfigTime
+	// TermWithCommit makes a node adopt the term of a candidate from which it learns of a commit. Set it with AtApply;
+	// otherwise a late message of a deposed leader can, in rare cases, make a correct node panic. It is off by default
+	// only because it changes the runs of saved cases.
+	TermWithCommit bool
 	// ElectionMin and ElectionMax bound the time without a leader after which a node campaigns. A
 	// follower that heard from a leader within ElectionMin helps nobody to replace it.
 	ElectionMin, ElectionMax time.Duration

@@ -13,9 +13,10 @@ const (
 	// the next one. If servers switched only when they learn of the commit, the leader could not tell when they have,
 	// and some might still count by a membership that is two changes old.
 	AtAppend ConfigTime = iota
-	// AtApply lets a node use the last membership that it has applied (as etcd does). That needs further rules: a node
-	// does not campaign while it knows of a committed change that it has not applied, and see inferCommit and
-	// commitForVotes.
+	// AtApply lets a node use the last membership that it has applied (as etcd does). That needs three further rules. A
+	// node does not campaign while it knows of a committed change that it has not applied. After a restart, it
+	// concludes from its log which changes are committed (inferCommit). And elections spread the news of a commit
+	// (commitForVotes), for which you should set Config.TermWithCommit.
 	AtApply
 )
 

@@ -188,14 +188,14 @@ func (n *Node) hearsFromLeader() bool {
 	return n.CheckQuorum && n.rules.Sticky(n.leader != 0, recent)
 }
 
-// handlePreVote answers whether this node would vote for the sender in the term m.Term. It changes neither the term nor
-// the vote, so it may say yes to several pre-candidates.
+// handlePreVote answers whether this node would vote for the sender in the term m.Term. It neither enters that term nor
+// casts a vote, so it may say yes to several pre-candidates.
 //
 // A comparison of the logs is not enough. If no client has written during a partition, the server that returns has an
 // up-to-date log. It would get the pre-votes, raise the term, and depose a healthy leader. So a node also refuses while
 // it hears from a leader (thesis §9.6).
 func (n *Node) handlePreVote(from sim.NodeID, m *RequestVote, out *sim.Effects) {
-	n.commitFromCandidate(m)
+	n.commitFromCandidate(m, out)
 	r := n.mail.requestVoteResponse.Take()
 	*r = RequestVoteResponse{Term: n.term, PreVote: true, Commit: n.commitForVotes()}
 
@@ -219,12 +219,12 @@ func (n *Node) handlePreVote(from sim.NodeID, m *RequestVote, out *sim.Effects) 
 	if !r.Granted {
 		out.Mark("pre-vote-refused")
 	}
-	out.Send(from, r) // nothing was written, so it need not wait for the disk
+	out.Send(from, r) // it promises nothing, so it need not wait for the disk
 }
 
 // handleRequestVote grants or refuses this node's vote (Raft §5.2, §5.4.1).
 func (n *Node) handleRequestVote(from sim.NodeID, m *RequestVote, out *sim.Effects) {
-	n.commitFromCandidate(m)
+	n.commitFromCandidate(m, out)
 
 	// First decide whether to listen at all. A disregarded candidate must not even raise this node's term, since that
 	// alone would depose the leader.
@@ -315,9 +315,17 @@ func (n *Node) commitIfMatches(p Position) bool {
 }
 
 // commitFromCandidate takes over the commit index of a candidate; see commitForVotes.
-func (n *Node) commitFromCandidate(m *RequestVote) {
-	if n.role == Follower {
-		n.commitIfMatches(m.Commit)
+//
+// The leader of a term before the commit may lack the entry (§5.4), so a node that knows of the commit must reject that
+// leader. In figure 8, S2 could otherwise learn that the term 4 has committed its entry, and then get a late message of
+// the term 3 that overwrites it (TestCommitFromACandidateBringsItsTerm). So the node also adopts the term in which the
+// candidate has known of the commit. That is the one before m.Term, so a pre-vote still begins no new term.
+func (n *Node) commitFromCandidate(m *RequestVote, out *sim.Effects) {
+	if n.role != Follower || !n.commitIfMatches(m.Commit) {
+		return
+	}
+	if n.TermWithCommit && m.Term > n.term+1 {
+		n.becomeFollower(m.Term-1, 0, out)
 	}
 }
 

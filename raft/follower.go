@@ -87,7 +87,8 @@ func (n *Node) accept(m *AppendEntries, out *sim.Effects) Index {
 				continue
 			}
 
-			// Every leader has all committed entries (§5.4), so only uncommitted ones can conflict.
+			// The leader that has committed an entry has it, and so have all later ones (§5.4). An earlier leader is
+			// rejected for its term; see commitFromCandidate. So only uncommitted entries can conflict.
 			if e.Index <= n.commit {
 				panic("raft: a committed entry conflicts with the leader's")
 			}

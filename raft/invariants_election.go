@@ -166,6 +166,19 @@ func (m *monitor) voteRequested(r *RequestVote) {
 	n, from := m.n, m.step.Event.From
 	reply := answer[*RequestVoteResponse](m.step)
 	granted := reply != nil && reply.Granted
+
+	// The term that comes with a commit precedes the decision, which must then be right for that term.
+	was := &m.was
+	if n.TermWithCommit && n.commit > was.commit && r.Term > was.term+1 {
+		was.term = r.Term - 1
+		was.vote = 0
+		was.leader = 0
+		if n.term < was.term {
+			m.fail(termRule, "learns of a commit from %s, which is in term %d, and stays in term %d", from, was.term,
+				n.term)
+		}
+	}
+
 	objection := m.reasonToDisregard(r)
 	if r.PreVote || objection != "" {
 		if n.term != m.was.term || n.vote != m.was.vote {

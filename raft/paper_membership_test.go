@@ -1,6 +1,7 @@
 package raft_test
 
 import (
+	"slices"
 	"testing"
 
 	"schism/raft"
@@ -310,6 +311,54 @@ func TestLearnerLearnsFromACandidateThatItVotes(t *testing.T) {
 	s.receive(2, &raft.RequestVote{Term: 2, Last: entryAt(1, 1), Commit: entryAt(1, 1)})
 	s.use()
 	s.wantMembership("{n1 n2}")
+}
+
+// As in figure 8, S2 has an entry of the term 2, and has missed the terms 3 and 4. The leader of the term 3 has sent it
+// another entry, which is still on its way when a pre-vote tells S2 that its own is committed.
+func TestCommitFromACandidateBringsItsTerm(t *testing.T) {
+	g := newGroup(t, 5, func(c *raft.Config) {
+		plain(c)
+		c.MaxBatchEntries = 1
+		c.ApplyConfigAt = raft.AtApply
+		c.TermWithCommit = true
+	})
+	s1, s2, s5 := g[0], g[1], g[4]
+	s1.campaign()
+	g.deliver(nil, 1, 2, 3, 4, 5)
+	s1.powerCut()
+	s1.campaign() // S1 leads the term 2, and its entry reaches S2
+	g.deliver(isVote, 1, 2, 3, 4, 5)
+	s1.beat()
+	g.deliver(nil, 1, 2)
+	s1.powerCut()
+
+	s5.campaign() // S5 leads the term 3
+	g.deliver(isVote, 3, 4, 5)
+	s5.beat()
+	sent := s5.take()
+	late := sent[slices.IndexFunc(sent, func(l letter) bool { return l.to == s2.ID() })]
+
+	for range 2 { // S1 leads the term 4, and commits without S2
+		s1.campaign()
+		g.deliver(nil, 1, 3, 4)
+	}
+	s1.wantCommit(3)
+	s1.beat()
+	g.deliver(func(letter) bool { return s5.CommitIndex() < 2 }, 1, 5)
+	s5.wantTerms(1, 2)
+
+	s2.want(raft.Follower, 2, 1)
+	s5.PreVote = true
+	s5.campaign()
+	g.deliver(nil, 2, 5)
+	s2.wantCommit(2)
+
+	s2.receive(5, late.msg)
+	s2.sync()
+	s2.wantSent("n5 AppendEntriesResponse t4 no match at 1, try 0^0")
+	s2.powerCut()
+	s2.want(raft.Follower, 4, 0)
+	s2.wantTerms(1, 2)
 }
 
 // Thesis §3.10: a leader that hands its leadership over takes no proposals, changes of the membership among them.

@@ -130,3 +130,33 @@ func TestJointMembershipThatNobodyLeavesStays(t *testing.T) {
 	}
 	t.Error("every joint membership is left")
 }
+
+// termKeeper is a server whose node disregards TermWithCommit, although the checks find it set.
+type termKeeper struct{ *changer }
+
+func (s termKeeper) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
+	s.TermWithCommit = false
+	s.changer.Step(now, ev, out)
+	s.TermWithCommit = true
+}
+
+func TestCommitWithoutItsTermBreaksTheTermRule(t *testing.T) {
+	var last uint64
+	world := func(seed uint64) sim.Config {
+		last = seed
+		c := changing(seed, raft.AtApply, nil)
+		ghost := raft.NewGhost()
+		c.Observers = []sim.Observer{ghost, raft.NewConformance(ghost)}
+		return c
+	}
+	wantFound(t, "raft-term-rule", func(seed uint64) sim.Config {
+		c := world(seed)
+		correct := c.NewServer
+		c.NewServer = func(id sim.NodeID) sim.Machine { return termKeeper{correct(id).(*changer)} }
+		return c
+	})
+
+	if r := sim.Run(world(last)); r.Violation != nil {
+		t.Errorf("with the seed %d, correct servers fail too: %v", last, r.Violation)
+	}
+}

@@ -145,6 +145,8 @@ func (k *RaftKV) recordCorrections() {
 	hasCalls := k.run.Setting(recorded.Calls) != ""
 	k.callsLeader = hasCalls && k.isRoundRobin() && harness.Has(k.run, recorded.CallsAtLeader)
 	k.unchecksLeader = k.settings.Has(tuning.UncheckedReads) && harness.Has(k.run, recorded.UncheckedLeader)
+	k.hasTermWithCommit = k.applyConfigAt == raft.AtApply &&
+		harness.Revise(k.run, recorded.TermWithCommit, false, true)
 	k.isFaithful = k.Setup.hasEtcdDefaults && harness.Revise(k.run, recorded.Faithful, false, true)
 }
 

@@ -68,6 +68,8 @@ type RaftKV struct {
 	isObserved bool
 	// checksConformance and hasServer are set once the run has called conformance and server.
 	checksConformance, hasServer bool
+	// hasTermWithCommit is the value of recorded.TermWithCommit.
+	hasTermWithCommit bool
 	// isFaithful is the value of recorded.Faithful. identities is used only by the scenario [Defaults].
 	isFaithful bool
 	identities identities
@@ -342,6 +344,7 @@ func (k *RaftKV) config(id sim.NodeID, servers []sim.NodeID) kvserver.Config {
 	c.Raft.EarlyQuorumCheck = k.Setup.hasEtcdDefaults
 	c.Raft.PaceProbes = k.Setup.hasEtcdDefaults // its network loses no message
 	c.Raft.NewcomersVote = k.isFaithful
+	c.Raft.TermWithCommit = k.hasTermWithCommit
 	k.settings.ApplyDrawn(&c)
 	if k.snapshotEvery != k.Setup.SnapshotEvery {
 		c.SnapshotEvery = k.snapshotEvery

@@ -147,6 +147,7 @@ const (
 	LeaderByElection = "leader.by-election"
 	MaelstromCommand = "maelstrom"
 	Shapes           = "client.shapes"
+	TermWithCommit   = "raft.term-with-commit"
 	TimeScale        = "time.scale"
 )
 

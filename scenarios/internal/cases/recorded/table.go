@@ -158,6 +158,8 @@ var Table = []Row{
 		"is given. New runs have `true`."),
 	boolean(Faithful, "false", "`etcd/defaults` and `zookeeper/defaults` also follow the real servers after a "+
 		"removal, a wipe or a forced list. New runs have `true`."),
+	boolean(TermWithCommit, "false", "With `config-at-apply`, a server that learns of a commit from a candidate "+
+		"also adopts its term. New runs have `true`."),
 	{Name: MachineVersion, Values: []string{"2", "1"}, Absent: "1",
 		Meaning: "With 2, package `replicated` restores a twin of the machine, and `lose-replies` also makes late " +
 			"copies of requests."},
