@@ -34,7 +34,7 @@
 //			m.applied++
 //			m.Applied(m.applied)
 //		}
-//		if m.Leader() == m.ID() && !m.proposed {
+//		if m.Leader() == m.ID() && m.applied == m.CommittedIndex() && !m.proposed {
 //			_, m.proposed = m.Propose([]byte("hello"), out)
 //		}
 //	}
@@ -63,8 +63,8 @@
 //
 // Terms are those of Apache ZooKeeper, and functions name the ZooKeeper classes that they follow. Where ZooKeeper is
 // known to be wrong, this package keeps the guarantees of the paper: a snapshot has only committed transactions, a
-// follower leaves its history as it is until NewLeader arrives, and each write of a synchronization is durable before
-// the next one.
+// synchronization changes a follower's history only once NewLeader has arrived, and each write of a synchronization is
+// durable before the next one.
 //
 // Quorums can be majorities, weighted or hierarchical. There can be observers, and a reconfiguration changes the
 // ensemble. Servers communicate over FIFO channels.

@@ -22,7 +22,7 @@ func (m *machine) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
 		m.applied++
 		m.Applied(m.applied)
 	}
-	if m.Leader() == m.ID() && !m.proposed {
+	if m.Leader() == m.ID() && m.applied == m.CommittedIndex() && !m.proposed {
 		_, m.proposed = m.Propose([]byte("hello"), out)
 	}
 }

@@ -137,10 +137,10 @@ func (p *Peer) handleNewLeader(m *NewLeader, out *sim.Effects) {
 
 	n.ensemble = m.Ensemble
 	if n.sync.Mode != Snap {
-		// A follower drops logged proposals only here, or when the leader's snapshot replaces its whole log. No commit
-		// relies on the dropped copies. If the leader has such a proposal, it is outstanding, and the leader sends it
-		// again. If the leader lacks it although a quorum has promised, it was never committed, and this follower alone
-		// would apply it if it stayed (TestFollowerCutsOffWhatFailedWithItsLeader).
+		// Without Config.Rewinds, a follower drops logged proposals only here, or when the leader's snapshot replaces
+		// its whole log. No commit relies on the dropped copies. If the leader has such a proposal, it is outstanding,
+		// and the leader sends it again. If the leader lacks it although a quorum has promised, it was never committed,
+		// and this follower alone would apply it if it stayed (TestFollowerCutsOffWhatFailedWithItsLeader).
 		p.cutHistory(n.sync.At.Index, out)
 		p.acceptHistory(out)
 		return
