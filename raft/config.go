@@ -28,6 +28,9 @@ type Config struct {
 	// TermWithCommit makes a node adopt the term of a candidate from which it learns of a commit. Set it with AtApply;
 	// otherwise a late message of a deposed leader can, in rare cases, make a correct node panic. It is off by default
 	// only because it changes the runs of saved cases.
+	//
+	// That panic remains possible after a loss of power, with either ConfigTime: a snapshot or a SavedCommit can
+	// survive, while the term that brought its commit was not durable yet.
 	TermWithCommit bool
 	// ElectionMin and ElectionMax bound the time without a leader after which a node campaigns. A
 	// follower that heard from a leader within ElectionMin helps nobody to replace it.

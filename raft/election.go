@@ -131,7 +131,7 @@ func (n *Node) requestVotes(r RequestVote, out *sim.Effects) {
 		switch {
 		case !voters.Has(quorum.Slot(slot)):
 		case r.PreVote:
-			out.Send(to, m) // a pre-vote changes nothing, so it need not wait for the disk
+			out.Send(to, m) // a pre-candidate has written nothing, so it need not wait for the disk
 		default:
 			n.reply(to, m, out)
 		}
@@ -318,13 +318,21 @@ func (n *Node) commitIfMatches(p Position) bool {
 //
 // The leader of a term before the commit may lack the entry (§5.4), so a node that knows of the commit must reject that
 // leader. In figure 8, S2 could otherwise learn that the term 4 has committed its entry, and then get a late message of
-// the term 3 that overwrites it (TestCommitFromACandidateBringsItsTerm). So the node also adopts the term in which the
-// candidate has known of the commit. That is the one before m.Term, so a pre-vote still begins no new term.
+// the term 3 that overwrites it (TestCommitFromACandidateBringsItsTerm). So with Config.TermWithCommit, the node also
+// adopts the term in which the candidate has known of the commit. That is the one before m.Term, so a pre-vote still
+// begins no new term.
 func (n *Node) commitFromCandidate(m *RequestVote, out *sim.Effects) {
-	if n.role != Follower || !n.commitIfMatches(m.Commit) {
+	if n.role != Follower {
 		return
 	}
-	if n.TermWithCommit && m.Term > n.term+1 {
+
+	// A follower of a live leader must keep its term, and that leader will tell it of the commit.
+	needsTerm := n.TermWithCommit && m.Term > n.term+1
+	if needsTerm && (n.hearsFromLeader() || n.hasGrantedLease()) {
+		return
+	}
+
+	if n.commitIfMatches(m.Commit) && needsTerm {
 		n.becomeFollower(m.Term-1, 0, out)
 	}
 }

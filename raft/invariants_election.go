@@ -166,20 +166,8 @@ func (m *monitor) voteRequested(r *RequestVote) {
 	n, from := m.n, m.step.Event.From
 	reply := answer[*RequestVoteResponse](m.step)
 	granted := reply != nil && reply.Granted
-
-	// The term that comes with a commit precedes the decision, which must then be right for that term.
-	was := &m.was
-	if n.TermWithCommit && n.commit > was.commit && r.Term > was.term+1 {
-		was.term = r.Term - 1
-		was.vote = 0
-		was.leader = 0
-		if n.term < was.term {
-			m.fail(termRule, "learns of a commit from %s, which is in term %d, and stays in term %d", from, was.term,
-				n.term)
-		}
-	}
-
 	objection := m.reasonToDisregard(r)
+	m.learnedCommit(r, objection == "")
 	if r.PreVote || objection != "" {
 		if n.term != m.was.term || n.vote != m.was.vote {
 			m.fail(voteRule, "changes its term or vote for a pre-vote, or while it is bound to a leader")
@@ -203,6 +191,27 @@ func (m *monitor) voteRequested(r *RequestVote) {
 		m.fail(voteRule, "is in term %d, and answers %s %v with %s %v", n.term, kind(r), r, kind(reply), reply)
 	}
 	m.restartsTimeout(granted && !r.PreVote)
+}
+
+// learnedCommit checks the term of a follower that has taken over the commit index of r. If the node may adopt the
+// candidate's term, it does so before it decides on r, so the later checks begin from that term. A leader is left out,
+// since it can commit in any step that makes its quorum smaller.
+func (m *monitor) learnedCommit(r *RequestVote, mayAdopt bool) {
+	n, was := m.n, &m.was
+	if !n.TermWithCommit || was.role != Follower || n.commit == was.commit || r.Term <= was.term+1 {
+		return
+	}
+
+	switch term := r.Term - 1; {
+	case n.term < term:
+		m.fail(termRule, "learns of a commit from %s, which was in term %d, and stays in term %d", m.step.Event.From,
+			term, n.term)
+	case mayAdopt:
+		was.term = term
+		was.vote = 0
+		was.leader = 0
+		m.changedRole()
+	}
 }
 
 // reasonToDisregard returns the reason why the node must disregard r in favour of a leader, or "" (thesis §4.2.3,

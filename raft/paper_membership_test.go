@@ -361,6 +361,24 @@ func TestCommitFromACandidateBringsItsTerm(t *testing.T) {
 	s2.wantTerms(1, 2)
 }
 
+// Thesis §4.2.3: the news of a commit must not let a candidate depose a live leader.
+func TestFollowerOfALiveLeaderTakesNoTermWithACommit(t *testing.T) {
+	s := newSolo(t, 3, func(c *raft.Config) {
+		c.ApplyConfigAt = raft.AtApply
+		c.TermWithCommit = true
+	})
+	s.fill(1, 1)
+	request := &raft.RequestVote{Term: 4, PreVote: true, Last: entryAt(2, 1), Commit: entryAt(2, 1)}
+	s.receive(3, request)
+	s.want(raft.Follower, 1, 0)
+	s.wantCommit(0)
+
+	s.now += sim.Time(s.config.ElectionMin)
+	s.receive(3, request)
+	s.want(raft.Follower, 3, 0)
+	s.wantCommit(2)
+}
+
 // Thesis §3.10: a leader that hands its leadership over takes no proposals, changes of the membership among them.
 func TestLeaderThatHandsOverChangesNothing(t *testing.T) {
 	s := ofFive(t, raft.AtAppend, nil)

@@ -3,10 +3,12 @@ package raft_test
 import (
 	"errors"
 	"testing"
+	"time"
 
 	"schism/raft"
 	"schism/raft/quorum"
 	"schism/sim"
+	"schism/sim/simtest"
 )
 
 // asked returns a RefusesConfig that judges proposals after tamper has changed them.
@@ -158,5 +160,46 @@ func TestCommitWithoutItsTermBreaksTheTermRule(t *testing.T) {
 
 	if r := sim.Run(world(last)); r.Violation != nil {
 		t.Errorf("with the seed %d, correct servers fail too: %v", last, r.Violation)
+	}
+}
+
+// remover is a server that removes n4 after 2.5 s, if it leads.
+type remover struct {
+	*server
+	hasRemoved bool
+}
+
+func (s *remover) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
+	s.server.Step(now, ev, out)
+	isDue := ev.Kind == sim.Timeout && ev.Timer == proposeTimer && now > sim.Time(2500*time.Millisecond)
+	if isDue && !s.hasRemoved && s.Role() == raft.Leader {
+		_, _, why := s.ProposeConfig(raft.Change{Removed: 0b1000}, nil, out)
+		s.hasRemoved = why == raft.Accepted
+	}
+}
+
+// With these seeds, the leader commits by its smaller quorum in the step in which it disregards the removed server.
+func TestCommitOfALeaderNeedsNoTermOfACandidate(t *testing.T) {
+	for _, seed := range []uint64{171, 591} {
+		c := cluster(4, seed, func(c *raft.Config, s *server) {
+			c.ApplyConfigAt = raft.AtApply
+			c.TermWithCommit = true
+			c.PreVote = false
+			s.every = 5 * time.Millisecond
+		})
+		correct := c.NewServer
+		c.NewServer = func(id sim.NodeID) sim.Machine { return &remover{server: correct(id).(*server)} }
+		c.Limit = sim.Time(2600 * time.Millisecond)
+		c.Faults = append(c.Faults, simtest.At(time.Second, "deafen n4", func(f sim.Faults) {
+			for _, id := range voters(3) {
+				f.Cut(id, sim.Server(4))
+			}
+		}))
+		ghost := raft.NewGhost()
+		c.Observers = []sim.Observer{ghost, raft.NewConformance(ghost)}
+
+		if r := sim.Run(c); r.Violation != nil {
+			t.Errorf("seed %d: %v", seed, r.Violation)
+		}
 	}
 }

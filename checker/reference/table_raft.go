@@ -101,7 +101,8 @@ var raft = Group{"Raft", []Entry{
 		"the log entries of the repeated or reordered requests, and the snapshots between those entries"},
 	{"raft-term-rule",
 		"A server must adopt any higher term that it receives, except from a pre-vote or an ignored vote request. It " +
-			"must reject leaders of lower terms.",
+			"must reject leaders of lower terms. With TermWithCommit, it must also adopt the term of a candidate " +
+			"from which it learns of a commit.",
 		"a message handler that does not check the term",
 		"the terms of the server and of the last message"},
 	{"raft-timer-rule",
