@@ -21,7 +21,8 @@
 // takes no virtual time, and also applies under -delay 0. Before the seeds of a test, one run lists its possible holds:
 // the first 4 passes of each of the first 16 goroutines at each line, within the first 500,000 scheduling points. The
 // seeds go through that list in turn, with the early passes first. Each fourth round has no holds. Neither has a child
-// process, a property of rapid after its restart, or a test whose list is cut short by -cputime.
+// process, a property of rapid after its restart, or a test that exceeds -cputime in a plain run. The list itself may
+// take that time, and at least a minute; a test for which that is not enough has no holds either.
 //
 // # Results
 //

@@ -43,9 +43,20 @@ func (s *suite) holdOf(ctx context.Context, t *test, seed uint64, skip string) (
 // survey makes the run that lists the holds of t, and returns them in the order of their seeds.
 func (s *suite) survey(ctx context.Context, t *test, skip string) ([]wire.Hold, error) {
 	p := plan{test: t, seed: controlSeed, firstSkip: skip, config: s.configure(t, controlSeed, skip)}
+
+	// The list costs more than a plain run, so it gets the default time even under a small -cputime. But a test that
+	// computes for ever would then take a minute instead of that limit. So a plain run must keep the limit first.
+	if s.cpuTime < defaultCPUTime {
+		p.config.Settings = solo.Settings{Policy: wire.Uniform}
+		r, err := s.start(ctx, p)
+		if err != nil || r.End == solo.Exhausted {
+			return nil, err
+		}
+	}
+
 	p.config.Settings = solo.Settings{Policy: wire.Uniform, FinePoints: true}
 	p.config.Tests.Surveys = true
-	p.config.CPUTime = max(s.cpuTime, defaultCPUTime) // a small -cputime must not change the run of a seed
+	p.config.CPUTime = max(s.cpuTime, defaultCPUTime)
 	r, err := s.start(ctx, p)
 	if err != nil || r.End == solo.Exhausted { // the list of an exhausted run would depend on the machine
 		return nil, err

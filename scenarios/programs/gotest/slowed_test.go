@@ -114,3 +114,23 @@ func TestOnlyVariantsOfSchema3DoubtASlowedPass(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyATestThatKeepsItsCPUTimeGetsMoreForItsHolds(t *testing.T) {
+	for end, want := range map[solo.End]int{solo.Succeeded: 1, solo.Exhausted: 0} {
+		s, _ := tableSuite(t, "-p 1 -cputime 1s")
+		lists := 0
+		s.start = func(_ context.Context, p plan) (solo.Result, error) {
+			if p.config.CPUTime < defaultCPUTime {
+				return solo.Result{End: end}, nil
+			}
+			lists++
+			return solo.Result{End: solo.Succeeded, Holds: []wire.Hold{{At: "a.go:7", Goroutine: 1, Pass: 1}}}, nil
+		}
+
+		holds, err := s.survey(t.Context(), &test{name: "TestA"}, "")
+		must(t, err)
+		if lists != want || len(holds) != want {
+			t.Errorf("after the end %v, %d longer runs have listed %d holds, want %d", end, lists, len(holds), want)
+		}
+	}
+}
