@@ -14,9 +14,9 @@ const (
 	// and some might still count by a membership that is two changes old.
 	AtAppend ConfigTime = iota
 	// AtApply lets a node use the last membership that it has applied (as etcd does). That needs three further rules. A
-	// node does not campaign while it knows of a committed change that it has not applied. After a restart, it
-	// concludes from its log which changes are committed (inferCommit). And elections spread the news of a commit
-	// (commitForVotes), for which you should set Config.TermWithCommit.
+	// node does not campaign while its commit index covers a change that it has not applied. After a restart, it
+	// concludes from its log which changes are committed (inferCommit). And the messages of an election carry the
+	// commit index (commitForVotes), for which you should set Config.TermWithCommit.
 	AtApply
 )
 

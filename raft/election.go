@@ -316,17 +316,17 @@ func (n *Node) commitIfMatches(p Position) bool {
 
 // commitFromCandidate takes over the commit index of a candidate; see commitForVotes.
 //
-// The leader of a term before the commit may lack the entry (§5.4), so a node that knows of the commit must reject that
-// leader. In figure 8, S2 could otherwise learn that the term 4 has committed its entry, and then get a late message of
-// the term 3 that overwrites it (TestCommitFromACandidateBringsItsTerm). So with Config.TermWithCommit, the node also
-// adopts the term in which the candidate has known of the commit. That is the one before m.Term, so a pre-vote still
-// begins no new term.
+// If an entry is committed in one term, the leader of an earlier term may lack it (§5.4). So a node whose commit index
+// covers that entry must reject that leader. In figure 8, S2 could otherwise mark its entry as committed by the term 4,
+// and then get a late message of the term 3 that overwrites it (TestCommitFromACandidateBringsItsTerm). So with
+// Config.TermWithCommit, the node also adopts the term that the candidate had before its campaign. That is m.Term-1, so
+// a pre-vote still begins no new term.
 func (n *Node) commitFromCandidate(m *RequestVote, out *sim.Effects) {
 	if n.role != Follower {
 		return
 	}
 
-	// A follower of a live leader must keep its term, and that leader will tell it of the commit.
+	// A follower of a live leader must keep its term, and gets the commit index from that leader.
 	needsTerm := n.TermWithCommit && m.Term > n.term+1
 	if needsTerm && (n.hearsFromLeader() || n.hasGrantedLease()) {
 		return

@@ -314,7 +314,7 @@ func TestLearnerLearnsFromACandidateThatItVotes(t *testing.T) {
 }
 
 // As in figure 8, S2 has an entry of the term 2, and has missed the terms 3 and 4. The leader of the term 3 has sent it
-// another entry, which is still on its way when a pre-vote tells S2 that its own is committed.
+// another entry, which is still on its way when a pre-vote raises the commit index of S2 to its entry of the term 2.
 func TestCommitFromACandidateBringsItsTerm(t *testing.T) {
 	g := newGroup(t, 5, func(c *raft.Config) {
 		plain(c)
@@ -361,7 +361,7 @@ func TestCommitFromACandidateBringsItsTerm(t *testing.T) {
 	s2.wantTerms(1, 2)
 }
 
-// Thesis §4.2.3: the news of a commit must not let a candidate depose a live leader.
+// Thesis §4.2.3: the commit index in a request must not let a candidate depose a live leader.
 func TestFollowerOfALiveLeaderTakesNoTermWithACommit(t *testing.T) {
 	s := newSolo(t, 3, func(c *raft.Config) {
 		c.ApplyConfigAt = raft.AtApply

@@ -12,7 +12,7 @@ import (
 // it: Node.reply holds messages back, and Node.synced counts the node's own vote and copy.
 //
 // A node that forgot its vote could help to elect two leaders in one term. One that forgot its term could acknowledge
-// the entries of a deposed leader, which would then commit what its successor lacks.
+// the entries of a deposed leader, which would then commit entries that the new leader lacks.
 //
 // The commit index may be lost. Committed entries stay in the logs of a majority, so the next leader has them. It
 // commits them again with the first entry of its own term, and tells the followers. Only membership changes need more;

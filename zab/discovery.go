@@ -12,9 +12,9 @@ import "schism/sim"
 //	AckEpoch(current, last) -->  waits for a quorum of promises                                    (ACK-E)
 //
 // Each server has two epochs on its disk. The accepted epoch is the last one that it has promised, and the current
-// epoch is the last one whose history it has taken over. The first keeps two leaders from getting the same epoch, and
-// the second tells whose history is the newest; see ownVote. Any two quorums share a server, so after this phase no
-// earlier leader can get a quorum for a new proposal, and no other server can get this epoch.
+// epoch is the last one whose history it has taken over. The accepted epoch keeps two leaders from getting the same
+// epoch, and the current epoch ranks the histories of the servers; see ownVote. Any two quorums share a server, so
+// after this phase no earlier leader can get a quorum for a new proposal, and no other server can get this epoch.
 //
 // In the paper, the leader now fetches the best history of the quorum. Here, as in ZooKeeper, the election has chosen
 // the server with that history, and the leader only checks that no follower is ahead.

@@ -165,9 +165,9 @@ func (p *Peer) candidate(n *Notification) (Slot, bool) {
 // isBetter reports whether the vote in n beats b. A server without weight can never lead.
 //
 // The current epoch is compared before the zxid, here and in discovery. An inherited transaction keeps its old zxid, so
-// the zxid does not show whose history a server has. Suppose that only zxids counted, that n1 alone has logged 1:5, and
-// that n2 alone has logged 2:1. n1 wins the vote of n3, and commits 1:5 in the epoch 3. Later, n2 beats n3 by its
-// higher zxid, and removes the committed 1:5. By its current epoch, n3 would have won.
+// the zxid does not identify the leader from which a server has its history. Suppose that only zxids counted, that n1
+// alone has logged 1:5, and that n2 alone has logged 2:1. n1 wins the vote of n3, and commits 1:5 in the epoch 3.
+// Later, n2 beats n3 by its higher zxid, and removes the committed 1:5. By its current epoch, n3 would have won.
 func (p *Peer) isBetter(n *Notification, b Vote) bool {
 	slot, ok := p.candidate(n)
 	if !ok {

@@ -4,8 +4,8 @@ import "schism/sim"
 
 // This file is phase 2, synchronization (ZAB 2011 §IV). The leader makes each learner's history equal to its own, and
 // proposes nothing new until a quorum has that history on its disks. This commits all of it, including proposals that
-// the previous leader had not committed. The new leader cannot tell those from the committed ones, which a client may
-// have seen succeed.
+// the previous leader had not committed. The new leader cannot distinguish those from the committed ones, which a
+// client may have seen succeed.
 //
 //	leader                                  learner
 //	Sync, the missing transactions     -->  keeps them in memory
