@@ -1,7 +1,6 @@
 package scenarios
 
 import (
-	"context"
 	"fmt"
 
 	"schism/checker"
@@ -99,8 +98,7 @@ func KV(keys int) ServiceOf[KVOp, string] { return harness.KV(keys) }
 //	go doc schism/scenarios/harness.Report
 type Report = harness.Report
 
-// LivenessDown is the ID of the violation of a server that has stopped by itself, and is down after the last fault. A
-// case of an earlier release also has it if its schedule does not restart a server.
+// LivenessDown is the ID of the violation of a server that has stopped by itself, and is down after the last fault.
 const LivenessDown = harness.LivenessDown
 
 // ReportJSON is a [Report] in the form in which commands print it as JSON.
@@ -255,8 +253,7 @@ type SliceLine = harness.SliceLine
 //
 // [harness.System] documents its fields:
 //
-//	defaults             Edition, TimeScale
-//	servers              Server, Sizes, Startup, Setup
+//	servers              Server, Sizes, Startup, TimeScale, Setup
 //	clients              Service, or Workload and Client
 //	promises             Assumes, Bounds, Availability, SafetyOnly, Eventual
 //	views of a server    Replica, Decisions, Members, Replies, Contents, Entry
@@ -335,25 +332,3 @@ func Set() ServiceOf[SetOp, []string] { return harness.Set() }
 // KnownFinding describes the violations of a bug that is not fixed yet, by their ID and by conditions such as
 // Subkind and Marks that narrow it, with a Reason. See [harness.KnownFinding] for the fields, and [Table.WithKnown].
 type KnownFinding = harness.KnownFinding
-
-// Moment is one event of a run as a story prints it.
-//
-// Deprecated: Use [TimelineEvent].
-type Moment = harness.TimelineEvent
-
-// Kept is a case of a corpus, with the name of its file.
-//
-// Deprecated: Use [CorpusCase].
-type Kept = CorpusCase
-
-// Neighbour searches for the smallest single change with which the case passes.
-//
-// Deprecated: Use [NearestPassing].
-func Neighbour(ctx context.Context, c *Case, o ExplainOptions) (*Neighbours, error) {
-	return NearestPassing(ctx, c, o)
-}
-
-// Fate is the result of [NoReturn]: the event after which the violation was inevitable.
-//
-// Deprecated: Use [PointOfNoReturn].
-type Fate = PointOfNoReturn

@@ -50,7 +50,7 @@ func bufferedSystem(fatal int, values ...int) System {
 			return new(drowsy)
 		}}
 	}
-	return System{Setup: setUp, Cost: 30, Edition: 3, Sizes: []int{1},
+	return System{Setup: setUp, Cost: 30, Sizes: []int{1},
 		Service: ServiceOf[string, string]{Op: func(func(int) int, string) string { return "write" }}}
 }
 
@@ -92,7 +92,6 @@ func TestCaseOutlivesItsDefaultScenario(t *testing.T) {
 	wide.Sizes = []int{1, 3}
 	narrow := wide
 	narrow.Assumes = ^nemesis.Takes(0)
-	narrow.Edition = 1
 	table := Table(Usual("store", narrow))
 
 	for _, s := range Usual("store", wide) {

@@ -70,7 +70,7 @@
 // This is a whole test:
 //
 //	func TestStore(t *testing.T) {
-//		system := scenarios.System{Edition: 3, Server: newStore, Service: scenarios.KV(3)}
+//		system := scenarios.System{Server: newStore, Service: scenarios.KV(3)}
 //		scenarios.HuntEach(t, scenarios.Usual("store", system))
 //	}
 //

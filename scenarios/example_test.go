@@ -27,7 +27,7 @@ func (s *store) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
 // Five stores are split into two groups, and both groups acknowledge writes. The judge finds a client that read
 // nothing after another one had put a value.
 func Example() {
-	system := scenarios.System{Edition: 3, Server: newStore, Service: scenarios.KV(3)}
+	system := scenarios.System{Server: newStore, Service: scenarios.KV(3)}
 	table := scenarios.Table(scenarios.Usual("store", system))
 	report := table.Must("store/split-2-3").Run(1, scenarios.Options{Story: true})
 	for _, event := range report.Moments {

@@ -29,12 +29,11 @@ import (
 // Whole programs with an operator's requests also get maintenance, whose faults aim at these. The other scenarios with
 // faults, apart from startup, send them at random times.
 //
-// From edition 3 on, half of the runs of whole programs have a slow start, a slow disk or one large value, except in
-// calm and every-line; see docs/reference/default-scenarios.md.
+// Half of the runs of whole programs have a slow start, a slow disk or one large value, except in calm and every-line;
+// see docs/reference/default-scenarios.md.
 //
-// From edition 2 on, there are also long-outage, hung-disk and, for whole programs, rolling-restart and full-disk. The
-// scenarios are then stretched for a system with a slow failover; see System.TimeScale. Usual panics if that field is
-// not valid. Programs with StopsWithin or a promise of GracefulRestarts get rolling-restart in any edition.
+// There are also long-outage, hung-disk and, for whole programs, rolling-restart and full-disk. The scenarios are
+// stretched for a system with a slow failover; see System.TimeScale. Usual panics if that field is not valid.
 //
 // If y promises Availability.MayBeDown, the scenario failover takes each server down in turn, and the other scenarios
 // with faults end with two such turns; see [nemesis.MarkTurn].

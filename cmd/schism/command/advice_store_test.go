@@ -30,7 +30,7 @@ func lossySystem(f flaws) scenarios.System {
 			return &lossyServer{flaws: f, hasAcknowledged: hasAcknowledged}
 		}}
 	}
-	return scenarios.System{Edition: 2, Sizes: []int{3}, Setup: setUp, Cost: 3000} // the cost limits shrinking
+	return scenarios.System{Sizes: []int{3}, Setup: setUp, Cost: 3000} // the cost limits shrinking
 }
 
 const lossyTick = 500 * time.Millisecond

@@ -41,7 +41,6 @@ var adviceKinds = map[string]string{
 	"Workload":                      "each of its fields counts as advice of its own",
 	"ValueSize":                     "it only makes the values longer",
 	"clock.offsets":                 "this setting moves the wall clocks apart, and leaves out no fault",
-	"Edition":                       "the defaults of a later edition only check more",
 	"Raft":                          "it adds checks, and excuses no other violation",
 	"TLS":                           "it only changes how the clients connect",
 	"Files":                         "it gives the servers a file",

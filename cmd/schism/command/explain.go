@@ -159,7 +159,7 @@ func (p *program) analyze(
 }
 
 func neighbours(ctx context.Context, c *scenarios.Case, o scenarios.ExplainOptions) (fmt.Stringer, error) {
-	return scenarios.Neighbour(ctx, c, o)
+	return scenarios.NearestPassing(ctx, c, o)
 }
 
 func noReturn(ctx context.Context, c *scenarios.Case, o scenarios.ExplainOptions) (fmt.Stringer, error) {

@@ -13,7 +13,7 @@ import (
 
 // The operator restarts the server after its disk error. That must not count as an exit, which may have any effect.
 func TestSurvivedDiskErrorHasItsOwnFinding(t *testing.T) {
-	cluster := programs.Cluster{Edition: 2, Sizes: []int{1}, Server: programs.Program{Package: "./testdata/shelf"},
+	cluster := programs.Cluster{Sizes: []int{1}, Server: programs.Program{Package: "./testdata/shelf"},
 		Clients: programs.HTTP{Port: 8080, Get: "GET /{key}", Put: "PUT /{key} {value}",
 			Workload: services.Workload{ValueSize: []int{16}}}}
 	args := strings.Fields("ci s/clock-skew s/full-disk --seeds-per-scenario 4 --shrink-time 1h --workers 1 " +

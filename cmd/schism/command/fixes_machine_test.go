@@ -16,7 +16,7 @@ import (
 var drawerStore = bugStore{
 	bugs: []lifeBug{{"unsynced", "linearizability", "2800ms crash n1 losing 100%; 2900ms restart n1", ""}},
 	system: func(r revision) scenarios.System {
-		y := scenarios.System{Edition: 2, Cost: 5, Service: lifeWorkload(r).Service()}
+		y := scenarios.System{Cost: 5, Service: lifeWorkload(r).Service()}
 		y.Server = func(sim.NodeID, []sim.NodeID) sim.Machine {
 			return &drawer{is: r, values: map[string]string{}}
 		}

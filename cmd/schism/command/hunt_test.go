@@ -31,21 +31,18 @@ func TestStoppedHuntCountsTheScenariosWithoutARun(t *testing.T) {
 	}
 }
 
-func TestScenarioWithoutARunLeavesNoVerdictFromEdition2On(t *testing.T) {
+func TestScenarioWithoutARunLeavesNoVerdict(t *testing.T) {
 	for _, test := range []struct {
-		edition, runs int
-		end           ending.Reason
-		want          checker.Verdict
+		runs int
+		end  ending.Reason
+		want checker.Verdict
 	}{
-		{1, 0, ending.TimeLimit, checker.Valid},
-		{2, 0, ending.TimeLimit, checker.Unknown},
-		{2, 1, ending.TimeLimit, checker.Valid},
-		{2, 0, ending.Pending, checker.Valid},
+		{0, ending.TimeLimit, checker.Unknown},
+		{1, ending.TimeLimit, checker.Valid},
+		{0, ending.Pending, checker.Valid},
 	} {
-		s := *scenarios.All[1]
-		s.System.Edition = test.edition
 		r := &scenarios.HuntReport{End: test.end, Runs: 1 + test.runs,
-			Tallies: []scenarios.Tally{{Scenario: scenarios.All[0], Runs: 1}, {Scenario: &s, Runs: test.runs}}}
+			Tallies: []scenarios.Tally{{Scenario: scenarios.All[0], Runs: 1}, {Scenario: scenarios.All[1], Runs: test.runs}}}
 		result := schism.resultOf(r, "hunt", huntOutput{})
 		if r.Verdict() != test.want || exitOf(result) != verdictCode(test.want) {
 			t.Errorf("%+v: got %v and\n%s", test, r.Verdict(), result.Text())

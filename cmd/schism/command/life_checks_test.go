@@ -44,7 +44,7 @@ func deskCluster(r revision) programs.Cluster {
 	second.AllowHandlerPanics = r["AllowHandlerPanics"]
 	second.MayExit = r["MayExit"]
 
-	c := programs.Cluster{Edition: 2, Server: first, Nodes: map[string]programs.Program{"n2": second}, Sizes: []int{2},
+	c := programs.Cluster{Server: first, Nodes: map[string]programs.Program{"n2": second}, Sizes: []int{2},
 		Clients: programs.HTTP{Port: 8080, Get: "GET /{key}", Put: "PUT /{key} {value}"}}
 	if !r["LeaderOverlap"] {
 		c.LeaderOverlap = 500 * time.Millisecond

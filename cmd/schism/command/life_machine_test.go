@@ -59,7 +59,7 @@ func lifeWorkload(r revision) services.Workload {
 }
 
 func cabinetSystem(r revision) scenarios.System {
-	y := scenarios.System{Edition: 2, Cost: 20, Service: lifeWorkload(r).Service()}
+	y := scenarios.System{Cost: 20, Service: lifeWorkload(r).Service()}
 	y.Setup = func(run *scenarios.Run) scenarios.System {
 		modes := []string{"safe", "fast"}
 		if r["only-fast"] {

@@ -65,7 +65,7 @@ func cabinetCluster(r revision, words string) programs.Cluster {
 	clients := programs.HTTP{Port: 8080, Get: "GET /{key}", Put: "PUT /{key} {value}", Workload: lifeWorkload(r)}
 	clients.Workload.Keys = []int{2} // a torn file must have had a value
 	clients.Workload.Promises[0].UpTo = services.Crashes
-	return programs.Cluster{Edition: 2, Server: server, Clients: clients, Sizes: []int{1},
+	return programs.Cluster{Server: server, Clients: clients, Sizes: []int{1},
 		Settings: map[string][]string{r.setting(): {"safe", "fast"}}}
 }
 

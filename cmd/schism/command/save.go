@@ -12,7 +12,6 @@ import (
 
 	"schism/checker/reference"
 	"schism/scenarios"
-	"schism/scenarios/harness"
 	"schism/sim/printable"
 )
 
@@ -158,9 +157,6 @@ func (p *program) saveCase(c *cobra.Command, kept *scenarios.Case, arg string, o
 		return err
 	}
 
-	if former := harness.FormerRulesOf(kept.Settled); former != "" {
-		p.warn(c, file, former)
-	}
 	for _, need := range review.Dropped {
 		p.warn(c, file, "drops a need: "+need)
 	}

@@ -72,7 +72,7 @@ func TestDoubtsAreJudgedBothWaysOrCounted(t *testing.T) {
 }
 
 func TestQueueThatIsEmptyTooEarlyHasAVerdict(t *testing.T) {
-	s := subject{Switches: truth.Switches{Model: "queue", Mistake: truth.ReadsStale}, Edition: 1,
+	s := subject{Switches: truth.Switches{Model: "queue", Mistake: truth.ReadsStale},
 		Workload: services.Workload{PerClient: []int{12}, Promises: []services.Promise{{UpTo: services.NoFaults},
 			{UpTo: services.DiskErrors, Level: "total-queue"}}}}.withDefaults()
 	scenario := scenarios.Table(scenarios.Usual("store", machineSystem(s))).Must("store/late-crash")

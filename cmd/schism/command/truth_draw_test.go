@@ -26,9 +26,9 @@ type subject struct {
 	Assumes    nemesis.Takes
 	SafetyOnly bool
 	// Provokes gives a machine the provocation snapshot, and a whole program an operator's request of that name.
-	Provokes           bool
-	Edition, TimeScale int
-	Sizes              []int
+	Provokes  bool
+	TimeScale int
+	Sizes     []int
 	// Startup is the time for the cluster to form, or for its dependency to start.
 	Startup time.Duration
 	// UsesRedis is only for whole programs. So is ChangesMembers, which lets the operator remove and add servers.
@@ -39,6 +39,8 @@ type subject struct {
 	Rewords, HasAnswered bool
 	// Absent is the reply of a whole program for a key without a value, or "" for an empty body.
 	Absent string
+	// declaresReplies keeps withDefaults from setting ErrorStatus.
+	declaresReplies bool
 	// Copies, ReadsCopy, Forwards and CopyMistake are the flags of its other servers. With copies, the test has
 	// Cluster.LocalRead.
 	Copies, ReadsCopy, Forwards bool
@@ -103,7 +105,6 @@ func drawSubject(c chance, isProgram bool) *subject {
 	s.Assumes = oneOf(c, "assumes", 0, 0, 0, 0, nemesis.TakesProcesses, nemesis.TakesUnsynced, nemesis.TakesDiskSuccess,
 		nemesis.TakesRunning|nemesis.TakesRate, nemesis.TakesDelivery, nemesis.TakesCause)
 	s.SafetyOnly = c.below(12, "safety only") == 11
-	s.Edition = oneOf(c, "edition", 0, 1, 2, 3)
 	s.Sizes = oneOf(c, "sizes", []int{1}, []int{3}, []int{3}, []int{2, 5})
 	s.Startup = oneOf(c, "startup", 0, 0, 0, time.Second, 5*time.Second, 30*time.Second)
 	if c.below(40, "longest startup") == 39 {
@@ -127,7 +128,7 @@ func drawSubject(c chance, isProgram bool) *subject {
 	s.Pick = c.below(1024, "scenario")
 	s.Seeds.First = uint64(1 + c.below(1000, "seed"))
 	s.Seeds.Last = s.Seeds.First + 1
-	if isProgram && s.Edition >= 2 {
+	if isProgram {
 		s.drawWording(c)
 	}
 	s.drawDeclarations(c, isProgram)

@@ -255,8 +255,6 @@ func (f *facts) excuseForUnknown() string {
 		return "the faults exceed the promises"
 	case f.SafetyOnly && p.Level != "linearizable":
 		return "a weak level needs final reads"
-	case p.Level == "total-queue" && f.Edition < 2 && slices.ContainsFunc(f.history, isUnansweredDequeue):
-		return "edition 1 does not blame dequeues"
 	case f.ErrorStatus == 200 && !f.HasAnswered && (asks(truth.NotLeader) || asks(truth.TryLater)):
 		return "errors look like success"
 	case f.Absent == "500" && asks("500") && strings.Contains(f.log, truth.LogMistake):

@@ -17,7 +17,7 @@ const machineExit = "panic:command_test.(*holder).Step"
 
 // machineSystem returns the store as a system of machines.
 func machineSystem(s *subject) scenarios.System {
-	y := scenarios.System{Edition: s.Edition, Sizes: s.Sizes, Startup: s.Startup, Service: s.Workload.Service()}
+	y := scenarios.System{Sizes: s.Sizes, Startup: s.Startup, Service: s.Workload.Service()}
 	y.Setup = func(r *scenarios.Run) scenarios.System {
 		shared := new(memory)
 		return scenarios.System{Server: func(id sim.NodeID, _ []sim.NodeID) sim.Machine {

@@ -68,8 +68,9 @@ func TestVerdictsOnRareSubjectsAreTrue(t *testing.T) {
 			"two leaders: invalid"},
 		{"two leaders while the clocks stand still", subject{Script: restarting, HasRival: true,
 			LeaderOverlap: 2 * truth.Rivalry, Startup: time.Minute}, "kept: valid"},
-		{"declared refusals for ever", subject{Switches: truth.Switches{Mistake: truth.NeverRecovers}, Edition: 1,
-			Forwards: true, Script: "20s recover", Workload: services.Workload{PerClient: []int{5}}},
+		{"declared refusals for ever", subject{Switches: truth.Switches{Mistake: truth.NeverRecovers},
+			declaresReplies: true,
+			Forwards:        true, Script: "20s recover", Workload: services.Workload{PerClient: []int{5}}},
 			"outage: invalid"},
 		{"clients that outlast the faults", subject{SafetyOnly: true, Sizes: one, Script: "1s pause n1\n24s recover"},
 			"kept: valid"},
@@ -83,7 +84,7 @@ func TestVerdictsOnRareSubjectsAreTrue(t *testing.T) {
 	}
 }
 
-// withDefaults completes a subject, which has learned replies unless it names its edition.
+// withDefaults completes a subject, which has learned replies unless it declares them.
 func (s subject) withDefaults() *subject {
 	s.Model = cmp.Or(s.Model, "kv")
 	s.Mistake = cmp.Or(s.Mistake, truth.Correct)
@@ -97,8 +98,7 @@ func (s subject) withDefaults() *subject {
 	s.Judge = "own"
 	s.Known = "none"
 	s.TimeScale = 1
-	if s.Edition == 0 {
-		s.Edition = 2
+	if !s.declaresReplies {
 		s.ErrorStatus = 500
 	}
 	s.Seeds = scenarios.Seeds{First: 1, Last: 2}
@@ -108,9 +108,6 @@ func (s subject) withDefaults() *subject {
 // checkOtherReplies repeats the first run of a subject with learned replies twice: with declared replies, and as a case
 // for a server that has been reworded. Neither may turn a violation into a pass.
 func (e *examination) checkOtherReplies() {
-	if e.Edition < 2 {
-		return
-	}
 	learned := e.runs[0].report
 
 	declared := *e.subject
@@ -168,7 +165,6 @@ func clusterOf(s *subject) programs.Cluster {
 		clients.Replies.Successes = "200 | 200 " + truth.Noted
 	}
 	c := programs.Cluster{
-		Edition: s.Edition,
 		Server: programs.Program{Package: "./testdata/truth/server", Args: []string{"-name={name}", "-model=" + s.Model,
 			"-mistake=" + string(s.Mistake), "-after=" + string(s.After), fmt.Sprint("-redis=", s.UsesRedis),
 			fmt.Sprint("-error-status=", cmp.Or(s.ErrorStatus, 503)), fmt.Sprint("-rewords=", s.Rewords),

@@ -34,7 +34,7 @@ func TestSystemsOfOthersAreExplained(t *testing.T) {
 			t.Errorf("the slice does not say %q:\n%s", want, text)
 		}
 	}
-	n, err := scenarios.Neighbour(context.Background(), small.Case, scenarios.ExplainOptions{})
+	n, err := scenarios.NearestPassing(context.Background(), small.Case, scenarios.ExplainOptions{})
 	if err != nil || n.Nearest == nil {
 		t.Errorf("%v\n%s", err, n)
 	}

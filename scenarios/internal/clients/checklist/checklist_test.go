@@ -84,9 +84,8 @@ func TestOlderCaseNeedsOnlyTheSoleSourceOfItsViolation(t *testing.T) {
 		{"leader-overlap", Recovery, false},
 		{"leader-overlap", LeaderOverlap + " 1h, !" + LeaderOverlap, true},
 		{"two-holders", Observers, true},
-		{"linearizability", Level("eventual") + ", " + Promises, false},
-		{"linearizability", Level("eventual"), true},
-		{"linearizability", Level("linearizable") + " 2s, " + Promises, true},
+		{"linearizability", Level("eventual"), false},
+		{"linearizability", Level("linearizable") + " 2s", true},
 		{"linearizability", ServiceJudge, true},
 	} {
 		if lacks := logOf(tt.runs).Lacks(tt.id, nil); (lacks == nil) != tt.isMet {

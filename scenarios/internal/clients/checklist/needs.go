@@ -98,8 +98,7 @@ func (l Log) impliedBy(id string) (needs []Check) {
 			needs = append(needs, Check{r.name, math.MaxInt64})
 		}
 	}
-	// Without promises, older releases did not compare levels, and the cases that they passed must still pass.
-	if id == checker.Linearizability && l.meets(Check{Name: Promises}) {
+	if id == checker.Linearizability && l.exercised(isLevel) != nil {
 		needs = append(needs, Check{Level(checker.Linearizable.String()), math.MaxInt64})
 	}
 	return needs

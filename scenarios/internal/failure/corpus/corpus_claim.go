@@ -51,7 +51,7 @@ func (v *Review) runWithinClaim(ctx context.Context) (*CaseResult, *regression.R
 	saved := v.saved.Case
 	whole, fitted := saved, saved
 	var removed []string
-	if v.mayLoseFaults() {
+	if saved.Regression() {
 		whole = unclaimed.FitOriginal(saved)
 		fitted, removed = unclaimed.Fit(saved)
 	}
@@ -66,12 +66,6 @@ func (v *Review) runWithinClaim(ctx context.Context) (*CaseResult, *regression.R
 		r.Run = saved
 	}
 	return r, runs, err
-}
-
-// mayLoseFaults reports whether the reviewed case may run without its unclaimed faults.
-func (v *Review) mayLoseFaults() bool {
-	c := v.saved.Case
-	return c.Regression() && (v.isShared || unclaimed.IsTooLarge(c) || !unclaimed.MayBeIntended(c))
 }
 
 // noteUnclaimed records that the case c has not passed as saved, and that r is the result of fitted, which lacks the
@@ -119,7 +113,7 @@ func WarningOf(r *CaseResult) string { return r.warning }
 // that run, and so records today's claim. Its file keeps the faults, for a system that claims them.
 func (v *Review) settleWithinClaim(ctx context.Context) error {
 	c := v.saved.Case
-	if _, removed := unclaimed.Fit(c); removed == nil || !v.mayLoseFaults() {
+	if _, removed := unclaimed.Fit(c); removed == nil || !c.Regression() {
 		return c.Settle()
 	}
 	r, _, err := v.runWithinClaim(ctx)

@@ -212,9 +212,6 @@ func (v *Review) addVariants(ctx context.Context, r *CaseResult, o regression.Op
 	r.values = runs.Values
 	r.hasFormerValues = runs.HasFormerValues
 	r.caveats = runs.Caveats(r.Run)
-	if former := harness.FormerRulesOf(r.Report); former != "" {
-		r.caveats = append(r.caveats, former)
-	}
 	switch runs.Failed {
 	case nil:
 		r.Weaknesses = runs.Weaknesses(r.Run)

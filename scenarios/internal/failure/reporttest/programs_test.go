@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"schism/scenarios"
-	"schism/scenarios/internal/cases/edition"
 	"schism/scenarios/programs"
 )
 
@@ -30,9 +29,6 @@ func caseOfProgram(t *testing.T, mode, workload, schedule string) *scenarios.Cas
 	}
 	c := parseCase(t, scenarios.Usual("register", system), workload, schedule)
 	c.Probe = true
-	if mode == "records" || mode == "fold" {
-		c.Settings = append(c.Settings, scenarios.Setting{Name: edition.FileStalls.Setting(), Value: "on"})
-	}
 	return c
 }
 

@@ -36,7 +36,7 @@ func cellProject(bug string) *project {
 	p.scenario = scenarios.Scenario{Name: "cell/storm", Servers: 3, Clients: 2, Network: scenarios.LAN(),
 		Disk: scenarios.SSD(), HealAt: time.Second,
 		Plan: scenarios.Scripted("300ms crash all losing 100%\n310ms restart all\n900ms recover")}
-	p.system = scenarios.System{Edition: 2, Sizes: []int{3}, Startup: time.Second, Cost: 3}
+	p.system = scenarios.System{Sizes: []int{3}, Startup: time.Second, Cost: 3}
 	p.system.Server = func(_ sim.NodeID, servers []sim.NodeID) sim.Machine {
 		return &cell{project: p, servers: servers, rounds: map[sim.NodeID]*round{}}
 	}

@@ -118,7 +118,6 @@ var edits = []edit{
 		change: func(p *project) {
 			p.retry += 20 * time.Millisecond
 			p.system.TimeScale = 2
-			p.system.Edition = 3
 			p.system.Cost = 4
 		}},
 	{name: "other clients", origin: "loss", fields: "Scenario.Clients Scenario.Pace Scenario.Busy",

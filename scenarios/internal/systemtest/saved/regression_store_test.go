@@ -81,7 +81,7 @@ func (v release) table() scenarios.Table {
 		return scenarios.System{Server: func(sim.NodeID, []sim.NodeID) sim.Machine { return &register{release: v} }}
 	}
 	s := scenarios.Scenario{Name: "register/calm", Servers: 1, Clients: 1, Network: scenarios.LAN()}
-	y := scenarios.System{Edition: 3, Setup: setUp, Service: scenarios.KV(1), Cost: 5, Startup: v.startup}
+	y := scenarios.System{Setup: setUp, Service: scenarios.KV(1), Cost: 5, Startup: v.startup}
 	return scenarios.Table{scenarios.Hosting(s, y)}
 }
 

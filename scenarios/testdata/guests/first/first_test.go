@@ -8,7 +8,7 @@ import (
 )
 
 func TestStore(t *testing.T) {
-	system := scenarios.System{Edition: 3, Server: newStore, Service: scenarios.KV(3)}
+	system := scenarios.System{Server: newStore, Service: scenarios.KV(3)}
 	scenarios.HuntEach(t, scenarios.Usual("store", system))
 }
 
