@@ -139,11 +139,11 @@ func (p *Peer) handleNotification(slot Slot, n *Notification, out *sim.Effects) 
 }
 
 // answersOutsider reports whether this server answers n, whose sender is none of its voters. If an operator has edited
-// a member list by hand (isLocal; see forced.go), two servers can remain outsiders for each other. They then answer
+// a member list by hand (isForced; see forced.go), two servers can remain outsiders for each other. They then answer
 // only a server that is looking, or their answers would never stop.
 func (p *Peer) answersOutsider(n *Notification) bool {
 	isOfUse := p.state != Looking || n.counts(p.self)
-	if isLocal(p.ensemble.Version) || isLocal(n.Ensemble.Version) {
+	if isForced(p.ensemble.Version) || isForced(n.Ensemble.Version) {
 		return isOfUse && n.State == Looking
 	}
 	return isOfUse || p.voters().Has(p.self)

@@ -15,32 +15,19 @@ const forcedFile = "zab-forced-members"
 // the version overrides all earlier reconfigs, and those of the next epoch override it in turn.
 const forcedCounter = 1 << 31
 
-// isForced reports whether an ensemble with the given version was forced. A leader admits a learner that has one, as it
-// does during a rolling change of zoo.cfg.
+// isForced reports whether an ensemble with the given version was forced. Such an ensemble stays on its server. A leader
+// admits a learner that has one, as it does during a rolling change of zoo.cfg.
 func isForced(version Zxid) bool { return version&forcedCounter != 0 }
 
-// localCounter takes the place of forcedCounter in an ensemble that stays on its server. Only older saved cases have
-// forced ensembles that spread.
-const localCounter = forcedCounter | 1<<30
-
-func isLocal(version Zxid) bool { return version&localCounter == localCounter }
-
-// ForcedFile returns the file that makes a peer start with the ensemble e, which the other servers adopt in elections.
-// It is exported for schism's own packages only.
-func ForcedFile(e Ensemble) (name string, data []byte) { return forcedFile, appendEnsemble(nil, &e) }
-
-// editedTag follows the ensemble in a result of EditedFile.
-const editedTag = "e"
-
-// EditedFile returns the data of a [ForcedFile] that stands for zoo.cfg. An operator's edit has the version 0, and
-// stays on its server. Any other version is that of an ensemble which the server has had in force before it lost its
+// ForcedFile returns the file that stands for zoo.cfg, and makes a peer start with the ensemble e. An operator's edit
+// has the version 0. Any other version is that of an ensemble which the server has had in force before it lost its
 // data. It is exported for schism's own packages only.
-func EditedFile(e Ensemble) []byte { return append(appendEnsemble(nil, &e), editedTag...) }
+func ForcedFile(e Ensemble) (name string, data []byte) { return forcedFile, appendEnsemble(nil, &e) }
 
 // replacesEdit reports whether e, which comes from the leader, takes the place of an edited list despite a lower
 // version. That holds for the leader's own reconfigs. Those of earlier epochs may be what the edit is meant to undo.
 func (p *Peer) replacesEdit(e *Ensemble) bool {
-	return e != nil && isLocal(p.lastSeen().Version) && !isForced(e.Version) && e.Version.Epoch() == p.acceptedEpoch
+	return e != nil && isForced(p.lastSeen().Version) && !isForced(e.Version) && e.Version.Epoch() == p.acceptedEpoch
 }
 
 // learnEnsemble adopts the ensemble of another server if that is newer, and reports whether it did.
@@ -49,12 +36,12 @@ func (p *Peer) replacesEdit(e *Ensemble) bool {
 // takes any list from another (QuorumPeer.processReconfig). Two kinds of server take it all the same, since their
 // operator would give them a file that names the present cluster: a replacement, and a spare that remains one.
 func (p *Peer) learnEnsemble(e *Ensemble) bool {
-	if e == nil || !isLocal(e.Version) {
+	if e == nil || !isForced(e.Version) {
 		return p.adopt(e)
 	}
 
 	isSpare := !(p.voters() | p.ensemble.Observers | e.Voters | e.Observers).Has(p.self)
-	hasOwnFile := isLocal(p.ensemble.Version)
+	hasOwnFile := isForced(p.ensemble.Version)
 	return (isSpare || p.isNewcomer()) && !hasOwnFile && p.adopt(e)
 }
 
@@ -70,16 +57,13 @@ func (p *Peer) loadForced(d *sim.Disk, out *sim.Effects) error {
 	if err != nil {
 		return err
 	}
-	e, tag, ok := decodeEnsemble(data)
+	e, _, ok := decodeEnsemble(data)
 	if !ok || !e.valid(len(p.Servers)) {
 		return errors.New("the forced ensemble is damaged")
 	}
 
-	switch {
-	case string(tag) != editedTag:
-		e.Version = p.forcedVersion(*e, forcedCounter)
-	case e.Version == 0:
-		e.Version = p.forcedVersion(*e, localCounter)
+	if e.Version == 0 {
+		e.Version = p.forcedVersion(*e)
 	}
 	if p.adopt(e) {
 		p.logActive(out)
@@ -88,18 +72,14 @@ func (p *Peer) loadForced(d *sim.Disk, out *sim.Effects) error {
 	return nil
 }
 
-// forcedVersion returns the version, with the given counter, under which e overrides all that this server knows.
-func (p *Peer) forcedVersion(e Ensemble, counter Zxid) Zxid {
+// forcedVersion returns the version under which e overrides all that this server knows.
+func (p *Peer) forcedVersion(e Ensemble) Zxid {
 	// An unchanged list keeps its version, unless learnEnsemble would then replace it.
 	e.Version = p.ensemble.Version
-	isAtRisk := isLocal(counter) && p.isNewcomer()
-	if p.proposed == nil && sameEnsemble(&e, p.ensemble) && !isAtRisk {
+	if p.proposed == nil && sameEnsemble(&e, p.ensemble) && !p.isNewcomer() {
 		return e.Version
 	}
 
-	version := max(NewZxid(p.acceptedEpoch, 0)|counter, p.ensemble.Version+1, p.lastSeen().Version+1)
-	if isLocal(counter) {
-		version |= counter // the last version may be that of a later epoch
-	}
-	return version
+	// The last version may be that of a later epoch than the accepted one.
+	return max(NewZxid(p.acceptedEpoch, 0)|forcedCounter, p.ensemble.Version+1, p.lastSeen().Version+1) | forcedCounter
 }

@@ -8,7 +8,7 @@ import "schism/sim"
 // isStandalone reports whether an edited list has left this server alone, so that it runs without the protocol.
 func (p *Peer) isStandalone() bool {
 	e := p.ensemble
-	return p.Standalone && isLocal(e.Version) && e.Voters|e.Observers == Servers(0).With(p.self)
+	return p.Standalone && isForced(e.Version) && e.Voters|e.Observers == Servers(0).With(p.self)
 }
 
 // serveAlone commits the whole history, and continues it with the next zxid (ZooKeeperServerMain). The epochs stay as

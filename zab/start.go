@@ -124,7 +124,7 @@ func (p *Peer) replay(rec []byte) error {
 	case recordTxn, recordReconfig:
 		return p.replayTxn(&r)
 	case recordActive:
-		if isLocal(p.ensemble.Version) { // see replacesEdit
+		if isForced(p.ensemble.Version) { // see replacesEdit
 			p.enforce(r.ensemble)
 		} else {
 			p.adopt(r.ensemble)

@@ -7,20 +7,13 @@ import (
 	"schism/sim"
 )
 
-// order is a message with which a test makes an idle client begin an operation, before the rest of its list.
+// order is a message with which a test makes an idle client begin an operation, before the rest of its list. An
+// operation on watches ends with its server's answer. The sender must therefore have checked that the ID of a new watch
+// is free, and that any other such operation has a watch to act on.
 type order interface {
 	// Call returns the operation, and the server to ask first, which is 0 for any. If isPinned is set, the client asks
 	// no other server, and gives up at a refusal.
 	Call() (op kvapi.Op, server sim.NodeID, isPinned bool)
-}
-
-// strictOrder is an order with the corrections that the runs of older cases lack.
-type strictOrder interface {
-	// AwaitsWatches reports whether an operation on watches ends with its server's answer. The sender must then have
-	// checked that the ID of a new watch is free, and that any other operation has a watch to act on.
-	AwaitsWatches() bool
-	// OverridesRoundRobin reports whether the server of the order is asked first even under ClientConfig.RoundRobin.
-	OverridesRoundRobin() bool
 	// SkipsSession reports whether a write is sent without a session, and so is not repeated after a timeout.
 	SkipsSession() bool
 }
@@ -38,13 +31,12 @@ func (c *Client) handleOrder(o order, out *sim.Effects) {
 		c.server = c.place(server)
 	}
 
-	strict, isStrict := o.(strictOrder)
-	c.skipsSession = isStrict && strict.SkipsSession()
-	if isStrict && strict.AwaitsWatches() && subscribes(op.Kind) {
+	c.skipsSession = o.SkipsSession()
+	if subscribes(op.Kind) {
 		c.await(out)
 		return
 	}
-	if isStrict && strict.OverridesRoundRobin() && cfg.RoundRobin && server != 0 && !isPinned {
+	if cfg.RoundRobin && server != 0 && !isPinned {
 		c.server = (c.server + len(cfg.Servers) - 1) % len(cfg.Servers) // call turns to the next one
 	}
 	c.call(out)

@@ -7,7 +7,6 @@ import (
 
 	"schism/checker"
 	"schism/nemesis"
-	"schism/scenarios/internal/cases/recorded"
 	"schism/scenarios/internal/faults/classify"
 	"schism/scenarios/internal/observe/forced"
 	"schism/sim"
@@ -51,17 +50,14 @@ func (s *Scenario) checkForced(schedule nemesis.Schedule, count int) error {
 	return nil
 }
 
-// chooseForced applies recorded.ForcedLists.
-func (h *host) chooseForced() {
-	h.hasFormerLists = h.forces && !Has(&h.Run, recorded.ForcedLists)
-}
+// chooseForced has nothing to choose.
+func (h *host) chooseForced() {}
 
 // prepareForced gives the run its monitor, if it needs one.
 func (h *host) prepareForced() {
 	h.forced = nil
 	protocol := h.system.Protocol.Deployment.Forced
-	isFaithful := protocol != nil && h.Run.Setting(recorded.Faithful) == "true"
-	if !isFaithful && (!h.forces || protocol == nil) {
+	if protocol == nil || !h.forces && !protocol.IsFaithful() {
 		return
 	}
 
@@ -69,8 +65,8 @@ func (h *host) prepareForced() {
 	if first == nil {
 		first = checker.MajorityOf(1<<len(h.Run.Servers) - 1)
 	}
-	h.forced = forced.New(forced.Setup{Protocol: protocol, IsFormer: h.hasFormerLists, IsFaithful: isFaithful,
-		Forces: h.forces, First: first, Notice: h.Run.Notice, Exempt: h.exempt})
+	h.forced = forced.New(forced.Setup{Protocol: protocol, Forces: h.forces, First: first, Notice: h.Run.Notice,
+		Exempt: h.exempt})
 }
 
 // watchForced puts the monitor before the observers of a run, and lets their checks end when they no longer apply.

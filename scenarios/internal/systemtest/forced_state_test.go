@@ -1,8 +1,6 @@
 package systemtest
 
 import (
-	"os"
-	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -100,16 +98,16 @@ func TestExplanationCountsByTheForcedList(t *testing.T) {
 	}
 }
 
-// A release without the correction faults.forced-lists has saved these failures.
-func TestOlderCasesWithForcedListsKeepTheirRuns(t *testing.T) {
-	for _, name := range []string{"raft-lost", "raft-order", "zab-split", "zab-fork"} {
-		t.Run(name, func(t *testing.T) {
-			text := must(os.ReadFile(filepath.Join("testdata", "forced", name+".txtar")))
-			c := must(scenarios.Table(scenarios.All).ParseCase(text))
-			if r := must(c.Run(scenarios.Options{})); r.ID() != c.Expect || r.Digest != c.Digest {
-				t.Errorf("got %s with %v, want %s with %v", r.ID(), r.Digest, c.Expect, c.Digest)
-			}
-		})
+// The files come from an earlier simulator, so their lines "expect" may differ. They must not be saved again.
+func TestStoredCasesWithForcedListsStillFail(t *testing.T) {
+	tests := []struct{ name, id string }{
+		{"raft-lost", "forced-lost-write"},
+		{"raft-order", "forced-split-brain"},
+		{"zab-split", "forced-split-brain"},
+		{"zab-fork", "forced-split-brain"},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) { wantStoredResult(t, "forced/"+tt.name, tt.id) })
 	}
 }
 

@@ -37,7 +37,7 @@ func (l *ledger) judgeReplicas() (report checker.Report) {
 	for _, r := range l.replicas {
 		l.compareState(r, snapshotOf(r.machine))
 	}
-	if l.twin != nil && l.twin.active != nil {
+	if l.twin.active != nil {
 		l.compareState(l.twin.active, snapshotOf(l.twin.active.machine))
 	}
 	if l.isComparing() && l.last() <= shortLog {

@@ -19,8 +19,8 @@ type ledger struct {
 	app           *App
 	run           *harness.Run
 	snapshotEvery int
-	// losesReplies and repeatsRequests make the servers cause copies of requests.
-	losesReplies, repeatsRequests bool
+	// losesReplies makes the servers cause copies of requests.
+	losesReplies bool
 	// comparesReplicas is set unless the run is judged from outside.
 	comparesReplicas bool
 
@@ -31,12 +31,11 @@ type ledger struct {
 	// replicas lists the last incarnation of each server.
 	replicas []*replica
 
-	// proposed lists the calls of each client that a server has proposed, if repeatsRequests is set.
+	// proposed lists the calls of each client that a server has proposed, if losesReplies is set.
 	proposed map[sim.NodeID][]*call
 
 	reference Machine
-	// twin is nil unless the run has one.
-	twin *twin
+	twin      twin
 	// activity is the current call of a server's machine or of the twin.
 	activity activity
 	// log lists the entries that the reference has applied; log[0] is at position 1.

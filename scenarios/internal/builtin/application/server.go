@@ -121,7 +121,7 @@ func (l *ledger) losesReply(c *call, p checker.Position) bool {
 // later request, since a client waits for a reply before it continues.
 func (s *server) lateCopyAfter(r *request, out *sim.Effects) []byte {
 	l := s.ledger()
-	if !l.repeatsRequests || slices.Contains(l.proposed[r.Client], l.callOf(r)) {
+	if !l.losesReplies || slices.Contains(l.proposed[r.Client], l.callOf(r)) {
 		return nil
 	}
 	earlier := l.proposed[r.Client]

@@ -64,7 +64,6 @@ func (a *App) system(p protocol) harness.System {
 	p.Deployment.Text = a.Text
 	p.hasVaryingSnapshots = sync.OnceValue(a.hasVaryingSnapshots)
 	return harness.Provided(harness.System{
-		Edition:   3,
 		TimeScale: 1,
 		Protocol:  p.Protocol,
 		Replica: func(m sim.Machine) checker.Replica {
@@ -130,17 +129,10 @@ const (
 	snapshotsOff = "equal snapshots, so only replies test Restore: encode maps in a fixed order, unlike encoding/gob"
 )
 
-// setUpChecks prepares the checks of the machine itself. A case of the first version ends at the violation that its
-// servers have met, so it must not get the twin, which would meet that earlier.
+// setUpChecks prepares the checks of the machine itself.
 func (l *ledger) setUpChecks(p *protocol) {
 	harness.SetAccount(l.run, l.account)
 	l.run.CheckOff(clocksOff)
-	if harness.Revise(l.run, recorded.MachineVersion, 1, 2) == 1 {
-		return
-	}
-
-	l.repeatsRequests = l.losesReplies
-	l.twin = new(twin)
 	if l.app.Flaw == nil && p.hasVaryingSnapshots() {
 		l.hasVaryingSnapshots = true
 		l.run.CheckOff(snapshotsOff)

@@ -28,8 +28,8 @@ const newEvery = 3
 
 // followWithTwin applies e, the last entry of the log, to the twin.
 func (l *ledger) followWithTwin(e *entry) {
-	t := l.twin
-	if t == nil || !l.isComparing() {
+	t := &l.twin
+	if !l.isComparing() {
 		return
 	}
 	if t.active == nil {

@@ -16,17 +16,13 @@ import (
 // dialect is the [calls.Dialect] of the store. Its own put, get and delete are those of the common vocabulary.
 type dialect struct {
 	client *kvserver.Client
-	// awaitsWatches and callsLeader are the values of recorded.AwaitedWatches and recorded.CallsAtLeader.
-	awaitsWatches, callsLeader bool
 	// skipsSession is set if a write is sent only once, as by etcd's client.
 	skipsSession bool
 }
 
 // Seat returns the seat with which the client takes calls in a user's system.
 func Seat() calls.Seat {
-	return calls.SeatOf(func(c *kvserver.Client) calls.Dialect {
-		return dialect{client: c, awaitsWatches: true, callsLeader: true}
-	})
+	return calls.SeatOf(func(c *kvserver.Client) calls.Dialect { return dialect{client: c} })
 }
 
 // handover is the message that begins a request. The client finds its methods by a type assertion.
@@ -34,12 +30,6 @@ type handover struct {
 	calls.Handover[kvapi.Op]
 	dialect dialect
 }
-
-// AwaitsWatches reports whether an operation on watches ends with its server's answer.
-func (h handover) AwaitsWatches() bool { return h.dialect.awaitsWatches }
-
-// OverridesRoundRobin reports whether the server of the order is asked first even with the setting forwarding.
-func (h handover) OverridesRoundRobin() bool { return h.dialect.callsLeader }
 
 // SkipsSession reports whether a write is sent without a session.
 func (h handover) SkipsSession() bool { return h.dialect.skipsSession }

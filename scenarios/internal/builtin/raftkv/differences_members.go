@@ -70,7 +70,7 @@ func (d *differences) observeMember(v sim.View, s *sim.StepInfo, node *raft.Node
 		}
 	}
 
-	if _, isAppend := s.Event.Msg.(*raft.AppendEntries); isAppend && m.hasOldData && !d.k.isFaithful {
+	if _, isAppend := s.Event.Msg.(*raft.AppendEntries); isAppend && m.hasOldData && !d.k.Setup.hasEtcdDefaults {
 		d.notice(noticeOldData)
 	}
 
@@ -86,7 +86,7 @@ func (d *differences) observeMember(v sim.View, s *sim.StepInfo, node *raft.Node
 	}
 	// etcd's members keep dialing each other, and a peer answers a removed one with the news of its removal.
 	for slot, id := range v.Servers() {
-		if m.removed.Has(quorum.Slot(slot)) && difference.Reaches(v, s.Node, id) && !d.k.isFaithful {
+		if m.removed.Has(quorum.Slot(slot)) && difference.Reaches(v, s.Node, id) && !d.k.Setup.hasEtcdDefaults {
 			d.members[slot].hasExited = true
 		}
 	}

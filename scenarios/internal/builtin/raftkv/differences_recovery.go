@@ -34,8 +34,8 @@ const (
 		"etcd learns that only from a leader, and can remain without one"
 )
 
-// seeDefaults ends the notices about differences that only other scenarios and older cases have.
-const seeDefaults = "; see a new run of etcd/defaults"
+// seeDefaults ends the notices about differences that only other scenarios have.
+const seeDefaults = "; see etcd/defaults"
 
 // etcdSaveInterval is twice the time for which etcd keeps its commit index only in memory, to allow for a busy server.
 const etcdSaveInterval = 200 * time.Millisecond
@@ -121,7 +121,7 @@ func (d *differences) examineForcedStart(node *raft.Node, own *disk) {
 	case node.LastIndex() == 0:
 		d.notice(noticeForcedEmpty)
 	case !mayForce(node):
-		if !d.k.isFaithful {
+		if !d.k.Setup.hasEtcdDefaults {
 			d.notice(noticeForcedNoVoter)
 		}
 	case slices.ContainsFunc(entriesBetween(node, own.commit, node.LastIndex()), isOfClient):
@@ -144,7 +144,7 @@ func (d *differences) examineEmptyStart(v sim.View, s *sim.StepInfo) {
 	case !d.isKnownToAPeer(v, s.Node):
 	case !s.Event.Joins:
 		d.notice(noticeEmptyStart)
-	case !d.k.isFaithful:
+	case !d.k.Setup.hasEtcdDefaults:
 		d.notice(noticeSameIdentity)
 	case isCountedOn:
 		d.notice(noticeSameProgress)

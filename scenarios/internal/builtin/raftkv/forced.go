@@ -18,12 +18,14 @@ const noticeOldMember = "an old member has reached a forced server, and keeps ru
 
 // forcedLists is the forced.Protocol of Raft, which documents its methods.
 type forcedLists struct {
-	// removes is set if the old members exit when they reach a forced server.
-	removes bool
+	// hasEtcdDefaults is set for the scenario [Defaults], whose old members exit when they reach a forced server.
+	hasEtcdDefaults bool
 }
 
+func (f forcedLists) IsFaithful() bool { return f.hasEtcdDefaults }
+
 func (f forcedLists) NoticeOnOldMembers() string {
-	if f.removes {
+	if f.hasEtcdDefaults {
 		return ""
 	}
 	return difference.FromEtcd + noticeOldMember
@@ -129,13 +131,4 @@ func hasForcedList(disk *sim.Disk) bool {
 	file, _ := raft.ForcedFile(raft.Membership{})
 	size, _ := disk.Size(file)
 	return size > 0
-}
-
-func (forcedLists) Lacks(server sim.Machine, op *sim.Op) bool {
-	out := op.Output.(*kvapi.Output)
-	log := raftServerOf(server).Raft().Log()
-	e, ok := log.Entry(raft.Index(out.Index))
-	// The forced leader may have taken the same term, and filled the index with one of its first two entries.
-	isSame := ok && e.Term == raft.Term(out.Term) && e.Type == raft.EntryNormal
-	return raft.Index(out.Index) > log.Base().Index && !isSame
 }

@@ -4,7 +4,6 @@ import (
 	"schism/raft"
 	"schism/raft/kvserver"
 	"schism/raft/quorum"
-	"schism/scenarios/internal/cases/recorded"
 	"schism/scenarios/internal/faults/memberlist"
 	"schism/sim"
 )
@@ -42,8 +41,7 @@ const noVoter = "panic: only a voter can force a new cluster, since it removes a
 
 // withIdentity returns the server for a configuration, and wraps it if its run needs the facts above.
 func (k *RaftKV) withIdentity(c kvserver.Config) sim.Machine {
-	isForcing := k.Setup.hasEtcdDefaults && k.run.Setting(recorded.ForcedLists) != ""
-	if !k.isFaithful && !isForcing {
+	if !k.Setup.hasEtcdDefaults {
 		return kvserver.NewServer(c)
 	}
 
@@ -53,19 +51,15 @@ func (k *RaftKV) withIdentity(c kvserver.Config) sim.Machine {
 			applied: make([]raft.Index, count), listed: make([]quorum.Members, count),
 			renewedAt: make([]raft.Index, count)}
 	}
-	if k.isFaithful {
-		saved := all.commits[c.Raft.ID.Number()-1]
-		c.Raft.SavedCommit = &saved
-	}
-	return removingServer{kvserver.NewServer(c), all, k.isFaithful}
+	saved := all.commits[c.Raft.ID.Number()-1]
+	c.Raft.SavedCommit = &saved
+	return removingServer{kvserver.NewServer(c), all}
 }
 
-// removingServer is the [RaftDecorator] that turns removed members away. Without isFaithful, as in an older case, only
-// a forced list removes a member, and only until its name is added again.
+// removingServer is the [RaftDecorator] that turns removed members away.
 type removingServer struct {
 	*kvserver.Server
-	all        *identities
-	isFaithful bool
+	all *identities
 }
 
 func (r removingServer) Decorated() *kvserver.Server { return r.Server }
@@ -82,23 +76,18 @@ func (r removingServer) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
 	case isFromServer && !isTold && r.all.by[self].Has(sender):
 		out.Send(ev.From, removal{})
 		return
-	case isTold || r.isFaithful && (r.all.by[self].Has(self) || isFromServer && r.all.by[sender].Has(self)):
+	case isTold || r.all.by[self].Has(self) || isFromServer && r.all.by[sender].Has(self):
 		r.exit(self, out)
 		return
 	default:
 		// A candidate that has missed the renewal of this name asks the earlier ID, which no longer answers.
 		isStale := isFromServer && r.all.applied[sender] < r.all.renewedAt[self]
-		node.NewcomersVote = r.isFaithful && !isStale
+		node.NewcomersVote = !isStale
 		r.Server.Step(now, ev, out)
 	}
 
 	if node.LastIndex() > 0 {
 		r.all.used = r.all.used.With(self)
-	}
-	if !r.isFaithful {
-		members, _ := node.Membership()
-		r.all.by[self] &^= members.All() // they have been added again
-		return
 	}
 
 	// A message may be older than its sender's knowledge, so only a follower that has caught up shares that.
@@ -115,7 +104,7 @@ func (r removingServer) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
 // exit ends a removed member. If its log has its removal, etcd's leader has also sent it the commit.
 func (r removingServer) exit(self quorum.Slot, out *sim.Effects) {
 	last, index := r.Raft().LastMembership()
-	if r.isFaithful && !last.All().Has(self) && index > r.all.commits[self].Index {
+	if !last.All().Has(self) && index > r.all.commits[self].Index {
 		term, _ := r.Raft().Log().Term(index)
 		r.all.commits[self] = raft.Position{Term: term, Index: index}
 	}
@@ -180,24 +169,21 @@ func (r removingServer) start(self quorum.Slot, now sim.Time, ev sim.Event, out 
 	if node.LastIndex() == 0 {
 		all.empty(self, ev.Joins)
 	}
-	if r.isFaithful && node.LastIndex() < all.commits[self].Index { // a backup has replaced the disk
+	if node.LastIndex() < all.commits[self].Index { // a backup has replaced the disk
 		all.empty(self, false)
 	}
 	if !isForced {
 		return
 	}
 
-	if r.isFaithful && !mayForce(node) {
+	if !mayForce(node) {
 		out.Exit(noVoter)
 		return
 	}
 	all.hasForced = true
-	all.by[self] = all.used
-	if r.isFaithful {
-		members, _ := node.Membership()
-		all.by[self] &^= members.All()
-		all.renew(all.by[self], unlisted)
-	}
+	members, _ := node.Membership()
+	all.by[self] = all.used &^ members.All()
+	all.renew(all.by[self], unlisted)
 }
 
 // empty handles the start of a server that has lost its log. Only a replacement is a new member to the others.
@@ -228,7 +214,7 @@ func mayForce(node *raft.Node) bool {
 
 // forIdentities returns checks that suit the servers of withIdentity.
 func (k *RaftKV) forIdentities(checks ...sim.Observer) []sim.Observer {
-	if !k.isFaithful {
+	if !k.Setup.hasEtcdDefaults {
 		return checks
 	}
 	suited := make([]sim.Observer, len(checks))

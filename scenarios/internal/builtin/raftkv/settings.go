@@ -11,7 +11,6 @@ import (
 	"schism/raft/kvserver"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/builtin/tuning"
-	"schism/scenarios/internal/cases/recorded"
 	"schism/scenarios/internal/clients/calls"
 	"schism/scenarios/internal/faults/classify"
 	"schism/sim"
@@ -68,7 +67,7 @@ func (k *RaftKV) drawVariants() {
 	}
 
 	// Check-quorum counts a true majority, so a leader with half of the servers would step down again and again.
-	if k.settings.Has(tuning.HalfIsEnough) && harness.Revise(k.run, recorded.HalfLeads, false, true) {
+	if k.settings.Has(tuning.HalfIsEnough) {
 		k.settings.Imply(tuning.Raft.Find(tuning.NoCheckQuorum))
 	}
 }
@@ -101,7 +100,7 @@ func (k *RaftKV) hindrance(name string) string {
 	case name != tuning.Forwarding:
 	case !k.Setup.Sessions:
 		return "clients without sessions cannot repeat a write that gets lost"
-	case (k.Setup.mortal || !allReturn) && !k.Setup.hasEtcdDefaults: // those clients stay with a server that answers
+	case !allReturn && !k.Setup.hasEtcdDefaults: // those clients stay with a server that answers
 		return "clients give up if too many servers are gone"
 	case k.settings.Has(tuning.SmallQueues):
 		return "a leader with small queues drops writes without an answer"
@@ -113,7 +112,6 @@ const disruptionByRemoved = "and without check-quorum, a removed server can depo
 
 // followSettings fits the deadlines and the checks of the run to its settings.
 func (k *RaftKV) followSettings() {
-	k.recordCorrections()
 	k.followMembers()
 	k.election = k.Setup.longestElection()
 	k.heartbeat = raftHeartbeat
@@ -138,16 +136,6 @@ func (k *RaftKV) followSettings() {
 
 	k.parts.Bounds = k.bounds()
 	k.parts.Availability = k.availability()
-}
-
-// recordCorrections decides the corrections that matter only with certain settings.
-func (k *RaftKV) recordCorrections() {
-	hasCalls := k.run.Setting(recorded.Calls) != ""
-	k.callsLeader = hasCalls && k.isRoundRobin() && harness.Has(k.run, recorded.CallsAtLeader)
-	k.unchecksLeader = k.settings.Has(tuning.UncheckedReads) && harness.Has(k.run, recorded.UncheckedLeader)
-	k.hasTermWithCommit = k.applyConfigAt == raft.AtApply &&
-		harness.Revise(k.run, recorded.TermWithCommit, false, true)
-	k.isFaithful = k.Setup.hasEtcdDefaults && harness.Revise(k.run, recorded.Faithful, false, true)
 }
 
 // isRoundRobin reports whether the clients begin each operation at another server, which exercises forwarding. etcd's

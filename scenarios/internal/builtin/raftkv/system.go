@@ -51,8 +51,6 @@ type RaftKV struct {
 	leaseReads bool
 	// confirmsLeases reports whether requests about leases are linearizable.
 	confirmsLeases bool
-	// callsLeader and unchecksLeader are the values of recorded.CallsAtLeader and recorded.UncheckedLeader.
-	callsLeader, unchecksLeader bool
 
 	mail         raft.Mail
 	requests     raft.Slab[kvapi.Request]
@@ -68,10 +66,7 @@ type RaftKV struct {
 	isObserved bool
 	// checksConformance and hasServer are set once the run has called conformance and server.
 	checksConformance, hasServer bool
-	// hasTermWithCommit is the value of recorded.TermWithCommit.
-	hasTermWithCommit bool
-	// isFaithful is the value of recorded.Faithful. identities is used only by the scenario [Defaults].
-	isFaithful bool
+	// identities is used only by the scenario [Defaults].
 	identities identities
 	// journal is nil unless a check needs it.
 	journal *raftJournal
@@ -89,8 +84,6 @@ type RaftSetup struct {
 	hasEtcdDefaults bool
 	// sizes, if not nil, lists the numbers of servers that each run draws from.
 	sizes []int
-	// mortal keeps raft/kv/rare from drawing forwarding, which would change its runs. raft/kv/survivors draws it.
-	mortal bool
 	// corners adds rare settings and requests, see Corners.
 	corners bool
 	// prefixes, if any, are those of which each run draws one for its keys.
@@ -175,7 +168,7 @@ func NewRaftKV(setup RaftSetup) harness.System {
 	}
 	y.Protocol.Deployment.Needs = setup.needs
 	y.Protocol.Deployment.IsStale = splitbrain.IsStale
-	y.Protocol.Deployment.Forced = forcedLists{removes: setup.hasEtcdDefaults}
+	y.Protocol.Deployment.Forced = forcedLists{hasEtcdDefaults: setup.hasEtcdDefaults}
 	if y.Sizes = setup.sizes; setup.varied && y.Sizes == nil {
 		y.Sizes = []int{5, 3, 4, 6, 7}
 	}
@@ -342,9 +335,9 @@ func (k *RaftKV) config(id sim.NodeID, servers []sim.NodeID) kvserver.Config {
 	c.MaxSessions, c.LeaseEvery = maxSessions(len(k.run.Clients)), raftLeaseEvery
 	c.Raft.AnnounceCommits = k.Setup.hasEtcdDefaults
 	c.Raft.EarlyQuorumCheck = k.Setup.hasEtcdDefaults
-	c.Raft.PaceProbes = k.Setup.hasEtcdDefaults // its network loses no message
-	c.Raft.NewcomersVote = k.isFaithful
-	c.Raft.TermWithCommit = k.hasTermWithCommit
+	c.Raft.PaceProbes = k.Setup.hasEtcdDefaults
+	c.Raft.NewcomersVote = k.Setup.hasEtcdDefaults
+	c.Raft.TermWithCommit = true
 	k.settings.ApplyDrawn(&c)
 	if k.snapshotEvery != k.Setup.SnapshotEvery {
 		c.SnapshotEvery = k.snapshotEvery
@@ -357,7 +350,7 @@ func (k *RaftKV) config(id sim.NodeID, servers []sim.NodeID) kvserver.Config {
 		set(&c)
 	}
 	k.settings.ApplyRequested(&c)
-	if k.unchecksLeader {
+	if k.settings.Has(tuning.UncheckedReads) {
 		tuning.UncheckOnlyLeaders(&c)
 	}
 	return c
@@ -452,8 +445,7 @@ func (k *RaftKV) client(id sim.NodeID, servers []sim.NodeID,
 		return kvserver.NewClient(c)
 	}
 	client := kvserver.NewClient(c)
-	return &calls.Desk{Client: client, Dialect: dialect{client: client, awaitsWatches: k.awaitsWatches(),
-		callsLeader: k.callsLeader, skipsSession: k.Setup.hasEtcdDefaults}}
+	return &calls.Desk{Client: client, Dialect: dialect{client: client, skipsSession: k.Setup.hasEtcdDefaults}}
 }
 
 // leaseWait is the time for which a run with a leader waits for the leases of a script to end. They may last for hours.

@@ -17,24 +17,18 @@ func isAboutWatches(k kvapi.OpKind) bool {
 	return k == kvapi.Watch || k == kvapi.CancelWatch || k == kvapi.ProgressRequest
 }
 
-// awaitsWatches reports whether the calls of this run wait for the answers about watches. A test in steps lacks the
-// setting until its script has such a call.
-func (k *RaftKV) awaitsWatches() bool {
-	return k.run.Setting(recorded.Calls) != "" && k.run.Setting(recorded.AwaitedWatches) != "false"
-}
-
 // mayGoUnanswered reports whether a healthy server may ignore an operation. As in etcd, there is no progress while a
 // watch waits for a future revision.
 func (k *RaftKV) mayGoUnanswered(input any) bool {
 	op, ok := input.(*kvapi.Op)
-	return ok && op.Kind == kvapi.ProgressRequest && k.awaitsWatches()
+	return ok && op.Kind == kvapi.ProgressRequest && k.run.Setting(recorded.Calls) != ""
 }
 
 // Admit gives a watch without an ID a free one. It refuses an ID that is in use, and the requests without a watch, to
 // which no server would reply.
 func (d dialect) Admit(o *calls.Order, request any) (any, error) {
 	op := request.(kvapi.Op)
-	if !d.awaitsWatches || !isAboutWatches(op.Kind) {
+	if !isAboutWatches(op.Kind) {
 		return request, nil
 	}
 

@@ -71,7 +71,7 @@ var Raft = Table[kvserver.Config]{
 }
 
 // UncheckOnlyLeaders narrows the switch UncheckedReads, which must be on in c, to the servers that believe that they
-// lead. The row itself lets every server answer, since the teaching page's links and older cases keep their runs.
+// lead. The row itself lets every server answer, since a lesson of the teaching page is about that.
 func UncheckOnlyLeaders(c *kvserver.Config) {
 	ownRules(&c.Rules).Confirms = nil
 	ownRules(&c.Raft.Rules).ReadConfirmed = func(_, _ raft.Round) bool { return true }

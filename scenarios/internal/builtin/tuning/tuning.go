@@ -160,8 +160,7 @@ func (c *Choice[C]) CheckOff(config C) error {
 	return nil
 }
 
-// Stretch returns the factor for fixed waits that suit a timeout of up to suited. It is 1 within that range, so saved
-// cases keep their runs.
+// Stretch returns the factor for fixed waits that suit a timeout of up to suited. It is 1 within that range.
 func Stretch(timeout, suited time.Duration) time.Duration { return (timeout-1)/suited + 1 }
 
 // ownRules replaces *rules, which may be nil or shared, by a copy that a switch can change, and returns that copy.

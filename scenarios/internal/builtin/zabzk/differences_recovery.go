@@ -36,8 +36,8 @@ const (
 		"ZooKeeper still counts that follower"
 )
 
-// seeDefaults ends the notices about differences that only other scenarios and older cases have.
-const seeDefaults = "; see a new run of zookeeper/defaults"
+// seeDefaults ends the notices about differences that only other scenarios have.
+const seeDefaults = "; see zookeeper/defaults"
 
 // past holds the facts about a server that outlast its steps and its restarts.
 type past struct {
@@ -71,7 +71,7 @@ func (d *differences) observeCrash(s *sim.StepInfo) {
 func (d *differences) observeRecovery(v sim.View, s *sim.StepInfo, p *zab.Peer) {
 	own := &d.pasts[s.Node.Number()-1]
 	if s.Event.Kind == sim.Start && p.AcceptedEpoch() == 0 {
-		if own.hasEpoch && !s.Event.Joins && !d.k.isFaithful {
+		if own.hasEpoch && !s.Event.Joins && !d.k.Setup.hasZooKeeperDefaults {
 			d.notice(noticeWiped)
 		}
 		*own = past{}
@@ -131,7 +131,7 @@ func (d *differences) observeLoneServer(v sim.View, p *zab.Peer, own *past) {
 		d.notice(noticeLoneVoter)
 	case e.Version == 0:
 		own.loneEpoch = p.CurrentEpoch()
-	case !d.k.isFaithful:
+	case !d.k.Setup.hasZooKeeperDefaults:
 		d.notice(noticeStandalone)
 	}
 }

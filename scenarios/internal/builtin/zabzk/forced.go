@@ -13,7 +13,9 @@ import (
 )
 
 // forcedLists is the forced.Protocol, forced.Edited and forced.Refusing of ZAB, which document its methods.
-type forcedLists struct{ emptiesSpares bool }
+type forcedLists struct{ hasZooKeeperDefaults bool }
+
+func (f forcedLists) IsFaithful() bool { return f.hasZooKeeperDefaults }
 
 func (forcedLists) File(list string, servers []sim.NodeID) (name string, data []byte, err error) {
 	e, err := tuning.ParseMembers(list, servers)
@@ -21,14 +23,10 @@ func (forcedLists) File(list string, servers []sim.NodeID) (name string, data []
 	return name, data, err
 }
 
-func (forcedLists) EditedFile(list string, servers []sim.NodeID) []byte {
-	e, _ := tuning.ParseMembers(list, servers)
-	return zab.EditedFile(e)
-}
-
 func (forcedLists) RewrittenFile(server sim.Machine) []byte {
 	if e := zabServerOf(server).Zab().Ensemble(); e != nil && e.Version != 0 {
-		return zab.EditedFile(*e)
+		_, data := zab.ForcedFile(*e)
+		return data
 	}
 	return nil
 }
@@ -42,7 +40,7 @@ func (forcedLists) Adds(op *sim.Op, n sim.NodeID) bool {
 	return slices.ContainsFunc(slices.Concat(in.Change.Members, in.Change.Joining), isMeant)
 }
 
-func (f forcedLists) EmptiesSpares() bool { return f.emptiesSpares }
+func (f forcedLists) EmptiesSpares() bool { return f.hasZooKeeperDefaults }
 
 func (forcedLists) Refuses(s *sim.StepInfo) bool {
 	m, ok := s.Event.Msg.(*zab.LeaderInfo)
@@ -118,13 +116,6 @@ func (forcedLists) HasEffect(*sim.Op) bool { return true }
 func changesNodes(op zkapi.Op) bool {
 	return op.Kind == zkapi.Create || op.Kind == zkapi.SetData || op.Kind == zkapi.Delete || op.Kind == zkapi.SetACL ||
 		slices.ContainsFunc(op.Ops, changesNodes)
-}
-
-func (forcedLists) Lacks(server sim.Machine, op *sim.Op) bool {
-	zxid := zab.Zxid(op.Output.(*zkapi.Output).Zxid)
-	h := zabServerOf(server).Zab().History()
-	isSame := func(t zab.Txn) bool { return t.Zxid == zxid }
-	return zxid > h.Base().Zxid && !slices.ContainsFunc(h.Txns(h.Base().Index, h.LastIndex()), isSame)
 }
 
 // forgetObservations drops what the observers have recorded. After a forced restart it is incomplete, and may describe

@@ -9,7 +9,6 @@ import (
 )
 
 // PathNotice returns a notice if the operation of a call probably misses the znode that its author has meant, or "".
-// Saved cases and tests rely on the meaning of both forms, so they stay as they are.
 func (*ZabZK) PathNotice(operation string) string {
 	common, _ := calls.Parse(operation)
 	if common.Verb != "" {

@@ -59,8 +59,6 @@ type ZabZK struct {
 	// Config is the intended configuration of the servers, and corners holds the corner settings of this run.
 	Config  zkserver.Config
 	corners []func(*zkserver.Config)
-	// isFaithful is the value of recorded.Faithful.
-	isFaithful bool
 	// contended is set if the clients of this run compete for a few nodes.
 	contended bool
 	// isObserved is set unless Options.Outside leaves out the observers. Commits is empty then.
@@ -156,7 +154,7 @@ func NewZabZK(setup ZabSetup) harness.System {
 	}
 	y.Protocol.Deployment.Needs = setup.needs
 	y.Protocol.Deployment.IsStale = splitbrain.IsStale
-	y.Protocol.Deployment.Forced = forcedLists{emptiesSpares: setup.hasZooKeeperDefaults}
+	y.Protocol.Deployment.Forced = forcedLists{hasZooKeeperDefaults: setup.hasZooKeeperDefaults}
 	if y.Sizes = setup.sizes; setup.varied && y.Sizes == nil {
 		y.Sizes = []int{5, 3, 4, 6, 7}
 	}
@@ -183,7 +181,6 @@ func setUpZab(r *harness.Run, setup *ZabSetup) harness.System {
 	k.snapshotEvery = harness.Pick(r, harness.SnapshotEvery, setup.SnapshotEvery)
 	k.drawSettings()
 	k.drawCorners()
-	k.isFaithful = setup.hasZooKeeperDefaults && harness.Revise(r, recorded.Faithful, false, true)
 	k.followSettings()
 	// These clients abandon requests on purpose, so their scenarios let them finish before the faults end.
 	if span := r.Setting(recorded.Span); span != "" && span != "0s" && (setup.corners || setup.impolite) {
@@ -228,7 +225,7 @@ func (k *ZabZK) system() harness.System {
 		Replies:    func(_, _ any) (checker.Reply, bool) { return checker.Reply{}, false },
 		Observers: func() []sim.Observer {
 			k.isObserved = true
-			return k.forOlderCase(watch)
+			return watch
 		},
 		Topics:      NewTopics(),
 		Conformance: k.conformance,
@@ -306,7 +303,7 @@ func (k *ZabZK) config(id sim.NodeID, servers []sim.NodeID) zkserver.Config {
 	if k.ensemble.Voters != 0 {
 		c.Zab.Ensemble = k.ensemble
 	}
-	if k.isFaithful {
+	if k.Setup.hasZooKeeperDefaults {
 		k.followZooKeeper(&c)
 	}
 	k.settings.ApplyDrawn(&c)

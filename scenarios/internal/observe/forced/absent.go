@@ -46,7 +46,8 @@ func (m *Monitor) followOutsiders(s *sim.StepInfo) {
 	}
 
 	protocol, ok := m.Protocol.(Refusing)
-	if !ok || !m.IsFaithful || !protocol.Refuses(s) || !m.leads(s.Event.From) || m.outside&setOf(s.Node) != 0 {
+	isRefusal := ok && m.Protocol.IsFaithful() && protocol.Refuses(s)
+	if !isRefusal || !m.leads(s.Event.From) || m.outside&setOf(s.Node) != 0 {
 		return
 	}
 	m.refused = s.Event.From

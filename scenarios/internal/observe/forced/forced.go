@@ -23,6 +23,9 @@ import (
 type Protocol interface {
 	// File returns the file that forces a list, or an error if the list is not valid for the servers.
 	File(list string, servers []sim.NodeID) (name string, data []byte, err error)
+	// IsFaithful reports whether the servers recover as those of the real system do. Such a run has a monitor even
+	// without a forced list, for the servers that are absent.
+	IsFaithful() bool
 	// Membership returns the membership of which a running server needs a quorum.
 	Membership(sim.Machine) checker.Membership
 	// Leader returns the leader that a running server has accepted, which may be that server, or 0.
@@ -33,8 +36,6 @@ type Protocol interface {
 	Stamp(op *sim.Op) uint64
 	// HasEffect reports whether such a write has changed anything, unlike a delete of a missing key.
 	HasEffect(op *sim.Op) bool
-	// Lacks reports whether a running server has neither that stamp nor a later snapshot. Only older cases need it.
-	Lacks(m sim.Machine, op *sim.Op) bool
 	// ListKey returns a text that is equal for running servers with the same members, roles and weights.
 	ListKey(sim.Machine) string
 	// Replica returns the log of a running server, and EntryAt an entry that this log holds.
@@ -53,11 +54,6 @@ type differing interface {
 // Setup describes a run to its monitor.
 type Setup struct {
 	Protocol Protocol
-	// IsFormer is set for a case that lacks the correction recorded.ForcedLists.
-	IsFormer bool
-	// IsFaithful is the value of recorded.Faithful. Such a run has a monitor even if Forces is not set, for the servers
-	// that are absent.
-	IsFaithful bool
 	// Forces is set if the schedule has a forced list.
 	Forces bool
 	// First is the first membership.
@@ -73,8 +69,6 @@ type Monitor struct {
 	Setup
 	view   sim.View
 	starts []start
-	// former is nil unless IsFormer is set and a list has been forced.
-	former *lineages
 
 	now       state
 	elections []election
@@ -98,7 +92,6 @@ type Monitor struct {
 
 	// split and lost are the findings, or nil. A loss is known only once the run has ended.
 	split, lost *checker.Report
-	hasEnded    bool
 	// doubt is another reason why no progress is owed, or "".
 	doubt string
 }
@@ -148,9 +141,6 @@ func (m *Monitor) Observe(v sim.View, s *sim.StepInfo) error {
 		return nil
 	}
 
-	if m.former != nil {
-		m.former.followStep(s)
-	}
 	m.setAbsent(m.removed&^setOf(s.Node), m.outside)
 	for _, f := range s.Effects {
 		switch {

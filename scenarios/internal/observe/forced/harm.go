@@ -57,9 +57,6 @@ func (m *Monitor) addWrite(op *sim.Op) {
 	if server == 0 {
 		return
 	}
-	if m.former != nil && op.ReturnSeq > m.starts[0].seq {
-		m.former.addAck(op, server)
-	}
 
 	w := write{*op, m.replies[reply{server, m.Protocol.Stamp(op)}]}
 	if w.commit == nil || !w.list.Quorum(w.group) { // a rule is broken, or a disk has lost the entry
@@ -215,9 +212,8 @@ func finding(id, reason string, at sim.Time, seq uint64) *checker.Report {
 	return &checker.Report{Check: id, Verdict: checker.Invalid, Reason: reason, Blocked: -1, SeenAt: at, Seen: seq}
 }
 
-// Reports ends the run, and returns its violations. Those in last go after the violations of all other checks: an older
-// case was saved without them, and must keep its first violation. m may be nil.
-func (m *Monitor) Reports() (first, last []checker.Report) {
+// Reports ends the run, and returns its violations. The second result is always nil. m may be nil.
+func (m *Monitor) Reports() (reports, _ []checker.Report) {
 	if !m.HasBegun() {
 		return nil, nil
 	}
@@ -227,25 +223,20 @@ func (m *Monitor) Reports() (first, last []checker.Report) {
 	split, loss := m.findFork()
 	m.split = cmp.Or(m.split, split)
 	m.lost = m.findLoss()
-	if m.split == nil || m.former != nil { // a split-brain implies that loss, but an older case may expect it
+	if m.split == nil { // a split-brain implies that loss
 		m.lost = cmp.Or(m.lost, loss)
 	}
 
-	m.hasEnded = true
 	if m.doubt == "" {
 		m.doubt = m.rivalry()
 	}
 
 	for _, r := range []*checker.Report{m.split, m.lost} {
-		switch {
-		case r == nil:
-		case m.former != nil && !m.former.hasFound(r.Check):
-			last = append(last, *r)
-		default:
-			first = append(first, *r)
+		if r != nil {
+			reports = append(reports, *r)
 		}
 	}
-	return first, last
+	return reports, nil
 }
 
 // SplitBrainResult returns the line "split-brain", or "" if it cannot be known. isComplete is false if a violation has

@@ -16,9 +16,8 @@ import (
 // Edited is a [Protocol] whose lists are in each server's configuration file, and whose spares follow the leader. Both
 // hold for ZooKeeper.
 type Edited interface {
-	// EditedFile returns the data of [Protocol.File] for a valid list that stays on its server.
-	EditedFile(list string, servers []sim.NodeID) []byte
-	// RewrittenFile is the sim.File.Rewrite of that file, in which a server records each change of the membership.
+	// RewrittenFile is the sim.File.Rewrite of [Protocol.File], in which a server records each change of the
+	// membership.
 	RewrittenFile(sim.Machine) []byte
 	// Adds reports whether an operation may have made n a member.
 	Adds(op *sim.Op, n sim.NodeID) bool
@@ -29,7 +28,7 @@ type Edited interface {
 // ServerFile returns sim.Config.ServerFile. With it, a wiped server keeps the list of its last reconfig.
 func (m *Monitor) ServerFile() *sim.File {
 	edited, isEdited := m.Protocol.(Edited)
-	if !isEdited || !m.IsFaithful {
+	if !isEdited || !m.Protocol.IsFaithful() {
 		return nil
 	}
 	name, _, _ := m.Protocol.File("n1", []sim.NodeID{sim.Server(1)})
@@ -61,8 +60,8 @@ func (m *Monitor) Assign(v sim.View, n sim.NodeID, request string) (sim.Order, b
 
 	m.view = v
 	order := sim.Order{Forces: &sim.File{Name: name, Data: data}}
-	if edited, isEdited := m.Protocol.(Edited); isEdited && !m.IsFormer {
-		order.Forces = &sim.File{Name: name, Data: edited.EditedFile(list, v.Servers()), Rewrite: edited.RewrittenFile}
+	if edited, isEdited := m.Protocol.(Edited); isEdited {
+		order.Forces.Rewrite = edited.RewrittenFile
 		if m.isSpare(edited, n) {
 			// Once another server's list names a running spare, its copy of a write may be part of a quorum.
 			counts := func(s start) bool { return s.running&setOf(n) != 0 }
@@ -72,9 +71,6 @@ func (m *Monitor) Assign(v sim.View, n sim.NodeID, request string) (sim.Order, b
 	}
 
 	m.starts = append(m.starts, start{server: n, list: list, at: v.Now(), seq: v.Seq(), running: runningIn(v, list)})
-	if m.IsFormer {
-		m.foundLineage(n)
-	}
 	return order, true
 }
 

@@ -47,9 +47,6 @@ func (m *Monitor) speaker(set checker.ServerSet) (best sim.NodeID) {
 // rank prefers a server for which the set is a quorum, then a leader, and then the one that was forced last.
 func (m *Monitor) rank(n sim.NodeID, set checker.ServerSet) int {
 	leads := int(sim.Bit(m.leads(n)))
-	if m.former != nil {
-		return 2*m.former.of[n] + leads
-	}
 
 	// A server gives no vote to one that its own list leaves out.
 	willing := m.now.where(func(x *server) bool { return x.isUp && (x.leader == n || x.list.Members()&setOf(n) != 0) })
@@ -74,9 +71,6 @@ func (m *Monitor) Blocking(survivors checker.ServerSet) string {
 	speaker := m.speaker(survivors)
 	for _, n := range m.running(survivors) {
 		isNeeded := m.listOf(speaker).Members()&setOf(n) != 0
-		if m.former != nil {
-			isNeeded = m.former.of[n] == m.former.of[speaker]
-		}
 		if (n == speaker || !m.leads(speaker)) && isNeeded && !m.listOf(n).Quorum(survivors) {
 			return fmt.Sprintf("the membership {%s} of %v", memberlist.Describe(m.listOf(n)), n)
 		}
@@ -140,32 +134,23 @@ func (m *Monitor) hasForeignCommit(n, speaker sim.NodeID) bool {
 	return false
 }
 
-// formerDoubt is the reason for a run that [lineages] has ended.
-const formerDoubt = "the rules of this older case stop waiting after its forced restart"
-
 // Doubt returns the reason why the run owes no progress any more, or "". m may be nil.
 func (m *Monitor) Doubt() string {
 	switch {
 	case m == nil:
 		return ""
-	case m.split != nil && (m.former == nil || m.hasEnded):
+	case m.split != nil:
 		return "the cluster has split"
 	case m.lost != nil:
 		return "the cluster has lost a write"
-	case m.former != nil && (m.former.hasSplit || m.former.hasLost):
-		return formerDoubt
 	}
 	return m.doubt
 }
 
 // Excuses is called when progress is missing, and reports whether a forced list explains that. m may be nil.
 func (m *Monitor) Excuses() bool {
-	switch {
-	case !m.HasBegun() || m.Doubt() != "":
-	case m.former == nil:
+	if m.HasBegun() && m.Doubt() == "" {
 		m.doubt = cmp.Or(m.rivalry(), m.disagreement())
-	case m.former.excuses():
-		m.doubt = formerDoubt
 	}
 	return m.Doubt() != ""
 }
