@@ -98,7 +98,7 @@ func (d *disk) encode(e *encoder) {
 	e.b = d.wal.AppendHash(e.b)
 	e.u64(uint64(d.durable), sim.Bit(d.dirty), sim.Bit(d.snapshot), uint64(d.segment), sim.Bit(d.missesSnapshot))
 	e.u64(sim.Bit(d.busy), uint64(d.token), uint64(d.covers.last), uint64(d.covers.term))
-	e.u64(sim.Bit(d.covers.snapshot), uint64(d.covers.segment))
+	e.u64(sim.Bit(d.covers.snapshot), uint64(d.covers.segment), uint64(d.term))
 }
 
 func (c *configs) encode(e *encoder) {
@@ -144,7 +144,7 @@ func (s *snapshots) encode(e *encoder) {
 	e.bytes(s.incoming)
 	e.position(s.of.Last)
 	e.u64(uint64(s.of.Size), uint64(s.of.Sum), uint64(s.term), uint64(s.session))
-	e.u64(sim.Bit(s.received), sim.Bit(s.restore))
+	e.u64(sim.Bit(s.received), sim.Bit(s.restore), uint64(s.awaited))
 }
 
 var _ sim.Leader = (*Node)(nil)

@@ -25,12 +25,9 @@ type Config struct {
 	Voters, Learners []sim.NodeID
 	// ApplyConfigAt says when a change of the membership takes effect, the same at every node.
 	ApplyConfigAt ConfigTime
-	// TermWithCommit makes a node adopt the term of a candidate from which it learns of a commit. Set it with AtApply;
-	// otherwise a late message of a deposed leader can, in rare cases, make a correct node panic. It is off by default
-	// only because it changes the runs of saved cases.
+	// TermWithCommit has no effect.
 	//
-	// That panic remains possible after a loss of power, with either ConfigTime: a snapshot or a SavedCommit can
-	// survive, while the term that brought its commit was not durable yet.
+	// Deprecated: A node always adopts the term of a candidate from which it learns of a commit.
 	TermWithCommit bool
 	// ElectionMin and ElectionMax bound the time without a leader after which a node campaigns. A
 	// follower that heard from a leader within ElectionMin helps nobody to replace it.
@@ -56,15 +53,15 @@ type Config struct {
 	// AnnounceCommits makes a leader send a new commit index at once, as etcd's does. Otherwise, followers get it with
 	// the next entry or heartbeat.
 	AnnounceCommits bool
-	// PaceProbes makes a leader wait for its next heartbeat if a follower rejects an entry that it has acknowledged, as
-	// after the loss of its disk. Otherwise, the two repeat that exchange until the network loses a message.
-	PaceProbes bool
 	// NewcomersVote lets a server that replaces another grant votes before a leader has sent it any entry, as etcd's
 	// does. That is safe only if its predecessor was removed first.
 	NewcomersVote bool
 	// SavedCommit, if not nil, is the last entry that the node knew to be committed before this start, which etcd
 	// keeps on its disk. A start with a forced membership discards all later entries, as --force-new-cluster does.
 	SavedCommit *Position
+	// SavedTerm is the term in which the node was when it knew that. It must be saved in one step with SavedCommit, as
+	// in etcd's HardState. A node that restores the commit starts in at least this term, even if its log has lost it.
+	SavedTerm Term
 	// MaxBatchEntries and MaxBatchBytes bound one AppendEntries; it carries at least one entry.
 	MaxBatchEntries, MaxBatchBytes int
 	// MaxInflight and MaxInflightBytes bound the entries sent to one follower and not acknowledged yet; one may be

@@ -16,7 +16,7 @@ const (
 	// AtApply lets a node use the last membership that it has applied (as etcd does). That needs three further rules. A
 	// node does not campaign while its commit index covers a change that it has not applied. After a restart, it
 	// concludes from its log which changes are committed (inferCommit). And the messages of an election carry the
-	// commit index (commitForVotes), for which you should set Config.TermWithCommit.
+	// commit index (commitForVotes).
 	AtApply
 )
 

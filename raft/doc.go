@@ -85,8 +85,9 @@
 //
 // A [Conformance] and a [Ghost] check these rules, which are listed by the ID of their violation. The sections are
 // those of the Raft paper, or of Ongaro's thesis.
-//   - raft-term-rule: a later term is adopted, with Config.TermWithCommit also that of a candidate's commit; a
-//     leader of an earlier one is rejected (§5.1).
+//   - raft-term-rule: a later term is adopted, also that of a candidate's commit; a leader of an earlier one is
+//     rejected (§5.1).
+//   - raft-term-sanity: no snapshot or saved commit is durable before the term that brought its commit (thesis §3.8).
 //   - raft-timer-rule: timeouts are random, in range and always set; of all messages, only a leader's
 //     or a granted request for a vote restarts one (figure 2).
 //   - raft-vote-rule: a vote or pre-vote is granted exactly if term, earlier vote, log, current leader and lease

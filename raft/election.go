@@ -318,16 +318,16 @@ func (n *Node) commitIfMatches(p Position) bool {
 //
 // If an entry is committed in one term, the leader of an earlier term may lack it (§5.4). So a node whose commit index
 // covers that entry must reject that leader. In figure 8, S2 could otherwise mark its entry as committed by the term 4,
-// and then get a late message of the term 3 that overwrites it (TestCommitFromACandidateBringsItsTerm). So with
-// Config.TermWithCommit, the node also adopts the term that the candidate had before its campaign. That is m.Term-1, so
-// a pre-vote still begins no new term.
+// and then get a late message of the term 3 that overwrites it (TestCommitFromACandidateBringsItsTerm). So the node
+// also adopts the term that the candidate had before its campaign. That is m.Term-1, so a pre-vote still begins no new
+// term.
 func (n *Node) commitFromCandidate(m *RequestVote, out *sim.Effects) {
 	if n.role != Follower {
 		return
 	}
 
 	// A follower of a live leader must keep its term, and gets the commit index from that leader.
-	needsTerm := n.TermWithCommit && m.Term > n.term+1
+	needsTerm := n.rules.CommitNeedsTerm(m.Term-1, n.term)
 	if needsTerm && (n.hearsFromLeader() || n.hasGrantedLease()) {
 		return
 	}

@@ -341,3 +341,19 @@ func TestCommitIsAnnouncedToEachFollowerThatHasTheEntry(t *testing.T) {
 	s.ack(2, 2, 3) // the answers to the announcements
 	s.wantSent()
 }
+
+// A follower that has lost its disk rejects every probe. An answer to each rejection would keep both busy for ever.
+func TestLeaderProbesAWipedFollowerOncePerHeartbeat(t *testing.T) {
+	g := newGroup(t, 3, nil)
+	g[0].campaign()
+	g.deliver(nil, 1, 2, 3)
+	g[1].disk = &sim.Disk{}
+	g[1].start()
+
+	g[0].propose("a")
+	g.deliver(nil, 1, 2)
+	g[0].beat()
+	if count := g.deliver(nil, 1, 2); count != 2 {
+		t.Errorf("a heartbeat leads to %d messages, want one probe and its rejection", count)
+	}
+}

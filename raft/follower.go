@@ -88,8 +88,8 @@ func (n *Node) accept(m *AppendEntries, out *sim.Effects) Index {
 			}
 
 			// The leader that has committed an entry has it, and so have all later ones (§5.4). An earlier leader is
-			// rejected for its term. So only uncommitted entries can conflict, apart from the two exceptions that
-			// Config.TermWithCommit describes.
+			// rejected for its term. So only uncommitted entries can conflict, provided that the node never knows of a
+			// commit without its term; see commitFromCandidate and storage.go.
 			if e.Index <= n.commit {
 				panic("raft: a committed entry conflicts with the leader's")
 			}

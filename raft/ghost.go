@@ -25,6 +25,9 @@ type Ghost struct {
 	// whose leaders committed further, and how far.
 	committed []sim.Digest
 	commits   []commit
+	// committedIn holds, for each index of committed, the earliest term whose leader has committed it. A deposed leader
+	// can commit an entry after its successor has.
+	committedIn []Term
 	// configs are all memberships there ever were, the initial one first; decided are those committed.
 	configs []ghostConfig
 	decided []decided
@@ -115,6 +118,7 @@ func (g *Ghost) Reset() {
 	clear(g.leaderOf)
 	clear(g.lastOf)
 	g.origins.reset()
+	g.committedIn = g.committedIn[:0]
 	g.committed, g.commits, g.states = g.committed[:0], g.commits[:0], g.states[:0]
 }
 
@@ -304,7 +308,8 @@ func (g *Ghost) start(s *shadow, n *Node) {
 	w.term, w.vote = n.term, n.vote
 	w.log.copyFrom(whole)
 	w.saved = n.snapshots.last.last.Index
-	g.checkStart(s, n.snapshots.last.last)
+	g.checkStart(s, n.snapshots.last.last, n.SavedTerm)
+	g.checkTermOfCommit(s, "restarts with the commit index", n.commit, n.term)
 	s.pending, s.head = append(s.pending, written{seq: g.seq, kind: recordWhole, index: w.saved,
 		link: link{term: n.term}, vote: n.vote, whole: whole}), 0
 	s.commit, s.applied, s.synced = n.commit, n.applied, 0

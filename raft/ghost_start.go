@@ -5,8 +5,8 @@ import "slices"
 // checkStart checks that a restart has found what was durable, and of the writes of the log that were pending at the
 // crash the first few. The snapshot is a file of its own, which may be older or newer: s.written is what was found, and
 // snapshot the last entry of the snapshot. The pending writes that were found are pending again: a process that stops
-// loses nothing, and makes nothing durable.
-func (g *Ghost) checkStart(s *shadow, snapshot Position) {
+// loses nothing, and makes nothing durable. savedTerm is Config.SavedTerm.
+func (g *Ghost) checkStart(s *shadow, snapshot Position, savedTerm Term) {
 	read, disk := &s.written, &g.found
 	disk.term, disk.vote = s.durable.term, s.durable.vote
 	disk.log.copyFrom(&s.durable.log)
@@ -19,7 +19,7 @@ func (g *Ghost) checkStart(s *shadow, snapshot Position) {
 		}
 	}
 	i := 0
-	for ; !disk.explains(read, snapshot); i++ {
+	for ; !disk.explains(read, snapshot, savedTerm); i++ {
 		if i == len(s.unsure) {
 			g.forgotten(s)
 			return
@@ -43,9 +43,10 @@ func (g *Ghost) checkStart(s *shadow, snapshot Position) {
 }
 
 // explains reports whether a restart that finds h on its disk, with a snapshot up to the given position, holds read. A
-// log that does not have the last entry of the snapshot is replaced by it.
-func (h *holdings) explains(read *holdings, snapshot Position) bool {
-	if h.term != read.term || h.vote != read.vote {
+// log that does not have the last entry of the snapshot is replaced by it, and an earlier term by savedTerm.
+func (h *holdings) explains(read *holdings, snapshot Position, savedTerm Term) bool {
+	isRaised := h.term < savedTerm && read.term == savedTerm && read.vote == 0
+	if !isRaised && (h.term != read.term || h.vote != read.vote) {
 		return false
 	}
 	if h.log.misses(snapshot) {

@@ -29,7 +29,8 @@ const (
 	// VoteUpToDate: a node votes for nobody whose log is behind its own. Raft §5.4.1.
 	VoteUpToDate = "raft-vote-up-to-date"
 	// TermSanity: terms do not decrease, neither of a node, not even by a restart, once it has sent
-	// them, nor along a log; and nothing carries a term above that of its node.
+	// them, nor along a log; nothing carries a term above that of its node; and nothing durable shows a commit
+	// before the term that brought it is durable.
 	TermSanity = "raft-term-sanity"
 	// IndexOrder: applied ≤ commit ≤ last, and the first two never decrease in one incarnation.
 	IndexOrder = "raft-index-order"
@@ -138,6 +139,7 @@ func (g *Ghost) snapshotWritten(file []byte) {
 		return
 	}
 	g.checkSnapshot(m.last)
+	g.checkTermOfCommit(g.cur, "saves a snapshot up to", m.last.Index, g.cur.durable.term)
 	if want := &g.configs[g.committedConfig(m.last.Index)]; m.members != want.Membership || m.since != want.at.Index {
 		g.fail(ConfigSafety, "%s saves a snapshot up to %v with the membership %v since %d, and that is %v since %d",
 			g.cur.id, m.last, m.members, m.since, want.Membership, want.at.Index)

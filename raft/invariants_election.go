@@ -198,7 +198,7 @@ func (m *monitor) voteRequested(r *RequestVote) {
 // since it can commit in any step that makes its quorum smaller.
 func (m *monitor) learnedCommit(r *RequestVote, mayAdopt bool) {
 	n, was := m.n, &m.was
-	if !n.TermWithCommit || was.role != Follower || n.commit == was.commit || r.Term <= was.term+1 {
+	if was.role != Follower || n.commit == was.commit || r.Term <= was.term+1 {
 		return
 	}
 

@@ -86,9 +86,30 @@ func (g *Ghost) leaderCommits(s *shadow, n *Node) {
 		g.fail(CommitQuorum, "%s leads term %d and commits entry %d, which of %v only the disks of %s hold",
 			s.id, n.term, n.commit, by.Membership, slots(have))
 	}
+	g.recordTermOfCommit(n.term, n.commit)
 	if news {
 		g.commits = append(g.commits, commit{Position{n.term, n.commit}, s.config})
 		g.checkLaterLeaders(s, n)
+	}
+}
+
+// recordTermOfCommit records that the leader of the term t has committed up to last.
+func (g *Ghost) recordTermOfCommit(t Term, last Index) {
+	known := Index(len(g.committedIn))
+	for i := min(last, known); i > 0 && g.committedIn[i-1] > t; i-- {
+		g.committedIn[i-1] = t
+	}
+	for i := known; i < last; i++ {
+		g.committedIn = append(g.committedIn, t)
+	}
+}
+
+// checkTermOfCommit checks that a server which could restart in the term t keeps no commit of a later term. does is the
+// action by which it keeps the commit of the entry i.
+func (g *Ghost) checkTermOfCommit(s *shadow, does string, i Index, t Term) {
+	if i > 0 && i <= Index(len(g.committedIn)) && t < g.committedIn[i-1] {
+		g.fail(TermSanity, "%s %s %d, which was committed in term %d, and its disk may be in term %d", s.id, does, i,
+			g.committedIn[i-1], t)
 	}
 }
 

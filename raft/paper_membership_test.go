@@ -320,7 +320,6 @@ func TestCommitFromACandidateBringsItsTerm(t *testing.T) {
 		plain(c)
 		c.MaxBatchEntries = 1
 		c.ApplyConfigAt = raft.AtApply
-		c.TermWithCommit = true
 	})
 	s1, s2, s5 := g[0], g[1], g[4]
 	s1.campaign()
@@ -365,7 +364,6 @@ func TestCommitFromACandidateBringsItsTerm(t *testing.T) {
 func TestFollowerOfALiveLeaderTakesNoTermWithACommit(t *testing.T) {
 	s := newSolo(t, 3, func(c *raft.Config) {
 		c.ApplyConfigAt = raft.AtApply
-		c.TermWithCommit = true
 	})
 	s.fill(1, 1)
 	request := &raft.RequestVote{Term: 4, PreVote: true, Last: entryAt(2, 1), Commit: entryAt(2, 1)}

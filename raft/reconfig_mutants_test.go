@@ -133,32 +133,20 @@ func TestJointMembershipThatNobodyLeavesStays(t *testing.T) {
 	t.Error("every joint membership is left")
 }
 
-// termKeeper is a server whose node disregards TermWithCommit, although the checks find it set.
-type termKeeper struct{ *changer }
-
-func (s termKeeper) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
-	s.TermWithCommit = false
-	s.changer.Step(now, ev, out)
-	s.TermWithCommit = true
-}
-
 func TestCommitWithoutItsTermBreaksTheTermRule(t *testing.T) {
-	var last uint64
-	world := func(seed uint64) sim.Config {
-		last = seed
-		c := changing(seed, raft.AtApply, nil)
+	world := func(seed uint64, rules *raft.Rules) sim.Config {
+		c := changing(seed, raft.AtApply, rules)
 		ghost := raft.NewGhost()
 		c.Observers = []sim.Observer{ghost, raft.NewConformance(ghost)}
 		return c
 	}
+	var last uint64
 	wantFound(t, "raft-term-rule", func(seed uint64) sim.Config {
-		c := world(seed)
-		correct := c.NewServer
-		c.NewServer = func(id sim.NodeID) sim.Machine { return termKeeper{correct(id).(*changer)} }
-		return c
+		last = seed
+		return world(seed, &raft.Rules{CommitNeedsTerm: func(_, _ raft.Term) bool { return false }})
 	})
 
-	if r := sim.Run(world(last)); r.Violation != nil {
+	if r := sim.Run(world(last, nil)); r.Violation != nil {
 		t.Errorf("with the seed %d, correct servers fail too: %v", last, r.Violation)
 	}
 }
@@ -183,7 +171,6 @@ func TestCommitOfALeaderNeedsNoTermOfACandidate(t *testing.T) {
 	for _, seed := range []uint64{171, 591} {
 		c := cluster(4, seed, func(c *raft.Config, s *server) {
 			c.ApplyConfigAt = raft.AtApply
-			c.TermWithCommit = true
 			c.PreVote = false
 			s.every = 5 * time.Millisecond
 		})

@@ -97,7 +97,6 @@ func changing(seed uint64, at raft.ConfigTime, rules *raft.Rules) sim.Config {
 	c := cluster(5, seed, func(c *raft.Config, s *server) {
 		c.Servers, c.Voters, c.Learners = voters(5), voters(3), voters(4)[3:]
 		c.ApplyConfigAt, c.Rules, c.Lease = at, rules, c.ElectionMin
-		c.TermWithCommit = true
 		c.SnapshotTrailing, s.snapshotEvery = 4, 20
 	})
 	right := c.NewServer

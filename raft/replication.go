@@ -290,8 +290,9 @@ func (n *Node) rejected(slot quorum.Slot, m *AppendEntriesResponse, out *sim.Eff
 	case p.flow == replicating && m.Prev > match:
 		n.setFlow(p, probing)
 		p.next = match + 1
-	case n.PaceProbes && m.Prev <= match:
-		// The answer is late, or the follower has lost its disk. Another probe now would only be rejected again.
+	case m.Prev <= match:
+		// The answer is late, or the follower has lost its disk. Another probe now would only be rejected again,
+		// and the two would repeat that exchange without a pause. So the leader waits for its next heartbeat.
 	case p.flow == probing && m.Prev == p.next-1:
 		// The hint is the follower's last entry that can match. The leader also skips its own entries whose terms are
 		// later than that of the hint. To step back by one entry would cost a round trip for each

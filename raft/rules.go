@@ -42,6 +42,9 @@ type Rules struct {
 	PreVoteTerm func(asked, own Term) Term
 	// VoteResult says what the votes so far decide. Raft §5.2.
 	VoteResult func(j quorum.Joint, yes, no quorum.Members) quorum.Result
+	// CommitNeedsTerm reports whether a follower in the term own must adopt the term teller in order to take over the
+	// commit index of a server in that term. Raft §5.4.
+	CommitNeedsTerm func(teller, own Term) bool
 	// Sticky says whether a node that knows a leader, and heard from it within the minimum election
 	// timeout if recent, disregards a candidate. Thesis §4.2.3.
 	Sticky func(knowsLeader, recent bool) bool
@@ -148,6 +151,9 @@ type Rules struct {
 	// SessionMatches says whether an answer to a message sent in the session got counts for a member in
 	// the session have.
 	SessionMatches func(have, got Index) bool
+	// SnapshotWaits reports whether a node whose disk surely has the term durable must wait before it writes a snapshot
+	// that it has taken or received in term. Thesis §3.8.
+	SnapshotWaits func(durable, term Term) bool
 	// SnapshotStale says whether a snapshot of the entries up to index is of no use to a node that
 	// has committed up to commit.
 	SnapshotStale func(index, commit Index) bool
@@ -173,6 +179,7 @@ func DefaultRules() Rules {
 		VoteAdded:        quorum.Members.With,
 		PreVoteTerm:      func(asked, _ Term) Term { return asked },
 		VoteResult:       quorum.Joint.VoteResult,
+		CommitNeedsTerm:  func(teller, own Term) bool { return teller > own },
 		Sticky:           func(knowsLeader, recent bool) bool { return knowsLeader && recent },
 		TellsTerm:        func() bool { return true },
 		PrevMatches:      func(have Term, ok bool, prev Term) bool { return ok && have == prev },
@@ -210,6 +217,7 @@ func DefaultRules() Rules {
 		LeavesJoint:      func(bool) bool { return true },
 		Retires:          func(voter bool) bool { return !voter },
 		SessionMatches:   func(have, got Index) bool { return have == got },
+		SnapshotWaits:    func(durable, term Term) bool { return durable < term },
 		SnapshotStale:    func(index, commit Index) bool { return index <= commit },
 		SnapshotKeepsLog: func(matches bool) bool { return matches },
 		SnapshotSame:     func(have, got SnapshotID) bool { return have == got },

@@ -13,10 +13,12 @@ import (
 type snapshots struct {
 	// last is the snapshot that is durable, with its file; zero if there is none.
 	last image
-	// saving is the snapshot that has been written and is not durable yet, if its file is not nil.
+	// saving is the snapshot that is being saved and is not durable yet, if its file is not nil.
 	// received says that it comes from the leader and is to be installed.
 	saving   image
 	received bool
+	// awaited, if not 0, is the term that must be durable before the file of saving is written.
+	awaited Term
 	// incoming is the part that has arrived of the snapshot of, whose last chunk came from the leader of term. Another
 	// leader may send the rest, if it has the same snapshot. It grows at its end only.
 	incoming []byte
@@ -27,7 +29,7 @@ type snapshots struct {
 	restore bool
 }
 
-// Saving reports whether a snapshot has been written, the node's own or the leader's, and is not durable yet.
+// Saving reports whether a snapshot is being saved, the node's own or the leader's, and is not durable yet.
 func (n *Node) Saving() bool { return n.snapshots.saving.file != nil }
 
 // Receiving returns the snapshot that is arriving from the leader, and how many bytes of it have arrived.
@@ -122,11 +124,26 @@ func (n *Node) Snapshot(i Index, state []byte, out *sim.Effects) {
 	n.disk.flush(n.log.LastIndex(), n.term, out)
 }
 
-// saveSnapshot writes the file of m. The log is compacted only when it is durable.
+// saveSnapshot begins to save m. The log is compacted only when its file is durable.
 func (n *Node) saveSnapshot(m image, out *sim.Effects) {
 	n.snapshots.saving = m
-	out.ReplaceImmutable(SnapshotFile, m.file)
-	n.disk.dirty, n.disk.snapshot = true, true
+	n.snapshots.awaited = n.term
+	n.writeSnapshot(out)
+}
+
+// writeSnapshot writes the file of the snapshot being saved, unless its term is not durable yet. One message can bring
+// both a term and a commit, and a loss of power could keep this file and lose the record of the term
+// (TestSnapshotDoesNotOutlastItsTerm). The sync that covers the term calls writeSnapshot again.
+func (n *Node) writeSnapshot(out *sim.Effects) {
+	s, d := &n.snapshots, &n.disk
+	if n.rules.SnapshotWaits(d.term, s.awaited) {
+		return
+	}
+
+	s.awaited = 0
+	out.ReplaceImmutable(SnapshotFile, s.saving.file)
+	d.dirty = true
+	d.snapshot = true
 }
 
 // snapshotSaved handles that the file of the snapshot being saved is durable.

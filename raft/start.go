@@ -49,7 +49,7 @@ func (n *Node) load(d *sim.Disk, out *sim.Effects) error {
 	if err := n.loadForced(d); err != nil {
 		return err
 	}
-	n.useSavedCommit()
+	n.useSavedCommit(out)
 	n.restoreConfigs()
 	n.inferCommit()
 	return nil
@@ -57,13 +57,23 @@ func (n *Node) load(d *sim.Disk, out *sim.Effects) error {
 
 // useSavedCommit restores the commit index from Config.SavedCommit, unless a damaged disk has lost that entry. After a
 // forced membership, it also cuts the log there, as etcd does.
-func (n *Node) useSavedCommit() {
+func (n *Node) useSavedCommit(out *sim.Effects) {
 	if n.SavedCommit == nil {
 		return
 	}
-	if n.log.matches(*n.SavedCommit) {
-		n.commit = max(n.commit, n.SavedCommit.Index)
+
+	if n.log.matches(*n.SavedCommit) && n.SavedCommit.Index > n.commit {
+		n.commit = n.SavedCommit.Index
+
+		// The log may have lost the term that brought this commit (TestSavedCommitBringsItsTerm). No vote of that term
+		// can have left then, since a vote waits for its record.
+		if n.SavedTerm > n.term {
+			n.term = n.SavedTerm
+			n.vote = 0
+			n.saveState(out)
+		}
 	}
+
 	if last := max(n.commit, n.SavedCommit.Index); n.configs.isForced() && last < n.log.LastIndex() {
 		n.log.cut(last)
 	}

@@ -17,6 +17,12 @@ import (
 // The commit index may be lost. Committed entries stay in the logs of a majority, so the next leader has them. It
 // commits them again with the first entry of its own term, and tells the followers. Only membership changes need more;
 // see inferCommit.
+//
+// But a commit must not outlast its term: nothing durable shows a commit before the term that brought it is durable.
+// The leader of an earlier term may lack a committed entry (§5.4), and only the later term makes this node reject that
+// leader. Without it, the node would be told to replace a committed entry, or would acknowledge an index that the
+// leader does not have. A loss of power treats each file on its own, so a snapshot waits for the term (saveSnapshot),
+// and Config.SavedCommit comes with it (useSavedCommit).
 
 // LogFile and SnapshotFile name the files of a node: the segments of its write-ahead log begin with
 // the one, the other is its last snapshot.
@@ -94,8 +100,9 @@ func decodeRecord(b []byte) (r record, ok bool) {
 type disk struct {
 	wal     wal.Log
 	scratch []byte // of the record being written; nothing is kept in it
-	// durable is the last entry that is durable.
+	// durable is the last entry that is durable, and term the last term. Both are 0 until the first sync has ended.
 	durable Index
+	term    Term
 	// dirty says that something was written that no sync has been asked for.
 	dirty bool
 	// snapshot is set if a snapshot file has been written since the last sync began. segment, if not 0, is the new
@@ -181,6 +188,10 @@ func (n *Node) synced(t sim.Token, out *sim.Effects) {
 	d.busy = false
 	done := d.covers
 	d.durable = max(d.durable, done.last)
+	d.term = done.term
+	if n.snapshots.awaited != 0 {
+		n.writeSnapshot(out)
+	}
 
 	// Each step of a compaction waits until the one before is durable: first the snapshot, then the new segment of the
 	// log, and then the removal of the old segments. In another order, a loss of power could leave neither the entries

@@ -83,7 +83,7 @@ func (c scene) writeChange(i Index, change Change) {
 }
 
 // restart checks a restart of n1 that has found s.written, and no snapshot.
-func (c scene) restart() { c.checkStart(c.s, Position{}) }
+func (c scene) restart() { c.checkStart(c.s, Position{}, 0) }
 
 func (c scene) elect(server int, term Term) {
 	s := c.shadow(sim.Server(server))
@@ -239,6 +239,18 @@ var violationExamples = []violationExample{
 		c.commitTo(2)
 		c.snapshotWritten(newImage(Position{2, 2}, config{Membership: majority(0b011)}, nil).file)
 	}},
+	{TermSanity, "saves a snapshot up to 2, which was committed in term 2", func(c scene) {
+		c.commitTo(2)
+		c.s.durable.term = 1
+		c.snapshotWritten(ImageOf(Position{2, 2}, nil))
+	}},
+	{TermSanity, "restarts with the commit index 1, which was committed in term 2", func(c scene) {
+		c.commitTo(2)
+		c.s.durable.term = 1
+		c.n.term = 1
+		c.n.commit = 1
+		c.start(c.s, c.n)
+	}},
 	{SnapshotPrefix, "damaged snapshot", func(c scene) { c.snapshotWritten([]byte("x")) }},
 	{SnapshotPrefix, "which is not committed", func(c scene) { c.snapshotWritten(ImageOf(Position{2, 2}, nil)) }},
 	{SnapshotPrefix, "has another state", func(c scene) {
@@ -337,5 +349,16 @@ func TestEveryViolationHasAnExample(t *testing.T) {
 		if !slices.ContainsFunc(violationExamples, func(e violationExample) bool { return e.id == id }) {
 			t.Errorf("%s has no row in violationExamples", id)
 		}
+	}
+}
+
+func TestGhostAcceptsARestartInTheSavedTerm(t *testing.T) {
+	c := newScene()
+	c.n.term = 3
+	c.n.vote = 0
+	c.n.SavedTerm = 3
+	c.start(c.s, c.n)
+	if c.err != nil {
+		t.Error(c.err)
 	}
 }

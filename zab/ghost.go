@@ -20,6 +20,9 @@ type Ghost struct {
 	made map[Zxid]sim.Digest
 	// committed is what is committed, from index 1.
 	committed []link2
+	// committedIn holds, for each of those, the earliest epoch whose leader has committed it. A deposed leader can commit
+	// a transaction after its successor has.
+	committedIn []Epoch
 	// reconfigs are all that were ever written, active is what the last committed one made the ensemble, nil before
 	// the first.
 	reconfigs map[Zxid]*Ensemble
@@ -96,6 +99,7 @@ func (g *Ghost) Reset() {
 	clear(g.reconfigs)
 	g.active, g.activated, g.saved = nil, nil, Position{}
 	g.committed = g.committed[:0]
+	g.committedIn = g.committedIn[:0]
 	g.world, g.cur, g.err = sim.View{}, nil, nil
 }
 
@@ -177,6 +181,7 @@ func (g *Ghost) Observe(v sim.View, info *sim.StepInfo) error {
 	}
 	if g.saved != (Position{}) {
 		g.holdsCommitted(s, "writes", g.saved)
+		g.checkEpochOfCommit(s, g.saved)
 	}
 	reconfigured := len(g.reconfigs) > 0
 	if reconfigured {

@@ -173,3 +173,14 @@ func (g *Ghost) holdsCommitted(s *shadow, does string, at Position) {
 		g.fail(SnapshotCommitted, "%s %s a snapshot up to %v, which is not committed", s.id, does, at)
 	}
 }
+
+// checkEpochOfCommit checks that s, which writes a snapshot up to at, has durably accepted the epoch of that commit.
+func (g *Ghost) checkEpochOfCommit(s *shadow, at Position) {
+	if at.Index == 0 || at.Index > Index(len(g.committedIn)) {
+		return
+	}
+	if e := g.committedIn[at.Index-1]; s.durable.accepted < e {
+		g.fail(EpochSanity, "%s writes a snapshot up to %v, which was committed in epoch %d, and its disk may have "+
+			"accepted only epoch %d", s.id, at, e, s.durable.accepted)
+	}
+}

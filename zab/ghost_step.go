@@ -135,10 +135,14 @@ func (g *Ghost) commits(s *shadow, p *Peer) {
 			h.links[shared-h.base].zxid, g.at(shared).zxid)
 		return
 	}
+	_, leads := p.Reign()
+	if leads {
+		g.recordEpochOfCommit(p.currentEpoch, p.committed)
+	}
 	if p.committed <= g.Committed() {
 		return
 	}
-	if _, leads := p.Reign(); !leads {
+	if !leads {
 		g.fail(CommitQuorum, "%s takes %d to be committed, no leader has committed more than %d", s.id, p.committed,
 			g.Committed())
 		return
@@ -160,6 +164,17 @@ func (g *Ghost) commits(s *shadow, p *Peer) {
 		}
 	}
 	g.held(s, p, p.committed)
+}
+
+// recordEpochOfCommit records that the leader of the epoch e has committed up to last.
+func (g *Ghost) recordEpochOfCommit(e Epoch, last Index) {
+	known := Index(len(g.committedIn))
+	for i := min(last, known); i > 0 && g.committedIn[i-1] > e; i-- {
+		g.committedIn[i-1] = e
+	}
+	for i := known; i < last; i++ {
+		g.committedIn = append(g.committedIn, e)
+	}
 }
 
 // held checks that a quorum of the ensemble in force holds what is committed up to i, whatever the rules and the memory

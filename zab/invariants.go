@@ -17,8 +17,8 @@ const (
 	// EpochLater: the epoch that a leader proposes is later than each that its quorum had accepted (ZAB 2011 §IV,
 	// phase 1, step 2).
 	EpochLater = "zab-epoch-later"
-	// EpochSanity: neither epoch of a server ever decreases, the current one is not later than the accepted one, and
-	// memory says what the disk says.
+	// EpochSanity: neither epoch of a server ever decreases, the current one is not later than the accepted one,
+	// memory says what the disk says, and no snapshot shows a commit before its epoch is durably accepted.
 	EpochSanity = "zab-epoch-sanity"
 	// AckDurable: what a server acknowledges or promises is on its disk, and a restart finds all that was durable.
 	AckDurable = "zab-ack-durable"

@@ -156,6 +156,10 @@ var violationExamples = []violationExample{
 		c.log(recordTxn, nth(3))
 		c.writeEpoch(CurrentEpochFile, 2)
 	}},
+	{EpochSanity, "which was committed in epoch 2", func(c scene) {
+		c.s.durable.accepted = 1
+		c.checkEpochOfCommit(c.s, nth(1))
+	}},
 	{SnapshotCommitted, "damaged snapshot", func(c scene) { c.replaced(c.s, &sim.Effect{Name: SnapshotFile}) }},
 	{SnapshotCommitted, "starts with a snapshot", func(c scene) {
 		c.p.snapshots.last.at = nth(2)

@@ -36,8 +36,10 @@ var raft = Group{"Raft", []Entry{
 		"the last entries of the voter and of the candidate"},
 	{"raft-term-sanity",
 		"A server's term must never decrease, and must be the same in memory as on disk. Within a log, the terms of " +
-			"successive entries must never decrease.",
-		"a term or a vote that is not written or not recovered; a term that is taken from an old message",
+			"successive entries must never decrease. A snapshot or a saved commit index must not be durable before " +
+			"the term that brought its commit.",
+		"a term or a vote that is not written or not recovered; a term that is taken from an old message; a " +
+			"snapshot that is written before a new term is synced",
 		"what changed the term"},
 	{"raft-index-order",
 		"Each server must keep applied index ≤ commit index ≤ last log index. The first two must never decrease " +
@@ -101,8 +103,8 @@ var raft = Group{"Raft", []Entry{
 		"the log entries of the repeated or reordered requests, and the snapshots between those entries"},
 	{"raft-term-rule",
 		"A server must adopt any higher term that it receives, except from a pre-vote or an ignored vote request. It " +
-			"must reject leaders of lower terms. With TermWithCommit, it must also adopt the term of a candidate " +
-			"from which it learns of a commit.",
+			"must reject leaders of lower terms. It must also adopt the term of a candidate from which it learns " +
+			"of a commit.",
 		"a message handler that does not check the term",
 		"the terms of the server and of the last message"},
 	{"raft-timer-rule",

@@ -30,7 +30,8 @@ var zab = Group{"ZAB", []Entry{
 		"the FollowerInfo messages, in which the followers report their accepted epochs"},
 	{"zab-epoch-sanity",
 		"A server's current epoch must not exceed its accepted epoch, which is the last one that it promised to " +
-			"follow. Both must be saved on disk, and must never decrease.",
+			"follow. Both must be saved on disk, and must never decrease. A snapshot must not be written before the " +
+			"epoch that brought its commit is durably accepted.",
 		"an epoch that is not written to disk; following the leader of an earlier epoch",
 		"what changed the epoch"},
 	{"zab-ack-durable",

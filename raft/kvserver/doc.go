@@ -40,8 +40,8 @@
 //     pass the history through kvspec.WithoutDeposed before kvspec.JudgeLeases.
 //   - Raft.ForwardProposals makes followers pass writes and reads on, instead of naming the leader. It is off by
 //     default, unlike in etcd. Swarms draw it.
-//   - etcd also has Raft.AnnounceCommits, Raft.EarlyQuorumCheck, Raft.NewcomersVote and Raft.SavedCommit, and
-//     raft.AtApply as its Raft.ApplyConfigAt.
+//   - etcd also has Raft.AnnounceCommits, Raft.EarlyQuorumCheck, Raft.NewcomersVote, Raft.SavedCommit with
+//     Raft.SavedTerm, and raft.AtApply as its Raft.ApplyConfigAt.
 //
 // The scenario etcd/defaults has etcd's value for each of these.
 //

@@ -23,7 +23,7 @@ type identities struct {
 	// by holds the members of whose removal each server knows.
 	by []quorum.Members
 	// commits holds the last entry that each server has had on its disk, and known to be committed.
-	commits []raft.Position
+	commits []savedCommit
 	// applied holds the highest index that each has applied, and listed its members at that index.
 	applied []raft.Index
 	listed  []quorum.Members
@@ -32,6 +32,21 @@ type identities struct {
 	renewedAt []raft.Index
 	// hasForced is set once a server has forced a new cluster.
 	hasForced bool
+}
+
+// savedCommit is a committed entry, with the term in which its server was when it knew that. etcd keeps both in one
+// record.
+type savedCommit struct {
+	raft.Position
+	serverTerm raft.Term
+}
+
+// saveCommit records that the entry i in the log of node is committed.
+func (all *identities) saveCommit(self quorum.Slot, node *raft.Node, i raft.Index) {
+	if i > all.commits[self].Index {
+		term, _ := node.Log().Term(i)
+		all.commits[self] = savedCommit{raft.Position{Term: term, Index: i}, node.Term()}
+	}
 }
 
 const unlisted = ^raft.Index(0)
@@ -47,12 +62,13 @@ func (k *RaftKV) withIdentity(c kvserver.Config) sim.Machine {
 
 	all := &k.identities
 	if count := len(k.run.Servers); all.by == nil {
-		*all = identities{by: make([]quorum.Members, count), commits: make([]raft.Position, count),
+		*all = identities{by: make([]quorum.Members, count), commits: make([]savedCommit, count),
 			applied: make([]raft.Index, count), listed: make([]quorum.Members, count),
 			renewedAt: make([]raft.Index, count)}
 	}
 	saved := all.commits[c.Raft.ID.Number()-1]
-	c.Raft.SavedCommit = &saved
+	c.Raft.SavedCommit = &saved.Position
+	c.Raft.SavedTerm = saved.serverTerm
 	return removingServer{kvserver.NewServer(c), all}
 }
 
@@ -95,18 +111,13 @@ func (r removingServer) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
 		r.all.by[self] |= r.all.by[sender]
 	}
 	r.all.followApplied(self, node)
-	if known := min(node.CommitIndex(), node.DurableIndex()); known > r.all.commits[self].Index {
-		term, _ := node.Log().Term(known)
-		r.all.commits[self] = raft.Position{Term: term, Index: known}
-	}
+	r.all.saveCommit(self, node, min(node.CommitIndex(), node.DurableIndex()))
 }
 
 // exit ends a removed member. If its log has its removal, etcd's leader has also sent it the commit.
 func (r removingServer) exit(self quorum.Slot, out *sim.Effects) {
-	last, index := r.Raft().LastMembership()
-	if !last.All().Has(self) && index > r.all.commits[self].Index {
-		term, _ := r.Raft().Log().Term(index)
-		r.all.commits[self] = raft.Position{Term: term, Index: index}
+	if last, index := r.Raft().LastMembership(); !last.All().Has(self) {
+		r.all.saveCommit(self, r.Raft(), index)
 	}
 
 	if r.all.hasForced {
@@ -189,7 +200,7 @@ func (r removingServer) start(self quorum.Slot, now sim.Time, ev sim.Event, out 
 // empty handles the start of a server that has lost its log. Only a replacement is a new member to the others.
 func (all *identities) empty(self quorum.Slot, isReplacement bool) {
 	all.by[self] = 0
-	all.commits[self] = raft.Position{}
+	all.commits[self] = savedCommit{}
 	all.applied[self] = 0
 	all.listed[self] = 0
 	if !isReplacement {

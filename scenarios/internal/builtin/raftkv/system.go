@@ -335,9 +335,7 @@ func (k *RaftKV) config(id sim.NodeID, servers []sim.NodeID) kvserver.Config {
 	c.MaxSessions, c.LeaseEvery = maxSessions(len(k.run.Clients)), raftLeaseEvery
 	c.Raft.AnnounceCommits = k.Setup.hasEtcdDefaults
 	c.Raft.EarlyQuorumCheck = k.Setup.hasEtcdDefaults
-	c.Raft.PaceProbes = k.Setup.hasEtcdDefaults
 	c.Raft.NewcomersVote = k.Setup.hasEtcdDefaults
-	c.Raft.TermWithCommit = true
 	k.settings.ApplyDrawn(&c)
 	if k.snapshotEvery != k.Setup.SnapshotEvery {
 		c.SnapshotEvery = k.snapshotEvery

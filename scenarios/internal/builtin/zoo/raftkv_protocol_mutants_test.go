@@ -148,6 +148,9 @@ var protocolMutants = []raftMutant{
 	{"S03", "a server installs a snapshot that is older than its own state", inRaft(raft.Rules{
 		SnapshotStale: func(_, _ raft.Index) bool { return false },
 	}), "raft/kv/swarm", 15, []string{raft.IndexOrder}},
+	{"", "a snapshot is saved before the term that has committed it is durable", inRaft(raft.Rules{
+		SnapshotWaits: func(_, _ raft.Term) bool { return false },
+	}), "raft/kv/swarm", 0, []string{raft.TermSanity}},
 	{"S06", "a follower mixes pieces of two different snapshots into one", inRaft(raft.Rules{
 		SnapshotSame: func(_, _ raft.SnapshotID) bool { return true },
 	}), "etcd/far-behind", 1, []string{"panic:raft.(*Node).receivedChunk"}},
