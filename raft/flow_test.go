@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"schism/raft"
+	"schism/sim"
 )
 
 // leading returns a leader of three whose followers have acknowledged its first entry; nothing is under way.
