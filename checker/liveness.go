@@ -164,7 +164,8 @@ func (l *Liveness) join(ledger *Ledger) {
 // clients are: the others have failed for good. Who asks them first waits in vain, so that an answer may take so much
 // longer.
 func (l *Liveness) Core(core ServerSet, longer time.Duration) {
-	l.core, l.promises.answer.patience = core, l.bounds.Answer+longer
+	l.core = core &^ l.dead
+	l.promises.answer.patience = l.bounds.Answer + longer
 }
 
 // liveView is the part of [sim.View] that the checks of progress use.
@@ -270,29 +271,19 @@ func (l *Liveness) heal(v liveView) {
 	l.next = l.healed
 }
 
-// excludeDead takes the servers out of the core that have crashed and never start again. A replacement counts only
-// once a quorum needs it, since saved runs in which it is not needed end without waiting for it.
+// excludeDead takes the servers out of the core that have crashed and never start again. It returns those that have
+// been replaced since: a replacement may lead or be part of a quorum, so the checks must see it like any other server.
 func (l *Liveness) excludeDead(v liveView) {
+	var dead ServerSet
 	for i, n := range v.Servers() {
 		if i < MaxServers && v.Dead(n) {
-			l.dead |= 1 << i
+			dead |= 1 << i
 		}
 	}
-	l.core &^= l.dead
-	if l.dead != 0 && !l.survivorsAreQuorum(v) {
-		l.includeReplaced(v)
-	}
-	l.election.servers, l.convergence.servers, l.stability.servers = l.core, l.core, l.core
-}
 
-// includeReplaced returns the servers to the core that were dead, and have been replaced by empty ones since.
-func (l *Liveness) includeReplaced(v liveView) {
-	for i, n := range v.Servers() {
-		if l.dead.has(i) && !v.Dead(n) {
-			l.dead &^= 1 << i
-			l.core |= 1 << i
-		}
-	}
+	l.core = (l.core | l.dead) &^ dead
+	l.dead = dead
+	l.election.servers, l.convergence.servers, l.stability.servers = l.core, l.core, l.core
 }
 
 // membershipInForce returns the present membership. By default, all servers are voters.
