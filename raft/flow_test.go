@@ -352,6 +352,7 @@ func TestLeaderProbesAWipedFollowerOncePerHeartbeat(t *testing.T) {
 	g[1].start()
 
 	g[0].propose("a")
+	g[0].propose("b") // its rejection makes the leader probe
 	g.deliver(nil, 1, 2)
 	g[0].beat()
 	if count := g.deliver(nil, 1, 2); count != 2 {
