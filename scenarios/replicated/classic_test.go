@@ -101,16 +101,16 @@ func TestClassicBugsNeedNoFault(t *testing.T) {
 	}
 }
 
-// The twin would end the second case at an earlier event, and late copies would change both.
-func TestCasesOfTheFirstVersionKeepTheirRuns(t *testing.T) {
+// The files come from an earlier simulator, and must not be saved again.
+func TestStoredCasesStillFindTheirBugs(t *testing.T) {
 	for name, b := range map[string]bug{"retry": noDeduplication, "restore": mergesOnRestore} {
 		c, err := scenarios.Table(scenarios.Usual("app", bank(b).OnRaft(nil))).ReadCase(
 			"testdata/06d9734f/" + name + ".txtar")
 		must(err)
 		r, err := c.Run(scenarios.Options{})
 		must(err)
-		if r.Verdict != checker.Invalid || r.Digest != c.Digest || c.Repeats(r) != nil {
-			t.Error(name, c.Repeats(r), findingsOf(r))
+		if r.ID() != c.Expect {
+			t.Errorf("%s: got %v, want %s", name, findingsOf(r), c.Expect)
 		}
 	}
 }

@@ -4,29 +4,56 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"schism/nemesis"
+	"schism/raft/kvserver"
 	"schism/scenarios"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/builtin/raftkv"
 	"schism/sim"
 )
 
-// blamingCase returns a case of Raft in which a server that stays down is a violation, as in earlier releases.
-func blamingCase() *harness.Case {
-	c := harness.DrawCase(scenarios.Must("raft/kv/calm"), 1, sim.NewSeeded(1))
-	c.Settings = append(c.Settings, harness.Setting{Name: "checks.left-down", Value: "blamed"})
+// quitter is a server that exits if it has no leader after quitsAfter, unless it has started since.
+type quitter struct {
+	*kvserver.Server
+	started sim.Time
+}
+
+const quitsAfter = sim.Time(5 * time.Second)
+
+func newQuitter(s *kvserver.Server) raftkv.RaftDecorator { return &quitter{Server: s} }
+
+func (q *quitter) Decorated() *kvserver.Server { return q.Server }
+
+func (q *quitter) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
+	if ev.Kind == sim.Start {
+		q.started = now
+	}
+	q.Server.Step(now, ev, out)
+	if q.started < quitsAfter && now > quitsAfter && q.Raft().Leader() == 0 {
+		out.Exit("there is no leader")
+	}
+}
+
+// quittingCase returns a case of quitters with the given faults. If those leave no quorum and have no recovery, the
+// survivors stop by themselves and stay down, which is a violation.
+func quittingCase(t *testing.T, faults string) *harness.Case {
+	schedule, err := nemesis.ParseSchedule(faults)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	m := raftMutant{scenario: "raft/kv/calm", plant: around(newQuitter)}
+	c := harness.DrawCase(m.mutated(), 1, sim.NewSeeded(1))
+	c.Schedule = schedule
 	return c
 }
 
 func TestSliceTellsWhoWasSilenced(t *testing.T) {
-	c := blamingCase()
-	schedule, err := nemesis.ParseSchedule("2s crash n1\n3s crash n2\n4s crash n3\n")
-	if err != nil {
-		t.Fatal(err)
-	}
-	c.Schedule = schedule
+	c := quittingCase(t, "2s crash n1\n3s crash n2\n4s crash n3\n")
 	text := told(c, t).String()
-	for _, e := range schedule {
+	for _, e := range c.Schedule {
 		if !strings.Contains(text, "  "+e.Do.String()+"\n") && !strings.Contains(text, "  "+e.Do.String()+";") {
 			t.Errorf("the slice does not tell of %q:\n%s", e.Do, text)
 		}
@@ -34,13 +61,9 @@ func TestSliceTellsWhoWasSilenced(t *testing.T) {
 }
 
 func TestLossesCountForTheFaultThatBeganTheOutage(t *testing.T) {
-	c := blamingCase()
-	schedule, err := nemesis.ParseSchedule("1s cut n5 -> n2\n1.5s drift n2 100ppm\n2s crash n2\n2.5s heal\n" +
-		"3s jump n2 by 1s\n4s restart n2\n5s crash all\n")
-	if err != nil {
-		t.Fatal(err)
-	}
-	c.Schedule, c.Workload = schedule, make(harness.Workload, len(c.Workload))
+	c := quittingCase(t, "1s cut n5 -> n2\n1.5s drift n2 100ppm\n2s crash n2\n2.5s heal\n"+
+		"3s jump n2 by 1s\n4s restart n2\n5s crash {n1 n2 n3}\n")
+	c.Workload = make(harness.Workload, len(c.Workload))
 	var losing []string
 	for _, l := range told(c, t).Lines {
 		if l.Nodes == nil && strings.Contains(l.Text, " lost (") {

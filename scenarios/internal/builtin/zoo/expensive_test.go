@@ -9,7 +9,6 @@ import (
 	"strings"
 	"testing"
 
-	"schism/nemesis"
 	"schism/scenarios"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/failure/explain"
@@ -27,11 +26,7 @@ func TestShrinkingKeepsAnOldValue(t *testing.T) {
 }
 
 func TestWhatIsNotMendedInTheCaseIsNotMendedInItsNeighbours(t *testing.T) {
-	c := blamingCase()
-	var err error
-	if c.Schedule, err = nemesis.ParseSchedule("2s crash n1\n3s crash n2\n4s crash n3\n"); err != nil {
-		t.Fatal(err)
-	}
+	c := quittingCase(t, "2s crash n1\n3s crash n2\n4s crash n3\n")
 	n, err := explain.NearestPassing(context.Background(), c, explain.ExplainOptions{})
 	if err != nil {
 		t.Fatal(err)

@@ -16,7 +16,7 @@ func TestClientsOfTheStoreAloneSeeBugs(t *testing.T) {
 		{"E18", "etcd/partial-partition", 1, raftkv.FewReigns},
 		{"R01", "etcd/move-leader", 23, kvspec.RevisionOrder},
 		{"X03", "etcd/late-messages", 1, kvspec.RevisionOrder},
-		{"P01", "etcd/disk-full", 27, kvspec.RevisionOrder},
+		{"P01", "etcd/disk-full", 6, kvspec.RevisionOrder},
 		{"P04", "etcd/figure-8", 10, kvspec.RevisionOrder},
 		{"D01", "etcd/figure-8", 1, kvspec.FreshReads},
 		{"D02", "etcd/linearizable-reads", 1, kvspec.FreshReads},

@@ -47,7 +47,7 @@ var raftMutants = []raftMutant{
 	}), "raft/kv/crash-storm", 1, []string{"state-divergence"}},
 	{"", "a server tells a client that a lease is gone while the lease still exists", inServers(kvserver.Rules{
 		AwaitsEnd: func() bool { return false },
-	}), "etcd/lease-checkpoint", 582, []string{kvspec.LeaseGone}},
+	}), "etcd/dense-leases", 2, []string{kvspec.LeaseGone}},
 	{"", "leases expire early after a leader change", inServers(kvserver.Rules{
 		Promoted: func(_, _ time.Duration) time.Duration { return 0 },
 	}), "raft/kv/isolate-leader", 10, []string{kvspec.LeaseKept}},

@@ -150,7 +150,7 @@ var protocolMutants = []raftMutant{
 	}), "raft/kv/swarm", 15, []string{raft.IndexOrder}},
 	{"", "a snapshot is saved before the term that has committed it is durable", inRaft(raft.Rules{
 		SnapshotWaits: func(_, _ raft.Term) bool { return false },
-	}), "raft/kv/swarm", 0, []string{raft.TermSanity}},
+	}), "raft/kv/crash-storm", 3, []string{raft.TermSanity}},
 	{"S06", "a follower mixes pieces of two different snapshots into one", inRaft(raft.Rules{
 		SnapshotSame: func(_, _ raft.SnapshotID) bool { return true },
 	}), "etcd/far-behind", 1, []string{"panic:raft.(*Node).receivedChunk"}},

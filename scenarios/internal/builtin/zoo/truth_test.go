@@ -14,6 +14,7 @@ import (
 	"schism/checker"
 	"schism/checker/reference"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/observe/forced"
 	"schism/sim"
 )
 
@@ -41,14 +42,16 @@ type step struct {
 	lost int
 	// members is the last committed membership.
 	members checker.Membership
+	// lists holds the memberships of the servers in reached, if they show their own.
+	lists []checker.Membership
 }
 
-// voters counts the servers that turn some set into a quorum, and those of them that the node reaches.
-func (s *step) voters() (reached, all int) {
+// voters counts the servers that turn some set into a quorum of m, and those of them that the node reaches.
+func (s *step) voters(m checker.Membership) (reached, all int) {
 	var voters checker.ServerSet
-	for set := range s.members.Members() + 1 {
+	for set := range m.Members() + 1 {
 		for own := checker.ServerSet(1); own <= set; own <<= 1 {
-			if s.members.Quorum(set) && !s.members.Quorum(set&^own) {
+			if m.Quorum(set) && !m.Quorum(set&^own) {
 				voters |= own
 			}
 		}
@@ -74,6 +77,8 @@ type auditor struct {
 	// membership returns the last committed membership, and membersAt holds it for each step.
 	membership func() checker.Membership
 	membersAt  map[uint64]checker.Membership
+	// lists reads the membership of a server. It is nil unless the system is built in.
+	lists forced.Protocol
 }
 
 func (a *auditor) Observe(v sim.View, s *sim.StepInfo) error {
@@ -147,6 +152,11 @@ func (a *auditor) server(s *step, m sim.Machine) {
 			s.reached = append(s.reached, n)
 		}
 	}
+	for _, n := range s.reached {
+		if other := a.view.Machine(n); a.lists != nil && other != nil {
+			s.lists = append(s.lists, a.lists.Membership(other))
+		}
+	}
 	if l, ok := m.(sim.Leader); ok {
 		s.reign, s.leads = l.Reign()
 	}
@@ -191,8 +201,16 @@ var claims = []claim{
 		if !strings.HasPrefix(m[3], "voter") {
 			return is(len(s.reached), m[1])
 		}
-		reached, all := s.voters()
-		return is(reached, m[1]) && is(all, m[2])
+
+		// A side counts by the list of one of its servers, which may be behind the committed one or ahead of it.
+		isCounted := func(list checker.Membership) bool {
+			reached, all := s.voters(list)
+			return is(reached, m[1]) && is(all, m[2])
+		}
+		if s.lists == nil {
+			return isCounted(s.members)
+		}
+		return slices.ContainsFunc(s.lists, isCounted)
 	}},
 	{regexp.MustCompile(`(\d+) messages? \w+ lost`), func(s *step, m []string) bool { return is(s.lost, m[1]) }},
 	{regexp.MustCompile(`receives from (\w+) (\w+)`),
@@ -286,7 +304,7 @@ func audit(t *testing.T, s *harness.Scenario, seed uint64, checked map[string]in
 	c := harness.DrawCase(s, seed, sim.NewSeeded(seed))
 	runner := c.Runner()
 	a := &auditor{t: t, replica: runner.Host.Replica, steps: []*step{{}}, began: map[sim.Touch]*step{},
-		checked: checked, membersAt: map[uint64]checker.Membership{}}
+		checked: checked, membersAt: map[uint64]checker.Membership{}, lists: s.System.Protocol.Deployment.Forced}
 	a.membership = func() checker.Membership {
 		if m := runner.Host.Run.Members(); m != nil {
 			return m
