@@ -28,8 +28,8 @@ func (s *solo) nextTo(to *solo) sim.Message {
 	return sent[slices.IndexFunc(sent, func(l letter) bool { return l.to == to.ID() })].msg
 }
 
-// missedTerms returns the cluster of figure 8 in which S1 has committed entry 2 in the term 4. S2 has that entry, and is
-// still in the term 2. late is a message of the term 3 that is on its way from S5 to S2, and would replace the entry.
+// missedTerms returns the cluster of figure 8 in which S1 has committed entry 2 in the term 4. S2 has that entry, and
+// is still in the term 2. late is a message of the term 3 from S5 to S2, which would replace the entry.
 func missedTerms(t *testing.T) (g group, late sim.Message) {
 	g = newGroup(t, 5, plain)
 	s1, s2, s5 := g[0], g[1], g[4]

@@ -15,8 +15,8 @@ const forcedFile = "zab-forced-members"
 // the version overrides all earlier reconfigs, and those of the next epoch override it in turn.
 const forcedCounter = 1 << 31
 
-// isForced reports whether an ensemble with the given version was forced. Such an ensemble stays on its server. A leader
-// admits a learner that has one, as it does during a rolling change of zoo.cfg.
+// isForced reports whether an ensemble with the given version was forced. Such an ensemble stays on its server. A
+// leader admits a learner that has one, as it does during a rolling change of zoo.cfg.
 func isForced(version Zxid) bool { return version&forcedCounter != 0 }
 
 // ForcedFile returns the file that stands for zoo.cfg, and makes a peer start with the ensemble e. An operator's edit

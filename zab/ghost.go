@@ -20,8 +20,8 @@ type Ghost struct {
 	made map[Zxid]sim.Digest
 	// committed is what is committed, from index 1.
 	committed []link2
-	// committedIn holds, for each of those, the earliest epoch whose leader has committed it. A deposed leader can commit
-	// a transaction after its successor has.
+	// committedIn holds, for each of those, the earliest epoch whose leader has committed it. A deposed leader can
+	// commit a transaction after its successor has.
 	committedIn []Epoch
 	// reconfigs are all that were ever written, active is what the last committed one made the ensemble, nil before
 	// the first.

@@ -280,9 +280,9 @@ const epochFileSize = 8
 // acceptEpoch accepts e. From now on this server takes part in no earlier epoch, whatever becomes of this one; it tells
 // nobody before that is durable.
 //
-// A leader sends its history only after that promise, so no snapshot can show a commit whose epoch a loss of power could
-// take away. Raft needs a rule of its own for that, since one message
-// can bring both there. Only a committed ensemble also travels in elections, and it marks no transaction as committed.
+// A leader sends its history only after that promise, so no snapshot can show a commit whose epoch a loss of power
+// could take away. Raft needs a rule of its own for that, since one message can bring both there. Only a committed
+// ensemble also travels in elections, and it marks no transaction as committed.
 func (p *Peer) acceptEpoch(e Epoch, out *sim.Effects) {
 	p.acceptedEpoch = e
 	p.writeEpoch(AcceptedEpochFile, e, out)

@@ -1,7 +1,6 @@
 package systemtest
 
 import (
-	"strings"
 	"testing"
 
 	"schism/checker"
@@ -14,18 +13,18 @@ func TestStoredCaseWithACommitFromACandidatePasses(t *testing.T) {
 	wantStoredResult(t, "terms/a-commit-comes-without-its-term", scenarios.Clean)
 }
 
-// The first message of a new term that n2 gets is a snapshot, and the power fails during its slow sync. Then the deposed
-// leader n1 returns, whose log is shorter than that snapshot.
+// The first message of a new term that n2 gets is a snapshot, and the power fails during its slow sync. Then the
+// deposed leader n1 returns, whose log is shorter than that snapshot.
 func TestSnapshotOfANewTermSurvivesALossOfPower(t *testing.T) {
 	const (
 		deposal = "1s provoke n1 timeout-now; 2s pause n1; 2s cut {n1 n2}; "
-		loss    = "+0s disk n2 sync 2s for 300ms; +0s rule drop AppendEntries from * to n2 for 300ms; " +
+		loss    = " disk n2 sync 2s for 300ms; +0s rule drop AppendEntries from * to n2 for 300ms; " +
 			"+0s mend {n3 n4 n5} -> n2; +250ms cut n2; +50ms crash n2 losing 50%; +100ms restart n2; " +
 			"+100ms mend n1 <-> n2; +0s resume n1"
 	)
 	tests := []struct{ name, settings, script string }{
-		{"a provoked snapshot", "", deposal + "11s provoke leader snapshot; " + strings.Replace(loss, "+0s", "12s", 1)},
-		{"frequent snapshots", "snapshot-every=5 no-trailing-log=true", deposal + strings.Replace(loss, "+0s", "6s", 1)},
+		{"a provoked snapshot", "", deposal + "11s provoke leader snapshot; 12s" + loss},
+		{"frequent snapshots", "snapshot-every=5 no-trailing-log=true", deposal + "6s" + loss},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
