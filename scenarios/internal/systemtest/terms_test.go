@@ -37,3 +37,12 @@ func TestSnapshotOfANewTermSurvivesALossOfPower(t *testing.T) {
 		})
 	}
 }
+
+// n2 has an entry whose commit it learns from the first message of a new term. etcd saves that commit beside the log,
+// which loses the term with the power.
+func TestSavedCommitOfANewTermSurvivesALossOfPower(t *testing.T) {
+	const script = "3s call move-leader node n1; 5s rule drop AppendEntriesResponse from * to n1 for 200ms; " +
+		"5s call put x 1 at n1; 5.1s crash n1 for 15s; 5.1s cut n2; 5.1s pause n2; 12s disk n2 sync 2s for 300ms; " +
+		"12s mend n2; 12s resume n2; 12.3s crash n2 losing 100%; 12.4s restart n2"
+	outcome{"", 5, script, scenarios.Clean, ""}.check(t, scenarios.Must("etcd/defaults"), forcedSeeds)
+}

@@ -27,6 +27,8 @@ var neverDrawn = []exception{
 		`EphemeralOnLocalSession|RequestTimeout|QuotaExceeded|ThrottledOp)`, "the store lacks these features"},
 	{`zkserver.Config Zab.Ensemble.Version`, "the first ensemble has the version 0"},
 	{`kvserver.Config Raft.Learners`, "learners join by MemberAdd; the tests of package raft start with some"},
+	{`kvserver.Config Raft.SavedTerm`, "it is state that etcd/defaults restores with SavedCommit, and no setting"},
+	{`kvserver.Config Raft.TermWithCommit`, "it has no effect"},
 }
 
 // enums are the types whose named values must all occur.
