@@ -474,8 +474,7 @@ var raftProtocol = harness.Protocol{
 	WriteOutcome: raftWriteOutcome, WriteResult: raftWriteResult, Notation: raftNotation,
 }
 
-// raftStates are the states of a server in which faults can hit it. The random choices of a seed depend on the order of
-// their names.
+// raftStates are the states of a server in which faults can hit it.
 var raftStates = []harness.State{
 	{Name: "pre-candidate", Situation: harness.Election, In: raftState(func(n *raft.Node) bool {
 		return n.Role() == raft.PreCandidate

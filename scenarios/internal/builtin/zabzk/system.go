@@ -425,8 +425,7 @@ var zabProtocol = harness.Protocol{
 	WriteOutcome: zabWriteOutcome, WriteResult: zabWriteResult, Notation: zabNotation,
 }
 
-// zabStates are the states of a server in which faults can hit it. The random choices of a seed depend on the order of
-// their names.
+// zabStates are the states of a server in which faults can hit it.
 var zabStates = []harness.State{
 	{Name: "looking", Situation: harness.Election,
 		In: zabState(func(p *zab.Peer) bool { return p.State() == zab.Looking })},
