@@ -48,14 +48,13 @@ func (l *Liveness) noteWrite(v liveView, c sim.NodeID, f *sim.Effect) {
 	}
 }
 
-// RetryLastWrite checks whether a system that has failed the last write of a finished run ever writes again. It calls
-// mayRerun first if it needs a rerun for that. The report is invalid if the system is stuck. Otherwise it has no
-// verdict, and it has a reason only if the rerun has made a write that the run lacks. RetryLastWrite is exported for
-// schism's own packages only.
-func (l *Liveness) RetryLastWrite(v sim.View, mayRerun func() bool) Report {
+// RetryLastWrite checks whether a system that has failed the last write of a finished run ever writes again.
+// The report is invalid if the system is stuck. Otherwise it has no verdict, and it has a reason only if a rerun has
+// made a write that the run lacks. RetryLastWrite is exported for schism's own packages only.
+func (l *Liveness) RetryLastWrite(v sim.View) Report {
 	last := l.lastWrite
 	r := NotTold(LivenessCheck, "")
-	if last.client == 0 || l.writes == nil || !l.whole || l.ledger.Rerun == nil || !mayRerun() {
+	if last.client == 0 || l.writes == nil || !l.whole || l.ledger.Rerun == nil {
 		return r
 	}
 

@@ -26,24 +26,13 @@ type Config struct {
 	// Faults are applied as their triggers say.
 	Faults []Planned
 	// AsWritten makes the faults of one instant happen in the order of Faults, and not in one that the chooser picks.
-	// In a fault that undoes another, it also makes a role mean the server that was hit.
+	// In a fault that undoes another, it also makes a role mean the server that was hit. In a repeated fault, a role
+	// prefers another server; see [Control.Unaffected].
 	AsWritten bool
 	// NeedsProcess, if not nil, takes the order of the first starts and the faults at time 0 from the chooser. These
 	// faults then precede the starts, until NeedsProcess returns true for the index of one in Faults. It needs
 	// AsWritten, replaces StartAt, and is exported for schism's own packages only.
 	NeedsProcess func(fault int) bool
-	// IgnoresDelayedWork selects the former rule, on which saved cases rely: [View.DelayedUntil] is always 0. It is
-	// exported for schism's own packages only.
-	IgnoresDelayedWork bool
-	// SpreadsFaults makes [Control.Unaffected] pass over servers that earlier faults affect. It needs AsWritten, and is
-	// exported for schism's own packages only.
-	SpreadsFaults bool
-	// PassesOver, if not nil, decides that for each such server. It gets the text of the fault, and whether the server
-	// suffers from the same kind of fault. It is exported for schism's own packages only.
-	PassesOver func(fault string, n NodeID, isRepeated bool) bool
-	// MissesClosingReplies selects the former rule for [StateReplied], on which saved cases rely: any message on a
-	// channel counts, but only if the channel is open after the step. It is exported for schism's own packages only.
-	MissesClosingReplies bool
 	// WaitsFrom is the time from which marks and states count for the triggers that wait for them.
 	WaitsFrom Time
 	// StandIn, if not nil, returns the server that a fault takes for the leader while there is none, or 0.

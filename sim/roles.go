@@ -44,7 +44,7 @@ func (c Control) Voters() []NodeID {
 type aim struct {
 	role  string
 	nodes []NodeID
-	// line is the text of the fault. It is "" without Config.SpreadsFaults.
+	// line is the text of the fault. It is "" without Config.AsWritten.
 	line string
 	// touched lists those of the nodes, and of their links, on which the fault has acted.
 	touched []Touch
@@ -94,16 +94,15 @@ func (c Control) Aim(role string, nodes []NodeID) {
 
 // line returns the value of aim.line for the current fault.
 func (c Control) line() string {
-	if !c.w.cfg.SpreadsFaults || c.action == nil {
+	if !c.w.cfg.AsWritten || c.action == nil {
 		return ""
 	}
 	return c.action.String()
 }
 
-// Unaffected reports whether a role that has a choice of servers should prefer n. Under Config.SpreadsFaults, it should
-// not if n is paused or isolated, or still suffers from an earlier fault with the same text and role. Other faults do
-// not count, so "disk follower lying" and "crash follower" combine on one server. Config.PassesOver can narrow the
-// rule. Unaffected is exported for schism's own packages only.
+// Unaffected reports whether a role that has a choice of servers should prefer n. Under Config.AsWritten, it should
+// not if n still suffers from the same fault. Other faults do not count, so "disk follower lying" and "crash follower"
+// combine on one server. Unaffected is exported for schism's own packages only.
 func (c Control) Unaffected(role string, n NodeID) bool {
 	line := c.line()
 	if line == "" || c.undoes != "" {
@@ -120,16 +119,10 @@ func (c Control) Unaffected(role string, n NodeID) bool {
 	isStruck := func(a aim) bool {
 		return a.line == line && a.role == role && slices.Contains(a.nodes, n) && slices.ContainsFunc(a.touched, lasts)
 	}
-	isIsolated := v.isIsolated(n)
 	words := strings.Fields(line)
 	isRepeated := slices.ContainsFunc(c.w.pastAims, isStruck) ||
-		v.Paused(n) && slices.Contains(words, "pause") || isIsolated && slices.Contains(words, "isolate")
-
-	isAffected := isRepeated || v.Paused(n) || isIsolated
-	if isAffected && c.w.cfg.PassesOver != nil {
-		return !c.w.cfg.PassesOver(line, n, isRepeated)
-	}
-	return !isAffected
+		v.Paused(n) && slices.Contains(words, "pause") || v.isIsolated(n) && slices.Contains(words, "isolate")
+	return !isRepeated
 }
 
 // isIsolated reports whether all links between n and the other servers are broken.

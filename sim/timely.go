@@ -96,7 +96,7 @@ func (v View) DelayedUntil(nodes ...NodeID) (until Time) {
 
 // noteWork records that n begins work which takes the time d. Without faults, it would take at most the time `usual`.
 func (w *World) noteWork(n *process, d, usual time.Duration) {
-	if d > usual && !w.cfg.IgnoresDelayedWork {
+	if d > usual {
 		n.delayedUntil = max(n.delayedUntil, w.now.Add(d))
 	}
 }

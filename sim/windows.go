@@ -83,9 +83,6 @@ type ownMarks struct{ elected, steppedDown bool }
 // repliesOnChannel reports whether the current step of n sends data to a client over a channel. It must precede the
 // effects of the step, since they may close that channel, as an HTTP server does after its reply.
 func (w *World) repliesOnChannel(n *process) bool {
-	if w.cfg.MissesClosingReplies {
-		return false
-	}
 	for i := range w.out.list {
 		f := &w.out.list[i]
 		if !w.isOnClientChannel(n, f) {
@@ -172,7 +169,7 @@ func (w *World) openWindows(n *process) {
 	for i := range w.out.list {
 		switch f := &w.out.list[i]; {
 		case f.Msg != nil:
-			if f.To.IsClient() || w.cfg.MissesClosingReplies && w.isOnClientChannel(n, f) {
+			if f.To.IsClient() {
 				replies++
 			}
 			if f.Kind != EffectSendSafe && n.disk.pendingWrites() {

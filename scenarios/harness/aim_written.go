@@ -7,7 +7,6 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/internal/cases/experiment"
-	"schism/scenarios/internal/cases/recorded"
 	"schism/scenarios/internal/observe/copies"
 	"schism/sim"
 )
@@ -16,12 +15,6 @@ import (
 
 var leaderRole = regexp.MustCompile(`\b(leader|follower)s?\b`)
 
-// mayInferLeader reports whether recorded.LikelyLeader can matter to a run of s with the given schedule.
-func (s *Scenario) mayInferLeader(schedule nemesis.Schedule) bool {
-	hasRole := func(e nemesis.Entry) bool { return leaderRole.MatchString(e.String()) }
-	return !s.System.Protocol.Deployment.IsBuiltIn && slices.ContainsFunc(schedule, hasRole)
-}
-
 // aimWrittenRoles makes the roles of a written schedule follow the evidence. config.StandIn remains the last resort.
 func (h *host) aimWrittenRoles(config *sim.Config, schedule nemesis.Schedule) {
 	h.tale.guess = ""
@@ -29,9 +22,10 @@ func (h *host) aimWrittenRoles(config *sim.Config, schedule nemesis.Schedule) {
 		return
 	}
 
-	// The schedule of a live run is still empty, so its case states the setting.
-	isStated := h.Run.isGiven(recorded.LikelyLeader) && !h.system.Protocol.Deployment.IsBuiltIn
-	infers := (isStated || h.scenario.mayInferLeader(schedule)) && h.Run.follows(recorded.LikelyLeader)
+	// A later step of a live run may name a role. The built-in systems show their leaders.
+	hasRole := func(e nemesis.Entry) bool { return leaderRole.MatchString(e.String()) }
+	needsLeader := h.Run.isLive || slices.ContainsFunc(schedule, hasRole)
+	infers := needsLeader && !h.system.Protocol.Deployment.IsBuiltIn
 	if infers {
 		h.stage.finder = copies.NewLeaderFinder(len(h.Run.Servers))
 		config.LikelyLeader = h.likelyLeader

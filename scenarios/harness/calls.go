@@ -24,8 +24,6 @@ func (h *host) setUpCalls() {
 		IsHealed: func() bool { return h.stage.view.Now() > h.healed },
 		View:     func() sim.View { return h.stage.view },
 		Notice:   h.Run.Notice,
-		IsExact:  h.system.isWholeProgram() && Has(&h.Run, recorded.ExactCalls),
-		IsRouted: !h.system.Protocol.Deployment.IsBuiltIn && Has(&h.Run, recorded.RoutedCalls),
 	}
 	h.Run.record(Setting{Name: recorded.Calls, Value: "true", usual: "true", single: true})
 }
@@ -81,20 +79,8 @@ func (s *Scenario) checkCalls(schedule nemesis.Schedule) error {
 	if !classify.HasCalls(schedule) {
 		return nil
 	}
-	return checkCallsAt(s.sampleBoard(), schedule)
-}
 
-// checkCalls is that of the scenario, but accepts the calls with which an earlier release has saved c.
-func (c *Case) checkCalls(schedule nemesis.Schedule) error {
-	if !classify.HasCalls(schedule) {
-		return nil
-	}
-	board := c.Scenario.sampleBoard()
-	board.IsExact = c.rule(recorded.ExactCalls) == "true"
-	return checkCallsAt(board, schedule)
-}
-
-func checkCallsAt(board *calls.Board, schedule nemesis.Schedule) error {
+	board := s.sampleBoard()
 	for _, e := range schedule {
 		if call := classify.CallOf(e.Do); call != nil {
 			if err := board.Check(call); err != nil {

@@ -50,7 +50,7 @@ func (h *host) chooseNeeds(of *Case) {
 	if of != nil {
 		needs |= h.system.Protocol.Deployment.needsOfWorkload(of.Workload)
 	}
-	if needs != 0 && Has(&h.Run, recorded.FollowingChecks) {
+	if !h.Run.isTurnedOff(recorded.FollowingChecks) {
 		h.Run.needs = needs
 	}
 }

@@ -62,6 +62,8 @@ type Case struct {
 	Story string
 	// Build is the System.Build with which the case was settled.
 	Build string
+	// Simulator is the [Simulator] that has drawn or settled the case. It is 0 if its file names none.
+	Simulator int
 	// Guard describes the failure for which the case was saved. It is nil for the case of a passing run.
 	Guard *Guard
 	// Unread lists the additional parts of the file from which the case was parsed. They have no effect on the run.
@@ -78,12 +80,13 @@ type Case struct {
 	workloadText string
 	// isOfFile is set if the case was parsed.
 	isOfFile bool
-	// stated holds the settings in that file, without those that the parser has added. lacking lists the corrections
-	// that the parser has turned off.
-	stated  []Setting
-	lacking []string
-	// isNew is set in the copy with which a new file collects its defaults; see [Case.adoptDefaults].
+	// form describes that file, and stated holds its settings as they stand there.
+	form   fileForm
+	stated []Setting
+	// isNew is set in the copy with which a handwritten file collects its defaults; see [Case.adoptDefaults].
 	isNew bool
+	// isLive is set if the schedule grows during the run, as it does in a test in steps.
+	isLive bool
 	// arguments is the Deployment.Arguments with which the case was settled, or "" if it does not record them.
 	arguments string
 	// constants lists the settings that had only one value when the case was settled.
@@ -132,7 +135,7 @@ func DrawCase(s *Scenario, seed uint64, c sim.Chooser) *Case {
 	r := NewRunner(s.withServers(s.size(c)))
 	schedule, large := s.drawPlan(plan, r.servers, r.clients)
 	drawn := &Case{Scenario: s, Seed: seed, Servers: len(r.servers), Network: s.Network, Disk: s.Disk, Probe: true,
-		Schedule: schedule, obstacle: s.obstacle()}
+		Schedule: schedule, Simulator: Simulator, obstacle: s.obstacle()}
 	r.draw(c, schedule, large)
 	drawn.Settings = r.Host.Run.drawn()
 	drawn.Workload = r.Host.clients.workload()
@@ -175,7 +178,6 @@ func (c *Case) settleWith(explain func(*Report) (explanation, error)) error {
 	}
 	c.Settings = literal.Settings
 	c.Workload = literal.Workload
-	c.recordLastingDrift()
 	c.settleWrittenRules()
 	r, err := c.Run(Options{Story: true, Attachments: c.Scenario.System.Build != ""})
 	if err != nil {
@@ -191,6 +193,7 @@ func (c *Case) settleWith(explain func(*Report) (explanation, error)) error {
 	before := *c
 	c.renewSettings(r)
 	c.Build = c.Scenario.System.Build
+	c.Simulator = Simulator
 	c.arguments = c.Scenario.System.Protocol.Deployment.Arguments
 	c.recordSource()
 	c.constants = r.constants.Used
@@ -199,15 +202,16 @@ func (c *Case) settleWith(explain func(*Report) (explanation, error)) error {
 	c.Expect = r.ID()
 	c.Events = r.Events
 	c.Digest = r.Digest
+	c.recordOpenHostSettings(r)
 	c.Draws = r.Draws
 	c.Checkpoints = append([]sim.Digest(nil), r.Checkpoints...)
 	c.Settled = r
 	c.Needed = causes.slice
-	r.withdrawFormerRules()
+	r.withdrawDrawnRules()
 	if causes.slice == nil {
 		c.Story = r.Story()
 	} else {
-		causes.report.withdrawFormerRules()
+		causes.report.withdrawDrawnRules()
 		c.Story = causes.report.Explained(causes.slice)
 	}
 	c.updateGuard(&before)
@@ -285,7 +289,7 @@ func (r *Runner) RunCase(c *Case, o Options) (report *Report, err error) {
 		return one
 	})
 	if err == nil && !o.NoDigest && !o.NoChecks {
-		c.noticeFormerRules(report, slices.Concat(c.lacking, r.Host.Run.lacking))
+		c.noticeDrawnRules(report)
 	}
 	return report, err
 }
@@ -437,8 +441,8 @@ func (c *Case) Drift(r *Report) []string {
 			add("%s of %s, not %d", printable.Count(r.Draws[d], "choice"), sim.Decision(d), c.Draws[d])
 		}
 	}
-	if r.formerRules != "" {
-		drift = append(drift, r.formerRules)
+	if r.drawnRules != "" {
+		drift = append(drift, r.drawnRules)
 	}
 	return drift
 }

@@ -6,7 +6,6 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/internal/cases/experiment"
-	"schism/scenarios/internal/cases/recorded"
 	"schism/scenarios/internal/cases/scheduletext"
 	"schism/scenarios/internal/observe/leftover"
 	"schism/sim"
@@ -14,30 +13,36 @@ import (
 
 // This file reads the schedule of a case, from its file or from the form "What if" of its report.
 
-// parseSchedule reads a schedule for c, and checks that its run can have it.
-func (c *Case) parseSchedule(text string, isNew bool) (nemesis.Schedule, error) {
-	if !isNew {
-		return c.parseStoredSchedule(text)
+// parseSchedule reads a schedule for c from a file of the given form, and checks that its run can have it.
+func (c *Case) parseSchedule(text string, form fileForm) (nemesis.Schedule, error) {
+	switch {
+	case form.isLevelZero:
+		return c.parseOlderSchedule(text)
+	case !form.isHandwritten:
+		return c.parseStoredSchedule(text, false, c.Scenario.checkCalls)
 	}
 	schedule, err := scheduletext.Parse(text, c.Names())
 	if err != nil {
 		return nil, err
 	}
-	return schedule, c.checkCalls(schedule)
+	return schedule, c.Scenario.checkCalls(schedule)
 }
 
 // parseStoredSchedule is parseSchedule for a text that schism may have printed. A plan may draw a fault without any
-// effect, such as a split with an empty side, which the parser takes for a mistake if a user writes it.
-func (c *Case) parseStoredSchedule(text string) (nemesis.Schedule, error) {
+// effect, such as a split with an empty side, which the parser takes for a mistake if a user writes it. The other
+// arguments are those of [scheduletext.ParseStored].
+func (c *Case) parseStoredSchedule(text string, isOlder bool, check func(nemesis.Schedule) error) (
+	nemesis.Schedule, error) {
+
 	names := c.Names()
-	schedule, err := scheduletext.ParseStored(text, names, levelOf(c.Settings) == 0, c.checkCalls)
-	if err == nil || !c.states(recorded.AsWritten, "false") {
+	schedule, err := scheduletext.ParseStored(text, names, isOlder, check)
+	if err == nil || !c.isDrawn() {
 		return schedule, err
 	}
 
 	drawn, drawnErr := nemesis.ParseSchedule(text)
 	isPrinted := drawnErr == nil && strings.TrimSpace(drawn.String()) == strings.TrimSpace(text)
-	if isPrinted && names.Check(drawn) == nil && c.checkCalls(drawn) == nil {
+	if isPrinted && names.Check(drawn) == nil && check(drawn) == nil {
 		return drawn, nil
 	}
 	return nil, err
@@ -46,7 +51,7 @@ func (c *Case) parseStoredSchedule(text string) (nemesis.Schedule, error) {
 // Reschedule gives c the schedule in text. As in a script, a recovery follows the faults that text adds. Reschedule is
 // exported for schism's own packages only.
 func Reschedule(c *Case, text string) error {
-	schedule, err := c.parseSchedule(text, false)
+	schedule, err := c.parseSchedule(text, fileForm{})
 	if err != nil {
 		return err
 	}

@@ -10,15 +10,18 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/internal/cases/casefiles"
-	"schism/scenarios/internal/cases/recorded"
 	"schism/scenarios/internal/cases/runname"
 	"schism/scenarios/internal/faults/classify"
 	"schism/sim"
 )
 
-// CaseSchema is the version of the text format of cases. Schema 2 adds the [Guard] and the build to schema 1. Both are
-// read; later versions are refused.
-const CaseSchema = 2
+// CaseSchema is the version of the text format of cases. Files of earlier schemas are translated while they are parsed,
+// and later ones are refused.
+const CaseSchema = 3
+
+// Simulator is raised by each change of schism that alters runs. A case records it, to explain why its run differs
+// from the saved one. The number never selects behaviour.
+const Simulator = 1
 
 // MaxCaseBytes is the size of the longest case that ParseCase reads, in bytes.
 const MaxCaseBytes = 16 << 20
@@ -45,7 +48,7 @@ const (
 // workload, the schedule, the pins, the story and the guard. ParseCase reads it back.
 func (c *Case) Text() []byte {
 	a := &txtar.Archive{Comment: []byte(runname.OfCase(c.Scenario.Name) + ": " + cmp.Or(c.Expect, "unsettled") + "\n")}
-	a.Files = c.inputFiles("", c.forFile().head())
+	a.Files = c.inputFiles("", c.head())
 	if c.Story != "" {
 		a.Files = append(a.Files, txtar.File{Name: fileStory, Data: casefiles.Prose(c.Story)})
 	}
@@ -88,8 +91,8 @@ func (c *Case) TestSnippet(file string) string {
 // head returns the parameters and the expected result of the case. Each line is a keyword and its value, such as
 // "seed 7".
 func (c *Case) head() string {
-	text := fmt.Sprintf("schema %d\nscenario %s\n", CaseSchema, c.Scenario.Name)
-	text += changeLines(c.Scenario.changes) + c.parameters() + c.scenarioLines()
+	text := fmt.Sprintf("schema %d\nsimulator %d\nscenario %s\n", CaseSchema, c.Simulator, c.Scenario.Name)
+	text += changeLines(c.Scenario.changes) + c.parameters(c.omissible()) + c.scenarioLines()
 	if c.Guard != nil {
 		text += c.Guard.head()
 	}
@@ -99,8 +102,8 @@ func (c *Case) head() string {
 	return text
 }
 
-// parameters returns the lines of the head that determine the run.
-func (c *Case) parameters() string {
+// parameters returns the lines of the head that determine the run, without those of the omitted settings.
+func (c *Case) parameters(omitted []Setting) string {
 	var b strings.Builder
 	line := func(word, format string, args ...any) { fmt.Fprintf(&b, word+" "+format+"\n", args...) }
 	line("seed", "%d", c.Seed)
@@ -112,7 +115,9 @@ func (c *Case) parameters() string {
 		line("snapshot-every", "%d", c.SnapshotEvery)
 	}
 	for _, s := range c.Settings {
-		line("setting", "%s", s)
+		if first, _ := valueOf(omitted, s.Name); s.Value != first {
+			line("setting", "%s", s)
+		}
 	}
 	return b.String()
 }
@@ -197,23 +202,28 @@ func parseAsSaved(data []byte, find func(name string) (*Scenario, error)) (*Case
 		}
 		return s.withFormerSizes(savedSizes(data)), nil
 	}
-	if err := c.parseInputs(files, "", findForCase); err != nil {
+	if err := c.parseInputs(files, nil, findForCase); err != nil {
 		return nil, err
 	}
-	c.keepLastingDrift()
 	c.Story = files.take(fileStory).text
 	if c.Guard != nil {
 		if err := c.parseGuardFiles(files); err != nil {
 			return nil, err
 		}
 	}
-	c.completeRaisedLevel()
+	c.translateRuns()
 	c.Unread = files.names()
 	return c, nil
 }
 
-// parseInputs reads the files that inputFiles writes. find is nil for the original run, whose scenario is already set.
-func (c *Case) parseInputs(files archive, dir string, find func(name string) (*Scenario, error)) (err error) {
+// parseInputs reads the files that inputFiles writes. For an original run, whose scenario is already set, of is its
+// case and find is nil.
+func (c *Case) parseInputs(files archive, of *Case, find func(name string) (*Scenario, error)) (err error) {
+	dir := ""
+	if of != nil {
+		dir = originalDir
+	}
+
 	// A schedule with calls replaces the workload, so only the schedule can tell whether that file is needed.
 	lacksWorkload := dir == "" && !files.hasAny(fileWorkload)
 	for _, name := range []string{fileCase, fileWorkload, fileSchedule} {
@@ -226,9 +236,14 @@ func (c *Case) parseInputs(files archive, dir string, find func(name string) (*S
 		return err
 	}
 	c.stated = slices.Clip(c.Settings)
-	isNew := dir == "" && c.adoptLevel()
-	if c.states(recorded.Complete, "true") || c.states(recorded.Complete, "false") { // the run refuses other values
-		c.dropSetting(recorded.Complete)
+	if err := c.translateHead(of); err != nil {
+		return err
+	}
+	switch {
+	case c.form.isHandwritten:
+		c.adoptScale()
+	case !c.form.isOlder():
+		c.restoreOmitted(cmp.Or(of, c).omissible())
 	}
 	factor, err := c.timeScale()
 	if err != nil {
@@ -239,7 +254,7 @@ func (c *Case) parseInputs(files archive, dir string, find func(name string) (*S
 	if c.Workload, err = ParseWorkload(c.workloadText); err != nil {
 		return fmt.Errorf("case: %w", err)
 	}
-	if c.Schedule, err = c.parseSchedule(files.take(dir+fileSchedule).inPlace(), isNew); err != nil {
+	if c.Schedule, err = c.parseSchedule(files.take(dir+fileSchedule).inPlace(), c.form); err != nil {
 		return fmt.Errorf("case: %w", err)
 	}
 	if lacksWorkload && !classify.HasCalls(c.Schedule) {
@@ -261,8 +276,7 @@ func (c *Case) parseInputs(files archive, dir string, find func(name string) (*S
 		return err
 	}
 
-	c.grantRequests()
-	if isNew {
+	if c.form.isHandwritten {
 		c.adoptDefaults()
 	}
 	return nil

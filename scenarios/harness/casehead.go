@@ -35,7 +35,7 @@ func (c *Case) parseHead(text string, find func(name string) (*Scenario, error))
 			return fmt.Errorf("case: line %d: unknown word %s", number, printable.Excerpt(word))
 		case find == nil && !slices.Contains(parameterWords, word):
 			return fmt.Errorf("case: line %d: %q does not belong to the original run", number, word)
-		case c.Scenario == nil && word != "schema" && word != "scenario":
+		case c.Scenario == nil && !slices.Contains([]string{"schema", "simulator", "scenario"}, word):
 			return fmt.Errorf("case: line %d: want the scenario before %q", number, word)
 		case seen[word] && !slices.Contains(repeatedWords, word):
 			return fmt.Errorf("case: line %d: a second %q", number, word)
@@ -59,26 +59,22 @@ func (c *Case) parseHead(text string, find func(name string) (*Scenario, error))
 
 // headWords has, for each keyword, the function that parses its value.
 var headWords = map[string]func(c *Case, value string) error{
-	"schema": func(_ *Case, value string) error {
-		if value != "1" && value != strconv.Itoa(CaseSchema) {
-			return fmt.Errorf("schema: want 1 or %d, not %s", CaseSchema, printable.Excerpt(value))
-		}
-		return nil
-	},
-	"scenario": func(*Case, string) error { return nil }, // see parseHead
-	"seed":     headNumber(func(c *Case) *uint64 { return &c.Seed }),
-	"servers":  headServers,
-	"clients":  headClients,
-	"settle":   headSettle,
-	"constant": headConstant,
-	"world":    headWorld,
-	"probe":    headProbe,
-	"expect":   headExpect,
-	"guards":   headGuards,
-	"needs":    headNeeds,
-	"build":    func(c *Case, value string) error { c.Build = value; return nil },
-	"fields":   func(c *Case, value string) error { c.fields = strings.Fields(value); return nil },
-	"source":   func(c *Case, value string) error { c.source = value; return nil },
+	"schema":    headSchema,
+	"simulator": headSimulator,
+	"scenario":  func(*Case, string) error { return nil }, // see parseHead
+	"seed":      headNumber(func(c *Case) *uint64 { return &c.Seed }),
+	"servers":   headServers,
+	"clients":   headClients,
+	"settle":    headSettle,
+	"constant":  headConstant,
+	"world":     headWorld,
+	"probe":     headProbe,
+	"expect":    headExpect,
+	"guards":    headGuards,
+	"needs":     headNeeds,
+	"build":     func(c *Case, value string) error { c.Build = value; return nil },
+	"fields":    func(c *Case, value string) error { c.fields = strings.Fields(value); return nil },
+	"source":    func(c *Case, value string) error { c.source = value; return nil },
 
 	wordWithServers:  func(*Case, string) error { return nil }, // see headScenario
 	wordWithFaults:   func(*Case, string) error { return nil },
@@ -97,6 +93,25 @@ var headWords = map[string]func(c *Case, value string) error{
 	wordAssumes:           headAssumes,
 	wordElections:         headElections,
 	wordOriginalElections: headOriginalElections,
+}
+
+func headSchema(c *Case, value string) error {
+	n, err := strconv.Atoi(value)
+	if err != nil || n < 1 || n > CaseSchema {
+		return fmt.Errorf("schema: want 1 to %d, not %s", CaseSchema, printable.Excerpt(value))
+	}
+	c.form.schema = n
+	return nil
+}
+
+func headSimulator(c *Case, value string) error {
+	n, err := strconv.Atoi(value)
+	if err != nil || n < 0 {
+		return fmt.Errorf("simulator: want a number from 0, not %s", printable.Excerpt(value))
+	}
+	c.Simulator = n
+	c.form.isPrinted = true
+	return nil
 }
 
 // headNumber returns a parser for a number, which it stores where field points.

@@ -4,24 +4,15 @@ import (
 	"time"
 
 	"schism/nemesis"
-	"schism/scenarios/internal/cases/recorded"
 	"schism/scenarios/internal/faults/classify"
 )
 
-// This file applies recorded.DelayedWork. A slow sync, read, step or task can outlast its fault, and the recovery too.
-
-// ignoresDelayedWork returns sim.Config.IgnoresDelayedWork for the current run.
-func (h *host) ignoresDelayedWork() bool {
-	if longestDelay(h.schedule) > 0 {
-		h.Run.need(recorded.DelayedWork)
-	}
-	return h.Run.rule(recorded.DelayedWork) != "true"
-}
+// This file waits for delayed work. A slow sync, read, step or task can outlast its fault, and the recovery too.
 
 // timeForDelayedWork returns the time by which such work extends the limit of the run. A scenario that draws its faults
 // has chosen its limit for them.
 func (h *host) timeForDelayedWork() time.Duration {
-	if !h.runsAsWritten(h.schedule) || h.ignoresDelayedWork() {
+	if !h.runsAsWritten(h.schedule) {
 		return 0
 	}
 	return longestDelay(h.schedule)

@@ -65,6 +65,8 @@ type Deployment struct {
 	Settings map[string][]string
 	// Stated names all entries of Cluster.Settings, also those for the settings of the host.
 	Stated []string
+	// FirstValues holds schism's first value for each setting of the host that runs draw. Saved cases omit these.
+	FirstValues []Setting
 	// HasSnapshots is set if the source of a server shows signs of snapshots. It only decides about advice, and is
 	// exported for schism's own packages only.
 	HasSnapshots bool
@@ -103,7 +105,7 @@ func (s *Scenario) requests() maintenance.Requests {
 // watchLeaders adds the observers that count isolations of the leader, and measure how long two programs lead at once.
 func (h *host) watchLeaders(o *Options) {
 	h.watchIsolations()
-	h.overlap = overlap.Monitor{From: sim.Time(h.system.Startup), IdleFaultsExcuse: h.overlap.IdleFaultsExcuse}
+	h.overlap = overlap.Monitor{From: sim.Time(h.system.Startup)}
 	if h.system.isWholeProgram() && !o.Outside {
 		h.overlap.Bound = h.system.Protocol.Deployment.LeaderOverlap
 		h.stage.epilogue += h.overlap.Bound // the run waits for the end of an overlap

@@ -4,7 +4,7 @@
 // A [System] has the machines of the servers; all other parts are optional and add checks, faults or explanations.
 // Tests use it through package scenarios, which has the same names and the functions that hunt:
 //
-//	system := scenarios.System{Edition: 3, Server: newServer, Service: scenarios.KV(3)}
+//	system := scenarios.System{Server: newServer, Service: scenarios.KV(3)}
 //	scenarios.HuntEach(t, scenarios.Usual("store", system))
 //
 // A [Scenario] is a system with a plan of faults. A [Case] is one run of a scenario as text, and a [Report] is the

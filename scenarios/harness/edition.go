@@ -5,32 +5,39 @@ import (
 	"schism/scenarios/internal/cases/recorded"
 )
 
-// Under reports whether the run r has a change of an edition. Call it while the run is set up.
-//
-// A new run or file has the changes of System.Edition, and records each one that it is asked about as a setting. The
-// run of a saved case has the changes that the case lists. So a case keeps its run when its test gets a later edition,
-// and the shrinker never turns a change off. Under leaves the random numbers of all other settings in place. It is
-// exported for schism's own packages only.
-func Under(r *Run, c edition.Change) bool {
-	const on, off = "on", "off"
-	name := c.Setting()
-	if r.Setting(name) != "" {
+// Under reports that a run has a change of an edition, as all runs do.
+func Under(*Run, edition.Change) bool { return true }
+
+// Has reports that a run has a correction, unless its case turns off one that is an input.
+func Has(r *Run, name string) bool {
+	if _, exists := recorded.Translate(name, ""); !exists {
 		return true
 	}
-
-	// A stall at a named line must happen in any edition. Only a case of level 0 may have been saved without that.
-	isForLine := c == edition.FileStalls && r.namesLine
-	has := c.In(r.edition) || isForLine
-	switch value, isGiven := valueOf(r.given, name); {
-	case r.keepsFormer(name):
-		has = isForLine && levelOf(r.given) > 0 && r.rule(recorded.AsWritten) == "true"
-	case isGiven && value != on && value != off:
-		panic(badSetting("setting " + name + ": want on or off"))
-	case isGiven:
-		has = value == on
+	if name == recorded.Layout {
+		return Opt(r, name, recorded.LayoutHidden, nil) == recorded.LayoutHidden
 	}
-	if has {
-		r.record(Setting{Name: name, Value: on, usual: on})
+	if r.predates(name) && !r.isOfNewFile {
+		return false
 	}
-	return has
+	return Record(r, name, recorded.Timetable) == recorded.Timetable
 }
+
+// Revise is [Pick] for a setting that a handwritten case takes from its test.
+func Revise[T Settable](r *Run, name string, _, usual T, others ...T) T {
+	if _, exists := recorded.Translate(name, ""); !exists {
+		return usual
+	}
+	if r.predates(name) {
+		others = nil
+	}
+	value := pickFrom(r, streamOf(r.title+" "+name), name, usual, others)
+	r.settings[len(r.settings)-1].single = false
+	r.revised++
+	return value
+}
+
+// Version returns the latest version of a model.
+func Version(_ *Run, _ string, latest int) int { return latest }
+
+// FormerRulesOf returns the warning on the rules for drawn faults, or "".
+func FormerRulesOf(r *Report) string { return r.drawnRules }

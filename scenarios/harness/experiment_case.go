@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"schism/scenarios/internal/cases/experiment"
-	"schism/scenarios/internal/cases/recorded"
 	"schism/scenarios/internal/faults/classify"
 	"schism/sim/printable"
 )
@@ -135,8 +134,7 @@ func (c *Case) isEdited() bool {
 	if c.Expect == "" || (s.tools.Servers == nil && !s.hasSize(c.Servers)) {
 		return true
 	}
-	isHandwritten := c.states(recorded.AsWritten, "true") || len(c.Schedule) > 0 && c.rule(recorded.AsWritten) == "true"
-	return isHandwritten && s.changes.Script == nil && c.Schedule.String() != s.Schedule(c.Seed).String()
+	return HasWrittenFaults(c) && s.changes.Script == nil && c.Schedule.String() != s.Schedule(c.Seed).String()
 }
 
 // hasSize reports whether s lists n as a number of servers.

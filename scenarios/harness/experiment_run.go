@@ -21,7 +21,7 @@ import (
 // systems also take it as the sign that the faults are a user's. of is the case of the run, or nil.
 func (h *host) recordSpan(of *Case) {
 	script := h.scenario.changes.Script
-	if script == nil && h.hasReplacedFaults(of) && h.Run.follows(recorded.OwnFaults) {
+	if script == nil && h.hasReplacedFaults(of) {
 		script = experiment.Script(of.Schedule)
 	}
 	if script != nil || !h.scenario.changes.IsZero() {

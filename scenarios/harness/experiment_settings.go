@@ -104,11 +104,11 @@ func (s *Scenario) checkSmallestSize() error {
 }
 
 // letsChoose reports whether a user may choose a setting for which a run of y has asked. Most of those that schism
-// records only keep the runs of old cases. A test may use such a name for a setting of its own, with other values.
+// records are facts about a run. A test may use such a name for a setting of its own, with other values.
 func (y *System) letsChoose(name string, o offer) bool {
-	row, _ := recorded.Find(name)
+	allowed, _ := recorded.Find(name)
 	isOwn := y.Protocol.Deployment.Settings[name] != nil ||
-		row.Values != nil && !slices.Contains(row.Values, o.values[0])
+		allowed != nil && !slices.Contains(allowed, o.values[0])
 	isOfWorkload := name == recorded.Keys || name == recorded.PerClient || name == recorded.ValueSize
 	return isOwn || isOfWorkload || !isListed(name)
 }

@@ -29,18 +29,14 @@ type runConditions struct {
 	// takes lists the assumptions that the faults of the schedule violate.
 	takes    nemesis.Takes
 	schedule nemesis.Schedule
-	// namesLine is set if a stall names its line. startAt is the time at which the nodes start; it is 0 unless a stall
-	// must be prepared before that.
-	namesLine bool
-	startAt   sim.Time
+	// startAt is the time at which the nodes start; it is 0 unless a stall must be prepared before that.
+	startAt sim.Time
 	// hasCalls is set if the schedule lists the operations.
 	hasCalls bool
 	// forces is set if a server is to restart with another member list.
 	forces bool
 	// needs holds the checks that these operations need besides those of the scenario.
 	needs calls.Needs
-	// seesClosingReplies is set during the setup, if the run has recorded.ClosingReplies.
-	seesClosingReplies bool
 }
 
 // forecast returns the conditions of a run with the given schedule.
@@ -62,7 +58,6 @@ func (r *Runner) forecast(schedule nemesis.Schedule) runConditions {
 		case nemesis.CrashForever:
 			f.mortal = true
 		case nemesis.StallGoroutine:
-			f.namesLine = f.namesLine || do.Stall.At != ""
 			if (do.Stall.AcrossRestarts || do.Stall.Starting > 0) && e.When == (sim.Trigger{}) {
 				f.startAt = sim.Time(time.Microsecond)
 			}

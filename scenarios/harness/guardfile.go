@@ -15,7 +15,7 @@ import (
 	"schism/sim/printable"
 )
 
-// The parts of a case file that schema 2 adds.
+// The parts of a case file that hold its guard.
 const (
 	// originalDir is the prefix of the files of Guard.Original.
 	originalDir = "original/"
@@ -100,7 +100,7 @@ func (c *Case) guardFiles() []txtar.File {
 		files = append(files, txtar.File{Name: fileFailure, Data: casefiles.Prose(g.Story)})
 	}
 	if o := c.Guard.Original; o != nil {
-		files = append(files, o.inputFiles(originalDir, o.parameters())...)
+		files = append(files, o.inputFiles(originalDir, o.parameters(c.omissible()))...)
 	}
 	return files
 }
@@ -125,7 +125,7 @@ func (c *Case) parseGuardFiles(files archive) error {
 	}
 	g.Original = &Case{Probe: true}
 	g.Original.setScenario(c.Scenario)
-	return g.Original.parseInputs(files, originalDir, nil)
+	return g.Original.parseInputs(files, c, nil)
 }
 
 // guard returns c.Guard for the parser, which creates it with its first line.

@@ -15,7 +15,8 @@ import (
 // the shrinker tries usual even if values lacks it.
 func Opt(r *Run, name, usual string, values []string) string {
 	switch {
-	case r.predates(name) && len(values) > 0 && !r.need(name): // a new file has the values of its test
+	case r.predates(name) && len(values) > 0 && r.isOfNewFile: // a handwritten file has the values of its test
+		r.defaults = append(r.defaults, name)
 	case !r.replays && len(values) == 0 && r.isGiven(name):
 		values = []string{usual}
 		r.revised++ // the later settings keep the random numbers that they have without WithSetting

@@ -49,7 +49,8 @@ type exitLog struct {
 	listed  bool
 	allowed []string
 	passed  []passedExit
-	// endsEarly is the value of recorded.EndingEarly.
+	// endsEarly ends the run once a known finding keeps a server down. Its recovery would not be judged, and minutes
+	// of waiting can cost as much as ten other runs.
 	endsEarly bool
 }
 

@@ -4,11 +4,10 @@ import (
 	"slices"
 
 	"schism/checker"
-	"schism/scenarios/internal/cases/recorded"
 	"schism/sim"
 )
 
-// This file applies recorded.LastWrite: a cluster that never writes again fails, whatever excuses its single writes.
+// This file has the rule that a cluster that never writes again fails, whatever excuses its single writes.
 
 // liveAgain is the name of the judgement on liveness.
 const liveAgain = "live again"
@@ -22,7 +21,7 @@ func (r *Runner) retryLastWrite(result *sim.Result, o *Options) {
 		return
 	}
 
-	report := h.live.RetryLastWrite(r.world.View(), func() bool { return h.Run.follows(recorded.LastWrite) })
+	report := h.live.RetryLastWrite(r.world.View())
 	if report.Verdict != checker.Invalid || !h.forced.Excuses() {
 		h.lastWrite = report
 	}

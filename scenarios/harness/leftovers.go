@@ -2,11 +2,9 @@ package harness
 
 import (
 	"fmt"
-	"slices"
 
 	"schism/checker"
 	"schism/nemesis"
-	"schism/scenarios/internal/cases/recorded"
 	"schism/scenarios/internal/observe/leftover"
 	"schism/sim"
 )
@@ -28,30 +26,9 @@ func (s *Scenario) toleratedDrift() int32 {
 	return max(s.Budget.DriftPPM, usualDriftPPM)
 }
 
-// recordLastingDrift spells out that c has recorded.LastingDrift, if it needs the correction. Otherwise a case of
-// level 0 would lose it once it is saved as a failure.
-func (c *Case) recordLastingDrift() {
-	if leftover.HasDrift(c.Schedule) {
-		c.recordOnce(recorded.LastingDrift, recorded.DriftTolerated)
-	}
-}
-
-// keepLastingDrift gives an older failure the former rule. All other cases have the correction even at level 0, since
-// a run with a lasting drift could not be clean without it.
-func (c *Case) keepLastingDrift() {
-	isFailure := c.Expect != "" && c.Expect != Clean
-	_, isStated := valueOf(c.Settings, recorded.LastingDrift)
-	isOlder := !isStated && c.rule(recorded.LastingDrift) == recorded.DriftImpairs
-	if isFailure && isOlder && leftover.HasDrift(c.Schedule) {
-		c.recordOnce(recorded.LastingDrift, recorded.DriftImpairs)
-		c.lacking = []string{recorded.LastingDrift}
-	}
-}
-
 // watchLeftovers prepares a run for the faults that its schedule may leave.
 func (h *host) watchLeftovers(config *sim.Config, schedule nemesis.Schedule) {
-	impairs := func(s Setting) bool { return s.Name == recorded.LastingDrift && s.Value == recorded.DriftImpairs }
-	if leftover.HasDrift(schedule) && !slices.ContainsFunc(h.Run.given, impairs) {
+	if leftover.HasDrift(schedule) {
 		config.ToleratedDriftPPM = h.scenario.toleratedDrift()
 	}
 	h.hasLeftovers = len(leftover.Candidates(schedule)) > 0
@@ -63,11 +40,6 @@ func (h *host) isDown(v sim.View, n sim.NodeID) bool {
 	return !v.Up(n) && !v.Dead(n) && !h.without(n) && !h.forced.IsRemoved(n)
 }
 
-// isLeftDown reports whether the schedule explains why the server n is down, and the run has recorded.LeftDown.
-func (h *host) isLeftDown(v sim.View, n sim.NodeID) bool {
-	return v.DownByFault(n) && h.Run.follows(recorded.LeftDown)
-}
-
 // cannotStart returns live, the report on liveness. If live has no verdict because a server has stopped by itself, and
 // is down after the last fault, the result is a violation instead.
 func (h *host) cannotStart(v sim.View, live checker.Report) checker.Report {
@@ -75,7 +47,7 @@ func (h *host) cannotStart(v sim.View, live checker.Report) checker.Report {
 		return live
 	}
 	for _, n := range v.Servers() {
-		if h.isDown(v, n) && !h.isLeftDown(v, n) {
+		if h.isDown(v, n) && !v.DownByFault(n) {
 			live.Check = LivenessDown
 			live.Verdict = checker.Invalid
 			live.Reason = fmt.Sprintf("%s is down after the last fault, at %s: it has stopped by itself, or the "+
@@ -89,7 +61,7 @@ func (h *host) cannotStart(v sim.View, live checker.Report) checker.Report {
 // settlingAdvice returns the advice for a run that has reached its time limit before the system had settled.
 func (h *host) settlingAdvice(v sim.View, r *sim.Result) string {
 	for _, n := range v.Servers() {
-		if h.isDown(v, n) && h.isLeftDown(v, n) {
+		if h.isDown(v, n) && v.DownByFault(n) {
 			return "the schedule does not restart " + n.String() + "; " + leftover.Ending(r)
 		}
 	}

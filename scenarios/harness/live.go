@@ -10,7 +10,6 @@ import (
 	"schism/checker"
 	"schism/nemesis"
 	"schism/scenarios/internal/cases/experiment"
-	"schism/scenarios/internal/cases/recorded"
 	"schism/scenarios/internal/clients/calls"
 	"schism/scenarios/internal/faults/classify"
 	"schism/scenarios/internal/observe/sides"
@@ -76,7 +75,7 @@ func (l *liveRun) caseEndingAt(at time.Duration) *Case {
 // boot makes a new world for the script so far.
 func (l *liveRun) boot() error {
 	l.open = l.caseEndingAt(experiment.MaxLength)
-	l.open.recordOnce(recorded.LikelyLeader, "true") // a later step may name a role
+	l.open.isLive = true
 	r := l.open.Runner()
 	chooser, _, err := r.beginCase(l.open, Options{})
 	if err != nil {
@@ -244,8 +243,7 @@ func (l *liveRun) needsForesight(e nemesis.Entry) bool {
 	run := &l.runner.Host.runConditions
 	isFirstProvocation := line.takes&^run.takes&nemesis.TakesCause != 0
 	addsChecks := line.needs&^run.needs != 0 || line.forces && !run.forces
-	return (line.aims.minority && !run.aims.minority) || (line.namesLine && !run.namesLine) || isFirstProvocation ||
-		addsChecks
+	return (line.aims.minority && !run.aims.minority) || isFirstProvocation || addsChecks
 }
 
 // repeatPast replaces the world by one that has had the last line from its start.

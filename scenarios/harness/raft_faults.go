@@ -2,7 +2,6 @@ package harness
 
 import (
 	"schism/nemesis"
-	"schism/scenarios/internal/cases/recorded"
 	"schism/scenarios/internal/clients/promise"
 	"schism/scenarios/internal/faults/classify"
 	"schism/scenarios/internal/observe/raftrules"
@@ -13,12 +12,10 @@ import (
 
 // RaftRules turns Raft's rules on for the run r, and returns the transcript in which the system must record its
 // messages. It must be called during the setup of the run. It is exported for schism's own packages only.
-//
-// The transcript is not checked in a case that was saved without the rules, so that the case keeps its result.
 func RaftRules(r *Run) *raftrules.Transcript {
 	if r.raft == nil {
 		r.raft = raftrules.NewTranscript(len(r.Servers))
-		r.checksRaft = Has(r, recorded.RaftRules)
+		r.checksRaft = true
 	}
 	return r.raft
 }

@@ -61,30 +61,6 @@ func (h *host) plannedClass(takes nemesis.Takes) promise.Class {
 	return classify.ClassOf(takes, stopsAreCrashes)
 }
 
-// chooseDiskRule applies recorded.StruckDiskFaults. Only the runs whose promise it can change have that setting.
-func (h *host) chooseDiskRule() {
-	r := &h.Run
-	if r.isReady() && r.promises.Workload.IsStated && r.planned == promise.DiskErrors {
-		r.promises.CountsIdleDiskFaults = !Has(r, recorded.StruckDiskFaults)
-	}
-}
-
-// chooseExcuses applies recorded.ExcusesByEffect. Only the runs with a check that it can change have that setting.
-func (h *host) chooseExcuses() {
-	r := &h.Run
-	hasAges := r.promises != nil && r.promises.IsTimed
-	hasCheck := hasAges || r.lease != nil || h.system.Protocol.Deployment.LeaderOverlap > 0
-	idleFaultsExcuse := hasCheck && !Has(r, recorded.ExcusesByEffect)
-
-	h.overlap.IdleFaultsExcuse = idleFaultsExcuse
-	if hasAges {
-		r.promises.IdleFaultsExcuse = idleFaultsExcuse
-	}
-	if r.lease != nil {
-		r.lease.IdleFaultsExcuse = idleFaultsExcuse
-	}
-}
-
 // promisedFault implements promise.Outages.Unwrap. An operator's request belongs to no class of faults.
 func (h *host) promisedFault(a sim.Action) sim.Action {
 	a = unwrapFault(a)

@@ -142,8 +142,8 @@ type Report struct {
 	rechecked []replacedOp
 	// renewals lists the settings of the case that the run has replaced.
 	renewals []renewal
-	// formerRules is the result of FormerRulesOf.
-	formerRules string
+	// drawnRules is the warning of [Case.noticeDrawnRules], or "".
+	drawnRules string
 	// account is the result of AccountOf.
 	account *Account
 	// service is that of the run of a case.

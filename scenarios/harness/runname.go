@@ -54,7 +54,7 @@ func (c *Case) hasProvenance() bool {
 
 // inputText returns all that determines the run of c.
 func (c *Case) inputText() string {
-	return fmt.Sprintln(c.Scenario.Name, changeLines(c.Scenario.changes), c.parameters(), c.Workload.String(),
+	return fmt.Sprintln(c.Scenario.Name, changeLines(c.Scenario.changes), c.parameters(nil), c.Workload.String(),
 		c.Schedule.String(), c.Pins, c.Interruptions == nil, c.Interruptions)
 }
 

@@ -7,7 +7,6 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/internal/cases/constants"
-	"schism/scenarios/internal/cases/edition"
 	"schism/scenarios/internal/cases/experiment"
 	"schism/scenarios/internal/faults/sweep"
 	"schism/scenarios/internal/faults/timescale"
@@ -150,9 +149,6 @@ func (s Scenario) WithSystem(y System) *Scenario {
 
 // check panics if the system y lacks a part that s needs. y is complete: it has the parts that Setup returns.
 func (s *Scenario) check(y *System) {
-	if err := edition.Check(y.Edition); err != nil {
-		panic(fmt.Sprintf("the system of the scenario %s: %v", s.Name, err))
-	}
 	s.checkPromises(y)
 	s.checkViews(y)
 	switch {

@@ -2,18 +2,12 @@ package harness
 
 import (
 	"fmt"
-	"slices"
 	"time"
 
 	"schism/nemesis"
-	"schism/scenarios/internal/cases/recorded"
 )
 
-// This file has the settings that a built-in scenario never draws, and reads only at a user's request. Earlier releases
-// ignored them in a case, so the run of a case reads them only under recorded.AllSettings.
-
-// allSettingsOn is the setting of a run that reads requests.
-var allSettingsOn = Setting{Name: recorded.AllSettings, Value: "true", usual: "true"}
+// This file has the settings that a built-in scenario never draws, and reads only at a user's request.
 
 // requests holds the settings that a user has given a run.
 type requests struct{ run *Run }
@@ -23,7 +17,7 @@ type requests struct{ run *Run }
 func RequestsOf(r *Run) requests { return requests{r} }
 
 // Any reports whether a user has chosen some setting of the run.
-func (q requests) Any() bool { return q.run.hasChosen || q.run.readsRequests() && q.run.replays }
+func (q requests) Any() bool { return q.run.hasChosen }
 
 // Schedule returns the faults of the run.
 func (q requests) Schedule() nemesis.Schedule { return q.run.schedule }
@@ -62,43 +56,10 @@ func requested[T Settable](r *Run, name string, usual T) (value T, isGiven bool)
 	if !r.isGiven(name) {
 		return usual, false
 	}
-	r.onRequest = append(r.onRequest, name)
-	if !r.readsRequests() {
-		return usual, false
-	}
 
-	if r.Setting(recorded.AllSettings) == "" {
-		r.record(allSettingsOn)
-	}
+	r.hasChosen = true
 	value = Pick(r, name, usual)
 	r.settings[len(r.settings)-1].single = false // even the usual value may override that of the scenario
 	r.revised++
 	return value, true
-}
-
-// readsRequests reports whether r is a new run, or that of a case with recorded.AllSettings.
-func (r *Run) readsRequests() bool {
-	isOn := func(s Setting) bool { return s.Name == allSettingsOn.Name && s.Value == allSettingsOn.Value }
-	return !r.replays || slices.ContainsFunc(r.given, isOn)
-}
-
-// ignoresRequest reports whether r lacks the named setting of its case only for want of recorded.AllSettings.
-func (r *Run) ignoresRequest(name string) bool {
-	return slices.Contains(r.onRequest, name) && !r.readsRequests()
-}
-
-// grantRequests gives a parsed case recorded.AllSettings, if it needs that setting and has no older run to keep.
-func (c *Case) grantRequests() {
-	_, isRecorded := valueOf(c.Settings, recorded.AllSettings)
-	hasOlderRun := c.Digest != 0 && levelOf(c.Settings) == 0
-	mayRequest := slices.ContainsFunc(c.Settings, func(s Setting) bool { return !isListed(s.Name) })
-	if hasOlderRun || isRecorded || !mayRequest || !c.Scenario.System.Protocol.Deployment.IsBuiltIn {
-		return
-	}
-
-	r := NewRunner(c.Scenario)
-	_ = r.Host.setUpCase(r.chooser, runConditions{}, c) // the run of the case reports the error
-	if len(r.Host.Run.onRequest) > 0 {
-		c.Settings = append(c.Settings, allSettingsOn)
-	}
 }

@@ -15,8 +15,7 @@ import (
 // to one call of Setup. The results of the functions must depend on their arguments alone, not on the time, global
 // random numbers or the order of a map.
 type System struct {
-	// Edition selects a set of defaults; 0 is 1. See programs.Cluster.Edition, which sets it for whole programs. Set it
-	// here, not in Setup.
+	// Deprecated: Edition has no effect, since all tests have the same defaults.
 	Edition int
 	// Server returns the machine of the server id. It is called each time the server starts; the Start event brings the
 	// contents of its disk. servers lists all servers, id included, and must not be changed. If the machine implements
@@ -43,8 +42,8 @@ type System struct {
 	Startup time.Duration
 	// TimeScale stretches the default scenarios for a system with long timeouts. It multiplies the times of their
 	// faults, the pauses and default timeouts of the clients of a [ServiceOf], and the default Bounds. It is 1, 2, 4 or
-	// 8. With 0 it is measured from the time that a failover takes, or is 1 before edition 2. Cases record it. It has
-	// no effect on scenarios of your own. Set it here, not in Setup.
+	// 8. With 0 it is measured from the time that a failover takes. Cases record it. It has no effect on scenarios of
+	// your own. Set it here, not in Setup.
 	TimeScale int
 	// Trial, if not nil, is called before a hunt of s. It can make a run to find mistakes in the test itself, which
 	// the hunt would report as bugs of the system. An error ends the hunt. Set it here, not in Setup.

@@ -7,7 +7,6 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/internal/cases/constants"
-	"schism/scenarios/internal/cases/edition"
 	"schism/scenarios/internal/cases/recorded"
 	"schism/scenarios/internal/faults/extreme"
 	"schism/sim"
@@ -27,7 +26,7 @@ const offerSamples = 64
 func (r *Runner) unread(c *Case) (lost []Setting) {
 	for _, s := range r.Host.Run.given {
 		isRead := r.Scenario.System.reads(r.Host.Run.offers, s)
-		if r.Host.Run.ignoresRequest(s.Name) || !isRead && !isListed(s.Name) && !r.newRunsRead(c, s) {
+		if !isRead && !isListed(s.Name) && !r.newRunsRead(c, s) {
 			lost = append(lost, Setting{Name: s.Name, Value: s.Value})
 		}
 	}
@@ -38,12 +37,9 @@ func (r *Runner) unread(c *Case) (lost []Setting) {
 func (r *Run) unreadNotices(unread []Setting) (notices []string) {
 	for _, s := range unread {
 		text := "the run ignores the setting " + printable.Excerpt(s.String())
-		switch {
-		case r.ignoresRequest(s.Name):
-			text += `, so that the case keeps its run; to apply it, add "setting ` + allSettingsOn.String() + `"`
-		case r.Setting(s.Name) == "":
+		if r.Setting(s.Name) == "" {
 			text += ", which the scenario does not have"
-		default:
+		} else {
 			text = "the scenario does not list the value of the setting " + printable.Excerpt(s.String())
 		}
 		notices = append(notices, text)
@@ -51,12 +47,11 @@ func (r *Run) unreadNotices(unread []Setting) (notices []string) {
 	return notices
 }
 
-// isListed reports whether a table of schism has a setting. That of the host is not needed here, since every run of a
-// cluster reads all of its settings.
+// isListed reports whether package recorded lists a setting. Those of the host are not needed here, since every run of
+// a cluster reads all of them.
 func isListed(name string) bool {
 	_, isRecorded := recorded.Find(name)
-	isChange := func(r edition.Row) bool { return r.Change.Setting() == name }
-	return isRecorded || slices.ContainsFunc(edition.Table, isChange)
+	return isRecorded
 }
 
 // modeName matches the values that a test is likely to compare with constants, unlike paths or other free text.

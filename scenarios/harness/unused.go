@@ -23,7 +23,6 @@ func (h *host) noticeLateParts(parts *System) {
 				"set it in the System that has the Setup")
 		}
 	}
-	notice("Edition", isOther(parts.Edition, y.Edition))
 	// The scenario small narrows these two.
 	isNarrowed := h.scenario.tools.Servers != nil
 	notice("Sizes", !isNarrowed && isOther(parts.Sizes, y.Sizes))
@@ -65,9 +64,6 @@ func (h *host) noticeUnusedInPlan() {
 	}
 	if h.takes&assumes != 0 && !s.isWritten(h.schedule) {
 		h.noticeUnused("Assumes", "on the faults of a plan unless scenarios.Usual gets it")
-	}
-	if original.isWholeProgram() && max(1, y.Edition) != max(1, original.Edition) {
-		h.noticeUnused("Edition", "on the host of whole programs; set Cluster.Edition")
 	}
 	owesFailover := y.Availability.MayBeDown > 0 || y.Availability.BareQuorum
 	if owesFailover && y.Protocol.Deployment.IsBuiltIn && !s.tools.IsDefault { // other systems have a checklist

@@ -2,17 +2,17 @@ package harness
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 
 	"schism/nemesis"
+	"schism/scenarios/internal/cases/pagename"
 	"schism/scenarios/internal/cases/recorded"
 	"schism/scenarios/internal/faults/classify"
 	"schism/sim"
 )
 
-// This file decides which runs have sim.Config.AsWritten and SpreadsFaults. A new run has them if a user has written
-// its faults. A case has them by its level, unless it states that its faults were drawn.
+// This file decides which runs have sim.Config.AsWritten. A new run has it if a user has written its faults. A case has
+// it unless it states that its faults were drawn.
 
 // isWritten reports whether a user has written all of a schedule that the plan of s has returned.
 func (s *Scenario) isWritten(schedule nemesis.Schedule) bool {
@@ -25,45 +25,26 @@ func (h *host) runsAsWritten(schedule nemesis.Schedule) bool {
 	if !h.Run.replays {
 		return h.scenario.isWritten(schedule)
 	}
-	return h.Run.rule(recorded.AsWritten) == "true"
+	return !h.Run.isTurnedOff(recorded.AsWritten)
 }
 
-// awaitWrittenFaults applies recorded.LateRecovery. If a fault waits for a mark, a run counts as healed from its
-// scenario's HealAt. But a user may write later faults: in the scenario calm, that time is 0.
+// awaitWrittenFaults lets the recovery begin with the last written line. If a fault waits for a mark, a run counts as
+// healed from its scenario's HealAt. But a user may write later faults: in the scenario calm, that time is 0.
 func (h *host) awaitWrittenFaults() {
 	if !h.runsAsWritten(h.schedule) {
 		return
 	}
-	if last := LastInstant(h.schedule); last > h.healed && h.Run.follows(recorded.LateRecovery) {
+	if last := LastInstant(h.schedule); last > h.healed {
 		h.healed = last
 		h.Run.Healed = last
 	}
 }
 
-// applyWrittenRules gives config the rules for written schedules, as far as the current run has them.
+// applyWrittenRules gives config the rules for written schedules, if the current run has them.
 func (h *host) applyWrittenRules(config *sim.Config, schedule nemesis.Schedule) {
-	if h.scenario.changes.Script != nil || h.hasCalls { // any other older case may have been drawn
-		h.Run.need(recorded.AsWritten)
-	}
 	config.AsWritten = h.runsAsWritten(schedule)
-	if !config.AsWritten {
-		return
-	}
-
-	if slices.ContainsFunc(schedule, isFaultAtStart) && h.Run.follows(recorded.FaultsAtStart) {
+	if config.AsWritten && slices.ContainsFunc(schedule, isFaultAtStart) {
 		config.NeedsProcess = func(i int) bool { return needsProcess(schedule[i]) }
-	}
-
-	switch h.Run.rule(recorded.NextFollower) {
-	case recorded.IfRepeated:
-		config.SpreadsFaults = true
-		config.PassesOver = h.passesOver
-	case "true":
-		config.SpreadsFaults = true
-	default:
-		if aimsAtFollower(schedule) {
-			h.Run.need(recorded.NextFollower)
-		}
 	}
 }
 
@@ -85,59 +66,55 @@ func needsProcess(e nemesis.Entry) bool {
 	return classify.IsCall(e) || classify.ForcedMembers(fault) != ""
 }
 
-// passesOver is sim.Config.PassesOver. Some releases have passed over every affected server, and others over none. No
-// setting protects a test or a script that was written for them, so both decisions get a notice.
-func (h *host) passesOver(fault string, n sim.NodeID, isRepeated bool) bool {
-	format := "%q hits %v, which is paused or isolated; %s"
-	if isRepeated {
-		format = "%q avoids %v if it can, since that has such a fault; %s"
-	}
-	if text := fmt.Sprintf(format, fault, n, recorded.FollowerDiffers); !slices.Contains(h.Run.warnings, text) {
-		requests{run: &h.Run}.Warn(text)
-	}
-	return isRepeated
-}
+// isDrawn reports whether c has the rules for drawn faults.
+func (c *Case) isDrawn() bool { return c.states(recorded.AsWritten, "false") }
 
-// recordAsWritten spells out the rules for written schedules, for the commands of earlier releases. It leaves out
-// recorded.NextFollower and recorded.LikelyLeader if they cannot matter.
-func (c *Case) recordAsWritten() {
-	c.recordOnce(recorded.AsWritten, "true")
-	if c.Scenario.mayInferLeader(c.Schedule) {
-		c.recordOnce(recorded.LikelyLeader, "true")
-	}
-	if aimsAtFollower(c.Schedule) {
-		c.recordOnce(recorded.NextFollower, recorded.IfRepeated)
-	}
-}
+// HasWrittenFaults reports whether a user has written faults into c. It is exported for schism's own packages only.
+func HasWrittenFaults(c *Case) bool { return len(c.Schedule) > 0 && !c.isDrawn() }
 
-// recordRules gives a case that was just drawn its level, and turns off the corrections that its seed runs without.
+// recordRules gives a case that was just drawn the rules with which its seed runs.
 func (c *Case) recordRules() {
-	c.recordLevel(recorded.Latest)
-	if c.Scenario.isWritten(c.Schedule) {
-		c.recordAsWritten()
-	} else {
+	if !c.Scenario.isWritten(c.Schedule) {
 		c.recordOnce(recorded.AsWritten, "false")
 	}
+	c.recordDrawnWorkload()
+}
+
+// recordDrawnWorkload states that the operations of c were drawn, if written ones would get further checks.
+func (c *Case) recordDrawnWorkload() {
 	if c.Scenario.System.Protocol.Deployment.needsOfWorkload(c.Workload) != 0 {
 		c.recordOnce(recorded.FollowingChecks, "false")
 	}
 }
 
-// settleWrittenRules makes a case that is being saved state whether its faults were written. A case without any faults
-// leaves that open, since any later one will be a user's.
+// settleWrittenRules lets a case that is being saved without any fault have the rules for written ones, since any later
+// fault will be a user's.
 func (c *Case) settleWrittenRules() {
-	switch isDrawn := c.states(recorded.AsWritten, "false"); {
-	case levelOf(c.Settings) == 0:
-	case isDrawn && len(c.Schedule) == 0:
+	if len(c.Schedule) == 0 {
 		c.dropSetting(recorded.AsWritten)
-	case !isDrawn && len(c.Schedule) > 0:
-		c.recordAsWritten()
 	}
 }
 
-// aimsAtFollower reports whether a fault of a schedule has the role follower.
-func aimsAtFollower(schedule nemesis.Schedule) bool {
-	return slices.ContainsFunc(schedule, func(e nemesis.Entry) bool { return followerRole.MatchString(e.Do.String()) })
+// noticeDrawnRules warns if r, the run of c, has had the rules for drawn faults although a user may have edited them.
+// That is so if the run differs from the saved one, and no other simulator explains that.
+func (c *Case) noticeDrawnRules(r *Report) {
+	isExact := r.Digest == c.Digest && r.ID() == c.Expect
+	_, isOfPage := pagename.Parse(c.Scenario.Name)
+	if !c.isOfFile || !c.isDrawn() || c.Digest == 0 || isExact || isOfPage {
+		return
+	}
+
+	if classify.HasCalls(c.Schedule) || c.Guard == nil && c.Simulator == Simulator {
+		r.drawnRules = fmt.Sprintf(`the case has the rules for drawn faults; if you have written its faults, give `+
+			`its setting %s the value true`, recorded.AsWritten)
+		r.Notices = append(r.Notices, r.drawnRules)
+		r.warnings = append(r.warnings, r.drawnRules)
+	}
 }
 
-var followerRole = regexp.MustCompile(`\bfollower\b`)
+// withdrawDrawnRules removes that warning from the timeline of a run that is being saved, and so is exact from now on.
+func (r *Report) withdrawDrawnRules() {
+	isWarning := func(text string) bool { return text == r.drawnRules }
+	r.Notices = slices.DeleteFunc(r.Notices, isWarning)
+	r.warnings = slices.DeleteFunc(r.warnings, isWarning)
+}

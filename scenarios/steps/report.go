@@ -13,7 +13,6 @@ import (
 	"schism/scenarios"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/cases/experiment"
-	"schism/scenarios/internal/cases/recorded"
 	"schism/scenarios/internal/hunt/triage"
 	"schism/sim/printable"
 )
@@ -109,7 +108,7 @@ func (e *session) account(r *run, command string) string {
 	lines := append([]string{"the timeline of " + c.Name() + ":"}, timeline(r, report)...)
 
 	for _, text := range report.Notices {
-		if strings.HasSuffix(text, recorded.FollowerDiffers) || text == experiment.NoLivingClient {
+		if text == experiment.NoLivingClient {
 			lines = append(lines, "notice   "+text)
 		}
 	}

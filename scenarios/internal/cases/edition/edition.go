@@ -112,7 +112,7 @@ func (c Change) In(edition int) bool {
 	if at < 0 {
 		panic(fmt.Sprintf("edition: the table has no row for the change %q", string(c)))
 	}
-	return edition >= Table[at].Since
+	return true
 }
 
 // Setting returns the name under which a case records the change.

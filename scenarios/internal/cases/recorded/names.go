@@ -80,7 +80,6 @@ const (
 
 	FollowingOperator = "operator.follows-replies"
 	FullDrain         = "clients.full-drain"
-	HostVersion       = "host.version"
 	InsistingClients  = "clients.insist"
 	MaelstromRules    = "maelstrom.rules"
 	Pacing            = "clients.pacing"
@@ -118,10 +117,6 @@ const (
 const (
 	// AllSettings is true in a case of a built-in scenario with a setting that earlier releases have ignored.
 	AllSettings = "all-settings"
-	// Complete is only in files. A case that is printed before its run must not be read as a handwritten one.
-	Complete = "rules.complete"
-	// RulesLevel holds a [Level].
-	RulesLevel = "rules.level"
 	// FinalReads and SkipLate are false in a shrunk case whose workload lists the final reads that it needs.
 	FinalReads = "clients.final-reads"
 	SkipLate   = "clients.skip-late"
@@ -140,7 +135,6 @@ const (
 	EndedProcesses   = "checks.ended-processes"
 	LivingServers    = "probes.living-servers"
 	Faithful         = "servers.faithful"
-	HalfLeads        = "half-is-enough.leads"
 	HardDeadlines    = "hard-deadlines"
 	KnownExits       = "known-exits"
 	MachineVersion   = "machine.version"

@@ -79,10 +79,6 @@ type Board struct {
 	// ReadFor is the time for which the keys that calls have written are read after the heal, until each read has an
 	// answer. If it is 0, they are not read.
 	ReadFor time.Duration
-	// IsExact makes the clients of whole programs refuse a text that they cannot send or compare exactly.
-	IsExact bool
-	// IsRouted makes the default client end a pinned order with any reply, and leave a server after a timeout.
-	IsRouted bool
 	// Orders has an element for each call so far.
 	Orders []*Order
 
