@@ -81,12 +81,6 @@ var fences = []fence{
 	// A test of machines, and the teaching page, do not compile the simulated host.
 	{around: []string{"scenarios", internal + "...", "scenarios/lesson/...", "scenarios/page"},
 		against: []string{"scenarios/programs/..."}},
-	// Client programs link these packages, and a further initializer would change the runs of their older cases.
-	{around: []string{"scenarios/programs/...", "scenarios/services", "scenarios/harness", internal + "cases/...",
-		internal + "clients/...", internal + "faults/...", internal + "observe/...", internal + "process/..."},
-		except: []string{"scenarios/programs/gotest"},
-		against: []string{"scenarios/inflight", "scenarios/wholefile", "scenarios/entrypoint", "scenarios/lesson/...",
-			"scenarios/recording", internal + "hunt/..."}},
 	// A run reads no cache, and these users of the operating system cannot reach into a run.
 	{around: []string{"scenarios/harness"}, against: []string{"scenarios/cachedir", "scenarios/gotool"}},
 	{around: []string{"scenarios/inflight", internal + "hunt", internal + "hunt/result"},

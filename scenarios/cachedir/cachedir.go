@@ -66,7 +66,7 @@ func Open(part Part) (string, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return "", withRemedy(err)
 	}
-	// Earlier releases have made the folder readable for all users. Some file systems have no modes.
+	// The folder holds private files, and may have existed with another mode. Some file systems have no modes.
 	_ = os.Chmod(dir, 0o700)
 	return dir, nil
 }
@@ -111,9 +111,6 @@ func entries(root string) (all []entry) {
 }
 
 func isEntry(name string) bool {
-	if number, ok := strings.CutPrefix(name, "call-"); ok { // a draft of an earlier release
-		name = Draft + number
-	}
 	return entryName.MatchString(name) || entryName.MatchString(strings.TrimSuffix(name, filepath.Ext(name)))
 }
 

@@ -23,7 +23,6 @@ func TestAllPartsShareOneLimit(t *testing.T) {
 		{"programs/overlay-#", "os.go", 5 * time.Hour},
 		{"programs/source-#", "", 2 * maxUnused},
 		{"programs/stale-#", "", 2 * maxUnused},
-		{"commands/call-1", "killed", 2 * maxUnused},
 		{"commands/foreign", "", 2 * maxUnused},
 	} {
 		file := filepath.Join(path(e.name), e.inside)

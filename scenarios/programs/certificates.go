@@ -15,10 +15,9 @@ import (
 	"schism/sim"
 )
 
-// holder is the subject of a certificate. Cases of host version 1 were saved without the address of eth0.
+// holder is the subject of a certificate.
 type holder struct {
-	id     sim.NodeID
-	noEth0 bool
+	id sim.NodeID
 	// name and host are the names of an instance of a dependency, or "".
 	name, host string
 }
@@ -41,10 +40,7 @@ func credentials(h holder) map[string]string {
 	if h.host != "" {
 		leaf.DNSNames = append(leaf.DNSNames, h.name, h.host)
 	}
-	leaf.IPAddresses = []net.IP{net.ParseIP(node.IP(id)), net.IPv4(127, 0, 0, 1)}
-	if !h.noEth0 {
-		leaf.IPAddresses = append(leaf.IPAddresses, net.ParseIP(node.PrivateIP(id)))
-	}
+	leaf.IPAddresses = []net.IP{net.ParseIP(node.IP(id)), net.IPv4(127, 0, 0, 1), net.ParseIP(node.PrivateIP(id))}
 	leaf.ExtKeyUsage = []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth}
 	files := map[string]string{
 		"tls-ca":   pemOf("CERTIFICATE")(x509.CreateCertificate(nil, ca, ca, caKey.Public(), caKey)),

@@ -7,20 +7,17 @@ import (
 )
 
 func TestCertificateNamesEachAddressOfItsNode(t *testing.T) {
-	for _, legacy := range []bool{false, true} {
-		s := secondOfThree()
-		s.legacy = legacy
-		file, _ := s.expand("{tls-cert}")
-		block, _ := pem.Decode([]byte(s.files[file]))
-		certificate, err := x509.ParseCertificate(block.Bytes)
-		if err != nil {
-			t.Fatal(err)
-		}
-		for host, want := range map[string]bool{"n2": true, "localhost": true, "127.0.0.1": true, "127.0.1.2": true,
-			"10.0.1.2": !legacy, "10.0.1.1": false} {
-			if err := certificate.VerifyHostname(host); (err == nil) != want {
-				t.Errorf("legacy %v, %s: %v", legacy, host, err)
-			}
+	s := secondOfThree()
+	file, _ := s.expand("{tls-cert}")
+	block, _ := pem.Decode([]byte(s.files[file]))
+	certificate, err := x509.ParseCertificate(block.Bytes)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for host, want := range map[string]bool{"n2": true, "localhost": true, "127.0.0.1": true, "127.0.1.2": true,
+		"10.0.1.2": true, "10.0.1.1": false} {
+		if err := certificate.VerifyHostname(host); (err == nil) != want {
+			t.Errorf("%s: %v", host, err)
 		}
 	}
 }

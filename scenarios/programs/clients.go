@@ -4,7 +4,6 @@ import (
 	"errors"
 
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/cases/recorded"
 	"schism/scenarios/internal/clients/promise"
 	"schism/scenarios/internal/faults/classify"
 	"schism/scenarios/programs/internal/node"
@@ -79,9 +78,7 @@ func over[I, O any](r *node.Run, y harness.ServiceOf[I, O], check callCheck,
 	if setUp := y.Setup; setUp != nil {
 		y.Setup = func(run *harness.Run, changed *harness.ServiceOf[I, O]) {
 			setUp(run, changed)
-			if harness.Has(run, recorded.SetUpClients) {
-				ofClients = *changed
-			}
+			ofClients = *changed
 		}
 	}
 	if r.Comparison != nil {

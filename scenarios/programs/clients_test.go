@@ -37,10 +37,6 @@ func TestClientsFollowTheSetupOfTheirService(t *testing.T) {
 	if mustRun(t, c).FinalReads == 0 {
 		t.Error("the run lacks the final reads that Setup has added")
 	}
-	makeOlder(c, "clients.set-up")
-	if mustRun(t, c).FinalReads > 0 {
-		t.Error("a case that was saved without the setting has changed its run")
-	}
 }
 
 func TestServersAreComparedAlthoughSetupReplacesTheJudge(t *testing.T) {

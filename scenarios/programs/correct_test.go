@@ -3,7 +3,6 @@
 package programs_test
 
 import (
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -12,7 +11,6 @@ import (
 	"schism/scenarios"
 	"schism/scenarios/programs"
 	"schism/scenarios/services"
-	"schism/sim"
 )
 
 // correct returns one server with a variant of testdata/correct.
@@ -30,15 +28,15 @@ func correct(mode string) programs.Cluster {
 		Clients: clients, Sizes: []int{1}}
 }
 
-// Where a setting restores the former behaviour, the variant must fail with it. That shows that the runs reach the
+// Where a setting selects a harsher disk, the variant must fail with it. That shows that the runs reach the
 // situation, and the same seed must then pass by default.
 func TestCorrectServersRaiseNoAlarm(t *testing.T) {
-	for _, tt := range []struct{ mode, former string }{
+	for _, tt := range []struct{ mode, harsher string }{
 		{"no-checksum", "disk.power-loss posix"},
 		{"rename-then-truncate", "disk.power-loss posix"},
 		{"rename-then-truncate", "strict-sync true"},
-		{"error-with-200", "client.replies lenient"},
-		{"some-accepted", "client.replies lenient"},
+		{"error-with-200", ""},
+		{"some-accepted", ""},
 		{"early-hints", ""},
 		{"positions-from-1", ""},
 		{"reentrant-lock", ""},
@@ -50,7 +48,7 @@ func TestCorrectServersRaiseNoAlarm(t *testing.T) {
 			}
 			s := usual(t, c, "crash-storm")
 			seeds := []uint64{1, 2, 3}
-			if name, value, ok := strings.Cut(tt.former, " "); ok {
+			if name, value, ok := strings.Cut(tt.harsher, " "); ok {
 				c.Settings = map[string][]string{name: {value}}
 				seeds = append(seeds, firstFailure(t, usual(t, c, "crash-storm")))
 			}
@@ -74,34 +72,6 @@ func firstFailure(t *testing.T, s *scenarios.Scenario) uint64 {
 	}
 	t.Fatalf("no violation up to seed %d", last)
 	return 0
-}
-
-func TestCaseWithoutACorrectionKeepsItsRun(t *testing.T) {
-	for mode, former := range map[string]string{
-		"rename-then-truncate": "disk.power-loss posix", "error-with-200": "client.replies lenient",
-	} {
-		c := correct(mode)
-		today := usual(t, c, "crash-storm")
-		name, value, _ := strings.Cut(former, " ")
-		c.Settings = map[string][]string{name: {value}}
-		s := usual(t, c, "crash-storm")
-		seed := firstFailure(t, s)
-
-		saved := scenarios.DrawCase(s, seed, sim.NewSeeded(seed))
-		saved.Scenario = today
-		i := slices.IndexFunc(saved.Settings, func(s scenarios.Setting) bool { return s.String() == former })
-		if i < 0 {
-			t.Fatalf("the case lacks %s: %v", former, saved.Settings)
-		}
-		makeOlder(saved, name)
-		r, err := saved.Run(scenarios.Options{})
-		if err != nil {
-			t.Fatal(err)
-		}
-		if want := s.Run(seed, scenarios.Options{}).Digest; r.Digest != want {
-			t.Errorf("%s: digest %s, want %s", mode, r.Digest, want)
-		}
-	}
 }
 
 func TestTrialExplainsNoncommittalStatuses(t *testing.T) {

@@ -7,14 +7,10 @@ import (
 	"maps"
 	"regexp"
 	"slices"
-	"sync"
 	"time"
-
-	"github.com/rogpeppe/go-internal/txtar"
 
 	"schism/nemesis"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/cases/recorded"
 	"schism/scenarios/programs/internal/build"
 	"schism/scenarios/programs/internal/node"
 	"schism/sim"
@@ -51,8 +47,6 @@ type Dependency struct {
 
 	// module, if not nil, holds the files of the module in which Program is built.
 	module map[string]string
-	// formerModule, if not "", is an archive with the module of a stand-in as it was before its version was recorded.
-	formerModule string
 	// unfit lists the faults in which a stand-in would lose data that the real program keeps.
 	unfit nemesis.Takes
 	// standsInFor names the real program of a stand-in, which logs "unsupported ..." for each request that it refuses.
@@ -65,8 +59,6 @@ type dependency struct {
 	program *compiled
 	nodes   []sim.NodeID
 	ready   *regexp.Regexp
-	// former builds the program of formerModule, once.
-	former func() (*compiled, error)
 }
 
 // dependencies lists those of a cluster.
@@ -136,43 +128,7 @@ func (d Dependency) check(before int, sample scope) (_ *dependency, err error) {
 		}
 	}
 	checked.program, err = compile(d.Program, sample)
-	checked.former = sync.OnceValues(func() (*compiled, error) { return d.buildFormer(sample) })
 	return checked, err
-}
-
-// buildFormer returns the program of d as it is in formerModule.
-func (d Dependency) buildFormer(sample scope) (_ *compiled, err error) {
-	files := map[string]string{}
-	for _, f := range txtar.Parse([]byte(d.formerModule)).Files {
-		files[f.Name] = string(f.Data)
-	}
-	if d.Program.Dir, err = build.WriteModule(files); err != nil {
-		return nil, err
-	}
-	program, err := compile(d.Program, sample)
-	if err != nil {
-		return nil, err
-	}
-	return program, program.build()
-}
-
-// programsOf returns the program of each dependency in the run r. A case that does not record the version of a stand-in
-// gets the first version, since the others have other runs.
-func (all dependencies) programsOf(r *harness.Run) map[*dependency]*compiled {
-	programs := map[*dependency]*compiled{}
-	hasFormer := func(d *dependency) bool { return d.formerModule != "" }
-	isFormer := slices.ContainsFunc(all, hasFormer) && !harness.Has(r, recorded.RedisVersion)
-	for _, d := range all {
-		programs[d] = d.program
-		if isFormer && hasFormer(d) {
-			former, err := d.former()
-			if err != nil {
-				harness.Refuse(fmt.Errorf("programs: building the first version of the %s: %w", d.standsInFor, err))
-			}
-			programs[d] = former
-		}
-	}
-	return programs
 }
 
 // nameOf returns the host name of one instance.

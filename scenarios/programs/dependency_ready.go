@@ -51,11 +51,6 @@ func redisModule() map[string]string {
 	return files
 }
 
-// firstRedis is an archive with the module of the first version of the stand-in.
-//
-//go:embed testdata/redis-version-1.txtar
-var firstRedis string
-
 // RedisDependency returns miniredis, a Redis in Go, at redis:6379. Keys expire in virtual time. It has scripts and
 // transactions, but no replication, Sentinel, sharding, eviction, keyspace notifications, functions, CONFIG or
 // client-side caching; rueidis needs its option DisableCache. For Redlock, set Instances.
@@ -70,10 +65,9 @@ var firstRedis string
 // [Lease] can match these lines. A command that fails, or belongs to an aborted transaction, is logged too.
 //
 // Scripts lack cjson.null and the Lua libraries bit, struct and cmsgpack. The replies are tested against those of a
-// real Redis, which are recorded in answers.txt and writes.txt in testdata/redis. A case without the setting
-// redis.version was saved with a less exact stand-in, and still runs with that one.
+// real Redis, which are recorded in answers.txt and writes.txt in testdata/redis.
 func RedisDependency() Dependency {
-	return Dependency{Host: "redis", standsInFor: "Redis", module: redisModule(), formerModule: firstRedis,
+	return Dependency{Host: "redis", standsInFor: "Redis", module: redisModule(),
 		Program: Program{Package: ".", Log: Log{Show: `^(failover|the key|DEL|unsupported) `}}}
 }
 

@@ -12,7 +12,6 @@
 //
 //	func TestServer(t *testing.T) {
 //		cluster := programs.Cluster{
-//			Edition: 3,
 //			Server:  programs.Program{Package: "./cmd/server", Args: []string{"-peers", "{peers:{name}:8080}"}},
 //			Clients: programs.HTTP{Port: 8080, Get: "GET /kv/{key}", Put: "PUT /kv/{key} {value}"},
 //		}

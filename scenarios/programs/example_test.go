@@ -12,7 +12,6 @@ import (
 // all scenarios to scenarios.HuntEach.
 func Example() {
 	cluster := programs.Cluster{
-		Edition: 3,
 		Server: programs.Program{
 			Package: "./examples/plainraft",
 			Args:    []string{"-name={name}", "-peers={peers}"},
@@ -33,7 +32,6 @@ func Example() {
 // The first server creates the cluster, and the operator adds the others one after another.
 func ExampleFormation() {
 	cluster := programs.Cluster{
-		Edition:   3,
 		Server:    programs.Program{Package: "./cmd/server", Args: []string{"-id={name}", "{first:-bootstrap}"}},
 		Formation: &programs.Formation{InOrder: true, Join: "POST /join?id={name}&addr={ip}:7000"},
 		Clients:   programs.HTTP{Port: 8080, Get: "GET /{key}", Put: "PUT /{key} {value}"},

@@ -28,7 +28,6 @@ func TestIdleLoopsCostNothingAndMissNothing(t *testing.T) {
 		{"uniform", "0"}, {"newest", "0"}, {"pct", "0"}, {"pct", "1"},
 	} {
 		c := pair(probe("idle-loops"))
-		c.Edition = 2
 		c.Server.Env = []string{"GODEBUG=asynctimerchan=" + tt.timers}
 		c.Settings["go.scheduler"] = []string{tt.policy}
 		c.Settings["lag"] = []string{"0s"}
@@ -43,17 +42,13 @@ func TestIdleLoopsCostNothingAndMissNothing(t *testing.T) {
 
 func TestComputationThatChecksForCancellationIsNotSuspended(t *testing.T) {
 	c := pair(probe("cancellable"))
-	c.Edition = 2
 	contains(t, play(t, c, "").Attachments["n1.log"], `\n0\.0\d+s +done`)
 }
 
-func TestShortTimersFireOnceAMillisecondUnderEdition2(t *testing.T) {
-	for edition, isCheap := range map[int]bool{1: false, 2: true} {
-		c := pair(probe("napping"))
-		c.Edition = edition
-		if n := ownEvents(t, c, play(t, c, "")); n < 3000 != isCheap {
-			t.Errorf("edition %d: %d events in a second of two servers", edition, n)
-		}
+func TestShortTimersFireOnceAMillisecond(t *testing.T) {
+	c := pair(probe("napping"))
+	if n := ownEvents(t, c, play(t, c, "")); n >= 3000 {
+		t.Errorf("%d events in a second of two servers", n)
 	}
 }
 
@@ -167,7 +162,6 @@ func (e ending) Observe(sim.View, *sim.StepInfo) error { return e.with }
 func TestNothingIsLearnedFromAnAbortedRun(t *testing.T) {
 	t.Setenv("SCHISM_CPUTIME", "100ms")
 	c := pair(probe("hashing"))
-	c.Edition = 2
 	s := usual(t, c, "calm")
 	warnings, err := s.System.Trial(s)
 	contains(t, fmt.Sprint(warnings, err), `^\[There was no trial run: a preparatory run was aborted: .*<nil>$`)

@@ -24,7 +24,7 @@ import (
 
 // extremeStore returns testdata/extremes in one of its modes.
 func extremeStore(mode string) programs.Cluster {
-	return programs.Cluster{Edition: 3, Sizes: []int{1}, Settings: map[string][]string{"lag": {"0s"}},
+	return programs.Cluster{Sizes: []int{1}, Settings: map[string][]string{"lag": {"0s"}},
 		Server: programs.Program{Package: "./testdata/extremes", Args: []string{mode}},
 		Clients: programs.HTTP{Port: 8080, Get: "GET /{key}", Put: "PUT /{key} {value}",
 			Workload: services.Workload{ValueSize: []int{16}}}}
@@ -77,8 +77,7 @@ func TestExtremeConditionsFindBugsAndShrink(t *testing.T) {
 			`stall goroutine n1 at ` + window + `( from \S+)? across restarts`}},
 		{"long-line", "blackout", extreme.LargeValue, []string{`a write of a large value \(65536 bytes\)`,
 			`state the limit in Workload.MaxValueSize`}},
-		{"watchdog", "clock-skew", extreme.SlowDisk, []string{`a slowdown of a disk`, `disk n1 sync`,
-			`match its message with Log.Exits`}},
+		{"watchdog-panics", "clock-skew", extreme.SlowDisk, []string{`a slowdown of a disk`, `disk n1 sync`}},
 	} {
 		t.Run(tt.mode, func(t *testing.T) {
 			s := withKills(t, extremeStore(tt.mode), tt.scenario)
@@ -92,12 +91,9 @@ func TestExtremeConditionsFindBugsAndShrink(t *testing.T) {
 				t.Fatalf("got the verdict %v with %s", failed.Verdict, tt.condition)
 			}
 
-			older := extremeStore(tt.mode)
-			older.Edition = 2
-			for _, c := range []programs.Cluster{older, extremeStore("correct")} {
-				if r := withKills(t, c, tt.scenario).Run(failed.Seed, scenarios.Options{}); r.Verdict != checker.Valid {
-					t.Errorf("%v in edition %d: %v %v", c.Server.Args, c.Edition, r.Verdict, r.Violations)
-				}
+			control := withKills(t, extremeStore("correct"), tt.scenario)
+			if r := control.Run(failed.Seed, scenarios.Options{}); r.Verdict != checker.Valid {
+				t.Errorf("the correct server: %v %v", r.Verdict, r.Violations)
 			}
 
 			c, err := scenarios.CaseOf(s, failed.Seed)
@@ -111,7 +107,7 @@ func TestExtremeConditionsFindBugsAndShrink(t *testing.T) {
 			if headline := r.Headline(explanation); strings.Contains(headline, string(tt.condition)) {
 				t.Errorf("the run is not yet known to need its condition: %s", headline)
 			}
-			replays(t, c, withKills(t, older, tt.scenario))
+			replays(t, c, s)
 			contains(t, reportOfShrunk(t, c, failed), tt.want...)
 		})
 	}
@@ -160,20 +156,78 @@ func reportOfShrunk(t *testing.T, c *scenarios.Case, failed *scenarios.Report) s
 		harness.ToolsOf(c.Scenario).WayPast(r, failed, small.Case.Guard))
 }
 
-func TestRunsWithoutAConditionAreThoseOfEdition2(t *testing.T) {
-	c := extremeStore("correct")
-	s := withKills(t, c, "crash-storm")
-	c.Edition = 2
-	older := withKills(t, c, "crash-storm")
-	for _, seed := range seedsWith(t, s, extreme.None, 2) {
-		if s.Run(seed, scenarios.Options{}).Digest != older.Run(seed, scenarios.Options{}).Digest {
-			t.Errorf("seed %d has another run", seed)
+func TestOnlyADelayedSyncExcusesAnExit(t *testing.T) {
+	const (
+		ops     = "c1 1s n1 write x 1;c1 1s n1 write x 2;c1 8s n1 read x"
+		slow    = "1500ms disk n1 sync 2s;3s reset disk n1;9s recover"
+		stalled = "1500ms stall disk n1;9s recover"
+		exit    = "exit:main.giveUp"
+	)
+	for _, tt := range []struct{ name, mode, faults, want string }{
+		{"a slow sync", "watchdog", slow, scenarios.Clean},
+		{"a stalled sync", "watchdog", stalled, scenarios.Clean},
+		{"the end of a slow sync", "stopwatch", slow, scenarios.Clean},
+		{"a panic", "watchdog-panics", slow, "panic:main.giveUp"},
+		{"a lost write", "watchdog-loses", slow, checker.Linearizability},
+		{"no fault", "never-stops-watchdog", "9s recover", exit},
+		{"long after a slow sync", "never-stops-watchdog", "1500ms disk n1 sync 1s for 1s;9s recover", exit},
+		{"a slow disk without a sync", "never-stops-watchdog", "4s disk n1 sync 2s;9s recover", exit},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			r := mustRun(t, handwritten(t, extremeStore(tt.mode), ops, tt.faults))
+			if r.ID() != tt.want || tt.want == scenarios.Clean && r.Restarts == 0 {
+				t.Errorf("got %s after %d restarts, want %s: %s", r.ID(), r.Restarts, tt.want, r.Reasons())
+			}
+		})
+	}
+}
+
+func TestStoreWithAWatchdogPassesOnSlowDisks(t *testing.T) {
+	s := withKills(t, extremeStore("watchdog"), "clock-skew") // it has no crashes
+	restarts := 0
+	for _, seed := range seedsWith(t, s, extreme.SlowDisk, 6) {
+		r := s.Run(seed, scenarios.Options{})
+		restarts += r.Restarts
+		if r.Verdict != checker.Valid {
+			t.Errorf("seed %d: %v %s", seed, r.Violations, r.Reasons())
 		}
 	}
+	if restarts == 0 {
+		t.Error("the watchdog has never fired")
+	}
+}
 
+// The case cannot tell its exit from the excused one, so it must not pass.
+func TestExcusedExitWeakensTheCaseThatGuardsAgainstIt(t *testing.T) {
+	for _, tt := range []struct {
+		name       string
+		cluster    programs.Cluster
+		faults, id string
+	}{
+		{"a delayed sync", extremeStore("watchdog"), "500ms disk n1 sync 2s;5s recover", "exit:main.giveUp"},
+		{"a disk that is being filled", exitingStore("-needs-space"), "500ms fill disk n1 4000 in 4s;5s recover",
+			"exit:main.watchSpace"},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			c := handwritten(t, tt.cluster, "c1 1s n1 write x 1;c1 1s n1 write x 2", tt.faults)
+			c.Guard = &scenarios.Guard{Violation: tt.id}
+			c.Expect = scenarios.Clean
+			result, err := (&scenarios.CorpusCase{File: "exit.txtar", Case: c}).Check(t.Context(), false)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if result.Status != scenarios.CaseWeakened || !strings.Contains(result.Summary(c), tt.name+" excuses") {
+				t.Error(result.Summary(c))
+			}
+		})
+	}
+}
+
+func TestScriptsAndSweepsHaveNoCondition(t *testing.T) {
+	s := withKills(t, extremeStore("correct"), "crash-storm")
 	scripted := withKills(t, extremeStore("correct"), "crash-storm")
 	scripted.Plan = scenarios.Scripted("2s crash n1\n3s recover")
-	for _, exempt := range []*scenarios.Scenario{older, scripted, s.WithFaults("2s crash n1"),
+	for _, exempt := range []*scenarios.Scenario{scripted, s.WithFaults("2s crash n1"),
 		withKills(t, extremeStore("correct"), "calm"), withKills(t, extremeStore("correct"), "every-line")} {
 		for seed := range uint64(20) {
 			if got := conditionOf(exempt, seed); got != extreme.None {

@@ -78,7 +78,7 @@ func (c *httpClients) readResponse(received []byte, closed bool) (*http.Response
 		if err != nil {
 			return nil, nil, err
 		}
-		if c.lenient || response.StatusCode/100 != 1 || response.StatusCode == http.StatusSwitchingProtocols {
+		if response.StatusCode/100 != 1 || response.StatusCode == http.StatusSwitchingProtocols {
 			rest := received[len(received)-source.Len()-reader.Buffered():]
 			if !closed && !mayBeComplete(response, rest) {
 				return nil, nil, io.ErrUnexpectedEOF
@@ -110,7 +110,7 @@ func (c *httpClients) exchange(op any, status int, body []byte) *httpExchange {
 		template = string(command)
 	}
 	return &httpExchange{request: r, shape: request.ShapeOf(c.workload.Model, r), template: splitRequest(template),
-		strict: !c.lenient && !isCommand, status: status, body: body,
+		strict: !isCommand, status: status, body: body,
 		reply: fmt.Sprintf("%d %s", status, bytes.TrimSpace(body))}
 }
 

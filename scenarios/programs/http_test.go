@@ -211,7 +211,7 @@ func FuzzDecode(f *testing.F) {
 }
 
 // decodeWith returns the answer to an operation with a response, as text. The request of op has the given path.
-func decodeWith(t *testing.T, h HTTP, op model.Request, path string, received []byte, lenient bool) string {
+func decodeWith(t *testing.T, h HTTP, op model.Request, path string, received []byte) string {
 	t.Helper()
 	h.Port = 80
 	h.Requests = map[string]string{"read": "GET /{key}", "write": "PUT /{key} {value}"}
@@ -223,7 +223,6 @@ func decodeWith(t *testing.T, h HTTP, op model.Request, path string, received []
 		t.Fatal(err)
 	}
 	c := checked.(*httpClients)
-	c.lenient = lenient
 	switch a := c.Decode(op, received, false); {
 	case a == nil:
 		return "incomplete"
@@ -267,13 +266,10 @@ func TestOnlyARecognizedReplyIsAReadWithoutAValue(t *testing.T) {
 		{"", `{"error": "timeout"}`, "unknown"},
 	} {
 		received := response(200, tt.body)
-		if got := decodeWith(t, HTTP{}, read, tt.path, received, false); got != tt.want {
+		if got := decodeWith(t, HTTP{}, read, tt.path, received); got != tt.want {
 			t.Errorf("%s in %s: got %s, want %s", tt.path, tt.body, got, tt.want)
 		}
-		if got := decodeWith(t, HTTP{}, read, tt.path, received, true); got != "ok" {
-			t.Errorf("%s in %s: got %s from lenient clients", tt.path, tt.body, got)
-		}
-		if got := decodeWith(t, HTTP{Replies: Replies{Absent: "^200"}}, read, tt.path, received, false); got != "ok" {
+		if got := decodeWith(t, HTTP{Replies: Replies{Absent: "^200"}}, read, tt.path, received); got != "ok" {
 			t.Errorf("%s in %s: got %s with Replies.Absent", tt.path, tt.body, got)
 		}
 	}
@@ -289,36 +285,34 @@ func TestNoncommittalResponsesAreUnknown(t *testing.T) {
 	done := HTTP{Replies: Replies{Done: "^(202|302|303)"}}
 	gossip := HTTP{Workload: services.Workload{Level: "eventual"}}
 	for _, tt := range []struct {
-		clients         HTTP
-		op              model.Request
-		received        []byte
-		strict, lenient string
+		clients  HTTP
+		op       model.Request
+		received []byte
+		want     string
 	}{
-		{HTTP{}, write, response(202, ""), "unknown", "ok"},
-		{HTTP{}, read, response(202, ""), "unknown", "ok"},
-		{HTTP{}, read, response(206, "1."), "unknown", "ok"},
-		{HTTP{}, write, response(207, ""), "unknown", "ok"},
-		{HTTP{}, write, response(200, `{"error": "disk full"}`), "unknown", "ok"},
-		{HTTP{}, write, response(200, `{"error": null}`), "ok", "ok"},
-		{done, write, response(202, ""), "ok", "ok"},
-		{gossip, write, response(202, ""), "ok", "ok"},
-		{gossip, read, response(202, ""), "unknown", "ok"},
-		{HTTP{}, write, redirect(301), "redirect", "redirect"},
-		{HTTP{}, write, redirect(307), "redirect", "redirect"},
-		{HTTP{}, write, redirect(302), "elsewhere or unknown", "redirect"},
-		{done, write, redirect(302), "elsewhere or ok", "redirect"},
-		{HTTP{}, read, redirect(302), "redirect", "redirect"},
-		{HTTP{}, write, redirect(300), "unknown", "redirect"},
-		{HTTP{}, write, redirect(303), "unknown", "unknown"},
-		{done, write, redirect(303), "ok", "ok"},
-		{HTTP{}, read, redirect(303), "redirect", "unknown"},
-		{HTTP{}, write, []byte(hints), "incomplete", "unknown"},
-		{HTTP{}, write, append([]byte(hints+hints), response(200, "")...), "ok", "unknown"},
+		{HTTP{}, write, response(202, ""), "unknown"},
+		{HTTP{}, read, response(202, ""), "unknown"},
+		{HTTP{}, read, response(206, "1."), "unknown"},
+		{HTTP{}, write, response(207, ""), "unknown"},
+		{HTTP{}, write, response(200, `{"error": "disk full"}`), "unknown"},
+		{HTTP{}, write, response(200, `{"error": null}`), "ok"},
+		{done, write, response(202, ""), "ok"},
+		{gossip, write, response(202, ""), "ok"},
+		{gossip, read, response(202, ""), "unknown"},
+		{HTTP{}, write, redirect(301), "redirect"},
+		{HTTP{}, write, redirect(307), "redirect"},
+		{HTTP{}, write, redirect(302), "elsewhere or unknown"},
+		{done, write, redirect(302), "elsewhere or ok"},
+		{HTTP{}, read, redirect(302), "redirect"},
+		{HTTP{}, write, redirect(300), "unknown"},
+		{HTTP{}, write, redirect(303), "unknown"},
+		{done, write, redirect(303), "ok"},
+		{HTTP{}, read, redirect(303), "redirect"},
+		{HTTP{}, write, []byte(hints), "incomplete"},
+		{HTTP{}, write, append([]byte(hints+hints), response(200, "")...), "ok"},
 	} {
-		for lenient, want := range map[bool]string{false: tt.strict, true: tt.lenient} {
-			if got := decodeWith(t, tt.clients, tt.op, "", tt.received, lenient); got != want {
-				t.Errorf("%s, %q, lenient %t: got %s, want %s", tt.op.Do, tt.received, lenient, got, want)
-			}
+		if got := decodeWith(t, tt.clients, tt.op, "", tt.received); got != tt.want {
+			t.Errorf("%s, %q: got %s, want %s", tt.op.Do, tt.received, got, tt.want)
 		}
 	}
 	if a := new(httpClients).Decode(node.Command("POST /join"), response(202, ""), true); a.Outcome != sim.OK {
@@ -333,12 +327,9 @@ func TestHeaderReplacesTheHost(t *testing.T) {
 	if strings.Count(got, "Host:") != 1 || !strings.Contains(got, "\r\nHost: kv\r\n") {
 		t.Errorf("got %q", got)
 	}
-	for keepsHost, want := range map[bool]string{false: "n2:80", true: "kv"} { // order: the cases are independent
-		c.(*httpClients).keepsHost = keepsHost
-		got := string(c.(*httpClients).Encode(harness.KVOp{}, node.Caller{HasMoved: true}, &url.URL{Host: "n2:80"}))
-		if strings.Count(got, "Host:") != 1 || !strings.Contains(got, "\r\nHost: "+want+"\r\n") {
-			t.Errorf("after a redirect, want the host %s in %q", want, got)
-		}
+	got = string(c.(*httpClients).Encode(harness.KVOp{}, node.Caller{HasMoved: true}, &url.URL{Host: "n2:80"}))
+	if strings.Count(got, "Host:") != 1 || !strings.Contains(got, "\r\nHost: n2:80\r\n") {
+		t.Errorf("after a redirect, want the host n2:80 in %q", got)
 	}
 }
 
@@ -367,19 +358,19 @@ func TestUnrecognizedRedisRepliesAreUnknown(t *testing.T) {
 	txn := model.Request{Do: "txn", Txn: []model.Access{{Write: true, Key: "x", Value: "1.2"}}}
 	lists := Redis{Workload: services.Workload{Model: "list-append"}}
 	for _, tt := range []struct {
-		clients         Redis
-		op              model.Request
-		received        string
-		strict, lenient sim.Outcome
+		clients  Redis
+		op       model.Request
+		received string
+		want     sim.Outcome
 	}{
-		{Redis{}, write, "$-1\r\n", sim.Unknown, sim.OK},
-		{Redis{Replies: Replies{Done: "nil"}}, write, "$-1\r\n", sim.OK, sim.OK},
-		{Redis{Commands: map[string]string{"write": "SET {key} {value} GET"}}, write, "$-1\r\n", sim.OK, sim.OK},
-		{Redis{}, write, "+ERR no quorum\r\n", sim.Unknown, sim.OK},
-		{Redis{}, model.Request{Do: "read"}, "$11\r\nerror: busy\r\n", sim.Unknown, sim.OK},
-		{Redis{}, model.Request{Do: "read"}, "$-1\r\n", sim.OK, sim.OK},
-		{lists, txn, "-LOADING\r\n:1\r\n-ERR EXEC without MULTI\r\n", sim.Unknown, sim.Failed},
-		{lists, txn, "+OK\r\n-READONLY\r\n-EXECABORT\r\n", sim.Failed, sim.Failed},
+		{Redis{}, write, "$-1\r\n", sim.Unknown},
+		{Redis{Replies: Replies{Done: "nil"}}, write, "$-1\r\n", sim.OK},
+		{Redis{Commands: map[string]string{"write": "SET {key} {value} GET"}}, write, "$-1\r\n", sim.OK},
+		{Redis{}, write, "+ERR no quorum\r\n", sim.Unknown},
+		{Redis{}, model.Request{Do: "read"}, "$11\r\nerror: busy\r\n", sim.Unknown},
+		{Redis{}, model.Request{Do: "read"}, "$-1\r\n", sim.OK},
+		{lists, txn, "-LOADING\r\n:1\r\n-ERR EXEC without MULTI\r\n", sim.Unknown},
+		{lists, txn, "+OK\r\n-READONLY\r\n-EXECABORT\r\n", sim.Failed},
 	} {
 		tt.clients.Port = 1
 		checked, err := tt.clients.check()
@@ -387,11 +378,8 @@ func TestUnrecognizedRedisRepliesAreUnknown(t *testing.T) {
 			t.Fatal(err)
 		}
 		c := checked.(*redisClients)
-		for lenient, want := range map[bool]sim.Outcome{false: tt.strict, true: tt.lenient} {
-			c.lenient = lenient
-			if got := c.Decode(tt.op, []byte(tt.received), false).Outcome; got != want {
-				t.Errorf("%s, %q, lenient %t: got %v, want %v", tt.op.Do, tt.received, lenient, got, want)
-			}
+		if got := c.Decode(tt.op, []byte(tt.received), false).Outcome; got != tt.want {
+			t.Errorf("%s, %q: got %v, want %v", tt.op.Do, tt.received, got, tt.want)
 		}
 	}
 }

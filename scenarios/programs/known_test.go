@@ -9,8 +9,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/google/go-cmp/cmp"
-
 	"schism/checker"
 	"schism/nemesis"
 	"schism/scenarios"
@@ -140,25 +138,14 @@ func TestSystemThatAssumesLastingProcessesIsNotRestarted(t *testing.T) {
 func TestServerThatAKnownFindingKeepsDownCausesNoViolation(t *testing.T) {
 	for bug, known := range map[string]scenarios.KnownFinding{"start": knownExit, "late": knownPanic} {
 		s := withKnown(usual(t, exitingSet("GET /list", "-bug="+bug), "split-2-3"), known)
-		old := scenarios.DrawCase(s, 1, sim.NewSeeded(1))
-		makeOlder(old, "known-exits.end-early")
-		r := mustRun(t, old)
-		// Without that setting, the run lasts until its time limit.
-		// Without a backoff, "start" would restart twice in each second.
-		most := int(r.Virtual / (2 * time.Second))
-		if r.Known == nil || r.ID() != known.ID || r.Restarts < 10 || r.Restarts > most {
+		r := s.Run(1, scenarios.Options{})
+		if r.Known == nil || r.ID() != known.ID {
 			t.Errorf("%s: %v after %d restarts, %s", bug, r.Violations, r.Restarts, r.Reasons())
 		}
+		if limit := s.HealAt + s.Settle; r.Virtual >= limit {
+			t.Errorf("%s: the run has waited for the server until %v", bug, r.Virtual)
+		}
 		contains(t, r.Notices, "recovery after the faults is not judged")
-
-		early := s.Run(1, scenarios.Options{})
-		if early.Known == nil || early.ID() != known.ID || early.Virtual >= r.Virtual {
-			t.Errorf("%s: %v after %v, want that finding before %v", bug, early.Violations, early.Virtual, r.Virtual)
-		}
-		if diff := cmp.Diff(fmt.Sprint(r.History), fmt.Sprint(early.History)); diff != "" {
-			t.Errorf("%s: the early end has changed the history: %s", bug, diff)
-		}
-		contains(t, early.Notices, "recovery after the faults is not judged")
 	}
 }
 
@@ -169,15 +156,6 @@ func TestExpectedExitsBackOff(t *testing.T) {
 	r := s.Run(1, scenarios.Options{})
 	if r.ID() != harness.LivenessDown || r.Restarts > 40 {
 		t.Errorf("%v after %d restarts", r.Violations, r.Restarts)
-	}
-	text := string(scenarios.DrawCase(s, 1, sim.NewSeeded(1)).Text())
-	text = strings.NewReplacer("setting host.restarts backoff\n", "", "setting rules.level 1\n", "").Replace(text)
-	old, err := harness.ParseCase([]byte(text), func(string) (*scenarios.Scenario, error) { return s, nil })
-	if err != nil {
-		t.Fatal(err)
-	}
-	if r, err := old.Run(scenarios.Options{}); err != nil || r.Restarts < 100 {
-		t.Errorf("a case without the setting must restart every 500 ms: %v, %d restarts", err, r.Restarts)
 	}
 }
 
@@ -293,10 +271,5 @@ func TestFrozenClockDoesNotDelayTheRestartAfterADiskError(t *testing.T) {
 		Plan: scenarios.Scripted(faults)}, exitingStore("-bug=stuck").System(t))
 	if r := s.Run(1, scenarios.Options{}); r.Verdict != checker.Valid || r.Restarts != 1 {
 		t.Errorf("%s after %d restarts: %s", r.ID(), r.Restarts, r.Reasons())
-	}
-	old := scenarios.DrawCase(s, 1, sim.NewSeeded(1))
-	makeOlder(old, "host.timely-repair")
-	if r := mustRun(t, old); r.ID() != "liveness-answer" {
-		t.Errorf("a case without the setting has %s, want that it keeps its run", r.ID())
 	}
 }

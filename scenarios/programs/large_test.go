@@ -38,7 +38,6 @@ func TestEveryClientReadsLargeValues(t *testing.T) {
 	kv := services.Workload{Model: "kv"}
 	plain := objects("kv", objectsHTTP(kv))
 	learning := objects("kv", objectsHTTP(kv), "-untidy") // its acknowledgement repeats the value
-	learning.Edition = 2
 
 	secure := objectsHTTP(kv)
 	secure.TLS = true

@@ -28,10 +28,7 @@ const (
 )
 
 // learns reports whether the clients of the trial run learn their replies.
-func (b *blueprint) learns() bool {
-	values := b.settings.host[repliesSetting]
-	return len(values) > 0 && values[0] == learnedReplies
-}
+func (b *blueprint) learns() bool { return b.settings.host[repliesSetting][0] == learnedReplies }
 
 // learnReplies sets b.shapes. A single run needs the same shapes as a hunt, but has no System.Trial, so the first run
 // of any kind that has learned replies makes the calm run. Its result depends only on the cluster.
@@ -145,10 +142,7 @@ func (b *blueprint) replyReader(run *runSettings, saved string) node.Replies {
 	if value == "" || value == unlearned {
 		value, run.Obstacle = b.shapes()
 	}
-	harness.Revise(run.Run.Run, recorded.Shapes, value, value)
-	r.SeesDamage = harness.Has(run.Run.Run, recorded.DamagedReplies)
-	r.MasksWords = run.MasksWords()
-	r.CutsReplies = !run.ReadsLargeReplies
+	harness.Record(run.Run.Run, recorded.Shapes, value)
 	if value == unlearned {
 		return r
 	}

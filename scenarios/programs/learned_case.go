@@ -41,7 +41,7 @@ func (b *blueprint) renewReplies(r *harness.Run) string {
 		isSameTest = saved == description
 		return description
 	})
-	harness.Revise(r, recorded.Description, description, description)
+	harness.Record(r, recorded.Description, description)
 
 	harness.Renew(r, repliesSetting, "it was saved with declared replies, and the test now learns them",
 		func(saved string, _, _ bool) string {
@@ -52,12 +52,18 @@ func (b *blueprint) renewReplies(r *harness.Run) string {
 		})
 
 	return harness.Renew(r, recorded.Shapes, "the replies of the servers have changed since it was saved",
-		func(saved string, isOfOtherBuild, isExact bool) string {
-			if isSameTest && !isOfOtherBuild && saved != unlearned {
+		func(saved string, isOfOtherBuild, _ bool) string {
+			if isSameTest && !isOfOtherBuild && isComplete(saved) {
 				return saved
 			}
-			return b.shapesInPlaceOf(saved, isExact)
+			return b.shapesInPlaceOf(saved)
 		})
+}
+
+// isComplete reports whether the shapes of a case have all that a calm run shows.
+func isComplete(saved string) bool {
+	set, err := shapes.Parse(saved)
+	return err == nil && set.KnowsFrames
 }
 
 // mustLearn reports whether the test relies on learning for replies that healthy servers give. Clients that know only
@@ -76,9 +82,8 @@ func (b *blueprint) mustLearn() bool {
 }
 
 // shapesInPlaceOf returns the shapes for a case that has recorded the given ones. It keeps those if today's cannot be
-// learned, or add nothing to them. Only an exact case keeps shapes without frames, since a damaged value can pass with
-// them.
-func (b *blueprint) shapesInPlaceOf(saved string, isExact bool) string {
+// learned, or add nothing to them. Shapes without frames are replaced, since damage can pass with them.
+func (b *blueprint) shapesInPlaceOf(saved string) string {
 	text, err := b.shapes()
 	if saved == unlearned {
 		return text
@@ -89,7 +94,7 @@ func (b *blueprint) shapesInPlaceOf(saved string, isExact bool) string {
 	}
 
 	today, _ := shapes.Parse(text)
-	if own.HasValues && !today.HasValues || own.Covers(today) && (own.KnowsFrames || isExact) {
+	if own.HasValues && !today.HasValues || own.Covers(today) && own.KnowsFrames {
 		return saved
 	}
 	return text

@@ -18,7 +18,7 @@ func (idleServer) Step(sim.Time, sim.Event, *sim.Effects) {}
 
 func TestCasesFollowTheRepliesOfTheBuild(t *testing.T) {
 	const (
-		saved    = `{"values":true,"absent":["404 none","500 not found"]}`
+		saved    = `{"values":true,"framed":true,"absent":["404 none","500 not found"]}`
 		fewer    = `{"values":true,"absent":["404 none"]}`
 		reworded = `{"values":true,"absent":["500 no such key"]}`
 		refusing = `{"values":true,"refusals":["503"]}`
@@ -28,6 +28,7 @@ func TestCasesFollowTheRepliesOfTheBuild(t *testing.T) {
 		isOtherTest                                 bool
 	}{
 		{"the same build is not measured", "new", recorded.Shapes, saved, reworded, saved, false},
+		{"shapes without frames", "new", recorded.Shapes, fewer, saved, saved, false},
 		{"another build", "old", recorded.Shapes, saved, reworded, reworded, false},
 		{"another test", "new", recorded.Shapes, saved, reworded, reworded, true},
 		{"nothing new", "old", recorded.Shapes, saved, fewer, saved, false},
@@ -46,11 +47,11 @@ func TestCasesFollowTheRepliesOfTheBuild(t *testing.T) {
 				}
 				return tt.today, nil
 			}}
-			b.settings, _ = parseSettings(nil, 2)
+			b.settings, _ = parseSettings(nil)
 			var got string
 			setUp := func(r *harness.Run) harness.System {
 				b.renewReplies(r)
-				got = harness.Revise(r, tt.setting, "", "")
+				got = harness.Opt(r, tt.setting, "", nil)
 				return harness.System{Server: func(sim.NodeID, []sim.NodeID) sim.Machine { return idleServer{} }}
 			}
 			y := harness.System{Build: "new", Setup: setUp}
@@ -72,15 +73,5 @@ func TestCasesFollowTheRepliesOfTheBuild(t *testing.T) {
 				t.Errorf("it is saved with %v: %v", c.Settings, err)
 			}
 		})
-	}
-}
-
-func TestOnlyExactCasesKeepShapesWithoutFrames(t *testing.T) {
-	const old, today = `{"values":true}`, `{"values":true,"framed":true,"frames":["200 #"]}`
-	b := &blueprint{shapes: func() (string, error) { return today, nil }}
-	for isExact, want := range map[bool]string{true: old, false: today} {
-		if got := b.shapesInPlaceOf(old, isExact); got != want {
-			t.Errorf("exact %v: got %s", isExact, got)
-		}
 	}
 }

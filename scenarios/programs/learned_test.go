@@ -23,11 +23,10 @@ import (
 	"schism/sim"
 )
 
-// undeclared returns three servers of a model in edition 2, whose test says nothing about replies.
+// undeclared returns three servers of a model, whose test says nothing about replies.
 func undeclared(model string, args ...string) programs.Cluster {
 	w := services.Workload{Model: model, PerClient: []int{14}, Keys: map[string][]int{"kv": {12}}[model]}
 	c := objects(model, programs.HTTP{Port: 8080, Requests: requests[model], Workload: w}, args...)
-	c.Edition = 2
 	c.Sizes = []int{3}
 	c.Settings = map[string][]string{"lag": {"0s"}}
 	return c
@@ -137,9 +136,9 @@ func TestRedisClientsLearnReplies(t *testing.T) {
 }
 
 func TestRedisClientsReadAValueThatLooksLikeAnError(t *testing.T) {
-	for _, edition := range []int{0, 2} {
+	for _, replies := range []string{"learned", "strict"} {
 		c := objects("kv", programs.Redis{Port: 6379})
-		c.Edition = edition
+		c.Settings = map[string][]string{"client.replies": {replies}}
 		s := steps.Start(t, settling(t, c, ""))
 		s.Must(s.Put("status", "error: disk full"))
 		s.Want("status", "error: disk full")
@@ -289,27 +288,18 @@ func TestCaseKeepsItsShapes(t *testing.T) {
 			contains(t, outcomeOf(r), want)
 		}
 	}
-
-	c.Edition = 1
-	old := scenarios.DrawCase(settling(t, c, faults), 1, sim.NewSeeded(1))
-	before, err := old.Run(scenarios.Options{})
-	c.Edition = 2
-	old.Scenario = settling(t, c, faults)
-	if after, err2 := old.Run(scenarios.Options{}); err != nil || err2 != nil || after.Digest != before.Digest {
-		t.Errorf("the case of edition 1 has another run in edition 2: %v %v", err, err2)
-	}
 }
 
-func TestOnlyOlderTestsGetPatterns(t *testing.T) {
+func TestOnlyStrictClientsNeedPatterns(t *testing.T) {
 	c := undeclared("kv", "-absent=500 no such key")
 	if warnings, err := try(t, c); warnings != "" || err != nil {
-		t.Errorf("edition 2: %s %v", warnings, err)
+		t.Errorf("with learned replies: %s %v", warnings, err)
 	}
-	c.Edition = 1
+	c.Settings["client.replies"] = []string{"strict"}
 	_, err := try(t, c)
-	contains(t, err, `(?s)Edition: 3,.*Refused: `)
+	contains(t, err, `Refused: `)
 	_, err = try(t, withHTTP(c, func(h *programs.HTTP) { h.Replies.Refused = "not the leader" }))
-	contains(t, err, `(?s)Edition: 3,.*Absent: `)
+	contains(t, err, `Absent: `)
 }
 
 func TestTrialReportsAPanicBeforeAnyAdvice(t *testing.T) {

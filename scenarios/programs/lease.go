@@ -9,8 +9,6 @@ import (
 
 	"schism/checker"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/cases/edition"
-	"schism/scenarios/internal/cases/recorded"
 	"schism/scenarios/internal/observe/lease"
 	"schism/scenarios/programs/internal/node"
 )
@@ -25,9 +23,8 @@ import (
 // for holder-request, when the holder sends data to the first dependency, and for holder-overtaken, when a server takes
 // the lease while its predecessor cannot reach that dependency.
 //
-// A server may exit once it has held the lease, or has met a fault; it is then started again. But from edition 2 on,
-// a run without faults fails when holders exit with an error for the second time, unless Program.MayExit is set. In the
-// first edition, that gives only a notice, and the checks of progress still apply.
+// A server may exit once it has held the lease, or has met a fault; it is then started again. But a run without
+// faults fails when holders exit with an error for the second time, unless Program.MayExit is set.
 //
 // The wall clocks of the servers are 1.1 ms apart, so that identities that are derived from the time differ. The
 // offsets that faults give these clocks excuse nothing. If the servers rely on synchronized clocks, add
@@ -158,7 +155,6 @@ func (b *blueprint) watchLease(r *node.Run) {
 		use.listChecksOff(r.Run)
 		rules.Steady = use.steady
 	}
-	rules.HoldersMayFail = harness.Revise(r.Run, recorded.HoldersMayFail, false, !edition.WorkerExits.In(b.edition))
 	r.Lease = lease.New(&rules, r.Healed)
 	harness.WatchLease(r.Run, r.Lease)
 	if b.lease.Acts == nil {

@@ -10,9 +10,8 @@ import (
 	"schism/scenarios"
 )
 
-func TestHealthyRaftSurvivesTheScenariosOfEdition2(t *testing.T) {
+func TestHealthyRaftSurvivesTheEventsOfItsLife(t *testing.T) {
 	c := raft("")
-	c.Edition = 2
 	c.Server.Log.Leads = "" // the measurement and the count of elections must not need them
 	c.Server.Log.Follows = ""
 	y := c.System(t)
@@ -43,7 +42,6 @@ func TestFullDiskCutsWritesShort(t *testing.T) {
 		"-needs-space":              "",
 	} {
 		c := exitingStore(strings.Fields(args)...)
-		c.Edition = 2
 		h := huntSeeds(t, usual(t, c, "full-disk"), 4)
 		got := ""
 		if f := h.First(); f != nil {

@@ -60,14 +60,11 @@ func TestStallsAtCallsThatChangeFiles(t *testing.T) {
 	}
 }
 
-func TestOlderCasesHaveNoStallAtACreation(t *testing.T) {
+func TestGoroutineStallsAtACreation(t *testing.T) {
 	faults := "1s stall goroutine n1 at " + lineOfGenerations(t, "CREATE") + " for 10ms"
 	c := scenarios.DrawCase(scriptedGenerations(t, generations("none"), faults), 1, sim.NewSeeded(1))
-	for _, want := range []int{1, 0} {
-		if r, err := c.Run(scenarios.Options{}); err != nil || len(r.Stalls) != want {
-			t.Fatalf("with the settings %v: %v, want %d stalls", c.Settings, err, want)
-		}
-		makeOlder(c, "edition.file-stalls")
+	if r := mustRun(t, c); len(r.Stalls) != 1 {
+		t.Errorf("got the stalls %v, want one", r.Stalls)
 	}
 }
 
@@ -138,7 +135,7 @@ func TestSweepCrashesInsideWriteFile(t *testing.T) {
 			t.Errorf("seed %d is %s, or its literal case has another run: %v", seed, r.ID(), err)
 		}
 
-		drawn.Settings = slices.DeleteFunc(drawn.Settings, isOfSweep) // as in a case of an earlier release
+		drawn.Settings = slices.DeleteFunc(drawn.Settings, isOfSweep)
 		if mustRun(t, drawn).Verdict == checker.Valid {
 			hidden++
 		}
@@ -150,7 +147,7 @@ func TestSweepCrashesInsideWriteFile(t *testing.T) {
 
 // The cluster is the one that the comment of the example describes.
 func TestLibraryExampleIsSweptUnderEachSetting(t *testing.T) {
-	c := programs.Cluster{Edition: 2, Sizes: []int{1},
+	c := programs.Cluster{Sizes: []int{1},
 		Server:   programs.Program{Package: "./examples/library", Args: []string{"-snapshot={snapshot}"}},
 		Settings: map[string][]string{"snapshot": {"1000", "10"}},
 		Operator: map[string]programs.OperatorRequest{"compact": {Send: "POST /compact"}},
@@ -215,8 +212,7 @@ func TestSweepRepeatsTheRunThatListedItsLine(t *testing.T) {
 		}
 		listed := scenarios.DrawCase(withoutOrigins(s), list.Origin(seed), sim.NewSeeded(list.Origin(seed)))
 		drawn := scenarios.DrawCase(s, seed, sim.NewSeeded(seed))
-		settings := append(slices.DeleteFunc(r.Settings, isOfSweep), // only a case has the last two
-			scenarios.Setting{Name: "rules.level", Value: "1"},
+		settings := append(slices.DeleteFunc(r.Settings, isOfSweep), // only a case has the last one
 			scenarios.Setting{Name: "faults.as-written", Value: "false"})
 		if fmt.Sprint(drawn.Workload, settings) != fmt.Sprint(listed.Workload, listed.Settings) {
 			t.Errorf("seed %d departs from its origin, with the settings %v for %v", seed, settings, listed.Settings)
@@ -268,7 +264,7 @@ func TestSweepFindsALostWriteBehindAFailedFirstStart(t *testing.T) {
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			claim := services.Workload{ValueSize: []int{16}, Promises: []services.Promise{{UpTo: services.Crashes}}}
-			c := programs.Cluster{Edition: 2, Sizes: []int{1},
+			c := programs.Cluster{Sizes: []int{1},
 				Server:  programs.Program{Package: "./testdata/halfmade", Args: []string{"-bugs=" + tt.bugs}},
 				Clients: programs.HTTP{Port: 8080, Get: "GET /{key}", Put: "PUT /{key} {value}", Workload: claim}}
 			table := scenarios.Table{usual(t, c, "every-line")}.WithKnown(tt.known...)

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/cases/recorded"
 	"schism/scenarios/internal/clients/maintenance"
 	"schism/scenarios/internal/plans/deployment"
 	"schism/scenarios/programs/internal/node"
@@ -180,8 +179,6 @@ func (b *blueprint) maintenanceOf(run *runSettings, s scope) *node.Maintenance {
 		return node.Prepared{Command: node.Command(text), IsHTTP: httpRequest.MatchString(text),
 			Accept: b.operator.accepts[o.Name], Replaces: len(cmp.Or(b.nodes[o.Server], b.server).JoinArgs) > 0}
 	}}
-	if run.learns && slices.ContainsFunc(b.operator.described, maintenance.Request.NeedsReversal) {
-		m.FollowsReplies = harness.Has(run.Run.Run, recorded.FollowingOperator)
-	}
+	m.FollowsReplies = run.learns && slices.ContainsFunc(b.operator.described, maintenance.Request.NeedsReversal)
 	return m
 }

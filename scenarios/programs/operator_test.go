@@ -20,7 +20,7 @@ import (
 // journal returns the key-value store of examples/journal, which an operator compacts.
 func journal(bug string) programs.Cluster {
 	return programs.Cluster{
-		Edition: 2, Sizes: []int{1},
+		Sizes:  []int{1},
 		Server: programs.Program{Package: "./examples/journal", Args: []string{"-bug", bug}},
 		Clients: programs.HTTP{Port: 8080, Get: "GET /kv/{key}", Put: "PUT /kv/{key}/{value}",
 			Requests: map[string]string{"delete": "DELETE /kv/{key}"}},
@@ -31,7 +31,7 @@ func journal(bug string) programs.Cluster {
 // members returns the cluster of testdata/members.
 func members(args ...string) programs.Cluster {
 	return programs.Cluster{
-		Edition: 2, LocalRead: "GET /kv/{key}", Settings: map[string][]string{"lag": {"0s"}},
+		LocalRead: "GET /kv/{key}", Settings: map[string][]string{"lag": {"0s"}},
 		Server: programs.Program{Package: "./testdata/members", Args: args,
 			Log: programs.Log{Leads: "leads", Follows: "follows"}},
 		Clients: programs.HTTP{Port: 8080, Get: "GET /kv/{key}", Put: "PUT /kv/{key}/{value}", Refused: []int{409}},

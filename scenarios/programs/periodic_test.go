@@ -18,7 +18,7 @@ import (
 
 // periodicStore returns the default scenarios of testdata/periodic in one of its modes.
 func periodicStore(t *testing.T, mode string) scenarios.Table {
-	c := programs.Cluster{Edition: 3, Sizes: []int{1},
+	c := programs.Cluster{Sizes: []int{1},
 		Server: programs.Program{Package: "./testdata/periodic", Args: []string{mode}},
 		Clients: programs.HTTP{Port: 8080, Get: "GET /{key}", Put: "PUT /{key} {value}",
 			Workload: services.Workload{ValueSize: []int{16}, Promises: []services.Promise{

@@ -6,9 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-	"syscall"
 	"testing"
-	"time"
 
 	"schism/checker"
 	"schism/scenarios"
@@ -25,7 +23,6 @@ var (
 // plainRaft returns the cluster of the tutorial's server, with all checks that it supports.
 func plainRaft() programs.Cluster {
 	return programs.Cluster{
-		Edition: 2,
 		Server: programs.Program{
 			Package: "./examples/plainraft", Args: []string{"-name={name}", "-peers={peers}"},
 			Log: programs.Log{Leads: `leads term (\d+)`, Follows: `steps down`,
@@ -102,17 +99,16 @@ func TestBugsPlantedInPlainRaftAreFound(t *testing.T) {
 	}
 }
 
-// plainRaftOf returns the default scenarios of the tutorial's server in an edition, with the claim that init writes.
-func plainRaftOf(t testing.TB, edition int) scenarios.Table {
+// plainRaftOf returns the default scenarios of the tutorial's server, with the claim that init writes.
+func plainRaftOf(t testing.TB) scenarios.Table {
 	c := withHTTP(plainRaft(), func(h *programs.HTTP) { h.Workload.ValueSize = []int{16} })
-	c.Edition = edition
 	y := c.System(t)
 	y.Availability.MayBeDown = 1
 	return scenarios.Table(scenarios.Usual("example", y)).Distinct()
 }
 
 func TestPlainRaftIsCorrectUnderExtremeConditions(t *testing.T) {
-	table := plainRaftOf(t, 3)
+	table := plainRaftOf(t)
 	runs := map[extreme.Condition]int{}
 	for seed, left := uint64(1), extremeRuns; left > 0; seed++ {
 		s := table[int(seed)%len(table)]
@@ -128,30 +124,4 @@ func TestPlainRaftIsCorrectUnderExtremeConditions(t *testing.T) {
 		}
 	}
 	t.Log(runs)
-}
-
-// BenchmarkEditions runs each seed in the editions 2 and 3 in turn, and reports the ratio of their CPU times.
-func BenchmarkEditions(b *testing.B) {
-	tables := [2]scenarios.Table{plainRaftOf(b, 2), plainRaftOf(b, 3)}
-	var spent [2]time.Duration
-	for seed := uint64(1); b.Loop(); seed++ {
-		for i, table := range tables {
-			s := table[int(seed)%len(table)]
-			s.Schedule(seed) // this makes the runs that measure the system
-			before := cpuTime()
-			s.Run(seed, scenarios.Options{})
-			spent[i] += cpuTime() - before
-		}
-	}
-	b.ReportMetric(float64(spent[1])/float64(spent[0]), "ratio")
-}
-
-// cpuTime returns the CPU time of this process and of its children that have ended.
-func cpuTime() (sum time.Duration) {
-	for _, who := range []int{syscall.RUSAGE_SELF, syscall.RUSAGE_CHILDREN} {
-		var usage syscall.Rusage
-		_ = syscall.Getrusage(who, &usage) // it fails only for other arguments
-		sum += time.Duration(usage.Utime.Nano() + usage.Stime.Nano())
-	}
-	return sum
 }

@@ -115,7 +115,6 @@ func TestPoliciesLetLongChainsOvertake(t *testing.T) {
 func TestHuntNamesAPollingLoopOnce(t *testing.T) {
 	c := pair(probe("poll-lock"))
 	c.Settings = nil
-	c.Edition = 1 // without an edition, the hunt has a second notice
 	s := usual(t, c, "calm")
 	s.System.SafetyOnly = true
 	s.System.Trial = nil // it would end the hunt, since the probe serves no client

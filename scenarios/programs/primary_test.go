@@ -14,8 +14,7 @@ import (
 // primary returns a cluster of testdata/hangs/primary. It has no lags, whose steps would name lines by chance.
 func primary(bug string) programs.Cluster {
 	return programs.Cluster{
-		Edition: 3,
-		Server:  programs.Program{Package: "./testdata/hangs", Args: []string{"{name}"}, Env: []string{"BUG=" + bug}},
+		Server: programs.Program{Package: "./testdata/hangs", Args: []string{"{name}"}, Env: []string{"BUG=" + bug}},
 		Clients: programs.HTTP{Port: 8080, Get: "GET /{key}", Put: "PUT /{key} {value}", Workload: services.Workload{
 			Level: "linearizable", ValueSize: []int{16}, Promises: []services.Promise{{UpTo: services.Pauses}},
 		}},

@@ -92,7 +92,7 @@ type Program struct {
 type Limits struct {
 	// Memory bounds the heap, which includes the node's files, in bytes. The default is 1 GiB, the minimum 64 MiB.
 	Memory int64
-	// Log bounds the standard output and error, in bytes. The default is 16 MiB. From edition 3 on, it grows to 512
+	// Log bounds the standard output and error, in bytes. The default is 16 MiB. It grows to 512
 	// times the largest value that the run's workload writes.
 	Log int64
 	// Step bounds the real CPU time for which the program computes without waiting. The default is 5 s.

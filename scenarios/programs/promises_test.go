@@ -214,17 +214,21 @@ func BenchmarkPlantedLoss(b *testing.B) {
 
 func TestDiskFaultSelectsItsPromiseOnceACallHasFailed(t *testing.T) {
 	// The server never syncs, so it loses its first write.
-	p := pin{name: "promise.disk-faults", ops: "c1 500ms n1 write only 1; c1 2s n1 write other 2",
-		cluster: losingAtDiskErrors}
-	s := p.build(t)
+	losing := withHTTP(neverSyncing(), func(h *programs.HTTP) {
+		h.Workload.Promises = []services.Promise{
+			{UpTo: services.PowerLosses}, {UpTo: services.DiskErrors, MayLose: time.Minute}}
+	})
 	for _, tt := range []struct{ fault, want string }{
 		{"disk n1 sync-error 100%", "linearizability"},
 		{"disk n1 capacity 1000000", "linearizability"},
 		{"disk n1 write-error 100%", scenarios.Clean},
 	} {
 		t.Run(tt.fault, func(t *testing.T) {
-			p.faults = "1s " + tt.fault + "; 4s crash n1 losing 100%; 5s recover"
-			contains(t, p.run(t, s, "struck"), "^"+tt.want+" ")
+			c := handwritten(t, losing, "c1 500ms n1 write only 1;c1 2s n1 write other 2",
+				"1s "+tt.fault+";4s crash n1 losing 100%;5s recover")
+			if r := mustRun(t, c); r.ID() != tt.want {
+				t.Errorf("got %s, want %s: %s", r.ID(), tt.want, r.Reasons())
+			}
 		})
 	}
 }

@@ -15,7 +15,7 @@ import (
 
 // neverSyncing returns an HTTP server that loses its writes with the power.
 func neverSyncing() programs.Cluster {
-	return programs.Cluster{Server: programs.Program{Package: "./testdata/pinned", Args: []string{""}}, Sizes: []int{1},
+	return programs.Cluster{Server: programs.Program{Package: "./testdata/unsynced"}, Sizes: []int{1},
 		Clients: programs.HTTP{Port: 8080, Get: "GET /get?k={key}", Put: "PUT /put?k={key}&v={value}",
 			Workload: services.Workload{Model: "kv"}}}
 }

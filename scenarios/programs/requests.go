@@ -9,7 +9,6 @@ import (
 
 	"schism/checker/model"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/cases/edition"
 	"schism/scenarios/internal/clients/padding"
 	"schism/scenarios/internal/clients/promise"
 	"schism/scenarios/programs/internal/request"
@@ -29,8 +28,6 @@ type requestTemplates struct {
 	putsOffDequeues bool
 	// spreadsKeys is set if the Keys of workload are a default, and not the user's.
 	spreadsKeys bool
-	// lenient is set in the copy for a run with the setting "client.replies lenient".
-	lenient bool
 	// memo is nil, except in the copy for a run.
 	memo *padding.Memo
 }
@@ -107,7 +104,7 @@ func operationsOf(w *services.Workload, names []string) []string {
 // that it has printed would show other runs once the user has pasted them.
 func (t *requestTemplates) workloadOf(r *harness.Run) services.Workload {
 	w := t.workload
-	if t.putsOffDequeues && harness.Under(r, edition.QueueReads) {
+	if t.putsOffDequeues {
 		w.Operations = nil // package services draws them
 	}
 	if harness.PromisesOf(r).IsSurvey {

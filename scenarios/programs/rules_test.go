@@ -12,31 +12,30 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 
+	"schism/checker"
 	"schism/scenarios"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/cases/recorded"
 	"schism/scenarios/programs"
 	"schism/scenarios/services"
 )
 
-// lazyStore returns a scenario of edition 3 whose store never syncs, but may lose only the writes of one second.
+// lazyStore returns a scenario whose store never syncs, but may lose only the writes of one second.
 func lazyStore(t *testing.T) *scenarios.Scenario {
-	p := pin{cluster: func(c *programs.Cluster, h *programs.HTTP) {
-		c.Edition = 3
-		c.Server.StopsWithin = 2 * time.Second
-		c.Settings = map[string][]string{"clock.date": {"2030-01-01"}}
+	c := withHTTP(neverSyncing(), func(h *programs.HTTP) {
 		h.Workload.Promises = []services.Promise{{UpTo: services.DiskErrors, MayLose: time.Second}}
-	}}
-	return p.build(t)
+	})
+	c.Server.StopsWithin = 2 * time.Second
+	c.Settings = map[string][]string{"clock.date": {"2030-01-01"}, "clock.offsets": {"spread"}}
+	return scenarios.Hosting(scenarios.Scenario{Name: "lazy", Servers: 1, Clients: 2, Plan: scenarios.Scripted(""),
+		HealAt: 5 * time.Second, Settle: 20 * time.Second, Network: scenarios.LAN(), Disk: scenarios.SSD()},
+		c.System(t))
 }
 
-// rulesOf lists the corrections, the defaults and the checks of a run, and its result.
+// rulesOf lists the settings that a test states, the checks of a run, and its result.
 func rulesOf(r *scenarios.Report) []string {
 	rules := append([]string{"result " + r.ID()}, r.ChecksOff...)
 	for _, s := range r.Settings {
-		hasName := func(c recorded.Row) bool { return c.Name == s.Name }
-		isCorrection := slices.ContainsFunc(programs.Corrections(), hasName)
-		if isCorrection || strings.HasPrefix(s.Name, "edition.") || s.Name == "clock.date" {
+		if s.Name == "client.replies" || strings.HasPrefix(s.Name, "clock.") {
 			rules = append(rules, s.String())
 		}
 	}
@@ -97,34 +96,18 @@ func TestScriptHasTheSameRulesInEachForm(t *testing.T) {
 	}
 }
 
-func TestWrittenFileIsJudgedAsANewRun(t *testing.T) {
+func TestEachKindOfFileIsJudgedAsANewRun(t *testing.T) {
 	s := lazyStore(t)
 	const loss = "200ms disk n1 sync 1ms..1s\n1s call put x 1\n15s crash n1 losing 100%\n20s recover\n"
-	for _, test := range []struct {
-		line    string
-		isOlder bool
-	}{
-		{"", false},
-		{"setting rules.level 1", false},
-		{"setting rules.level 1\nexpect clean", false},
-		{"setting rules.level 0", true},
-		{"expect clean", true},
-		{"guards linearizability", true},
-		{"setting host.version 2", true},
-		{"digest 0123456789abcdef", true},
-	} {
-		t.Run(test.line, func(t *testing.T) {
-			text := strings.Replace(minimalFile(s, loss), "seed 1\n", "seed 1\n"+test.line+"\n", 1)
+	for _, line := range []string{"", "setting rules.level 1", "setting rules.level 1\nexpect clean",
+		"setting rules.level 0", "expect clean", "guards linearizability", "setting host.version 2",
+		"digest 0123456789abcdef"} {
+		t.Run(line, func(t *testing.T) {
+			text := strings.Replace(minimalFile(s, loss), "seed 1\n", "seed 1\n"+line+"\n", 1)
 			c := parseFor(t, s, text)
 			r := mustRun(t, c)
-			if passes := r.ID() == scenarios.Clean; passes != test.isOlder {
+			if r.Verdict != checker.Invalid {
 				t.Errorf("the result is %s %s", r.ID(), r.Reasons())
-			}
-			if isNamed := strings.Contains(fmt.Sprint(r.Notices), "checks.excuses"); isNamed != test.isOlder {
-				t.Errorf("the notices are %q", r.Notices)
-			}
-			if learns := slices.Contains(rulesOf(r), "client.replies learned"); learns == test.isOlder {
-				t.Errorf("the rules are %q", rulesOf(r))
 			}
 
 			if err := c.Settle(); err != nil {
@@ -133,9 +116,6 @@ func TestWrittenFileIsJudgedAsANewRun(t *testing.T) {
 			again := mustRun(t, parseFor(t, s, string(c.Rewrite([]byte(text)))))
 			if again.Digest != r.Digest || !slices.Equal(rulesOf(again), rulesOf(r)) {
 				t.Errorf("saving has changed the run:\n%s", cmp.Diff(rulesOf(r), rulesOf(again)))
-			}
-			if strings.Contains(fmt.Sprint(again.Notices), "checks.excuses") {
-				t.Errorf("the exact replay has the notices %q", again.Notices)
 			}
 		})
 	}
@@ -146,13 +126,5 @@ func TestProgramThatIsLeftDownIsNotBlamed(t *testing.T) {
 	r := mustRun(t, parseFor(t, s, minimalFile(s, "1s call put x 1\n3s crash n1\n")))
 	if r.ID() != harness.UnknownID || !strings.Contains(r.Reasons(), "the schedule does not restart n1") {
 		t.Errorf("the result is %s: %s", r.ID(), r.Reasons())
-	}
-}
-
-func TestCorrectedDefaultsOfTheHostHaveLevels(t *testing.T) {
-	for _, c := range programs.Corrections() {
-		if _, isListed := recorded.Find(c.Name); !isListed && recorded.LevelOf(c.Name) == 0 {
-			t.Errorf("%s needs a level in package recorded", c.Name)
-		}
 	}
 }

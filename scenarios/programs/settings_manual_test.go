@@ -1,7 +1,6 @@
 package programs
 
 import (
-	"cmp"
 	"fmt"
 	"os"
 	"regexp"
@@ -21,10 +20,11 @@ var settingTexts = map[string]string{
 	"disk.names":       "`any-sync`: every sync makes new file names durable.",
 	"disk.failed-sync": "`dropped`: a restarted process cannot read the data of a failed fsync.",
 	"disk.lost-append": "`short`: a power loss cuts off an unsynced append.",
-	repliesSetting:     "`strict`: a reply with the status of success counts as success.",
-	"clock.offsets":    "`distinct`: the wall clocks of the servers differ by nanoseconds.",
-	"clock.date":       "This is the date at the start. `commit` means the day after your last Git commit.",
-	"clock.time":       "This is the time at the start. With `any`, a minute or a day is often about to end.",
+	repliesSetting: "`learned`: a reply is an answer only if a run without faults has proven it, and a client " +
+		"moves on after any other.",
+	"clock.offsets": "`distinct`: the wall clocks of the servers differ by nanoseconds.",
+	"clock.date":    "This is the date at the start. `commit` means the day after your last Git commit.",
+	"clock.time":    "This is the time at the start. With `any`, a minute or a day is often about to end.",
 }
 
 func TestManualListsTheSettings(t *testing.T) {
@@ -32,7 +32,7 @@ func TestManualListsTheSettings(t *testing.T) {
 	for _, s := range hostSettings {
 		drawn := s.values
 		if s.draw != varied {
-			drawn = []string{cmp.Or(s.newDefault, s.values[0])}
+			drawn = s.values[:1]
 		}
 		text := settingTexts[s.name]
 		for i, meaning := range s.meanings {

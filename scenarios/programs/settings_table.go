@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"schism/scenarios/internal/cases/edition"
 	"schism/scenarios/internal/cases/recorded"
 	"schism/scenarios/programs/internal/build"
 	"schism/scenarios/programs/internal/guest/wire"
@@ -31,22 +30,18 @@ type setting struct {
 	parse func(r *runSettings, value string) error
 	// expand, if not nil, returns the values for which a value in Cluster.Settings stands. A case has one of them.
 	expand func(value string) []string
-	// If since is not "", a cluster whose edition has that change gets newDefault, unless its Settings give values.
-	since      edition.Change
-	newDefault string
 }
 
 // drawing is the way in which a run gets the value of a setting.
 type drawing int
 
 const (
-	// varied draws among all values. A case without the setting has the first.
+	// varied draws among all values.
 	varied drawing = iota
-	// revised is for a default that has changed, mostly after false alarms. A run has the first value. A case without
-	// the setting has the second, which was the default when the case was saved.
-	revised
-	// requested leaves the first value in place unless the cluster or the case names the setting. Other runs do not
-	// record it.
+	// stated is for a fact about the servers, such as their file system. It has the first value unless the cluster or
+	// the case names another. The trial run and the shrinker keep to the values of the cluster.
+	stated
+	// requested is like stated, but for an addition to the runs. The trial run and the shrinker prefer the first value.
 	requested
 )
 
@@ -58,9 +53,8 @@ const (
 	ofNetwork
 )
 
-// hostSettings lists the settings in the order in which a run draws them. The user's settings and the version of the
-// host come before the first name with a dot. A new varied or requested setting belongs at the end, since the place
-// of a setting selects its random numbers; see [harness.Pick]. A revised setting may stand anywhere.
+// hostSettings lists the settings in the order in which a run draws them. The user's settings come before the first
+// name with a dot.
 var hostSettings = []setting{
 	{name: node.YieldSetting, timing: ofGoroutines, values: texts(node.Yields()), expand: canonical(strconv.Atoi),
 		parse: func(r *runSettings, value string) error { return parseInto(&r.Yield, value, strconv.Atoi) }},
@@ -71,6 +65,9 @@ var hostSettings = []setting{
 	{name: strictSync, values: []string{"false"}, expand: canonical(strconv.ParseBool),
 		parse: func(r *runSettings, value string) error { return parseInto(&r.Disk.Strict, value, strconv.ParseBool) }},
 
+	{name: repliesSetting, draw: stated, values: []string{learnedReplies, "strict"},
+		meanings: []string{"a reply with the status of success is an answer, unless Replies gives it another meaning"},
+		set:      func(r *runSettings, i int) { r.learns = i == 0 }},
 	{name: "go.scheduler", timing: ofGoroutines, values: []string{"uniform", "newest", "pct"},
 		meanings: []string{
 			"the goroutine that became ready last runs first, as in Go's own scheduler",
@@ -101,30 +98,17 @@ var hostSettings = []setting{
 		meanings: []string{"as on Linux, one read can return the data of several writes"},
 		set:      func(r *runSettings, i int) { r.MergedReads = i > 0 }},
 
-	{name: "disk.power-loss", draw: revised, values: []string{"journal", "posix"},
+	{name: "disk.power-loss", draw: stated, values: []string{"journal", "posix"},
 		meanings: []string{
 			"as POSIX allows, but not ext4 or XFS, a power loss can leave random bytes, and reorder sizes and names",
 		},
 		set: func(r *runSettings, i int) { r.Disk.POSIX = i > 0 }},
-	{name: repliesSetting, draw: revised, values: []string{"strict", "lenient", learnedReplies},
-		since: edition.LearnedReplies, newDefault: learnedReplies,
-		meanings: []string{
-			"a read without a value at its path has found none, each 2xx is success, and each 302 is followed",
-			"a reply is an answer only if a run without faults has proven it, and a client moves on after any other",
-		},
-		set: func(r *runSettings, i int) {
-			r.LenientClients = i == 1
-			r.learns = i == 2
-		}},
-	{name: "go.draws", draw: revised, values: []string{"keyed", "shared"},
-		meanings: []string{"all goroutines draw their switches from one sequence of random numbers"},
-		set:      func(r *runSettings, i int) { r.KeyedDraws = i == 0 }},
-	{name: recorded.Layout, draw: revised, values: []string{recorded.LayoutHidden, recorded.LayoutVisible},
+	{name: recorded.Layout, draw: stated, values: []string{recorded.LayoutHidden, recorded.LayoutVisible},
 		meanings: []string{"line numbers, the addresses in the binary and idle initializers can change the run"},
 		set:      func(r *runSettings, i int) { r.HidesLayout = i == 0 }},
-	{name: offsetsSetting, draw: revised, values: []string{"distinct", "drawn", "spread", "seconds"},
+	{name: offsetsSetting, draw: stated, values: []string{"distinct", "spread", "seconds"},
+		expand: expandOffsets,
 		meanings: []string{
-			"two processes that start together can read the same nanosecond",
 			"the wall clock of each server is 1.1 ms ahead of the previous one's",
 			"the wall clock of each server is a second ahead of the previous one's",
 		},
@@ -150,6 +134,9 @@ const strictSync = "strict-sync"
 
 // offsetsSetting selects the differences between the wall clocks of the servers.
 const offsetsSetting = "clock.offsets"
+
+// drawsSetting has no effect. Cluster.Settings accepts it, since tests may still name it.
+const drawsSetting = "go.draws"
 
 // apply checks a value of the setting, and gives it to a run.
 func (s *setting) apply(r *runSettings, value string) error {
@@ -195,6 +182,14 @@ func parseInto[T any](v *T, text string, parse func(string) (T, error)) error {
 	}
 	*v = parsed
 	return nil
+}
+
+// expandOffsets accepts the value drawn, which tests may still name, as another word for distinct.
+func expandOffsets(value string) []string {
+	if value == "drawn" {
+		value = "distinct"
+	}
+	return []string{value}
 }
 
 func expandDate(value string) []string {

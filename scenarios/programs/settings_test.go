@@ -2,20 +2,18 @@ package programs
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 
 	"schism/nemesis"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/cases/edition"
 	"schism/sim"
 )
 
 // drawnSettings returns the settings of a case of a cluster, in the order of their draws.
-func drawnSettings(t *testing.T, given map[string][]string, edition int, seed uint64) string {
+func drawnSettings(t *testing.T, given map[string][]string, seed uint64) string {
 	t.Helper()
-	s, err := parseSettings(given, edition)
+	s, err := parseSettings(given)
 	if err != nil {
 		return err.Error()
 	}
@@ -40,28 +38,14 @@ func TestSettingsAreCheckedAndSpelledAsCasesHaveThem(t *testing.T) {
 		{"lag", "soon", `want a value of type time.Duration that is not negative, not "soon"`},
 		{"disk.names", "ntfs", `want one of any-sync, ext4, xfs, not "ntfs"`},
 		{"go.race", "yes", `want off or on, not "yes"`},
-		{"host.version", "1", "want a name without a dot, or one of go.scheduler, "},
+		{"host.version", "1", "want a name without a dot, or one of client.replies, go.scheduler, "},
+		{"client.replies", "strict", "client.replies strict,"},
+		{"client.replies", "lenient", "remove the setting"},
+		{"clock.offsets", "drawn", "clock.offsets distinct,"},
+		{"go.draws", "shared", "client.replies learned,"},
 	} {
-		if got := drawnSettings(t, map[string][]string{tt.name: {tt.value}}, 1, 1); !strings.Contains(got, tt.want) {
+		if got := drawnSettings(t, map[string][]string{tt.name: {tt.value}}, 1); !strings.Contains(got, tt.want) {
 			t.Errorf("%s %s: got %q, want %q", tt.name, tt.value, got, tt.want)
-		}
-	}
-}
-
-func TestEditionChangesTheDefaultOfASetting(t *testing.T) {
-	table := hostSettings
-	defer func() { hostSettings = table }()
-	hostSettings = slices.Clone(table)
-	h := &hostSettings[slices.IndexFunc(table, func(h setting) bool { return h.name == "clock.offsets" })]
-	h.since = edition.WorkerExits
-	h.newDefault = "spread"
-	for _, tt := range []struct {
-		edition int
-		given   map[string][]string
-		want    string
-	}{{1, nil, "distinct"}, {2, nil, "spread"}, {2, map[string][]string{h.name: {"seconds"}}, "seconds"}} {
-		if got := drawnSettings(t, tt.given, tt.edition, 1); !strings.Contains(got, h.name+" "+tt.want+",") {
-			t.Errorf("edition %d with %v: got %q, want %s", tt.edition, tt.given, got, tt.want)
 		}
 	}
 }
@@ -73,7 +57,7 @@ func TestTimingSettingsComeFromTheTable(t *testing.T) {
 }
 
 func TestWithSettingChoosesTheSettingsOfAClusterAndItsHost(t *testing.T) {
-	cluster, err := parseSettings(map[string][]string{"mode": {"safe", "fast"}}, 1)
+	cluster, err := parseSettings(map[string][]string{"mode": {"safe", "fast"}})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -20,7 +20,6 @@ import (
 
 func silent(conduct string) programs.Cluster {
 	c := kv("")
-	c.Edition = 3
 	c.Server = programs.Program{Package: "./testdata/silent", Args: []string{conduct}}
 	c.Settings = map[string][]string{"lag": {"0s"}, "yield": {"0"}}
 	return c
@@ -103,16 +102,12 @@ func TestCaseOfASilentServer(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	// An older case keeps its events and its result.
-	older := regexp.MustCompile(`setting checks.ended-processes .*\n`).ReplaceAll(c.Text(), nil)
-	for want, text := range map[string][]byte{"hang:silent": c.Text(), scenarios.Clean: older} {
-		parsed, err := scenarios.Table{s}.ParseCase(text)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if r, err := parsed.Run(scenarios.Options{}); err != nil || r.ID() != want || r.Digest != c.Digest {
-			t.Errorf("got %s with the digest %v, want %s with %v: %v", r.ID(), r.Digest, want, c.Digest, err)
-		}
+	parsed, err := scenarios.Table{s}.ParseCase(c.Text())
+	if err != nil {
+		t.Fatal(err)
+	}
+	if r := mustRun(t, parsed); r.ID() != "hang:silent" || r.Digest != c.Digest {
+		t.Errorf("got %s with the digest %v, want hang:silent with %v", r.ID(), r.Digest, c.Digest)
 	}
 }
 
@@ -148,7 +143,6 @@ func TestEachClaimOfAvailabilityWithAWholeProgram(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			failures := func(c programs.Cluster, claim checker.Availability, seeds uint64) (ids []string) {
 				c.Raft = nil
-				c.Edition = 3
 				c.Sizes = []int{3}
 				c.Settings = map[string][]string{"lag": {"0s"}}
 				y := c.System(t)

@@ -23,7 +23,7 @@ var (
 
 // stopper returns the server of testdata/stopper, which saves its data only at SIGTERM.
 func stopper(mode string, within time.Duration, w services.Workload) programs.Cluster {
-	return programs.Cluster{Edition: 2, Sizes: []int{1}, Clients: programs.Redis{Port: 6379, Workload: w},
+	return programs.Cluster{Sizes: []int{1}, Clients: programs.Redis{Port: 6379, Workload: w},
 		Server:   programs.Program{Package: "./testdata/stopper", Args: []string{mode}, StopsWithin: within},
 		Settings: map[string][]string{"lag": {"0s"}}} // only a stall may cause a backlog
 }

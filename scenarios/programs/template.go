@@ -21,8 +21,6 @@ type scope struct {
 	settings         map[string]string
 	// isNew selects the text of {new:...}.
 	isNew bool
-	// legacy is set on the host of version 1.
-	legacy bool
 	// files holds the initial files of the node. Placeholders add those that they name.
 	files map[string]string
 }
@@ -56,7 +54,7 @@ func (s scope) holder() holder {
 	if d := s.dependencies.of(s.id); d != nil {
 		return holder{id: s.id, name: s.name(), host: d.Host}
 	}
-	return holder{id: s.id, noEth0: s.legacy}
+	return holder{id: s.id}
 }
 
 // placeholders lists the words that scope.value and scope.list define.

@@ -8,7 +8,6 @@ import (
 	"strconv"
 	"strings"
 
-	"schism/scenarios/internal/cases/edition"
 	"schism/scenarios/internal/observe/copies"
 	"schism/scenarios/programs/internal/node"
 	"schism/scenarios/programs/internal/request"
@@ -165,14 +164,6 @@ func goPattern(pattern string) string {
 
 // namesRefusal matches the words by which a reply says that the server does not lead.
 var namesRefusal = regexp.MustCompile(`(?i)leader|follower|primary|master|slave|read.?only`)
-
-// editionAdvice returns the line that precedes the advice on a pattern in a test whose edition has no learned replies.
-func (t *trial) editionAdvice() string {
-	if edition.LearnedReplies.In(t.edition) {
-		return ""
-	}
-	return "\nThe clients learn what such replies mean if you add this field to the Cluster:\n    Edition: 3,"
-}
 
 // distinctPattern returns a Go string with a regular expression that matches a reply, but that of none of the others.
 // If there is no such expression, it returns one of the others that is too alike.

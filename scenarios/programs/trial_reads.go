@@ -222,7 +222,7 @@ func (t *trial) absenceProblem() string {
 				return !isUpdate(b) && !t.serves(b.Server) && replyPattern(b.Reply) == replyPattern(a.Reply)
 			}); len(other) > 0 {
 				return text + "\nBut a server that serves no reads answers alike:\n    " + describeAttempt(other[0]) +
-					t.editionAdvice() + "\nTell the two apart in Replies.Absent if you can. Or else keep " +
+					"\nTell the two apart in Replies.Absent if you can. Or else keep " +
 					"Workload.Keys at 3, and give each key an empty value first:\n    " + t.blanksField()
 			}
 			return text + t.absentAdvice("Set:", a)
@@ -242,9 +242,9 @@ func (t *trial) absentAdvice(intro string, a node.Attempt) string {
 		return returnsValue(b) && (returnsMarkedValue(b) || returnsAmount(b))
 	}))
 	if alike != nil {
-		return t.editionAdvice() + noPatternAdvice(*alike)
+		return noPatternAdvice(*alike)
 	}
-	text := t.editionAdvice() + "\n" + intro + "\n    Replies: programs.Replies{Absent: " + pattern + "},"
+	text := "\n" + intro + "\n    Replies: programs.Replies{Absent: " + pattern + "},"
 	if !shapes.NamesAbsence.MatchString(a.Reply) {
 		text += "\nIf the server answers alike when it cannot read its disk, a hunt takes that for a lost update. " +
 			"Then also set:\n    " + promise.AssumeLine(nemesis.TakesDiskSuccess)

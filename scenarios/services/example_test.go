@@ -29,7 +29,7 @@ func (c *cache) Step(_ sim.Time, ev sim.Event, out *sim.Effects) {
 // The default workload claims that no fault loses a write. The cache keeps that claim during a pause, but not in a
 // crash.
 func Example() {
-	system := scenarios.System{Edition: 3, Server: newCache, Sizes: []int{1}, Service: services.Workload{}.Service()}
+	system := scenarios.System{Server: newCache, Sizes: []int{1}, Service: services.Workload{}.Service()}
 	calm := scenarios.Table(scenarios.Usual("cache", system)).Must("cache/calm")
 	for _, fault := range []string{"5s pause n1", "5s crash n1"} {
 		fmt.Println(fault+":", calm.WithFaults(fault).Run(1, scenarios.Options{}).Verdict)

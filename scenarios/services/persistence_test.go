@@ -2,7 +2,6 @@ package services_test
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -38,17 +37,6 @@ func hinderedProgram(w services.Workload, ignores func(sim.NodeID, sim.Time, sim
 	return y
 }
 
-// runSavedBefore runs the case of a calm run as if it had been saved before the final reads were persistent.
-func runSavedBefore(t *testing.T, y scenarios.System) *scenarios.Report {
-	c := scenarios.DrawCase(scenario(y, "calm"), 1, sim.NewSeeded(1))
-	makeOlder(c, "clients.persist")
-	r, err := c.Run(scenarios.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	return r
-}
-
 func TestServerThatConvergesLateIsSlow(t *testing.T) {
 	behindFor := func(d time.Duration) scenarios.System {
 		w := services.Workload{Model: "set", Level: "eventual", PerClient: []int{4}}
@@ -72,9 +60,6 @@ func TestServerThatConvergesLateIsSlow(t *testing.T) {
 		if r.ID() != tt.want || strings.Contains(fmt.Sprint(r.Notices), "converge slowly") != tt.isSlow {
 			t.Errorf("%s: %s %s %q", name, r.ID(), r.Reasons(), r.Notices)
 		}
-	}
-	if r := runSavedBefore(t, behindFor(5*time.Minute)); r.ID() != "level:eventual" {
-		t.Errorf("a case without the setting: %s", r.ID())
 	}
 }
 
@@ -173,11 +158,11 @@ func TestRunThatNeverSettlesEndsAtItsUsualLimit(t *testing.T) {
 	y := hinderedProgram(services.Workload{Model: "set", Level: "eventual", PerClient: []int{4}},
 		func(sim.NodeID, sim.Time, sim.Message) bool { return false })
 	y.Pending = func(sim.View) string { return "it never ends" }
-	before := runSavedBefore(t, y)
-	r := scenario(y, "calm").Run(1, scenarios.Options{})
+	s := scenario(y, "calm")
+	r := s.Run(1, scenarios.Options{})
 	// The world looks at the limit every 64 events, which take these idle servers up to half a minute.
-	if r.Stop != sim.StopLimit || r.Verdict != checker.Unknown || r.End.Sub(before.End) > time.Minute {
-		t.Errorf("%v at %v, but at %v without the setting", r.Verdict, r.End, before.End)
+	if r.Stop != sim.StopLimit || r.Verdict != checker.Unknown || r.Virtual > 5*time.Minute {
+		t.Errorf("%v at %v, %v", r.Verdict, r.End, s.Settle)
 	}
 }
 
@@ -197,18 +182,8 @@ func TestFinalReadIsRetried(t *testing.T) {
 	if r := scenario(answersOneIn(3), "calm").Run(1, scenarios.Options{}); r.Verdict != checker.Valid {
 		t.Error(r.Violations, r.Reasons())
 	}
-	if r := runSavedBefore(t, answersOneIn(3)); r.Verdict == checker.Valid {
-		t.Error("a case without the setting has retried its final reads")
-	}
 	r := scenario(answersOneIn(1000), "calm").Run(1, scenarios.Options{})
 	if r.ID() != "liveness-answer" || !strings.Contains(r.Violations[0].Detail, "at n3 got no reply") {
 		t.Error(r.Violations, r.Reasons())
 	}
-}
-
-// makeOlder turns c into the case of a release that had neither the given setting nor levels of rules.
-func makeOlder(c *scenarios.Case, setting string) {
-	c.Settings = slices.DeleteFunc(c.Settings, func(s scenarios.Setting) bool {
-		return s.Name == setting || s.Name == "rules.level"
-	})
 }

@@ -7,7 +7,6 @@ import (
 	"schism/checker"
 	"schism/checker/model"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/cases/edition"
 	"schism/scenarios/internal/cases/recorded"
 	"schism/scenarios/internal/clients/promise"
 	"schism/sim"
@@ -27,10 +26,10 @@ var dequeueMixes = map[string][]string{
 	"many": {"enqueue", "dequeue"},
 }
 
-// setUpQueue applies the edition to a run of a queue, whose operations d draws.
+// setUpQueue prepares a run of a queue, whose operations d draws.
 func (s *service) setUpQueue(r *harness.Run, d *drawer) {
 	run := harness.PromisesOf(r)
-	if s.ready.Last().Level != totalQueue || run.IsSurvey || !harness.Under(r, edition.QueueReads) {
+	if s.ready.Last().Level != totalQueue || run.IsSurvey {
 		return
 	}
 	run.BlamesDequeues = true

@@ -72,10 +72,10 @@ func (b *broker) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
 }
 
 // brokerScenario returns a scenario in which the broker restarts once.
-func brokerScenario(edition int, w services.Workload, b broker) *scenarios.Scenario {
+func brokerScenario(w services.Workload, b broker) *scenarios.Scenario {
 	w.Model = "queue"
 	w.Level = "total-queue"
-	y := scenarios.System{Edition: edition, Service: w.Service(), Setup: func(*scenarios.Run) scenarios.System {
+	y := scenarios.System{Service: w.Service(), Setup: func(*scenarios.Run) scenarios.System {
 		own := b
 		return scenarios.System{Server: func(sim.NodeID, []sim.NodeID) sim.Machine { return &own }}
 	}}
@@ -93,26 +93,23 @@ func TestQueuesAreJudgedByTheirDeclarations(t *testing.T) {
 	calmOnly.Promises = []services.Promise{{UpTo: services.NoFaults}}
 	late := broker{swallows: true, returns: 45 * time.Second}
 	for name, tt := range map[string]struct {
-		edition  int
 		workload services.Workload
 		broker   broker
 		want     string
 	}{
-		"an unanswered dequeue in edition 1": {1, plain, broker{swallows: true}, "unknown"},
-		"an unanswered dequeue in edition 2": {2, plain, broker{swallows: true}, "clean"},
-		"one such dequeue and two losses":    {2, plain, broker{swallows: true, skips: true}, lost},
-		"an element that must return":        {2, redelivers, broker{swallows: true}, lost},
-		"the same in edition 1":              {1, redelivers, broker{swallows: true}, lost},
-		"an element that returns late":       {2, redelivers, late, "clean"},
-		"three deliveries of everything":     {1, services.Workload{}, broker{copies: 2}, "clean"},
-		"a queue that is empty too early":    {1, services.Workload{}, broker{hiccups: 20}, "clean"},
-		"positions that grow":                {2, positions, broker{}, "clean"},
-		"positions that begin anew":          {2, positions, broker{resets: true}, "position-repeated"},
-		"such positions, but no declaration": {2, plain, broker{resets: true}, "clean"},
-		"a crash beyond the promises":        {2, calmOnly, broker{}, "unknown"},
-		"positions beyond the promises":      {2, calmOnly, broker{resets: true}, "unknown"},
+		"an unanswered dequeue":              {plain, broker{swallows: true}, "clean"},
+		"one such dequeue and two losses":    {plain, broker{swallows: true, skips: true}, lost},
+		"an element that must return":        {redelivers, broker{swallows: true}, lost},
+		"an element that returns late":       {redelivers, late, "clean"},
+		"three deliveries of everything":     {services.Workload{}, broker{copies: 2}, "clean"},
+		"a queue that is empty too early":    {services.Workload{}, broker{hiccups: 20}, "clean"},
+		"positions that grow":                {positions, broker{}, "clean"},
+		"positions that begin anew":          {positions, broker{resets: true}, "position-repeated"},
+		"such positions, but no declaration": {plain, broker{resets: true}, "clean"},
+		"a crash beyond the promises":        {calmOnly, broker{}, "unknown"},
+		"positions beyond the promises":      {calmOnly, broker{resets: true}, "unknown"},
 	} {
-		if r := brokerScenario(tt.edition, tt.workload, tt.broker).Run(1, scenarios.Options{}); r.ID() != tt.want {
+		if r := brokerScenario(tt.workload, tt.broker).Run(1, scenarios.Options{}); r.ID() != tt.want {
 			t.Errorf("%s: got %s, want %s: %v", name, r.ID(), tt.want, r.Judgements)
 		}
 	}
@@ -127,7 +124,7 @@ func TestHuntsCountTheElementsThatDequeuesExcuse(t *testing.T) {
 		{broker{swallows: true}, "2 missing elements in 2 runs, which dequeues", "the level accepts it"},
 		{broker{ignores: true}, "would have shown: 0 of 2", "missing element"},
 	} {
-		s := brokerScenario(2, services.Workload{Operations: []string{"enqueue", "enqueue", "dequeue"}}, tt.broker)
+		s := brokerScenario(services.Workload{Operations: []string{"enqueue", "enqueue", "dequeue"}}, tt.broker)
 		r := scenarios.HuntAll(t.Context(), []*scenarios.Scenario{s},
 			scenarios.HuntOptions{Seeds: scenarios.Seeds{First: 1, Last: 2}})
 		text := r.Result(scenarios.ResultOptions{}).Text()
@@ -149,14 +146,12 @@ func TestPositionsNeedReplies(t *testing.T) {
 	}
 }
 
-func TestQueueIsReadDuringFaultsOrListedAsNotTested(t *testing.T) {
-	for edition, isListed := range map[int]bool{1: true, 2: false} {
-		s := brokerScenario(edition, services.Workload{}, broker{})
-		r := scenarios.HuntAll(t.Context(), []*scenarios.Scenario{s},
-			scenarios.HuntOptions{Seeds: scenarios.Seeds{First: 1, Last: 4}})
-		text := r.Result(scenarios.ResultOptions{}).Summary()
-		if strings.Contains(text, "the operation dequeue") != isListed || strings.Contains(text, "operation enqueue") {
-			t.Errorf("edition %d:\n%s", edition, text)
-		}
+func TestQueueIsReadDuringFaults(t *testing.T) {
+	s := brokerScenario(services.Workload{}, broker{})
+	r := scenarios.HuntAll(t.Context(), []*scenarios.Scenario{s},
+		scenarios.HuntOptions{Seeds: scenarios.Seeds{First: 1, Last: 4}})
+	text := r.Result(scenarios.ResultOptions{}).Summary()
+	if strings.Contains(text, "the operation dequeue") || strings.Contains(text, "operation enqueue") {
+		t.Errorf("an operation is listed as not tested:\n%s", text)
 	}
 }

@@ -58,14 +58,5 @@ func TestRestartAfterTheProbesIsProbedAgain(t *testing.T) {
 		if r := lateQuitter(w, true).Run(1, scenarios.Options{}); r.ID() != "liveness-answer" {
 			t.Errorf("%s: servers that take no write after the restart have %s: %s", w.Model, r.ID(), r.Reasons())
 		}
-		old := scenarios.DrawCase(lateQuitter(w, false), 1, sim.NewSeeded(1))
-		makeOlder(old, "clients.reprobe")
-		r, err := old.Run(scenarios.Options{})
-		if err != nil {
-			t.Fatal(err)
-		}
-		if r.Verdict != checker.Unknown {
-			t.Errorf("%s: a case without the setting has %s, want that it keeps its run", w.Model, r.ID())
-		}
 	}
 }

@@ -72,7 +72,7 @@ type Workload struct {
 	//	},
 	//
 	// Take the promises from the documentation of the system; the subcommand survey compares them with what it does.
-	// Without promises, Level holds under all faults. From edition 2 on, those of a cluster must cover Network.
+	// Without promises, Level holds under all faults. Those of a cluster must cover Network.
 	Promises []Promise
 	// Operations lists the operations to draw. One that is listed twice is twice as frequent.
 	Operations []string
@@ -85,7 +85,7 @@ type Workload struct {
 	// missing elements to return. It needs the level total-queue. A client program that has confirmed an element must
 	// return it, even after its context is canceled. The element then counts as delivered.
 	Redelivers bool
-	// MaxValueSize bounds the one large value that some runs of whole programs write from edition 3 on, in bytes; 0 is
+	// MaxValueSize bounds the one large value that some runs of whole programs write, in bytes; 0 is
 	// 1 MiB. A server may always refuse that value with an error, so only one that mishandles it by design needs the
 	// bound. To require that a size is accepted, list it in ValueSize. No drawn value exceeds 1 MiB, so a hunt lists a
 	// higher bound as not tested.
@@ -242,12 +242,9 @@ func (s *service) setUp(r *harness.Run, y *harness.ServiceOf[model.Request, mode
 	run := harness.PromisesOf(r)
 	s.bind(run, y)
 	harness.ChecklistOf(r).DeclareIf(s.UniquePositions && !run.IsSurvey, checklist.UniquePositions)
-	if promise.IsSameFunc(y.Final.Reads, drain) && harness.Has(r, recorded.FullDrain) {
-		y.Final.Reads = drainFully
-		if harness.Has(r, recorded.RefilledDrain) {
-			y.Final.Reads = drainRefilled
-			y.Final.Settled = onceDrained(y.Final.Settled)
-		}
+	if promise.IsSameFunc(y.Final.Reads, drain) {
+		y.Final.Reads = drainRefilled
+		y.Final.Settled = onceDrained(y.Final.Settled)
 	}
 	d := s.newDrawer(pick(recorded.Keys, s.keysOf(run)), pick(recorded.ValueSize, s.ValueSize))
 	if run.IsSurvey {

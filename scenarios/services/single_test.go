@@ -57,10 +57,6 @@ func TestQueueThatDeliversTwiceIsDrained(t *testing.T) {
 	if last := r.History[len(r.History)-1].Output; fmt.Sprint(last) != "nothing" {
 		t.Errorf("the last dequeue has returned %v", last)
 	}
-	makeOlder(c, "clients.full-drain")
-	if r := run(t, c); r.Verdict != checker.Unknown || !strings.Contains(r.Reasons(), "before the queue was empty") {
-		t.Errorf("an older case is %v: %s", r.Verdict, r.Reasons())
-	}
 }
 
 // wipesAtFourthStart makes a server ignore its log once.

@@ -3,7 +3,6 @@
 package main
 
 import (
-	"io"
 	"regexp"
 	"strings"
 	"testing"
@@ -14,7 +13,7 @@ import (
 
 func mustTable(t *testing.T, of target) scenarios.Table {
 	t.Helper()
-	table, err := of.table(initEdition, of.subject.setups()...)
+	table, err := of.table(of.subject.setups()...)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -67,13 +66,5 @@ func TestEasyMistakeIsFoundInBothSetups(t *testing.T) {
 	}
 	if !regexp.MustCompile(`hunts with a find +1 of 1 +1 of 1`).MatchString(table.String()) {
 		t.Error(&table)
-	}
-}
-
-// An older commit lacks the default edition in the same way. It must not be measured with another one.
-func TestEditionThatTheCommitLacksIsAnError(t *testing.T) {
-	err := run(strings.Fields("-ranges 1 -edition 99 kv/no-file-sync"), io.Discard)
-	if err == nil || !strings.Contains(err.Error(), `-edition 99 at the commit "."`) {
-		t.Errorf("got the error %v", err)
 	}
 }

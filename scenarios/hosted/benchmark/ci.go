@@ -108,7 +108,7 @@ func (j job) serveCI() error {
 	if err != nil {
 		return err
 	}
-	table, err := t.table(j.Edition, j.Setup)
+	table, err := t.table(j.Setup)
 	if err != nil {
 		return err
 	}

@@ -29,8 +29,6 @@ func hashOf(number int) string {
 // job describes the hunts of one target in one setup. It is passed to a worker as JSON.
 type job struct {
 	Target, Setup string
-	// Edition is Cluster.Edition. A commit that has only earlier editions refuses the job.
-	Edition int
 	// First is the number of the first range of seeds, from 1, and Ranges the number of ranges. Each gets one hunt.
 	First, Ranges int
 	// Limit bounds the CPU time of each hunt.
@@ -58,7 +56,7 @@ func (j job) run() (outcomes []outcome, _ error) {
 	if err != nil {
 		return nil, err
 	}
-	control, err := t.subject.control().table(j.Edition, j.Setup)
+	control, err := t.subject.control().table(j.Setup)
 	if err != nil {
 		return nil, err
 	}
@@ -137,7 +135,7 @@ func (j job) keep(t target, f scenarios.Finding) error {
 	if j.Keep == "" {
 		return nil
 	}
-	table, err := t.table(j.Edition, j.Setup)
+	table, err := t.table(j.Setup)
 	if err != nil {
 		return err
 	}

@@ -6,7 +6,6 @@
 //	go run . -list
 //	go run . -ranges 1 -cpu 20s raft 'hashicorp/*snapshot*'
 //	go run . -commits main,. hashicorp
-//	go run . -edition 2 kv
 //	go run . -setups init,learned raft slow-raft hashicorp
 //
 // If the first argument is --mistake, it is the command schism for the scenarios of one mistake:
@@ -36,10 +35,6 @@
 // a violation that also occurs without the planted bug. It reads the moment of a failure from the record which ci keeps
 // of its runs, so it does not matter when a commit prints or shrinks the failure. The first hunt has the hash of the
 // commit 09738f65.
-//
-// The tests have the latest edition, unless you give -edition. All commits of a comparison get the same one, so the
-// benchmark ends with an error if one of them has only earlier editions. A commit from before the editions ignores the
-// flag.
 //
 // Six bugs are meant for the extreme conditions:
 //
@@ -102,7 +97,7 @@ func tableOf(name string) (scenarios.Table, error) {
 	if err != nil {
 		return nil, err
 	}
-	return t.table(initEdition, t.subject.setups()...)
+	return t.table(t.subject.setups()...)
 }
 
 // options holds the arguments of a measurement.
@@ -119,14 +114,13 @@ func parseOptions(args []string) (o options, err error) {
 	flags.DurationVar(&o.job.Limit, "cpu", 45*time.Second, "the CPU time of one hunt")
 	flags.IntVar(&o.job.Ranges, "ranges", 3, "the number of ranges of seeds, each of which gets one hunt")
 	flags.IntVar(&o.job.First, "first", 1, "the number of the first range; each range has its own hash for ci --commit")
-	flags.IntVar(&o.job.Edition, "edition", initEdition, "the edition of the tests; each of the commits must have it")
 	flags.StringVar(&o.job.Keep, "keep", "", "save the cases of the finds and alarms in this `directory`")
 	flags.BoolVar(&o.list, "list", false, "print the mistakes and their public reports")
 	setups := flags.String("setups", initAlone+","+withPatterns, "the setups, separated by commas")
 	commits := flags.String("commits", workingTree, "the commits, separated by commas; . is the working tree")
 	_ = flags.Parse(args) // it exits after an error
-	if o.job.Limit <= 0 || o.job.Ranges < 1 || o.job.First < 1 || o.job.Edition < 1 {
-		return o, errors.New("-cpu, -ranges, -first and -edition must be positive")
+	if o.job.Limit <= 0 || o.job.Ranges < 1 || o.job.First < 1 {
+		return o, errors.New("-cpu, -ranges and -first must be positive")
 	}
 	o.commits = strings.Split(*commits, ",")
 	o.setups = strings.Split(*setups, ",")

@@ -36,7 +36,7 @@ func serveProject(name, dir string) error {
 	if err != nil {
 		return err
 	}
-	table, err := planted.tableIn(dir, initEdition, initAlone)
+	table, err := planted.tableIn(dir, initAlone)
 	if err == nil {
 		command.Main(table...)
 	}
@@ -62,8 +62,7 @@ func TestArgumentsSelectTargetsOrAreRefused(t *testing.T) {
 		"*/short-* */*-batch":    "[raft/short-batch counter/short-read]",
 		"kv figure-9":            `no mistake matches "figure-9"; -list prints all`,
 		"[":                      `no mistake matches "["; -list prints all`,
-		"-ranges 0":              "-cpu, -ranges, -first and -edition must be positive",
-		"-edition 0":             "-cpu, -ranges, -first and -edition must be positive",
+		"-ranges 0":              "-cpu, -ranges and -first must be positive",
 		"-setups init,patterns,": `-setups: want one of init, patterns, learned, rules, not ""`,
 	} {
 		o, err := parseOptions(strings.Fields(args))

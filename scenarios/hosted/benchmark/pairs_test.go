@@ -38,7 +38,7 @@ type symptom struct {
 
 // symptomOf takes the rule from a hunt, and the class of faults from the mistake's shrunk case.
 func symptomOf(t *testing.T, of target) symptom {
-	alone := job{Target: of.String(), Setup: initAlone, Edition: initEdition, First: 1, Ranges: 1, Limit: aloneWithin}
+	alone := job{Target: of.String(), Setup: initAlone, First: 1, Ranges: 1, Limit: aloneWithin}
 	outcomes, err := alone.run()
 	if err != nil {
 		t.Fatal(err)
@@ -48,7 +48,7 @@ func symptomOf(t *testing.T, of target) symptom {
 		return symptom{}
 	}
 
-	table, err := of.table(initEdition, of.subject.setups()...)
+	table, err := of.table(of.subject.setups()...)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -54,9 +54,6 @@ const (
 
 var allSetups = []string{initAlone, withPatterns, learned, withRules}
 
-// initEdition is the edition in the test that init writes.
-const initEdition = 3
-
 // initWorkload is the workload in the test that init writes.
 var initWorkload = services.Workload{Level: "linearizable", ValueSize: []int{16}}
 
@@ -79,20 +76,19 @@ func (t target) String() string { return t.subject.name + "/" + t.name }
 
 func (t target) isControl() bool { return t.name == healthy }
 
-// table builds the target, and returns its default scenarios in the given edition and setups.
-func (t target) table(edition int, setups ...string) (scenarios.Table, error) {
+// table builds the target, and returns its default scenarios in the given setups.
+func (t target) table(setups ...string) (scenarios.Table, error) {
 	dir, err := t.subject.plant()
 	if err != nil {
 		return nil, fmt.Errorf("planting the mistakes of %s: %w", t.subject.name, err)
 	}
-	return t.tableIn(dir, edition, setups...)
+	return t.tableIn(dir, setups...)
 }
 
 // tableIn is table for a copy of the subject in the directory dir.
-func (t target) tableIn(dir string, edition int, setups ...string) (table scenarios.Table, _ error) {
+func (t target) tableIn(dir string, setups ...string) (table scenarios.Table, _ error) {
 	for _, setup := range setups {
 		cluster := t.subject.cluster(t.name)
-		setNewFields(&cluster, fmt.Sprintf(`{"Edition": %d}`, edition))
 		cluster.Server.Dir = dir
 		cluster.AllReplicate = cluster.Sizes[0] > 1
 		if setup == withPatterns {

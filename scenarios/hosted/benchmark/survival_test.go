@@ -171,7 +171,7 @@ func (l *bugLife) patched(edits ...edit) sources {
 
 // find hunts the mistake, and saves its cases. No limit depends on real time, so the cases are always the same.
 func (l *bugLife) find() {
-	table, err := l.target.tableIn(l.dir, initEdition, initAlone)
+	table, err := l.target.tableIn(l.dir, initAlone)
 	l.must(err)
 	needsLine := l.bypass != edit{}
 	if needsLine {

@@ -76,7 +76,7 @@ func (w worker) run(j job) (outcomes []outcome, _ error) {
 	cmd.Stderr = os.Stderr
 	reply, err := cmd.Output()
 	if err != nil {
-		return nil, fmt.Errorf("hunting %s with -edition %d at the commit %q: %w", j.Target, j.Edition, w.commit, err)
+		return nil, fmt.Errorf("hunting %s at the commit %q: %w", j.Target, w.commit, err)
 	}
 	err = json.Unmarshal(reply, &outcomes)
 	return outcomes, err

@@ -142,8 +142,7 @@ const recovery = 12 * time.Second
 
 func system(reads []string, requests map[string]programs.OperatorRequest) (scenarios.System, error) {
 	y, err := programs.Cluster{
-		Edition: 1,
-		Server:  server, Sizes: []int{3, 3, 3, 5},
+		Server: server, Sizes: []int{3, 3, 3, 5},
 		Clients: programs.ClientFor(programs.Program{Package: module + "/client"},
 			func(r *scenarios.Run) scenarios.ServiceOf[model.Request, model.Reply] {
 				return serviceFor(r, len(requests) > 0)

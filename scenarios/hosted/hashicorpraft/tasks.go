@@ -12,17 +12,18 @@ import (
 	"schism/sim"
 )
 
-// In the cases of earlier releases, the operator's requests are tasks among the operations of the clients, as in
-// "c2 20ms raft transfer and add-voter n3". New runs draw no tasks. This file lets those cases replay.
+// A stored case may list the operator's requests as tasks among the operations of the clients, as in
+// "c2 20ms raft transfer and add-voter n3". No run draws such tasks. This file lets those cases replay.
 
-// serviceFor returns the service of the run r. It accepts tasks if the scenario has an operator, and r is the run of a
-// case from before Cluster.Operator.
+// serviceFor returns the service of the run r. It accepts tasks if the scenario has an operator.
 func serviceFor(r *scenarios.Run, hasOperator bool) scenarios.ServiceOf[model.Request, model.Reply] {
 	y := service
 	y.GiveUp = 5 * time.Second // a leader that removes itself causes an election
-	if !hasOperator || harness.Revise(r, "operator", "tasks", "requests") != "tasks" {
+	if !hasOperator {
 		return y
 	}
+
+	harness.Opt(r, "operator", "requests", nil) // a stored case may have this line, which has no effect
 	y.Parse = func(text string) (model.Request, error) {
 		if task := (model.Request{Do: text}); isTask(task) {
 			return task, nil

@@ -12,7 +12,6 @@ import (
 
 func controllers(bug string) programs.Cluster {
 	return programs.Cluster{
-		Edition: 3,
 		Server: programs.Program{Dir: "kubernetes", Package: "./controller", Tags: []string{"nightly"},
 			Args: []string{"-bug=" + bug}},
 		Dependencies: []programs.Dependency{programs.KubernetesDependency()},

@@ -88,19 +88,14 @@ func TestVerdictsOnLocks(t *testing.T) {
 
 func TestHolderMayExitByDesign(t *testing.T) {
 	for _, tt := range []struct {
-		edition int
 		mayExit bool
 		want    string
-		notices int
-	}{{0, false, `^valid`, 1}, {2, false, `exit:.*keep exiting.*MayExit`, 0}, {2, true, `^valid`, 0}} {
+	}{{false, `exit:.*keep exiting.*MayExit`}, {true, `^valid`}} {
 		c := locks("-exit -bug=wrong-owner leader", leader)
-		c.Edition = tt.edition
 		c.Server.MayExit = tt.mayExit
 		got := verdict(t, c, "calm", 1)
-		r := scenarios.Usual("locks", c.System(t))[0].Run(1, scenarios.Options{})
-		notices := strings.Count(fmt.Sprint(r.Notices), "holders keep exiting")
-		if !regexp.MustCompile("(?s)"+tt.want).MatchString(got) || notices != tt.notices {
-			t.Errorf("%+v: got %s, with the notices %q", tt, got, r.Notices)
+		if !regexp.MustCompile("(?s)" + tt.want).MatchString(got) {
+			t.Errorf("%+v: got %s", tt, got)
 		}
 	}
 }

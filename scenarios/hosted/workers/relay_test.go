@@ -17,7 +17,6 @@ import (
 
 func relays(bug string) programs.Cluster {
 	return programs.Cluster{
-		Edition:      3,
 		Server:       programs.Program{Package: "./relay", Args: []string{"-bug=" + bug}},
 		Dependencies: []programs.Dependency{programs.RedisDependency()},
 		Lease: &programs.Lease{Duration: 8 * time.Second, Holds: `has the lock`, Acts: `sends item`,

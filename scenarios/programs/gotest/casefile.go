@@ -18,8 +18,7 @@ import (
 	"schism/sim/printable"
 )
 
-// The first two versions of the format of a case differ in their symptoms; see [symptom]. The third has a hold, and its
-// variants doubt a slowed pass.
+// The first two versions of the format of a case differ in their symptoms; see [symptom]. The third can have a hold.
 const countedSchema, drawnSchema, caseSchema = "1", "2", "3"
 
 // maxVariants bounds the number of variants that a file may ask for.
@@ -50,8 +49,6 @@ type caseFile struct {
 	needs     []need
 	// hold is that of the seed. The seed alone does not give it, since the list of holds changes with the code.
 	hold savedHold
-	// isOnlyDrawn is set in a case of schema 1 or 2, whose runs follow from draw alone.
-	isOnlyDrawn bool
 	// rate is the pass rate of the test in the call that has saved the case.
 	rate passRate
 	// story describes the failure for readers.
@@ -97,12 +94,9 @@ func (c *caseFile) text() []byte {
 			lines = append(lines, fmt.Sprint(keyword, " ", value))
 		}
 	}
-	switch {
-	case c.symptom.isCounted:
+	if c.symptom.isCounted {
 		add("schema", countedSchema)
-	case c.isOnlyDrawn || c.symptom.kind == unsimulated: // earlier releases can still read a record
-		add("schema", drawnSchema)
-	default:
+	} else {
 		add("schema", caseSchema)
 	}
 	add("test", c.test)
@@ -233,7 +227,7 @@ func (c *caseFile) parseLines(text string, number int) error {
 	if line := max(seen["after"], seen["message"]); line != 0 && c.symptom.isCounted {
 		return fmt.Errorf("%d: this line needs schema 2", line)
 	}
-	if line := seen["hold"]; line != 0 && c.isOnlyDrawn {
+	if line := seen["hold"]; line != 0 && c.symptom.isCounted {
 		return fmt.Errorf("%d: this line needs schema 3", line)
 	}
 	if c.symptom.kind == unsimulated && (c.fixed || seen["needs"] != 0) {
@@ -252,8 +246,8 @@ func (c *caseFile) parseLine(keyword, value string) (err error) {
 	switch keyword {
 	case "schema":
 		c.symptom.isCounted = value == countedSchema
-		c.isOnlyDrawn = value == countedSchema || value == drawnSchema
-		return want(c.isOnlyDrawn || value == caseSchema, "schema 1, 2 or 3; a later one needs a later schism")
+		isKnown := value == countedSchema || value == drawnSchema || value == caseSchema
+		return want(isKnown, "schema 1, 2 or 3; a later one needs a later schism")
 	case "test":
 		c.test = value
 		return want(value != "" && !strings.Contains(value, " "), "a name such as TestGet/empty")

@@ -48,7 +48,8 @@ func TestCaseKeepsItsMessage(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if diff := cmp.Diff(text, string(c.text())); diff != "" || c.symptom.message != want {
+		printed := strings.Replace(text, "schema 2", "schema 3", 1)
+		if diff := cmp.Diff(printed, string(c.text())); diff != "" || c.symptom.message != want {
 			t.Errorf("the message is %q, want %q\n%s", c.symptom.message, want, diff)
 		}
 	}

@@ -188,9 +188,9 @@
 // a failure that ends the test before its line. It removes a known failure that another one covers. After an interrupt
 // it only saves the new failures.
 //
-// The variants of a case of schema 1 or 2 have no hold, and do not doubt a pass that the clock has outrun. A case of
-// schema 1 also has no lines "after" and "message". Its "#2" is the second equal line, and "a failure" without a line
-// stands for each exit. -save upgrades a known failure of schema 1 if the call finds it.
+// A case of schema 1 or 2 has no line "hold". A case of schema 1 also has no lines "after" and "message". Its "#2" is
+// the second equal line, and "a failure" without a line stands for each exit. -save upgrades a known failure of schema
+// 1 if the call finds it.
 //
 // A file with "symptom not simulated" records that its test and the subtests of that cannot be simulated. It needs only
 // the first four lines. The test TestMain stands for a package whose tests cannot start.

@@ -94,8 +94,8 @@ func TestEndlessWorkSpendsTheReserveOnlyOnce(t *testing.T) {
 	mustMatch(t, out, `^warning: the clock has outrun the loop at a.go:7 `)
 }
 
-func TestOnlyVariantsOfSchema3DoubtASlowedPass(t *testing.T) {
-	for schema, want := range map[string]bool{"1": false, "2": false, "3": true} {
+func TestVariantsOfEachSchemaDoubtASlowedPass(t *testing.T) {
+	for _, schema := range []string{"1", "2", "3"} {
 		text := "-- case --\nschema " + schema + "\ntest TestA\nstate fixed\nsymptom a hang\nseed 1"
 		c, err := parseCase([]byte(text))
 		must(t, err)
@@ -109,7 +109,7 @@ func TestOnlyVariantsOfSchema3DoubtASlowedPass(t *testing.T) {
 			return r.Result, nil
 		}
 		_, err = s.attempt(t.Context(), &test{name: "TestA", saved: &savedCase{caseFile: c}}, 1, "")
-		if err != nil || doubts != want {
+		if err != nil || !doubts {
 			t.Errorf("schema %s: got %v, %v", schema, doubts, err)
 		}
 	}

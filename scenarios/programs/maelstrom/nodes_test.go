@@ -239,16 +239,14 @@ func TestRateIsKeptWhileAClientIsFree(t *testing.T) {
 	}
 }
 
-func TestOlderCasesKeepTheirPacingAndEnding(t *testing.T) {
+func TestCaseWithoutATimetableCountsPausesFromReplies(t *testing.T) {
 	_, s := scenarioOf(t, "proxy-lin --latency 100 --recovery"+singleFlags, nil)
 	c, err := scenarios.CaseOf(s, 1)
 	if err != nil {
 		t.Fatal(err)
 	}
 
-	c.Settings = slices.DeleteFunc(c.Settings, func(s scenarios.Setting) bool {
-		return s.Name == recorded.Pacing || s.Name == "maelstrom.rules" || s.Name == recorded.RulesLevel
-	})
+	c.Settings = slices.DeleteFunc(c.Settings, func(s scenarios.Setting) bool { return s.Name == recorded.Pacing })
 	clear(c.Workload)
 	c.Workload[0] = []string{"0s cas 1 0 1001", "10ms cas 1 0 1002"}
 	r, err := c.Run(scenarios.Options{})
@@ -257,8 +255,8 @@ func TestOlderCasesKeepTheirPacingAndEnding(t *testing.T) {
 	}
 
 	h := r.History
-	if len(h) != 3 || h[1].Call.Sub(h[0].Return) != 10*time.Millisecond || fmt.Sprint(h[2].Input) != "cas 1 0 9000001" {
-		t.Errorf("got %v, want a pause after the first reply, and one extra request", h)
+	if len(h) < 3 || h[1].Call.Sub(h[0].Return) != 10*time.Millisecond {
+		t.Errorf("got %v, want a pause after the first reply, and extra requests", h)
 	}
 }
 

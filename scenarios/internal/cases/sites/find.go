@@ -2,6 +2,7 @@ package sites
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -105,11 +106,11 @@ func (a Anchor) fit(l Line) (sum int) {
 	return sum
 }
 
-var functionName = lazyPattern{text: `^func (\([^)]*\) )?[\pL\pN_]+`}
+var functionName = regexp.MustCompile(`^func (\([^)]*\) )?[\pL\pN_]+`)
 
 // withoutName returns the first line of a function without the function's name, and any other statement as it is.
 func withoutName(statement string) string {
-	return functionName.get().ReplaceAllString(statement, "func $1")
+	return functionName.ReplaceAllString(statement, "func $1")
 }
 
 // elsewhere returns the lines of other functions for which keep is true. It searches the package of the anchor, and all

@@ -8,6 +8,7 @@ import (
 	"go/parser"
 	"go/token"
 	"path"
+	"regexp"
 	"strings"
 )
 
@@ -32,13 +33,13 @@ type Lineage struct {
 }
 
 // logCall matches a statement such as t.Logf(...) or fmt.Println(...).
-var logCall = lazyPattern{text: `^([\w.()]+\.(Log|Print|Debug|Info)(f|ln)?|println)\(`}
+var logCall = regexp.MustCompile(`^([\w.()]+\.(Log|Print|Debug|Info)(f|ln)?|println)\(`)
 
 // LeadingStatements returns up to n statements that lead to the line, the nearest first. It leaves out log calls, which
 // come and go.
 func (l Line) LeadingStatements(n int) (statements []string) {
 	for at := l.Leading; at != nil && len(statements) < n; at = at.Before {
-		if !logCall.get().MatchString(at.Statement) {
+		if !logCall.MatchString(at.Statement) {
 			statements = append(statements, at.Statement)
 		}
 	}

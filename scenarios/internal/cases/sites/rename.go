@@ -2,14 +2,15 @@ package sites
 
 import (
 	"go/token"
+	"regexp"
 	"slices"
 	"strings"
 )
 
-var tokenPattern = lazyPattern{text: `"(?:[^"\\]|\\.)*"|[\pL\pN_]+|\S`}
+var tokenPattern = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|[\pL\pN_]+|\S`)
 
 // tokensOf divides a statement into words, string literals and single other characters.
-func tokensOf(statement string) []string { return tokenPattern.get().FindAllString(statement, -1) }
+func tokensOf(statement string) []string { return tokenPattern.FindAllString(statement, -1) }
 
 // mentions reports whether one of the lines has an identifier.
 func mentions(lines []Line, identifier string) bool {

@@ -10,7 +10,6 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
-	"sync"
 )
 
 // Site names a line without its number, so that the name survives edits elsewhere.
@@ -42,24 +41,11 @@ func (s Site) String() string {
 // ShortName returns the name of the function without its package and its receiver, as it stands in a call.
 func (s Site) ShortName() string { return s.Function[strings.LastIndex(s.Function, ".")+1:] }
 
-// lazyPattern compiles a regular expression at its first use. Client programs link this package, and work in their
-// initializers would change the runs of older cases.
-type lazyPattern struct {
-	text     string
-	once     sync.Once
-	compiled *regexp.Regexp
-}
-
-func (p *lazyPattern) get() *regexp.Regexp {
-	p.once.Do(func() { p.compiled = regexp.MustCompile(p.text) })
-	return p.compiled
-}
-
-var sitePattern = lazyPattern{text: `^(?:in (\S+)(?: #([1-9]\d{0,5}))?(?: |$))?(?:at (.+))?$`}
+var sitePattern = regexp.MustCompile(`^(?:in (\S+)(?: #([1-9]\d{0,5}))?(?: |$))?(?:at (.+))?$`)
 
 // Parse reads the result of [Site.String].
 func Parse(text string) (_ Site, ok bool) {
-	m := sitePattern.get().FindStringSubmatch(text)
+	m := sitePattern.FindStringSubmatch(text)
 	if m == nil {
 		return Site{}, false
 	}

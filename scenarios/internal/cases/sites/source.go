@@ -4,6 +4,7 @@ import (
 	"io/fs"
 	"maps"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -77,11 +78,11 @@ func OfFiles(files []string, textOf func(file string) []byte) *Source {
 	return s
 }
 
-var moduleVersion = lazyPattern{text: `@[^/]*`}
+var moduleVersion = regexp.MustCompile(`@[^/]*`)
 
 // importPath returns the package in a directory.
 func (s *Source) importPath(dir string) string {
-	return moduleVersion.get().ReplaceAllString(strings.TrimPrefix(dir, s.root), "")
+	return moduleVersion.ReplaceAllString(strings.TrimPrefix(dir, s.root), "")
 }
 
 // linesOf returns the lines of all declarations in a package.

@@ -210,10 +210,6 @@ func (n *notice) diagnose() (cause string, advice []string) {
 	case len(loops) > 0 && (isLarge(time.Duration(countOf(n.Pollers))*pointCost) || n.isMostlyIn(loops[0].own())):
 		advice = []string{fmt.Sprintf("if %s is in a loop that polls or retries, make that loop wait for a channel "+
 			"or a timer", loops[0].own())}
-		if n.HasIdleLoops {
-			advice = append(advice, "or set Cluster.Edition to 2, under which a loop around a select with an empty "+
-				"default is cheap")
-		}
 		return "polling", advice
 	case countOf(n.crowd()) >= runawayGoroutines:
 		advice = []string{fmt.Sprintf("%s may have run away: look for a request that is forwarded in a circle, or for "+
@@ -225,9 +221,6 @@ func (n *notice) diagnose() (cause string, advice []string) {
 	case hasManyEvents && kinds[0] == Timer && len(timers) > 0:
 		advice = []string{fmt.Sprintf("lengthen the interval of the timer at %s, if the program has a setting for it",
 			timers[0])}
-		if wait := medianWait(timers[0].samples); !n.PollsCheaply && 0 < wait && wait < time.Millisecond/2 {
-			advice = append(advice, "or set Cluster.Edition to 2, under which such a timer fires once a millisecond")
-		}
 		return "timers", advice
 	case len(lines) > 0 && share(lines[0], n.CPU) >= 50:
 		return "computing", []string{fmt.Sprintf("make the work at %s cheaper for this test, or turn it off", lines[0])}

@@ -60,9 +60,6 @@ type Profile struct {
 	// Pollers has one for each loop in which goroutines have not waited for so long that the kernel has suspended them.
 	// It counts their scheduling points.
 	Pollers []Sample
-	// PollsCheaply is set if the run has the cheap polling of edition 2. HasIdleLoops is set if it has not, and
-	// the change would suspend one of the loops.
-	PollsCheaply, HasIdleLoops bool
 	// FromFlags is set if the flags of "schism maelstrom" describe the test, which then has no code to change.
 	FromFlags bool
 	// HasOneServer is set if the server has no peers, and LimitsGoroutines if the test bounds its goroutines.

@@ -69,19 +69,3 @@ func (b *Binary) Save(name string, content []byte) (string, error) {
 	file := filepath.Join(filepath.Dir(b.File), name+"-"+cachedir.Hash(content))
 	return file, os.WriteFile(file, content, 0o666)
 }
-
-// replaceEntry writes a file of the cache, of which a concurrent reader sees all or nothing. Only the user can read it.
-// The package wholefile would add an initializer to client programs, and so change the runs of their older cases.
-func replaceEntry(name string, content []byte) error {
-	draft, err := os.CreateTemp(filepath.Dir(name), cachedir.Draft)
-	if err != nil {
-		return err
-	}
-	defer os.Remove(draft.Name())
-
-	_, err = draft.Write(content)
-	if err := errors.Join(err, draft.Close()); err != nil {
-		return err
-	}
-	return os.Rename(draft.Name(), name)
-}

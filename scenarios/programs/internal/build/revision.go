@@ -15,6 +15,7 @@ import (
 
 	"schism/scenarios/cachedir"
 	"schism/scenarios/programs/internal/newlogs"
+	"schism/scenarios/wholefile"
 )
 
 // revision holds the Go files of a binary that the user can edit: all outside the toolchain and the module cache. They
@@ -110,7 +111,7 @@ func (b *Binary) keepSource() {
 	}
 
 	text, _ := json.Marshal(files)
-	_ = replaceEntry(entry, text)
+	_ = wholefile.Replace(entry, text)
 }
 
 // keptSource returns the files with the given hash from the cache, or nil. It removes a damaged entry.
@@ -173,7 +174,7 @@ func (b *Binary) RecordFailures(runs []string) {
 	for _, run := range runs {
 		lines = slices.Insert(lines, 0, identity+" "+run+"\n")
 	}
-	_ = replaceEntry(entry, []byte(strings.Join(lines[:min(len(lines), maxFailures)], "")))
+	_ = wholefile.Replace(entry, []byte(strings.Join(lines[:min(len(lines), maxFailures)], "")))
 }
 
 // SourceOfFailure returns the identity of the source with which a run has last failed, or else head.

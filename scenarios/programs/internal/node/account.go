@@ -98,7 +98,6 @@ func (a *account) EndProfile() (profile expense.Profile) {
 	a.isProfiling = false
 	profile.FromFlags = a.run.FromFlags
 	profile.HasOneServer = len(a.run.Servers) == 1
-	profile.PollsCheaply = a.run.CheapPolling
 	lists := map[wire.SampleKind]*[]expense.Sample{wire.OfCPU: &profile.CPU, wire.OfTimer: &profile.Timers,
 		wire.OfGoroutines: &profile.Goroutines, wire.OfPolling: &profile.Pollers}
 	for _, p := range a.running {
@@ -112,10 +111,6 @@ func (a *account) EndProfile() (profile expense.Profile) {
 			}
 			s := wire.SampleOf(r)
 			*lists[s.Kind] = append(*lists[s.Kind], p.sampleOf(s))
-			if s.Kind == wire.OfPolling && !p.run.CheapPolling && len(s.Stack) > 0 &&
-				p.program.Binary.IsIdleLoop(s.Stack[0].File, s.Stack[0].Line) {
-				profile.HasIdleLoops = true
-			}
 		}
 	}
 	return profile

@@ -57,7 +57,7 @@ func (p *process) backOff(prompt int) time.Duration {
 // cause no endless series.
 func (p *process) expectedDelay() time.Duration {
 	switch {
-	case !p.run.BacksOff || p.diskFailed || p.terminating:
+	case p.diskFailed || p.terminating:
 		return restartDelay
 	case p.announcedExit:
 		return p.backOff(promptAnnouncedExits)

@@ -64,7 +64,7 @@ func (t *directTransport) step(_ sim.Time, ev *sim.Event, out *sim.Effects, next
 		if r == nil {
 			t.reopenWindow()
 		}
-		if r != nil && t.run.BoundsStops && t.run.idlesAtStops() {
+		if r != nil && t.run.idlesAtStops() {
 			t.keepIdle(ev.From)
 		}
 	}
@@ -75,11 +75,11 @@ func (t *directTransport) step(_ sim.Time, ev *sim.Event, out *sim.Effects, next
 }
 
 // reopenWindow lets the server continue a reply that has filled the window. A kernel would send its update earlier,
-// but that message would change the runs whose replies fit. The server never sends beyond the window, so a segment
-// ends at each multiple of its size.
+// but most replies fit, and need no such message. The server never sends beyond the window, so a segment ends at each
+// multiple of its size.
 func (t *directTransport) reopenWindow() {
 	isFull := len(t.received) > 0 && len(t.received)%wire.WindowSize == 0
-	if isFull && t.run.ReadsLargeReplies {
+	if isFull {
 		t.out.SendOn(t.channel, &segment{op: wire.Window, number: wire.WindowSize})
 	}
 }
@@ -118,8 +118,8 @@ func (t *directTransport) connect() {
 
 // nextPort returns the ephemeral port for a new connection.
 func (t *directTransport) nextPort() uint16 {
-	if t.lastPort == 0 && !t.run.Legacy {
-		t.lastPort = t.run.portOffset(t.drawSeed())
+	if t.lastPort == 0 {
+		t.lastPort = portOffset(t.drawSeed())
 	}
 	t.lastPort++
 	return uint16(wire.FirstPort + t.lastPort%wire.Ports)

@@ -18,7 +18,7 @@ type Request struct {
 	Number     sim.Token
 	Server, Op string
 	Servers    []string
-	// IsPinned forbids a redirect to another server. The other requests keep the bytes that saved cases have had.
+	// IsPinned forbids a redirect to another server.
 	IsPinned bool `json:",omitempty"`
 }
 

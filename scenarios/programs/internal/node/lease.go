@@ -77,10 +77,7 @@ func (p *process) noteHolderExit(r wire.Record) string {
 	if m == nil || !isError || p.terminating || p.announcedExit || p.program.MayExit || !m.HasHeld(v, p.id) {
 		return ""
 	}
-	if m.HolderFailed(v.Now()) && m.HoldersMayFail {
-		p.run.Notice("holders keep exiting with an error in runs without faults: check whether they can renew their " +
-			"lease, or set Program.MayExit if they exit by design")
-	}
+	m.HolderFailed(v.Now())
 	if !m.KeepsFailing() {
 		return ""
 	}

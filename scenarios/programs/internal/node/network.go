@@ -54,12 +54,7 @@ func dotted(h int64) string {
 }
 
 // portOffset returns the place in the range of ephemeral ports at which a process with the given seed begins.
-func (r *Run) portOffset(seed sim.Digest) int64 {
-	if r.Legacy {
-		return 0
-	}
-	return int64(seed.MixString("port") % wire.Ports)
-}
+func portOffset(seed sim.Digest) int64 { return int64(seed.MixString("port") % wire.Ports) }
 
 // channel holds the state of a connection that must outlast the processes at its ends.
 type channel struct {
@@ -268,7 +263,7 @@ func (p *process) transmitOn(c *connection, r wire.Record) {
 // write sends data, perhaps in two segments, so that the receiver gets a short read.
 func (b *base) write(channel sim.ChanID, data []byte) {
 	v := b.host.View()
-	if peer := v.OtherEnd(b.id, channel); v.Paused(peer) && b.host.Reaches(peer) && !b.run.Legacy {
+	if peer := v.OtherEnd(b.id, channel); v.Paused(peer) && b.host.Reaches(peer) {
 		_, other := b.ends(channel)
 		other.queued = other.queued || v.OtherEnd(peer, channel) != 0
 	}

@@ -71,11 +71,9 @@ func (r *Run) ListInterruptions() {
 
 // selectInterruptions adds the records that decide the switches and delays of this incarnation to the first frame.
 func (p *process) selectInterruptions() {
-	rules := wire.SchedulingRules{Keyed: p.run.KeyedDraws, AllChanges: p.run.StallsAtAllChanges,
-		CheapPolling: p.run.CheapPolling, MaxPollers: int64(p.run.MaxPollers), HidesLayout: p.run.HidesLayout}
+	rules := wire.SchedulingRules{MaxPollers: int64(p.run.MaxPollers), HidesLayout: p.run.HidesLayout}
 	rules.ReportsChanges = p.run.Setting(recorded.ReadBack) == "true" && !p.id.IsClient()
 	if p.observation != nil && p.observation.MaxChanges > 0 && !p.id.IsClient() {
-		rules.AllChanges = true
 		rules.ReportsChanges = true
 	}
 	switch {

@@ -12,11 +12,9 @@ import (
 type Offsets int
 
 const (
-	// DistinctOffsets are DrawnOffsets, with 1 ns more where two would be equal. They are the default, since a
+	// DistinctOffsets are drawn below 1 µs, with 1 ns more where two would be equal. They are the default, since a
 	// system that assumes synchronized clocks could fail with greater ones.
 	DistinctOffsets Offsets = iota
-	// DrawnOffsets are below 1 µs, and independent. Two of five servers have the same one in 1 % of the runs.
-	DrawnOffsets
 	// SpreadOffsets add spreadStep from server to server, for programs that seed from microseconds or milliseconds.
 	// Servers with a lease always have that step.
 	SpreadOffsets
@@ -36,9 +34,6 @@ func (p *process) clockOffset(seed sim.Digest) time.Duration {
 		offset += time.Duration(p.id.Number()-1) * (time.Second + spreadStep)
 	case p.run.Offsets == SpreadOffsets || p.run.Lease != nil:
 		offset += time.Duration(p.id.Number()-1) * spreadStep
-	}
-	if p.run.Offsets == DrawnOffsets {
-		return offset
 	}
 	return p.run.starts.claim(p.host.View().Now(), offset)
 }

@@ -15,7 +15,7 @@ const repairGrace = time.Second
 // which continues with a wrong state has time to show it.
 func (p *process) awaitRepair() {
 	now := p.host.View().Now()
-	if !p.run.Legacy && !p.id.IsClient() && !p.volume.Damaged && now < p.run.Healed.Add(repairGrace) {
+	if !p.id.IsClient() && !p.volume.Damaged && now < p.run.Healed.Add(repairGrace) {
 		d := max(0, p.run.Healed.Sub(now)) + time.Millisecond
 		p.repairAt = now.Add(d)
 		if p.run.mustPoll(now) {
@@ -33,7 +33,7 @@ func (r *Run) mustPoll(now sim.Time) bool { return now < r.Healed && r.Setting(r
 // The end of a sync is left to the volume, which must learn of it.
 func (p *process) isRepairOverdue(ev *sim.Event) bool {
 	isSync := ev.Kind == sim.Synced || ev.Kind == sim.SyncFailed
-	return p.run.RepairsOnTime && !p.isSpared && p.repairAt != 0 && p.host.View().Now() > p.repairAt && !isSync
+	return !p.isSpared && p.repairAt != 0 && p.host.View().Now() > p.repairAt && !isSync
 }
 
 // repair handles the timer of awaitRepair, which is early if the node's clock is fast.

@@ -73,7 +73,7 @@ type shutdown struct {
 func (p *process) HangAliases() []string { return p.hangAliases }
 
 // IsStopping is for [classify.IsStopping], and for package checker.
-func (p *process) IsStopping() bool { return p.run.AwaitsStops && p.isOrdered && p.child != nil }
+func (p *process) IsStopping() bool { return p.isOrdered && p.child != nil }
 
 // StopEnd is for [classify.StopEndOf].
 func (p *process) StopEnd() classify.StopEnd {
@@ -91,7 +91,7 @@ func (r *Run) idlesAtStops() bool { return r.Setting(recorded.IdleAtStops) == "t
 
 // stopsWithin returns the bound on the stop of the process, or 0 if it has none.
 func (p *process) stopsWithin() time.Duration {
-	if !p.run.BoundsStops || !classify.IsServer(p.id) {
+	if !classify.IsServer(p.id) {
 		return 0
 	}
 	return p.program.StopsWithin

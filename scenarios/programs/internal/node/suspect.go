@@ -66,7 +66,7 @@ func (p *process) ignores(meets func(arrival) bool) bool {
 // suspect records the process as a suspect if it may hang. If isEnding is set, it takes no further step, so its
 // goroutines can be seen.
 func (p *process) suspect(isEnding bool) {
-	if !p.run.ExaminesEnded || p.child == nil || !classify.IsServer(p.id) || p.terminating || p.volume.Damaged {
+	if p.child == nil || !classify.IsServer(p.id) || p.terminating || p.volume.Damaged {
 		return
 	}
 

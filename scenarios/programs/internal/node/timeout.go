@@ -85,7 +85,6 @@ func (p *process) hear(c *connection) {
 // awaitAcknowledgment follows the sending of data or a FIN.
 func (p *process) awaitAcknowledgment(c *connection) {
 	switch {
-	case p.run.Legacy:
 	case p.reaches(c.peer):
 		p.hear(c)
 	case c.retry == 0:

@@ -28,7 +28,7 @@ func (r *Reader) mayHaveNoValue(a *node.Attempt, in model.Request, isError bool)
 		return r.Model != "bank" // accounts have a balance from the start
 	}
 	isFinal := in.Server != ""
-	if r.Set.KnowsFrames && !isFinal && !slices.Contains(r.recovered, a.Server) { // it may still be loading
+	if !isFinal && !slices.Contains(r.recovered, a.Server) { // it may still be loading
 		return false
 	}
 	return a.Began >= r.Healed && (!isError || r.servers[a.Server].acknowledges) && r.mayBeGone(a, in)
@@ -36,7 +36,7 @@ func (r *Reader) mayHaveNoValue(a *node.Attempt, in model.Request, isError bool)
 
 // mayBeGone reports whether a correct server may lack a value for the key of a read.
 func (r *Reader) mayBeGone(a *node.Attempt, in model.Request) bool {
-	if !r.Set.KnowsFrames || r.Promises == nil || r.Model == "queue" {
+	if r.Promises == nil || r.Model == "queue" {
 		return r.keys[in.Key].mayBeRemoved
 	}
 	owed, _ := r.Promises.Owed()
@@ -62,7 +62,7 @@ func (r *Reader) mayBeGone(a *node.Attempt, in model.Request) bool {
 
 // noteGuess records that a reply counts as "no value" although it may be an error, so that no violation rests on it.
 func (r *Reader) noteGuess(a *node.Attempt, in model.Request, shape string) {
-	if !r.Set.KnowsFrames || r.Promises == nil || !r.keys[in.Key].hadValue {
+	if r.Promises == nil || !r.keys[in.Key].hadValue {
 		return
 	}
 	if r.Promises.Guesses == nil {

@@ -232,7 +232,7 @@ func (r *Reader) isAnswer(a *node.Attempt, key, shape string) bool {
 func (r *Reader) isTruncated(shape string) bool {
 	hasNoBody := shape != "" && shape == statusOf(shape)
 	isError := has(r.Set.Errors, shape) || slices.Contains(r.errorsOfUpdates, shape)
-	return r.SeesDamage && !isError && (hasNoBody || r.Set.isCutOff(shape))
+	return !isError && (hasNoBody || r.Set.isCutOff(shape))
 }
 
 // noteAnswer records the guess that a reply is no error.

@@ -24,12 +24,6 @@ type Reader struct {
 	IsDeclared func(a *node.Attempt) bool
 	// Successes and Errors hold the shapes of these fields of programs.Replies.
 	Successes, Errors []string
-	// SeesDamage is the value of recorded.DamagedReplies.
-	SeesDamage bool
-	// MasksWords is the value of recorded.MaskedWords.
-	MasksWords bool
-	// CutsReplies is set in a run without recorded.LargeReplies.
-	CutsReplies bool
 	// Healed and Notice are those of the run. Promises is nil unless the run has a ready workload.
 	Healed   sim.Time
 	Notice   func(text string)
@@ -99,7 +93,7 @@ func (r *Reader) Interpret(a *node.Attempt, history []sim.Op) *attempts.Unknown 
 
 // IsError implements [node.Replies].
 func (r *Reader) IsError(reply string) bool {
-	shape := r.plainShape(reply)
+	shape := Of(reply)
 	return r.Set != nil && r.isUsual(shape) && !has(r.Successes, shape) && !has(r.Set.Ambiguous, shape)
 }
 
@@ -151,7 +145,7 @@ func (r *Reader) interpretRead(a *node.Attempt, in model.Request, shape string) 
 	isEmpty := a.Outcome == sim.OK && r.contentOf(a) == empty
 	isAmbiguous := has(s.Ambiguous, shape)
 	isError := has(s.Errors, shape) || has(s.Dropped, shape)
-	mayBeAnswer := s.KnowsFrames && s.mayBeValue(shape) && !has(r.Errors, shape)
+	mayBeAnswer := s.mayBeValue(shape) && !has(r.Errors, shape)
 	switch {
 	case !s.HasValues, isEmpty && len(s.Absent)+len(s.Ambiguous) == 0, isEmpty && has(s.Absent, shape):
 	case has(s.Absent, shape):
@@ -231,7 +225,7 @@ func (r *Reader) answerFor(a *node.Attempt, in model.Request, shape string) stri
 	switch {
 	case has(r.Errors, shape):
 		return "Replies.Errors lists it"
-	case len(r.Successes) > 0 && (!r.Set.KnowsFrames || !asksForValue(in) || r.looksLikeError(a, in.Key, shape)):
+	case len(r.Successes) > 0 && (!asksForValue(in) || r.looksLikeError(a, in.Key, shape)):
 		return "Replies.Successes lacks it"
 	}
 	return ""
@@ -248,7 +242,7 @@ func (r *Reader) looksLikeError(a *node.Attempt, key, shape string) bool {
 	value := textOf(replyOf(a))
 	written := r.written(key)
 	isSentence := hasWords(shape) && strings.Contains(value, " ")
-	isWord := r.SeesDamage && !isNull(value) && !r.Set.isDamaged(shape, value, written)
+	isWord := !isNull(value) && !r.Set.isDamaged(shape, value, written)
 	isMessage := (isSentence || isWord) && !r.Set.isCutOff(shape) && !namesValue(value, written)
 	return hasErrorStatus(shape) || slices.Contains(r.errorsOfUpdates, shape) || isMessage
 }

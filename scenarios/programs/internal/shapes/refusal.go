@@ -83,7 +83,7 @@ func (r *Reader) isProbablyRefused(a *node.Attempt, in model.Request, shape stri
 	if r.Set == nil || in.Do == "" || !isUpdate(in) {
 		return false
 	}
-	if r.Set.KnowsFrames && has(r.Set.Refused[in.Do], shape) {
+	if has(r.Set.Refused[in.Do], shape) {
 		return r.duties[duty{a.Server, in.Do}].refusesSince(a.Began)
 	}
 	return r.servers[a.Server].refusesSince(a.Began) && (has(r.Set.Refusals, shape) || has(r.Set.Dropped, shape))

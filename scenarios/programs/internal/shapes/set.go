@@ -31,8 +31,7 @@ type Set struct {
 	// acknowledged no update, and that probably mean that an update has no effect.
 	Errors   []string `json:"errors,omitempty"`
 	Refusals []string `json:"refusals,omitempty"`
-	// KnowsFrames is set unless a release has learned the set in which a damaged value was a doubt. Such a set lacks
-	// the following fields, and its runs keep the rules of that release.
+	// KnowsFrames is set by [Learn]. A stored set without it lacks the following fields, and must be learned anew.
 	KnowsFrames bool `json:"framed,omitempty"`
 	// Refused maps the name of an update to its probable refusals by servers that acknowledge other updates, as
 	// followers do that forward enqueues, but no dequeues.
@@ -43,18 +42,15 @@ type Set struct {
 	Garbled []string `json:"garbled,omitempty"`
 }
 
-// Covers reports whether each shape of other has the same meaning in s. It ignores the fields that s predates.
+// Covers reports whether each shape of other has the same meaning in s.
 func (s *Set) Covers(other *Set) bool {
 	pairs := [][2][]string{{s.Dropped, other.Dropped}, {s.Absent, other.Absent}, {s.Ambiguous, other.Ambiguous},
-		{s.Errors, other.Errors}, {s.Refusals, other.Refusals}}
+		{s.Errors, other.Errors}, {s.Refusals, other.Refusals}, {s.Frames, other.Frames}, {s.Garbled, other.Garbled}}
 	for name, shapes := range other.Done { // order: all pairs must match
 		pairs = append(pairs, [2][]string{s.Done[name], shapes})
 	}
-	if s.KnowsFrames {
-		pairs = append(pairs, [2][]string{s.Frames, other.Frames}, [2][]string{s.Garbled, other.Garbled})
-		for name, shapes := range other.Refused { // order: all pairs must match
-			pairs = append(pairs, [2][]string{s.Refused[name], shapes})
-		}
+	for name, shapes := range other.Refused { // order: all pairs must match
+		pairs = append(pairs, [2][]string{s.Refused[name], shapes})
 	}
 
 	for _, pair := range pairs {

@@ -35,8 +35,6 @@ const (
 	// maxShape bounds the length of a shape, and maxReply the part of a reply that it is made from. That part has room
 	// for several copies of the largest value, since an acknowledgement may repeat the old and the new one.
 	maxShape, maxReply = 300, 8 << 20
-	// formerMaxReply is maxReply without recorded.LargeReplies.
-	formerMaxReply = 1 << 20
 )
 
 // keys lists the names of keys and accounts that have no digit.

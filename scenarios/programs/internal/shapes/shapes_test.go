@@ -173,12 +173,12 @@ func TestInterpret(t *testing.T) {
 		{written + "n1 read x -> 200 \x00", "200 ok", "ok"},
 		{written + "n1 read x -> 200 no leader", "200 ok", "unknown"},
 		{written + "n1 read x -> 404 gone", "200 ok", "unknown, probably ok, asks"},
-		{written + "n1 read x -> 200 ???", "200 ok", "unknown, probably ok, asks"},
+		{written + "n1 read x -> 200 ???", "200 ok", "unknown"},
 		{written + "n1 read x -> 500 ", "200 ok", "unknown, probably ok, asks"},
 		{written + "n1 read x -> 200 null", "200 ok", "unknown, probably ok, asks"},
 		{written + "n1 write x 1.2 -> 200 busy; n1 read x -> 200 busy", "200 ok", "unknown"},
 		{written + "n1 read x -> unparsed 200 \x00", "200 ok", "ok"},
-		{written + `n1 read x -> unparsed 200 {"value":"1.`, "200 ok", "unknown, probably ok, asks"},
+		{written + `n1 read x -> unparsed 200 {"value":"1.`, "200 ok", "ok"},
 		{written + "n1 read x -> unparsed 200 try later", "", "unknown"},
 		{written + "n1 delete x -> 200 ok; n2 read x -> 500 ", "200 ok", "unknown"},
 		{written + "n1 read x -> 404 listed", "", "unknown"},
@@ -257,46 +257,44 @@ func TestDamagedValuesAreAnswers(t *testing.T) {
 
 func TestOnlyDamageKeepsAReadFromBeingAnError(t *testing.T) {
 	const bare, object = "200 #", `200 {"value":"#"}`
-	for _, tt := range []struct{ frame, earlier, reply, before, want string }{
-		{bare, "", "200 LOADING", "asks", "error"},
-		{bare, "", `200 {"state":"loading"}`, "asks", "error"},
-		{bare, "", "200 -1", "asks", "error"},
-		{bare, "", "200 still loading", "error", "error"},
-		{bare, "", "200 null", "asks", "asks"},
-		{bare, "", "200 <nil>", "asks", "asks"},
-		{bare, "", "200 {}", "asks", "asks"},
-		{bare, "", "404 gone", "asks", "asks"},
-		{bare, "", "203 MS4x", "asks", "asks"},
-		{bare, "", "200 ", "answer", "answer"},
-		{object, "", "200 ", "asks", "answer"},
-		{object, "", "204 ", "asks", "asks"},
-		{object, "", `unparsed 200 {"val`, "asks", "answer"},
-		{object, "", `unparsed 200 {"value":"1.`, "asks", "answer"},
-		{object, "200 ", "200 ", "error", "error"},
+	for _, tt := range []struct{ frame, earlier, reply, want string }{
+		{bare, "", "200 LOADING", "error"},
+		{bare, "", `200 {"state":"loading"}`, "error"},
+		{bare, "", "200 -1", "error"},
+		{bare, "", "200 still loading", "error"},
+		{bare, "", "200 null", "asks"},
+		{bare, "", "200 <nil>", "asks"},
+		{bare, "", "200 {}", "asks"},
+		{bare, "", "404 gone", "asks"},
+		{bare, "", "203 MS4x", "asks"},
+		{bare, "", "200 ", "answer"},
+		{object, "", "200 ", "answer"},
+		{object, "", "204 ", "asks"},
+		{object, "", `unparsed 200 {"val`, "answer"},
+		{object, "", `unparsed 200 {"value":"1.`, "answer"},
+		{object, "200 ", "200 ", "error"},
 	} {
 		t.Run(tt.frame+" "+tt.reply, func(t *testing.T) {
 			set := &Set{Done: map[string][]string{"write": {"200 ok"}}, HasValues: true, Absent: []string{"404 none"},
 				KnowsFrames: true, Frames: []string{tt.frame}}
-			for seesDamage, want := range map[bool]string{false: tt.before, true: tt.want} {
-				var notice string
-				r := &Reader{Set: set, Model: "kv", Successes: OfList("200 ok"), SeesDamage: seesDamage,
-					Notice: func(text string) { notice = text }}
-				write := attemptOf("n1 write x 1.1 -> 200 ok", 0)
-				r.Interpret(&write, nil)
-				if tt.earlier != "" {
-					r.Interpret(new(attemptOf("n1 write x 1.2 -> "+tt.earlier, 1)), nil)
-				}
+			var notice string
+			r := &Reader{Set: set, Model: "kv", Successes: OfList("200 ok"),
+				Notice: func(text string) { notice = text }}
+			write := attemptOf("n1 write x 1.1 -> 200 ok", 0)
+			r.Interpret(&write, nil)
+			if tt.earlier != "" {
+				r.Interpret(new(attemptOf("n1 write x 1.2 -> "+tt.earlier, 1)), nil)
+			}
 
-				u := r.Interpret(new(attemptOf("n1 read x -> "+tt.reply, 2)), []sim.Op{{Input: write.Op}})
-				got := "asks"
-				if u == nil {
-					got = "answer"
-				} else if u.Doubt == nil {
-					got = "error"
-				}
-				if got != want || (notice == "") != (got == "asks") {
-					t.Errorf("with the correction %v: got %q and the notice %q, want %q", seesDamage, got, notice, want)
-				}
+			u := r.Interpret(new(attemptOf("n1 read x -> "+tt.reply, 2)), []sim.Op{{Input: write.Op}})
+			got := "asks"
+			if u == nil {
+				got = "answer"
+			} else if u.Doubt == nil {
+				got = "error"
+			}
+			if got != tt.want || (notice == "") != (got == "asks") {
+				t.Errorf("got %q and the notice %q, want %q", got, notice, tt.want)
 			}
 		})
 	}

@@ -31,27 +31,19 @@ func (r *Reader) shapeOf(a *node.Attempt, in model.Request) string {
 	})
 }
 
-// plainShape is [Of] under the settings of the run.
-func (r *Reader) plainShape(reply string) string {
-	if r.CutsReplies {
-		reply = reply[:min(len(reply), formerMaxReply)]
-	}
-	return Of(reply)
-}
-
 // hasAmounts reports whether the values of the model are numbers, of which 0 often has a meaning.
 func (r *Reader) hasAmounts() bool { return r.Model == "counter" || r.Model == "bank" }
 
 // shapeWith returns a known shape that a reply has if some of the words vary, or else its plain shape.
 func (r *Reader) shapeWith(reply string, words func() []string) string {
-	plain := r.plainShape(reply)
-	if !r.MasksWords || r.isKnown(plain) {
+	plain := Of(reply)
+	if r.isKnown(plain) {
 		return plain
 	}
 
 	spans := occurrences(reply, words())
 	for subset := 1; subset < 1<<min(len(spans), maxOccurrences); subset++ {
-		if shape := r.plainShape(masked(reply, spans, subset)); r.isKnown(shape) {
+		if shape := Of(masked(reply, spans, subset)); r.isKnown(shape) {
 			return shape
 		}
 	}
@@ -123,8 +115,8 @@ func masked(reply string, spans []span, subset int) string {
 func (r *Reader) hasWrittenWord(a *node.Attempt) bool {
 	out := replyOf(a)
 	isReturned := func(value string) bool { return value == out.Value || slices.Contains(out.Values, value) }
-	return r.MasksWords && slices.ContainsFunc(r.written(requestOf(a.Op).Key), isReturned) &&
-		!r.isWithoutValue(r.plainShape(a.Reply))
+	return slices.ContainsFunc(r.written(requestOf(a.Op).Key), isReturned) &&
+		!r.isWithoutValue(Of(a.Reply))
 }
 
 // usedKeys returns the key of each operation so far.

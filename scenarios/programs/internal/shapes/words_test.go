@@ -12,41 +12,39 @@ func TestWordsWorkAsKeysAndValues(t *testing.T) {
 		HasValues: true, Absent: []string{"500 key # not found"}, Errors: []string{"200 busy", "503 no leader for #"},
 		KnowsFrames: true, Frames: []string{"200 #"}}
 	const blue = "n1 write color blue -> 200 blue; "
-	for _, tt := range []struct{ lines, want, before string }{
-		{"n1 write x blue -> 200 blue", "ok", "doubt"},
-		{"n1 write x 0 -> 200 0", "ok", "doubt"},
-		{blue + "n1 write color blue -> 200 blue", "ok", "doubt"},
-		{"n1 write ok ok -> 200 ok ok", "ok", "doubt"},
+	for _, tt := range []struct{ lines, want string }{
+		{"n1 write x blue -> 200 blue", "ok"},
+		{"n1 write x 0 -> 200 0", "ok"},
+		{blue + "n1 write color blue -> 200 blue", "ok"},
+		{"n1 write ok ok -> 200 ok ok", "ok"},
 		{`n1 write key red -> 200 red; n1 write key value -> 200 {"key":"key","value":"value","was":"red"}`,
-			"ok", "doubt"},
-		{`n1 write x "sky blue" -> 200 sky blue; n1 read x -> 200 sky blue`, "ok", "doubt"},
-		{blue + "n1 read color -> 500 key color not found", "ok", "unknown"},
-		{"n1 read not -> 500 key not not found", "ok", "unknown"},
-		{"n1 write leader no -> 503 no leader for leader", "usual", "unknown"},
-		{"n1 write x busy -> 200 busy", "usual", "usual"},
-		{"n1 write x busy -> 200 ok busy; n2 read x -> 200 busy", "usual", "usual"},
-		{"n1 write x full -> 200 disk full", "doubt", "doubt"},
-		{"n1 write x fail -> 200 failed", "doubt", "doubt"},
+			"ok"},
+		{`n1 write x "sky blue" -> 200 sky blue; n1 read x -> 200 sky blue`, "ok"},
+		{blue + "n1 read color -> 500 key color not found", "ok"},
+		{"n1 read not -> 500 key not not found", "ok"},
+		{"n1 write leader no -> 503 no leader for leader", "usual"},
+		{"n1 write x busy -> 200 busy", "usual"},
+		{"n1 write x busy -> 200 ok busy; n2 read x -> 200 busy", "usual"},
+		{"n1 write x full -> 200 disk full", "doubt"},
+		{"n1 write x fail -> 200 failed", "doubt"},
 	} {
-		for masks, want := range map[bool]string{true: tt.want, false: tt.before} {
-			r := &Reader{Set: set, Model: "kv", MasksWords: masks, Notice: func(string) {}}
-			var history []sim.Op
-			var got string
-			for i, line := range strings.Split(tt.lines, "; ") {
-				a := attemptOf(line, i)
-				history = append(history, sim.Op{Input: a.Op})
-				switch u := r.Interpret(&a, history); {
-				case u != nil && u.IsUsual:
-					got = "usual"
-				case u != nil && u.Doubt != nil:
-					got = "doubt"
-				default:
-					got = a.Outcome.String()
-				}
+		r := &Reader{Set: set, Model: "kv", Notice: func(string) {}}
+		var history []sim.Op
+		var got string
+		for i, line := range strings.Split(tt.lines, "; ") {
+			a := attemptOf(line, i)
+			history = append(history, sim.Op{Input: a.Op})
+			switch u := r.Interpret(&a, history); {
+			case u != nil && u.IsUsual:
+				got = "usual"
+			case u != nil && u.Doubt != nil:
+				got = "doubt"
+			default:
+				got = a.Outcome.String()
 			}
-			if got != want {
-				t.Errorf("%s, with MasksWords %v: got %s, want %s", tt.lines, masks, got, want)
-			}
+		}
+		if got != tt.want {
+			t.Errorf("%s: got %s, want %s", tt.lines, got, tt.want)
 		}
 	}
 }

@@ -203,7 +203,7 @@ func (q *search) weigh(r *Root, w *waiter, links []link) {
 
 	if !q.isSignOfHang(r, w, links) {
 		r.Evidence = programio.NoEvidence
-		// No release has named another lone sender, so a finding for a real hang at its line must not match a leak.
+		// A finding for a real hang at the line of another lone sender must not match a leak.
 		if links == nil && w.Number != mainGoroutine && w.Parent != mainGoroutine && !w.isHandler() {
 			r.Aliases = nil
 		}

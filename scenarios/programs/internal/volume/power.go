@@ -79,7 +79,7 @@ func (v *Volume) LosePower(loss sim.PowerLoss) {
 			v.store(c.Record)
 		}
 	}
-	v.Size = v.space(v.durable)
+	v.Size = v.durable.Used
 }
 
 // sequences returns the sequences that c belongs to. A truncation is ordered with the writes to its file, and on ext4

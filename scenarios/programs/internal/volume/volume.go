@@ -33,8 +33,6 @@ type Config struct {
 	Chooser sim.Chooser
 	// Files maps the clean absolute paths of the initial files to their content. A directory has a slash at its end.
 	Files map[string]string
-	// Legacy selects version 1 of the host, on which holes take space.
-	Legacy bool
 	Rules
 }
 
@@ -134,16 +132,9 @@ func (v *Volume) format() {
 }
 
 func (v *Volume) replace(t *fstree.Tree) {
-	v.durable, v.pending, v.dirty, v.flaws, v.Size = t, nil, 0, nil, v.space(t)
+	v.durable, v.pending, v.dirty, v.flaws, v.Size = t, nil, 0, nil, t.Used
 	v.journal = journal{inodes: map[int64]logged{}}
 	v.stranded = nil
-}
-
-func (v *Volume) space(t *fstree.Tree) int64 {
-	if v.config.Legacy {
-		return t.Sizes
-	}
-	return t.Used
 }
 
 // Used implements [sim.Volume].
@@ -199,7 +190,7 @@ func (v *Volume) Apply(r wire.Record) {
 
 // setAttributes makes attributes durable at once. Pending writes must not bring back an earlier modification time.
 func (v *Volume) setAttributes(r wire.Record) {
-	if n := v.durable.Inodes[r.A]; n != nil && n.Is(fstree.Regular) && !v.config.Legacy {
+	if n := v.durable.Inodes[r.A]; n != nil && n.Is(fstree.Regular) {
 		for i := range v.pending {
 			if c := &v.pending[i]; c.A == r.A && (c.Op == wire.Write || c.Op == wire.Resize) {
 				c.C = r.C

@@ -14,7 +14,6 @@ import (
 func workers(t *testing.T, etcd programs.Dependency, args ...string) scenarios.Table {
 	etcd.Program.Package = "go.etcd.io/etcd/server/v3" // the other tests of this module have built that release
 	cluster := programs.Cluster{
-		Edition:      3,
 		Server:       programs.Program{Package: ".", Args: args},
 		Dependencies: []programs.Dependency{etcd},
 		Lease: &programs.Lease{Duration: ttl * time.Second, Holds: `has the lock`, Acts: ` works$`,

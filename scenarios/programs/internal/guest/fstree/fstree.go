@@ -31,8 +31,8 @@ type Tree struct {
 	Inodes map[int64]*Inode
 	// Last is the highest number of an inode so far.
 	Last int64
-	// Used is the space that the files with a name take, and Sizes the sum of their sizes, which includes holes.
-	Used, Sizes int64
+	// Used is the space that the files with a name take.
+	Used int64
 }
 
 // Inode is a file, a directory, a symbolic link or the name of a socket.
@@ -97,7 +97,7 @@ func (t *Tree) Apply(r wire.Record) {
 	if n == nil {
 		return
 	}
-	size, space := n.Size, n.Space()
+	space := n.Space()
 	switch r.Op {
 	case wire.Inode:
 		n.Attributes = attributesOf(r.B, r.C, r.Data)
@@ -126,7 +126,7 @@ func (t *Tree) Apply(r wire.Record) {
 		n.Bad = append(n.Bad, r.B)
 	}
 	if n.Links > 0 {
-		t.Sizes, t.Used = t.Sizes+n.Size-size, t.Used+n.Space()-space
+		t.Used += n.Space() - space
 	}
 }
 
@@ -155,7 +155,7 @@ func (t *Tree) count(dir, n *Inode, sign int) {
 	named := n.Links > 0
 	n.Links += sign
 	if named != (n.Links > 0) {
-		t.Sizes, t.Used = t.Sizes+int64(sign)*n.Size, t.Used+int64(sign)*n.Space()
+		t.Used += int64(sign) * n.Space()
 	}
 }
 

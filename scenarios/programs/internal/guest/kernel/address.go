@@ -174,7 +174,7 @@ func (k *Kernel) source(s *socket, to address) (from address, err errno) {
 	}
 	outside := !k.isLocal(to.host) && (!to.host.isNode() || k.isSolo)
 	k.noteDestination(s, to, outside)
-	if outside && (to.host.is6() || s.kind == syscall.SOCK_STREAM || k.legacy) || !s.speaks(to.host) {
+	if outside && (to.host.is6() || s.kind == syscall.SOCK_STREAM) || !s.speaks(to.host) {
 		return from, syscall.ENETUNREACH
 	}
 	if s.local.port == 0 {

@@ -6,7 +6,6 @@ import (
 	"syscall"
 
 	"schism/scenarios/programs/internal/guest/fstree"
-	"schism/scenarios/programs/internal/guest/wire"
 )
 
 // inodeCall handles the calls that take the path of an existing file. Owners and permissions are stored, but have no
@@ -116,9 +115,6 @@ func (k *Kernel) chmod(n *fstree.Inode, permissions uintptr) errno {
 
 // chown leaves an ID of -1 unchanged.
 func (k *Kernel) chown(n *fstree.Inode, owner, group uintptr) errno {
-	if k.legacy {
-		return 0
-	}
 	a := n.Attributes
 	if int32(owner) != -1 {
 		a.Owner = int64(uint32(owner))
@@ -150,7 +146,7 @@ func (k *Kernel) setTimes(n *fstree.Inode, times *[2]syscall.Timespec) errno {
 			*field = times[i].Nano()
 		}
 	}
-	if times != nil && times[1].Nsec == omit && (times[0].Nsec == omit || k.legacy) {
+	if times != nil && times[1].Nsec == omit && times[0].Nsec == omit {
 		return 0
 	}
 	return k.setAttributes(n, a)
@@ -163,8 +159,6 @@ func (k *Kernel) setAttributes(n *fstree.Inode, a fstree.Attributes) errno {
 		return syscall.EPERM
 	case isPseudo(n): // a device, a pipe or a socket
 		n.Attributes = a
-	case k.legacy:
-		k.change(wire.Record{Op: wire.Inode, A: n.Number, B: a.Mode, C: a.Modified})
 	default:
 		k.change(a.Record(n.Number))
 	}
@@ -173,7 +167,7 @@ func (k *Kernel) setAttributes(n *fstree.Inode, a fstree.Attributes) errno {
 
 // modified sets the modification time of n, for a change whose own record has no time.
 func (k *Kernel) modified(n *fstree.Inode) {
-	if a := n.Attributes; !k.legacy && (a.Modified != k.controls.wall || a.Changed != k.controls.wall) {
+	if a := n.Attributes; a.Modified != k.controls.wall || a.Changed != k.controls.wall {
 		a.Modified = k.controls.wall
 		k.setAttributes(n, a)
 	}
@@ -203,10 +197,6 @@ func (k *Kernel) stat(n *fstree.Inode) syscall.Stat_t {
 		if n == k.proc.descriptors {
 			st.Size = int64(len(k.openDescriptors()))
 		}
-	case k.legacy:
-		st.Blocks = (n.Size + 511) / 512
-		st.Atim = st.Mtim
-		st.Ctim = st.Mtim
 	case n.Is(fstree.Directory) && n.Links > 0:
 		st.Size = blockSize
 		st.Blocks = blockSize / 512

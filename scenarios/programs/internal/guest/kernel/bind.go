@@ -45,7 +45,7 @@ func (k *Kernel) inUse(s *socket) bool {
 
 func (k *Kernel) bind(s *socket, a address) errno {
 	switch {
-	case a.host.isGroup() && s.kind == syscall.SOCK_DGRAM && !k.legacy:
+	case a.host.isGroup() && s.kind == syscall.SOCK_DGRAM:
 		return k.unsupported(&Call{trap: syscall.SYS_BIND}, "multicast or broadcast")
 	case !k.isLocal(a.host):
 		return syscall.EADDRNOTAVAIL
@@ -85,7 +85,7 @@ func (k *Kernel) bindEphemeral(s *socket, a address, dial bool) errno {
 	for tries := range wire.Ports * 2 {
 		port := wire.FirstPort + k.nextPort%wire.Ports
 		k.nextPort = (k.nextPort + 1) % wire.Ports
-		if !k.legacy && tries < wire.Ports && dial != (port%2 == 0) || k.portOwners[port] != 0 {
+		if tries < wire.Ports && dial != (port%2 == 0) || k.portOwners[port] != 0 {
 			continue
 		}
 		if s.local = (address{host: a.host, port: port}); !s.isIP() {

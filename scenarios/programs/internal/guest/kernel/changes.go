@@ -15,8 +15,7 @@ type changingCall struct {
 	// noun names the call in stories.
 	noun string
 	// If lags is set, a goroutine can also lag before the call, and its handler calls [Kernel.beforeChange] once it
-	// has found that the call is about a file. The other calls are places only under [wire.SchedulingRules.AllChanges],
-	// because cases were saved while they were none.
+	// has found that the call is about a file. Before the other calls, it can only stall.
 	lags bool
 }
 
@@ -57,9 +56,6 @@ func changingCallOf(trap uintptr) *changingCall {
 	return nil
 }
 
-// changePlaces holds the parts of [wire.SchedulingRules] that are about changingCalls.
-type changePlaces struct{ areAll, areReported bool }
-
 // beforeChange may delay one of the changingCalls that lag.
 func (k *Kernel) beforeChange(trap uintptr) {
 	if k.served != nil {
@@ -73,10 +69,11 @@ func (k *Kernel) beforeChange(trap uintptr) {
 }
 
 // beforeCall may stall the calling goroutine if c is one of the changingCalls that do not lag. It runs before c has
-// looked at any file, since other goroutines can change the files during a stall.
+// looked at any file, since other goroutines can change the files during a stall. A test has no
+// crashes, and so needs no such place.
 func (k *Kernel) beforeCall(c *Call) {
 	const changingFlags = syscall.O_CREAT | syscall.O_TRUNC | openTemporary
-	if !k.changePlaces.areAll || c.trap == syscall.SYS_OPENAT && c.arg[2]&changingFlags == 0 {
+	if k.isSolo || c.trap == syscall.SYS_OPENAT && c.arg[2]&changingFlags == 0 {
 		return
 	}
 	if call := changingCallOf(c.trap); call != nil && !call.lags {
@@ -86,7 +83,7 @@ func (k *Kernel) beforeCall(c *Call) {
 
 // passChange reports a call if the world has asked for that, and may stall the calling goroutine before it.
 func (k *Kernel) passChange(call *changingCall) {
-	if k.changePlaces.areReported {
+	if k.reportsChanges {
 		var lines callingLines
 		names, _ := k.findCallers(lines[:])
 		change := wire.FileChange{Call: call.noun, Lines: names}

@@ -12,11 +12,12 @@ import (
 
 // placesOf makes one call in a kernel that has the file "a", and returns the calls before which the goroutine could
 // have stalled. It also reports whether the call has changed or synced a file. The descriptor 3 belongs to that file.
-func placesOf(areAll bool, trap uintptr, args ...any) (places string, changes bool) {
+func placesOf(isSolo bool, trap uintptr, args ...any) (places string, changes bool) {
 	k, s := alone()
 	k.runtime = new(wakeLog) // a sync returns at once
 	s.raw(syscall.SYS_WRITE, s.create("a"), "data", 4)
-	k.changePlaces = changePlaces{areAll: areAll, areReported: true}
+	k.reportsChanges = true
+	k.isSolo = isSolo
 	k.takeOutput()
 	s.raw(trap, args...)
 	var calls []string
@@ -35,9 +36,9 @@ func TestEachCallThatChangesAFileIsAPlace(t *testing.T) {
 	for _, tt := range []struct {
 		trap uintptr
 		args []any
-		// want is "" for a call that changes nothing. isOld is set if the call is a place in older cases too.
-		want  string
-		isOld bool
+		// want is "" for a call that changes nothing. lags is set if the call is a place under schism test too.
+		want string
+		lags bool
 	}{
 		{syscall.SYS_WRITE, []any{fd, "x", 1}, "a write", true},
 		{syscall.SYS_PWRITE64, []any{fd, "x", 1, 0}, "a write", true},
@@ -70,12 +71,12 @@ func TestEachCallThatChangesAFileIsAPlace(t *testing.T) {
 		{syscall.SYS_FSYNC, []any{0}, "", false},
 	} {
 		tested[tt.trap] = true
-		if got, changes := placesOf(true, tt.trap, tt.args...); got != tt.want || changes != (tt.want != "") {
+		if got, changes := placesOf(false, tt.trap, tt.args...); got != tt.want || changes != (tt.want != "") {
 			t.Errorf("call %d %v: the places are %q, want %q; it changes a file: %v", tt.trap, tt.args, got, tt.want,
 				changes)
 		}
-		if got, _ := placesOf(false, tt.trap, tt.args...); (got != "") != tt.isOld {
-			t.Errorf("call %d %v: the places in older cases are %q", tt.trap, tt.args, got)
+		if got, _ := placesOf(true, tt.trap, tt.args...); (got != "") != tt.lags {
+			t.Errorf("call %d %v: the places in a test are %q", tt.trap, tt.args, got)
 		}
 	}
 	for _, call := range changingCalls {

@@ -72,14 +72,13 @@ func (k *Kernel) incoming(from, to address) (*socket, errno) {
 		return nil, err
 	}
 	s := &socket{family: l.family, kind: l.kind, state: connected, local: to, remote: from}
-	if !k.legacy {
-		s.options = maps.Clone(l.options)
-		s.linger = l.linger
-	}
+	s.options = maps.Clone(l.options)
+	s.linger = l.linger
 	if !l.isIP() || !l.local.host.isWildcard() {
 		s.local = l.local
 	}
-	s.heard, s.unaccepted, l.backlog = k.now, true, append(l.backlog, s)
+	s.unaccepted = true
+	l.backlog = append(l.backlog, s)
 	k.notify(l, reading)
 	return s, 0
 }
@@ -105,7 +104,7 @@ func (k *Kernel) connect(d *descriptor, to address) errno {
 	}
 	s.local = from
 	s.remote = to
-	s.heard = k.now
+	s.dialedAt = k.now
 	s.state = connecting
 	k.reschedule(s)
 	if target := k.outbound(to); !k.isLocal(target.host) {
@@ -150,7 +149,7 @@ func (k *Kernel) dialed(id int64, from, to address) {
 	// If the addresses are those of an old connection, the peer has lost that. Linux answers the dial with an
 	// acknowledgment for the old connection, the peer resets it, and the repeated dial succeeds (RFC 9293, 3.5.1).
 	for old := range k.sockets() {
-		if old.joins(to, from) && !k.legacy {
+		if old.joins(to, from) {
 			k.report(old, wire.Record{Op: wire.Close})
 			k.receive(old, wire.Record{Op: wire.Reset})
 		}
@@ -167,10 +166,7 @@ func (k *Kernel) dialed(id int64, from, to address) {
 
 // dialTimeout returns the time after which s gives up a dial. The pause between two attempts doubles from 1 s to at
 // most 120 s, so the default of 6 retries takes 127 s.
-func (k *Kernel) dialTimeout(s *socket) (total int64) {
-	if k.legacy {
-		return 127 * second
-	}
+func (s *socket) dialTimeout() (total int64) {
 	for i := range s.number(optionDialRetries) + 1 {
 		total += min(second<<min(i, 7), 120*second)
 	}
@@ -178,26 +174,18 @@ func (k *Kernel) dialTimeout(s *socket) (total int64) {
 }
 
 // connectionTimer returns the time at which s gives up its dial, or 0. The timers of an established connection are in
-// the world; only version 1 of the host has one here, for its keep-alive probes.
+// the world.
 func (k *Kernel) connectionTimer(s *socket) int64 {
-	switch {
-	case s.state == connecting:
-		return s.heard + k.dialTimeout(s)
-	case k.legacy && s.id != 0 && s.enabled(optionKeepAlive) && s.options[optionIdle] > 0:
-		return s.heard + int64(s.options[optionIdle])*second
+	if s.state != connecting {
+		return 0
 	}
-	return 0
+	return s.dialedAt + s.dialTimeout()
 }
 
 // expireConnection handles the connectionTimer of s if that is due.
 func (k *Kernel) expireConnection(s *socket) {
-	switch at := k.connectionTimer(s); {
-	case at == 0 || at > k.now:
-	case s.state == connecting:
+	if at := k.connectionTimer(s); at != 0 && at <= k.now {
 		k.send(s, wire.Record{Op: wire.Close})
 		k.disconnect(s, syscall.ETIMEDOUT)
-	default:
-		s.heard = k.now
-		k.send(s, wire.Record{Op: wire.Probe})
 	}
 }

@@ -73,7 +73,7 @@ func (k *Kernel) inodeOf(d *descriptor) *fstree.Inode {
 	}
 	if d.pseudo == nil {
 		d.pseudo = k.newPseudo(syscall.S_IFSOCK | 0o777)
-		if d.flags&syscall.O_ACCMODE != syscall.O_RDWR && !k.legacy { // only a pipe has one direction
+		if d.flags&syscall.O_ACCMODE != syscall.O_RDWR { // only a pipe has one direction
 			d.pseudo.Mode = syscall.S_IFIFO | 0o600
 		}
 	}
@@ -302,7 +302,7 @@ func (k *Kernel) fcntl(d *descriptor, c *Call) (int, errno) {
 		// etcd asks for the locks on its standard input, to learn whether the kernel has OFD locks.
 		if c.arg[1] == syscall.F_GETLK || c.arg[1] == ofdGetLock {
 			l.Type = syscall.F_UNLCK
-		} else if !k.legacy {
+		} else {
 			return 0, k.unsupported(c, "a lock on a socket, a pipe or a device")
 		}
 	default:
@@ -320,7 +320,6 @@ func (k *Kernel) ioctl(d *descriptor, c *Call) errno {
 	request := uint32(c.arg[1])
 	f := d.file()
 	switch family := byte(request >> 8); {
-	case k.legacy:
 	case request == ioctlNonblocking:
 		d.flags &^= syscall.O_NONBLOCK
 		if *pointer[int32](c, 2) != 0 {

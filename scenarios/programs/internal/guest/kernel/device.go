@@ -62,7 +62,7 @@ func (d device) inode(k *Kernel) *fstree.Inode {
 		n.Name = [...]string{"/dev/null", "/dev/stdout", "/dev/urandom", "/dev/zero", wire.ControlDevice,
 			wire.AssertionDevice}[d]
 		k.devices[d] = n
-		if d == logDevice && !k.legacy {
+		if d == logDevice {
 			n.Mode = syscall.S_IFIFO | 0o600
 		}
 	}

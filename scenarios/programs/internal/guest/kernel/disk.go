@@ -88,9 +88,6 @@ func (k *Kernel) sync(n *fstree.Inode, kind syncKind) errno {
 		k.served.result.Outcome = wire.Syncs
 		return 0
 	}
-	if k.legacy {
-		kind = withMetadata
-	}
 	s := new(pendingSync)
 	k.syncs = append(k.syncs, s)
 	k.out.Add(wire.Record{Op: wire.Sync, A: n.Number, B: int64(kind), S: n.Path()})

@@ -130,7 +130,7 @@ func (f *file) readAt(k *Kernel, b []byte, offset *int64) (int, errno) {
 	if f.inode.Is(fstree.Directory) {
 		return 0, syscall.EISDIR
 	}
-	if *offset < f.inode.Size && f.misaligned(k, b, *offset) {
+	if *offset < f.inode.Size && f.misaligned(b, *offset) {
 		return 0, syscall.EINVAL
 	}
 	f.touch(k)
@@ -161,7 +161,7 @@ func (f *file) writeAt(k *Kernel, b []byte, offset *int64) (int, errno) {
 		at = n.Size
 	}
 	switch {
-	case at > math.MaxInt64-int64(len(b)) || f.misaligned(k, b, at):
+	case at > math.MaxInt64-int64(len(b)) || f.misaligned(b, at):
 		return 0, syscall.EINVAL
 	case at >= maxFileSize:
 		return 0, syscall.EFBIG
@@ -187,8 +187,8 @@ func (f *file) writeAt(k *Kernel, b []byte, offset *int64) (int, errno) {
 
 // misaligned reports whether O_DIRECT forbids a transfer. Linux also checks the address of the buffer, but that would
 // differ from run to run.
-func (f *file) misaligned(k *Kernel, b []byte, offset int64) bool {
-	return f.flags&syscall.O_DIRECT != 0 && len(b) > 0 && (offset|int64(len(b)))%fstree.SectorSize != 0 && !k.legacy
+func (f *file) misaligned(b []byte, offset int64) bool {
+	return f.flags&syscall.O_DIRECT != 0 && len(b) > 0 && (offset|int64(len(b)))%fstree.SectorSize != 0
 }
 
 // fileCall handles the calls that are meant for the descriptor of a file.

@@ -18,6 +18,8 @@ type interruptions struct {
 	listsDelays    bool
 	// listedHold is the point of the listed delay that is a hold, or 0.
 	listedHold uint64
+	// reportsChanges is [wire.SchedulingRules.ReportsChanges].
+	reportsChanges bool
 	// places caches placeOf.
 	places map[[3]uintptr]string
 }
@@ -25,17 +27,14 @@ type interruptions struct {
 // configureInterruptions handles a Scheduling record.
 func (k *Kernel) configureInterruptions(rules wire.SchedulingRules) {
 	k.mode = rules.Mode
-	k.changePlaces = changePlaces{areAll: rules.AllChanges, areReported: rules.ReportsChanges}
+	k.reportsChanges = rules.ReportsChanges
 	k.controls.asks = k.mode != wire.Drawn
-	k.controls.parksIdle = rules.CheapPolling
-	k.remembersNaps = rules.CheapPolling
+	k.controls.parksIdle = !k.isSolo // only a world knows which loops are idle
 	k.maxPollers = rules.MaxPollers
 	if rules.HidesLayout {
 		k.controls.layoutSeed = k.controls.user | 1
 	}
-	if rules.Keyed {
-		k.controls.key = k.controls.sched | 1
-	}
+	k.controls.key = k.controls.sched | 1
 	// A goroutine of the program that made or emptied one of these maps would draw from the program's random numbers,
 	// and so the mode would change the run.
 	k.listedSwitches = map[uint64]bool{}

@@ -27,10 +27,7 @@ const firstName = 2
 // exists throughout exactly once, and one that is added meanwhile only if its place is still ahead.
 func (f *file) unlisted(k *Kernel) []listedEntry {
 	dir := f.inode
-	var entries []listedEntry
-	if !k.legacy {
-		entries = []listedEntry{{".", dir, 0}, {"..", dir.Parent, 1}}[min(f.offset, firstName):]
-	}
+	entries := []listedEntry{{".", dir, 0}, {"..", dir.Parent, 1}}[min(f.offset, firstName):]
 	byName := k.listingSalt == 0 && f.listed != "" // the positions of sorted names shift
 	for i, name := range dir.Names() {
 		e := listedEntry{name, dir.Entries[name], firstName + int64(i)}

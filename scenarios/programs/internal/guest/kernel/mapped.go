@@ -61,14 +61,8 @@ func (k *Kernel) mapFile(n *fstree.Inode) (*mappedFile, errno) {
 	return f, 0
 }
 
-// resize gives the copy the size of the file, so that an access beyond it raises SIGBUS. In version 1 of the host such
-// an access reads zeros.
-func (f *mappedFile) resize(k *Kernel) {
-	f.copy.resize(k, f.inode.Size)
-	if k.legacy {
-		f.copy.resize(k, lastAddress)
-	}
-}
+// resize gives the copy the size of the file, so that an access beyond it raises SIGBUS.
+func (f *mappedFile) resize(k *Kernel) { f.copy.resize(k, f.inode.Size) }
 
 // releaseMappedFiles frees the copies that have no mapping left.
 func (k *Kernel) releaseMappedFiles() {

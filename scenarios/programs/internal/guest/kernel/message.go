@@ -37,7 +37,7 @@ func (k *Kernel) messageCall(d *descriptor, c *Call) (n int, err errno) {
 	case d.flags&syscall.O_NONBLOCK == 0:
 		refused |= syscall.MSG_WAITALL
 	}
-	if flags&refused != 0 && !k.legacy {
+	if flags&refused != 0 {
 		return 0, k.unsupported(c, "the flags 0x"+strconv.FormatUint(uint64(flags&refused), 16))
 	}
 	for {
@@ -194,7 +194,7 @@ func (k *Kernel) sendUDP(s *socket, to address, b []byte) errno {
 		}
 	case to.host.isNode():
 		// Only a connected socket would notice the answer of a closed port, so the others save that message.
-		answer := s.state == connected && !k.legacy
+		answer := s.state == connected
 		k.out.Add(wire.Record{Op: wire.Datagram, A: int64(bit(answer)), Data: b}.Along(k.route(from, to)))
 	}
 	return 0

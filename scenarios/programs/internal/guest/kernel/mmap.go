@@ -296,7 +296,7 @@ func (k *Kernel) msync(r region, flags uintptr) (err errno) {
 	}
 	var files []*fstree.Inode
 	for _, m := range k.mappings {
-		if m.intersect(r).size > 0 && m.isSynced(k) && !slices.Contains(files, m.file.inode) {
+		if m.intersect(r).size > 0 && m.isSynced() && !slices.Contains(files, m.file.inode) {
 			files = append(files, m.file.inode)
 		}
 	}
@@ -307,10 +307,8 @@ func (k *Kernel) msync(r region, flags uintptr) (err errno) {
 	return err
 }
 
-// isSynced reports whether msync syncs the file of m. In version 1 of the host, which had no stores, it never did.
-func (m *mapping) isSynced(k *Kernel) bool {
-	return m.file != nil && m.shared && !m.readOnly && (m.file.writable || !k.legacy)
-}
+// isSynced reports whether msync syncs the file of m.
+func (m *mapping) isSynced() bool { return m.file != nil && m.shared && !m.readOnly }
 
 // madvise ignores the advice that cannot change any content.
 func (k *Kernel) madvise(c *Call, r region) (err errno) {

@@ -104,7 +104,7 @@ func (k *Kernel) newInode(e entry, mode uintptr, target string) (*fstree.Inode, 
 	k.change(wire.Record{Op: wire.Inode, A: number, B: int64(mode), C: k.controls.wall, Data: []byte(target)})
 	n := k.tree.Inodes[number]
 	a := n.Attributes
-	if e.dir.Mode&syscall.S_ISGID != 0 && !k.legacy {
+	if e.dir.Mode&syscall.S_ISGID != 0 {
 		a.Group = e.dir.Group
 		if n.Is(fstree.Directory) {
 			a.Mode |= syscall.S_ISGID

@@ -135,7 +135,6 @@ func (k *Kernel) setOption(s *socket, c *Call) errno {
 	switch {
 	case o == levelIP|syscall.IP_ADD_MEMBERSHIP || o == levelIPv6|syscall.IPV6_JOIN_GROUP:
 		return k.unsupported(c, "multicast")
-	case k.legacy:
 	case s.family == syscall.AF_UNIX && o>>32<<32 != levelSocket:
 		return syscall.EOPNOTSUPP
 	case !s.hasLevel(o):
@@ -153,7 +152,6 @@ func (k *Kernel) setOption(s *socket, c *Call) errno {
 	case o == optionLinger:
 		s.linger = *pointer[syscall.Linger](c, 3)
 		k.reportUnread(s)
-	case k.legacy:
 	case numeric && (value < lowest || value > highest):
 		return syscall.EINVAL
 	case o.isSwitch():
@@ -165,7 +163,7 @@ func (k *Kernel) setOption(s *socket, c *Call) errno {
 		s.options = map[option]int32{}
 	}
 	s.options[o] = value
-	s.wantsControl = s.wantsControl || value != 0 && o.addsControlMessages() && !k.legacy
+	s.wantsControl = s.wantsControl || value != 0 && o.addsControlMessages()
 	if _, _, _, numeric := o.limits(); numeric || o == optionKeepAlive {
 		k.reportTimeouts(s)
 	}
@@ -189,14 +187,10 @@ func (k *Kernel) getOption(s *socket, c *Call) errno {
 		*size = uint32(copy(unsafe.Slice(pointer[byte](c, 3), *size), b))
 	}
 	switch {
-	case k.legacy && *size != 4:
-		return syscall.ENOPROTOOPT
 	case o == levelSocket|syscall.SO_ERROR:
 		store(int32(s.takeError()))
 	case o == levelSocket|syscall.SO_TYPE:
 		store(int32(s.kind))
-	case k.legacy:
-		store(s.options[o])
 	case o == levelSocket|syscall.SO_DOMAIN:
 		store(int32(s.family))
 	case o == levelSocket|syscall.SO_PROTOCOL:

@@ -112,7 +112,7 @@ func (k *Kernel) walk(dir *fstree.Inode, path string, follow following) (entry, 
 func (k *Kernel) mount(path string) (*fstree.Inode, string) {
 	root := k.tree.Inodes[fstree.Root]
 	rest, ok := strings.CutPrefix(path, "/proc")
-	if ok && (rest == "" || rest[0] == '/') && root.Entries["proc"] == nil && !k.legacy {
+	if ok && (rest == "" || rest[0] == '/') && root.Entries["proc"] == nil {
 		return k.procRoot(), "." + rest
 	}
 	return root, "." + path

@@ -18,9 +18,7 @@ func (s *socket) isPipe() bool { return s.pipeSize > 0 }
 
 func (k *Kernel) newPipe(fds *[2]int32, flags uintptr) errno {
 	end := socket{family: syscall.AF_UNIX, kind: syscall.SOCK_STREAM}
-	if !k.legacy {
-		end.pipeSize = defaultPipeSize
-	}
+	end.pipeSize = defaultPipeSize
 	return k.pair(fds, end, flags|syscall.O_RDONLY, flags|syscall.O_WRONLY)
 }
 
@@ -35,8 +33,6 @@ func (s *socket) pipeRoom(n int) int {
 // pipeSizeCommand handles F_GETPIPE_SZ and F_SETPIPE_SZ, which rounds up to a power of two.
 func (k *Kernel) pipeSizeCommand(s *socket, c *Call) (int, errno) {
 	switch {
-	case k.legacy:
-		return 0, 0
 	case s == nil || !s.isPipe():
 		return 0, syscall.EBADF
 	case c.arg[1] == syscall.F_GETPIPE_SZ:

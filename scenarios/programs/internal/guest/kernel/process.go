@@ -74,7 +74,7 @@ func (k *Kernel) unsupported(c *Call, variant string) errno {
 
 // probed is unsupported for a call that Go's standard library tries first, and replaces by equivalent ones after err.
 func (k *Kernel) probed(c *Call, variant string, err errno) errno {
-	if k.legacy || k.isCalledByLibrary() {
+	if k.isCalledByLibrary() {
 		return err
 	}
 	return k.unsupported(c, variant)

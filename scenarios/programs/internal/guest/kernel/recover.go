@@ -14,9 +14,8 @@ import (
 func (k *Kernel) recovered(c *Call) {
 	printed := k.runtime.Printed()
 	value := strings.TrimSuffix(string(printed[c.arg[1]:]), "\n")
-	if k.log(printed[:c.arg[0]]); !k.legacy {
-		stack := make([]byte, 32<<10)
-		k.out.Add(wire.Record{Op: wire.Recovered, A: int64(c.arg[2]), S: value,
-			Data: stack[:runtime.Stack(stack, false)]})
-	}
+	k.log(printed[:c.arg[0]])
+	stack := make([]byte, 32<<10)
+	k.out.Add(wire.Record{Op: wire.Recovered, A: int64(c.arg[2]), S: value,
+		Data: stack[:runtime.Stack(stack, false)]})
 }

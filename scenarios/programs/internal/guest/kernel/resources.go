@@ -96,7 +96,7 @@ func (k *Kernel) limit(c *Call, resource uintptr, next, old *syscall.Rlimit) err
 	}
 	before := k.limits[resource]
 	switch {
-	case next == nil || k.legacy:
+	case next == nil:
 	case next.Cur > next.Max:
 		return syscall.EINVAL
 	case resource == syscall.RLIMIT_NOFILE && next.Max > maxDescriptors:

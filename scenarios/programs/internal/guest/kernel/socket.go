@@ -113,7 +113,7 @@ func (k *Kernel) newSocket(c *Call) (int, errno) {
 	flags |= syscall.O_RDWR
 	s := &socket{family: uint16(c.arg[0]), kind: int(c.arg[1] & 0xf)}
 	switch protocol := int32(c.arg[2]); {
-	case s.family == syscall.AF_UNSPEC, k.legacy && s.family != syscall.AF_INET && s.family != syscall.AF_UNIX:
+	case s.family == syscall.AF_UNSPEC:
 		return 0, syscall.EAFNOSUPPORT
 	case s.family == syscall.AF_NETLINK && protocol == syscall.NETLINK_ROUTE:
 		s.kind = syscall.SOCK_RAW
@@ -124,7 +124,7 @@ func (k *Kernel) newSocket(c *Call) (int, errno) {
 		return 0, k.unsupported(c, "the address family "+strconv.Itoa(int(s.family)))
 	case s.kind != syscall.SOCK_STREAM && s.kind != syscall.SOCK_DGRAM:
 		return 0, k.unsupported(c, "a type other than SOCK_STREAM and SOCK_DGRAM")
-	case s.isIP() && s.kind == syscall.SOCK_DGRAM && !k.legacy &&
+	case s.isIP() && s.kind == syscall.SOCK_DGRAM &&
 		(protocol == syscall.IPPROTO_ICMP || protocol == syscall.IPPROTO_ICMPV6):
 		return 0, k.unsupported(c, "ICMP")
 	case protocol != 0 && protocol != s.protocol(): // MPTCP and SCTP are optional in Linux

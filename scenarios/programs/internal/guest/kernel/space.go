@@ -29,9 +29,6 @@ const (
 
 // used returns the bytes that files take on the disk.
 func (k *Kernel) used() int64 {
-	if k.legacy {
-		return k.tree.Sizes
-	}
 	used := k.tree.Used
 	for _, n := range k.orphans {
 		used += n.Space()
@@ -44,10 +41,7 @@ func (k *Kernel) free() int64 { return max(0, cmp.Or(k.capacity, defaultCapacity
 // room returns the number of bytes of a write to n for which the disk has space.
 func (k *Kernel) room(n *fstree.Inode, offset int64, size int) int {
 	free := k.free()
-	switch {
-	case k.legacy:
-		return int(max(0, min(int64(size), n.Size+free-offset)))
-	case free >= int64(size)+3*blockSize || n.WriteCost(offset, int64(size)) <= free:
+	if free >= int64(size)+3*blockSize || n.WriteCost(offset, int64(size)) <= free {
 		return size
 	}
 	return sort.Search(size, func(i int) bool { return n.WriteCost(offset, int64(i+1)) > free })
@@ -71,11 +65,7 @@ func (f *file) allocate(k *Kernel, c *Call) errno {
 	case operation == punchHole:
 		return k.punch(n, from, to)
 	}
-	cost := n.ReserveCost(from, to)
-	if k.legacy {
-		cost = to - n.Size
-	}
-	if cost > k.free() {
+	if n.ReserveCost(from, to) > k.free() {
 		return k.diskError("fallocate", n, syscall.ENOSPC)
 	}
 	if mode&zeroRange != 0 {
@@ -88,9 +78,7 @@ func (f *file) allocate(k *Kernel, c *Call) errno {
 			return err
 		}
 	}
-	if !k.legacy {
-		k.change(wire.Record{Op: wire.Reserve, A: n.Number, B: from, C: to, S: n.Path()})
-	}
+	k.change(wire.Record{Op: wire.Reserve, A: n.Number, B: from, C: to, S: n.Path()})
 	return 0
 }
 

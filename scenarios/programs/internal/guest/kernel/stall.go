@@ -116,9 +116,9 @@ func (k *Kernel) stallBeforeCall() {
 		return
 	}
 	var lines callingLines
-	room := lines[:2]
-	if k.changePlaces.areAll {
-		room = lines[:]
+	room := lines[:]
+	if k.isSolo { // the case of a test names a line by itself and its caller
+		room = lines[:2]
 	}
 	names, functions := k.findCallers(room)
 	k.pass(k.placeNamed(names, functions), names)

@@ -30,8 +30,8 @@ type stream struct {
 	window int
 	// pipeSize is the capacity of a pipe, and 0 for a socket.
 	pipeSize int
-	// heard is the time of the dial, of the last record from the other end, or of the last probe.
-	heard int64
+	// dialedAt is the time of the dial.
+	dialedAt int64
 }
 
 // enqueue appends data to s.in. Reading advances s.in, so append alone would allocate anew for all bytes that pass. A
@@ -71,11 +71,10 @@ func (k *Kernel) send(s *socket, r wire.Record) {
 	}
 }
 
-// report passes a record about the connection of s to the world, if it leads to another node. Version 1 of the host has
-// no such reports, and hence no timeouts and no resets by the end of a process.
+// report passes a record about the connection of s to the world, if it leads to another node.
 func (k *Kernel) report(s *socket, r wire.Record) {
 	r.A = s.id
-	if s.id != 0 && !k.legacy {
+	if s.id != 0 {
 		k.out.Add(r)
 	}
 }
@@ -124,7 +123,6 @@ func (k *Kernel) arrive(r wire.Record) {
 
 // receive handles a record from the other end of s.
 func (k *Kernel) receive(s *socket, r wire.Record) {
-	s.heard = k.now
 	switch r.Op {
 	case wire.Connected:
 		k.reschedule(s)

@@ -3,31 +3,24 @@ package wire
 // SchedulingRules is the content of a Scheduling record.
 type SchedulingRules struct {
 	Mode Mode
-	// Keyed makes the scheduler's draws at a point depend only on the goroutine and the number of its points.
-	Keyed bool
-	// AllChanges lets a goroutine stall before every call that changes a file. Otherwise it stalls only before writes,
-	// fsyncs and changes of directories. ReportsChanges asks for a FileChange before each of these calls.
-	AllChanges, ReportsChanges bool
-	// CheapPolling suspends a goroutine in an idle loop until one of its channels may be ready. It also lets a
-	// process that has often slept for less than a millisecond always sleep that long.
-	CheapPolling bool
+	// ReportsChanges asks for a FileChange before each call that changes a file.
+	ReportsChanges bool
 	// HidesLayout keeps the addresses and line numbers of a binary, and its idle initializers, from changing the run.
 	HidesLayout bool
-	// MaxPollers, if not 0, ends the process once that many of its goroutines are in other loops that do not wait.
+	// MaxPollers, if not 0, ends the process once that many of its goroutines are in busy loops that are not idle.
 	// These then share the speed of one processor, so that the process gets there quickly.
 	MaxPollers int64
 }
 
 // Record returns s as a record.
 func (s SchedulingRules) Record() Record {
-	return Record{Op: Scheduling, A: int64(s.Mode), C: s.MaxPollers,
-		B: pack(s.Keyed, s.AllChanges, s.ReportsChanges, s.CheapPolling, s.HidesLayout)}
+	return Record{Op: Scheduling, A: int64(s.Mode), C: s.MaxPollers, B: pack(s.ReportsChanges, s.HidesLayout)}
 }
 
 // SchedulingRulesOf returns the content of a Scheduling record.
 func SchedulingRulesOf(r Record) SchedulingRules {
 	s := SchedulingRules{Mode: Mode(r.A), MaxPollers: r.C}
-	unpack(r.B, &s.Keyed, &s.AllChanges, &s.ReportsChanges, &s.CheapPolling, &s.HidesLayout)
+	unpack(r.B, &s.ReportsChanges, &s.HidesLayout)
 	return s
 }
 

@@ -136,9 +136,7 @@ func (c *client) Done() bool { return c.isDone }
 // Step implements [sim.Machine].
 func (c *client) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
 	// The clients share the timetable and the ending, so they need one clock, even if a script makes theirs drift.
-	if !c.run.isLegacy {
-		now = c.host.View().Now()
-	}
+	now = c.host.View().Now()
 
 	m, isMessage := ev.Msg.(*protocol.Message)
 	if isMessage {
@@ -288,7 +286,7 @@ func (c *client) finish(now sim.Time, reply *protocol.Message, out *sim.Effects)
 // decode sets the fields of e that follow from its reply.
 func (r *run) decode(e *exchange) {
 	e.answer, e.outcome, e.mistake = r.Workload.Decode(e.op, e.reply)
-	if r.isLegacy || e.outcome != sim.OK {
+	if e.outcome != sim.OK {
 		return
 	}
 

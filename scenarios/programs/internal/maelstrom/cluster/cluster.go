@@ -95,8 +95,6 @@ const (
 	startup = 100 * time.Millisecond
 	// cost is the System.Cost of a node.
 	cost = 10
-	// edition is the edition of the harness with which cases of such tests were first saved.
-	edition = 2
 )
 
 // Scenario returns the scenario of t and its system, for scenarios.Hosting.
@@ -111,7 +109,7 @@ func (t *Test) Scenario() (harness.Scenario, harness.System) {
 	}
 	binary := t.Program.Binary
 	y := harness.System{
-		Setup: t.setUp, Startup: startup, Cost: cost, SafetyOnly: true, Edition: edition,
+		Setup: t.setUp, Startup: startup, Cost: cost, SafetyOnly: true,
 		Build:    fmt.Sprintf("%s linux/%s %s@%s", binary.Release, binary.Arch, binary.Name, binary.Hash),
 		Protocol: harness.Protocol{Reign: "term", Goroutines: true, Marks: map[string]string{}, Notation: notation},
 	}
@@ -152,8 +150,8 @@ type run struct {
 	host *node.Run
 	// id is the same for equal runs; see Figures.Run.
 	id uint64
-	// isLegacy is set in a case without recorded.MaelstromRules, and hasTimetable under recorded.Timetable.
-	isLegacy, hasTimetable bool
+	// hasTimetable is set unless the shrinker has written the pauses into the workload; see recorded.Pacing.
+	hasTimetable bool
 	// nodes maps the names in messages to the nodes of the world.
 	nodes map[string]sim.NodeID
 	// logs is nil until the first node starts.
@@ -186,18 +184,18 @@ func (t *Test) setUp(h *harness.Run) harness.System {
 	t = t.followingScript(h)
 	r := &run{Test: t, id: RunID(h), nodes: map[string]sim.NodeID{}, busy: len(h.Clients)}
 	yields := node.Yields()
-	r.host = &node.Run{Run: h, KeyedDraws: true, CheapPolling: true, MaxPollers: maxPollers,
+	r.host = &node.Run{Run: h, MaxPollers: maxPollers,
 		CPULimit: t.CPULimit, ExpectedCPU: t.ExpectedCPU, FromFlags: true, Healthy: t.Healthy,
 		Yield: max(0, harness.Pick(h, node.YieldSetting, yields[0], yields[1:]...)),
 		Lag:   max(0, harness.Pick(h, node.LagSetting, 0, maxLag)),
 	}
-	r.host.HidesLayout = harness.Has(h, recorded.Layout)
+	r.host.HidesLayout = harness.Opt(h, recorded.Layout, recorded.LayoutHidden, nil) == recorded.LayoutHidden
 	r.host.ListInterruptions()
 	r.host.Hush = build.HushOf(h)
 	// A setting without alternatives would not be saved.
 	harness.Pick(h, recorded.MaelstromCommand, t.Command, t.Command)
-	r.isLegacy = !harness.Has(h, recorded.MaelstromRules)
-	r.hasTimetable = harness.Has(h, recorded.Pacing)
+	harness.Opt(h, recorded.Pacing, recorded.Timetable, []string{recorded.Timetable})
+	r.hasTimetable = h.Setting(recorded.Pacing) == recorded.Timetable // a shrunk case lacks the setting
 
 	r.clients = make([]*client, len(h.Clients))
 	for _, id := range slices.Concat(h.Servers, h.Clients) {

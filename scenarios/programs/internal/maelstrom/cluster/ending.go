@@ -16,9 +16,6 @@ const recoveryTime = 10 * time.Second
 // retries holds the times of the rounds of extra requests, from the start of the ending.
 var retries = []time.Duration{0, time.Second, 3 * time.Second, recoveryTime}
 
-// legacyLastValue precedes the values that extra requests write in older cases.
-const legacyLastValue = 9_000_000
-
 // ending chooses the requests that follow the workload and the faults.
 //
 // Maelstrom fails a test in which some type of request has never succeeded. Among many seeds, that would happen to a
@@ -84,9 +81,6 @@ func (e *ending) begin(v sim.View) {
 	r := e.run
 	e.start = v.Now()
 	e.lastValue = workload.HighestValue(v.History())
-	if r.isLegacy {
-		e.lastValue = legacyLastValue
-	}
 
 	isLong := r.Workload.IsKafka || len(r.owedTypes()) > 0
 	if isLong && r.hasWrongAnswer(v.History()) {
@@ -122,7 +116,7 @@ func (e *ending) nextExtra(v sim.View) (_ *exchange, due sim.Time) {
 	return next, v.Now()
 }
 
-func (e *ending) hasChain() bool { return e.run.Workload.Chain != nil && !e.run.isLegacy }
+func (e *ending) hasChain() bool { return e.run.Workload.Chain != nil }
 
 // fillQueue plans one round of extra requests.
 func (e *ending) fillQueue(owed []*exchange, nodes []sim.NodeID) {

@@ -163,7 +163,7 @@ func (s *server) answerSetup(m *protocol.Message, out *sim.Effects) {
 		return
 	}
 	err := workload.CheckForm(m, request.Type, "")
-	if err == nil && !s.run.isLegacy {
+	if err == nil {
 		err = workload.CheckID(m)
 	}
 	// Maelstrom checks only the type of the reply to init.

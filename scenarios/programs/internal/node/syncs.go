@@ -1,0 +1,54 @@
+package node
+
+import (
+	"time"
+
+	"schism/sim"
+)
+
+// Many correct servers exit if a sync takes too long, and leave the rest to their supervisor. This file tells such an
+// exit from one that has no excuse.
+
+// slowSyncGrace is the time after a delayed sync in which an exit still counts as a reaction to it. A server may
+// measure the sync once it has returned, and a watchdog that has fired may lag on its way to the exit.
+const slowSyncGrace = time.Second
+
+// syncs holds the state of the syncs of one process. They end in the order of their beginnings.
+type syncs struct {
+	begun, ended sim.Token
+	// since is the time from which the disk has worked on the oldest open sync.
+	since sim.Time
+	// excusedUntil is the end of slowSyncGrace for the last delayed sync, or 0.
+	excusedUntil sim.Time
+}
+
+// beginSync asks the world for a sync.
+func (p *process) beginSync() {
+	if p.syncs.begun == p.syncs.ended {
+		p.syncs.since = p.host.View().Now()
+	}
+	p.syncs.begun++
+	p.out.Sync(p.syncs.begun)
+}
+
+// endSync records the end of the oldest open sync.
+func (p *process) endSync() {
+	now := p.host.View().Now()
+	if p.hasDelayedSync() {
+		p.syncs.excusedUntil = now.Add(slowSyncGrace)
+	}
+	p.syncs.ended++
+	p.syncs.since = now
+}
+
+// hasDelayedSync reports whether the process waits for a sync that a fault has slowed or stalled.
+func (p *process) hasDelayedSync() bool {
+	isOpen := p.syncs.begun > p.syncs.ended
+	delayedUntil := p.host.View().Hindrance(p.id).DiskUntil
+	return isOpen && delayedUntil > 0 && delayedUntil >= p.syncs.since
+}
+
+// mayGiveUpOnDisk reports whether a delayed sync excuses an exit now.
+func (p *process) mayGiveUpOnDisk() bool {
+	return p.hasDelayedSync() || p.host.View().Now() < p.syncs.excusedUntil
+}
