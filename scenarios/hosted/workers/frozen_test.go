@@ -1,0 +1,41 @@
+//go:build expensive && linux
+
+package workers
+
+import (
+	"testing"
+
+	"schism/scenarios"
+)
+
+// The commit 4f72ea8c has saved these cases. Never save them again: they show that the cases of users still guard.
+func TestFrozenCasesCatchTheirBugs(t *testing.T) {
+	fixed := scenarios.Usual("relay", relays("").System(t))
+	for _, bug := range []string{"send-first", "delete-lock"} {
+		t.Run(bug, func(t *testing.T) { proveGuard(t, bug, scenarios.Usual("relay", relays(bug).System(t)), fixed) })
+	}
+}
+
+// proveGuard checks that a regression case fails in the scenarios with its bug, and passes in those without it.
+func proveGuard(t *testing.T, name string, planted, fixed scenarios.Table) {
+	t.Helper()
+	file := "testdata/frozen/" + name + ".txtar"
+	check := func(table scenarios.Table) (*scenarios.Case, *scenarios.CaseResult) {
+		c, err := table.ReadCase(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		result, err := (&scenarios.CorpusCase{File: file, Case: c}).Check(t.Context(), false)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return c, result
+	}
+
+	if c, r := check(planted); r.Status != scenarios.CaseRegressed || r.Report.ID() != c.Guard.Violation {
+		t.Error("with the bug: ", r.Summary(c))
+	}
+	if c, r := check(fixed); r.Status != scenarios.CasePassed {
+		t.Error("without the bug: ", r.Summary(c))
+	}
+}
