@@ -34,10 +34,6 @@ type Outages struct {
 	IsProgram bool
 	// GracefulClass must be set before the run to [Workload.GracefulClass], if that applies.
 	GracefulClass Class
-	// CountsIdleDiskFaults must be set before the run of a case without recorded.StruckDiskFaults.
-	CountsIdleDiskFaults bool
-	// IdleFaultsExcuse must be set before the run of a case without recorded.ExcusesByEffect.
-	IdleFaultsExcuse bool
 	// HasAbruptStop is set once a program has got SIGTERM, and has then ended in another way than gracefully.
 	HasAbruptStop bool
 	// Unwrap must be set before the run. It returns the fault inside an action of the harness, or nil if that action
@@ -83,7 +79,7 @@ func (o *Outages) Observe(v sim.View, s *sim.StepInfo) error {
 	if s.Event.Kind == sim.Crashed && s.Node == o.stepped { // a prepared crash ends a step, unlike a plain one
 		o.raise(o.prepared)
 	}
-	if o.awaitsDiskError != 0 && (o.CountsIdleDiskFaults || v.HasDiskError()) {
+	if o.awaitsDiskError != 0 && v.HasDiskError() {
 		o.raise(o.awaitsDiskError)
 		o.awaitsDiskError = 0
 	}
@@ -107,11 +103,7 @@ func (o *Outages) Observe(v sim.View, s *sim.StepInfo) error {
 	}
 	isTroubled := o.hasFaultyLink || classify.HasFaultyNode(v, nil)
 	o.troubles.set(s.At, isTroubled)
-	if o.IdleFaultsExcuse {
-		o.countdown.stops.set(s.At, isTroubled)
-	} else {
-		o.countdown.observe(v, o.hasFaultyLink)
-	}
+	o.countdown.observe(v, o.hasFaultyLink)
 	if len(o.crashes) > 0 {
 		o.countdown.settled = o.crashes[len(o.crashes)-1].at
 	}

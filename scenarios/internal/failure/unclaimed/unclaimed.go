@@ -9,7 +9,6 @@ import (
 	"schism/nemesis"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/cases/places"
-	"schism/scenarios/internal/cases/recorded"
 )
 
 // Fit returns c within the claim of its system: c itself, or else a copy. removed names the faults that its own run has
@@ -60,19 +59,6 @@ func HasLeftClaim(c *harness.Case) bool {
 		left &^= *c.Guard.Assumed
 	}
 	return left != 0 || IsTooLarge(c)
-}
-
-// MayBeIntended reports whether the author of the regression case c may have exceeded the claim on purpose, although
-// the case does not say so. That holds for written faults in a case of level 0, which could not record it. A replay of
-// such a case must have all its faults, as in its own release.
-func MayBeIntended(c *harness.Case) bool {
-	hasLevel := func(s harness.Setting) bool { return s.Name == recorded.RulesLevel && s.Value != "0" }
-	isWritten := func(s harness.Setting) bool { return s.Name == recorded.AsWritten && s.Value == "true" }
-	if slices.ContainsFunc(c.Settings, hasLevel) {
-		return false
-	}
-	return c.Guard.Original == nil || harness.ChangesOf(c.Scenario).Script != nil ||
-		slices.ContainsFunc(c.Settings, isWritten)
 }
 
 // samples is the number of schedules that are drawn to see whether a plan exceeds the claim of its system.

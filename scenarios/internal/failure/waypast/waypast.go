@@ -15,7 +15,6 @@ import (
 	"schism/nemesis"
 	"schism/scenarios/harness"
 	"schism/scenarios/inflight"
-	"schism/scenarios/internal/cases/recorded"
 	"schism/scenarios/internal/clients/promise"
 	"schism/scenarios/internal/faults/extreme"
 )
@@ -43,10 +42,8 @@ func Text(r, original *harness.Report, shrunk *harness.Guard) string {
 		ways = append(avoiding(r, needs), listing(findings, shrunk))
 	}
 	ways = append(pastExtremes(r, needs), ways...)
-	// With this setting, the final reads have already waited for as long as any bound could make them.
-	hasWaited := slices.ContainsFunc(r.Settings, func(s harness.Setting) bool {
-		return s.Name == recorded.PersistentClients && s.Value == "true"
-	})
+	// The final reads of whole programs have already waited for as long as any bound could make them.
+	hasWaited := harness.HasPersistentReads(r)
 	if r.Scenario.System.Bounds == (checker.Bounds{}) && !hasWaited && slices.ContainsFunc(findings, isDivergence) {
 		ways = slices.Insert(ways, 0, way{"if the servers may need more than a minute to converge:",
 			"  system.Bounds = checker.Bounds{Leader: 10 * time.Second, Answer: 10 * time.Second,",

@@ -31,12 +31,8 @@ func WorstHindrance(v sim.View) sim.Hindrance {
 	return worst
 }
 
-// MayBeLate reports whether a fault can make the node n miss a deadline of its own, such as the end of its lease. With
-// idleFaultsExcuse, which is for cases without recorded.ExcusesByEffect, every fault of the node can.
-func MayBeLate(v sim.View, n sim.NodeID, idleFaultsExcuse bool) bool {
-	if idleFaultsExcuse {
-		return v.Condition(n) != sim.Sound
-	}
+// MayBeLate reports whether a fault can make the node n miss a deadline of its own, such as the end of its lease.
+func MayBeLate(v sim.View, n sim.NodeID) bool {
 	h := v.Hindrance(n)
 	return h.IsActive || h.DriftPPM > 0
 }

@@ -5,7 +5,6 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/cases/recorded"
 	"schism/scenarios/internal/failure/unclaimed"
 	"schism/sim"
 )
@@ -46,9 +45,7 @@ func (t *todaysTest) drawSchedule(seed uint64) (_ nemesis.Schedule, isRandom boo
 // script returns the faults of the scenario if the user has written them, and all runs have the same.
 func (t *todaysTest) script() (_ nemesis.Schedule, isFixed bool) {
 	// A copy of a default scenario may have got a Plan of the user's, and only its cases show that.
-	wasWritten := slices.ContainsFunc(t.drawn.Settings, func(s harness.Setting) bool {
-		return s.Name == recorded.AsWritten && s.Value == "true"
-	})
+	wasWritten := harness.HasWrittenFaults(t.drawn)
 	if !t.isUsersOwn() && !wasWritten && harness.ChangesOf(t.Scenario).Script == nil {
 		return nil, false
 	}

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/cases/edition"
 	"schism/scenarios/internal/cases/recorded"
 	"schism/sim/printable"
 )
@@ -37,8 +36,7 @@ func offersOf(s *harness.Scenario, c *harness.Case) offers {
 // isOwnSetting reports whether only schism chooses the values of a setting, or a case holds it in a line of its own.
 func isOwnSetting(name string) bool {
 	_, isRecorded := recorded.Find(name)
-	isOfEdition := slices.ContainsFunc(edition.Table, func(r edition.Row) bool { return r.Change.Setting() == name })
-	return isRecorded || isOfEdition || name == harness.SnapshotEvery
+	return isRecorded || name == harness.SnapshotEvery
 }
 
 func indexOfSetting(c *harness.Case, name string) int {

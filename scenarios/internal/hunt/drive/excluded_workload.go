@@ -8,7 +8,6 @@ import (
 
 	"schism/checker/model"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/cases/edition"
 	"schism/scenarios/internal/cases/recorded"
 	"schism/scenarios/internal/clients/padding"
 	"schism/scenarios/internal/clients/promise"
@@ -151,7 +150,7 @@ func (t *todaysTest) workloadFitter() fitter {
 		return func(*harness.Case) []string { return nil }
 	}
 	hasFaultsByDefault := harness.ToolsOf(t.Scenario).IsDefault && t.HealAt > 0
-	hadLarge := hasFaultsByDefault && indexOfSetting(t.drawn, edition.LargeValues.Setting()) >= 0
+	hadLarge := hasFaultsByDefault && t.System.Protocol.Goroutines
 	n := &narrowing{Inputs: w.Inputs, drawn: usageOf(hadLarge, t.drawn.Workload), allowed: usageOf(false),
 		largeLimit: extreme.Limit(w), hadLarge: hadLarge, drawsLarge: harness.DrawsExtremes(t.Scenario)}
 	n.allowed.allow(w.Inputs)
@@ -201,9 +200,6 @@ func (n *narrowing) fit(c *harness.Case) (excluded []string) {
 
 	if n.hasSmallerValues() { // the run itself may add writes of that size
 		c.Settings = slices.DeleteFunc(c.Settings, func(s harness.Setting) bool { return s.Name == recorded.ValueSize })
-	}
-	if name := edition.LargeValues.Setting(); large != "" && indexOfSetting(c, name) < 0 {
-		c.Settings = append(c.Settings, harness.Setting{Name: name, Value: "on"})
 	}
 	return excluded
 }

@@ -8,7 +8,6 @@ import (
 	"schism/checker"
 	"schism/nemesis"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/cases/edition"
 	"schism/scenarios/internal/clients/promise"
 	"schism/scenarios/internal/failure/corpus"
 	"schism/scenarios/internal/faults/classify"
@@ -226,7 +225,7 @@ func (s *systemRuns) caveats() []string {
 func (s *systemRuns) faultlessClaim() string {
 	y := &s.scenarios[0].System
 	w := harness.WorkloadOf(y)
-	if w == nil || w.Last().UpTo >= promise.Network || !s.isCluster() || !edition.NetworkPromise.In(y.Edition) ||
+	if w == nil || w.Last().UpTo >= promise.Network || !s.isCluster() ||
 		slices.ContainsFunc(s.tallies, (*Tally).hasFound) {
 		return ""
 	}

@@ -9,7 +9,6 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/cases/edition"
 	"schism/scenarios/internal/failure/corpus"
 	"schism/scenarios/internal/plans/usual"
 	"schism/sim"
@@ -48,16 +47,6 @@ func weakSpots(systems []*systemRuns) (notices []string) {
 		}
 	}
 	return notices
-}
-
-// withoutEdition returns a notice if a test of whole programs names no edition.
-func withoutEdition(systems []*systemRuns) []string {
-	for _, s := range systems {
-		if y := &s.scenarios[0].System; y.Protocol.Goroutines && y.Edition == 0 {
-			return []string{edition.Notice}
-		}
-	}
-	return nil
 }
 
 // A scenario is starved if less than fewPercent of its operations, or of its updates, have succeeded. Even under the

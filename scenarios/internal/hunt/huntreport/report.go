@@ -16,7 +16,6 @@ import (
 	"schism/checker"
 	"schism/scenarios/ending"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/cases/edition"
 	"schism/scenarios/internal/cases/runname"
 	"schism/scenarios/internal/hunt/result"
 	"schism/sim/printable"
@@ -179,11 +178,9 @@ func VerdictOf(r *result.Result) checker.Verdict {
 	return checker.Invalid
 }
 
-// owesRuns reports whether the time limit has left a scenario without the run that its edition requires.
+// owesRuns reports whether the time limit has left a scenario without a run.
 func (r *HuntReport) owesRuns() bool {
-	return r.End == ending.TimeLimit && slices.ContainsFunc(r.Tallies, func(t Tally) bool {
-		return t.Runs == 0 && edition.EveryScenario.In(t.Scenario.System.Edition)
-	})
+	return r.End == ending.TimeLimit && slices.ContainsFunc(r.Tallies, func(t Tally) bool { return t.Runs == 0 })
 }
 
 // First returns the first unexpected violation, nil if there is none.

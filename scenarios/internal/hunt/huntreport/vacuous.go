@@ -20,7 +20,7 @@ import (
 //   - Its system has a built-in workload, and in some class of faults the hunt could not have seen a lost update: a
 //     known finding hides every loss, or known findings kept each of ten or more runs from being judged.
 //   - Its system has Raft's rules turned on, and they have judged no message in any of its scenarios.
-//   - From edition 2 on: its system is a cluster, and Workload.Promises ends before network faults.
+//   - Its system is a cluster, and Workload.Promises ends before network faults.
 //   - Its system has a built-in workload with reads, and no read in any of the system's scenarios returned written
 //     data. Empty replicas always agree.
 //   - Its system has a service of its own, in which a hunt cannot plant a loss, and a known finding either ended each
@@ -113,7 +113,6 @@ func ConcludeSystems(r *HuntReport) (sentences []string) {
 	}
 	r.ChecksOff = checksOff(systems)
 	r.Notices = addNotices(r.Notices, weakSpots(systems))
-	r.Notices = addNotices(r.Notices, withoutEdition(systems))
 	return sentences
 }
 

@@ -16,9 +16,6 @@ import (
 // crash, a signal and a jump of the wall clock excuse nothing: the worker's own timer still runs out in time. A
 // faulty disk excuses only by its effect; see [sim.Hindrance].
 type excuses struct {
-	// IdleFaultsExcuse must be set before the run of a case without recorded.ExcusesByEffect.
-	IdleFaultsExcuse bool
-
 	nodes map[sim.NodeID]standing
 	// Excused is the part of the time Observed in which any worker was excused.
 	Excused, Observed time.Duration
@@ -68,7 +65,7 @@ func (m *Monitor) updateExcuses(v sim.View) {
 // events of the monitor.
 func (m *Monitor) excuseForDisks(v sim.View, nodes ...sim.NodeID) (until sim.Time) {
 	for _, n := range nodes {
-		if end := v.Hindrance(n).DiskUntil; end > 0 && !m.IdleFaultsExcuse {
+		if end := v.Hindrance(n).DiskUntil; end > 0 {
 			until = max(until, end.Add(m.Duration))
 		}
 	}
@@ -77,7 +74,7 @@ func (m *Monitor) excuseForDisks(v sim.View, nodes ...sim.NodeID) (until sim.Tim
 
 // standingOf returns the faults of the worker n, without its excuse.
 func (m *Monitor) standingOf(v sim.View, n sim.NodeID) (s standing) {
-	isSlow := func(n sim.NodeID) bool { return v.Up(n) && classify.MayBeLate(v, n, m.IdleFaultsExcuse) }
+	isSlow := func(n sim.NodeID) bool { return v.Up(n) && classify.MayBeLate(v, n) }
 	s.isSlow = isSlow(n) || slices.ContainsFunc(m.Grantors, isSlow)
 	for _, g := range m.Grantors {
 		for _, link := range [][2]sim.NodeID{{n, g}, {g, n}} {

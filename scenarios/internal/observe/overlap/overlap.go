@@ -22,8 +22,6 @@ type Monitor struct {
 	Bound time.Duration
 	// From is the end of the startup. Earlier time does not count, since the clocks of a formed cluster stand still.
 	From sim.Time
-	// IdleFaultsExcuse must be set before the run of a case without recorded.ExcusesByEffect.
-	IdleFaultsExcuse bool
 	// Longest is the longest overlap so far.
 	Longest time.Duration
 
@@ -41,9 +39,7 @@ type claim struct {
 // Observe implements [sim.Observer].
 func (m *Monitor) Observe(v sim.View, s *sim.StepInfo) error {
 	// A slow sync that the last step has begun shows only now.
-	if !m.IdleFaultsExcuse {
-		m.claims = slices.DeleteFunc(m.claims, func(c claim) bool { return v.Hindrance(c.server).Since < s.At })
-	}
+	m.claims = slices.DeleteFunc(m.claims, func(c claim) bool { return v.Hindrance(c.server).Since < s.At })
 
 	if len(m.claims) > 1 {
 		older, newer := m.claims[0], m.claims[1]
@@ -75,7 +71,7 @@ func (m *Monitor) leads(v sim.View, n sim.NodeID) bool {
 		return false
 	}
 	_, claims := leader.Reign()
-	return claims && !classify.MayBeLate(v, n, m.IdleFaultsExcuse) && !classify.IsStopping(v, n)
+	return claims && !classify.MayBeLate(v, n) && !classify.IsStopping(v, n)
 }
 
 // Record is the longest overlap of several runs, with its run. It is zero if they have had none.

@@ -5,7 +5,6 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/cases/edition"
 )
 
 // This file has the ordinary events in the life of a cluster that the other plans are too short or too abrupt for.
@@ -25,14 +24,9 @@ var (
 		doc: "Disks fill up, so that writes are cut short; the servers continue with room again, and then restart"}
 )
 
-// lifeEvents returns the ordinary events that the edition and the servers of y allow.
+// lifeEvents returns the ordinary events that the servers of y allow.
 func lifeEvents(y *harness.System) []situation {
-	switch {
-	case !edition.LifeEvents.In(y.Edition) && makesClaimAboutStops(y):
-		return []situation{rollingRestart}
-	case !edition.LifeEvents.In(y.Edition):
-		return nil
-	case y.Protocol.Goroutines:
+	if y.Protocol.Goroutines {
 		return []situation{longOutage, rollingRestart, hungDisk, fullDisk}
 	}
 	return []situation{longOutage, hungDisk}

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"schism/nemesis"
-	"schism/scenarios/harness"
 	"schism/scenarios/internal/clients/maintenance"
 	"schism/sim"
 )
@@ -16,12 +15,6 @@ const RollingRestart = "rolling-restart"
 var rollingRestart = situation{name: RollingRestart, needs: nemesis.TakesCause, servers: 1,
 	draw: (*planBuilder).rollingRestart, length: 14 * time.Second, isPlain: true,
 	doc: "One server after the other gets SIGTERM and restarts, with or without time to catch up"}
-
-// makesClaimAboutStops reports whether y has a field that would go unchecked without rollingRestart.
-func makesClaimAboutStops(y *harness.System) bool {
-	return y.Protocol.Goroutines &&
-		(y.Protocol.Deployment.StopsWithin > 0 || harness.WorkloadOf(y).GracefulClass() != 0)
-}
 
 // rollingRestart stops each server gracefully. A careful operator waits until the previous server has started again,
 // and then a little longer. A careless one stops the next server while the previous one is still shutting down. A

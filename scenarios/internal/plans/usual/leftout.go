@@ -8,7 +8,6 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/cases/edition"
 	"schism/sim"
 )
 
@@ -34,7 +33,6 @@ func LeftOut(name string, table []*harness.Scenario) *harness.Scenario {
 	for _, widen := range []func(){
 		func() { y.Assumes = 0 },
 		func() { y.Sizes = nil },
-		func() { y.Edition = edition.Latest },
 		func() { y.Startup = cmp.Or(y.Startup, time.Second) },
 		func() { y.SafetyOnly = false },
 		func() { y.Availability.MayBeDown = 1 },

@@ -12,26 +12,22 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/cases/edition"
 	"schism/scenarios/internal/faults/timescale"
 	"schism/scenarios/internal/plans/calibrate"
 	"schism/scenarios/internal/plans/faultplan"
 	"schism/sim"
 )
 
-// scaleOf returns the function that gives the time scale of the system y, or nil if y has none. The first call of that
-// function may measure the scale. scaleOf panics if y.TimeScale is not valid.
+// scaleOf returns the function that gives the time scale of the system y. The first call of that function may measure
+// the scale. scaleOf panics if y.TimeScale is not valid.
 func scaleOf(y harness.System) func() timescale.Scale {
-	switch {
-	case y.TimeScale != 0:
-		if _, err := timescale.Parse(strconv.Itoa(y.TimeScale)); err != nil {
-			panic("scenarios: System.TimeScale: " + err.Error())
-		}
-		return func() timescale.Scale { return timescale.Scale{Factor: y.TimeScale, Reason: "System.TimeScale is set"} }
-	case edition.TimeScale.In(y.Edition):
+	if y.TimeScale == 0 {
 		return sync.OnceValue(func() timescale.Scale { return measureScale(y) })
 	}
-	return nil
+	if _, err := timescale.Parse(strconv.Itoa(y.TimeScale)); err != nil {
+		panic("scenarios: System.TimeScale: " + err.Error())
+	}
+	return func() timescale.Scale { return timescale.Scale{Factor: y.TimeScale, Reason: "System.TimeScale is set"} }
 }
 
 // ScaleTextOf returns the line on the time scale of a run, or "".

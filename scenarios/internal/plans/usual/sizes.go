@@ -10,7 +10,6 @@ import (
 	"schism/checker"
 	"schism/nemesis"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/cases/edition"
 	"schism/scenarios/internal/failure/caseedit"
 	"schism/scenarios/internal/observe/copies"
 	"schism/scenarios/internal/plans/calibrate"
@@ -88,7 +87,7 @@ type duplicate struct {
 }
 
 // duplicates begins with the partitions that cut no link in a small cluster, and so are like calm. With three servers,
-// both splits cut off one server that need not be the leader, and both a ring and a bridge cut one link.
+// both a ring and a bridge cut one link.
 var duplicates = []duplicate{
 	{faultplan.IsolateLeader, faultplan.Calm, 1},
 	{faultplan.OneWay, faultplan.Calm, 1},
@@ -96,7 +95,6 @@ var duplicates = []duplicate{
 	{faultplan.SplitThreeWays, faultplan.Calm, 2},
 	{faultplan.Bridge, faultplan.Calm, 2},
 	{faultplan.Ring, faultplan.Calm, 2},
-	{faultplan.SplitThreeWays, faultplan.SplitTwoThree, 3},
 	{faultplan.Ring, faultplan.Bridge, 3},
 }
 
@@ -106,26 +104,7 @@ func (d *duplicate) holdsFor(y *harness.System, servers int) bool {
 	if len(y.Protocol.Deployment.Nodes()) > 0 && servers < smallServers {
 		return false
 	}
-	if d.of.Name == faultplan.SplitTwoThree.Name && edition.MinoritySplit.In(y.Edition) {
-		return false // that split always cuts off the leader
-	}
 	return servers <= d.upTo
-}
-
-// twoThreeSplit returns the template of split-2-3 for the edition of the system y.
-func twoThreeSplit(y *harness.System) faultplan.Template {
-	if edition.MinoritySplit.In(y.Edition) {
-		return faultplan.MinoritySplit()
-	}
-	return faultplan.SplitTwoThree
-}
-
-// splitDoc returns the description of split-2-3 for a system y that does not always have five servers.
-func splitDoc(y *harness.System) string {
-	if edition.MinoritySplit.In(y.Edition) {
-		return "Partition with the leader in the minority: that side must stop, the others elect a new leader"
-	}
-	return "Partition of the leader and one other server from the rest; of three servers, they are the majority"
 }
 
 // docFor returns the description of a template for the system y. Those of most partitions count five servers.
@@ -142,7 +121,7 @@ func docFor(t faultplan.Template, y *harness.System) string {
 			return fmt.Sprintf("Like %s with %s, so a hunt of all scenarios skips it", d.of.Name,
 				printable.Count(largest, "server"))
 		case t.Name == faultplan.SplitTwoThree.Name:
-			doc = splitDoc(y)
+			doc = "Partition with the leader in the minority: that side must stop, the others elect a new leader"
 		case d.upTo > 1:
 			doc = "Scaled from five servers: " + t.Doc
 		}
@@ -173,7 +152,7 @@ func isUsual(s *harness.Scenario, t faultplan.Template) bool {
 		return false
 	}
 	if t.Name == faultplan.SplitTwoThree.Name {
-		t = twoThreeSplit(&s.System)
+		t = faultplan.MinoritySplit()
 	}
 	faults := slices.DeleteFunc(s.Plan(sim.NewSeeded(1), servers, nil), caseedit.IsTurn)
 	return faults.String() == fitting(t.Plan)(sim.NewSeeded(1), servers, nil).String()

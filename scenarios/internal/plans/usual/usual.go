@@ -9,7 +9,6 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/cases/edition"
 	"schism/scenarios/internal/cases/recorded"
 	"schism/scenarios/internal/failure/corpus"
 	"schism/scenarios/internal/failure/explain"
@@ -57,8 +56,7 @@ func scenariosOf(name string, y harness.System) []*harness.Scenario {
 		tools.Scale = scale
 		tools.IsDefault = true
 		// A run of every-line must repeat the run that has listed its lines.
-		tools.HasExtremes = edition.Extremes.In(y.Edition) && y.Protocol.Goroutines && s.HealAt > 0 &&
-			tools.Lines == nil
+		tools.HasExtremes = y.Protocol.Goroutines && s.HealAt > 0 && tools.Lines == nil
 		if tools.HasExtremes {
 			s.Budget.Takes |= extreme.Takes &^ y.Assumes
 		}
@@ -111,7 +109,7 @@ func aimedAt(y *harness.System, faults nemesis.SwarmConfig) faultplan.Template {
 // consensusScenarios returns the scenarios of [Usual] whose faults hit the servers and the links between them.
 func consensusScenarios(name string, y harness.System) []*harness.Scenario {
 	var all []*harness.Scenario
-	for _, t := range []faultplan.Template{faultplan.Calm, twoThreeSplit(&y), faultplan.SplitThreeWays,
+	for _, t := range []faultplan.Template{faultplan.Calm, faultplan.MinoritySplit(), faultplan.SplitThreeWays,
 		faultplan.IsolateLeader, faultplan.OneWay, faultplan.Bridge, faultplan.Ring, faultplan.CrashStorm,
 		faultplan.ClockSkew} {
 		t.Doc = docFor(t, &y)
@@ -238,7 +236,7 @@ func seeingElections(setUp func(*harness.Run) harness.System) func(*harness.Run)
 func sometimesIdle(setUp func(*harness.Run) harness.System) func(*harness.Run) harness.System {
 	return func(r *harness.Run) harness.System {
 		y := setUp(r)
-		harness.Revise(r, recorded.IdleAtStops, false, false, false, true)
+		harness.Vary(r, recorded.IdleAtStops, false, false, true)
 		return y
 	}
 }
