@@ -76,7 +76,7 @@ c2 1378ms put x 2.2
 }
 
 func TestRunOfThePageSaysWhatItLeavesOut(t *testing.T) {
-	all, err := lesson.ParseLink("v=2&protocol=zab&servers=3&at=0&seconds=3&work=at+2s+put+x+1&switch=lease-reads")
+	all, _, err := lesson.ParseLink("v=2&protocol=zab&servers=3&at=0&seconds=3&work=at+2s+put+x+1&switch=lease-reads")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -69,17 +69,6 @@ func facts(f *film.Film, at sim.Time, panel string, messages bool) string {
 	return b.String() + "  " + f.Verdict.At(at).Title + "\n"
 }
 
-// past lists the facts at an instant, and all sentences up to it.
-func past(f *film.Film, at sim.Time) string {
-	text := facts(f, at, "logs", true)
-	for _, b := range f.Beats {
-		if b.At <= at {
-			text += fmt.Sprintln(b.At, b.Text)
-		}
-	}
-	return text
-}
-
 // TestExercisesLeaveTheMovesToTheReader checks that no fault or operation follows the step that sets a task.
 func TestExercisesLeaveTheMovesToTheReader(t *testing.T) {
 	all, err := chapters()
@@ -131,8 +120,7 @@ func TestChaptersFitTheirRuns(t *testing.T) {
 	released := string(text)
 	var b strings.Builder
 	for _, c := range all {
-		var earlier [][]*film.Film
-		for i, s := range c.Steps {
+		for _, s := range c.Steps {
 			fmt.Fprintf(&b, "%s %s: %s\n", c.Name, s.Link, s.Text)
 			if s.Details != "" {
 				fmt.Fprintf(&b, "  Details: %s\n", s.Details)
@@ -144,27 +132,11 @@ func TestChaptersFitTheirRuns(t *testing.T) {
 			for _, f := range films {
 				b.WriteString(facts(f, s.At, s.Panel, s.Messages))
 			}
-			runs := [][]*film.Film{films}
-			if i == len(c.Steps)-1 {
-				// An exercise was released with the run of an earlier step, whose later events spoiled it.
-				for _, other := range earlier {
-					if past(other[0], s.At) == past(films[0], s.At) {
-						runs = append(runs, other)
-					}
-				}
-			}
-			for _, run := range runs {
-				link := fmt.Sprintf("chapter=%s&step=%s", c.Name, s.Link)
-				for _, f := range run {
-					link += " " + f.Digest
-				}
-				released = strings.Replace(released, link+"\n", "", 1)
-			}
-			earlier = append(earlier, films)
+			released = strings.Replace(released, fmt.Sprintf("chapter=%s&step=%s\n", c.Name, s.Link), "", 1)
 		}
 	}
 	if released != "" {
-		t.Errorf("these released links no longer open their runs:\n%s", released)
+		t.Errorf("these released links no longer open:\n%s", released)
 	}
 	compareWithFile(t, "chapters.txt", b.String())
 }

@@ -22,50 +22,49 @@ import (
 // ParseLink returns the experiments that a link of the teaching page shows: one, or those of Raft and of ZAB if the
 // link compares both. The link is a URL, which is never fetched, or only its fragment.
 //
-// ParseLink runs the experiments. It returns an error if the page cannot run one, or if the link records another
-// digest. A link that was cut off often still describes an experiment, and only the digest reveals the damage.
-func ParseLink(link string) ([]Experiment, error) {
-	all, err := parseLink(link)
+// ParseLink runs the experiments, and returns an error if the page cannot run one. If the link records another digest,
+// notice says so. A link that was cut off often still describes an experiment, and only the digest reveals the damage.
+func ParseLink(link string) (all []Experiment, notice string, err error) {
+	all, notice, err = parseLink(link)
 
 	// A value may end in punctuation too, so that is blamed only if the link works without it.
 	link = strings.TrimSpace(link)
 	if bare := strings.TrimRight(link, `.,;:!?)]>'"`+"`"); err != nil && bare != link {
-		if _, bareErr := parseLink(bare); bareErr == nil {
-			return nil, fmt.Errorf("it ends in %s, which may come from the text around it; remove that",
+		if _, _, bareErr := parseLink(bare); bareErr == nil {
+			return nil, "", fmt.Errorf("it ends in %s, which may come from the text around it; remove that",
 				printable.Excerpt(link[len(bare):]))
 		}
 	}
-	return all, err
+	return all, notice, err
 }
 
 // parseLink is ParseLink without the advice on punctuation.
-func parseLink(link string) ([]Experiment, error) {
+func parseLink(link string) (all []Experiment, notice string, err error) {
 	fields, err := fieldsOf(link)
 	if err != nil {
-		return nil, err
+		return nil, "", err
 	}
 	shown, err := fields.experiment()
 	if err != nil {
-		return nil, err
+		return nil, "", err
 	}
 
-	all := shown.byProtocol()
+	all = shown.byProtocol()
 	var digests []string
 	for _, x := range all {
 		f, err := x.film()
 		if err != nil {
-			return nil, err
+			return nil, "", err
 		}
 		digests = append(digests, f.Digest[:linkedDigits])
 	}
 
 	got := strings.Join(digests, "-")
 	if want := fields.last("run"); want != "" && want != got && fields.last("protocol") != "" {
-		return nil, fmt.Errorf("its run has the digest %s, and the shared run had %s: the link was cut off or edited, "+
-			`or is from another version of schism; to accept the new run, remove "run=" and its value`, got,
-			printable.Excerpt(want))
+		notice = fmt.Sprintf("this run has the digest %s, and the shared run had %s: the link was cut off or edited, "+
+			"or is from another version of schism", got, printable.Excerpt(want))
 	}
-	return all, nil
+	return all, notice, nil
 }
 
 // linkedDigits is the number of digits of a digest that a link records.

@@ -43,10 +43,10 @@ func releasedLinks(t testing.TB) (links []struct{ Name, Link string }) {
 	return links
 }
 
-func TestReleasedLinksKeepTheirRuns(t *testing.T) {
+func TestReleasedLinksOpen(t *testing.T) {
 	for _, released := range releasedLinks(t) {
 		t.Run(released.Name, func(t *testing.T) {
-			all, err := ParseLink("https://example.edu/quorum.html?year=1" + released.Link)
+			all, notice, err := ParseLink("https://example.edu/quorum.html?year=1" + released.Link)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -58,15 +58,22 @@ func TestReleasedLinksKeepTheirRuns(t *testing.T) {
 				}
 				digests = append(digests, r.Digest[:linkedDigits])
 			}
-			if field := "&run=" + strings.Join(digests, "-") + "&"; !strings.Contains(released.Link, field) {
-				t.Errorf("the link lacks %s", field)
+			if isSame := strings.Contains(released.Link, "&run="+strings.Join(digests, "-")+"&"); isSame != (notice == "") {
+				t.Errorf("the digests are %v, and the notice is %q", digests, notice)
 			}
 		})
 	}
 }
 
+func TestLinkWithAnotherDigestOpensWithANotice(t *testing.T) {
+	all, notice, err := ParseLink(handwrittenLink + "&run=00000000")
+	if len(all) != 1 || err != nil || !strings.Contains(notice, `the shared run had "00000000"`) {
+		t.Errorf("got %d experiments, the notice %q and the error %v", len(all), notice, err)
+	}
+}
+
 // TestLinkGivesItsExperimentBack also cuts each link off at a place that the seed chooses. The remainder must be
-// refused, unless the lost part had no effect on the run.
+// refused or get a notice, unless the lost part had no effect on the run.
 func TestLinkGivesItsExperimentBack(t *testing.T) {
 	refused := 0
 	for seed := range uint64(40) {
@@ -75,13 +82,13 @@ func TestLinkGivesItsExperimentBack(t *testing.T) {
 		digest := filmOf(t, x).Digest
 		link := linkOf(x, digest)
 
-		got, err := ParseLink(link)
-		if diff := cmp.Diff([]Experiment{x}, got, cmpopts.EquateEmpty()); err != nil || diff != "" {
-			t.Errorf("seed %d: error %v, difference (-want +got):\n%s", seed, err, diff)
+		got, notice, err := ParseLink(link)
+		if diff := cmp.Diff([]Experiment{x}, got, cmpopts.EquateEmpty()); err != nil || diff+notice != "" {
+			t.Errorf("seed %d: error %v, notice %q, difference (-want +got):\n%s", seed, err, notice, diff)
 		}
 
 		cut := link[:2+int(seed)*(len(link)-2)/40]
-		if got, err := ParseLink(cut); err != nil {
+		if got, notice, err := ParseLink(cut); err != nil || notice != "" {
 			refused++
 		} else if other := filmOf(t, got[0]).Digest; other != digest {
 			t.Errorf("seed %d: %s is accepted with the digest %s, want %s", seed, cut, other, digest)
@@ -118,13 +125,12 @@ var damagedLinks = []struct{ name, link, want string }{
 	{"in parentheses", handwrittenLink + "&seed=1).\n", `it ends in ")."`},
 	{"closing quote", handwrittenLink + "&schedule=1s+crash+n1'", `it ends in "'"`},
 	{"punctuation and other damage", "#v=2&chapter=paxos&step=1.", `no chapter "paxos"`},
-	{"other digest", handwrittenLink + "&run=00000000", "cut off or edited"},
 }
 
 func TestDamagedLinkIsRefused(t *testing.T) {
 	for _, test := range damagedLinks {
 		t.Run(test.name, func(t *testing.T) {
-			if _, err := ParseLink(test.link); err == nil || !strings.Contains(err.Error(), test.want) {
+			if _, _, err := ParseLink(test.link); err == nil || !strings.Contains(err.Error(), test.want) {
 				t.Errorf("got the error %v, want one with %q", err, test.want)
 			}
 		})
@@ -140,7 +146,7 @@ func FuzzParseLink(f *testing.F) {
 		f.Add(damaged.link)
 	}
 	f.Fuzz(func(t *testing.T, link string) {
-		all, err := ParseLink(link)
+		all, _, err := ParseLink(link)
 		if err != nil && printable.Text(err.Error()) != err.Error() {
 			t.Fatalf("the error %q has unprintable characters", err)
 		}
@@ -160,7 +166,7 @@ func TestLinkTakesSemicolons(t *testing.T) {
 	var digests []string
 	for _, schedule := range []string{"2s crash n1\n3s crash n2", "2s crash n1; 3s crash n2 # not; 4s crash n3"} {
 		x := Experiment{Protocol: "raft", Servers: 5, Seed: 1, Seconds: 5, Schedule: schedule, Work: [][]string{nil}}
-		all, err := ParseLink(linkOf(x, ""))
+		all, _, err := ParseLink(linkOf(x, ""))
 		if err != nil {
 			t.Fatal(err)
 		}

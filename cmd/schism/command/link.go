@@ -45,9 +45,12 @@ func (p *program) linkedCases(c *cobra.Command, link string) ([]*scenarios.Case,
 		return nil, errors.New("a link has its own seed, servers, faults and settings: change them on the page, " +
 			"or save the link as a case file and edit that")
 	}
-	experiments, err := lesson.ParseLink(link)
+	experiments, notice, err := lesson.ParseLink(link)
 	if err != nil {
 		return nil, fmt.Errorf("this link cannot be opened: %w", err)
+	}
+	if notice != "" {
+		fmt.Fprintf(c.ErrOrStderr(), "%s: %s\n", p.name, notice)
 	}
 
 	var all []*scenarios.Case

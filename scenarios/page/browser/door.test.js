@@ -72,6 +72,7 @@ for (const [name, link, isAccepted] of [
   ['switches in any order', `${SMALL}&switch=no-pre-vote&switch=lease-reads&switch=no-pre-vote`, true],
   ['a lone percent sign', `${SMALL}&schedule=1s+links+n3+->+n2+loss+50%`, true],
   ['special characters', `${SMALL}&&work=%0Aat%201.5s+put+y+%C3%A9%26%2B=;%0A&panel`, true],
+  ['a run that has changed', `${SMALL}&run=00000000`, true],
   ['a later version', `${SMALL}&v=3`, false],
   ['no instant', SMALL.replace('&at=0', ''), false],
   ['no client', SMALL.replace(/&work.*/, ''), false],
@@ -86,7 +87,10 @@ for (const [name, link, isAccepted] of [
     await visit(page, link);
     const { status, stdout, stderr } = spawnSync(process.env.SCHISM, ['run', link], options);
 
-    assert.equal((await text(page, '#notice')) === '', isAccepted);
+    const notice = await text(page, '#notice');
+    const hasChanged = notice.startsWith('This run differs');
+    assert.equal(notice === '' || hasChanged, isAccepted);
+    assert.equal(stderr.includes('the shared run had'), hasChanged, stderr);
     assert.equal(status !== 2, isAccepted, stderr);
     if (!isAccepted) return;
     // For a changed step, the page first runs the step itself.

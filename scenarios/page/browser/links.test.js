@@ -16,16 +16,15 @@ async function sharedLink(page) {
 }
 
 for (const { name, link, sides } of JSON.parse(readFileSync(new URL('released-links.json', import.meta.url)))) {
-  onPage(`a released link opens with the same digest: ${name}`, async (page) => {
+  onPage(`a released link opens: ${name}`, async (page) => {
     await visit(page, link);
-    assert.equal(await text(page, '#notice'), '');
+    assert.match(await text(page, '#notice'), /^$|^This run differs from the one that was shared/);
     assert.equal(await text(page, '.verdict b:visible'), sides.join(' | '));
     assert.ok(await page.locator('#time').isVisible(), 'the link opens with all controls');
     assert.equal(await page.locator('[data-mode=challenge]').count(), Number(link.includes('challenge=')));
   });
 }
 
-// The tests of package lesson check that these steps still have their released runs.
 onPage('each released link to a step opens that step, and not the opening', async (page) => {
   const released = readFileSync(new URL('../../lesson/testdata/released-steps.txt', import.meta.url), 'utf8');
   for (const link of released.match(/^\S+/gm)) {
