@@ -2,6 +2,7 @@ package harness
 
 import (
 	"bytes"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -14,21 +15,26 @@ import (
 	"schism/sim"
 )
 
-// Rewrite returns old, the text of a case file, with the values of c. It keeps what people have written: lines that
+// Rewrite returns old, the text of a case file, with the values of c. It keeps what people have written: remarks, which
 // begin with #, the opening comment, additional files of the archive, and the spelling of lines whose meaning is the
-// same. If old is not a valid case, it returns the same as Text.
+// same. Remarks whose file is gone move to the opening comment. If old is not a valid case, that holds for all remarks.
 func (c *Case) Rewrite(old []byte) []byte {
+	now := txtar.Parse(c.Text())
+	a, err := casefiles.Parse(old, respellMarker)
+	if err != nil {
+		a = &txtar.Archive{Comment: []byte(withRemarks(string(old), ""))}
+	}
 	before, err := parseAsSaved(old, func(name string) (*Scenario, error) {
 		s := *c.Scenario
 		s.Name = name
 		return &s, nil
 	})
 	if err != nil {
-		return c.Text()
+		dropFiles(a, func(name string) bool { return !slices.Contains(c.Unread, name) })
+		comment := slices.Concat(now.Comment, retitled(a.Comment, nil))
+		return txtar.Format(&txtar.Archive{Comment: comment, Files: append(now.Files, a.Files...)})
 	}
-	before.Settings = before.stated // with a digest, the file no longer implies the others
-	now := txtar.Parse(c.Text())
-	a, _ := casefiles.Parse(old, respellMarker) // ParseCase has accepted it
+
 	a.Comment = retitled(a.Comment, now.Comment)
 	for _, f := range now.Files {
 		at := slices.IndexFunc(a.Files, func(x txtar.File) bool { return x.Name == f.Name })
@@ -39,18 +45,39 @@ func (c *Case) Rewrite(old []byte) []byte {
 		text := string(a.Files[at].Data)
 		switch {
 		case f.Name == fileCase:
-			_, known, _ := strings.Cut(before.head(), "\n") // without the schema, which may be older in the text
-			text = rewriteHead(text, known, string(f.Data))
+			text = rewriteHead(text, before.head(), string(f.Data))
 		case !sameMeaning(f.Name, text, string(f.Data)):
-			text = withRemarks(text, string(f.Data))
+			text = withRemarks(remarksOnOwnLines(a.Files[at]), string(f.Data))
 		}
 		a.Files[at].Data = []byte(text)
 	}
 	was := txtar.Parse(before.Text())
-	a.Files = slices.DeleteFunc(a.Files, func(f txtar.File) bool {
-		return hasFile(was, f.Name) && !hasFile(now, f.Name)
-	})
+	dropFiles(a, func(name string) bool { return hasFile(was, name) && !hasFile(now, name) })
 	return txtar.Format(a)
+}
+
+// dropFiles removes files from the archive, and appends their remarks to its opening comment.
+func dropFiles(a *txtar.Archive, isGone func(name string) bool) {
+	var kept []txtar.File
+	for _, f := range a.Files {
+		if isGone(f.Name) {
+			a.Comment = slices.Concat(a.Comment, []byte(withRemarks(remarksOnOwnLines(f), "")))
+		} else {
+			kept = append(kept, f)
+		}
+	}
+	a.Files = kept
+}
+
+// trailingRemark matches a fault and the remark after it. A # within quotes or before a digit begins no remark.
+var trailingRemark = regexp.MustCompile(`(?m)^((?:[^"#\n]|"(?:[^"\\\n]|\\.)*"|#\d)+?)[ \t;]+(#(?:[^\d\n].*)?)$`)
+
+// remarksOnOwnLines returns the text of a file. In a schedule, it moves each remark that follows a fault above it.
+func remarksOnOwnLines(f txtar.File) string {
+	if strings.TrimPrefix(f.Name, originalDir) != fileSchedule {
+		return string(f.Data)
+	}
+	return trailingRemark.ReplaceAllString(string(f.Data), "$2\n$1")
 }
 
 // hasFile reports whether the archive has a file with the given name.
@@ -110,12 +137,19 @@ func pinLines(pins []sim.Pin) string {
 	return b.String()
 }
 
+// translatedWords are the keywords whose lines the parser adds, drops or changes. For these, the case that was parsed
+// from a file does not show what stands in that file.
+var translatedWords = []string{"schema", "simulator", "setting", wordWithSetting, "needs"}
+
 // rewriteHead returns text, the head of a case, with the values of now. Lines with a keyword stay as they are if now
 // has the same values for it as before. before and now come from Case.head.
 func rewriteHead(text, before, now string) string {
-	was, fresh := byWord(before), byWord(now)
+	was, fresh, stated := byWord(before), byWord(now), byWord(text)
+	for _, word := range translatedWords {
+		was[word] = stated[word]
+	}
 	for _, word := range []string{"clients", wordStartup} {
-		if byWord(text)[word] == nil { // the case has only taken the value from its scenario
+		if stated[word] == nil { // the case has only taken the value from its scenario
 			delete(was, word)
 		}
 	}
@@ -148,8 +182,10 @@ func rewriteHead(text, before, now string) string {
 			b.WriteString(line) // a remark, or a line with the same meaning
 		case left[word] == 0:
 			write(word, len(fresh[word]))
-		default:
-			write(word, min(1, len(fresh[word])))
+		case slices.Contains(fresh[word], line): // it stays below its remark
+			write(word, slices.Index(fresh[word], line)+1)
+		case len(fresh[word]) > 0 && !slices.Contains(stated[word], fresh[word][0]):
+			write(word, 1)
 		}
 	}
 	for line := range strings.Lines(now) { // keywords that the text did not have

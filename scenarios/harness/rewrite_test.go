@@ -1,6 +1,11 @@
 package harness
 
-import "testing"
+import (
+	"strings"
+	"testing"
+
+	"github.com/rogpeppe/go-internal/txtar"
+)
 
 func TestWithRemarksPlacesThem(t *testing.T) {
 	const old = "# top\na\n# for b\nb\n# for a\na\n# end\n"
@@ -17,7 +22,7 @@ func TestWithRemarksPlacesThem(t *testing.T) {
 }
 
 func TestRewriteRemovesOnlyFilesThatTheCaseNoLongerHas(t *testing.T) {
-	const files = "-- pins --\nloss dull\n-- notes --\nmine\n"
+	const files = "-- pins --\n# no luck\nloss dull\n-- notes --\nmine\n"
 	c, err := parseRigCase(rigHead, files)
 	if err != nil {
 		t.Fatal(err)
@@ -26,6 +31,33 @@ func TestRewriteRemovesOnlyFilesThatTheCaseNoLongerHas(t *testing.T) {
 	text := string(c.Rewrite(rigCaseText(rigHead, files)))
 	for file, want := range map[string]bool{"schedule": true, "notes": true, "pins": false} {
 		rigMentions(t, file, text, "-- "+file+" --", want)
+	}
+	rigMentions(t, "the remark on the pins", text, "# no luck\n-- case --", true)
+}
+
+func TestRewriteOfAnInvalidFileKeepsItsComments(t *testing.T) {
+	c, err := parseRigCase(rigHead, "-- notes --\nmine\n")
+	if err != nil {
+		t.Fatal(err)
+	}
+	title, files, _ := strings.Cut(string(c.Text()), "\n")
+	for old, want := range map[string]string{
+		"": "\n" + files,
+		"a case of rig: clean\nSee the ticket.\n-- case --\n# why\nsead 1\n-- notes --\nmine\n": "\nSee the ticket.\n# why\n" +
+			files + "-- notes --\nmine\n",
+		"<<<<<<< a\n# why\n>>>>>>> b\n": "\n# why\n" + files,
+	} {
+		rigWant(t, old, string(c.Rewrite([]byte(old))), title+want)
+	}
+}
+
+func TestRemarkAfterAFaultMovesAboveIt(t *testing.T) {
+	for old, want := range map[string]string{
+		"1s heal  # why # not\n2s heal #\n":     "# why # not\n1s heal\n#\n2s heal\n",
+		"after leader-elected #2 heal # why\n":  "# why\nafter leader-elected #2 heal\n",
+		"1s call put x \"a #b\"\n# why # not\n": "1s call put x \"a #b\"\n# why # not\n",
+	} {
+		rigWant(t, old, remarksOnOwnLines(txtar.File{Name: fileSchedule, Data: []byte(old)}), want)
 	}
 }
 
@@ -57,6 +89,9 @@ func TestRewrittenHeadChangesOnlyTheLinesWithNewValues(t *testing.T) {
 		{"remarks and spelling stay", "# why\n\nSEED  1\n", "seed 1\n", "seed 1\n", "# why\n\nSEED  1\n"},
 		{"a line is removed", "seed 1\nbuild a\n", "seed 1\nbuild a\n", "seed 1\n", "seed 1\n"},
 		{"the schema is raised", "schema 1\n", "", "schema 2\n", "schema 2\n"},
+		{"an implied need is written", "guards a\n", "guards a\nneeds b\n", "guards a\nneeds b\n", "guards a\nneeds b\n"},
+		{"a setting stays below its remark", "setting a\n# why\nsetting b\nsetting c\n", "setting b\n", "setting b\n",
+			"# why\nsetting b\n"},
 		{"a new guard precedes the result", "seed 1\nexpect a\n", "seed 1\nexpect a\n", "seed 1\nguards a\nexpect a\n",
 			"seed 1\nguards a\nexpect a\n"},
 		{"an old guard keeps its place", "expect a\nguards a\n", "guards a\nexpect a\n", "guards b\nexpect a\n",
