@@ -3,16 +3,19 @@
 package scenarios_test
 
 import (
+	"bytes"
 	"fmt"
 	"os"
+	"path/filepath"
+	"regexp"
 	"slices"
-	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 
 	"schism/checker"
 	"schism/scenarios"
+	"schism/scenarios/harness"
 )
 
 // markSeeds is the number of seeds within which a scenario must reach all its marks.
@@ -69,28 +72,38 @@ func TestManyClientsAreNoFault(t *testing.T) {
 	}
 }
 
-// TestReleasedCasesAreConvertedWhole saves the cases of earlier releases again. Only their results may change.
-func TestReleasedCasesAreConvertedWhole(t *testing.T) {
-	files := must(scenarios.CaseFiles("testdata/_schema1"))
+// TestReleasedCasesAreRefreshedWhole saves the cases of earlier releases again. Only their runs may change.
+func TestReleasedCasesAreRefreshedWhole(t *testing.T) {
+	files := must(filepath.Glob("testdata/_schema[12]/*.txtar"))
 	if len(files) == 0 {
 		t.Fatal("there are no cases")
 	}
-	inputs := func(c scenarios.Case) string {
-		c.Expect, c.Story, c.Guard = "", "", nil
-		return string(c.Text())
+	// lasting returns the text of a case without the lines that describe its run.
+	runLines := regexp.MustCompile(`(?m)^(simulator|events|digest|checkpoint|draws|elections|constant|fields) .*\n`)
+	lasting := func(text []byte) string {
+		c := must(scenarios.ParseCase(text))
+		c.Story = ""
+		return runLines.ReplaceAllString(string(c.Text()), "")
 	}
+
 	for _, file := range files {
-		old := must(os.ReadFile(file))
-		before := must(scenarios.ParseCase(old))
-		k := scenarios.CorpusCase{Case: must(scenarios.ParseCase(old))}
-		must(k.Accept(t.Context()))
-		text := k.Case.Rewrite(old)
-		after := must(scenarios.ParseCase(text))
-		if diff := cmp.Diff(inputs(*before), inputs(*after)); diff != "" || after.Expect != before.Expect ||
-			(after.Guard == nil) != (before.Expect == scenarios.Clean) ||
-			!strings.Contains(string(text), "\nschema 2\n") {
-			t.Errorf("%s: %s\n%s", file, diff, text)
-		}
+		t.Run(file, func(t *testing.T) {
+			old := bytes.ReplaceAll(must(os.ReadFile(file)), []byte("\nseed "), []byte("\n# why\nseed "))
+			k := scenarios.CorpusCase{Case: must(scenarios.ParseCase(old))}
+			must(k.Accept(t.Context()))
+			text := k.Case.Rewrite(old)
+			if diff := cmp.Diff(lasting(old), lasting(text)); diff != "" {
+				t.Errorf("the case has changed (-old +refreshed):\n%s", diff)
+			}
+			if remark := []byte("# why\nseed "); bytes.Count(text, remark) != bytes.Count(old, remark) {
+				t.Errorf("a remark is lost:\n%s", text)
+			}
+
+			back := must(scenarios.ParseCase(text))
+			if drift := back.Drift(must(back.Run(scenarios.Options{}))); drift != nil || back.Simulator != harness.Simulator {
+				t.Errorf("the refreshed case has the simulator %d, and differs by %q", back.Simulator, drift)
+			}
+		})
 	}
 }
 

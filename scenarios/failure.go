@@ -199,13 +199,15 @@ const (
 	CasePassed CaseStatus = corpus.CasePassed
 	// CaseWeakened means that a regression case passes, but may no longer reach its bug.
 	CaseWeakened CaseStatus = corpus.CaseWeakened
-	// CaseReproduced means that the case of a failure fails exactly as it was saved.
+	// CaseReproduced means that the case of a failure fails exactly as it was saved. If another simulator has saved
+	// it, a run or a variant with its violation is enough.
 	CaseReproduced CaseStatus = corpus.CaseReproduced
 	// CaseRegressed means that a run has a violation, although the case expects none. That run may be a variant.
 	CaseRegressed CaseStatus = corpus.CaseRegressed
 	// CaseStale means that the run differs from the saved one, and that this counts as a failure.
 	CaseStale CaseStatus = corpus.CaseStale
-	// CaseUnknown means that a run of a regression case has no verdict.
+	// CaseUnknown means that a run of a regression case has no verdict, or that a failure which another simulator has
+	// saved is not reproduced.
 	CaseUnknown CaseStatus = corpus.CaseUnknown
 )
 

@@ -120,6 +120,7 @@ const (
 //	SCHISM_CASE       the file of a case, which is replayed instead
 //	SCHISM_STRICT     1 fails a weakened regression case
 //	SCHISM_SAVE       1 saves a replayed case again, with the result that it has now
+//	SCHISM_GUARDS     with SCHISM_SAVE, the violation against which the case in SCHISM_CASE guards from now on
 //	SCHISM_HANG       the real time after which a run that is stuck in one event is aborted; 30s by default
 //	SCHISM_WATCH      0 starts no watcher
 //

@@ -127,7 +127,7 @@ func (h *testHunt) guardCase(k *CorpusCase, replay string) (corpus.Outcome, stri
 
 	// A review fits only regression cases. Any other passing case keeps its faults only in the system that saved it.
 	fitted, removed := unclaimed.Fit(c)
-	if removed != nil && c.Expect == harness.Clean && !c.Regression() && !repeatsExactly(c) {
+	if removed != nil && c.Expect == harness.Clean && !c.Regression() && !repeats(c) {
 		if own, err := fitted.Run(Options{}); err == nil && own.ID() == harness.Clean {
 			return corpus.NoVerdict, "does not repeat its saved run, and passes without " + removed[0] +
 				", which this system does not claim to survive\nreplay   " + replay
@@ -146,10 +146,10 @@ func (h *testHunt) guardCase(k *CorpusCase, replay string) (corpus.Outcome, stri
 	return outcome, text
 }
 
-// repeatsExactly reports whether c has its saved run.
-func repeatsExactly(c *Case) bool {
+// repeats reports whether c has its saved run, or its saved result if another simulator has made that run.
+func repeats(c *Case) bool {
 	r, err := c.Run(Options{})
-	return err == nil && r.Digest == c.Digest
+	return err == nil && (r.Digest == c.Digest || harness.IsOfOtherSimulator(c) && r.ID() == c.Expect)
 }
 
 // twoSystems follows the report of a case that has failed in a test which has not asked for it.
@@ -186,6 +186,9 @@ func (h *testHunt) reviewCase(k *CorpusCase, replay string) (corpus.Outcome, str
 	case review.Outcome == corpus.Passed:
 		for _, caveat := range corpus.CaveatsOf(r) {
 			logf(h.t, "%s passes, but %s", k.File, caveat)
+		}
+		if remark := corpus.SimulatorRemarkOf(r); remark != "" {
+			logf(h.t, "%s passes; %s", k.File, remark)
 		}
 	}
 	return review.Outcome, "does not pass: " + r.Summary(k.Case) + hint

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"testing"
 
+	"schism/scenarios/harness"
 	"schism/scenarios/inflight"
 	"schism/scenarios/internal/cases/brief"
 	"schism/scenarios/internal/cases/casefiles"
@@ -22,7 +23,8 @@ import (
 
 // Replay checks the case in a file, or each case in a directory, with the method Check of [CorpusCase]. The scenarios
 // must be in [All]; use [Table.Replay] for your own. The test fails if a run is not valid, or if a case is stale. A
-// weakened regression case is reported, and fails only with SCHISM_STRICT=1, which also insists on its digest.
+// weakened regression case is reported, and fails only with SCHISM_STRICT=1, which also insists on its digest. If
+// another simulator has saved a case, only its result counts.
 //
 // In a directory, Replay leaves out the cases of properties that the table lacks, with a warning; with SCHISM_STRICT=1
 // they fail the test. The [Hunt] with such a property replays its own regression cases. If the table has another
@@ -152,14 +154,28 @@ func replayCase(t TB, k *CorpusCase, err error) {
 
 // saveAgain writes the case to its file with the result that it has now, as the subcommand save does. It refuses to
 // make a regression case expect a violation, so that the variable cannot drop a guard unnoticed.
+//
+// SCHISM_GUARDS takes the place of the flag --guards, but only for the one case that SCHISM_CASE names.
 func saveAgain(k *CorpusCase) error {
 	old, err := os.ReadFile(k.File)
 	if err != nil {
 		return err
 	}
-	guarded := k.Case.Regression()
 	review := k.Review()
-	if _, err := review.Accept(context.Background()); err != nil {
+	if id := os.Getenv("SCHISM_GUARDS"); id != "" && isRequested(k) {
+		if err := harness.SetGuard(k.Case, id); err != nil {
+			return fmt.Errorf("SCHISM_GUARDS: %w", err)
+		}
+		review.MayChange = true
+	}
+
+	guarded := k.Case.Regression()
+	_, err = review.Accept(context.Background())
+	switch {
+	case errors.Is(err, harness.ErrOtherResult):
+		return fmt.Errorf("%s is not saved, since %w; to record that result, name the file in SCHISM_CASE, and its "+
+			"violation in SCHISM_GUARDS", k.File, err)
+	case err != nil:
 		return err
 	}
 	if guarded && !k.Case.Regression() {
@@ -167,6 +183,9 @@ func saveAgain(k *CorpusCase) error {
 	}
 	for _, need := range review.Dropped {
 		warn(k, "drops a need: "+need)
+	}
+	if review.Doubt != "" {
+		warn(k, "is saved, but "+review.Doubt)
 	}
 	return wholefile.Replace(k.File, k.Case.Rewrite(old))
 }
@@ -197,10 +216,18 @@ func testFailure(k *CorpusCase, strict bool, replay string) (string, error) {
 		for _, caveat := range corpus.CaveatsOf(r) {
 			warn(k, "passes, but "+caveat)
 		}
+		if remark := corpus.SimulatorRemarkOf(r); remark != "" {
+			warn(k, "passes; "+remark)
+		}
 		return "", nil
 	case effect == corpus.Warn:
 		warn(k, "is weakened:\n  "+strings.Join(r.Weaknesses, "\n  ")+corpus.MovedLinesSuffix(c))
 		return "", nil
+	case review.HasVanished:
+		return fmt.Sprintf("%s: %s\nIf you have fixed the bug, keep the case as a regression test.\n"+
+			"save     SCHISM_GUARDS=%s %s", k.File, review.Conclusion, checkout.ShellWord(c.Expect), save), nil
+	case review.Conclusion != "" && len(r.Report.Violations) == 0 && effect != corpus.Outdated:
+		return k.File + ": " + review.Conclusion, nil
 	case review.IsFixed:
 		return fmt.Sprintf("%s is stale:\n  %s\n%s\nTo keep the case as a regression test, save it again.\n"+
 			"save     %s\nA half fix can pass this case, so then run your hunts or ci again.", k.File, mismatches,

@@ -128,7 +128,7 @@ func staleCase(file string, kept *scenarios.Case) (*scenarios.Report, string, er
 	case report.Verdict == checker.Unknown:
 		return nil, "", fmt.Errorf("%s: the run has no verdict: %s", file, report.Reasons())
 	}
-	if mismatches := kept.Drift(report); len(mismatches) > 0 && kept.Expect != "" && !kept.Regression() {
+	if mismatches := harness.Mismatches(kept, report); len(mismatches) > 0 && kept.Expect != "" && !kept.Regression() {
 		return report, mismatches[0], kept.Repeats(report)
 	}
 	return report, "", nil

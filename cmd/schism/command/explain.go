@@ -118,7 +118,9 @@ func (p *program) explain(c *cobra.Command, kept *scenarios.Case, remark string,
 	if err := printForPeople(out, report.WayPast(nil)); err != nil {
 		return err
 	}
-	if mismatches := kept.Drift(report); len(mismatches) > 0 {
+	if remark := harness.SimulatorRemark(kept, report); remark != "" {
+		fmt.Fprintf(c.ErrOrStderr(), "%s: this case is explained as it is now: %s\n", p.name, remark)
+	} else if mismatches := kept.Drift(report); len(mismatches) > 0 {
 		fmt.Fprintf(c.ErrOrStderr(), "%s: this case is stale: %s; it is explained as it is now\n", p.name,
 			mismatches[0])
 		return exitStale

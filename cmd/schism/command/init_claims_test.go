@@ -66,6 +66,25 @@ func (m *starterModule) hunt(test, scenarios string, code int, text string) {
 	expect(m.T, m.dir, line, code, text)
 }
 
+// checkSettingsOfCase lets a copy fail, and checks that a reader can take in the settings of its shrunk case.
+func (m *starterModule) checkSettingsOfCase(test string) {
+	m.Helper()
+	artifacts := m.TempDir()
+	m.Setenv("SCHISM_ARTIFACTS", artifacts)
+	m.hunt(test, "one-crash", 1, "linearizab")
+	files, _ := filepath.Glob(filepath.Join(artifacts, "*.txtar"))
+	if len(files) == 0 {
+		m.Fatal("the test has saved no case")
+	}
+
+	for _, file := range files {
+		head, _, _ := strings.Cut(read(m.T, file), "\n-- workload --")
+		if n := strings.Count(head, "\nsetting "); n > 10 {
+			m.Errorf("the case has %d settings, want at most 10:\n%s", n, head)
+		}
+	}
+}
+
 // TestStarterClaimsWork uncomments each claim in turn. A server that keeps only that claim must then pass, and the
 // verdict must repeat the comment of the line. Workers need a lock service, so their claims are only compiled.
 func TestStarterClaimsWork(t *testing.T) {
@@ -118,6 +137,9 @@ func TestStarterClaimsWork(t *testing.T) {
 	passes(m.add(correct, "Sizes:", `Settings: map[string][]string{"disk.names": {"any-sync"}}, Sizes:`), "calm",
 		unnoticed)
 
+	shrinking := m.add(m.text(starter{Servers: 1}, "-mode memory"), "", "")
+	hunts = append(hunts, func() { m.checkSettingsOfCase(shrinking) })
+
 	for _, clients := range regexp.MustCompile(`// For .*: (programs\..*)`).FindAllStringSubmatch(correct, -1) {
 		m.add(correct, "system := ", "cluster.Clients = "+clients[1]+"\nsystem := ")
 	}
@@ -128,7 +150,7 @@ func TestStarterClaimsWork(t *testing.T) {
 	const race = `Settings: map[string][]string{"go.race": {"off", "on"}},`
 	m.add(correct, "// "+race, race)
 	m.add(workers, "// "+race, race)
-	if want := 2*len(servers) + 3 + 2 + 3 + 2; m.copies != want {
+	if want := 2*len(servers) + 4 + 2 + 3 + 2; m.copies != want {
 		t.Errorf("there are %d copies, want %d with two other clients and three claims of workers", m.copies, want)
 	}
 	expect(t, m.dir, "go test -vet=off -c -o copies", 0)

@@ -198,7 +198,7 @@ func TestCaseNeedsItsLevelWithoutPromises(t *testing.T) {
 			s.edit("cases/bug.txtar", "^needs check .*", "needs check ServiceOf.Judge")
 			s.expect("may-lose", "replay DIR/cases", 0, "passed")
 			s.edit("guard.txtar", "^needs check .*", "")
-			s.expect("convergent", "replay DIR/guard.txtar", 0, "passed")
+			s.expect("convergent", "replay DIR/guard.txtar", 0, weakened)
 		})
 	}
 }

@@ -45,6 +45,8 @@ func (p *program) newReplay() *cobra.Command {
 			"A regression case is a failure that you saved again after fixing its bug. Replay also runs such a\n" +
 			"case with other seeds and timings, and fails if any of these runs has a violation. The digest of\n" +
 			"a regression case is compared only with --strict.\n\n" +
+			"If another release of schism has saved a case, only its result counts, also with --strict. A saved\n" +
+			"failure that is then not reproduced has no verdict.\n\n" +
 			"For several files or a directory, replay prints one line for each case, and the timeline of each\n" +
 			"regression. If the code is not deterministic, replay prints the first event that differs between\n" +
 			"two runs.\n\n" +
@@ -148,6 +150,16 @@ func (p *program) runCase(c *cobra.Command, file string, d display) error {
 	if err != nil {
 		return err
 	}
+	if remark := harness.SimulatorRemark(kept, report); remark != "" && !d.past {
+		if report.Verdict == checker.Valid && kept.Expect != scenarios.Clean {
+			p.warn(c, file, "no verdict: its run lacks "+kept.Expect+"; "+remark+"; to try its variants, run "+
+				p.again("replay", file))
+			return exitUnknown
+		}
+		p.warn(c, file, remark)
+		return verdictCode(report.Verdict)
+	}
+
 	unexpected := report.Verdict == checker.Invalid && kept.Expect == scenarios.Clean
 	if len(mismatches) == 0 || d.past || unexpected || kept.Expect == "" || kept.Regression() {
 		return verdictCode(report.Verdict)

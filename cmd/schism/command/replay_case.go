@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"schism/scenarios"
+	"schism/scenarios/harness"
 )
 
 // replayCase checks the case in a file, and prints the result.
@@ -143,7 +144,8 @@ func (p *program) summarizeCase(c *cobra.Command, file string, kept *scenarios.C
 			fmt.Fprintf(out, "%s: weakened: %s\n", file, weakness)
 		}
 	}
-	if o.brief || kept.Regression() || r.Status == scenarios.CaseRegressed {
+	isOfOtherSimulator := harness.SimulatorRemark(kept, r.Report) != ""
+	if o.brief || kept.Regression() || r.Status == scenarios.CaseRegressed || isOfOtherSimulator {
 		fmt.Fprintf(out, "%s: %s\n", file, summary)
 	}
 

@@ -3,6 +3,7 @@ package command
 import (
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"slices"
@@ -12,6 +13,7 @@ import (
 
 	"schism/checker/reference"
 	"schism/scenarios"
+	"schism/scenarios/harness"
 	"schism/sim/printable"
 )
 
@@ -37,7 +39,10 @@ func (p *program) newSave() *cobra.Command {
 			"copy of the same case, and otherwise adds a number to the name. It creates the directory of\n" +
 			"a file, and one whose name ends in a slash. It leaves a regression case that fails as it is,\n" +
 			"and warns.\n\n" +
-			"Exit code: 0 each run has a verdict, even if it fails, 2 a run has no verdict.",
+			"If another release of schism has saved the case, save only refreshes its run, and keeps what it\n" +
+			"expects, guards and needs. If its result has changed, save needs --guards.\n\n" +
+			"Exit code: 0 each run has a verdict, even if it fails, 2 a run has no verdict, 3 a case of another\n" +
+			"release is not saved.",
 		Example: p.example("save raft/kv/canary --seed 1", "save my.txtar -o my.txtar", "save cases -o cases"),
 		Args:    takesSome,
 		RunE: func(c *cobra.Command, args []string) error {
@@ -126,19 +131,26 @@ func (p *program) saveCase(c *cobra.Command, kept *scenarios.Case, arg string, o
 	if namesCase(arg) {
 		old, err = os.ReadFile(arg)
 	}
-	if err == nil && c.Flags().Changed("guards") {
-		err = p.setGuard(kept, o.guards)
-	}
 	if err != nil {
 		return err
 	}
+	hasGuards := c.Flags().Changed("guards")
+	if hasGuards && harness.SetGuard(kept, o.guards) != nil {
+		return fmt.Errorf("--guards: want the ID of a violation, not %s", printable.Excerpt(o.guards))
+	}
+
 	guarded := kept.Regression()
 	review := (&scenarios.CorpusCase{File: arg, Case: kept}).Review()
+	review.MayChange = hasGuards
 	review.Workers = func() int { return workersOf(o.workers) }
 	progress, end := p.report(c.ErrOrStderr(), "save", 0)
 	review.Progress = func(runs int) { progress.set(runs, -1, "") }
 	result, err := review.Accept(c.Context())
 	end()
+	if errors.Is(err, harness.ErrOtherResult) {
+		p.warn(c, arg, "is not saved, since "+err.Error()+adviceOnGuards(kept, result))
+		return exitUnknown
+	}
 	if err != nil {
 		return err
 	}
@@ -172,8 +184,14 @@ func (p *program) saveCase(c *cobra.Command, kept *scenarios.Case, arg string, o
 		p.warn(c, file, result.Summary(kept))
 	case review.Remark() != "":
 		p.warn(c, file, review.Remark())
+	case review.Doubt != "":
+		p.warn(c, file, review.Doubt)
 	}
+	return printSaved(c.OutOrStdout(), file, kept, result)
+}
 
+// printSaved prints the expected result of a case that was saved in a file.
+func printSaved(w io.Writer, file string, kept *scenarios.Case, result *scenarios.CaseResult) (err error) {
 	expected := kept.Expect
 	if kept.Regression() {
 		expected += "; as a regression case, it guards against " + kept.Guard.Violation
@@ -182,9 +200,24 @@ func (p *program) saveCase(c *cobra.Command, kept *scenarios.Case, arg string, o
 		expected += ", but is weakened: " + result.Weaknesses[0]
 	}
 	if file != "-" {
-		_, err = fmt.Fprintf(c.OutOrStdout(), "%s: %s\n", file, expected)
+		_, err = fmt.Fprintf(w, "%s: %s\n", file, expected)
 	}
 	return err
+}
+
+// adviceOnGuards returns the clause with the flag that lets save change a case of another simulator, or "" if the
+// case guards against a bug that its runs now show.
+func adviceOnGuards(kept *scenarios.Case, result *scenarios.CaseResult) string {
+	id := result.Report.ID()
+	switch {
+	case id == harness.UnknownID, kept.Regression() && result.Status == scenarios.CaseRegressed:
+		return ""
+	case kept.Regression():
+		id = kept.Guard.Violation
+	case id == scenarios.Clean:
+		id = kept.Expect
+	}
+	return "; to record the result of its own run, add --guards " + printable.ShellWord(id)
 }
 
 // wouldDropGuard reports whether kept fails, and would replace its own regression case. A Go test only warns of an open
@@ -195,19 +228,4 @@ func (p *program) wouldDropGuard(target caseTarget, kept *scenarios.Case) bool {
 	}
 	old, err := p.table.ReadCase(target.name)
 	return err == nil && old.Regression() && old.RunName() == kept.RunName()
-}
-
-// setGuard makes the case guard against the violation id.
-func (p *program) setGuard(kept *scenarios.Case, id string) error {
-	if kept.Guard == nil {
-		kept.Guard = new(scenarios.Guard)
-	}
-	if kept.Guard.Violation != id {
-		kept.Guard.Checks = nil // they have found the other violation
-	}
-	kept.Guard.Violation = id
-	if back, err := p.table.ParseCase(kept.Text()); err != nil || back.Guard.Violation != id {
-		return fmt.Errorf("--guards: want the ID of a violation, not %s", printable.Excerpt(id))
-	}
-	return nil
 }

@@ -93,13 +93,15 @@ const (
 	CasePassed CaseStatus = "passed"
 	// CaseWeakened means that a regression case passes, but may no longer reach its bug.
 	CaseWeakened CaseStatus = "weakened"
-	// CaseReproduced means that the case of a failure fails exactly as it was saved.
+	// CaseReproduced means that the case of a failure fails exactly as it was saved. If another simulator has saved
+	// it, a run or a variant with its violation is enough.
 	CaseReproduced CaseStatus = "reproduced"
 	// CaseRegressed means that a run has a violation, although the case expects none. That run may be a variant.
 	CaseRegressed CaseStatus = "regression"
 	// CaseStale means that the run differs from the saved one, and that this counts as a failure.
 	CaseStale CaseStatus = "stale"
-	// CaseUnknown means that a run of a regression case has no verdict.
+	// CaseUnknown means that a run of a regression case has no verdict, or that a failure which another simulator has
+	// saved is not reproduced.
 	CaseUnknown CaseStatus = "unknown"
 )
 
@@ -131,6 +133,8 @@ type CaseResult struct {
 	values []constants.Constant
 	// hasFormerValues is set if the test no longer has these values.
 	hasFormerValues bool
+	// simulatorRemark is the result of [SimulatorRemarkOf]. If it is set for a saved failure, conclusion is too.
+	simulatorRemark, conclusion string
 }
 
 // Check replays the case as tests and the subcommands replay and ci do.
@@ -138,6 +142,9 @@ type CaseResult struct {
 // A regression case is run with its own seed, and as a fixed list of variants with other seeds and times. It passes if
 // all these runs are valid, whatever their digests are. With strict, it is stale if its own run has changed or if it is
 // weakened. Every other case is run once, and is stale if the run has changed.
+//
+// If another simulator has saved the case, only its result counts, also with strict. A saved failure is then reproduced
+// if its run or a variant has its violation, and has no verdict if no run fails.
 //
 // [schism/scenarios.CorpusCase] describes the variants.
 //
@@ -158,7 +165,7 @@ func (r *CaseResult) status(c *harness.Case, strict bool) CaseStatus {
 	switch verdict := r.verdict(c); {
 	case verdict == checker.Invalid && (c.Expect == harness.Clean || c.Expect == ""):
 		return CaseRegressed
-	case verdict == checker.Unknown && c.Regression():
+	case verdict == checker.Unknown && (c.Regression() || r.simulatorRemark != ""):
 		return CaseUnknown
 	case len(r.Mismatches)+len(r.Weaknesses) > 0 && (strict || !c.Regression()):
 		return CaseStale
@@ -195,13 +202,21 @@ func (r *CaseResult) validRuns() string {
 // A violation "is back" only if c itself has it. The variants are so many that almost any bug of the system fails one
 // of them, often with the same ID. But after a change of the code, the bug of c may fail only a variant, too.
 func (r *CaseResult) Summary(c *harness.Case) string {
-	if r.unrepeatable != nil {
+	switch {
+	case r.conclusion != "":
+		return r.conclusion
+	case r.unrepeatable != nil:
 		return r.outcome(c) + "; the system is not deterministic, so a replay may pass"
 	}
+
+	text := r.outcome(c)
 	if r.verdict(c) == checker.Valid && (c.Regression() || r.Status == CaseStale) {
-		return r.outcome(c) + MovedLinesSuffix(c)
+		text += MovedLinesSuffix(c)
 	}
-	return r.outcome(c)
+	if r.simulatorRemark != "" {
+		text += "; " + r.simulatorRemark
+	}
+	return text
 }
 
 // outcome is Summary without a remark.
@@ -244,6 +259,9 @@ func (r *CaseResult) outcome(c *harness.Case) string {
 
 // Accept makes the case expect the result that its run has now, and then checks it. The case of a failure whose run is
 // clean becomes a regression case. Accept does not write the file; see [harness.Case.Rewrite].
+//
+// If another simulator has saved the case, Accept only records today's run, and keeps the expected result and the
+// guard. It returns an error if the result has changed.
 func (k *CorpusCase) Accept(ctx context.Context) (*CaseResult, error) { return k.Review().Accept(ctx) }
 
 // addMissingRecovery adds a recovery to the case of a failure if only its absence keeps the run from passing, and

@@ -76,6 +76,7 @@ func (v *Review) runWithinClaim(ctx context.Context) (*CaseResult, *regression.R
 func (r *CaseResult) noteUnclaimed(c, fitted *harness.Case, removed []string) {
 	r.fitted = fitted
 	r.Mismatches = nil // it was not meant to be the saved run
+	r.simulatorRemark = ""
 
 	size := ""
 	if last := len(removed) - 1; last > 0 && unclaimed.IsTooLarge(c) {

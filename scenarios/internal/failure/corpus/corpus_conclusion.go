@@ -38,7 +38,7 @@ import (
 // passes by chance. So conclude makes the same runs as Accept, on a copy of the case.
 func (v *Review) conclude(ctx context.Context, own *CaseResult) (err error) {
 	v.Outcome = NoVerdict
-	if own.Status == CaseReproduced {
+	if own.Status == CaseReproduced && own.simulatorRemark == "" {
 		v.Outcome = v.outcomeOfSavedViolation(own.Report)
 		v.Conclusion = "still fails: " + own.Report.ID() + ", exactly as saved"
 		for _, s := range own.Report.Unread {
@@ -57,6 +57,8 @@ func (v *Review) conclude(ctx context.Context, own *CaseResult) (err error) {
 
 	where := placeOfOwnRun(&c, r.Report)
 	switch {
+	case own.simulatorRemark != "":
+		return v.concludeAcrossSimulators(ctx, own, r)
 	case r.Report.Verdict == checker.Unknown:
 		v.Conclusion = fmt.Sprintf("no verdict: %s: %s", where, r.Report.Reasons())
 	case HasViolation(r.Report, c.Expect) && (r.Report.Known != nil || difference(&c, r.Report) == ""):
@@ -119,16 +121,7 @@ func wrongAnswerIn(story string) string {
 // may change r.Run, which must be a copy of the saved case.
 func (v *Review) concludeFromVariants(ctx context.Context, r *CaseResult) error {
 	c := r.Run
-	var guard harness.Guard // a case of schema 1 has none
-	if c.Guard != nil {
-		guard = *c.Guard
-	}
-	if guard.Violation != c.Expect { // the recorded checks are those of another failure
-		guard.Violation = c.Expect
-		guard.Checks = nil
-	}
-	c.Guard = &guard
-
+	guardOwnFailure(c)
 	s := &failureSorter{review: v, ctx: ctx, saved: c}
 	runs, err := v.addVariants(ctx, r, regression.Options{IsOtherBug: s.isOtherBug})
 	if err == nil && s.suspect == nil && runs.Cleared > 0 && len(s.postponed) > 0 && v.OnRuleKept != nil {
@@ -154,6 +147,11 @@ func (v *Review) concludeFromVariants(ctx context.Context, r *CaseResult) error 
 
 	v.concludeFromNeeds(r, runs)
 	return nil
+}
+
+// guardOwnFailure gives a saved failure the guard that its variants need. A case of schema 1 has none.
+func guardOwnFailure(c *harness.Case) {
+	_ = harness.SetGuard(c, c.Expect) // the parser has accepted that ID
 }
 
 // doubtsAbout returns the reasons why the runs of the case r.Run may have passed with its bug. isBlind is set if the
@@ -190,7 +188,9 @@ func (v *Review) concludeFromNeeds(r *CaseResult, runs *regression.Result) {
 	c := r.Run
 	doubts, isBlind := v.doubtsAbout(r, runs)
 	excluded := v.excluded
-	if len(excluded)+len(doubts) == 0 { // the constant may be unrelated to the failure, so it excuses no doubt
+	// A lost constant may be unrelated to the failure, so it excuses no doubt. Another simulator is one too, but an
+	// earlier failure that was excluded before an upgrade must not fail ci after it.
+	if len(excluded)+len(doubts) == 0 && (r.simulatorRemark == "" || v.isEarlier) {
 		excluded = lostConstants(r.Report)
 	}
 	changed := v.changedArguments()
@@ -205,6 +205,9 @@ func (v *Review) concludeFromNeeds(r *CaseResult, runs *regression.Result) {
 	case len(v.Further) == 0 && runs.IsKnown():
 		v.Outcome = Known
 		v.Conclusion = "known: a known finding matches " + c.Expect + " in a variant of the case"
+	case r.simulatorRemark != "":
+		v.HasVanished = true
+		v.Conclusion = "no verdict: not reproduced since schism changed; that does not show a fix; " + r.validRuns()
 	case len(v.Further) > 0 && len(doubts) > 0:
 		v.Outcome = Differs
 		v.Conclusion = "fails differently: it is open whether the saved bug is fixed, since " + doubts[0] +
@@ -265,7 +268,12 @@ func mayShowOnlyFurther(c *harness.Case, further []*FurtherFailure) bool {
 
 // WithAdvice returns the conclusion. If the case can become a regression case, the command save follows.
 func (v *Review) WithAdvice(save string) string {
+	if c := v.saved.Case; harness.IsOfOtherSimulator(c) {
+		save += " --guards " + printable.ShellWord(c.Expect)
+	}
 	switch {
+	case v.HasVanished:
+		return v.Conclusion + "; if you have fixed the bug, run " + save
 	case v.IsFixed:
 		return v.Conclusion + "; to keep it as a regression case, run " + save
 	case v.IsGone && !v.hasOwnFurther(): // save would record that failure

@@ -12,6 +12,7 @@ import (
 // expects; nil if there are none. If there are some, and a repetition of the run differs as well, the system is not
 // deterministic, and Replay returns a [harness.Unrepeatable] error. [CorpusCase.Check] also runs the variants of a
 // regression case. A saved failure that lacks a setting gets a value with which it still fails, if the test has one.
+// If another simulator has saved the case, only another result is a difference.
 //
 // If whole programs have got new log statements since the case was saved, Replay keeps these from changing the run, and
 // adds their output to its timeline. It does not do so for a regression case, or if the run would still differ.
@@ -43,7 +44,7 @@ func (k *CorpusCase) replay(shown *harness.Case, o harness.Options) (*harness.Re
 	case err != nil:
 		return nil, nil, err
 	case again.Digest == r.Digest:
-		return r, c.Drift(r), nil
+		return r, harness.Mismatches(c, r), nil
 	}
 	divergence, failed := harness.Diverge(c, o)
 	for _, other := range []*harness.Report{again, failed} {
@@ -51,7 +52,7 @@ func (k *CorpusCase) replay(shown *harness.Case, o harness.Options) (*harness.Re
 			r = other
 		}
 	}
-	return r, c.Drift(r), &harness.Unrepeatable{Run: c.Name(), Text: divergence}
+	return r, harness.Mismatches(c, r), &harness.Unrepeatable{Run: c.Name(), Text: divergence}
 }
 
 // isNewViolation reports whether r, which may be nil, has a violation that is no known finding.

@@ -26,7 +26,10 @@ type Review struct {
 	// Aligned accepts a changed run that has the saved result.
 	Aligned bool
 	// Concludes makes Check decide whether a saved failure is fixed. That may take as many runs as a regression case.
+	// Check always does so for a changed run of another simulator.
 	Concludes bool
+	// MayChange lets Accept record another result in a case of another simulator.
+	MayChange bool
 	// KeepsLogs makes Check collect the logs for WriteLogs.
 	KeepsLogs bool
 	// Progress, if not nil, is called after each variant.
@@ -51,6 +54,8 @@ type Review struct {
 	// IsGone is set if the failure no longer shows in any run, and no fault has missed. IsFixed is set if nothing else
 	// fails either.
 	IsGone, IsFixed bool
+	// HasVanished is set instead if another simulator has saved the failure.
+	HasVanished bool
 	// Further lists the failures that the runs for the conclusion have met, each with its own case.
 	Further []*FurtherFailure
 	// Variant is the result of the run without a verdict on which the conclusion rests, or nil.
@@ -59,6 +64,8 @@ type Review struct {
 	Other string
 	// Dropped has a sentence for each need that Accept has removed from the case.
 	Dropped []string
+	// Doubt is set if Accept has refreshed a regression case that may no longer reach its bug. It gives the reason.
+	Doubt string
 
 	saved *CorpusCase
 	// isShared is set by SetShared.
@@ -67,9 +74,10 @@ type Review struct {
 	isPlain bool
 	// hasLostRun is set if the case must repeat its saved run, and has not.
 	hasLostRun bool
-	// excluded and doubt are the arguments of SetEarlier.
-	excluded []string
-	doubt    string
+	// isEarlier is set by SetEarlier, and excluded and doubt are its arguments.
+	isEarlier bool
+	excluded  []string
+	doubt     string
 	// wasFixed is set by SetFixed.
 	wasFixed bool
 }
@@ -88,6 +96,7 @@ func ReviewedCase(v *Review) *CorpusCase { return v.saved }
 // SetEarlier gives v the facts from the record of an earlier failure. excluded names the inputs that the case has lost,
 // since today's test excludes them. doubt, if not "", is the reason why passing runs show nothing.
 func SetEarlier(v *Review, excluded []string, doubt string) {
+	v.isEarlier = true
 	v.excluded = excluded
 	v.doubt = doubt
 }
@@ -107,7 +116,7 @@ func (v *Review) changedArguments() string {
 // Check is [CorpusCase.Check].
 func (v *Review) Check(ctx context.Context) (*CaseResult, error) {
 	r, _, err := RunCase(ctx, v)
-	if err != nil || !v.Concludes {
+	if err != nil || !v.Concludes && r.simulatorRemark == "" {
 		return r, err
 	}
 	return ConcludeFrom(ctx, v, r)
@@ -164,7 +173,8 @@ func (v *Review) run(ctx context.Context, c *harness.Case) (*CaseResult, *regres
 		return nil, nil, err
 	}
 
-	r := &CaseResult{Run: c, Report: report, Runs: 1, Mismatches: mismatches}
+	r := &CaseResult{Run: c, Report: report, Runs: 1, Mismatches: mismatches,
+		simulatorRemark: harness.SimulatorRemark(c, report)}
 	var runs *regression.Result
 	if c.Regression() {
 		runs, err = v.addRegressionRuns(ctx, r)
@@ -226,6 +236,10 @@ func (v *Review) addVariants(ctx context.Context, r *CaseResult, o regression.Op
 // Accept is [CorpusCase.Accept].
 func (v *Review) Accept(ctx context.Context) (*CaseResult, error) {
 	c := v.saved.Case
+	if harness.IsOfOtherSimulator(c) && !v.MayChange {
+		return v.refresh(ctx)
+	}
+
 	failed := ExpectsViolation(c)
 	if c.Guard != nil || failed {
 		v.prepareSettings()

@@ -84,7 +84,8 @@ func (s *series) timings(own *harness.Report) []timing {
 		return timingsOf(saved)
 	case len(today) == 0 && !slices.Contains(s.guard.Marks, sim.MarkLeaderElected), needsItsGaps(c):
 		return nil
-	case c.Digest != 0 && c.Digest == own.Digest:
+	case c.Digest != 0 && c.Digest == own.Digest && s.guard.Assumed != nil:
+		// A file that lacks its claim may only have been refreshed, and then has a digest from after the elections moved.
 		return nil
 	}
 	return guessTimings(c, today)

@@ -16,6 +16,7 @@ import (
 	"schism/scenarios/internal/failure/pool"
 	"schism/scenarios/internal/hunt/huntreport"
 	"schism/scenarios/internal/hunt/result"
+	"schism/sim/printable"
 )
 
 // replayCases replays the saved cases of the plan. A regression among them is the first failure of the hunt.
@@ -31,6 +32,11 @@ func (d *driver) replayCases(ctx context.Context) {
 			}
 		}
 		cases = slices.DeleteFunc(cases, func(c *result.Check) bool { return !c.IsUnfinished })
+	}
+
+	if n := int(d.changedRuns.Load()); n > 0 {
+		d.Result.Remarks = append(d.Result.Remarks, "another release of schism has saved "+printable.Count(n, "case")+
+			" whose run now differs, so only the result counts")
 	}
 }
 
@@ -123,8 +129,7 @@ func (d *driver) failureOfError(id string, err error, command string) result.Fai
 // compare checks a saved case, and records the result in c. The command again repeats the check. It returns the run
 // that has an unexpected violation, or nil.
 func (d *driver) compare(ctx context.Context, c *result.Check, review *corpus.Review, again string) *harness.Case {
-	k := *corpus.ReviewedCase(review)
-	kept := k.Case
+	kept := corpus.ReviewedCase(review).Case
 	review.Strict = d.Strict
 	r, err := review.Check(ctx)
 	if err != nil && ctx.Err() != nil {
@@ -136,6 +141,9 @@ func (d *driver) compare(ctx context.Context, c *result.Check, review *corpus.Re
 		return nil
 	}
 	c.Runs = r.Runs
+	if corpus.SimulatorRemarkOf(r) != "" {
+		d.changedRuns.Add(1)
+	}
 	status := statusOf[review.Effects().Corpus]
 	if status == result.Passed {
 		c.Caveat = strings.Join(corpus.CaveatsOf(r), "; ")
@@ -149,24 +157,30 @@ func (d *driver) compare(ctx context.Context, c *result.Check, review *corpus.Re
 	switch {
 	case r.Status == corpus.CaseReproduced: // the case has this failure already, so it needs no triage
 		f.Status = result.Open
-		f.ID = r.Report.ID()
+		f.ID = kept.Expect
 	case status == result.Failed:
 		f.Kind = corpus.KindOf(r.Report.Violations[0])
 		f.IsOfVariant = corpus.IsOfVariant(r, kept)
 		regressed = r.Run
 	}
-	d.describeCase(&f, k, r)
+	d.describeCase(&f, review, r)
 	c.Fail(f)
 	return regressed
 }
 
 // describeCase sets the texts of the failure of a saved case, whose status is set.
-func (d *driver) describeCase(f *result.Failure, k corpus.CorpusCase, r *corpus.CaseResult) {
+func (d *driver) describeCase(f *result.Failure, review *corpus.Review, r *corpus.CaseResult) {
+	k := corpus.ReviewedCase(review)
 	save := d.Command("save", k.File, "-o", k.File)
 	switch {
 	case len(r.Weaknesses) > 0:
 		f.Headline = strings.Join(r.Weaknesses, "; ")
 		return
+	case review.Conclusion != "" && r.Report.Verdict == checker.Valid:
+		f.Headline = review.WithAdvice(save)
+		return
+	case review.Conclusion != "":
+		f.Text = review.Conclusion + "\n"
 	case k.Open() && r.Report.Verdict == checker.Valid && k.Case.ChangedArguments() == "":
 		f.Title = "its saved run now passes"
 		f.Headline = "to see whether the bug is fixed, run " + d.Command("replay", k.File)

@@ -7,6 +7,7 @@ package drive
 
 import (
 	"context"
+	"sync/atomic"
 	"time"
 
 	"schism/scenarios/harness"
@@ -121,6 +122,8 @@ type driver struct {
 	unchecked []string
 	// provisional is the record of the first failure until the findings are known, or nil.
 	provisional *reported
+	// changedRuns counts the saved cases of another simulator whose runs have changed.
+	changedRuns atomic.Int64
 	// netTimes is HuntOptions.netTimes of the new seeds.
 	netTimes map[string]time.Duration
 }

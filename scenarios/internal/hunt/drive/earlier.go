@@ -186,7 +186,7 @@ func (d *driver) finishEarlier(ctx context.Context, e *earlierCase) {
 	}
 	d.account(e.reported, v.Outcome, cmp.Or(text, e.own.Summary(corpus.ReviewedCase(v).Case)), violations)
 
-	if e.own.Status == corpus.CaseReproduced {
+	if e.own.Status == corpus.CaseReproduced && corpus.SimulatorRemarkOf(e.own) == "" {
 		d.test.adopt(e.reported)
 	}
 	e.IsGone = v.Effects().Earlier == corpus.Pass

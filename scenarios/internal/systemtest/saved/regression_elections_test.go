@@ -93,3 +93,28 @@ func TestImpossibleElectionsAreRefused(t *testing.T) {
 		}
 	}
 }
+
+// A refresh gives an older case the digest of a run whose elections may have moved already.
+func TestRefreshedCaseStillGuessesItsElections(t *testing.T) {
+	open := release{timeout: 330 * ms, losesIn: 1}.failure(t, firstWrite).Text()
+	older := regexp.MustCompile(`(?m)^(elections|assumes|simulator) .*\n`).ReplaceAll(
+		release{timeout: 330 * ms}.save(t, open), nil)
+	refreshed := release{timeout: 170 * ms}.save(t, older)
+
+	// The bug sends the same messages as the fix, so this run has the refreshed digest.
+	release{timeout: 170 * ms, losesIn: 1}.replay(t, refreshed, "violation: linearizability")
+}
+
+func TestRefreshDoubtsAFaultAtAFollower(t *testing.T) {
+	for script, hasDoubt := range map[string]bool{"2s pause follower for 1s": true, "2s pause n1 for 1s": false} {
+		c := must(scenarios.CaseOf(scenarios.Must("raft/kv/calm").WithFaults(script), 1))
+		c.Guard = &scenarios.Guard{Violation: "linearizability"}
+		c.Simulator--
+		c.Digest++
+		review := (&scenarios.CorpusCase{Case: c}).Review()
+		must(review.Accept(t.Context()))
+		if strings.Contains(review.Doubt, "may now meet another server") != hasDoubt {
+			t.Errorf("%s: got the doubt %q", script, review.Doubt)
+		}
+	}
+}
