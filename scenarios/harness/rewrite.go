@@ -171,12 +171,6 @@ func rewriteHead(text, before, now string) string {
 	for line := range strings.Lines(text) {
 		word := headWord(line)
 		left[word]--
-		if word == "expect" && left["guards"]+left["needs"] == 0 { // a new guard goes above the result
-			write("guards", len(fresh["guards"]))
-			write(wordAssumes, len(fresh[wordAssumes]))
-			write("needs", len(fresh["needs"]))
-			write(wordElections, len(fresh[wordElections]))
-		}
 		switch {
 		case fresh[word] == nil && was[word] == nil:
 			b.WriteString(line) // a remark, or a line with the same meaning
@@ -187,11 +181,27 @@ func rewriteHead(text, before, now string) string {
 		case len(fresh[word]) > 0 && !slices.Contains(stated[word], fresh[word][0]):
 			write(word, 1)
 		}
-	}
-	for line := range strings.Lines(now) { // keywords that the text did not have
-		write(headWord(line), len(fresh[headWord(line)]))
+		if left[word] == 0 {
+			for _, added := range wordsAddedAfter(word, now, stated) {
+				write(added, len(fresh[added]))
+			}
+		}
 	}
 	return b.String()
+}
+
+// wordsAddedAfter returns the keywords that follow word in the head now, up to the next one that is stated.
+func wordsAddedAfter(word, now string, stated map[string][]string) (added []string) {
+	previous := ""
+	for line := range strings.Lines(now) {
+		switch next := headWord(line); {
+		case stated[next] != nil:
+			previous = next
+		case previous == word:
+			added = append(added, next)
+		}
+	}
+	return added
 }
 
 // byWord returns the lines of a head, grouped by keyword.

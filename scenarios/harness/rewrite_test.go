@@ -89,6 +89,8 @@ func TestRewrittenHeadChangesOnlyTheLinesWithNewValues(t *testing.T) {
 		{"remarks and spelling stay", "# why\n\nSEED  1\n", "seed 1\n", "seed 1\n", "# why\n\nSEED  1\n"},
 		{"a line is removed", "seed 1\nbuild a\n", "seed 1\nbuild a\n", "seed 1\n", "seed 1\n"},
 		{"the schema is raised", "schema 1\n", "", "schema 2\n", "schema 2\n"},
+		{"the simulator follows the schema", "schema 2\n# why\nseed 1\n", "seed 1\n", "schema 3\nsimulator 1\nseed 1\n",
+			"schema 3\nsimulator 1\n# why\nseed 1\n"},
 		{"an implied need is written", "guards a\n", "guards a\nneeds b\n", "guards a\nneeds b\n", "guards a\nneeds b\n"},
 		{"a setting stays below its remark", "setting a\n# why\nsetting b\nsetting c\n", "setting b\n", "setting b\n",
 			"# why\nsetting b\n"},
