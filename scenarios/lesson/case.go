@@ -11,6 +11,7 @@ import (
 	"schism/scenarios/internal/builtin/raftkv"
 	"schism/scenarios/internal/builtin/zabzk"
 	"schism/scenarios/internal/cases/pagename"
+	"schism/scenarios/internal/cases/recorded"
 	"schism/scenarios/lesson/internal/cluster"
 	"schism/scenarios/recording"
 	"schism/sim"
@@ -45,8 +46,12 @@ func (x *Experiment) Case() (*harness.Case, error) {
 		Switches: slices.Compact(slices.Sorted(slices.Values(x.Switches)))}
 	s := harness.Scenario{Name: name.String(), Doc: "The cluster of the teaching page", Servers: c.Servers,
 		Clients: c.Clients(), HealAt: c.Length, Whole: true, Network: c.Network(), Disk: cluster.Disk}
+
+	// On the page, the seed orders the faults of one instant.
+	settings := []harness.Setting{{Name: recorded.AsWritten, Value: "false"}}
 	return &harness.Case{Scenario: s.WithSystem(systemOf(c, name.Switches)), Seed: c.Seed, Servers: c.Servers,
-		Network: s.Network, Disk: s.Disk, Schedule: c.Schedule, Workload: slices.Clone(x.Work)}, nil
+		Network: s.Network, Disk: s.Disk, Settings: settings, Schedule: c.Schedule, Workload: slices.Clone(x.Work),
+		Simulator: harness.Simulator}, nil
 }
 
 // systemOf returns the built-in system of a cluster's protocol, with the clients of the page. turnedOn names its

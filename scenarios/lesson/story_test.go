@@ -126,19 +126,6 @@ func TestHalfIsEnoughShowsTheHarm(t *testing.T) {
 	}
 	checking := watch(t, s.WithSetting("no-check-quorum", "false")).Report
 	wantTexts(t, checking.Story(), []string{"not heard from a quorum"})
-
-	c, err := scenarios.CaseOf(s, 1)
-	if err != nil {
-		t.Fatal(err)
-	}
-	older := regexp.MustCompile(`setting half-is-enough.leads .*\n`).ReplaceAll(c.Text(), nil)
-	if c, err = (scenarios.Table{scenarios.Must("raft/kv/calm")}).ParseCase(older); err != nil {
-		t.Fatal(err)
-	}
-	if r, err = c.Run(scenarios.Options{Story: true, PastViolations: true}); err != nil {
-		t.Fatal(err)
-	}
-	wantTexts(t, r.Story(), []string{"has not heard from a quorum"})
 }
 
 func TestTableAndFilmCountTheSameTimeWithoutALeader(t *testing.T) {

@@ -101,7 +101,7 @@ func (v *Review) refresh(ctx context.Context) (*CaseResult, error) {
 		return r, err
 	}
 
-	if c.Regression() && r.simulatorRemark != "" {
+	if c.Regression() && r.simulatorRemark != "" && harness.HasWrittenFaults(c) {
 		v.Doubt = doubtOfRoles(c)
 	}
 	r.simulatorRemark = ""

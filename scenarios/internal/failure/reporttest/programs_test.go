@@ -3,6 +3,7 @@
 package reporttest
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -122,6 +123,9 @@ func TestARestartSaysHowTheProcessEnded(t *testing.T) {
 
 func TestTheWrongAnswerShowsItsRedirectAndReply(t *testing.T) {
 	c := caseOfProgram(t, "redirect", "c1 1s n1 put x 1.1\nc1 3s n1 get x\n", "2s crash n1\n3s recover\n")
+	// With learned replies, this 404 is an error, since it differs from the one for a missing key.
+	at := slices.IndexFunc(c.Settings, func(s scenarios.Setting) bool { return s.Name == "client.replies" })
+	c.Settings[at].Value = "strict"
 	wantInOrder(t, stepsOf(t, c), "n1 answers c1: get x", "on the wire: GET /kv/x to n1 -> 307",
 		`, then GET /warming to n1 -> 404 Not Found "404 page not found"`)
 }
