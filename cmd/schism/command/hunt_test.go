@@ -17,7 +17,7 @@ func TestStoppedHuntCountsTheScenariosWithoutARun(t *testing.T) {
 	}{
 		{[]int{0, 4, 0}, "\nnot tested:\n  2 of 3 scenarios had no run: " + scenarios.All[0].Name + ", " +
 			scenarios.All[2].Name + "\nstopped by the time limit\n" +
-			"no violation in 4 runs; the time ended before 2 of 3 scenarios had a run: valid\n"},
+			"no violation in 4 runs; the time ended before 2 of 3 scenarios had a run: unknown\n"},
 		{[]int{1, 4, 1}, "\nstopped by the time limit\nno violation in 6 runs: valid\n"},
 	} {
 		r := &scenarios.HuntReport{Interrupted: true, End: ending.TimeLimit}

@@ -23,16 +23,16 @@ func newVersion() *cobra.Command {
 	}
 }
 
-// versionText returns the version of the module schism, its commit, the version of Go, and the schema of cases, one a
-// line.
+// versionText returns the version of the module schism, its commit, the version of Go, and the schema and the
+// simulator of cases, one a line.
 func versionText() string {
 	info, ok := debug.ReadBuildInfo()
 	if !ok {
 		info = &debug.BuildInfo{}
 	}
 	version, commit := moduleVersion(info)
-	return fmt.Sprintf("schism  %s\ncommit  %s\ngo      %s %s/%s\ncases   schema %d\n", version, commit,
-		runtime.Version(), runtime.GOOS, runtime.GOARCH, harness.CaseSchema)
+	return fmt.Sprintf("schism  %s\ncommit  %s\ngo      %s %s/%s\ncases   schema %d, simulator %d\n", version, commit,
+		runtime.Version(), runtime.GOOS, runtime.GOARCH, harness.CaseSchema, harness.Simulator)
 }
 
 // pseudoVersion matches the version that Go gives to a commit without a tag. It ends in the first 12 digits of the
