@@ -69,6 +69,7 @@ func TestBadClustersAreRefusedBeforeTheBuild(t *testing.T) {
 		},
 		"want learned replies with Replies.Errors": func(c *Cluster) {
 			c.Clients = Redis{Port: 80, Replies: Replies{Errors: "+busy"}}
+			c.Settings = map[string][]string{repliesSetting: {"strict"}}
 		},
 		"and Replies.Errors, not both": func(c *Cluster) {
 			c.Clients = Redis{Port: 80, Replies: Replies{Successes: "+OK | +busy", Errors: "+busy"}}

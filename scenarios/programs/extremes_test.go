@@ -168,6 +168,8 @@ func TestOnlyADelayedSyncExcusesAnExit(t *testing.T) {
 		{"a stalled sync", "watchdog", stalled, scenarios.Clean},
 		{"the end of a slow sync", "stopwatch", slow, scenarios.Clean},
 		{"a panic", "watchdog-panics", slow, "panic:main.giveUp"},
+		{"a failed change of a file", "fails-if-slow", slow, exit},
+		{"a request during a slow sync", "fails-if-busy", "1500ms stall disk n1;20s recover", exit},
 		{"a lost write", "watchdog-loses", slow, checker.Linearizability},
 		{"no fault", "never-stops-watchdog", "9s recover", exit},
 		{"long after a slow sync", "never-stops-watchdog", "1500ms disk n1 sync 1s for 1s;9s recover", exit},
@@ -204,12 +206,12 @@ func TestExcusedExitWeakensTheCaseThatGuardsAgainstIt(t *testing.T) {
 		cluster    programs.Cluster
 		faults, id string
 	}{
-		{"a delayed sync", extremeStore("watchdog"), "500ms disk n1 sync 2s;5s recover", "exit:main.giveUp"},
+		{"a delayed sync", extremeStore("watchdog"), "500ms disk n1 sync 2s;1s call put x 1;5s recover", "exit:main.giveUp"},
 		{"a disk that is being filled", exitingStore("-needs-space"), "500ms fill disk n1 4000 in 4s;5s recover",
 			"exit:main.watchSpace"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			c := handwritten(t, tt.cluster, "c1 1s n1 write x 1;c1 1s n1 write x 2", tt.faults)
+			c := handwritten(t, tt.cluster, "", tt.faults)
 			c.Guard = &scenarios.Guard{Violation: tt.id}
 			c.Expect = scenarios.Clean
 			result, err := (&scenarios.CorpusCase{File: "exit.txtar", Case: c}).Check(t.Context(), false)

@@ -24,7 +24,8 @@ func recordedTrial(t *testing.T, modelName, path string, reply func(values []str
 	if err != nil {
 		t.Fatal(err)
 	}
-	tr := &trial{blueprint: &blueprint{clients: checked, settings: new(settings)}, Survey: node.NewSurvey(),
+	strict := &settings{host: map[string][]string{repliesSetting: {"strict"}}}
+	tr := &trial{blueprint: &blueprint{clients: checked, settings: strict}, Survey: node.NewSurvey(),
 		report: &harness.Report{Result: new(sim.Result)}, servers: []sim.NodeID{sim.Server(1)}}
 	var values []string
 	for i := range 3 {

@@ -188,12 +188,12 @@ func savedFor(o voting, c *scenarios.Case) *scenarios.CorpusCase {
 	return &scenarios.CorpusCase{Case: must(scenarios.Table{o.scenario(withRestart)}.ParseCase(c.Text()))}
 }
 
-func TestCaseWithoutRulesKeepsItsResult(t *testing.T) {
+func TestCaseGainsTheRulesOfItsTest(t *testing.T) {
 	before := harmful
 	before.lacksRules = true
 	old := must(scenarios.CaseOf(before.scenario(withRestart), 1))
 	r := must(savedFor(harmful, old).Check(t.Context(), true))
-	wantText(t, r.Summary(old), "fails as saved: linearizability")
+	wantText(t, r.Summary(old), "its result is raft:one-vote, not linearizability")
 	if now := must(scenarios.CaseOf(harmful.scenario(withRestart), 1)); now.Digest != old.Digest {
 		t.Error("the rules have changed the run")
 	}

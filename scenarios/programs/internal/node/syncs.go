@@ -3,6 +3,7 @@ package node
 import (
 	"time"
 
+	"schism/scenarios/programs/internal/guest/wire"
 	"schism/sim"
 )
 
@@ -20,6 +21,8 @@ type syncs struct {
 	since sim.Time
 	// excusedUntil is the end of slowSyncGrace for the last delayed sync, or 0.
 	excusedUntil sim.Time
+	// isTimedStep is set if a timer is due in the current step, or a sync has ended. Only then can a watchdog act.
+	isTimedStep bool
 }
 
 // beginSync asks the world for a sync.
@@ -48,7 +51,20 @@ func (p *process) hasDelayedSync() bool {
 	return isOpen && delayedUntil > 0 && delayedUntil >= p.syncs.since
 }
 
-// mayGiveUpOnDisk reports whether a delayed sync excuses an exit now.
-func (p *process) mayGiveUpOnDisk() bool {
-	return p.hasDelayedSync() || p.host.View().Now() < p.syncs.excusedUntil
+// excuseWatchdog is [process.excuse] for the exit r, if a delayed sync can be its reason. The disk has not failed, so
+// the server still owes all its data.
+func (p *process) excuseWatchdog(r wire.Record, id, reason string) bool {
+	isClient := p.id.IsClient() && !p.id.IsDependency()
+	isSlow := p.hasDelayedSync() || p.host.View().Now() < p.syncs.excusedUntil
+	// A slow disk also widens races. These end in a panic, in a failed change of a file, or at a request.
+	hasOtherCause := r.A == wire.Panicked || r.C != 0 || !p.syncs.isTimedStep
+	if isClient || !isSlow || hasOtherCause {
+		return false
+	}
+
+	p.noteWaiver("a delayed sync", id)
+	p.host.Respawn(reason, p.expectedDelay())
+	p.save("--- ends: " + reason)
+	p.kill()
+	return true
 }

@@ -3,6 +3,7 @@
 package kernel
 
 import (
+	"slices"
 	"syscall"
 
 	"schism/scenarios/programs/internal/guest/wire"
@@ -56,6 +57,15 @@ func changingCallOf(trap uintptr) *changingCall {
 	return nil
 }
 
+// changing returns the row of changingCalls for c, or nil.
+func (c *Call) changing() *changingCall {
+	const changingFlags = syscall.O_CREAT | syscall.O_TRUNC | openTemporary
+	if c.trap == syscall.SYS_OPENAT && c.arg[2]&changingFlags == 0 {
+		return nil
+	}
+	return changingCallOf(c.trap)
+}
+
 // beforeChange may delay one of the changingCalls that lag.
 func (k *Kernel) beforeChange(trap uintptr) {
 	if k.served != nil {
@@ -72,11 +82,7 @@ func (k *Kernel) beforeChange(trap uintptr) {
 // looked at any file, since other goroutines can change the files during a stall. A test has no
 // crashes, and so needs no such place.
 func (k *Kernel) beforeCall(c *Call) {
-	const changingFlags = syscall.O_CREAT | syscall.O_TRUNC | openTemporary
-	if k.isSolo || c.trap == syscall.SYS_OPENAT && c.arg[2]&changingFlags == 0 {
-		return
-	}
-	if call := changingCallOf(c.trap); call != nil && !call.lags {
+	if call := c.changing(); call != nil && !call.lags && !k.isSolo {
 		k.passChange(call)
 	}
 }
@@ -90,4 +96,42 @@ func (k *Kernel) passChange(call *changingCall) {
 		k.out.Add(change.Record())
 	}
 	k.stallBeforeCall()
+}
+
+// failedChanges holds the latest changes of files that have failed, such as the renaming of a file that is gone. A
+// goroutine that exits soon after one reacts to that error, and is no watchdog of a slow disk.
+type failedChanges struct {
+	latest [8]failedChange
+	count  int
+}
+
+type failedChange struct {
+	goroutine uint64
+	at        int64
+}
+
+// noteResult follows each system call of the program.
+func (k *Kernel) noteResult(c *Call, err errno) {
+	f := &k.failedChanges
+	switch {
+	case err == 0 && (c.trap == syscall.SYS_FSYNC || c.trap == syscall.SYS_FDATASYNC):
+		// The goroutine has continued its work, so it has expected its earlier errors.
+		caller := k.runtime.Current().Number
+		for i := range f.latest {
+			if f.latest[i].goroutine == caller {
+				f.latest[i] = failedChange{}
+			}
+		}
+	case err != 0 && c.trap != syscall.SYS_WRITE && c.changing() != nil: // writes to sockets often fail
+		f.latest[f.count%len(f.latest)] = failedChange{k.runtime.Current().Number, k.now}
+		f.count++
+	}
+}
+
+// hasJustFailed reports whether a change of a file by the calling goroutine has failed in the last second.
+func (k *Kernel) hasJustFailed() bool {
+	caller := k.runtime.Current().Number
+	return slices.ContainsFunc(k.failedChanges.latest[:], func(f failedChange) bool {
+		return f.goroutine == caller && k.now-f.at < second
+	})
 }

@@ -16,6 +16,7 @@ type wakeLog struct {
 	woken []unsafe.Pointer
 }
 
+func (*wakeLog) Current() Goroutine        { return Goroutine{} }
 func (*wakeLog) Park(slot *unsafe.Pointer) { *slot = unsafe.Pointer(new(int)) }
 func (w *wakeLog) Ready(g unsafe.Pointer)  { w.woken = append(w.woken, g) }
 

@@ -156,3 +156,5 @@ func firstDifference(got, want []string) string {
 	}
 	return ""
 }
+
+func (noRuntime) Current() Goroutine { return Goroutine{} }

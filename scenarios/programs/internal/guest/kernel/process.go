@@ -60,7 +60,8 @@ func (k *Kernel) exit(cause, number int64, text string) {
 		k.wait(new(queue)) // the tests have passed without this call
 	}
 	k.noteOfCaller(wire.TestExits, "")
-	k.stop(wire.Record{A: cause, B: number, S: text, Data: k.stacks(make([]byte, 32<<10), false)})
+	k.stop(wire.Record{A: cause, B: number, C: int64(bit(k.hasJustFailed())), S: text,
+		Data: k.stacks(make([]byte, 32<<10), false)})
 	k.wait(new(queue))
 }
 
