@@ -78,19 +78,15 @@ func TestReplyCountsIfItsChannelIsOpenWhenItLeaves(t *testing.T) {
 	for _, test := range []struct {
 		name     string
 		effects  []effect
-		isFormer bool
 		want     int
 	}{
-		{"reply", []effect{reply}, false, 1},
-		{"reply and close", []effect{reply, hangUp}, false, 1},
-		{"close and reply", []effect{hangUp, reply}, false, 0},
-		{"no data", []effect{sendNoData}, false, 0},
-		{"reply and close, formerly", []effect{reply, hangUp}, true, 0},
-		{"no data, formerly", []effect{sendNoData}, true, 1},
+		{"reply", []effect{reply}, 1},
+		{"reply and close", []effect{reply, hangUp}, 1},
+		{"close and reply", []effect{hangUp, reply}, 0},
+		{"no data", []effect{sendNoData}, 0},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			c := sim.Config{Servers: 1, Clients: 1, Faults: uponEach(sim.StateReplied)}
-			c.MissesClosingReplies = test.isFormer
 			_, r := run(t, c, func(_ *diary, id sim.NodeID, _ sim.Time, ev sim.Event, out *sim.Effects) {
 				switch {
 				case id.IsClient() && ev.Kind == sim.Start:

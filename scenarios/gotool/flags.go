@@ -1,8 +1,6 @@
 // Package gotool calls the go command and Git, and reads the inputs of a build from them: GOFLAGS, the workspace and
 // the changed files. The builds of a user's tests and servers use it, and so treat these alike. It is for schism's own
 // packages only, but cannot be internal, since both cmd and scenarios import it.
-//
-// The package has no initializer, which would change the runs of older cases in the client programs that link it.
 package gotool
 
 import (

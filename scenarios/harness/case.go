@@ -80,9 +80,8 @@ type Case struct {
 	workloadText string
 	// isOfFile is set if the case was parsed.
 	isOfFile bool
-	// form describes that file, and stated holds its settings as they stand there.
-	form   fileForm
-	stated []Setting
+	// form describes that file.
+	form fileForm
 	// isNew is set in the copy with which a handwritten file collects its defaults; see [Case.adoptDefaults].
 	isNew bool
 	// isLive is set if the schedule grows during the run, as it does in a test in steps.

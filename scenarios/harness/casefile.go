@@ -3,7 +3,6 @@ package harness
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/rogpeppe/go-internal/txtar"
@@ -235,7 +234,6 @@ func (c *Case) parseInputs(files archive, of *Case, find func(name string) (*Sce
 	if err := c.parseHead(files.take(dir+fileCase).inPlace(), find); err != nil {
 		return err
 	}
-	c.stated = slices.Clip(c.Settings)
 	if err := c.translateHead(of); err != nil {
 		return err
 	}

@@ -19,7 +19,7 @@ func Opt(r *Run, name, usual string, values []string) string {
 		r.defaults = append(r.defaults, name)
 	case !r.replays && len(values) == 0 && r.isGiven(name):
 		values = []string{usual}
-		r.revised++ // the later settings keep the random numbers that they have without WithSetting
+		r.undrawn++ // the later settings keep the random numbers that they have without WithSetting
 	case r.predates(name), !r.replays && len(values) == 0:
 		addOffer(r, name, usual, nil)
 		return usual

@@ -50,8 +50,7 @@ func (h *host) cannotStart(v sim.View, live checker.Report) checker.Report {
 		if h.isDown(v, n) && !v.DownByFault(n) {
 			live.Check = LivenessDown
 			live.Verdict = checker.Invalid
-			live.Reason = fmt.Sprintf("%s is down after the last fault, at %s: it has stopped by itself, or the "+
-				"schedule does not restart it", n, h.healed)
+			live.Reason = fmt.Sprintf("%s is down after the last fault, at %s: it has stopped by itself", n, h.healed)
 			return live
 		}
 	}

@@ -32,42 +32,36 @@ func scenarioThatAsks(ask func(*Run)) *Scenario {
 	return s
 }
 
-func TestCorrectionIsInNewRunsAndInTheCasesThatRecordIt(t *testing.T) {
-	ofCase := func(value string) runState {
-		return runState{replays: true, given: []Setting{{Name: recorded.RestartBackoff, Value: value}}}
-	}
+func TestRecordedFactComesFromTheCaseIfItHasOne(t *testing.T) {
 	for _, tt := range []struct {
 		name  string
 		state runState
 		want  string
 	}{
-		{"a new run", runState{chooser: sim.NewSeeded(1)}, "true [host.restarts backoff]"},
-		{"an older case", runState{replays: true}, "false []"},
-		{"a new case", ofCase("backoff"), "true [host.restarts backoff]"},
-		{"an edited case", ofCase("steady"), "false [host.restarts steady]"},
+		{"a new run", runState{chooser: sim.NewSeeded(1)}, "now [client.shapes now]"},
+		{"a case without it", runState{replays: true}, "now [client.shapes now]"},
+		{"a case with it", runState{replays: true, given: []Setting{{Name: recorded.Shapes, Value: "then"}}},
+			"then [client.shapes then]"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			r := &Run{runState: tt.state}
-			has := Has(r, recorded.RestartBackoff)
-			rigWant(t, "result and settings", fmt.Sprint(has, r.drawn()), tt.want)
-			rigWant(t, "number of the next draw", len(r.settings)-r.revised, 0)
+			value := Record(r, recorded.Shapes, "now")
+			rigWant(t, "result and settings", fmt.Sprint(value, " ", r.drawn()), tt.want)
+			rigWant(t, "number of the next draw", len(r.settings)-r.undrawn, 0)
 		})
 	}
-	rigRefuses(t, "a drawn setting", "lists no correction", func() { Has(new(Run), recorded.BusyClients) })
 }
 
 func TestCaseIsRefusedForAValueThatTheListLacks(t *testing.T) {
 	s := scenarioThatAsks(func(r *Run) {
-		Version(r, recorded.HostVersion, recorded.LatestHost)
-		Pick(r, "redis.version", 6, 7) // a test's own setting
+		Pick(r, "clients.busy", 6, 7) // a test's own setting
 	})
 	for _, tt := range []struct{ setting, want string }{
-		{"host.version 1", ""},
-		{"host.version 3", `setting host.version: want 2 or 1, not "3"`},
-		{"host.stops never", `setting host.stops: want bounded, awaited or ignored, not "never"`},
-		{"clients.insist yes", `setting clients.insist: want true or false, not "yes"`},
+		{"workload.dequeues some", ""},
+		{"workload.dequeues all", `setting workload.dequeues: want none, some or many, not "all"`},
+		{"faults.as-written yes", `setting faults.as-written: want true or false, not "yes"`},
 		{"workload.keys 17", ""},
-		{"redis.version 7", ""},
+		{"clients.busy 7", ""},
 	} {
 		t.Run(tt.setting, func(t *testing.T) {
 			_, err := runWithSetting(t, s, tt.setting)

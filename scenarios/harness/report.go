@@ -174,8 +174,7 @@ type Report struct {
 	sometimes map[string]bool
 }
 
-// LivenessDown is the ID of the violation of a server that has stopped by itself, and is down after the last fault. A
-// case of an earlier release also has it if its schedule does not restart a server.
+// LivenessDown is the ID of the violation of a server that has stopped by itself, and is down after the last fault.
 const LivenessDown = "liveness-down"
 
 // addNarration adds the marks and the counts of the narrator c to the report.

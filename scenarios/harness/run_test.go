@@ -146,14 +146,13 @@ func TestNodesStartLaterOnlyForAStallThatMustPrecedeThem(t *testing.T) {
 	for _, tt := range []struct {
 		name                  string
 		schedule              nemesis.Schedule
-		namesLine, startsLate bool
+		startsLate bool
 	}{
-		{"a drawn stall at the start", nemesis.Schedule{stall(0, sim.Stall{})}, false, false},
-		{"a lasting stall at the start", nemesis.Schedule{stall(0, lasting), stall(0, sim.Stall{})}, true, true},
-		{"a later one", nemesis.Schedule{stall(time.Second, lasting)}, true, false},
+		{"a drawn stall at the start", nemesis.Schedule{stall(0, sim.Stall{})}, false},
+		{"a lasting stall at the start", nemesis.Schedule{stall(0, lasting), stall(0, sim.Stall{})}, true},
+		{"a later one", nemesis.Schedule{stall(time.Second, lasting)}, false},
 	} {
 		f := NewRunner(rigScenario()).forecast(tt.schedule)
-		rigWant(t, tt.name+": a line is named", f.namesLine, tt.namesLine)
 		rigWant(t, tt.name+": the nodes start later", f.startAt > 0, tt.startsLate)
 	}
 }

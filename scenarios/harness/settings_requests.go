@@ -60,6 +60,6 @@ func requested[T Settable](r *Run, name string, usual T) (value T, isGiven bool)
 	r.hasChosen = true
 	value = Pick(r, name, usual)
 	r.settings[len(r.settings)-1].single = false // even the usual value may override that of the scenario
-	r.revised++
+	r.undrawn++
 	return value, true
 }

@@ -18,7 +18,6 @@ func TestReportListsTheSettingsThatTheTestHasLost(t *testing.T) {
 		Vary(r, "quorum", "all", []string{"one", "two", "three"}[:len(r.Servers)]...)
 		Pick(r, "prefix", "r/", "/registry/")
 		Pick(r, "name", "alice")
-		Revise(r, "codec", "gob", "json", "xml")
 	})
 	programs := scenarioThatAsks(func(r *Run) {
 		Vary(r, "mode", "--safe")
@@ -41,13 +40,12 @@ func TestReportListsTheSettingsThatTheTestHasLost(t *testing.T) {
 		{"a renamed setting", machines, "mode fast, durability safe", "mode fast"},
 		{"a renamed value", machines, "durability quick", "durability quick"},
 		{"a misspelled setting", programs, "go.rcae on", "go.rcae on"},
-		{"a later edition", programs, "edition.from-the-future on", "edition.from-the-future on"},
-		{"schism's settings", machines, "clocks.lasting-drift tolerated, edition.file-stalls on", ""},
+		{"a later release", programs, "host.from-the-future on", "host.from-the-future on"},
+		{"schism's settings", machines, "faults.as-written false, clients.busy true", ""},
 		{"shrunk to another mode", machines, "durability safe, batch 8", ""},
 		{"shrunk to fewer servers", machines, "timeout-n3 1m0s, quorum three", ""},
 		{"edited numbers", machines, "durability fast, batch 3, timeout-n1 7s", ""},
 		{"edited texts", machines, "prefix mine, name bob", ""},
-		{"a former default", machines, "codec gob", ""},
 		{"a value that the cluster has lost", programs, "mode --fast", "mode --fast"},
 		{"edited values of a cluster", programs, "cache 5MB, pre-vote false, disk.names xfs", ""},
 	} {

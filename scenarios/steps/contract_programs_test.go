@@ -71,7 +71,6 @@ func raftWithHabits(t *testing.T) string {
 func threeOf(dir string, log programs.Log, flags ...string) programs.Cluster {
 	cluster := raftProgram()
 	log.Marks = map[string]string{contract.MarkLeads: "leads term", contract.MarkFollows: "steps down"}
-	cluster.Edition = 3
 	cluster.Sizes = []int{3}
 	cluster.Server = programs.Program{Dir: dir, Package: ".", Log: log, Args: append(flags, cluster.Server.Args...)}
 	return cluster

@@ -67,7 +67,7 @@ func (m modest) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
 func modestPaxos() *scenarios.Scenario {
 	y := paxos.Table[0].System
 	server := func(id sim.NodeID, servers []sim.NodeID) sim.Machine { return modest{y.Server(id, servers)} }
-	hidden := scenarios.System{Edition: 3, Server: server, Service: y.Service}
+	hidden := scenarios.System{Server: server, Service: y.Service}
 	hidden.Decisions.Of = func(m sim.Machine) []checker.Decision { return y.Decisions.Of(m.(modest).inner) }
 	return scenarios.Usual("modest", hidden)[0].WithServers(3)
 }

@@ -18,14 +18,14 @@ import (
 )
 
 func raftProgram() programs.Cluster {
-	return programs.Cluster{Edition: 2, Sizes: []int{5},
+	return programs.Cluster{Sizes: []int{5},
 		Server: programs.Program{Package: "schism/scenarios/programs/examples/plainraft",
 			Args: []string{"-name={name}", "-peers={peers}"},
 			Log:  programs.Log{Leads: `leads term (\d+)`, Follows: `steps down`}},
 		Clients: programs.HTTP{Port: 8080, Get: "GET /{key}", Put: "PUT /{key}?v={value}"}}
 }
 
-var journalProgram = programs.Cluster{Edition: 2, Sizes: []int{1},
+var journalProgram = programs.Cluster{Sizes: []int{1},
 	Server: programs.Program{Package: "schism/scenarios/programs/examples/journal"},
 	Clients: programs.HTTP{Port: 8080, Get: "GET /kv/{key}", Put: "PUT /kv/{key}/{value}",
 		Requests: map[string]string{"delete": "DELETE /kv/{key}"}}}

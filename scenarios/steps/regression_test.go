@@ -1,6 +1,7 @@
 package steps_test
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -10,6 +11,7 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios"
+	"schism/scenarios/harness"
 	"schism/scenarios/internal/observe/proofs"
 	"schism/scenarios/rapidtest"
 	"schism/scenarios/steps"
@@ -248,7 +250,8 @@ func TestReplayKeepsTheWrittenFaultsOfAnOlderCase(t *testing.T) {
 	}
 	failure.Guard.Unclaimed = 0
 	failure.Expect = scenarios.Clean
-	c.keepCase(strings.Replace(string(failure.Text()), "setting rules.level 1\n", "", 1))
+	c.keepCase(strings.Replace(string(failure.Text()), fmt.Sprintf("schema %d\nsimulator %d\n", harness.CaseSchema,
+		harness.Simulator), "schema 2\n", 1))
 	expect(t, c.fails(), "is back")
 }
 

@@ -228,7 +228,6 @@ func statementsOfPrograms(r sourceReader) []statement {
 	return []statement{
 		states(page, "still running {} s later", r.constant(internalDir+"faults/classify/stops.go", "GracePeriod")),
 		states(page, "`Limits.Goroutines` to {}.", r.literal(commandDir+"init_test.go.txt", "Goroutines: …}},")),
-		states(upgradingPage, "the latest edition, {}.", r.constant(internalDir+"cases/edition/edition.go", "Latest")),
 		states(page, "counts as ready after {} s ", r.constant(programsDir+"formation.go", "defaultPause")),
 		states(page, "reserves the first {} s ", r.constant(programsDir+"formation.go", "defaultWithin")),
 		states(page, "takes longer than {} s ",

@@ -133,7 +133,7 @@ var (
 	digitsOrWord = regexp.MustCompile(`(?i)\b(\d+|two|three|four|five|six|seven|eight|nine|ten|twelve|\w+teen|twenty|` +
 		`hundred|thousand|(one|an?) (second|minute|hour))\b`)
 	// nameWithNumber matches the numbers that are parts of names.
-	nameWithNumber = regexp.MustCompile(`(?i)\b(edition|figure|exits with|exit code is) \d+`)
+	nameWithNumber = regexp.MustCompile(`(?i)\b(figure|exits with|exit code is) \d+`)
 	// limitWord matches the words that make a number a limit or a default.
 	limitWord = regexp.MustCompile(`(?i)\b(defaults?|limits?|at (most|least)|up to|(more|less|fewer|longer) than|` +
 		`or more|within|exceeds?|maximum|minimum|one \w* ?in)\b`)

@@ -22,7 +22,6 @@ func system() scenarios.System {
 	clients := scenarios.Set()
 	clients.Repeats = true // an add is idempotent
 	return scenarios.System{
-		Edition: 3,
 		Server:  newServer,
 		Service: clients,
 		Eventual: scenarios.Eventual{

@@ -8,7 +8,6 @@ import (
 	"schism/checker"
 	"schism/scenarios"
 	"schism/scenarios/examples/internal/planted"
-	"schism/scenarios/internal/cases/edition"
 	"schism/sim"
 )
 
@@ -99,11 +98,5 @@ func TestSlowGossipFailsOnlyItsOwnBound(t *testing.T) {
 	y.Bounds = checker.Bounds{Leader: time.Second, Answer: 2 * time.Second, Converge: time.Second}
 	if r := planted.Run(t, y, faults); r.ID() != "convergence" {
 		t.Errorf("with a bound of 1s:\n%s", r.Story())
-	}
-}
-
-func TestSystemHasTheLatestEdition(t *testing.T) {
-	if got := system().Edition; got != edition.Latest {
-		t.Errorf("got the edition %d, want %d, since users copy this example", got, edition.Latest)
 	}
 }

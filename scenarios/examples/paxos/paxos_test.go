@@ -8,7 +8,6 @@ import (
 	"schism/checker"
 	"schism/scenarios"
 	"schism/scenarios/examples/internal/planted"
-	"schism/scenarios/internal/cases/edition"
 	"schism/sim"
 )
 
@@ -161,11 +160,5 @@ func TestReportsShowTheContradictingSteps(t *testing.T) {
 		if !regexp.MustCompile(want).MatchString(text) {
 			t.Errorf("the report lacks %s:\n%s", want, text)
 		}
-	}
-}
-
-func TestSystemHasTheLatestEdition(t *testing.T) {
-	if got := system().Edition; got != edition.Latest {
-		t.Errorf("got the edition %d, want %d, since users copy this example", got, edition.Latest)
 	}
 }

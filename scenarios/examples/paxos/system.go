@@ -19,7 +19,6 @@ func system() scenarios.System {
 	clients := scenarios.KV(2)
 	clients.Repeats = true // servers recognise a put that is sent again
 	return scenarios.System{
-		Edition:   3,
 		Server:    newServer,
 		Service:   clients,
 		Sizes:     []int{5, 3, 4},

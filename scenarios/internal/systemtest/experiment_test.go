@@ -248,7 +248,7 @@ func TestScriptKeepsTheSettleOfACopy(t *testing.T) {
 }
 
 func TestTimeScaleDoesNotClaimToStretchAScript(t *testing.T) {
-	y := standbys(2, time.Second, nil)
+	y := standbys(time.Second, nil)
 	y.TimeScale = 4
 	s := standbyScenario(y, "calm").WithFaults("1s isolate n3")
 	report := scenarios.HuntAll(t.Context(), scenarios.Table{s},
@@ -261,7 +261,7 @@ func TestTimeScaleDoesNotClaimToStretchAScript(t *testing.T) {
 }
 
 func TestFailureAfterTheCrashOfAClientHasANotice(t *testing.T) {
-	s := standbyScenario(standbys(1, time.Second, nil), "calm").
+	s := standbyScenario(standbys(time.Second, nil), "calm").
 		WithProperty("fails", func(*scenarios.Report) error { return errors.New("always") })
 	for target, want := range map[string]bool{"all": false, "{n1 c2}": true, "clients": true} {
 		r := s.WithFaults("1s crash "+target).Run(1, scenarios.Options{})

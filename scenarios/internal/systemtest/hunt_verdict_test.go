@@ -27,18 +27,17 @@ func (m sharedMemory) Step(_ sim.Time, ev sim.Event, out *sim.Effects) {
 	}
 }
 
-func TestClusterNeedsAPromiseForNetworkFaultsFromEdition2(t *testing.T) {
+func TestClusterNeedsAPromiseForNetworkFaults(t *testing.T) {
 	for _, tt := range []struct {
-		edition, servers int
+		servers int
 		upTo             services.Class
 		want             checker.Verdict
 	}{
-		{2, 3, services.NoFaults, checker.Unknown},
-		{1, 3, services.NoFaults, checker.Valid},
-		{2, 1, services.NoFaults, checker.Valid},
-		{2, 3, services.Network, checker.Valid},
+		{3, services.NoFaults, checker.Unknown},
+		{1, services.NoFaults, checker.Valid},
+		{3, services.Network, checker.Valid},
 	} {
-		y := scenarios.System{Edition: tt.edition, Sizes: []int{tt.servers}, TimeScale: 1,
+		y := scenarios.System{Sizes: []int{tt.servers}, TimeScale: 1,
 			Service: services.Workload{Promises: []services.Promise{{UpTo: tt.upTo}}}.Service(),
 			Setup: func(*scenarios.Run) scenarios.System {
 				m := sharedMemory{}

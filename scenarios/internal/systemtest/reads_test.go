@@ -4,7 +4,6 @@ package systemtest
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 
@@ -14,7 +13,6 @@ import (
 	"schism/checker/model"
 	"schism/scenarios"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/cases/recorded"
 	"schism/sim"
 )
 
@@ -221,19 +219,7 @@ func TestOnlyCasesWithARunLackTheReads(t *testing.T) {
 	if id != checker.Linearizability {
 		t.Errorf("a handwritten case has the result %s", id)
 	}
-
-	// An earlier release has saved the case without the setting.
-	readsBack := func(s scenarios.Setting) bool {
-		return s.Name == recorded.ReadsAfterCalls || s.Name == recorded.RulesLevel
-	}
-	c.Settings = slices.DeleteFunc(c.Settings, readsBack)
-	if _, id := result(string(c.Text())); id != scenarios.Clean {
-		t.Errorf("a printed case without the setting has the result %s", id)
-	}
-	if err := c.Settle(); err != nil {
-		t.Fatal(err)
-	}
-	if _, id := result(string(c.Text())); id != scenarios.Clean {
-		t.Errorf("a saved case without the setting has the result %s", id)
+	if _, id := result(string(c.Text())); id != checker.Linearizability {
+		t.Errorf("a printed case has the result %s", id)
 	}
 }

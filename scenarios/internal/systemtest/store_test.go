@@ -110,7 +110,7 @@ var storeServices = map[string]scenarios.Service{
 // storeSystem returns the system of a store with the named service.
 func storeSystem(service, forgets string) scenarios.System {
 	return scenarios.System{
-		Edition: 2, Sizes: []int{1}, Service: storeServices[service],
+		Sizes: []int{1}, Service: storeServices[service],
 		Server: func(sim.NodeID, []sim.NodeID) sim.Machine {
 			return &store{values: map[string]string{}, forgets: forgets}
 		},

@@ -69,8 +69,8 @@ func (s *standby) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
 }
 
 // standbys returns a system of three such servers. starts, if not nil, counts their starts.
-func standbys(edition int, timeout time.Duration, starts *int) scenarios.System {
-	return scenarios.System{Edition: edition, Sizes: []int{3},
+func standbys(timeout time.Duration, starts *int) scenarios.System {
+	return scenarios.System{Sizes: []int{3},
 		Server: func(id sim.NodeID, servers []sim.NodeID) sim.Machine {
 			if starts != nil {
 				*starts++
@@ -88,35 +88,34 @@ func standbyScenario(y scenarios.System, title string) *scenarios.Scenario {
 func TestTimeScaleLetsIsolationsOutlastTheTimeout(t *testing.T) {
 	const s = time.Second
 	for _, tt := range []struct {
-		edition, override int
+		override int
 		timeout           time.Duration
 		scale, elections  string
 	}{
-		{2, 0, s / 2, "time scale 1: after the loss of a server, the next write succeeded within", "6 of 6"},
-		{2, 0, 3 * s, "time scale 2: ", "6 of 6"},
-		{2, 0, 7 * s, "time scale 4: ", "5 of 5"}, // one fault precedes the first election
-		{2, 0, 12 * s, "time scale 8: ", "6 of 6"},
-		{2, 0, 0, "time scale 1: there is no failover: no write succeeded within 40s after the loss of n1", "0 of 6"},
-		{2, 1, 7 * s, "time scale 1: System.TimeScale is set", "0 of 4"},
-		{1, 4, 7 * s, "time scale 4: System.TimeScale is set", "5 of 5"},
-		{1, 0, 7 * s, "", ""},
+		{0, s / 2, "time scale 1: after the loss of a server, the next write succeeded within", "6 of 6"},
+		{0, 3 * s, "time scale 2: ", "6 of 6"},
+		{0, 7 * s, "time scale 4: ", "5 of 5"}, // one fault precedes the first election
+		{0, 12 * s, "time scale 8: ", "6 of 6"},
+		{0, 0, "time scale 1: there is no failover: no write succeeded within 40s after the loss of n1", "0 of 6"},
+		{1, 7 * s, "time scale 1: System.TimeScale is set", "0 of 4"},
+		{4, 7 * s, "time scale 4: System.TimeScale is set", "5 of 5"},
 	} {
-		y := standbys(tt.edition, tt.timeout, nil)
+		y := standbys(tt.timeout, nil)
 		y.TimeScale = tt.override
 		report := scenarios.HuntAll(t.Context(), scenarios.Table{standbyScenario(y, "isolate-leader")},
 			scenarios.HuntOptions{Seeds: scenarios.Seeds{First: 1, Last: 2}, Workers: 1})
 		text := strings.Join(report.Covered(), "\n")
-		if !strings.Contains(text, tt.scale) || !strings.Contains(text, "time scale") != (tt.scale == "") ||
-			tt.elections != "" && !strings.Contains(text, tt.elections+" long isolations of the leader led to") {
+		if !strings.Contains(text, tt.scale) ||
+			!strings.Contains(text, tt.elections+" long isolations of the leader led to") {
 			t.Errorf("%+v:\n%s", tt, text)
 		}
 		name, _, _ := strings.Cut(tt.scale, ":")
-		isStretched := name != "" && name != "time scale 1"
+		isStretched := name != "time scale 1"
 		result := report.Result(scenarios.ResultOptions{}).Text()
 		if strings.Contains(result, "; at "+name+", default deadlines") != isStretched {
 			t.Errorf("%+v: the verdict must name exactly the scales above 1:\n%s", tt, result)
 		}
-		if tt.override != 1 && tt.scale != "" && report.Verdict() != checker.Valid {
+		if tt.override != 1 && report.Verdict() != checker.Valid {
 			t.Errorf("%+v: %v", tt, report.Findings)
 		}
 	}
@@ -145,7 +144,7 @@ func (d *dependent) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
 
 func TestSlowFailoverDoesNotHideAMissingOne(t *testing.T) {
 	const timeout = 7 * time.Second
-	y := standbys(2, timeout, nil)
+	y := standbys(timeout, nil)
 	y.Server = func(id sim.NodeID, servers []sim.NodeID) sim.Machine {
 		return &dependent{standby: &standby{id: id, servers: servers, timeout: timeout}}
 	}
@@ -158,7 +157,7 @@ func TestSlowFailoverDoesNotHideAMissingOne(t *testing.T) {
 }
 
 func TestTimeScaleIgnoresUpdatesThatAnotherLeaderServes(t *testing.T) {
-	y := standbys(2, 7*time.Second, nil)
+	y := standbys(7*time.Second, nil)
 	y.Service = scenarios.ServiceOf[string, string]{Op: func(pick func(int) int, v string) string {
 		return []string{"take", "put " + v}[pick(2)]
 	}}
@@ -170,32 +169,37 @@ func TestTimeScaleIgnoresUpdatesThatAnotherLeaderServes(t *testing.T) {
 }
 
 func TestCasesKeepTheirTimeScale(t *testing.T) {
-	for _, saved := range []int{1, 2} {
-		s := standbyScenario(standbys(saved, 7*time.Second, nil), "new-leaders")
+	for _, scales := range [][2]int{{1, 0}, {0, 1}} { // 0 is the measured scale of 4
+		saved := scales[0]
+		y := standbys(7*time.Second, nil)
+		y.TimeScale = saved
+		s := standbyScenario(y, "new-leaders")
 		c, err := scenarios.CaseOf(s, 3)
 		if err != nil {
 			t.Fatal(err)
 		}
 		if r := s.Run(3, scenarios.Options{}); r.Digest != c.Digest || r.Schedule.String() != s.Schedule(3).String() {
-			t.Errorf("edition %d: the seed and its case differ", saved)
+			t.Errorf("TimeScale %d: the seed and its case differ", saved)
 		}
 		text := string(c.Text())
-		if strings.Contains(text, "setting time.scale 4") != (saved == 2) {
-			t.Errorf("edition %d:\n%s", saved, text)
+		if strings.Contains(text, "setting time.scale 4") != (saved == 0) {
+			t.Errorf("TimeScale %d:\n%s", saved, text)
 		}
 		starts := 0
-		table := scenarios.Table(scenarios.Usual("s", standbys(3-saved, 7*time.Second, &starts)))
+		y = standbys(7*time.Second, &starts)
+		y.TimeScale = scales[1]
+		table := scenarios.Table(scenarios.Usual("s", y))
 		parsed, err := table.ParseCase([]byte(text))
 		if err != nil || starts > 0 {
 			t.Fatalf("reading the case has started %d servers: %v", starts, err)
 		}
 		r, err := parsed.Run(scenarios.Options{})
 		if err != nil || parsed.Drift(r) != nil || starts != 3+r.Restarts {
-			t.Errorf("a case of edition %d in the other one: %v, %d starts, %v", saved, err, starts, parsed.Drift(r))
+			t.Errorf("a case of TimeScale %d in the other one: %v, %d starts, %v", saved, err, starts, parsed.Drift(r))
 		}
 		wrong := strings.Replace(text, "time.scale 4", "time.scale 3", 1)
-		if _, err := table.ParseCase([]byte(wrong)); (err != nil) != (saved == 2) {
-			t.Errorf("edition %d with the scale 3: %v", saved, err)
+		if _, err := table.ParseCase([]byte(wrong)); (err != nil) != (saved == 0) {
+			t.Errorf("TimeScale %d with the scale 3: %v", saved, err)
 		}
 	}
 }
@@ -206,7 +210,7 @@ func TestInvalidTimeScaleIsRefused(t *testing.T) {
 			t.Errorf("got %s", got)
 		}
 	}()
-	y := standbys(2, time.Second, nil)
+	y := standbys(time.Second, nil)
 	y.TimeScale = 3
 	scenarios.Usual("s", y)
 }
@@ -215,7 +219,7 @@ func TestScaleLeavesSomePlansAsTheyAre(t *testing.T) {
 	for title, isStretched := range map[string]bool{"hung-disk": true, "long-outage": false, "startup": false} {
 		var schedules []string
 		for _, scale := range []int{1, 8} {
-			y := standbys(2, time.Second, nil)
+			y := standbys(time.Second, nil)
 			y.Startup = 30 * time.Second
 			y.TimeScale = scale
 			// A known finding makes a copy of each scenario, which must keep the scale.
@@ -228,19 +232,18 @@ func TestScaleLeavesSomePlansAsTheyAre(t *testing.T) {
 	}
 }
 
-func TestSecondEditionSplitsOffAMinority(t *testing.T) {
+func TestSplitCutsOffAMinority(t *testing.T) {
 	for _, tt := range []struct {
-		edition, servers int
+		servers int
 		fault, doc       string
 		skipped          []string
 	}{
-		{1, 3, "split leader+1 | rest", "they are the majority", []string{"s/split-2-2-1", "s/ring"}},
-		{2, 3, "split leader | rest", "the leader in the minority", []string{"s/ring"}},
-		{2, 4, "split leader | rest", "the leader in the minority", nil},
-		{2, 5, "split leader+1 | rest", "the leader among the 2", nil},
-		{2, 2, "split leader+1 | rest", "Like calm", []string{"s/split-2-3", "s/split-2-2-1", "s/bridge", "s/ring"}},
+		{3, "split leader | rest", "the leader in the minority", []string{"s/ring"}},
+		{4, "split leader | rest", "the leader in the minority", nil},
+		{5, "split leader+1 | rest", "the leader among the 2", nil},
+		{2, "split leader+1 | rest", "Like calm", []string{"s/split-2-3", "s/split-2-2-1", "s/bridge", "s/ring"}},
 	} {
-		y := standbys(tt.edition, time.Second, nil)
+		y := standbys(time.Second, nil)
 		y.Sizes = []int{tt.servers}
 		y.TimeScale = 1
 		table := scenarios.Table(scenarios.Usual("s", y))
@@ -255,7 +258,7 @@ func TestSecondEditionSplitsOffAMinority(t *testing.T) {
 			!slices.Equal(skipped, tt.skipped) {
 			t.Errorf("%+v: got %q, %q, %v", tt, got, s.Doc, skipped)
 		}
-		if _, err := table.Find("s/long-outage"); (err == nil) != (tt.edition == 2 && tt.servers >= 3) {
+		if _, err := table.Find("s/long-outage"); (err == nil) != (tt.servers >= 3) {
 			t.Errorf("%+v: long-outage: %v", tt, err)
 		}
 	}
@@ -267,7 +270,7 @@ func TestHuntWarnsAtOnceOfAMissingFailover(t *testing.T) {
 		mayBeDown int
 		want      bool
 	}{{0, 1, true}, {0, 0, false}, {time.Second, 1, false}} {
-		y := standbys(2, tt.timeout, nil)
+		y := standbys(tt.timeout, nil)
 		y.Availability.MayBeDown = tt.mayBeDown
 		name := fmt.Sprint("s", i, time.Now().UnixNano()) // a process prints each warning only once
 		var warnings strings.Builder

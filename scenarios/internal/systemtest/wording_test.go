@@ -30,7 +30,7 @@ func (s forgetfulStore) Step(_ sim.Time, ev sim.Event, out *sim.Effects) {
 }
 
 func tableWithForgetfulStore() scenarios.Table {
-	own := scenarios.Usual("forgetful", scenarios.System{Edition: 2, Sizes: []int{1}, Service: scenarios.KV(3),
+	own := scenarios.Usual("forgetful", scenarios.System{Sizes: []int{1}, Service: scenarios.KV(3),
 		Server: func(sim.NodeID, []sim.NodeID) sim.Machine { return forgetfulStore{} }})
 	return append(own, scenarios.All...)
 }

@@ -76,8 +76,7 @@ func TestOnlyWrittenSchedulesKeepTheirOrder(t *testing.T) {
 			t.Errorf("scenario %d: its cases have other runs", i)
 		}
 
-		older := strings.NewReplacer("setting faults.as-written true\n", "", "setting faults.as-written false\n", "",
-			"setting rules.level 1\n", "", "setting rules.complete true\n", "")
+		older := strings.NewReplacer("setting faults.as-written false\n", "", todaysHead, olderHead)
 		if !isInOrder(replay(older.Replace(unsettled))) || isInOrder(replay(older.Replace(saved))) {
 			t.Errorf("scenario %d: without the setting, only the case without a digest should keep its order", i)
 		}
@@ -127,53 +126,26 @@ func (f *followers) Observe(v sim.View, s *sim.StepInfo) error {
 }
 
 func TestFollowerMovesOnOnlyIfAFaultIsRepeated(t *testing.T) {
-	for _, tt := range []struct{ script, want, notice string }{
-		{"2s isolate follower; 3s isolate follower", "n2 n3", `"isolate follower" avoids n2`},
-		{"2s pause follower; 3s pause follower; 4s resume follower", "n2 n3 n3", "avoids n2"},
-		{"2s pause n2; 3s pause follower", "n3", "avoids n2"},
-		{"2s isolate n2; 3s isolate follower", "n3", "avoids n2"},
-		{"2s isolate follower; 3s crash follower", "n2 n2", `"crash follower" hits n2`},
-		{"2s pause follower; 3s isolate follower; 4s crash follower", "n2 n2 n2", "hits n2"},
-		{"2s links follower loss 100%; 3s links follower loss 100%", "n2 n3", "avoids n2"},
-		{"2s drift follower 1%; 3s drift follower 1%", "n2 n3", "avoids n2"},
-		{"2s pause follower; 3s resume all; 4s pause follower", "n2 n2", ""},
-		{"2s disk follower read 1ms; 3s crash follower", "n2 n2", ""},
-		{"2s cut leader -> follower; 2s cut follower -> leader", "n2 n2", ""},
-		{"2s pause followers; 2s pause follower", "n2", "avoids n2 if it can"},
+	for _, tt := range []struct{ script, want string }{
+		{"2s isolate follower; 3s isolate follower", "n2 n3"},
+		{"2s pause follower; 3s pause follower; 4s resume follower", "n2 n3 n3"},
+		{"2s pause n2; 3s pause follower", "n3"},
+		{"2s isolate n2; 3s isolate follower", "n3"},
+		{"2s isolate follower; 3s crash follower", "n2 n2"},
+		{"2s pause follower; 3s isolate follower; 4s crash follower", "n2 n2 n2"},
+		{"2s links follower loss 100%; 3s links follower loss 100%", "n2 n3"},
+		{"2s drift follower 1%; 3s drift follower 1%", "n2 n3"},
+		{"2s pause follower; 3s resume all; 4s pause follower", "n2 n2"},
+		{"2s disk follower read 1ms; 3s crash follower", "n2 n2"},
+		{"2s cut leader -> follower; 2s cut follower -> leader", "n2 n2"},
+		{"2s pause followers; 2s pause follower", "n2"},
 	} {
 		t.Run(tt.script, func(t *testing.T) {
 			s := scenarios.Must("raft/kv/calm").WithFaults("1s provoke n1 timeout-now; " + tt.script)
 			var hit followers
-			notices := strings.Join(s.Run(1, scenarios.Options{Watch: &hit}).Notices, "\n")
-			if !strings.Contains(notices, tt.notice) || tt.notice == "" && strings.Contains(notices, "releases") {
-				t.Errorf("the notices are %q, want %q", notices, tt.notice)
-			}
+			s.Run(1, scenarios.Options{Watch: &hit})
 			if got := strings.Join(hit, " "); got != tt.want {
 				t.Errorf("the faults hit %s, want %s", got, tt.want)
-			}
-		})
-	}
-}
-
-func TestOlderCaseKeepsItsFollower(t *testing.T) {
-	s := scenarios.Must("raft/kv/calm").WithFaults("2s pause follower; 3s pause follower; 4s crash follower")
-	const setting = "setting faults.next-follower repeated\n"
-	saved := string(must(scenarios.CaseOf(s, 1)).Text())
-	unsettled := string(scenarios.DrawCase(s, 1, sim.NewSeeded(1)).Text())
-	for _, tt := range []struct {
-		name, text string
-		servers    int
-	}{
-		{"saved", saved, 2},
-		{"older", strings.NewReplacer(setting, "", "setting rules.level 1\n", "").Replace(saved), 1},
-		{"any fault moves on", strings.Replace(saved, setting, "setting faults.next-follower true\n", 1), 3},
-		{"handwritten", strings.Replace(unsettled, setting, "", 1), 2},
-	} {
-		t.Run(tt.name, func(t *testing.T) {
-			var hit followers
-			must(must(scenarios.ParseCase([]byte(tt.text))).Run(scenarios.Options{Watch: &hit}))
-			if got := slices.Compact(slices.Sorted(slices.Values(hit))); len(got) != tt.servers {
-				t.Errorf("the faults hit %v, want %d servers", got, tt.servers)
 			}
 		})
 	}

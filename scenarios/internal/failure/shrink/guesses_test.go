@@ -21,7 +21,7 @@ func TestRecordedSettingShiftsNoRandomChoice(t *testing.T) {
 		return seeds
 	}
 
-	if diff := cmp.Diff(seedsWith(), seedsWith(harness.Setting{Name: "rules.level", Value: "1"})); diff != "" {
+	if diff := cmp.Diff(seedsWith(), seedsWith(harness.Setting{Name: "faults.as-written", Value: "true"})); diff != "" {
 		t.Errorf("the variations have other seeds (-without the setting +with it):\n%s", diff)
 	}
 }

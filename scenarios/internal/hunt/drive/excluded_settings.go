@@ -98,8 +98,8 @@ func (t *todaysTest) isOfHost(name string) bool {
 	return own != nil && own[name] == nil
 }
 
-// isUsersChoice reports whether the user has chosen the values of a setting, now or before. An upgrade or an edition
-// may change those of any other.
+// isUsersChoice reports whether the user has chosen the values of a setting, now or before. An upgrade may change
+// those of any other.
 func (t *todaysTest) isUsersChoice(name string) bool {
 	stated := slices.Concat(t.System.Protocol.Deployment.Stated, t.former.Stated)
 	return !isOwnSetting(name) && (!t.isOfHost(name) || slices.Contains(stated, name))

@@ -13,7 +13,6 @@ import (
 	"schism/nemesis"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/cases/brief"
-	"schism/scenarios/internal/cases/edition"
 	"schism/scenarios/internal/failure/caseedit"
 	"schism/scenarios/internal/hunt/result"
 	"schism/scenarios/internal/plans/faultplan"
@@ -324,46 +323,36 @@ func TestLargeValuesOfAnEarlierFailure(t *testing.T) {
 	const large, ordinary = "1.1~307200B 1.2~16B 1.3~16B", "1.1~20000B 1.2~20000B 1.3~20000B"
 	for _, tt := range []struct {
 		name, values string
-		// The editions are those of the failure and of today's test.
-		before, now, limit int
-		want, left         string
+		drawsLarge   bool
+		limit        int
+		want, left   string
 	}{
-		{"unchanged", large, 3, 3, 0, "[]", large},
-		{"a stated limit", large, 3, 3, 1000, "[its values of 307200 bytes]", "1.1~1000B 1.2~16B 1.3~16B"},
-		{"a lower edition states no limit", large, 3, 2, 0, "[]", large},
-		{"one former size stays as the large value", ordinary, 3, 3, 0, "[its values of 20000 bytes]",
+		{"unchanged", large, true, 0, "[]", large},
+		{"a stated limit", large, true, 1000, "[its values of 307200 bytes]", "1.1~1000B 1.2~16B 1.3~16B"},
+		{"a scenario without large values states no limit", large, false, 0, "[]", large},
+		{"one former size stays as the large value", ordinary, true, 0, "[its values of 20000 bytes]",
 			"1.1~20000B 1.2~16B 1.3~16B"},
-		{"also after an upgrade", ordinary, 2, 3, 0, "[its values of 20000 bytes]", "1.1~20000B 1.2~16B 1.3~16B"},
-		{"within the limit", ordinary, 3, 3, 1000, "[its values of 20000 bytes]", "1.1~1000B 1.2~16B 1.3~16B"},
-		{"a compare-and-set still matches", "1.1~20000B 1.1~20000B,1.2~20000B", 3, 3, 0, "[its values of 20000 bytes]",
+		{"within the limit", ordinary, true, 1000, "[its values of 20000 bytes]", "1.1~1000B 1.2~16B 1.3~16B"},
+		{"a compare-and-set still matches", "1.1~20000B 1.1~20000B,1.2~20000B", true, 0, "[its values of 20000 bytes]",
 			"1.1~20000B 1.1~20000B,1.2~16B"},
-		{"none stays without large values", ordinary, 2, 2, 0, "[its values of 20000 bytes]",
+		{"none stays without large values", ordinary, false, 0, "[its values of 20000 bytes]",
 			"1.1~16B 1.2~16B 1.3~16B"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			s := userTest{workload: services.Workload{Operations: []string{"read", "write", "cas"},
 				ValueSize: []int{16}, MaxValueSize: tt.limit}}.scenario()
-			s.System.Edition = tt.now
 			s.System.Protocol.Goroutines = true
 			tools := harness.ToolsOf(s)
 			tools.IsDefault = true
-			tools.HasExtremes = true
+			tools.HasExtremes = tt.drawsLarge
 			s.Equip(tools, false)
 
-			mayRefuse := harness.Setting{Name: edition.LargeValues.Setting(), Value: "on"}
 			c := harness.DrawCase(s, 1, sim.NewSeeded(1))
-			c.Settings = slices.DeleteFunc(c.Settings, func(s harness.Setting) bool { return s.Name == mayRefuse.Name })
-			if tt.before == 3 {
-				c.Settings = append(c.Settings, mayRefuse)
-			}
 			c.Workload = writesOf(tt.values)
 
 			got := fmt.Sprint(slices.Compact(fit(c)))
 			if got != tt.want || fmt.Sprint(c.Workload) != fmt.Sprint(writesOf(tt.left)) {
 				t.Errorf("got %s and %v, want %s and %s", got, c.Workload, tt.want, tt.left)
-			}
-			if has := indexOfSetting(c, mayRefuse.Name) >= 0; has != (max(tt.before, tt.now) == 3) {
-				t.Errorf("a server may refuse the large value: %t", has)
 			}
 		})
 	}

@@ -124,8 +124,8 @@ func (u *usage) allow(in promise.Inputs) {
 type narrowing struct {
 	promise.Inputs
 	drawn, allowed usage
-	// largeLimit bounds a large value. It excludes the one of the drawn run even if the test now has an edition without
-	// them, since that states no limit.
+	// largeLimit bounds a large value. It excludes the one of the drawn run even if the scenario no longer draws
+	// any, since that states no limit.
 	largeLimit int
 	// hadLarge is set if the drawn run may have had a large value, and drawsLarge if today's runs may have one.
 	hadLarge, drawsLarge bool

@@ -92,20 +92,6 @@ func TestWeakSpotsNeedAUserSystemWithoutAFinding(t *testing.T) {
 	}
 }
 
-func TestOnlyWholeProgramsWithoutAnEditionGetItsNotice(t *testing.T) {
-	for _, test := range []struct {
-		isProgram     bool
-		edition, want int
-	}{{false, 0, 0}, {true, 0, 1}, {true, 2, 0}} {
-		var s harness.Scenario
-		s.System.Protocol.Goroutines = test.isProgram
-		s.System.Edition = test.edition
-		if got := reportOn(s, summaryWith(1), MergeOptions{}).Notices; len(got) != test.want {
-			t.Errorf("%+v: got the notices %q", test, got)
-		}
-	}
-}
-
 func TestSometimesHoldsIfItHasInAnyRun(t *testing.T) {
 	sum := sometimesTally(nil).add(nil)
 	if sum != nil {
@@ -168,18 +154,5 @@ func TestConditionHasFiredIfItHasInAnyRun(t *testing.T) {
 	}
 	if never := tally.neverFired(); len(never) > 0 {
 		t.Errorf("got %q", never)
-	}
-}
-
-func TestOnlyProgramsWithoutAnEditionGetItsNotice(t *testing.T) {
-	program := harness.Protocol{Goroutines: true}
-	systems := []harness.System{
-		{Protocol: program}, {Protocol: program, Edition: 1}, {Protocol: program, Edition: 2}, {},
-	}
-	for i, y := range systems {
-		got := withoutEdition([]*systemRuns{{scenarios: []*harness.Scenario{{System: y}}}})
-		if (got != nil) != (i == 0) {
-			t.Errorf("system %d has the notices %q", i, got)
-		}
 	}
 }

@@ -144,8 +144,8 @@ type Tally struct {
 }
 
 // Verdict returns Invalid if there is an unexpected violation, a missed mutant or an exceeded baseline. It returns
-// Unknown if a run had no verdict, a scenario is [Tally.Vacuous] or there were no runs, and Valid otherwise. From
-// edition 2 on, it is also Unknown if the time limit has left a scenario without a run.
+// Unknown if a run had no verdict, a scenario is [Tally.Vacuous] or there were no runs, and Valid otherwise. It is
+// also Unknown if the time limit has left a scenario without a run.
 //
 // This is the verdict that the subcommand hunt prints, with two differences. A caller may end
 // [schism/scenarios.HuntAll] on purpose by cancelling its context, so the runs until then count as a whole hunt. And a

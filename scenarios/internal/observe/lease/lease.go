@@ -39,8 +39,6 @@ type Rules struct {
 	Host     string
 	// Steady lists the locks whose progress is judged one by one; see [Monitor.LocksByUse].
 	Steady []string
-	// HoldersMayFail is set if holders that keep exiting with an error are no violation by themselves.
-	HoldersMayFail bool
 }
 
 // Watch returns the time for which a run must continue after its last fault. The first lease of it is excused.

@@ -110,7 +110,7 @@ func (m *Monitor) HolderFailed(at sim.Time) (isRepeated bool) {
 }
 
 // KeepsFailing reports whether holders have exited with an error more often than the rules allow.
-func (m *Monitor) KeepsFailing() bool { return len(m.failures) > 1 && !m.HoldersMayFail }
+func (m *Monitor) KeepsFailing() bool { return len(m.failures) > 1 }
 
 // MakeTrial lets the run wait as long as Rules.Takeover for each pattern to match.
 func (m *Monitor) MakeTrial() { m.isTrial = true }

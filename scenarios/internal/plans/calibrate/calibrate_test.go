@@ -33,7 +33,7 @@ func (c *costly) Step(sim.Time, sim.Event, *sim.Effects) {
 
 func costlyScenario(name string, scale int) *scenarios.Scenario {
 	hasAborted := false
-	y := scenarios.System{Edition: 2, TimeScale: scale, Service: scenarios.KV(1), SafetyOnly: true,
+	y := scenarios.System{TimeScale: scale, Service: scenarios.KV(1), SafetyOnly: true,
 		Server: func(sim.NodeID, []sim.NodeID) sim.Machine { return &costly{hasAborted: &hasAborted} }}
 	y.Protocol.Goroutines = true
 	return scenarios.Table(scenarios.Usual("s", y)).Must("s/" + name)

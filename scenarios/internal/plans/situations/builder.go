@@ -40,10 +40,10 @@ func planOf(y *harness.System, s situation) nemesis.Plan {
 			p.End = min(p.End, heal)
 			p.blackouts() // the only situation for a cluster of any size
 		}
-		// A wrong rule for commits shows only in some situations. The scenarios of machines keep their runs.
-		if y.Protocol.Goroutines && !s.isPlain {
+		// A wrong rule for commits shows only in some situations.
+		if !s.isPlain {
 			p.awaitFewCopies()
-			if p.OneIn(2) {
+			if y.Protocol.Goroutines && p.OneIn(2) { // most machines have no connections to reset
 				p.resetBeforeMends()
 			}
 		}

@@ -129,7 +129,7 @@ func TestTurnsFitThePromise(t *testing.T) {
 	}
 }
 
-// Machines keep their runs, so only programs get the scripted reigns and the resets.
+// Most machines have neither connections nor a visible leader to mute.
 func TestOnlyProgramsGetScriptedReignsAndResets(t *testing.T) {
 	for _, isProgram := range []bool{false, true} {
 		newLeaders := For(&harness.System{Protocol: harness.Protocol{Goroutines: isProgram}})[0]

@@ -18,12 +18,9 @@ func promises(y *harness.System) bool {
 // EndInTurns makes the runs of a template end with turns; see [nemesis.MarkTurn]. Under the promise to survive a
 // minority, two turns make each server part of a bare quorum. Without it, half of the runs of a program whose log does
 // not show its state have one turn, so that a second leader is read.
-//
-// The scenarios of machines keep their runs unless they have the field MayBeDown.
 func EndInTurns(t faultplan.Template, y *harness.System) faultplan.Template {
-	isPromised := y.Availability.MayBeDown > 0 || y.Availability.BareQuorum && y.Protocol.Goroutines
 	isUnseen := y.Protocol.Goroutines && y.Decisions.Of == nil
-	if y.SafetyOnly || t.HealAt == 0 || !isPromised && !isUnseen {
+	if y.SafetyOnly || t.HealAt == 0 || !promises(y) && !isUnseen {
 		return t
 	}
 	plan := t.Plan

@@ -17,8 +17,7 @@ import (
 )
 
 // programLike returns the default scenarios of a system that counts as a whole program.
-func programLike(y scenarios.System, edition int) []*scenarios.Scenario {
-	y.Edition = edition
+func programLike(y scenarios.System) []*scenarios.Scenario {
 	y.Sizes = []int{3}
 	y.Service = services.Workload{PerClient: []int{8}}.Service()
 	y.Server = func(sim.NodeID, []sim.NodeID) sim.Machine { return toys.Answering{} }
@@ -28,11 +27,17 @@ func programLike(y scenarios.System, edition int) []*scenarios.Scenario {
 	return scenarios.Usual("store", y)
 }
 
-// addedCondition returns the condition that c has beyond the case of edition 2, and checks its faults.
-func addedCondition(t *testing.T, c, older *scenarios.Case) (condition extreme.Condition) {
+func withoutExtremes(s *scenarios.Scenario) {
+	tools := harness.ToolsOf(s)
+	tools.HasExtremes = false
+	s.Equip(tools, false)
+}
+
+// addedCondition returns the condition that c has beyond the plain case, and checks its faults.
+func addedCondition(t *testing.T, c, plain *scenarios.Case) (condition extreme.Condition) {
 	t.Helper()
 	added := slices.Clone(c.Schedule)
-	for _, e := range older.Schedule {
+	for _, e := range plain.Schedule {
 		i := slices.IndexFunc(added, func(other nemesis.Entry) bool { return other.String() == e.String() })
 		if i < 0 {
 			t.Fatalf("%s has lost the fault %q", c.Scenario.Name, e)
@@ -40,7 +45,7 @@ func addedCondition(t *testing.T, c, older *scenarios.Case) (condition extreme.C
 		added = slices.Delete(added, i, i+1)
 	}
 
-	if len(added) == 0 && fmt.Sprint(c.Workload) == fmt.Sprint(older.Workload) {
+	if len(added) == 0 && fmt.Sprint(c.Workload) == fmt.Sprint(plain.Workload) {
 		return extreme.None
 	}
 	if len(added) == 0 && strings.Count(fmt.Sprint(c.Workload), "write large") == 1 {
@@ -50,22 +55,23 @@ func addedCondition(t *testing.T, c, older *scenarios.Case) (condition extreme.C
 	_, err := c.Names().ParseSchedule(added.String())
 	s := c.Scenario
 	if err != nil || s.Budget.Exceeded(added) != nil || added.Takes()&s.System.Assumes != 0 ||
-		harness.LastInstant(added) > sim.Time(s.HealTime()) || fmt.Sprint(c.Workload) != fmt.Sprint(older.Workload) {
+		harness.LastInstant(added) > sim.Time(s.HealTime()) || fmt.Sprint(c.Workload) != fmt.Sprint(plain.Workload) {
 		t.Fatalf("%s has got these faults, with the error %v:\n%s", s.Name, err, added)
 	}
 	return extreme.Of(added[0].Do)
 }
 
-func TestEdition3AddsOneConditionToHalfOfTheRuns(t *testing.T) {
+func TestHalfOfTheRunsOfProgramsHaveOneCondition(t *testing.T) {
 	counts := map[extreme.Condition]int{}
 	runs := 0
 	for i, y := range []scenarios.System{{TimeScale: 1}, {TimeScale: 4, Startup: 5 * time.Second}} {
-		older := programLike(y, 2)
-		for j, s := range programLike(y, 3) {
+		for _, s := range programLike(y) {
+			plain := *s
+			withoutExtremes(&plain)
 			for seed := uint64(10 * i); seed < uint64(10*i+10) && harness.DrawsExtremes(s); seed++ {
 				runs++
 				counts[addedCondition(t, scenarios.DrawCase(s, seed, sim.NewSeeded(seed)),
-					scenarios.DrawCase(older[j], seed, sim.NewSeeded(seed)))]++
+					scenarios.DrawCase(&plain, seed, sim.NewSeeded(seed)))]++
 			}
 		}
 	}
@@ -93,7 +99,7 @@ func conditionsOf(s *scenarios.Scenario) map[extreme.Condition]bool {
 
 func TestSlowDiskIsLeftOutWhereItWouldExcuseBugs(t *testing.T) {
 	const both, onlyStart, none = "map[a slow disk:true a slow start:true]", "map[a slow start:true]", "map[]"
-	table := scenarios.Table(programLike(scenarios.System{TimeScale: 1}, 3))
+	table := scenarios.Table(programLike(scenarios.System{TimeScale: 1}))
 	for _, tt := range []struct {
 		name, scenario string
 		edit           func(*scenarios.Scenario)
@@ -104,7 +110,7 @@ func TestSlowDiskIsLeftOutWhereItWouldExcuseBugs(t *testing.T) {
 		{"late crash", "late-crash", func(*scenarios.Scenario) {}, both},
 		{"lease", "split-2-3", func(s *scenarios.Scenario) { s.System.Protocol.Lease = time.Second }, onlyStart},
 		{"budget", "split-2-3", func(s *scenarios.Scenario) { s.Budget.Takes &^= nemesis.TakesDiskSpeed }, onlyStart},
-		{"edition", "split-2-3", func(s *scenarios.Scenario) { s.System.Edition = 2 }, none},
+		{"machines", "split-2-3", func(s *scenarios.Scenario) { s.System.Protocol.Goroutines = false }, none},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			s := *table.Must("store/" + tt.scenario)

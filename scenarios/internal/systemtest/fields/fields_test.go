@@ -13,7 +13,6 @@ import (
 	"schism/nemesis"
 	"schism/scenarios"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/cases/edition"
 	"schism/scenarios/internal/failure/pool"
 	"schism/sim"
 )
@@ -84,8 +83,6 @@ type members struct {
 func (m members) Members() checker.ServerSet { return called(m.cell, m.Membership.Members()) }
 
 var rows = []row{
-	{field: "Edition", isEarly: true, noticedBy: wholeProgram, set: func(c *cell) { c.Edition = 3 },
-		hasEffect: func(c *cell) bool { return harness.Under(scenarios.NewRun(c.scenario, 1), edition.LargeValues) }},
 	{field: "Server", refusedBy: builtIn | wholeProgram, set: func(c *cell) {
 		c.Server = func(id sim.NodeID, all []sim.NodeID) sim.Machine { return called(c, counters().Server(id, all)) }
 	}},
@@ -237,7 +234,8 @@ func (r row) check(t *testing.T, c *cell, kind kinds) {
 
 func TestEveryFieldHasARow(t *testing.T) {
 	for _, f := range reflect.VisibleFields(reflect.TypeFor[scenarios.System]()) {
-		if f.IsExported() && !slices.ContainsFunc(rows, func(r row) bool { return r.field == f.Name }) {
+		isDeprecated := f.Name == "Edition"
+		if f.IsExported() && !isDeprecated && !slices.ContainsFunc(rows, func(r row) bool { return r.field == f.Name }) {
 			t.Errorf("System.%s has no row", f.Name)
 		}
 	}

@@ -1,6 +1,7 @@
 package systemtest
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -9,6 +10,11 @@ import (
 	"schism/scenarios/harness"
 	"schism/sim"
 )
+
+// A saved case begins with todaysHead, and one of an earlier release with olderHead.
+var todaysHead = fmt.Sprintf("schema %d\nsimulator %d\n", harness.CaseSchema, harness.Simulator)
+
+const olderHead = "schema 2\n"
 
 // editedCase saves the first seed of s, replaces pairs of texts in the file, and reads it again.
 func editedCase(t *testing.T, s *scenarios.Scenario, pairs ...string) *scenarios.Case {
@@ -24,10 +30,10 @@ func editedCase(t *testing.T, s *scenarios.Scenario, pairs ...string) *scenarios
 	return c
 }
 
-func TestEditedCaseHasTheRulesOfItsLevel(t *testing.T) {
+func TestEditedCaseHasTheRulesForWrittenFaults(t *testing.T) {
 	const (
 		schedule = "-- schedule --\n"
-		level    = "setting rules.level 1\n"
+		probe = "probe true\n"
 		removals = schedule + "2s call member-remove node n1; 3s call member-remove node n2\n"
 	)
 	calm := scenarios.Must("raft/kv/calm")
@@ -40,10 +46,8 @@ func TestEditedCaseHasTheRulesOfItsLevel(t *testing.T) {
 	}{
 		{"removals", script, []string{schedule, removals}, "clean", ""},
 		{"removals without any fault before", calm, []string{schedule, removals + "9s recover\n"}, "clean", ""},
-		{"removals at level 0", script, []string{schedule, removals, level, ""}, "served-without-quorum",
-			"lacks the correction checks.follow-operations;"},
 		{"a stated value", script,
-			[]string{schedule, removals, level, level + "setting checks.follow-operations false\n"},
+			[]string{schedule, removals, probe, probe + "setting checks.follow-operations false\n"},
 			"served-without-quorum", ""},
 		{"a late crash", script, []string{schedule, schedule + "18s crash n1\n"}, "unknown", ""},
 		{"a broken disk", script, []string{schedule, schedule + "18s disk n1 sync-error 100%\n"}, "unknown", ""},
@@ -52,8 +56,6 @@ func TestEditedCaseHasTheRulesOfItsLevel(t *testing.T) {
 			"unknown", ""},
 		{"a fault that waits", calm,
 			[]string{schedule, schedule + "0s after leader-elected crash leader; 20s recover\n"}, "clean", ""},
-		{"a late crash at level 0", script, []string{schedule, schedule + "18s crash n1\n", level, ""}, "liveness-down",
-			"checks.left-down"},
 		{"drawn faults", scenarios.Must("raft/kv/split-2-3"), []string{schedule, schedule + "1s crash n1\n"}, "clean",
 			"give its setting faults.as-written the value true"},
 	} {
@@ -62,8 +64,8 @@ func TestEditedCaseHasTheRulesOfItsLevel(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			former := harness.FormerRulesOf(r)
-			if r.ID() != test.id || (former == "") != (test.named == "") || !strings.Contains(r.Story(), test.named) {
+			warns := strings.Contains(r.Story(), "the rules for drawn faults")
+			if r.ID() != test.id || warns != (test.named != "") || !strings.Contains(r.Story(), test.named) {
 				t.Errorf("want %s and %q:\n%s", test.id, test.named, r.Story())
 			}
 		})
@@ -71,7 +73,8 @@ func TestEditedCaseHasTheRulesOfItsLevel(t *testing.T) {
 }
 
 func TestRaisedLevelKeepsTheChecksOfDrawnFaults(t *testing.T) {
-	c := editedCase(t, scenarios.Must("etcd/partial-partition"), "setting faults.as-written false\n", "")
+	c := editedCase(t, scenarios.Must("etcd/partial-partition"), "setting faults.as-written false\n",
+		"setting rules.level 1\n", todaysHead, olderHead)
 	r, err := c.Run(scenarios.Options{})
 	if err != nil {
 		t.Fatal(err)
@@ -84,8 +87,9 @@ func TestRaisedLevelKeepsTheChecksOfDrawnFaults(t *testing.T) {
 
 func TestUnknownLevelIsRefused(t *testing.T) {
 	for _, level := range []string{"2", "-1", "01", "latest"} {
-		c := editedCase(t, scenarios.Must("raft/kv/calm"), "rules.level 1", "rules.level "+level)
-		if _, err := c.Run(scenarios.Options{}); err == nil || !strings.Contains(err.Error(), "want 0 or 1") {
+		text := olderHead + "scenario raft/kv/calm\nseed 1\nsetting rules.level " + level
+		_, err := scenarios.ParseCase([]byte("-- case --\n" + text + "\n-- workload --\n-- schedule --\n"))
+		if err == nil || !strings.Contains(err.Error(), "want 0 or 1") {
 			t.Errorf("level %s: %v", level, err)
 		}
 	}
@@ -93,9 +97,9 @@ func TestUnknownLevelIsRefused(t *testing.T) {
 
 func TestUnsettledFileTakesNoDefaults(t *testing.T) {
 	s := scenarios.Must("raft/kv/crash-storm")
-	for _, hasLevel := range []bool{true, false} {
+	for _, hasSettings := range []bool{true, false} {
 		c := scenarios.DrawCase(s, 1, sim.NewSeeded(1))
-		if !hasLevel {
+		if !hasSettings {
 			c.Settings = nil
 		}
 		read, err := scenarios.ParseCase(c.Text())
