@@ -37,7 +37,6 @@ const (
 	labsPage         = "guides/labs.md"
 	maelstromPage    = "reference/maelstrom.md"
 	testPage         = "reference/test.md"
-	upgradingPage    = "guides/upgrading.md"
 )
 
 func statementsOfTutorials(r sourceReader) []statement {
@@ -162,7 +161,6 @@ func statementsOfHunts(r sourceReader) []statement {
 			r.constant("scenarios/internal/hunt/huntreport/losses.go", "leastHiddenInClass")),
 
 		states("reference/machines.md", "deadlines by {}, {}, {} or {},", scales...),
-		states(upgradingPage, "a failover of up to {} s,", failover),
 	}
 }
 
@@ -260,7 +258,6 @@ func statementsOfExtremes(r sourceReader) []statement {
 		states(defaultsPage, "has at most {} digits", r.literal(internalDir+"clients/padding/padding.go", `\d{1,…})B`)),
 		states("reference/programs.md", "or {} times its largest",
 			r.constant(programsDir+"program.go", "loggedValues")),
-		states(upgradingPage, "may log {} MiB", r.constant(programsDir+"program.go", "defaultLog")),
 	}
 }
 
@@ -271,7 +268,6 @@ func statementsOfCosts(r sourceReader) []statement {
 	return []statement{
 		states(commandPage, "CPU time. The default is {} s,", notice),
 		states(commandPage, "The default is {} minutes, but", runLimit),
-		states(upgradingPage, "After {} minutes of CPU time", runLimit),
 		states(hostPage, "Once a run has used {} CPU seconds", notice),
 		states(maelstromPage, "has {} such goroutines, or after {} CPU seconds",
 			r.constant(maelstromDir+"cluster/cluster.go", "maxPollers"),
