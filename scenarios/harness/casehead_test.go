@@ -6,9 +6,12 @@ func TestHeadOfACaseIsChecked(t *testing.T) {
 	for head, want := range map[string]string{
 		"schema 1\nscenario rig\nseed 1": "",
 		"scenario rig\nschema 2\nseed 1": "",
-		"schema 3\nscenario rig\nseed 1": "schema:",
+		"schema 3\nscenario rig\nseed 1": "",
+		"schema 4\nscenario rig\nseed 1": "schema:",
 		"schema 2\nseed 1\nscenario rig": "the scenario before",
 
+		rigHead + "simulator 99":             "",
+		rigHead + "simulator -1":             "simulator:",
 		rigHead + "seed 2":                   "a second",
 		rigHead + "setting a 1\nsetting b 2": "",
 		rigHead + "servers 3":                "",

@@ -140,8 +140,6 @@ type Report struct {
 	passed []passedExit
 	// rechecked lists the reads that have replaced those of the workload.
 	rechecked []replacedOp
-	// hasPersistentReads is the result of HasPersistentReads.
-	hasPersistentReads bool
 	// renewals lists the settings of the case that the run has replaced.
 	renewals []renewal
 	// drawnRules is the warning of [Case.noticeDrawnRules], or "".

@@ -103,26 +103,23 @@ func TestRunWhoseWindowMayGrowStillHasALimit(t *testing.T) {
 	}
 }
 
-func TestServerThatIsLeftDownIsAViolationOnlyInAnOlderCase(t *testing.T) {
+func TestServerThatTheScheduleLeavesDownIsNoViolation(t *testing.T) {
 	const down = "1s crash n3"
 	for _, tt := range []struct {
 		name, faults string
 		conditions   runConditions
-		live, want   checker.Verdict
+		isDown       bool
 	}{
-		{name: "n3 is down", faults: down, want: checker.Invalid},
-		{name: "n3 belongs to the core", faults: down, conditions: runConditions{core: 0b110}, want: checker.Invalid},
+		{name: "n3 is down", faults: down, isDown: true},
+		{name: "n3 belongs to the core", faults: down, conditions: runConditions{core: 0b110}, isDown: true},
 		{name: "n3 is outside of the core", faults: down, conditions: runConditions{core: 0b011}},
 		{name: "n3 has crashed forever", faults: down + " forever"},
 		{name: "all servers run"},
-		{name: "the heal is still to come", faults: down, conditions: runConditions{healed: 11 * rigSecond}},
-		{name: "liveness has a verdict", faults: down, live: checker.Valid, want: checker.Valid},
 	} {
 		v := rigWorld{faults: tt.faults}.view(t)
 		h := &host{runConditions: tt.conditions}
-		rigWant(t, tt.name+" in a new run", h.cannotStart(v, checker.Report{Verdict: tt.live}).Verdict, tt.live)
-		h.Run.replays = true
-		rigWant(t, tt.name, h.cannotStart(v, checker.Report{Verdict: tt.live}).Verdict, tt.want)
+		rigWant(t, tt.name+": n3 should run", h.isDown(v, sim.Server(3)), tt.isDown)
+		rigWant(t, tt.name, h.cannotStart(v, checker.Report{}).Verdict, checker.Unknown)
 	}
 }
 
@@ -144,8 +141,8 @@ func TestNodesStartLaterOnlyForAStallThatMustPrecedeThem(t *testing.T) {
 	}
 	lasting := sim.Stall{At: "wal.go:9", AcrossRestarts: true}
 	for _, tt := range []struct {
-		name                  string
-		schedule              nemesis.Schedule
+		name       string
+		schedule   nemesis.Schedule
 		startsLate bool
 	}{
 		{"a drawn stall at the start", nemesis.Schedule{stall(0, sim.Stall{})}, false},

@@ -305,12 +305,3 @@ func TestFailedAssertionHasAPicture(t *testing.T) {
 		t.Errorf("the picture has %d bytes, and the error %v", len(page), err)
 	}
 }
-
-func TestFailedTestNamesTheFollowerOnWhichReleasesDiffer(t *testing.T) {
-	r := record(t, raft, func(t testing.TB, c *steps.Cluster) {
-		c.Fault("isolate follower")
-		c.Fault("crash follower")
-		t.Error("an assertion")
-	})
-	expect(t, r.log, `notice   "crash follower" hits n\d`)
-}

@@ -150,8 +150,8 @@ func (p *past) vary(c *harness.Case) {
 	if p.oneIn(3) {
 		c.Network = evenLink
 	}
-	// Only a setting that can become simpler takes a random number. Otherwise each line that a release adds to its
-	// cases, such as the level of rules, would shift all later choices, and the same run would shrink to another case.
+	// Only a setting that can become simpler takes a random number. Otherwise a line that changes nothing would
+	// shift all later choices, and the same run would shrink to another case.
 	for i, setting := range c.Settings {
 		usual := p.usual(setting)
 		if !sameSetting(setting, usual) && p.oneIn(4) {

@@ -43,7 +43,7 @@ func Text(r, original *harness.Report, shrunk *harness.Guard) string {
 	}
 	ways = append(pastExtremes(r, needs), ways...)
 	// The final reads of whole programs have already waited for as long as any bound could make them.
-	hasWaited := harness.HasPersistentReads(r)
+	hasWaited := r.Scenario.System.Protocol.Goroutines
 	if r.Scenario.System.Bounds == (checker.Bounds{}) && !hasWaited && slices.ContainsFunc(findings, isDivergence) {
 		ways = slices.Insert(ways, 0, way{"if the servers may need more than a minute to converge:",
 			"  system.Bounds = checker.Bounds{Leader: 10 * time.Second, Answer: 10 * time.Second,",

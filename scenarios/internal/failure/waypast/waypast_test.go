@@ -159,10 +159,11 @@ func TestMoreTimeIsOfferedForDivergence(t *testing.T) {
 	for subkind, want := range map[string]bool{"diverged": true, "": false} {
 		r := shrunkReport(t, "level:eventual", "")
 		r.Violations[0].Subkind = subkind
+		r.Scenario.System.Protocol.Goroutines = false
 		if text := Text(r, r, nil); strings.Contains(text, "Converge: ") != want {
 			t.Errorf("%q:\n%s", subkind, text)
 		}
-		r.Settings = append(r.Settings, harness.Setting{Name: "clients.persist", Value: "true"})
+		r.Scenario.System.Protocol.Goroutines = true
 		if text := Text(r, r, nil); strings.Contains(text, "Converge: ") {
 			t.Errorf("%q, after the longest wait:\n%s", subkind, text)
 		}

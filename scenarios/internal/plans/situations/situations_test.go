@@ -29,9 +29,6 @@ func TestSchedulesAreValidAndRespectAssumptions(t *testing.T) {
 			Provocations: []harness.Provocation{{Name: harness.TakeSnapshot}}}}
 		y.Availability.MayBeDown = 2
 		all := append(For(y), Small(y))
-		if fullDisk.needs&assumes == 0 {
-			all = append(all, fullDisk.template(y))
-		}
 		if assumes != nemesis.TakesProcesses {
 			all = append(all, Damage(y, []string{"wal-*"}))
 		}
@@ -39,7 +36,8 @@ func TestSchedulesAreValidAndRespectAssumptions(t *testing.T) {
 			for seed := range uint64(12) {
 				size := 1 + int(seed%6)
 				s := schedule(EndInTurns(template, y), size, seed)
-				names := nemesis.Names{Servers: size, End: heal + time.Minute, States: nemesis.NameList{More: true},
+				names := nemesis.Names{Servers: size, End: template.HealAt + time.Minute,
+					States:       nemesis.NameList{More: true},
 					Provocations: nemesis.NameList{More: true},
 					Marks:        nemesis.NameList{Names: []string{nemesis.MarkFewCopies, nemesis.MarkTurn}}}
 				back, err := names.ParseSchedule(s.String())
@@ -57,11 +55,11 @@ func TestSchedulesAreValidAndRespectAssumptions(t *testing.T) {
 
 func TestSituationsFitTheSystem(t *testing.T) {
 	for want, y := range map[string]harness.System{ // order: the cases are independent
-		"new-leaders blackout far-behind late-votes bare-quorum few-copies": {},
-		"blackout few-copies failover": {Sizes: []int{2}, Assumes: nemesis.TakesDelivery,
+		"new-leaders blackout far-behind late-votes bare-quorum few-copies long-outage hung-disk": {},
+		"blackout few-copies failover hung-disk": {Sizes: []int{2}, Assumes: nemesis.TakesDelivery,
 			Availability: checker.Availability{MayBeDown: 1}},
-		"blackout few-copies stalls":      {Sizes: []int{1}, Protocol: harness.Protocol{Goroutines: true}},
-		"blackout bare-quorum few-copies": {Assumes: nemesis.TakesDelivery},
+		"blackout few-copies rolling-restart hung-disk full-disk stalls": {Sizes: []int{1}, Protocol: harness.Protocol{Goroutines: true}},
+		"blackout bare-quorum few-copies long-outage hung-disk":          {Assumes: nemesis.TakesDelivery},
 	} {
 		var names []string
 		for _, template := range For(&y) {
@@ -100,8 +98,8 @@ func TestTurnsFitThePromise(t *testing.T) {
 		name, want string
 		system     harness.System
 	}{
-		{"a machine keeps its runs", "", harness.System{}},
-		{"also with BareQuorum", "", harness.System{Availability: checker.Availability{BareQuorum: true}}},
+		{"a machine without a promise", "", harness.System{}},
+		{"a bare quorum", "isolate isolate", harness.System{Availability: checker.Availability{BareQuorum: true}}},
 		{"a majority", "isolate isolate", harness.System{Availability: promise(1)}},
 		{"a primary and a backup", "crash crash", harness.System{Availability: promise(1), Sizes: []int{2}}},
 		{"no cuts", "crash crash", harness.System{Availability: promise(1), Assumes: nemesis.TakesDelivery}},

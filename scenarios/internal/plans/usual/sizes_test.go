@@ -23,7 +23,7 @@ func TestOnlyUnchangedScenariosOfThreeServersAreDuplicates(t *testing.T) {
 		return names
 	}
 	if got := duplicates([]int{3}, func(scenarios.Table) {}); !slices.Equal(got,
-		[]string{"x/split-2-2-1=x/split-2-3", "x/ring=x/bridge"}) {
+		[]string{"x/ring=x/bridge"}) {
 		t.Errorf("with three servers: %v", got)
 	}
 	if got := duplicates([]int{3, 5}, func(scenarios.Table) {}); got != nil {
@@ -31,9 +31,11 @@ func TestOnlyUnchangedScenariosOfThreeServersAreDuplicates(t *testing.T) {
 	}
 	if got := duplicates([]int{3}, func(table scenarios.Table) {
 		table.Must("x/ring").Plan = scenarios.Scripted("1s crash n1\n2s recover")
-		table.Must("x/split-2-3").Name = "y/split-2-3"
 	}); got != nil {
-		t.Errorf("with another plan and another system: %v", got)
+		t.Errorf("with another plan: %v", got)
+	}
+	if got := duplicates([]int{3}, func(table scenarios.Table) { table.Must("x/bridge").Name = "y/bridge" }); got != nil {
+		t.Errorf("with another system: %v", got)
 	}
 }
 

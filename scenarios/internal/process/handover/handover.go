@@ -1,7 +1,5 @@
 // Package handover passes results from a supervisor to its workers. A worker repeats the start of its supervisor, and
 // would otherwise repeat expensive work, such as the check that a binary is up to date.
-//
-// This is no part of package inflight, whose initializer would change the runs of the client programs that link it.
 package handover
 
 import (
