@@ -75,7 +75,7 @@ func firstFailure(t *testing.T, s *scenarios.Scenario) uint64 {
 }
 
 func TestTrialExplainsNoncommittalStatuses(t *testing.T) {
-	for mode, want := range map[string]string{"accepted": "Done: `^202`", "found": "Done: `^302`"} {
+	for mode, want := range map[string]string{"accepted": `Successes: "202 OK"`, "found": `Successes: "302`} {
 		if _, err := try(t, correct(mode)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("want %s in: %v", want, err)
 		}
@@ -129,7 +129,7 @@ func TestLongLagsExcuseOnlyALoneError(t *testing.T) {
 		{"silent", "100ms", "liveness-answer"},
 	} {
 		c := deposed(tt.mode, "linearizable")
-		c.Settings = map[string][]string{"lag": {tt.lag}}
+		c.Settings = map[string][]string{"lag": {tt.lag}, "client.replies": {"strict"}} // others would move on
 		r := usual(t, c, "calm").Run(1, scenarios.Options{})
 		if r.ID() != tt.want {
 			t.Errorf("%+v: %v %s", tt, r.Violations, r.Reasons())

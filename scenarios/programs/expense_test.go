@@ -162,6 +162,7 @@ func (e ending) Observe(sim.View, *sim.StepInfo) error { return e.with }
 func TestNothingIsLearnedFromAnAbortedRun(t *testing.T) {
 	t.Setenv("SCHISM_CPUTIME", "100ms")
 	c := pair(probe("hashing"))
+	delete(c.Settings, "client.replies")
 	s := usual(t, c, "calm")
 	warnings, err := s.System.Trial(s)
 	contains(t, fmt.Sprint(warnings, err), `^\[There was no trial run: a preparatory run was aborted: .*<nil>$`)

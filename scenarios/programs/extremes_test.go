@@ -114,7 +114,7 @@ func TestExtremeConditionsFindBugsAndShrink(t *testing.T) {
 }
 
 func TestAHeadlineOmitsANeedlessCondition(t *testing.T) {
-	s := withKills(t, extremeStore("watchdog"), "clock-skew")
+	s := withKills(t, extremeStore("watchdog-panics"), "clock-skew")
 	slowStart, err := nemesis.ParseSchedule("0s stall goroutine n1 starting 1s at 25% for 10ms")
 	if err != nil {
 		t.Fatal(err)
@@ -258,7 +258,7 @@ func TestConditionsObeyTheClaim(t *testing.T) {
 
 func TestDocumentedLimitsTakeOneLine(t *testing.T) {
 	bounded := withHTTP(extremeStore("truncates"), func(h *programs.HTTP) { h.Workload.MaxValueSize = 10_000 })
-	announced := extremeStore("watchdog")
+	announced := extremeStore("fails-if-slow")
 	announced.Server.Log.Exits = "too slow"
 	for _, tt := range []struct {
 		declared  programs.Cluster

@@ -137,7 +137,9 @@ func TestSystemThatAssumesLastingProcessesIsNotRestarted(t *testing.T) {
 
 func TestServerThatAKnownFindingKeepsDownCausesNoViolation(t *testing.T) {
 	for bug, known := range map[string]scenarios.KnownFinding{"start": knownExit, "late": knownPanic} {
-		s := withKnown(usual(t, exitingSet("GET /list", "-bug="+bug), "split-2-3"), known)
+		c := exitingSet("GET /list", "-bug="+bug)
+		c.Settings = map[string][]string{"client.replies": {"strict"}} // an empty list is an answer
+		s := withKnown(usual(t, c, "split-2-3"), known)
 		r := s.Run(1, scenarios.Options{})
 		if r.Known == nil || r.ID() != known.ID {
 			t.Errorf("%s: %v after %d restarts, %s", bug, r.Violations, r.Restarts, r.Reasons())

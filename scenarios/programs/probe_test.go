@@ -25,9 +25,11 @@ func probe(args string) programs.Program {
 	return programs.Program{Package: "./testdata/probe", Args: strings.Fields(args)}
 }
 
+// pair returns two servers that answer no client, so there are no replies to learn.
 func pair(p programs.Program) programs.Cluster {
 	return programs.Cluster{Server: p, Clients: kv("").Clients, Sizes: []int{2},
-		Settings: map[string][]string{"yield": {"3"}, "lag": {"1ms"}, "split": {"4"}, "disk.lost-append": {"short"}}}
+		Settings: map[string][]string{"yield": {"3"}, "lag": {"1ms"}, "split": {"4"}, "disk.lost-append": {"short"},
+			"client.replies": {"strict"}}}
 }
 
 // play runs a cluster for 140 s, with faults that are separated by semicolons.

@@ -189,7 +189,7 @@ func (t *Test) setUp(h *harness.Run) harness.System {
 		Yield: max(0, harness.Pick(h, node.YieldSetting, yields[0], yields[1:]...)),
 		Lag:   max(0, harness.Pick(h, node.LagSetting, 0, maxLag)),
 	}
-	r.host.HidesLayout = harness.Opt(h, recorded.Layout, recorded.LayoutHidden, nil) == recorded.LayoutHidden
+	r.host.HidesLayout = harness.Record(h, recorded.Layout, recorded.LayoutHidden) == recorded.LayoutHidden
 	r.host.ListInterruptions()
 	r.host.Hush = build.HushOf(h)
 	// A setting without alternatives would not be saved.
