@@ -29,40 +29,6 @@ func Merge(plans ...Plan) Plan {
 	}
 }
 
-// Sequence lets the schedules of the plans happen one after the other: the instants of each count from the last
-// instant of the one before, plus gap, which keeps the two apart. What waits for a mark or a state waits from the
-// start; only the instants of [Before] are moved.
-func Sequence(gap time.Duration, plans ...Plan) Plan {
-	return func(c sim.Chooser, servers, clients []sim.NodeID) Schedule {
-		var s Schedule
-		var start time.Duration
-		for _, p := range plans {
-			end := start
-			for _, e := range p(c, servers, clients) {
-				e = e.later(start)
-				if !e.When.Waits() {
-					end = max(end, e.When.After)
-				}
-				s = append(s, e)
-			}
-			start = end + gap
-		}
-		s.Sort()
-		return s
-	}
-}
-
-// later returns e with its instants moved by d.
-func (e Entry) later(d time.Duration) Entry {
-	if !e.When.Waits() {
-		e.When.After += d
-	}
-	if b, ok := e.Do.(Before); ok {
-		e.Do = Before{b.At + d, b.Do}
-	}
-	return e
-}
-
 // leaderElected is the mark that plans wait for unless they are told another one.
 const leaderElected = sim.MarkLeaderElected
 

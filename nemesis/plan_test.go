@@ -348,7 +348,7 @@ func TestKindsHaveNamesOfTheirOwn(t *testing.T) {
 	}
 }
 
-func TestScriptMergeAndSequence(t *testing.T) {
+func TestScriptAndMerge(t *testing.T) {
 	script := func(text string) nemesis.Plan {
 		s, err := nemesis.ParseSchedule(text)
 		if err != nil {
@@ -361,8 +361,6 @@ func TestScriptMergeAndSequence(t *testing.T) {
 	for want, p := range map[string]nemesis.Plan{
 		"1s pause n1\n3s resume n1\n": a,
 		"2s after m before 4s crash n2\n1s pause n1\n2s heal\n3s resume n1\n5s recover\n": nemesis.Merge(a, b),
-		"2s after m before 7.5s crash n2\n1s pause n1\n3s resume n1\n5.5s heal\n8.5s recover\n": nemesis.Sequence(
-			500*ms, a, b),
 	} {
 		if d := cmp.Diff(want, p(dull{}, servers(3), nil).String()); d != "" {
 			t.Errorf("(-want +got):\n%s", d)

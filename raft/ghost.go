@@ -143,12 +143,6 @@ func (g *Ghost) Committed(i Index) (h sim.Digest, ok bool) {
 // CommittedMax is the last entry that any leader has committed.
 func (g *Ghost) CommittedMax() Index { return Index(len(g.committed)) }
 
-// DurableHolds reports whether the disk of n surely holds the log up to i with the hash h.
-func (g *Ghost) DurableHolds(n sim.NodeID, i Index, h sim.Digest) bool {
-	s := g.shadow(n)
-	return s.durable.log.holds(i, h)
-}
-
 // shadow returns what is known of the server id.
 func (g *Ghost) shadow(id sim.NodeID) *shadow {
 	for len(g.shadows) < id.Number() {

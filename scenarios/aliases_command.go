@@ -88,10 +88,6 @@ func (t Table) NewPlan() *drive.Plan { return drive.NewPlan(tableOfCases{t}) }
 // all work up to then. Drive is exported for schism's own packages only.
 func (t Table) Drive(ctx context.Context, plan *drive.Plan) *Result { return drive.Run(ctx, t, plan) }
 
-// CaseFilesBelow returns the case files in the subdirectories of dir, which [CaseFiles] leaves out. It is exported for
-// schism's own packages only.
-func CaseFilesBelow(dir string) []string { return casefiles.ListBelow(dir) }
-
 // SkippedCase is a case that [CaseFiles] leaves out. It is exported for schism's own packages only.
 type SkippedCase = casefiles.Skipped
 

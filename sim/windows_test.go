@@ -76,9 +76,9 @@ func TestReplyCountsIfItsChannelIsOpenWhenItLeaves(t *testing.T) {
 	sendNoData := func(out *sim.Effects, c sim.ChanID) { out.SendOn(c, streamed("")) }
 	hangUp := (*sim.Effects).Close
 	for _, test := range []struct {
-		name     string
-		effects  []effect
-		want     int
+		name    string
+		effects []effect
+		want    int
 	}{
 		{"reply", []effect{reply}, 1},
 		{"reply and close", []effect{reply, hangUp}, 1},

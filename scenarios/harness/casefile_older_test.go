@@ -90,7 +90,8 @@ func TestOriginalRunIsTranslatedWithItsCase(t *testing.T) {
 	} {
 		head := fmt.Sprintf("schema 2, scenario rig, seed 1, setting rules.level %d, guards x, expect x, "+
 			"digest 0000000000000001", level)
-		c := parseIn(t, clusterLike("0"), inputsWith("", head)+inputsWith(originalDir, "seed 2, setting go.draws keyed"))
+		original := inputsWith(originalDir, "seed 2, setting go.draws keyed")
+		c := parseIn(t, clusterLike("0"), inputsWith("", head)+original)
 		rigWant(t, fmt.Sprint("level ", level), sortedSettings(c.Guard.Original), want)
 	}
 }
@@ -103,7 +104,7 @@ func TestSavedCaseKeepsItsHostWhenItsTestChanges(t *testing.T) {
 		hasLine      bool
 		want         string
 	}{
-		{"the first value", []Setting{{Name: "yield", Value: "0"}}, []string{"0", "3"}, []string{"16", "3"}, false, "0"},
+		{"the first value", []Setting{{Name: "yield", Value: "0"}}, []string{"0", "3"}, []string{"16"}, false, "0"},
 		{"another value", []Setting{{Name: "yield", Value: "3"}}, []string{"0", "3"}, []string{"16"}, true, "3"},
 		{"a value that the case has left open", nil, []string{"16", "3"}, []string{"3", "0"}, true, "16"},
 		{"a constant", nil, []string{"16"}, []string{"16"}, false, "16"},

@@ -161,6 +161,3 @@ func beginExamination(w *sim.World, server sim.NodeID, responded func()) bool {
 	}
 	return false
 }
-
-// LosesServers reports whether some servers of the run r fail for good. It is exported for schism's own packages only.
-func LosesServers(r *Run) bool { return r.Core != 0 || r.isMortal }

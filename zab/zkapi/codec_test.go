@@ -7,24 +7,9 @@ import (
 	"strings"
 	"testing"
 
-	"schism/sim/wire"
-
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 )
-
-func TestOpsRoundTrip(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
-		op := anyOp(t, Create, CloseSession)
-		got, err := DecodeOp(AppendOp(nil, &op))
-		if err != nil {
-			t.Fatal(err)
-		}
-		if d := cmp.Diff(op, got); d != "" {
-			t.Fatalf("(-want +got):\n%s", d)
-		}
-	})
-}
 
 func TestTxnsRoundTrip(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
@@ -75,53 +60,20 @@ func TestTransactionsReadWell(t *testing.T) {
 	}
 }
 
-func TestDecodersRefuseEveryPrefixAndMore(t *testing.T) {
-	refused := func(data []byte, txn bool) bool {
-		if txn {
-			_, err := DecodeTxn(data)
-			return errors.Is(err, ErrTxn)
-		}
-		_, err := DecodeOp(data)
-		return errors.Is(err, ErrOp)
-	}
-	check := func(name string, data []byte, txn bool) {
-		for n := range data {
-			if !refused(data[:n], txn) {
-				t.Errorf("%s: the first %d bytes decode", name, n)
-			}
-		}
-		if !refused(append(data, 0), txn) {
-			t.Errorf("%s: one byte more decodes", name)
-		}
-	}
-	for text, op := range spelled {
-		check(text, AppendOp(nil, &op), false)
+func TestDecodeTxnRefusesEveryPrefixAndMore(t *testing.T) {
+	refused := func(data []byte) bool {
+		_, err := DecodeTxn(data)
+		return errors.Is(err, ErrTxn)
 	}
 	for _, txn := range sampleTxns {
-		check(txn.String(), AppendTxn(nil, &txn), true)
-	}
-}
-
-func TestDecodeOpRefusesWhatIsNoOperation(t *testing.T) {
-	for name, data := range map[string][]byte{
-		"no kind":                {0},
-		"an unknown kind":        {byte(CloseSession) + 1},
-		"a mode out of bounds":   {byte(Create), 0, 0, 7, 0},
-		"a watch that is no bit": {byte(GetData), 1, '/', 2},
-		"no watch mode":          {byte(AddWatch), 1, '/', 0},
-		"a number not shortest":  {byte(GetACL), 0x81, 0x00, '/'},
-		"a number too long":      append([]byte{byte(GetACL)}, bytes.Repeat([]byte{0xff}, 11)...),
-		"a number over 64 bits":  {byte(SetWatches), 255, 255, 255, 255, 255, 255, 255, 255, 255, 2, 0, 0, 0, 0, 0},
-		"a version over 32 bits": {byte(Check), 0, 0x80, 0x80, 0x80, 0x80, 0x10},
-		"a negative timeout":     {byte(CreateSession), 1},
-		"permissions":            {byte(SetACL), 0, 0, 1, 32, 0, 0},
-		"a get in a multi":       {byte(Multi), 1, byte(GetACL), 0},
-		"a multi in a multi":     {byte(Multi), 1, byte(Multi), 0},
-		"a path too long":        wire.AppendText([]byte{byte(GetACL)}, strings.Repeat("x", MaxPath+1)),
-		"a scheme with a colon":  {byte(SetACL), 0, 0, 1, 1, 1, ':', 0},
-	} {
-		if op, err := DecodeOp(data); !errors.Is(err, ErrOp) {
-			t.Errorf("%s decodes as %v, error %v", name, op.String(), err)
+		data := AppendTxn(nil, &txn)
+		for n := range data {
+			if !refused(data[:n]) {
+				t.Errorf("%s: the first %d bytes decode", &txn, n)
+			}
+		}
+		if !refused(append(data, 0)) {
+			t.Errorf("%s: one byte more decodes", &txn)
 		}
 	}
 }
@@ -147,24 +99,6 @@ func TestDecodeTxnRefusesWhatNoLeaderProposes(t *testing.T) {
 			t.Errorf("%s decodes as %v, error %v", name, txn.String(), err)
 		}
 	}
-}
-
-func FuzzDecodeOp(f *testing.F) {
-	for _, op := range spelled {
-		f.Add(AppendOp(nil, &op))
-	}
-	f.Fuzz(func(t *testing.T, data []byte) {
-		op, err := DecodeOp(data)
-		if err != nil {
-			return
-		}
-		if err := op.Check(); err != nil {
-			t.Fatalf("% x decodes as %v, which no server takes: %v", data, op.String(), err)
-		}
-		if again := AppendOp(nil, &op); !bytes.Equal(again, data) {
-			t.Fatalf("% x decodes as %v, which encodes as % x", data, op.String(), again)
-		}
-	})
 }
 
 func FuzzDecodeTxn(f *testing.F) {

@@ -2,7 +2,6 @@ package zkapi
 
 import (
 	"cmp"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"slices"
@@ -257,43 +256,9 @@ func (c *Change) fold(d sim.Digest) sim.Digest {
 	return d.Mix(uint64(c.From))
 }
 
-// append appends the binary form of c.
-func (c *Change) append(b []byte) []byte {
-	for _, list := range [...][]Member{c.Members, c.Joining} {
-		b = binary.AppendUvarint(b, uint64(len(list)))
-		for _, m := range list {
-			b = append(binary.AppendUvarint(b, uint64(m.Server)), bit(m.Observer), m.Group, m.Weight)
-		}
+func bit(b bool) byte {
+	if b {
+		return 1
 	}
-	b = binary.AppendUvarint(b, uint64(len(c.Leaving)))
-	for _, id := range c.Leaving {
-		b = binary.AppendUvarint(b, uint64(id))
-	}
-	return binary.AppendUvarint(b, uint64(c.From))
-}
-
-// change reads what Change.append appends.
-func (d *Decoder) change() *Change {
-	c := &Change{}
-	for _, list := range [...]*[]Member{&c.Members, &c.Joining} {
-		for range d.Count(MaxMembers) {
-			m := Member{Server: d.server(), Observer: d.Byte(1) == 1}
-			m.Group, m.Weight = d.Byte(255), d.Byte(255)
-			*list = append(*list, m)
-		}
-	}
-	for range d.Count(MaxMembers) {
-		c.Leaving = append(c.Leaving, d.server())
-	}
-	c.From = Zxid(d.Number())
-	return c
-}
-
-// server reads the number of a node.
-func (d *Decoder) server() sim.NodeID {
-	v := d.Number()
-	if v > 1<<16-1 {
-		d.Fail()
-	}
-	return sim.NodeID(v)
+	return 0
 }

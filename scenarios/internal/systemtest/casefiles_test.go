@@ -33,7 +33,7 @@ func editedCase(t *testing.T, s *scenarios.Scenario, pairs ...string) *scenarios
 func TestEditedCaseHasTheRulesForWrittenFaults(t *testing.T) {
 	const (
 		schedule = "-- schedule --\n"
-		probe = "probe true\n"
+		probe    = "probe true\n"
 		removals = schedule + "2s call member-remove node n1; 3s call member-remove node n2\n"
 	)
 	calm := scenarios.Must("raft/kv/calm")

@@ -30,8 +30,8 @@ func (m sharedMemory) Step(_ sim.Time, ev sim.Event, out *sim.Effects) {
 func TestClusterNeedsAPromiseForNetworkFaults(t *testing.T) {
 	for _, tt := range []struct {
 		servers int
-		upTo             services.Class
-		want             checker.Verdict
+		upTo    services.Class
+		want    checker.Verdict
 	}{
 		{3, services.NoFaults, checker.Unknown},
 		{1, services.NoFaults, checker.Valid},

@@ -88,9 +88,9 @@ func standbyScenario(y scenarios.System, title string) *scenarios.Scenario {
 func TestTimeScaleLetsIsolationsOutlastTheTimeout(t *testing.T) {
 	const s = time.Second
 	for _, tt := range []struct {
-		override int
-		timeout           time.Duration
-		scale, elections  string
+		override         int
+		timeout          time.Duration
+		scale, elections string
 	}{
 		{0, s / 2, "time scale 1: after the loss of a server, the next write succeeded within", "6 of 6"},
 		{0, 3 * s, "time scale 2: ", "6 of 6"},
@@ -234,9 +234,9 @@ func TestScaleLeavesSomePlansAsTheyAre(t *testing.T) {
 
 func TestSplitCutsOffAMinority(t *testing.T) {
 	for _, tt := range []struct {
-		servers int
-		fault, doc       string
-		skipped          []string
+		servers    int
+		fault, doc string
+		skipped    []string
 	}{
 		{3, "split leader | rest", "the leader in the minority", []string{"s/ring"}},
 		{4, "split leader | rest", "the leader in the minority", nil},

@@ -18,18 +18,18 @@ const (
 // now share. A name that is missing here weakens every stored case that has it, so the list never shrinks.
 var retired = []string{
 	RulesLevel, Complete, HostVersion, HalfLeads, "all-settings",
-	"calls.at-leader", "calls.await-watches", "calls.borrowed-clients", "calls.exact", "calls.read-back", "calls.routed",
-	"checks.delayed-work", "checks.ended-processes", "checks.excuses", "checks.last-write", "checks.late-recovery",
-	"checks.left-down", "checks.own-faults",
-	"client.keeps-host", "client.large-replies", "client.masks-words", "client.sees-damage",
-	"clients.backoff", "clients.compare-patiently", "clients.epilogue", "clients.full-drain", "clients.insist",
-	"clients.living", "clients.persist", "clients.refilled-drain", "clients.reprobe", "clients.set-up", "clients.settle",
-	"clients.wait-in-rerun", "clocks.lasting-drift",
-	"edition.cheap-polling", "edition.file-stalls", "edition.large-values", "edition.life-events", "edition.queue-reads",
-	"faults.at-start", "faults.closing-replies", "faults.forced-lists", "faults.likely-leader", "faults.next-follower",
-	"go.draws", "host.restarts", "host.stops", "host.timely-repair", "known-exits.end-early", "lease.holders-may-fail",
-	"machine.version", "maelstrom.rules", "operator.follows-replies", "probes.living-servers", "promise.disk-faults",
-	"raft.rules", "raft.term-with-commit", "raft.unchecked-leader", "redis.version", "servers.faithful",
+	"calls.at-leader", "calls.await-watches", "calls.borrowed-clients", "calls.exact", "calls.read-back",
+	"calls.routed", "checks.delayed-work", "checks.ended-processes", "checks.excuses", "checks.last-write",
+	"checks.late-recovery", "checks.left-down", "checks.own-faults", "client.keeps-host", "client.large-replies",
+	"client.masks-words", "client.sees-damage", "clients.backoff", "clients.compare-patiently", "clients.epilogue",
+	"clients.full-drain", "clients.insist", "clients.living", "clients.persist", "clients.refilled-drain",
+	"clients.reprobe", "clients.set-up", "clients.settle", "clients.wait-in-rerun", "clocks.lasting-drift",
+	"edition.cheap-polling", "edition.file-stalls", "edition.large-values", "edition.life-events",
+	"edition.queue-reads", "faults.at-start", "faults.closing-replies", "faults.forced-lists", "faults.likely-leader",
+	"faults.next-follower", "go.draws", "host.restarts", "host.stops", "host.timely-repair", "known-exits.end-early",
+	"lease.holders-may-fail", "machine.version", "maelstrom.rules", "operator.follows-replies",
+	"probes.living-servers", "promise.disk-faults", "raft.rules", "raft.term-with-commit", "raft.unchecked-leader",
+	"redis.version", "servers.faithful",
 }
 
 // Translate returns today's value for a setting in a file of schema 1 or 2, or false if the setting is retired.

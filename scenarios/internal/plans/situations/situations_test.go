@@ -58,8 +58,9 @@ func TestSituationsFitTheSystem(t *testing.T) {
 		"new-leaders blackout far-behind late-votes bare-quorum few-copies long-outage hung-disk": {},
 		"blackout few-copies failover hung-disk": {Sizes: []int{2}, Assumes: nemesis.TakesDelivery,
 			Availability: checker.Availability{MayBeDown: 1}},
-		"blackout few-copies rolling-restart hung-disk full-disk stalls": {Sizes: []int{1}, Protocol: harness.Protocol{Goroutines: true}},
-		"blackout bare-quorum few-copies long-outage hung-disk":          {Assumes: nemesis.TakesDelivery},
+		"blackout few-copies rolling-restart hung-disk full-disk stalls": {Sizes: []int{1},
+			Protocol: harness.Protocol{Goroutines: true}},
+		"blackout bare-quorum few-copies long-outage hung-disk": {Assumes: nemesis.TakesDelivery},
 	} {
 		var names []string
 		for _, template := range For(&y) {

@@ -34,7 +34,8 @@ func TestOnlyUnchangedScenariosOfThreeServersAreDuplicates(t *testing.T) {
 	}); got != nil {
 		t.Errorf("with another plan: %v", got)
 	}
-	if got := duplicates([]int{3}, func(table scenarios.Table) { table.Must("x/bridge").Name = "y/bridge" }); got != nil {
+	rename := func(table scenarios.Table) { table.Must("x/bridge").Name = "y/bridge" }
+	if got := duplicates([]int{3}, rename); got != nil {
 		t.Errorf("with another system: %v", got)
 	}
 }
