@@ -39,7 +39,7 @@ func TestSavedCaseHasTheWholeExperiment(t *testing.T) {
 	}
 }
 
-// TestNameOfASavedScenarioKeepsItsMeaning has a case as a file records it, with the digest of a released link.
+// TestNameOfASavedScenarioKeepsItsMeaning has a case as a file records it, and compares it with its link.
 func TestNameOfASavedScenarioKeepsItsMeaning(t *testing.T) {
 	const text = `-- case --
 schema 2
@@ -70,8 +70,14 @@ c2 1378ms put x 2.2
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got, want := c.Digest.String(), "58980c99b8a5554e"; got != want {
-		t.Errorf("got the digest %s, want %s", got, want)
+	x := lesson.Experiment{Protocol: "raft", Servers: 4, Seed: 1, Seconds: 7, Switches: []string{"half-is-enough"},
+		Schedule: c.Schedule.String(), Work: c.Workload}
+	r, err := x.Run()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := c.Digest.String(); got != r.Digest {
+		t.Errorf("got the digest %s, want %s", got, r.Digest)
 	}
 }
 

@@ -69,18 +69,17 @@ func (m *starterModule) hunt(test, scenarios string, code int, text string) {
 // checkSettingsOfCase lets a copy fail, and checks that a reader can take in the settings of its shrunk case.
 func (m *starterModule) checkSettingsOfCase(test string) {
 	m.Helper()
-	artifacts := m.TempDir()
-	m.Setenv("SCHISM_ARTIFACTS", artifacts)
-	m.hunt(test, "one-crash", 1, "linearizab")
-	files, _ := filepath.Glob(filepath.Join(artifacts, "*.txtar"))
+	expect(m.T, m.dir, "SCHISM_ARTIFACTS=shrunk ./copies -test.run '^"+test+"$/server/^one-crash$'", 1, "linearizab")
+	files, _ := filepath.Glob(filepath.Join(m.dir, "shrunk", "*.txtar"))
 	if len(files) == 0 {
 		m.Fatal("the test has saved no case")
 	}
 
 	for _, file := range files {
-		head, _, _ := strings.Cut(read(m.T, file), "\n-- workload --")
-		if n := strings.Count(head, "\nsetting "); n > 10 {
-			m.Errorf("the case has %d settings, want at most 10:\n%s", n, head)
+		text := read(m.T, file)
+		head, _, _ := strings.Cut(text, "\n-- workload --")
+		if n := strings.Count(head, "\nsetting "); n > 10 || !strings.Contains(text, "\n-- original/case --") {
+			m.Errorf("want a shrunk case with at most 10 settings, got %d:\n%s", n, text)
 		}
 	}
 }

@@ -138,6 +138,7 @@ func TestEarlierFailureOfAnotherSimulator(t *testing.T) {
 	}{
 		{"fixed or hidden", revision{"amnesia": true}, 3, ": " + notReproduced},
 		{"excluded", revision{"forgets": true}, 0, ": excluded: "},
+		{"known", revision{"forgets": true, "amnesia": true, "known": true}, 0, ": is a known finding now"},
 		{"open", s.now, 1, ": still fails: linearizability; it was saved by an earlier schism"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {

@@ -4,7 +4,9 @@ import (
 	"strings"
 	"testing"
 
+	"schism/scenarios"
 	"schism/scenarios/internal/failure/caseedit"
+	"schism/scenarios/internal/failure/corpus"
 )
 
 const restart = "1s call put k0 1; 2s crash n1; 3s restart n1; 4s call get k0"
@@ -41,5 +43,20 @@ func TestLostConstantNamesItsRemedy(t *testing.T) {
 		edited := release{timeout: ms, logLevel: level}
 		edited.replay(t, text, `"log-level info"; if the bug does not need it, update the case with "schism save`)
 		edited.replay(t, edited.save(t, text), "passed")
+	}
+}
+
+func TestLostConstantExcludesOnlyAnEarlierFailureOfAnotherSimulator(t *testing.T) {
+	c := release{timeout: 100 * ms, sync: "false"}.failure(t,
+		"200ms call put k0 1; 201ms crash n1 losing 100%; 300ms restart n1; 600ms call get k0")
+	c.Simulator--
+	safe := release{timeout: 100 * ms, sync: "true"}
+	safe.replay(t, c.Text(), "no verdict: not reproduced")
+
+	review := (&scenarios.CorpusCase{Case: must(safe.table().ParseCase(c.Text()))}).Review()
+	corpus.SetEarlier(review, nil, "")
+	must(review.Check(t.Context()))
+	if review.Outcome != corpus.Excluded {
+		t.Errorf("the earlier failure has the conclusion %q", review.Conclusion)
 	}
 }
