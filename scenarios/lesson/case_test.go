@@ -71,7 +71,7 @@ c2 1378ms put x 2.2
 		t.Fatal(err)
 	}
 	x := lesson.Experiment{Protocol: "raft", Servers: 4, Seed: 1, Seconds: 7, Switches: []string{"half-is-enough"},
-		Schedule: c.Schedule.String(), Work: c.Workload}
+		Schedule: c.Schedule.String(), Work: [][]string{c.Workload[0], c.Workload[1], nil}}
 	r, err := x.Run()
 	if err != nil {
 		t.Fatal(err)
