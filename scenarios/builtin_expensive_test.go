@@ -100,7 +100,8 @@ func TestReleasedCasesAreRefreshedWhole(t *testing.T) {
 			}
 
 			back := must(scenarios.ParseCase(text))
-			if drift := back.Drift(must(back.Run(scenarios.Options{}))); drift != nil || back.Simulator != harness.Simulator {
+			drift := back.Drift(must(back.Run(scenarios.Options{})))
+			if drift != nil || back.Simulator != harness.Simulator {
 				t.Errorf("the refreshed case has the simulator %d, and differs by %q", back.Simulator, drift)
 			}
 		})

@@ -40,11 +40,11 @@ func TestRewriteOfAnInvalidFileKeepsItsComments(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	const misspelled = "a case of rig: clean\nSee the ticket.\n-- case --\n# why\nsead 1\n-- notes --\nmine\n"
 	title, files, _ := strings.Cut(string(c.Text()), "\n")
 	for old, want := range map[string]string{
-		"": "\n" + files,
-		"a case of rig: clean\nSee the ticket.\n-- case --\n# why\nsead 1\n-- notes --\nmine\n": "\nSee the ticket.\n# why\n" +
-			files + "-- notes --\nmine\n",
+		"":                              "\n" + files,
+		misspelled:                      "\nSee the ticket.\n# why\n" + files + "-- notes --\nmine\n",
 		"<<<<<<< a\n# why\n>>>>>>> b\n": "\n# why\n" + files,
 	} {
 		rigWant(t, old, string(c.Rewrite([]byte(old))), title+want)
@@ -89,7 +89,7 @@ func TestRewrittenHeadChangesOnlyTheLinesWithNewValues(t *testing.T) {
 		{"remarks and spelling stay", "# why\n\nSEED  1\n", "seed 1\n", "seed 1\n", "# why\n\nSEED  1\n"},
 		{"a line is removed", "seed 1\nbuild a\n", "seed 1\nbuild a\n", "seed 1\n", "seed 1\n"},
 		{"the schema is raised", "schema 1\n", "", "schema 2\n", "schema 2\n"},
-		{"the simulator follows the schema", "schema 2\n# why\nseed 1\n", "seed 1\n", "schema 3\nsimulator 1\nseed 1\n",
+		{"a simulator is added", "schema 2\n# why\nseed 1\n", "seed 1\n", "schema 3\nsimulator 1\nseed 1\n",
 			"schema 3\nsimulator 1\n# why\nseed 1\n"},
 		{"an implied need is written", "guards a\n", "guards a\nneeds b\n", "guards a\nneeds b\n", "guards a\nneeds b\n"},
 		{"a setting stays below its remark", "setting a\n# why\nsetting b\nsetting c\n", "setting b\n", "setting b\n",

@@ -58,7 +58,8 @@ func TestReleasedLinksOpen(t *testing.T) {
 				}
 				digests = append(digests, r.Digest[:linkedDigits])
 			}
-			if isSame := strings.Contains(released.Link, "&run="+strings.Join(digests, "-")+"&"); isSame != (notice == "") {
+			isSame := strings.Contains(released.Link, "&run="+strings.Join(digests, "-")+"&")
+			if isSame != (notice == "") {
 				t.Errorf("the digests are %v, and the notice is %q", digests, notice)
 			}
 		})

@@ -42,7 +42,8 @@ func TestScenarioWithoutARunLeavesNoVerdict(t *testing.T) {
 		{0, ending.Pending, checker.Valid},
 	} {
 		r := &scenarios.HuntReport{End: test.end, Runs: 1 + test.runs,
-			Tallies: []scenarios.Tally{{Scenario: scenarios.All[0], Runs: 1}, {Scenario: scenarios.All[1], Runs: test.runs}}}
+			Tallies: []scenarios.Tally{{Scenario: scenarios.All[0], Runs: 1},
+				{Scenario: scenarios.All[1], Runs: test.runs}}}
 		result := schism.resultOf(r, "hunt", huntOutput{})
 		if r.Verdict() != test.want || exitOf(result) != verdictCode(test.want) {
 			t.Errorf("%+v: got %v and\n%s", test, r.Verdict(), result.Text())

@@ -69,7 +69,7 @@ func shopTable(r revision) scenarios.Table {
 	own := scenarios.Scenario{Name: "server/own", Servers: 1, Clients: 2, Network: scenarios.LAN(),
 		Disk: scenarios.SSD(), HealAt: lifeLength}
 	if r["known"] {
-		own.Known = []scenarios.KnownFinding{{ID: "linearizability", Marks: []string{"forgets"}, Reason: "see the ticket"}}
+		own.Known = []scenarios.KnownFinding{{ID: "linearizability", Marks: []string{"forgets"}, Reason: "a bug"}}
 	}
 	return scenarios.Table{scenarios.Hosting(own, y).WithFaults(script)}
 }

@@ -105,7 +105,8 @@ func TestSaveOnlyRefreshesACaseOfAnotherSimulator(t *testing.T) {
 		after := lasting.FindAllString(fresh, -1)
 		slices.Sort(before)
 		slices.Sort(after)
-		if !slices.Equal(before, after) || !strings.Contains(fresh, fmt.Sprintf("\nsimulator %d\n", harness.Simulator)) {
+		hasStamp := strings.Contains(fresh, fmt.Sprintf("\nsimulator %d\n", harness.Simulator))
+		if !slices.Equal(before, after) || !hasStamp {
 			t.Errorf("%s has the lines %q, and becomes\n%s", name, before, fresh)
 		}
 		if words != "" {
@@ -115,7 +116,8 @@ func TestSaveOnlyRefreshesACaseOfAnotherSimulator(t *testing.T) {
 	}
 
 	failure, regression := s.read("bug.txtar"), s.read("cases/bug.txtar")
-	s.expect("", "save DIR/bug.txtar -o DIR/bug.txtar", 3, "is not saved.*"+notReproduced+".* --guards linearizability$")
+	s.expect("", "save DIR/bug.txtar -o DIR/bug.txtar", 3,
+		"is not saved.*"+notReproduced+".* --guards linearizability$")
 	s.expect("unsynced", "save DIR/cases -o DIR/cases", 3, "is not saved.*linearizability is back")
 	if s.read("bug.txtar") != failure || s.read("cases/bug.txtar") != regression {
 		t.Error("a case with another result has been changed")

@@ -85,7 +85,7 @@ func (s *series) timings(own *harness.Report) []timing {
 	case len(today) == 0 && !slices.Contains(s.guard.Marks, sim.MarkLeaderElected), needsItsGaps(c):
 		return nil
 	case c.Digest != 0 && c.Digest == own.Digest && s.guard.Assumed != nil:
-		// A file that lacks its claim may only have been refreshed, and then has a digest from after the elections moved.
+		// A file that lacks its claim may only have been refreshed, after its elections had moved.
 		return nil
 	}
 	return guessTimings(c, today)

@@ -19,6 +19,18 @@ import (
 	"schism/sim/printable"
 )
 
+// sharedCount is a number that several workers raise. It is read once they have ended.
+type sharedCount struct {
+	mu sync.Mutex
+	n  int
+}
+
+func (c *sharedCount) add() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.n++
+}
+
 // replayCases replays the saved cases of the plan. A regression among them is the first failure of the hunt.
 func (d *driver) replayCases(ctx context.Context) {
 	cases := slices.DeleteFunc(slices.Clone(d.Result.Checks), func(c *result.Check) bool {
@@ -34,7 +46,7 @@ func (d *driver) replayCases(ctx context.Context) {
 		cases = slices.DeleteFunc(cases, func(c *result.Check) bool { return !c.IsUnfinished })
 	}
 
-	if n := int(d.changedRuns.Load()); n > 0 {
+	if n := d.changedRuns.n; n > 0 {
 		d.Result.Remarks = append(d.Result.Remarks, "another release of schism has saved "+printable.Count(n, "case")+
 			" whose run now differs, so only the result counts")
 	}
@@ -142,7 +154,7 @@ func (d *driver) compare(ctx context.Context, c *result.Check, review *corpus.Re
 	}
 	c.Runs = r.Runs
 	if corpus.SimulatorRemarkOf(r) != "" {
-		d.changedRuns.Add(1)
+		d.changedRuns.add()
 	}
 	status := statusOf[review.Effects().Corpus]
 	if status == result.Passed {

@@ -7,7 +7,6 @@ package drive
 
 import (
 	"context"
-	"sync/atomic"
 	"time"
 
 	"schism/scenarios/harness"
@@ -123,7 +122,7 @@ type driver struct {
 	// provisional is the record of the first failure until the findings are known, or nil.
 	provisional *reported
 	// changedRuns counts the saved cases of another simulator whose runs have changed.
-	changedRuns atomic.Int64
+	changedRuns sharedCount
 	// netTimes is HuntOptions.netTimes of the new seeds.
 	netTimes map[string]time.Duration
 }
