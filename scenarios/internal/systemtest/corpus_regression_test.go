@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"schism/scenarios"
+	"schism/scenarios/harness"
 	"schism/sim"
 )
 
@@ -177,7 +178,13 @@ func TestOldShrunkCasesBecomeRegressionCases(t *testing.T) {
 		k := scenarios.CorpusCase{Case: must(scenarios.ReadCase("../../testdata/_schema1/" + file + ".txtar"))}
 		before := *k.Case
 		k.Case.Scenario = scenarios.Must(healthy)
-		if r := must(k.Accept(t.Context())); r.Status != scenarios.CasePassed || k.Case.Guard.Story != before.Story {
+		if _, err := k.Accept(t.Context()); !errors.Is(err, harness.ErrOtherResult) {
+			t.Errorf("a failure of another simulator has been taken for fixed: %v", err)
+		}
+		review := k.Review()
+		review.MayChange = true
+		r := must(review.Accept(t.Context()))
+		if r.Status != scenarios.CasePassed || k.Case.Guard.Story != before.Story {
 			t.Errorf("%s\n%s", r.Summary(k.Case), k.Case.Text())
 		}
 		k.Case.Scenario = before.Scenario

@@ -132,7 +132,7 @@ func TestCaseAppliesASettingOrNamesIt(t *testing.T) {
 	for _, tt := range []struct{ head, notice string }{
 		{setting, ""},
 		{setting + "setting all-settings true\ndigest " + digest, ""},
-		{setting + "digest " + digest, `ignores the setting "no-check-quorum true", so that the case keeps its run`},
+		{setting + "digest " + digest, ""},
 		{"setting no-chek-quorum true", `ignores the setting "no-chek-quorum true", which the scenario does not have`},
 	} {
 		r := runCaseText(t, fmt.Sprintf(text, tt.head))

@@ -170,7 +170,7 @@ func TestFaultsThatACaseNeverUndoes(t *testing.T) {
 		{"tolerated drift", "", split + "; 2s drift n2 -10%; 9s heal", ""},
 		{"six servers", "servers 6", "2s split {n1 n2 n3} | {n4 n5 n6}; 9s heal", ""},
 		{"large drift", "", split + "; 3s drift n2 50%; 9s heal", `nothing undoes "3s drift n2 500000ppm"; end`},
-		{"older failure", "expect linearizability", "3s drift n2 1ppm", `nothing undoes "3s drift n2 1ppm"; end`},
+		{"older failure", "expect linearizability", "3s drift n2 1ppm", ""},
 		{"split", "", split + "; 3s drift n2 1%",
 			`undoes "` + split + `"; end the schedule with a line such as "8s recover"`},
 		{"loss under a split", "", "1s links all loss 5%;" + split + "; 9s heal", `undoes "1s links all loss 5%"; end`},
