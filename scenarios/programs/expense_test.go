@@ -109,7 +109,9 @@ func TestExpensiveRunExplainsItselfAndEnds(t *testing.T) {
 
 func TestInterruptEndsARunThatWouldTakeLong(t *testing.T) {
 	t.Setenv("SCHISM_EXPENSIVE", "0")
-	s := usual(t, pair(probe("hashing")), "calm")
+	y := pair(probe("hashing")).System(t)
+	y.TimeScale = 1 // its measurement would precede the interrupt
+	s := scenarios.Table(scenarios.Usual("example", y)).Must("example/calm")
 	s.System.Trial = nil
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
@@ -126,7 +128,9 @@ func TestInterruptEndsARunThatWouldTakeLong(t *testing.T) {
 // The two runs of the first seed are aborted at different events, which must not count as nondeterminism.
 func TestHuntEndsIfItsFirstRunIsAborted(t *testing.T) {
 	t.Setenv("SCHISM_CPUTIME", "100ms")
-	s := usual(t, pair(probe("hashing")), "calm")
+	y := pair(probe("hashing")).System(t)
+	y.TimeScale = 1 // its measurement would precede the interrupt
+	s := scenarios.Table(scenarios.Usual("example", y)).Must("example/calm")
 	s.System.Trial = nil
 	r := scenarios.HuntAll(context.Background(), scenarios.Table{s},
 		scenarios.HuntOptions{Seeds: scenarios.Seeds{First: 1, Last: 5}, Workers: 1})

@@ -19,7 +19,8 @@ type observation struct{ name, args, faults, log string }
 // plain is pair without lags, yields and split writes.
 func plain(args, reads string) programs.Cluster {
 	c := pair(probe(args))
-	c.Settings = map[string][]string{"yield": {"0"}, "lag": {"0s"}, "split": {"0"}, "net.reads": {reads}}
+	c.Settings = map[string][]string{"yield": {"0"}, "lag": {"0s"}, "split": {"0"}, "net.reads": {reads},
+		"client.replies": {"strict"}}
 	return c
 }
 
@@ -28,6 +29,7 @@ func playFor(t *testing.T, d time.Duration, c programs.Cluster, faults string) *
 	t.Helper()
 	y := c.System(t)
 	y.SafetyOnly = true
+	y.TimeScale = 1
 	return scenarios.Hosting(scenarios.Scenario{
 		Name: "probe", Servers: 2, Clients: 1, Whole: true, HealAt: d,
 		Plan:    scenarios.Scripted(strings.ReplaceAll(faults, ";", "\n")),

@@ -37,6 +37,7 @@ func play(t *testing.T, c programs.Cluster, faults string) *scenarios.Report {
 	t.Helper()
 	y := c.System(t)
 	y.SafetyOnly = true
+	y.TimeScale = 1
 	return scenarios.Hosting(scenarios.Scenario{
 		Name: "probe", Servers: 2, Clients: 1, Whole: true, HealAt: 140 * time.Second,
 		Plan:    scenarios.Scripted(strings.ReplaceAll(faults, ";", "\n")),
