@@ -91,7 +91,7 @@ func TestRewrittenHeadChangesOnlyTheLinesWithNewValues(t *testing.T) {
 		{"the schema is raised", "schema 1\n", "", "schema 2\n", "schema 2\n"},
 		{"a simulator is added", "schema 2\n# why\nseed 1\n", "seed 1\n", "schema 3\nsimulator 1\nseed 1\n",
 			"schema 3\nsimulator 1\n# why\nseed 1\n"},
-		{"an implied need is written", "guards a\n", "guards a\nneeds b\n", "guards a\nneeds b\n", "guards a\nneeds b\n"},
+		{"a need is implied", "guards a\n", "guards a\nneeds b\n", "guards a\nneeds b\n", "guards a\nneeds b\n"},
 		{"a setting stays below its remark", "setting a\n# why\nsetting b\nsetting c\n", "setting b\n", "setting b\n",
 			"# why\nsetting b\n"},
 		{"a new guard precedes the result", "seed 1\nexpect a\n", "seed 1\nexpect a\n", "seed 1\nguards a\nexpect a\n",
