@@ -50,9 +50,6 @@ func (s *Scenario) checkForced(schedule nemesis.Schedule, count int) error {
 	return nil
 }
 
-// chooseForced has nothing to choose.
-func (h *host) chooseForced() {}
-
 // prepareForced gives the run its monitor, if it needs one.
 func (h *host) prepareForced() {
 	h.forced = nil

@@ -212,10 +212,10 @@ func finding(id, reason string, at sim.Time, seq uint64) *checker.Report {
 	return &checker.Report{Check: id, Verdict: checker.Invalid, Reason: reason, Blocked: -1, SeenAt: at, Seen: seq}
 }
 
-// Reports ends the run, and returns its violations. The second result is always nil. m may be nil.
-func (m *Monitor) Reports() (reports, _ []checker.Report) {
+// Reports ends the run, and returns its violations. m may be nil.
+func (m *Monitor) Reports() (reports []checker.Report) {
 	if !m.HasBegun() {
-		return nil, nil
+		return nil
 	}
 	m.followNodes()
 	m.addReturns()
@@ -236,7 +236,7 @@ func (m *Monitor) Reports() (reports, _ []checker.Report) {
 			reports = append(reports, *r)
 		}
 	}
-	return reports, nil
+	return reports
 }
 
 // SplitBrainResult returns the line "split-brain", or "" if it cannot be known. isComplete is false if a violation has

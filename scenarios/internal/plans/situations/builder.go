@@ -40,8 +40,8 @@ func planOf(y *harness.System, s situation) nemesis.Plan {
 			p.End = min(p.End, heal)
 			p.blackouts() // the only situation for a cluster of any size
 		}
-		// A wrong rule for commits shows only in some situations. But the suspicion of too few copies is often wrong for
-		// a machine, and its faults then undo the situation: CASPaxos would show its bug in a sixth as many runs.
+		// A wrong rule for commits shows only in some situations. But the suspicion of too few copies is often wrong
+		// for a machine, and its faults then undo the situation: CASPaxos would show its bug in a sixth as many runs.
 		if y.Protocol.Goroutines && !s.isPlain {
 			p.awaitFewCopies()
 			if p.OneIn(2) {
