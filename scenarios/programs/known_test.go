@@ -144,10 +144,8 @@ func TestServerThatAKnownFindingKeepsDownCausesNoViolation(t *testing.T) {
 		if r.Known == nil || r.ID() != known.ID {
 			t.Errorf("%s: %v after %d restarts, %s", bug, r.Violations, r.Restarts, r.Reasons())
 		}
-		whole := *s
-		whole.Whole = true
-		if limit := whole.Run(1, scenarios.Options{}).Virtual; r.Virtual >= limit {
-			t.Errorf("%s: the run has waited for the server until its limit, %v", bug, limit)
+		if r.Virtual > 3*time.Minute { // the final reads would wait ten minutes for the servers to agree
+			t.Errorf("%s: the run has waited for the server until %v", bug, r.Virtual)
 		}
 		contains(t, r.Notices, "recovery after the faults is not judged")
 	}

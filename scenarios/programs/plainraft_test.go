@@ -66,6 +66,7 @@ func TestBugsPlantedInPlainRaftAreFound(t *testing.T) {
 		storeEntries = "r.Log = append(r.Log[:index], entries...)\n"
 		save         = "\tr.save()\n"
 	)
+	correct := scenarios.Table(scenarios.Usual("example", plainRaft().System(t)))
 	for _, tt := range []struct{ bug, scenario, want, file, right, wrong string }{
 		{"any-log-wins", "isolate-leader", "raft:vote-up-to-date",
 			"election.go", " || !r.isUpToDate(args)", ""},
@@ -73,7 +74,7 @@ func TestBugsPlantedInPlainRaftAreFound(t *testing.T) {
 			"election.go", "!r.isUpToDate(args)", "!r.isUpToDate(args) && args.LastLogIndex <= r.lastIndex()"},
 		{"unsaved-vote", "late-votes", "raft:one-vote",
 			"election.go", castVote + save, castVote},
-		{"no-backtracking", "isolate-leader", "convergence",
+		{"no-backtracking", "isolate-leader", "convergence|liveness-answer", // one follower is stuck, or both are
 			"replication.go", "p.nextIndex = min(p.nextIndex, reply.RetryFrom)", ""},
 		{"unsaved-entries", "crash-storm", "raft:keeps-entries",
 			"replication.go", storeEntries + save, storeEntries},
@@ -91,6 +92,9 @@ func TestBugsPlantedInPlainRaftAreFound(t *testing.T) {
 				if r.Verdict == checker.Invalid {
 					t.Logf("seed %d: %v", seed, r.Violations[0])
 					contains(t, r.ID(), tt.want)
+					if control := correct.Must(s.Name).Run(seed, scenarios.Options{}); control.Violation != nil {
+						t.Error("without the bug: ", control.Violation)
+					}
 					return
 				}
 			}

@@ -96,13 +96,13 @@ func TestProgramsThatAreCorrectOnLinuxPass(t *testing.T) {
 	}
 }
 
-// Without lags and switches, only the policy can let a chain of 60 goroutines overtake another one.
+// Without lags, switches and stalls, only the policy can let a chain of 60 goroutines overtake another one.
 func TestPoliciesLetLongChainsOvertake(t *testing.T) {
 	for policy, want := range map[string]bool{"uniform": false, "newest": true, "pct": true} {
 		settings := map[string][]string{"yield": {"0"}, "lag": {"0s"}, "go.scheduler": {policy}}
 		found := false
 		for r := range planted(t, "order-60", 2, settings) {
-			if found = r.Verdict == checker.Invalid; found {
+			if found = r.Verdict == checker.Invalid && len(r.Stalls) == 0; found {
 				break
 			}
 		}
@@ -114,8 +114,10 @@ func TestPoliciesLetLongChainsOvertake(t *testing.T) {
 
 func TestHuntNamesAPollingLoopOnce(t *testing.T) {
 	c := pair(probe("poll-lock"))
-	c.Settings = nil
-	s := usual(t, c, "calm")
+	c.Settings = map[string][]string{"client.replies": {"strict"}}
+	y := c.System(t)
+	y.TimeScale = 1
+	s := scenarios.Table(scenarios.Usual("example", y)).Must("example/calm")
 	s.System.SafetyOnly = true
 	s.System.Trial = nil // it would end the hunt, since the probe serves no client
 	r := scenarios.HuntAll(context.Background(), scenarios.Table{s},

@@ -21,13 +21,17 @@ import (
 // flusher returns the server of testdata/flusher, whose true guarantees follow from its flags. With peers, it has three
 // servers.
 func flusher(t testing.TB, w services.Workload, flags string) scenarios.System {
+	return flusherCluster(w, flags).System(t)
+}
+
+func flusherCluster(w services.Workload, flags string) programs.Cluster {
 	size := 1
 	if strings.Contains(flags, "-peers") {
 		size = 3
 	}
 	return programs.Cluster{Server: programs.Program{Package: "./testdata/flusher", Args: strings.Fields(flags)},
 		Clients: programs.HTTP{Port: 8080, Get: "GET /{key}", Put: "PUT /{key}?v={value}", Workload: w},
-		Sizes:   []int{size}}.System(t)
+		Sizes:   []int{size}}
 }
 
 // loss is the range in which the oldest lost write of a row must lie.
@@ -126,7 +130,8 @@ func TestServerThatDeletesItsDataBreaksPromises(t *testing.T) {
 func TestHuntsOfBlindAndSoundSetups(t *testing.T) {
 	const valid, unknown, invalid = checker.Valid, checker.Unknown, checker.Invalid
 	lost := []scenarios.KnownFinding{
-		{ID: "level:eventual", Subkind: "lost", Takes: nemesis.TakesProcesses, Reason: "flush"}}
+		{ID: "level:eventual", Subkind: "lost", Takes: nemesis.TakesProcesses, Reason: "flush"},
+		{ID: "level:eventual", Subkind: "lost", Takes: nemesis.TakesCause, Reason: "no flush at SIGTERM"}}
 	poisoned := []scenarios.KnownFinding{{ID: "panic:main.poisoned", Detail: "poisoned value", Reason: "poison"}}
 	for _, tt := range []struct {
 		flags, level string
@@ -175,7 +180,9 @@ func TestHuntsOfBlindAndSoundSetups(t *testing.T) {
 // This server fails 96 % of the requests until the first probe. Its hunt fails, since in some runs it still does so
 // long after the faults. If the user lists that as known, the hunt must not look like a good test.
 func TestHuntOfServerThatFailsMostRequestsHasNotice(t *testing.T) {
-	table := scenarios.Table(scenarios.Usual("s", flusher(t, services.Workload{Level: "linearizable"}, "-fail 96")))
+	c := flusherCluster(services.Workload{Level: "linearizable"}, "-fail 96")
+	c.Settings = map[string][]string{"client.replies": {"strict"}} // other clients repeat an update until it succeeds
+	table := scenarios.Table(scenarios.Usual("s", c.System(t)))
 	r := huntTable(t, table.WithKnown(scenarios.KnownFinding{ID: "liveness-answer", Reason: "overload"}), 1)
 	if summary := r.Result(scenarios.ResultOptions{}).Summary(); !strings.Contains(summary, "tested little") {
 		t.Error(summary)

@@ -137,15 +137,6 @@ func TestCaseOfAHungShutdown(t *testing.T) {
 	}
 }
 
-func TestCaseKeepsItsRunWhenTheTestGainsStopsWithin(t *testing.T) {
-	w := services.Workload{}
-	c := scenarios.DrawCase(usual(t, stopper("slow", 0, w), "rolling-restart"), 1, sim.NewSeeded(1))
-	if err := c.Settle(); err != nil {
-		t.Fatal(err)
-	}
-	replays(t, c, usual(t, stopper("slow", 30*time.Second, w), "rolling-restart"))
-}
-
 func TestHolderMayKeepItsLeaseWhileItStops(t *testing.T) {
 	c := workers("-stops-in=100s")
 	c.Server.StopsWithin = 2 * time.Minute

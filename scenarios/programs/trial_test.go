@@ -32,6 +32,14 @@ func withArgs(args ...string) func(*programs.Cluster, *programs.HTTP) {
 	return func(c *programs.Cluster, _ *programs.HTTP) { c.Server.Args = args }
 }
 
+// strict returns c with clients that learn no replies, and so need the patterns that a trial run suggests.
+func strict(c programs.Cluster) programs.Cluster {
+	settings := map[string][]string{"client.replies": {"strict"}}
+	maps.Copy(settings, c.Settings)
+	c.Settings = settings
+	return c
+}
+
 func try(t *testing.T, c programs.Cluster) (warnings string, err error) {
 	s := usual(t, c, "swarm")
 	all, err := s.System.Trial(s)
@@ -43,17 +51,22 @@ func TestTrialNamesTheFieldToSet(t *testing.T) {
 	type http = programs.HTTP
 	for want, change := range map[string]func(*cluster, *http){
 		"log line: flag provided but not defined: -id": withArgs("-id"),
-		"Port: 8081,":                    withArgs("-listen", ":8081"),
-		`"{ip}:8080"`:                    withArgs("-listen", "localhost:8080"),
-		"TLS: true,":                     withArgs("-cert", "{tls-cert}", "-key", "{tls-key}"),
-		`Put: "PUT /{key} {value}",`:     func(_ *cluster, h *http) { h.Put = "PUT /{key} {value}" },
-		`Get: "POST /r/{key}",`:          func(_ *cluster, h *http) { h.Get = "POST /r/{key}" },
-		"Refused: `^500 not the leader`": func(_ *cluster, h *http) { h.Refused = nil },
-		"key={key} -> result.value\",":   func(_ *cluster, h *http) { h.Get = "POST /read key={key}" },
-		"Refused: `^200 not the leader`": func(_ *cluster, h *http) {
+		"Port: 8081,":                withArgs("-listen", ":8081"),
+		`"{ip}:8080"`:                withArgs("-listen", "localhost:8080"),
+		"TLS: true,":                 withArgs("-cert", "{tls-cert}", "-key", "{tls-key}"),
+		`Put: "PUT /{key} {value}",`: func(_ *cluster, h *http) { h.Put = "PUT /{key} {value}" },
+		`Get: "POST /r/{key}",`:      func(_ *cluster, h *http) { h.Get = "POST /r/{key}" },
+		"Refused: `^500 not the leader`": func(c *cluster, h *http) {
+			*c = strict(*c)
+			h.Refused = nil
+		},
+		"key={key} -> result.value\",": func(_ *cluster, h *http) { h.Get = "POST /read key={key}" },
+		"Refused: `^200 not the leader`": func(c *cluster, h *http) {
+			*c = strict(*c)
 			h.Put = "POST /write?quiet key={key}&value={value}"
 		},
-		`value={value} -> /^\{"ok":true,`: func(_ *cluster, h *http) {
+		`value={value} -> /^\{"ok":true,`: func(c *cluster, h *http) {
+			*c = strict(*c)
 			h.Put = "POST /write?quiet key={key}&value={value}"
 		},
 		"want a value at the path done": func(_ *cluster, h *http) { h.Put += " -> done" },
@@ -64,7 +77,8 @@ func TestTrialNamesTheFieldToSet(t *testing.T) {
 			h.Port = 80
 			h.Service = &y
 		},
-		"Absent: `^500 no such key:`": func(_ *cluster, h *http) {
+		"Absent: `^500 no such key:`": func(c *cluster, h *http) {
+			*c = strict(*c)
 			h.Get = "POST /read?strict key={key} -> result.value"
 			h.Refused = nil
 			h.Replies.Refused = "not the leader"
@@ -157,11 +171,11 @@ func TestTrialNamesTheReplyForAnEmptyQueue(t *testing.T) {
 	h.Requests = maps.Clone(h.Requests)
 	h.Requests["dequeue"] = "POST /dequeue?brief -> result.value"
 	const absent = `^200 \{"empty":true\}`
-	if warnings, err := try(t, objects("queue", h)); !strings.Contains(fmt.Sprint(warnings, err), absent) {
+	if warnings, err := try(t, strict(objects("queue", h))); !strings.Contains(fmt.Sprint(warnings, err), absent) {
 		t.Errorf("want %s in: %s %v", absent, warnings, err)
 	}
 	h.Replies.Absent = absent
-	if warnings, err := try(t, objects("queue", h)); err != nil || warnings != "" {
+	if warnings, err := try(t, strict(objects("queue", h))); err != nil || warnings != "" {
 		t.Error(warnings, err)
 	}
 }
@@ -172,6 +186,7 @@ func TestAdviceForAmbiguousAbsenceWorks(t *testing.T) {
 		h.Refused = nil
 		h.Replies.Refused = "not the leader"
 	})
+	c = strict(c)
 	setup := []string{"POST /write key=x&value=", "POST /write key=y&value=", "POST /write key=z&value="}
 	if _, err := try(t, c); err == nil || !strings.Contains(err.Error(), strings.Join(setup, `", "`)) {
 		t.Fatal(err)
@@ -213,7 +228,8 @@ func joining(f *programs.Formation, args ...string) programs.Cluster {
 }
 
 func TestClustersForm(t *testing.T) {
-	if r := usual(t, joining(nil, "{others:-join}"), "calm").Run(1, scenarios.Options{}); r.ID() != "level:eventual" {
+	hasty := strict(joining(nil, "{others:-join}")) // other clients would ask what an empty reply means
+	if r := usual(t, hasty, "calm").Run(1, scenarios.Options{}); r.ID() != "level:eventual" {
 		t.Errorf("servers that ask too early to join: %s", r.ID())
 	}
 	for name, c := range map[string]programs.Cluster{

@@ -22,6 +22,9 @@ func mustTable(t *testing.T, of target) scenarios.Table {
 
 // A miss of the benchmark means something only if the mistake can do harm. So each has a regression case, of which some
 // run fails with the mistake, and is valid without it. The variants of the case make up for a change of the build.
+//
+// The cases in testdata/frozen.txt are also the gate for changes of schism, since they stand for the files of users. If
+// one of them misses its bug, improve the reader of older files or the variants, and never save the case again.
 func TestCasesProveTheHarm(t *testing.T) {
 	for _, s := range subjects {
 		t.Run(s.name, func(t *testing.T) {
@@ -32,6 +35,9 @@ func TestCasesProveTheHarm(t *testing.T) {
 		})
 	}
 }
+
+// checksAllVariants also makes every run of a case without its mistake. The build tag nightly sets it.
+var checksAllVariants = false
 
 func prove(t *testing.T, planted target, control scenarios.Table) {
 	file := caseFile(planted)
@@ -55,6 +61,23 @@ func prove(t *testing.T, planted target, control scenarios.Table) {
 	}
 	if report.Verdict != checker.Valid {
 		t.Error("without the mistake:\n", report.Story())
+	}
+	if checksAllVariants {
+		mustPass(t, file, control)
+	}
+}
+
+func mustPass(t *testing.T, file string, control scenarios.Table) {
+	c, err := control.ReadCase(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	result, err := (&scenarios.CorpusCase{File: file, Case: c}).Check(t.Context(), false)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if result.Status != scenarios.CasePassed {
+		t.Error("without the mistake: ", result.Summary(c))
 	}
 }
 

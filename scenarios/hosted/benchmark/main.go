@@ -46,7 +46,7 @@
 //
 // To add a bug to the benchmark, list the bug in hashicorp_mistakes.go or examples_mistakes.go, and put a regression
 // case for it into testdata/cases. The suite hosted checks that the case fails with the bug, and passes without the
-// bug.
+// bug. Never change a case that testdata/frozen.txt lists.
 //
 // The benchmark plants its bugs in copies of the source code, which it keeps in the folder schism-benchmark inside your
 // cache folder. You can safely delete these copies.
