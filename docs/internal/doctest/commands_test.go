@@ -116,7 +116,7 @@ func trySchism(t *testing.T, args []string) {
 	}
 	scenario := "raft/kv/canary"
 	examples := map[string]string{"FILE": file, "SCENARIO": scenario, "NAME": scenario, "N": "1", "M": "2",
-		"LINK": "quorum.html#v=2&chapter=split-brain&step=6"}
+		"DIR": "./", "LINK": "quorum.html#v=2&chapter=split-brain&step=6"}
 	for i, word := range args {
 		if example, is := examples[word]; is {
 			args[i] = example

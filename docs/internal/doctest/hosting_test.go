@@ -36,7 +36,9 @@ func TestHostingListsEachPartOfASystem(t *testing.T) {
 		}
 	}
 	for _, f := range reflect.VisibleFields(reflect.TypeFor[scenarios.System]()) {
-		fields = append(fields, f.Name)
+		if f.Name != "Edition" { // it is deprecated
+			fields = append(fields, f.Name)
+		}
 	}
 	slices.Sort(listed)
 	slices.Sort(fields)
