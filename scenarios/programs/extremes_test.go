@@ -206,7 +206,8 @@ func TestExcusedExitWeakensTheCaseThatGuardsAgainstIt(t *testing.T) {
 		cluster    programs.Cluster
 		faults, id string
 	}{
-		{"a delayed sync", extremeStore("watchdog"), "500ms disk n1 sync 2s;1s call put x 1;5s recover", "exit:main.giveUp"},
+		{"a delayed sync", extremeStore("watchdog"), "500ms disk n1 sync 2s;1s call put x 1;5s recover",
+			"exit:main.giveUp"},
 		{"a disk that is being filled", exitingStore("-needs-space"), "500ms fill disk n1 4000 in 4s;5s recover",
 			"exit:main.watchSpace"},
 	} {

@@ -144,7 +144,7 @@ func TestServerThatAKnownFindingKeepsDownCausesNoViolation(t *testing.T) {
 		if r.Known == nil || r.ID() != known.ID {
 			t.Errorf("%s: %v after %d restarts, %s", bug, r.Violations, r.Restarts, r.Reasons())
 		}
-		if r.Virtual > 3*time.Minute { // the final reads would wait ten minutes for the servers to agree
+		if r.Virtual > 3*time.Minute { // without the early end, these runs take 6 and 24 minutes
 			t.Errorf("%s: the run has waited for the server until %v", bug, r.Virtual)
 		}
 		contains(t, r.Notices, "recovery after the faults is not judged")

@@ -83,7 +83,7 @@ func TestReadsAskForTheLatestWrites(t *testing.T) {
 func TestRefusedClientsBackOff(t *testing.T) {
 	c := scenarios.DrawCase(usual(t, unloggedRaft(""), "new-leaders"), 1, sim.NewSeeded(1))
 	c.Schedule = scenarios.Scripted("1ms isolate n1\n1ms isolate n2\n10s recover")(nil, nil, nil)
-	// The run has about 5,000 events. Clients that kept their pace would cause more than 7,500.
+	// The run has about 5,000 events. Clients that kept their pace would cause about 9,500.
 	if events := mustRun(t, c).Events; events > 6500 {
 		t.Errorf("a run without a leader has %d events", events)
 	}
