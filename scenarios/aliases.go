@@ -32,10 +32,6 @@ const NotDeterministic = harness.NotDeterministic
 // Unrepeatable is the error of a run that differs from its repetition.
 type Unrepeatable = harness.Unrepeatable
 
-// Draws has the number of random choices of a run, by kind of decision. Decisions from sim.DecideUser on, which belong
-// to the system under test, are counted together in the last element.
-type Draws = harness.Draws
-
 // CaseOf runs s with the given seed and returns the run as a case, which expects the result of that run. It returns an
 // error if the run has no verdict.
 func CaseOf(s *Scenario, seed uint64) (*Case, error) { return harness.CaseOf(s, seed) }
@@ -43,9 +39,6 @@ func CaseOf(s *Scenario, seed uint64) (*Case, error) { return harness.CaseOf(s, 
 // DrawCase returns a case whose schedule and workload are drawn from c, such as the source of a property test. The seed
 // decides everything else. The case was not run yet, so it has no expected result; Case.Settle adds it.
 func DrawCase(s *Scenario, seed uint64, c sim.Chooser) *Case { return harness.DrawCase(s, seed, c) }
-
-// MaxCaseBytes is the size of the longest case that ParseCase reads, in bytes.
-const MaxCaseBytes = harness.MaxCaseBytes
 
 // Marks about changes of the membership. A change is under way from its proposal until it is in force.
 const (
@@ -71,15 +64,9 @@ const (
 // clients are machines of your own.
 type Service = harness.Service
 
-// Hit is one fault of a run, or its healing, with the states that the system was in just before.
-type Hit = harness.Hit
-
 // Coverage counts, for each kind of fault and each state of the system, how often the fault hit the system in that
 // state.
 type Coverage = harness.Coverage
-
-// CoverageRow has the counts for one kind of fault.
-type CoverageRow = harness.CoverageRow
 
 // KVOp is an operation of [KV]: "put x 1.2" or "get x". A server answers a get with the value as a string, or with ""
 // if the key has none. The answer to a put is ignored.
@@ -97,23 +84,6 @@ func KV(keys int) ServiceOf[KVOp, string] { return harness.KV(keys) }
 //
 //	go doc schism/scenarios/harness.Report
 type Report = harness.Report
-
-// LivenessDown is the ID of the violation of a server that has stopped by itself, and is down after the last fault.
-const LivenessDown = harness.LivenessDown
-
-// ReportJSON is a [Report] in the form in which commands print it as JSON.
-type ReportJSON = harness.ReportJSON
-
-// OutcomesJSON has the number of operations with each outcome.
-type OutcomesJSON = harness.OutcomesJSON
-
-// ViolationJSON is one violation of a [ReportJSON]. AtS is the virtual time in seconds, Seq the number of the event.
-type ViolationJSON = harness.ViolationJSON
-
-// Reply is the answer to a [Request]. The server must not change it after it is sent.
-//
-// See [harness.Reply] for its fields and methods.
-type Reply = harness.Reply
 
 // Options control how a run is made and what its report contains. They do not change the events of the run, with one
 // exception: a run without checks lasts as long as its scenario allows.
@@ -219,9 +189,6 @@ const TakeSnapshot = harness.TakeSnapshot
 // ErrClean is the error of Shrink and Explain for a case without a violation.
 var ErrClean = harness.ErrClean
 
-// Situation is a column of the coverage report for the states of a system; see State.Situation.
-type Situation = harness.Situation
-
 // The situations that a [State] can stand for. A server that is down is in none of them.
 const (
 	// Election: a server is a candidate, or looks for a leader.
@@ -233,16 +200,6 @@ const (
 	// Own: none of the above. The state gets a column of its own in the coverage report, with its name.
 	Own = harness.Own
 )
-
-// Slice has the causes of a violation: the events without which it would not have happened, as far as the order of
-// events and messages shows. Of these it has only the events that decided or changed something.
-type Slice = harness.Slice
-
-// TimelineEvent is one event of a run as a story prints it.
-type TimelineEvent = harness.TimelineEvent
-
-// SliceLine is one event, or several alike: servers that received the same and did the same.
-type SliceLine = harness.SliceLine
 
 // System is a system under test. Only Server is required, here or from Setup. Every other part is optional and adds
 // checks, faults or explanations.
@@ -309,9 +266,6 @@ type Script[O fmt.Stringer, In, Out any] = harness.Script[O, In, Out]
 // Eventual lists the guarantees of an eventually consistent system: convergence, no lost updates, read-your-writes and
 // monotonic reads. See [harness.Eventual] for its fields.
 type Eventual = harness.Eventual
-
-// SessionScope selects the operations of a client among which a session guarantee holds.
-type SessionScope = harness.SessionScope
 
 // The scopes of session guarantees.
 const (

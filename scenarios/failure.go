@@ -66,12 +66,6 @@ func Shrink(ctx context.Context, c *Case, o ShrinkOptions) (*Shrunk, error) {
 //	Continuations int                 // runs from each point; 0 is 40
 type ExplainOptions = explain.ExplainOptions
 
-// Change is a single change to a case, and the result of running the changed case.
-//
-//	What string // the change, such as "340ms split leader+2: at 374ms"
-//	ID   string // the first violation, Clean, or "unknown"
-type Change = explain.Change
-
 // Neighbours is the result of [NearestPassing]: the cases that differ from the given one by a single change.
 //
 //	Nearest *Change  // the smallest change that passes, or nil
@@ -79,17 +73,6 @@ type Change = explain.Change
 //	Left    int      // changes beyond the limit
 //	Done    bool     // the search was not interrupted
 type Neighbours = explain.Neighbours
-
-// Prefix is the beginning of a run, together with the results of runs that begin with it and continue at random.
-//
-//	Events    uint64   // the length of the prefix
-//	At        sim.Time // the time of its last event
-//	Calm      Share    // continuations without further faults
-//	Scheduled Share    // continuations with the remaining faults
-type Prefix = explain.Prefix
-
-// Share counts Runs, and those among them that Failed. Its method Interval returns a 95 % confidence interval.
-type Share = explain.Share
 
 // NoReturn searches for the point of no return of a case: the event after which the violation needs neither another
 // fault nor luck.
@@ -136,9 +119,6 @@ func NearestPassing(ctx context.Context, c *Case, o ExplainOptions) (*Neighbours
 //	Event    *SliceLine // the last cause within Point, or nil
 //	Done     bool       // the search was not interrupted
 type PointOfNoReturn = explain.PointOfNoReturn
-
-// CauseStep is one of the steps with which the report of a violation begins; see [harness.CauseStep].
-type CauseStep = harness.CauseStep
 
 // Notation explains an abbreviation in reports; see [harness.Notation].
 type Notation = harness.Notation

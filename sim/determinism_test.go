@@ -2,7 +2,6 @@ package sim_test
 
 import (
 	"bytes"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -182,22 +181,12 @@ func TestReplayOfARecordedRun(t *testing.T) {
 		t.Errorf("strict replay: digest %v, want %v; %v; %d choices left", got.Digest, want.Digest,
 			strict.Err(), strict.Left())
 	}
-	aligned := sim.NewAlignedReplay(rec.Choices())
-	c.Chooser = aligned
-	if got := sim.Run(c); got.Digest != want.Digest || aligned.Drift() != 0 || aligned.Left() != 0 {
-		t.Errorf("aligned replay: digest %v, want %v; drift %d, left %d", got.Digest, want.Digest,
-			aligned.Drift(), aligned.Left())
-	}
 
 	c.Faults = c.Faults[1:] // a changed schedule
-	strict, aligned = sim.NewStrictReplay(rec.Choices()), sim.NewAlignedReplay(rec.Choices())
+	strict = sim.NewStrictReplay(rec.Choices())
 	c.Chooser = strict
 	if sim.Run(c); strict.Err() == nil {
 		t.Error("strict replay of a changed schedule reports nothing")
-	}
-	c.Chooser = aligned
-	if sim.Run(c); aligned.Drift()+aligned.Left() == 0 {
-		t.Error("aligned replay of a changed schedule reports no drift")
 	}
 }
 
@@ -335,20 +324,5 @@ func TestExhaustIsTruncatedBySpansItSamples(t *testing.T) {
 		if e.Truncated() != c.want {
 			t.Errorf("three values of 0 … %d: truncated %v", c.hi, e.Truncated())
 		}
-	}
-}
-
-func TestAlignedReplayAnswersTheDullestWhenOutOfBounds(t *testing.T) {
-	k := sim.Key{Decision: sim.DecideUser}
-	rec := sim.NewRecorder(sim.NewSeeded(1))
-	for rec.Index(k, 10) < 5 {
-	}
-	for rec.Span(k, 0, 100) < 50 {
-	}
-	replay := sim.NewAlignedReplay(slices.DeleteFunc(rec.Choices(), func(c sim.Choice) bool {
-		return c.Value < 5 || strings.Contains(c.String(), "span") && c.Value < 50
-	}))
-	if i, d := replay.Index(k, 3), replay.Span(k, 2, 20); i != 0 || d != 2 || replay.Drift() != 2 {
-		t.Errorf("index %d, span %d, drift %d; want 0, 2, 2", i, d, replay.Drift())
 	}
 }

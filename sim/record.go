@@ -73,66 +73,27 @@ func (r *Recorder) Span(k Key, lo, hi time.Duration) time.Duration {
 	return v
 }
 
-// Replay answers from recorded choices.
-//
-// A strict replay expects the same questions in the same order: Err returns the first that differs. An
-// aligned replay keeps a queue of answers for each key, so that it still makes sense after the code or the
-// schedule has changed: Drift counts the questions that found no answer under their key or one out of bounds.
-// What has no recorded answer gets the dullest one.
+// Replay answers from recorded choices. It expects the same questions in the same order, and Err returns the first that
+// differs. From then on, each question gets the simplest answer.
 type Replay struct {
 	choices []Choice
 	next    int
-	// queues holds, for an aligned replay, the choices of each key in order.
-	queues map[choiceStream][]Choice
-	drift  int
-	asked  int
-	err    error
-}
-
-// choiceStream names one queue of an aligned replay.
-type choiceStream struct {
-	key  Key
-	kind choiceKind
+	asked   int
+	err     error
 }
 
 // NewStrictReplay returns a chooser that gives the answers in order and accepts no other question.
 func NewStrictReplay(choices []Choice) *Replay { return &Replay{choices: choices} }
 
-// NewAlignedReplay returns a chooser that gives, under every key, the answers recorded under that key.
-func NewAlignedReplay(choices []Choice) *Replay {
-	r := &Replay{queues: make(map[choiceStream][]Choice)}
-	for _, c := range choices {
-		s := choiceStream{c.Key, c.kind}
-		r.queues[s] = append(r.queues[s], c)
-	}
-	return r
-}
-
-// Err returns nil if every question so far was the recorded one, and otherwise says which was not. It is
-// always nil for an aligned replay.
+// Err returns nil if every question so far was the recorded one, and otherwise says which was not.
 func (r *Replay) Err() error { return r.err }
 
-// Drift is the number of questions that an aligned replay had to answer by itself.
-func (r *Replay) Drift() int { return r.drift }
-
 // Left is the number of recorded answers that nobody has asked for.
-func (r *Replay) Left() int {
-	if r.queues == nil {
-		return len(r.choices) - r.next
-	}
-	left := 0
-	for _, q := range r.queues { // order: a sum
-		left += len(q)
-	}
-	return left
-}
+func (r *Replay) Left() int { return len(r.choices) - r.next }
 
 // answer returns the recorded answer to the question asked, or its dullest answer.
 func (r *Replay) answer(asked Choice) int64 {
 	r.asked++
-	if r.queues != nil {
-		return r.alignedAnswer(asked)
-	}
 	if r.err != nil {
 		return dullest(asked)
 	}
@@ -147,22 +108,6 @@ func (r *Replay) answer(asked Choice) int64 {
 	}
 	r.next++
 	return c.Value
-}
-
-func (r *Replay) alignedAnswer(asked Choice) int64 {
-	s := choiceStream{asked.Key, asked.kind}
-	q := r.queues[s]
-	if len(q) == 0 {
-		r.drift++
-		return dullest(asked)
-	}
-	r.queues[s] = q[1:]
-	v := q[0].Value
-	if asked.kind != choiceChance && (v < asked.lo || v > asked.hi) {
-		r.drift++
-		return dullest(asked)
-	}
-	return v
 }
 
 // dullest returns the answer that changes least: the first, no, the shortest.

@@ -37,7 +37,7 @@ var libraries = []library{
 // the words in which machines and their invariants are written.
 var engine = []string{
 	"Config", "NewWorld", "Result", "Run", "World",
-	"Exhaust", "NewAlignedReplay", "NewExhaust", "NewPinned", "NewRecorder", "NewSeeded", "NewStrictReplay", "ParsePin",
+	"Exhaust", "NewExhaust", "NewPinned", "NewRecorder", "NewSeeded", "NewStrictReplay", "ParsePin",
 	"Pin", "Pinned", "Recorder", "Replay",
 	"Seeded",
 	"Action", "AppliedFault", "ClockProfile", "Control", "DiskProfile", "Faults", "Link", "Planned", "PowerLoss",

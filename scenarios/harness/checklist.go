@@ -6,7 +6,6 @@ import (
 	"schism/checker"
 	"schism/nemesis"
 	"schism/scenarios/internal/clients/checklist"
-	"schism/scenarios/internal/clients/promise"
 	"schism/sim"
 )
 
@@ -109,7 +108,6 @@ func declareLevel(log *checklist.Log, run *ReadyRun) {
 		return
 	}
 	promised := run.Enforced()
-	log.DeclareIf(promise.Judging(run.Run).IsStated, checklist.Promises)
 	log.Declare(checklist.Level(promised.Level), promised.MayLose)
 
 	// Each level implies the later ones, except that gaps allows positions which those may reject.

@@ -38,7 +38,6 @@ const (
 	ServiceLag      = "Availability.Lag"
 	SteadyLeader    = "steady-leader"
 	UniquePositions = "Workload.UniquePositions"
-	Promises        = "Workload.Promises"
 
 	Leaders        = "sim.Leader"
 	Replica        = "System.Replica"
