@@ -271,8 +271,8 @@ func (l *Liveness) heal(v liveView) {
 	l.next = l.healed
 }
 
-// excludeDead takes the servers out of the core that have crashed and never start again. It returns those that have
-// been replaced since: a replacement may lead or be part of a quorum, so the checks must see it like any other server.
+// excludeDead takes the servers out of the core that have crashed and never start again. Those that have been
+// replaced since come back: a replacement may lead or be part of a quorum, so the checks must see it like any other.
 func (l *Liveness) excludeDead(v liveView) {
 	var dead ServerSet
 	for i, n := range v.Servers() {

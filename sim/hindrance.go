@@ -18,6 +18,8 @@ type Hindrance struct {
 	Since Time
 	// DiskUntil is the end of the last delay in case 1, or 0. It serves observers that do not see each step of a node.
 	DiskUntil Time
+	// HasSlowSync is set while a sync is running that a fault has slowed or stalled.
+	HasSlowSync bool
 	// DriftPPM is the absolute difference between the rate of the node's clocks and their rate at the start.
 	DriftPPM int64
 }
@@ -35,6 +37,7 @@ func (v View) Hindrance(n NodeID) Hindrance {
 
 	disk := &p.diskEffects
 	h.DiskUntil = disk.delayedUntil
+	h.HasSlowSync = disk.hasSlowSync
 	if disk.isDelayedAt(v.w.now) {
 		h.Since = disk.delayedSince
 	}

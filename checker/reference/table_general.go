@@ -290,9 +290,10 @@ var runs = Group{"Machines, programs and tests", []Entry{
 			"message; state that is restored wrongly after a restart",
 		"the message of the panic, and the last event handled"},
 	{"exit:",
-		"A program must not exit, except after SIGTERM or a disk error. A worker that competes for a lease may " +
-			"also exit after holding the lease, or after a fault has hit it. Holders must not keep exiting with " +
-			"errors in a run without faults. To allow other exits, set Log.Exits or Program.MayExit.",
+		"A program must not exit, except after SIGTERM, a disk error or a sync that a fault has delayed. A worker " +
+			"that competes for a lease may also exit after holding the lease, or after a fault has hit it. Holders " +
+			"must not keep exiting with errors in a run without faults. To allow other exits, set Log.Exits or " +
+			"Program.MayExit.",
 		"calling log.Fatal on a network error; refusing to start because a crash left a file partly written",
 		"the last lines that the process logged"},
 	{"fatal:",

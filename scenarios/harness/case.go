@@ -90,6 +90,8 @@ type Case struct {
 	arguments string
 	// constants lists the settings that had only one value when the case was settled.
 	constants []constants.Constant
+	// open is the result of openHostSettings when the case was settled.
+	open []string
 	// fields lists those of the operations when the case was settled; see [GainedFields].
 	fields []string
 	// statesStartup is set if the file records a System.Startup. startupNote is "" unless the parser has changed that.
@@ -196,12 +198,12 @@ func (c *Case) settleWith(explain func(*Report) (explanation, error)) error {
 	c.arguments = c.Scenario.System.Protocol.Deployment.Arguments
 	c.recordSource()
 	c.constants = r.constants.Used
+	c.open = c.openHostSettings(r)
 	c.fields = r.operationFields()
 	c.startupNote = ""
 	c.Expect = r.ID()
 	c.Events = r.Events
 	c.Digest = r.Digest
-	c.recordOpenHostSettings(r)
 	c.Draws = r.Draws
 	c.Checkpoints = append([]sim.Digest(nil), r.Checkpoints...)
 	c.Settled = r

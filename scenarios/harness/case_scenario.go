@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"schism/scenarios/internal/cases/constants"
@@ -25,6 +26,9 @@ func (c *Case) scenarioLines() (text string) {
 	text += s.startupLine()
 	for _, constant := range c.constants {
 		text += fmt.Sprintln("constant", constant)
+	}
+	if len(c.open) > 0 {
+		text += fmt.Sprintln("open", strings.Join(c.open, " "))
 	}
 	return text
 }

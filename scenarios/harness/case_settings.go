@@ -44,14 +44,15 @@ func (c *Case) adoptDefaults() {
 }
 
 // omissible returns the settings that the file of c leaves out, for its own run and for the original one. These are
-// the host's first values, unless the file notes a constant for the setting, or has no run from which to note any.
+// the host's first values. A file that notes a constant for a setting, or leaves it open, takes it from its test
+// instead. So does a file without a run, since it could not note either.
 func (c *Case) omissible() []Setting {
 	if c.Digest == 0 {
 		return nil
 	}
 	noted := constants.Log{Saved: c.constants}
-	first := c.Scenario.System.Protocol.Deployment.FirstValues
-	return slices.DeleteFunc(slices.Clone(first), func(s Setting) bool { return noted.Notes(s.Name) })
+	followsTest := func(s Setting) bool { return noted.Notes(s.Name) || slices.Contains(c.open, s.Name) }
+	return slices.DeleteFunc(slices.Clone(c.Scenario.System.Protocol.Deployment.FirstValues), followsTest)
 }
 
 // restoreOmitted gives c those of the omitted settings for which its file has no line.
@@ -61,14 +62,15 @@ func (c *Case) restoreOmitted(omitted []Setting) {
 	}
 }
 
-// recordOpenHostSettings gives c the values that its run r has taken from the test for settings of the host. Without
-// their lines, its file would mean schism's first values.
-func (c *Case) recordOpenHostSettings(r *Report) {
+// openHostSettings names the settings of the host that c lacks, and for which the test of its run r lists several
+// values. Such a case runs with each of them, and its bug may need any, so saving it must not fix one.
+func (c *Case) openHostSettings(r *Report) (names []string) {
 	for _, open := range r.constants.Open {
-		if _, isOfHost := valueOf(c.omissible(), open.Name); isOfHost {
-			c.recordOnce(open.Name, open.Usual)
+		if _, isOfHost := valueOf(c.Scenario.System.Protocol.Deployment.FirstValues, open.Name); isOfHost {
+			names = append(names, open.Name)
 		}
 	}
+	return names
 }
 
 // recordOnce gives c a setting, unless it has one with that name.

@@ -63,13 +63,14 @@ func Refresh(c *Case) error {
 		guard = new(*guard)
 		guard.Story = fresh.Guard.Story
 		guard.Elections = fresh.Guard.Elections
+	} else {
+		fresh.Places = c.Places
 	}
 	isNoted := func(today constants.Constant) bool {
 		return slices.ContainsFunc(c.constants, func(saved constants.Constant) bool { return saved.Name == today.Name })
 	}
 	fresh.Guard = guard
 	fresh.Expect = c.Expect
-	fresh.Places = c.Places
 	fresh.constants = slices.Concat(c.constants, slices.DeleteFunc(slices.Clone(fresh.constants), isNoted))
 	if c.fields != nil {
 		fresh.fields = c.fields

@@ -106,7 +106,7 @@ func TestSavedCaseKeepsItsHostWhenItsTestChanges(t *testing.T) {
 	}{
 		{"the first value", []Setting{{Name: "yield", Value: "0"}}, []string{"0", "3"}, []string{"16"}, false, "0"},
 		{"another value", []Setting{{Name: "yield", Value: "3"}}, []string{"0", "3"}, []string{"16"}, true, "3"},
-		{"a value that the case has left open", nil, []string{"16", "3"}, []string{"3", "0"}, true, "16"},
+		{"a setting that the case leaves open", nil, []string{"0", "3"}, []string{"3", "0"}, false, "3"},
 		{"a constant", nil, []string{"16"}, []string{"16"}, false, "16"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {

@@ -74,6 +74,7 @@ var headWords = map[string]func(c *Case, value string) error{
 	"needs":     headNeeds,
 	"build":     func(c *Case, value string) error { c.Build = value; return nil },
 	"fields":    func(c *Case, value string) error { c.fields = strings.Fields(value); return nil },
+	"open":      func(c *Case, value string) error { c.open = strings.Fields(value); return nil },
 	"source":    func(c *Case, value string) error { c.source = value; return nil },
 
 	wordWithServers:  func(*Case, string) error { return nil }, // see headScenario

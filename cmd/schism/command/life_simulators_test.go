@@ -116,9 +116,13 @@ func TestSaveOnlyRefreshesACaseOfAnotherSimulator(t *testing.T) {
 	}
 
 	failure, regression := s.read("bug.txtar"), s.read("cases/bug.txtar")
+	if err := os.WriteFile(filepath.Join(s.dir, "other.txtar"), []byte(regression), 0o644); err != nil {
+		t.Fatal(err)
+	}
 	s.expect("", "save DIR/bug.txtar -o DIR/bug.txtar", 3,
 		"is not saved.*"+notReproduced+".* --guards linearizability$")
 	s.expect("unsynced", "save DIR/cases -o DIR/cases", 3, "is not saved.*linearizability is back")
+	s.expect("", "save DIR/bug.txtar DIR/other.txtar -o DIR --guards exit:x", 2, "only one case file")
 	if s.read("bug.txtar") != failure || s.read("cases/bug.txtar") != regression {
 		t.Error("a case with another result has been changed")
 	}

@@ -65,6 +65,9 @@ func (p *program) newSave() *cobra.Command {
 			if err == nil {
 				err = o.checkOutput(files)
 			}
+			if err == nil && len(files) > 1 && c.Flags().Changed("guards") {
+				err = errors.New("--guards changes what a case tests, so name only one case file")
+			}
 			if err != nil {
 				return err
 			}
@@ -217,7 +220,7 @@ func adviceOnGuards(kept *scenarios.Case, result *scenarios.CaseResult) string {
 	case id == scenarios.Clean:
 		id = kept.Expect
 	}
-	return "; to record the result of its own run, add --guards " + printable.ShellWord(id)
+	return "; to record the result of its own run, save this file alone with --guards " + printable.ShellWord(id)
 }
 
 // wouldDropGuard reports whether kept fails, and would replace its own regression case. A Go test only warns of an open

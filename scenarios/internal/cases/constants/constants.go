@@ -53,8 +53,6 @@ func IsAmount(value string) bool { return amount.MatchString(value) }
 type Choice struct {
 	Name   string
 	Values []string
-	// Usual is the value that the test lists first.
-	Usual string
 }
 
 // Log records the settings that one run has read, and that its case does not fix.
@@ -73,10 +71,9 @@ func (l *Log) Notes(name string) bool {
 // Read records that the run reads a setting for which the test lists the given values. It returns the value that the
 // run must have, if there is one.
 func (l *Log) Read(name string, listed []string) (value string, isDecided bool) {
-	usual := listed[0]
 	listed = slices.Compact(slices.Sorted(slices.Values(listed)))
 	if len(listed) > 1 && !l.isOpen(name) {
-		l.Open = append(l.Open, Choice{name, listed, usual})
+		l.Open = append(l.Open, Choice{name, listed})
 	}
 
 	for _, value := range listed {

@@ -107,6 +107,11 @@ func (l *Log) Add(other Log) {
 	for _, u := range other.uses {
 		l.add(u)
 	}
+	l.AddWaivers(other)
+}
+
+// AddWaivers adds only the waivers of another run.
+func (l *Log) AddWaivers(other Log) {
 	for _, w := range other.waivers {
 		l.Waive(w.field, w.id)
 	}

@@ -348,6 +348,8 @@ func (r *Result) add(c *harness.Case, report *harness.Report) (isJudged bool) {
 // judge records the verdict of a run of c, which is the saved run, the original one, or a variant of either. It returns
 // false if a known finding or another bug may have kept the run from showing the guarded violation.
 func (r *Result) judge(c *harness.Case, report *harness.Report) (isJudged bool) {
+	r.checks.AddWaivers(report.Checklist) // the bug may be back only in the original run, and be excused there
+
 	isInvalid := report.Verdict == checker.Invalid
 	switch isOtherBug := r.options.IsOtherBug; {
 	case report.Known != nil:
