@@ -68,7 +68,13 @@ func checkFile(t *testing.T, r *scenarios.Report, w services.Workload) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if f.Verdict != r.Verdict.String() || f.Model != w.Model {
+
+	// A run lets each unanswered dequeue excuse a missing element, but a file then has no verdict.
+	want := r.Verdict
+	if want == checker.Valid && strings.Contains(f.Reason, "which dequeues with unknown outcomes may have taken") {
+		want = checker.Unknown
+	}
+	if f.Verdict != want.String() || f.Model != w.Model {
 		t.Errorf("seed %d: the run is %v, its file %s as %s: %s", r.Seed, r.Verdict, f.Verdict, f.Model, f.Reason)
 	}
 }
