@@ -9,18 +9,18 @@ type renewal struct {
 
 // Renew updates a setting that describes the system under test, such as the wording of its replies, and so must not
 // outlast a change of that system. If the case of the run r has the setting, its value becomes the result of update.
-// isOfOtherBuild is set if the case names another System.Build, and isExact if its run must have the saved digest.
-// [Case.Settle] then stores the new value, and [Case.Drift] gives the reason.
+// isOfOtherBuild is set if the case names another System.Build. [Case.Settle] then stores the new value, and
+// [Case.Drift] gives the reason.
 //
 // Renew must be called before the setting is picked. It returns the value, or "" if r has no case with the setting. It
 // is exported for schism's own packages only.
-func Renew(r *Run, name, reason string, update func(recorded string, isOfOtherBuild, isExact bool) string) string {
+func Renew(r *Run, name, reason string, update func(recorded string, isOfOtherBuild bool) string) string {
 	i := slices.IndexFunc(r.given, func(s Setting) bool { return s.Name == name })
 	if i < 0 {
 		return ""
 	}
 
-	value := update(r.given[i].Value, r.isOfOtherBuild, r.isExact)
+	value := update(r.given[i].Value, r.isOfOtherBuild)
 	if value != r.given[i].Value {
 		r.given[i].Value = value
 		r.renewals = append(r.renewals, renewal{name, value, reason})

@@ -166,6 +166,7 @@ func TestOnlyADelayedSyncExcusesAnExit(t *testing.T) {
 	for _, tt := range []struct{ name, mode, faults, want string }{
 		{"a slow sync", "watchdog", slow, scenarios.Clean},
 		{"a stalled sync", "watchdog", stalled, scenarios.Clean},
+		{"a sync that stalls from the start", "watchdog", "0s stall disk n1;9s recover", scenarios.Clean},
 		{"the end of a slow sync", "stopwatch", slow, scenarios.Clean},
 		{"a panic", "watchdog-panics", slow, "panic:main.giveUp"},
 		{"a failed change of a file", "fails-if-slow", slow, exit},
@@ -196,6 +197,21 @@ func TestStoreWithAWatchdogPassesOnSlowDisks(t *testing.T) {
 	}
 	if restarts == 0 {
 		t.Error("the watchdog has never fired")
+	}
+}
+
+func TestExitThatIsExcusedOnlyInTheOriginalRunWeakensItsCase(t *testing.T) {
+	c := handwritten(t, extremeStore("watchdog"), "", "1s call put x 1;5s recover")
+	original := handwritten(t, extremeStore("watchdog"), "", "500ms disk n1 sync 2s;1s call put x 1;5s recover")
+	c.Guard = &scenarios.Guard{Violation: "exit:main.giveUp", Original: original}
+	c.Expect = scenarios.Clean
+
+	result, err := (&scenarios.CorpusCase{File: "exit.txtar", Case: c}).Check(t.Context(), false)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if result.Status != scenarios.CaseWeakened {
+		t.Error(result.Summary(c))
 	}
 }
 

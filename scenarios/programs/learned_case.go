@@ -37,14 +37,14 @@ func (b *blueprint) renewReplies(r *harness.Run) string {
 
 	description := b.description()
 	isSameTest := false
-	harness.Renew(r, recorded.Description, "", func(saved string, _, _ bool) string {
+	harness.Renew(r, recorded.Description, "", func(saved string, _ bool) string {
 		isSameTest = saved == description
 		return description
 	})
 	harness.Record(r, recorded.Description, description)
 
 	harness.Renew(r, repliesSetting, "it was saved with declared replies, and the test now learns them",
-		func(saved string, _, _ bool) string {
+		func(saved string, _ bool) string {
 			if !isSameTest && !slices.Contains(b.settings.host[repliesSetting], saved) && b.mustLearn() {
 				return learnedReplies
 			}
@@ -52,7 +52,7 @@ func (b *blueprint) renewReplies(r *harness.Run) string {
 		})
 
 	return harness.Renew(r, recorded.Shapes, "the replies of the servers have changed since it was saved",
-		func(saved string, isOfOtherBuild, _ bool) string {
+		func(saved string, isOfOtherBuild bool) string {
 			if isSameTest && !isOfOtherBuild && isComplete(saved) {
 				return saved
 			}

@@ -47,8 +47,9 @@ func (p *process) endSync() {
 // hasDelayedSync reports whether the process waits for a sync that a fault has slowed or stalled.
 func (p *process) hasDelayedSync() bool {
 	isOpen := p.syncs.begun > p.syncs.ended
-	delayedUntil := p.host.View().Hindrance(p.id).DiskUntil
-	return isOpen && delayedUntil > 0 && delayedUntil >= p.syncs.since
+	disk := p.host.View().Hindrance(p.id)
+	hasJustEnded := disk.DiskUntil > 0 && disk.DiskUntil >= p.syncs.since
+	return isOpen && (disk.HasSlowSync || hasJustEnded)
 }
 
 // excuseWatchdog is [process.excuse] for the exit r, if a delayed sync can be its reason. The disk has not failed, so
