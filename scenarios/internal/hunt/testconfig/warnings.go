@@ -11,8 +11,8 @@ import (
 )
 
 // variables lists the variables for users, without the prefix SCHISM_.
-var variables = strings.Fields(`ARTIFACTS CACHE CASE CONTAINER COVERPROFILE CPUTIME EMULATOR EXPENSIVE HANG IMAGE LOG
-	MOUNT REBUILD REUSE RUNS SAVE SEED SEEDS SHARD SHARDS STRICT TIME WATCH`)
+var variables = strings.Fields(`ARTIFACTS CACHE CASE CONTAINER COVERPROFILE CPUTIME EMULATOR EXPENSIVE GUARDS HANG
+	IMAGE LOG MOUNT REBUILD REUSE RUNS SAVE SEED SEEDS SHARD SHARDS STRICT TIME WATCH`)
 
 // suggested matches the names in a suggestion.
 var suggested = regexp.MustCompile(`[A-Z]+`)

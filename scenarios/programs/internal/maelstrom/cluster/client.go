@@ -134,9 +134,9 @@ func (r *run) newClient(id sim.NodeID, _ []sim.NodeID, s harness.Script[call, mo
 func (c *client) Done() bool { return c.isDone }
 
 // Step implements [sim.Machine].
-func (c *client) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
+func (c *client) Step(_ sim.Time, ev sim.Event, out *sim.Effects) {
 	// The clients share the timetable and the ending, so they need one clock, even if a script makes theirs drift.
-	now = c.host.View().Now()
+	now := c.host.View().Now()
 
 	m, isMessage := ev.Msg.(*protocol.Message)
 	if isMessage {
