@@ -74,7 +74,8 @@
 //   - [ByPorcupine] and [ByFrontier] are complete searches, which take turns.
 //   - [ByDirect] applies the rules of sets, queues, logs, counters and banks. It finds a broken rule, or builds an
 //     order and replays it.
-//   - For the levels osc and sequential, [JudgeOrdering] searches the orders that keep each client's own order.
+//   - For the levels osc and sequential, [JudgeOrdering] searches the orders that keep each client's own order. So does
+//     [JudgeWith] for a linearizable history in which a coarse clock hides that order; see [Options].Callers.
 //   - The reports of etcd's robustness tests are replayed in the order of their revisions. A report is invalid if the
 //     replay fails, no matter which of the timed-out writes are assumed to have taken effect.
 //   - Package txn rejects transactions whose dependency graph has a cycle. Without a cycle, transactions on lists are

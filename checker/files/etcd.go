@@ -36,13 +36,18 @@ func judgeEtcd(j *job, h *record.History) (d decision, err error) {
 		case d.Verdict == checker.Valid && all != nil:
 			d.also = streams.Reason
 		}
-		if o.Ordering == checker.Linearizable || d.Verdict == checker.Valid && h.Sessions == nil {
+		// The replay sees only the times, and the clients may order more.
+		isFinal := o.Ordering == checker.Linearizable && (d.Verdict != checker.Valid || h.Callers == nil)
+		if isFinal || d.Verdict == checker.Valid && h.Sessions == nil {
 			return d, nil
 		}
 	}
 	if d, err = byModel(j, h); d.Verdict == checker.Valid && (all != nil || slices.ContainsFunc(h.Ops, readsThePast)) {
 		d.Verdict = checker.Unknown
 		d.Reason = "watches and reads of the past need a linearizable report with a revision in each reply"
+		if h.Callers != nil && etcdreport.Replayable(h.Ops) {
+			d.Reason = needsFinerClock
+		}
 	}
 	return d, err
 }

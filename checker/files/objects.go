@@ -55,7 +55,7 @@ func (o object) judge(j *job, r io.Reader) (*Result, error) {
 	}
 	j.Level = cmp.Or(j.Level, checker.Linearizable.String())
 	f := j.resultOf(h)
-	d, err := o.decide(j, h)
+	d, err := o.decideInOrder(j, h)
 	if err != nil {
 		return nil, err
 	}
@@ -70,7 +70,7 @@ func (o object) judge(j *job, r io.Reader) (*Result, error) {
 		f.Weaker = o.weakerLevel(j, h, m.Levels())
 	}
 	if o.staleness && !j.stopped() {
-		f.addStaleness(versionsOf(h), j.Level != checker.Linearizable.String())
+		f.addStaleness(versionsOf(withCertainOrder(h)), j.Level != checker.Linearizable.String())
 	}
 	if j.Picture {
 		f.picture = f.drawHistory(h, describeRequest)
@@ -101,7 +101,7 @@ func (o object) confirm(j *job, h *record.History, d *decision) error {
 	if lenient == nil {
 		return nil
 	}
-	sure, err := o.decide(j, lenient)
+	sure, err := o.decideInOrder(j, lenient)
 	if err != nil {
 		return err
 	}
@@ -120,7 +120,7 @@ func (o object) weakerLevel(j *job, h *record.History, levels []string) string {
 		}
 		weaker := *j
 		weaker.Level = level
-		if d, err := o.decide(&weaker, h); err == nil && d.Verdict == checker.Valid {
+		if d, err := o.decideInOrder(&weaker, h); err == nil && d.Verdict == checker.Valid {
 			return level
 		}
 	}
@@ -130,7 +130,8 @@ func (o object) weakerLevel(j *job, h *record.History, levels []string) string {
 // searchOptions returns the options of a search in h. A level that is no ordering counts as linearizable.
 func (j *job) searchOptions(h *record.History) checker.Options {
 	ordering, _ := checker.OrderingNamed(j.Level)
-	return checker.Options{Ordering: ordering, Budget: checker.Budget(j.Steps), Sessions: h.Sessions, Stop: j.step}
+	return checker.Options{Ordering: ordering, Budget: checker.Budget(j.Steps), Sessions: h.Sessions,
+		Callers: h.Callers, Stop: j.step}
 }
 
 // byModel is the decider that uses the judges of package model.
@@ -147,6 +148,11 @@ func byModel(j *job, h *record.History) (decision, error) {
 		return decision{Report: report, by: report.By.String()}, nil
 	case report.Verdict == checker.Unknown && report.Effort.Searched > 0 && report.Disagreed == 0:
 		report.Reason = j.advice(h.Ops, report.Key)
+		if h.Callers != nil {
+			report.Reason += ", or with a finer clock"
+		}
+	case report.Verdict == checker.Valid && h.Callers != nil && j.Level == localReads:
+		report = checker.NotTold(report.Check, needsFinerClock)
 	}
 	return decision{Report: report}, nil
 }

@@ -76,21 +76,34 @@ func judgeStore(j *job, r io.Reader) (*Result, error) {
 	}
 
 	f := j.resultOf(h)
-	verdict := checker.Valid
-	f.Reason = fmt.Sprintf("%s %s right", printable.Count(len(h.Ops), "operation"),
-		printable.Plural(len(h.Ops), "is", "are"))
-	for _, report := range store.Judge(h.Ops, checker.Budget(j.Steps)) {
-		if worse := verdict.And(report.Verdict); worse != verdict {
-			verdict, f.Reason, f.Core = worse, report.Check+": "+report.Reason, nil
-			f.addCore(h, &report, describeRun)
-		}
+	d, err := object{decide: byStore}.decideInOrder(j, h)
+	if err != nil {
+		return nil, err
 	}
-	f.Verdict = verdict.String()
+	f.setVerdict(d.Verdict, d.Reason)
+	f.addCore(h, &d.Report, describeRun)
 	f.addStaleness([][]checker.VersionedOp{checker.VersionedOps(h.Ops)}, false)
 	if j.Picture {
 		f.picture = f.drawHistory(h, describeRun)
 	}
 	return f, nil
+}
+
+// byStore is the decider for the stores of schism. It returns the first of the worst reports.
+func byStore(j *job, h *record.History) (decision, error) {
+	store, _ := stores.Find(j.Model)
+	worst := checker.Report{Verdict: checker.Valid, Reason: fmt.Sprintf("%s %s right",
+		printable.Count(len(h.Ops), "operation"), printable.Plural(len(h.Ops), "is", "are"))}
+	for _, report := range store.Judge(h.Ops, checker.Budget(j.Steps)) {
+		if worst.Verdict.And(report.Verdict) != worst.Verdict {
+			worst = report
+			worst.Reason = report.Check + ": " + report.Reason
+		}
+	}
+	if worst.Verdict == checker.Valid && h.Callers != nil { // the judges of stores see only the times
+		worst = checker.NotTold("", needsFinerClock)
+	}
+	return decision{Report: worst}, nil
 }
 
 // adviceOnOutsideHistory returns a clause with the model for a history that a store cannot read. It returns "" if the

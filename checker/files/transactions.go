@@ -57,6 +57,12 @@ func (j *job) judgeTransactions(r io.Reader, objects txn.Object) (*Result, error
 	if err != nil {
 		return nil, err
 	}
+	if level.RealTime() && h.Callers != nil { // unlike its session, the order in time survives a client's timeout
+		txns = slices.Clone(txns)
+		for i := range txns {
+			txns[i].Process = h.Callers[i]
+		}
+	}
 	f := j.newResult()
 	f.Level = level.Name
 	f.Counts = Counts{Faults: len(h.Faults), Skipped: h.Skipped}

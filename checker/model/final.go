@@ -124,6 +124,7 @@ func (m Model) judgeLocalReads(history []sim.Op, final []bool, initial string, o
 	}
 	o.Ordering = checker.Linearizable
 	o.Sessions = nil
+	o.Callers = nil
 	if o.Budget == checker.AuditBudget { // reads that all begin at once would exhaust the steps of most audits
 		o.Budget = checker.DefaultBudget
 	}

@@ -53,6 +53,8 @@ func (m Model) Levels() (names []string) {
 // At the levels that come from Jepsen, the verdict is unknown if there is an object that no client reads. It is also
 // unknown if a queue lacks elements that timed-out dequeues could have taken. A queue with a drain is hard to judge if
 // a value is enqueued more than once, or if the level is "osc" or "sequential".
+//
+// Only the orderings and the levels "gaps" and "unowned" use o.Callers.
 func (m Model) JudgeLevel(history []sim.Op, initial, level string, o checker.Options) (checker.Report, error) {
 	hasFinals := m.hasFinalReads(history)
 	if slices.Contains(m.finalLevels(), level) || level == eventual && m.Name == "counter" && hasFinals {
@@ -106,14 +108,15 @@ func (m Model) judgeOrdering(history []sim.Op, initial string, o checker.Options
 func drains(op sim.Op) bool { return op.Outcome != sim.Failed && requestOf(&op).Do == "drain" }
 
 // judgeDrains judges a queue whose drains are series of dequeues. The search takes a drain as one step, so it can only
-// accept. A linearizable history has the weaker orderings, too, unless its sessions order more than its times do.
+// accept. A linearizable history has the weaker orderings, too, unless its clients order more than its times do.
 func judgeDrains(history []sim.Op, o checker.Options) checker.Report {
 	r, rest := judgeDirectly(direct.Queue, history, o.Ordering.String(), o)
 	if r.Check = o.Ordering.String(); o.Ordering == checker.Linearizable {
 		r.Check = checker.Linearizability
 	}
 	switch {
-	case o.Ordering != checker.Linearizable && (r.Verdict != checker.Valid || o.Sessions != nil):
+	case o.Ordering != checker.Linearizable && (r.Verdict != checker.Valid || o.Sessions != nil),
+		o.Callers != nil && r.Verdict != checker.Invalid:
 		rest = history
 	case r.Verdict != checker.Unknown || rest == nil:
 		return r
@@ -142,13 +145,25 @@ type checkFor func(initial string, ops []direct.Op) (direct.Check, error)
 // directLevel returns a level that a direct check decides alone.
 func directLevel(name string, newCheck checkFor) level {
 	return level{name, func(history []sim.Op, initial string, o checker.Options) (checker.Report, error) {
-		check, err := newCheck(initial, directOps(history))
+		check, err := newCheck(initial, directOps(withSessions(history, o.Sessions)))
 		if err != nil {
 			return checker.Report{}, err
 		}
 		report, _ := judgeDirectly(check, history, name, o)
 		return report, nil
 	}}
+}
+
+// withSessions returns the history with sessions, if there are any, in place of its processes.
+func withSessions(history []sim.Op, sessions []int) []sim.Op {
+	if sessions == nil {
+		return history
+	}
+	history = slices.Clone(history)
+	for i := range history {
+		history[i].Process = sessions[i]
+	}
+	return history
 }
 
 // judgeDirectly applies the direct check of a level to each key. rest holds the operations on the undecided keys.

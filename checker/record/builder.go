@@ -24,6 +24,8 @@ type builder struct {
 	spans []span
 	notes []moment
 	form  clock
+	// overlapping holds the clients whose lines of calls and returns show two operations in flight, whatever the times.
+	overlapping map[string]bool
 	// remarks lists the lines that are no operations and have no place in time yet.
 	remarks []remark
 
@@ -49,7 +51,7 @@ type span struct{ call, ret moment }
 
 func newBuilder(mapping Fields, s *survey) *builder {
 	b := &builder{h: &History{}, open: make(map[string]openCall), current: make(map[string]int),
-		mapping: mapping, fields: newFieldCheck(), survey: s}
+		overlapping: make(map[string]bool), mapping: mapping, fields: newFieldCheck(), survey: s}
 	b.errors.index = make(map[[2]string]int)
 	b.errors.classes = make(map[string]errorClass)
 	b.inputPrefix = cmp.Or(mapping.path("input"), "input") + "."
@@ -91,7 +93,8 @@ func (b *builder) finish(skipped int) (*History, error) {
 	return b.h, nil
 }
 
-// byCall sorts whole operations by the times of their calls, and then by those of their returns.
+// byCall sorts whole operations by the times of their calls, and then by those of their returns. An unknown outcome
+// counts as returning at its call, since its client may have given up at once.
 type byCall struct{ *builder }
 
 // Len implements sort.Interface.
@@ -99,7 +102,18 @@ func (b byCall) Len() int { return len(b.spans) }
 
 // Less implements sort.Interface.
 func (b byCall) Less(i, j int) bool {
-	return cmp.Or(b.spans[i].call.compare(b.spans[j].call), b.spans[i].ret.compare(b.spans[j].ret)) < 0
+	if order := b.spans[i].call.compare(b.spans[j].call); order != 0 {
+		return order < 0
+	}
+	return b.lastMoment(i).compare(b.lastMoment(j)) < 0
+}
+
+// lastMoment returns the time of the return of an operation, or that of its call if its outcome is unknown.
+func (b *builder) lastMoment(i int) moment {
+	if b.h.Ops[i].Outcome == sim.Unknown {
+		return b.spans[i].call
+	}
+	return b.spans[i].ret
 }
 
 // Swap implements sort.Interface.
@@ -110,7 +124,7 @@ func (b byCall) Swap(i, j int) {
 }
 
 // number numbers notes, calls and returns in the order of their times, and in this order at equal times. So a call and
-// a return at the same time count as concurrent.
+// a return at the same time count as concurrent; History.Callers has the order of those of one client.
 func (b *builder) number() {
 	type end struct {
 		at   moment
@@ -134,29 +148,4 @@ func (b *builder) number() {
 		*e.seq = uint64(i + 1)
 	}
 	slices.SortStableFunc(b.h.Faults, func(f, g Fault) int { return cmp.Compare(f.Seq, g.Seq) })
-}
-
-// divideProcesses gives a client another process where its operations overlap, and after an unknown outcome. A call at
-// the time of the last return continues the session.
-func (b *builder) divideProcesses() {
-	names, ops := b.h.Clients, b.h.Ops
-	b.h.Clients = nil
-	last, sessions := make(map[int]int), make([]int, len(ops))
-	for i := range ops {
-		op := &ops[i]
-		before, known := last[op.Process]
-		last[op.Process] = i
-		if known && ops[before].ReturnSeq < op.CallSeq {
-			op.Process = ops[before].Process
-			sessions[i] = sessions[before]
-			continue
-		}
-		b.h.Clients = append(b.h.Clients, names[op.Process])
-		op.Process = len(b.h.Clients) - 1
-		sessions[i] = op.Process
-		if known && ops[before].Outcome != sim.Unknown && b.spans[before].ret == b.spans[i].call {
-			sessions[i] = sessions[before]
-			b.h.Sessions = sessions
-		}
-	}
 }

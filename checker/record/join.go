@@ -17,6 +17,8 @@ type joiner struct {
 	// seq counts the halves, and joins is set once one has been seen, or if the mapping announces them.
 	seq   int
 	joins bool
+	// returned maps each client to the number of its last return.
+	returned map[string]int
 	// whole and merged hold the operation that is being passed on.
 	whole  entry
 	merged value
@@ -33,7 +35,7 @@ func newJoiner(b *builder, s sink) joiner {
 	joins := slices.ContainsFunc(b.mapping.rules, func(r rule) bool {
 		return r.field == "type" && (r.meaning == "call" || r.meaning == "return")
 	})
-	return joiner{builder: b, sink: s, open: make(map[string]half), joins: joins}
+	return joiner{builder: b, sink: s, open: make(map[string]half), returned: make(map[string]int), joins: joins}
 }
 
 // add adds an entry.
@@ -67,6 +69,10 @@ func (j *joiner) add(e *entry) error {
 		return wrong(e.line, "client %s ends an operation that it has not called", quote(client))
 	default:
 		delete(j.open, identity)
+		if j.returned[client] > call.seq {
+			j.overlapping[client] = true
+		}
+		j.returned[client] = j.seq
 		return j.join(call, e)
 	}
 	return nil

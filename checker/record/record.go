@@ -76,9 +76,10 @@ type History struct {
 	Clients []string
 	// Faults has the faults and other events in the file, in order.
 	Faults []Fault
-	// Sessions is the value for checker.Options.Sessions. It is nil unless a client made a call at the very time of its
-	// last return. The two operations then count as concurrent, and have different processes.
-	Sessions []int
+	// Sessions and Callers are the values for checker.Options. They are nil unless a client made a call at the very
+	// time of its last return. The events of the two operations then overlap, and their processes differ. Each number
+	// is that of a process of the client.
+	Sessions, Callers []int
 	// Skipped counts the operations in the file that are in neither Ops nor Faults, such as those in comments.
 	Skipped int
 	// Guessed holds the items that the reader has added to the mapping.

@@ -18,6 +18,8 @@ type Transactions struct {
 	Lines []int
 	// Clients has the name of the client of each process, by the number of the process.
 	Clients []string
+	// Callers is like History.Callers.
+	Callers []int
 	// Faults has the faults and other events in the file, in order.
 	Faults []Fault
 	// Untimed is set if the file has the ends of the transactions only, so that their order in time is unknown.
@@ -50,7 +52,7 @@ func (f Fields) ReadTransactions(r io.Reader, objects txn.Object) (*Transactions
 		return nil, err
 	}
 	t := &Transactions{Txns: make([]txn.Txn, len(h.Ops)), Lines: h.Lines, Clients: h.Clients, Faults: h.Faults,
-		Untimed: b.untimed, Skipped: h.Skipped, Guessed: h.Guessed, Errors: h.Errors}
+		Callers: h.Callers, Untimed: b.untimed, Skipped: h.Skipped, Guessed: h.Guessed, Errors: h.Errors}
 	for i := range h.Ops {
 		op := &h.Ops[i]
 		t.Txns[i] = txn.Txn{Process: op.Process, CallSeq: op.CallSeq, ReturnSeq: op.ReturnSeq, Outcome: op.Outcome,

@@ -43,8 +43,13 @@ func (a *analysis) checkFinalReads() {
 	}
 	for i, t := range a.txns {
 		for _, op := range t.Ops {
-			if final, ok := finals[op.Key]; ok && op.Write && t.Outcome == sim.OK &&
-				t.ReturnSeq <= a.txns[final.txn].CallSeq && !slices.Contains(final.list, op.Value) {
+			final, ok := finals[op.Key]
+			if !ok || !op.Write || t.Outcome != sim.OK {
+				continue
+			}
+			reader := &a.txns[final.txn]
+			precedes := t.ReturnSeq <= reader.CallSeq || t.Process == reader.Process && i < int(final.txn)
+			if precedes && !slices.Contains(final.list, op.Value) {
 				a.report("lost-append", []int32{int32(i), final.txn},
 					"T1 appended %s to %s, and the final read T2 lacks it", name(op.Value), name(op.Key))
 				return

@@ -131,7 +131,9 @@ func (a *analysis) orderProcesses() {
 		if before, ok := last[process]; ok {
 			a.graph.add(before, int32(i), sameProcess, none)
 		}
-		last[process] = int32(i)
+		if a.txns[i].Outcome != sim.Unknown {
+			last[process] = int32(i)
+		}
 	}
 }
 

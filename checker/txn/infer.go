@@ -3,6 +3,8 @@ package txn
 import (
 	"cmp"
 	"slices"
+
+	"schism/sim"
 )
 
 // near bounds the edges that are added one by one, where hubs do not fit. To leave out some of them is right: each edge
@@ -89,7 +91,8 @@ func (a *analysis) dependSessions(r *register) {
 	for i := 1; i < len(touches); i++ {
 		before, now := touches[i-1], touches[i]
 		if a.txns[before.txn].Process != a.txns[now.txn].Process || before.txn == now.txn ||
-			before.write == now.write || before.write == none || now.write == none {
+			before.write == now.write || before.write == none || now.write == none ||
+			a.txns[before.txn].Outcome == sim.Unknown {
 			continue
 		}
 		writer := a.writes[now.write].txn

@@ -43,7 +43,8 @@ type Op struct {
 
 // Txn is a transaction.
 type Txn struct {
-	// Process calls one transaction after the other, and none after one with an unknown outcome.
+	// Process calls one transaction after the other, even if a coarse clock makes them overlap. One with an unknown
+	// outcome may take effect after the later ones.
 	Process int
 	// CallSeq and ReturnSeq order all calls and returns of a history. An unknown outcome has the ReturnSeq
 	// [sim.StillOpen].
