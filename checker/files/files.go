@@ -137,6 +137,9 @@ func (j *job) run(r io.Reader) (*Result, error) {
 	case f.Counts.OK == 0 && !f.is(checker.Invalid):
 		f.setVerdict(checker.Unknown, "no operation succeeded, so nothing was tested")
 	}
+	if !f.is(checker.Invalid) {
+		f.Ignored = nil
+	}
 	return f, nil
 }
 

@@ -166,3 +166,32 @@ func ExampleJudge() {
 	//   > line 55  0  read -> 40
 	//   model counter: 2 ok, 0 failed, 26 unknown, 0 taken as faults, 0 skipped
 }
+
+func TestViolationNamesIgnoredFields(t *testing.T) {
+	const (
+		write = `{"client":"a","call":1,"return":2,"input":"write x 1","gave_up":true}` + "\n"
+		read  = `{"client":"b","call":3,"return":4,"input":"read x","output":%s}`
+		inner = `{"client":"a","id":1,"call":1,"return":2,"input":{"op":"write","key":"x","value":1,"lazy":true},` +
+			`"output":{"queued":"yes"}}` + "\n"
+		events = `{:process 0, :type :invoke, :f :txn, :value [[:r :x nil]], :index 0}
+{:process 0, :type :ok, :f :txn, :value [[:r :x [1]]], :node "n1", :index 1}`
+	)
+	tests := []struct{ name, flags, history, verdict, ignored string }{
+		{"beside the input", "-model kv", write + fmt.Sprintf(read, "null"), "invalid", "gave_up"},
+		{"in structs", "-model kv", inner + fmt.Sprintf(read, "null"), "invalid", "input.lazy, output.queued"},
+		{"in events", "-model list-append", events, "invalid", "node"},
+		{"valid", "-model kv", write + fmt.Sprintf(read, "1"), "valid", ""},
+		{"ignored on purpose", "-model kv -fields ignore=gave_up", write + fmt.Sprintf(read, "null"), "invalid", ""},
+		{"described", "-model kv -fields outcome=gave_up,outcome.true=unknown",
+			write + fmt.Sprintf(read, "null"), "valid", ""},
+	}
+	for _, test := range tests {
+		t.Run(test.name, func(t *testing.T) {
+			got, text := outputOf(JudgeReader(strings.NewReader(test.history), "h", optionsOf(t, test.flags)))
+			_, rest, _ := strings.Cut(text, "ignored fields: ")
+			if ignored, _, _ := strings.Cut(rest, ";"); got != test.verdict || ignored != test.ignored {
+				t.Errorf("got %s, want %s with the ignored fields %q: %s", got, test.verdict, test.ignored, text)
+			}
+		})
+	}
+}

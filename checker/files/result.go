@@ -24,6 +24,8 @@ type Result struct {
 	Counts     Counts `json:"counts"`
 	// Guessed holds the items that were added to the mapping of fields, in the form of Options.Fields.
 	Guessed string `json:"guessed,omitempty"`
+	// Ignored lists the fields that were not understood, if the history is invalid. One of them may excuse it.
+	Ignored []string `json:"ignored,omitempty"`
 	// ErrorTexts lists the distinct errors of the operations, with the meanings that they were given.
 	ErrorTexts []record.ErrorText `json:"error_texts,omitempty"`
 	// Weaker names a level of Jepsen or Maelstrom at which the history is valid, if it is not at an ordering.
@@ -90,6 +92,7 @@ func (j *job) resultOf(h *record.History) *Result {
 	f := j.newResult()
 	f.Counts = Counts{Faults: len(h.Faults), Skipped: h.Skipped}
 	f.Guessed = h.Guessed.String()
+	f.Ignored = h.Ignored
 	f.ErrorTexts = h.Errors
 	for i := range h.Ops {
 		f.count(h.Ops[i].Outcome)

@@ -76,6 +76,7 @@ func judgeStore(j *job, r io.Reader) (*Result, error) {
 	}
 
 	f := j.resultOf(h)
+	f.Ignored = nil // --fields cannot describe them
 	d, err := object{decide: byStore}.decideInOrder(j, h)
 	if err != nil {
 		return nil, err

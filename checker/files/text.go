@@ -60,10 +60,14 @@ func (f *Result) String() string {
 	return b.String()
 }
 
-// writeReading writes the guessed items and the errors with their meanings.
+// writeReading writes the guessed items, the ignored fields and the errors with their meanings.
 func (f *Result) writeReading(b *strings.Builder) {
 	if f.Guessed != "" {
 		fmt.Fprintf(b, "  guessed fields: %s\n", f.Guessed)
+	}
+	if len(f.Ignored) > 0 {
+		fmt.Fprintf(b, "  ignored fields: %s; if one affects the outcome of an operation, describe it in --fields\n",
+			clip(strings.Join(f.Ignored, ", ")))
 	}
 	for i, e := range f.ErrorTexts {
 		if i == shownLines {

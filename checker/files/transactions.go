@@ -67,6 +67,7 @@ func (j *job) judgeTransactions(r io.Reader, objects txn.Object) (*Result, error
 	f.Level = level.Name
 	f.Counts = Counts{Faults: len(h.Faults), Skipped: h.Skipped}
 	f.Guessed = h.Guessed.String()
+	f.Ignored = h.Ignored
 	f.ErrorTexts = h.Errors
 	for i := range txns {
 		f.count(txns[i].Outcome)

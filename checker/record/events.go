@@ -44,6 +44,9 @@ func (b *builder) eventOf(e *entry) (event, error) {
 	if ev.value == nil {
 		ev.value = &value{line: e.line}
 	}
+	if !isNemesis(ev.process) {
+		b.noteIgnored(e.others)
+	}
 	if ev.kind != "invoke" && isError(e.failure) && !isNemesis(ev.process) {
 		b.applyError(e, &ev)
 	}

@@ -24,6 +24,9 @@ type joiner struct {
 	merged value
 }
 
+// identityFields lists the names of the field that pairs a call with its return.
+var identityFields = []string{"id", "op_id", "opid", "request_id", "requestid"}
+
 // half is the call of an operation.
 type half struct {
 	entry *entry
@@ -50,7 +53,7 @@ func (j *joiner) add(e *entry) error {
 	}
 	j.seq++
 	client := e.clientName().String()
-	identity := client + " " + e.all.field("id", "op_id", "opid", "request_id", "requestid").String()
+	identity := client + " " + e.all.field(identityFields...).String()
 	call, called := j.open[identity]
 	if !called && kind != "call" && kind != "invoke" {
 		identity, call, called = j.onlyCall(client)

@@ -18,6 +18,20 @@ type unknownField struct {
 	inner bool
 }
 
+// noteIgnored adds those unknown fields to History.Ignored that have a value. The readers of requests and the joiner
+// look some up by their names, so these have a meaning.
+func (b *builder) noteIgnored(fields []unknownField) {
+	for _, f := range fields {
+		if f.value.empty() || len(b.h.Ignored) == maxSurveyed || slices.Contains(b.h.Ignored, f.path) {
+			continue
+		}
+		hasName := func(name string) bool { return strings.EqualFold(name, f.path) }
+		if !slices.ContainsFunc(arguments, hasName) && !slices.ContainsFunc(identityFields, hasName) {
+			b.h.Ignored = append(b.h.Ignored, f.path)
+		}
+	}
+}
+
 // trait is a set of the purposes that the name of a field suggests.
 type trait uint16
 

@@ -97,6 +97,8 @@ func isError(v *value) bool {
 // it, a status in the line, a status in the reply, any other error or the lack of a return, and the flags.
 func (b *builder) settle(e *entry, env *envelope, returned bool) {
 	b.takeFlags(e, env)
+	b.noteIgnored(e.others)
+	b.noteIgnored(env.others)
 	m, stated := b.lineStatus(e, env)
 	errorInReply := env.failure != nil && !isError(e.failure)
 	switch {

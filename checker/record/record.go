@@ -84,6 +84,8 @@ type History struct {
 	Skipped int
 	// Guessed holds the items that the reader has added to the mapping.
 	Guessed Fields
+	// Ignored lists the paths of the fields that operations have, and that have no meaning to the reader.
+	Ignored []string
 	// Errors lists the distinct texts of errors in the file, in the order of their first lines.
 	Errors []ErrorText
 

@@ -37,6 +37,7 @@ func (b *builder) inputPrefixOf(e *entry) string {
 // observeInput looks for unknown fields that change the meaning of in, the request of the whole operation e.
 func (b *requestBuilder) observeInput(e *entry, in *model.Request) {
 	fields := b.inputFields(e)
+	b.noteIgnored(slices.DeleteFunc(slices.Clone(fields), func(f unknownField) bool { return !f.inner }))
 	if len(fields) == 0 || in.Do == "txn" {
 		return
 	}

@@ -26,8 +26,9 @@ type Transactions struct {
 	Untimed bool
 	// Skipped is like History.Skipped.
 	Skipped int
-	// Guessed and Errors are like the fields of History.
+	// Guessed, Ignored and Errors are like the fields of History.
 	Guessed Fields
+	Ignored []string
 	Errors  []ErrorText
 }
 
@@ -52,7 +53,8 @@ func (f Fields) ReadTransactions(r io.Reader, objects txn.Object) (*Transactions
 		return nil, err
 	}
 	t := &Transactions{Txns: make([]txn.Txn, len(h.Ops)), Lines: h.Lines, Clients: h.Clients, Faults: h.Faults,
-		Callers: h.Callers, Untimed: b.untimed, Skipped: h.Skipped, Guessed: h.Guessed, Errors: h.Errors}
+		Callers: h.Callers, Untimed: b.untimed, Skipped: h.Skipped, Guessed: h.Guessed,
+		Ignored: h.Ignored, Errors: h.Errors}
 	for i := range h.Ops {
 		op := &h.Ops[i]
 		t.Txns[i] = txn.Txn{Process: op.Process, CallSeq: op.CallSeq, ReturnSeq: op.ReturnSeq, Outcome: op.Outcome,
