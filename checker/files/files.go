@@ -4,7 +4,8 @@
 //
 // It reads the formats of package record, Jepsen's store folders and the reports of etcd's robustness tests. [Models]
 // lists the models with their levels. A result names the fields that were guessed. A file that remains ambiguous is an
-// error, and a history in which no operation succeeded has the verdict unknown.
+// error, and a history that has tested nothing has the verdict unknown: no operation succeeded, or only writes did, or
+// no two operations are ordered.
 package files
 
 import (

@@ -183,7 +183,8 @@ func TestViolationNamesIgnoredFields(t *testing.T) {
 		{"valid", "-model kv", write + fmt.Sprintf(read, "1"), "valid", ""},
 		{"ignored on purpose", "-model kv -fields ignore=gave_up", write + fmt.Sprintf(read, "null"), "invalid", ""},
 		{"described", "-model kv -fields outcome=gave_up,outcome.true=unknown",
-			write + fmt.Sprintf(read, "null"), "valid", ""},
+			write + fmt.Sprintf(read, "null") + "\n" + `{"client":"b","call":5,"return":6,"input":"write x 2"}`,
+			"valid", ""},
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {

@@ -69,6 +69,7 @@ func (o object) judge(j *job, r io.Reader) (*Result, error) {
 	if isOrdering && d.Verdict != checker.Valid && f.Counts.OK > 0 && !j.stopped() {
 		f.Weaker = o.weakerLevel(j, h, m.Levels())
 	}
+	f.withhold(j.vacuity(h))
 	if o.staleness && !j.stopped() {
 		f.addStaleness(versionsOf(withCertainOrder(h)), j.Level != checker.Linearizable.String())
 	}
@@ -120,7 +121,7 @@ func (o object) weakerLevel(j *job, h *record.History, levels []string) string {
 		}
 		weaker := *j
 		weaker.Level = level
-		if d, err := o.decideInOrder(&weaker, h); err == nil && d.Verdict == checker.Valid {
+		if d, err := o.decideInOrder(&weaker, h); err == nil && d.Verdict == checker.Valid && weaker.vacuity(h) == "" {
 			return level
 		}
 	}

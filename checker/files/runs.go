@@ -82,6 +82,7 @@ func judgeStore(j *job, r io.Reader) (*Result, error) {
 		return nil, err
 	}
 	f.setVerdict(d.Verdict, d.Reason)
+	f.withhold(j.vacuity(h))
 	f.addCore(h, &d.Report, describeRun)
 	f.addStaleness([][]checker.VersionedOp{checker.VersionedOps(h.Ops)}, false)
 	if j.Picture {

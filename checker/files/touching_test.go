@@ -321,15 +321,20 @@ func TestEqualTimesShowNoOrderWithoutOneCaller(t *testing.T) {
 }
 
 func TestOwnOrderBindsInOtherJudges(t *testing.T) {
+	const (
+		first  = `{"client":2,"call":0,"return":1,`
+		ranges = `"input":{"Type":"range","Range":{"Start":"k"}},"output":{"Range":{},"Revision":1}`
+		gets   = `"input":"get k","outcome":"ok","reply":{"Revision":1}`
+	)
 	tests := []struct{ name, flags, write, read, before string }{
 		{"etcd", "-model etcd",
 			`"input":{"Type":"txn","Txn":{"OperationsOnSuccess":[{"Type":"put-operation","Put":{"Key":"k"}}]}},` +
 				`"output":{"Txn":{"Results":[{}]},"Revision":2}`,
-			`"input":{"Type":"range","Range":{"Start":"k"}},"output":{"Range":{},"Revision":1}`, ""},
+			ranges, first + ranges + "}"},
 		{"store", "-model raft/kv", `"input":"put k v","outcome":"ok","reply":{"Revision":2}`,
-			`"input":"get k","outcome":"ok","reply":{"Revision":1}`, ""},
+			gets, first + gets + "}"},
 		{"set", "-model set -level set-full", `"input":"add 1"`, `"input":"read","output":[0]`,
-			`{"client":2,"call":0,"return":1,"input":"add 0"}`},
+			first + `"input":"add 0"}`},
 		{"final read of lists", "-model list-append -level read-committed",
 			`"input":"txn append x 1"`, `"input":"txn read x at n1","output":[""]`, ""},
 	}

@@ -323,7 +323,8 @@ func TestPromisesSurviveWrappedJudgeWithManyWorkers(t *testing.T) {
 func TestHistoryFileHasVerdictOfItsRun(t *testing.T) {
 	y := system(mayLose("kv"), variant{wipes: true})
 	for _, faults := range []string{"2s crash n1\n3s recover", "9s crash n1\n10s recover"} {
-		r := run(t, scripted(t, y, faults, "1s n1 write x 1.1", "100ms n1 read x"))
+		// The file leaves out the read of an excused write. The read of y keeps two of its operations ordered.
+		r := run(t, scripted(t, y, faults, "1s n1 write x 1.1", "100ms n1 read x", "100ms n1 read y"))
 		checkFile(t, r, mayLose("kv"))
 	}
 }
