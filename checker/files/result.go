@@ -137,7 +137,7 @@ func (f *Result) addCore(h *record.History, r *checker.Report, describe func(*si
 	var end uint64
 	for i := range r.Core {
 		op := &r.Core[i]
-		at := sort.Search(len(h.Ops), func(k int) bool { return h.Ops[k].CallSeq >= op.CallSeq })
+		at := indexOf(op, h.Ops)
 		f.core[op.CallSeq] = i == r.Blocked
 		f.Core = append(f.Core, Op{Line: h.Lines[at], Client: h.Clients[h.Ops[at].Process],
 			Operation: describe(op), Blocked: i == r.Blocked})
@@ -149,6 +149,11 @@ func (f *Result) addCore(h *record.History, r *checker.Report, describe func(*si
 		f.order = append(f.order, r.Core[i].CallSeq)
 	}
 	f.Faults = lastFaults(h.Faults, end)
+}
+
+// indexOf returns the index of an operation in a history, which is in the order of the calls.
+func indexOf(op *sim.Op, history []sim.Op) int {
+	return sort.Search(len(history), func(i int) bool { return history[i].CallSeq >= op.CallSeq })
 }
 
 // shownFaults is the number of faults that a verdict shows.

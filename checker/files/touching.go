@@ -37,7 +37,7 @@ type touch struct {
 type instant struct {
 	// events lists them in the order of the history, in which all calls precede all returns.
 	events []event
-	// touches is in the order of the history, and so in that of each caller.
+	// touches keeps the order of each caller.
 	touches []touch
 }
 
@@ -87,6 +87,9 @@ func (o object) decideInOrder(j *job, h *record.History) (decision, error) {
 		if j.stopped() {
 			return decision{Report: checker.NotTold(d.Check, needsFinerClock)}, nil
 		}
+	}
+	if d, ok := o.repair(j, h, instants); ok {
+		return d, nil
 	}
 	return o.decide(j, h)
 }
@@ -236,8 +239,7 @@ func (a *arrangement) decide(j *job, decide decider) (decision, error) {
 	d, err := decide(j, &a.History)
 	for i := range d.Core {
 		op := &d.Core[i]
-		at := sort.Search(len(a.Ops), func(k int) bool { return a.Ops[k].CallSeq >= op.CallSeq })
-		original := &a.original.Ops[a.indexes[at]]
+		original := &a.original.Ops[a.indexes[indexOf(op, a.Ops)]]
 		op.CallSeq = original.CallSeq
 		if op.ReturnSeq != sim.StillOpen {
 			op.ReturnSeq = original.ReturnSeq

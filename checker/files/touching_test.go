@@ -285,6 +285,35 @@ func TestBusyClientsWithCoarseClockAreValid(t *testing.T) {
 	}
 }
 
+// TestOrderOfTouchesIsRepaired has too few steps for a search. In each round, the queue shows that b's second enqueue
+// took effect before a's first one, whereas the lines suggest the opposite.
+func TestOrderOfTouchesIsRepaired(t *testing.T) {
+	var a, b, others []string
+	for round := range 5 {
+		at := 100 * round
+		row := func(client string, call, ret int, input, output string) string {
+			return fmt.Sprintf("%s,%d,%d,%s,%s,ok", client, at+call, at+ret, input, output)
+		}
+		value := func(name string) string { return fmt.Sprint(name, round) }
+		a = append(a, row("a", 0, 5, "enqueue "+value("a"), ""), row("a", 5, 9, "enqueue "+value("c"), ""))
+		b = append(b, row("b", 0, 5, "enqueue "+value("b"), ""), row("b", 5, 9, "enqueue "+value("d"), ""))
+		order := []string{value("b"), value("d"), value("a"), value("c")}
+		for i := range 12 { // a search tries these in the order of their returns first
+			others = append(others, row(fmt.Sprint("e", i), 10, 30-i, "enqueue "+value(fmt.Sprint("e", i, "-")), ""))
+			order = append(order, value(fmt.Sprint("e", i, "-")))
+		}
+		for i, element := range order {
+			others = append(others, row("reader", 40+2*i, 41+2*i, "dequeue", element))
+		}
+	}
+
+	history := csvOf(strings.Join(slices.Concat(a, b, others), "; "))
+	o := Options{Model: "queue", Steps: 5000}
+	if got, text := outputOf(JudgeReader(strings.NewReader(history), "h", o)); got != "valid" {
+		t.Error(text)
+	}
+}
+
 func TestViolationAcrossKeysHasSmallCoreInLongHistory(t *testing.T) {
 	history := busyHistory(1500, 4, 10, 2) + "a,9000,9005,write x 1,,ok\nb,9000,9005,write y 1,,ok\n" +
 		"a,9005,9009,read y,nil,ok\nb,9005,9009,read x,nil,ok\n"
