@@ -29,6 +29,9 @@
 // Each subtest has its own result. With -json, each test appears once, and fails if any of its seeds has failed. Tests
 // that fail for the same cause share one report, unless -v is set.
 //
+// A call has no verdict if it has tested nothing in all its packages. A test does not count if it skips itself, is
+// recorded as not simulated, or has no run in the shard. A test with subtests counts only if one of those does.
+//
 // A test hangs if it is still running when its -timeout expires in virtual time. A deadlock is reported as a hang if a
 // ticker keeps waking some goroutine.
 //

@@ -217,6 +217,9 @@ func (s *suite) concludeCase(c *savedCase) (lines []string) {
 func (s *suite) concludeCases() {
 	for _, c := range slices.Concat(s.cases, s.misplaced) {
 		c.interpret()
+		if c.cleared > 0 { // its variants may be the only runs of this shard
+			s.activity = tested
+		}
 		s.out.packageOutput(strings.Join(s.concludeCase(c), "\n"))
 	}
 }

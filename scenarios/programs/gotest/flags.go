@@ -339,7 +339,6 @@ func (o *options) complete() error {
 	case o.caseName != "": // the case has the number
 	default:
 		o.seeds = harness.Seeds{First: 1, Last: 20}
-		o.fewSeeds = "20 seeds can miss a rare failure; -seeds 1-1000 or -time 1m tries more"
 	}
 	if !o.delaysCount {
 		o.delay = longestDelay

@@ -59,7 +59,7 @@ func TestFlagsAreReadAsByGoTest(t *testing.T) {
 
 func TestFewSeedsGetAWarningUnlessTheyWereAskedFor(t *testing.T) {
 	for args, want := range map[string]string{
-		"": "20 seeds can miss", "-seeds 100": "write -seeds 1-100",
+		"": "", "-seeds 100": "write -seeds 1-100",
 		"-seed 100": "", "-seeds 1": "", "-seeds 1-20": "", "-count 20": "", "-time 1s": "",
 	} {
 		o, err := command(nil).parseFlags(strings.Fields(args))

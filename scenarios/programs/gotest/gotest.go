@@ -58,8 +58,8 @@ func (c Command) Run(ctx context.Context, args []string) (checker.Verdict, error
 	}
 	s := &session{Command: c, options: o, timeLeft: o.time}
 	verdict, err := s.testAll(ctx, packages)
-	if err == nil && verdict == checker.Valid && s.ran && o.fewSeeds != "" {
-		fmt.Fprintf(c.Stderr, "schism: %s\n", o.fewSeeds)
+	if err == nil {
+		verdict = s.finish(verdict)
 	}
 	if o.coverProfile != "" {
 		err = errors.Join(err, os.WriteFile(o.coverProfile, inMode(s.profile.Text(), o.coverMode), 0o666))
@@ -85,8 +85,7 @@ type session struct {
 	// timeLeft is the part of -time that the packages so far have not used.
 	timeLeft time.Duration
 	profile  cover.Profile
-	// ran is set once a test has had a run.
-	ran bool
+	activity activity
 }
 
 func testFiles(p build.Package) []string { return slices.Concat(p.TestGoFiles, p.XTestGoFiles) }

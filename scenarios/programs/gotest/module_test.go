@@ -268,10 +268,13 @@ func TestFailuresWithOneCauseHaveOneReport(t *testing.T) {
 func TestPackageThatIsNotSimulatedCanBeRecorded(t *testing.T) {
 	enterModule(t, map[string]string{"go.mod": "module m\n\ngo 1.26\n",
 		"m_test.go": "package m\n\nimport (\"os/exec\"; \"testing\")\n\n" +
-			"func TestMain(m *testing.M) { exec.Command(\"docker\").Run(); m.Run() }\n\nfunc TestA(t *testing.T) {}\n"})
+			"func TestMain(m *testing.M) { exec.Command(\"docker\").Run(); m.Run() }\n\nfunc TestA(t *testing.T) {}\n",
+		"other/o_test.go": "package other\n\nimport \"testing\"\n\nfunc TestA(t *testing.T) {}\n"})
 	mustMatch(t, run(t, checker.Unknown, "-save"), `^saved: .* records that the package is not simulated`)
-	mustMatch(t, run(t, checker.Valid, ""), `\A\? .*\[not simulated: .*docker.*; see testdata/schism/TestMain-.*\n\z`)
+	mustMatch(t, run(t, checker.Unknown, ""), `\A\? .*\[not simulated: .*docker.*; see \S+/TestMain-.*\n\z`)
+	mustMatch(t, run(t, checker.Valid, "-seed 1 ./..."), `^ok  \tm/other\t`)
+	run(t, checker.Unknown, "-run Misspelled ./other")
 	must(t, os.WriteFile("testdata/schism/old.txtar", []byte(sampleCase), 0o666))
 	edit(t, "testdata/schism/old.txtar", "flag -race\n", "")
-	mustMatch(t, run(t, checker.Unknown, ""), `^no verdict: .*old.txtar was not checked, since its package is not`)
+	mustMatch(t, run(t, checker.Unknown, "./..."), `^no verdict: .*old.txtar was not checked, since its package is not`)
 }

@@ -146,6 +146,7 @@ func (s *suite) giveUpSimulating(output, reason string) (checker.Verdict, error)
 	var err error
 	if r != nil {
 		reason += "; see " + r.file
+		s.activity = max(s.activity, onlyRecorded)
 	} else {
 		verdict = checker.Unknown
 		if s.save {
