@@ -46,9 +46,14 @@
 // By default, a leak fails its test if the goroutine waits for a lock, or if the leak disappears in a run without
 // forced switches and delays. The next section has the exceptions.
 //
-// A test that fails in each of at least five seeds, or hangs in the first three, is run once under the real go test.
-// If it has looked for a real file, program or server, that needs an explicit -plain. So it does if it has started a
-// program that go test would not build.
+// A test that fails in each of at least five seeds, or hangs in the first three, is run once under the real go test,
+// for at most 30 s. If it has looked for a real file, program or server, that needs an explicit -plain. So it does if
+// it has started a program that go test would not build.
+//
+// A pass gets the same run if the simulation has disarmed the test: it has read the statistics of memory, has called
+// the garbage collector after it has set a finalizer, or has been outrun by the clock, as described below. A failure or
+// a crash in that run fails the test, unless the failing subtest has a known failure. -save cannot record it, since it
+// has no seed. If the run times out or cannot be made, the pass stands with a warning.
 //
 // Without -v and -json, a log of more than 200 lines is cut to its last 100. The whole log is saved in the cache, as
 // are the files that the failing run has written and not removed, up to 16 MiB.
@@ -67,8 +72,8 @@
 //     has 5 s at full speed, and decides. Without a timer they keep their speed, and 200 million points are a hang. A
 //     panic, a data race or a deadlock counts at any speed.
 //   - The clock has outrun such goroutines, and the test has passed. The next run has 10 million more points at full
-//     speed, and at least a minute of CPU time. A failure in it counts. If that is not enough, the pass stands, and a
-//     warning names the loop. If it is not enough for a control run without switches either, no seed gets this run.
+//     speed, and at least a minute of CPU time. A failure in it counts. If that is not enough, the real go test
+//     decides. If it is not enough for a control run without switches either, no seed gets this run.
 //   - A subtest has ended the process. The next run skips it, so that the other subtests get their results. After three
 //     hangs or exhausted runs, a subtest is skipped in all further seeds.
 //   - It has failed under -pointtime, and may only have missed a deadline: it has no data race, and no panic or

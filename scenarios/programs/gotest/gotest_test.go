@@ -204,7 +204,7 @@ func TestTimeGivesEachTestARun(t *testing.T) {
 
 func TestLimitsAreNeverPasses(t *testing.T) {
 	out := run(t, checker.Unknown, "./testdata/limits ./testdata/cgo ./testdata/cgoonly -seed 1 -cputime 1s "+
-		"-run Child|Program|Optional|Cgo|Name|Host|Computes|Finalizer|Trace|Allocation")
+		"-run Child|Program|Optional|Cgo|Name|Host|Computes|Finalizer|Trace|OneAllocation|FewAllocations")
 	mustMatch(t, out,
 		`TestChild .*\n +not simulated: it starts the child process git at limits_test.go:\d+; the module`,
 		`not simulated: it looks for the program git`,
@@ -213,14 +213,13 @@ func TestLimitsAreNeverPasses(t *testing.T) {
 		`TestFinalizer .*\n.*no cleanup\n +not simulated: it calls the garbage collector`,
 		`TestTrace .*\n +not simulated: it needs the execution tracer at limits_test.go`,
 		`TestOneAllocation .*\n.*not one\n +not simulated: it reads the statistics of memory`,
-		`; -v lists 2 warnings$`,
+		`; -v lists 1 warning$`,
 		`SKIP: TestCgo .*\n +not simulated: cgo_test.go needs cgo`, `^\? .*cgoonly \[not simulated: `,
 		`no verdict: it was stopped after 1s of real CPU time\n.*\n.*TestComputes`,
 		`^\? .*\t2 passed, 9 not simulated, 2 without a verdict;`,
 		`^\? .*cgo \[not simulated: it does not build without cgo\]`)
 
-	mustMatch(t, run(t, checker.Valid, "./testdata/limits -seed 1 -v -run Optional|FewAllocations"),
-		`^warning: .* no allocation was counted in TestFewAllocations$`,
+	mustMatch(t, run(t, checker.Valid, "./testdata/limits -seed 1 -v -run Optional"),
 		`PASS: TestOptional .*\n +outside +it looked for`)
 
 	out = run(t, checker.Invalid, "./testdata/limits -run RealProcess|Panic|Leak|Example")
@@ -232,6 +231,12 @@ func TestLimitsAreNeverPasses(t *testing.T) {
 	out = run(t, checker.Invalid, "./testdata/limits -run Forever -timeout 100ms")
 	mustMatch(t, out, `not ended within 100ms of virtual time\n.*\[sleep\]:\n.*TestForever\n +seeds +3 of 3 `,
 		`plain +under go test it has not ended within 100ms`)
+}
+
+func TestRealRunFailsOnlyTheTestThatAllocatesTooMuch(t *testing.T) {
+	mustMatch(t, run(t, checker.Invalid, "./testdata/limits -seeds 1-2 -run Allocations"),
+		`\A--- FAIL: TestNoAllocations .*\n.* fails under go test:\n +limits_test.go:\d+: it allocates\n +reason .*\n`+
+			` +replay +go test .*\nFAIL\nFAIL\t.*\t1 passed, 1 failed;`)
 }
 
 func TestOnlyAnExplicitFlagLetsATestReachTheRealMachine(t *testing.T) {

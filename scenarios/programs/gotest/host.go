@@ -44,6 +44,7 @@ func (s *suite) prepare() (err error) {
 		folders[zoneDir] = zones
 	}
 	s.start = s.startProcess
+	s.runPlain = runGo
 	s.saveFolder = build.SaveFolder
 	s.mounts = solo.NewMounts(folders)
 	files := solo.System()

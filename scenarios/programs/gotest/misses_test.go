@@ -73,7 +73,8 @@ func TestSlowedTestDoesNotPassByGivingUp(t *testing.T) {
 }
 
 func TestMinuteOfWorkPassesWithAWarning(t *testing.T) {
-	mustMatch(t, run(t, checker.Valid, "./testdata/outrun -seed 2 -delay 0 -cputime 2s -run Polls|Works|Prints"),
+	const args = "./testdata/outrun -plain=false -seed 2 -delay 0 -cputime 2s -run Polls|Works|Prints"
+	mustMatch(t, run(t, checker.Valid, args),
 		`^warning: the clock has outrun the loop at `+placeIn(t, "outrun", "polls")+` in TestPollsHealthy `,
 		`^warning: the clock has outrun the loop at outrun_test.go:\d+.* in TestWorksHealthy `,
 		`^warning: .* in TestPrintsHealthy `, `\t3 passed;`)

@@ -18,7 +18,7 @@ import (
 const reservePoints = 10_000_000
 
 // doubtPasses repeats o, the last run of a, at full speed if it was slowed and has passed a test. It adds the worse
-// results of that run to a. If the reserve is too small, the passes stand, and a gets the slowed run for a warning.
+// results of that run to a. If the reserve is too small, a gets the slowed run; see [disarming].
 func (s *suite) doubtPasses(ctx context.Context, a *attempt, o *outcome) error {
 	hasPass := slices.ContainsFunc(o.findings, func(f *finding) bool { return f.status <= passed })
 	if !o.tests.slowed || !hasPass {

@@ -30,8 +30,9 @@ type subtest struct {
 	// The reports of its races lie between these offsets in those of the run.
 	racesFrom, racesTo int
 	// gap is the first thing that it has missed on the simulated host before any failure, or nil.
-	gap          *solo.Event
-	countsMemory bool
+	gap *solo.Event
+	// heapUse is its first call for the statistics of memory or for the garbage collector, or nil.
+	heapUse *solo.Event
 }
 
 // subtests holds the tests of a run by their numbers. The first stands for the code outside any test, such as TestMain.
@@ -132,7 +133,9 @@ func (s *subtests) addOfKernel(e *solo.Event) {
 		s.reachedOutside = true
 	default:
 		s.reachedOutside = s.reachedOutside || isOutside(e)
-		t.countsMemory = t.countsMemory || e.Kind == wire.TestCountsMemory
+		if e.Kind == wire.TestCountsMemory || e.Kind == wire.TestCollects {
+			t.heapUse = cmp.Or(t.heapUse, e)
+		}
 		if t.gap == nil && t.failures == nil {
 			t.gap = e
 		}

@@ -49,6 +49,8 @@ type test struct {
 	reachedOutside bool
 	// prebuilt is the name of a program that it has started, and that go test would not build; or "".
 	prebuilt string
+	// disarmed is nil unless the simulation may have kept it from failing.
+	disarmed *disarming
 	// plainOutput is the result of go test, once it has run.
 	plainOutput *plainOutput
 }
@@ -127,6 +129,7 @@ func (t *test) tallyOf(s *subtest) *tally {
 // add adds the results of a seed.
 func (t *test) add(a *attempt) {
 	t.seeds++
+	t.addDisarming(a)
 	for _, o := range a.runs {
 		for _, s := range o.tests.all[1:] {
 			t.tallyOf(s)

@@ -10,8 +10,8 @@ import (
 	"schism/scenarios/internal/faults/interruptions"
 )
 
-// namedTests is the number of tests that a warning lists, and namedLoops the number of lines.
-const namedTests, namedLoops = 3, 4
+// namedTests is the number of tests that a warning lists.
+const namedTests = 3
 
 // warnings holds the observations in a package that change no result. One cause has one warning for all its tests.
 //
@@ -22,11 +22,10 @@ type warnings struct {
 	pauses, leaks, lockedOut, lateLockedOut []*warning
 	// crashes holds those of child processes, and ownCrashes those of children that run the binary of the tests.
 	crashes, ownCrashes []*warning
-	// outrun has a warning for each test that has passed while the clock has outrun a loop. Its details are the lines.
-	outrun []*warning
-	// memory holds the tests that count allocations, and outside those that pass without a program or host that they
-	// have looked for.
-	memory, outside warning
+	// unconfirmed holds the disarmed passes on which go test has given no result.
+	unconfirmed []*unconfirmedPass
+	// outside holds the tests that pass without a program or host that they have looked for.
+	outside warning
 	// differences holds the tests with a seed that has not repeated.
 	differences warning
 }
@@ -75,14 +74,6 @@ func (s *suite) addWarnings(a *attempt) {
 			s.addLeaks(o)
 		}
 	}
-	for _, o := range a.outrun {
-		s.addOutrun(o, a)
-	}
-	for _, f := range a.findings {
-		if f.status == passed && f.test.countsMemory {
-			s.warnings.memory.add(f.test.name, a.seed)
-		}
-	}
 }
 
 // addLeaks adds the warnings for the goroutines that a run has left behind.
@@ -110,19 +101,22 @@ func (s *suite) addLeaks(o *outcome) {
 	}
 }
 
-// addOutrun adds the warnings for o, a slowed run of a, unless the seed has failed its test anyway.
-func (s *suite) addOutrun(o *outcome, a *attempt) {
-	failsTest := func(f *finding) bool { return f.isFailure() && f.test.name == o.test.name }
-	if slices.ContainsFunc(a.findings, failsTest) {
-		return
+// unconfirmedPass is the warning for the tests that are disarmed alike, and that one obstacle has kept unconfirmed.
+type unconfirmedPass struct {
+	warning
+	cause    *disarming
+	obstacle string
+}
+
+func (all *warnings) addUnconfirmed(d *disarming, obstacle string) {
+	i := slices.IndexFunc(all.unconfirmed, func(w *unconfirmedPass) bool {
+		return w.cause.describe("") == d.describe("") && w.obstacle == obstacle
+	})
+	if i < 0 {
+		i = len(all.unconfirmed)
+		all.unconfirmed = append(all.unconfirmed, &unconfirmedPass{cause: d, obstacle: obstacle})
 	}
-	w := warningAt(&s.warnings.outrun, o.test.name)
-	w.add(o.test.name, a.seed)
-	for _, line := range o.tests.loops {
-		if !slices.Contains(w.details, line) && len(w.details) < namedLoops {
-			w.details = append(w.details, line)
-		}
-	}
+	all.unconfirmed[i].add(d.test, d.seed)
 }
 
 // subject returns "TestA (seed 3), TestB (seed 7) and 2 more".
@@ -151,7 +145,7 @@ func indented(details []string) (lines []string) {
 // countMinor returns the number of the warnings that only -v lists.
 func (all *warnings) countMinor() int {
 	byPlace := len(all.pauses) + len(all.leaks) + len(all.lateLockedOut) + len(all.ownCrashes)
-	return byPlace + min(len(all.memory.tests), 1) + len(all.outside.tests)
+	return byPlace + len(all.outside.tests)
 }
 
 // minorLines returns the warnings that only -v lists. Those about the outside are notes of their tests.
@@ -167,12 +161,7 @@ func (all *warnings) minorLines() (lines []string) {
 		lines = append(lines, indented(w.details)...)
 	}
 	lines = append(lines, describeLockedOut(all.lateLockedOut)...)
-	lines = append(lines, describeCrashes(all.ownCrashes)...)
-	if len(all.memory.tests) > 0 {
-		lines = append(lines, "warning: the statistics of memory are constant, so no allocation was counted in "+
-			all.memory.subject(false))
-	}
-	return lines
+	return append(lines, describeCrashes(all.ownCrashes)...)
 }
 
 func describeLockedOut(all []*warning) (lines []string) {
@@ -187,13 +176,8 @@ func describeLockedOut(all []*warning) (lines []string) {
 // lines returns the warnings that are always printed.
 func (all *warnings) lines() []string {
 	lines := append(describeLockedOut(all.lockedOut), describeCrashes(all.crashes)...)
-	for _, w := range all.outrun {
-		loop := "a loop"
-		if w.details != nil {
-			loop = "the loop at " + strings.Join(w.details, ", ")
-		}
-		lines = append(lines, "warning: the clock has outrun "+loop+" in "+w.subject(true)+
-			", so a time limit may have ended its work early")
+	for _, w := range all.unconfirmed {
+		lines = append(lines, "warning: "+w.cause.describe(w.subject(true))+"; "+w.obstacle)
 	}
 	if w := all.differences; len(w.tests) > 0 {
 		lines = append(lines, "warning: two runs of one seed differ in "+w.subject(true)+

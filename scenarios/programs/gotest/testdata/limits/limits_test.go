@@ -71,6 +71,12 @@ func TestFewAllocations(t *testing.T) {
 	}
 }
 
+func TestNoAllocations(t *testing.T) {
+	if allocations() > 0 {
+		t.Error("it allocates")
+	}
+}
+
 func TestOneAllocation(t *testing.T) {
 	if allocations() != 1 {
 		t.Error("not one")
