@@ -31,8 +31,10 @@ type savedCase struct {
 	// gone names the test or function that does not exist any more, or is "".
 	gone string
 	// leftOut is the reason for which the call does not ask for its variants, and unchecked the reason for which they
-	// say nothing although it does. Each may be "".
+	// say nothing although it does, followed by the remedy. Each may be "".
 	leftOut, unchecked string
+	// missingVariables holds the names of its variables that the call does not set.
+	missingVariables []string
 
 	evidence
 	// isRenewed is set once -save has replaced its file.
@@ -101,8 +103,13 @@ func (s *suite) findMisplaced(listed []string) {
 			return nil
 		}
 		if c, err := readCase(file); err == nil {
-			reason := "a case must lie directly in " + dir + ", and its name must end in " + casefiles.Extension
-			s.misplaced = append(s.misplaced, &savedCase{caseFile: c, file: file, unchecked: reason})
+			reason := "a case must lie directly in " + dir + ", and its name must end in " + casefiles.Extension +
+				"; move or rename it"
+			saved := &savedCase{caseFile: c, file: file}
+			if s.asksFor(saved) {
+				saved.unchecked = reason
+			}
+			s.misplaced = append(s.misplaced, saved)
 		}
 		return nil
 	})
@@ -170,29 +177,55 @@ func (s *suite) resembles(c *savedCase, f *finding) bool {
 
 // prepareCase returns the test that runs the variants of c. If there is none, it gives c the reason. names lists the
 // package's tests.
-func (s *suite) prepareCase(c *savedCase, names []string) *test {
-	if missing := s.missingFlags(c.flags); len(missing) > 0 {
-		c.leftOut = "it needs " + strings.Join(missing, " ")
+//
+// A regression case gets a further build for the flags that the call lacks, and runs even without its variables, since
+// it may still show its bug. A known failure guards nothing, so it is left out unless -case names it.
+func (s *suite) prepareCase(ctx context.Context, c *savedCase, names []string) *test {
+	forBuild, variables := s.missingFlags(c.flags)
+	if !c.fixed && (variables != nil || forBuild != nil && c != s.shownCase) {
+		c.leftOut = "it needs " + strings.Join(slices.Concat(forBuild, envFlags(variables)), " ")
 		return nil
+	}
+	c.missingVariables = variables
+
+	base, err := s.withBuildFlags(forBuild)
+	var o *options
+	if err == nil {
+		o, err = base.withFlags(c.flags)
+	}
+	if err != nil {
+		c.unchecked = "it has a wrong flag: " + err.Error() + "; correct that line of the file"
+		return nil
+	}
+	if o.caseBuild != "" {
+		b := s.buildFor(ctx, base)
+		if b.err != nil {
+			c.unchecked = "its tests do not build or start with " + o.caseBuild + "; repair the error above"
+			return nil
+		}
+		names = b.names
 	}
 	if top := topLevel(c.test); !slices.Contains(names, top) && (top != togetherName || names == nil) {
-		s.explainAbsence(c, top)
+		s.explainAbsence(c, top, o.caseBuild)
 		return nil
 	}
-	o, err := s.withFlags(c.flags)
-	if err != nil {
-		c.unchecked = "it has a wrong flag: " + err.Error()
-		return nil
-	}
+
+	t := s.testOfCase(c, o)
+	sources := s.builtFor(t).sources
 	for i, n := range c.needs {
-		c.needs[i].site = s.sources.follow(n.site)
-		lines := s.sources.Function(c.needs[i].Function)
+		c.needs[i].site = sources.follow(n.site)
+		lines := sources.Function(c.needs[i].Function)
 		if lines == nil && c.fixed { // the fix of a known failure may have removed it
 			c.gone = "the function " + n.Function
 			return nil
 		}
 		c.lines = append(c.lines, lines)
 	}
+	return t
+}
+
+// testOfCase returns the test that runs the variants of c with the given options.
+func (s *suite) testOfCase(c *savedCase, o *options) *test {
 	t := &test{name: topLevel(c.test), skip: c.skip, saved: c, options: o}
 	if o.together {
 		t.name = togetherName
@@ -207,8 +240,9 @@ func (s *suite) prepareCase(c *savedCase, names []string) *test {
 	return t
 }
 
-// explainAbsence gives c the reason for which the binary lacks its top-level test.
-func (s *suite) explainAbsence(c *savedCase, top string) {
+// explainAbsence gives c the reason for which the binary lacks its top-level test. caseBuild is that of its
+// options.
+func (s *suite) explainAbsence(c *savedCase, top, caseBuild string) {
 	lines := s.sources.Function(top)
 	if lines == nil {
 		c.gone = "the test " + top
@@ -216,9 +250,11 @@ func (s *suite) explainAbsence(c *savedCase, top string) {
 	}
 	switch file := path.Base(lines[0].File); {
 	case slices.Contains(s.cgoFiles(), file):
-		c.unchecked = file + " needs cgo"
+		c.unchecked = file + " needs cgo; let that file build without cgo, or delete the case"
+	case caseBuild != "":
+		c.unchecked = "the build with " + caseBuild + " lacks " + top + `; correct the lines "flag" of the file`
 	case slices.Contains(testFiles(s.pkg), file) && !s.race: // the list does not heed the tag race
-		c.unchecked = "the binary does not list " + top + " as a test"
+		c.unchecked = "the binary does not list " + top + " as a test; " + `correct the line "test" of the file`
 	default:
 		c.leftOut = "the build tags leave out " + file
 	}
@@ -228,6 +264,8 @@ func (s *suite) explainAbsence(c *savedCase, top string) {
 // reason.
 func (s *suite) asksFor(c *savedCase) bool {
 	switch {
+	case s.listPattern != nil:
+		c.leftOut = "-list runs nothing"
 	case s.isReplay:
 		c.leftOut = "-seed replays one run"
 	case !selects(s.run, s.skip, c.test):
@@ -237,12 +275,12 @@ func (s *suite) asksFor(c *savedCase) bool {
 }
 
 // selectCases returns the tests that run the variants of the selected cases.
-func (s *suite) selectCases(names []string) (tests []*test) {
+func (s *suite) selectCases(ctx context.Context, names []string) (tests []*test) {
 	for _, c := range s.cases {
 		if c.twin != nil || !s.asksFor(c) {
 			continue
 		}
-		if t := s.prepareCase(c, names); t != nil {
+		if t := s.prepareCase(ctx, c, names); t != nil {
 			t.host = s.hostOf(c)
 			tests = append(tests, t)
 		}
@@ -264,7 +302,7 @@ func (s *suite) hostOf(c *savedCase) *test {
 }
 
 // selectShownCase makes the variants of the case that -case names the only test.
-func (s *suite) selectShownCase(names []string) error {
+func (s *suite) selectShownCase(ctx context.Context, names []string) error {
 	want, err := os.Stat(s.caseName)
 	if err != nil {
 		return err
@@ -282,7 +320,7 @@ func (s *suite) selectShownCase(names []string) error {
 	}
 	c := s.cases[i]
 	s.shownCase = c
-	t := s.prepareCase(c, names)
+	t := s.prepareCase(ctx, c, names)
 	if t == nil {
 		return fmt.Errorf("%s cannot run: %s", c.file, cmp.Or(c.leftOut, c.unchecked, c.gone+" is gone"))
 	}

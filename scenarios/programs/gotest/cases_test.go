@@ -129,10 +129,27 @@ func TestBothLivesOfACase(t *testing.T) {
 		`^stale: .* the test TestGone,`, `^stale: .* the subtest TestAll/always,`,
 		`^FAIL\tm\t.*1 passed, 3 stale cases;`)
 
-	edit(t, file, "variants", "flag -race\nvariants")
-	mustMatch(t, run(t, checker.Valid, few+"-run /count -v"), `^left out: `+file+`, since it needs -race$`)
 	edit(t, file, "seed ", "seed x")
 	mustMatch(t, run(t, checker.Invalid, few), `\A`+file+`:\d+: want a whole number.*\n.*\[setup failed\]`)
+}
+
+func TestRegressionCaseGuardsATestBehindItsTag(t *testing.T) {
+	const test = "//go:build slow\n\npackage m\n\nimport \"testing\"\n\n" +
+		"func TestA(t *testing.T) { if broken { t.Fail() } }"
+	const saved = "-- case --\nschema 3\ntest TestA\nstate fixed\nsymptom a failure\nseed 1\n" +
+		"flag -tags=slow\nvariants 3"
+	enterModule(t, map[string]string{"go.mod": "module m\n\ngo 1.26\n", "m.go": "package m\n\nvar broken = false\n",
+		"m_test.go": test, "testdata/schism/a.txtar": saved})
+	mustMatch(t, run(t, checker.Valid, ""), `\Aok .*\t1 regression case passed; 3 runs`)
+
+	edit(t, "m.go", "false", "true")
+	out := run(t, checker.Invalid, "")
+	mustMatch(t, out, `^regression: TestA fails in variant 1 `)
+	run(t, checker.Invalid, note(out, "replay"))
+
+	// The package now has tests without the tag too.
+	must(t, os.WriteFile("b_test.go", []byte("package m\nimport \"testing\"\nfunc TestB(*testing.T) {}"), 0o666))
+	mustMatch(t, run(t, checker.Invalid, "-seeds 1-2"), `^regression: TestA `, `\t1 passed, 1 failed;`)
 }
 
 func TestManySequencesOfBugsAndEdits(t *testing.T) { checkSequences(t, 200) }

@@ -7,7 +7,7 @@ import (
 
 // A failure may show only under certain flags, which its case therefore lists. The variants of the case run with those
 // of broughtFlags whatever the call has, so that no flag of a call can switch a regression case off. Those of
-// requiredFlags need another build, or a value that may be a secret, so a call without them leaves the case out.
+// requiredFlags need another build, or a value that may be a secret; see [suite.prepareCase].
 var (
 	broughtFlags  = strings.Fields("parallel delay timeout leaks together pointtime")
 	requiredFlags = strings.Fields("tags race env childpkg")
@@ -31,16 +31,37 @@ func splitFlags(flags []string) (brought, required, own []string) {
 
 func splitTags(list string) []string { return strings.Fields(strings.ReplaceAll(list, ",", " ")) }
 
-// missingFlags returns those flags of a case that the call lacks, and that the case cannot bring.
-func (o *options) missingFlags(flags []string) []string {
+func isTags(flag string) bool { return strings.HasPrefix(flag, "-tags=") }
+
+func isChildPackage(flag string) bool { return strings.HasPrefix(flag, "-childpkg=") }
+
+// missingFlags returns the required flags of a case that the call lacks: those for a build, and the names of variables.
+func (o *options) missingFlags(flags []string) (forBuild, variables []string) {
 	_, required, _ := splitFlags(flags)
 	lacksTag := func(tag string) bool { return !slices.Contains(splitTags(o.tags), tag) }
-	return slices.DeleteFunc(required, func(flag string) bool {
-		if tags, ok := strings.CutPrefix(flag, "-tags="); ok {
-			return !slices.ContainsFunc(splitTags(tags), lacksTag)
+	for i, flag := range required {
+		name, value, _ := strings.Cut(flag, "=")
+		program, _, _ := strings.Cut(value, "=")
+		switch {
+		case slices.Contains(o.caseFlags, flag):
+		case name == "-env":
+			variables = append(variables, value)
+		case isChildPackage(flag) && o.childPackages[program] != "":
+		case isTags(flag) && slices.ContainsFunc(required[i+1:], isTags): // the last one overrides it
+		case isTags(flag) && !slices.ContainsFunc(splitTags(value), lacksTag):
+		default:
+			forBuild = append(forBuild, flag)
 		}
-		return slices.Contains(o.caseFlags, flag)
-	})
+	}
+	return forBuild, variables
+}
+
+// envFlags returns a text such as "-env REGION=VALUE" for each name of a variable.
+func envFlags(variables []string) (flags []string) {
+	for _, name := range variables {
+		flags = append(flags, "-env "+name+"=VALUE")
+	}
+	return flags
 }
 
 // withFlags returns the options for the variants of a case with the given flags.

@@ -173,14 +173,19 @@
 // until one shows it, and a regression case runs all. They run in one shard, before the seeds, and not under -seed.
 //
 // The variants have the case's -delay, -leaks, -parallel, -pointtime, -together and -timeout, and its flags for the
-// tested package. A call without its -race, -tags, -env or -childpkg leaves them out. A failure in a variant counts as
-// in a seed. But if the case has brought other flags than the call has, other failed checks, leaks and hangs than its
-// own are ignored.
+// tested package. A failure in a variant counts as in a seed. But if the case has brought other flags than the call
+// has, other failed checks, leaks and hangs than its own are ignored.
 //
-// A case is also left out if -run, -skip, -seed, -shard or build tags exclude it, or if its test skips itself. The
-// summary of the package counts these cases. A regression case that names a missing test or function is stale, and the
-// exit code is 1, as it is for a malformed file. If a regression case cannot run for another reason, the exit code is
-// 3. For example, a known failure may end the test too early, or the file may be in a subfolder of testdata/schism.
+// If the call lacks the -race, -tags or -childpkg of a regression case, the variants get a further build with those. A
+// relative path of -childpkg is tried from the current directory, the package and the module. A case has only the names
+// of its variables. If the call lacks one, the variants run without it, and can fail but not pass. A known failure is
+// left out if the call lacks any of these four flags.
+//
+// A case is also left out if -run, -skip, -seed, -shard or build tags exclude it, or if its test skips itself under
+// -short. The summary of the package counts these cases. A regression case that names a missing test or function is
+// stale, and the exit code is 1, as it is for a malformed file. If a regression case cannot run for another reason, it
+// is not checked, and the exit code is 3. For example, its test may skip itself, a known failure may end the test too
+// early, or the file may be in a subfolder of testdata/schism.
 //
 // Usually only the first failure of a subtest in a run counts. After a known one, the next counts too. Leaks are not
 // looked for in a run with a failure, even if that is known.

@@ -149,16 +149,25 @@ func (s *suite) hasRunPast(c *savedCase, f *finding) bool {
 }
 
 // interpret gives c the reason for which its variants say nothing, if they do.
-func (c *savedCase) interpret() {
+func (s *suite) interpret(c *savedCase) {
+	// The variants of -case are the seeds of the call, and have their own report.
+	isShown := c == s.shownCase && !s.tests[0].hasFailed
+	remove := "; remove the cause, which " + s.Format("-case", c.file) + " shows"
 	switch {
-	case c.tried == 0 || c.shownBy != 0 || c.unchecked != "":
+	case c.tried == 0 && !isShown || c.shownBy != 0 || c.unchecked != "":
+	case c.missingVariables != nil:
+		c.unchecked = "it was saved with variables that the call lacks; pass " +
+			strings.Join(envFlags(c.missingVariables), " ")
+	case isShown:
 	case c.tried < c.variants:
-		c.unchecked = "other results have ended its variants after " + printable.Count(c.tried, "run")
+		c.unchecked = "other results have ended its variants after " + printable.Count(c.tried, "run") + remove
 	case c.cleared > 0 || c.found != nil:
 	case c.doubtful > 0:
-		c.unchecked = c.test + " has passed in none of its variants"
-	case c.skipped > 0:
+		c.unchecked = c.test + " has passed in none of its variants" + remove
+	case c.skipped > 0 && (s.short || !c.fixed): // -short selects tests, as -skip does
 		c.leftOut = c.test + " skips itself"
+	case c.skipped > 0:
+		c.unchecked = c.test + " skips itself; let it run, or pass -skip " + s.Quote(skipping([]string{c.test}, ""))
 	default:
 		c.gone = "the subtest " + c.test
 	}
@@ -216,7 +225,7 @@ func (s *suite) concludeCase(c *savedCase) (lines []string) {
 // concludeCases prints the results of the cases.
 func (s *suite) concludeCases() {
 	for _, c := range slices.Concat(s.cases, s.misplaced) {
-		c.interpret()
+		s.interpret(c)
 		if c.cleared > 0 { // its variants may be the only runs of this shard
 			s.activity = tested
 		}

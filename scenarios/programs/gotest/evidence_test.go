@@ -19,7 +19,7 @@ func (f *finding) after(pause time.Duration) *finding {
 // variantsOf returns the test that runs the variants of c.
 func variantsOf(t *testing.T, s *suite, c *savedCase) *test {
 	t.Helper()
-	variants := s.prepareCase(c, []string{"TestA"})
+	variants := s.prepareCase(t.Context(), c, []string{"TestA"})
 	if variants == nil {
 		t.Fatalf("the case cannot run: %+v", c)
 	}
@@ -204,8 +204,9 @@ func TestVariantsThatShowNothingGiveAReason(t *testing.T) {
 	} {
 		saved := loadCase().with(c.evidence)
 		saved.unchecked = c.unchecked
-		saved.interpret()
-		if got := cmp.Or(saved.unchecked, saved.leftOut, saved.gone); got != c.want {
+		s, _ := tableSuite(t, "")
+		s.interpret(saved)
+		if got, _, _ := strings.Cut(cmp.Or(saved.unchecked, saved.leftOut, saved.gone), ";"); got != c.want {
 			t.Errorf("%+v: got %q", c, got)
 		}
 	}

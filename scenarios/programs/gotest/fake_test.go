@@ -48,6 +48,9 @@ type fakePackage struct {
 	beforeRun func()
 	// args holds the arguments of the latest one.
 	args []string
+	// builds holds the options of the further builds of the latest call. If buildError is not nil, they fail.
+	builds     []*options
+	buildError error
 }
 
 // fakeTest is a test whose steps each call a method, and check its error.
@@ -144,6 +147,14 @@ func (p *fakePackage) callWithContext(ctx context.Context, args string) (checker
 		binary:  &build.Binary{Name: "m.test"},
 		sources: newSources(map[string]fs.FS{"/src/m": fstest.MapFS{p.file: {Data: p.source()}}}, "m"),
 		day:     node.EpochDate()}
+	p.builds = nil
+	s.prepareOther = func(other *suite) error {
+		p.builds = append(p.builds, other.options)
+		other.binary = &build.Binary{Name: "m.test", Race: other.race}
+		other.sources = s.sources
+		other.start = p.run
+		return p.buildError
+	}
 	if slices.ContainsFunc(p.tests, func(t *fakeTest) bool { return t.isTagged }) {
 		s.pkg.TestGoFiles = nil
 	}

@@ -44,6 +44,8 @@ type options struct {
 	// caseName is the value of -case. caseFlags holds the flags that a saved failure may need, as a case lists them.
 	caseName  string
 	caseFlags []string
+	// caseBuild holds the flags of a case for which its variants need a [caseBuild], or is "".
+	caseBuild string
 
 	// date is zero unless it is given.
 	date time.Time

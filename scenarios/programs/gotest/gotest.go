@@ -98,7 +98,7 @@ func (s *session) testAll(ctx context.Context, packages []build.Package) (checke
 	left := 0
 	var suites []*suite
 	for _, p := range packages {
-		suites = append(suites, &suite{session: s, pkg: p})
+		suites = append(suites, &suite{session: s, pkg: p, prepareOther: (*suite).prepare})
 		if hasTests(p) {
 			left++
 		}
@@ -109,14 +109,16 @@ func (s *session) testAll(ctx context.Context, packages []build.Package) (checke
 	for i, next := range suites {
 		suites[i] = nil // its results must not stay in memory
 		next.out = newPrinter(s.Stdout, next.pkg.ImportPath, s.options)
-		if !hasTests(next.pkg) {
-			verdict = verdict.And(next.reportUntested(ctx))
-			continue
+		var v checker.Verdict
+		var err error
+		if hasTests(next.pkg) {
+			next.built = func() { ahead.start(suites[i+1:]) }
+			v, err = next.test(ctx, s.timeLeft/time.Duration(left))
+			left--
+		} else {
+			v, err = next.testUntested(ctx)
 		}
-		next.built = func() { ahead.start(suites[i+1:]) }
-		v, err := next.test(ctx, s.timeLeft/time.Duration(left))
 		verdict = verdict.And(v)
-		left--
 		if err != nil || s.failFast && v == checker.Invalid {
 			return verdict, err
 		}

@@ -62,7 +62,7 @@ func (s *suite) startProcess(ctx context.Context, p plan) (solo.Result, error) {
 	if p.isFresh || p.config.CPUTime != s.cpuTime { // the runs of a pool share their limit
 		return solo.Run(ctx, p.config)
 	}
-	return s.pool.Run(ctx, p.config)
+	return s.builtFor(p.test).pool.Run(ctx, p.config)
 }
 
 // config returns the configuration of a run with the given flags of the package testing.
@@ -92,6 +92,9 @@ func (s *suite) config(o *options, seed uint64, day time.Time, flags ...string) 
 // configure returns the configuration of the run of t with a seed. The flags for the output are the same whatever the
 // user has asked for, since printing has scheduling points.
 func (s *suite) configure(t *test, seed uint64, skip string) solo.Config {
+	if other := s.builtFor(t); other != s {
+		return other.configure(t, seed, skip)
+	}
 	flags := []string{"-test.v=test2json", "-test.paniconexit0", "-test.run=" + t.run, "-test.skip=" + skip}
 	if s.binary.Ginkgo {
 		flags = append(flags, "-ginkgo.no-color", "-ginkgo.json-report="+wire.AssertionDevice)

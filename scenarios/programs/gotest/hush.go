@@ -46,6 +46,9 @@ func (s *suite) hushNewLogs(ctx context.Context) {
 		return
 	}
 	t := s.tests[0]
+	if s.builtFor(t) != s {
+		return
+	}
 	added := s.binary.NewLogs(s.binary.SourceOfFailure(runName(t, s.seeds.First)))
 	if added == nil {
 		return

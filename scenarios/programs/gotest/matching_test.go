@@ -180,8 +180,8 @@ func TestCaseRunsOrHasAReason(t *testing.T) {
 			names = []string{c.listed}
 		}
 		got := "runs"
-		if s.selectCases(names) == nil {
-			got = cmp.Or(c.saved.leftOut, c.saved.unchecked, c.saved.gone, "nothing")
+		if s.selectCases(t.Context(), names) == nil {
+			got, _, _ = strings.Cut(cmp.Or(c.saved.leftOut, c.saved.unchecked, c.saved.gone, "nothing"), ";")
 		}
 		if got != c.want {
 			t.Errorf("%s with %q: got %q, want %q", c.saved.test, c.flags, got, c.want)
@@ -214,7 +214,7 @@ func TestFlagCaseSelectsItsFile(t *testing.T) {
 		s.cases[i].file = filepath.Join(dir, name)
 		writeFile(t, s.cases[i].file, nil)
 	}
-	must(t, s.selectShownCase([]string{"TestA"}))
+	must(t, s.selectShownCase(t.Context(), []string{"TestA"}))
 	if s.shownCase != s.cases[1] {
 		t.Errorf("got %s", s.shownCase.file)
 	}

@@ -137,8 +137,12 @@ func (s *suite) giveUpSimulating(output, reason string) (checker.Verdict, error)
 	}
 	verdict := checker.Valid
 	for _, c := range slices.Concat(s.cases, s.misplaced) {
-		if c.fixed && s.asksFor(c) && len(s.missingFlags(c.flags)) == 0 {
-			c.unchecked = "its package is not simulated"
+		if c.fixed && s.asksFor(c) {
+			c.unchecked = "its package is not simulated; remove that obstacle, or delete the case"
+			if forBuild, _ := s.missingFlags(c.flags); forBuild != nil {
+				c.unchecked = "its package is not simulated with the flags of this call; pass " +
+					strings.Join(forBuild, " ")
+			}
 			s.out.packageOutput(strings.Join(s.concludeCase(c), "\n"))
 			verdict = checker.Unknown
 		}

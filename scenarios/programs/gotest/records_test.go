@@ -110,7 +110,7 @@ func TestRecordedPackagePassesUnlessARegressionCaseShouldRun(t *testing.T) {
 		"-json":                 {"-json", loadCase(), true, true, checker.Valid},
 		"a regression case":     {"", loadCase().asFixed(), true, false, checker.Unknown},
 		"one that is not asked": {"-run TestB", loadCase().asFixed(), true, false, checker.Valid},
-		"one that needs a flag": {"", loadCase().asFixed().savedWith("-race"), true, false, checker.Valid},
+		"one that needs a flag": {"", loadCase().asFixed().savedWith("-race"), true, false, checker.Unknown},
 	} {
 		s, out := tableSuite(t, c.flags, c.saved)
 		if c.isRecorded {

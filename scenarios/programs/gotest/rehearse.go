@@ -64,7 +64,7 @@ func (s *suite) readWritten() error {
 // newFailuresOfVariants runs the variants of c until one shows its failure, and returns the failures that are not
 // known. Variant 1 stops showing it after almost any edit, so a limited search for a later variant follows that one.
 func (s *suite) newFailuresOfVariants(ctx context.Context, c *savedCase) (failures []*failure, err error) {
-	t := s.prepareCase(c, []string{topLevel(c.test)})
+	t := s.prepareCase(ctx, c, []string{topLevel(c.test)})
 	if t == nil {
 		return nil, nil
 	}

@@ -3,6 +3,7 @@ package gotest
 import (
 	"context"
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -46,20 +47,67 @@ func TestRegressionCaseBringsItsFlags(t *testing.T) {
 }
 
 func TestCaseThatTheCallLeavesOutIsCounted(t *testing.T) {
-	const flags = "-race -tags a -env KEY=secret"
-	p, load := withRegressionCase(t, flags)
+	p, load := withRegressionCase(t, "")
 	load.errors[0] = "opened twice"
 	const counted = `\Aok .*1 case left out.*\n\z`
-	for _, args := range []string{"-tags a -env KEY=", "-race -env KEY=", "-race -tags a", flags + " -run Other",
-		flags + " -skip TestA", flags + " -seed 7", flags + " -shard 2/2"} {
+	for _, args := range []string{"-run Other", "-skip TestA", "-seed 7", "-shard 2/2"} {
 		p.mustCall(t, checker.Valid, "-seeds 7-8 "+args, counted)
 	}
-	p.mustCall(t, checker.Invalid, "-seeds 7-7 "+flags)
+	p.mustCall(t, checker.Invalid, "-seeds 7-7")
 	p.tests[0].skips = true
-	p.mustCall(t, checker.Valid, flags, counted)
-	p.mustCall(t, checker.Valid, flags+" -v", `^left out: .*, since TestA skips itself$`)
+	p.mustCall(t, checker.Valid, "-short -v", `^left out: .*, since TestA skips itself$`)
+	p.mustCall(t, checker.Unknown, "", `^no verdict: .* TestA skips itself; let it run, or pass -skip \^TestA\$$`)
+	p.mustCall(t, checker.Valid, "-skip ^TestA$", counted)
 	p.tests[0].isTagged = true
-	p.mustCall(t, checker.Valid, flags, counted)
+	p.mustCall(t, checker.Valid, "", counted)
+}
+
+func TestRegressionCaseGetsTheBuildOfItsFlags(t *testing.T) {
+	const flags = "-race -tags a -childpkg server=m/kv"
+	p, load := withRegressionCase(t, flags)
+	for _, tt := range []struct{ args, want string }{
+		{flags, ""},
+		{"-race -tags b,a -childpkg server=./kv", ""},
+		{"-tags b,a", "true b,a m/kv"},
+		{"-race -tags b", "true a m/kv"},
+		{"", "true a m/kv"},
+	} {
+		p.mustCall(t, checker.Valid, tt.args, `\Aok .*1 regression case passed;`)
+		got := ""
+		for _, o := range p.builds {
+			got += fmt.Sprint(o.race, " ", o.tags, " ", o.childPackages["server"])
+		}
+		if got != tt.want {
+			t.Errorf("%q: got the further build %q, want %q", tt.args, got, tt.want)
+		}
+	}
+
+	load.errors[0] = "opened twice"
+	load.only = func(run plan) bool { return run.config.Binary.Race }
+	p.mustCall(t, checker.Invalid, "", `seeds +0 of 6 failed`, `replay .* -race -tags=a `, `^regression: `)
+	p.mustCall(t, checker.Invalid, "-case "+p.cases()[0])
+
+	p.buildError = errors.New("no C compiler")
+	p.mustCall(t, checker.Unknown, "", `\Awith -race .*: no C compiler\nno verdict: .*; repair the error above$`)
+	p.editCases(t, "m/kv", "./gone")
+	p.mustCall(t, checker.Unknown, "", `^no verdict: .* -childpkg=server=./gone: that path does not exist; correct`)
+}
+
+func TestRegressionCaseCannotPassWithoutItsVariables(t *testing.T) {
+	p, load := withRegressionCase(t, "-env KEY=secret")
+	const unchecked = `^no verdict: .*; pass -env KEY=VALUE$`
+	p.mustCall(t, checker.Valid, "-env KEY=other", `1 regression case passed`)
+	p.mustCall(t, checker.Unknown, "", unchecked, `1 regression case not checked`)
+	p.mustCall(t, checker.Unknown, "-save", unchecked)
+	p.mustCall(t, checker.Unknown, "-case "+p.cases()[0], unchecked)
+	load.errors[0] = "opened twice"
+	p.mustCall(t, checker.Invalid, "-seeds 7-8", `^regression: `)
+}
+
+func TestKnownFailureIsLeftOutWithoutItsFlags(t *testing.T) {
+	p, load := withKnownFailure(t, fatal, "-race -env KEY=secret")
+	load.errors[0] = ""
+	p.mustCall(t, checker.Valid, "-save -v", `^left out: .*, since it needs -race -env KEY=VALUE$`)
 }
 
 func TestRegressionCaseThatCannotRunHasNoVerdict(t *testing.T) {
@@ -70,6 +118,7 @@ func TestRegressionCaseThatCannotRunHasNoVerdict(t *testing.T) {
 		must(t, os.MkdirAll(filepath.Dir(name), 0o777))
 		must(t, os.Rename(file, name))
 		p.mustCall(t, checker.Unknown, "", noVerdict+"a case must lie directly in", `1 regression case not checked`)
+		p.mustCall(t, checker.Valid, "-run Other")
 		must(t, os.Rename(name, file))
 	}
 

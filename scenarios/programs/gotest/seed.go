@@ -59,7 +59,7 @@ func (s *suite) complete(ctx context.Context, t *test, a *attempt) (*attempt, er
 		p := plan{test: t, seed: a.seed, firstSkip: a.skip, leftOut: leftOut, isFresh: a.earlier != nil}
 		p.config = s.configure(t, a.seed, skipping(leftOut, a.skip))
 		p.config.Hold = cmp.Or(hold, p.config.Hold)
-		if s.cover {
+		if s.optionsOf(t).cover {
 			p.config.Cover = &a.covered
 		}
 		o, err := s.settle(ctx, a, p)

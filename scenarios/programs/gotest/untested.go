@@ -8,19 +8,39 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"schism/checker"
 	"schism/scenarios/gotool"
 	"schism/scenarios/internal/observe/cover"
+	"schism/scenarios/programs/internal/solo"
 )
+
+// testUntested handles a package that has no tests under the tags of the call. A case may bring other tags.
+func (s *suite) testUntested(ctx context.Context) (checker.Verdict, error) {
+	if err := s.readCases(); err != nil {
+		return s.giveUp(failed, err.Error(), "setup failed"), nil
+	}
+	defer s.close()
+	s.sources = newSources(map[string]fs.FS{s.dir(): os.DirFS(s.pkg.Dir)}, s.pkg.ImportPath)
+	variants := s.selectCases(ctx, nil)
+	if variants == nil {
+		return s.reportUntested(ctx), nil
+	}
+
+	// The reports need a binary, so the suite takes over one of those for its cases.
+	other := s.builtFor(variants[0])
+	s.binary = other.binary
+	s.sources = other.sources
+	s.day = other.day
+	s.start = func(ctx context.Context, p plan) (solo.Result, error) { return s.builtFor(p.test).start(ctx, p) }
+	s.runPlain = other.runPlain
+	s.saveFolder = other.saveFolder
+	return s.reportBroken(s.runTests(ctx, variants, time.Now(), 0))
+}
 
 // reportUntested reports a package without tests. With -cover its statements count as not reached, as under go test.
 func (s *suite) reportUntested(ctx context.Context) checker.Verdict {
-	if err := s.readCases(); err != nil {
-		return s.giveUp(failed, err.Error(), "setup failed")
-	}
-	s.sources = newSources(map[string]fs.FS{s.dir(): os.DirFS(s.pkg.Dir)}, s.pkg.ImportPath)
-	s.selectCases(nil)
 	s.concludeCases()
 	parts, least := s.countCases()
 	if least > passed {
