@@ -225,7 +225,7 @@ func TestSitesSurviveEdits(t *testing.T) {
 		{"io/pipe.go", "pipe.go:86", "at pipe.go", ""},
 	} {
 		at := before.siteOf(location{c.place, c.file})
-		got := need{site: at}.aim(after.Function(at.Function)).At
+		got := target{need: need{site: at}, lines: after.Function(at.Function)}.place()
 		if at.String() != c.site || got != c.after {
 			t.Errorf("%s is %q and then %q, want %q and %q", c.place, at, got, c.site, c.after)
 		}

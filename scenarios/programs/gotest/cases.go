@@ -14,7 +14,6 @@ import (
 
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/cases/casefiles"
-	"schism/scenarios/internal/cases/sites"
 	"schism/scenarios/internal/hunt"
 )
 
@@ -23,8 +22,9 @@ type savedCase struct {
 	*caseFile
 	// file is its path from the current directory.
 	file string
-	// lines holds for each need the lines of its function.
-	lines [][]sites.Line
+	// targets holds one for each need. A case without needs has a lostHold if the line of its hold is gone.
+	targets  []target
+	lostHold *target
 	// twin is another known failure that covers this one and stands for it, or nil.
 	twin *savedCase
 
@@ -211,16 +211,14 @@ func (s *suite) prepareCase(ctx context.Context, c *savedCase, names []string) *
 	}
 
 	t := s.testOfCase(c, o)
-	sources := s.builtFor(t).sources
-	for i, n := range c.needs {
-		c.needs[i].site = sources.follow(n.site)
-		lines := sources.Function(c.needs[i].Function)
-		if lines == nil && c.fixed { // the fix of a known failure may have removed it
-			c.gone = "the function " + n.Function
+	s.builtFor(t).sources.findTargets(c)
+	for _, target := range c.targets {
+		if target.lines == nil && c.fixed { // the fix of a known failure may have removed it
+			c.gone = "the function " + target.Function
 			return nil
 		}
-		c.lines = append(c.lines, lines)
 	}
+	s.narrowTargets(ctx, t)
 	return t
 }
 

@@ -152,6 +152,50 @@ func TestRegressionCaseGuardsATestBehindItsTag(t *testing.T) {
 	mustMatch(t, run(t, checker.Invalid, "-seeds 1-2"), `^regression: TestA `, `\t1 passed, 1 failed;`)
 }
 
+const seatTests = `package m
+
+import ("sync"; "sync/atomic"; "testing"; "time")
+
+func TestSeat(t *testing.T) {
+	var taken atomic.Bool
+	var winners atomic.Int32
+	var wg sync.WaitGroup
+	for i := range 2 {
+		wg.Go(func() {
+			time.Sleep(time.Duration(i) * 30 * time.Millisecond)
+			if take(&taken) { winners.Add(1) }
+		})
+	}
+	wg.Wait()
+	if winners.Load() != 1 { t.Error("two winners") }
+}
+
+func take(taken *atomic.Bool) bool { return claim(taken) }
+
+func claim(flag *atomic.Bool) bool {
+	if flag.Load() { return false }
+	return !flag.Swap(true)
+}
+`
+
+func TestRegressionCaseFollowsItsCodeIntoAHelper(t *testing.T) {
+	const saved = "-- case --\nschema 3\ntest TestSeat\nstate fixed\nseed 1\nvariants 20\n" +
+		`symptom a failure in TestSeat at if winners.Load() != 1 { t.Error("two winners") }` + "\n" +
+		"needs delay 31ms pass 1 in take at taken.Store(true)"
+	const args = "-plain=false -seeds 1-2 -delay 0"
+	enterModule(t, map[string]string{"go.mod": "module m\n\ngo 1.26\n", "m_test.go": seatTests,
+		"testdata/schism/a.txtar": saved})
+	mustMatch(t, run(t, checker.Valid, args), `1 regression case passed`)
+
+	edit(t, "m_test.go", "return !flag.Swap(true)", "flag.Store(true)\nreturn true")
+	out := run(t, checker.Invalid, args)
+	mustMatch(t, out, `seeds +0 of 2 failed`, `^regression: `)
+	run(t, checker.Invalid, note(out, "replay"))
+
+	edit(t, "m_test.go", "if take(", "if claim(", "return claim(taken)", "return false")
+	mustMatch(t, run(t, checker.Unknown, args), `^no verdict: .* no variant has paused a goroutine in or below take;`)
+}
+
 func TestManySequencesOfBugsAndEdits(t *testing.T) { checkSequences(t, 200) }
 
 const messageTests = `package m

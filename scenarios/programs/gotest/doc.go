@@ -172,6 +172,11 @@
 // pass, and otherwise nearby in its function; most of them have other random numbers. A known failure runs its variants
 // until one shows it, and a regression case runs all. They run in one shard, before the seeds, and not under -seed.
 //
+// If the statement of a need is gone, the variants aim at the other lines of its function, and at those of the
+// functions that it calls. Half of the variants treat a hold in that way if its line is gone, the case has no needs,
+// and the test has passed some seeds. If no variant pauses a goroutine at any of these lines, a regression case is not
+// checked. Only the -save that makes it a regression case drops such needs.
+//
 // The variants have the case's -delay, -leaks, -parallel, -pointtime, -together and -timeout, and its flags for the
 // tested package. A failure in a variant counts as in a seed. But if the case has brought other flags than the call
 // has, other failed checks, leaks and hangs than its own are ignored.

@@ -17,6 +17,8 @@ import (
 // its run has simply not had the subtest.
 type evidence struct {
 	tried, cleared, skipped, doubtful int
+	// hasHitTarget is set once a variant has paused a goroutine for a [target]. Without that, a pass says nothing.
+	hasHitTarget bool
 	// shownBy is the first variant that has shown the known failure, or that has failed in a regression case; or 0.
 	shownBy uint64
 	// found holds the findings of the known failure, and seeds counts the seeds that have one.
@@ -159,8 +161,13 @@ func (s *suite) interpret(c *savedCase) {
 		c.unchecked = "it was saved with variables that the call lacks; pass " +
 			strings.Join(envFlags(c.missingVariables), " ")
 	case isShown:
+		if c.fixed && s.tests[0].seeds >= c.variants {
+			c.unchecked = c.missedTargets()
+		}
 	case c.tried < c.variants:
 		c.unchecked = "other results have ended its variants after " + printable.Count(c.tried, "run") + remove
+	case c.cleared > 0 && c.fixed:
+		c.unchecked = c.missedTargets()
 	case c.cleared > 0 || c.found != nil:
 	case c.doubtful > 0:
 		c.unchecked = c.test + " has passed in none of its variants" + remove

@@ -198,20 +198,29 @@ func (s *suite) renew(c *savedCase, renewed *caseFile) error {
 }
 
 // promoteIfGone turns a known failure that is gone into a regression case. It drops the needs whose functions the fix
-// has removed.
+// has removed, and all of them if no variant has reached one. A later -save drops none, since the case would then pass
+// without its point.
 func (s *suite) promoteIfGone(_ context.Context, c *savedCase) error {
 	if c.fixed || c.isRenewed || !c.isGone() {
 		return nil
 	}
 	c.fixed = true
 	news := "is now a regression case"
-	c.needs = slices.DeleteFunc(c.needs, func(n need) bool {
-		isGone := s.sources.Function(n.Function) == nil
-		if isGone {
-			news += "; it no longer aims at " + n.Function + ", which is gone"
+	c.needs = nil
+	for _, t := range c.targets {
+		switch {
+		case t.lines == nil:
+			news += "; it no longer aims at " + t.Function + ", which is gone"
+		case !c.hasHitTarget:
+			news += "; it no longer aims at " + t.Function + ", where no variant has paused a goroutine"
+		default:
+			c.needs = append(c.needs, t.need)
 		}
-		return isGone
-	})
+	}
+	isHoldHit := c.lostHold != nil && c.hasHitTarget
+	if c.needs == nil && !isHoldHit && s.sources.hasLost(c.hold) {
+		c.hold = savedHold{}
+	}
 	return s.rewrite(c.file, c.caseFile, news)
 }
 
@@ -248,9 +257,7 @@ func (s *suite) sample(ctx context.Context, c *caseFile, f *finding) (found []*f
 		return nil
 	}
 	saved := &savedCase{caseFile: c}
-	for _, n := range c.needs {
-		saved.lines = append(saved.lines, s.sources.Function(n.Function))
-	}
+	s.sources.findTargets(saved)
 	from := f.run.test
 	t := &test{name: from.name, run: from.run, saved: saved, options: from.options}
 	deadline := time.Now().Add(s.cpuTime)

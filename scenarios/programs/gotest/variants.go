@@ -28,12 +28,16 @@ func (c *savedCase) vary(config *solo.Config, number uint64) {
 	}
 	r := rand.New(rand.NewPCG(c.seed, number))
 	isExact := number == 2
-	if !isExact && (len(c.needs) == 0 || r.IntN(4) > 0) {
+	targets := c.targets
+	if c.lostHold != nil && number%2 == 0 { // the other half still looks for needs that are unknown
+		targets = []target{*c.lostHold}
+	}
+	if !isExact && (len(targets) == 0 || r.IntN(4) > 0) {
 		seed, settings := draw(r.Uint64(), countedPause)
 		config.Seed = seed
 		config.Yield = settings.Yield
 		config.Policy = pick(r, config.Policy, settings.Policy)
-		if len(c.needs) == 0 && r.IntN(2) == 0 { // the needs may only be unknown
+		if len(targets) == 0 && r.IntN(2) == 0 { // the needs may only be unknown
 			settings.Hold = config.Hold
 			config.Settings = settings
 			return
@@ -45,13 +49,13 @@ func (c *savedCase) vary(config *solo.Config, number uint64) {
 	}
 	config.Lag = 0
 	config.Stalls = nil
-	if len(c.needs) > 0 { // they include the hold if the failure needs it
+	if len(targets) > 0 { // they include the hold if the failure needs it
 		config.Hold = wire.Hold{}
 	}
-	for i, n := range c.needs {
-		stall := n.aim(c.lines[i])
+	for _, t := range targets {
+		stall := t.aim()
 		if !isExact {
-			varyStall(r, &stall, c.lines[i])
+			t.varyStall(r, &stall)
 		}
 		if stall.At != "" {
 			config.Stalls = append(config.Stalls, stall)
@@ -62,21 +66,22 @@ func (c *savedCase) vary(config *solo.Config, number uint64) {
 	config.Tests.Locates = len(config.Stalls) > 0
 }
 
-// aim returns the stall for n, given the lines of its function. It has no place if the statement is gone.
-func (n need) aim(lines []sites.Line) wire.GoroutineStall {
-	stall := wire.GoroutineStall{Pass: n.pass, For: int64(max(n.delay, interruptions.Overtake))}
-	if n.timer {
+// aim returns the stall for t. It has no place if the statement is gone.
+func (t target) aim() wire.GoroutineStall {
+	stall := wire.GoroutineStall{At: t.place(), Pass: t.pass, For: int64(max(t.delay, interruptions.Overtake))}
+	if t.timer {
 		stall.For = int64(timerReach)
-	}
-	if i := slices.IndexFunc(lines, func(line sites.Line) bool { return line.Site == n.site }); i >= 0 {
-		stall.At = lines[i].Place
 	}
 	return stall
 }
 
-// varyStall draws the parts of a stall that an edit may have shifted. lines are those of its function.
-func varyStall(r *rand.Rand, stall *wire.GoroutineStall, lines []sites.Line) {
-	others := slices.DeleteFunc(slices.Clone(lines), func(line sites.Line) bool { return !line.MayYield })
+// varyStall draws the parts of a stall that an edit may have shifted.
+func (t target) varyStall(r *rand.Rand, stall *wire.GoroutineStall) {
+	others := yielding(t.lines)
+	if len(t.below) > 0 { // each group gets an equal share, so that many lines below cannot crowd out the likely ones
+		groups := [][]sites.Line{others, t.below, t.alike}
+		others = pick(r, slices.DeleteFunc(groups, func(lines []sites.Line) bool { return len(lines) == 0 })...)
+	}
 	if len(others) > 0 && (stall.At == "" || r.IntN(4) == 0) {
 		stall.At = pick(r, others...).Place
 	}

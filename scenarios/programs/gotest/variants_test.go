@@ -17,9 +17,7 @@ type variantCounts struct {
 
 // countVariants counts the variants from first to last of a case with at most one need, which is at the line "load".
 func countVariants(c *savedCase, first, last uint64) (n variantCounts) {
-	for _, need := range c.needs {
-		c.lines = append(c.lines, tableSources.Function(need.Function))
-	}
+	tableSources.findTargets(c)
 	for number := first; number <= last; number++ {
 		config := solo.Config{Seed: 1, Settings: solo.Settings{Yield: 3}, Tests: new(wire.TestSettings)}
 		c.vary(&config, number)

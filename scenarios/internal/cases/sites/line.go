@@ -23,6 +23,8 @@ type Line struct {
 	MayYield bool
 	// Leading is the statement that guards or precedes it, or nil.
 	Leading *Lineage
+	// isImport is set if it belongs to an import declaration.
+	isImport bool
 }
 
 // Lineage is the first line of a statement, with those that lead to it. These are the statements before it in its
@@ -78,9 +80,12 @@ func parseLines(file string, text []byte, prefix string) (lines []Line) {
 			}
 		}
 		leading := leadingLines(declaration, lineOf)
+		general, ok := declaration.(*ast.GenDecl)
+		isImport := ok && general.Tok == token.IMPORT
 		for n := lineOf(declaration.Pos()); n <= lineOf(declaration.End()); n++ {
 			first := Site{Function: name, Statement: SingleSpaced(statements[n-1])}
 			line := Line{Site: first, Place: fmt.Sprint(path.Base(file), ":", n), File: file, MayYield: yields[n]}
+			line.isImport = isImport
 			line.Leading = lineages[leading[n]]
 			lineages[n] = &Lineage{first.Statement, line.Leading}
 			line.Repetition = seen[first]
