@@ -220,6 +220,7 @@ func KeepReport(c *Case, file, command string) (string, error) {
 	return corpus.KeepReport(c, file, command)
 }
 
-// KeepAttachments runs the case c, and writes the files that its system attaches to the run, such as logs, into a new
+// KeepAttachments runs the case c, and writes the files that its system attaches to the run, such as logs, into a
 // directory beside the file of the case. It returns that directory, or "" if the system has no Build or no such files.
+// If the case is in testdata or directly in the temporary folder, the directory is in the user's private folder.
 func KeepAttachments(c *Case, file string) (string, error) { return corpus.KeepAttachments(c, file) }

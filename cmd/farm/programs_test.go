@@ -3,6 +3,8 @@
 package farm
 
 import (
+	"errors"
+	"os/exec"
 	"path/filepath"
 	"testing"
 )
@@ -17,5 +19,11 @@ func TestHuntInAWholeProgram(t *testing.T) {
 	dir := serve.equalsHunt(hunt).Cases[0].Dir
 	if logs := must(filepath.Glob(filepath.Join(s.dir, dir, "case.logs", "*"))); len(logs) == 0 {
 		t.Errorf("%s has no logs", dir)
+	}
+
+	// The folder has the unpacked files of the archive that the worker has stored.
+	found, err := exec.Command("grep", "-rl", "made-up-secret", s.path("schism-artifacts")).CombinedOutput()
+	if exit, _ := errors.AsType[*exec.ExitError](err); exit == nil || exit.ExitCode() != 1 {
+		t.Errorf("searching for the values of Env and Files: %v\n%s", err, found)
 	}
 }

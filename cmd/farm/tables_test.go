@@ -22,7 +22,8 @@ var tables = map[string]func() scenarios.Table{
 	"programs": func() scenarios.Table {
 		return scenarios.Usual("kv", must(programs.Cluster{
 			Server: programs.Program{Dir: os.Getenv("FARM_TEST_SOURCE") + "/../../scenarios/programs",
-				Package: "./examples/kv", Args: []string{"-bug", "no-directory-sync"}},
+				Package: "./examples/kv", Args: []string{"-bug", "no-directory-sync"},
+				Env: []string{"PASSWORD=made-up-secret"}, Files: map[string]string{"key": "made-up-secret"}},
 			Clients: programs.HTTP{Port: 8080, Get: "GET /{key}", Put: "PUT /{key}?v={value}"},
 			Sizes:   []int{1},
 		}.Build()))

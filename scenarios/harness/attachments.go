@@ -7,7 +7,8 @@ import (
 
 // Attachment returns a writer that appends to a file about the run, such as "n1.log", or nil if the run collects no
 // files. Call it during the run, not in System.Setup. If System.Build is set, the files of a failing run are saved
-// beside its case.
+// beside its case. A name that ends with ".steps" is for the input of a process, which only the user's private folder
+// gets.
 func (r *Run) Attachment(name string) io.Writer {
 	if r.attachments == nil {
 		return nil

@@ -15,7 +15,7 @@ func TestBadClustersAreRefusedBeforeTheBuild(t *testing.T) {
 		"Server: want a main":     func(c *Cluster) { c.Server.Package = "" },
 		"placeholder {host}":      func(c *Cluster) { c.Server.Args = []string{"{peers:{host}}"} },
 		"no closing brace":        func(c *Cluster) { c.Server.Args = []string{"{peers:{ip}"} },
-		"want NAME=value":         func(c *Cluster) { c.Server.Env = []string{"DEBUG"} },
+		"NAME=value in Env[0]":    func(c *Cluster) { c.Server.Env = []string{"DEBUG"} },
 		"/a in Files is both":     func(c *Cluster) { c.Server.Files = map[string]string{"a": "", "a/b/c": ""} },
 		"/ in Files is both":      func(c *Cluster) { c.Server.Files = map[string]string{".": ""} },
 		"has 1 groups, want 2":    func(c *Cluster) { c.Server.Log.Applied = `(\d+)` },

@@ -375,7 +375,7 @@ func TestNoChildOutlivesAKilledTest(t *testing.T) {
 func TestOneProcessReplaysAlone(t *testing.T) {
 	r := usual(t, raft(""), "isolate-leader").Run(1, scenarios.Options{Attachments: true})
 	header, log, _ := strings.Cut(r.Attachments["n2.log"].String(), "\n")
-	command := regexp.MustCompile(`alone: (.*) (\S+)`).FindStringSubmatch(header)
+	command := regexp.MustCompile(`alone: (.*) (\S+\.steps) `).FindStringSubmatch(header)
 	steps := r.Attachments[command[2]].String()
 	file := filepath.Join(t.TempDir(), "steps")
 	writeFile(t, file, steps)

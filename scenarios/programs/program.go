@@ -52,16 +52,16 @@ type Program struct {
 	CoverPackages []string
 
 	// Args lists the arguments after the name of the command. Saved cases and their pages contain Args and JoinArgs,
-	// and so do the files *.steps among the logs of a failure. Do not use real secrets.
+	// so put secrets in Env or Files.
 	Args []string
 	// JoinArgs follow Args once the server was replaced, by [Replace] or by the fault "replace".
 	JoinArgs []string
-	// Env lists variables as "NAME=value". The program inherits none, but gets HOME, HOSTNAME, USER and TZ. The
-	// files *.steps contain them, and CI may upload those. A case has only a hash of them.
+	// Env lists variables as "NAME=value". The program inherits none, but gets HOME, HOSTNAME, USER and TZ. A case
+	// has only a hash of them. Other artifacts have a value only if the program prints, sends or writes it.
 	Env []string
 	// Files maps the paths of the node's initial files to their content. A path that ends with a slash is a directory.
-	// The working directory is the root. Content that is not UTF-8 is no template. As with Env, the files *.steps
-	// contain the content, and a case has only a hash of it.
+	// The working directory is the root. Content that is not UTF-8 is no template. As with Env, schism copies the
+	// content into no artifact.
 	Files map[string]string
 
 	Log    Log
@@ -210,10 +210,10 @@ func (c *compiled) configure(s scope) (*node.Program, error) {
 			p.JoinArgs = append(p.JoinArgs, expand("JoinArgs", arg))
 		}
 	}
-	for _, variable := range slices.Backward(c.Env) { // Go uses the first of two variables with one name
+	for i, variable := range slices.Backward(c.Env) { // Go uses the first of two variables with one name
 		p.Env = append(p.Env, expand("Env", variable))
-		if strings.Index(variable, "=") < 1 {
-			errs = append(errs, fmt.Errorf("want NAME=value in Env, not %q", variable))
+		if strings.Index(variable, "=") < 1 { // the text may be a secret, so the error does not quote it
+			errs = append(errs, fmt.Errorf("want NAME=value in Env[%d]", i))
 		}
 	}
 	p.Env = append(p.Env, "HOME=/", "HOSTNAME="+s.name(), "USER=root", "TZ=UTC")

@@ -94,7 +94,7 @@ func (failureKeeper) Describe(in *result.Failure, r *harness.Report, cut *shrink
 }
 
 func (k failureKeeper) Save(ctx context.Context, in *result.Failure, c *harness.Case, r *harness.Report,
-	o triage.SaveOptions) (logs string, err error) {
+	o triage.SaveOptions) error {
 	f := &Failure{Report: r, cut: o.Cut, isRepeated: true}
 	options := SaveOptions{Shrink: o.Shrink, Dir: o.Dir, Name: cmp.Or(k.name, o.Name), File: o.File,
 		OptionalTime: o.OptionalTime}
@@ -105,10 +105,10 @@ func (k failureKeeper) Save(ctx context.Context, in *result.Failure, c *harness.
 	}
 
 	if err := f.Save(ctx, c, options); err != nil {
-		return "", err
+		return err
 	}
 	f.Describe(in)
-	return f.logs, nil
+	return nil
 }
 
 func (k failureKeeper) Replay(file string) string { return k.replay(filepath.ToSlash(file)) }

@@ -13,6 +13,7 @@ import (
 
 	"schism/scenarios/cachedir"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/process/debugger"
 	"schism/scenarios/wholefile"
 )
 
@@ -22,44 +23,53 @@ func KeepAttachments(c *harness.Case, file string) (string, error) {
 		return "", nil
 	}
 	r, err := c.Run(harness.Options{Attachments: true, Budget: harness.QuickBudget})
-	if err != nil || len(r.Attachments) == 0 {
+	if err != nil {
 		return "", err
 	}
-	return writeLogsBeside(r, file, func(string) bool { return false })
+	return writeAttachments(r, file)
 }
 
 // writeAttachments writes the attachments of a run, whose case is in file, and returns their directory, or "" if there
 // are none. Equal runs share that directory.
+//
+// The recording of a process holds its environment and its initial files. CI uploads the folder of the artifacts, so
+// only the user's private folder gets recordings.
 func writeAttachments(r *harness.Report, file string) (string, error) {
-	if len(r.Attachments) == 0 {
+	isPrivate := hasPrivateReports(filepath.Dir(file))
+	files := map[string]*bytes.Buffer{}
+	for _, name := range slices.Sorted(maps.Keys(r.Attachments)) {
+		if isPrivate || filepath.Ext(name) != debugger.RecordingExtension {
+			files[name] = r.Attachments[name]
+		}
+	}
+	if len(files) == 0 {
 		return "", nil
 	}
+
 	dir, err := reportDir(filepath.Dir(file))
 	if err != nil {
 		return "", err
 	}
-	file = filepath.Join(dir, filepath.Base(file))
-	return writeLogsBeside(r, file, func(logs string) bool { return isOfRun(logs, r) })
+	return writeLogsBeside(files, filepath.Join(dir, filepath.Base(file)))
 }
 
-// writeLogsBeside writes the attachments of r into the first directory beside file that is new, or that mayReuse
-// accepts.
-func writeLogsBeside(r *harness.Report, file string, mayReuse func(dir string) bool) (string, error) {
-	stem := strings.TrimSuffix(file, harness.CaseExtension)
+// writeLogsBeside writes files into the first directory beside caseFile that is new, or that has only such files.
+func writeLogsBeside(files map[string]*bytes.Buffer, caseFile string) (string, error) {
+	stem := strings.TrimSuffix(caseFile, harness.CaseExtension)
 	dir := stem + ".logs"
 	for n := 2; ; n++ {
 		err := os.Mkdir(dir, 0o777)
 		if err != nil && !errors.Is(err, fs.ErrExist) {
 			return "", err
 		}
-		if err == nil || mayReuse(dir) {
+		if err == nil || hasOnly(dir, files) {
 			break
 		}
 		dir = fmt.Sprintf("%s.%d.logs", stem, n)
 	}
 
-	for _, name := range slices.Sorted(maps.Keys(r.Attachments)) {
-		err := os.WriteFile(filepath.Join(dir, filepath.Base(name)), r.Attachments[name].Bytes(), 0o666)
+	for _, name := range slices.Sorted(maps.Keys(files)) {
+		err := os.WriteFile(filepath.Join(dir, filepath.Base(name)), files[name].Bytes(), 0o666)
 		if err != nil {
 			return "", err
 		}
@@ -68,11 +78,11 @@ func writeLogsBeside(r *harness.Report, file string, mayReuse func(dir string) b
 	return dir, nil
 }
 
-// isOfRun reports whether a directory has attachments of r, and no other files. The triage may have removed some.
-func isOfRun(dir string, r *harness.Report) bool {
+// hasOnly reports whether a directory has some of the given files, and no others.
+func hasOnly(dir string, files map[string]*bytes.Buffer) bool {
 	entries, _ := os.ReadDir(dir)
 	for _, e := range entries {
-		want := r.Attachments[e.Name()]
+		want := files[e.Name()]
 		got, err := os.ReadFile(filepath.Join(dir, e.Name()))
 		if want == nil || err != nil || !bytes.Equal(got, want.Bytes()) {
 			return false
@@ -81,14 +91,18 @@ func isOfRun(dir string, r *harness.Report) bool {
 	return len(entries) > 0
 }
 
-// reportDir returns the directory for the logs and pages of the cases in dir. These files are large, and hold the
-// configuration of the servers. So they must neither lie open in the temporary folder, nor be committed with testdata.
+// reportDir returns the directory for the logs and pages of the cases in dir.
 func reportDir(dir string) (string, error) {
-	if wholefile.IsShared(dir) || isInTestdata(dir) {
+	if hasPrivateReports(dir) {
 		return cachedir.OpenTemp()
 	}
 	return dir, nil
 }
+
+// hasPrivateReports reports whether the logs and pages of the cases in dir belong in the user's private folder. These
+// files are large, and hold the output of the servers. So they must neither lie open in the temporary folder, nor be
+// committed with testdata.
+func hasPrivateReports(dir string) bool { return wholefile.IsShared(dir) || isInTestdata(dir) }
 
 func isInTestdata(dir string) bool {
 	return slices.Contains(strings.Split(filepath.ToSlash(dir), "/"), "testdata")

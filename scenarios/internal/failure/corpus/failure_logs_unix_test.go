@@ -29,3 +29,28 @@ func TestOnlyEqualRunsShareTheirLogs(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyThePrivateFolderGetsRecordings(t *testing.T) {
+	t.Setenv("TMPDIR", t.TempDir())
+	t.Chdir(t.TempDir())
+	r := loggedRun("one")
+	r.Attachments["n1-1.steps"] = bytes.NewBufferString("input")
+	for _, tt := range []struct {
+		name, file string
+		want       bool
+	}{
+		{"artifacts", "a.txtar", false},
+		{"testdata", "testdata/cases/b.txtar", true},
+		{"temporary folder", filepath.Join(os.TempDir(), "c.txtar"), true},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			dir, err := writeAttachments(r, tt.file)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if _, err := os.Stat(filepath.Join(dir, "n1-1.steps")); (err == nil) != tt.want {
+				t.Errorf("got the error %v, want a recording: %v", err, tt.want)
+			}
+		})
+	}
+}

@@ -222,7 +222,7 @@ func (t *Triage) save(ctx context.Context, l result.Located, e *example, search 
 
 	MakeDir(t.Dir)
 	inflight.Do(flightOf(l), func() {
-		logs, err := t.Keeper.Save(ctx, l.Failure, e.run, e.report, o)
+		err := t.Keeper.Save(ctx, l.Failure, e.run, e.report, o)
 		switch _, hasDraft := t.drafts[l.Failure]; {
 		case err == nil:
 			t.removeDraft(l.Failure)
@@ -231,7 +231,6 @@ func (t *Triage) save(ctx context.Context, l result.Located, e *example, search 
 		default:
 			noteLostCase(l, err)
 		}
-		t.addLogs(l.Case, logs)
 	})
 	if e.isTooSlow && l.Case != "" {
 		l.Text += fmt.Sprintf("not shrunk: one run takes about %v, which is longer than --shrink-time\n",

@@ -45,8 +45,8 @@ type Keeper interface {
 	// Replay returns the command that replays the case in a file.
 	Replay(file string) string
 	// Save shrinks and saves the case c, and then sets the report of f. The run r of c is known to repeat. Save returns
-	// the directory with the logs, or "". It returns an error only if no case was written.
-	Save(ctx context.Context, f *result.Failure, c *harness.Case, r *harness.Report, o SaveOptions) (string, error)
+	// an error only if no case was written.
+	Save(ctx context.Context, f *result.Failure, c *harness.Case, r *harness.Report, o SaveOptions) error
 }
 
 // SaveOptions holds the fields of scenarios.SaveOptions that the triage decides. The failure has its case and its
@@ -107,8 +107,6 @@ type Triage struct {
 	examples map[*result.Failure]*example
 	// drafts holds the cases that are not final.
 	drafts map[*result.Failure]draft
-	// logs maps the files of the saved cases to the directories of their logs.
-	logs map[string]string
 	// searches counts the failures that were chosen for shrinking, and searchTime is the real time spent on them.
 	searches   int
 	searchTime time.Duration
@@ -166,7 +164,6 @@ func (t *Triage) Run(ctx context.Context) {
 	}
 	t.keepFindings(ctx)
 	t.removeNeedlessDrafts()
-	t.removeDebuggerFiles()
 	t.spent += time.Since(start)
 }
 

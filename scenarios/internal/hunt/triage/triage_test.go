@@ -10,7 +10,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"testing/fstest"
 	"time"
 
 	"schism/checker"
@@ -85,10 +84,10 @@ func (f *fake) Describe(in *result.Failure, r *harness.Report, _ *shrink.Shrunk)
 
 func (f *fake) Replay(file string) string { return "replay " + file }
 
-func (f *fake) Save(_ context.Context, in *result.Failure, _ *harness.Case, r *harness.Report, o triage.SaveOptions) (
-	string, error) {
+func (f *fake) Save(_ context.Context, in *result.Failure, _ *harness.Case, r *harness.Report,
+	o triage.SaveOptions) error {
 	if f.saveErr != nil {
-		return "", f.saveErr
+		return f.saveErr
 	}
 	f.saved++
 	f.Describe(in, r, nil)
@@ -99,8 +98,7 @@ func (f *fake) Save(_ context.Context, in *result.Failure, _ *harness.Case, r *h
 		in.Shrunk = &result.Shrunk{Needs: f.needs[min(len(f.bounds), len(f.needs)-1)], HasRestart: true}
 		f.bounds = append(f.bounds, o.Shrink.Time)
 	}
-	logs := filepath.Join(o.Dir, o.Name)
-	return logs, os.CopyFS(logs, fstest.MapFS{"n1.log": {}, "n1.steps": {}})
+	return nil
 }
 
 func (f *fake) Counting(string, string) (func(int, int), func())        { return func(int, int) {}, func() {} }
@@ -187,15 +185,11 @@ func TestShrinkingEndsAfterTwoSearchesWithoutANewFinding(t *testing.T) {
 	}
 }
 
-func TestOtherSavedRunsHaveALineAndNoDebuggerFiles(t *testing.T) {
+func TestOtherSavedRunsHaveALine(t *testing.T) {
 	f := newFake(t, 2)
 	f.Run(t.Context())
 	if text := f.Result.Text(); !strings.Contains(text, "\n    also     bug: in s1 (needs no fault): s1-1\n") {
 		t.Errorf("got\n%s", text)
-	}
-	files, _ := fs.Glob(os.DirFS(f.Dir), "*/*")
-	if want := []string{"s0-1/n1.log", "s0-1/n1.steps", "s1-1/n1.log"}; !slices.Equal(files, want) {
-		t.Errorf("got %q, want %q", files, want)
 	}
 }
 

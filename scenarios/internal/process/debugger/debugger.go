@@ -15,6 +15,9 @@ import (
 	"strings"
 )
 
+// RecordingExtension ends the name of a file with all input of a process, on which its program can run alone.
+const RecordingExtension = ".steps"
+
 // Debugger is the name of a debugger's command.
 type Debugger string
 
@@ -73,7 +76,7 @@ func (t Target) Command(name, dir string) (*exec.Cmd, error) {
 	}
 
 	if t.Steps != nil {
-		steps := filepath.Join(dir, "process.steps")
+		steps := filepath.Join(dir, "process"+RecordingExtension)
 		if err := os.WriteFile(steps, t.Steps, 0o666); err != nil {
 			return nil, err
 		}
