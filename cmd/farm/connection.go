@@ -11,6 +11,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/spf13/cobra"
 
+	"schism/cmd/farm/internal/embedded"
 	"schism/cmd/farm/internal/queue"
 )
 
@@ -51,6 +52,14 @@ func (o *connection) token() (string, error) {
 	return token, err
 }
 
+// withOwnToken returns the option that presents the token of the user's embedded server, if url names such a server.
+func withOwnToken(url string) nats.Option {
+	if strings.Contains(url, "@") { // the client refuses a handler beside a token in the URL
+		return nats.Token("")
+	}
+	return nats.TokenHandler(func() string { return embedded.OwnToken(url) })
+}
+
 // connect connects to the servers of --url.
 func (o *connection) connect(c *cobra.Command) (*queue.Conn, error) {
 	if strings.TrimSpace(o.URL) == "" {
@@ -61,6 +70,9 @@ func (o *connection) connect(c *cobra.Command) (*queue.Conn, error) {
 		return nil, err
 	}
 	o.Options = []nats.Option{nats.Token(token)}
+	if token == "" && o.creds == "" {
+		o.Options = []nats.Option{withOwnToken(o.URL)}
+	}
 	if o.creds != "" {
 		o.Options = append(o.Options, nats.UserCredentials(o.creds))
 	}

@@ -8,12 +8,14 @@ import (
 	"crypto/rand"
 	"crypto/x509"
 	"encoding/pem"
+	"errors"
 	"fmt"
 	"net"
 	"testing"
 	"time"
 
 	"github.com/nats-io/jwt/v2"
+	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nkeys"
 )
 
@@ -43,6 +45,45 @@ func (s site) serverWithAccounts() string {
 		operator: %q, system_account: %q, resolver: MEMORY, resolver_preload: {%[2]q: %q, %q: %q}`,
 		must(jwt.NewOperatorClaims(id(operator)).Encode(operator)),
 		id(system), must(jwt.NewAccountClaims(id(system)).Encode(operator)), id(team), must(account.Encode(operator))))
+}
+
+func TestOnlyTheOwnerReachesAnEmbeddedServer(t *testing.T) {
+	t.Parallel()
+	s := newSite(t, "planted")
+	serve, address := s.serve("correct --seeds 1-3", brisk)
+	serve.await(s.connect(address), hasTasks)
+
+	// Another user cannot read the token's file, and so connects without a token.
+	nc, err := nats.Connect(address, nats.Timeout(patience))
+	if nc.Close(); !errors.Is(err, nats.ErrAuthorization) {
+		t.Errorf("a client without the token gets the error %v", err)
+	}
+
+	elsewhere := newSite(t, "planted")
+	elsewhere.start("status --patience 10m --url", address).exits(0, "0 of 3 runs")
+	elsewhere.start("work --slots 1 --url", address)
+	serve.exits(0, `"runs":3,`, "the token is in ")
+}
+
+func TestEmbeddedServerOpensTheStoreOfAServerWithoutAToken(t *testing.T) {
+	t.Parallel()
+	s := newSite(t, "planted")
+	address := freeAddress()
+	s.write("nats.conf", `jetstream {store_dir: data, sync_interval: always}, listen: "`+address+`"`)
+	open := s.start("nats-server nats.conf")
+	s.start("work --slots 1 --url", address)
+	s.start("serve correct --seeds 1-3 --url", address, brisk).exits(0)
+	open.kill()
+
+	serve, _ := s.serve("correct --seeds 1-3 --store data", brisk) // it has no worker
+	serve.exits(0, `"runs":3,`)
+}
+
+func TestTokenInTheURLCounts(t *testing.T) {
+	t.Parallel()
+	s := newSite(t, "planted")
+	address := s.natsServer("authorization {token: secret, timeout: 60}")
+	s.start("status --patience 10m --url nats://secret@"+address).exits(2, "there is no hunt")
 }
 
 func TestEmbeddedServerWithTokenAndTLS(t *testing.T) {

@@ -99,7 +99,7 @@ func TestLostTasksAreQueuedAgain(t *testing.T) {
 			lost = d.Ack() == nil // without a result
 		}
 	}
-	nc := must(nats.Connect(address, nats.Timeout(patience)))
+	nc := must(nats.Connect(address, nats.Timeout(patience), withOwnToken(address)))
 	defer nc.Close()
 	must(0, nc.Publish("schism.hunt.results.damaged", []byte("not a result")))
 	s.start("work --slots 1 --url", address)
@@ -112,7 +112,7 @@ func TestWorkerExtendsItsTask(t *testing.T) {
 	s.hold()
 	serve, address := s.serve("correct --seeds 1", brisk)
 	serve.await(s.connect(address), hasTasks)
-	nc := must(nats.Connect(address, nats.Timeout(patience)))
+	nc := must(nats.Connect(address, nats.Timeout(patience), withOwnToken(address)))
 	defer nc.Close()
 	acks := must(nc.SubscribeSync("$JS.ACK.>"))
 	s.start("work --slots 1 --url", address)
@@ -164,7 +164,7 @@ func TestOnlyTheLatestCoordinatorSaves(t *testing.T) {
 		t.Errorf("the replaced coordinator saves with %v", err)
 	}
 
-	nc := must(nats.Connect(address, nats.Timeout(patience)))
+	nc := must(nats.Connect(address, nats.Timeout(patience), withOwnToken(address)))
 	defer nc.Close()
 	js := must(jetstream.New(nc, jetstream.WithDefaultTimeout(patience)))
 	must(0, must(js.Stream(ctx, "schism_hunt_state")).Purge(ctx))

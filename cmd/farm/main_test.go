@@ -20,6 +20,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/nats-io/nats-server/v2/server"
+	"github.com/nats-io/nats.go"
 
 	"schism/cmd/farm/internal/ledger"
 	"schism/cmd/farm/internal/queue"
@@ -35,7 +36,7 @@ const patience = 10 * time.Minute
 func TestMain(m *testing.M) {
 	table := os.Getenv(tableVariable)
 	if table == "" {
-		os.Exit(m.Run())
+		os.Exit(runWithOwnTokens(m))
 	}
 	if os.Args[1] != childCommand {
 		go func() { // ends the process if the test dies without its cleanup
@@ -50,6 +51,14 @@ func TestMain(m *testing.M) {
 		select {}
 	}
 	Main(tables[table]()...)
+}
+
+// runWithOwnTokens runs the tests with a folder for their tokens, which keeps those out of the user's home.
+func runWithOwnTokens(m *testing.M) int {
+	dir := must(os.MkdirTemp("", "farm-tokens-"))
+	defer os.RemoveAll(dir)
+	must(0, os.Setenv("XDG_STATE_HOME", dir))
+	return m.Run()
 }
 
 func must[T any](v T, err error) T {
@@ -199,8 +208,8 @@ func freeAddress() string {
 
 // connect connects the test itself to the hunt.
 func (s site) connect(url string) *queue.Conn {
-	conn := must(queue.Connect(s.Context(),
-		queue.Config{URL: url, Name: "hunt", Patience: patience, Log: log.New(io.Discard, "", 0)}))
+	conn := must(queue.Connect(s.Context(), queue.Config{URL: url, Name: "hunt", Patience: patience,
+		Options: []nats.Option{withOwnToken(url)}, Log: log.New(io.Discard, "", 0)}))
 	s.Cleanup(conn.Close)
 	return conn
 }

@@ -32,8 +32,9 @@ func (f farm) newServe() *cobra.Command {
 		Short: "Divide a hunt into tasks for workers, and count their results",
 		Long: "Serve coordinates a hunt that continues after violations. It makes no runs: start work on each\n" +
 			"machine. Without --url it runs a NATS server of its own, for which --token-file, --tls-cert and\n" +
-			"--tls-key set the token and the certificate. The same command resumes an interrupted hunt, and\n" +
-			"prints the result of a complete one again.\n" +
+			"--tls-key set the token and the certificate. By default it generates a token, which your own\n" +
+			"workers on this computer find. The same command resumes an interrupted hunt, and prints the\n" +
+			"result of a complete one again.\n" +
 			"Exit code: 0 no violation, 1 violation or too many slow runs, 3 no verdict, 130 interrupted.",
 		Args: cobra.MinimumNArgs(1),
 		RunE: func(c *cobra.Command, patterns []string) error { return f.exit(c, f.serve(c, patterns, &o)) },
@@ -135,11 +136,14 @@ func (o *serveOptions) open(c *cobra.Command) (conn *queue.Conn, closeAll func()
 	if err != nil {
 		return nil, nil, err
 	}
-	o.Options = []nats.Option{nats.InProcessServer(server), nats.Token(token)}
+	o.Options = []nats.Option{nats.InProcessServer(server), nats.Token(server.Token)}
 	if conn, err = queue.Connect(c.Context(), o.Config); err != nil {
 		server.Stop()
 		return nil, nil, err
 	}
 	o.Log.Printf("listening on %s", server.ClientURL())
+	if server.TokenFile != "" {
+		o.Log.Printf("the token is in %s, where your own work and status find it", server.TokenFile)
+	}
 	return conn, func() { conn.Close(); server.Stop() }, nil
 }

@@ -19,7 +19,7 @@ import (
 type Config struct {
 	// Listen is a host and a port; port 0 is any free one. Store is the directory for the data.
 	Listen, Store string
-	// Token authenticates clients. It may be empty only on loopback.
+	// Token authenticates clients. It may be empty only on loopback, where the server then has that of [OwnToken].
 	Token string
 	// Cert and Key name the files for TLS, if any.
 	Cert, Key string
@@ -36,7 +36,7 @@ func (c Config) options() (*server.Options, error) {
 	if host == "localhost" {
 		host = "127.0.0.1"
 	}
-	if !net.ParseIP(host).IsLoopback() && c.Token == "" {
+	if !isLoopback(host) && c.Token == "" {
 		return nil, fmt.Errorf("--listen %s is not a loopback address, so it needs --token-file", c.Listen)
 	}
 	const handshakeSeconds = 30 // the default of 2 is too short for machines whose cores are all busy
@@ -55,6 +55,9 @@ func (c Config) options() (*server.Options, error) {
 // Server is a running server.
 type Server struct {
 	*server.Server
+	// Token is the token that clients must present. TokenFile names its file, or is "" if the Config had a token.
+	Token, TokenFile string
+
 	unlock func()
 }
 
@@ -65,6 +68,13 @@ func Start(ctx context.Context, c Config) (*Server, error) {
 		return nil, err
 	}
 	s := new(Server)
+	if c.Token == "" {
+		if s.TokenFile, err = addOwnToken(o); err != nil {
+			return nil, fmt.Errorf("generating a token: %w; name your own with --token-file", err)
+		}
+	}
+	s.Token = o.Authorization
+
 	if s.Server, err = server.NewServer(o); err != nil {
 		return nil, err
 	}
