@@ -21,8 +21,7 @@ func (s *Scenario) checkPromises(y *System) {
 		panic(fmt.Sprintf("the scenario %s has Availability.MayBeDown %d: want fewer than its %d servers", s.Name, down,
 			slices.Max(y.Sizes)))
 	}
-	if b := y.Bounds; min(b.Leader, b.Answer, b.Converge) < 0 || b.Baseline > sim.Always ||
-		b.Baseline > 0 && min(b.Leader, b.Answer, b.Converge) == 0 {
+	if b := y.Bounds; min(b.Leader, b.Answer, b.Converge) < 0 || b.Baseline > sim.Always {
 		panic("the Bounds of the scenario " + s.Name +
 			" cannot be checked: want positive times, and a Baseline of at most 100%")
 	}

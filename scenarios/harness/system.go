@@ -87,9 +87,10 @@ type System struct {
 	// means that a majority of all servers is a quorum.
 	Members checker.Membership
 	// Bounds are the longest times for a leader, an answer and equal logs once all faults are healed. A run lasts until
-	// these are judged. The zero value is for election timeouts of up to 1 s; [checker.Timing] computes others. They
-	// are not checked for a system that has no Service, no view of its servers and no Bounds. The zero value has
-	// [checker.DefaultBaseline]; bounds without a Baseline make every miss a violation.
+	// these are judged. A time of 0 has its default, which is for election timeouts of up to 1 s; [checker.Timing]
+	// computes others. They are not checked for a system that has no Service, no view of its servers and no Bounds.
+	// While any time has its default, so has a Baseline of 0: [checker.DefaultBaseline]. With all three times and no
+	// Baseline, every miss is a violation.
 	Bounds checker.Bounds
 	// Availability is how fast the system serves while a quorum of its servers works, whatever happens to the others.
 	// The zero value is for systems that may stop during faults. [checker.Timing.Availability] computes one for a

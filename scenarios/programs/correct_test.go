@@ -113,8 +113,7 @@ func TestFinalReadsWaitForALongBoundWithABaseline(t *testing.T) {
 	if r.ID() != "level:eventual" || !strings.Contains(r.Violations[0].Detail, "lacks the acknowledged write") {
 		t.Errorf("by default: %v", r.Violations)
 	}
-	s.System.Bounds = checker.Bounds{Leader: 10 * time.Second, Answer: 10 * time.Second,
-		Converge: 3 * time.Minute, Baseline: checker.DefaultBaseline}
+	s.System.Bounds.Converge = 3 * time.Minute
 	r = s.Run(1, scenarios.Options{})
 	if r.Verdict != checker.Valid {
 		t.Error(r.Violations, r.Reasons())

@@ -13,7 +13,6 @@ import (
 	"testing"
 	"time"
 
-	"schism/checker"
 	"schism/cmd/schism/command"
 	"schism/nemesis"
 	"schism/scenarios"
@@ -36,9 +35,9 @@ var pastes = map[string]func(test *storeTest, lines string){
 	"system.Availability.MayBeDown": func(test *storeTest, lines string) {
 		test.system.Availability.MayBeDown, _ = strconv.Atoi(submatch(`= (\d+)`, lines))
 	},
-	"system.Bounds": func(test *storeTest, lines string) {
-		test.system.Bounds = checker.Bounds{Leader: durationIn("Leader", lines), Answer: durationIn("Answer", lines),
-			Converge: durationIn("Converge", lines), Baseline: checker.DefaultBaseline}
+	"system.Bounds.Converge": func(test *storeTest, lines string) {
+		minutes, _ := strconv.Atoi(submatch(`= (\d+) \* time\.Minute`, lines))
+		test.system.Bounds.Converge = time.Duration(minutes) * time.Minute
 	},
 	"table": func(test *storeTest, lines string) {
 		for _, literal := range strings.Split(lines, "scenarios.KnownFinding{")[1:] {

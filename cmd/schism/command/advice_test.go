@@ -34,7 +34,7 @@ var adviceKinds = map[string]string{
 	"Settings":          "",
 
 	"system.Availability.MayBeDown": "the other scenarios still have partitions and crashes; it is pasted all the same",
-	"system.Bounds":                 "the final reads only wait for longer; it is pasted all the same",
+	"system.Bounds.Converge":        "the final reads only wait for longer; it is pasted all the same",
 	"Replies":                       "its patterns describe replies that the trial run has seen",
 	"Refused":                       "it describes a status that was no acknowledgement",
 	"Formation":                     "it forms the cluster before the clients begin",

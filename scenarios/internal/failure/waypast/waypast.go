@@ -11,7 +11,6 @@ import (
 	"slices"
 	"strings"
 
-	"schism/checker"
 	"schism/nemesis"
 	"schism/scenarios/harness"
 	"schism/scenarios/inflight"
@@ -44,10 +43,9 @@ func Text(r, original *harness.Report, shrunk *harness.Guard) string {
 	ways = append(pastExtremes(r, needs), ways...)
 	// The final reads of whole programs have already waited for as long as any bound could make them.
 	hasWaited := r.Scenario.System.Protocol.Goroutines
-	if r.Scenario.System.Bounds == (checker.Bounds{}) && !hasWaited && slices.ContainsFunc(findings, isDivergence) {
+	if r.Scenario.System.Bounds.Converge == 0 && !hasWaited && slices.ContainsFunc(findings, isDivergence) {
 		ways = slices.Insert(ways, 0, way{"if the servers may need more than a minute to converge:",
-			"  system.Bounds = checker.Bounds{Leader: 10 * time.Second, Answer: 10 * time.Second,",
-			"    Converge: 3 * time.Minute, Baseline: checker.DefaultBaseline}"})
+			"  system.Bounds.Converge = 3 * time.Minute"})
 	}
 	// The harness refuses SafetyOnly for a system whose final states it must compare.
 	if strings.HasPrefix(r.ID(), "liveness-") && r.ID() != "liveness-write" && r.Scenario.System.Eventual.State == nil {

@@ -160,11 +160,11 @@ func TestMoreTimeIsOfferedForDivergence(t *testing.T) {
 		r := shrunkReport(t, "level:eventual", "")
 		r.Violations[0].Subkind = subkind
 		r.Scenario.System.Protocol.Goroutines = false
-		if text := Text(r, r, nil); strings.Contains(text, "Converge: ") != want {
+		if text := Text(r, r, nil); strings.Contains(text, "Bounds.Converge = ") != want {
 			t.Errorf("%q:\n%s", subkind, text)
 		}
 		r.Scenario.System.Protocol.Goroutines = true
-		if text := Text(r, r, nil); strings.Contains(text, "Converge: ") {
+		if text := Text(r, r, nil); strings.Contains(text, "Bounds.Converge = ") {
 			t.Errorf("%q, after the longest wait:\n%s", subkind, text)
 		}
 	}

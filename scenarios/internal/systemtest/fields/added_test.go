@@ -169,6 +169,39 @@ func TestOneDeadlineLeavesTheOthers(t *testing.T) {
 	}
 }
 
+// mutedByRestart is a server that answers nothing after its first restart.
+type mutedByRestart struct {
+	sim.Machine
+	isMuted bool
+}
+
+func (m *mutedByRestart) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
+	if ev.Kind == sim.Start && now > 0 {
+		m.isMuted = true
+	}
+	if !m.isMuted {
+		m.Machine.Step(now, ev, out)
+	}
+}
+
+func TestRaisedDeadlineFailsOnlyAStuckMachine(t *testing.T) {
+	y := counters()
+	y.Bounds.Leader = 20 * time.Second
+	for seed := range uint64(3) {
+		if r := usual(y, "crash-storm").Run(1+seed, scenarios.Options{}); r.Verdict != checker.Valid {
+			t.Error(r.Story())
+		}
+	}
+
+	correct := y.Server
+	y.Server = func(id sim.NodeID, servers []sim.NodeID) sim.Machine {
+		return &mutedByRestart{Machine: correct(id, servers)}
+	}
+	if r := usual(y, "crash-storm").Run(1, scenarios.Options{}); r.ID() != "liveness-answer" {
+		t.Error(r.Story())
+	}
+}
+
 func TestOwnSetupReplacesAField(t *testing.T) {
 	c := new(cell)
 	y := counters()
