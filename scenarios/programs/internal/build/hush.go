@@ -2,13 +2,11 @@ package build
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"go/parser"
 	"go/token"
 	"io"
 	"maps"
-	"os"
 	"path"
 	"path/filepath"
 	"slices"
@@ -54,28 +52,15 @@ type hushedFiles struct {
 	files newlogs.Files
 }
 
-// extendOverlay returns an argument for -overlay that has the files of list and those of h. It writes into work.
-func (h *hushedFiles) extendOverlay(list, work string) (string, error) {
-	text, err := os.ReadFile(list)
-	if err != nil {
-		return "", err
-	}
-	var overlay struct{ Replace map[string]string }
-	if err := json.Unmarshal(text, &overlay); err != nil {
-		return "", fmt.Errorf("%s: %w", list, err)
-	}
-
-	for i, name := range slices.Sorted(maps.Keys(h.files)) {
-		file := filepath.Join(work, fmt.Sprintf("hushed-%d.go", i))
-		if err := os.WriteFile(file, []byte(h.files[name]), 0o666); err != nil {
-			return "", err
+// addTo adds the files of h to an overlay.
+func (h *hushedFiles) addTo(o *ownOverlay) error {
+	for _, name := range slices.Sorted(maps.Keys(h.files)) {
+		file := filepath.Join(h.plain.revision.dirs[path.Dir(name)], path.Base(name))
+		if _, err := o.write(file, h.files[name]); err != nil {
+			return err
 		}
-		overlay.Replace[filepath.Join(h.plain.revision.dirs[path.Dir(name)], path.Base(name))] = file
 	}
-
-	extended := filepath.Join(work, overlayList)
-	text, _ = json.Marshal(overlay)
-	return extended, os.WriteFile(extended, text, 0o666)
+	return nil
 }
 
 // linkFlags returns the addition to -ldflags, which tells the runtime and the kernel about the earlier source.

@@ -12,11 +12,10 @@ import (
 
 func (s Source) mode() overlay.Mode { return overlay.Mode{Race: s.Race, Cover: s.Cover} }
 
-// prepareRace turns on cgo, which the race detector needs. The tags keep the standard library and the
-// Antithesis SDK from using it.
+// prepareRace checks that cgo is available, which the race detector needs. The tags keep the standard library and the
+// Antithesis SDK from using it. The tag race is for go list, which has the flag -race only with cgo.
 func (t *toolchain) prepareRace(s *Source) error {
-	t.env = append(t.env, "CGO_ENABLED=1")
-	*s = s.withTag("netgo,osusergo," + sdkOff)
+	*s = s.withTag("race,netgo,osusergo," + sdkOff)
 	out, err := gotool.Output(t.command("env", "CC"))
 	if err != nil {
 		return err
@@ -25,17 +24,6 @@ func (t *toolchain) prepareRace(s *Source) error {
 	if _, err := exec.LookPath(compiler); err != nil && !strings.ContainsAny(compiler, `"'`) {
 		return fmt.Errorf("%w: the race detector needs a C compiler, and %q is not installed; install gcc or clang, "+
 			"or name another one in CC", errors.ErrUnsupported, compiler)
-	}
-	return nil
-}
-
-// refuseCgo returns an error if a package outside the runtime uses cgo, which only a build for the race detector would
-// accept. C code bypasses the simulated kernel.
-func refuseCgo(packages []listed) error {
-	for _, p := range packages {
-		if len(p.CgoFiles) > 0 && !strings.HasPrefix(p.ImportPath, "runtime/") {
-			return fmt.Errorf("the race detector turns on cgo, and so the C code of %s", p.ImportPath)
-		}
 	}
 	return nil
 }

@@ -61,6 +61,53 @@ func (t *toolchain) cachedOverlay(cache, work string, mode overlay.Mode) (string
 	return list, nil
 }
 
+// ownOverlay is the overlay of one build, which changes more than the standard library.
+type ownOverlay struct {
+	// Replace is the field of the file for -overlay.
+	Replace map[string]string
+	// dir is the folder for the added files, and written counts them.
+	dir     string
+	written int
+}
+
+// write replaces the content of a file, and returns the name of the file that has the new content.
+func (o *ownOverlay) write(file, content string) (string, error) {
+	o.written++
+	o.Replace[file] = filepath.Join(o.dir, fmt.Sprint(o.written, "-", filepath.Base(file)))
+	return o.Replace[file], os.WriteFile(o.Replace[file], []byte(content), 0o666)
+}
+
+// extendOverlay returns an argument for -overlay that has the files of list, and those that s needs beside them. It
+// writes into work, which is a folder in the cache.
+func (t *toolchain) extendOverlay(list string, s Source, packages []listed, work string) (string, error) {
+	if s.hush == nil && !s.Race {
+		return list, nil
+	}
+	text, err := os.ReadFile(list)
+	if err != nil {
+		return "", err
+	}
+	o := &ownOverlay{dir: work}
+	if err := json.Unmarshal(text, o); err != nil {
+		return "", fmt.Errorf("%s: %w", list, err)
+	}
+
+	if s.hush != nil {
+		if err := s.hush.addTo(o); err != nil {
+			return "", err
+		}
+	}
+	if s.Race {
+		if err := t.hideCgo(o, s, packages, filepath.Dir(work)); err != nil {
+			return "", err
+		}
+	}
+
+	extended := filepath.Join(work, overlayList)
+	text, _ = json.Marshal(o)
+	return extended, os.WriteFile(extended, text, 0o666)
+}
+
 // checksum returns a sum of the names and contents in the folder of an overlay, apart from sumFile.
 func checksum(dir string) string {
 	sum := crc32.NewIEEE()

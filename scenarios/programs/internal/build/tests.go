@@ -33,7 +33,7 @@ func Packages(patterns []string, s Source) ([]Package, error) {
 	if err != nil {
 		return nil, err
 	}
-	t.env = append(t.env, "CGO_ENABLED=1")
+	t.env = append(t.env, withCgo)
 	out, err := gotool.Output(t.listCommand(s, append([]string{"-e", "-find",
 		"-json=ImportPath,Dir,TestGoFiles,XTestGoFiles,Module,Error", "--"}, patterns...)...))
 	if err != nil {
