@@ -1,7 +1,9 @@
 package harness
 
 import (
+	"fmt"
 	"reflect"
+	"slices"
 	"strings"
 
 	"schism/scenarios/internal/cases/fields"
@@ -25,13 +27,19 @@ func (r *Report) operationFields() []string {
 	return nil
 }
 
-// GainedFields returns a sentence that names the fields which the operations of c have gained since it was saved, or
-// "". own is the report of its run. GainedFields is exported for schism's own packages only.
+// GainedFields returns a sentence on the fields which the operations of c have gained since it was saved, and which its
+// stored ones do not name, or "". It ends with the edit that names them. own is the report of the run of c.
+// GainedFields is exported for schism's own packages only.
 func GainedFields(c *Case, own *Report) string {
-	gained := fields.Gained(c.fields, own.operationFields())
-	if gained == nil {
+	now := own.operationFields()
+	gained := slices.DeleteFunc(fields.Gained(c.fields, now), func(path string) bool {
+		isNamedIn := func(run *Case) bool { return fields.IsNamed(path, now, fmt.Sprint(run.Workload, run.Schedule)) }
+		return isNamedIn(c) && (c.Guard == nil || c.Guard.Original == nil || isNamedIn(c.Guard.Original))
+	})
+	if len(gained) == 0 {
 		return ""
 	}
-	return "its operations have gained the " + printable.Plural(len(gained), "field ", "fields ") +
-		strings.Join(gained, ", ")
+	return fmt.Sprintf(`its operations have gained the %s %s; write "%s:VALUE" into the stored ones, also in the `+
+		`original run, or add the path to the line "fields" if their text cannot name it`,
+		printable.Plural(len(gained), "field", "fields"), strings.Join(gained, " "), fields.Name(gained[0]))
 }

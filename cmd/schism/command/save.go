@@ -41,8 +41,8 @@ func (p *program) newSave() *cobra.Command {
 			"and warns.\n\n" +
 			"If another release of schism has saved the case, save only refreshes its run, and keeps what it\n" +
 			"expects, guards and needs. If its result has changed, save needs --guards.\n\n" +
-			"Exit code: 0 each run has a verdict, even if it fails, 2 a run has no verdict, 3 a case of another\n" +
-			"release is not saved.",
+			"Exit code: 0 each run has a verdict, even if it fails, 2 a run has no verdict, or the operations\n" +
+			"of a case lack a new field, 3 a case of another release is not saved.",
 		Example: p.example("save raft/kv/canary --seed 1", "save my.txtar -o my.txtar", "save cases -o cases"),
 		Args:    takesSome,
 		RunE: func(c *cobra.Command, args []string) error {

@@ -56,14 +56,27 @@ func isOfUser(t reflect.Type) bool {
 	return !isOwn && t != reflect.TypeFor[time.Time]()
 }
 
-// Gained returns the fields that have been added to a struct of an earlier result of [Of], without the prefix "op.". A
-// new type of operation is no such field, since it leaves the meaning of the stored ones as it is.
-func Gained(saved, now []string) (names []string) {
+// Gained returns the paths of the fields that have been added to a struct of an earlier result of [Of]. A new type of
+// operation is no such field, since it leaves the meaning of the stored ones as it is.
+func Gained(saved, now []string) (paths []string) {
 	for _, path := range now {
 		dot := strings.LastIndex(path, ".")
 		if dot >= 0 && slices.Contains(saved, path[:dot]) && !slices.Contains(saved, path) {
-			names = append(names, strings.TrimPrefix(path, root+"."))
+			paths = append(paths, path)
 		}
 	}
-	return names
+	return paths
+}
+
+// Name returns the name of the field with the given path.
+func Name(path string) string { return path[strings.LastIndex(path, ".")+1:] }
+
+// IsNamed reports whether the text of stored operations gives a value to the field with the given path, as in
+// "{Amount:0}". all is a result of [Of]. If it has another field of that name, the text may mean that one, and the
+// result is false.
+func IsNamed(path string, all []string, text string) bool {
+	name := Name(path)
+	isNamesake := func(other string) bool { return other != path && strings.HasSuffix(other, "."+name) }
+	hasValue := strings.Contains(text, "{"+name+":") || strings.Contains(text, " "+name+":")
+	return hasValue && !slices.ContainsFunc(all, isNamesake)
 }

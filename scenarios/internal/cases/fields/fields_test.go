@@ -28,10 +28,10 @@ func TestOfListsOnlyTheUsersFields(t *testing.T) {
 
 func TestGained(t *testing.T) {
 	for _, tt := range []struct{ name, saved, now, want string }{
-		{"a field", "op op.A", "op op.A op.B", "B"},
-		{"a first field", "op", "op op.A", "A"},
-		{"a struct", "op", "op op.A op.A.B", "A"},
-		{"an inner field", "op op.A", "op op.A op.A.B", "A.B"},
+		{"a field", "op op.A", "op op.A op.B", "op.B"},
+		{"a first field", "op", "op op.A", "op.A"},
+		{"a struct", "op", "op op.A op.A.B", "op.A"},
+		{"an inner field", "op op.A", "op op.A op.A.B", "op.A.B"},
 		{"a field of one type", "put", "put put.Key", "put.Key"},
 		{"a new type", "put", "get get.Key put", ""},
 		{"a removed field", "op op.A", "op", ""},
@@ -41,6 +41,25 @@ func TestGained(t *testing.T) {
 			got := strings.Join(fields.Gained(strings.Fields(tt.saved), strings.Fields(tt.now)), " ")
 			if got != tt.want {
 				t.Errorf("got %q, want %q", got, tt.want)
+			}
+		})
+	}
+}
+
+func TestIsNamed(t *testing.T) {
+	for _, tt := range []struct {
+		name, all, text string
+		want            bool
+	}{
+		{"the first field", "op op.End", "{End:0}", true},
+		{"a later field", "op op.A op.End", "{A:1 End:0}", true},
+		{"a longer name", "op op.End op.FarEnd", "{FarEnd:1}", false},
+		{"a value", "op op.A op.End", "{A:End}", false},
+		{"a namesake", "op op.A op.A.End op.End", "{A:{End:1}}", false},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			if got := fields.IsNamed("op.End", strings.Fields(tt.all), tt.text); got != tt.want {
+				t.Errorf("got %v", got)
 			}
 		})
 	}

@@ -258,7 +258,8 @@ func (r *CaseResult) outcome(c *harness.Case) string {
 }
 
 // Accept makes the case expect the result that its run has now, and then checks it. The case of a failure whose run is
-// clean becomes a regression case. Accept does not write the file; see [harness.Case.Rewrite].
+// clean becomes a regression case. Accept does not write the file; see [harness.Case.Rewrite]. It returns an
+// error if the run is clean, but the stored operations do not name a field that their type has gained.
 //
 // If another simulator has saved the case, Accept only records today's run, and keeps the expected result and the
 // guard. It returns an error if the result has changed.

@@ -241,8 +241,9 @@ func (v *Review) Accept(ctx context.Context) (*CaseResult, error) {
 	}
 
 	failed := ExpectsViolation(c)
+	gained := ""
 	if c.Guard != nil || failed {
-		v.prepareSettings()
+		gained = v.prepareSettings()
 	}
 	if failed {
 		addMissingRecovery(c)
@@ -255,6 +256,10 @@ func (v *Review) Accept(ctx context.Context) (*CaseResult, error) {
 		c.Expect = harness.Clean
 		c.Guard = before.Guard
 		c.Places = before.Places
+	}
+	if gained != "" && !ExpectsViolation(c) { // its operations may do nothing, and then pass with any bug
+		*c = before
+		return nil, v.abort(ctx, fmt.Errorf("%s: not saved, since %s", v.saved.File, gained))
 	}
 	if failed && ExpectsViolation(c) {
 		v.Other = difference(&before, c.Settled)
@@ -278,12 +283,13 @@ func (v *Review) Accept(ctx context.Context) (*CaseResult, error) {
 	return r, nil
 }
 
-// prepareSettings completes the settings of a case that is about to be settled, and names the needs that it loses.
-func (v *Review) prepareSettings() {
+// prepareSettings completes the settings of a case that is about to be settled, and names the needs that it loses. It
+// returns the result of [harness.GainedFields], which settling would erase.
+func (v *Review) prepareSettings() (gained string) {
 	c := v.saved.Case
 	own, err := c.Run(harness.Options{})
 	if err != nil { // Settle reports it
-		return
+		return ""
 	}
 	if own.Digest != c.Digest {
 		completeSettings(c, own)
@@ -291,10 +297,7 @@ func (v *Review) prepareSettings() {
 	for _, name := range lostConstants(own) {
 		v.Dropped = append(v.Dropped, "the test no longer has "+name)
 	}
-	if gained := harness.GainedFields(c, own); gained != "" {
-		v.Dropped = append(v.Dropped, "its fields: "+gained+", which the stored ones may need; undo the fix to see "+
-			"whether the case still fails")
-	}
+	return harness.GainedFields(c, own)
 }
 
 // lostConstants names the settings with one value that the case of the run r notes, and that its test no longer has.

@@ -30,7 +30,7 @@ func (r *Result) Blindness(c *harness.Case) (lines []string) {
 			"; if the bug does not need it, "+SaveAgain)
 	}
 	if r.gained != "" {
-		lines = append(lines, r.gained+"; give the stored ones the values that the bug needs, and "+SaveAgain)
+		lines = append(lines, r.gained)
 	}
 
 	id := c.Guard.Violation

@@ -98,6 +98,46 @@ func TestSavingAPassingCaseGivesUpNoFault(t *testing.T) {
 	tryEntrances(t, p.hosted(), file)[2].expect(t, true, "weakened")
 }
 
+func TestSaveRefusesACaseUntilItNamesANewField(t *testing.T) {
+	edited := func(hasBug bool) *scenarios.Scenario {
+		p := origins["retry"].project(hasBug)
+		gainField(p)
+		return p.hosted()
+	}
+	for _, tt := range []struct {
+		name, pattern, replacement string
+		isRefused, catchesBug      bool
+	}{
+		{"no edit", "^$", "", true, false},
+		{"the first save after the fix", "(?m)^expect clean", "expect linearizability", true, false},
+		{"only the original run", `(?s)(-- original/workload --.*?\{)`, "${1}Adds:true ", true, false},
+		{"the value of the bug", `\{Amount:`, "{Adds:true Amount:", false, true},
+		{"zero", `\{Amount:`, "{Adds:false Amount:", false, false},
+		{"the line fields", "(?m)^fields .*", "$0 op.Adds", false, false},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			file := keep(t, savedCase(t, "retry"))
+			rewrite(t, file, tt.pattern, tt.replacement)
+			old := read(t, file)
+
+			t.Setenv("SCHISM_SAVE", "1")
+			r := observe(t, "Replay", func(tb scenarios.TB) { scenarios.Table{edited(false)}.Replay(tb, file) })
+			t.Setenv("SCHISM_SAVE", "")
+			if tt.isRefused {
+				r.expect(t, true, `not saved, since .* the field op.Adds; write "Adds:VALUE"`)
+			} else {
+				r.expect(t, false, "^$")
+			}
+			if isUntouched := read(t, file) == old; isUntouched != tt.isRefused {
+				t.Errorf("the file is untouched: %v", isUntouched)
+			}
+			if tt.catchesBug {
+				hunt(t, edited(true)).expect(t, true, "is back")
+			}
+		})
+	}
+}
+
 func TestStrictHuntFailsAWeakenedCaseButNoChangedRun(t *testing.T) {
 	t.Setenv("SCHISM_STRICT", "")
 	file := keep(t, savedCase(t, "setting"))

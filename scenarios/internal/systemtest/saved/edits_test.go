@@ -174,14 +174,8 @@ var edits = []edit{
 	{name: "a property is added", origin: "loss", change: func(p *project) { p.properties = []string{"no-loss"} }},
 	{name: "a property is renamed", origin: "property", fields: "Scenario.Name", mend: []string{"no-loss", "keeps"},
 		change: func(p *project) { p.properties = []string{"keeps"} }},
-	{name: "an operation gains a field", origin: "retry", fields: "App.New App.Op", change: func(p *project) {
-		type op struct {
-			Adds   bool
-			Amount int
-		}
-		amount := func(o op) int { return o.Amount * int(sim.Bit(o.Adds)) }
-		useApp(p, tallyOf(p, func(n int) op { return op{n > 2, n} }, amount))
-	}},
+	{name: "an operation gains a field", origin: "retry", fields: "App.New App.Op", change: gainField,
+		mend: []string{`\{Amount:`, "{Adds:true Amount:"}},
 	{name: "operations are described anew", origin: "retry", fields: "App.Generator App.ReadOnly App.Parse",
 		change: func(p *project) {
 			app := additions(p)
@@ -197,6 +191,16 @@ var edits = []edit{
 }
 
 var withoutChecks = []string{"(?m)^needs check .*\n", ""}
+
+// gainField gives the operations a field without which they do nothing.
+func gainField(p *project) {
+	type op struct {
+		Adds   bool
+		Amount int
+	}
+	amount := func(o op) int { return o.Amount * int(sim.Bit(o.Adds)) }
+	useApp(p, tallyOf(p, func(n int) op { return op{n > 2, n} }, amount))
+}
 
 func toThree(p *project) {
 	p.scenario.Servers = 3
