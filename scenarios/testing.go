@@ -107,7 +107,7 @@ const (
 // Hunt first replays the regression cases of s in testdata/cases, both in the package's directory and in the current
 // one. A new violation in their runs fails the test, unless it needs a fault that the system does not claim to survive.
 // So a system that is broken on purpose needs its own name, or Finds. If s has a property, its cases must pass as under
-// [Replay], and the original runs of the cases of other properties must satisfy it too.
+// [Replay]. The cases of other properties run without these, and their original runs must satisfy that of s too.
 //
 // Environment variables override the options:
 //

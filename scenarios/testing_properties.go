@@ -11,8 +11,8 @@ import (
 	"schism/scenarios/internal/failure/unclaimed"
 )
 
-// This file gives a test with a property the other regression cases of its scenario. The name of a case includes its
-// property, so the test would otherwise lose its cases whenever a property is added or renamed.
+// This file gives a test the regression cases of its scenario that have other properties. The name of a case includes
+// its property, so the test would otherwise lose its cases whenever a property is added, renamed or removed.
 
 // withoutProperty returns the name of a scenario without the IDs of its properties.
 func withoutProperty(name string) string {
@@ -31,7 +31,7 @@ func caseFor(file string, s *Scenario) (c *Case, formerName string, err error) {
 		switch {
 		case name == s.Name:
 			return s, nil
-		case !harness.HasProperty(s) || withoutProperty(name) != withoutProperty(s.Name):
+		case withoutProperty(name) != withoutProperty(s.Name):
 			return nil, errOtherScenario
 		}
 		if part := harness.WithPropertiesOf(s, name); part.Name == name {
@@ -44,6 +44,14 @@ func caseFor(file string, s *Scenario) (c *Case, formerName string, err error) {
 		return nil, "", fmt.Errorf("the case is of %s: %w", name, errOtherScenario)
 	}
 	return c, formerName, err
+}
+
+// withCommonProperties returns a copy of a case for which caseFor has returned formerName. It has only the properties
+// that both the case and the test have, so each violation in its runs counts.
+func withCommonProperties(k *CorpusCase, formerName string) *CorpusCase {
+	c := *k.Case
+	c.Scenario = harness.WithPropertiesOf(c.Scenario, formerName)
+	return &CorpusCase{File: k.File, Case: &c}
 }
 
 // failureUnderProperty runs the case of another property, for which caseFor has returned formerName. It returns the
@@ -71,11 +79,4 @@ const afterRename = "if you have renamed that property, replace its ID throughou
 func (h *testHunt) hasFaultsOf(c *Case, s *Scenario) bool {
 	saved, own := harness.ChangesOf(c.Scenario), harness.ChangesOf(s)
 	return h.s != nil && fmt.Sprint(saved.Flags()) == fmt.Sprint(own.Flags())
-}
-
-// warnOfOtherTest warns that the case in a file, which was saved for the scenario name, has failed in a test of s that
-// need not pass it.
-func warnOfOtherTest(file, name string, s *Scenario, advice string) {
-	warnOfCase(file, "is of "+name+", and fails under "+s.Name+
-		", whose test may have other servers, faults or settings; "+advice)
 }

@@ -85,8 +85,6 @@ func (h *testHunt) guardFile(file string, s *Scenario) (failure string) {
 	}
 	strict, wrongValue := testconfig.Switch("SCHISM_STRICT")
 	switch {
-	case outcome == corpus.Regressed && c.Scenario.Name != s.Name && h.s != nil && !h.hasFaultsOf(c, s):
-		warnOfOtherTest(file, c.Scenario.Name, s, "if that is no other mode of the system, its bug is back")
 	case outcome == corpus.Regressed:
 		return text
 	case effect == corpus.Pass:
@@ -103,18 +101,16 @@ func (h *testHunt) guardFile(file string, s *Scenario) (failure string) {
 // underProperty is guardFile for the case of another property; see [caseFor].
 func (h *testHunt) underProperty(k *CorpusCase, formerName string, s *Scenario) (failure string) {
 	run := flightOfCase(h.test, k)
-	inflight.Do(run, func() { failure = failureUnderProperty(k, formerName, run.Command) })
-	_, isTested := scenarioNames.Load(formerName)
-	switch {
-	case failure != "" && h.hasFaultsOf(k.Case, s):
-		return failure
-	case failure != "":
-		warnOfOtherTest(k.File, formerName, s, afterRename)
-	case !isTested:
-		warnOfCase(k.File, "is of "+formerName+", which no test has had so far, so it has run without its variants; "+
-			afterRename)
-	}
-	return ""
+	inflight.Do(run, func() {
+		outcome, text := h.guardCase(withCommonProperties(k, formerName), run.Command)
+		switch {
+		case outcome == corpus.Regressed:
+			failure = text
+		case harness.HasProperty(s) && h.hasFaultsOf(k.Case, s):
+			failure = failureUnderProperty(k, formerName, run.Command)
+		}
+	})
+	return failure
 }
 
 // guardCase checks the case, and returns its outcome with a message. The command replay repeats the check.

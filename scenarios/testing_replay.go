@@ -27,8 +27,8 @@ import (
 // another simulator has saved a case, only its result counts.
 //
 // In a directory, Replay leaves out the cases of properties that the table lacks, with a warning; with SCHISM_STRICT=1
-// they fail the test. The [Hunt] with such a property replays its own regression cases. If the table has another
-// property of the scenario, the original run of such a case must satisfy it. Replay also leaves out the cases in
+// they fail the test. The [Hunt] with such a property replays its own regression cases. Such a case must still pass
+// schism's own checks, and its original run the other properties of its scenario. Replay also leaves out the cases in
 // subdirectories, and those with another extension. They too get a warning, and fail the test with SCHISM_STRICT=1,
 // unless it replays them by a further call.
 func Replay(t TB, file string) {
@@ -94,7 +94,8 @@ func skipCase(t TB, file, reason string) {
 	}
 }
 
-// replayUnderProperties runs the case of a missing property under those that the table has for its scenario.
+// replayUnderProperties runs the case of a missing property without it, and under those that the table has for its
+// scenario.
 func replayUnderProperties(t TB, file string, table Table) {
 	t.Helper()
 	for _, s := range table {

@@ -215,14 +215,14 @@ func TestOtherPropertyJudgesOnlyTheOriginalRun(t *testing.T) {
 
 	hunt(t, p.hosted().WithProperty("busy", atLeast(8))).expect(t, false, "^$")
 	rewrite(t, file, "no-loss", "retired")
-	hunt(t, p.hosted().WithProperty("busy", atLeast(8))).expect(t, false, "which no test has had so far")
+	hunt(t, p.hosted().WithProperty("busy", atLeast(8))).expect(t, false, "^$")
 	hunt(t, p.hosted().WithProperty("busy", atLeast(1000))).expect(t, true, "busy in the original run")
 	calm := p.hosted().WithFaults("1s heal").WithProperty("busy", atLeast(1000))
-	hunt(t, calm).expect(t, false, "whose test may have other servers, faults or settings")
+	hunt(t, calm).expect(t, false, "^.*fails with seed 1: busy; saving it\n$")
 
 	keep(t, read(t, file))
 	inSteps := func(scenarios.TB) { steps.Start(t, p.hosted().WithProperty("calm", isCalm)) }
-	observe(t, "steps", inSteps).expect(t, false, "whose test may have other servers, faults or settings")
+	observe(t, "steps", inSteps).expect(t, false, "^$")
 }
 
 func isCalm(r *scenarios.Report) error {
@@ -232,11 +232,26 @@ func isCalm(r *scenarios.Report) error {
 	return nil
 }
 
-func TestModeWithAPropertyNeedNotSurviveOtherFaults(t *testing.T) {
-	keep(t, savedCase(t, "loss"))
-	fast := cellProject("unsynced").hosted().WithProperty("no-loss", keepsWrites)
-	hunt(t, fast.WithFaults("1s heal")).expect(t, false, "whose test may have other servers, faults or settings")
-	hunt(t, fast).expect(t, true, "is back")
+func TestNoPropertyExcusesAViolationOfAnOwnCheck(t *testing.T) {
+	for _, tt := range []struct{ name, saved, tested string }{
+		{"added", "", "new"},
+		{"renamed", "+old", "new"},
+		{"removed", "+old", ""},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			file := keep(t, savedCase(t, "loss"))
+			rewrite(t, file, "(?m)^scenario .*", "${0}"+tt.saved)
+			for bug, want := range map[string]string{"": "^$|skips", "unsynced": "linearizability is back"} {
+				s := cellProject(bug).hosted().WithFaults("1s heal")
+				if tt.tested != "" {
+					s = s.WithProperty(tt.tested, func(*scenarios.Report) error { return nil })
+				}
+				replay := func(tb scenarios.TB) { scenarios.Table{s}.Replay(tb, scenarios.CasesDir) }
+				hunt(t, s).expect(t, bug != "", want)
+				observe(t, "Replay", replay).expect(t, bug != "", want)
+			}
+		})
+	}
 }
 
 func TestSavingWithFewerServersKeepsAnUnclaimedFault(t *testing.T) {
