@@ -104,10 +104,10 @@ const (
 // Runs that prove nothing fail the test; see the method Vacuous of [Tally]. Runs that match s.Known do not. Hunt logs
 // them, the figures of the hunt, and what was not tested.
 //
-// Hunt first replays the regression cases of s in testdata/cases, both in the package's directory and in the current
-// one. A new violation in their runs fails the test, unless it needs a fault that the system does not claim to survive.
-// So a system that is broken on purpose needs its own name, or Finds. If s has a property, its cases must pass as under
-// [Replay]. The cases of other properties run without these, and their original runs must satisfy that of s too.
+// Hunt first replays the cases of s in and below testdata/cases, both in the package's directory and in the current
+// one. The test fails unless each of them is checked and fine, so also for one that is weakened, stale, unreadable or
+// still open. A system that is broken on purpose, or that claims less, therefore needs its own name. The cases of other
+// properties run without these, and their original runs must satisfy the property of s too.
 //
 // Environment variables override the options:
 //
@@ -118,7 +118,7 @@ const (
 //	SCHISM_TIME       the longest real time, such as 10m
 //	SCHISM_ARTIFACTS  the directory for cases
 //	SCHISM_CASE       the file of a case, which is replayed instead
-//	SCHISM_STRICT     1 fails a weakened regression case
+//	SCHISM_STRICT     1 insists on the digest of the regression case in SCHISM_CASE
 //	SCHISM_SAVE       1 saves a replayed case again, with the result that it has now
 //	SCHISM_GUARDS     with SCHISM_SAVE, the violation against which the case in SCHISM_CASE guards from now on
 //	SCHISM_HANG       the real time after which a run that is stuck in one event is aborted; 30s by default
@@ -171,7 +171,6 @@ func HuntEach(t *testing.T, table []*Scenario, options ...Option) {
 	t.Helper()
 	config := testconfig.Config{Package: testconfig.CallingPackage()}
 	total := &tableHunt{saved: make(map[string]*ResultFailure)}
-	warnOfLeftOut(table)
 	var hunted []*Scenario
 	progress := tableProgress{w: os.Stderr, test: t.Name(), scenarios: len(table), start: time.Now()}
 	for i, s := range usual.HeaviestProgramsFirst(table) {

@@ -2,6 +2,7 @@ package scenarios
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"schism/checker"
@@ -52,6 +53,13 @@ func withCommonProperties(k *CorpusCase, formerName string) *CorpusCase {
 	c := *k.Case
 	c.Scenario = harness.WithPropertiesOf(c.Scenario, formerName)
 	return &CorpusCase{File: k.File, Case: &c}
+}
+
+// needsOtherProperty reports whether a case for which caseFor has returned formerName guards against a property that
+// the test lacks.
+func needsOtherProperty(c *Case, formerName string) bool {
+	isIn := func(name string) bool { return slices.Contains(strings.Split(name, "+")[1:], c.Guard.Violation) }
+	return isIn(formerName) && !isIn(c.Scenario.Name)
 }
 
 // failureUnderProperty runs the case of another property, for which caseFor has returned formerName. It returns the

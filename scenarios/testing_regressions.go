@@ -4,7 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
+	"io/fs"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -28,12 +29,10 @@ func (h *testHunt) guardCases(table ...*Scenario) {
 		return
 	}
 
-	files := guardedFiles()
-	h.warnOfStrays(files, table)
 	failures := ""
 	for _, s := range table {
-		for _, file := range files {
-			failures += h.guardFile(file, s)
+		for _, dir := range caseDirs() {
+			failures += h.guardDir(dir, s)
 		}
 	}
 
@@ -50,8 +49,36 @@ func (h *testHunt) guardCases(table ...*Scenario) {
 	}
 }
 
-// guardFile checks the case in a file, unless it belongs to another scenario than s. It returns the message with which
-// the test must fail, or "".
+// guardDir checks the cases of s in and below dir. It returns the message with which the test must fail, or "".
+func (h *testHunt) guardDir(dir string, s *Scenario) (failures string) {
+	h.t.Helper()
+	isOfScenario := func(name string) bool { return withoutProperty(name) == withoutProperty(s.Name) }
+	mayBeOwn := func(file string) bool { // a damaged file that names no scenario may be of any
+		names := scenariosOfFile(file)
+		return names == nil || slices.ContainsFunc(names, isOfScenario)
+	}
+
+	files, misnamed, err := casesIn(dir, isOfScenario)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) { // without the directory, nothing was saved
+		return notChecked(dir, err.Error())
+	}
+	for _, m := range misnamed {
+		if mayBeOwn(m.File) {
+			failures += notChecked(m.File, m.Reason)
+		}
+	}
+	for _, file := range files {
+		if mayBeOwn(file) {
+			failures += h.guardFile(file, s)
+		}
+	}
+	return failures
+}
+
+// notChecked returns the message about a case that shows neither a violation nor its absence.
+func notChecked(file, reason string) string { return "\n" + file + " is not checked: " + reason }
+
+// guardFile is guardDir for one file.
 func (h *testHunt) guardFile(file string, s *Scenario) (failure string) {
 	h.t.Helper()
 	c, formerName, err := caseFor(file, s)
@@ -59,43 +86,23 @@ func (h *testHunt) guardFile(file string, s *Scenario) (failure string) {
 	switch {
 	case errors.Is(err, errOtherScenario):
 		return ""
+	case err != nil:
+		return notChecked(file, strings.TrimPrefix(err.Error(), file+": ")+"; correct the file, or delete it")
 	case formerName != "":
 		return h.underProperty(k, formerName, s)
 	}
 
-	// Replay and ci skip the regression cases of a property, so its hunt takes their place.
-	isOfProperty := h.s != nil && harness.HasProperty(s) && scenarioOfFile(file) == s.Name
-	isOnlyJudge := isOfProperty && (err != nil || c.Regression())
-	if save, _ := testconfig.Switch("SCHISM_SAVE"); save && isOnlyJudge && err == nil {
-		err = saveAgain(k)
+	// The table of Replay and save may lack a property, so its hunt saves its regression cases.
+	isOfProperty := h.s != nil && harness.HasProperty(s) && c.Scenario.Name == s.Name
+	if save, _ := testconfig.Switch("SCHISM_SAVE"); save && isOfProperty && c.Regression() {
+		if err := saveAgain(k); err != nil {
+			return "\n" + err.Error()
+		}
 	}
 
-	outcome := corpus.Unusable
-	var text string
-	if err != nil {
-		text = "is not replayed: " + strings.TrimPrefix(err.Error(), file+": ")
-	} else {
-		run := flightOfCase(h.test, k)
-		inflight.Do(run, func() { outcome, text = h.guardCase(k, run.Command) })
-	}
-
-	effect := corpus.EffectsOf(outcome).Guard
-	if isOnlyJudge {
-		effect = corpus.EffectsOf(outcome).Replay
-	}
-	strict, wrongValue := testconfig.Switch("SCHISM_STRICT")
-	switch {
-	case outcome == corpus.Regressed:
-		return text
-	case effect == corpus.Pass:
-	case outcome == corpus.Weakened && wrongValue != nil:
-		return "\n" + wrongValue.Error()
-	case outcome == corpus.Weakened && strict, effect != corpus.Warn:
-		return "\n" + file + " " + text
-	default:
-		warnOfCase(file, text)
-	}
-	return ""
+	run := flightOfCase(h.test, k)
+	inflight.Do(run, func() { _, failure = h.guardCase(k, run.Command) })
+	return failure
 }
 
 // underProperty is guardFile for the case of another property; see [caseFor].
@@ -106,6 +113,8 @@ func (h *testHunt) underProperty(k *CorpusCase, formerName string, s *Scenario) 
 		switch {
 		case outcome == corpus.Regressed:
 			failure = text
+		case text != "" && !needsOtherProperty(k.Case, formerName): // else only its own test can check it
+			failure = text + "\nthe case is of " + formerName + "; " + afterRename
 		case harness.HasProperty(s) && h.hasFaultsOf(k.Case, s):
 			failure = failureUnderProperty(k, formerName, run.Command)
 		}
@@ -113,20 +122,18 @@ func (h *testHunt) underProperty(k *CorpusCase, formerName string, s *Scenario) 
 	return failure
 }
 
-// guardCase checks the case, and returns its outcome with a message. The command replay repeats the check.
+// guardCase checks the case, and returns its outcome, and the message with which the test must fail or "". The command
+// replay repeats the check.
 func (h *testHunt) guardCase(k *CorpusCase, replay string) (corpus.Outcome, string) {
 	c := k.Case
-	if corpus.ExpectsViolation(c) && k.Open() { // no result of its run could fail the test
-		return corpus.NoVerdict, "is open: it expects " + c.Expect +
-			", and guards nothing until it is saved after the fix\nreplay   " + replay
-	}
 
 	// A review fits only regression cases. Any other passing case keeps its faults only in the system that saved it.
 	fitted, removed := unclaimed.Fit(c)
 	if removed != nil && c.Expect == harness.Clean && !c.Regression() && !repeats(c) {
 		if own, err := fitted.Run(Options{}); err == nil && own.ID() == harness.Clean {
-			return corpus.NoVerdict, "does not repeat its saved run, and passes without " + removed[0] +
-				", which this system does not claim to survive\nreplay   " + replay
+			return corpus.NoVerdict, notChecked(k.File, "it does not repeat its saved run, and passes without "+
+				removed[0]+", which this system does not claim to survive; give this system a name of its own, or "+
+				"delete that fault from the case\nreplay   "+replay)
 		}
 		k.Case = fitted
 	}
@@ -166,37 +173,22 @@ func (h *testHunt) reviewCase(k *CorpusCase, replay string) (corpus.Outcome, str
 
 	review := k.Review()
 	corpus.SetShared(review)
+	review.Concludes = true
 	r, err := review.Check(ctx)
-	hint := "\nreplay   " + replay
 	switch {
+	case err != nil && ctx.Err() != nil:
+		return review.Outcome, notChecked(k.File, "half of the test's remaining time has passed; raise -timeout")
 	case err != nil:
-		return review.Outcome, "has no verdict: " + err.Error() + hint
+		return review.Outcome, notChecked(k.File, strings.TrimPrefix(err.Error(), k.File+": ")+"\nreplay   "+replay)
+	case review.Effects().Guard == corpus.Pass:
+		logPass(h.t, review, r)
+		return review.Outcome, ""
 	case review.Outcome == corpus.Regressed:
 		run := fmt.Sprint(corpus.Absolute(k.File), r.Report.ID(), r.Report.Digest)
 		if test, _ := reportedIn.LoadOrStore(run, h.t.Name()); test != h.t.Name() {
 			return review.Outcome, fmt.Sprintf("\n%s fails, as reported in %s", k.File, test)
 		}
 		return review.Outcome, reportOfCase(k, r, replay, twoSystems)
-	case review.Outcome == corpus.Passed && corpus.WarningOf(r) != "":
-		warnOfCase(k.File, "passes, but "+corpus.WarningOf(r)+hint)
-	case review.Outcome == corpus.Passed:
-		for _, caveat := range corpus.CaveatsOf(r) {
-			logf(h.t, "%s passes, but %s", k.File, caveat)
-		}
-		if remark := corpus.SimulatorRemarkOf(r); remark != "" {
-			logf(h.t, "%s passes; %s", k.File, remark)
-		}
 	}
-	return review.Outcome, "does not pass: " + r.Summary(k.Case) + hint
-}
-
-// caseWarnings has a key for each printed warning.
-var caseWarnings sync.Map
-
-// warnOfCase prints a warning once, on standard error: the log of a passing test is hidden without -v.
-func warnOfCase(file, message string) {
-	reason, _, _ := strings.Cut(message, "\n") // the command differs from test to test
-	if _, isPrinted := caseWarnings.LoadOrStore(corpus.Absolute(file)+reason, true); !isPrinted {
-		fmt.Fprint(os.Stderr, printable.Log("schism: warning: "+file+" "+message+"\n"))
-	}
+	return review.Outcome, "\n" + strings.TrimPrefix(failureOfReview(review, r, replay), "\n")
 }

@@ -7,14 +7,13 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-	"sync"
 	"testing"
 
 	"schism/scenarios/harness"
 	"schism/scenarios/inflight"
 	"schism/scenarios/internal/cases/brief"
-	"schism/scenarios/internal/cases/casefiles"
 	"schism/scenarios/internal/failure/corpus"
+	"schism/scenarios/internal/failure/regression"
 	"schism/scenarios/internal/hunt/testconfig"
 	"schism/scenarios/internal/process/checkout"
 	"schism/scenarios/wholefile"
@@ -22,15 +21,12 @@ import (
 )
 
 // Replay checks the case in a file, or each case in a directory, with the method Check of [CorpusCase]. The scenarios
-// must be in [All]; use [Table.Replay] for your own. The test fails if a run is not valid, or if a case is stale. A
-// weakened regression case is reported, and fails only with SCHISM_STRICT=1, which also insists on its digest. If
+// must be in [All]; use [Table.Replay] for your own. The test fails if a run is not valid, or if a case is not checked,
+// such as one that is stale, weakened or misnamed. SCHISM_STRICT=1 also insists on the digest of a regression case. If
 // another simulator has saved a case, only its result counts.
 //
-// In a directory, Replay leaves out the cases of properties that the table lacks, with a warning; with SCHISM_STRICT=1
-// they fail the test. The [Hunt] with such a property replays its own regression cases. Such a case must still pass
-// schism's own checks, and its original run the other properties of its scenario. Replay also leaves out the cases in
-// subdirectories, and those with another extension. They too get a warning, and fail the test with SCHISM_STRICT=1,
-// unless it replays them by a further call.
+// In subdirectories, Replay checks the cases of the table's scenarios, and ignores all others. In the directory itself,
+// a regression case runs without a property that the table lacks, and is not checked if it guards against that one.
 func Replay(t TB, file string) {
 	t.Helper()
 	replayPath(t, file, All)
@@ -43,69 +39,62 @@ func replayPath(t TB, path string, table Table) {
 		replayFile(t, path, table)
 		return
 	}
-	files, err := CaseFiles(path)
+	files, misnamed, err := CasesOf(table, path)
 	if err != nil {
 		t.Fatalf("%v", err)
 	}
-	for _, skipped := range casefiles.ListSkipped(path) {
-		skipCase(t, skipped.File, skipped.Reason)
+	for _, m := range misnamed {
+		t.Errorf("%s", printable.Log(notChecked(m.File, m.Reason)))
 	}
 	if len(files) == 0 {
 		t.Fatalf("there is no case in %s", path)
 	}
 
-	strict, _ := testconfig.Switch("SCHISM_STRICT") // replayCase reports a wrong value
 	for _, file := range files {
-		if _, err := corpus.ReadCase(file, table.findWithProperty); missingProperty(err) != "" && !strict {
-			replayUnderProperties(t, file, table)
-			skipCase(t, file, "only the test with the property "+missingProperty(err)+" can replay it; "+afterRename)
-			continue
+		replay := func(t TB) {
+			t.Helper()
+			if _, err := corpus.ReadCase(file, table.findWithProperty); missingProperty(err) != "" {
+				replayUnderProperties(t, file, table, err)
+			} else {
+				replayFile(t, file, table)
+			}
 		}
 		if parent, ok := t.(*testing.T); ok {
-			parent.Run(filepath.Base(file), func(t *testing.T) { t.Helper(); replayFile(t, file, table) })
+			name, _ := filepath.Rel(path, file) // the file is below path
+			parent.Run(filepath.ToSlash(name), func(t *testing.T) { t.Helper(); replay(t) })
 		} else {
-			replayFile(t, file, table)
+			replay(t)
 		}
-	}
-}
-
-// replayedFiles has a key for the absolute path of each file that [Replay] has checked.
-var replayedFiles sync.Map
-
-// skipCase warns that Replay leaves out a file. With SCHISM_STRICT=1, the test fails unless it gets to that file later.
-func skipCase(t TB, file, reason string) {
-	t.Helper()
-	fmt.Fprint(os.Stderr, printable.Log(fmt.Sprintf("schism: %s skips %s: %s\n", t.Name(), file, reason)))
-	if strict, _ := testconfig.Switch("SCHISM_STRICT"); !strict {
-		return
-	}
-
-	path := corpus.Absolute(file)
-	insist := func() {
-		t.Helper()
-		if _, isReplayed := replayedFiles.Load(path); !isReplayed {
-			t.Errorf("%s", printable.Log(file+" is not replayed, although SCHISM_STRICT is set: "+reason))
-		}
-	}
-	if later, canWait := t.(CleanupTB); canWait {
-		later.Cleanup(insist)
-	} else {
-		insist()
 	}
 }
 
 // replayUnderProperties runs the case of a missing property without it, and under those that the table has for its
-// scenario.
-func replayUnderProperties(t TB, file string, table Table) {
+// scenario. missing is the error of reading the case.
+func replayUnderProperties(t TB, file string, table Table, missing error) {
 	t.Helper()
+	isChecked := false
 	for _, s := range table {
-		if c, formerName, err := caseFor(file, s); err == nil && formerName != "" {
-			h := &testHunt{t: t, s: s, test: watchTest(t, testconfig.CallingPackage())}
-			if failure := h.underProperty(&CorpusCase{File: file, Case: c}, formerName, s); failure != "" {
-				t.Errorf("%s", printable.Log(failure))
-			}
+		c, formerName, err := caseFor(file, s)
+		if err != nil || formerName == "" {
+			continue
 		}
+		h := &testHunt{t: t, s: s, test: watchTest(t, testconfig.CallingPackage())}
+		if failure := h.underProperty(&CorpusCase{File: file, Case: c}, formerName, s); failure != "" {
+			t.Fatalf("%s", printable.Log(failure))
+		}
+		isChecked = isChecked || !needsOtherProperty(c, formerName)
 	}
+
+	if !isChecked {
+		t.Fatalf("%s", printable.Log(notChecked(file, OnlyWithProperty(missingProperty(missing))+"; "+afterRename)))
+	}
+}
+
+// OnlyWithProperty returns the reason why a table without the given property cannot check a case, and the edits that
+// end this. It is exported for schism's own packages only.
+func OnlyWithProperty(id string) string {
+	return "only the Go test with the property " + id + " can replay it; add the result of WithProperty to your " +
+		"table, or move the case into a subfolder"
 }
 
 // flightOfCase returns the run of a case in a test, for the watcher.
@@ -122,7 +111,6 @@ type skipper interface{ Skipf(string, ...any) }
 // replayFile checks the case in one file.
 func replayFile(t TB, file string, table Table) {
 	t.Helper()
-	replayedFiles.Store(corpus.Absolute(file), true)
 	c, err := corpus.ReadCase(file, table.findWithProperty)
 	replayCase(t, &CorpusCase{File: file, Case: c}, err)
 }
@@ -142,7 +130,7 @@ func replayCase(t TB, k *CorpusCase, err error) {
 			err = saveAgain(k)
 		}
 		if err == nil {
-			failure, err = testFailure(k, strict, run.Command)
+			failure, err = testFailure(t, k, strict, run.Command)
 		}
 	})
 	if err != nil {
@@ -191,14 +179,14 @@ func saveAgain(k *CorpusCase) error {
 	return wholefile.Replace(k.File, k.Case.Rewrite(old))
 }
 
-// warn prints a message about the case on standard error, since the log of a passing test is hidden without -v.
+// warn prints a message of saveAgain on standard error, since the log of a passing test is hidden without -v.
 func warn(k *CorpusCase, message string) {
 	fmt.Fprint(os.Stderr, printable.Log("schism: "+k.File+" "+message+"\n"))
 }
 
 // testFailure checks the case, and returns the message with which its test fails, "" if it passes. The command replay
 // repeats that check.
-func testFailure(k *CorpusCase, strict bool, replay string) (string, error) {
+func testFailure(t TB, k *CorpusCase, strict bool, replay string) (string, error) {
 	review := k.Review()
 	review.Strict = strict
 	review.Concludes = true
@@ -206,39 +194,55 @@ func testFailure(k *CorpusCase, strict bool, replay string) (string, error) {
 	if err != nil {
 		return "", err
 	}
+	if review.Effects().Replay != corpus.Pass {
+		return failureOfReview(review, r, replay), nil
+	}
+	logPass(t, review, r)
+	return "", nil
+}
+
+// logPass logs the limits of the pass of a case, whose result is r.
+func logPass(t TB, review *corpus.Review, r *CaseResult) {
+	k := corpus.ReviewedCase(review)
+	if k.Case.Regression() && review.Remark() != "" {
+		logf(t, "%s passes, but %s", k.File, review.Remark())
+	}
+	for _, caveat := range corpus.CaveatsOf(r) {
+		logf(t, "%s passes, but %s", k.File, caveat)
+	}
+	if remark := corpus.SimulatorRemarkOf(r); remark != "" {
+		logf(t, "%s passes; %s", k.File, remark)
+	}
+}
+
+// failureOfReview returns the message about a case that has not passed, and whose result is r.
+func failureOfReview(review *corpus.Review, r *CaseResult, replay string) string {
+	k := corpus.ReviewedCase(review)
 	c := k.Case
 	save := "SCHISM_SAVE=1 " + replay
 	mismatches := strings.Join(append(r.Mismatches, r.Weaknesses...), "\n  ")
 	switch effect := review.Effects().Replay; {
-	case effect == corpus.Pass:
-		if c.Regression() && review.Remark() != "" {
-			warn(k, "passes, but "+review.Remark())
+	case review.Outcome == corpus.Weakened:
+		text := "weakened: " + strings.Join(r.Weaknesses, "\n  ") + corpus.MovedLinesSuffix(c) + "\nreplay   " + replay
+		if strings.Contains(text, regression.SaveAgain) { // the subcommand may not know the scenario
+			text += "\nsave     " + save
 		}
-		for _, caveat := range corpus.CaveatsOf(r) {
-			warn(k, "passes, but "+caveat)
-		}
-		if remark := corpus.SimulatorRemarkOf(r); remark != "" {
-			warn(k, "passes; "+remark)
-		}
-		return "", nil
-	case effect == corpus.Warn:
-		warn(k, "is weakened:\n  "+strings.Join(r.Weaknesses, "\n  ")+corpus.MovedLinesSuffix(c))
-		return "", nil
+		return notChecked(k.File, text)
 	case review.HasVanished:
 		return fmt.Sprintf("%s: %s\nIf you have fixed the bug, keep the case as a regression test.\n"+
-			"save     SCHISM_GUARDS=%s %s", k.File, review.Conclusion, checkout.ShellWord(c.Expect), save), nil
+			"save     SCHISM_GUARDS=%s %s", k.File, review.Conclusion, checkout.ShellWord(c.Expect), save)
 	case review.Conclusion != "" && len(r.Report.Violations) == 0 && effect != corpus.Outdated:
-		return k.File + ": " + review.Conclusion, nil
+		return k.File + ": " + review.Conclusion
 	case review.IsFixed:
 		return fmt.Sprintf("%s is stale:\n  %s\n%s\nTo keep the case as a regression test, save it again.\n"+
 			"save     %s\nA half fix can pass this case, so then run your hunts or ci again.", k.File, mismatches,
-			review.Conclusion, save), nil
+			review.Conclusion, save)
 	case effect == corpus.Outdated && review.Conclusion != "":
-		return fmt.Sprintf("%s is stale:\n  %s\nsave     %s\n%s", k.File, mismatches, save, review.Conclusion), nil
+		return fmt.Sprintf("%s is stale:\n  %s\nsave     %s\n%s", k.File, mismatches, save, review.Conclusion)
 	case effect == corpus.Outdated:
-		return fmt.Sprintf("%s is stale:\n  %s\nsave     %s", k.File, mismatches, save), nil
+		return fmt.Sprintf("%s is stale:\n  %s\nsave     %s", k.File, mismatches, save)
 	}
-	return reportOfCase(k, r, replay, ""), nil
+	return reportOfCase(k, r, replay, "")
 }
 
 // reportOfCase returns the message about a run of k that is not valid. The lines of notice precede its last one.

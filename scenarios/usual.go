@@ -42,11 +42,7 @@ import (
 // need more servers than y has. The scenarios have five servers, or the numbers in y.Sizes; small has three if the
 // system allows that. They have four or five clients, or none if y describes none.
 func Usual(name string, y System) []*Scenario {
-	table := usual.Usual(name, withSeats(y))
-	for _, s := range table {
-		noteName(s)
-	}
-	return table
+	return usual.Usual(name, withSeats(y))
 }
 
 // DamagedFiles returns the scenario "name/damaged-files" for a system that promises to detect damage to its files, by
@@ -60,7 +56,7 @@ func Usual(name string, y System) []*Scenario {
 // Even a careful server can fail this scenario, because a damaged record at the end of a log looks like a write that a
 // crash has interrupted. The server discards that record, and may thereby forget a vote that it had synced.
 func DamagedFiles(name string, y System, files ...string) *Scenario {
-	return noteName(usual.DamagedFiles(name, withSeats(y), files...))
+	return usual.DamagedFiles(name, withSeats(y), files...)
 }
 
 // LAN returns the network of most scenarios. Messages take 0.5 to 10 ms, a few up to 100 ms, and 1 % of them are
@@ -103,4 +99,4 @@ func Hosting(s Scenario, y System) *Scenario {
 }
 
 // hosting is Hosting for a scenario that takes the place of s.
-func hosting(s Scenario, y System) *Scenario { return noteName(usual.Hosting(s, withSeats(y))) }
+func hosting(s Scenario, y System) *Scenario { return usual.Hosting(s, withSeats(y)) }

@@ -43,6 +43,6 @@
 //
 // With SCHISM_SEED and SCHISM_ARTIFACTS, a test that passes saves its case too, and prints how to watch it.
 //
-// [Run] and [Check] also replay the regression cases of their scenario in testdata/cases. Only a bug that is back fails
-// the test.
+// [Run] and [Check] also replay the cases of their scenario in testdata/cases, and fail unless each is checked and
+// fine.
 package steps

@@ -85,7 +85,7 @@ func (c child) keepCase(text string) {
 	}
 }
 
-func TestOnlyABugThatIsBackFails(t *testing.T) {
+func TestOnlyACheckedCaseOfTheScenarioPasses(t *testing.T) {
 	c := newChild(t, func() {
 		s := registerOf(os.Getenv("BUG") != "", new(int))
 		scenarios.Usual("register", s.System) // for another test of the package
@@ -121,21 +121,32 @@ func TestOnlyABugThatIsBackFails(t *testing.T) {
 	c.keepCase(edit("\nseed ", "\nsetting removed on\nseed "))
 	expect(t, c.fails("BUG=1"), "is back")
 
-	for _, tt := range []struct{ name, text, want string }{
-		{"open", open, "is open: it expects linearizability"},
-		{"unreadable", "no case", "is not replayed"},
-		{"stale", edit("guards linearizability", "# none"), "does not pass|is not replayed"},
-		{"a renamed system", edit("scenario register/calm", "scenario cell/calm"), "kept.txtar is of cell/calm, which"},
-		{"a built-in system", edit("scenario register/calm", "scenario raft/kv/calm"), "^PASS"},
-		{"another scenario", edit("scenario register/calm", "scenario register/swarm"), "^PASS"},
+	for _, tt := range []struct {
+		name, text string
+		run        func(...string) string
+		want       string
+	}{
+		{"open", open, c.fails, "fails as saved"},
+		{"unreadable", "no case", c.fails, "is not checked"},
+		{"without its guard", edit("guards linearizability", "# none"), c.fails, "kept.txtar"},
+		{"a renamed system", edit("scenario register/calm", "scenario cell/calm"), c.passes, "^PASS"},
+		{"a built-in system", edit("scenario register/calm", "scenario raft/kv/calm"), c.passes, "^PASS"},
+		{"another scenario", edit("scenario register/calm", "scenario register/swarm"), c.passes, "^PASS"},
 	} {
+		t.Log(tt.name)
 		c.keepCase(tt.text)
-		output := c.passes("BUG=1")
-		expect(t, output, tt.want)
-		if strings.Count(output, "warning") > 1 {
-			t.Errorf("%s: want each warning once in\n%s", tt.name, output)
-		}
+		expect(t, tt.run("BUG=1"), tt.want)
 	}
+}
+
+func TestSavedFailurePassesOnlyIfItIsPlantedOrKnown(t *testing.T) {
+	c := newChild(t, func() { steps.Start(t, modeOf(os.Getenv("MODE"))) })
+	open, _ := casesOfTheRegister(t)
+	c.keepCase(open)
+	reject(t, c.passes("MODE=mutant"), "kept.txtar")
+	reject(t, c.passes("MODE=known"), "kept.txtar")
+	expect(t, c.fails("MODE=broken"), "fails as saved")
+	expect(t, c.fails("MODE=safe"), "no longer fails", "SCHISM_SAVE=1")
 }
 
 func TestOnlyCopiesOfWholeProgramsShareTheVariantsOfACase(t *testing.T) {
@@ -214,9 +225,9 @@ func TestEachSystemOfANameRunsItsCasesInAnyOrder(t *testing.T) {
 	}{
 		{"broken", c.fails, "(?s)give it a name of its.*is back"},
 		{"other-mutant", c.fails, "is back"},
-		{"volatile", c.passes, `weakened: it passes only without its fault "crash all", which the system no longer`},
-		{"mutant", c.passes, "weakened: Scenario.Finds hides linearizability"},
-		{"known", c.passes, "weakened: a known finding hides linearizability"},
+		{"volatile", c.fails, `weakened: it passes only without its fault "crash all", which the system no longer`},
+		{"mutant", c.fails, "weakened: Scenario.Finds hides linearizability"},
+		{"known", c.fails, "weakened: a known finding hides linearizability"},
 	} {
 		for _, order := range []string{"safe " + tt.mode, tt.mode + " safe"} {
 			output := tt.run("MODES=" + order)
@@ -265,14 +276,14 @@ func TestPassingCaseWithAnUnclaimedFaultIsNotCalledStale(t *testing.T) {
 	}
 	c.keepCase(string(saved.Text()))
 	reject(t, c.passes(), "schism:")
-	expect(t, c.passes("BUG=1"), "does not repeat its saved run, and passes without its fault")
+	expect(t, c.fails("BUG=1"), "does not repeat its saved run, and passes without its fault")
 }
 
-func TestCaseInASubdirectoryIsNamed(t *testing.T) {
+func TestCaseInASubdirectoryCounts(t *testing.T) {
 	c := newChild(t, func() { steps.Start(t, modeOf("broken")) })
 	_, regression := casesOfTheRegister(t)
 	child{t, filepath.Join(c.dir, scenarios.CasesDir)}.keepCase(regression)
-	expect(t, c.passes(), "kept.txtar is in a subdirectory")
+	expect(t, c.fails(), "is back")
 }
 
 func TestHuntOfAVariantTakesNoCaseFromSteps(t *testing.T) {
@@ -285,7 +296,7 @@ func TestHuntOfAVariantTakesNoCaseFromSteps(t *testing.T) {
 	expect(t, c.fails("SCHISM_SEED=5"), "is back", "the seed has run")
 }
 
-func TestHuntEachNamesTheCaseOfAScenarioThatItLacks(t *testing.T) {
+func TestHuntEachIgnoresTheCaseOfAScenarioThatItLacks(t *testing.T) {
 	c := newChild(t, func() {
 		y := registerOf(false, new(int)).System
 		y.Sizes = []int{1}
@@ -293,7 +304,7 @@ func TestHuntEachNamesTheCaseOfAScenarioThatItLacks(t *testing.T) {
 	})
 	_, regression := casesOfTheRegister(t)
 	c.keepCase(strings.Replace(regression, "scenario register/calm", "scenario register/swarm", 1))
-	expect(t, c.passes(), "kept.txtar is of register/swarm, which a HuntEach leaves out")
+	reject(t, c.passes(), "kept.txtar")
 }
 
 func TestCaseOfThePackageCountsInAnotherDirectory(t *testing.T) {

@@ -37,7 +37,7 @@ func (p *program) namesScenario(args []string) bool {
 
 // namedCases is caseFiles with a warning for each case that it leaves out, unless the arguments name that too.
 func (p *program) namedCases(c *cobra.Command, args []string) ([]string, error) {
-	all, err := caseFiles(args)
+	all, err := caseFiles(args, scenarios.CaseFiles)
 	if err != nil {
 		return nil, err
 	}
@@ -51,8 +51,8 @@ func (p *program) namedCases(c *cobra.Command, args []string) ([]string, error) 
 	return all, nil
 }
 
-// caseFiles returns the case files that the arguments name, directly or by their directory.
-func caseFiles(args []string) ([]string, error) {
+// caseFiles returns the case files that the arguments name, directly or by a directory, which list reads.
+func caseFiles(args []string, list func(dir string) ([]string, error)) ([]string, error) {
 	var all []string
 	for _, arg := range args {
 		if namesLink(arg) {
@@ -65,7 +65,7 @@ func caseFiles(args []string) ([]string, error) {
 			all = append(all, arg)
 			continue
 		}
-		files, err := scenarios.CaseFiles(arg)
+		files, err := list(arg)
 		if err != nil {
 			return nil, err
 		}
@@ -75,6 +75,21 @@ func caseFiles(args []string) ([]string, error) {
 		all = append(all, files...)
 	}
 	return all, nil
+}
+
+// casesOrThoseBelow returns the cases in dir, or else those in its subdirectories. They may be of a project, to which
+// only an unknown scenario forwards the call.
+func casesOrThoseBelow(dir string) ([]string, error) {
+	files, err := scenarios.CaseFiles(dir)
+	if len(files) > 0 {
+		return files, err
+	}
+	for _, below := range scenarios.SkippedCases(dir) {
+		if namesCase(below.File) {
+			files = append(files, below.File)
+		}
+	}
+	return files, err
 }
 
 // bySeverity lists the exit codes for one file, from the least to the most severe.

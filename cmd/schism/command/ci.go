@@ -32,8 +32,6 @@ type ciOptions struct {
 	details bool
 	// strict insists on the digests of regression cases.
 	strict bool
-	// requireCases is Result.RequiresCases.
-	requireCases bool
 	// requireMarks leaves a scenario without a verdict if no run reaches one of its marks.
 	requireMarks bool
 	// missing is the usual directory of the corpus if that does not exist and the flags name no other; else it is "".
@@ -61,8 +59,8 @@ func (p *program) newCI() *cobra.Command {
 			timeoutHelp +
 			"A saved case fails if its bug is still open or has come back. A scenario with a planted bug fails\n" +
 			"if 200 runs do not find that bug. If ci notices case files outside the default directory, it ends\n" +
-			"without a verdict; name the right directory with --corpus. The last line counts the cases that are\n" +
-			"weakened or skipped. They change the exit code only with --require-cases or --strict.\n\n" +
+			"without a verdict; name the right directory with --corpus. A chosen case that is weakened or cannot\n" +
+			"be replayed also leaves the call without a verdict.\n\n" +
 			"Exit code: 0 no failure, 130 interrupted, 1 a violation or a missed planted bug, 4 a stale case,\n" +
 			"3 no verdict. If several codes apply, ci returns the first one in this list.",
 		Example: p.example("ci --time 5m --junit junit.xml",
@@ -106,8 +104,8 @@ func (o *ciOptions) addFlags(c *cobra.Command) {
 	f.DurationVar(&o.shrink, "shrink-time", defaultShrinkTime, "end the search for a smaller case after this real time")
 	f.BoolVar(&o.details, "details", false, statisticsUsage)
 	f.BoolVar(&o.strict, "strict", false, strictUsage)
-	f.BoolVar(&o.requireCases, "require-cases", false,
-		"end without a verdict if a chosen case is weakened or cannot be replayed")
+	f.Bool("require-cases", false, "deprecated: this is the default")
+	f.Lookup("require-cases").Hidden = true
 	f.BoolVar(&o.requireMarks, "require-marks", false, requireMarksUsage)
 	f.IntVar(&o.workers, "workers", 0, "the number of runs at once; 0 is one for each processor")
 	f.StringVar(&o.artifacts, "artifacts", "schism-artifacts", "the `directory` for the cases of failures")
@@ -152,7 +150,6 @@ func (p *program) newGuard(patterns []string, o ciOptions) (*guard, error) {
 	}
 	g := &guard{program: p, ciOptions: o, patterns: patterns, seedless: o.perScenario == 0}
 	g.IsCI = true
-	g.RequiresCases = o.requireCases
 	var err error
 	if g.chosen, _, err = p.choose(patterns...); err != nil {
 		return nil, err

@@ -124,7 +124,7 @@ func TestCIConcludesOnItsEarlierFailures(t *testing.T) {
 		t.Errorf("want the failure in one shard:\n%s", shards)
 	}
 
-	s.expectEarlier(1, "", nextCI+" --strict --require-cases", 0,
+	s.expectEarlier(1, "", nextCI+" --strict", 0,
 		"no longer fails: .* save .*"+lostCase+".* -o .*cases/")
 	s.expect("", "save DIR/"+lostCase+" -o DIR/cases/", 0, "guards against")
 	s.expectEarlier(0, "", nextCI, 0, "1 passed")

@@ -119,7 +119,7 @@ func (p *program) goesToTest(c call) bool {
 	if c.verb == "list" {
 		_, err = p.search(c.operands)
 	} else if !c.takesPatterns && slices.ContainsFunc(c.operands, exists) {
-		files, _ := caseFiles(c.operands) // the subcommand reports a wrong operand
+		files, _ := caseFiles(c.operands, casesOrThoseBelow) // the subcommand reports a wrong operand
 		err = p.foreignCases(slices.DeleteFunc(files, isStream))
 	}
 	unknown, isUnknown := errors.AsType[*entrypoint.UnknownScenario](err)

@@ -31,7 +31,7 @@ func TestCaseNeedsTheCheckThatItsProgramCanWaive(t *testing.T) {
 	for i, b := range store.bugs {
 		s := newStory(t, store, i, "")
 		s.expect("", "replay DIR/cases", 0, "passed")
-		s.expect(b.name+" "+b.hiddenBy, "replay DIR/cases", 0, "weakened: .*"+b.hiddenBy)
+		s.expect(b.name+" "+b.hiddenBy, "replay DIR/cases", 3, "weakened: .*"+b.hiddenBy)
 		s.expect(b.name+" "+b.hiddenBy, "replay DIR/bug.txtar", 4, "no verdict: .*"+b.hiddenBy)
 	}
 }

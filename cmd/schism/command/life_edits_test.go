@@ -21,7 +21,7 @@ func TestSaveKeepsAFailingRegressionCase(t *testing.T) {
 
 func TestAdviceOnARemovedSettingWorks(t *testing.T) {
 	s := newStory(t, machineStore, 0, "")
-	const ci = "ci store/calm --require-cases" + storyFlags
+	const ci = "ci store/calm" + storyFlags
 	s.expect("modeless", ci, 3, `delete\s+that\s+line\s+"setting"`)
 	s.edit("cases/bug.txtar", "^setting mode fast\n", "")
 	s.expect("modeless", ci, 0, "1 passed")

@@ -8,7 +8,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -65,16 +64,17 @@ func (l *life) outcomeInGuard(c *savedCase) caseOutcome {
 	l.Logf("%v: %s: %s", l.now, entrance, output)
 	l.seen[entrance]++
 
-	isIntact := c.bugs != nil // without its line "expect", a case may as well be an open one
 	switch text := string(output); {
 	case strings.Contains(text, "\npanic: "):
 		l.Fatalf("the test binary has panicked")
+	case err == nil && strings.Contains(text, "alone.txtar"):
+		l.Fatalf("a passing test warns of its case")
+	case strings.Contains(text, "alone.txtar: no verdict"):
+		return caseHasNoVerdict
+	case strings.Contains(text, "is not checked: weakened") && !strings.Contains(text, "VIOLATION"):
+		return caseIsUntested
 	case err != nil:
 		return caseFails
-	case isIntact && regexp.MustCompile(`does not pass: (regression|violation)`).MatchString(text):
-		l.Fatalf("a test passes beside a case that has failed")
-	case strings.Contains(text, "alone.txtar"):
-		return caseIsUntested
 	}
 	return casePasses
 }

@@ -76,8 +76,8 @@ func TestCaseFollowsItsCaller(t *testing.T) {
 		s.expect(words, "replay DIR/cases", 1, "linearizability")
 	}
 	s.expect("new-caller new-outer-caller", "replay DIR/cases", 0, "passed")
-	s.expect("tears known-tears new-outer-caller", "replay DIR/cases", 0, "weakened: a known finding hides")
-	s.expect("other-caller", "replay DIR/cases", 0, "weakened: the stall in write .* called in store")
+	s.expect("tears known-tears new-outer-caller", "replay DIR/cases", 3, "weakened: a known finding hides")
+	s.expect("other-caller", "replay DIR/cases", 3, "weakened: the stall in write .* called in store")
 	s.expect("other-caller", "replay DIR/bug.txtar", 4, "missed its fault")
 
 	// Older cases do not record the caller.
@@ -90,12 +90,12 @@ func TestCaseNeedsItsBound(t *testing.T) {
 	const needs = "it needs the check Program.StopsWithin, which "
 	s.expect("hangs unbounded", "replay DIR/bug.txtar", 4, "no verdict: .*"+needs+"none")
 	s.expect("hangs unbounded", "save DIR/bug.txtar -o DIR/blind.txtar", 0, "weakened: "+needs+"none")
-	s.expect("hangs patient", "replay DIR/cases", 0, "weakened: "+needs+"now allows 2m0s instead of 3s")
+	s.expect("hangs patient", "replay DIR/cases", 3, "weakened: "+needs+"now allows 2m0s instead of 3s")
 	s.expect("hangs", "hunt store/calm --seeds 1", 0, "^  Program.StopsWithin: no server")
 
 	// Older cases do not record the check.
 	s.edit("cases/bug.txtar", "^needs check .*", "")
-	s.expect("hangs unbounded", "replay DIR/cases", 0, "weakened: "+needs+"none")
+	s.expect("hangs unbounded", "replay DIR/cases", 3, "weakened: "+needs+"none")
 	s.expect("", "replay DIR/cases", 0, "passed")
 }
 

@@ -51,7 +51,7 @@ func TestPassingCaseOfAnotherSimulatorIsJudgedByItsVerdict(t *testing.T) {
 	s.expect("", "replay DIR/cases --strict", 0, "passed: .*"+ofEarlierSchism)
 	s.expect("", "ci store/calm --strict"+storyFlags, 0, "has saved 1 case whose run now differs")
 	s.expect("unsynced", "replay DIR/cases --strict", 1, "linearizability is back; "+ofEarlierSchism)
-	s.expect("renamed", "replay DIR/cases --strict", 4, "weakened: ")
+	s.expect("renamed", "replay DIR/cases --strict", 3, "weakened: ")
 
 	s.expect("", "save store/calm -o DIR/calm.txtar", 0, "clean")
 	s.edit("calm.txtar", "^digest .*", "digest 0123456789abcdef")

@@ -82,33 +82,30 @@ const storyFlags = " --corpus DIR/cases --artifacts DIR/out --seeds-per-scenario
 func TestCIAccountsForEveryCase(t *testing.T) {
 	s := newStory(t, machineStore, 0, "")
 	const ci = "ci store/calm" + storyFlags
-	s.expect("", ci+" --require-cases", 0, "^corpus  1 case, 1 passed")
+	s.expect("", ci+" --require-cases", 0, "^corpus  1 case, 1 passed") // the flag has no effect
 	s.expect("unsynced", ci, 1, "1 saved case has regressed")
-	s.expect("renamed", ci, 0, `1 saved case is weakened.*: valid\n\z`)
-	s.expect("renamed", ci+" --require-cases", 3, `1 saved case is weakened.*: unknown\n\z`)
-	s.expect("", ci+" --require-cases --shard 2/2", 0, "1 saved case of other shards", "1 saved case is skipped")
-	s.expect("", "ci store/faulty --require-cases"+storyFlags, 0, "1 saved case of scenarios that were not chosen")
+	s.expect("renamed", ci, 3, `1 saved case is weakened.*: unknown\n\z`)
+	s.expect("", ci+" --shard 2/2", 0, "1 saved case of other shards", "1 saved case is skipped")
+	s.expect("", "ci store/faulty"+storyFlags, 0, "1 saved case of scenarios that were not chosen")
 
 	s.edit("cases/bug.txtar", "^digest .*", "digest 0123456789abcdef")
-	s.expect("", ci+" --require-cases", 0, "1 passed")
+	s.expect("", ci, 0, "1 passed")
 
 	s.edit("cases/bug.txtar", "^scenario .*", "scenario store/calm+mine")
-	s.expect("", ci, 0, "with the property mine", `1 saved case is skipped.*: valid\n\z`)
-	s.expect("", ci+" --require-cases", 3, "1 saved case is skipped")
+	s.expect("", ci, 3, "with the property mine", `1 saved case is skipped.*: unknown\n\z`)
 
 	s.edit("cases/bug.txtar", "^scenario .*", "scenario store/gone")
-	s.expect("", ci, 4, "unreadable")
-	s.expect("", ci+" --require-cases", 3, "unreadable")
+	s.expect("", ci, 3, "unreadable")
 }
 
 func TestCaseNeedsItsSettingsAndItsPromise(t *testing.T) {
 	s := newStory(t, machineStore, 0, "")
 	const lost = `the test no longer has its setting "mode fast"`
 	s.expect("unsynced modeless", "replay DIR/bug.txtar", 4, "no verdict: .*"+lost)
-	s.expect("unsynced modeless", "replay DIR/cases --strict", 4, "weakened: "+lost)
+	s.expect("unsynced modeless", "replay DIR/cases", 3, "weakened: "+lost)
 	s.expect("unsynced modeless", "save DIR/cases -o DIR/cases", 0, "weakened: "+lost)
 	s.expect("unsynced renamed", "replay DIR/cases", 1, "violation: linearizability")
-	s.expect("unsynced may-lose", "replay DIR/cases", 0, "weakened: it needs the level linearizable, under which")
+	s.expect("unsynced may-lose", "replay DIR/cases", 3, "weakened: it needs the level linearizable, under which")
 
 	// A fix may remove an option, so only the first save drops its setting.
 	s.expect("renamed", "save DIR/bug.txtar -o DIR/first.txtar", 0, "drops a need: "+lost)
@@ -138,23 +135,37 @@ func TestKnownFindingFailsNoOtherCase(t *testing.T) {
 	const known = "panics known-panics"
 	const counted = `\d+ further runs had a known finding`
 	s.expect(known, "replay DIR/bug.txtar", 4, "no longer fails: .*"+counted)
-	s.expect(known, "ci store/calm --require-cases"+storyFlags, 0, "1 passed", `had\s+a\s+known\s+finding`)
+	s.expect(known, "ci store/calm"+storyFlags, 0, "1 passed", `had\s+a\s+known\s+finding`)
 	s.expect(known+" forgets", "replay DIR/cases", 1, "is back")
-	s.expect("forgets known-forgets", "replay DIR/cases", 0, "weakened: a known finding hides linearizability")
+	s.expect("forgets known-forgets", "replay DIR/cases", 3, "weakened: a known finding hides linearizability")
 
 	s.edit("cases/bug.txtar", "^-- schedule --$", "$0\n1ms provoke n1 panics")
-	s.expect(known, "replay DIR/cases", 0, `weakened: the known finding panic:\S+ leaves only 0 of its \d+ runs judged`)
+	s.expect(known, "replay DIR/cases", 3, `weakened: the known finding panic:\S+ leaves only 0 of its \d+ runs judged`)
 }
 
-func TestOnlyAChosenCaseInASubdirectoryIsRequired(t *testing.T) {
+func TestCasesInSubfoldersCount(t *testing.T) {
 	s := newStory(t, machineStore, 0, "")
 	s.expect("", "save DIR/bug.txtar -o DIR/cases/below/", 0, "clean")
 
-	const flags = " --require-cases" + storyFlags
-	s.expect("", "ci store/calm"+flags, 3, `in\s+a\s+subdirectory`)
-	s.expect("", "ci store/faulty"+flags, 0, "2 saved cases of scenarios that were not chosen")
-	s.expect("", "ci store/calm --shard 1/2"+flags, 0, "1 saved case of other shards")
-	s.expect("", "ci store/calm --shard 2/2"+flags, 3, `in\s+a\s+subdirectory`)
+	const ci = "ci store/calm" + storyFlags
+	s.expect("", ci, 0, "^corpus  2 cases, 2 passed")
+	s.expect("", "ci store/faulty"+storyFlags, 0, "2 saved cases of scenarios that were not chosen")
+	s.expect("unsynced", ci+" --shard 2/2", 1, "1 saved case has regressed")
+	s.expect("unsynced", "replay DIR/cases", 1, "below.bug.txtar: regression")
+
+	s.edit("cases/below/bug.txtar", "^scenario .*", "scenario other/calm")
+	s.expect("", "replay DIR/cases", 0, "passed")
+	s.expect("", ci, 0, "^corpus  1 case, 1 passed")
+}
+
+func TestMisnamedCaseIsNotChecked(t *testing.T) {
+	s := newStory(t, machineStore, 0, "")
+	if err := os.Rename(filepath.Join(s.dir, "bug.txtar"), filepath.Join(s.dir, "cases", "other.txt")); err != nil {
+		t.Fatal(err)
+	}
+	s.expect("", "replay DIR/cases", 3, "other.txt: not checked: .*rename it")
+	s.expect("", "ci store/calm"+storyFlags, 3, `rename\s+it`)
+	s.expect("", "ci store/faulty"+storyFlags, 0, "2 saved cases of scenarios that were not chosen")
 }
 
 func TestStrongerLevelKeepsTheEvidenceOfACase(t *testing.T) {
@@ -168,7 +179,7 @@ func TestStrongerLevelKeepsTheEvidenceOfACase(t *testing.T) {
 	s := newStory(t, store, 0, "")
 	s.expect("local-reads", "replay DIR/cases", 0, "passed")
 	s.expect("local-reads forgets", "replay DIR/cases", 1, "level:local-reads")
-	s.expect("convergent forgets", "replay DIR/cases", 0, "weakened: it needs the level eventual")
+	s.expect("convergent forgets", "replay DIR/cases", 3, "weakened: it needs the level eventual")
 }
 
 func TestCaseNeedsItsLevelWithoutPromises(t *testing.T) {
@@ -190,15 +201,15 @@ func TestCaseNeedsItsLevelWithoutPromises(t *testing.T) {
 
 			s := newStory(t, store, 0, "")
 			s.expect("unsynced may-lose", "replay DIR/bug.txtar", 4, "no verdict: .*the level linearizable")
-			s.expect("unsynced may-lose", "replay DIR/cases", 0, weakened)
+			s.expect("unsynced may-lose", "replay DIR/cases", 3, weakened)
 			s.expect("", "save store/calm --guards linearizability -o DIR/guard.txtar", 0, "guards against")
-			s.expect("convergent", "replay DIR/guard.txtar", 0, weakened)
+			s.expect("convergent", "replay DIR/guard.txtar", 3, weakened)
 
 			// An older release has recorded only the judge, or no check at all.
 			s.edit("cases/bug.txtar", "^needs check .*", "needs check ServiceOf.Judge")
 			s.expect("may-lose", "replay DIR/cases", 0, "passed")
 			s.edit("guard.txtar", "^needs check .*", "")
-			s.expect("convergent", "replay DIR/guard.txtar", 0, weakened)
+			s.expect("convergent", "replay DIR/guard.txtar", 3, weakened)
 		})
 	}
 }
@@ -226,7 +237,7 @@ func TestCaseNeedsTheJudgeThatWrapsABuiltInOne(t *testing.T) {
 
 	s := newStory(t, store, 0, "")
 	s.expect("", "replay DIR/cases", 0, "passed")
-	s.expect("rude unjudged", "replay DIR/cases", 0, "weakened: it needs the test's own ServiceOf.Judge")
+	s.expect("rude unjudged", "replay DIR/cases", 3, "weakened: it needs the test's own ServiceOf.Judge")
 	s.expect("rude unjudged", "replay DIR/bug.txtar", 4, "no verdict")
 }
 
@@ -241,7 +252,7 @@ func TestWiderSettingBlindsNoCase(t *testing.T) {
 	s.expect("unsynced wider", "replay DIR/cases", 1, "is back")
 	s.expect("wider", "replay DIR/cases --strict", 0, "passed")
 	s.expect("unsynced modeless", "replay DIR/bug.txtar", 4, `excluded: .*"mode fast"; if that change is your fix`)
-	s.expect("unsynced modeless", "replay DIR/cases", 0, `weakened: .*"mode fast"`)
+	s.expect("unsynced modeless", "replay DIR/cases", 3, `weakened: .*"mode fast"`)
 	s.expect("unsynced modeless may-lose", "replay DIR/bug.txtar", 4, "no verdict: .*the level linearizable")
 
 	s.edit("bug.txtar", ageing.pattern, "")
@@ -250,7 +261,7 @@ func TestWiderSettingBlindsNoCase(t *testing.T) {
 	s.expect("unsynced wider", "replay DIR/cases", 1, `with the setting "mode fast"`)
 	s.expect("unsynced wider", "shrink DIR/bug.txtar --time 0 -o DIR/small.txtar", 1, "VIOLATION")
 	s.expect("unsynced wider", "save DIR/bug.txtar -o DIR/new/open.txtar", 0, "open.txtar: linearizability$")
-	s.expect("unsynced wider", "ci store/calm --require-cases"+storyFlags, 1, "1 case, 1 failed")
-	s.expect("wider", "ci store/calm --require-cases"+storyFlags, 0, "1 case, 1 passed")
+	s.expect("unsynced wider", "ci store/calm"+storyFlags, 1, "1 case, 1 failed")
+	s.expect("wider", "ci store/calm"+storyFlags, 0, "1 case, 1 passed")
 	s.expect("wider", "replay DIR/new", 4, "open.txtar: no longer fails")
 }

@@ -111,41 +111,34 @@ func (l *life) conclusion(c *savedCase) caseOutcome {
 func (l *life) verifyReplay() {
 	code, text := l.schism("replay", l.corpus)
 	hasFailed := false
+	arePassing := true
 	for _, c := range l.kept {
 		got := outcomeOfLine(text, c.file)
 		l.judge(c, got)
 		hasFailed = hasFailed || got == caseFails
+		arePassing = arePassing && got == casePasses
 	}
-	if hasFailed != (code != 0 && code != 3) {
+	if hasFailed != (code != 0 && code != 3) || arePassing != (code == 0) {
 		l.Fatalf("the exit code of replay does not agree with its lines")
 	}
 }
 
-// outcomeInTest replays a case as a Go test does, which prints its warnings on standard error.
+// outcomeInTest replays a case as a Go test does.
 func (l *life) outcomeInTest(c *savedCase) caseOutcome {
 	table := l.table(l.now)
-	warnings, err := os.Create(filepath.Join(l.dir, "stderr"))
-	l.must(err)
-	defer warnings.Close()
-	stderr := os.Stderr
-	os.Stderr = warnings
-	defer func() { os.Stderr = stderr }()
-
 	test := new(recordedTest)
 	var running sync.WaitGroup
 	running.Go(func() { table.Replay(test, c.file) })
 	running.Wait()
 
-	text, err := os.ReadFile(warnings.Name())
-	l.must(err)
-	l.Logf("%v: Table.Replay: %s%s", l.now, text, test.failures)
+	l.Logf("%v: Table.Replay: %s", l.now, test.failures)
 	switch {
 	case strings.Contains(test.failures, c.file+": no verdict"):
 		return caseHasNoVerdict
+	case strings.Contains(test.failures, "is not checked: weakened"):
+		return caseIsUntested
 	case test.failures != "":
 		return caseFails
-	case strings.Contains(string(text), "is weakened"):
-		return caseIsUntested
 	}
 	return casePasses
 }
@@ -176,10 +169,6 @@ func (l *life) verifyCI() {
 	file := filepath.Join(l.dir, "junit.xml")
 	args := []string{"ci", "all", "--corpus", l.corpus, "--seeds-per-scenario", "1", "--workers", "1", "--commit",
 		"000000000001", "--shrink-time", "0", "--artifacts", filepath.Join(l.dir, "artifacts"), "--junit", file}
-	isRequired := oneOf(l.chance, "--require-cases", false, true)
-	if isRequired {
-		args = append(args, "--require-cases")
-	}
 	code, text := l.schism(args...)
 
 	var report struct {
@@ -198,23 +187,23 @@ func (l *life) verifyCI() {
 			}
 		}
 		l.judge(c, got)
-		if (got == caseIsSkipped) != l.isAside(c) {
-			l.Fatalf("ci skips the wrong cases")
+		if got == caseIsSkipped {
+			l.Fatalf("ci skips a case")
+		}
+		if l.isAside(c) {
+			l.seen["in a subfolder"]++
 		}
 		counts[got]++
 	}
 
-	verdict := lastLines(text, 1)
-	for outcome, word := range map[caseOutcome]string{caseIsUntested: "weakened", caseIsSkipped: "skipped"} {
-		clause := fmt.Sprintf("%d saved cases are %s", counts[outcome], word)
-		if counts[outcome] == 1 {
-			clause = "1 saved case is " + word
-		}
-		if counts[outcome] > 0 && !strings.Contains(verdict, clause) {
-			l.Fatalf("the verdict lacks %q", clause)
-		}
+	clause := fmt.Sprintf("%d saved cases are weakened", counts[caseIsUntested])
+	if counts[caseIsUntested] == 1 {
+		clause = "1 saved case is weakened"
 	}
-	if code == 0 && (counts[caseFails] > 0 || isRequired && counts[casePasses] < len(l.kept)) {
+	if counts[caseIsUntested] > 0 && !strings.Contains(lastLines(text, 1), clause) {
+		l.Fatalf("the verdict lacks %q", clause)
+	}
+	if code == 0 && counts[casePasses] < len(l.kept) {
 		l.Fatalf("ci passes, although its cases do not")
 	}
 }

@@ -279,7 +279,7 @@ func (p *program) runMaelstrom(c *cobra.Command, call *maelstromCall) error {
 // maelstromTestOf returns the arguments of the subcommand maelstrom that has saved the first case in a call, or nil if
 // the call has no such case.
 func maelstromTestOf(c call) []string {
-	files, _ := caseFiles(c.operands) // the subcommand reports a wrong operand
+	files, _ := caseFiles(c.operands, casesOrThoseBelow) // the subcommand reports a wrong operand
 	if len(files) == 0 || isStream(files[0]) {
 		return nil
 	}

@@ -3,6 +3,8 @@ package command
 import (
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -10,6 +12,7 @@ import (
 	"schism/scenarios"
 	"schism/scenarios/harness"
 	"schism/sim"
+	"schism/sim/printable"
 )
 
 // replayOptions control how case files are replayed.
@@ -23,7 +26,7 @@ type replayOptions struct {
 }
 
 // strictUsage describes the flag --strict.
-const strictUsage = "a regression case is stale if its digest has changed or if it is weakened"
+const strictUsage = "a regression case is stale if its digest has changed"
 
 func (p *program) newReplay() *cobra.Command {
 	var seed uint64
@@ -49,8 +52,8 @@ func (p *program) newReplay() *cobra.Command {
 			"failure that is then not reproduced has no verdict.\n\n" +
 			"For several files or a directory, replay prints one line for each case, and the timeline of each\n" +
 			"regression. If the code is not deterministic, replay prints the first event that differs between\n" +
-			"two runs.\n\n" +
-			"Exit code: 0 valid, 1 violation, 3 no verdict, 4 stale or not deterministic.",
+			"two runs. In subdirectories, it ignores the cases of unknown scenarios.\n\n" +
+			"Exit code: 0 valid, 1 violation, 3 no verdict or a weakened case, 4 stale or not deterministic.",
 		Args: takesSome,
 		RunE: func(c *cobra.Command, args []string) error {
 			if o.workers < 0 {
@@ -63,12 +66,7 @@ func (p *program) newReplay() *cobra.Command {
 				if c.Flags().Changed("seed") || c.Flags().Changed("digest") {
 					return errors.New("a case file has its own seed and digest: leave out --seed and --digest")
 				}
-				files, err := p.namedCases(c, args)
-				if err != nil {
-					return err
-				}
-				o.brief = len(args) > 1 || isDir(args[0])
-				return p.eachFile(c, files, func(file string) error { return p.replayCase(c, file, o) })
+				return p.replayCases(c, args, o)
 			}
 			return p.replayRun(c, args[0], seed, digest, o)
 		},
@@ -80,6 +78,34 @@ func (p *program) newReplay() *cobra.Command {
 	c.Flags().BoolVar(&o.strict, "strict", false, strictUsage)
 	c.Flags().IntVar(&o.workers, "workers", 0, "the number of runs at once; 0 is one for each processor")
 	return c
+}
+
+// replayCases replays the cases that the arguments name, directly or by a directory.
+func (p *program) replayCases(c *cobra.Command, args []string, o replayOptions) error {
+	reasons := map[string]string{} // of the misnamed cases
+	files, err := caseFiles(args, func(dir string) ([]string, error) {
+		files, misnamed, err := scenarios.CasesOf(p.table, dir)
+		if len(files) == 0 {
+			files, err = casesOrThoseBelow(dir)
+		}
+		for _, m := range misnamed {
+			reasons[m.File] = m.Reason
+		}
+		return files, err
+	})
+	for _, file := range slices.Sorted(maps.Keys(reasons)) {
+		p.warn(c, printable.Text(file), "not checked: "+reasons[file])
+	}
+	if err != nil {
+		return err
+	}
+
+	o.brief = len(args) > 1 || isDir(args[0])
+	err = p.eachFile(c, files, func(file string) error { return p.replayCase(c, file, o) })
+	if len(reasons) > 0 && (err == nil || errors.Is(err, exitValid)) {
+		return exitUnknown
+	}
+	return err
 }
 
 // replayRun repeats the run of a seed. It compares the digest only if that flag is given.

@@ -82,9 +82,9 @@ func TestCaseOfAPropertyIsListedAsNotTested(t *testing.T) {
 	expect(t, dir, `mkdir -p testdata/cases && cell save cell/sound -o - | `+
 		`sed 's,^scenario .*,&+mine,' >testdata/cases/a.txtar`, 0)
 	const ci = "cell ci cell/sound --seeds-per-scenario 1"
-	expect(t, dir, ci, 0, `^not tested:\n  the case testdata/cases/a.txtar: .* property mine`)
-	expect(t, dir, ci+" --strict", 4, `^stale: a: unreadable`)
+	expect(t, dir, ci, 3, `^not tested:\n  the case testdata/cases/a.txtar: .* property mine`)
 	expect(t, dir, "cell replay testdata/cases/a.txtar", 2, `WithProperty .* SCHISM_CASE=FILE go test`)
+	expect(t, dir, "mkdir testdata/cases/mine && mv testdata/cases/a.txtar testdata/cases/mine && "+ci, 0)
 }
 
 func TestHelpOfCINamesNoCorpusOfTheBuiltInTable(t *testing.T) {

@@ -183,7 +183,7 @@ func (p *program) saveCase(c *cobra.Command, kept *scenarios.Case, arg string, o
 	case result.Status == scenarios.CaseRegressed:
 		p.warn(c, file, fmt.Sprintf("its own run is clean, but a variant fails with %s; the fix may be incomplete, "+
 			"or this may be another bug: see %s", result.Report.ID(), p.again("replay", file)))
-	case review.Effects().Save.Warns() && (result.Status != scenarios.CaseWeakened || file == "-"):
+	case !review.IsAsSaved() && (result.Status != scenarios.CaseWeakened || file == "-"):
 		p.warn(c, file, result.Summary(kept))
 	case review.Remark() != "":
 		p.warn(c, file, review.Remark())
@@ -223,8 +223,8 @@ func adviceOnGuards(kept *scenarios.Case, result *scenarios.CaseResult) string {
 	return "; to record the result of its own run, save this file alone with --guards " + printable.ShellWord(id)
 }
 
-// wouldDropGuard reports whether kept fails, and would replace its own regression case. A Go test only warns of an open
-// failure, so saving it would turn that test from red to green.
+// wouldDropGuard reports whether kept fails, and would replace its own regression case. The case would lose its
+// variants, and a known finding could then excuse its bug.
 func (p *program) wouldDropGuard(target caseTarget, kept *scenarios.Case) bool {
 	if kept.Expect == scenarios.Clean || !target.named || target.name == "-" {
 		return false

@@ -28,7 +28,7 @@ type resultRow struct {
 // outcomeRows returns the cells of each row in the table of a case's outcomes.
 func outcomeRows(t *testing.T) (rows [][]string) {
 	t.Helper()
-	_, text, _ := strings.Cut(read(t, resultsPage), "\n| outcome |")
+	_, text, _ := strings.Cut(read(t, resultsPage), "\n| result |")
 	text, _, _ = strings.Cut(text, "\n\n")
 	for _, line := range captures(`(?m)^\| (.*) \|$`, text) {
 		rows = append(rows, strings.Split(line, " | "))
@@ -38,10 +38,8 @@ func outcomeRows(t *testing.T) (rows [][]string) {
 
 // The columns of outcomeRows that these tests read.
 const (
-	wordsColumn  = 1
-	replayColumn = 3
-	ciColumn     = 4
-	saveColumn   = 6
+	wordsColumn = 1
+	codeColumn  = 2
 )
 
 // resultRows maps each word of the page to its first row. For the outcome of a case, that has the exit code of ci.
@@ -50,7 +48,7 @@ func resultRows(t *testing.T) map[string]resultRow {
 	rows := map[string]resultRow{}
 	for _, cells := range slices.Backward(outcomeRows(t)) {
 		for _, word := range captures("`(.+?)`", cells[wordsColumn]) {
-			rows[word] = resultRow{[]string{"ci"}, strings.Replace(cells[ciColumn], "warns", "0", 1)}
+			rows[word] = resultRow{[]string{"ci"}, cells[codeColumn]}
 		}
 	}
 
@@ -169,9 +167,9 @@ func TestResultsHaveTheExitCodeOfSaveWithoutAVerdict(t *testing.T) {
 
 	var out strings.Builder
 	code := command.Run(scenarios.All, []string{"save", file, "-o", file}, &out, &out)
-	row := outcomeRows(t)[0]
-	if !strings.Contains(out.String(), row[0]) || !strings.Contains(row[saveColumn], fmt.Sprint(code, " if")) {
-		t.Errorf("the row %q has %q, but save exits with %d:\n%s", row[0], row[saveColumn], code, &out)
+	claim := fmt.Sprintf("`save` returns %d if the case's own run has no verdict", code)
+	if !strings.Contains(out.String(), "no verdict") || !strings.Contains(read(t, resultsPage), claim) {
+		t.Errorf("%s lacks %q, or save has a verdict:\n%s", resultsPage, claim, &out)
 	}
 }
 
@@ -199,11 +197,9 @@ func TestResultsHaveTheExitCodesOfChangedRuns(t *testing.T) {
 			if !strings.Contains(out.String(), file+": "+tt.word+":") {
 				t.Fatalf("replay has another conclusion:\n%s", &out)
 			}
-			for _, row := range outcomeRows(t) {
-				cell := row[replayColumn]
-				if strings.Contains(row[wordsColumn], tt.word) && !strings.Contains(cell, fmt.Sprint(code, " if")) {
-					t.Errorf("the row %q has %q, but replay exits with %d", row[0], cell, code)
-				}
+			claim := fmt.Sprintf("`replay` returns %d for a saved failure whose run has changed", code)
+			if !strings.Contains(read(t, resultsPage), claim) {
+				t.Errorf("%s lacks %q", resultsPage, claim)
 			}
 		})
 	}

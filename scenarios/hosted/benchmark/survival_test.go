@@ -257,9 +257,13 @@ func (l *bugLife) regress() {
 		l.commit(refactor(l.t, l.patched(edits...), l.seed, drawn...))
 		r := run("replay", l.shrunk)
 		l.t.Logf("%s: exit code %d, %s", version, r.code, r.lastLine)
+		isWeakened := r.code == 3 && strings.Contains(r.lastLine, "weakened")
+		if isWeakened { // its runs are valid, so it is no false alarm
+			r.code = 0
+		}
 		if r.code == 0 && l.misses(r, l.aims) {
 			l.sum.misses++
-			if !strings.Contains(r.lastLine, "weakened") {
+			if !isWeakened {
 				l.t.Log("SILENT MISS")
 				l.sum.silent++
 			}

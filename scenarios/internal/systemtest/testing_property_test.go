@@ -34,7 +34,7 @@ func TestCaseOfAPropertyGuardsItsOwnTest(t *testing.T) {
 		}
 	}
 	expect("\nreplay   SCHISM_CASE=", hunt)
-	expect("PASS", replay)
+	expect("move the case into a subfolder", replay)
 	file := must(scenarios.CaseFiles(scenarios.CasesDir))[0]
 	expect("add the result of WithProperty", func(test *spy) { table.Replay(test, file) })
 
@@ -52,10 +52,8 @@ func TestCaseOfAPropertyGuardsItsOwnTest(t *testing.T) {
 		scenarios.Hunt(test, s, scenarios.WithSeeds(scenarios.Seeds{First: 1, Last: 2}))
 	}
 	expect("regression: no-restart is back", hunt)
-	t.Setenv("SCHISM_STRICT", "1")
 	expect("add the result of WithProperty", replay)
 
-	t.Setenv("SCHISM_STRICT", "")
 	isBroken = false
 	damaged := strings.Replace(string(must(os.ReadFile(file))), "-- schedule --\n", "-- schedule --\n1s wobble\n", 1)
 	if err := os.WriteFile(file, []byte(damaged), 0o666); err != nil {

@@ -129,11 +129,10 @@ func (s subject) survive(t *testing.T, seed uint64, count *tally) {
 	for _, change := range []string{"message", "heartbeat", "timeout"} {
 		count.replays++
 		code, out := schism(s.build(false, change), "replay", file)
-		if code != 0 {
-			t.Errorf("%s, seed %d, %s: the case fails without its bug:\n%s", s.bug, seed, change, out)
-		}
-		if strings.Contains(out, ": weakened: ") {
+		if code == 3 && strings.Contains(out, ": weakened: ") {
 			count.weakened++
+		} else if code != 0 {
+			t.Errorf("%s, seed %d, %s: the case fails without its bug:\n%s", s.bug, seed, change, out)
 		}
 		if code, out = schism(s.build(true, change), "replay", file); code != 1 {
 			t.Logf("%s, seed %d, %s: missed", s.bug, seed, change)

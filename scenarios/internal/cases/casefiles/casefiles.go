@@ -34,9 +34,18 @@ func List(dir string) ([]string, error) {
 	return files, err
 }
 
-// ListBelow returns the case files in the subdirectories of dir, which List leaves out. It skips hidden directories,
-// and those that it cannot read.
+// ListBelow returns the case files in the subdirectories of dir, which List leaves out.
 func ListBelow(dir string) (files []string) {
+	for _, sub := range subdirectories(dir) {
+		below, _ := List(sub) // it may be a link to a file
+		files = append(files, below...)
+	}
+	return files
+}
+
+// subdirectories returns the directories and the links below dir. It skips hidden directories, and those that it cannot
+// read.
+func subdirectories(dir string) (all []string) {
 	_ = fs.WalkDir(os.DirFS(dir), ".", func(name string, e fs.DirEntry, err error) error {
 		switch {
 		case err != nil || name == "." || e.Type().IsRegular():
@@ -44,11 +53,10 @@ func ListBelow(dir string) (files []string) {
 		case e.IsDir() && IsHidden(e.Name()):
 			return fs.SkipDir
 		}
-		below, _ := List(filepath.Join(dir, name)) // it may also be a link to a directory
-		files = append(files, below...)
+		all = append(all, filepath.Join(dir, name))
 		return nil
 	})
-	return files
+	return all
 }
 
 // Skipped is a case that [List] leaves out.
@@ -63,8 +71,10 @@ func ListSkipped(dir string) (all []Skipped) {
 	for _, file := range ListBelow(dir) {
 		all = append(all, Skipped{file, InSubdirectory})
 	}
-	for _, file := range listMisnamed(dir) {
-		all = append(all, Skipped{file, "its name does not end in " + Extension})
+	for _, d := range append([]string{dir}, subdirectories(dir)...) {
+		for _, file := range listMisnamed(d) {
+			all = append(all, Skipped{file, "its name does not end in " + Extension + "; rename it"})
+		}
 	}
 	return all
 }

@@ -121,8 +121,6 @@ type CaseResult struct {
 	// fitted is the case without its unclaimed faults, or nil if it has run as saved. lostFaults names them.
 	fitted     *harness.Case
 	lostFaults string
-	// warning is the result of [WarningOf].
-	warning string
 	// unrepeatable is set if Report has a violation although the system is not deterministic.
 	unrepeatable *harness.Unrepeatable
 	// replaced is the number of variants without a verdict, which Runs does not count.
@@ -140,8 +138,8 @@ type CaseResult struct {
 // Check replays the case as tests and the subcommands replay and ci do.
 //
 // A regression case is run with its own seed, and as a fixed list of variants with other seeds and times. It passes if
-// all these runs are valid, whatever their digests are. With strict, it is stale if its own run has changed or if it is
-// weakened. Every other case is run once, and is stale if the run has changed.
+// all these runs are valid, whatever their digests are. With strict, it is stale if its own run has changed. Every
+// other case is run once, and is stale if the run has changed.
 //
 // If another simulator has saved the case, only its result counts, also with strict. A saved failure is then reproduced
 // if its run or a variant has its violation, and has no verdict if no run fails.
@@ -167,7 +165,7 @@ func (r *CaseResult) status(c *harness.Case, strict bool) CaseStatus {
 		return CaseRegressed
 	case verdict == checker.Unknown && (c.Regression() || r.simulatorRemark != ""):
 		return CaseUnknown
-	case len(r.Mismatches)+len(r.Weaknesses) > 0 && (strict || !c.Regression()):
+	case len(r.Mismatches) > 0 && (strict || !c.Regression()):
 		return CaseStale
 	case verdict == checker.Unknown:
 		return CaseUnknown

@@ -40,7 +40,8 @@ func (v *Review) addRegressionRuns(ctx context.Context, r *CaseResult) (*regress
 	r.caveats = append(r.caveats, printable.Count(runs.Others, "further run")+" had a violation in Scenario.Finds")
 	if hidesGuarded {
 		r.Weaknesses = slices.Insert(r.Weaknesses, 0,
-			"Scenario.Finds hides "+c.Guard.Violation+" in its runs, and that may be its own bug")
+			"Scenario.Finds hides "+c.Guard.Violation+" in its runs, and that may be its own bug; give the mutant's "+
+				"scenarios a separate name")
 	}
 	return runs, nil
 }
@@ -70,9 +71,6 @@ func (v *Review) runWithinClaim(ctx context.Context) (*CaseResult, *regression.R
 
 // noteUnclaimed records that the case c has not passed as saved, and that r is the result of fitted, which lacks the
 // faults with the given names.
-//
-// An older case does not record its claim. The fast mode of a store, which has always shared it, then looks the same as
-// a system that has given up its claim. So that case only warns.
 func (r *CaseResult) noteUnclaimed(c, fitted *harness.Case, removed []string) {
 	r.fitted = fitted
 	r.Mismatches = nil // it was not meant to be the saved run
@@ -89,26 +87,22 @@ func (r *CaseResult) noteUnclaimed(c, fitted *harness.Case, removed []string) {
 	}
 	faults += size
 	r.lostFaults = faults
-	caveat := "it ran without " + faults + ", which the system does not claim to survive"
 
-	switch {
-	case r.verdict(c) != checker.Valid || !unclaimed.HasLeftClaim(c):
-		r.caveats = append(r.caveats, caveat)
-	case c.Guard.Assumed == nil && !unclaimed.IsTooLarge(c):
-		r.warning = caveat + ", and does not pass as saved; " + adviceOnModes
-		r.caveats = append(r.caveats, r.warning)
-	default:
-		r.Weaknesses = slices.Insert(r.Weaknesses, 0, "it passes only without "+faults+
-			", which the system no longer claims to survive; "+adviceOnModes)
+	if r.verdict(c) != checker.Valid || !unclaimed.HasLeftClaim(c) {
+		r.caveats = append(r.caveats, "it ran without "+faults+", which the system does not claim to survive")
+		return
 	}
+	claims := "no longer claims"
+	if c.Guard.Assumed == nil { // an older case does not record its claim
+		claims = "does not claim"
+	}
+	r.Weaknesses = slices.Insert(r.Weaknesses, 0, "it passes only without "+faults+", which the system "+claims+
+		" to survive; "+adviceOnModes)
 }
 
 // adviceOnModes follows the news that a case needs a fault which has left the claim.
 const adviceOnModes = "if this is another mode of the system, give its scenarios a separate name, and if the claim " +
 	"is gone for good, " + regression.SaveAgain
-
-// WarningOf returns the caveat of a passing case that a test must print even without -v, or "".
-func WarningOf(r *CaseResult) string { return r.warning }
 
 // settleWithinClaim settles the reviewed case. One that passes only without its unclaimed faults gets the result of
 // that run, and so records today's claim. Its file keeps the faults, for a system that claims them.

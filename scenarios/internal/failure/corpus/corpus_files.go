@@ -47,10 +47,11 @@ func (v *Review) FileIn(dir string, t Finder) (file string, exists bool) {
 	}
 }
 
-// HasCopy reports whether a directory has the case c under any name, perhaps with another result.
+// HasCopy reports whether a directory or one below it has the case c under any name, perhaps with another
+// result.
 func HasCopy(dir string, c *harness.Case, t Finder) bool {
 	files, _ := casefiles.List(dir) // without the directory, nothing was saved
-	return slices.ContainsFunc(files, func(file string) bool {
+	return slices.ContainsFunc(append(files, casefiles.ListBelow(dir)...), func(file string) bool {
 		other, err := t.ReadCase(file)
 		return err == nil && isSameCase(withSettingsOf(other, c), withSettingsOf(c, other))
 	})

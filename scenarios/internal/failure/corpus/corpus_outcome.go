@@ -5,7 +5,7 @@ import (
 	"schism/scenarios/harness"
 )
 
-// Outcome is the conclusion on a saved case. A [Review] alone decides it, and the table effects alone gives its
+// Outcome is the conclusion on a saved case. A [Review] alone decides it, and [EffectsOf] alone gives its
 // consequences. An entrance, such as a subcommand or a Go test, only chooses the cases and the effort, and prints.
 type Outcome uint8
 
@@ -29,11 +29,10 @@ const (
 // Effect is the consequence of an outcome at one entrance.
 type Effect uint8
 
-// The effects. All but Pass and Warn fail a Go test.
+// The effects. All but Pass fail a Go test.
 const (
 	Undecided Effect = iota
 	Pass
-	Warn
 	Fail
 	Refuse
 	Outdated
@@ -41,11 +40,8 @@ const (
 
 // ExitCode returns the exit code of a subcommand with the effect e.
 func (e Effect) ExitCode() int {
-	return [...]int{Undecided: 3, Pass: 0, Warn: 0, Fail: 1, Refuse: 2, Outdated: 4}[e]
+	return [...]int{Undecided: 3, Pass: 0, Fail: 1, Refuse: 2, Outdated: 4}[e]
 }
-
-// Warns reports whether the entrance passes, but must print the outcome.
-func (e Effect) Warns() bool { return e == Warn }
 
 // Effects holds the effect of an outcome at each entrance.
 type Effects struct {
@@ -53,35 +49,41 @@ type Effects struct {
 	Replay Effect
 	// Corpus is that of ci for a saved case, and Earlier for a failure among its artifacts.
 	Corpus, Earlier Effect
-	// Save is that of save, for the case as it was written. If its own run has no verdict, there is no result to
-	// record, so save ends with an error before it reaches this table.
-	Save Effect
 	// Guard is that of a Go test which has not asked for the case, and only shares its scenario.
 	Guard Effect
 }
 
-var effects = [...]Effects{
-	NoVerdict: {Undecided, Undecided, Undecided, Warn, Warn},
-	Unusable:  {Refuse, Outdated, Undecided, Refuse, Warn},
-	Passed:    {Pass, Pass, Pass, Pass, Pass},
-	Weakened:  {Warn, Warn, Undecided, Warn, Warn},
-	Regressed: {Fail, Fail, Fail, Warn, Fail},
-	Stale:     {Outdated, Outdated, Undecided, Warn, Warn},
-	Open:      {Fail, Fail, Fail, Pass, Warn},
-	Differs:   {Fail, Fail, Fail, Warn, Warn},
-	Known:     {Fail, Fail, Pass, Pass, Warn},
-	Planted:   {Fail, Pass, Pass, Pass, Pass},
-	Gone:      {Outdated, Outdated, Pass, Pass, Warn},
-	Excluded:  {Outdated, Outdated, Pass, Warn, Warn},
+// EffectsOf returns the effects of an outcome. At every entrance, a case is checked and fine, has failed, or is not
+// checked, and only the first of these passes. The entrances differ only in the saved failures that they accept.
+func EffectsOf(o Outcome) Effects {
+	switch o {
+	case Passed:
+		return Effects{Pass, Pass, Pass, Pass}
+	case Regressed, Open, Differs:
+		return Effects{Fail, Fail, Fail, Fail}
+	case Planted: // a replay reports the verdict of the run
+		return Effects{Replay: Fail, Corpus: Pass, Earlier: Pass, Guard: Pass}
+	case Known:
+		return Effects{Replay: Fail, Corpus: Fail, Earlier: Pass, Guard: Pass}
+	case Gone, Excluded: // an earlier failure is no guard, so it need not be saved again
+		return Effects{Replay: Outdated, Corpus: Outdated, Earlier: Pass, Guard: Outdated}
+	case Stale:
+		return Effects{Replay: Outdated, Corpus: Outdated, Earlier: Undecided, Guard: Outdated}
+	case Unusable:
+		return Effects{Replay: Refuse, Corpus: Undecided, Earlier: Undecided, Guard: Undecided}
+	}
+	return Effects{Undecided, Undecided, Undecided, Undecided}
 }
 
-// EffectsOf returns the effects of an outcome.
-func EffectsOf(o Outcome) Effects { return effects[o] }
+// IsAsSaved reports whether the runs have the result that the case records, and have tested its point.
+func (v *Review) IsAsSaved() bool {
+	return v.Outcome == Passed || v.Outcome == Open || v.Outcome == Known || v.Outcome == Planted
+}
 
 // Effects returns the effects of v.Outcome. A replay promises the saved run, so there a case that has lost its run is
 // outdated, whatever else has been concluded.
 func (v *Review) Effects() Effects {
-	e := effects[v.Outcome]
+	e := EffectsOf(v.Outcome)
 	if v.hasLostRun {
 		e.Replay = Outdated
 	}

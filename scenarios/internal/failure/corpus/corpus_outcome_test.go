@@ -1,65 +1,47 @@
 package corpus
 
 import (
-	"fmt"
 	"os"
 	"regexp"
 	"slices"
-	"strings"
+	"strconv"
 	"testing"
 )
 
 func TestUncheckedCaseDoesNotPass(t *testing.T) {
-	if e := new(Review).Effects(); e != (Effects{Save: Warn, Guard: Warn}) || e.Replay.ExitCode() != 3 {
+	if e := new(Review).Effects(); e != (Effects{}) || e.Replay.ExitCode() != 3 {
 		t.Errorf("a review without a check has the effects %+v", e)
 	}
 }
 
-// With UPDATE_DOCS=1, this test writes the effects into the table of the manual.
-func TestManualHasTheEffects(t *testing.T) {
-	const file = "../../../../docs/reference/results.md"
-	page, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	names := [len(effects)]string{NoVerdict: "no verdict", Unusable: "unusable", Passed: "passed", Weakened: "weakened",
-		Regressed: "regressed", Stale: "stale", Open: "open", Differs: "differs", Known: "known", Planted: "planted",
-		Gone: "gone", Excluded: "excluded"}
-
-	for outcome, name := range names {
-		row := regexp.MustCompile(`(?m)^(\| ` + name + ` \|[^|]+\|[^|]+)(.*)$`)
-		want := cellsOf(Outcome(outcome))
-		if os.Getenv("UPDATE_DOCS") != "" {
-			page = row.ReplaceAll(page, []byte("${1}"+want))
-			if err := os.WriteFile(file, page, 0o644); err != nil {
-				t.Fatal(err)
+func TestOnlyACheckedCasePasses(t *testing.T) {
+	for o := NoVerdict; o <= Excluded; o++ {
+		e := EffectsOf(o)
+		got := []bool{e.Replay == Pass, e.Corpus == Pass, e.Guard == Pass, e.Earlier == Pass}
+		// Each entrance accepts the outcomes of the one before it, and further saved failures.
+		accepted := []Outcome{Passed, Planted, Known, Gone, Excluded}
+		for entrance, n := range []int{1, 2, 3, 5} {
+			if got[entrance] != slices.Contains(accepted[:n], o) {
+				t.Errorf("the outcome %d has the effects %+v", o, e)
 			}
-		}
-		if m := row.FindSubmatch(page); m == nil || string(m[2]) != want {
-			t.Errorf("want a row %q that ends with %s", name, want)
 		}
 	}
 }
 
-// cellsOf returns the effects of an outcome as the end of its row in the manual.
-func cellsOf(o Outcome) string {
-	cell := func(e Effect) string {
-		if e.Warns() {
-			return "warns"
-		}
-		return fmt.Sprint(e.ExitCode())
+func TestManualHasTheExitCodes(t *testing.T) {
+	page, err := os.ReadFile("../../../../docs/reference/results.md")
+	if err != nil {
+		t.Fatal(err)
 	}
+	words := map[Outcome]string{NoVerdict: "no verdict", Unusable: "an error", Passed: "passed", Weakened: "weakened",
+		Regressed: "regression", Stale: "stale", Open: "open", Differs: "fails differently", Gone: "no longer fails",
+		Excluded: "excluded"}
 
-	e := effects[o]
-	replay := cell(e.Replay)
-	if slices.Contains([]Outcome{NoVerdict, Open, Differs, Known, Planted}, o) { // a changed run can have these too
-		changed := Review{Outcome: o, hasLostRun: true}
-		replay += "; " + cell(changed.Effects().Replay) + " if the run has changed"
+	for outcome, word := range words {
+		row := regexp.MustCompile(`(?m)^\| (?:fine|failed|not checked) \|[^|]*` + word + `[^|]*\| (\d)`)
+		m := row.FindSubmatch(page)
+		if want := strconv.Itoa(EffectsOf(outcome).Corpus.ExitCode()); m == nil || string(m[1]) != want {
+			t.Errorf("want a row for %q with the exit code %s", word, want)
+		}
 	}
-	save := cell(e.Save)
-	if o == NoVerdict { // see Effects.Save
-		save += "; " + cell(Refuse) + " if its own run has no verdict"
-	}
-	guard := map[Effect]string{Pass: "passes", Warn: "warns", Fail: "fails"}[e.Guard]
-	return "| " + strings.Join([]string{replay, cell(e.Corpus), cell(e.Earlier), save, guard}, " | ") + " |"
 }

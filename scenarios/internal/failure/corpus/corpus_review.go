@@ -225,6 +225,9 @@ func (v *Review) addVariants(ctx context.Context, r *CaseResult, o regression.Op
 	switch runs.Failed {
 	case nil:
 		r.Weaknesses = runs.Weaknesses(r.Run)
+		if v.saved.Case.Regression() { // for a saved failure, the conclusion has the advice
+			runs.AddAdvice(r.Run, r.Weaknesses)
+		}
 	case r.Run:
 	default:
 		r.Run = runs.Failed

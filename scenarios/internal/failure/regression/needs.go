@@ -17,7 +17,15 @@ const SaveAgain = `update the case with "schism save FILE -o FILE"`
 
 // Blindness returns the reasons why the runs of c could pass even with its bug, whatever its faults have hit: the test
 // has lost a setting or a check, its operations have a new field, or known findings hide the runs.
-func (r *Result) Blindness(c *harness.Case) (lines []string) {
+func (r *Result) Blindness(c *harness.Case) []string {
+	if r.hasTooFewRuns(c) {
+		return r.obstacles(c)
+	}
+	return append(r.obstacles(c), r.checks.Lacks(c.Guard.Violation, c.Guard.Checks)...)
+}
+
+// obstacles returns the first lines of Blindness, which concern no line "needs" of c.
+func (r *Result) obstacles(c *harness.Case) (lines []string) {
 	for _, s := range r.unread {
 		line := LostSetting(s)
 		if c.Regression() { // save keeps this need, since the setting may only have a new name
@@ -44,10 +52,20 @@ func (r *Result) Blindness(c *harness.Case) (lines []string) {
 		lines = append(lines, fmt.Sprintf("the known finding %s leaves only %d of its %s judged", r.hidden[0].ID,
 			r.judged, printable.Count(r.judged+r.unjudged, "run")))
 	}
-	if r.hasTooFewRuns(c) {
-		return lines
+	return lines
+}
+
+// AddAdvice completes the result of Weaknesses for the regression case c with the edits that end them. The lines on
+// settings and fields have theirs already, and the unmet needs share one.
+func (r *Result) AddAdvice(c *harness.Case, weaknesses []string) {
+	firstNeed := len(r.obstacles(c))
+	if r.IsKnown() || r.hasTooFewRuns(c) {
+		weaknesses[firstNeed-1] += "; fix that bug, or narrow its entry in Known or Finds"
 	}
-	return append(lines, r.checks.Lacks(id, c.Guard.Checks)...)
+	if firstNeed < len(weaknesses) {
+		weaknesses[firstNeed] += `; if the case still fails with its fix undone, delete or lower its line "needs", ` +
+			"and otherwise replace the case"
+	}
 }
 
 // IsKnown reports whether a known finding has matched the guarded violation in the saved run or a variant.

@@ -124,16 +124,15 @@ func (d *driver) replay(ctx context.Context, c *result.Check, workers func() int
 
 // statusOf holds the status of a check for each effect.
 var statusOf = [...]result.Status{corpus.Undecided: result.Unknown, corpus.Pass: result.Passed,
-	corpus.Warn: result.Weakened, corpus.Fail: result.Failed, corpus.Refuse: result.Unknown,
-	corpus.Outdated: result.Stale}
+	corpus.Fail: result.Failed, corpus.Refuse: result.Unknown, corpus.Outdated: result.Stale}
 
 // failureOfError returns the failure of a case that cannot be replayed because of an error.
 func (d *driver) failureOfError(id string, err error, command string) result.Failure {
 	headline, rest, _ := strings.Cut(strings.TrimSuffix(err.Error(), "\n")+"\n", "\n")
 	f := huntreport.NewProblem(statusOf[corpus.EffectsOf(corpus.Unusable).Corpus], id, headline, command)
 	f.Text = rest
-	if _, differs := errors.AsType[*harness.Unrepeatable](err); d.Result.RequiresCases && !differs {
-		f.Status = result.Unknown
+	if _, differs := errors.AsType[*harness.Unrepeatable](err); differs {
+		f.Status = result.Stale
 	}
 	return f
 }
@@ -157,6 +156,9 @@ func (d *driver) compare(ctx context.Context, c *result.Check, review *corpus.Re
 		d.changedRuns.add()
 	}
 	status := statusOf[review.Effects().Corpus]
+	if review.Outcome == corpus.Weakened {
+		status = result.Weakened
+	}
 	if status == result.Passed {
 		c.Caveat = strings.Join(corpus.CaveatsOf(r), "; ")
 		return nil

@@ -92,7 +92,7 @@ func TestInterruptLeavesOnlyUncheckedCasesUnfinished(t *testing.T) {
 	}{
 		{cancelled(), toys.SavedAs(t, s, &outcome, "bug valid"), result.Unfinished},
 		{cancelled(), toys.SavedAs(t, s, &outcome, "valid"), result.Passed},
-		{t.Context(), unplayable, result.Stale},
+		{t.Context(), unplayable, result.Unknown},
 	} {
 		c := new(result.Check)
 		driverFor(t, s).compare(test.ctx, c, (&corpus.CorpusCase{Case: test.kept}).Review(), "")
@@ -100,7 +100,7 @@ func TestInterruptLeavesOnlyUncheckedCasesUnfinished(t *testing.T) {
 			t.Errorf("got %v, want %v", c.Status(), test.want)
 		}
 	}
-	statuses := map[context.Context]result.Status{t.Context(): result.Stale, cancelled(): result.Unfinished}
+	statuses := map[context.Context]result.Status{t.Context(): result.Unknown, cancelled(): result.Unfinished}
 	for ctx, want := range statuses {
 		d := driverFor(t, s)
 		d.Result.Checks = []*result.Check{{File: os.DevNull, IsUnfinished: true}}

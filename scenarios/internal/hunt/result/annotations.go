@@ -36,21 +36,12 @@ func (r *Result) Annotations(inWorkspace func(file string) string) string {
 			file = "file=" + annotationProperty.Replace(oneLine(inWorkspace(name))) + ","
 		}
 		title := annotationProperty.Replace(oneLine(fmt.Sprintf("schism: %s: %s", f.Check.Name(), f.summary())))
-		fmt.Fprintf(&b, "::%s %stitle=%s::%s\n", f.level(), file, title, annotationMessage.Replace(f.message()))
+		fmt.Fprintf(&b, "::error %stitle=%s::%s\n", file, title, annotationMessage.Replace(f.message()))
 	}
 	if others := len(all) - len(shown); others > 0 {
-		fmt.Fprintf(&b, "::%s title=schism%%3A %d more findings::The summary has their text.\n",
-			all[len(shown)].level(), others)
+		fmt.Fprintf(&b, "::error title=schism%%3A %d more findings::The summary has their text.\n", others)
 	}
 	return b.String()
-}
-
-// level returns the kind of the annotation for f.
-func (f *Failure) level() string {
-	if f.Status == Weakened {
-		return "warning"
-	}
-	return "error"
 }
 
 // message returns the text of an annotation. A long one is cut before its command.

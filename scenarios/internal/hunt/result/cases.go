@@ -17,7 +17,8 @@ type SkippedCase struct {
 	IsChosen bool
 }
 
-// Skip records a chosen case that cannot be replayed. The reason is a clause: "it is in a subdirectory".
+// Skip records a chosen case that cannot be replayed, which leaves the hunt without a verdict. The reason is a clause:
+// "its name does not end in .txtar".
 func (r *Result) Skip(file, reason string) {
 	r.Skipped = append(r.Skipped, SkippedCase{File: file, Reason: reason, IsChosen: true})
 }
@@ -27,10 +28,9 @@ func (r *Result) LeaveOut(file, reason string) {
 	r.Skipped = append(r.Skipped, SkippedCase{File: file, Reason: reason})
 }
 
-// lacksRequiredCase reports whether r.RequiresCases leaves the hunt without a verdict.
-func (r *Result) lacksRequiredCase() bool {
-	isSkipped := slices.ContainsFunc(r.Skipped, func(s SkippedCase) bool { return s.IsChosen })
-	return r.RequiresCases && (isSkipped || r.weakenedCases() > 0)
+// skipsChosenCase reports whether a case was skipped although the user has not left it out.
+func (r *Result) skipsChosenCase() bool {
+	return slices.ContainsFunc(r.Skipped, func(s SkippedCase) bool { return s.IsChosen })
 }
 
 // untestedCases returns the clauses of the verdict that count the weakened and the skipped cases.

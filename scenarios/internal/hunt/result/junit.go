@@ -154,7 +154,6 @@ func junitCaseOf(c *Check) junitCase {
 	for _, f := range c.Failures {
 		if f.Status == Weakened {
 			fact("weakened", f.Headline+"\n"+f.Text)
-			continue
 		}
 		if f.HasSeed {
 			fact("seed", strconv.FormatUint(f.Seed, 10))
@@ -170,7 +169,7 @@ func junitCaseOf(c *Check) junitCase {
 	switch c.Status() {
 	case Failed, Open, Stale:
 		j.Failure = problem
-	case Unknown:
+	case Unknown, Weakened:
 		j.Error = problem
 	case Unfinished:
 		j.Skipped = &junitProblem{Message: "the hunt ended before this test was complete"}

@@ -38,8 +38,6 @@ type Result struct {
 	Checks []*Check
 	// Skipped lists the files of the corpus that were not replayed.
 	Skipped []SkippedCase `json:",omitempty"`
-	// RequiresCases leaves the hunt without a verdict if a chosen case is weakened or skipped.
-	RequiresCases bool `json:",omitempty"`
 	// End is the reason for which the hunt has ended.
 	End ending.Reason
 	// IsCI is set for the subcommand ci. It owes each check all its runs, and has its own words for verdicts.
@@ -124,8 +122,8 @@ type Status uint8
 // The statuses, from the least to the most severe.
 const (
 	Passed Status = iota
-	// Weakened is a regression case that passes, but may no longer reach its bug. It is a warning, unless the hunt
-	// RequiresCases.
+	// Weakened is a regression case that passes, but may no longer reach its bug. It leaves the hunt without a
+	// verdict.
 	Weakened
 	Unfinished
 	Unknown

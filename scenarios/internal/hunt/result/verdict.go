@@ -22,7 +22,7 @@ const (
 // does one that has ended prematurely. A violation stands, however the hunt has ended.
 func (r *Result) status() Status {
 	worst := Passed
-	if r.Runs() == 0 || r.OwesRuns || r.End.IsPremature() || r.lacksRequiredCase() {
+	if r.Runs() == 0 || r.OwesRuns || r.End.IsPremature() || r.skipsChosenCase() {
 		worst = Unknown
 	}
 	for _, c := range r.Checks {
@@ -60,7 +60,7 @@ func (r *Result) codeOfChecks() int {
 			return exitUnknown
 		}
 		return exitStale
-	case Unknown, Unfinished:
+	case Unknown, Unfinished, Weakened:
 		return exitUnknown
 	}
 	return exitValid

@@ -32,7 +32,7 @@ var verdicts = []struct {
 }{
 	{nil, ending.Complete, verdict{"unknown", 3}, verdict{"unknown", 3}},
 	{[]Status{Passed}, ending.Complete, verdict{"valid", 0}, verdict{"valid", 0}},
-	{[]Status{Passed, Weakened}, ending.Complete, verdict{"valid", 0}, verdict{"valid", 0}},
+	{[]Status{Passed, Weakened}, ending.Complete, verdict{"unknown", 3}, verdict{"unknown", 3}},
 	{[]Status{Passed, Unknown}, ending.Complete, verdict{"unknown", 3}, verdict{"unknown", 3}},
 	{[]Status{Stale, Unknown}, ending.Complete, verdict{"stale", 4}, verdict{"stale", 4}},
 	{[]Status{Stale, Open}, ending.Complete, verdict{"invalid", 1}, verdict{"failed", 1}},

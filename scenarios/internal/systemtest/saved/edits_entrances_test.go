@@ -1,6 +1,8 @@
 package saved_test
 
 import (
+	"cmp"
+	"errors"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -65,23 +67,23 @@ func TestFaultThatAUserMovesIntoTheStartupIsRefused(t *testing.T) {
 	tryEntrances(t, cellProject("").hosted(), file)[1].expect(t, true, "startup: want a duration")
 }
 
-func TestFastModeWeakensOnlyANewCase(t *testing.T) {
+func TestFastModeWeakensACaseUntilItIsSaved(t *testing.T) {
 	fast := cellProject("unsynced")
 	fast.scenario.Plan = nil
 	fast.system.Assumes = nemesis.TakesUnsynced
 	file := keep(t, savedCase(t, "loss"))
 	results := tryEntrances(t, fast.hosted(), file)
-	results[0].expect(t, false, `weakened: it passes only without its fault "crash.*a separate name`)
+	results[0].expect(t, true, `weakened: it passes only without its fault "crash.*a separate name`)
 	results[2].expect(t, true, "weakened")
 
 	asOlderCase(t, file)
 	for _, r := range tryEntrances(t, fast.hosted(), file) {
-		r.expect(t, false, "it ran without its fault.*does not pass as saved")
+		r.expect(t, true, "weakened: it passes only without its fault.*does not claim")
 	}
 
 	save(t, fast.hosted(), file)
 	for _, r := range tryEntrances(t, fast.hosted(), file) {
-		if r.complains() {
+		if r.fails {
 			t.Errorf("after the save, %s complains: %s", r.entrance, r.text)
 		}
 	}
@@ -138,7 +140,7 @@ func TestSaveRefusesACaseUntilItNamesANewField(t *testing.T) {
 	}
 }
 
-func TestStrictHuntFailsAWeakenedCaseButNoChangedRun(t *testing.T) {
+func TestStrictInsistsOnTheRunOnlyInReplay(t *testing.T) {
 	t.Setenv("SCHISM_STRICT", "")
 	file := keep(t, savedCase(t, "setting"))
 	t.Setenv("SCHISM_STRICT", "1")
@@ -147,9 +149,6 @@ func TestStrictHuntFailsAWeakenedCaseButNoChangedRun(t *testing.T) {
 	results := tryEntrances(t, p.hosted(), file)
 	results[0].expect(t, false, "^$")
 	results[1].expect(t, true, "(?s)is stale.*moved with System.Startup")
-
-	p.system.Setup = picking("queue")
-	hunt(t, p.hosted()).expect(t, true, "weakened: the test no longer has its setting")
 }
 
 func TestViolationCountsWithoutARepetition(t *testing.T) {
@@ -241,7 +240,7 @@ func TestNoPropertyExcusesAViolationOfAnOwnCheck(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			file := keep(t, savedCase(t, "loss"))
 			rewrite(t, file, "(?m)^scenario .*", "${0}"+tt.saved)
-			for bug, want := range map[string]string{"": "^$|skips", "unsynced": "linearizability is back"} {
+			for bug, want := range map[string]string{"": "^$", "unsynced": "linearizability is back"} {
 				s := cellProject(bug).hosted().WithFaults("1s heal")
 				if tt.tested != "" {
 					s = s.WithProperty(tt.tested, func(*scenarios.Report) error { return nil })
@@ -262,26 +261,64 @@ func TestSavingWithFewerServersKeepsAnUnclaimedFault(t *testing.T) {
 	tryEntrances(t, p.hosted(), file)[2].expect(t, true, `without its fault "crash[^"]*" and its size of 5`)
 
 	save(t, p.hosted(), file)
-	if r := tryEntrances(t, p.hosted(), file)[2]; r.complains() {
+	if r := tryEntrances(t, p.hosted(), file)[2]; r.fails {
 		t.Errorf("after the save, ci complains: %s", r.text)
 	}
 	hunt(t, cellProject("unsynced").hosted()).expect(t, true, "is back")
 }
 
-func TestNoCaseIsPassedOverInSilence(t *testing.T) {
-	text := savedCase(t, "loss")
-	file := keep(t, text)
-	s := cellProject("").hosted()
-	for _, name := range []string{"lost.txtar.txt", "kept.txtar~", "README.md"} {
-		write(t, filepath.Join(filepath.Dir(file), name), text)
-	}
-	replay := func(tb scenarios.TB) { scenarios.Table{s}.Replay(tb, scenarios.CasesDir) }
+func TestNoCasePassesUnchecked(t *testing.T) {
+	const (
+		conflict = "<<<<<<< ours\n$0\n=======\nseed 2\n>>>>>>> theirs"
+		unknown  = "scenario other/calm"
+	)
+	for _, tt := range []struct {
+		name, file, pattern, replacement, bug string
+		// inHunt and inReplay match the failures, and are "" for a pass.
+		inHunt, inReplay string
+	}{
+		{name: "intact", file: "a/kept.txtar"},
+		{name: "a backup", file: "first.txtar~"},
+		{name: "a document", file: "README.md"},
+		{name: "a bug in a subfolder", file: "a/b/kept.txtar", bug: "unsynced",
+			inHunt: "a.b.kept.txtar: regression", inReplay: "a.b.kept.txtar: regression"},
+		{name: "misnamed", file: "kept.txtar.txt", inHunt: "not checked: .*rename it", inReplay: "rename it"},
+		{name: "misnamed in a subfolder", file: "a/kept.txtar.txt", inHunt: "rename it", inReplay: "rename it"},
+		{name: "a conflict", file: "kept.txtar", pattern: "(?m)^seed .*", replacement: conflict,
+			inHunt: "not checked: .*conflict.*correct the file", inReplay: "conflict"},
+		{name: "a conflict in a subfolder", file: "a/kept.txtar", pattern: "(?m)^seed .*", replacement: conflict,
+			inHunt: "conflict", inReplay: "conflict"},
+		{name: "a conflict in another scenario", file: "kept.txtar", pattern: "(?m)^scenario .*",
+			replacement: strings.Replace(conflict, "$0", unknown, 1), inReplay: "conflict"},
+		{name: "an unknown scenario", file: "kept.txtar", pattern: "(?m)^scenario .*", replacement: unknown,
+			inReplay: "unknown scenario"},
+		{name: "an unknown scenario in a subfolder", file: "a/kept.txtar", pattern: "(?m)^scenario .*",
+			replacement: unknown},
+		{name: "weakened", file: "kept.txtar", pattern: "(?m)^guards .*", replacement: "$0\nneeds mark gone",
+			inHunt: `not checked: weakened: .* gone; .*its line "needs"`, inReplay: "not checked: weakened"},
+		{name: "not saved again", file: "kept.txtar", pattern: "expect clean", replacement: "expect linearizability",
+			inHunt: "(?s)no longer fails.*SCHISM_SAVE=1", inReplay: "(?s)no longer fails.*SCHISM_SAVE=1"},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			text := savedCase(t, "loss")
+			first := filepath.Join(scenarios.CasesDir, "first.txtar")
+			file := filepath.Join(scenarios.CasesDir, tt.file)
+			if err := errors.Join(os.Rename(keep(t, text), first), os.MkdirAll(filepath.Dir(file), 0o777)); err != nil {
+				t.Fatal(err)
+			}
+			if tt.bug != "" { // its failure would end Replay
+				os.Remove(first)
+			}
+			write(t, file, text)
+			rewrite(t, file, cmp.Or(tt.pattern, "^$"), tt.replacement)
 
-	for _, r := range []result{hunt(t, s), observe(t, "Replay", replay)} {
-		r.expect(t, false, `^[^\n]*lost.txtar.txt[^\n]*its name does not end in .txtar\n$`)
+			s := cellProject(tt.bug).hosted()
+			hunt(t, s).expect(t, tt.inHunt != "", cmp.Or(tt.inHunt, "^$"))
+			observe(t, "Replay", func(tb scenarios.TB) {
+				scenarios.Table{s}.Replay(tb, scenarios.CasesDir)
+			}).expect(t, tt.inReplay != "", cmp.Or(tt.inReplay, "^$"))
+		})
 	}
-	t.Setenv("SCHISM_STRICT", "1")
-	observe(t, "Replay", replay).expect(t, true, "lost.txtar.txt is not replayed")
 }
 
 func TestCaseOutlastsAFolderThatCannotBeWritten(t *testing.T) {

@@ -264,7 +264,7 @@ func TestCasesGuardAfterOrdinaryEdits(t *testing.T) {
 			}
 
 			for _, r := range tryEntrances(t, edited(true), file) {
-				if !r.fails && !strings.Contains(r.text, "weakened") {
+				if !r.fails {
 					t.Errorf("with the bug back, %s is green: %s", r.entrance, r.text)
 				}
 			}
@@ -272,7 +272,7 @@ func TestCasesGuardAfterOrdinaryEdits(t *testing.T) {
 			fixed := edited(false)
 			hasComplaint := false
 			for _, r := range tryEntrances(t, fixed, file) {
-				hasComplaint = hasComplaint || r.complains()
+				hasComplaint = hasComplaint || r.fails
 				if strings.Contains(r.text, "VIOLATION") {
 					t.Errorf("with the fix, %s reports a violation: %s", r.entrance, r.text)
 				}
@@ -286,7 +286,7 @@ func TestCasesGuardAfterOrdinaryEdits(t *testing.T) {
 			}
 			save(t, fixed, file)
 			for _, r := range tryEntrances(t, fixed, file) {
-				if r.complains() {
+				if r.fails {
 					t.Errorf("after saving the case again, %s complains: %s", r.entrance, r.text)
 				}
 			}
@@ -370,13 +370,8 @@ type result struct {
 	fails          bool
 }
 
-func (r result) complains() bool {
-	return r.fails || strings.Contains(r.text, "weakened") || strings.Contains(r.text, "warning") ||
-		strings.Contains(r.text, "skips")
-}
-
-// tryEntrances checks the case in a file by a hunt's test, by Replay, and as ci --require-cases does. It uses a copy in
-// a new directory, since a process prints each warning only once.
+// tryEntrances checks the case in a file by a hunt's test, by Replay, and as ci does. It uses a copy in a new
+// directory, since a process prints each report only once.
 func tryEntrances(t *testing.T, s *scenarios.Scenario, file string) []result {
 	t.Helper()
 	keep(t, read(t, file))

@@ -23,7 +23,8 @@ func TestStrictTestJudgesACaseOfAnotherSimulatorByItsVerdict(t *testing.T) {
 
 	results := tryEntrances(t, origins["loss"].project(false).hosted(), file)
 	results[0].expect(t, false, "^$")
-	results[1].expect(t, false, "passes; it was saved by an earlier schism")
+	results[1].expect(t, false, "^$")
+	results[2].expect(t, false, "passed: .*it was saved by an earlier schism")
 	for _, r := range tryEntrances(t, origins["loss"].project(true).hosted(), file) {
 		r.expect(t, true, "is back; it was saved by an earlier schism")
 	}
