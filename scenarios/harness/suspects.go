@@ -49,17 +49,15 @@ func (r *Runner) judgeSuspect(report *Report) {
 
 	text, first := programio.DescribeHangs(found.hangs)
 	isEndless := slices.ContainsFunc(found.hangs, func(h programio.Hang) bool { return h.IsEndless })
+	mustRespond := !s.HadDiskError || !s.MayHalt
 	advice := ""
 	switch {
-	case isEndless && !(s.HadDiskError && s.MayHaltWithLock):
+	case isEndless && mustRespond:
 		if s.HadDiskError {
-			advice = "if it keeps the lock on purpose after a disk error, set Program.MayHaltWithLock"
+			advice = "if it keeps the lock on purpose after a disk error, set Program.MayHalt"
 		}
-		if s.HadDiskError && s.NeverHalts {
-			advice += ` in the place of the line "NeverHalts: true"`
-		}
-	case found.isAlone && s.HadDiskError && s.NeverHalts:
-		advice = `if it halts on purpose after a disk error, delete the line "NeverHalts: true" from your test; ` +
+	case found.isAlone && s.HadDiskError && mustRespond:
+		advice = "if it halts on purpose after a disk error, set Program.MayHalt; " +
 			"if it only needs more time, raise System.Bounds"
 	case found.isAlone && !found.hasDiskErrors && first.Place != "":
 	default:
@@ -93,11 +91,8 @@ func noticeOfSilence(s programio.Suspect, hangs []programio.Hang, first programi
 	if first.Place != "" {
 		text += ", and waited at " + first.Place
 	}
-	if s.HadDiskError && s.MayHaltWithLock {
-		return text + "; Program.MayHaltWithLock lets it halt after a disk error"
-	}
-	if s.HadDiskError && !s.NeverHalts {
-		return text + "; it may halt on purpose after a disk error, but if it must not, set Program.NeverHalts"
+	if s.HadDiskError && s.MayHalt {
+		return text + "; Program.MayHalt lets it halt after a disk error"
 	}
 	return text + "; it may have waited for another server"
 }

@@ -35,8 +35,8 @@ func (b *blueprint) listChecksOff(r *harness.Run) {
 			"equal states on all servers: set Cluster.LocalRead or Log.State"},
 		{applied && !has(func(p *node.Patterns) bool { return p.NoOp != nil || p.Restored != nil }),
 			"no skipped or missing entry: set Log.NoOp or Log.Restored"},
-		{slices.ContainsFunc(b.all, func(p *compiled) bool { return p.MayHaltWithLock }),
-			"locks that stay taken after a disk error: unset Program.MayHaltWithLock"},
+		{slices.ContainsFunc(b.all, func(p *compiled) bool { return p.MayHalt }),
+			"silence after a disk error: unset Program.MayHalt"},
 		{!detectsRaces, `data races: set Settings["go.race"]`},
 	} {
 		if check.isOff {
@@ -55,7 +55,7 @@ func (b *blueprint) declareChecks(r *harness.Run) {
 	log.DeclareIf(b.leaders == node.LeadersWithTerms, checklist.LogLeads)
 	for _, p := range b.all {
 		log.DeclareIf(p != b.client && !p.MayExit, checklist.Exits)
-		log.DeclareIf(p.NeverHalts, checklist.NeverHalts)
+		log.DeclareIf(p != b.client && !p.MayHalt, checklist.NeverHalts)
 		log.DeclareIf(p.Limits.Goroutines > 0, checklist.Goroutines)
 		log.DeclareIf(p.patterns.Applied != nil, checklist.LogApplied)
 		log.DeclareIf(p.patterns.State != nil, checklist.LogState)

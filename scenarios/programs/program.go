@@ -75,11 +75,17 @@ type Program struct {
 	// count begins anew when another server begins or ends its own shutdown. With 0, a server is killed 10 s after
 	// SIGTERM, and the hunt only gives notice of that. The field has no effect for a client or a dependency.
 	StopsWithin time.Duration
-	// NeverHalts claims that a server answers, refuses or exits after a disk error. One that stays silent then has the
-	// violation hang:silent. By default it only gets a notice, since it may wait for its operator on purpose.
+	// MayHalt lets a server stay silent after a disk error, for example to wait for its operator. By default, a server
+	// that then neither answers, refuses nor exits has the violation hang:silent. With MayHalt, a lock that the server
+	// has forgotten to release after a disk error goes unreported too.
+	MayHalt bool
+	// NeverHalts has no effect.
+	//
+	// Deprecated: It is the default. Remove the field.
 	NeverHalts bool
-	// MayHaltWithLock lets a server halt after a disk error by keeping a lock for ever. By default that is a violation,
-	// since it cannot be told from a forgotten Unlock.
+	// MayHaltWithLock has the effect of MayHalt.
+	//
+	// Deprecated: Use MayHalt.
 	MayHaltWithLock bool
 	// AllowUnsupported makes a system call that is not simulated fail with ENOSYS. By default it is a violation.
 	AllowUnsupported bool
@@ -129,13 +135,12 @@ func compile(p Program, sample scope) (*compiled, error) {
 		return nil, errors.New(`want a main package in Package, such as "./cmd/server"`)
 	case l.Log < 0 || l.Step < 0 || l.Goroutines < 0 || l.Memory != 0 && l.Memory < minMemory:
 		return nil, errors.New("want Limits that are not negative, and at least 64 MiB of Memory")
-	case p.NeverHalts && p.MayHaltWithLock:
-		return nil, errors.New("want NeverHalts or MayHaltWithLock, but not both")
 	case p.StopsWithin != 0 && (p.StopsWithin < time.Millisecond || p.StopsWithin > maxStopsWithin):
 		return nil, fmt.Errorf("want StopsWithin from 1ms to %v, such as 30 * time.Second, not %v", maxStopsWithin,
 			p.StopsWithin)
 	}
 	patterns, logErr := p.Log.compile()
+	p.MayHalt = p.MayHalt || p.MayHaltWithLock
 	p.JoinArgs = slices.Clone(p.JoinArgs)
 	p.Args = slices.Clone(p.Args)
 	p.Env = slices.Clone(p.Env)
@@ -186,7 +191,7 @@ func (c *compiled) configure(s scope) (*node.Program, error) {
 		Memory: cmp.Or(c.Limits.Memory, defaultMemory), LogSize: cmp.Or(c.Limits.Log, defaultLog),
 		StepTime: cmp.Or(c.Limits.Step, defaultStep), MayExit: c.MayExit, AllowUnsupported: c.AllowUnsupported,
 		AllowHandlerPanics: c.AllowHandlerPanics, Schema: c.schema, StopsWithin: c.StopsWithin,
-		MaxGoroutines: c.Limits.Goroutines, NeverHalts: c.NeverHalts, MayHaltWithLock: c.MayHaltWithLock,
+		MaxGoroutines: c.Limits.Goroutines, MayHalt: c.MayHalt,
 	}
 	var errs []error
 	expand := func(field, template string) string {

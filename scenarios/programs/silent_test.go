@@ -37,8 +37,9 @@ func silentLine(t *testing.T, mark string) string {
 }
 
 func TestProcessIsJudgedBeforeSchismEndsIt(t *testing.T) {
-	claims := func(p *programs.Program) { p.NeverHalts = true }
-	permits := func(p *programs.Program) { p.MayHaltWithLock = true }
+	permits := func(p *programs.Program) { p.MayHalt = true }
+	//lint:ignore SA1019 the field must keep its effect
+	permitsLock := func(p *programs.Program) { p.MayHaltWithLock = true }
 	for _, tt := range []struct {
 		conduct, faults string
 		change          func(*programs.Program)
@@ -46,17 +47,16 @@ func TestProcessIsJudgedBeforeSchismEndsIt(t *testing.T) {
 		fails      bool
 		mark, want string
 	}{
-		{"errors", failedWrite, claims, false, "", ""},
-		{"exits", failedWrite, claims, false, "", ""},
-		{"closes", failedWrite, claims, false, "", ""},
-		{"hangs-up", failedWrite, claims, false, "", ""},
-		{"retries", failedWrite, claims, false, "", ""},
-		{"exits-later", failedWrite, claims, false, "", ""},
+		{"errors", failedWrite, nil, false, "", ""},
+		{"exits", failedWrite, nil, false, "", ""},
+		{"closes", failedWrite, nil, false, "", ""},
+		{"hangs-up", failedWrite, nil, false, "", ""},
+		{"retries", failedWrite, nil, false, "", ""},
+		{"exits-later", failedWrite, nil, false, "", ""},
 		{"errors", "1s stall disk n1; 2s call put x 1; 5s call get x; 20s crash n1 for 1s", nil, false, "", ""},
 
-		{"leaks", failedWrite, nil, true, "lock", "set Program.MayHaltWithLock"},
+		{"leaks", failedWrite, nil, true, "lock", "set Program.MayHalt"},
 		{"leaks-for-writes", failedWrite, nil, true, "lock", "holds the lock"},
-		{"leaks", failedWrite, claims, true, "lock", "in the place of the line"},
 		{"leaks-for-y", strings.ReplaceAll(failedWrite, "put x", "put y"), nil, true, "lock", ""},
 		{"locks-again", failedWrite, nil, true, "again", "deadlock"},
 		{"leaks", failedWrite + "; 4s crash n1 for 1s", nil, true, "lock", ""},
@@ -65,9 +65,11 @@ func TestProcessIsJudgedBeforeSchismEndsIt(t *testing.T) {
 		{"leaks-if-slow", slowWrite + "; 80s provoke n1 sigterm", nil, true, "lock", ""},
 
 		{"leaks", failedWrite, permits, false, "lock", "neither answered nor refused"},
-		{"sends", failedWrite, nil, false, "send", "set Program.NeverHalts"},
-		{"halts", failedWrite, nil, false, "halt", "set Program.NeverHalts"},
-		{"sends", failedWrite, claims, true, "send", `delete the line "NeverHalts: true"`},
+		{"leaks", failedWrite, permitsLock, false, "lock", "Program.MayHalt lets it halt"},
+		{"sends", failedWrite, permitsLock, false, "send", "Program.MayHalt lets it halt"},
+		{"halts", failedWrite, permits, false, "halt", "Program.MayHalt lets it halt"},
+		{"sends", failedWrite, nil, true, "send", "set Program.MayHalt;"},
+		{"halts", failedWrite, nil, true, "halt", "set Program.MayHalt;"},
 	} {
 		t.Run(tt.conduct, func(t *testing.T) {
 			c := silent(tt.conduct)

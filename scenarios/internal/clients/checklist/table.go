@@ -90,7 +90,7 @@ type row struct {
 var table = append([]row{
 	{name: StopsWithin, reports: "hang:shutdown", isSole: true, witness: StopsWithin,
 		idle: "no server with this bound has stopped after SIGTERM"},
-	{name: NeverHalts, reports: "hang:silent"},
+	{name: NeverHalts, reports: "hang:silent", noun: "the check for halts (no Program.MayHalt)"},
 	{name: Goroutines, reports: "limit:goroutines", isSole: true},
 	{name: Exits, reports: "exit:", noun: "the check for exits (no Program.MayExit)"},
 	{name: Races, reports: "data-race:", isSole: true, noun: "the race detector"},

@@ -20,9 +20,9 @@ type Suspect struct {
 	Rank Suspicion
 	// HadDiskError is set if a call of the process has returned a disk fault.
 	HadDiskError bool
-	// NeverHalts and MayHaltWithLock are those of its program, which is called Name.
-	NeverHalts, MayHaltWithLock bool
-	Name                        string
+	// MayHalt is that of its program, which is called Name.
+	MayHalt bool
+	Name    string
 }
 
 // Suspicion is a reason to examine a process.

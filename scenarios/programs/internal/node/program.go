@@ -15,12 +15,12 @@ type Program struct {
 	Files               map[string]string
 	Patterns            Patterns
 
-	MaxGoroutines               int
-	Memory, LogSize             int64
-	StepTime, StopsWithin       time.Duration
-	MayExit, AllowUnsupported   bool
-	AllowHandlerPanics          bool
-	NeverHalts, MayHaltWithLock bool
+	MaxGoroutines             int
+	Memory, LogSize           int64
+	StepTime, StopsWithin     time.Duration
+	MayExit, AllowUnsupported bool
+	AllowHandlerPanics        bool
+	MayHalt                   bool
 	// hasPipes is set by [NewPiped].
 	hasPipes bool
 	// Cover gets the counters of a binary that has them.

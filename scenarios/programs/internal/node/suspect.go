@@ -90,7 +90,7 @@ func (p *process) suspect(isEnding bool) {
 		seq = p.formerSeq
 	}
 	harness.Suspect(p.run.Run, programio.Suspect{Server: p.id, Seq: seq, Rank: rank, HadDiskError: p.diskFailed,
-		NeverHalts: p.program.NeverHalts, MayHaltWithLock: p.program.MayHaltWithLock, Name: p.program.Binary.Name})
+		MayHalt: p.program.MayHalt, Name: p.program.Binary.Name})
 }
 
 // blockage returns the suspicion that follows from the goroutines of the process, or 0.
