@@ -74,7 +74,7 @@ type Deployment struct {
 	Caveats []string
 	// Epilogue is the time that the clients may need after their last operation, to compare the servers.
 	Epilogue time.Duration
-	// StopsWithin is the greatest Program.StopsWithin of the servers.
+	// StopsWithin is the longest time that a server may take to exit after SIGTERM, or 0 if none must exit.
 	StopsWithin time.Duration
 	// LeaderOverlap is that of the Cluster.
 	LeaderOverlap time.Duration

@@ -37,6 +37,8 @@ func (b *blueprint) listChecksOff(r *harness.Run) {
 			"no skipped or missing entry: set Log.NoOp or Log.Restored"},
 		{slices.ContainsFunc(b.all, func(p *compiled) bool { return p.MayHalt }),
 			"silence after a disk error: unset Program.MayHalt"},
+		{slices.ContainsFunc(b.all, func(p *compiled) bool { return p.MayIgnoreSIGTERM }),
+			"an exit after SIGTERM: unset Program.MayIgnoreSIGTERM"},
 		{!detectsRaces, `data races: set Settings["go.race"]`},
 	} {
 		if check.isOff {
@@ -48,8 +50,12 @@ func (b *blueprint) listChecksOff(r *harness.Run) {
 // declareChecks records the optional checks that the cluster has turned on.
 func (b *blueprint) declareChecks(r *harness.Run) {
 	log := harness.ChecklistOf(r)
-	if bound := b.longestStop(); bound > 0 {
+	hasOwnBound := slices.ContainsFunc(b.all, func(p *compiled) bool { return p != b.client && p.StopsWithin > 0 })
+	switch bound := b.longestStop(); {
+	case hasOwnBound:
 		log.Declare(checklist.StopsWithin, bound)
+	case bound > 0:
+		log.DeclareDefault(checklist.StopsWithin, bound)
 	}
 	log.DeclareIf(b.localRead != nil, checklist.LocalRead)
 	log.DeclareIf(b.leaders == node.LeadersWithTerms, checklist.LogLeads)

@@ -27,6 +27,9 @@ func TestBadClustersAreRefusedBeforeTheBuild(t *testing.T) {
 		"at least 64 MiB":         func(c *Cluster) { c.Server.Limits.Memory = 512 },
 		"want StopsWithin from":   func(c *Cluster) { c.Server.StopsWithin = -1 },
 		"time.Second, not 30ns":   func(c *Cluster) { c.Server.StopsWithin = 30 },
+		"or MayIgnoreSIGTERM, but": func(c *Cluster) {
+			c.Server = Program{Package: ".", StopsWithin: 1e9, MayIgnoreSIGTERM: true}
+		},
 		"want LeaderOverlap of":   func(c *Cluster) { c.LeaderOverlap = -1 },
 		"with LeaderOverlap":      func(c *Cluster) { c.LeaderOverlap = 1e9 },
 		"want Sizes from 1":       func(c *Cluster) { c.Sizes = []int{3, 0} },

@@ -135,7 +135,6 @@ func TestProgramsObserve(t *testing.T) {
 
 		{"SIGTERM", "graceful 1s", "2s provoke n1 sigterm", `got terminated\n3.*exit status 0\n3\.5.*starts`},
 		{"SIGTERM without handler", "none", "2s provoke n1 sigterm", `signal: terminated\n2\.5.*starts`},
-		{"SIGTERM too slow", "graceful 1h", "2s provoke n1 sigterm", `\n12.*signal: killed\n12\.5.*starts`},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			r := play(t, pair(probe(tt.args)), tt.faults)

@@ -72,9 +72,12 @@ type Program struct {
 	MayExit bool
 	// StopsWithin is the time that a server may take to exit after SIGTERM, at most ten minutes. A server that takes
 	// longer has the violation hang:shutdown. Time counts only while all nodes are up and no fault is active, and the
-	// count begins anew when another server begins or ends its own shutdown. With 0, a server is killed 10 s after
-	// SIGTERM, and the hunt only gives notice of that. The field has no effect for a client or a dependency.
+	// count begins anew when another server begins or ends its own shutdown. The default is 90 s, as in systemd. The
+	// field has no effect for a client or a dependency.
 	StopsWithin time.Duration
+	// MayIgnoreSIGTERM lets a server keep running after SIGTERM. It is then killed 10 s later, as in Docker, which
+	// counts as a crash. It excludes StopsWithin.
+	MayIgnoreSIGTERM bool
 	// MayHalt lets a server stay silent after a disk error, for example to wait for its operator. By default, a server
 	// that then neither answers, refuses nor exits has the violation hang:silent. With MayHalt, a lock that the server
 	// has forgotten to release after a disk error goes unreported too.
@@ -135,6 +138,8 @@ func compile(p Program, sample scope) (*compiled, error) {
 		return nil, errors.New(`want a main package in Package, such as "./cmd/server"`)
 	case l.Log < 0 || l.Step < 0 || l.Goroutines < 0 || l.Memory != 0 && l.Memory < minMemory:
 		return nil, errors.New("want Limits that are not negative, and at least 64 MiB of Memory")
+	case p.StopsWithin != 0 && p.MayIgnoreSIGTERM:
+		return nil, errors.New("want StopsWithin or MayIgnoreSIGTERM, but not both")
 	case p.StopsWithin != 0 && (p.StopsWithin < time.Millisecond || p.StopsWithin > maxStopsWithin):
 		return nil, fmt.Errorf("want StopsWithin from 1ms to %v, such as 30 * time.Second, not %v", maxStopsWithin,
 			p.StopsWithin)
@@ -190,7 +195,7 @@ func (c *compiled) configure(s scope) (*node.Program, error) {
 		Binary: c.binary, Args: []string{c.binary.Name}, Files: s.files, Patterns: c.patterns,
 		Memory: cmp.Or(c.Limits.Memory, defaultMemory), LogSize: cmp.Or(c.Limits.Log, defaultLog),
 		StepTime: cmp.Or(c.Limits.Step, defaultStep), MayExit: c.MayExit, AllowUnsupported: c.AllowUnsupported,
-		AllowHandlerPanics: c.AllowHandlerPanics, Schema: c.schema, StopsWithin: c.StopsWithin,
+		AllowHandlerPanics: c.AllowHandlerPanics, Schema: c.schema, StopsWithin: c.stopBound(),
 		MaxGoroutines: c.Limits.Goroutines, MayHalt: c.MayHalt,
 	}
 	var errs []error

@@ -28,6 +28,12 @@ func stopper(mode string, within time.Duration, w services.Workload) programs.Cl
 		Settings: map[string][]string{"lag": {"0s"}}} // only a stall may cause a backlog
 }
 
+// killed returns c with a server that may ignore SIGTERM.
+func killed(c programs.Cluster) programs.Cluster {
+	c.Server.MayIgnoreSIGTERM = true
+	return c
+}
+
 func TestRollingRestartJudgesShutdowns(t *testing.T) {
 	const bound = 30 * time.Second
 	store := services.Workload{Promises: onlyGraceful}
@@ -54,13 +60,20 @@ func TestRollingRestartJudgesShutdowns(t *testing.T) {
 		{"window of a later promise", stopper("no-handler", bound, twoPromises), 2, `^invalid .*linearizability`},
 		{"window of the same promise", stopper("no-handler", bound, gracefulWindow), 2, `^invalid .*linearizability`},
 		{"window alone", stopper("no-handler", bound, window), 2, `^valid .* under [a-z, ]*graceful restarts;`},
-		{"killed", stopper("slow", 0, twoPromises), 2, `^valid .* crashes;.*still running 10s after SIGTERM`},
-		{"killed without a promise", stopper("slow", 0, store), 1, `^unknown .*set Program.StopsWithin`},
+		{"slow by default", stopper("slow", 0, store), 2, `^valid .*graceful restarts`},
+		{"deadlock by default", stopper("deadlock", 0, store), 1, `^invalid .*hang:shutdown`},
+		{"killed", killed(stopper("deadlock", 0, twoPromises)), 2, `^valid .* crashes;`},
+		{"killed without a promise", killed(stopper("slow", 0, store)), 1, `^unknown .*set Program.StopsWithin, and`},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			h := huntSeeds(t, usual(t, tt.cluster, "rolling-restart"), tt.seeds)
+			s := usual(t, tt.cluster, "rolling-restart")
+			h := huntSeeds(t, s, tt.seeds)
+			reasons := ""
+			if h.Verdict() == checker.Unknown {
+				reasons = s.Run(1, scenarios.Options{}).Reasons()
+			}
 			claims := h.Result(scenarios.ResultOptions{}).Claims
-			contains(t, fmt.Sprint(h.Verdict(), h.Findings, claims, h.Notices), tt.want)
+			contains(t, fmt.Sprint(h.Verdict(), h.Findings, claims, h.Notices, reasons), tt.want)
 		})
 	}
 }
@@ -105,6 +118,27 @@ func TestStopsWithinCountsOnlyUndisturbedTime(t *testing.T) {
 			if hangs := strings.Contains(tt.want, "still running"); hangs != (r.Violation != nil) {
 				t.Errorf("got the violation %v", r.Violation)
 			}
+		})
+	}
+}
+
+func TestShutdownHasABoundByDefault(t *testing.T) {
+	for _, tt := range []struct {
+		name, takes    string
+		mayIgnore      bool
+		log, violation string
+	}{
+		{"in time", "89s", false, `\n91\.\S+ +--- ends: exit status 0`, `^<nil>$`},
+		{"too late", "91s", false, `\n92\.\S+ +--- ends: it is still running 1m30s after SIGTERM`,
+			`(?s)^hang:shutdown.*set only Program.MayIgnoreSIGTERM`},
+		{"opted out", "1h", true, `\n12.*signal: killed\n12\.5.*starts`, `^<nil>$`},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			p := probe("graceful " + tt.takes)
+			p.MayIgnoreSIGTERM = tt.mayIgnore
+			r := play(t, pair(p), "2s provoke n1 sigterm")
+			contains(t, r.Attachments["n1.log"], tt.log)
+			contains(t, r.Violation, tt.violation)
 		})
 	}
 }

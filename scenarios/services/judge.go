@@ -56,7 +56,7 @@ func (s *service) judgeOwed(run *promise.Run, history []sim.Op, budget checker.B
 			"faults out", run.Class(), p.UpTo)
 		if p.GracefulRestarts && run.HasAbruptStop && run.Class() == Crashes {
 			reason = "a server was killed or has panicked after SIGTERM, and Workload.Promises covers no crashes; if " +
-				"the server needs more time, set Program.StopsWithin"
+				"the server needs more time, set Program.StopsWithin, and not MayIgnoreSIGTERM"
 		}
 		return p.Level, checker.NotTold(checker.LevelCheck(p.Level), reason)
 	}

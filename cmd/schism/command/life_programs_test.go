@@ -58,6 +58,7 @@ func cabinetCluster(r revision, words string) programs.Cluster {
 	switch {
 	case r["unbounded"]:
 		server.StopsWithin = 0
+		server.MayIgnoreSIGTERM = true
 	case r["patient"]:
 		server.StopsWithin = 2 * time.Minute
 	}

@@ -46,6 +46,7 @@ type subject struct {
 	Copies, ReadsCopy, Forwards bool
 	CopyMistake                 truth.Mistake
 	// Stop and HasRival are flags of a whole program. StopsWithin and LeaderOverlap are those of its test.
+	// Without StopsWithin, the test has MayIgnoreSIGTERM.
 	Stop                       truth.Stop
 	HasRival                   bool
 	StopsWithin, LeaderOverlap time.Duration

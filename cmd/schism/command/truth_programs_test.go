@@ -171,7 +171,7 @@ func clusterOf(s *subject) programs.Cluster {
 			"-absent=" + cmp.Or(s.Absent, "200"), fmt.Sprint("-copies=", s.Copies),
 			fmt.Sprint("-forwards=", s.Forwards), fmt.Sprint("-reads-copy=", s.ReadsCopy),
 			"-copy-mistake=" + string(s.CopyMistake), "-stop=" + string(s.Stop), fmt.Sprint("-rival=", s.HasRival)},
-			StopsWithin: s.StopsWithin},
+			StopsWithin: s.StopsWithin, MayIgnoreSIGTERM: s.StopsWithin == 0},
 		Clients: clients,
 		Sizes:   s.Sizes,
 	}

@@ -224,6 +224,7 @@ func statementsOfPrograms(r sourceReader) []statement {
 	const schedule = programsDir + "internal/guest/kernel/schedule.go"
 	lags := r.list(nodeDir+"process.go", "return []time.Duration{…}")
 	return []statement{
+		states(page, "must then exit within {} s ", r.constant(programsDir+"restarts.go", "defaultStopsWithin")),
 		states(page, "still running {} s later", r.constant(internalDir+"faults/classify/stops.go", "GracePeriod")),
 		states(page, "`Limits.Goroutines` to {}.", r.literal(commandDir+"init_test.go.txt", "Goroutines: …}},")),
 		states(page, "counts as ready after {} s ", r.constant(programsDir+"formation.go", "defaultPause")),

@@ -1,6 +1,6 @@
 // Package checklist records which of a test's optional checks a run has exercised. A run passes a check that is off, or
 // that has had nothing to examine, so such a pass proves nothing. For example, a server that hangs after SIGTERM passes
-// every run without Program.StopsWithin, and every run in which it gets no SIGTERM.
+// every run with Program.MayIgnoreSIGTERM, and every run in which it gets no SIGTERM.
 //
 // A hunt therefore names the declared checks that no run has exercised, and a saved case needs the checks that have
 // found its violation. The package judges nothing, and changes no run.
@@ -53,11 +53,19 @@ type waiver struct{ field, id string }
 type use struct {
 	Check
 	isExercised bool
+	// isDefault is set if the test has not asked for the check.
+	isDefault bool
 }
 
 // Declare records that the test has a check. A check that applies to every run is exercised at once.
 func (l *Log) Declare(name string, allows time.Duration) {
-	l.add(use{Check{name, allows}, rowOf(name).witness == ""})
+	l.add(use{Check: Check{name, allows}, isExercised: rowOf(name).witness == ""})
+}
+
+// DeclareDefault is Declare for a check that the test has without asking for it. A case can need such a check, but a
+// hunt that does not exercise it has no gap to report.
+func (l *Log) DeclareDefault(name string, allows time.Duration) {
+	l.add(use{Check: Check{name, allows}, isExercised: rowOf(name).witness == "", isDefault: true})
 }
 
 // DeclareIf declares a check without a tolerance if isOn is set.
@@ -121,7 +129,7 @@ func (l *Log) AddWaivers(other Log) {
 // that gap.
 func (l Log) Tally(note func(line string, isExercised bool)) {
 	for _, u := range l.uses {
-		if idle := rowOf(u.Name).idle; idle != "" {
+		if idle := rowOf(u.Name).idle; idle != "" && !u.isDefault {
 			note(u.Name+": "+idle, u.isExercised)
 		}
 	}

@@ -138,17 +138,7 @@ func (p *process) continueStop() {
 	case p.stopsWithin() > 0:
 		p.reviewStop()
 	default:
-		p.noticeHang()
 		p.sendSIGKILL()
-	}
-}
-
-// noticeHang gives notice of a server that has used up the grace period, unless a recent fault may have held it up.
-func (p *process) noticeHang() {
-	isUndisturbed := p.host.View().Now().Sub(p.faultlessSince()) >= classify.GracePeriod/2
-	if isUndisturbed && classify.IsServer(p.id) && p.program.StopsWithin == 0 {
-		p.run.Notice(fmt.Sprintf("%s was still running %v after SIGTERM, and was killed", p.program.Binary.Name,
-			classify.GracePeriod) + p.advice("; set Program.StopsWithin to give it more time, and to report a hang"))
 	}
 }
 
@@ -210,6 +200,8 @@ func (p *process) failAsHung() {
 	reason := fmt.Sprintf("it is still running %v after SIGTERM, and has had the %v of Program.StopsWithin without "+
 		"any fault", p.host.View().Now().Sub(p.signaledAt).Round(time.Millisecond), p.stopsWithin())
 	reason += waits + goroutines.describe(p.program.Binary.SourceLines)
+	reason += p.advice("\n    if it needs more time, raise Program.StopsWithin; " +
+		"if it keeps running on purpose, set only Program.MayIgnoreSIGTERM")
 
 	violation := p.violation("hang:shutdown", reason, nil)
 	violation.Place = first.Place
