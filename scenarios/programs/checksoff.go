@@ -20,7 +20,7 @@ func (b *blueprint) listChecksOff(r *harness.Run) {
 	has := func(isSet func(*node.Patterns) bool) bool {
 		return slices.ContainsFunc(b.all, func(p *compiled) bool { return isSet(&p.patterns) })
 	}
-	isCluster := slices.Max(b.sizes) > 1 && (len(b.dependencies) == 0 || b.allReplicate)
+	isCluster := slices.Max(b.sizes) > 1 && b.replicates
 	mayHaveLeader := isCluster && (!b.isEventual || b.raft != nil || b.leaders != node.NoLeaders)
 	applied := has(func(p *node.Patterns) bool { return p.Applied != nil })
 	detectsRaces := slices.Contains(b.settings.host[raceSetting], raceOn) || r.Setting(raceSetting) == raceOn
@@ -39,6 +39,7 @@ func (b *blueprint) listChecksOff(r *harness.Run) {
 			"silence after a disk error: unset Program.MayHalt"},
 		{slices.ContainsFunc(b.all, func(p *compiled) bool { return p.MayIgnoreSIGTERM }),
 			"an exit after SIGTERM: unset Program.MayIgnoreSIGTERM"},
+		{isCluster && b.mayNotReplicate, "replication to all servers: unset Cluster.MayNotReplicate"},
 		{!detectsRaces, `data races: set Settings["go.race"]`},
 	} {
 		if check.isOff {

@@ -304,7 +304,6 @@ func TestOnlyStrictClientsNeedPatterns(t *testing.T) {
 
 func TestTrialReportsAPanicBeforeAnyAdvice(t *testing.T) {
 	c := undeclared("kv", "-needs-join", "-panics")
-	c.AllReplicate = true
 	_, err := try(t, c)
 	contains(t, err, `(?s)^[^\n]*\n\nVIOLATION panic:.*That has ended the run.*take part in replication`)
 }

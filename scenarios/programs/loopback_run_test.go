@@ -53,7 +53,7 @@ func TestListedPortsOfTheLoopbackLeadToTheirServers(t *testing.T) {
 // onLocalhost returns a primary and a backup that have 127.0.0.1 in their source.
 func onLocalhost(port string, ports [][]int) programs.Cluster {
 	return programs.Cluster{
-		Sizes: []int{2}, AllReplicate: true, LoopbackPorts: ports,
+		Sizes: []int{2}, LoopbackPorts: ports,
 		Server:  programs.Program{Package: "./testdata/localhost", Args: []string{port}},
 		Clients: programs.HTTP{Port: 8080, Get: "GET /{key}", Put: "PUT /{key}?v={value}"},
 	}

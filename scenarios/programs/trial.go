@@ -56,8 +56,8 @@ func (b *blueprint) newTrial() func(*harness.Scenario) ([]string, error) {
 	}
 }
 
-// try makes the trial run. It returns an error if the hunt would fail too, if the hunt could pass only because of a
-// mistake in the test, or if the cluster asks for one.
+// try makes the trial run. It returns an error if the hunt would fail too, or if the hunt could pass only because
+// of a mistake in the test.
 func (b *blueprint) try(s *harness.Scenario) (warnings []string, err error) {
 	c := b.withEvidence(calibrate.CalmCase(s))
 	t, err := b.survey(*c)
@@ -106,15 +106,13 @@ func (b *blueprint) try(s *harness.Scenario) (warnings []string, err error) {
 	problems = append(problems, t.rareWorkWarnings(c)...)
 	mayBeDown := s.System.Availability.MayBeDown
 	switch problem, replicas := t.replicationProblem(mayBeDown); {
-	case problem == "":
-		return append(problems, t.staleReads()...), nil
-	case replicas <= mayBeDown:
+	case problem != "" && replicas <= mayBeDown:
 		return nil, trialError(append(t.afterViolation(problem), t.hangs(t)...))
-	case b.allReplicate:
+	case problem != "" && !b.mayNotReplicate:
 		return nil, trialError(t.afterViolation(problem,
-			"If that is intended, as for a witness or a shard without replicas, remove Cluster.AllReplicate."))
+			"If that is intended, as for a witness or a shard without replicas, set Cluster.MayNotReplicate."))
 	default:
-		return append(problems, t.afterViolation(problem)...), nil
+		return append(problems, t.staleReads()...), nil
 	}
 }
 

@@ -18,7 +18,7 @@ func (t *trial) replicationProblem(mayBeDown int) (problem string, replicas int)
 	acked := slices.DeleteFunc(t.acknowledged(), func(a node.Attempt) bool {
 		return !slices.Contains(t.servers, a.Server)
 	})
-	if len(acked) == 0 || len(t.dependencies) > 0 && !t.allReplicate { // a dependency may hold all state
+	if len(acked) == 0 || !t.replicates {
 		return "", 0
 	}
 	offered := t.offers()

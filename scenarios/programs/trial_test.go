@@ -85,15 +85,12 @@ func TestTrialNamesTheFieldToSet(t *testing.T) {
 		},
 		"n1 on one side and n2 n3 on the other": func(c *cluster, _ *http) {
 			c.Server.Args = []string{"-needs-join", "{others:-join}"}
-			c.AllReplicate = true
 		},
-		"remove Cluster.AllReplicate": func(c *cluster, _ *http) {
+		"set Cluster.MayNotReplicate": func(c *cluster, _ *http) {
 			c.Server.Args = []string{"-needs-join"}
-			c.AllReplicate = true
 		},
 		"n2 n3 on the other share no": func(c *cluster, _ *http) {
 			c.Server.Args = []string{"-needs-join", "-hoards"}
-			c.AllReplicate = true
 		},
 		"name=n2 -> /^OK/ has not succeeded": func(c *cluster, _ *http) {
 			c.Formation = &programs.Formation{Join: "POST :7000/join name={name} -> /^OK/", Within: 5 * time.Second}
@@ -104,7 +101,6 @@ func TestTrialNamesTheFieldToSet(t *testing.T) {
 		},
 		"They listen on localhost, port 7000": func(c *cluster, _ *http) {
 			c.Server.Args = []string{"-peers=localhost:7000"}
-			c.AllReplicate = true
 		},
 		"The servers have exchanged no data": func(c *cluster, h *http) {
 			c.Server.Args = []string{"-peers=localhost:7000"}
@@ -202,9 +198,8 @@ func TestAdviceForAmbiguousAbsenceWorks(t *testing.T) {
 
 func TestTrialWarns(t *testing.T) {
 	for want, args := range map[string][]string{
-		"Not all servers take part": {"-needs-join"},
-		`Level: "local-reads"`:      {"-local-reads"},
-		"":                          nil,
+		`Level: "local-reads"`: {"-local-reads"},
+		"":                     nil,
 	} {
 		warnings, err := try(t, registers(withArgs(args...)))
 		if err != nil || !strings.Contains(warnings, want) || want == "" && warnings != "" {
@@ -217,13 +212,40 @@ func TestTrialWarns(t *testing.T) {
 	}
 }
 
+func TestServersMustReplicateUnlessTheyHaveAnExcuse(t *testing.T) {
+	dependencies := []programs.Dependency{programs.KubernetesDependency()}
+	for _, tt := range []struct {
+		name   string
+		change func(*programs.Cluster)
+		fails  bool
+	}{
+		{"by default", func(*programs.Cluster) {}, true},
+		{"opted out", func(c *programs.Cluster) { c.MayNotReplicate = true }, false},
+		{"with a dependency", func(c *programs.Cluster) { c.Dependencies = dependencies }, false},
+		{"opted in with a dependency", func(c *programs.Cluster) {
+			c.Dependencies = dependencies
+			c.AllReplicate = true
+		}, true},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			c := registers(withArgs("-needs-join"))
+			tt.change(&c)
+			warnings, err := try(t, c)
+			if tt.fails {
+				contains(t, err, "Not all servers take part")
+			} else if err != nil || warnings != "" {
+				t.Error(warnings, err)
+			}
+		})
+	}
+}
+
 // joining returns a cluster whose followers answer reads, but have nothing until they join.
 func joining(f *programs.Formation, args ...string) programs.Cluster {
 	c := objects("set", objectsHTTP(services.Workload{Model: "set", Level: "eventual", PerClient: []int{10}}),
 		append(args, "-local-reads", "-needs-join")...)
 	c.Sizes = nil
 	c.Formation = f
-	c.AllReplicate = true
 	return c
 }
 

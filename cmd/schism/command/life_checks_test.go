@@ -46,6 +46,7 @@ func deskCluster(r revision) programs.Cluster {
 
 	c := programs.Cluster{Server: first, Nodes: map[string]programs.Program{"n2": second}, Sizes: []int{2},
 		Clients: programs.HTTP{Port: 8080, Get: "GET /{key}", Put: "PUT /{key} {value}"}}
+	c.MayNotReplicate = true // only the first server holds data
 	if !r["LeaderOverlap"] {
 		c.LeaderOverlap = 500 * time.Millisecond
 	}

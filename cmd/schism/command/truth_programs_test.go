@@ -174,6 +174,8 @@ func clusterOf(s *subject) programs.Cluster {
 			StopsWithin: s.StopsWithin, MayIgnoreSIGTERM: s.StopsWithin == 0},
 		Clients: clients,
 		Sizes:   s.Sizes,
+		// The first server holds the data, and the others have copies only in some draws.
+		MayNotReplicate: true,
 	}
 	if s.Workload.Operations != nil {
 		clients.Requests["delete"] = "POST /delete/{key}"

@@ -90,7 +90,6 @@ func (t target) tableIn(dir string, setups ...string) (table scenarios.Table, _ 
 	for _, setup := range setups {
 		cluster := t.subject.cluster(t.name)
 		cluster.Server.Dir = dir
-		cluster.AllReplicate = cluster.Sizes[0] > 1
 		if setup == withPatterns {
 			cluster.Server.Log = *t.subject.patterns
 		}
