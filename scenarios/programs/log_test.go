@@ -47,6 +47,28 @@ func TestPatternsWithoutAMatchAreNamed(t *testing.T) {
 	}
 }
 
+func TestHuntNeedsAMatchOfLeadsAndApplied(t *testing.T) {
+	for _, tt := range []struct {
+		name string
+		log  programs.Log
+		want string
+	}{
+		{"both match", programs.Log{Leads: `leads term (\d+)`, Applied: `applied (\d+): (.*),`}, `^valid`},
+		{"a rare line", programs.Log{Members: `members at (\d+): (.*)`}, `^valid`},
+		{"Applied", programs.Log{Applied: `aplied (\d+): (.*),`}, `^unknown.*Log.Applied has matched no line in 1 run`},
+		{"Leads", programs.Log{Leads: `leeds term (\d+)`}, `^unknown.*Log.Leads has matched no line in 1 run`},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			c := raft("")
+			c.Server.Log = tt.log
+			s := usual(t, c, "calm")
+			s.System.SafetyOnly = true // otherwise the lack of a leader is a violation
+			h := huntSeeds(t, s, 1)
+			contains(t, fmt.Sprint(h.Verdict(), h.Tallies[0].NoVerdict), tt.want)
+		})
+	}
+}
+
 func TestStoryOfAFailurePrintsTheLogsOnce(t *testing.T) {
 	t.Setenv("SCHISM_LOG", "1")
 	file, err := os.Create(filepath.Join(t.TempDir(), "stderr"))

@@ -20,6 +20,7 @@ import (
 //   - Its system has a built-in workload, and in some class of faults the hunt could not have seen a lost update: a
 //     known finding hides every loss, or known findings kept each of ten or more runs from being judged.
 //   - Its system has Raft's rules turned on, and they have judged no message in any of its scenarios.
+//   - Its system has Log.Leads or Log.Applied, and that pattern has matched no line in any of its scenarios.
 //   - Its system is a cluster, and Workload.Promises ends before network faults.
 //   - Its system has a built-in workload with reads, and no read in any of the system's scenarios returned written
 //     data. Empty replicas always agree.
@@ -122,7 +123,8 @@ const fewReads = 30
 
 // noVerdict returns the reason why the answers of the system prove nothing, or "".
 func (s *systemRuns) noVerdict() string {
-	if reason := cmp.Or(s.faultlessClaim(), s.blindness(), s.withoutRaftMessages()); reason != "" {
+	reason := cmp.Or(s.faultlessClaim(), s.blindness(), s.withoutRaftMessages(), s.unmatchedPattern())
+	if reason != "" {
 		return reason
 	}
 	hasPlanted := len(s.sum.Losses) > 0

@@ -8,6 +8,7 @@ import (
 	"schism/checker"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/observe/overlap"
+	"schism/scenarios/internal/observe/programio"
 )
 
 // logField is a field of programs.Log whose pattern does harm if it does not fit the program's output.
@@ -38,7 +39,7 @@ var logFields = []logField{
 
 // off returns the text for the summary of a hunt in which the field has never matched.
 func (f logField) off() string {
-	return f.check + ": correct Log." + f.name + ", which has matched no line"
+	return f.check + ": correct Log." + f.name + programio.Unmatched
 }
 
 // Expect records the patterns of a program. Until one has matched a line, its check counts as off, and the violations
