@@ -83,6 +83,8 @@ type stage struct {
 	clientHabits
 	turns turnRules
 	stops stopRules
+	// answer is the result of [AnswerBoundOf].
+	answer time.Duration
 	// finder is nil unless written faults may need an inferred leader.
 	finder *copies.LeaderFinder
 	// copies is nil unless faults aim by it, or the run has turns.
@@ -100,6 +102,9 @@ func (h *host) prepareStage() {
 		recovery: h.bounds.Leader, stops: h.stopRules(), withLargeValues: h.Run.withLargeValues,
 		extraTime: h.extraTime() + h.timeForDelayedWork(), proberIndex: h.proberIndex}
 	h.stage.text = h.system.Protocol.Deployment.Text
+	if h.revives {
+		h.stage.answer = h.bounds.Answer
+	}
 	h.stageCalls()
 	h.stageReads()
 	if h.isBusy() {

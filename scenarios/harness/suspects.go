@@ -2,6 +2,7 @@ package harness
 
 import (
 	"slices"
+	"time"
 
 	"schism/checker"
 	"schism/nemesis"
@@ -20,6 +21,10 @@ func Suspect(r *Run, s programio.Suspect) {
 		r.suspect = s
 	}
 }
+
+// AnswerBoundOf returns the Bounds.Answer of a run, or 0 if the run claims no progress. It is exported for schism's own
+// packages only.
+func AnswerBoundOf(r *Run) time.Duration { return r.stage.answer }
 
 // silence describes a suspect that has not responded in its rerun.
 type silence struct {
@@ -50,6 +55,8 @@ func (r *Runner) judgeSuspect(report *Report) {
 	text, first := programio.DescribeHangs(found.hangs)
 	isEndless := slices.ContainsFunc(found.hangs, func(h programio.Hang) bool { return h.IsEndless })
 	mustRespond := !s.HadDiskError || !s.MayHalt
+	isUnexcused := found.isAlone && !found.hasDiskErrors
+	isUnusual := func(h programio.Hang) bool { return h.Evidence >= programio.UnusualRequest }
 	advice := ""
 	switch {
 	case isEndless && mustRespond:
@@ -59,7 +66,11 @@ func (r *Runner) judgeSuspect(report *Report) {
 	case found.isAlone && s.HadDiskError && mustRespond:
 		advice = "if it halts on purpose after a disk error, set Program.MayHalt; " +
 			"if it only needs more time, raise System.Bounds"
-	case found.isAlone && !found.hasDiskErrors && first.Place != "":
+	case isUnexcused && first.Place != "":
+	case isUnexcused && len(r.Host.Run.Servers) == 1 && slices.ContainsFunc(found.hangs, isUnusual):
+		// No other server can be the reason for the wait, and healthy runs do not have it, unlike that of a client
+		// for a lock.
+		advice = "if it only needs more time, raise System.Bounds"
 	default:
 		report.Notices = append(report.Notices, noticeOfSilence(s, found.hangs, first))
 		return

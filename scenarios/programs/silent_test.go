@@ -27,6 +27,7 @@ func silent(conduct string) programs.Cluster {
 
 const (
 	failedWrite = "1s call put x 1; 2s disk n1 sync-error 100% for 1s; 2.5s call put x 2"
+	lateCrash   = "1s call put x 1; 4s call put x 2; 40s crash n1 for 1s"
 	slowWrite   = "1s call put x 1; 2s disk n1 sync 2s for 1s; 2.5s call put x 2; 10s call get x"
 )
 
@@ -54,7 +55,9 @@ func TestProcessIsJudgedBeforeSchismEndsIt(t *testing.T) {
 		{"retries", failedWrite, nil, false, "", ""},
 		{"exits-later", failedWrite, nil, false, "", ""},
 		{"errors", "1s stall disk n1; 2s call put x 1; 5s call get x; 20s crash n1 for 1s", nil, false, "", ""},
+		{"naps", lateCrash, nil, false, "", ""},
 
+		{"dozes", lateCrash, nil, true, "doze", ""},
 		{"leaks", failedWrite, nil, true, "lock", "set Program.MayHalt"},
 		{"leaks-for-writes", failedWrite, nil, true, "lock", "holds the lock"},
 		{"leaks-for-y", strings.ReplaceAll(failedWrite, "put x", "put y"), nil, true, "lock", ""},

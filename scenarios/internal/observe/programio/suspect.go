@@ -32,6 +32,8 @@ type Suspicion int
 const (
 	// OwesReply is the reason before a signal, when the goroutines cannot be seen.
 	OwesReply Suspicion = iota + 1
+	// IsOverdue is the reason if a request has waited for longer than Bounds.Answer, whatever the goroutines wait for.
+	IsOverdue
 	// SurvivedDiskError needs no sign of a hang, since a leaked lock may have no waiter yet.
 	SurvivedDiskError
 	IsBlocked

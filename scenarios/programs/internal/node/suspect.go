@@ -48,9 +48,9 @@ func (p *process) noteRequest(c *connection) {
 	p.unanswered[c.channel] = arrival{c.peer, p.host.View().Now()}
 }
 
-// owesReply reports whether a request has waited for longer than any step of a healthy server takes.
-func (p *process) owesReply() bool {
-	return p.ignores(func(a arrival) bool { return p.host.View().Now().Sub(a.at) > wire.LongWait*time.Nanosecond })
+// owesReply reports whether a request has waited for longer than d.
+func (p *process) owesReply(d time.Duration) bool {
+	return p.ignores(func(a arrival) bool { return p.host.View().Now().Sub(a.at) > d })
 }
 
 // ignores reports whether an unanswered request meets a condition.
@@ -71,12 +71,16 @@ func (p *process) suspect(isEnding bool) {
 	}
 
 	var rank programio.Suspicion
-	owes := p.owesReply()
+	owes := p.owesReply(wire.LongWait * time.Nanosecond) // longer than any step of a healthy server takes
 	switch {
 	case isEnding && (owes || p.diskFailed):
 		rank = p.blockage()
 	case owes:
 		rank = programio.OwesReply
+	}
+	// A fault may have caused the wait, but the rerun has none, so a correct server responds there.
+	if bound := harness.AnswerBoundOf(p.run.Run); bound > 0 && p.owesReply(bound) {
+		rank = max(rank, programio.IsOverdue)
 	}
 	if p.diskFailed {
 		rank = max(rank, programio.SurvivedDiskError)

@@ -15,6 +15,8 @@ type store struct {
 	listener net.Listener
 	alarms   chan error
 	born     time.Time
+	// isNew is set if the process has started without the key x.
+	isNew bool
 
 	mutex  sync.Mutex
 	damage error
@@ -25,7 +27,8 @@ func main() {
 	if err != nil {
 		log.Fatal(err)
 	}
-	s := &store{conduct: os.Args[1], listener: listener, alarms: make(chan error), born: time.Now()}
+	_, err = os.Stat("x")
+	s := &store{conduct: os.Args[1], listener: listener, alarms: make(chan error), born: time.Now(), isNew: err != nil}
 	go func() {
 		for range time.Tick(time.Second) {
 			log.Print("alive at ", time.Now().Unix())
@@ -62,6 +65,12 @@ func (s *store) write(w http.ResponseWriter, r *http.Request) {
 		}
 	}
 
+	if s.conduct == "dozes" && s.isNew && time.Since(s.born) > 3*time.Second {
+		<-s.alarms // line: doze
+	}
+	if s.conduct == "naps" && s.isNew && time.Since(s.born) > 3*time.Second {
+		time.Sleep(45*time.Second - time.Since(s.born))
+	}
 	if s.conduct == "leaks-for-y" && r.PathValue("key") != "y" {
 		_ = s.save(r.PathValue("key"), r.FormValue("v"))
 		return
