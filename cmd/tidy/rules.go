@@ -181,6 +181,7 @@ var exceptions = []exception{
 	{"scenarios/replicated/clock.go", ruleImport, "testing/synctest", "CheckClock is a test, and makes no run"},
 	{"scenarios/replicated/clock.go", ruleClock, "time.Sleep", "it advances the clock of a bubble"},
 	{internal + "builtin/application/system.go", ruleImport, "sync", "the runs of a system examine its snapshots once"},
+	{internal + "builtin/application/system.go", ruleImport, "sync/atomic", "runs list what a trial has left off"},
 	{"scenarios/services/bind.go", rulePointerText, "(reflect.Value).Pointer", "recognises the judge of a workload"},
 	{"scenarios/harness/provided.go", rulePointerText, "(reflect.Value).Pointer", "recognises a user's function"},
 

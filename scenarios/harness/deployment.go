@@ -51,6 +51,11 @@ type Deployment struct {
 	IsBuiltIn bool
 	// IsReplicated is set by package replicated, whose checks of the logs find each lost write, even without a read.
 	IsReplicated bool
+	// ClockCheck is the inflight.Errand with which the Trial of package replicated checks the machine's clock, or nil.
+	// Only the caller of a hunt knows how a second process reaches the system, so it makes the offer.
+	ClockCheck interface {
+		Offer(key string, args []string)
+	}
 	// PastViolations makes System.Outside mean Options.PastViolations.
 	PastViolations bool
 	// Needs, if not nil, returns the checks that an operation needs besides those of the scenario; see [NeedsOf].

@@ -16,10 +16,12 @@ import (
 // roleVariable tells a child its role and the directory of the record, as "role:directory".
 const roleVariable = "SCHISM_INTERNAL_ROLE"
 
-// The roles of a child. A worker makes runs and writes the record; a watcher reads the record of its parent.
+// The roles of a child. A worker makes runs and writes the record; a watcher reads the record of its parent. The
+// third does an [Errand].
 const (
 	worker  = "worker"
 	watcher = "watcher"
+	errand  = "errand"
 )
 
 // interrupted is closed when the parent of a worker asks it to stop. It is nil in other processes.
@@ -32,6 +34,11 @@ func init() {
 		return
 	}
 	os.Unsetenv(roleVariable)
+	if role == errand {
+		errandDir = dir
+		go obey(dir)
+		return
+	}
 	// A terminal sends its signals to parent and child alike. The parent decides what they mean.
 	signals := make(chan os.Signal, 1)
 	signal.Notify(signals, os.Interrupt, syscall.SIGTERM)
@@ -49,7 +56,7 @@ func init() {
 	go obey(dir)
 }
 
-// obey reads the input of a worker: a byte interrupts it, and the end of the input is the death of its parent.
+// obey reads the input of a child: a byte interrupts a worker, and the end of the input is the death of its parent.
 func obey(dir string) {
 	if n, _ := os.Stdin.Read(make([]byte, 1)); n > 0 {
 		close(interrupted)

@@ -12,6 +12,8 @@
 // If several runs were in flight, each is repeated alone in a new process until one ends that, too. A run that is stuck
 // in one event ends the process itself after a limit in real time, and then has no verdict.
 //
+// An [Errand] is other work that may take its process down, and so gets a child of its own.
+//
 // Two environment variables apply:
 //
 //	SCHISM_HANG   the real time after which a stuck run is aborted, 30s by default; 0 is no limit

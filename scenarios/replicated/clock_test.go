@@ -4,9 +4,11 @@ import (
 	"fmt"
 	"io"
 	"math/rand/v2"
+	"strings"
 	"testing"
 	"time"
 
+	"schism/scenarios"
 	"schism/scenarios/replicated"
 )
 
@@ -91,4 +93,49 @@ func TestCheckClock(t *testing.T) {
 func TestCheckClockSaysOutsideTheLogThatItSkipsSnapshots(t *testing.T) {
 	output, _ := inChild(t, func() { expiring(usesGob, func() int64 { return 0 }, 1).CheckClock(t) })
 	wantMatch(t, output, `(?m)^schism: TestCheckClock.* only the replies were compared`)
+}
+
+// pooled returns a clock that hands a timer to a goroutine outside any bubble. In a bubble, that is a fatal error.
+func pooled() func() int64 {
+	timers, stopped := make(chan *time.Timer), make(chan bool)
+	go func() {
+		for timer := range timers {
+			stopped <- timer.Stop()
+		}
+	}()
+	return func() int64 {
+		timers <- time.NewTimer(time.Hour)
+		<-stopped
+		return 0
+	}
+}
+
+func TestHuntChecksTheClock(t *testing.T) {
+	hours := func() int64 { return time.Now().Unix() / (60 * 60) }
+	never := func() int64 { return 0 }
+	const off = "a machine that reads the clock"
+	for _, tt := range []struct {
+		name string
+		// clocks has one function for each hunt of the test. All hunts have the same scenario name.
+		clocks       []func() int64
+		fails, isOff bool
+	}{
+		{name: "reads it", clocks: []func() int64{hours}, fails: true},
+		{name: "ignores it", clocks: []func() int64{never}},
+		{name: "the second machine reads it", clocks: []func() int64{never, hours}, fails: true},
+		{name: "ends its process in a bubble", clocks: []func() int64{pooled()}, isOff: true},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			output, fails := inChild(t, func() {
+				for _, now := range tt.clocks {
+					table := scenarios.Table(scenarios.Usual("app", expiring(correct, now, 24).OnRaft(nil)))
+					scenarios.Hunt(t, table.Must("app/calm"), scenarios.WithSeeds(scenarios.Seeds{First: 1, Last: 1}))
+				}
+			})
+			isFound := strings.Contains(output, "nondeterministic-machine: two copies of the machine differ")
+			if fails != tt.fails || isFound != tt.fails || strings.Contains(output, off) != tt.isOff {
+				t.Error(output)
+			}
+		})
+	}
 }

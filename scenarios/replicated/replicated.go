@@ -30,7 +30,9 @@
 //
 // # Limits
 //
-// A hunt does not find a machine that reads the clock; call [App.CheckClock] for that.
+// A hunt in a Go test or in the command first makes the check of [App.CheckClock], once for each system. It does so in
+// a second process, which repeats the test or the program up to that hunt. If the machine cannot run in a bubble, or
+// SCHISM_WATCH is 0, the hunt lists the check as off. So do scenarios.HuntAll and a farm, which start no such process.
 //
 // App.Op sees no replies, so a hunt misses a bug behind a token or a version that an earlier reply has returned. Test
 // such operations in steps, as the example of a lock does.
@@ -158,6 +160,7 @@ func (a App[I, O]) untyped() *application.App {
 	app.Spec = checker.SpecOf[any, any](a.Model)
 	copyOp, copyReply := values.ClonerOf(ops.Type), values.ClonerOf(reflect.TypeFor[O]())
 	app.New = func() application.Machine { return &untypedMachine[I, O]{a.New(), copyOp, copyReply} }
+	app.ClockCheck = clockCheck(app)
 	return app
 }
 

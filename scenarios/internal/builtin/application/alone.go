@@ -2,6 +2,7 @@ package application
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"time"
 
@@ -71,6 +72,16 @@ const clockEntries = 75
 // Bubble calls apply under another clock, with a function that advances that clock.
 type Bubble func(apply func(sleep func(time.Duration)))
 
+// clockDifference is the error for a log whose outcome in a bubble differs from that outside.
+type clockDifference struct {
+	text string
+	// repeats reports whether further copies in a bubble have the outcome of the first one there.
+	repeats func() bool
+}
+
+// Error implements error.
+func (d *clockDifference) Error() string { return d.text }
+
 // CompareClocks applies each of some logs twice, the second time in a bubble, and returns an error for the first
 // difference. hasComparedSnapshots is false if only the replies could be compared.
 func (a *App) CompareClocks(inBubble Bubble) (hasComparedSnapshots bool, _ error) {
@@ -93,9 +104,20 @@ func (a *App) CompareClocks(inBubble Bubble) (hasComparedSnapshots bool, _ error
 		outside := a.applyAlone(log, func() {})
 		inside := applyInBubble(log, trial.start, trial.gap)
 		if text := firstDifference(log, outside, inside, comparesSnapshots); text != "" {
-			return false, fmt.Errorf("%s\nthe second copy had another clock, with %v between entries, so the machine "+
-				"reads the clock, or is not deterministic for another reason; put the time into the operation", text,
+			repeats := func() bool {
+				const copies = 8
+				for range copies {
+					other := applyInBubble(log, trial.start, trial.gap)
+					if firstDifference(log, inside, other, comparesSnapshots) != "" {
+						return false
+					}
+				}
+				return true
+			}
+			text = fmt.Sprintf("%s\nthe second copy had another clock, with %v between entries, so the machine reads "+
+				"the clock, or is not deterministic for another reason; put the time into the operation", text,
 				trial.gap)
+			return false, &clockDifference{text, repeats}
 		}
 		if outside.panicked != "" { // the rest of the log was not tested
 			return false, fmt.Errorf("the machine panics at %s, under any clock: %s", log[len(outside.replies)].name(),
@@ -103,6 +125,16 @@ func (a *App) CompareClocks(inBubble Bubble) (hasComparedSnapshots bool, _ error
 		}
 	}
 	return comparesSnapshots, nil
+}
+
+// FindClock is CompareClocks for the trial of a hunt. It returns the text of a difference, or "". It has no result for
+// a machine that panics or varies under one clock, since the hunt reports these with a shrunk case.
+func (a *App) FindClock(inBubble Bubble) (difference string, hasResult bool) {
+	_, err := a.CompareClocks(inBubble)
+	if d, ok := errors.AsType[*clockDifference](err); ok && d.repeats() {
+		return d.text, true
+	}
+	return "", err == nil
 }
 
 // outcome holds the results of a machine for each entry of a log.

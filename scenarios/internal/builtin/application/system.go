@@ -6,7 +6,11 @@
 package application
 
 import (
+	"errors"
+	"fmt"
+	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"schism/checker"
@@ -34,6 +38,14 @@ type App struct {
 	Text func(input any) string
 	// Flaw, if not nil, is the reason why no run can draw the operations.
 	Flaw error
+	// ClockCheck calls FindClock in another process.
+	ClockCheck Errand
+}
+
+// Errand is an inflight.Errand, which a system must not import.
+type Errand interface {
+	Offer(key string, args []string)
+	Run() (string, error)
 }
 
 // protocol holds the parts in which a system on Raft differs from one on ZAB.
@@ -46,6 +58,8 @@ type protocol struct {
 	newTopics func() func(*sim.StepInfo) sim.Topics
 	// hasVaryingSnapshots remembers the result of the method of App with that name.
 	hasVaryingSnapshots func() bool
+	// clockText holds the text for Run.CheckOff on the clock, or "" once a trial has checked that.
+	clockText *atomic.Value
 }
 
 // ghost checks the invariants of a protocol. The runs of one worker reuse its memory.
@@ -63,8 +77,12 @@ func (a *App) system(p protocol) harness.System {
 	p.Deployment.Fields = a.Fields
 	p.Deployment.Text = a.Text
 	p.hasVaryingSnapshots = sync.OnceValue(a.hasVaryingSnapshots)
+	p.Deployment.ClockCheck = a.ClockCheck
+	p.clockText = new(atomic.Value)
+	p.clockText.Store(clocksOff)
 	return harness.Provided(harness.System{
 		TimeScale: 1,
+		Trial:     func(s *harness.Scenario) ([]string, error) { return nil, a.tryClock(s, &p) },
 		Protocol:  p.Protocol,
 		Replica: func(m sim.Machine) checker.Replica {
 			r, _ := m.(checker.Replica)
@@ -72,6 +90,23 @@ func (a *App) system(p protocol) harness.System {
 		},
 		Setup: func(r *harness.Run) harness.System { return a.setUp(r, &p) },
 	})
+}
+
+// tryClock returns an error if the machine reads the clock. No run can show that, since all its servers apply an entry
+// within milliseconds of real time.
+func (a *App) tryClock(s *harness.Scenario, p *protocol) error {
+	difference, err := a.ClockCheck.Run()
+	isKnown := slices.ContainsFunc(s.Known, func(k harness.KnownFinding) bool { return k.ID == nondeterministic })
+	switch {
+	case errors.Is(err, errors.ErrUnsupported):
+	case err != nil: // a correct machine may hang in a bubble, or end its process
+		p.clockText.Store(clocksUnchecked)
+	case difference == "":
+		p.clockText.Store("")
+	case !isKnown:
+		return fmt.Errorf("%s: %s", nondeterministic, difference)
+	}
+	return nil
 }
 
 // setUp returns the parts of the run r.
@@ -125,14 +160,17 @@ func (a *App) setUp(r *harness.Run, p *protocol) harness.System {
 
 // The texts of the checks that a run may lack.
 const (
-	clocksOff    = "a machine that reads the clock: call App.CheckClock"
-	snapshotsOff = "equal snapshots, so only replies test Restore: encode maps in a fixed order, unlike encoding/gob"
+	clocksOff       = "a machine that reads the clock: call App.CheckClock"
+	clocksUnchecked = "a machine that reads the clock: the check had no result; see the limits of App.CheckClock"
+	snapshotsOff    = "equal snapshots, so only replies test Restore: encode maps in a fixed order, unlike encoding/gob"
 )
 
 // setUpChecks prepares the checks of the machine itself.
 func (l *ledger) setUpChecks(p *protocol) {
 	harness.SetAccount(l.run, l.account)
-	l.run.CheckOff(clocksOff)
+	if text := p.clockText.Load().(string); text != "" {
+		l.run.CheckOff(text)
+	}
 	if l.app.Flaw == nil && p.hasVaryingSnapshots() {
 		l.hasVaryingSnapshots = true
 		l.run.CheckOff(snapshotsOff)

@@ -120,6 +120,9 @@ func (l *ledger) describeDivergence() *sim.Violation {
 	return v.Cite(d.position.Fact())
 }
 
+// nondeterministic is the ID of the violation of a machine whose results do not follow from its log.
+const nondeterministic = "nondeterministic-machine"
+
 // describeNondeterminism returns the report on l.nondeterminism.
 func (l *ledger) describeNondeterminism() checker.Report {
 	d := l.nondeterminism
@@ -130,7 +133,7 @@ func (l *ledger) describeNondeterminism() checker.Report {
 
 	e := l.log[d.position-1]
 	return checker.Report{
-		Check: "nondeterministic-machine", Title: replicasTitle, Verdict: checker.Invalid, Blocked: -1,
+		Check: nondeterministic, Title: replicasTitle, Verdict: checker.Invalid, Blocked: -1,
 		Reason: fmt.Sprintf("nondeterminism of the machine: copies that apply the same log differ at %s, "+
 			"with the %s %s and %s", l.place(d.position), results, min(d.want, d.got), max(d.want, d.got)),
 		Evidence: []sim.Fact{d.position.Fact()}, Seen: e.seq, SeenAt: e.at,
