@@ -127,6 +127,8 @@ type System struct {
 	Pending func(v sim.View) string
 
 	// Workload and Client describe clients whose operations are plain text, without simpler forms for the shrinker.
+	// Beside a Service, a run is refused, and has no verdict.
+	//
 	// Workload draws the operations of the client id, one on each line. A case has the same lines, and the shrinker
 	// removes some of them. A line may begin with a pause, "20ms", which the shrinker makes shorter.
 	Workload func(c sim.Chooser, id sim.NodeID) []string

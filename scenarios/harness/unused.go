@@ -71,18 +71,21 @@ func (h *host) noticeUnusedInPlan() {
 	}
 }
 
+// refuseUnusedClients refuses clients that the run would not build, since it would pass without them.
+func (h *host) refuseUnusedClients() {
+	const format = "the field System.%s cannot be used beside a Service, which makes the clients; delete one of them"
+	switch y := &h.y; {
+	case y.Service == nil:
+	case y.Client != nil:
+		h.refuse(fmt.Errorf(format, "Client"))
+	case y.Workload != nil:
+		h.refuse(fmt.Errorf(format, "Workload"))
+	}
+}
+
 // noticeUnusedParts names the parts that another part, or the lack of one, has left unused in a finished run.
 func (h *host) noticeUnusedParts() {
 	user, y := &h.system, &h.y
-	if y.Service != nil && h.Run.refusal == nil {
-		if y.Client != nil {
-			h.noticeUnused("Client", "beside a Service")
-		}
-		if y.Workload != nil {
-			h.noticeUnused("Workload", "beside a Service")
-		}
-	}
-
 	if p := &h.Run.provider; p.system != nil && !y.isWholeProgram() { // the user has not chosen these conditions
 		if user.Conformance != nil && h.isHarmOnly() {
 			h.noticeUnused("Conformance", "in a run that only shows the harm of a bug; use Observers")

@@ -169,10 +169,10 @@ var rows = []row{
 		c.Judge = func([]sim.Op, checker.Budget) []checker.Report { return called[[]checker.Report](c, nil) }
 	}},
 	{field: "Pending", set: func(c *cell) { c.Pending = func(sim.View) string { return called(c, "") } }},
-	{field: "Workload", refusedBy: builtIn | wholeProgram, noticedBy: plainMachine, set: func(c *cell) {
+	{field: "Workload", refusedBy: allKinds, set: func(c *cell) {
 		c.Workload = func(sim.Chooser, sim.NodeID) []string { return nil }
 	}},
-	{field: "Client", refusedBy: builtIn | wholeProgram, noticedBy: plainMachine, set: func(c *cell) {
+	{field: "Client", refusedBy: allKinds, set: func(c *cell) {
 		c.Client = func(sim.NodeID, []sim.NodeID, []string) sim.Machine { return nil }
 	}},
 }
