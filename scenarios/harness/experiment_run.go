@@ -159,6 +159,22 @@ func (r *Report) idleFaults() (sentences []string) {
 	return sentences[:min(len(sentences), maxMissed)]
 }
 
+// HasIdleScript reports whether r is a seeded run of a script with faults, none of which has had an effect. Repairs and
+// calls are no faults. It is exported for schism's own packages only.
+func HasIdleScript(r *Report) bool {
+	if !r.Seeded || r.Scenario.changes.Script == nil {
+		return false
+	}
+
+	isFault := func(e nemesis.Entry) bool {
+		fault, _ := classify.Fault(e.Do)
+		_, provokes := fault.(nemesis.Provoke)
+		return provokes || e.Do.Takes() != 0
+	}
+	hasHit := func(h Hit) bool { return h.Missed == "" && h.index < len(r.Schedule) && isFault(r.Schedule[h.index]) }
+	return slices.ContainsFunc(r.Schedule, isFault) && !slices.ContainsFunc(r.Hits, hasHit)
+}
+
 // missedLines returns, for each entry of the schedule, the reason why it had no effect, or "". All are "" if the run
 // has not watched its faults.
 func (r *Report) missedLines() []string {

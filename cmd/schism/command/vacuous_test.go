@@ -114,3 +114,28 @@ func TestUnreachedMarksFailOnlyIfRequired(t *testing.T) {
 		}
 	}
 }
+
+func TestHuntHasNoVerdictIfNoWrittenFaultHasAnEffect(t *testing.T) {
+	const inVain = "0s after leader-elected#9 crash leader"
+	for _, tt := range []struct {
+		name, faults string
+		code         exitCode
+	}{
+		{"its mark never comes", inVain, exitUnknown},
+		{"it wipes a running server", "1s wipe n1; 2s heal", exitUnknown},
+		{"another fault has an effect", inVain + "; 1s crash n1", exitValid},
+		{"a provocation has an effect", inVain + "; 1s provoke n1 snapshot", exitValid},
+		{"only a repair", "1s heal", exitValid},
+		{"only a call", "1s call put x 1", exitValid},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			var out bytes.Buffer
+			args := []string{"hunt", "raft/kv/calm", "--seeds", "1-2", "--faults", tt.faults}
+			code := Run(scenarios.All, args, &out, &out)
+			isNamed := strings.Contains(out.String(), "none of the written faults had an effect in 2 runs")
+			if code != int(tt.code) || isNamed != (tt.code == exitUnknown) {
+				t.Errorf("exit code %d, want %d:\n%s", code, tt.code, &out)
+			}
+		})
+	}
+}

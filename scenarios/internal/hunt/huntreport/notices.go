@@ -102,6 +102,8 @@ type firingTally struct {
 	// Unfired lists the faults that were in the schedule of every run and fired in none: their trigger did not come, or
 	// came after the limit of a [nemesis.Before].
 	Unfired []unfiredFault `json:"unfired,omitempty"`
+	// Idle counts the runs of a script in which none of its faults had an effect.
+	Idle int `json:"idle,omitempty"`
 }
 
 // conditionTally counts the runs that planned a fault upon a condition, and records whether one fired.
@@ -121,6 +123,9 @@ type unfiredFault struct {
 // in a system without leaders, and those that wait for a suspicion, which a correct system never raises.
 func firingOf(r *harness.Report) firingTally {
 	t := firingTally{Runs: 1}
+	if harness.HasIdleScript(r) {
+		t.Idle = 1
+	}
 	for _, e := range r.Schedule {
 		when := condition{e.When.Mark, e.When.State}
 		if e.Do.Takes() == 0 || r.Leaderless && when.needsLeader() || when.Mark == nemesis.MarkFewCopies {
@@ -160,6 +165,7 @@ func (t *firingTally) add(other firingTally) {
 		})
 	}
 	t.Runs += other.Runs
+	t.Idle += other.Idle
 	for _, o := range other.Conditions {
 		c := t.tallyOf(o.When)
 		c.Planned = c.Planned + o.Planned

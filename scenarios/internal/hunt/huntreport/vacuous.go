@@ -16,6 +16,7 @@ import (
 // Vacuous reports whether the scenario has no verdict although its runs have one. That is so in these cases:
 //
 //   - None of its operations succeeded. A system that never answers passes every check of safety.
+//   - It has a script of faults, and none of them had an effect in any run.
 //   - A known finding ended each run of its system, so that no history was judged.
 //   - Its system has a built-in workload, and in some class of faults the hunt could not have seen a lost update: a
 //     known finding hides every loss, or known findings kept each of ten or more runs from being judged.
@@ -46,6 +47,8 @@ func NoVerdict(t *Tally, sum *HuntSummary) string {
 		return endedEarly(sum)
 	case t.Operations.noneSucceeded():
 		return t.Operations.String()
+	case t.Unknown < t.Runs && sum.Faults.Idle == t.Runs: // a run without a verdict may have ended before its faults
+		return "none of the written faults had an effect in " + printable.Count(t.Runs, "run")
 	}
 	return ""
 }
