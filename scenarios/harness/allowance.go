@@ -89,7 +89,6 @@ func (r *Runner) run(o Options) (result *sim.Result, cut []Judgement) {
 		case abort != nil:
 			return aborted(result, abort.Detail)
 		case result.Stop != sim.StopEvents || !long && !a.answering(result):
-			r.noticeReruns(result)
 			return result, nil
 		case result.Events >= a.all:
 			return result, exhausted()

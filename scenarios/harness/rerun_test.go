@@ -26,16 +26,33 @@ func TestRerunNeedsACaseThatTheSystemAcceptsAgain(t *testing.T) {
 	}
 }
 
-func TestAViolationThatOnlyARerunHasIsANotice(t *testing.T) {
-	r := rigRunner(rigScenario())
-	panicked := &sim.Violation{ID: "panic:load", Place: "store.go:31"}
-	r.origin.inReruns = []*sim.Violation{panicked}
-	isNamed := func() bool {
-		return strings.Contains(strings.Join(r.Host.Run.notices, ""), "panic:load at store.go:31")
-	}
+func TestAViolationThatOnlyARerunHasLeavesNoVerdict(t *testing.T) {
+	panicked := []*sim.Violation{{ID: "panic:load", Place: "store.go:31"}}
+	for _, tt := range []struct {
+		name     string
+		inReruns []*sim.Violation
+		known    string
+		want     checker.Verdict
+	}{
+		{"a panic", panicked, "other", checker.Unknown},
+		{"a known panic", panicked, "panic:load", checker.Valid},
+		{"no violation", nil, "other", checker.Valid},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			s := rigScenario()
+			s.Known = []KnownFinding{{ID: tt.known, Reason: "a bug"}}
+			s.System.SafetyOnly = true
+			var r *Runner
+			s.System.Judge = func([]sim.Op, checker.Budget) []checker.Report {
+				r.origin.inReruns = tt.inReruns
+				return nil
+			}
+			r = NewRunner(s)
 
-	r.noticeReruns(&sim.Result{Violation: panicked})
-	rigWant(t, "a notice in a run that panics too", isNamed(), false)
-	r.noticeReruns(&sim.Result{})
-	rigWant(t, "a notice in a run that does not", isNamed(), true)
+			report := r.Run(1, Options{})
+			text := report.Reasons() + strings.Join(report.Notices, "")
+			rigWant(t, "the verdict", report.Verdict, tt.want)
+			rigWant(t, "the panic is named", strings.Contains(text, "panic:load at store.go:31"), tt.inReruns != nil)
+		})
+	}
 }
