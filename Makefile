@@ -151,7 +151,7 @@ zoo: ## measure how soon hunts find each planted bug, for the README of the zoo,
 	go run ./cmd/schism hunt all --seeds 1-300
 
 ci: ## replay the saved cases, then run new seeds for this commit (TIME=2m)
-	go run ./cmd/schism ci --commit $$(git rev-parse HEAD) --time $(TIME)
+	go run ./cmd/schism ci all --commit $$(git rev-parse HEAD) --time $(TIME)
 
 container-test: ## build a local image, and run the tests of the container with Podman (Debian, as root)
 	go mod download

@@ -47,7 +47,8 @@ func (p *program) newCI() *cobra.Command {
 		Short: "Test a commit: replay the saved cases, then try new seeds",
 		Long: "This subcommand tests one commit. It replays your saved cases, and then runs each scenario with\n" +
 			"new seeds. The first seed comes from the first 12 digits of the commit's hash, or is 1 if there\n" +
-			"is no commit.\n\n" +
+			"is no commit. Without an argument, ci takes your project's own scenarios if it has a test\n" +
+			"TestSchism, and otherwise the built-in ones.\n\n" +
 			"Before the new seeds, ci spends up to 5m on the findings that its earlier calls have left in\n" +
 			"--artifacts, and says whether each is fixed. One that is not gone, known or excluded fails the\n" +
 			"call, or leaves it without a verdict. --corpus '' turns this off.\n\n" +

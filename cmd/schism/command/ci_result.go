@@ -102,7 +102,6 @@ func (g *guard) conclude() {
 	if g.shard.Of > 1 {
 		g.Title += " " + g.shard.String()
 	}
-	g.ForOwn = g.forOwn
 	g.Commit = g.commit
 	g.Shard = g.shard.String()
 	g.Plan = g.plan()

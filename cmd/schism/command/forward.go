@@ -2,9 +2,9 @@ package command
 
 // This file decides whose scenarios a call of the installed command means, and forwards it to the user's test.
 //
-// A call that works on the built-in table keeps that meaning. Any subcommand that fails there with an
-// entrypoint.UnknownScenario is forwarded instead, so a new subcommand only has to look up its scenarios before it
-// does any work. A folder such as "." is never a built-in scenario, and so takes the same way.
+// A call that works on the built-in table keeps that meaning, except for ci without a scenario. Any subcommand that
+// fails there with an entrypoint.UnknownScenario is forwarded instead, so a new subcommand only has to look up its
+// scenarios before it does any work. A folder such as "." is never a built-in scenario, and so takes the same way.
 
 import (
 	"errors"
@@ -67,6 +67,12 @@ func (p *program) executeOrForward(root *cobra.Command, args []string) error {
 	if isDone, err := p.runFromSource(root, c, args); isDone {
 		return err
 	}
+	switch d, err := p.destinationOfBareCI(args); {
+	case err != nil:
+		return err
+	case d != nil:
+		return p.forward(root, args, *d)
+	}
 	root.PersistentPreRun = func(c *cobra.Command, operands []string) { p.remindOfOwnScenarios(c, operands, args) }
 	err := root.Execute()
 	if _, lacksFlag := errors.AsType[*pflag.NotExistError](err); lacksFlag {
@@ -97,6 +103,26 @@ func (p *program) executeOrForward(root *cobra.Command, args []string) error {
 			printable.Excerpt(unknown.Name), entrypoint.Test, p.name)
 	}
 	return err
+}
+
+// destinationOfBareCI returns the project's test if args calls ci without a scenario. It returns nil for any other
+// call, and in a project without such a test. A job would otherwise pass without a run of the user's code.
+func (p *program) destinationOfBareCI(args []string) (*destination, error) {
+	call, err := p.parseCall(args)
+	if err != nil || call.verb != "ci" || len(call.operands) > 0 { // cobra reports a wrong flag, and prints the help
+		return nil, nil
+	}
+	dirs := entrypoint.Near(".")
+	if len(dirs) == 0 {
+		return nil, nil
+	}
+	dir, err := onlyTest(dirs)
+	if err != nil {
+		return nil, err
+	}
+
+	call.operands = []string{"all"}
+	return &destination{dir: dir, args: call.words(), all: relativePath(".", dir)}, nil
 }
 
 // usualName matches the names that scenarios.Usual gives, such as register/crash-storm. A built-in scenario with a
@@ -247,24 +273,23 @@ func (p *program) foreignCases(files []string) (foreign error) {
 // seedFlags lists the flags that select the seeds of hunt and ci.
 var seedFlags = []string{"seeds", "commit", "seeds-per-scenario", "shard", "time"}
 
-// remindOfOwnScenarios prints a note if a subcommand is about to take built-in scenarios in a project with its own. A
-// bare "schism ci" passes there without a run of the user's code, so the result of a hunt repeats the note. args is
-// the whole command line.
+// remindOfOwnScenarios prints a note if a subcommand is about to take all built-in scenarios in a project with its own,
+// since its user may expect "all" to include those. args is the whole command line.
 func (p *program) remindOfOwnScenarios(c *cobra.Command, operands, args []string) {
-	if !acceptsPatterns(c) || c.Name() == "survey" { // no built-in system can be surveyed
+	takesAll := len(operands) == 0 || slices.Contains(operands, "all")
+	if !acceptsPatterns(c) || !takesAll || c.Name() == "survey" { // no built-in system can be surveyed
 		return
 	}
-	if _, err := p.search(operands); err != nil {
+	if _, err := p.search(operands); err != nil || isWorker() { // the supervisor of a worker has printed the note
 		return
 	}
 	dirs := entrypoint.Near(".")
 	if len(dirs) == 0 {
 		return
 	}
-	p.forOwn = p.again(c.Name(), relativePath(".", dirs[0])) + flagsIn(args, slices.Concat(seedFlags, experimentFlags))
-	if !isWorker() { // its supervisor has printed the note
-		fmt.Fprintf(c.ErrOrStderr(), "%s: these are the built-in scenarios; for your own, run: %s\n", p.name, p.forOwn)
-	}
+
+	forOwn := p.again(c.Name(), relativePath(".", dirs[0])) + flagsIn(args, slices.Concat(seedFlags, experimentFlags))
+	fmt.Fprintf(c.ErrOrStderr(), "%s: these are the built-in scenarios; for your own, run: %s\n", p.name, forOwn)
 }
 
 // forward builds the test of d and runs it. If it needs a container, schism starts there with the arguments original.

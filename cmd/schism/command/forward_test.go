@@ -105,6 +105,11 @@ func TestForwarding(t *testing.T) {
 		out = expect(t, top, "go test -C 'the sim' -tags sim -run TestSimulation", 1)
 		expect(t, docs, printedLine(t, out, "replay"), 1, "VIOLATION")
 	})
+	t.Run("ci without an argument", func(t *testing.T) {
+		const flags = " --seeds-per-scenario 1 --shrink-time 0 --artifacts bare"
+		expect(t, top, "installed ci"+flags, 1, "VIOLATION", "notes/")
+		expect(t, top, "rm -r bare && FLAW= installed ci"+flags+" && rm -rf bare", 0, "valid")
+	})
 	t.Run("the corpus is that of the test", func(t *testing.T) {
 		expect(t, top, "mkdir -p 'the sim/testdata/cases' && rm -f ./*.txtar && "+
 			"FLAW= installed save docs/b.txtar -o 'the sim/testdata/cases'", 0, "regression")

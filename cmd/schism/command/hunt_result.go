@@ -27,7 +27,6 @@ func (p *program) resultOf(r *scenarios.HuntReport, subcommand string, out huntO
 // addFigures adds the name of the subcommand and the speed of its runs to the result of the report r.
 func (p *program) addFigures(result *scenarios.Result, r *scenarios.HuntReport, subcommand string) {
 	result.Title = subcommand
-	result.ForOwn = p.forOwn
 	seconds := max(r.Wall, 1).Seconds()
 	millions := float64(r.Events) / seconds / 1e6
 	statistics := []string{fmt.Sprintf("%.3g million events/s, %.0f s of virtual time", millions, r.Virtual.Seconds())}

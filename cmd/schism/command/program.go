@@ -39,9 +39,6 @@ type program struct {
 	// parent is the installed command, if the subcommand maelstrom has made this program for the test of a node. The
 	// cases of that test record its flags, so the parent replays them without any.
 	parent *program
-	// forOwn is set if the subcommand takes the built-in scenarios in a project with its own. It is the command that
-	// takes those instead.
-	forOwn string
 	// In the user's test, testCases is its folder of cases as the caller names it. If all is not "", it replaces the
 	// operand "all" in printed commands, where that would mean the built-in scenarios.
 	testCases, all string

@@ -68,7 +68,7 @@ func (p *program) endHunt(c *cobra.Command, chosen []*scenarios.Scenario, e *inf
 	shard *shardJSON) error {
 	var state huntState
 	if json.Unmarshal(e.State, &state) != nil {
-		state.Result = &scenarios.Result{Title: "hunt", ForOwn: p.forOwn, Checks: unfinishedChecks(chosen)}
+		state.Result = &scenarios.Result{Title: "hunt", Checks: unfinishedChecks(chosen)}
 		p.addFinished(state.Result, e, func(inflight.Run) bool { return true })
 	}
 	result := state.Result

@@ -108,11 +108,6 @@ func (r *Result) JUnit() string {
 			Text: printable.Text(lines("", r.remarks()))}
 		s.add(c)
 	}
-	if r.ForOwn != "" {
-		c := whole("your own scenarios")
-		c.Skipped = &junitProblem{Message: ownDidNotRun, Text: oneLine(r.ForOwn) + "\n"}
-		s.add(c)
-	}
 	report, _ := xml.MarshalIndent(junitSuites{Suite: s}, "", "  ") // texts and integers always have an encoding
 	return xml.Header + plainLines.Replace(string(report)) + "\n"
 }

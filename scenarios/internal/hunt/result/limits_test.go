@@ -140,7 +140,7 @@ func TestUsersTextStaysText(t *testing.T) {
 		f := shrunkTo(violation(Kind{evil, evil, evil}, 2, 7, 0), evil, evil, 0)
 		f.Text = evil + "\n"
 		list := []string{evil}
-		r := &Result{Title: evil, IsCI: true, Again: evil, ForOwn: evil, Plan: evil, Remarks: list, Known: list,
+		r := &Result{Title: evil, IsCI: true, Again: evil, Plan: evil, Remarks: list, Known: list,
 			Notices: list, NotTested: list, Figures: list, Guarantees: &Table{evil, list, [][]string{list}, list},
 			Checks: []*Check{scenario(evil, map[uint64]Outcome{7: {Kind: f.Kind}}, f)}}
 		checkJUnit(t, strings.NewReader(r.JUnit()))

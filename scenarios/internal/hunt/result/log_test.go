@@ -21,8 +21,7 @@ func TestLongVerdictOfCIKeepsBothEndsOnTheLastLine(t *testing.T) {
 	r.IsCI = true
 	want(claim + "\nno violation in 2 runs: valid\n")
 
-	r.ForOwn = "schism ci ."
 	r.End = ending.TimeLimit
 	r.Checks = append(r.Checks, &Check{Scenario: "b", IsUnfinished: true})
-	want(ownDidNotRun + "\nno violation in 2 runs; the time ended before 1 of 2 scenarios had a run: unknown\n")
+	want(claim + "\nno violation in 2 runs; the time ended before 1 of 2 scenarios had a run: unknown\n")
 }

@@ -50,9 +50,6 @@ type Result struct {
 	Claims []string
 	// Remarks qualify the verdict: "missing shards: 2".
 	Remarks []string
-	// ForOwn is set if the hunt has taken the built-in scenarios in a project that has its own. It is the command that
-	// runs those.
-	ForOwn string
 	// Guarantees is nil unless the hunt has examined which guarantees hold.
 	Guarantees *Table
 	// Known has a line for each known finding that runs have matched, and KnownRuns counts these runs.
@@ -99,13 +96,8 @@ func (r *Result) remarks() []string {
 	return r.Remarks
 }
 
-// notTested returns r.NotTested, after the project's own scenarios if they did not run, and the gaps of the corpus.
-func (r *Result) notTested() (lines []string) {
-	if r.ForOwn != "" {
-		lines = append(lines, "your own scenarios, which this command runs: "+r.ForOwn)
-	}
-	return slices.Concat(lines, r.gapsOfCases(), r.NotTested)
-}
+// notTested returns r.NotTested, after the gaps of the corpus.
+func (r *Result) notTested() []string { return slices.Concat(r.gapsOfCases(), r.NotTested) }
 
 // Table is a small table of text. Each of its rows has as many cells as the header.
 type Table struct {

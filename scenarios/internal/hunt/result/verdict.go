@@ -152,9 +152,6 @@ func (r *Result) clauses(claims []string) []string {
 	if r.End.IsPremature() {
 		clauses = append(clauses, r.End.Text())
 	}
-	if r.ForOwn != "" {
-		clauses = append(clauses, ownDidNotRun)
-	}
 	return clauses
 }
 
@@ -176,9 +173,6 @@ func (r *Result) withoutRuns() []string {
 	}
 	return []string{fmt.Sprintf("the time ended before %d of %s had a run", without, printable.Count(all, "scenario"))}
 }
-
-// ownDidNotRun is the clause for Result.ForOwn.
-const ownDidNotRun = "these were the built-in scenarios, and your own did not run"
 
 // violations returns the clause on the violations in the runs of the scenarios.
 func (r *Result) violations(findings []*Finding) string {

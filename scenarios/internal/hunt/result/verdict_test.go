@@ -129,22 +129,6 @@ func TestJUnitHasATestForAVerdictThatNoCheckExplains(t *testing.T) {
 	}
 }
 
-func TestEveryFormatSaysThatTheOwnScenariosDidNotRun(t *testing.T) {
-	r := &Result{IsCI: true, Checks: []*Check{checkWith(Passed)}, ForOwn: "schism ci ./simulation"}
-	for extension, text := range humanFormats(r) {
-		want := "your own did not run: valid"
-		if extension == ".html" {
-			want = "<h1>valid: no violation in 1 run; " + ownDidNotRun
-		}
-		if !strings.Contains(text, want) || !strings.Contains(text, r.ForOwn) {
-			t.Errorf("%s:\n%s", extension, text)
-		}
-	}
-	if junit := r.JUnit(); !strings.Contains(junit, `errors="0" skipped="1"`) || r.ExitCode() != 0 {
-		t.Errorf("the exit code %d has the report\n%s", r.ExitCode(), junit)
-	}
-}
-
 func TestJUnitNamesOnlyRealShards(t *testing.T) {
 	for shard, want := range map[string]string{"": `"schism"`, "1/1": `"schism"`, "2/4": `"schism (shard 2/4)"`} {
 		if junit := (&Result{Shard: shard}).JUnit(); !strings.Contains(junit, "<testsuite name="+want) {
