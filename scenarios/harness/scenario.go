@@ -37,8 +37,8 @@ type Scenario struct {
 	Network sim.Link
 	Disk    sim.DiskProfile
 	// Want lists marks that at least one run of a hunt should reach: a scenario that never reaches the situation it is
-	// for shows nothing. An unreached mark fails a test with 30 seeds or more. The subcommands hunt, merge and ci print
-	// it, and fail only with --require-marks.
+	// for shows nothing. An unreached mark fails a test with 30 seeds or more. After 30 runs, it also leaves the
+	// subcommands hunt, merge and ci without a verdict.
 	Want []string
 	// Finds is empty for a correct system. For a mutant, which has a known bug, it lists the IDs of the violations that
 	// the bug causes: a hunt must find at least one of them, and reports every other violation that is first in its run

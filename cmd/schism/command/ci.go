@@ -32,8 +32,6 @@ type ciOptions struct {
 	details bool
 	// strict insists on the digests of regression cases.
 	strict bool
-	// requireMarks leaves a scenario without a verdict if no run reaches one of its marks.
-	requireMarks bool
 	// missing is the usual directory of the corpus if that does not exist and the flags name no other; else it is "".
 	missing string
 	// searchCases is set if the flags name no corpus. Then cases in other directories count as not replayed.
@@ -107,7 +105,7 @@ func (o *ciOptions) addFlags(c *cobra.Command) {
 	f.BoolVar(&o.strict, "strict", false, strictUsage)
 	f.Bool("require-cases", false, "deprecated: this is the default")
 	f.Lookup("require-cases").Hidden = true
-	f.BoolVar(&o.requireMarks, "require-marks", false, requireMarksUsage)
+	addRequireMarks(c)
 	f.IntVar(&o.workers, "workers", 0, "the number of runs at once; 0 is one for each processor")
 	f.StringVar(&o.artifacts, "artifacts", "schism-artifacts", "the `directory` for the cases of failures")
 	f.StringVar(&o.junit, "junit", "", "write a JUnit report to this `file`")

@@ -58,7 +58,6 @@ func TestFlagsOfCIAndHuntAreChecked(t *testing.T) {
 		"hunt a --seeds 1 --time -1s":                        "must not be negative",
 		"hunt a --seeds 1-2 --require-marks":                 ": valid\n",
 		"hunt a --seeds 1-2 --shard 1/2":                     ": valid\n",
-		"hunt a --shard 1/2 --require-marks":                 "give --require-marks to merge",
 	} {
 		var out strings.Builder
 		Run(table, strings.Fields(line), &out, &out)

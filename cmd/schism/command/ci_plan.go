@@ -28,7 +28,6 @@ func (g *guard) drive(ctx context.Context, stdout, stderr io.Writer) {
 	plan := g.table.NewPlan()
 	plan.Result = &g.Result
 	plan.Strict = g.strict
-	plan.RequireMarks = g.requireMarks
 	plan.Command = g.again
 	plan.Replay = g.replayCommand
 

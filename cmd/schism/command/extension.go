@@ -18,7 +18,7 @@ func MainExtended(table scenarios.Table, extend func(extension.Host) extension.G
 	p.name = strings.TrimSuffix(filepath.Base(os.Args[0]), ".exe")
 	p.extension = extend(extension.Host{
 		Table: table, Choose: p.chooseForHunt, Build: p.build, Command: p.again,
-		Result:      func(r *scenarios.HuntReport) *scenarios.Result { return p.resultOf(r, p.name, huntOutput{}) },
+		Result:      func(r *scenarios.HuntReport) *scenarios.Result { return p.resultOf(r, p.name) },
 		HuntJSON:    func(r *scenarios.HuntReport, result *scenarios.Result) any { return huntObject(r, result) },
 		Exit:        exitOf,
 		Interrupted: exitInterrupted,

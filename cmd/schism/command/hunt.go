@@ -58,9 +58,6 @@ func (p *program) newHunt() *cobra.Command {
 					return err
 				}
 			}
-			if out.requireMarks && o.Shard.Of > 1 {
-				return errors.New("another shard may reach a mark: give --require-marks to merge instead")
-			}
 			out.countLike = strings.Trim(seeds, "0123456789") == "" && o.Seeds.First > 1 && o.Seeds.First <= maxCount
 			return p.hunt(c, chosen, o, out)
 		},
@@ -85,8 +82,8 @@ const maxCount = 1_000_000_000
 // huntOutput holds the flags of hunt and merge that shape the result.
 type huntOutput struct {
 	// countLike is set if --seeds is one number, which the user may have meant as a count.
-	countLike                     bool
-	asJSON, margins, requireMarks bool
+	countLike       bool
+	asJSON, margins bool
 	// details adds the statistics to the printed result.
 	details bool
 	profile coverProfile
@@ -107,14 +104,17 @@ func (o *huntOutput) checkShrinkTime() error {
 	return nil
 }
 
-const (
-	requireMarksUsage = "end without a verdict if a mark in Scenario.Want is never reached"
-	statisticsUsage   = "also print statistics, such as those on restarts, elections and deadlines"
-)
+const statisticsUsage = "also print statistics, such as those on restarts, elections and deadlines"
+
+// addRequireMarks adds a deprecated flag without an effect, which scripts may still pass.
+func addRequireMarks(c *cobra.Command) {
+	c.Flags().Bool("require-marks", false, "")
+	c.Flags().MarkDeprecated("require-marks", "it is the default")
+}
 
 // addFlags adds the flags that hunt and merge have in common.
 func (o *huntOutput) addFlags(c *cobra.Command) {
-	c.Flags().BoolVar(&o.requireMarks, "require-marks", false, requireMarksUsage)
+	addRequireMarks(c)
 	c.Flags().BoolVar(&o.asJSON, "json", false, "print the result as a JSON object")
 	c.Flags().BoolVar(&o.details, "details", false, statisticsUsage)
 	c.Flags().StringVar(&o.artifacts, "artifacts", "",
@@ -151,7 +151,6 @@ func (p *program) hunt(c *cobra.Command, chosen []*scenarios.Scenario, o scenari
 
 	plan := p.changedTable().NewPlan()
 	plan.Hunt = &o
-	plan.RequireMarks = out.requireMarks
 	plan.Command = p.again
 	plan.Replay = p.replayCommand
 	plan.Triage.Dir = out.artifacts

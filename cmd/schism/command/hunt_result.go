@@ -18,8 +18,8 @@ import (
 )
 
 // resultOf returns the result of the report of a subcommand, with the speed of its runs.
-func (p *program) resultOf(r *scenarios.HuntReport, subcommand string, out huntOutput) *scenarios.Result {
-	result := r.Result(scenarios.ResultOptions{Command: p.again, RequireMarks: out.requireMarks})
+func (p *program) resultOf(r *scenarios.HuntReport, subcommand string) *scenarios.Result {
+	result := r.Result(scenarios.ResultOptions{Command: p.again, RequireMarks: true})
 	p.addFigures(result, r, subcommand)
 	return result
 }

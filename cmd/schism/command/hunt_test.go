@@ -25,7 +25,7 @@ func TestStoppedHuntCountsTheScenariosWithoutARun(t *testing.T) {
 			r.Tallies = append(r.Tallies, scenarios.Tally{Scenario: scenarios.All[i], Runs: runs})
 			r.Runs += runs
 		}
-		if out := schism.resultOf(r, "hunt", huntOutput{}).Text(); !strings.HasSuffix(out, test.want) {
+		if out := schism.resultOf(r, "hunt").Text(); !strings.HasSuffix(out, test.want) {
 			t.Errorf("after %v runs: got\n%swant %q", test.runs, out, test.want)
 		}
 	}
@@ -44,7 +44,7 @@ func TestScenarioWithoutARunLeavesNoVerdict(t *testing.T) {
 		r := &scenarios.HuntReport{End: test.end, Runs: 1 + test.runs,
 			Tallies: []scenarios.Tally{{Scenario: scenarios.All[0], Runs: 1},
 				{Scenario: scenarios.All[1], Runs: test.runs}}}
-		result := schism.resultOf(r, "hunt", huntOutput{})
+		result := schism.resultOf(r, "hunt")
 		if r.Verdict() != test.want || exitOf(result) != verdictCode(test.want) {
 			t.Errorf("%+v: got %v and\n%s", test, r.Verdict(), result.Text())
 		}
@@ -55,7 +55,7 @@ func TestMissedObligationsAreExplained(t *testing.T) {
 	for missed := range 2 {
 		tally := scenarios.Tally{Scenario: scenarios.All[0]}
 		tally.Obligations = []scenarios.ObligationTally{{Obligations: checker.Obligations{Met: 9, Missed: missed}}}
-		out := schism.resultOf(&scenarios.HuntReport{Tallies: []scenarios.Tally{tally}}, "hunt", huntOutput{}).Text()
+		out := schism.resultOf(&scenarios.HuntReport{Tallies: []scenarios.Tally{tally}}, "hunt").Text()
 		if strings.Count(out, "fails a hunt only if") != missed {
 			t.Errorf("with %d missed: got\n%s", missed, out)
 		}

@@ -78,7 +78,7 @@ func (p *program) merge(ctx context.Context, w io.Writer, m *merger, out huntOut
 		return exitUnknown
 	}
 	p.experiment = m.experiment
-	result := p.resultOf(r, "merge", out)
+	result := p.resultOf(r, "merge")
 	result.Plan = fmt.Sprintf("%d of %s, seeds %s", len(shards.Indexes), printable.Count(shards.Of, "shard"),
 		shards.Seeds)
 	remark := func(label string, indexes []int) {

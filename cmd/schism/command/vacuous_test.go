@@ -79,7 +79,7 @@ func TestHuntInATestFailsIfNoOperationSucceeds(t *testing.T) {
 	}
 }
 
-func TestUnreachedMarksFailOnlyIfRequired(t *testing.T) {
+func TestUnreachedMarksLeaveNoVerdictAfterEnoughRuns(t *testing.T) {
 	t.Chdir(t.TempDir())
 	idle := unjudged("idle", constant{})
 	mutant := *mine[0]
@@ -96,14 +96,14 @@ func TestUnreachedMarksFailOnlyIfRequired(t *testing.T) {
 		code error
 		want string
 	}{
-		{"hunt idle", nil, "not reached by any run: idle: compacted"},
-		{"hunt idle --require-marks", exitUnknown, "not reached by any run: idle: compacted"},
-		{"hunt idle --require-marks --json", exitUnknown, `"verdict":"unknown"`},
-		{"hunt answers mutant --require-marks", nil, "1 mutant found"},
-		{"merge shard", nil, "not reached by any run: idle: compacted"},
-		{"merge shard --require-marks", exitUnknown, "1 scenario has no verdict: unknown"},
+		{"hunt idle", exitUnknown, "not reached by any run: idle: compacted"},
+		{"hunt idle --json", exitUnknown, `"verdict":"unknown"`},
+		{"hunt idle --seeds 1-29", nil, ": valid"},
+		{"hunt idle --shard 1/2", nil, "not reached by any run: idle: compacted"},
+		{"hunt answers mutant", nil, "1 mutant found"},
+		{"merge shard", exitUnknown, "1 scenario has no verdict: unknown"},
 		{"ci idle --seeds-per-scenario 3", nil, "not reached by any run: idle: compacted"},
-		{"ci idle --seeds-per-scenario 3 --require-marks", exitUnknown, "3 runs did not reach the mark compacted"},
+		{"ci idle --seeds-per-scenario 30", exitUnknown, "30 runs did not reach the mark compacted"},
 	} {
 		var out bytes.Buffer
 		root := p.newRoot()

@@ -64,8 +64,7 @@ func TestAllWaysToHuntAgree(t *testing.T) {
 		// A test has no third result, so it fails without a verdict.
 		{"unknown", 3, 1, checker.Unknown, 0, "no verdict"},
 		{"silent", 3, 1, checker.Unknown, 0, "no verdict"},
-		// The commands insist on Scenario.Want only with --require-marks.
-		{"misses a mark", 0, 1, checker.Valid, 0, "never"},
+		{"misses a mark", 3, 1, checker.Unknown, 0, "never"},
 		// The report of HuntAll has the field TrialError for this.
 		{"fails its trial", 1, 1, checker.Unknown, 0, "no start"},
 	} {

@@ -36,8 +36,6 @@ type Plan struct {
 	// these, and a sweep begins with its first round instead.
 	ChoosesSeeds bool
 	Shard        harness.Shard
-	// RequireMarks is that of the [schism/scenarios.ResultOptions].
-	RequireMarks bool
 
 	// Triage bounds the work on the failures.
 	Triage triage.Budget

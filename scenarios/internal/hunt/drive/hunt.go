@@ -519,6 +519,7 @@ func (t *huntTotals) report(outcome hunt.Outcome) *huntreport.HuntReport {
 	r.Wall = outcome.Wall
 	r.EventsPerRun = t.eventsPerRun
 	r.Samples = t.samples
+	r.IsShard = t.o.Shard.Of > 1
 	r.TrialError = outcome.Err
 	if outcome.Err != nil {
 		r.End = ending.Failure

@@ -67,7 +67,7 @@ func (d *driver) addReport(ctx context.Context, report *huntreport.HuntReport) {
 	if isCI && report.TrialError == nil && len(report.Pending) > 0 {
 		report = report.With(d.huntMutants(ctx, report))
 	}
-	fresh := report.Result(huntreport.ResultOptions{Command: d.Command, RequireMarks: d.RequireMarks, ListMarks: isCI,
+	fresh := report.Result(huntreport.ResultOptions{Command: d.Command, RequireMarks: true, ListMarks: isCI,
 		ForShrinking: isCI})
 	d.Report = report
 	d.Result.End = fresh.End

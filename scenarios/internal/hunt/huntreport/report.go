@@ -111,6 +111,8 @@ type HuntReport struct {
 	// Samples lists some failing runs of each scenario and violation, with their faults. Merged reports have none. It
 	// is exported for schism's own packages only.
 	Samples []Sample
+	// IsShard is set if other shards have runs of the same hunt. It is exported for schism's own packages only.
+	IsShard bool `json:"-"`
 	// InTests lists the scenarios whose runs need their Go test. It is exported for schism's own packages only.
 	InTests []runname.InTest `json:"-"`
 }
@@ -145,7 +147,8 @@ type Tally struct {
 
 // Verdict returns Invalid if there is an unexpected violation, a missed mutant or an exceeded baseline. It returns
 // Unknown if a run had no verdict, a scenario is [Tally.Vacuous] or there were no runs, and Valid otherwise. It is
-// also Unknown if the time limit has left a scenario without a run.
+// also Unknown if the time limit has left a scenario without a run, or if enough runs have missed a mark in
+// Scenario.Want.
 //
 // This is the verdict that the subcommand hunt prints, with two differences. A caller may end
 // [schism/scenarios.HuntAll] on purpose by cancelling its context, so the runs until then count as a whole hunt. And a
@@ -162,7 +165,7 @@ func (r *HuntReport) Verdict() checker.Verdict {
 	withoutTrial := *r
 	withoutTrial.TrialError = nil
 	for i := range r.Tallies {
-		withoutTrial.addProblems(all, &r.Tallies[i], &ResultOptions{Command: NoCommand})
+		withoutTrial.addProblems(all, &r.Tallies[i], &ResultOptions{Command: NoCommand, RequireMarks: true})
 	}
 	return VerdictOf(&result.Result{Checks: []*result.Check{all}, OwesRuns: r.owesRuns()})
 }
@@ -290,6 +293,7 @@ func (r *HuntReport) With(further []*HuntReport) *HuntReport {
 	sum.Interrupted = r.Interrupted
 	sum.End = r.End
 	sum.Code = r.Code
+	sum.IsShard = r.IsShard
 	place := Places(all)
 	for _, h := range hunts {
 		sum.Samples = append(sum.Samples, h.Samples...)

@@ -270,7 +270,6 @@ func TestResultListsOnlyGapsThatAreWorthALine(t *testing.T) {
 		"few runs":                   {s: marks(1), runs: runsForMarks - 1},
 		"enough runs":                {s: marks(1), runs: runsForMarks, want: 1},
 		"listed marks":               {s: marks(1), runs: 1, o: ResultOptions{ListMarks: true}, want: 1},
-		"required marks":             {s: marks(1), runs: 1, o: ResultOptions{RequireMarks: true}, want: 1},
 		"many marks":                 {s: marks(9), runs: runsForMarks, want: maxMarks + 1},
 		"many marks with coverage":   {s: marks(9), runs: 1, hasCoverage: true, want: 9},
 		"a pending mutant":           {s: mutant, runs: 1, want: 1},

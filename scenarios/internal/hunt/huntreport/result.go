@@ -8,6 +8,7 @@ import (
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/faults/classify"
 	"schism/scenarios/internal/hunt/result"
+	"schism/scenarios/internal/plans/usual"
 	"schism/sim"
 	"schism/sim/printable"
 )
@@ -16,8 +17,8 @@ import (
 type ResultOptions struct {
 	// Command returns the command line for a subcommand. If it is nil, the result has no commands.
 	Command func(subcommand string, args ...string) string
-	// RequireMarks leaves a scenario without a verdict if no run has reached one of its marks. ListMarks lists such
-	// marks even after few runs.
+	// RequireMarks leaves a scenario without a verdict if enough runs have missed one of its marks. A Go test reports
+	// these itself, since its runs may have other faults than the scenario. ListMarks lists them even after few runs.
 	RequireMarks, ListMarks bool
 	// ForShrinking makes the first run of each failure its example, in place of the shortest, and lists other runs that
 	// may be worth shrinking. It needs a report of [schism/scenarios.HuntAll].
@@ -175,15 +176,23 @@ func (r *HuntReport) addProblems(c *result.Check, t *Tally, o *ResultOptions) {
 		add(result.Unknown, id, t.NoVerdict, run(t.Seeds.First))
 	}
 	for _, mark := range s.Want {
-		if o.RequireMarks && slices.Contains(r.Unreached, s.Name+": "+mark) {
+		if o.RequireMarks && r.owesMarks(t) && slices.Contains(r.Unreached, s.Name+": "+mark) {
 			headline := fmt.Sprintf("%s did not reach the mark %s", printable.Count(t.Runs, "run"), mark)
-			add(result.Unknown, "mark not reached", headline,
-				o.Command("hunt", s.Name, "--seeds", c.Seeds, "--require-marks"))
+			add(result.Unknown, "mark not reached", headline, o.Command("hunt", s.Name, "--seeds", c.Seeds))
 		}
 	}
 }
 
-// runsForMarks is the mean number of runs of a scenario from which a mark that none has reached is worth a line.
+// owesMarks reports whether the runs of t must have reached each mark of their scenario. A correct system may miss one
+// in a few runs, and in one shard. Some marks of the built-in scenarios are rare, and no user can change these.
+func (r *HuntReport) owesMarks(t *Tally) bool {
+	if usual.IsBuiltIn(t.Scenario) {
+		return !r.IsShard && t.Runs >= enoughRuns
+	}
+	return !r.IsShard && t.Runs >= runsForMarks
+}
+
+// runsForMarks is the number of runs of a scenario from which a mark that none has reached is no longer chance.
 const runsForMarks = 30
 
 // maxMarks is the number of marks, and of faults that never fired, that are listed without a table of coverage.
@@ -215,7 +224,7 @@ func (r *HuntReport) notTested(o *ResultOptions) []string {
 			lines = append(lines, label+": "+item)
 		}
 	}
-	if o.ListMarks || o.RequireMarks || r.Coverage != nil || r.Runs >= runsForMarks*len(r.Tallies) {
+	if o.ListMarks || r.Coverage != nil || r.Runs >= runsForMarks*len(r.Tallies) {
 		list("not reached by any run", r.Unreached)
 	}
 	list("never fired", r.NeverFired)
