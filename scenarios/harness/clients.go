@@ -74,7 +74,7 @@ type Clients[O fmt.Stringer, In, Out any] struct {
 	// Retry is the longest time that a client waits before it tries another server.
 	Retry time.Duration
 	// Judge returns reports on the history of a finished run, the most important first. budget bounds each search. If
-	// Judge is nil, the harness checks only that operations are answered.
+	// Judge is nil, a hunt has no verdict unless the system has another check of safety.
 	Judge func(history []sim.Op, budget checker.Budget) []checker.Report
 
 	// format, if not nil, replaces the method String of an operation.

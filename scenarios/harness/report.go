@@ -96,6 +96,8 @@ type Report struct {
 	Checklist checklist.Log `json:"-"`
 	// NotJudged is set if the run finished with successful operations, and the system has no judge for their answers.
 	NotJudged bool
+	// checksNoSafety is set if, besides that, nothing checks the states of the servers.
+	checksNoSafety bool
 	// Leaderless is set if no server that was running at the end implements [sim.Leader].
 	Leaderless bool
 	// Leaders is the number of successive leaders; a server that follows itself counts once. Restarts counts the starts

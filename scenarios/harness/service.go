@@ -67,7 +67,8 @@ type ServiceOf[I, O any] struct {
 	// that Op draws; an empty list means none.
 	Probes []I
 	// Judge returns reports on the history of a finished run, the most important first. budget bounds each search. If
-	// Judge is nil, the harness checks only that operations are answered. It only gets histories that have happened.
+	// Judge is nil, a hunt has no verdict unless the system has another check of safety; one that returns nil accepts
+	// all answers. It only gets histories that have happened.
 	Judge func(history []sim.Op, budget checker.Budget) []checker.Report
 
 	// These fields are for the default client. It sends a [Request] to the server that the call names. If there is no

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"schism/checker"
 	"schism/scenarios"
 	"schism/sim"
 )
@@ -20,13 +21,47 @@ func (c constant) Step(_ sim.Time, ev sim.Event, out *sim.Effects) {
 	}
 }
 
-// unjudged returns a scenario of two operations in which only safety is checked, and no answer is judged.
+// unjudged returns a scenario of two operations in which only an observer checks anything.
 func unjudged(name string, server constant) *scenarios.Scenario {
 	clients := scenarios.KV(1)
 	clients.PerClient = 2
 	clients.Judge = nil
 	return scenarios.Hosting(scenarios.Scenario{Name: name, Servers: 1, Clients: 1}, scenarios.System{
-		Server: func(sim.NodeID, []sim.NodeID) sim.Machine { return server }, Service: clients, SafetyOnly: true})
+		Server: func(sim.NodeID, []sim.NodeID) sim.Machine { return server }, Service: clients, SafetyOnly: true,
+		Observers: func() []sim.Observer { return []sim.Observer{server} }})
+}
+
+// Observe implements [sim.Observer], and accepts every step.
+func (constant) Observe(sim.View, *sim.StepInfo) error { return nil }
+
+func TestHuntHasNoVerdictWithoutAnyCheckOfSafety(t *testing.T) {
+	acceptAll := func([]sim.Op, checker.Budget) []checker.Report { return nil }
+	for _, tt := range []struct {
+		name string
+		edit func(*scenarios.System)
+		code exitCode
+	}{
+		{"no check", func(y *scenarios.System) { y.Observers = nil }, exitUnknown},
+		{"an observer", func(*scenarios.System) {}, exitValid},
+		{"a judge that accepts everything", func(y *scenarios.System) {
+			service := scenarios.KV(1)
+			service.Judge = acceptAll
+			y.Service = service
+			y.Observers = nil
+		}, exitValid},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			s := unjudged("one", constant{})
+			tt.edit(&s.System)
+
+			var out bytes.Buffer
+			code := Run(scenarios.Table{s}, strings.Fields("hunt one --seeds 1-2"), &out, &out)
+			isNamed := strings.Contains(out.String(), "nothing checks its answers")
+			if code != int(tt.code) || isNamed != (tt.code == exitUnknown) {
+				t.Errorf("exit code %d, want %d:\n%s", code, tt.code, &out)
+			}
+		})
+	}
 }
 
 func TestCommandsReportMissingEvidence(t *testing.T) {

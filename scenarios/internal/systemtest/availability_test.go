@@ -39,7 +39,8 @@ func sleepers(servers int, server sleeper, a checker.Availability, faults string
 	return scenarios.Hosting(scenarios.Scenario{Name: "sleepers", Servers: servers, Clients: 1,
 		Plan: faultplan.Script(faults), HealAt: 10 * time.Second,
 	}, scenarios.System{Service: service, Availability: a,
-		Server: func(sim.NodeID, []sim.NodeID) sim.Machine { s := server; return &s }})
+		Observers: func() []sim.Observer { return nil }, // the servers store nothing, so there is no safety to check
+		Server:    func(sim.NodeID, []sim.NodeID) sim.Machine { s := server; return &s }})
 }
 
 var promised = checker.Timing{Election: 300 * time.Millisecond, RoundTrip: 20 * time.Millisecond,

@@ -5,6 +5,7 @@ package systemtest
 import (
 	"testing"
 
+	"schism/checker"
 	"schism/scenarios"
 	"schism/sim"
 )
@@ -23,11 +24,15 @@ func (echo) Step(_ sim.Time, ev sim.Event, out *sim.Effects) {
 // client's end only; the ready client must not wait for it.
 func TestServersThatAlwaysAnswerAreLive(t *testing.T) { huntEcho(t, 10) }
 
+// acceptAll is the judge of a test that only looks at deadlines.
+func acceptAll([]sim.Op, checker.Budget) []checker.Report { return nil }
+
 func huntEcho(t *testing.T, seeds uint64) {
 	scenarios.HuntEach(t, scenarios.Usual("echo", scenarios.System{
 		Server: func(sim.NodeID, []sim.NodeID) sim.Machine { return echo{} },
 		Service: scenarios.ServiceOf[string, string]{
-			Op: func(func(int) int, string) string { return "ping" },
+			Op:    func(func(int) int, string) string { return "ping" },
+			Judge: acceptAll,
 		},
 	}), scenarios.WithSeeds(scenarios.Seeds{First: 1, Last: seeds}))
 }

@@ -54,6 +54,8 @@ type HuntSummary struct {
 	ChecksOff []string `json:"checks_off,omitempty"`
 	// EndedEarly counts the runs that a known finding has ended before they could be judged.
 	EndedEarly int `json:"ended_early,omitempty"`
+	// Unchecked counts the successful operations of the runs without any check of safety.
+	Unchecked int `json:"unchecked,omitempty"`
 	// Losses is opaque. It counts, by class of faults, the runs in which a lost update would have shown.
 	Losses promise.Tally `json:"planted_losses,omitempty"`
 	// Excuses is opaque. It counts the duties that the valid and known runs have waived.
@@ -94,6 +96,9 @@ func SummaryOf(r *harness.Report, seed uint64, finding *Finding) *HuntSummary {
 	}
 	if slices.ContainsFunc(r.Notices, func(text string) bool { return strings.Contains(text, programio.Silent) }) {
 		s.Silent = 1
+	}
+	if harness.ChecksNoSafety(r) {
+		s.Unchecked = s.Operations.Succeeded
 	}
 	s.Raft = raftTallyOf(r)
 	s.Checked = checkedBy(r)
@@ -142,6 +147,7 @@ func (s *HuntSummary) Add(other *HuntSummary) {
 	}
 	s.Runs += other.Runs
 	s.EndedEarly += other.EndedEarly
+	s.Unchecked += other.Unchecked
 	s.Events += other.Events
 	s.Virtual += other.Virtual
 	s.Operations.add(other.Operations)

@@ -20,6 +20,7 @@ import (
 //   - A known finding ended each run of its system, so that no history was judged.
 //   - Its system has a built-in workload, and in some class of faults the hunt could not have seen a lost update: a
 //     known finding hides every loss, or known findings kept each of ten or more runs from being judged.
+//   - Its system has a service without a judge, and no other check of safety, so that any answer passes.
 //   - Its system has Raft's rules turned on, and they have judged no message in any of its scenarios.
 //   - Its system has Log.Leads or Log.Applied, and that pattern has matched no line in any of its scenarios.
 //   - Its system is a cluster, and Workload.Promises ends before network faults.
@@ -126,7 +127,7 @@ const fewReads = 30
 
 // noVerdict returns the reason why the answers of the system prove nothing, or "".
 func (s *systemRuns) noVerdict() string {
-	reason := cmp.Or(s.faultlessClaim(), s.blindness(), s.withoutRaftMessages(), s.unmatchedPattern())
+	reason := cmp.Or(s.faultlessClaim(), s.blindness(), s.withoutRaftMessages(), s.unmatchedPattern(), s.withoutJudge())
 	if reason != "" {
 		return reason
 	}
@@ -154,6 +155,17 @@ func (s *systemRuns) noVerdict() string {
 		advice = "that can happen by chance in so few, so make more runs"
 	}
 	return fmt.Sprintf("none of %s returned written data; %s", printable.Count(o.ReadyReads, "read"), advice)
+}
+
+// withoutJudge returns the reason why any answer of the system would have passed, or "".
+func (s *systemRuns) withoutJudge() string {
+	isUnchecked := s.sum.Unchecked > 0 && s.sum.Unchecked == s.sum.Operations.Succeeded
+	hasFailed := func(t *Tally) bool { return t.hasFound() || len(t.Slow()) > 0 }
+	if !isUnchecked || slices.ContainsFunc(s.tallies, hasFailed) {
+		return ""
+	}
+	return "nothing checks its answers or its states; give its Service a Judge, which may return nil if the test " +
+		"only looks for panics and hangs"
 }
 
 // hidesAllAnswers reports whether id is that of a judge of the answers, and each scenario lists it as known without any
