@@ -39,7 +39,6 @@ func silentLine(t *testing.T, mark string) string {
 
 func TestProcessIsJudgedBeforeSchismEndsIt(t *testing.T) {
 	permits := func(p *programs.Program) { p.MayHalt = true }
-	//lint:ignore SA1019 the field must keep its effect
 	permitsLock := func(p *programs.Program) { p.MayHaltWithLock = true }
 	for _, tt := range []struct {
 		conduct, faults string
