@@ -55,7 +55,8 @@ func TestOnlyTheOwnerReachesAnEmbeddedServer(t *testing.T) {
 
 	// Another user cannot read the token's file, and so connects without a token.
 	nc, err := nats.Connect(address, nats.Timeout(patience))
-	if nc.Close(); !errors.Is(err, nats.ErrAuthorization) {
+	nc.Close()
+	if !errors.Is(err, nats.ErrAuthorization) {
 		t.Errorf("a client without the token gets the error %v", err)
 	}
 
