@@ -225,7 +225,7 @@ func TestEachSystemOfANameRunsItsCasesInAnyOrder(t *testing.T) {
 	}{
 		{"broken", c.fails, "(?s)give it a name of its.*is back"},
 		{"other-mutant", c.fails, "is back"},
-		{"volatile", c.fails, `weakened: it passes only without its fault "crash all", which the system no longer`},
+		{"volatile", c.fails, `weakened: it passes only without its fault "crash all", which the system does not`},
 		{"mutant", c.fails, "weakened: Scenario.Finds hides linearizability"},
 		{"known", c.fails, "weakened: a known finding hides linearizability"},
 	} {

@@ -92,12 +92,8 @@ func (r *CaseResult) noteUnclaimed(c, fitted *harness.Case, removed []string) {
 		r.caveats = append(r.caveats, "it ran without "+faults+", which the system does not claim to survive")
 		return
 	}
-	claims := "no longer claims"
-	if c.Guard.Assumed == nil { // an older case does not record its claim
-		claims = "does not claim"
-	}
-	r.Weaknesses = slices.Insert(r.Weaknesses, 0, "it passes only without "+faults+", which the system "+claims+
-		" to survive; "+adviceOnModes)
+	r.Weaknesses = slices.Insert(r.Weaknesses, 0, "it passes only without "+faults+
+		", which the system does not claim to survive; "+adviceOnModes)
 }
 
 // adviceOnModes follows the news that a case needs a fault which has left the claim.
