@@ -117,6 +117,7 @@ func TestAssertions(t *testing.T) {
 	if r := run("always", "no_antithesis_sdk"); r.Violations != nil {
 		t.Errorf("without the SDK: %v", r.Violations)
 	}
+	contains(t, run("always", "old_sdk").ChecksOff, `the assertions of \S+: use \S+ v0.5.0 or later`)
 	r := run("healthy")
 	marks := r.JSON().Marks
 	if r.Violations != nil || !maps.Equal(marks, map[string]int{"has-started": 1, "is-true": 1}) {

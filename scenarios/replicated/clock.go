@@ -1,7 +1,6 @@
 package replicated
 
 import (
-	"fmt"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -26,9 +25,8 @@ func (a App[I, O]) CheckClock(t *testing.T) {
 	hasComparedSnapshots, err := a.untyped().CompareClocks(bubbleOf(t))
 	if err != nil {
 		t.Error(err)
-	} else if !hasComparedSnapshots { // the log of a passing test is hidden without -v
-		fmt.Printf("schism: %s: Snapshot returns different bytes for one state, so only the replies were compared\n",
-			t.Name())
+	} else if !hasComparedSnapshots {
+		t.Log("Snapshot returns different bytes for one state, so only the replies were compared")
 	}
 }
 

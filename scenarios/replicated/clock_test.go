@@ -90,9 +90,9 @@ func TestCheckClock(t *testing.T) {
 	}
 }
 
-func TestCheckClockSaysOutsideTheLogThatItSkipsSnapshots(t *testing.T) {
+func TestCheckClockLogsThatItSkipsSnapshots(t *testing.T) {
 	output, _ := inChild(t, func() { expiring(usesGob, func() int64 { return 0 }, 1).CheckClock(t) })
-	wantMatch(t, output, `(?m)^schism: TestCheckClock.* only the replies were compared`)
+	wantMatch(t, output, `(?m)^ +clock_test.go:\d+: Snapshot .* only the replies were compared`)
 }
 
 // pooled returns a clock that hands a timer to a goroutine outside any bubble. In a bubble, that is a fatal error.

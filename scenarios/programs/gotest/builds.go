@@ -3,6 +3,7 @@ package gotest
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"io"
 	"runtime"
 	"sync"
@@ -86,10 +87,20 @@ func (s *suite) awaitBuild() (*build.Binary, error) {
 		defer s.built()
 	}
 	if s.early == nil {
-		return build.Build(s.source(), s.Stderr)
+		binary, err := build.Build(s.source(), s.Stderr)
+		s.printCheckOff(binary)
+		return binary, err
 	}
 	for message := range s.early.messages {
 		_, _ = io.WriteString(s.Stderr, message)
 	}
+	s.printCheckOff(s.early.binary)
 	return s.early.binary, s.early.err
+}
+
+// printCheckOff prints the check that a binary lacks, if there is one. After a failed build, b is nil.
+func (s *suite) printCheckOff(b *build.Binary) {
+	if b != nil && b.CheckOff != "" {
+		fmt.Fprintln(s.Stderr, "schism: not checked:", b.CheckOff)
+	}
 }

@@ -130,6 +130,7 @@ func (s *suite) buildProgram(ctx context.Context, source build.Source, refusal s
 		var wg sync.WaitGroup
 		wg.Go(func() { binary, err = build.WithContext(ctx, source, s.Stderr) })
 		wg.Wait()
+		s.printCheckOff(binary)
 		return binary, err
 	}))
 	binary, err := once.(buildOnce)()

@@ -2,7 +2,6 @@ package build
 
 import (
 	"fmt"
-	"io"
 	"slices"
 	"strings"
 
@@ -21,11 +20,12 @@ func (s Source) withTag(tag string) Source {
 	return s
 }
 
-// enableAssertions turns on the SDK if it is among the packages of s, and reports whether it is on.
-func (t *toolchain) enableAssertions(s *Source, packages []listed, w io.Writer) bool {
+// enableAssertions turns on the SDK if it is among the packages of s, and reports whether it is on. If the SDK is
+// too old for that, checkOff is the text for Binary.CheckOff.
+func (t *toolchain) enableAssertions(s *Source, packages []listed) (isOn bool, checkOff string) {
 	usesSDK := slices.ContainsFunc(packages, func(p listed) bool { return p.ImportPath == sdkModule+"/assert" })
 	if !s.Assertions || !usesSDK || slices.Contains(strings.Split(s.Tags, ","), sdkOff) {
-		return false
+		return false, ""
 	}
 	enabled := s.withTag(sdkOn)
 	packages, _ = t.list(enabled)
@@ -34,10 +34,8 @@ func (t *toolchain) enableAssertions(s *Source, packages []listed, w io.Writer) 
 		return p.ImportPath == sdkModule+"/internal" && slices.Contains(p.GoFiles, "emit.go")
 	}
 	if !slices.ContainsFunc(packages, emits) {
-		fmt.Fprintf(w, "schism: the assertions of %s are not checked: that needs %s v0.5.0 or later\n", s.Package,
-			sdkModule)
-		return false
+		return false, fmt.Sprintf("the assertions of %s: use %s v0.5.0 or later", s.Package, sdkModule)
 	}
 	*s = enabled
-	return true
+	return true, ""
 }

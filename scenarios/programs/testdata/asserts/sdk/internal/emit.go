@@ -1,4 +1,4 @@
-//go:build enable_antithesis_sdk
+//go:build enable_antithesis_sdk && !old_sdk
 
 // Package internal writes the lines of the stand-in.
 package internal

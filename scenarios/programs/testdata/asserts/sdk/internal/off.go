@@ -1,4 +1,4 @@
-//go:build !enable_antithesis_sdk
+//go:build !enable_antithesis_sdk || old_sdk
 
 package internal
 
