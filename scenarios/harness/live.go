@@ -285,24 +285,36 @@ func (l *liveRun) bootAndReach(now sim.Time) error {
 	return l.Advance(now, nil)
 }
 
+// Steps returns the number of lines in the script so far.
+func (l *liveRun) Steps() int { return len(l.script) }
+
 // Effects returns the effect of each fault in a run of Judge with Options.Coverage or Options.Story. It leaves out
 // those of the plan, since a random fault that misses is no mistake of the test.
 func (l *liveRun) Effects(r *Report) []experiment.Effect {
 	// The role of a single server is no guess, and neither is that of the holder of a lease.
 	needsLeader := len(l.runner.servers) > 1 && l.runner.Host.Run.lease == nil
 	isLeaderless := map[int]bool{}
+	changesLinks := map[int]bool{}
 	for _, hit := range r.Hits {
 		if hit.hasStandIn && needsLeader {
 			isLeaderless[hit.index] = true
 		}
+		changesLinks[hit.index] = hit.changesLinks
 	}
 
+	script := l.base.Postpone(nemesis.Schedule(l.script))
 	var effects []experiment.Effect
 	for i, missed := range r.missedLines() {
-		if e := r.Schedule[i]; !classify.IsCall(e) && !l.isPlanned(e.When, e.Do) {
-			effects = append(effects, experiment.Effect{Line: experiment.StepText(e), Missed: missed,
-				IsLeaderless: isLeaderless[i]})
+		e := r.Schedule[i]
+		if classify.IsCall(e) || l.isPlanned(e.When, e.Do) {
+			continue
 		}
+		step := indexOfLine(script, e.When, e.Do)
+		if step < 0 { // the final recovery is no step
+			continue
+		}
+		effects = append(effects, experiment.Effect{Step: step, Line: experiment.StepText(e), Missed: missed,
+			MayMiss: e.Do.Takes() == 0 || changesLinks[i], IsLeaderless: isLeaderless[i]})
 	}
 	return effects
 }

@@ -58,7 +58,12 @@ func (l *liveRun) AddPlan(lines experiment.Script) (end time.Duration, err error
 
 // isPlanned reports whether a line of the run is from AddPlan.
 func (l *liveRun) isPlanned(when sim.Trigger, do sim.Action) bool {
-	return slices.ContainsFunc(l.planned, func(e nemesis.Entry) bool {
+	return indexOfLine(l.planned, when, do) >= 0
+}
+
+// indexOfLine returns the position of a line in s, or -1.
+func indexOfLine(s nemesis.Schedule, when sim.Trigger, do sim.Action) int {
+	return slices.IndexFunc(s, func(e nemesis.Entry) bool {
 		return e.When == when && e.Do.String() == do.String()
 	})
 }

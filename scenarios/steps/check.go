@@ -241,7 +241,7 @@ func (p *property) conclude() {
 		p.failed = nil
 	}
 	if p.hasEndedEarly && !p.isOver() {
-		p.warnings = append(p.warnings, "the timeout of go test has ended the search after "+
+		p.caveats = append(p.caveats, "the timeout of go test has ended the search after "+
 			printable.Count(p.valid, "valid run"))
 	}
 
@@ -250,7 +250,7 @@ func (p *property) conclude() {
 	case p.cut == p.valid: // the assertions after the last step may never have run
 		p.t.Errorf("no run has reached the end of the test: %v", experiment.ErrTooLong)
 	default:
-		p.warnings = append(p.warnings, fmt.Sprintf("the limit of %v of virtual time has ended the steps of %d of %s",
+		p.caveats = append(p.caveats, fmt.Sprintf("the limit of %v of virtual time has ended the steps of %d of %s",
 			experiment.MaxLength, p.cut, printable.Count(p.valid, "valid run")))
 	}
 	p.session.conclude(p.command())

@@ -174,7 +174,7 @@ func TestLimitOfVirtualTimeEndsAWalk(t *testing.T) {
 			}
 		})
 	})
-	expect(t, c.passes("-rapid.checks=3"), "has ended the steps of 1 of 3 valid runs")
+	expect(t, c.passes("-rapid.checks=3", "-test.v"), "has ended the steps of 1 of 3 valid runs")
 	expect(t, c.fails("-rapid.checks=1"), "no run has reached the end of the test")
 }
 

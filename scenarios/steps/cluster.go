@@ -157,14 +157,22 @@ func (c *Cluster) Want(key, value string) {
 //
 // A fault with a duration, such as "crash leader for 3s", returns at once, and ends during the later steps.
 //
-// A fault that waits, such as "30ms after leader-elected crash leader", waits for the next 10 s. A fault without an
-// effect gets a notice at the end of the test.
+// A fault that waits, such as "30ms after leader-elected crash leader", waits for the next 10 s.
+//
+// A call of Fault that never has an effect fails the test, once it has been executed 20 times in all runs. A repair,
+// such as "heal", only gets a notice in the log, and so does a rule or a cut that no message meets.
 //
 // If no server claims to lead, a role such as "leader" or "2 followers" is a guess, which also gets a notice. For
 // servers that never show a leader, the guess follows their messages, elections and writes.
 //
 // A message that is sent during a cut or a crash can still arrive after its end.
 func (c *Cluster) Fault(format string, args ...any) {
+	c.run.t.Helper()
+	c.inject(callingSite(), format, args...)
+}
+
+// inject is Fault for a call at the given site.
+func (c *Cluster) inject(from site, format string, args ...any) {
 	c.run.t.Helper()
 	defer c.run.enter()()
 	args = slices.Clone(args)
@@ -183,7 +191,7 @@ func (c *Cluster) Fault(format string, args ...any) {
 		c.run.t.Fatalf("%q is no fault; for an operation, use Put, Get, Delete or Do", text)
 	}
 	c.run.noteSupersededClaims()
-	c.run.add(line)
+	c.run.add(line, from)
 }
 
 // percentage matches the end of a word with a single percent sign, which fmt would take for the start of a verb.
@@ -194,7 +202,7 @@ var percentage = regexp.MustCompile(`(\w)%(\s|$)`)
 func (c *Cluster) MoveClock(node sim.NodeID, d time.Duration) {
 	c.run.t.Helper()
 	if d != 0 {
-		c.Fault("jump %v by %v", node, d)
+		c.inject(callingSite(), "jump %v by %v", node, d)
 	}
 }
 

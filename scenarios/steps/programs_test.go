@@ -57,6 +57,20 @@ func TestSameStepsOnAProgram(t *testing.T) {
 	expect(t, r.log, `gives up "put x 1" after "503`)
 }
 
+func TestPatternThatNeverMatchesLeavesNoVerdict(t *testing.T) {
+	for _, tt := range []struct{ name, applied, want string }{
+		{"correct", `applied (\d+): (.*),`, "1 valid run"},
+		{"misspelled", `aplied (\d+): (.*),`, "has no verdict: Log.Applied has matched no line in 1 run"},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			cluster := raftProgram()
+			cluster.Server.Log.Applied = tt.applied
+			r := record(t, calmOf(t, "raft", cluster), func(_ testing.TB, c *steps.Cluster) { c.Must(c.Put("x", "1")) })
+			expect(t, r.log, tt.want)
+		})
+	}
+}
+
 func TestProgramUnderTheFaultsOfItsScenario(t *testing.T) {
 	s := calmOf(t, "journal", journalProgram).WithFaults("1s crash n1; 2s restart n1")
 	r := record(t, s, func(t testing.TB, c *steps.Cluster) {

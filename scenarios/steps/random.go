@@ -96,8 +96,8 @@ func (u *planUse) add(r *run) {
 	u.injected += r.injectedFaults
 }
 
-// warnings returns the reason why the steps have met no fault of the scenario s, if the test may have expected some.
-func (u *planUse) warnings(s *harness.Scenario) []string {
+// caveats returns the reason why the steps have met no fault of the scenario s, if the test may have expected some.
+func (u *planUse) caveats(s *harness.Scenario) []string {
 	switch {
 	case u.injected > 0:
 		return nil

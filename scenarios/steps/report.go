@@ -8,11 +8,11 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"testing"
 
 	"schism/scenarios"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/cases/experiment"
+	"schism/scenarios/internal/hunt/huntreport"
 	"schism/scenarios/internal/hunt/triage"
 	"schism/sim/printable"
 )
@@ -34,13 +34,12 @@ func (e *session) conclude(command string) {
 		return
 	}
 
-	for _, text := range slices.Concat(e.idle.sentences(), e.plan.warnings(e.scenario), e.warnings) {
-		e.t.Log("notice:", printable.Log(text))
-		if !testing.Verbose() { // the log of a passing test is hidden
-			fmt.Fprintf(os.Stderr, "schism: %s: %s\n", e.t.Name(), printable.Log(text))
-		}
+	e.judgeTogether()
+	if e.t.Failed() {
+		return
 	}
-	for _, text := range e.notices {
+
+	for _, text := range slices.Concat(e.idle.sentences(), e.plan.caveats(e.scenario), e.caveats, e.notices) {
 		e.t.Log("notice:", printable.Log(text))
 	}
 	e.logChecksOff()
@@ -60,18 +59,44 @@ func (e *session) conclude(command string) {
 	}
 }
 
+// judgeTogether fails the test for the reasons that no run shows alone.
+func (e *session) judgeTogether() {
+	e.t.Helper()
+	reasons := e.idle.failures()
+	if reason := huntreport.NoVerdictInSteps(e.scenario, &e.sum); reason != "" {
+		reasons = append(reasons, reason)
+	}
+	for _, reason := range reasons {
+		e.t.Error(printable.Log(e.scenario.Name + " has no verdict: " + reason))
+	}
+
+	// Each slow run is valid, so its seed alone would pass.
+	hunt := huntreport.ReportOf(scenarios.Table{e.scenario}, []huntreport.HuntSummary{e.sum}, huntreport.MergeOptions{})
+	if slow := hunt.Slow(); slow != nil {
+		e.t.Error(printable.Log("\n" + huntreport.SlowLines(e.scenario, slow) + "again    " + e.commandOfAll()))
+	}
+}
+
+// commandOfAll returns the command that repeats all runs of the session.
+func (e *session) commandOfAll() string {
+	if e.Seeds == e.ownSeeds || e.idle.areDrawn { // the command of Check has its seeds
+		return e.flight.Command
+	}
+	return fmt.Sprintf("SCHISM_SEEDS=%v %s", e.Seeds, e.flight.Command)
+}
+
 // firstWithChecksOff maps a scenario with its list of checks that were off to the first test that has logged that list.
 var firstWithChecksOff sync.Map
 
 // logChecksOff logs the checks that were off. The tests of a system mostly share them, so only the first has the list.
 func (e *session) logChecksOff() {
 	e.t.Helper()
-	first, _ := firstWithChecksOff.LoadOrStore(fmt.Sprint(e.scenario.Name, e.checksOff), e.t.Name())
-	if first != e.t.Name() && len(e.checksOff) > 1 {
+	first, _ := firstWithChecksOff.LoadOrStore(fmt.Sprint(e.scenario.Name, e.sum.ChecksOff), e.t.Name())
+	if first != e.t.Name() && len(e.sum.ChecksOff) > 1 {
 		e.t.Log("not checked: the same as in", first)
 		return
 	}
-	for _, text := range e.checksOff {
+	for _, text := range e.sum.ChecksOff {
 		e.t.Log("not checked:", printable.Log(text))
 	}
 }
@@ -90,10 +115,10 @@ func (e *session) summary() string {
 	if e.skipped > 0 {
 		text += fmt.Sprintf(", and %d that the test has skipped", e.skipped)
 	}
-	if e.audits.Histories > 0 {
-		text += "; " + e.audits.String()
+	if e.sum.Audits.Histories > 0 {
+		text += "; " + e.sum.Audits.String()
 	}
-	if e.audits.Confirmed < e.audits.Histories {
+	if e.sum.Audits.Confirmed < e.sum.Audits.Histories {
 		text += "; it could not finish the rest, or was not asked, so only schism's own judges have passed those"
 	}
 	return text

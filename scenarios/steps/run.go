@@ -34,6 +34,7 @@ type live interface {
 	Hurry()
 	Parse(text string) (nemesis.Entry, error)
 	Add(nemesis.Entry) error
+	Steps() int
 	PlansFaults() bool
 	DrawPlan() (experiment.Script, error)
 	AddPlan(experiment.Script) (end time.Duration, err error)
@@ -68,6 +69,8 @@ type run struct {
 	// hasStartedFaults is set by StartFaults. Once the run is closed, injectedFaults counts those that have happened.
 	hasStartedFaults bool
 	injectedFaults   int
+	// sites maps the position of each line in the script to the call of Fault that has added it.
+	sites map[int]site
 	// openUntils counts the calls of Until that have not returned.
 	openUntils int
 	// abandon ends the steps after a violation, and does not return. If endsAtLimit is set, it also ends them at the
@@ -141,12 +144,16 @@ func (r *run) parse(text string) nemesis.Entry {
 }
 
 // add lets a line happen. No condition is asked meanwhile, so the line must not wait if anyone is in Until.
-func (r *run) add(line nemesis.Entry) {
+// An operation has the zero site.
+func (r *run) add(line nemesis.Entry, from site) {
 	r.t.Helper()
 	if r.openUntils > 0 {
 		r.live.Hurry()
 	}
-	r.simulate(func() error { return r.live.Add(line) })
+	r.simulate(func() error {
+		r.sites[r.live.Steps()] = from
+		return r.live.Add(line)
+	})
 }
 
 func (r *run) judge(o harness.Options) (c *harness.Case, report *harness.Report, err error) {
@@ -163,7 +170,7 @@ func (r *run) call(text string, client sim.NodeID) *calls.Order {
 	line := r.parse("call " + text)
 	isIdle := func() bool { return !r.live.Board().IsBusy(r.live.View(), client) }
 	r.await(condition{deadline: r.after(r.patience()), isMet: isIdle, topic: topic{"idle client", client}})
-	r.add(line)
+	r.add(line, site{})
 
 	i := len(r.live.Board().Orders) - 1
 	hasEnded := func() bool {

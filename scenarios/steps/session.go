@@ -2,7 +2,6 @@ package steps
 
 import (
 	"errors"
-	"os"
 	"slices"
 	"strings"
 	"sync"
@@ -18,8 +17,10 @@ import (
 	"schism/scenarios/internal/cases/experiment"
 	"schism/scenarios/internal/cases/runname"
 	"schism/scenarios/internal/clients/calls"
+	"schism/scenarios/internal/hunt/huntreport"
 	"schism/scenarios/internal/hunt/testconfig"
 	"schism/scenarios/internal/observe/programio"
+	"schism/sim/printable"
 )
 
 // session is one call of Start, Run or Check. It judges the runs, and adds up their results.
@@ -39,13 +40,13 @@ type session struct {
 	mutex sync.Mutex
 	// valid, known and skipped count the runs that have passed the final checks, by their results.
 	valid, known, skipped int
-	audits                harness.Audits
-	idle                  idleFaults
-	plan                  planUse
-	// notices are only for the log. warnings show that the test may not do what it says, so they need no -v.
-	notices, warnings []string
-	// checksOff lists the checks that were off in all valid runs.
-	checksOff []string
+	// sum adds up the valid and the known runs, as in a hunt. timed has the seeds whose deadlines it has counted.
+	sum   huntreport.HuntSummary
+	timed map[uint64]bool
+	idle  idleFaults
+	plan  planUse
+	// caveats show that the test may not do what it says. They precede the notices, which cannot crowd them out.
+	caveats, notices []string
 	// violation is the case of the violation that has ended the session, or nil. report is its report.
 	violation *scenarios.Case
 	report    *scenarios.Report
@@ -63,7 +64,7 @@ func newSession(t testing.TB, s *scenarios.Scenario, pkg string, options []scena
 		c.HasOneScenario = true
 	}
 	options = append(slices.Clip(options), ofSteps, scenarios.WithScenarios(s))
-	e := &session{t: t, scenario: s, keep: scenarios.TellLast(t, options...)}
+	e := &session{t: t, scenario: s, keep: scenarios.TellLast(t, options...), timed: map[uint64]bool{}}
 	e.flight = inflight.Run{Scenario: s.Name, Test: inflight.TestPattern(t.Name()),
 		Command: inflight.GoTest(pkg, t.Name())}
 
@@ -79,8 +80,12 @@ func newSession(t testing.TB, s *scenarios.Scenario, pkg string, options []scena
 		t.Fatal("the options name no seed")
 	}
 
-	if err := (scenarios.Table{s}).Try(os.Stderr); err != nil {
+	var findings strings.Builder
+	if err := (scenarios.Table{s}).Try(&findings); err != nil {
 		t.Fatal(err)
+	}
+	if findings.Len() > 0 {
+		t.Log(printable.Log(strings.TrimSpace(findings.String())))
 	}
 	e.began = time.Now()
 	return e
@@ -104,7 +109,7 @@ func (e *session) newRun(t rapid.TB, name runname.InTest) *run {
 
 	name.Test = e.t.Name()
 	name.Scenario = e.scenario.Name
-	r := &run{t: t, name: name, flight: e.flight, live: live}
+	r := &run{t: t, name: name, flight: e.flight, live: live, sites: map[int]site{}}
 	r.flight.Seed = name.Seed
 	r.flight.RapidSeed = name.RapidSeed
 	r.flight.Name = name.String()
@@ -141,9 +146,12 @@ func (e *session) judge(r *run) (hasViolation bool, err error) {
 		e.keepFailed(r)
 	case report.Known != nil:
 		e.known++
+		e.sum.Add(huntreport.SummaryOf(report, r.flight.Seed, huntreport.KnownFinding(report)))
+		e.idle.addHits(r, report)
 		e.notice("a run has had the known finding " + report.ID() + ": " + report.Known.Reason)
 	case r.isSkipped:
 		e.skipped++
+		e.idle.addHits(r, report)
 	default:
 		e.addValid(r, c, report)
 	}
@@ -161,17 +169,22 @@ func (e *session) keepFailed(r *run) {
 func (e *session) addValid(r *run, c *scenarios.Case, report *scenarios.Report) {
 	if e.valid == 0 {
 		e.passed = c
-		e.checksOff = slices.Clone(report.ChecksOff)
 	}
-	isOn := func(check string) bool { return !slices.Contains(report.ChecksOff, check) }
-	e.checksOff = slices.DeleteFunc(e.checksOff, isOn)
-
 	e.valid++
-	e.audits.Add(report.Audits)
+
+	// The rule for deadlines needs independent runs. Check repeats its seeds if it has few, and one slow seed would
+	// then count as many slow runs.
+	sum := huntreport.SummaryOf(report, r.flight.Seed, nil)
+	if e.timed[r.flight.Seed] {
+		sum.Obligations = nil
+	}
+	e.timed[r.flight.Seed] = true
+	e.sum.Add(sum)
+
 	e.idle.add(r, report)
 	e.plan.add(r)
 	if r.hasGuessedClaim {
-		e.warn(guessedClaim)
+		e.caveat(guessedClaim)
 	}
 	if report.NotJudged {
 		e.notice("the system has no judge, so only the test has checked the answers")
@@ -179,12 +192,12 @@ func (e *session) addValid(r *run, c *scenarios.Case, report *scenarios.Report) 
 	for _, text := range report.Notices {
 		switch {
 		case strings.Contains(text, calls.MayHideLoss):
-			e.warn(text)
+			e.caveat(text)
 		case text == experiment.UnknownLeader: // e.idle names the fault
 		case text != programio.DrawnLeader && text != experiment.InferredLeader:
 			e.notice(text)
 		case len(e.idle.guesses()) == 0: // only a trigger has had the role, so no other notice names the guess
-			e.warn(text)
+			e.caveat(text)
 		}
 	}
 }
@@ -198,8 +211,8 @@ func (e *session) notice(text string) {
 	}
 }
 
-func (e *session) warn(text string) {
-	if len(e.warnings) < maxNotices && !slices.Contains(e.warnings, text) {
-		e.warnings = append(e.warnings, text)
+func (e *session) caveat(text string) {
+	if len(e.caveats) < maxNotices && !slices.Contains(e.caveats, text) {
+		e.caveats = append(e.caveats, text)
 	}
 }

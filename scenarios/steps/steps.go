@@ -34,7 +34,10 @@ func Start(t testing.TB, s *scenarios.Scenario, options ...scenarios.Option) *Cl
 // Run first replays the regression cases of s in testdata/cases, as [scenarios.Hunt] does.
 //
 // The options and variables are those of [scenarios.Hunt]. So the default seeds are 1 to 100, or fewer for whole
-// programs.
+// programs. If there are 2 to 19 seeds, and a call of [Cluster.Fault] has had no effect in any of them, Run continues
+// with the next seeds, up to 20 in all, to find out whether that call is a mistake.
+//
+// Like a hunt, Run fails if too many of its runs miss a deadline.
 func Run(t *testing.T, s *scenarios.Scenario, test func(*testing.T, *Cluster), options ...scenarios.Option) {
 	t.Helper()
 	pkg := testconfig.CallingPackage()
@@ -48,7 +51,7 @@ func Run(t *testing.T, s *scenarios.Scenario, test func(*testing.T, *Cluster), o
 			t.Helper()
 			e.conclude(e.commandOfSeed())
 		})
-		for i := 0; i < e.Seeds.Count() && !e.isOver(); i++ {
+		for i := 0; e.needsSeed(i) && !e.isOver(); i++ {
 			seed := e.Seeds.At(i)
 			hasPassed := t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
 				t.Helper()
@@ -59,6 +62,18 @@ func Run(t *testing.T, s *scenarios.Scenario, test func(*testing.T, *Cluster), o
 			}
 		}
 	})
+}
+
+// needsSeed reports whether Run needs another seed after the given number of them. Whole programs have as few as 5
+// seeds, in which an idle fault could never fail the test. A single seed is a request for just that run.
+func (e *session) needsSeed(done int) bool {
+	if done < e.Seeds.Count() {
+		return true
+	}
+
+	e.mutex.Lock()
+	defer e.mutex.Unlock()
+	return 1 < done && done < enoughIdle && e.idle.isUndecided()
 }
 
 // These are the default numbers of seeds of Run.

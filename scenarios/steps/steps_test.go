@@ -126,31 +126,31 @@ func TestFaultWithoutEffectGetsANotice(t *testing.T) {
 	}
 }
 
-func TestNoticesOfIdleFaultsNeedNoFlag(t *testing.T) {
-	c := newChild(t, func() {
-		steps.Run(t, store, func(_ *testing.T, c *steps.Cluster) {
-			c.Fault("crash n1")
-			c.Fault("crash n1")
-		}, fewSeeds)
-		steps.Check(t, store.WithFaults("1s pause n1"), func(_ *rapid.T, c *steps.Cluster) {
-			c.Fault("resume n1")
-			c.Fault("crash all")
-			c.Fault("crash all")
-		})
-	})
-	output := c.passes("-rapid.checks=3")
-	expect(t, output, `"crash n1" had no effect in 2 of its 4 steps; in the first, n1 was down`,
-		`"resume n1" had no effect in 3 of its 3 steps`, "the steps replace the faults of WithFaults")
-	reject(t, output, "crash all")
-}
-
-func TestNoticeOfUnreadKeysNeedsNoFlag(t *testing.T) {
+func TestPassingTestPrintsItsNoticesOnlyInTheLog(t *testing.T) {
 	c := newChild(t, func() {
 		s := memoryStore(scenarios.KV(1), false)
 		s.System.SafetyOnly = true
+		s.System.Trial = func(*scenarios.Scenario) ([]string, error) { return []string{"a doubt of the trial"}, nil }
 		steps.Run(t, s, func(_ *testing.T, c *steps.Cluster) { c.Must(c.Put("x", "1")) }, fewSeeds)
+		steps.Run(t, store, func(_ *testing.T, c *steps.Cluster) {
+			for range 2 {
+				c.Fault("crash n1")
+			}
+		}, fewSeeds)
+		steps.Check(t, store.WithFaults("1s pause n1"), func(_ *rapid.T, c *steps.Cluster) {
+			c.Fault("resume n1")
+			for range 2 {
+				c.Fault("crash all")
+			}
+		})
 	})
-	expect(t, c.passes(), "a lost write can pass: System.SafetyOnly")
+	expect(t, c.passes("-rapid.checks=3"), `^PASS\n`)
+
+	output := c.passes("-rapid.checks=3", "-test.v")
+	expect(t, output, `steps_test.go:\d+ had no effect in 2 of its 4 steps; in the first, "crash n1", n1 was down`,
+		`no effect in 3 of its 3 steps; in the first, "resume n1"`, "the steps replace the faults of WithFaults",
+		"a lost write can pass: System.SafetyOnly", "a doubt of the trial")
+	reject(t, output, "crash all")
 }
 
 func TestFailedAssertionNamesItsIdleFaults(t *testing.T) {

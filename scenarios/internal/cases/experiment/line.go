@@ -18,8 +18,13 @@ var ErrTooLong = fmt.Errorf("the steps must end within %v of virtual time", MaxL
 
 // Effect is the outcome of one fault in one run.
 type Effect struct {
+	// Step is the position of the fault in the script.
+	Step int
 	// Line is the result of [StepText]. Missed is the reason why the fault had no effect, or "" if it had one.
 	Line, Missed string
+	// MayMiss is set if the lack of an effect is no mistake. A repair may be a precaution, and a rule or a cut is in
+	// force even if no message meets it.
+	MayMiss bool
 	// IsLeaderless is set if a role of the fault has depended on the leader while no server claimed to lead.
 	IsLeaderless bool
 }

@@ -54,6 +54,24 @@ func NoVerdict(t *Tally, sum *HuntSummary) string {
 	return ""
 }
 
+// NoVerdictInSteps is [NoVerdict] and [ConcludeSystems] for the runs of a test in steps. Such a test chooses its own
+// faults and operations, and asserts their results. So it may expect that each operation fails or finds no data, and
+// needs no Judge.
+func NoVerdictInSteps(s *harness.Scenario, sum *HuntSummary) string {
+	if sum.hasEndedEarly() {
+		return endedEarly(sum)
+	}
+	if sum.Operations.UpdatesSucceeded == 0 { // a correct system need not have had a leader or an entry
+		return ""
+	}
+
+	system := systemRuns{sum: *sum}
+	if s.Servers == 1 { // it has no peer for a message of Raft
+		return system.unmatchedPattern()
+	}
+	return cmp.Or(system.withoutRaftMessages(), system.unmatchedPattern())
+}
+
 // hasEndedEarly reports whether known findings have kept each run from being judged.
 func (s *HuntSummary) hasEndedEarly() bool { return s.Runs > 0 && s.EndedEarly == s.Runs }
 

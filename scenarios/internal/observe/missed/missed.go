@@ -88,6 +88,9 @@ func (m *Tracker) Apply(do sim.Action, c sim.Control) *Fault {
 	return f
 }
 
+// ChangesLinks reports whether f has changed a link or added a rule. It has an effect only if a message meets that.
+func (f *Fault) ChangesLinks() bool { return len(f.links) > 0 }
+
 // miss records the reason why an act of f had no effect. All links share one reason.
 func (f *Fault) miss(a sim.Act) {
 	reason := a.Missed
