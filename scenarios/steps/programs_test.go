@@ -59,8 +59,8 @@ func TestSameStepsOnAProgram(t *testing.T) {
 
 func TestPatternThatNeverMatchesLeavesNoVerdict(t *testing.T) {
 	for _, tt := range []struct{ name, applied, want string }{
-		{"correct", `applied (\d+): (.*),`, "1 valid run"},
-		{"misspelled", `aplied (\d+): (.*),`, "has no verdict: Log.Applied has matched no line in 1 run"},
+		{"correct", `applied (\d+): (.*)`, "1 valid run"},
+		{"misspelled", `aplied (\d+): (.*)`, "has no verdict: Log.Applied has matched no line in 1 run"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			cluster := raftProgram()

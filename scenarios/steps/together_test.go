@@ -138,8 +138,9 @@ func TestServiceWithoutKeysOrAJudgePasses(t *testing.T) {
 	}{{"bump", false}, {"put x 1", true}} {
 		t.Run(tt.operation, func(t *testing.T) {
 			service := scenarios.ServiceOf[string, string]{Op: func(func(int) int, string) string { return "bump" }}
+			server := func(sim.NodeID, []sim.NodeID) sim.Machine { return echo{} }
 			s := scenarios.Hosting(scenarios.Scenario{Name: "echo/calm", Servers: 1, Clients: 1},
-				scenarios.System{Server: func(sim.NodeID, []sim.NodeID) sim.Machine { return echo{} }, Service: service})
+				scenarios.System{Server: server, Service: service})
 			r := record(t, s, func(_ testing.TB, c *steps.Cluster) { c.Do(tt.operation) })
 			expect(t, r.log, "only the test has checked the answers", "1 valid run")
 			if strings.Contains(r.log, "keys were not read") != tt.hasKeys {
