@@ -2,6 +2,7 @@ package scenarios
 
 import (
 	"slices"
+	"sync"
 	"time"
 
 	"schism/nemesis"
@@ -13,6 +14,7 @@ import (
 	"schism/scenarios/internal/failure/corpus"
 	"schism/scenarios/internal/plans/faultplan"
 	"schism/scenarios/internal/plans/usual"
+	"schism/scenarios/internal/process/plaindata"
 	"schism/zab"
 )
 
@@ -31,8 +33,31 @@ func listed(lists ...[]*harness.Scenario) []*harness.Scenario {
 		s.Equip(usual.Tools, true)
 		s.System.Protocol.Deployment.IsBuiltIn = true
 		s.System.HarmOnly = s.Mutant() // also for a copy without Finds
+		asListed = append(asListed, *s)
 	}
 	return all
+}
+
+// asListed holds copies of the scenarios in [All], before any test could replace their functions.
+var asListed []Scenario
+
+// declareBuiltIn lets tests share the results of cases on the built-in scenarios. It costs some milliseconds, and so it
+// waits for the first case.
+var declareBuiltIn = sync.OnceFunc(func() {
+	for _, s := range asListed {
+		plaindata.Made(harness.Essence(&s), []any{s.Name})
+	}
+})
+
+// madeFrom declares that the scenarios of a table have been made from the given inputs alone.
+func madeFrom(table []*Scenario, inputs []any) {
+	declareBuiltIn() // a system may have borrowed their parts
+
+	var essences []Scenario
+	for _, s := range table {
+		essences = append(essences, harness.Essence(s))
+	}
+	plaindata.Made(essences, inputs)
 }
 
 // ParseCase reads a case of a scenario in [All] from the text that Case.Text writes. The text may be edited by hand.

@@ -80,6 +80,8 @@ type testHunt struct {
 	// hasUncounted is set if sum does not count the runs truly, so that the hunt cannot word its verdict: a run has
 	// ended with an error, or a fuzzer makes runs in other processes.
 	hasUncounted bool
+	// hasFailedCase is set if a saved case has failed, or is not checked.
+	hasFailedCase bool
 	// setupErr is the error of the environment variables or of the trial run.
 	setupErr error
 }
@@ -105,9 +107,10 @@ const (
 // them, the figures of the hunt, and what was not tested.
 //
 // Hunt first replays the cases of s in and below testdata/cases, both in the package's directory and in the current
-// one. The test fails unless each of them is checked and fine, so also for one that is weakened, stale, unreadable or
-// still open. A system that is broken on purpose, or that claims less, therefore needs its own name. The cases of other
-// properties run without these, and their original runs must satisfy the property of s too.
+// one, each in a subtest with the name of its file. That subtest fails unless the case is checked and fine, so also for
+// one that is weakened, stale, unreadable or still open. The hunt follows either way. A system that is broken on
+// purpose, or that claims less, needs its own name. The cases of other properties run without these, and their original
+// runs must satisfy the property of s too.
 //
 // Environment variables override the options:
 //
@@ -215,17 +218,14 @@ func (h *testHunt) configure(options []Option) {
 	if h.setupErr != nil {
 		h.t.Fatalf("%v", h.setupErr)
 	}
-	warnOfVariables()
+	if h.table == nil || len(h.table.hunts) == 0 { // once is enough for a table
+		for _, line := range testconfig.Warnings(os.Environ()) {
+			logf(h.t, "%s", line)
+		}
+	}
 	h.testName = h.t.Name()
 	h.test = watchTest(h.t, h.Package)
 }
-
-// warnOfVariables prints the warnings about the environment once. The log of a passing test would be hidden.
-var warnOfVariables = sync.OnceFunc(func() {
-	for _, line := range testconfig.Warnings(os.Environ()) {
-		fmt.Fprintln(os.Stderr, "schism:", line)
-	}
-})
 
 // caseOf returns the run of a trial as a case.
 func (h *testHunt) caseOf(trial testconfig.Trial) *Case {

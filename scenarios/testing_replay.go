@@ -79,7 +79,7 @@ func replayUnderProperties(t TB, file string, table Table, missing error) {
 			continue
 		}
 		h := &testHunt{t: t, s: s, test: watchTest(t, testconfig.CallingPackage())}
-		if failure := h.underProperty(&CorpusCase{File: file, Case: c}, formerName, s); failure != "" {
+		if failure := h.underProperty(t, &CorpusCase{File: file, Case: c}, formerName, s); failure != "" {
 			t.Fatalf("%s", printable.Log(failure))
 		}
 		isChecked = isChecked || !needsOtherProperty(c, formerName)
@@ -127,7 +127,7 @@ func replayCase(t TB, k *CorpusCase, err error) {
 	var failure string
 	inflight.Do(run, func() {
 		if save {
-			err = saveAgain(k)
+			err = saveAgain(t, k)
 		}
 		if err == nil {
 			failure, err = testFailure(t, k, strict, run.Command)
@@ -145,7 +145,8 @@ func replayCase(t TB, k *CorpusCase, err error) {
 // make a regression case expect a violation, so that the variable cannot drop a guard unnoticed.
 //
 // SCHISM_GUARDS takes the place of the flag --guards, but only for the one case that SCHISM_CASE names.
-func saveAgain(k *CorpusCase) error {
+func saveAgain(t TB, k *CorpusCase) error {
+	t.Helper()
 	old, err := os.ReadFile(k.File)
 	if err != nil {
 		return err
@@ -171,17 +172,12 @@ func saveAgain(k *CorpusCase) error {
 		return fmt.Errorf("%s is not saved: the regression case fails with %s", k.File, k.Case.Expect)
 	}
 	for _, need := range review.Dropped {
-		warn(k, "drops a need: "+need)
+		logf(t, "%s drops a need: %s", k.File, need)
 	}
 	if review.Doubt != "" {
-		warn(k, "is saved, but "+review.Doubt)
+		logf(t, "%s is saved, but %s", k.File, review.Doubt)
 	}
 	return wholefile.Replace(k.File, k.Case.Rewrite(old))
-}
-
-// warn prints a message of saveAgain on standard error, since the log of a passing test is hidden without -v.
-func warn(k *CorpusCase, message string) {
-	fmt.Fprint(os.Stderr, printable.Log("schism: "+k.File+" "+message+"\n"))
 }
 
 // testFailure checks the case, and returns the message with which its test fails, "" if it passes. The command replay

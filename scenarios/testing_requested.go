@@ -37,7 +37,7 @@ func (h *testHunt) replayRequested(table Table) (isReplayed bool) {
 			replayCase(h.t, k, err)
 			return true
 		}
-		if failure := h.underProperty(k, formerName, s); failure != "" {
+		if failure := h.underProperty(h.t, k, formerName, s); failure != "" {
 			h.t.Fatalf("%s", printable.Log(failure))
 		}
 		reason = fmt.Errorf("the case is of %s, and its original run does not fail this test; %s", formerName,

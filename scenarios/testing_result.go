@@ -56,7 +56,7 @@ func (h *testHunt) conclude() {
 		text = res.Work() + text
 	}
 	isValid := huntreport.VerdictOf(res) == checker.Valid || r.Runs == 0 // a fuzzer makes its runs in other processes
-	res.HasFailedTest = hasMissedMark
+	res.HasFailedTest = hasMissedMark || h.hasFailedCase
 	slow := r.Slow()
 	verdict := ""
 	if h.table == nil && !h.hasUncounted { // a table has one verdict, after its last scenario
@@ -223,34 +223,13 @@ func (t *tableHunt) conclude(test *testing.T) {
 		res.NotTested = slices.DeleteFunc(res.NotTested, isLogged)
 	}
 	test.Log("\n" + printable.Log(strings.TrimSuffix(res.Summary(), "\n")))
-	if testing.Verbose() || test.Failed() { // otherwise the log is hidden
-		return
-	}
-	if gaps := res.Gaps(); gaps != "" {
-		fmt.Fprintf(os.Stderr, "schism: %s: %s", test.Name(), printable.Log(gaps))
-	}
-	if len(res.Claims) > 0 {
-		fmt.Fprintf(os.Stderr, "schism: %s: %s\n", test.Name(), printable.Log(res.Sentence()))
-	}
 }
 
 // slowFailure returns the message about a hunt in which too many runs have missed a deadline. Each of these runs is
 // valid, so its seed alone would pass. The message therefore repeats the whole hunt, and has one run as an example.
 func (h *testHunt) slowFailure(slow []ObligationTally) string {
 	var b strings.Builder
-	for _, s := range slow {
-		fmt.Fprintf(&b, "SLOW %s\n", s)
-	}
-	b.WriteString("  rule: No more than a share of the runs, the baseline, may miss a deadline.\n")
-	if loss := h.s.Network.Loss; loss > 0 && !h.s.System.Protocol.Goroutines {
-		fmt.Fprintf(&b, "  Even without faults, the network loses %v of the messages.\n", loss)
-	}
-	switch kind, _, _ := strings.Cut(slow[0].ID, "-"); kind {
-	case "liveness":
-		b.WriteString("  System.Bounds holds the deadlines, and System.SafetyOnly turns them off.\n")
-	case "service":
-		b.WriteString("  System.Availability holds the deadlines.\n")
-	}
+	b.WriteString(huntreport.SlowLines(h.s, slow))
 	if h.Search == nil {
 		fmt.Fprintf(&b, "again    SCHISM_SEEDS=%v %s\n", h.Seeds.Begin(h.sum.Runs), h.test.Command)
 	}

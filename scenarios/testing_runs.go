@@ -5,7 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
+	"strings"
 	"time"
 
 	"schism/scenarios/harness"
@@ -42,7 +42,13 @@ func (h *testHunt) Preflight(context.Context) error {
 	if err := harness.CheckBuiltInPlan(h.s); err != nil && h.CaseOf == nil { // a generator may replace the plan
 		return err
 	}
-	return Table{h.s}.Try(os.Stderr)
+
+	var warnings strings.Builder
+	err := Table{h.s}.Try(&warnings)
+	if warnings.Len() > 0 {
+		h.t.Logf("%s", printable.Log(strings.TrimSpace(warnings.String())))
+	}
+	return err
 }
 
 // NewRunner implements [hunt.Subject].

@@ -32,7 +32,7 @@ func TestMistakeInAVariableIsReportedOnceForATable(t *testing.T) {
 		"SCHISM_SEED=x": "want a range", "SCHISM_CASE=absent.txtar": "absent.txtar", "SCHISM_SEEDS=7": "is one seed",
 		"SCHISM_RUN=7": "did you mean SCHISM_RUNS?",
 	} {
-		cmd := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$")
+		cmd := exec.Command(os.Args[0], "-test.v", "-test.run=^"+t.Name()+"$")
 		cmd.Env = append(os.Environ(), "HUNT_EACH=1", variable)
 		out, err := cmd.CombinedOutput()
 		if cmd.ProcessState == nil {

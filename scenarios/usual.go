@@ -42,7 +42,9 @@ import (
 // need more servers than y has. The scenarios have five servers, or the numbers in y.Sizes; small has three if the
 // system allows that. They have four or five clients, or none if y describes none.
 func Usual(name string, y System) []*Scenario {
-	return usual.Usual(name, withSeats(y))
+	table := usual.Usual(name, withSeats(y))
+	madeFrom(table, []any{"Usual", name, y})
+	return table
 }
 
 // DamagedFiles returns the scenario "name/damaged-files" for a system that promises to detect damage to its files, by
@@ -56,7 +58,9 @@ func Usual(name string, y System) []*Scenario {
 // Even a careful server can fail this scenario, because a damaged record at the end of a log looks like a write that a
 // crash has interrupted. The server discards that record, and may thereby forget a vote that it had synced.
 func DamagedFiles(name string, y System, files ...string) *Scenario {
-	return usual.DamagedFiles(name, withSeats(y), files...)
+	s := usual.DamagedFiles(name, withSeats(y), files...)
+	madeFrom(Table{s}, []any{"DamagedFiles", name, y, files})
+	return s
 }
 
 // LAN returns the network of most scenarios. Messages take 0.5 to 10 ms, a few up to 100 ms, and 1 % of them are
@@ -92,6 +96,7 @@ func CommonFaults() nemesis.Budget { return faultplan.CommonFaults }
 // one client.
 func Hosting(s Scenario, y System) *Scenario {
 	hosted := hosting(s, y)
+	madeFrom(Table{hosted}, []any{"Hosting", harness.Essence(&s), y})
 	if harness.IsNamesake(&s) { // the result must count as a copy too, since its name stands for another system
 		return new(*hosted)
 	}

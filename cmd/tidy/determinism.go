@@ -19,6 +19,8 @@ var operating = []string{
 	"scenarios/inflight", "scenarios/internal/observe/stall", "scenarios/internal/observe/expense",
 	"scenarios/internal/process/debugger", "scenarios/internal/process/handover",
 	"scenarios/internal/process/ownpanic", "scenarios/internal/process/waiting",
+	// This one compares the systems of two tests, and no run reads its result.
+	"scenarios/internal/process/plaindata",
 	// These give runs their workers and their time, and write the results.
 	"scenarios/internal/hunt", "scenarios/internal/hunt/result", "scenarios/internal/hunt/triage",
 	// These find, build and run whole programs, or are compiled into them.

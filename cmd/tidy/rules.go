@@ -254,6 +254,8 @@ var exceptions = []exception{
 	{"scenarios/internal/hunt/testconfig/", ruleImport, "runtime", "replay commands name the package of the test"},
 	{"scenarios/internal/hunt/testconfig/", ruleImport, "runtime/debug",
 		"replay commands name the package of the test"},
+	{"scenarios/internal/hunt/testconfig/subtest.go", ruleImport, "sync", "tests run in parallel"},
+	{"scenarios/internal/hunt/testconfig/subtest.go", ruleImport, "testing", "a case fails in a subtest"},
 	{"scenarios/internal/hunt/testconfig/", ruleClock, "time.Now", "the timeout of a test aborts shrinking"},
 	{"scenarios/inflight/child.go", ruleInit, "init function", "acts only in a process that this package has started"},
 	{"scenarios/steps/", ruleImport, "testing", "functions for tests take a *testing.T"},

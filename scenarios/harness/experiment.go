@@ -204,6 +204,22 @@ func (s *Scenario) withoutChanges() *Scenario {
 	return c
 }
 
+// Essence returns s in a form that is only for comparisons. It lacks the fields that differ between the copies of one
+// scenario and cannot affect the result of a case, and its Doc has the changes of s as text. Essence is exported for
+// schism's own packages only.
+func Essence(s *Scenario) Scenario {
+	c := s.changeable()
+	if c.changes.Script != nil { // the script has made the plan
+		c.Plan = c.unchanged.Plan
+	}
+	c.Doc = changeLines(c.changes)
+	c.changes = experiment.Changes{}
+	c.unchanged = nil
+	c.listed = nil
+	c.equipped = nil
+	return *c
+}
+
 // clone returns a copy of s whose slices and maps can be changed without an effect on s.
 func (s *Scenario) clone() *Scenario {
 	c := *s

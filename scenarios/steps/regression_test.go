@@ -6,13 +6,13 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"pgregory.net/rapid"
 
 	"schism/nemesis"
 	"schism/scenarios"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/observe/proofs"
 	"schism/scenarios/rapidtest"
 	"schism/scenarios/steps"
 	"schism/sim"
@@ -149,40 +149,57 @@ func TestSavedFailurePassesOnlyIfItIsPlantedOrKnown(t *testing.T) {
 	expect(t, c.fails("MODE=safe"), "no longer fails", "SCHISM_SAVE=1")
 }
 
-func TestOnlyCopiesOfWholeProgramsShareTheVariantsOfACase(t *testing.T) {
+func TestFailingCaseHasItsOwnSubtestAndTheStepsStillRun(t *testing.T) {
+	c := newChild(t, func() {
+		s := registerOf(true, new(int))
+		say := func() { fmt.Println("the test's own code runs") }
+		switch os.Getenv("ENTRANCE") {
+		case "Check":
+			steps.Check(t, s, func(*rapid.T, *steps.Cluster) { say() })
+		case "Start":
+			t.Run("own", func(t *testing.T) { // its task runs only in the cleanup
+				c := steps.Start(t, s)
+				c.Go(func() {
+					c.Sleep(time.Second)
+					say()
+				})
+			})
+		case "Hunt":
+			scenarios.Hunt(t, s, fewSeeds)
+			say()
+		case "TellLast":
+			scenarios.TellLast(t, scenarios.WithScenarios(s))
+			rapid.Check(t, func(*rapid.T) { say() })
+		default:
+			steps.Run(t, s, func(*testing.T, *steps.Cluster) { say() }, fewSeeds)
+		}
+	})
+	_, regression := casesOfTheRegister(t)
+	c.keepCase(regression)
+
+	for _, entrance := range []string{"Run", "Check", "Start", "Hunt", "TellLast"} {
+		output := c.fails("ENTRANCE="+entrance, "-rapid.checks=2")
+		expect(t, output, `--- FAIL: \S+/kept.txtar `, "is back", "the test's own code runs")
+		reject(t, output, "the timeline of", "panic", `--- FAIL: \S+/seed=`)
+	}
+}
+
+// The variable that a function of the user's reads may differ between two tests, and only a variant may show that.
+func TestSystemWithAFunctionOfTheUsersSharesNoResult(t *testing.T) {
 	c := newChild(t, func() {
 		runs := 0
-		arePrograms := os.Getenv("PROGRAMS") != ""
-		newSystem := func() *scenarios.Scenario {
-			s := registerOf(false, &runs)
-			s.System.Protocol.Goroutines = arePrograms
-			s.System.Protocol.Deployment.Proofs = new(proofs.Memory) // as each Cluster has
-			return s
-		}
-		s := newSystem()
-		observedBy := func(observers ...sim.Observer) *scenarios.Scenario {
-			c := *s
-			c.System.Observers = func() []sim.Observer { return observers }
-			return &c
-		}
-		// The last systems have the same run of the case, but might fail a variant.
-		all := []*scenarios.Scenario{s, s, s.WithServers(1), newSystem()}
-		for range 2 {
-			all = append(all, observedBy())
-		}
-		for i, s := range all {
+		s := registerOf(false, &runs)
+		for i, s := range []*scenarios.Scenario{s, s, s.WithServers(1)} {
 			runs = 0
 			steps.Start(t, s)
-			const variants = 100
-			if isNew := i == 0 || i >= 3 || !arePrograms; isNew != (runs > variants) {
+			if variants := 100; runs < variants {
 				t.Errorf("test %d has set up %d runs", i, runs)
 			}
 		}
 	})
 	_, regression := casesOfTheRegister(t)
 	c.keepCase(regression)
-	reject(t, c.passes(), "schism:")
-	reject(t, c.passes("PROGRAMS=1"), "schism:")
+	reject(t, c.passes("-test.v"), "on the same system")
 }
 
 // modeOf returns a register with the bug, unless the mode is "safe". The modes differ in their claims.

@@ -13,6 +13,7 @@ import (
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/cases/experiment"
 	"schism/scenarios/internal/hunt/huntreport"
+	"schism/scenarios/internal/hunt/testconfig"
 	"schism/scenarios/internal/hunt/triage"
 	"schism/sim/printable"
 )
@@ -30,12 +31,12 @@ func (e *session) conclude(command string) {
 	if e.failed != nil {
 		e.t.Logf("%s\nrepeat   %s", printable.Log(e.account(e.failed, command)), command)
 	}
-	if e.t.Failed() {
+	if testconfig.HasFailed(e.t) {
 		return
 	}
 
 	e.judgeTogether()
-	if e.t.Failed() {
+	if testconfig.HasFailed(e.t) {
 		return
 	}
 

@@ -115,7 +115,7 @@ func (e *session) start(t testing.TB, seed uint64) *run {
 		defer func() {
 			t.Helper()
 			r.close()
-			r.hasFailed = t.Failed()
+			r.hasFailed = testconfig.HasFailed(t)
 			r.isSkipped = t.Skipped() && !isAbandoned
 			hasViolation, err := e.judge(r)
 			if err != nil {
@@ -125,7 +125,7 @@ func (e *session) start(t testing.TB, seed uint64) *run {
 				t.Fail()
 			}
 		}()
-		if !t.Failed() && !t.Skipped() {
+		if !testconfig.HasFailed(t) && !t.Skipped() {
 			r.awaitTasks()
 		}
 	})

@@ -1,0 +1,26 @@
+package testconfig
+
+import (
+	"sync"
+	"testing"
+)
+
+// onlyCases has a key for each test in which a case has failed. Its value is true if the test's own code has not.
+var onlyCases sync.Map
+
+// FailCase fails the subtest of a case with a message, but only after the function of its parent has returned. So the
+// parent's own steps run as if the case had passed: rapid, for example, refuses a test that has already failed.
+func FailCase(parent, subtest *testing.T, message string) {
+	subtest.Helper()
+	subtest.Parallel()
+	onlyCases.LoadOrStore(parent, !parent.Failed())
+	subtest.Error(message)
+}
+
+// HasFailed reports whether t has failed by anything but [FailCase].
+func HasFailed(t testing.TB) bool {
+	if isOnlyByCases, hasFailedCase := onlyCases.Load(t); hasFailedCase {
+		return !isOnlyByCases.(bool)
+	}
+	return t.Failed()
+}
