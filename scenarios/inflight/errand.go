@@ -35,8 +35,12 @@ const (
 	resultFile = "result"
 )
 
-// errandTime bounds the real time of a child, including the start of its program.
-const errandTime = 20 * time.Second
+// errandTime bounds the real time of a child, including the start of its program. workTime bounds that of Do, which may
+// keep a processor busy without ever ending.
+const (
+	errandTime = 20 * time.Second
+	workTime   = 5 * time.Second
+)
 
 // errandDir is the directory of this process if it is the child of an errand, or else "".
 var errandDir string
@@ -64,6 +68,7 @@ func (e *Errand) serve(key string) {
 	if err != nil || string(wanted) != key {
 		return
 	}
+	time.AfterFunc(workTime, func() { os.Exit(1) })
 	if result, ok := e.Do(); ok {
 		_ = wholefile.Replace(filepath.Join(errandDir, resultFile), []byte(result)) // the parent notices a lack
 	}

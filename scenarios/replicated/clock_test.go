@@ -110,25 +110,43 @@ func pooled() func() int64 {
 	}
 }
 
+// swept returns a with a goroutine for each machine, which wakes at the given period, or never if that is 0.
+func swept(a replicated.App[int, bool], period time.Duration) replicated.App[int, bool] {
+	newMachine := a.New
+	a.New = func() replicated.Machine[int, bool] {
+		go func() {
+			for range time.Tick(period) {
+			}
+		}()
+		return newMachine()
+	}
+	return a
+}
+
 func TestHuntChecksTheClock(t *testing.T) {
 	hours := func() int64 { return time.Now().Unix() / (60 * 60) }
 	never := func() int64 { return 0 }
 	const off = "a machine that reads the clock"
+	of := func(now func() int64) replicated.App[int, bool] { return expiring(correct, now, 24) }
+	type apps = []replicated.App[int, bool]
 	for _, tt := range []struct {
 		name string
-		// clocks has one function for each hunt of the test. All hunts have the same scenario name.
-		clocks       []func() int64
+		// apps has one machine for each hunt of the test. All hunts have the same scenario name.
+		apps         apps
 		fails, isOff bool
 	}{
-		{name: "reads it", clocks: []func() int64{hours}, fails: true},
-		{name: "ignores it", clocks: []func() int64{never}},
-		{name: "the second machine reads it", clocks: []func() int64{never, hours}, fails: true},
-		{name: "ends its process in a bubble", clocks: []func() int64{pooled()}, isOff: true},
+		{name: "reads it", apps: apps{of(hours)}, fails: true},
+		{name: "ignores it", apps: apps{of(never)}},
+		{name: "the second machine reads it", apps: apps{of(never), of(hours)}, fails: true},
+		{name: "ends its process in a bubble", apps: apps{of(pooled())}, isOff: true},
+		{name: "reads it beside an idle goroutine", apps: apps{swept(of(hours), 0)}, fails: true},
+		{name: "ignores it beside an idle goroutine", apps: apps{swept(of(never), 0)}},
+		{name: "reads it beside a ticker", apps: apps{swept(of(hours), time.Hour)}, fails: true},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			output, fails := inChild(t, func() {
-				for _, now := range tt.clocks {
-					table := scenarios.Table(scenarios.Usual("app", expiring(correct, now, 24).OnRaft(nil)))
+				for _, app := range tt.apps {
+					table := scenarios.Table(scenarios.Usual("app", app.OnRaft(nil)))
 					scenarios.Hunt(t, table.Must("app/calm"), scenarios.WithSeeds(scenarios.Seeds{First: 1, Last: 1}))
 				}
 			})

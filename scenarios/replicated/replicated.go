@@ -31,8 +31,9 @@
 // # Limits
 //
 // A hunt in a Go test or in the command first makes the check of [App.CheckClock], once for each system. It does so in
-// a second process, which repeats the test or the program up to that hunt. If the machine cannot run in a bubble, or
-// SCHISM_WATCH is 0, the hunt lists the check as off. So do scenarios.HuntAll and a farm, which start no such process.
+// a second process, which repeats the test or the program up to that hunt, and exits without any cleanup. So a test
+// that prepares files should use t.TempDir. If the machine cannot run in a bubble, or SCHISM_WATCH is 0, the hunt lists
+// the check as off. So do scenarios.HuntAll and a farm, which start no such process.
 //
 // App.Op sees no replies, so a hunt misses a bug behind a token or a version that an earlier reply has returned. Test
 // such operations in steps, as the example of a lock does.
