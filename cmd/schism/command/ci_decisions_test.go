@@ -56,7 +56,6 @@ func TestFlagsOfCIAndHuntAreChecked(t *testing.T) {
 		"hunt a --seeds 1 --shrink-time 1s":                  "needs --artifacts",
 		"hunt a --seeds 1 --workers -1":                      "must not be negative",
 		"hunt a --seeds 1 --time -1s":                        "must not be negative",
-		"hunt a --seeds 1-2 --require-marks":                 ": valid\n",
 		"hunt a --seeds 1-2 --shard 1/2":                     ": valid\n",
 	} {
 		var out strings.Builder
@@ -347,5 +346,20 @@ func TestFatalSearchAdvisesAHuntWithoutShrinking(t *testing.T) {
 				t.Errorf("got\n%s", text)
 			}
 		})
+	}
+}
+
+func TestDeprecatedFlagsLeaveTheOutputAlone(t *testing.T) {
+	t.Chdir(t.TempDir())
+	outcome := "valid"
+	for line, want := range map[string]string{
+		"hunt a --seeds 1 --json --require-marks":                     "{",
+		"ci a --seeds-per-scenario 1 --require-marks --require-cases": "commit ",
+	} {
+		var out strings.Builder
+		code := Run(scenarios.Table{dictated("a", &outcome)}, strings.Fields(line), &out, io.Discard)
+		if code != 0 || !strings.HasPrefix(out.String(), want) {
+			t.Errorf("%s: the exit code is %d; want 0, and %q at the start of\n%s", line, code, want, &out)
+		}
 	}
 }
