@@ -46,7 +46,7 @@ func (h *testHunt) Preflight(context.Context) error {
 	var warnings strings.Builder
 	err := Table{h.s}.Try(&warnings)
 	if warnings.Len() > 0 {
-		h.t.Logf("%s", printable.Log(strings.TrimSpace(warnings.String())))
+		logf(h.t, "%s", strings.TrimSpace(warnings.String()))
 	}
 	return err
 }
