@@ -72,7 +72,7 @@ func (s *Server) AppendHash(b []byte) []byte {
 	for i := range s.reads {
 		r := &s.reads[i]
 		b = binary.AppendUvarint(binary.AppendUvarint(b, uint64(r.id)), sim.Bit(r.confirmed))
-		b = binary.AppendUvarint(b, uint64(r.index))
+		b = binary.AppendUvarint(binary.AppendUvarint(b, uint64(r.index)), uint64(r.follower))
 		b = r.from.append(binary.LittleEndian.AppendUint64(b, uint64(r.op.Fold(0))))
 	}
 	for _, d := range s.leases.deadlines {

@@ -38,8 +38,8 @@
 //   - ConfirmLeases makes requests about leases need a quorum. It is off by default, as in etcd. The scenarios
 //     etcd/swarm and etcd/crowd draw it, the traps for clients leave it off, and most others turn it on. Without it,
 //     pass the history through kvspec.WithoutDeposed before kvspec.JudgeLeases.
-//   - Raft.ForwardProposals makes followers pass writes and reads on, instead of naming the leader. It is off by
-//     default, unlike in etcd. Swarms draw it.
+//   - Raft.ForwardProposals makes followers pass writes on, and answer reads at an index from the leader, instead of
+//     naming the leader. It is off by default, unlike in etcd. Swarms draw it.
 //   - etcd also has Raft.AnnounceCommits, Raft.EarlyQuorumCheck, Raft.NewcomersVote, Raft.SavedCommit with
 //     Raft.SavedTerm, and raft.AtApply as its Raft.ApplyConfigAt.
 //

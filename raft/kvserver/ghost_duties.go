@@ -61,7 +61,8 @@ func (g *Duties) Observe(v sim.View, st *sim.StepInfo) error {
 	if len(d.proposals) > 0 && d.proposals[0].index <= d.applied {
 		return sim.Violatef(RequestDropped, "%s waits for entry %d, which it has passed", st.Node, d.proposals[0].index)
 	}
-	if _, ok := st.Event.Msg.(*Relayed); ok {
+	switch st.Event.Msg.(type) {
+	case *Relayed, *ReadIndexResponse:
 		d.waiting++
 	}
 	if d.waiting > 0 || st.Event.From.IsClient() {
@@ -88,7 +89,7 @@ func (d *duties) checkRequests(st *sim.StepInfo) error {
 	}
 	for i := range st.Effects {
 		switch st.Effects[i].Msg.(type) {
-		case *kvapi.Response, *Relayed:
+		case *kvapi.Response, *Relayed, *ReadIndexResponse:
 			owed--
 		}
 	}

@@ -32,7 +32,7 @@ func (s *Server) handleRequest(client sim.NodeID, r *kvapi.Request, out *sim.Eff
 	case op.Writes():
 		s.propose(from, op, kvapi.OK, out)
 	default:
-		s.readSafely(from, op, out)
+		s.readSafely(read{op: op, from: from}, out)
 	}
 }
 
@@ -83,16 +83,18 @@ func (s *Server) propose(from caller, op *kvapi.Op, refused kvapi.Code, out *sim
 }
 
 // readSafely asks Raft up to where this server must have applied before it may answer.
-func (s *Server) readSafely(from caller, op *kvapi.Op, out *sim.Effects) {
+func (s *Server) readSafely(r read, out *sim.Effects) {
 	if len(s.reads) >= s.policy.maxReads {
-		s.refuse(from, kvapi.ErrTooManyRequests, out)
+		s.refuse(r.from, kvapi.ErrTooManyRequests, out)
 		return
 	}
 	s.lastRead++
-	aboutLease := op.Kind == kvapi.LeaseKeepAlive || op.Kind == kvapi.LeaseTimeToLive
-	if aboutLease && !s.policy.confirmLeases && s.leases.promoted {
+	r.id = s.lastRead
+	if isAboutLease(r.op) && !s.policy.confirmLeases && s.leases.promoted {
 		out.Decide("believes that it leads", "answer without a quorum")
-		s.reads = append(s.reads, read{s.lastRead, true, s.raft.CommitIndex(), op, from})
+		r.confirmed = true
+		r.index = s.raft.CommitIndex()
+		s.reads = append(s.reads, r)
 		return
 	}
 	var ok bool
@@ -102,10 +104,15 @@ func (s *Server) readSafely(from caller, op *kvapi.Op, out *sim.Effects) {
 		ok = s.raft.ReadIndex(s.lastRead, out)
 	}
 	if !ok {
-		s.refuse(from, kvapi.ErrTooManyRequests, out)
+		s.refuse(r.from, kvapi.ErrTooManyRequests, out)
 		return
 	}
-	s.reads = append(s.reads, read{id: s.lastRead, op: op, from: from})
+	s.reads = append(s.reads, r)
+}
+
+// isAboutLease reports whether op needs the time of a lease, which only the leader has.
+func isAboutLease(op *kvapi.Op) bool {
+	return op.Kind == kvapi.LeaseKeepAlive || op.Kind == kvapi.LeaseTimeToLive
 }
 
 // confirm notes what Raft says about a read: how far to apply before it, or that it cannot be served here.
@@ -122,13 +129,16 @@ func (s *Server) confirm(r raft.Read, out *sim.Effects) {
 	}
 }
 
-// serveReads answers the confirmed reads up to whose index everything is applied.
+// serveReads answers the confirmed reads up to whose index everything is applied, and returns those of followers.
 func (s *Server) serveReads(out *sim.Effects) {
 	kept := s.reads[:0]
 	for i := range s.reads {
 		r := &s.reads[i]
 		ready := r.confirmed && s.policy.rules.Serves(s.applied, r.index)
 		switch {
+		case r.confirmed && r.follower != 0:
+			returnRead(r, out)
+			ready = true
 		case ready && r.op.Kind == kvapi.LeaseKeepAlive:
 			ready = s.keepAlive(r, out)
 		case ready:

@@ -91,6 +91,8 @@ type read struct {
 	index     raft.Index
 	op        *kvapi.Op
 	from      caller
+	// follower is the server that has asked for the index and answers the read, or 0 if this server answers it.
+	follower sim.NodeID
 }
 
 // NewServer returns a server that waits for its Start. It panics if c is wrong.
@@ -145,7 +147,9 @@ func (s *Server) receive(ev *sim.Event, out *sim.Effects) {
 			s.handleRequest(ev.From, m, out)
 		}
 	case *Relayed:
-		s.handleRelayed(m, out)
+		s.handleRelayed(ev.From, m, out)
+	case *ReadIndexResponse:
+		s.handleReadIndex(m, out)
 	case *Ping:
 		if s.stream(ev.Chan) >= 0 {
 			out.SendOn(ev.Chan, m)

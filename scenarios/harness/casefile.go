@@ -20,7 +20,7 @@ const CaseSchema = 3
 
 // Simulator is raised by each change of schism that alters runs. A case records it, to explain why its run differs
 // from the saved one. The number never selects behaviour.
-const Simulator = 1
+const Simulator = 2
 
 // MaxCaseBytes is the size of the longest case that ParseCase reads, in bytes.
 const MaxCaseBytes = 16 << 20

@@ -24,6 +24,11 @@ func TestSettingsOfTheRealServers(t *testing.T) {
 	}{
 		{"a follower answers without a heartbeat", etcd, 3, "", "3s call put x 1 at n2", checker.Valid,
 			`t=3\.0[01]\d+s +c1 gets the answer.*election timeout 1s, heartbeat 100ms`},
+		{"a follower answers a read once it has the write", etcd, 3, "",
+			"3s rule drop AppendEntries from * to n2 for 900ms; 3.1s call put x 1 at n1; 3.3s call get x at n2",
+			checker.Valid, `t=(3\.9|4\.0)\d+s +c\d gets the answer[^\n]*"get x": \[x=1\] \(r2 n2\)`},
+		{"a follower answers a client that the leader cannot reach", etcd, 3, "",
+			"3s cut n1 -> c1; 3.3s call get x at n2 by c1", checker.Valid, `t=3\.3\d+s +c1 gets the answer`},
 		{"a default can be turned off", etcd, 3, "forwarding=false", "3s call get x at n2", checker.Valid,
 			`gives up "get x"`},
 		{"a lone leader steps down within two timeouts", etcd, 3, "", "3.5s isolate n1", checker.Valid,

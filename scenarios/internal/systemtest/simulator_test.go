@@ -12,6 +12,7 @@ import (
 // otherwise users' cases would be compared by their digests, and fail as stale.
 var runsOfSimulators = map[int]string{
 	1: "a43e412c3d9a90b1",
+	2: "29f711b55996411e",
 }
 
 func TestRunsChangeOnlyWithTheSimulator(t *testing.T) {

@@ -65,7 +65,12 @@ type request struct {
 	led       raft.Term
 	// barred is the code with which the server must refuse it at once, or OK.
 	barred kvapi.Code
+	// hasIndex is set for a read that has come back from the leader. committed is then the index for that read.
+	hasIndex bool
 }
+
+// mayAnswer reports whether the server has taken r as a leader, or with an index from one.
+func (r *request) mayAnswer() bool { return r.led != 0 || r.hasIndex }
 
 // Observe implements [sim.Observer].
 func (c *Checker) Observe(v sim.View, st *sim.StepInfo) error {
@@ -120,6 +125,11 @@ func (m *monitor) check() {
 		}
 	case *kvserver.Relayed:
 		m.arrived(msg.Client, msg.Request, kvapi.OK)
+	case *kvserver.ReadIndexResponse:
+		r := request{Request: msg.Read.Request, client: msg.Read.Client, event: m.step.Seq, committed: msg.Index,
+			hasIndex: true}
+		m.shareIndex(&r)
+		m.open = append(m.open, r)
 	}
 	for i := range m.step.Effects {
 		switch f := &m.step.Effects[i]; msg := f.Msg.(type) {
@@ -129,6 +139,8 @@ func (m *monitor) check() {
 			m.notified(f.Chan, msg, m.step.Effects[i+1:])
 		case *kvserver.Relayed:
 			m.open = slices.DeleteFunc(m.open, func(r request) bool { return r.event == m.step.Seq })
+		case *kvserver.ReadIndexResponse:
+			m.returned(msg)
 		}
 	}
 	if m.moves {
@@ -138,7 +150,7 @@ func (m *monitor) check() {
 
 // arrived records a request.
 func (m *monitor) arrived(client sim.NodeID, r *kvapi.Request, barred kvapi.Code) {
-	m.open = append(m.open, request{r, client, m.step.Seq, m.ledger.committed(), m.led(), barred})
+	m.open = append(m.open, request{r, client, m.step.Seq, m.ledger.committed(), m.led(), barred, false})
 	m.moves = m.moves || r.Op.Kind == kvapi.MoveLeader
 }
 

@@ -42,13 +42,13 @@ func (m *monitor) responded(client sim.NodeID, got *kvapi.Response) {
 }
 
 // take removes the open request that got answers. Of several copies, a refusal answers the one that has just arrived,
-// and any other response the first one that the server has taken as a leader.
+// and any other response the first one that the server may answer.
 func (m *monitor) take(client sim.NodeID, got *kvapi.Response) (request, bool) {
 	found := -1
 	for i := range m.open {
 		r := &m.open[i]
 		if r.client == client && r.Seq == got.Seq && r.Attempt == got.Attempt &&
-			(found < 0 || m.open[found].led == 0 || r.event == m.step.Seq && !got.Out.Code.Answered()) {
+			(found < 0 || !m.open[found].mayAnswer() || r.event == m.step.Seq && !got.Out.Code.Answered()) {
 			found = i
 		}
 	}
@@ -57,12 +57,32 @@ func (m *monitor) take(client sim.NodeID, got *kvapi.Response) (request, bool) {
 	}
 	r := m.open[found]
 	m.open = slices.Delete(m.open, found, found+1)
-	for i := range m.open { // a refusal does not show which copy of a request it is for, so the earliest may remain
-		if o := &m.open[i]; !got.Out.Code.Answered() && o.client == client && o.Seq == r.Seq && o.Attempt == r.Attempt {
+	if !got.Out.Code.Answered() || r.hasIndex { // this may be another copy than the server has meant
+		m.shareIndex(&r)
+	}
+	return r, true
+}
+
+// shareIndex lets the open copies of r be answered as early as r itself.
+func (m *monitor) shareIndex(r *request) {
+	for i := range m.open {
+		if o := &m.open[i]; o.client == r.client && o.Seq == r.Seq && o.Attempt == r.Attempt {
 			o.committed = min(o.committed, r.committed)
 		}
 	}
-	return r, true
+}
+
+// returned checks the index with which a leader returns a read to its follower.
+func (m *monitor) returned(got *kvserver.ReadIndexResponse) {
+	r, ok := m.take(got.Read.Client, &kvapi.Response{Seq: got.Read.Request.Seq, Attempt: got.Read.Request.Attempt})
+	switch {
+	case !ok || !r.mayAnswer():
+		m.fail(replyRule, "returns %v, which it has not taken as a leader", got)
+	case got.Index < r.committed:
+		m.fail(replyRule, "returns %v, and %d was committed when it arrived", got, r.committed)
+	default:
+		m.shareIndex(&r)
+	}
 }
 
 // written returns the right output for a write, given the entry that got names.
@@ -100,7 +120,7 @@ func (m *monitor) read(r *request, got *kvapi.Result) kvapi.Result {
 	aboutLease := op.Kind == kvapi.LeaseKeepAlive || op.Kind == kvapi.LeaseTimeToLive
 	switch applied := m.node.AppliedIndex(); {
 	case m.isLocal(op):
-	case r.led == 0:
+	case !r.mayAnswer():
 		m.fail(replyRule, "answers %v, and did not lead when it arrived", r.Request)
 	case op.Kind == kvapi.MoveLeader:
 		return m.moved(op.Node)
@@ -175,7 +195,7 @@ func (m *monitor) mayRefuse(r *request, code kvapi.Code) bool {
 	case kvapi.ErrNotLeader:
 		return !m.isLocal(op) && (untaken || !op.Writes()) && deposed
 	case kvapi.ErrTooManyRequests:
-		return !m.isLocal(op) && untaken && m.isBusy()
+		return !m.isLocal(op) && untaken && (m.isBusy() || r.hasIndex && len(m.open) > 0)
 	case kvapi.ErrLeaderChanged:
 		return op.Writes() && deposed
 	case kvapi.ErrTimeout:

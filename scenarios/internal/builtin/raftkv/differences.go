@@ -107,7 +107,8 @@ func (d *differences) observeServer(v sim.View, s *sim.StepInfo, node *raft.Node
 		d.notice(noticeEarlyRefusal)
 	}
 
-	if read, ok := s.Event.Msg.(*kvserver.Relayed); ok && d.hasCalls && v.IsCut(s.Node, read.Client) {
+	read, isRelayed := s.Event.Msg.(*kvserver.Relayed)
+	if isRelayed && d.hasCalls && isAboutOneLease(&read.Request.Op) && v.IsCut(s.Node, read.Client) {
 		d.notice(noticeRelayedRead)
 	}
 

@@ -14,8 +14,8 @@ const (
 		"forwarding=true and the scenario etcd/defaults do"
 	noticeChangeAtFollower = `a follower has refused a membership change; real etcd passes it on to the leader, so ` +
 		`leave out the "at" of that call`
-	noticeRelayedRead = "a follower has passed a read on to a leader that cannot reach the client; in real etcd, the " +
-		"follower answers it"
+	noticeRelayedRead = "a follower has passed a call about a lease on to a leader that cannot reach the client; in " +
+		"real etcd, the follower answers it"
 	noticeEarlyRefusal = "a server has refused a call shortly before it found a leader; real etcd holds the call " +
 		"until then, and can still answer it" + useDefaults
 	noticeLostSession = "a write has failed with ErrSessionExpired; real etcd takes writes without a session" +
@@ -73,9 +73,13 @@ func (c *openCall) noteRequest(v sim.View, client, to sim.NodeID, r *kvapi.Reque
 	}
 
 	c.isTaken = r.Session != 0
-	isAboutOneLease := c.op.Kind == kvapi.LeaseKeepAlive || c.op.Kind == kvapi.LeaseTimeToLive
-	isLocal := c.op.Kind == kvapi.Leases || isAboutOneLease && server.Raft().Role() == raft.Leader
+	isLocal := c.op.Kind == kvapi.Leases || isAboutOneLease(c.op) && server.Raft().Role() == raft.Leader
 	c.isLocalInEtcd = c.isLocalInEtcd || isLocal && !v.Paused(to) && !hasWorkingLeader(v, server.Raft())
+}
+
+// isAboutOneLease reports whether op renews a lease, or asks for its time.
+func isAboutOneLease(op *kvapi.Op) bool {
+	return op.Kind == kvapi.LeaseKeepAlive || op.Kind == kvapi.LeaseTimeToLive
 }
 
 // examineFailure handles a call that its client gives up. reply is nil after a timeout.
