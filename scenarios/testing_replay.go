@@ -13,7 +13,6 @@ import (
 	"schism/scenarios/inflight"
 	"schism/scenarios/internal/cases/brief"
 	"schism/scenarios/internal/failure/corpus"
-	"schism/scenarios/internal/failure/regression"
 	"schism/scenarios/internal/hunt/testconfig"
 	"schism/scenarios/internal/process/checkout"
 	"schism/scenarios/wholefile"
@@ -220,8 +219,8 @@ func failureOfReview(review *corpus.Review, r *CaseResult, replay string) string
 	switch effect := review.Effects().Replay; {
 	case review.Outcome == corpus.Weakened:
 		text := "weakened: " + strings.Join(r.Weaknesses, "\n  ") + corpus.MovedLinesSuffix(c) + "\nreplay   " + replay
-		if strings.Contains(text, regression.SaveAgain) { // the subcommand may not know the scenario
-			text += "\nsave     " + save
+		if strings.Contains(text, corpus.SaveSmaller) { // the subcommand may not know the scenario
+			text += "\nsave     SCHISM_GUARDS=" + checkout.ShellWord(c.Guard.Violation) + " " + save
 		}
 		return notChecked(k.File, text)
 	case review.HasVanished:

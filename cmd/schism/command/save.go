@@ -38,11 +38,11 @@ func (p *program) newSave() *cobra.Command {
 			"Save replaces a file if --output names that file. In a directory, it replaces only an earlier\n" +
 			"copy of the same case, and otherwise adds a number to the name. It creates the directory of\n" +
 			"a file, and one whose name ends in a slash. It leaves a regression case that fails as it is,\n" +
-			"and warns.\n\n" +
+			"and warns. It refuses a weakened one, and names the edit that ends the weakness.\n\n" +
 			"If another release of schism has saved the case, save only refreshes its run, and keeps what it\n" +
 			"expects, guards and needs. If its result has changed, save needs --guards.\n\n" +
-			"Exit code: 0 each run has a verdict, even if it fails, 2 a run has no verdict, or the operations\n" +
-			"of a case lack a new field, 3 a case of another release is not saved.",
+			"Exit code: 0 each run has a verdict, even if it fails, 2 a run has no verdict, or a case would\n" +
+			"lose its point, 3 a case of another release is not saved.",
 		Example: p.example("save raft/kv/canary --seed 1", "save my.txtar -o my.txtar", "save cases -o cases"),
 		Args:    takesSome,
 		RunE: func(c *cobra.Command, args []string) error {

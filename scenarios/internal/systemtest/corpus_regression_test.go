@@ -73,10 +73,11 @@ func TestRegressionCaseKeepsTheFailure(t *testing.T) {
 		g.Original.Schedule.String() != broken.table()[0].Schedule(1).String() {
 		t.Errorf("before:\n%s\nafter:\n%s", failure, regression)
 	}
-	// Saving it again loses nothing, even if the case is weakened by then.
+	// Saving it again is refused if the case is weakened by then.
 	k := scenarios.CorpusCase{Case: must(release{false, time.Second, "renamed"}.table().ParseCase(regression))}
-	if r := must(k.Accept(t.Context())); r.Status != scenarios.CaseWeakened || k.Case.Guard.Story != before.Story {
-		t.Errorf("%s\n%s", r.Summary(k.Case), k.Case.Text())
+	_, err := k.Accept(t.Context())
+	if err == nil || !strings.Contains(err.Error(), "never reaches the mark") || k.Case.Guard.Story != before.Story {
+		t.Errorf("%v\n%s", err, k.Case.Text())
 	}
 }
 

@@ -129,6 +129,8 @@ type CaseResult struct {
 	caveats []string
 	// values lists the settings of a failing variant that the case does not fix.
 	values []constants.Constant
+	// lostConstants lists the constants of the case that its test no longer has.
+	lostConstants []constants.Constant
 	// hasFormerValues is set if the test no longer has these values.
 	hasFormerValues bool
 	// simulatorRemark is the result of [SimulatorRemarkOf]. If it is set for a saved failure, conclusion is too.
@@ -234,7 +236,7 @@ func (r *CaseResult) outcome(c *harness.Case) string {
 		return "violation: " + id + ", and the case expects none"
 	case r.Status == CaseRegressed && r.hasFormerValues:
 		return "violation: " + id + where + ", which the test no longer has; if that former configuration need not " +
-			"work, " + regression.SaveAgain
+			"work, " + regression.DeleteConstants(r.values...)
 	case r.Status == CaseRegressed && IsOfVariant(r, c):
 		return "violation: " + id + where + ", but not in the case itself; this may be another bug"
 	case r.Status == CaseRegressed && c.Guard.Violation == id:
@@ -257,7 +259,8 @@ func (r *CaseResult) outcome(c *harness.Case) string {
 
 // Accept makes the case expect the result that its run has now, and then checks it. The case of a failure whose run is
 // clean becomes a regression case. Accept does not write the file; see [harness.Case.Rewrite]. It returns an
-// error if the run is clean, but the stored operations do not name a field that their type has gained.
+// error with the necessary edit if a regression case is weakened, or notes a constant that its test no longer has. It
+// also does so if the run is clean, but the stored operations do not name a field that their type has gained.
 //
 // If another simulator has saved the case, Accept only records today's run, and keeps the expected result and the
 // guard. It returns an error if the result has changed.

@@ -2,7 +2,9 @@ package corpus
 
 import (
 	"context"
+	"fmt"
 	"slices"
+	"strings"
 
 	"schism/checker"
 	"schism/scenarios/harness"
@@ -93,12 +95,30 @@ func (r *CaseResult) noteUnclaimed(c, fitted *harness.Case, removed []string) {
 		return
 	}
 	r.Weaknesses = slices.Insert(r.Weaknesses, 0, "it passes only without "+faults+
-		", which the system does not claim to survive; "+adviceOnModes)
+		", which the system does not claim to survive; "+adviceOnClaim(c))
 }
 
-// adviceOnModes follows the news that a case needs a fault which has left the claim.
-const adviceOnModes = "if this is another mode of the system, give its scenarios a separate name, and if the claim " +
-	"is gone for good, " + regression.SaveAgain
+// SaveSmaller is the advice for a case with more servers than its test lists. It is a command, since an edit would have
+// to change every fault that names one of these servers.
+const SaveSmaller = `run "schism save FILE -o FILE" with --guards`
+
+// adviceOnClaim returns the remedies for the case c, which needs a fault or a size that has left the claim.
+func adviceOnClaim(c *harness.Case) string {
+	var steps []string
+	switch left := unclaimed.LeftClaim(c); {
+	case left == 0:
+	case c.Guard.Assumed != nil:
+		steps = append(steps, fmt.Sprintf(`change its line "assumes" to "assumes %v"`, *c.Guard.Assumed|left))
+	default: // beside "assumes", a missing line "startup" would mean 0, and move the faults
+		steps = append(steps, fmt.Sprintf(`add the lines "assumes %v" and "startup %v" to the case`, left,
+			c.Scenario.System.Startup))
+	}
+	if unclaimed.IsTooLarge(c) {
+		steps = append(steps, SaveSmaller+" "+printable.ShellWord(c.Guard.Violation))
+	}
+	return "if this is another mode of the system, give its scenarios a separate name, and if the claim is gone for " +
+		"good, " + strings.Join(steps, ", and then ")
+}
 
 // settleWithinClaim settles the reviewed case. One that passes only without its unclaimed faults gets the result of
 // that run, and so records today's claim. Its file keeps the faults, for a system that claims them.
@@ -118,7 +138,7 @@ func (v *Review) settleWithinClaim(ctx context.Context) error {
 	if err := r.fitted.Settle(); err != nil {
 		return err
 	}
-	if unclaimed.HasLeftClaim(c) {
+	if unclaimed.IsTooLarge(c) {
 		v.Dropped = append(v.Dropped, "the system no longer claims to survive "+r.lostFaults)
 	}
 	saved := unclaimed.FitSize(c) // a file cannot record that it may lose servers

@@ -13,6 +13,7 @@ import (
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/failure/caseedit"
 	"schism/scenarios/internal/failure/regression"
+	"schism/scenarios/internal/failure/unclaimed"
 	"schism/scenarios/internal/hunt/triage"
 	"schism/scenarios/internal/process/debugger"
 	"schism/sim/printable"
@@ -28,7 +29,7 @@ type Review struct {
 	// Concludes makes Check decide whether a saved failure is fixed. That may take as many runs as a regression case.
 	// Check always does so for a changed run of another simulator.
 	Concludes bool
-	// MayChange lets Accept record another result in a case of another simulator.
+	// MayChange lets Accept record another result in a case of another simulator, and fewer servers in any case.
 	MayChange bool
 	// KeepsLogs makes Check collect the logs for WriteLogs.
 	KeepsLogs bool
@@ -174,6 +175,7 @@ func (v *Review) run(ctx context.Context, c *harness.Case) (*CaseResult, *regres
 	}
 
 	r := &CaseResult{Run: c, Report: report, Runs: 1, Mismatches: mismatches,
+		lostConstants:   harness.ConstantsOf(report).Lost(),
 		simulatorRemark: harness.SimulatorRemark(c, report)}
 	var runs *regression.Result
 	if c.Regression() {
@@ -243,6 +245,10 @@ func (v *Review) Accept(ctx context.Context) (*CaseResult, error) {
 		return v.refresh(ctx)
 	}
 
+	if err := v.checkPoint(ctx); err != nil {
+		return nil, err
+	}
+
 	failed := ExpectsViolation(c)
 	gained := ""
 	if c.Guard != nil || failed {
@@ -284,6 +290,35 @@ func (v *Review) Accept(ctx context.Context) (*CaseResult, error) {
 	r.Weaknesses = runs.Weaknesses(c)
 	v.decide(r)
 	return r, nil
+}
+
+// checkPoint returns an error if saving a regression case could hide that it has lost its point. Settling records
+// today's constants, fields and claim, and so erases the evidence. The error names the edit that is the user's consent.
+func (v *Review) checkPoint(ctx context.Context) error {
+	c := v.saved.Case
+	if !c.Regression() {
+		return nil
+	}
+	if v.MayChange && unclaimed.IsTooLarge(c) { // see SaveSmaller
+		c = unclaimed.FitSize(c)
+	}
+
+	check := *v
+	check.saved = &CorpusCase{File: v.saved.File, Case: c}
+	r, _, err := check.runWithinClaim(ctx)
+	if err != nil {
+		return v.abort(ctx, err)
+	}
+
+	reasons := r.Weaknesses
+	if lost := r.lostConstants; len(reasons) == 0 && len(lost) > 0 { // its runs may need the former value
+		reasons = []string{"the test no longer has its setting " + printable.Excerpt(lost[0].String()) +
+			"; if the bug does not need it, " + regression.DeleteConstants(lost[0])}
+	}
+	if len(reasons) > 0 {
+		return v.abort(ctx, fmt.Errorf("%s: not saved, since %s", v.saved.File, reasons[0]))
+	}
+	return nil
 }
 
 // prepareSettings completes the settings of a case that is about to be settled, and names the needs that it loses. It

@@ -3,8 +3,11 @@ package regression
 import (
 	"fmt"
 	"slices"
+	"strconv"
+	"strings"
 
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/cases/constants"
 	"schism/sim"
 	"schism/sim/printable"
 )
@@ -12,8 +15,15 @@ import (
 // maxListed is the number of faults without an effect that Weaknesses lists.
 const maxListed = 5
 
-// SaveAgain is the advice for a regression case whose constants are outdated.
-const SaveAgain = `update the case with "schism save FILE -o FILE"`
+// DeleteConstants returns the edit after which a regression case no longer asks for the given former constants.
+func DeleteConstants(former ...constants.Constant) string {
+	var lines []string
+	for _, c := range former {
+		lines = append(lines, strconv.Quote("constant "+c.String()))
+	}
+	return fmt.Sprintf("delete the %s %s from the case", printable.Plural(len(lines), "line", "lines"),
+		strings.Join(lines, " and "))
+}
 
 // Blindness returns the reasons why the runs of c could pass even with its bug, whatever its faults have hit: the test
 // has lost a setting or a check, its operations have a new field, or known findings hide the runs.
@@ -35,7 +45,7 @@ func (r *Result) obstacles(c *harness.Case) (lines []string) {
 	}
 	for _, s := range r.lost {
 		lines = append(lines, LostSetting(harness.Setting{Name: s.Name, Value: s.Value})+
-			"; if the bug does not need it, "+SaveAgain)
+			"; if the bug does not need it, "+DeleteConstants(s))
 	}
 	if r.gained != "" {
 		lines = append(lines, r.gained)
@@ -62,7 +72,12 @@ func (r *Result) AddAdvice(c *harness.Case, weaknesses []string) {
 	if r.IsKnown() || r.hasTooFewRuns(c) {
 		weaknesses[firstNeed-1] += "; fix that bug, or narrow its entry in Known or Finds"
 	}
-	if firstNeed < len(weaknesses) {
+	switch {
+	case firstNeed == len(weaknesses):
+	case len(r.checks.Lacks(c.Guard.Violation, nil)) > 0 && len(r.Blindness(c)) > firstNeed:
+		// The violation itself implies this need, so it would outlast its line.
+		weaknesses[firstNeed] += "; restore that check in the test, or delete the case"
+	default:
 		weaknesses[firstNeed] += `; if the case still fails with its fix undone, delete or lower its line "needs", ` +
 			"and otherwise replace the case"
 	}

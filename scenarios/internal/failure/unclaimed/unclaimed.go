@@ -50,15 +50,18 @@ func FitOriginal(c *harness.Case) *harness.Case {
 	return &fitted
 }
 
-// HasLeftClaim reports whether the own run of the regression case c has a fault that the system no longer claims to
-// survive, but did when the case was last saved. That is so for any unclaimed fault if the case records no claim,
-// and for a size that the test no longer lists.
-func HasLeftClaim(c *harness.Case) bool {
+// HasLeftClaim reports whether the regression case c has a fault of [LeftClaim], or a size that the test no longer
+// lists.
+func HasLeftClaim(c *harness.Case) bool { return LeftClaim(c) != 0 || IsTooLarge(c) }
+
+// LeftClaim returns the assumptions that the own run of the regression case c violates, and that the system has made
+// since the case was last saved. If the case records no claim, each assumption counts as new.
+func LeftClaim(c *harness.Case) nemesis.Takes {
 	left := beyondClaim(c) & harness.TakesOf(c)
 	if c.Guard.Assumed != nil {
 		left &^= *c.Guard.Assumed
 	}
-	return left != 0 || IsTooLarge(c)
+	return left
 }
 
 // samples is the number of schedules that are drawn to see whether a plan exceeds the claim of its system.

@@ -67,27 +67,48 @@ func TestFaultThatAUserMovesIntoTheStartupIsRefused(t *testing.T) {
 	tryEntrances(t, cellProject("").hosted(), file)[1].expect(t, true, "startup: want a duration")
 }
 
-func TestFastModeWeakensACaseUntilItIsSaved(t *testing.T) {
+func TestFastModeWeakensACaseUntilItsFileHasTheClaim(t *testing.T) {
 	fast := cellProject("unsynced")
 	fast.scenario.Plan = nil
 	fast.system.Assumes = nemesis.TakesUnsynced
-	file := keep(t, savedCase(t, "loss"))
-	results := tryEntrances(t, fast.hosted(), file)
-	results[0].expect(t, true, `weakened: it passes only without its fault "crash.*a separate name`)
-	results[2].expect(t, true, "weakened")
-
-	asOlderCase(t, file)
-	for _, r := range tryEntrances(t, fast.hosted(), file) {
-		r.expect(t, true, "weakened: it passes only without its fault.*does not claim")
-	}
-
-	save(t, fast.hosted(), file)
-	for _, r := range tryEntrances(t, fast.hosted(), file) {
-		if r.fails {
-			t.Errorf("after the save, %s complains: %s", r.entrance, r.text)
+	for _, isOlder := range []bool{false, true} {
+		file := keep(t, savedCase(t, "loss"))
+		if isOlder {
+			asOlderCase(t, file)
 		}
+		for _, r := range tryEntrances(t, fast.hosted(), file) {
+			r.expect(t, true, `weakened: it passes only without its fault "crash.*does not claim.*a separate name`)
+		}
+
+		followAdvice(t, fast.hosted(), file)
+		save(t, fast.hosted(), file)
+		for _, r := range tryEntrances(t, fast.hosted(), file) {
+			if r.fails {
+				t.Errorf("after the save, %s complains: %s", r.entrance, r.text)
+			}
+		}
+		hunt(t, cellProject("unsynced").hosted()).expect(t, true, "is back") // the file has kept its fault
 	}
-	hunt(t, cellProject("unsynced").hosted()).expect(t, true, "is back") // the file has kept its fault
+}
+
+func TestAdviceEndsALostNeed(t *testing.T) {
+	for _, need := range []string{"needs mark unreached", "needs faults 9", "needs check System.Observers"} {
+		t.Run(need, func(t *testing.T) {
+			file := keep(t, savedCase(t, "loss"))
+			rewrite(t, file, "(?m)^needs faults .*", need)
+			followAdvice(t, cellProject("").hosted(), file)
+		})
+	}
+}
+
+func TestNoEditIsAdvisedForACheckThatTheViolationImplies(t *testing.T) {
+	p := origins["stuck"].project(false)
+	p.system.SafetyOnly = true
+	file := keep(t, savedCase(t, "stuck"))
+	for range 2 {
+		tryEntrances(t, p.hosted(), file)[2].expect(t, true, "restore that check in the test, or delete the case")
+		rewrite(t, file, "(?m)^needs check .*\n", "")
+	}
 }
 
 func TestSavingAPassingCaseGivesUpNoFault(t *testing.T) {
@@ -260,10 +281,7 @@ func TestSavingWithFewerServersKeepsAnUnclaimedFault(t *testing.T) {
 	p.system.Assumes = nemesis.TakesUnsynced
 	tryEntrances(t, p.hosted(), file)[2].expect(t, true, `without its fault "crash[^"]*" and its size of 5`)
 
-	save(t, p.hosted(), file)
-	if r := tryEntrances(t, p.hosted(), file)[2]; r.fails {
-		t.Errorf("after the save, ci complains: %s", r.text)
-	}
+	followAdvice(t, p.hosted(), file)
 	hunt(t, cellProject("unsynced").hosted()).expect(t, true, "is back")
 }
 

@@ -93,6 +93,8 @@ type edit struct {
 	// mend, if not nil, holds a pattern and its replacement, with which the manual tells users to correct the file.
 	// Saving alone never drops a check or a setting, and cannot know a new name.
 	mend []string
+	// isWeakened is set if only the advice in the refusal of save ends the complaints.
+	isWeakened bool
 }
 
 var edits = []edit{
@@ -131,7 +133,7 @@ var edits = []edit{
 		p.system.Sizes = []int{5}
 	}},
 	{name: "fewer servers", origin: "five", fields: "System.Sizes", change: toThree},
-	{name: "fewer servers are supported", origin: "five", change: func(p *project) {
+	{name: "fewer servers are supported", origin: "five", isWeakened: true, change: func(p *project) {
 		toThree(p)
 		p.needsThree = true
 	}},
@@ -154,12 +156,12 @@ var edits = []edit{
 	{name: "only safety is checked", origin: "stuck", fields: "System.SafetyOnly",
 		mend:   []string{"(?m)^guards .*\n(assumes .*\n)?(needs check .*\n)?", "guards linearizability\n"},
 		change: func(p *project) { p.system.SafetyOnly = true }},
-	{name: "only answers are checked", origin: "observed", fields: "System.Outside", mend: withoutChecks,
+	{name: "only answers are checked", origin: "observed", fields: "System.Outside", isWeakened: true,
 		change: func(p *project) {
 			p.system.Outside = true
 			p.system.SafetyOnly = true
 		}},
-	{name: "only harm is checked", origin: "conformance", fields: "System.HarmOnly", mend: withoutChecks,
+	{name: "only harm is checked", origin: "conformance", fields: "System.HarmOnly", isWeakened: true,
 		change: func(p *project) {
 			p.system.HarmOnly = true
 			p.system.SafetyOnly = true
@@ -189,8 +191,6 @@ var edits = []edit{
 			useApp(p, app)
 		}},
 }
-
-var withoutChecks = []string{"(?m)^needs check .*\n", ""}
 
 // gainField gives the operations a field without which they do nothing.
 func gainField(p *project) {
@@ -283,6 +283,8 @@ func TestCasesGuardAfterOrdinaryEdits(t *testing.T) {
 
 			if e.mend != nil {
 				rewrite(t, file, e.mend[0], e.mend[1])
+			} else if e.isWeakened {
+				followAdvice(t, fixed, file)
 			}
 			save(t, fixed, file)
 			for _, r := range tryEntrances(t, fixed, file) {
@@ -328,6 +330,44 @@ func save(t *testing.T, s *scenarios.Scenario, file string) string {
 		t.Fatalf("the fixed case expects %s: %v", c.Expect, err)
 	}
 	return write(t, file, string(c.Rewrite([]byte(read(t, file)))))
+}
+
+// followAdvice checks that save refuses a case, and then does exactly what the refusal says.
+func followAdvice(t *testing.T, s *scenarios.Scenario, file string) {
+	t.Helper()
+	old := read(t, file)
+	saveBy := func(guards string) result {
+		t.Setenv("SCHISM_SAVE", "1")
+		t.Setenv("SCHISM_CASE", file)
+		t.Setenv("SCHISM_GUARDS", guards)
+		defer t.Setenv("SCHISM_SAVE", "")
+		defer t.Setenv("SCHISM_CASE", "")
+		return observe(t, "save", func(tb scenarios.TB) { scenarios.Table{s}.Replay(tb, file) })
+	}
+	refusal := saveBy("")
+	if !strings.Contains(refusal.text, "not saved, since") || read(t, file) != old {
+		t.Fatalf("save has not refused the case: %s", refusal.text)
+	}
+
+	advice := func(pattern string) []string { return regexp.MustCompile(pattern).FindStringSubmatch(refusal.text) }
+	if m := advice(`change its line "(\w+)" to "(.*?)"`); m != nil {
+		rewrite(t, file, "(?m)^"+m[1]+" .*", m[2])
+	}
+	if m := advice(`add the lines "(.*?)" and "(.*?)"`); m != nil {
+		rewrite(t, file, "(?m)^guards .*", "$0\n"+m[1]+"\n"+m[2])
+	}
+	if advice(`delete or lower its line "needs"`) != nil {
+		rewrite(t, file, "(?m)^needs .*\n", "")
+	}
+	if m := advice(`with --guards ([\w:-]+)`); m != nil {
+		saveBy(m[1]).expect(t, false, "drops a need")
+	}
+
+	for _, r := range tryEntrances(t, s, file) {
+		if r.fails {
+			t.Errorf("after the advice of %s\n%s complains: %s", refusal.text, r.entrance, r.text)
+		}
+	}
 }
 
 // keep makes a new directory the current one, and writes its only case.

@@ -1,6 +1,8 @@
 package saved
 
 import (
+	"fmt"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -32,8 +34,8 @@ func TestFailureUnderAFormerValueNamesItsRemedy(t *testing.T) {
 
 	safe := release{timeout: ms, sync: "true"}
 	safe.replay(t, c.Text(), `"sync false", which the test no longer has; if that former configuration need not work, `+
-		`update the case with "schism save`)
-	safe.replay(t, safe.save(t, c.Text()), "passed")
+		`delete the line "constant sync false"`)
+	safe.replay(t, safe.save(t, safe.consent(t, c.Text())), "passed")
 }
 
 func TestLostConstantNamesItsRemedy(t *testing.T) {
@@ -41,9 +43,31 @@ func TestLostConstantNamesItsRemedy(t *testing.T) {
 	text := release{timeout: ms, logLevel: "info"}.save(t, open)
 	for _, level := range []string{"debug", ""} {
 		edited := release{timeout: ms, logLevel: level}
-		edited.replay(t, text, `"log-level info"; if the bug does not need it, update the case with "schism save`)
-		edited.replay(t, edited.save(t, text), "passed")
+		edited.replay(t, text, `"log-level info"; if the bug does not need it, delete the line "constant log-level info"`)
+		mended := edited.consent(t, text)
+		edited.replay(t, mended, "passed")
+		edited.replay(t, edited.save(t, mended), "passed")
 	}
+}
+
+func TestSaveKeepsAFormerValueOfAPassingCase(t *testing.T) {
+	open := release{timeout: ms, sync: "false", forgets: true}.failure(t, restart).Text()
+	text := release{timeout: ms, sync: "false"}.save(t, open)
+
+	safe := release{timeout: ms, sync: "true"}
+	safe.replay(t, text, "passed")
+	safe.replay(t, safe.save(t, safe.consent(t, text)), "passed")
+}
+
+// consent checks that save refuses a case, and returns its text without the line that the refusal names.
+func (v release) consent(t *testing.T, text []byte) []byte {
+	t.Helper()
+	_, err := (&scenarios.CorpusCase{Case: must(v.table().ParseCase(text))}).Accept(t.Context())
+	line := regexp.MustCompile(`not saved, .*delete the line "(.*)" from`).FindStringSubmatch(fmt.Sprint(err))
+	if line == nil {
+		t.Fatalf("save has the error %v, want a line to delete", err)
+	}
+	return []byte(strings.Replace(string(text), line[1]+"\n", "", 1))
 }
 
 func TestLostConstantExcludesOnlyAnEarlierFailureOfAnotherSimulator(t *testing.T) {
