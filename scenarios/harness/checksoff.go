@@ -10,7 +10,8 @@ import (
 
 // CheckOff records that a check is off in this run. The text names the check and the one field that turns it on:
 // "equal entries on all servers: set Log.Applied". The summary of a hunt lists the texts that every run of a system has
-// recorded, so a text must not contain details of one run.
+// recorded, so a text must not contain details of one run. If the remedy begins with "set", "implement" or "give", the
+// check belongs to a claim that the test has not made, and a pass lists it only among its details.
 func (r *Run) CheckOff(text string) {
 	if !slices.Contains(r.checksOff, text) {
 		r.checksOff = append(r.checksOff, text)

@@ -122,7 +122,7 @@ func (h *host) boundsOfServers() checker.Bounds {
 	isProvided := bounds.Growth > 0 && bounds.Growth == provided.Bounds.Growth && h.system.Bounds.Growth == 0
 	if isProvided && y.HarmOnly && !isSame(y.Server, provided.Server) {
 		bounds.Growth = 0
-		h.Run.CheckOff("the growth of the logs, since Setup has replaced the servers: set Bounds.Growth")
+		h.Run.CheckOff("the growth of the logs, since Setup has replaced the servers: restore it with Bounds.Growth")
 	}
 	return bounds
 }

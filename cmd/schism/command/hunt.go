@@ -104,7 +104,7 @@ func (o *huntOutput) checkShrinkTime() error {
 	return nil
 }
 
-const statisticsUsage = "also print statistics, such as those on restarts, elections and deadlines"
+const statisticsUsage = "also print statistics, such as those on restarts, and further checks to turn on"
 
 // addDeprecated adds a flag that asks for the default, and that scripts may still pass. It is only hidden, since cobra
 // would print its message on a deprecated flag into the standard output, which may be JSON.

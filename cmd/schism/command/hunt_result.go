@@ -40,7 +40,7 @@ func (p *program) addFigures(result *scenarios.Result, r *scenarios.HuntReport, 
 	result.Statistics = append(result.Statistics, statistics...)
 }
 
-// resultText returns the text of a result. It has the statistics only with details.
+// resultText returns the text of a result. It has the statistics and the unclaimed checks only with details.
 func resultText(result *scenarios.Result, details bool) string {
 	if details {
 		return result.Text()

@@ -44,6 +44,9 @@ func (m *starterModule) add(text, old, replacement string) string {
 	}
 	m.copies++
 	text = strings.Replace(text, old, replacement, 1)
+	if strings.Contains(replacement, "time.Second") && !strings.Contains(text, `"time"`+"\n") { // as its comment says
+		text = strings.Replace(text, `"testing"`, `"testing"; "time"`, 1)
+	}
 	text = starterFunction.ReplaceAllString(text, fmt.Sprintf("${1}%d(", m.copies))
 	m.write(fmt.Sprintf("copy%d_test.go", m.copies), text)
 	return fmt.Sprint("TestSimulation", m.copies)

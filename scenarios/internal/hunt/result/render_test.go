@@ -5,6 +5,7 @@ import (
 	"flag"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -199,9 +200,16 @@ func TestOnlyACommandThatRepeatsTheFailureIsCalledReplay(t *testing.T) {
 func TestChecksThatAreOffTakeOneLine(t *testing.T) {
 	off := []string{CheckOff + "leaders: set A", CheckOff + "store: replicas: set B", CheckOff + "mine"}
 	passing := &Result{Checks: []*Check{scenario("store/calm", nil)}, NotTested: off}
-	if got, want := passing.Gaps(), "checks off: leaders (set A); store: replicas (set B); mine\n"; got != want {
-		t.Errorf("got %q, want %q", got, want)
+	if got := passing.Text(); !strings.Contains(got, "checks off: leaders (set A); store: replicas (set B); mine\n") {
+		t.Errorf("the details are %q", got)
 	}
+
+	passing.NotTested = append(slices.Clone(off), CheckOff+"recovery: unset C", CheckOff+"entries: correct D")
+	const asked = "checks off: mine; recovery (unset C); entries (correct D)\n"
+	if got := passing.Gaps(); got != asked || !strings.Contains(passing.ShortText(), asked) {
+		t.Errorf("got %q and %q, want %q", got, passing.ShortText(), asked)
+	}
+
 	r := failing()
 	r.NotTested = append(off, "never fired: crash n1")
 	want := "not tested:\n  never fired: crash n1\nchecks off: leaders (set A); store: replicas (set B); mine\n"

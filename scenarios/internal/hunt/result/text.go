@@ -3,6 +3,7 @@ package result
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"text/tabwriter"
@@ -25,12 +26,13 @@ func (r *Result) Text() string {
 	}, "\n")
 }
 
-// ShortText is Text without the Statistics.
+// ShortText is Text without the Statistics, and with the gaps of [Result.Gaps].
 func (r *Result) ShortText() string {
 	short := *r
 	short.Figures = slices.DeleteFunc(slices.Clone(r.Figures), func(line string) bool {
 		return slices.Contains(r.Statistics, line)
 	})
+	short.NotTested = r.withoutUnclaimed()
 	return short.Text()
 }
 
@@ -47,7 +49,7 @@ func (r *Result) text(body func(*Finding) string, gap string) string {
 		again = "" // each finding has its own command
 	}
 	var b strings.Builder
-	b.WriteString(r.work(again) + r.Notes() + r.Gaps())
+	b.WriteString(r.work(again) + r.Notes() + r.allGaps())
 	for _, f := range findings[:min(len(findings), maxListed)] {
 		b.WriteString(gap + r.heading(f) + body(f))
 	}
@@ -112,8 +114,28 @@ func (r *Result) Notes() string {
 const CheckOff = "check off: "
 
 // Gaps returns the lines on what was not tested. The checks that are off share one line, which says how to turn them
-// on. It does so after a violation too, since one of them may show the cause.
+// on. After a pass, it leaves out the checks of claims that the test has not made.
 func (r *Result) Gaps() string {
+	short := *r
+	short.NotTested = r.withoutUnclaimed()
+	return short.allGaps()
+}
+
+// unclaimedCheck matches a check that waits for a further claim, as in "equal replicas: set System.Replica". A check
+// that the test has asked for, or has opted out of, has another remedy, such as "correct" or "unset".
+var unclaimedCheck = regexp.MustCompile("^" + CheckOff + ".*: (set|implement|give) [^:]*$")
+
+// withoutUnclaimed returns r.NotTested without the unclaimed checks. They stay beside a finding, since one of them may
+// show its cause.
+func (r *Result) withoutUnclaimed() []string {
+	if findings, _ := r.Findings(); len(findings) > 0 {
+		return r.NotTested
+	}
+	return slices.DeleteFunc(slices.Clone(r.NotTested), unclaimedCheck.MatchString)
+}
+
+// allGaps is Gaps with all checks that are off.
+func (r *Result) allGaps() string {
 	var gaps, off []string
 	for _, gap := range r.notTested() {
 		check, isOff := strings.CutPrefix(gap, CheckOff)
