@@ -49,6 +49,7 @@ func (e *session) conclude(command string) {
 	case e.valid > 0:
 		e.t.Log(e.summary())
 		e.keepPassed()
+	case e.t.Failed(): // by a case, whose report package testing would lose if a cleanup skipped the test
 	case e.skipped > 0 && e.known > 0:
 		e.t.Skip("every run was skipped, or has had a known finding")
 	case e.skipped > 0:

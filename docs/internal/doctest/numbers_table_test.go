@@ -78,6 +78,7 @@ func statementsOfTutorials(r sourceReader) []statement {
 }
 
 func statementsOfGuides(r sourceReader) []statement {
+	enoughIdle := r.constant("scenarios/steps/idle.go", "enoughIdle").(int64)
 	const availability = "guides/availability.md"
 	election := r.constant(harnessDir+"host.go", "defaultElection").(int64)
 	bounds := checker.Timing{Election: time.Duration(election)}.Bounds()
@@ -115,6 +116,10 @@ func statementsOfGuides(r sourceReader) []statement {
 		states("guides/properties.md", "fuzz test runs the seeds 1 to {},",
 			r.constant("scenarios/rapidtest/fuzz.go", "corpusSeeds")),
 		states("reference/steps.md", "gives up after {} s", r.constant("scenarios/steps/cluster.go", "patience")),
+		states("reference/steps.md", "no effect in {} or more steps", enoughIdle),
+		states("reference/steps.md", "If 2 to {} seeds leave a call without an effect, `Run` continues with the next "+
+			"ones, up to {} in all", enoughIdle-1, enoughIdle),
+		states("guides/upgrading.md", "never has an effect, in {} or more steps", enoughIdle),
 		states("reference/steps.md", "may take {} minutes",
 			r.constant(internalDir+"cases/experiment/script.go", "MaxLength")),
 		states("guides/reports.md", "with up to {} servers", r.constant("scenarios/lesson/lesson.go", "maxServers")),

@@ -360,7 +360,9 @@ func followAdvice(t *testing.T, s *scenarios.Scenario, file string) {
 		rewrite(t, file, "(?m)^needs .*\n", "")
 	}
 	if m := advice(`with --guards ([\w:-]+)`); m != nil {
-		saveBy(m[1]).expect(t, false, "drops a need")
+		if r := saveBy(m[1]); r.fails || !strings.Contains(r.log, "drops a need") {
+			t.Errorf("save has not named the need that it drops: %s%s", r.text, r.log)
+		}
 	}
 
 	for _, r := range tryEntrances(t, s, file) {
@@ -406,8 +408,8 @@ func rewrite(t *testing.T, file, pattern, replacement string) {
 
 // result is the outcome of a case at one entrance. text has the failures and the warnings.
 type result struct {
-	entrance, text string
-	fails          bool
+	entrance, text, log string
+	fails               bool
 }
 
 // tryEntrances checks the case in a file by a hunt's test, by Replay, and as ci does. It uses a copy in a new
@@ -437,21 +439,24 @@ func hunt(t *testing.T, s *scenarios.Scenario) result {
 		scenarios.Hunt(tb, s, scenarios.WithSeeds(scenarios.Seeds{First: 1, Last: 1}), scenarios.WithShrinking(0),
 			scenarios.WithArtifacts(t.TempDir()))
 	})
+	r.fails = false
 	r.text = regexp.MustCompile(`(?s)\f.*?\f`).ReplaceAllStringFunc(r.text, func(failure string) string {
 		if strings.Contains(failure, "kept.txtar") {
+			r.fails = true
 			return failure
 		}
-		r.fails = false
 		return ""
 	})
 	return r
 }
 
-// recorder is a test that only records its failures, each between two form feeds.
-type recorder struct{ name, failures string }
+// recorder is a test that only records its log, and its failures, each between two form feeds.
+type recorder struct{ name, failures, log string }
 
 func (*recorder) Helper()        {}
 func (r *recorder) Name() string { return r.name }
+
+func (r *recorder) Logf(format string, args ...any) { r.log += fmt.Sprintf(format, args...) }
 
 func (r *recorder) Errorf(format string, args ...any) {
 	r.failures += "\f" + fmt.Sprintf(format, args...) + "\f"
@@ -479,5 +484,5 @@ func observe(t *testing.T, entrance string, test func(scenarios.TB)) result {
 	var running sync.WaitGroup
 	running.Go(func() { test(r) })
 	running.Wait()
-	return result{entrance, read(t, warnings.Name()) + r.failures, r.failures != ""}
+	return result{entrance, read(t, warnings.Name()) + r.failures, r.log, r.failures != ""}
 }

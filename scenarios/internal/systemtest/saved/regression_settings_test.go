@@ -43,7 +43,8 @@ func TestLostConstantNamesItsRemedy(t *testing.T) {
 	text := release{timeout: ms, logLevel: "info"}.save(t, open)
 	for _, level := range []string{"debug", ""} {
 		edited := release{timeout: ms, logLevel: level}
-		edited.replay(t, text, `"log-level info"; if the bug does not need it, delete the line "constant log-level info"`)
+		edited.replay(t, text,
+			`"log-level info"; if the bug does not need it, delete the line "constant log-level info"`)
 		mended := edited.consent(t, text)
 		edited.replay(t, mended, "passed")
 		edited.replay(t, edited.save(t, mended), "passed")
