@@ -18,14 +18,11 @@ type word struct {
 // apart lists the signs that are words of their own, also without spaces around them.
 var apart = []string{"{", "}", "|", "->", "<->", ".."}
 
-// respelled has the characters that editors and old code pages put in the place of others.
+// respelled has the characters that editors put in the place of others.
 var respelled = map[rune]string{
 	'→': "->", '↔': "<->", '…': "..", '\u2010': "-", '\u2011': "-", '−': "-", // typographic forms
 	'\ufeff': " ", // a byte-order mark, at the seam of two files
 }
-
-// oldCodePages has the bytes that stand for a no-break space, and for µ, in the code pages 1252 and 437.
-var oldCodePages = map[byte]rune{0xa0: ' ', 0xb5: 'µ', 0xe6: 'µ'}
 
 // wordsOf divides a line into its words. A # that begins a word, and is not followed by a digit, begins a comment.
 func wordsOf(line string) ([]word, error) {
@@ -48,10 +45,8 @@ func wordsOf(line string) ([]word, error) {
 		}
 		r, size := utf8.DecodeRuneInString(line[i:])
 		raw := line[i : i+size]
-		if size == 1 && r == utf8.RuneError {
-			r = oldCodePages[line[i]]
-		}
-		i, column = i+size, column+1
+		i += size
+		column++
 		text, other := respelled[r]
 		switch {
 		case r == '#' && b.Len() == 0 && !beginsWithDigit(line[i:]):
@@ -59,10 +54,8 @@ func wordsOf(line string) ([]word, error) {
 		case unicode.IsSpace(r) || text == " ":
 			end()
 			continue
-		case !other && r == 0:
-			text = raw // not printable, so it is refused
 		case !other:
-			text = string(r)
+			text = raw
 		}
 		if b.Len() == 0 {
 			begin = column

@@ -13,6 +13,7 @@ import (
 	"schism/checker/model"
 	"schism/checker/record"
 	"schism/checker/stores"
+	"schism/checker/textfile"
 	"schism/sim"
 	"schism/sim/printable"
 )
@@ -26,7 +27,7 @@ var modelLine = regexp.MustCompile(`^\W*\{"at":0,"kind":"model","note":"(\S+) ([
 // detectModel sets the model of a history that schism wrote: the one that it names, or else the first one that has all
 // its operations and replies. It returns a reader of the whole history.
 func (j *job) detectModel(r io.Reader) (io.Reader, error) {
-	text, err := io.ReadAll(r)
+	text, err := io.ReadAll(textfile.NewReader(r))
 	if err != nil {
 		return nil, atLine(j.source, err)
 	}
@@ -66,7 +67,7 @@ func fits(name string, history []byte) bool {
 // judgeStore judges the history of a store of schism.
 func judgeStore(j *job, r io.Reader) (*Result, error) {
 	store, _ := stores.Find(j.Model)
-	text, err := io.ReadAll(r)
+	text, err := io.ReadAll(textfile.NewReader(r))
 	if err != nil {
 		return nil, atLine(j.source, err)
 	}

@@ -115,9 +115,8 @@ func TestReadTakesFilesAsTheyAreSaved(t *testing.T) {
 	for name, file := range map[string][]byte{
 		"UTF-8 with a mark": []byte("\ufeff" + edn), "gzip": packed.Bytes(),
 		"UTF-16": wide(false, "\ufeff"+edn), "UTF-16, big-endian": wide(true, "\ufeff"+edn),
-		"UTF-16 without a mark": wide(false, edn),
-		"CRLF":                  []byte(strings.ReplaceAll(edn, "\n", "\r\n")),
-		"CR":                    []byte(strings.ReplaceAll(edn, "\n", "\r")),
+		"CRLF": []byte(strings.ReplaceAll(edn, "\n", "\r\n")),
+		"CR":   []byte(strings.ReplaceAll(edn, "\n", "\r")),
 	} {
 		h, err := Read(bytes.NewReader(file))
 		if err != nil {

@@ -11,6 +11,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/spf13/cobra"
 
+	"schism/checker/textfile"
 	"schism/cmd/farm/internal/embedded"
 	"schism/cmd/farm/internal/queue"
 )
@@ -45,7 +46,7 @@ func (o *connection) token() (string, error) {
 		return "", nil
 	}
 	data, err := os.ReadFile(o.tokenFile)
-	token := strings.TrimSpace(string(data))
+	token := strings.TrimSpace(string(textfile.Decode(data)))
 	if err == nil && token == "" {
 		err = fmt.Errorf("--token-file: %s is empty", o.tokenFile)
 	}

@@ -12,7 +12,11 @@ require (
 	schism v0.0.0
 )
 
-require golang.org/x/net v0.62.0 // indirect
+require (
+	golang.org/x/mod v0.42.0 // indirect
+	golang.org/x/net v0.62.0 // indirect
+	golang.org/x/text v0.43.0 // indirect
+)
 
 require (
 	github.com/anishathalye/porcupine v1.3.1 // indirect

@@ -16,6 +16,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"golang.org/x/mod/modfile"
 )
 
 // file is one text file of the module.
@@ -89,24 +91,22 @@ func loadModule(fsys fs.FS, e *exports) (*module, error) {
 	return m, nil
 }
 
-var (
-	modulePattern = regexp.MustCompile(`(?m)^module\s+(\S+)`)
-	goPattern     = regexp.MustCompile(`(?m)^go\s+(\S+)`)
-)
-
 // readGoMod reads the name of the module and the version of its language.
 func (m *module) readGoMod() error {
 	src, err := fs.ReadFile(m.fsys, "go.mod")
 	if err != nil {
 		return err
 	}
-	name := modulePattern.FindSubmatch(src)
-	if name == nil {
+	parsed, err := modfile.ParseLax("go.mod", src, nil)
+	if err != nil {
+		return err
+	}
+	if parsed.Module == nil {
 		return fmt.Errorf("go.mod names no module")
 	}
-	m.path = string(name[1])
-	if v := goPattern.FindSubmatch(src); v != nil {
-		m.goes = "go" + string(v[1])
+	m.path = parsed.Module.Mod.Path
+	if parsed.Go != nil {
+		m.goes = "go" + parsed.Go.Version
 	}
 	return nil
 }

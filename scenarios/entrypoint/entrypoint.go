@@ -10,6 +10,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"schism/scenarios/gotool"
 )
 
 // Test is the name of the test function.
@@ -32,8 +34,6 @@ var (
 	// ignored matches the folders that are not searched. They are those that the go command ignores, those of other
 	// package managers, and those in a module cache.
 	ignored = regexp.MustCompile(`^[._]|^(testdata|vendor|node_modules)$|@v\d`)
-	// ownModule matches the go.mod of schism, whose tests of the command are no user's entry.
-	ownModule = regexp.MustCompile(`(?m)^module schism\s*$`)
 )
 
 // File returns the file in the folder dir that declares the test, or "" if there is none.
@@ -72,8 +72,8 @@ func Below(dir string) []string {
 
 // walk returns all folders with the test, in dir and below it.
 func walk(dir string) (found []string) {
-	if text, err := os.ReadFile(filepath.Join(dir, "go.mod")); err == nil && ownModule.Match(text) {
-		return nil
+	if gotool.ModulePath(dir) == "schism" {
+		return nil // its tests of the command are no user's entry
 	}
 	entries, _ := os.ReadDir(dir)
 	if fileAmong(dir, entries) != "" {

@@ -5,6 +5,8 @@ import (
 	"context"
 	"os"
 	"path/filepath"
+
+	"golang.org/x/mod/modfile"
 )
 
 // WorkspaceEnv returns the variable GOWORK=off if the module around dir must be built without its workspace, and
@@ -61,6 +63,22 @@ func FolderWith(name, dir string) string {
 		}
 	}
 	return ""
+}
+
+// ModulePath returns the path of the module whose go.mod is in dir, or "" if there is none.
+func ModulePath(dir string) string {
+	text, _ := os.ReadFile(filepath.Join(dir, "go.mod"))
+	return modfile.ModulePath(text)
+}
+
+// ReadModule reads the go.mod in dir.
+func ReadModule(dir string) (*modfile.File, error) {
+	name := filepath.Join(dir, "go.mod")
+	text, err := os.ReadFile(name)
+	if err != nil {
+		return nil, err
+	}
+	return modfile.Parse(name, text, nil)
 }
 
 // isVendored reports whether go mod vendor, and not go work vendor, has written a folder into a module.

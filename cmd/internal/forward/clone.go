@@ -10,12 +10,13 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"runtime"
 	"runtime/debug"
 	"slices"
 	"strconv"
 	"strings"
+
+	"golang.org/x/mod/modfile"
 
 	"schism/cmd/internal/child"
 	"schism/scenarios/cachedir"
@@ -44,9 +45,6 @@ type Clone struct {
 	Info       *debug.BuildInfo
 }
 
-// requirement matches a go.mod that requires or replaces schism.
-var requirement = regexp.MustCompile(`\sschism\s+(v\d|=>)`)
-
 // CloneFor returns the source for go test in dir, or nil if dir does not use schism. It leaves Executable and Info to
 // the caller.
 func CloneFor(ctx context.Context, dir string) *Clone {
@@ -67,7 +65,7 @@ func CloneFor(ctx context.Context, dir string) *Clone {
 	if gotool.Decode(listOffline(ctx, dir, "-m", "-e", "-json", "schism"), &listed) == nil && isClone(listed.Dir) {
 		return &Clone{Dir: listed.Dir, User: dir, IsCopy: listed.Replace.Version != "", Version: listed.Replace.Version}
 	}
-	if text, _ := os.ReadFile(filepath.Join(module, "go.mod")); !requirement.Match(text) {
+	if !namesSchism(module) {
 		return nil
 	}
 
@@ -76,11 +74,20 @@ func CloneFor(ctx context.Context, dir string) *Clone {
 	return &Clone{Dir: cmp.Or(vendored.Dir, module), User: dir, IsCopy: true}
 }
 
+// namesSchism reports whether the go.mod in dir requires or replaces schism.
+func namesSchism(dir string) bool {
+	file, err := gotool.ReadModule(dir)
+	if err != nil {
+		return false // the go command reports the error
+	}
+	return slices.ContainsFunc(file.Require, func(r *modfile.Require) bool { return r.Mod.Path == "schism" }) ||
+		slices.ContainsFunc(file.Replace, func(r *modfile.Replace) bool { return r.Old.Path == "schism" })
+}
+
 // isClone reports whether root is the folder of schism's module. It may be "".
 func isClone(root string) bool {
-	module, _ := os.ReadFile(filepath.Join(root, "go.mod"))
 	_, err := os.Stat(filepath.Join(root, "cmd", "schism", "main.go"))
-	return root != "" && err == nil && regexp.MustCompile(`(?m)^module schism\s*$`).Match(module)
+	return root != "" && err == nil && gotool.ModulePath(root) == "schism"
 }
 
 // Setting returns a setting of the command's build, such as "-tags", or "".

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"schism/checker/textfile"
 	"schism/nemesis"
 	"schism/scenarios"
 	"schism/scenarios/harness"
@@ -193,7 +194,7 @@ func readFaults(value string) (string, error) {
 		return "", err
 	}
 	defer f.Close()
-	text, err := io.ReadAll(io.LimitReader(f, nemesis.MaxScheduleBytes+1))
+	text, err := io.ReadAll(io.LimitReader(textfile.NewReader(f), nemesis.MaxScheduleBytes+1))
 	return string(text), err
 }
 

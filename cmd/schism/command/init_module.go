@@ -3,7 +3,6 @@ package command
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -16,6 +15,7 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+	"golang.org/x/mod/modfile"
 
 	"schism/cmd/internal/forward"
 	"schism/scenarios/gotool"
@@ -54,11 +54,11 @@ func (s starter) writeModule(c *cobra.Command, dir, server, from string) (err er
 	if err := os.WriteFile(filepath.Join(dir, ".gitignore"), []byte(keepVendored), 0o666); err != nil {
 		return err
 	}
-	module, err := readModule(ctx, root)
+	module, err := gotool.ReadModule(root)
 	if err != nil {
 		return err
 	}
-	return source.require(ctx, dir, module)
+	return source.require(ctx, dir, serverModule{module, root})
 }
 
 // keepVendored is the .gitignore of a new module.
@@ -68,40 +68,24 @@ const keepVendored = `# If you vendor this module, commit every file. A rule suc
 !/vendor/**
 `
 
-// serverModule holds the parts of the server's go.mod that a nested module needs, as go mod edit -json prints them.
+// serverModule is the module of the server, whose go.mod is in the directory root.
 type serverModule struct {
-	root    string
-	Module  moduleRef
-	Replace []struct{ Old, New moduleRef }
-}
-
-type moduleRef struct{ Path, Version string }
-
-// String returns "path@version", or the path if there is no version.
-func (m moduleRef) String() string { return strings.TrimSuffix(m.Path+"@"+m.Version, "@") }
-
-// readModule reads the go.mod in the directory root.
-func readModule(ctx context.Context, root string) (serverModule, error) {
-	m := serverModule{root: root}
-	text, err := goOutput(ctx, root, nil, "mod", "edit", "-json")
-	if err != nil {
-		return m, err
-	}
-	return m, json.Unmarshal([]byte(text), &m)
+	*modfile.File
+	root string
 }
 
 // nestedPath returns the path of the module of the test. Only a path below that of m may import its internal packages.
 func (m serverModule) nestedPath() string {
-	if strings.HasPrefix(m.Module.Path, "gopkg.in/") { // such a path must end with its version
+	if strings.HasPrefix(m.Module.Mod.Path, "gopkg.in/") { // such a path must end with its version
 		return "simulation"
 	}
-	return m.Module.Path + "/simulation"
+	return m.Module.Mod.Path + "/simulation"
 }
 
 // replacements returns the flags of go mod edit with which a module in dir finds m. They repeat the replace lines of m,
 // since those count only in the main module.
 func (m serverModule) replacements(dir string) []string {
-	flags := []string{"-replace", m.Module.Path + "=" + relativePath(dir, m.root)}
+	flags := []string{"-replace", m.Module.Mod.Path + "=" + relativePath(dir, m.root)}
 	for _, r := range m.Replace {
 		target := r.New.String()
 		if r.New.Version == "" && !filepath.IsAbs(target) {

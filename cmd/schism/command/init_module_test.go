@@ -5,6 +5,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"schism/scenarios/gotool"
 )
 
 func TestNestedModuleFindsTheServerAndItsReplacements(t *testing.T) {
@@ -25,10 +27,11 @@ func TestNestedModuleFindsTheServerAndItsReplacements(t *testing.T) {
 		if err := os.WriteFile(filepath.Join(root, "go.mod"), []byte(text), 0o666); err != nil {
 			t.Fatal(err)
 		}
-		m, err := readModule(t.Context(), root)
+		file, err := gotool.ReadModule(root)
 		if err != nil {
 			t.Fatal(err)
 		}
+		m := serverModule{file, root}
 		if got := m.nestedPath(); got != want {
 			t.Errorf("got %s, want %s", got, want)
 		}

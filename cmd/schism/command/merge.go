@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"schism/checker/textfile"
 	"schism/sim/printable"
 )
 
@@ -48,7 +49,7 @@ func (p *program) newMerge() *cobra.Command {
 // maxShardBytes bounds the result of one shard, which has about 100 bytes for each failing run.
 const maxShardBytes = 256 << 20
 
-// readShard returns the content of a file, which may be a pipe. It refuses one that is too large for a shard.
+// readShard returns the text of a file, which may be a pipe. It refuses one that is too large for a shard.
 func readShard(name string) ([]byte, error) {
 	f, err := os.Open(name)
 	if err != nil {
@@ -59,7 +60,7 @@ func readShard(name string) ([]byte, error) {
 	if info, err := f.Stat(); err == nil && info.Size() > maxShardBytes {
 		return nil, tooLarge
 	}
-	data, err := io.ReadAll(io.LimitReader(f, maxShardBytes+1))
+	data, err := io.ReadAll(io.LimitReader(textfile.NewReader(f), maxShardBytes+1))
 	if len(data) > maxShardBytes {
 		return nil, tooLarge
 	}

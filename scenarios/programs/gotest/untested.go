@@ -10,6 +10,8 @@ import (
 	"strings"
 	"time"
 
+	gocover "golang.org/x/tools/cover"
+
 	"schism/checker"
 	"schism/scenarios/gotool"
 	"schism/scenarios/internal/observe/cover"
@@ -85,21 +87,19 @@ func (s *suite) untestedBlocks(ctx context.Context) (*cover.Table, error) {
 	return parseBlocks(string(profile))
 }
 
-// parseBlocks reads the blocks of a profile, whose lines are such as "p/a.go:3.16,4.2 1 0".
+// parseBlocks returns the blocks of a profile.
 func parseBlocks(profile string) (*cover.Table, error) {
+	profiles, err := gocover.ParseProfilesFromReader(strings.NewReader(profile))
+	if err != nil {
+		return nil, fmt.Errorf("reading the profile of go test: %w", err)
+	}
+
 	table := new(cover.Table)
-	for line := range strings.Lines(profile) {
-		if strings.HasPrefix(line, "mode: ") {
-			continue
+	for _, p := range profiles {
+		for _, b := range p.Blocks {
+			span := cover.Span{b.StartLine, b.StartCol, b.EndLine, b.EndCol}
+			table.Blocks = append(table.Blocks, cover.Block{File: p.FileName, Span: span, Statements: b.NumStmt})
 		}
-		colon := strings.LastIndexByte(line, ':')
-		b := cover.Block{File: line[:max(colon, 0)]}
-		_, err := fmt.Sscanf(line[colon+1:], "%d.%d,%d.%d %d", &b.Span[0], &b.Span[1], &b.Span[2], &b.Span[3],
-			&b.Statements)
-		if err != nil {
-			return nil, fmt.Errorf("go test has written the line %q into its profile: %w", line, err)
-		}
-		table.Blocks = append(table.Blocks, b)
 	}
 	return table, nil
 }

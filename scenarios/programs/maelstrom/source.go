@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 
+	"schism/scenarios/gotool"
 	"schism/scenarios/programs/internal/build"
 )
 
@@ -180,16 +181,14 @@ func mainPackages(beside string, matches func(mainPackage) bool) (found []string
 var (
 	skipped      = regexp.MustCompile(`^[._]|^(testdata|vendor|node_modules)$|@v\d`)
 	mainFunction = regexp.MustCompile(`(?m)^func main\(`)
-	moduleLine   = regexp.MustCompile(`(?m)^module\s+"?([^\s"]+)`)
 )
 
 // importPathOf returns the import path of the package in dir, or "" if no module contains it.
 func importPathOf(dir string) string {
 	dir, _ = filepath.Abs(dir)
 	for below := ""; ; {
-		text, _ := os.ReadFile(filepath.Join(dir, "go.mod"))
-		if m := moduleLine.FindSubmatch(text); m != nil {
-			return path.Join(string(m[1]), below)
+		if module := gotool.ModulePath(dir); module != "" {
+			return path.Join(module, below)
 		}
 		if filepath.Dir(dir) == dir {
 			return ""

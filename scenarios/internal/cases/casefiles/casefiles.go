@@ -5,7 +5,6 @@ package casefiles
 
 import (
 	"bytes"
-	"encoding/binary"
 	"fmt"
 	"io"
 	"io/fs"
@@ -13,10 +12,10 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"unicode/utf16"
-	"unicode/utf8"
 
 	"github.com/rogpeppe/go-internal/txtar"
+
+	"schism/checker/textfile"
 )
 
 // Extension ends the name of a case, in upper or lower case.
@@ -174,42 +173,9 @@ func Prose(text string) []byte {
 }
 
 // Text returns the content of a text file in UTF-8, without a byte-order mark, and with \n at the ends of lines.
-func Text(data []byte) string { return withNewlines(string(decoded(data))) }
+func Text(data []byte) string { return withNewlines(string(textfile.Decode(data))) }
 
 // withNewlines returns text with \n at the ends of all lines.
 func withNewlines(text string) string {
 	return strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(text)
-}
-
-// decoded returns data in UTF-8. Without a byte-order mark, it takes data for UTF-16 if every second byte at the
-// beginning is 0.
-func decoded(data []byte) []byte {
-	switch {
-	case bytes.HasPrefix(data, []byte("\xef\xbb\xbf")):
-		return data[3:]
-	case bytes.HasPrefix(data, []byte("\xff\xfe")):
-		return fromUTF16(data[2:], binary.LittleEndian)
-	case bytes.HasPrefix(data, []byte("\xfe\xff")):
-		return fromUTF16(data[2:], binary.BigEndian)
-	case len(data) < 4:
-	case data[0] != 0 && data[1] == 0 && data[2] != 0 && data[3] == 0:
-		return fromUTF16(data, binary.LittleEndian)
-	case data[0] == 0 && data[1] != 0 && data[2] == 0 && data[3] != 0:
-		return fromUTF16(data, binary.BigEndian)
-	}
-	return data
-}
-
-// fromUTF16 returns UTF-16 in UTF-8.
-func fromUTF16(data []byte, order binary.ByteOrder) []byte {
-	text := make([]byte, 0, len(data)/2)
-	for i := 0; i+1 < len(data); i += 2 {
-		r := rune(order.Uint16(data[i:]))
-		if utf16.IsSurrogate(r) && i+3 < len(data) {
-			r = utf16.DecodeRune(r, rune(order.Uint16(data[i+2:])))
-			i += 2
-		}
-		text = utf8.AppendRune(text, r)
-	}
-	return text
 }

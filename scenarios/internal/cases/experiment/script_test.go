@@ -29,7 +29,7 @@ func TestParseReadsFilesAsPeopleSaveThem(t *testing.T) {
 		{"Windows", "\xef\xbb\xbf# a; b\r\n2s crash n1\r\n5s restart n1\r\n"},
 		{"carriage returns", "2s crash n1 # a\r5s restart n1"},
 		{"UTF-16", inUTF16("2s crash n1 # é; 3s wipe n1\r\n5s restart n1")},
-		{"no-break spaces", "2s crash n1\u00a0# a; 3s wipe n1\n5s restart n1\xa0# a; 6s wipe n1"},
+		{"no-break spaces", "2s crash n1\u00a0# a; 3s wipe n1\n5s restart n1\u00a0# a; 6s wipe n1"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			if got, err := Parse(test.text, nil); err != nil || got.String() != want {

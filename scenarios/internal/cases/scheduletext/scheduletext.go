@@ -99,8 +99,8 @@ func beginsComment(line string, at int) bool {
 	if line[at] != '#' {
 		return false
 	}
-	before, _ := utf8.DecodeLastRuneInString(line[:at]) // it is RuneError at the beginning of the line
-	beginsWord := unicode.IsSpace(before) || before == ';' || before == '\ufeff' || before == utf8.RuneError
+	before, _ := utf8.DecodeLastRuneInString(line[:at])
+	beginsWord := at == 0 || unicode.IsSpace(before) || before == ';' || before == '\ufeff'
 	isNumber := at+1 < len(line) && '0' <= line[at+1] && line[at+1] <= '9'
 	return beginsWord && !isNumber
 }
