@@ -53,8 +53,8 @@ type form struct {
 }
 
 func forms(t testing.TB) (all []form) {
-	for _, name := range []string{"testdata/forms.txtar", "testdata/layouts.txtar", "testdata/public.txtar"} {
-		archive, err := os.ReadFile(name)
+	for _, name := range []string{"forms", "layouts", "public", "workloads"} {
+		archive, err := os.ReadFile("testdata/" + name + ".txtar")
 		if err != nil {
 			t.Fatal(err)
 		}

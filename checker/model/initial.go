@@ -90,7 +90,7 @@ func startEachKey(spec *checker.Spec[string, Request, Reply], state literal.Stat
 	}
 }
 
-// ofMultiRegister is the judge of [MultiRegister].
+// ofMultiRegister is the judge of [MultiRegister]. Each group has its own registers, which all begin with initial.
 func ofMultiRegister(history []sim.Op, initial string, o checker.Options) (checker.Report, error) {
 	state, err := literal.ParseState(initial)
 	if err != nil {
@@ -106,7 +106,18 @@ func ofMultiRegister(history []sim.Op, initial string, o checker.Options) (check
 	}
 	spec := MultiRegister()
 	spec.Init = func() map[string]string { return table }
+	if slices.ContainsFunc(history, func(op sim.Op) bool { return groupOf(requestOf(&op)) != "" }) {
+		spec.Key = groupOf
+	}
 	return checker.JudgeWith(spec, history, o), nil
+}
+
+// groupOf returns the independent group of registers on which in acts. That is the key of a transaction.
+func groupOf(in *Request) string {
+	if in.Do != "txn" {
+		return ""
+	}
+	return in.Key
 }
 
 // ofCounter is the judge of [Counter].

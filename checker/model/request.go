@@ -232,6 +232,9 @@ func split(text string) (words []string, err error) {
 // Describe returns an operation and its reply in a few words. out is nil if there was no reply.
 func Describe(in *Request, out *Reply) string {
 	text := in.String()
+	if group := groupOf(in); group != "" {
+		text = "in " + word(group) + ": " + text
+	}
 	switch {
 	case out == nil:
 		return text + " -> ?"

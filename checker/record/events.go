@@ -16,12 +16,16 @@ type event struct {
 	kind, do string
 	// key is nil if the history has no keys, or has them in the values.
 	key, value *value
+	// output is the field of JSON Lines with that name, or nil. Unlike value, it never repeats the argument.
+	output *value
 	// at is the time of the event. Its form is "" if it has none.
 	at   moment
 	form clock
 	line int
 	// legacy is entry.legacy. missing is set if the error of a read says that its key has no value.
 	legacy, missing bool
+	// isTransaction is set if the value is a list of accesses, or the pair of a key and such a list.
+	isTransaction bool
 }
 
 // eventOf returns the event that e is.
@@ -31,8 +35,9 @@ func (b *builder) eventOf(e *entry) (event, error) {
 		return event{}, b.askField(e, "client=NAME", "the process or client of the event")
 	}
 	ev := event{process: strings.TrimSpace(process.String()), kind: e.kind.word(), do: cmp.Or(e.do, e.op).word(),
-		value: cmp.Or(e.value, e.output), line: e.line, legacy: e.legacy}
-	if !e.output.empty() && (e.value.empty() || ev.kind != "invoke" && returnsValue(model.Operation(ev.do))) {
+		value: cmp.Or(e.value, e.output), output: e.output, line: e.line, legacy: e.legacy}
+	hasResult := ev.kind != "invoke" && (returnsValue(model.Operation(ev.do)) || isTransaction(e.output))
+	if !e.output.empty() && (e.value.empty() || hasResult) {
 		ev.value = e.output
 	}
 	if !e.key.empty() {
@@ -46,6 +51,8 @@ func (b *builder) eventOf(e *entry) (event, error) {
 	}
 	if !isNemesis(ev.process) {
 		b.noteIgnored(e.others)
+		b.noteIgnored([]unknownField{{path: "input", value: e.input}, {path: "reply", value: e.reply},
+			{path: "outcome", value: e.outcome}, {path: "status", value: e.status}})
 	}
 	if ev.kind != "invoke" && isError(e.failure) && !isNemesis(ev.process) {
 		b.applyError(e, &ev)
@@ -108,6 +115,8 @@ func (b *builder) fault(e *event) {
 // openCall is an operation that has been called and has not ended.
 type openCall struct {
 	index int
+	// do is the name of the operation as the file has it.
+	do string
 	// at is the time of the call, and after was eventClock.called then.
 	at, after stamp
 }
@@ -119,7 +128,7 @@ func (b *builder) call(e *event, in any, noun string) error {
 			b.h.Lines[c.index])
 	}
 	b.seq++
-	b.open[e.process] = openCall{len(b.h.Ops), stampOf(e), b.clock.called}
+	b.open[e.process] = openCall{len(b.h.Ops), e.do, stampOf(e), b.clock.called}
 	op := b.append(in, e.process, e.line)
 	op.CallSeq = b.seq
 	op.Call = e.time()

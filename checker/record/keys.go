@@ -24,7 +24,7 @@ func shapeOf(e *event) shape {
 	switch {
 	case e.kind != "invoke" || e.mayBeFault() && (isNemesis(e.process) || !isOperation(do)):
 		return undecided
-	case e.key != nil || do == "txn":
+	case e.key != nil || e.isTransaction:
 		return undecided
 	case !e.value.isPair(), do == "cas" && !e.value.items[1].isPair():
 		return plain
@@ -43,8 +43,10 @@ func (b *requestBuilder) shapeEvent(e *event) error {
 		return mixedKeys(e.line, b.shapeLine, e.line)
 	case s == keyed && b.shape == plain:
 		return mixedKeys(e.line, e.line, b.shapeLine)
-	case b.shape == undecided && (len(b.pending) > 0 || e.key == nil && e.do != "txn" && e.value.isPair()):
-		e.key, e.value = e.key.clone(), e.value.clone()
+	case b.shape == undecided && (len(b.pending) > 0 || e.key == nil && !e.isTransaction && e.value.isPair()):
+		e.key = e.key.clone()
+		e.value = e.value.clone()
+		e.output = e.output.clone()
 		b.pending = append(b.pending, *e)
 		return nil
 	}
@@ -63,10 +65,37 @@ func (b *requestBuilder) setShape(s shape, line int) {
 
 // keyAndValue returns the key of an event, which may be nil, and its value without the key.
 func (b *requestBuilder) keyAndValue(e *event) (key, v *value) {
-	if e.key == nil && b.shape == keyed && e.do != "txn" && e.value.isPair() {
+	if e.key == nil && b.shape == keyed && !e.isTransaction && e.value.isPair() {
 		return &e.value.items[0], &e.value.items[1]
 	}
 	return e.key, e.value
+}
+
+// isGrouped reports whether v is a transaction within the pair of jepsen.independent, such as [4 [[:w x 1]]].
+func isGrouped(v *value) bool { return v.isPair() && !isTransaction(v) && isTransaction(&v.items[1]) }
+
+// isTransaction reports whether an operation with a name and an argument is a transaction. Under multi-register the
+// argument decides, since Jepsen's tests also name a list of accesses :read or :write.
+func (b *requestBuilder) isTransaction(do string, v *value) bool {
+	return do == "txn" || b.is("multi-register") && (isTransaction(v) || isGrouped(v))
+}
+
+// checkGroups refuses a history in which only some operations name a group of registers. The others would reach none
+// of the groups.
+func (b *requestBuilder) checkGroups() error {
+	var with, without int
+	for i := range b.h.Ops {
+		if in := requestOf(&b.h.Ops[i]); in.Do == "txn" && in.Key != "" {
+			with = cmp.Or(with, b.h.Lines[i])
+		} else {
+			without = cmp.Or(without, b.h.Lines[i])
+		}
+	}
+	if with == 0 || without == 0 {
+		return nil
+	}
+	return wrong(max(with, without), "the transaction in line %d has a key, which names an independent group of "+
+		"registers, but the operation in line %d is in no group; give a group to all or to none", with, without)
 }
 
 // checkKeys refuses a history that has operations with and without keys, unless both groups have reads and writes.

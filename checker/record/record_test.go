@@ -97,6 +97,13 @@ func TestReadTakesEachFormat(t *testing.T) {
 	}
 }
 
+func TestReadKeepsValuesInLatin1Apart(t *testing.T) {
+	h, err := Read(strings.NewReader("client,call,return,op,value\na,1,2,write,\xe9\na,3,4,write,\xe8\n"))
+	if err != nil || requestOf(&h.Ops[0]).Value != "\xe9" || requestOf(&h.Ops[1]).Value != "\xe8" {
+		t.Errorf("got %v, %v", h, err)
+	}
+}
+
 // TestReadTakesFilesAsTheyAreSaved reads one history in different encodings.
 func TestReadTakesFilesAsTheyAreSaved(t *testing.T) {
 	wide := func(big bool, text string) (b []byte) {

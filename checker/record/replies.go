@@ -269,6 +269,13 @@ func balances(v *value) ([]string, error) {
 // transactionResult returns the reply to the transaction in from the line called. v repeats its accesses with the
 // values that were read, or lists one value for each access.
 func (b *requestBuilder) transactionResult(in *model.Request, v *value, called int) (*model.Reply, error) {
+	if isGrouped(v) || in.Key != "" && v.isPair() && v.items[1].kind == kindList && v.items[0].String() == in.Key {
+		if v.items[0].String() != in.Key {
+			return nil, differs(v.line, "key", called)
+		}
+		v = &v.items[1]
+	}
+
 	results := slices.Clone(v.items)
 	if len(results) > 0 && results[0].kind == kindList {
 		accesses, err := b.transaction(v)

@@ -13,8 +13,8 @@ import (
 type requestBuilder struct {
 	*builder
 	// model is the model of the history. Its name is "" if it is not known.
-	model        model.Model
-	values, keys names
+	model                model.Model
+	values, keys, groups names
 	// untyped is set if the values of the current operation have no types.
 	untyped   bool
 	spellings spellings
@@ -41,13 +41,18 @@ type requestBuilder struct {
 	refusalsHaveValues bool
 	// extended lists the writes whose completions have added something to their values.
 	extended []extendedWrite
+	// readArguments holds the arguments of the reads in flight, by their processes. readArgument is the first one that
+	// differed from its result; see checkReadArgument.
+	readArgument  string
+	readArguments map[string]*value
 	// env is the reply of the current whole operation.
 	env envelope
 }
 
 func newRequestBuilder(b *builder, m model.Model) *requestBuilder {
-	return &requestBuilder{builder: b, model: m, values: names{}, keys: names{},
-		reads: make(map[string]*model.Request), writtenMaps: make(map[string]bool), opened: make(map[string]int)}
+	return &requestBuilder{builder: b, model: m, values: names{}, keys: names{}, groups: names{},
+		reads: make(map[string]*model.Request), writtenMaps: make(map[string]bool), opened: make(map[string]int),
+		readArguments: make(map[string]*value)}
 }
 
 // add implements sink.
@@ -59,6 +64,7 @@ func (b *requestBuilder) add(e *entry) error {
 	if err != nil {
 		return err
 	}
+	ev.isTransaction = b.isTransaction(ev.do, ev.value)
 	if returnsValue(model.Operation(ev.do)) && !e.value.isZero() {
 		b.habits.readsInValue = true
 	}
@@ -73,7 +79,7 @@ func (b *requestBuilder) add(e *entry) error {
 func (b *requestBuilder) complete() error {
 	b.addDeferred()
 	b.setShape(keyed, 0)
-	if err := cmp.Or(b.checkKeys(), b.checkExtended()); err != nil {
+	if err := cmp.Or(b.checkGroups(), b.checkKeys(), b.checkExtended(), b.checkUnnamed()); err != nil {
 		return err
 	}
 	err := b.spellings.resolve(func(visit func(string)) {
@@ -130,6 +136,14 @@ func (b *requestBuilder) checkOperation(do string, line int) error {
 
 // request returns the request with a name as the file has it, a key, which may be nil, and an argument.
 func (b *requestBuilder) request(do string, key, v *value) (*model.Request, error) {
+	if b.isTransaction(do, v) {
+		do = "txn"
+		if key.empty() && isGrouped(v) {
+			key = &v.items[0]
+			v = &v.items[1]
+		}
+	}
+
 	in := &model.Request{Do: model.Operation(do)}
 	if err := b.checkOperation(do, v.line); err != nil {
 		return nil, err
@@ -138,7 +152,11 @@ func (b *requestBuilder) request(do string, key, v *value) (*model.Request, erro
 		return nil, wrong(v.line, "want a request to etcd as a map with the field Type")
 	}
 	var err error
-	if in.Key, err = b.keys.key(key); err != nil {
+	keys := b.keys
+	if in.Do == "txn" { // the group 0 and the register "0" are different things
+		keys = b.groups
+	}
+	if in.Key, err = keys.key(key); err != nil {
 		return nil, err
 	}
 	switch in.Do {
@@ -182,7 +200,7 @@ func (b *requestBuilder) transaction(v *value) ([]model.Access, error) {
 	all := make([]model.Access, len(v.items))
 	for i := range v.items {
 		a := &v.items[i]
-		if a.kind != kindList || len(a.items) < 2 {
+		if a.kind != kindList || len(a.items) < 2 || len(a.items) > 3 {
 			return nil, wrong(a.line, "want [:r KEY nil] or [:w KEY VALUE] in a transaction, not %s", a.excerpt())
 		}
 		var err error

@@ -1,6 +1,7 @@
 package record
 
 import (
+	"cmp"
 	"slices"
 
 	"schism/checker/model"
@@ -9,13 +10,14 @@ import (
 
 // event adds one of Jepsen's events.
 func (b *requestBuilder) event(e *event) error {
-	if e.mayBeFault() && b.isFault(e, isOperation(e.do)) {
+	if e.mayBeFault() && b.isFault(e, isOperation(e.do) || e.isTransaction) {
 		b.fault(e)
 		return nil
 	}
 	if e.kind == "invoke" {
 		return b.invoke(e)
 	}
+	calledAs := model.Operation(b.open[e.process].do)
 	at, err := b.end(e, "an operation")
 	if err != nil {
 		return err
@@ -23,8 +25,8 @@ func (b *requestBuilder) event(e *event) error {
 	op := &b.h.Ops[at]
 	in := requestOf(op)
 	switch {
-	case model.Operation(e.do) != in.Do:
-		return wrong(e.line, "process %s ends %s, but has called %s in line %d", e.process, quote(e.do), in.Do,
+	case model.Operation(e.do) != calledAs:
+		return wrong(e.line, "process %s ends %s, but has called %s in line %d", e.process, quote(e.do), calledAs,
 			b.h.Lines[at])
 	case op.Outcome == sim.Failed && e.legacy && in.Do == "cas" && e.value.is(kindList):
 		op.Outcome = sim.OK
@@ -47,6 +49,9 @@ func (b *requestBuilder) invoke(e *event) error {
 	}
 	key, v := b.keyAndValue(e)
 	in, err := b.request(e.do, key, v)
+	if err == nil && returnsValue(in.Do) {
+		err = b.noteReadArgument(e, v)
+	}
 	if err == nil {
 		in, err = b.admit(in, e.process, e.line)
 	}
@@ -59,12 +64,32 @@ func (b *requestBuilder) invoke(e *event) error {
 // completion returns the reply in the event e, which completes the request in from the line called. The completion of a
 // write repeats its argument, or supplies it if the call had none.
 func (b *requestBuilder) completion(in *model.Request, e *event, called int) (*model.Reply, error) {
+	e.isTransaction = in.Do == "txn"
 	key, v := b.keyAndValue(e)
 	if key != nil && key.String() != in.Key {
 		return nil, differs(e.line, "key", called)
 	}
+
+	if !e.output.empty() && !returnsValue(in.Do) && !e.isTransaction {
+		content, refused := openAnswer(in, e.output)
+		switch {
+		case refused && b.mayRefuse(in):
+			return &model.Reply{No: true}, nil
+		case refused:
+			return nil, contradiction(e.line, in.Do, e.output)
+		case b.is("counter", "log", "mutex") && content.is(kindNumber): // a sum, an index or a token
+			return b.acknowledgement(in, content)
+		}
+	}
+	if _, refused := openAnswer(in, v); refused && in.Do != "cas" && model.SignatureOf(in.Do).MayDecline {
+		return nil, contradiction(e.line, in.Do, v)
+	}
+
 	switch in.Do {
 	case "read", "dequeue", "drain":
+		if err := b.checkReadArgument(e, v, called); err != nil {
+			return nil, err
+		}
 		return b.result(in, v)
 	case "txn":
 		return b.transactionResult(in, v, called)
@@ -74,13 +99,27 @@ func (b *requestBuilder) completion(in *model.Request, e *event, called int) (*m
 		if v.isPair() && (b.name(&v.items[0]) != in.Old || b.name(&v.items[1]) != in.Value) {
 			return nil, differs(e.line, "value", called)
 		}
-		if v.is(kindBool) && v.text == "false" {
+		if _, refused := openAnswer(in, v); refused {
 			return &model.Reply{No: true}, nil
 		}
-	case "write", "enqueue", "add":
+	case "transfer":
+		repeated, err := b.request(in.Do, key, v)
+		if err == nil && (repeated.From != in.From || repeated.To != in.To || canonical(repeated.Value) != in.Value) {
+			return nil, differs(e.line, "value", called)
+		}
+	case "write", "enqueue", "add", "remove", "append":
 		_, isAnswer := answers[v.word()]
 		switch {
-		case v.empty() || isAnswer || v.String() == in.Value || in.Do == "add" && !b.is("set"):
+		case v.empty() || isAnswer || v.String() == in.Value || in.Do == "append" && v == e.output:
+		case in.Do == "add" && !b.is("set"):
+			// Jepsen's checker takes a number here for the amount, whereas other tools give the new sum.
+			if number, err := numberOf(v); err == nil && number != cmp.Or(in.Value, "1") {
+				return nil, differs(e.line, "amount", called)
+			}
+		case in.Do == "append":
+			if b.name(v) != in.Value {
+				return nil, differs(e.line, "value", called)
+			}
 		case in.Value == "":
 			in.Value = b.name(v)
 		case b.values[in.Value].kind == v.kind && b.name(v) != in.Value:
@@ -90,6 +129,65 @@ func (b *requestBuilder) completion(in *model.Request, e *event, called int) (*m
 		}
 	}
 	return done, nil
+}
+
+// contradiction returns the error of a completion whose type is ok, but whose value v is a refusal.
+func contradiction(line int, do string, v *value) error {
+	return wrong(line, "this %s ends with ok, which means that it took effect, but its result is %s; "+
+		"use the type fail if it did not", do, v.excerpt())
+}
+
+// noteReadArgument keeps the argument v of the call e of a read, for checkReadArgument. It refuses one with a place for
+// the result, such as [[:r x nil]], or [nil nil] for a version and a value.
+func (b *requestBuilder) noteReadArgument(e *event, v *value) error {
+	delete(b.readArguments, e.process)
+	switch {
+	case v.isZero() || v.kind >= kindList && len(v.items) == 0:
+	case isTransaction(v) && !b.is(""):
+		return wrong(e.line, "the model %s has no transactions such as %s; want multi-register or rw-register",
+			b.model.Name, v.excerpt())
+	case v.is(kindList) && v.items[len(v.items)-1].kind == kindNil:
+		return unusedArgument(e.line, v)
+	default:
+		b.readArguments[e.process] = v.clone()
+	}
+	return nil
+}
+
+// checkReadArgument returns an error if the argument of the read that e completes with the result v may select what is
+// read, as a key does. Two kinds of argument select nothing: the result itself, which Knossos copies into the call, and
+// a placeholder such as -1, which is the same in all calls and is no part of the result.
+func (b *requestBuilder) checkReadArgument(e *event, v *value, called int) error {
+	argument := b.readArguments[e.process]
+	if argument == nil || argument.String() == v.String() {
+		return nil
+	}
+
+	b.readArgument = cmp.Or(b.readArgument, argument.String())
+	isRepeated := v.isPair() && v.items[0].String() == argument.String()
+	if isRepeated || argument.kind >= kindList || argument.String() != b.readArgument {
+		return unusedArgument(called, argument)
+	}
+	return nil
+}
+
+func unusedArgument(line int, v *value) error {
+	return wrong(line, "the call has the argument %s, which the model would ignore; want nil, or [KEY nil] with "+
+		"[KEY VALUE] in all other calls", v.excerpt())
+}
+
+// checkUnnamed returns an error if an element may have been added that the history does not name. That happens if the
+// server chooses the element, and its reply is lost. A read that returns the element would be a false violation.
+func (b *requestBuilder) checkUnnamed() error {
+	for i := range b.h.Ops {
+		in := requestOf(&b.h.Ops[i])
+		addsElement := in.Do == "enqueue" || in.Do == "add" && b.is("set")
+		if addsElement && in.Value == "" && b.h.Ops[i].Outcome == sim.Unknown {
+			return wrong(b.h.Lines[i], "this %s may have taken effect, but has no value; want the element in its call",
+				in.Do)
+		}
+	}
+	return nil
 }
 
 // extendedWrite is a write whose completion holds more than its value, such as [7 "a"] for "a" with the version 7.

@@ -90,7 +90,7 @@ func (b *requestBuilder) input(e *entry) (*model.Request, error) {
 	case input.is(kindMap) && (b.is("etcd") || input.field(text(input, "type")).is(kindMap)):
 		return etcdRequest(input)
 	case input.is(kindList) && (!named || isTransaction(input) || name.word() == "txn"):
-		return b.request("txn", nil, input)
+		return b.request("txn", e.key, input)
 	case e.input == nil || e.input.kind == kindMap:
 	case named && !repeatsOperation(e.input, name):
 		if argument.empty() || !e.input.empty() {

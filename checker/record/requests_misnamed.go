@@ -38,11 +38,17 @@ func (b *builder) inputPrefixOf(e *entry) string {
 func (b *requestBuilder) observeInput(e *entry, in *model.Request) {
 	fields := b.inputFields(e)
 	b.noteIgnored(slices.DeleteFunc(slices.Clone(fields), func(f unknownField) bool { return !f.inner }))
-	if len(fields) == 0 || in.Do == "txn" {
+	if len(fields) == 0 {
+		return
+	}
+	if in.Do == "txn" {
+		b.fields.observeKey(e.line, e.others, in.Do, in.Key != "", false)
 		return
 	}
 	b.observeAmount(e, in.Do, fields)
-	if !b.is("bank") {
+	if b.is("bank") { // the fields of the input describe a transfer
+		b.fields.observeKey(e.line, e.others, in.Do, in.Key != "", false)
+	} else {
 		b.fields.observeKey(e.line, fields, in.Do, in.Key != "", b.is("kv"))
 	}
 	b.fields.observe(e.line, fields, condition, false, func(f unknownField) bool {
@@ -127,10 +133,12 @@ func (b *requestBuilder) observeEvent(e *entry, ev *event) {
 		return !f.value.empty() && (read || ev.kind == "invoke" && do == "write")
 	})
 	switch {
+	case ev.isTransaction && ev.kind == "invoke":
+		b.fields.observeKey(e.line, e.others, "txn", ev.key != nil || isGrouped(ev.value), false)
 	case read:
 		b.observeResult(e, ev.value)
 	case ev.kind != "invoke" || !isOperation(do):
-	case !b.is("bank"):
+	default:
 		b.observeAmount(e, do, e.others)
 		b.fields.observeKey(e.line, e.others, do, ev.key != nil || ev.value.isPair() && do != "cas" ||
 			b.shape == keyed, b.is("kv"))

@@ -92,6 +92,7 @@ type transactionBuilder struct {
 
 // add implements sink.
 func (b *transactionBuilder) add(e *entry) error {
+	b.observeGroup(e)
 	if !e.isEvent() {
 		return b.operation(e)
 	}
@@ -107,6 +108,21 @@ func (b *transactionBuilder) add(e *entry) error {
 		b.fields.observePart(e.line, e.others, anyResult, hasReads(ev.value), holdsAccesses)
 	}
 	return b.event(&ev)
+}
+
+// observeGroup asks about a field beside the accesses of e that may select the objects, such as a key or a table. These
+// models have one set of objects, so a write to one table would explain a read from another.
+func (b *transactionBuilder) observeGroup(e *entry) {
+	if isNemesis(e.clientName().String()) {
+		return
+	}
+	for _, f := range append(slices.Clip(e.others), unknownField{path: "key", value: e.key}) {
+		isName := !f.value.empty() && f.value.kind < kindList && b.fields.is(f, likeKey|likeScope)
+		if isName && b.fields.varies(scope, f) {
+			b.questions.add(ask(e.line, itemFor(ignore, f.path), "the field %s may select the objects of the "+
+				"transaction; make it a part of the key of each access, or ignore it if it does not", quote(f.path)))
+		}
+	}
 }
 
 // complete implements sink.
@@ -234,10 +250,14 @@ func (b *transactionBuilder) accesses(v *value, read bool) ([]txn.Op, error) {
 	if v.kind != kindList {
 		return nil, wrong(v.line, "want a transaction such as %s, not %s", b.example(), v.excerpt())
 	}
+	if isGrouped(v) {
+		return nil, wrong(v.line, "this model has no independent groups such as %s; make the group a part of the key "+
+			"of each access", v.items[0].excerpt())
+	}
 	ops := make([]txn.Op, len(v.items))
 	for i := range v.items {
 		a := &v.items[i]
-		if a.kind != kindList || len(a.items) < 2 {
+		if a.kind != kindList || len(a.items) < 2 || len(a.items) > 3 {
 			return nil, wrong(a.line, "want %s in a transaction, not %s", b.example(), a.excerpt())
 		}
 		op := &ops[i]
