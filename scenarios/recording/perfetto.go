@@ -1,8 +1,10 @@
 package recording
 
 import (
+	"cmp"
 	"encoding/json"
 	"io"
+	"slices"
 
 	"schism/sim"
 )
@@ -28,8 +30,8 @@ const (
 	eventsProcess = 2
 )
 
-// shortest is the duration of an event in the trace, in microseconds. Viewers show nothing shorter.
-const shortest = 1
+// shortest is the duration of an event in the trace, unless the next one begins sooner. Viewers show nothing shorter.
+const shortest sim.Time = 1000
 
 // micros returns t in microseconds.
 func micros(t sim.Time) float64 { return float64(t) / 1000 }
@@ -47,10 +49,7 @@ func (r *Recording) WritePerfetto(w io.Writer) error {
 		all = append(all, name("thread_name", rolesProcess, node, r.host(node)),
 			name("thread_name", eventsProcess, node, r.host(node)))
 	}
-	for _, s := range r.spans() {
-		all = append(all, traceEvent{Phase: "X", Name: s.text, Process: rolesProcess, Thread: s.node,
-			At: micros(s.from), Duration: max(shortest, micros(s.to-s.from))})
-	}
+	all = append(all, completeEvents(rolesProcess, r.spans())...)
 	for _, v := range r.Found {
 		all = append(all, traceEvent{Phase: "i", Name: "VIOLATION " + v.ID + ": " + v.Detail, Process: rolesProcess,
 			Thread: v.Node, At: micros(v.At), Scope: "g"})
@@ -63,19 +62,65 @@ func (r *Recording) WritePerfetto(w io.Writer) error {
 
 // eventTrace returns each event, and each message as an arrow between two.
 func (r *Recording) eventTrace() []traceEvent {
-	var all []traceEvent
+	var spans []span
+	var arrows []traceEvent
 	e := &r.Events
 	for i, node := range e.Node {
 		event := uint64(i + 1)
-		all = append(all, traceEvent{Phase: "X", Name: r.told(event), Process: eventsProcess, Thread: node,
-			At: micros(e.At[i]), Duration: shortest})
+		spans = append(spans, span{node: node, from: e.At[i], to: e.At[i], text: r.told(event)})
 		if cause := e.Cause[i]; cause != 0 {
 			arrow := traceEvent{Name: "message", Category: "message", Process: eventsProcess, ID: event}
 			arrow.Phase, arrow.Thread, arrow.At = "s", e.Node[cause-1], micros(e.At[cause-1])
-			all = append(all, arrow)
+			arrows = append(arrows, arrow)
 			arrow.Phase, arrow.Thread, arrow.At, arrow.Binding = "f", node, micros(e.At[i]), "e"
-			all = append(all, arrow)
+			arrows = append(arrows, arrow)
 		}
 	}
+	return append(completeEvents(eventsProcess, spans), arrows...)
+}
+
+// completeEvents returns the spans as slices of a process, with one thread for each node.
+func completeEvents(process int, spans []span) (all []traceEvent) {
+	for _, s := range nested(spans) {
+		all = append(all, traceEvent{Phase: "X", Name: s.text, Process: process, Thread: s.node, At: micros(s.from),
+			Duration: micros(s.to - s.from)})
+	}
 	return all
+}
+
+// nested returns spans that have a visible length, and of which those of one node nest, as the format requires. A span
+// that outlasts the one in which it begins, such as a pause that outlasts a tenure, is split at the end of that one.
+// nested overwrites its argument.
+func nested(spans []span) []span {
+	outerFirst := func(a, b span) int {
+		return cmp.Or(cmp.Compare(a.node, b.node), cmp.Compare(a.from, b.from), cmp.Compare(b.to, a.to))
+	}
+	slices.SortStableFunc(spans, outerFirst)
+
+	var limit sim.Time // up to which the spans that begin at one time may be lengthened
+	for i := len(spans) - 1; i >= 0; i-- {
+		s := &spans[i]
+		switch {
+		case i+1 == len(spans) || spans[i+1].node != s.node:
+			limit = s.from + shortest
+		case spans[i+1].from > s.from:
+			limit = min(s.from+shortest, spans[i+1].from)
+		}
+		s.to = max(s.to, limit)
+	}
+
+	var open []span
+	for i := 0; i < len(spans); i++ {
+		s := spans[i]
+		open = slices.DeleteFunc(open, func(outer span) bool { return outer.node != s.node || outer.to <= s.from })
+		if len(open) > 0 && open[len(open)-1].to < s.to {
+			rest := s
+			rest.from = open[len(open)-1].to
+			spans[i].to = rest.from
+			at, _ := slices.BinarySearchFunc(spans[i+1:], rest, outerFirst)
+			spans = slices.Insert(spans, i+1+at, rest)
+		}
+		open = append(open, spans[i])
+	}
+	return spans
 }
