@@ -79,7 +79,11 @@ var (
 		"leaks together ldflags gcflags mod modfile pointtime childpkg")
 	refused = strings.Fields("bench benchmem benchtime fuzz fuzztime cpu cpuprofile memprofile blockprofile " +
 		"mutexprofile trace exec c o msan asan overlay toolexec C a n x work " +
-		"trimpath buildvcs pgo fullpath outputdir artifacts")
+		"pgo outputdir artifacts asmflags buildmode compiler gccgoflags installsuffix linkshared pkgdir " +
+		"blockprofilerate memprofilerate mutexprofilefraction fuzzminimizetime")
+	// controlRuns lists the flags of the package testing whose job the command does itself. With the prefix "test.",
+	// they also count after -args. In the binary, -test.run would select the same test for every run.
+	controlRuns = strings.Fields("run skip list count timeout parallel short failfast shuffle v")
 )
 
 // maxPointTime bounds -pointtime. A real scheduling point takes less than a microsecond.
@@ -167,6 +171,10 @@ func addGoFlags(f *flag.FlagSet, o *options) {
 	f.StringVar(&o.coverMode, "covermode", "count", "the `mode` of -coverprofile: set, count or atomic")
 	f.StringVar(&o.vet, "vet", "off", "run these `checks` of go vet first, such as all or atomic,printf")
 	f.String("shuffle", "", "this `value` is ignored; the flag exists for compatibility with go test")
+	for _, name := range []string{"buildvcs", "fullpath", "modcacherw", "trimpath"} {
+		f.BoolFunc(name, "this flag is ignored; it exists for compatibility with go test",
+			func(string) error { return nil })
+	}
 }
 
 // PrintFlags describes the flags on c.Stdout. It needs no other field.
@@ -181,15 +189,19 @@ func (c Command) parseFlags(args []string) (*options, error) {
 	o := &options{shard: harness.Whole, seeds: harness.Seeds{First: 1}} // no seeds
 	o.leakRule = likelyLeaks
 	f := c.newFlagSet(o)
+	followsArgs := false
 	for len(args) > 0 {
 		arg := args[0]
 		name, value, hasValue := strings.Cut(strings.TrimPrefix(strings.TrimLeft(arg, "-"), "test."), "=")
 		known := f.Lookup(name)
 		args = args[1:]
+		isControl := slices.Contains(controlRuns, name) &&
+			(strings.HasPrefix(arg, "-test.") || strings.HasPrefix(arg, "--test."))
 		switch {
+		case followsArgs && !isControl:
+			o.own = append(o.own, arg)
 		case arg == "-args" || arg == "--args" || arg == "--":
-			o.own = append(o.own, args...)
-			args = nil
+			followsArgs = true
 		case !strings.HasPrefix(arg, "-") && o.own == nil:
 			o.patterns = append(o.patterns, arg)
 		case !strings.HasPrefix(arg, "-"):
@@ -285,8 +297,9 @@ func (o *options) set(f *flag.Flag, value string) error {
 		o.addCaseFlag(f, value)
 	}
 	switch {
-	case name == "coverprofile": // counters can change inlining, and so the places of delays
-		o.repeated = append(o.repeated, "-cover")
+	case name == "coverprofile" || name == "covermode":
+		o.cover = o.cover || value != ""
+		o.repeated = append(o.repeated, "-cover") // counters can change inlining, and so the places of delays
 	case !slices.Contains(changeRuns, name):
 	case !isBool(f):
 		o.repeated = append(o.repeated, "-"+name, value)

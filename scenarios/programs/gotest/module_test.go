@@ -123,6 +123,7 @@ func TestAssertionsOfTheAntithesisSDKAndVet(t *testing.T) {
 	const module = "github.com/antithesishq/antithesis-sdk-go"
 	enterModule(t, map[string]string{
 		"go.mod": "module m\n\ngo 1.26.0\n\nrequire " + module + " v0.0.0\n\nreplace " + module + " => " + sdk + "\n",
+		"m.go":   "package m\n\nfunc One() int { return 1 }\n",
 		"m_test.go": `package m
 
 import ("testing"; "` + module + `/assert")
@@ -137,6 +138,8 @@ func TestAll(t *testing.T) {
 	mustEnd(t, events, map[action]string{fail: "All All/false", pass: "All/true"})
 	mustMatch(t, events, `"Test":"TestAll/false","Output":"    m_test.go:6: the assertion Always \\"it holds\\" has`)
 	mustMatch(t, run(t, checker.Invalid, "-seed 1 -vet printf"), `m_test.go:8:.*Logf format %d`, `\[build failed\]`)
+	mustMatch(t, run(t, checker.Valid, "-seed 1 -vet atomic,bools -covermode=atomic -args -test.run=All/true"),
+		`coverage:`)
 }
 
 const hostTests = `package m

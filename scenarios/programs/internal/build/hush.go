@@ -41,7 +41,6 @@ func (b *Binary) NewLogs(identity string) *NewLogs {
 // Build builds the program with the given files, a result of n.Hushed or n.Skipped.
 func (n *NewLogs) Build(ctx context.Context, files newlogs.Files, w io.Writer) (*Binary, error) {
 	s := n.plain.source
-	s.Vet = ""
 	s.hush = &hushedFiles{n, files}
 	return WithContext(ctx, s, w)
 }
