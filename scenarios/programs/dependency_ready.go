@@ -58,14 +58,16 @@ func redisModule() map[string]string {
 // Its replies to the usual commands of locks and job queues are corrected to those of Redis 7.0, and so are the effects
 // of each writing command on WATCH, on expiries and in a transaction. If a server uses a missing feature, the trial run
 // and the hunt name it. These known differences get no such notice: MAXLEN ~ trims a stream exactly, INFO has only a
-// few fields, SELECT has no upper limit, a SUBSCRIBE in a transaction takes effect just after it, and in Lua the
-// operator .. and cjson do not round numbers to 14 digits.
+// few fields, SELECT has no upper limit, and a SUBSCRIBE in a transaction takes effect just after it. In Lua, pairs and
+// cjson.encode take the fields of a table in another order, a negative zero loses its sign, and errors of the
+// language have other words.
 //
 // It logs each command as it arrives, also from a script, with the first 80 bytes of each argument: "RPUSH sent 7".
 // [Lease] can match these lines. A command that fails, or belongs to an aborted transaction, is logged too.
 //
-// Scripts lack cjson.null and the Lua libraries bit, struct and cmsgpack. The replies are tested against those of a
-// real Redis, which are recorded in answers.txt and writes.txt in testdata/redis.
+// Scripts have cjson, and the usual functions of string, table and math. They lack metatables, coroutines, RESP3, and
+// the libraries bit, struct and cmsgpack. The replies are tested against those of a real Redis to written and to drawn
+// requests, which are recorded in testdata/redis.
 func RedisDependency() Dependency {
 	return Dependency{Host: "redis", standsInFor: "Redis", module: redisModule(),
 		Program: Program{Package: ".", Log: Log{Show: `^(failover|the key|DEL|unsupported) `}}}

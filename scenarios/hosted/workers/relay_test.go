@@ -66,7 +66,7 @@ func TestFailoverSurvivesACrashDuringACopy(t *testing.T) {
 }
 
 // The stand-in has no go.mod in the tree, since package programs embeds its files. So its own tests run in a copy.
-// With RECORD_REDIS=1, it records the answers of redis-server, and the table of its writes, instead.
+// With RECORD_REDIS=1, it records the answers of redis-server instead.
 func TestRedisStandIn(t *testing.T) {
 	const source = "../../programs/testdata/redis"
 	dir := t.TempDir()

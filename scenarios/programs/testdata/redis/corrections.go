@@ -13,10 +13,34 @@ const version = "7.0.15"
 
 const notifications = "keyspace notifications"
 
+// tooNew lists the commands of miniredis that this version lacks.
+var tooNew = strings.Fields("DELEX HEXPIRE HPERSIST HPTTL HSETEX HTTL")
+
+// has reports whether the stand-in has a command.
+func (r *redis) has(command string) bool {
+	return r.server.IsRegisteredCommand(command) && !slices.Contains(tooNew, command) || command == "ROLE"
+}
+
 // execute passes a request to miniredis, and corrects the request or the reply where Redis differs. The number of
 // arguments has been checked.
 func (s *session) execute(request []string) value {
+	if name := request[0]; name == "GETEX" && len(request) == 4 || name == "LINDEX" || name == "LSET" {
+		if reply := s.checkKeyFirst(request); reply.isError() || reply.isNull {
+			return reply
+		}
+	}
+	request = withStrictIntegers(request)
+	if reply := s.limitExpiry(request); reply.isError() {
+		return reply
+	}
 	name, args := request[0], request[1:]
+	if slices.Contains(tooNew, name) {
+		return failure(fmt.Sprintf("ERR unknown command '%s'", name))
+	}
+	if s.needsExactExpiry(request) {
+		return s.refuse(name + " of a key that expires in 200 years or later")
+	}
+
 	switch name {
 	case "INFO":
 		return s.info(request)
@@ -26,8 +50,6 @@ func (s *session) execute(request []string) value {
 		}
 	case "TTL", "EXPIRETIME":
 		return roundToSeconds(s.call("P"+name, args[0]))
-	case "HVALS": // the order must be that of HKEYS
-		return valuesOf(s.call("HGETALL", args[0]))
 	case "SELECT":
 		return s.selectDatabase(args[0])
 	case "WAIT":
@@ -46,7 +68,7 @@ func (s *session) execute(request []string) value {
 	if strings.HasPrefix(name, "X") {
 		return s.executeOnStream(request)
 	}
-	reply := s.executeOnKeys(request)
+	reply := withLongScores(request, s.executeOnKeys(request))
 	if s.peer.Resp3 && (indexOf(args, "WITHSCORES") > 0 && strings.HasPrefix(name, "Z") ||
 		strings.HasPrefix(name, "ZPOP") && len(args) == 2) {
 		return inPairs(reply)
@@ -78,17 +100,6 @@ func roundToSeconds(reply value) value {
 	return reply
 }
 
-func valuesOf(hash value) value {
-	if hash.isError() {
-		return hash
-	}
-	values := array()
-	for pair := range slices.Chunk(hash.elements, 2) {
-		values.elements = append(values.elements, pair[1])
-	}
-	return values
-}
-
 // inPairs gives each member and its score an array of their own, as RESP3 does.
 func inPairs(reply value) value {
 	if len(reply.elements) == 0 || reply.elements[0].isAggregate() {
@@ -106,7 +117,7 @@ func inPairs(reply value) value {
 // A client that asks for more replicas was written for a deployment that has them, where WAIT returns at once. To wait
 // for the timeout, as a lone Redis does, would make such a client fail although it is correct.
 func (s *session) wait(request []string) value {
-	if reply := s.newSession(nil).call(request...); reply.isError() || s.transaction != nil || s.isScript {
+	if reply := s.newSession(nil).call(request...); reply.isError() || s.transaction != nil {
 		return reply
 	}
 	wanted := text(request[1]).number()
@@ -182,10 +193,7 @@ func (s *session) info(request []string) value {
 
 var (
 	// These match errors of miniredis.
-	unknown        = regexp.MustCompile(`^(?i:ERR unknown (sub)?command)|^(ERR )?'.*' not supported$`)
-	missingLibrary = regexp.MustCompile(`nonexistent global variable '(cmsgpack|bit|struct)'`)
-	failedCall     = regexp.MustCompile(`^ERR Error compiling script .*?:\d+: ([A-Z]+ .*?) +stack traceback: +\[G\]: ` +
-		`in function 'call'`)
+	unknown   = regexp.MustCompile(`^(?i:ERR unknown (sub)?command)|^(ERR )?'.*' not supported$`)
 	badExpiry = regexp.MustCompile(`^(ERR invalid expire time in) (\w+)$`)
 
 	withSubcommands = strings.Fields("CLIENT CONFIG FUNCTION MEMORY OBJECT PUBSUB SCRIPT XGROUP XINFO")
@@ -207,12 +215,6 @@ func (s *session) fixError(request []string, reply value) value {
 	}
 	if unknown.MatchString(reply.text) && !slices.Contains(optional, name) {
 		s.logUnsupported(name)
-	}
-	if m := missingLibrary.FindStringSubmatch(reply.text); m != nil {
-		s.logUnsupported("the Lua library " + m[1])
-	}
-	if m := failedCall.FindStringSubmatch(reply.text); m != nil {
-		return failure(m[1])
 	}
 	return failure(badExpiry.ReplaceAllString(reply.text, "$1 '$2' command"))
 }

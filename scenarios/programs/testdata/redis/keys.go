@@ -17,9 +17,28 @@ func (s *session) executeOnKeys(request []string) value {
 		if hasConflict(args[2:]) {
 			return syntaxError
 		}
+	case "INCR", "DECR", "INCRBY", "DECRBY":
+		if reply := s.checkSum(request); reply.isError() {
+			return reply
+		}
+	case "HINCRBY":
+		if reply := s.checkSum(request); reply.isError() {
+			return reply
+		}
+		return s.writeHash(request)
+	case "HSET", "HMSET", "HSETNX", "HINCRBYFLOAT":
+		return s.writeHash(request)
+	case "HGETALL", "HKEYS", "HVALS":
+		return s.readHash(request)
+	case "SMEMBERS", "SDIFF", "SINTER", "SUNION":
+		return byNumber(s.call(request...))
 	case "GETEX": // miniredis changes the expiry before it checks the type
 		if reply := s.call("STRLEN", args[0]); reply.isError() {
 			return reply
+		}
+	case "GETRANGE":
+		if first, last := text(args[1]).number(), text(args[2]).number(); last < first && first < 0 {
+			return s.call(name, args[0], "1", "0")
 		}
 	case "SETRANGE":
 		if offset, err := strconv.Atoi(args[1]); err == nil && offset >= 0 && args[2] == "" {

@@ -1,6 +1,6 @@
 // Command redis serves miniredis for programs.RedisDependency. It adds the expiry of keys, a log of the commands, and a
-// replica that lags, and has its own transactions and blocking. Where miniredis differs from the Redis in answers.txt
-// and writes.txt, it corrects the reply or logs the request as unsupported.
+// replica that lags, and has its own transactions, blocking and scripts. Where miniredis differs from the recorded
+// answers of Redis, it corrects the reply or logs the request as unsupported.
 package main
 
 import (
@@ -38,10 +38,10 @@ type redis struct {
 	now time.Time
 	// locks holds the keys that were set only if absent, as locks are. Their expiry in database 0 is logged.
 	locks map[string]bool
-	// scripts maps the digest of a client's script to its corrected form.
+	// scripts maps the digest of a client's script to its code.
 	scripts map[string]script
-	// running is the session of the script that is running, or nil.
-	running *session
+	// fieldOrders holds the fields of small hashes in the order of their creation. It may have deleted ones.
+	fieldOrders map[key][]string
 	// inspector is the session in which the stand-in reads keys for its own purposes.
 	inspector *session
 	// watches and waiters list the watched keys and the blocked requests of all clients, the oldest first.
@@ -83,12 +83,11 @@ func main() {
 
 func newRedis(log io.Writer) *redis {
 	r := &redis{Miniredis: miniredis.NewMiniRedis(), log: log, now: time.Now(), locks: map[string]bool{},
-		scripts: map[string]script{}, deletedTops: map[key]string{}}
+		scripts: map[string]script{}, fieldOrders: map[key][]string{}, deletedTops: map[key]string{}}
 	c, err := r.Dial() // starts miniredis without a listener
 	check(err)
 	check(c.Close())
 	r.server = r.Server()
-	r.server.SetPreHook(r.intercept)
 	r.inspector = r.newSession(nil)
 	return r
 }

@@ -70,11 +70,7 @@ func TestRecord(t *testing.T) {
 	address := startRealServer(t)
 	var text strings.Builder
 	for _, lines := range sections() {
-		c := clients{open: map[bool]*client{}, dial: func() net.Conn {
-			conn, err := net.Dial("tcp", address)
-			check(err)
-			return conn
-		}}
+		c := clientsAt(address)
 		c.play("FLUSHALL")
 		c.play("SCRIPT FLUSH")
 		for _, line := range lines {
@@ -112,6 +108,15 @@ func startRealServer(t *testing.T) string {
 type clients struct {
 	dial func() net.Conn
 	open map[bool]*client
+}
+
+// clientsAt returns the clients of a real server.
+func clientsAt(address string) clients {
+	return clients{open: map[bool]*client{}, dial: func() net.Conn {
+		conn, err := net.Dial("tcp", address)
+		check(err)
+		return conn
+	}}
 }
 
 // clientsOf returns the clients of a stand-in.

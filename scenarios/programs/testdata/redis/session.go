@@ -29,16 +29,12 @@ type session struct {
 	gone   chan struct{}
 }
 
-// ownPeer is the name of the peers of sessions. All other peers belong to scripts.
-const ownPeer = "session"
-
 // newSession returns a session with the given state of miniredis, which is nil for a new client.
 func (r *redis) newSession(state any) *session {
 	const bufferSize = 128 // each script has a session
 	s := &session{redis: r, gone: make(chan struct{})}
 	s.replies = bufio.NewReaderSize(&s.buffer, bufferSize)
 	s.peer = server.NewPeer(bufio.NewWriterSize(&s.buffer, bufferSize))
-	s.peer.ClientName = ownPeer
 	s.peer.Ctx = state
 	return s
 }
@@ -85,7 +81,6 @@ func (s *session) respond(conn net.Conn, requests <-chan []string) {
 	defer s.connections.Add(-1)
 	// Messages arrive at any time, so subscriptions belong to a second peer, which writes to the connection itself.
 	out := server.NewPeer(bufio.NewWriter(conn))
-	out.ClientName = ownPeer
 	isSubscribed := func() bool { return out.Ctx != nil && s.newSession(out.Ctx).call("ECHO", "").isError() }
 	for request := range requests {
 		s.turn.Lock()

@@ -41,7 +41,7 @@ func (s *session) transact(request []string) (reply value, isHandled bool) {
 		s.endTransaction()
 	case name == "EXEC":
 		return s.commit(), true
-	case !s.server.IsRegisteredCommand(name) && name != "ROLE":
+	case !s.has(name):
 		t.isDoomed = true
 		return s.run(request), true
 	default:

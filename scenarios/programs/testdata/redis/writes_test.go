@@ -3,7 +3,6 @@ package main
 import (
 	"bytes"
 	"fmt"
-	"net"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -213,12 +212,7 @@ func TestRecordWrites(t *testing.T) {
 	if *record == "" {
 		t.Skip("needs -record")
 	}
-	address := startRealServer(t)
-	c := clients{open: map[bool]*client{}, dial: func() net.Conn {
-		conn, err := net.Dial("tcp", address)
-		check(err)
-		return conn
-	}}
+	c := clientsAt(startRealServer(t))
 	defer c.close()
 	table := "# The effects of requests in redis-server " + version + ". writes_test.go generates this file.\n"
 	for _, request := range generated() {
