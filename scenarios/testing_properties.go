@@ -1,6 +1,7 @@
 package scenarios
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -23,8 +24,8 @@ func withoutProperty(name string) string {
 
 // caseFor reads the case in a file for a test of s. The error wraps errOtherScenario if the test must not run it.
 //
-// A regression case whose properties s has too runs with only these. If s lacks one of them, the case gets those of s
-// instead, and formerName is the name of its own scenario.
+// A case whose properties s has too runs with only these. If s lacks one of them, a regression case gets those of s
+// instead, and formerName is the name of its own scenario. A damaged file is an error whatever its properties are.
 func caseFor(file string, s *Scenario) (c *Case, formerName string, err error) {
 	name := ""
 	c, err = corpus.ReadCase(file, func(found string) (*Scenario, error) {
@@ -41,10 +42,13 @@ func caseFor(file string, s *Scenario) (c *Case, formerName string, err error) {
 		formerName = name
 		return s, nil
 	})
-	if name != "" && name != s.Name && (err != nil || !c.Regression()) {
+	switch {
+	case errors.Is(err, errOtherScenario), err == nil && formerName != "" && !c.Regression():
 		return nil, "", fmt.Errorf("the case is of %s: %w", name, errOtherScenario)
+	case err != nil:
+		return nil, "", err
 	}
-	return c, formerName, err
+	return c, formerName, nil
 }
 
 // withCommonProperties returns a copy of a case for which caseFor has returned formerName. It has only the properties

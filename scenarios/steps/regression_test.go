@@ -184,6 +184,54 @@ func TestFailingCaseHasItsOwnSubtestAndTheStepsStillRun(t *testing.T) {
 	}
 }
 
+// Package testing prints no report of a test with a parallel subtest if one of its cleanups skips or ends it.
+func TestFailingCaseIsReportedHoweverItsTestEnds(t *testing.T) {
+	for _, tt := range []struct {
+		name string
+		test func(*testing.T, *steps.Cluster)
+		want string
+	}{
+		{"it skips itself", func(t *testing.T, _ *steps.Cluster) { t.Skip("not today") }, "not today"},
+		{"a task fails", func(_ *testing.T, c *steps.Cluster) {
+			c.Go(func() {
+				c.Sleep(time.Second)
+				c.Want("k0", "never written")
+			})
+		}, "never written"},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			c := newChild(t, func() {
+				t.Run("own", func(t *testing.T) { tt.test(t, steps.Start(t, registerOf(true, new(int)))) })
+			})
+			_, regression := casesOfTheRegister(t)
+			c.keepCase(regression)
+			expect(t, c.fails(), `--- FAIL: \S+/kept.txtar `, "is back", tt.want)
+		})
+	}
+}
+
+func TestPropertyHidesNoOpenOrDamagedCase(t *testing.T) {
+	c := newChild(t, func() {
+		s := registerOf(os.Getenv("BUG") != "", new(int))
+		steps.Start(t, s.WithProperty("new", func(*scenarios.Report) error { return nil }))
+	})
+	open, regression := casesOfTheRegister(t)
+	c.keepCase(regression)
+	c.passes()
+
+	damaged := strings.Replace(regression, "crash all", "crsh all", 1)
+	renamed := strings.Replace(damaged, "scenario register/calm", "scenario register/calm+old", 1)
+	for _, tt := range []struct{ text, want string }{
+		{open, "fails as saved"},
+		{damaged, "is not checked: .*crsh"},
+		{renamed, "is not checked: .*crsh"},
+	} {
+		c.keepCase(tt.text)
+		expect(t, c.fails("BUG=1"), tt.want)
+	}
+	expect(t, c.fails("SCHISM_CASE="+scenarios.CasesDir+"/kept.txtar"), "crsh")
+}
+
 // The variable that a function of the user's reads may differ between two tests, and only a variant may show that.
 func TestSystemWithAFunctionOfTheUsersSharesNoResult(t *testing.T) {
 	c := newChild(t, func() {

@@ -125,7 +125,11 @@ func (e *session) start(t testing.TB, seed uint64) *run {
 				t.Fail()
 			}
 		}()
-		if !testconfig.HasFailed(t) && !t.Skipped() {
+		switch {
+		case testconfig.HasFailed(t) || t.Skipped():
+		case t.Failed(): // by a case, whose report must not be lost; see [testconfig.FailCase]
+			r.awaitTasksApart()
+		default:
 			r.awaitTasks()
 		}
 	})

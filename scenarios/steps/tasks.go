@@ -140,6 +140,16 @@ func (r *run) awaitTasks() {
 	r.await(condition{deadline: sim.Never, isMet: func() bool { return len(r.tasks) == 0 }})
 }
 
+// awaitTasksApart is awaitTasks on another goroutine, so that a failing task does not end the caller's.
+func (r *run) awaitTasksApart() {
+	done := make(chan struct{})
+	go func() {
+		defer func() { done <- struct{}{} }()
+		r.awaitTasks()
+	}()
+	<-done
+}
+
 // stopTasks ends the tasks of a closed run. Each leaves its goroutine as soon as it wakes.
 func (r *run) stopTasks() {
 	for _, k := range r.tasks {

@@ -10,6 +10,9 @@ var onlyCases sync.Map
 
 // FailCase fails the subtest of a case with a message, but only after the function of its parent has returned. So the
 // parent's own steps run as if the case had passed: rapid, for example, refuses a test that has already failed.
+//
+// The subtest is parallel for that purpose. If a cleanup of its parent then ends the goroutine, as Skip and Fatal do,
+// package testing still exits with 1, but prints the log of the parent only with -v.
 func FailCase(parent, subtest *testing.T, message string) {
 	subtest.Helper()
 	subtest.Parallel()
