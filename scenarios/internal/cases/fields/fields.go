@@ -72,11 +72,20 @@ func Gained(saved, now []string) (paths []string) {
 func Name(path string) string { return path[strings.LastIndex(path, ".")+1:] }
 
 // IsNamed reports whether the text of stored operations gives a value to the field with the given path, as in
-// "{Amount:0}". all is a result of [Of]. If it has another field of that name, the text may mean that one, and the
-// result is false.
+// "{Amount:0}", and as often as to any other field of its struct. all is a result of [Of]. If it has another field of
+// that name, the text may mean that one, and the result is false.
 func IsNamed(path string, all []string, text string) bool {
-	name := Name(path)
-	isNamesake := func(other string) bool { return other != path && strings.HasSuffix(other, "."+name) }
-	hasValue := strings.Contains(text, "{"+name+":") || strings.Contains(text, " "+name+":")
-	return hasValue && !slices.ContainsFunc(all, isNamesake)
+	values := func(field string) int {
+		name := Name(field)
+		isNamesake := func(other string) bool { return other != field && strings.HasSuffix(other, "."+name) }
+		if slices.ContainsFunc(all, isNamesake) {
+			return 0
+		}
+		return strings.Count(text, "{"+name+":") + strings.Count(text, " "+name+":")
+	}
+
+	own := values(path)
+	prefix := strings.TrimSuffix(path, Name(path))
+	isMoreFrequent := func(other string) bool { return other == prefix+Name(other) && values(other) > own }
+	return own > 0 && !slices.ContainsFunc(all, isMoreFrequent)
 }

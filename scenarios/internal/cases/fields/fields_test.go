@@ -55,6 +55,10 @@ func TestIsNamed(t *testing.T) {
 		{"a later field", "op op.A op.End", "{A:1 End:0}", true},
 		{"a longer name", "op op.End op.FarEnd", "{FarEnd:1}", false},
 		{"a value", "op op.A op.End", "{A:End}", false},
+		{"one of two operations", "op op.A op.End", "{A:1 End:0} {A:2}", false},
+		{"both operations", "op op.A op.End", "{A:1 End:0} {A:2 End:0}", true},
+		{"an inner struct", "op op.A op.A.B op.End", "{A:[{B:1} {B:2}] End:0}", true},
+		{"a sibling with a namesake", "Get Get.A op op.A op.End", "{A:1 End:0} Get{A:2}", true},
 		{"a namesake", "op op.A op.A.End op.End", "{A:{End:1}}", false},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
