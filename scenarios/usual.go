@@ -53,7 +53,8 @@ func Usual(name string, y System) []*Scenario {
 // y can have fewer than three servers, only safety is checked.
 //
 // Each fault hits one of the given files, or any if there are none. A name that ends with "*" means the last file that
-// begins so, such as "data/wal-*". DamagedFiles panics if y.Assumes lists nemesis.TakesDurable or TakesProcesses.
+// begins so, such as "data/wal-*". A hunt that finds none of them has no verdict. DamagedFiles panics if y.Assumes
+// lists nemesis.TakesDurable or TakesProcesses.
 //
 // Even a careful server can fail this scenario, because a damaged record at the end of a log looks like a write that a
 // crash has interrupted. The server discards that record, and may thereby forget a vote that it had synced.

@@ -97,7 +97,9 @@ func (c Control) RestoreDisk(id NodeID, asOf Time) {
 // LoseFile implements [Accidents].
 func (c Control) LoseFile(id NodeID, file string) {
 	if n := c.stopped(id); n != nil && !n.isUp() {
-		c.w.files(n).LoseFile(file)
+		files := c.w.files(n)
+		files.LoseFile(file)
+		c.noteMissing(files, file)
 		n.storage.settled(&n.disk)
 	}
 }
@@ -105,7 +107,9 @@ func (c Control) LoseFile(id NodeID, file string) {
 // CutFile implements [Accidents].
 func (c Control) CutFile(id NodeID, file string, bytes int) {
 	if n := c.stopped(id); n != nil && !n.isUp() {
-		c.w.files(n).CutFile(file, bytes)
+		files := c.w.files(n)
+		files.CutFile(file, bytes)
+		c.noteMissing(files, file)
 		n.storage.settled(&n.disk)
 	}
 }
@@ -174,24 +178,37 @@ func (c Control) damaged(n *process) Volume {
 	return files
 }
 
+// noteMissing records that the latest act has had no effect if it has not found the file that it names.
+func (c Control) noteMissing(files Volume, file string) {
+	if v, ok := files.(interface{ Found() bool }); ok && c.records && file != "" && !v.Found() {
+		c.w.acts[len(c.w.acts)-1].Missed = "had no file " + file
+	}
+}
+
 // Rot implements [Faults].
 func (c Control) Rot(id NodeID, count int) {
 	if n := c.node(id); n != nil {
-		c.damaged(n).Rot(count)
+		files := c.damaged(n)
+		files.Rot(count)
+		c.noteMissing(files, c.file)
 	}
 }
 
 // BreakSectors implements [Faults].
 func (c Control) BreakSectors(id NodeID, count int) {
 	if n := c.node(id); n != nil {
-		c.damaged(n).BreakSectors(count)
+		files := c.damaged(n)
+		files.BreakSectors(count)
+		c.noteMissing(files, c.file)
 	}
 }
 
 // Misdirect implements [Faults].
 func (c Control) Misdirect(id NodeID, count int) {
 	if n := c.node(id); n != nil {
-		c.damaged(n).Misdirect(count)
+		files := c.damaged(n)
+		files.Misdirect(count)
+		c.noteMissing(files, c.file)
 	}
 }
 

@@ -3,23 +3,27 @@ package sim
 import "strings"
 
 // loseFile removes the file that name means, for good. What was pending on the disk is durable afterwards.
-func (d *Disk) loseFile(name string) {
+func (d *Disk) loseFile(name string) (found bool) {
 	d.settleAll()
-	if i := d.last(name); i >= 0 {
+	i := d.last(name)
+	if i >= 0 {
 		d.used -= int64(len(d.files[i].data))
 		d.files[i] = diskFile{}
 	}
+	return i >= 0
 }
 
 // cutFile removes the last bytes of the file that name means, for good, up to all of them.
-func (d *Disk) cutFile(name string, bytes int) {
+func (d *Disk) cutFile(name string, bytes int) (found bool) {
 	d.settleAll()
-	if i := d.last(name); i >= 0 {
+	i := d.last(name)
+	if i >= 0 {
 		f := &d.files[i]
 		bytes = min(max(bytes, 0), len(f.data))
 		d.used -= int64(bytes)
 		f.content, f.own, f.sum = f.content.cut(len(f.data)-bytes), false, 0
 	}
+	return i >= 0
 }
 
 // last returns the slot of the file of that name. If name ends with "*", that is the last one, in order of names, that

@@ -45,10 +45,10 @@ func (h Hit) States() []string {
 }
 
 // watchesFaults reports whether the run records the effect of each fault. A fresh run of a script always does, since
-// its notices name the faults without an effect.
+// its notices name the faults without an effect. So does one that must find its files; see [HasIdleFaults].
 func (r *Runner) watchesFaults(o *Options) bool {
-	followsScript := r.Scenario.changes.Script != nil && !r.Host.Run.replays && !o.NoChecks
-	return o.Coverage || o.Story || followsScript
+	mustHit := r.Scenario.changes.Script != nil || FilesToDamage(r.Scenario) != nil
+	return o.Coverage || o.Story || mustHit && !r.Host.Run.replays && !o.NoChecks
 }
 
 // watchFaults makes every fault record its effect in r.missed when it is applied, and a [Hit] in r.hits.

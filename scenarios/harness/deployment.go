@@ -51,6 +51,8 @@ type Deployment struct {
 	IsBuiltIn bool
 	// IsReplicated is set by package replicated, whose checks of the logs find each lost write, even without a read.
 	IsReplicated bool
+	// DamagedFiles lists the files that scenarios.DamagedFiles was given. A hunt that finds none has no verdict.
+	DamagedFiles []string
 	// ClockCheck is the inflight.Errand with which the Trial of package replicated checks the machine's clock, or nil.
 	// Only the caller of a hunt knows how a second process reaches the system, so it makes the offer.
 	ClockCheck interface {

@@ -159,14 +159,30 @@ func (r *Report) idleFaults() (sentences []string) {
 	return sentences[:min(len(sentences), maxMissed)]
 }
 
-// HasIdleScript reports whether r is a seeded run of a script with faults, none of which has had an effect. Repairs and
-// calls are no faults. It is exported for schism's own packages only.
-func HasIdleScript(r *Report) bool {
-	if !r.Seeded || r.Scenario.changes.Script == nil {
+// FilesToDamage returns the files that the plan of s must hit, or nil. It is exported for schism's own packages only.
+func FilesToDamage(s *Scenario) []string {
+	if s.changes.Script != nil {
+		return nil
+	}
+	return s.System.Protocol.Deployment.DamagedFiles
+}
+
+// HasIdleFaults reports whether r is a seeded run of a script with faults, none of which has had an effect. Repairs and
+// calls are no faults. With [FilesToDamage], it reports the same of the damage in the plan. It is exported for schism's
+// own packages only.
+func HasIdleFaults(r *Report) bool {
+	if !r.Seeded {
+		return false
+	}
+	damages := FilesToDamage(r.Scenario) != nil
+	if r.Scenario.changes.Script == nil && !damages {
 		return false
 	}
 
 	isFault := func(e nemesis.Entry) bool {
+		if damages {
+			return e.Do.Takes()&nemesis.TakesDurable != 0
+		}
 		fault, _ := classify.Fault(e.Do)
 		_, provokes := fault.(nemesis.Provoke)
 		return provokes || e.Do.Takes() != 0

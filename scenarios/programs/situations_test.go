@@ -48,6 +48,14 @@ func TestProgramMayRefuseToStartOnDamagedFiles(t *testing.T) {
 	t.Error("no server has refused to start")
 }
 
+func TestDamageToAMissingFileOfAProgramHasNoEffect(t *testing.T) {
+	s := usual(t, raft(""), "calm").WithFaults("2s rot n1 file state bits 1; 2.1s rot n1 file stat bits 1")
+	story := s.Run(1, scenarios.Options{Story: true}).Story()
+	if !strings.Contains(story, "n1 had no file stat\n") || strings.Contains(story, "had no file state") {
+		t.Error(story)
+	}
+}
+
 func TestSettingsDependOnTheScenario(t *testing.T) {
 	first, second := usual(t, kv(""), "calm"), usual(t, kv(""), "calm")
 	second.Name += "-again"

@@ -63,6 +63,21 @@ func TestServerMayRefuseToStartOnDamagedFiles(t *testing.T) {
 	}
 }
 
+func TestDamageToNoFileHasNoVerdict(t *testing.T) {
+	for _, tt := range []struct {
+		file      string
+		isVacuous bool
+	}{{"*", false}, {"misspelled-*", true}} {
+		t.Run(tt.file, func(t *testing.T) {
+			table := scenarios.Table{scenarios.DamagedFiles("paxos", system(), tt.file)}
+			r := scenarios.HuntAll(t.Context(), table, scenarios.HuntOptions{Seeds: scenarios.Seeds{First: 1, Last: 2}})
+			if got := r.Tallies[0].Vacuous(); got != tt.isVacuous {
+				t.Errorf("vacuous: %v, with the verdict %v", got, r.Verdict())
+			}
+		})
+	}
+}
+
 // exits counts the servers that end by themselves.
 type exits struct{ count *int }
 

@@ -20,6 +20,9 @@ func TestScriptsHaveTheirStoriesForEverySeed(t *testing.T) {
 		{"call at 0s", raft, "0s call put x 1", `answer to "put x 1"`, noEffect},
 		{"drag at 0s", zab, "0s drag all 3s for 1ms", `leads`, `t=[0-2]\.\d+s +n\d leads`},
 		{"wipe of a running server at 0s", raft, "0s wipe n1", `n1 was running`, `was down`},
+		{"rot of a missing file", raft, "2s rot n1 file rfat-* bits 3", `n1 had no file rfat-\*`, `was down`},
+		{"loss of a missing file", raft, "2s crash n1; 3s lose n1 file rfat-*", `n1 had no file rfat-\*`, `was down`},
+		{"loss of a file", raft, "2s crash n1 forever; 3s lose n1 file raft-* bytes 9", `lose n1 file`, noEffect},
 
 		{"watch on ZAB", zab, "1s call create /x 1 by c2; 3s call get /x watch by c1; 5s call set /x 2 by c2",
 			`t=5\.\d+s +c1 is notified by n\d: NodeDataChanged /x`, `c2 is notified`},

@@ -102,7 +102,7 @@ type firingTally struct {
 	// Unfired lists the faults that were in the schedule of every run and fired in none: their trigger did not come, or
 	// came after the limit of a [nemesis.Before].
 	Unfired []unfiredFault `json:"unfired,omitempty"`
-	// Idle counts the runs of a script in which none of its faults had an effect.
+	// Idle counts the runs in which none of the faults had an effect; see [harness.HasIdleFaults].
 	Idle int `json:"idle,omitempty"`
 }
 
@@ -123,7 +123,7 @@ type unfiredFault struct {
 // in a system without leaders, and those that wait for a suspicion, which a correct system never raises.
 func firingOf(r *harness.Report) firingTally {
 	t := firingTally{Runs: 1}
-	if harness.HasIdleScript(r) {
+	if harness.HasIdleFaults(r) {
 		t.Idle = 1
 	}
 	for _, e := range r.Schedule {

@@ -6,6 +6,7 @@ import (
 	"path"
 	"reflect"
 	"slices"
+	"strings"
 
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/clients/promise"
@@ -17,6 +18,7 @@ import (
 //
 //   - None of its operations succeeded. A system that never answers passes every check of safety.
 //   - It has a script of faults, and none of them had an effect in any run.
+//   - It is a result of DamagedFiles, and no fault has found one of the given files.
 //   - A known finding ended each run of its system, so that no history was judged.
 //   - Its system has a built-in workload, and in some class of faults the hunt could not have seen a lost update: a
 //     known finding hides every loss, or known findings kept each of ten or more runs from being judged.
@@ -49,6 +51,10 @@ func NoVerdict(t *Tally, sum *HuntSummary) string {
 	case t.Operations.noneSucceeded():
 		return t.Operations.String()
 	case t.Unknown < t.Runs && sum.Faults.Idle == t.Runs: // a run without a verdict may have ended before its faults
+		if files := harness.FilesToDamage(t.Scenario); files != nil {
+			return fmt.Sprintf("no fault has found a file %s in %s; correct the arguments of DamagedFiles",
+				strings.Join(files, " or "), printable.Count(t.Runs, "run"))
+		}
 		return "none of the written faults had an effect in " + printable.Count(t.Runs, "run")
 	}
 	return ""

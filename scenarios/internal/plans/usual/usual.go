@@ -250,6 +250,7 @@ func DamagedFiles(name string, y harness.System, files ...string) *harness.Scena
 	o := situations.Damage(&y, files)
 	o.Clients = clientsOf(&y, o.Clients)
 	s := Hosting(harness.Scenario(o), y)
+	s.System.Protocol.Deployment.DamagedFiles = slices.Clone(files)
 	fit(s, name)
 	return s
 }

@@ -81,6 +81,8 @@ type Volume struct {
 	Undone []string
 	// undid is set if the latest loss of power has had an effect.
 	undid bool
+	// found is the result of Found.
+	found bool
 }
 
 type change struct {
