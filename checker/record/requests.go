@@ -43,8 +43,10 @@ type requestBuilder struct {
 	extended []extendedWrite
 	// readArguments holds the arguments of the reads in flight, by their processes. readArgument is the first one that
 	// differed from its result; see checkReadArgument.
-	readArgument  string
+	readArgument  *value
 	readArguments map[string]*value
+	// possibleKeys holds the first halves of the pairs that were taken for whole values.
+	possibleKeys map[string]bool
 	// env is the reply of the current whole operation.
 	env envelope
 }
@@ -52,7 +54,7 @@ type requestBuilder struct {
 func newRequestBuilder(b *builder, m model.Model) *requestBuilder {
 	return &requestBuilder{builder: b, model: m, values: names{}, keys: names{}, groups: names{},
 		reads: make(map[string]*model.Request), writtenMaps: make(map[string]bool), opened: make(map[string]int),
-		readArguments: make(map[string]*value)}
+		readArguments: make(map[string]*value), possibleKeys: make(map[string]bool)}
 }
 
 // add implements sink.
@@ -79,10 +81,11 @@ func (b *requestBuilder) add(e *entry) error {
 func (b *requestBuilder) complete() error {
 	b.addDeferred()
 	b.setShape(keyed, 0)
-	if err := cmp.Or(b.checkGroups(), b.checkKeys(), b.checkExtended(), b.checkUnnamed()); err != nil {
+	err := cmp.Or(b.checkGroups(), b.checkKeys(), b.checkExtended(), b.checkUnnamed(), b.checkPlaceholder())
+	if err != nil {
 		return err
 	}
-	err := b.spellings.resolve(func(visit func(string)) {
+	err = b.spellings.resolve(func(visit func(string)) {
 		for i := range b.h.Ops {
 			in := requestOf(&b.h.Ops[i])
 			visit(in.Value)

@@ -52,6 +52,9 @@ func (b *requestBuilder) invoke(e *event) error {
 	if err == nil && returnsValue(in.Do) {
 		err = b.noteReadArgument(e, v)
 	}
+	if err == nil && key == nil && in.Do != "cas" && v.isPair() {
+		b.possibleKeys[v.items[0].String()] = true
+	}
 	if err == nil {
 		in, err = b.admit(in, e.process, e.line)
 	}
@@ -90,13 +93,18 @@ func (b *requestBuilder) completion(in *model.Request, e *event, called int) (*m
 		if err := b.checkReadArgument(e, v, called); err != nil {
 			return nil, err
 		}
+		if b.is("multi-register") && in.Key == "" && (isTransaction(v) || v.is(kindMap)) {
+			return nil, wrong(called, "this read names no register, but returns %s; want its accesses in the call, "+
+				"as in [[:r KEY nil]]", v.excerpt())
+		}
 		return b.result(in, v)
 	case "txn":
 		return b.transactionResult(in, v, called)
 	case "acquire":
 		return b.token(in, v)
 	case "cas":
-		if v.isPair() && (b.name(&v.items[0]) != in.Old || b.name(&v.items[1]) != in.Value) {
+		isOther := v.isPair() && (b.name(&v.items[0]) != in.Old || b.name(&v.items[1]) != in.Value)
+		if isOther || v.is(kindList) && len(v.items) > 2 {
 			return nil, differs(e.line, "value", called)
 		}
 		if _, refused := openAnswer(in, v); refused {
@@ -163,12 +171,21 @@ func (b *requestBuilder) checkReadArgument(e *event, v *value, called int) error
 		return nil
 	}
 
-	b.readArgument = cmp.Or(b.readArgument, argument.String())
+	b.readArgument = cmp.Or(b.readArgument, argument)
 	isRepeated := v.isPair() && v.items[0].String() == argument.String()
-	if isRepeated || argument.kind >= kindList || argument.String() != b.readArgument {
+	if isRepeated || argument.kind >= kindList || argument.String() != b.readArgument.String() {
 		return unusedArgument(called, argument)
 	}
 	return nil
+}
+
+// checkPlaceholder returns an error if the argument that all reads share is a key after all, as "a" is beside a write of
+// ["a" 1].
+func (b *requestBuilder) checkPlaceholder() error {
+	if b.readArgument == nil || !b.possibleKeys[b.readArgument.String()] {
+		return nil
+	}
+	return unusedArgument(b.readArgument.line, b.readArgument)
 }
 
 func unusedArgument(line int, v *value) error {

@@ -117,7 +117,7 @@ func (b *transactionBuilder) observeGroup(e *entry) {
 		return
 	}
 	for _, f := range append(slices.Clip(e.others), unknownField{path: "key", value: e.key}) {
-		isName := !f.value.empty() && f.value.kind < kindList && b.fields.is(f, likeKey|likeScope)
+		isName := !f.value.empty() && (f.value.kind < kindList || f.value == e.key) && b.fields.is(f, likeKey|likeScope)
 		if isName && b.fields.varies(scope, f) {
 			b.questions.add(ask(e.line, itemFor(ignore, f.path), "the field %s may select the objects of the "+
 				"transaction; make it a part of the key of each access, or ignore it if it does not", quote(f.path)))
