@@ -59,8 +59,8 @@ func redisModule() map[string]string {
 // of each writing command on WATCH, on expiries and in a transaction. If a server uses a missing feature, the trial run
 // and the hunt name it. These known differences get no such notice: MAXLEN ~ trims a stream exactly, INFO has only a
 // few fields, SELECT has no upper limit, and a SUBSCRIBE in a transaction takes effect just after it. In Lua, pairs and
-// cjson.encode take the fields of a table in another order, a negative zero loses its sign, and errors of the
-// language have other words.
+// cjson.encode take the fields of a table in another order, table.sort keeps equal elements in theirs, a zero or a NaN
+// may lose its sign, a library's table can be changed, and errors of the language have other words.
 //
 // It logs each command as it arrives, also from a script, with the first 80 bytes of each argument: "RPUSH sent 7".
 // [Lease] can match these lines. A command that fails, or belongs to an aborted transaction, is logged too.

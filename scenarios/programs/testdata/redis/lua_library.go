@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode/utf8"
 
 	lua "github.com/yuin/gopher-lua"
 )
@@ -16,10 +17,10 @@ import (
 
 // borrowed lists the functions that are taken from gopher-lua, by their tables, each with the signature for [convert].
 var borrowed = []struct{ table, functions, refused string }{
-	{"_G", "assert: error: ipairs: next: pairs: rawequal: rawget: rawset: select:n type: unpack:-nn", ""},
-	{"string", "byte:snn char:n* find:ssn gmatch:ss gsub:sssn len:s match:ssn rep:sn reverse:s", "dump gfind"},
-	{"table", "getn: insert: maxn: sort:", "foreach foreachi setn"},
-	{"math", "abs:n ceil:n exp:n floor:n fmod:nn log:n log10:n max:n* min:n* modf:n pow:nn random:nn sqrt:n",
+	{"_G", "assert: error: ipairs: next: pairs: rawequal: rawget: rawset: select:n type:", ""},
+	{"string", "char:n* len:s rep:sn reverse:s", "dump gfind"},
+	{"table", "", "foreach foreachi setn"},
+	{"math", "abs:n ceil:n exp:n floor:n fmod:nn log:n max:n* min:n* modf:n pow:nn random:nn sqrt:n",
 		"acos asin atan atan2 cos cosh deg frexp ldexp mod rad randomseed sin sinh tan tanh"},
 }
 
@@ -52,13 +53,18 @@ func (in *interpreter) openLibraries() {
 
 	in.defineBasics(globals)
 	in.defineStrings(globals.RawGetString("string").(*lua.LTable))
-	in.defineTables(globals.RawGetString("table").(*lua.LTable))
+	in.definePatterns(globals.RawGetString("string").(*lua.LTable))
+	in.defineLists(globals, globals.RawGetString("table").(*lua.LTable))
+	in.define(globals.RawGetString("math").(*lua.LTable), "log10", "n", func() lua.LValue {
+		x := float64(in.CheckNumber(1))
+		if whole := math.Round(math.Log10(x)); math.Pow10(int(whole)) == x { // Go gives less than 15 for 1e15
+			return lua.LNumber(whole)
+		}
+		return lua.LNumber(math.Log10(x))
+	})
 	in.SetField(in.GetGlobal("math"), "huge", lua.LNumber(math.Inf(1)))
 	in.SetField(in.GetGlobal("math"), "pi", lua.LNumber(math.Pi))
 }
-
-// maxResults is the most values that a function of the library returns in Redis.
-const maxResults = 7997
 
 // borrow returns a function of gopher-lua that first converts its arguments.
 func (in *interpreter) borrow(original *lua.LFunction, name, signature string) *lua.LFunction {
@@ -68,27 +74,37 @@ func (in *interpreter) borrow(original *lua.LFunction, name, signature string) *
 		if name == "error" && in.Get(1).Type() == lua.LTNumber {
 			in.convert("s")
 		}
-		hasPattern := strings.HasPrefix(signature, "ss") && in.Get(4) != lua.LTrue
-		if hasPattern && strings.Contains(in.CheckString(2), "%f") {
-			in.refuse("%f in a pattern of Lua")
-		}
-
-		results := original.GFunction(in.LState)
-		if results > maxResults {
-			in.RaiseError("too many results to %s", name)
-		}
-		return results
+		return original.GFunction(in.LState)
 	}
 	return &corrected
 }
 
 // define adds a function with one result to a table. It gets its arguments converted by the signature.
 func (in *interpreter) define(table *lua.LTable, name, signature string, f func() lua.LValue) {
-	table.RawSetString(name, in.NewFunction(func(*lua.LState) int {
+	in.defineMany(table, name, signature, func() []lua.LValue { return []lua.LValue{f()} })
+}
+
+// defineMany is like define, for a function with any number of results.
+func (in *interpreter) defineMany(table *lua.LTable, name, signature string, f func() []lua.LValue) {
+	table.RawSetString(name, in.function(signature, f))
+}
+
+func (in *interpreter) function(signature string, f func() []lua.LValue) *lua.LFunction {
+	return in.NewFunction(func(*lua.LState) int {
 		in.convert(signature)
-		in.Push(f())
-		return 1
-	}))
+		results := f()
+		for _, v := range results {
+			in.Push(v)
+		}
+		return len(results)
+	})
+}
+
+// callFunction returns the first result of a function of the script.
+func (in *interpreter) callFunction(f *lua.LFunction, args ...lua.LValue) lua.LValue {
+	check(in.CallByParam(lua.P{Fn: f, NRet: 1}, args...)) // it raises the errors of f
+	defer in.Pop(1)
+	return in.Get(-1)
 }
 
 // convert converts the arguments of the running function between strings and numbers, as Lua does. The signature has
@@ -126,18 +142,28 @@ func (in *interpreter) refuseNames(table *lua.LTable, prefix, names string) {
 	})
 }
 
-// closeGlobals forbids new global variables, and the reading of missing ones.
+// closeGlobals forbids the reading of missing global variables, and each assignment to one. The script gets an empty
+// table in their place, since __newindex does not see an assignment to an existing name, such as "type = ARGV[1]".
 func (in *interpreter) closeGlobals() {
 	in.refuseNames(in.G.Global, "", refusedGlobals)
-	in.define(in.G.Global.Metatable.(*lua.LTable), "__newindex", "", func() lua.LValue {
+	meta := in.NewTable()
+	meta.RawSetString("__index", in.G.Global)
+	in.define(meta, "__newindex", "", func() lua.LValue {
 		in.RaiseError("Attempt to modify a readonly table")
 		return nil
 	})
+	in.Env = in.NewTable()
+	in.Env.Metatable = meta
 }
 
 func (in *interpreter) defineBasics(globals *lua.LTable) {
 	in.define(globals, numberFunction, "", func() lua.LValue { return in.numberIn(in.Get(1)) })
 	in.define(globals, concatFunction, "ss", func() lua.LValue { return in.textIn(in.Get(1)) + in.textIn(in.Get(2)) })
+	in.define(globals, moduloFunction, "", func() lua.LValue {
+		a := in.numberIn(in.Get(1))
+		b := in.numberIn(in.Get(2))
+		return a - lua.LNumber(math.Floor(float64(a/b))*float64(b))
+	})
 	in.define(globals, "tostring", "s", func() lua.LValue { return lua.LString(in.CheckAny(1).String()) })
 	in.define(globals, "tonumber", "-n", func() lua.LValue {
 		v := in.CheckAny(1)
@@ -180,7 +206,6 @@ var arithmetic = []struct {
 	{"__sub", func(a, b float64) float64 { return a - b }},
 	{"__mul", func(a, b float64) float64 { return a * b }},
 	{"__div", func(a, b float64) float64 { return a / b }},
-	{"__mod", func(a, b float64) float64 { return a - float64(math.Floor(a/b)*b) }},
 	{"__pow", math.Pow},
 }
 
@@ -198,21 +223,31 @@ func (in *interpreter) defineStrings(table *lua.LTable) {
 	in.define(table, "format", "s", in.format)
 	in.define(table, "lower", "s", func() lua.LValue { return withCase(in.CheckString(1), 'A', 'a') })
 	in.define(table, "upper", "s", func() lua.LValue { return withCase(in.CheckString(1), 'a', 'A') })
-	in.define(table, "sub", "snn", func() lua.LValue {
-		s := in.CheckString(1)
-		fromStart := func(position int) int {
-			if position < 0 {
-				return position + len(s) + 1
-			}
-			return position
+	in.define(table, "sub", "snn", func() lua.LValue { return part(in.CheckString(1), in.CheckInt(2), in.OptInt(3, -1)) })
+	in.defineMany(table, "byte", "snn", func() (codes []lua.LValue) {
+		first := in.OptInt(2, 1)
+		for _, c := range []byte(part(in.CheckString(1), first, in.OptInt(3, first))) {
+			codes = append(codes, lua.LNumber(c))
 		}
-		first := max(fromStart(in.CheckInt(2)), 1)
-		last := min(fromStart(in.OptInt(3, -1)), len(s))
-		if first > last {
-			return lua.LString("")
-		}
-		return lua.LString(s[first-1 : last])
+		return codes
 	})
+}
+
+// part returns the bytes of s from one position to another, which count from 1, or from -1 at the end.
+func part(s string, first, last int) lua.LString {
+	first = max(fromStart(s, first), 1)
+	last = min(fromStart(s, last), len(s))
+	if first > last {
+		return ""
+	}
+	return lua.LString(s[first-1 : last])
+}
+
+func fromStart(s string, position int) int {
+	if position < 0 {
+		return position + len(s) + 1
+	}
+	return position
 }
 
 // withCase maps the alphabet of ASCII that begins with one letter to that which begins with another.
@@ -242,48 +277,23 @@ func (in *interpreter) format() lua.LValue {
 		case 'd', 'i':
 			return fmt.Sprintf(flags+"d", truncate(in.numberIn(arg)))
 		case 'x', 'X':
-			return fmt.Sprintf(d, uint64(truncate(in.numberIn(arg))))
+			if !strings.ContainsAny(flags, "+ #") { // these flags mean something else in Go
+				return fmt.Sprintf(d, uint64(truncate(in.numberIn(arg))))
+			}
 		case 'e', 'f', 'g':
 			if !strings.Contains(flags, ".") { // Go's default for g is the shortest form
 				d = flags + ".6" + string(verb)
 			}
 			return formatNumber(d, in.numberIn(arg))
 		case 's':
-			return fmt.Sprintf(d, string(in.textIn(arg)))
+			s := string(in.textIn(arg)) // Go pads it by characters, and also with zeros
+			if d == "%s" || utf8.RuneCountInString(s) == len(s) && !strings.HasPrefix(d, "%0") {
+				return fmt.Sprintf(d, s)
+			}
 		}
 		in.refuse("string.format with " + d)
 		return ""
 	}))
-}
-
-func (in *interpreter) defineTables(table *lua.LTable) {
-	in.define(table, "concat", "-snn", func() lua.LValue {
-		list := in.CheckTable(1)
-		var parts []string
-		for i := in.OptInt(3, 1); i <= in.OptInt(4, list.Len()); i++ {
-			parts = append(parts, string(in.textIn(list.RawGetInt(i))))
-		}
-		return lua.LString(strings.Join(parts, in.OptString(2, "")))
-	})
-	in.define(table, "remove", "-n", func() lua.LValue {
-		list := in.CheckTable(1)
-		if position := in.OptInt(2, list.Len()); position >= 1 && position <= list.Len() {
-			return list.Remove(position)
-		}
-		return lua.LNil
-	})
-
-	insert := table.RawGetString("insert").(*lua.LFunction)
-	unconverted := insert.GFunction
-	insert.GFunction = func(*lua.LState) int {
-		if in.GetTop() > 3 {
-			in.RaiseError("wrong number of arguments to 'insert'")
-		}
-		if in.GetTop() == 3 { // only then is the second argument a position
-			in.convert("-n")
-		}
-		return unconverted(in.LState)
-	}
 }
 
 // numberIn returns v as a number, or raises an error.

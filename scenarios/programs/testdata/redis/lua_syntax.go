@@ -18,6 +18,8 @@ const chunkName = "user_script"
 // These global functions appear only in corrected trees. No script can spell their names.
 const (
 	concatFunction = "(concat)"
+	lengthFunction = "(length)"
+	moduloFunction = "(modulo)"
 	numberFunction = "(number)"
 )
 
@@ -63,12 +65,36 @@ func corrected(node ast.PositionHolder) ast.PositionHolder {
 		}
 	case *ast.StringConcatOpExpr: // numbers have 14 digits
 		return callAt(n, concatFunction, n.Lhs, n.Rhs)
+	case *ast.UnaryLenOpExpr:
+		return callAt(n, lengthFunction, n.Expr)
+	case *ast.ArithmeticOpExpr:
+		if n.Operator == "%" { // 1 % 0.1 is 0
+			return callAt(n, moduloFunction, n.Lhs, n.Rhs)
+		}
+	case *ast.TableExpr:
+		for _, field := range n.Fields {
+			if field.Key != nil { // {1, x = f()} has only one element
+				keepFirstValue(field.Value)
+			}
+		}
+	case *ast.LabelStmt: // Lua 5.1 has no goto, and without its label, the compiler refuses one
+		return placed(&ast.DoBlockStmt{}, n)
 	case *ast.NumberExpr: // 010 is ten
 		if number, isNumber := parseNumber(n.Value); isNumber {
 			n.Value = strconv.FormatFloat(float64(number), 'e', -1, 64)
 		}
 	}
 	return node
+}
+
+// keepFirstValue cuts an expression that may have several values down to one, as parentheses do.
+func keepFirstValue(e ast.Expr) {
+	switch e := e.(type) {
+	case *ast.FuncCallExpr:
+		e.AdjustRet = true
+	case *ast.Comma3Expr:
+		e.AdjustRet = true
+	}
 }
 
 // throughLocals returns an assignment that first evaluates all its expressions into new variables. gopher-lua writes

@@ -24,6 +24,9 @@ type script struct {
 // shebang matches the first line of a script that declares its flags.
 var shebang = regexp.MustCompile(`^#!lua\b.*`)
 
+var knownFlags = regexp.MustCompile(
+	`^#!lua(\s+flags=((no-writes|allow-oom|allow-stale|no-cluster|allow-cross-slot-keys),?)*)?\s*$`)
+
 func digest(source string) string { return fmt.Sprintf("%x", sha1.Sum([]byte(source))) }
 
 // load keeps a script under its digest. It returns that digest, or a syntax error.
@@ -34,6 +37,9 @@ func (s *session) load(source string) value {
 	}
 
 	flags := shebang.FindString(source)
+	if flags != "" && !knownFlags.MatchString(flags) {
+		return s.refuse("a script that begins with " + flags)
+	}
 	code, err := compile(source[len(flags):])
 	if err != nil {
 		return failure("ERR Error compiling script (new function): " + oneLine(err.Error()))
@@ -123,6 +129,9 @@ func (s *session) newInterpreter(isReadOnly bool) *interpreter {
 	return in
 }
 
+// limitOfInterpreter matches the errors that gopher-lua causes, and not the script.
+var limitOfInterpreter = regexp.MustCompile(`^runtime error: |(stack|registry) overflow$`)
+
 // run runs the script with the given digest, and returns its reply.
 func (in *interpreter) run(id string, code *lua.FunctionProto) value {
 	in.closeGlobals()
@@ -141,7 +150,7 @@ func (in *interpreter) run(id string, code *lua.FunctionProto) value {
 	message, isReply := errorIn(err.Object)
 	switch {
 	case isReply:
-	case err.Type == lua.ApiErrorPanic || !lua.LVCanConvToString(err.Object) || strings.HasSuffix(message, "overflow"):
+	case err.Type == lua.ApiErrorPanic || !lua.LVCanConvToString(err.Object) || limitOfInterpreter.MatchString(message):
 		return in.session.refuse("a script that ends with " + err.Object.Type().String() + " " + oneLine(message))
 	default:
 		message = "ERR " + message
