@@ -179,7 +179,7 @@ func (b *requestBuilder) checkReadArgument(e *event, v *value, called int) error
 	return nil
 }
 
-// checkPlaceholder returns an error if the argument that all reads share is a key after all, as "a" is beside a write of
+// checkPlaceholder returns an error if the argument that all reads share is a key, as "a" is beside a write of
 // ["a" 1].
 func (b *requestBuilder) checkPlaceholder() error {
 	if b.readArgument == nil || !b.possibleKeys[b.readArgument.String()] {
