@@ -58,9 +58,9 @@ func redisModule() map[string]string {
 // Its replies to the usual commands of locks and job queues are corrected to those of Redis 7.0, and so are the effects
 // of each writing command on WATCH, on expiries and in a transaction. If a server uses a missing feature, the trial run
 // and the hunt name it. These known differences get no such notice: MAXLEN ~ trims a stream exactly, INFO has only a
-// few fields, SELECT has no upper limit, and a SUBSCRIBE in a transaction takes effect just after it. In Lua, pairs and
-// cjson.encode take the fields of a table in another order, table.sort keeps equal elements in theirs, a zero or a NaN
-// may lose its sign, a library's table can be changed, and errors of the language have other words.
+// few fields, SELECT has no upper limit, and a SUBSCRIBE in a transaction takes effect just after it. In Lua, pairs
+// takes the fields of a table in another order, table.sort keeps equal elements in theirs, a zero or a NaN may lose its
+// sign, a library's table can be changed, and errors of the language have other words.
 //
 // It logs each command as it arrives, also from a script, with the first 80 bytes of each argument: "RPUSH sent 7".
 // [Lease] can match these lines. A command that fails, or belongs to an aborted transaction, is logged too.

@@ -63,6 +63,9 @@ func (in *interpreter) encodeTable(table *lua.LTable, depth int) string {
 
 	var parts []string
 	if !isArray || len(keys) == 0 {
+		if len(keys) > 1 { // only a script that compares the text is affected, as with LREM, so it continues
+			in.session.logUnsupported("Redis's order of fields in cjson.encode, and writes them as they were created")
+		}
 		for _, key := range keys {
 			parts = append(parts, quote(string(in.textIn(key)))+":"+in.encode(table.RawGet(key), depth))
 		}
