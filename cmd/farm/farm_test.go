@@ -55,6 +55,9 @@ func TestRunThatKillsItsProcessIsAFinding(t *testing.T) {
 	s := newSite(t, "fatal")
 	serve, address := s.serve("all --seeds 1-16 --json")
 	s.start("work --slots 1 --url", address).exits(0)
+	if left := must(filepath.Glob(s.path("schism-farm-*"))); left != nil {
+		t.Errorf("the dead processes have left %q", left)
+	}
 	got := parse[farmResult](serve.exits(1))
 	if h, want := got.Hunt, buggySeeds(t, 2, 16); h.Runs != 16 || !slices.Equal(seedsOf(h.Findings), want) ||
 		len(h.Best) != 1 || h.Best[0].Best.ID != child.CrashID || len(got.Cases) != 1 {

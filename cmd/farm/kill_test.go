@@ -3,9 +3,7 @@
 package farm
 
 import (
-	"fmt"
 	"math/rand/v2"
-	"strings"
 	"testing"
 	"time"
 
@@ -66,17 +64,8 @@ func TestHuntSurvivesKillsOfTheEmbeddedServer(t *testing.T) {
 func TestHuntSurvivesKillsInACluster(t *testing.T) {
 	t.Parallel()
 	s := newSite(t, "planted")
-	routes, clients := []string{freeAddress(), freeAddress(), freeAddress()}, make([]string, 3)
-	var servers []*process
-	for _, i := range rand.Perm(3) {
-		name := fmt.Sprint("n", i)
-		clients[i] = freeAddress()
-		s.write(name+".conf", fmt.Sprintf(`server_name: %s, listen: %q, jetstream {store_dir: %[1]s}
-			cluster {name: test, listen: %[3]q, routes: ["nats://%s"]}`,
-			name, clients[i], routes[i], strings.Join(routes, `", "nats://`)))
-		servers = append(servers, s.start("nats-server", name+".conf"))
-	}
-	url, killed := strings.Join(clients, ","), 0
+	servers, url := s.cluster(3)
+	killed := 0
 	s.killDuringHunt(url, "--url "+url, len(servers), func(serve *process) *process {
 		servers[killed].kill()
 		if killed > 0 {

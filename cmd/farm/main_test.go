@@ -98,7 +98,8 @@ func (s site) start(args ...string) *process {
 	p := &process{site: s, args: strings.Join(args, " "), done: make(chan struct{})}
 	p.cmd = exec.Command(must(os.Executable()), strings.Fields(p.args)...)
 	p.cmd.Dir, p.cmd.Stdout, p.cmd.Stderr = s.dir, &p.stdout, &p.stderr
-	p.cmd.Env = append(os.Environ(), tableVariable+"="+s.table, "FARM_TEST_SOURCE="+must(os.Getwd()))
+	p.cmd.Env = append(os.Environ(), tableVariable+"="+s.table, "FARM_TEST_SOURCE="+must(os.Getwd()),
+		"TMPDIR="+s.dir)
 	must(p.cmd.StdinPipe())
 	if err := p.cmd.Start(); err != nil {
 		s.Fatal(err)

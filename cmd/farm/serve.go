@@ -48,7 +48,7 @@ func (f farm) newServe() *cobra.Command {
 	flags.DurationVar(&o.hunt.Time, "time", 0, "after this time, finish the queued tasks and stop")
 	flags.DurationVar(&o.hunt.TaskTime, "task-time", 5*time.Second, "the length of a task")
 	flags.DurationVar(&o.hunt.AckWait, "ack-wait", 30*time.Second, "reassign the tasks of a worker after this silence")
-	flags.IntVar(&o.hunt.Replicas, "replicas", 0, "the number of copies of the data; 0 is 3 in a cluster, and else 1")
+	flags.IntVar(&o.hunt.Replicas, "replicas", 0, "the copies of the data; 0 is one on each server, up to 3")
 	c.MarkFlagsMutuallyExclusive("url", "listen")
 	c.MarkFlagsMutuallyExclusive("url", "store")
 	return c
@@ -94,6 +94,11 @@ func (f farm) serve(c *cobra.Command, patterns []string, o *serveOptions) error 
 		}
 	}
 	l, err := coordinator.Run(c.Context(), conn, fresh, o.hunt)
+	if other, ok := errors.AsType[*coordinator.OtherHunt](err); ok && other.Stored.IsEarlierResultOf(fresh) {
+		// The call still fails, since that result says nothing about this build.
+		_, printErr := f.print(c, conn, other.Stored, o.output)
+		return errors.Join(err, printErr)
+	}
 	if err != nil {
 		if c.Context().Err() != nil {
 			o.Log.Print("interrupted; the same command resumes the hunt")

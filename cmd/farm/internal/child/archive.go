@@ -25,11 +25,10 @@ const FailureFile = "failure.json"
 
 // document returns the archive for a shrink task. If the run yields no case, the report gives the reason.
 func document(host extension.Host, s *scenarios.Scenario, r request) ([]byte, error) {
-	dir, err := os.MkdirTemp("", "schism-farm-")
+	dir, err := os.MkdirTemp(r.Temp, "")
 	if err != nil {
 		return nil, err
 	}
-	defer os.RemoveAll(dir)
 
 	failure := &scenarios.ResultFailure{Status: scenarios.ResultFailed, Runs: 1, HasSeed: true}
 	failure.ID = r.Task.Shrink

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"log"
+	"os"
 	"slices"
 	"time"
 
@@ -83,9 +84,15 @@ func (e *Executor) huntSeed(ctx context.Context, t ledger.Task) (*ledger.Result,
 // Shrink returns a zip archive with the shrunk case of a failing run, and its reports. If shrinking kills the child,
 // the case is not shrunk. If the run itself does, the archive has the last output of the child.
 func (e *Executor) Shrink(ctx context.Context, t ledger.Task) ([]byte, error) {
-	answer, err := e.call(ctx, request{Task: t, ShrinkTime: e.Timeout / 2})
+	temp, err := os.MkdirTemp("", "schism-farm-") // a child that is killed cannot remove its own files
+	if err != nil {
+		return nil, err
+	}
+	defer os.RemoveAll(temp)
+
+	answer, err := e.call(ctx, request{Task: t, ShrinkTime: e.Timeout / 2, Temp: temp})
 	if isDeath(err) {
-		answer, err = e.call(ctx, request{Task: t})
+		answer, err = e.call(ctx, request{Task: t, Temp: temp})
 	}
 	if d, died := errors.AsType[*death](err); died {
 		return archive(fmt.Sprintf("%s seed %v: %v\n\n%s", t.Scenario, t.Seeds, d, d.output), nil)

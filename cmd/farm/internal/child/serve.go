@@ -18,6 +18,8 @@ type request struct {
 	Task ledger.Task
 	// ShrinkTime bounds the search of a shrink task. If it is 0, the case is saved as it is.
 	ShrinkTime time.Duration
+	// Temp is the folder for the files of a shrink task. The parent removes it.
+	Temp string
 }
 
 // reply is a line of JSON on its standard output. The first one is sent at the start, and has only Build.

@@ -72,6 +72,12 @@ func Run(ctx context.Context, conn *queue.Conn, fresh *ledger.Ledger, o Options)
 	return l, conn.Save(ctx, l)
 }
 
+// OtherHunt is the error of [Run] if the stored hunt differs from the requested one.
+type OtherHunt struct {
+	error
+	Stored *ledger.Ledger
+}
+
 // takeOver returns the stored ledger or fresh. It saves the ledger, which stops any earlier coordinator.
 func takeOver(ctx context.Context, conn *queue.Conn, fresh *ledger.Ledger) (*ledger.Ledger, error) {
 	for {
@@ -83,7 +89,8 @@ func takeOver(ctx context.Context, conn *queue.Conn, fresh *ledger.Ledger) (*led
 			l = fresh
 		}
 		if d := l.Difference(fresh); d != "" {
-			return nil, fmt.Errorf("the stored hunt %q has %s; begin a new one with --name", conn.Name, d)
+			err := fmt.Errorf("the stored hunt %q has %s; begin a new one with --name", conn.Name, d)
+			return nil, &OtherHunt{err, l}
 		}
 		l.Updated = time.Now()
 		if err := conn.Save(ctx, l); !errors.Is(err, queue.ErrReplaced) {

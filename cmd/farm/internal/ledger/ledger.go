@@ -80,6 +80,14 @@ func (l *Ledger) Difference(other *Ledger) string {
 	return ""
 }
 
+// IsEarlierResultOf reports whether l is complete, and is the same hunt as other apart from its build.
+func (l *Ledger) IsEarlierResultOf(other *Ledger) bool {
+	rebuilt := *l
+	rebuilt.Build = other.Build
+	_, left := l.Progress()
+	return left == 0 && len(l.Open) == 0 && rebuilt.Difference(other) == ""
+}
+
 // Count adds a result if its task is open, and reports whether it was. It opens a shrink task for each violation,
 // subkind or place that is new in the scenario.
 func (l *Ledger) Count(r *Result) bool {

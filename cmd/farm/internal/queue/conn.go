@@ -83,37 +83,6 @@ func (c *Conn) bucket() string               { return "schism_" + c.Name }
 func (c *Conn) queueStream() string          { return c.bucket() + "_queue" }
 func (c *Conn) stateStream() string          { return c.bucket() + "_state" }
 
-// Create creates the streams of the hunt, unless they exist. Zero replicas means 3 in a cluster, and else 1.
-// A message that is neither acknowledged nor extended within ackWait is delivered again.
-func (c *Conn) Create(ctx context.Context, replicas int, ackWait time.Duration) error {
-	if replicas == 0 && c.nc.ConnectedClusterName() != "" {
-		replicas = 3
-	}
-	return c.retry(ctx, "creating the streams", func(ctx context.Context) error {
-		for _, config := range []jetstream.StreamConfig{
-			{Name: c.queueStream(), Subjects: []string{c.subject(tasks + ".*"), c.subject(results + ".*")},
-				Replicas: replicas, Retention: jetstream.WorkQueuePolicy},
-			{Name: c.stateStream(), Subjects: []string{c.subject("ledger"), c.subject("findings.*")},
-				Replicas: replicas, MaxMsgsPerSubject: 1},
-		} {
-			if _, err := c.js.CreateOrUpdateStream(ctx, config); err != nil {
-				return err
-			}
-		}
-		for _, name := range []string{tasks, results} {
-			// The default limits, 1,000 unacknowledged messages and 512 waiting requests, would bound the slots.
-			_, err := c.js.CreateOrUpdateConsumer(ctx, c.queueStream(), jetstream.ConsumerConfig{Durable: name,
-				FilterSubject: c.subject(name + ".*"), AckWait: ackWait, MaxAckPending: -1, MaxWaiting: 1 << 16})
-			if err != nil {
-				return err
-			}
-		}
-		_, err := c.js.CreateOrUpdateObjectStore(ctx,
-			jetstream.ObjectStoreConfig{Bucket: c.bucket(), Replicas: replicas})
-		return err
-	})
-}
-
 // publish stores a message.
 func (c *Conn) publish(ctx context.Context, suffix string, v any) error {
 	data := encode(v)
@@ -125,9 +94,9 @@ func (c *Conn) publish(ctx context.Context, suffix string, v any) error {
 
 // isConflict reports whether a conditional write failed because the subject has another last message.
 func isConflict(err error) bool {
-	e, ok := errors.AsType[*jetstream.APIError](err)
-	return ok && (e.ErrorCode == jetstream.JSErrCodeStreamWrongLastSequence ||
-		e.ErrorCode == jetstream.JSErrCodeStreamWrongLastSequenceConstant)
+	code := codeOf(err)
+	return code == jetstream.JSErrCodeStreamWrongLastSequence ||
+		code == jetstream.JSErrCodeStreamWrongLastSequenceConstant
 }
 
 func encode(v any) []byte {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -32,8 +33,9 @@ type worker struct {
 	conn  *queue.Conn
 	self  queue.Heartbeat
 	tasks *queue.Reader[ledger.Task]
-	// period is the time between two heartbeats, and between two extensions of a task.
-	period time.Duration
+	// period is the time between two heartbeats, and between two extensions of a task. Each reply sets it, since
+	// serve may resume with another --ack-wait.
+	period atomic.Int64
 }
 
 // Run joins a hunt with one slot for each executor, and returns nil when the hunt is over.
@@ -47,11 +49,10 @@ func Run(ctx context.Context, conn *queue.Conn, name, build string, slots []Exec
 }
 
 func (w *worker) run(ctx context.Context, slots []Executor) error {
-	terms, err := w.announce(ctx)
+	err := w.announce(ctx)
 	if err != nil {
 		return err
 	}
-	w.period = terms.AckWait / 6
 	if w.tasks, err = w.conn.Tasks(ctx); err != nil {
 		return err
 	}
@@ -62,7 +63,7 @@ func (w *worker) run(ctx context.Context, slots []Executor) error {
 	}
 	group.Go(func() (err error) {
 		for err == nil && w.wait(ctx) {
-			_, err = w.announce(ctx)
+			err = w.announce(ctx)
 		}
 		return err
 	})
@@ -74,13 +75,13 @@ func (w *worker) wait(ctx context.Context) bool {
 	select {
 	case <-ctx.Done():
 		return false
-	case <-time.After(w.period):
+	case <-time.After(time.Duration(w.period.Load())):
 		return true
 	}
 }
 
 // announce sends a heartbeat. It returns an error unless the worker is to continue.
-func (w *worker) announce(ctx context.Context) (queue.Terms, error) {
+func (w *worker) announce(ctx context.Context) error {
 	terms, err := w.conn.Announce(ctx, w.self)
 	switch {
 	case err != nil:
@@ -89,8 +90,10 @@ func (w *worker) announce(ctx context.Context) (queue.Terms, error) {
 			terms.Build, w.self.Build)
 	case terms.Over:
 		err = errOver
+	default:
+		w.period.Store(int64(terms.AckWait / 6))
 	}
-	return terms, err
+	return err
 }
 
 // consume performs tasks in one slot. A lost acknowledgement only causes a repeat.
