@@ -232,7 +232,7 @@ func TestParserSaysWhatIsWrong(t *testing.T) {
 		"drift n1 5":                       "want a drift",
 		"rot n1 bits 70000":                "want a number up to 65536",
 		"links all queue -1":               "want a number up to",
-		strings.Repeat("heal ", 20_000):    "bytes, more than",
+		strings.Repeat("heal ", nemesis.MaxFaultBytes/4): "bytes, more than",
 	} {
 		f, err := nemesis.ParseFault(text)
 		if err == nil {

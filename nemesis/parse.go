@@ -11,7 +11,7 @@ import (
 )
 
 // MaxFaultBytes bounds the faults that are parsed.
-const MaxFaultBytes = 64 << 10
+const MaxFaultBytes = 128 << 10
 
 // ParseFault reads what [Fault.String] writes, and other spellings of it: see [ParseSchedule]. Durations are at most
 // [sim.MaxTime] long; ratios are percentages with up to four decimals.

@@ -135,8 +135,8 @@ func (e *Entry) place() time.Duration {
 
 // MaxScheduleBytes and MaxScheduleEntries bound the schedules that are parsed.
 const (
-	MaxScheduleBytes   = 4 << 20
-	MaxScheduleEntries = 100_000
+	MaxScheduleBytes   = 32 << 20
+	MaxScheduleEntries = 500_000
 )
 
 // ParseSchedule reads what [Schedule.String] writes, and what people write. It leaves out empty lines and comments,

@@ -68,7 +68,7 @@ func TestScheduleErrorsNameTheLine(t *testing.T) {
 		"1s when x on y heal": `line 1, column 14: want a node, not "y"`,
 		"1s when x on n1":     `line 1, column 16: a fault is missing after "n1"`,
 		"1s":                  `line 1, column 3: a fault is missing after "1s"`,
-		strings.Repeat("1s heal\n", nemesis.MaxScheduleEntries+1): "line 100001: more than 100000 entries",
+		strings.Repeat("1s heal\n", nemesis.MaxScheduleEntries+1): "line 500001: more than 500000 entries",
 		strings.Repeat("#", nemesis.MaxScheduleBytes+1):           "bytes, more than",
 	} {
 		s, err := nemesis.ParseSchedule(text)

@@ -157,7 +157,8 @@ func DrawCase(s *Scenario, seed uint64, c sim.Chooser) *Case {
 }
 
 // Settle runs the case, makes it expect the result of that run, and writes its story anew. It returns an error if the
-// run has no verdict, or differs from its repetition. A case that fails, or has failed until now, gets a [Guard].
+// run has no verdict, differs from its repetition, or is too large for a file. A case that fails, or has failed until
+// now, gets a [Guard].
 func (c *Case) Settle() error { return c.settleWith(c.repeatAndExplain) }
 
 // SettleByOneRun is like [Case.Settle], but neither repeats nor explains the run. It is exported for schism's own
@@ -179,6 +180,9 @@ func (c *Case) settleWith(explain func(*Report) (explanation, error)) error {
 	}
 	c.Settings = literal.Settings
 	c.Workload = literal.Workload
+	if err := c.checkSize(); err != nil {
+		return fmt.Errorf("%s: %w", c.Name(), err)
+	}
 	c.settleWrittenRules()
 	r, err := c.Run(Options{Story: true, Attachments: c.Scenario.System.Build != ""})
 	if err != nil {

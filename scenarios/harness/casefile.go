@@ -22,8 +22,9 @@ const CaseSchema = 3
 // from the saved one. The number never selects behaviour.
 const Simulator = 2
 
-// MaxCaseBytes is the size of the longest case that ParseCase reads, in bytes.
-const MaxCaseBytes = 16 << 20
+// MaxCaseBytes is the size of the longest case that ParseCase reads, in bytes. A case may hold its faults four times:
+// as a script and as a schedule, for its own run and for the original one.
+const MaxCaseBytes = 256 << 20
 
 // maxPins is the greatest number of pins in a case. maxShownCheckpoints is the greatest number of checkpoints that a
 // case prints.
@@ -55,6 +56,36 @@ func (c *Case) Text() []byte {
 		a.Files = append(a.Files, c.guardFiles()...)
 	}
 	return txtar.Format(a)
+}
+
+// checkSize returns an error if ParseCase would refuse the text of c for its size. Scripts and steps are refused before
+// they get that large, but a scenario's own plan or workload has no bound.
+func (c *Case) checkSize() error {
+	// A regression case has two workloads, beside its faults and its story.
+	const maxWorkloadBytes = MaxCaseBytes / 8
+
+	schedule := c.Schedule.String()
+	longest := 0
+	for line := range strings.Lines(schedule) {
+		longest = max(longest, len(line))
+	}
+	for _, part := range []struct {
+		unit       string
+		size, most int
+	}{
+		{"bytes in one fault", longest, nemesis.MaxFaultBytes},
+		{"bytes of faults", len(schedule), nemesis.MaxScheduleBytes},
+		{"faults", len(c.Schedule), nemesis.MaxScheduleEntries},
+		{"clients", len(c.Workload), maxWorkloadClients},
+		{"planned operations", c.Workload.Ops(), maxWorkloadLines},
+		{"bytes of planned operations", len(c.Workload.String()), maxWorkloadBytes},
+		{"pins", len(c.Pins), maxPins},
+	} {
+		if part.size > part.most {
+			return fmt.Errorf("the run has %d %s, and a case can hold only %d", part.size, part.unit, part.most)
+		}
+	}
+	return nil
 }
 
 // inputFiles returns the files that determine the run, with dir before their names. head is the text of the first.

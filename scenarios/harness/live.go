@@ -31,6 +31,7 @@ type liveRun struct {
 
 	runner *Runner
 	script experiment.Script
+	size   experiment.Size
 	// planned lists the lines of the script that are from the scenario's plan, with the times of the run.
 	planned nemesis.Schedule
 	// latest has the last event that the observers have seen.
@@ -204,6 +205,9 @@ func (l *liveRun) Add(e nemesis.Entry) error {
 	begin := l.base.faultsBegin()
 	if l.now.Sub(0)+(experiment.Script{e}).End()+time.Second > experiment.MaxLength {
 		return experiment.ErrTooLong
+	}
+	if err := l.size.Add(experiment.StartingAt(e, l.now.Sub(0)-begin)); err != nil {
+		return err
 	}
 	if e.Do.Takes()&nemesis.TakesDurable != 0 { // only damage can overlap in a way that a script must not
 		script := append(slices.Clip(l.script), experiment.StartingAt(e, l.now.Sub(0)-begin))

@@ -46,6 +46,9 @@ func (l *liveRun) AddPlan(lines experiment.Script) (end time.Duration, err error
 	if end+time.Second > experiment.MaxLength {
 		return 0, experiment.ErrTooLong
 	}
+	if err := l.size.Add(lines...); err != nil {
+		return 0, err
+	}
 
 	// A new world can stop only between two instants.
 	if err := l.Advance(l.now+1, nil); err != nil {

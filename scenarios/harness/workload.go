@@ -23,7 +23,7 @@ type Workload [][]string
 // The greatest workload that is parsed.
 const (
 	maxWorkloadClients = 1000
-	maxWorkloadLines   = 100_000
+	maxWorkloadLines   = 1_000_000
 )
 
 // String returns one line for each operation, with the client before it: "c1 20ms put x 1.1", "c4 recipe".

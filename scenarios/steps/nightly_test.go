@@ -2,7 +2,11 @@
 
 package steps_test
 
-func init() { machineWalks, programWalks = 1000, 50 }
+func init() {
+	machineWalks, programWalks = 1000, 50
+	mostStepBytes = 32 << 20
+}
 
 var _ = TestWalksOnMachinesRaiseNoAlarm
 var _ = TestWalksOnProgramsRaiseNoAlarm
+var _ = TestCaseOfAnySizeIsRefusedOrCanBeRead

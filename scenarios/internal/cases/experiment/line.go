@@ -51,6 +51,9 @@ func StepText(e nemesis.Entry) string {
 // ParseLine reads a line of a script without its time, such as "crash n2". A line that waits for a mark or a state
 // may keep its delay, as in "30ms after leader-elected crash leader".
 func ParseLine(text string, names *nemesis.Names) (nemesis.Entry, error) {
+	if len(text) > MaxStepBytes {
+		return nemesis.Entry{}, fmt.Errorf("the step has %d bytes, more than %d", len(text), MaxStepBytes)
+	}
 	if !delayedTrigger.MatchString(text) {
 		text = "0s " + text
 	}

@@ -46,6 +46,10 @@ func Parse(text string, names *nemesis.Names) (Script, error) {
 			MaxLength, example)
 	}
 
+	if err := new(Size).Add(script...); err != nil {
+		return nil, err
+	}
+
 	// The checks would ignore the servers outside a core, although the recovery lets one of them lead.
 	if core := script.find(isCore); core != nil {
 		return nil, fmt.Errorf("these faults cannot have %q, since all nodes recover after them; to keep a server "+
