@@ -8,7 +8,6 @@ import (
 	"os/signal"
 	"runtime"
 	"strings"
-	"syscall"
 
 	"schism/scenarios/internal/process/handover"
 )
@@ -41,11 +40,12 @@ func init() {
 	}
 	// A terminal sends its signals to parent and child alike. The parent decides what they mean.
 	signals := make(chan os.Signal, 1)
-	signal.Notify(signals, os.Interrupt, syscall.SIGTERM)
+	signal.Notify(signals, Interrupts...)
 	if role == watcher {
 		watch(dir, signals)
 		os.Exit(1) // the race detector would delay an exit with 0 for a second
 	}
+	connect()
 	handover.Receive(dir)
 	record.dir = dir
 	record.tallies = newTallies(dir)

@@ -5,7 +5,7 @@
 // process reads the files afterwards:
 //
 //   - A command calls [Supervise], which does the work in a child process. The parent writes the reports, and chooses
-//     the exit code. The child also records its results so far, which the parent reports if the child dies.
+//     the exit code. The child also passes on its results so far, which the parent reports if the child dies.
 //   - A test cannot move to another process. It calls [Watch], which starts a child that waits for the end of the test
 //     process, and then prints the runs that were in flight.
 //

@@ -12,15 +12,28 @@ import (
 // for example, sends its signal to its child, and then once more to the whole process group.
 const EchoTime = time.Second
 
-// Interruptible calls work with a context that ends if the process gets SIGINT or SIGTERM. It returns that signal, or
+// hangup is SIGHUP, for which package syscall has no name on js.
+const hangup = syscall.Signal(1)
+
+// Interrupts lists the signals after which a process saves its results and ends. A closed terminal sends SIGHUP. Under
+// nohup that is left out, since a handler would undo the protection.
+var Interrupts = func() []os.Signal {
+	if signal.Ignored(hangup) {
+		return []os.Signal{os.Interrupt, syscall.SIGTERM}
+	}
+	return []os.Signal{os.Interrupt, syscall.SIGTERM, hangup}
+}()
+
+// Interruptible calls work with a context that ends if the process gets one of [Interrupts]. It returns that signal, or
 // nil. The caller must save its results, and then pass the signal to [Raise]. A second interrupt has its usual
 // effect.
 func Interruptible(work func(context.Context)) os.Signal {
 	signals := make(chan os.Signal, 1)
-	signal.Notify(signals, syscall.SIGTERM)
-	// A shell lets its background jobs ignore SIGINT, since Ctrl-C is meant for the job in the foreground.
-	if !signal.Ignored(os.Interrupt) {
-		signal.Notify(signals, os.Interrupt)
+	for _, s := range Interrupts {
+		// A shell lets its background jobs ignore SIGINT, since Ctrl-C is meant for the job in the foreground.
+		if s != os.Interrupt || !signal.Ignored(s) {
+			signal.Notify(signals, s)
+		}
 	}
 	working, endWork := context.WithCancel(context.Background())
 	ctx, cancel := context.WithCancel(working)

@@ -65,12 +65,8 @@ const (
 	slotPrefix = "slot-"
 	// talliesFile has a tally for each way in which runs have ended.
 	talliesFile = "tallies"
-	// stateFile holds the value of the latest [Checkpoint].
-	stateFile = "state"
 	// onlyFile holds the run that the process repeats alone.
 	onlyFile = "only"
-	// exitFile holds the exit code of a process that has ended in order.
-	exitFile = "exit"
 )
 
 // record is the record of this process. It is written without buffers, so it is complete whenever the process dies.

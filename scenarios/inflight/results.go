@@ -40,12 +40,9 @@ type tallyLine struct {
 	runs   int
 }
 
-// newTallies returns the writer for the record in dir, or nil if the file cannot be made.
+// newTallies returns the writer for the record in dir.
 func newTallies(dir string) *tallies {
-	file, err := os.Create(filepath.Join(dir, talliesFile))
-	if err != nil {
-		return nil
-	}
+	file, _ := os.Create(filepath.Join(dir, talliesFile)) // the writes to a nil file fail, as on a full disk
 	return &tallies{file: file, lines: make(map[tally]*tallyLine)}
 }
 
@@ -66,6 +63,7 @@ func count(r Run, isFailure bool) {
 		_, _ = t.file.WriteAt(fmt.Appendf(nil, tallyStart, line.runs), line.offset)
 		return
 	}
+	send(message{Tally: &tally{Runs: 1, IsFailure: isFailure, First: r}})
 	first, _ := json.Marshal(r) // plain data
 	text := fmt.Appendf(nil, tallyStart+`,"IsFailure":%t,"First":%s}`+"\n", 1, isFailure, first)
 	_, _ = t.file.WriteAt(text, t.size)
@@ -73,28 +71,30 @@ func count(r Run, isFailure bool) {
 	t.size += int64(len(text))
 }
 
-// Checkpoint stores state as JSON, in place of the one before. If the worker dies, its supervisor gets the latest in
+// Checkpoint sends state as JSON, in place of the one before. If the worker dies, its supervisor gets the latest in
 // Ending.State. In other processes Checkpoint does nothing.
 func Checkpoint(state any) {
 	if _, supervised := Supervised(); !supervised {
 		return
 	}
-	const draft = stateFile + "-draft" // the worker may die in the middle of the write
-	name := filepath.Join(record.dir, draft)
-	if data, err := json.Marshal(state); err == nil && os.WriteFile(name, data, 0o600) == nil {
-		_ = os.Rename(name, filepath.Join(record.dir, stateFile))
+	if data, err := json.Marshal(state); err == nil {
+		send(message{State: data})
 	}
 }
 
-// readResults fills in the results of the record in dir.
-func (e *Ending) readResults(dir string) {
-	for _, t := range readLines[tally](dir, talliesFile) {
+// addTallies adds the tallies that a worker has sent, with their counts from its record in dir. If the disk was full,
+// the file ends early, and each further tally counts only its first run.
+func (e *Ending) addTallies(sent []tally, dir string) {
+	counted := readLines[tally](dir, talliesFile)
+	for i, t := range sent {
 		t.First.Runs = t.Runs
+		if i < len(counted) {
+			t.First.Runs = counted[i].Runs
+		}
 		if t.IsFailure {
 			e.Found = append(e.Found, t.First)
 		} else {
 			e.Passed = append(e.Passed, t.First)
 		}
 	}
-	e.State, _ = os.ReadFile(filepath.Join(dir, stateFile)) // there may have been no checkpoint
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"os"
 	"os/signal"
-	"syscall"
 	"time"
 
 	"schism/scenarios/internal/process/waiting"
@@ -39,16 +38,25 @@ func Supervise(ctx context.Context, args []string, grace time.Duration) *Ending 
 		return nil
 	}
 	defer c.close()
-	if c.Stdout, c.Stderr = os.Stdout, os.Stderr; c.Start() != nil {
+	endListening, err := c.listen()
+	if err != nil {
 		return nil
 	}
+	c.Stdout = os.Stdout
+	c.Stderr = os.Stderr
+	if c.Start() != nil {
+		endListening()
+		return nil
+	}
+
 	c.wait(ctx, grace)
-	if code := readLines[int](c.dir, exitFile); len(code) > 0 {
-		return &Ending{Exited: true, Code: code[0]}
+	messages := endListening()
+	if messages.exit != nil {
+		return &Ending{Exited: true, Code: *messages.exit}
 	}
 	entries, end := readEntries(c.dir), time.Now()
-	e := &Ending{Status: c.ProcessState.String(), Lost: hangsOf(entries)}
-	e.readResults(c.dir)
+	e := &Ending{Status: c.ProcessState.String(), Lost: hangsOf(entries), State: messages.state}
+	e.addTallies(messages.tallies, c.dir)
 	if e.Lost == nil && ctx.Err() != nil {
 		e.Lost = unfinished(entries, "the process was interrupted", end)
 	}
@@ -67,7 +75,7 @@ func Supervise(ctx context.Context, args []string, grace time.Duration) *Ending 
 // wait waits for the end of a worker; see Supervise.
 func (c *child) wait(ctx context.Context, grace time.Duration) {
 	signals := make(chan os.Signal, 2)
-	signal.Notify(signals, os.Interrupt, syscall.SIGTERM)
+	signal.Notify(signals, Interrupts...)
 	defer signal.Stop(signals)
 	ended := make(chan error)
 	go func() { ended <- c.Wait() }()
@@ -104,6 +112,6 @@ func Only() *Run { return record.only }
 
 // Exit ends a worker in order. Its supervisor cannot take this for an exit of the system under test.
 func Exit(code int) {
-	_ = appendLine(record.dir, exitFile, code)
+	send(message{Exit: &code})
 	os.Exit(code)
 }

@@ -72,6 +72,12 @@ func Check(name string) error {
 	return CheckBeside(f.path)
 }
 
+// IsStream reports whether Replace would append to name, as to a pipe or a terminal.
+func IsStream(name string) bool {
+	f, err := resolve(name)
+	return err == nil && f.device
+}
+
 // CheckBeside returns the error with which Create would refuse to write into the directory of the file name, which must
 // exist. It changes nothing.
 func CheckBeside(name string) error {

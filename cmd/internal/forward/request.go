@@ -13,6 +13,7 @@ package forward
 
 import (
 	"encoding/json"
+	"fmt"
 	"os"
 	"strconv"
 	"sync"
@@ -82,7 +83,9 @@ func (r *Request) Serve(run func() int) error {
 	code := run()
 	os.Stdout = discard
 	if err := os.WriteFile(r.Status, []byte(strconv.Itoa(code)), 0o666); err != nil {
-		return err
+		// The disk may have filled up. A failed test would exit with 1, which the caller would take for a violation.
+		fmt.Fprintln(os.Stderr, "schism:", err)
+		os.Exit(code)
 	}
 	return os.Chdir(testDir) // for the cleanups of the test
 }

@@ -116,6 +116,9 @@ func (p *program) eachFile(c *cobra.Command, files []string, do func(file string
 			if _, differs := errors.AsType[*scenarios.Unrepeatable](err); differs {
 				code = exitStale
 			}
+			if late, isLate := errors.AsType[lateError](err); isLate {
+				code = late.code
+			}
 			p.warn(c, file, strings.TrimPrefix(err.Error(), file+": "))
 		}
 		if slices.Index(bySeverity, code) > slices.Index(bySeverity, worst) {

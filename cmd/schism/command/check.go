@@ -150,23 +150,19 @@ func (p *program) checkFiles(c *cobra.Command, names []string, o checkOptions) e
 			results = append(results, result)
 		}
 		if err := o.print(c.OutOrStdout(), result); err != nil {
-			return err
+			return afterVerdict(verdictOfFiles(results, len(results)), err)
 		}
 	}
-	if o.html != "" {
-		var page bytes.Buffer
-		if err := files.WriteHTML(&page, results...); err != nil {
-			return err
-		}
-		if err := wholefile.Replace(o.html, page.Bytes()); err != nil {
-			return err
-		}
-	}
+	return afterVerdict(verdictOfFiles(results, len(names)), o.savePage(results))
+}
+
+// verdictOfFiles returns the error, and so the exit code, for the results of those of n files that could be read.
+func verdictOfFiles(results []*files.Result, n int) error {
 	some := func(v checker.Verdict) bool {
 		return slices.ContainsFunc(results, func(r *files.Result) bool { return r.Verdict == v.String() })
 	}
 	switch {
-	case len(results) < len(names):
+	case len(results) < n:
 		return exitUsage
 	case some(checker.Invalid):
 		return exitViolation
@@ -174,6 +170,18 @@ func (p *program) checkFiles(c *cobra.Command, names []string, o checkOptions) e
 		return exitUnknown
 	}
 	return nil
+}
+
+// savePage writes the page of the results, if the flags ask for one.
+func (o *checkOptions) savePage(results []*files.Result) error {
+	if o.html == "" {
+		return nil
+	}
+	var page bytes.Buffer
+	if err := files.WriteHTML(&page, results...); err != nil {
+		return err
+	}
+	return wholefile.Replace(o.html, page.Bytes())
 }
 
 // print writes a result. An error has been printed as text already.

@@ -7,8 +7,6 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
-	"os/signal"
-	"syscall"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -106,7 +104,7 @@ func (o *ciOptions) addFlags(c *cobra.Command) {
 	addDeprecated(c, "require-cases")
 	addDeprecated(c, "require-marks")
 	f.IntVar(&o.workers, "workers", 0, "the number of runs at once; 0 is one for each processor")
-	f.StringVar(&o.artifacts, "artifacts", "schism-artifacts", "the `directory` for the cases of failures")
+	f.StringVar(&o.artifacts, "artifacts", defaultArtifacts, "the `directory` for the cases of failures")
 	f.StringVar(&o.junit, "junit", "", "write a JUnit report to this `file`")
 	f.StringVar(&o.summary, "summary", "",
 		"write a summary in Markdown to this `file`; by default to $GITHUB_STEP_SUMMARY")
@@ -182,14 +180,13 @@ func (p *program) newGuard(patterns []string, o ciOptions) (*guard, error) {
 	return g, nil
 }
 
+const defaultArtifacts = "schism-artifacts"
+
 // noCommit stands in reports for the hash of the commit if there is none.
 const noCommit = "none"
 
 // endless is the number of seeds if only the time limit ends the run.
 const endless = 1 << 32
-
-// brokenPipe is SIGPIPE, for which package syscall has no name on js.
-const brokenPipe = syscall.Signal(13)
 
 // runCI runs g and writes its reports.
 func runCI(c *cobra.Command, g *guard) error {
@@ -201,7 +198,7 @@ func runCI(c *cobra.Command, g *guard) error {
 		return err
 	}
 	defer fitLog(c.OutOrStdout(), c.ErrOrStderr())()
-	signal.Ignore(brokenPipe) // it would end the process before the reports are written
+	ignoreBrokenPipe()
 	if e := g.supervise(c.Context()); e == nil {
 		if err := g.check(c); err != nil {
 			return err
@@ -220,7 +217,7 @@ func runCI(c *cobra.Command, g *guard) error {
 	if g.died == "" {
 		err = cmp.Or(err, g.profile.save(g.code))
 	}
-	return cmp.Or(err, exitOf(&g.Result))
+	return afterVerdict(exitOf(&g.Result), err)
 }
 
 // check replays the corpus, runs the new seeds, and saves the failures.

@@ -282,7 +282,7 @@ func TestDeadWorkerKeepsItsFirstFailure(t *testing.T) {
 	first.Check = &checked{Scenario: "a"}
 	first.Failure = new(newFailure(failed, "bug", "A bug", "replay first.txtar"))
 	first.HasSeed = true
-	state, err := json.Marshal(ciState{Result: &scenarios.Result{IsCI: true}, First: &first})
+	state, err := json.Marshal(workerState{Result: &scenarios.Result{IsCI: true}, First: &first})
 	if err != nil {
 		t.Fatal(err)
 	}

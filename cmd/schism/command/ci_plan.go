@@ -64,7 +64,8 @@ func (g *guard) drive(ctx context.Context, stdout, stderr io.Writer) {
 		g.Again = g.repeatCommand(plan.Report)
 	}
 	plan.Watcher = &watcher{program: g.program, stderr: stderr, checkpoint: func() {
-		inflight.Checkpoint(ciState{Result: &g.Result, HasFresh: plan.Report != nil, First: &plan.First})
+		inflight.Checkpoint(workerState{Result: &g.Result, HasFresh: plan.Report != nil, First: &plan.First,
+			Drafted: plan.Drafted})
 	}}
 
 	withoutRepeats(g.chosen, g.patterns).Drive(ctx, plan)

@@ -2,6 +2,7 @@ package command
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"io"
 	"io/fs"
@@ -11,6 +12,7 @@ import (
 	"syscall"
 
 	"schism/scenarios"
+	"schism/scenarios/ending"
 	"schism/scenarios/wholefile"
 )
 
@@ -37,12 +39,7 @@ func reportFiles(g *guard) ([]reportFile, error) {
 		all = append(all, reportFile{name, true, markdown})
 	}
 	for _, f := range all {
-		if isBelow(f.name, g.artifacts) {
-			triage := g.table.NewPlan().Triage
-			triage.Dir = g.artifacts
-			triage.MakeDir()
-		}
-		if err := os.MkdirAll(filepath.Dir(f.name), 0o777); err != nil {
+		if err := g.makeFolderOf(f.name, g.artifacts); err != nil {
 			return nil, err
 		}
 		if err := f.check(); err != nil {
@@ -50,6 +47,41 @@ func reportFiles(g *guard) ([]reportFile, error) {
 		}
 	}
 	return all, nil
+}
+
+// makeFolderOf makes the folder of a report, which may lie in the directory for artifacts.
+func (p *program) makeFolderOf(report, artifacts string) error {
+	if isBelow(report, artifacts) {
+		p.makeArtifacts(artifacts)
+	}
+	return os.MkdirAll(filepath.Dir(report), 0o777)
+}
+
+// resetReports replaces the report files of a call of ci by reports without a verdict. A build may fail, and the call
+// may be killed, and the passing report of an earlier call must not stand for this one then. For the same reason, it
+// reads the flags before anything has checked them. A file that cannot be written is left to [reportFiles].
+func (p *program) resetReports(args []string) {
+	if isWorker() || slices.Contains(args, "--help") || slices.Contains(args, "-h") {
+		return
+	}
+
+	pending := &scenarios.Result{Title: "ci", IsCI: true, End: ending.Pending,
+		Remarks: []string{"the call has written no result: it is still running, has failed to start, or was killed"}}
+	artifacts, _ := cutFlag("artifacts", args)
+	junit, _ := cutFlag("junit", args)
+	summary, _ := cutFlag("summary", args)
+	for _, f := range []reportFile{
+		{name: junit, render: pending.JUnit},
+		{name: summary, render: func() string { return pending.Markdown(maxSummary) }},
+	} {
+		if f.name == "" || wholefile.IsStream(f.name) { // the reader of a stream would get two reports
+			continue
+		}
+		_ = p.makeFolderOf(f.name, cmp.Or(artifacts, defaultArtifacts))
+		if f.check() == nil && f.replace() != nil {
+			_ = os.Truncate(f.name, 0) // this works on a full disk
+		}
+	}
 }
 
 // isBelow reports whether a file lies in or below dir. Either path may be relative.
@@ -66,9 +98,7 @@ func writeReports(files []reportFile, g *guard, stdout io.Writer) error {
 		if g.died == "" { // a dead worker may have written cases that the result does not name
 			noteOlderCases(&g.Result, g.artifacts)
 		}
-		if err := scenarios.SaveIndex(&g.Result, g.artifacts); err != nil { // the exit code must remain the verdict
-			g.Remarks = append(g.Remarks, "no page was kept: "+err.Error())
-		}
+		savePage(&g.Result, g.artifacts)
 	}
 	errs := []error{printForPeople(stdout, resultText(&g.Result, g.details))}
 	if os.Getenv("GITHUB_ACTIONS") != "" {

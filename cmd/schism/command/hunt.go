@@ -1,7 +1,6 @@
 package command
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -125,6 +124,9 @@ func (o *huntOutput) addFlags(c *cobra.Command) {
 
 // hunt hunts in the chosen scenarios, reports its progress, and prints the result, even after an interrupt.
 func (p *program) hunt(c *cobra.Command, chosen []*scenarios.Scenario, o scenarios.HuntOptions, out huntOutput) error {
+	if out.artifacts != "" {
+		ignoreBrokenPipe()
+	}
 	e := p.supervise(c.Context())
 	if e != nil && e.Exited {
 		return exitCode(e.Code)
@@ -141,6 +143,9 @@ func (p *program) hunt(c *cobra.Command, chosen []*scenarios.Scenario, o scenari
 		return p.endHunt(c, chosen, e, out, shard)
 	}
 
+	if err := p.checkArtifacts(out.artifacts); err != nil {
+		return err
+	}
 	if err := out.profile.prepare(chosen); err != nil {
 		return err
 	}
@@ -149,7 +154,12 @@ func (p *program) hunt(c *cobra.Command, chosen []*scenarios.Scenario, o scenari
 		return err
 	}
 	o.Warnings = c.ErrOrStderr()
+	return p.driveHunt(c, chosen, o, out, shard)
+}
 
+// driveHunt states the policy of hunt, has the driver carry it out, and prints the result.
+func (p *program) driveHunt(c *cobra.Command, chosen []*scenarios.Scenario, o scenarios.HuntOptions, out huntOutput,
+	shard *shardJSON) error {
 	plan := p.changedTable().NewPlan()
 	plan.Hunt = &o
 	plan.Command = p.again
@@ -163,19 +173,23 @@ func (p *program) hunt(c *cobra.Command, chosen []*scenarios.Scenario, o scenari
 	}
 	plan.Triage.SavesAfterInterrupt = !out.asJSON // a script gets its object at once
 
-	state := huntState{Result: plan.Result}
-	w := &watcher{program: p, stderr: c.ErrOrStderr()}
-	if !out.asJSON { // the object can be large, and has no reports
-		w.checkpoint = func() { inflight.Checkpoint(state) }
+	var object *huntJSON
+	checkpoint := func() {
+		inflight.Checkpoint(workerState{Result: plan.Result, HasFresh: plan.Report != nil, Drafted: plan.Drafted,
+			Object: object})
 	}
-	plan.Watcher = w
+	plan.Watcher = &watcher{program: p, stderr: c.ErrOrStderr(), checkpoint: func() {
+		if object == nil { // it can be large, and has no reports
+			checkpoint()
+		}
+	}}
 	plan.OnReport = func() {
 		p.addFigures(plan.Result, plan.Report, "hunt")
 		out.describeSeeds(plan.Result, plan.Report, &o, shard)
 		if out.asJSON {
-			state.Object = huntObject(plan.Report, plan.Result)
-			state.Object.Shard = shard
-			inflight.Checkpoint(state)
+			object = huntObject(plan.Report, plan.Result)
+			object.Shard = shard
+			checkpoint()
 		}
 	}
 
@@ -188,8 +202,8 @@ func (p *program) hunt(c *cobra.Command, chosen []*scenarios.Scenario, o scenari
 			return exitOf(result)
 		}
 	}
-	err = out.savePage(result)
-	return cmp.Or(err, out.write(c.OutOrStdout(), r, result, shard), out.profile.save(r.Code), exitOf(result))
+	out.savePage(result)
+	return afterVerdict(exitOf(result), out.write(c.OutOrStdout(), r, result, shard), out.profile.save(r.Code))
 }
 
 // describeSeeds adds the seeds and the shard of a hunt to its result, and its runs to the shard, which may be nil.

@@ -14,6 +14,7 @@ import (
 
 	"schism/cmd/internal/rate"
 	"schism/scenarios"
+	"schism/scenarios/wholefile"
 	"schism/sim/printable"
 )
 
@@ -84,13 +85,36 @@ func (o huntOutput) write(w io.Writer, r *scenarios.HuntReport, result *scenario
 	return printForPeople(w, resultText(result, o.details))
 }
 
-// savePage writes the page of the result, if the flags name a directory for it.
-func (o huntOutput) savePage(result *scenarios.Result) error {
-	if o.artifacts == "" {
+// checkArtifacts fails if the directory dir, which may be "" for none, takes no files. It is called before the first
+// run, so that no long hunt ends without its cases.
+func (p *program) checkArtifacts(dir string) error {
+	if dir == "" {
 		return nil
 	}
-	noteOlderCases(result, o.artifacts)
-	return scenarios.SaveIndex(result, o.artifacts)
+	p.makeArtifacts(dir)
+	return wholefile.CheckBeside(filepath.Join(dir, "index.html"))
+}
+
+// makeArtifacts makes a directory for artifacts as the triage would.
+func (p *program) makeArtifacts(dir string) {
+	triage := p.table.NewPlan().Triage
+	triage.Dir = dir
+	triage.MakeDir()
+}
+
+// savePage writes the page of the result, if the flags name a directory for it.
+func (o huntOutput) savePage(result *scenarios.Result) {
+	if o.artifacts != "" {
+		noteOlderCases(result, o.artifacts)
+		savePage(result, o.artifacts)
+	}
+}
+
+// savePage writes the page of a result into dir. An error becomes a remark, so the exit code remains the verdict.
+func savePage(result *scenarios.Result, dir string) {
+	if err := scenarios.SaveIndex(result, dir); err != nil {
+		result.Remarks = append(result.Remarks, "no page was kept: "+err.Error())
+	}
 }
 
 // noteOlderCases adds a figure that names the cases of the result, if the directory dir also holds others. The user may

@@ -21,12 +21,19 @@ import (
 // exitGrace is the time in which an interrupted subcommand can print the results that it has.
 const exitGrace = 2 * time.Second
 
-// notifyInterrupt returns a context that ends with the first SIGINT or SIGTERM. A second interrupt has its usual
-// effect, and so ends even a run that never ends.
+// notifyInterrupt returns a context that ends with the first of [inflight.Interrupts]. A second interrupt has its
+// usual effect, and so ends even a run that never ends.
 func notifyInterrupt() (context.Context, context.CancelFunc) {
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	ctx, stop := signal.NotifyContext(context.Background(), inflight.Interrupts...)
 	context.AfterFunc(ctx, func() { time.AfterFunc(inflight.EchoTime, stop) })
 	return ctx, stop
+}
+
+// ignoreBrokenPipe keeps the process alive if the reader of its output has gone, as after a lost SSH connection, so
+// that it can still write its files.
+func ignoreBrokenPipe() {
+	const brokenPipe = syscall.Signal(13) // package syscall has no name for SIGPIPE on js
+	signal.Ignore(brokenPipe)
 }
 
 // interruptible calls work, and ends the process if work continues for long after the end of ctx. It does not end a

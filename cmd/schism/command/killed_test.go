@@ -22,7 +22,7 @@ var flagKills = flag.Int("schism.kills", 4, "how often to kill each command that
 var figures = regexp.MustCompile(`[0-9.]+`)
 
 // TestKilledCommandsLeaveWholeFiles kills save, shrink and ci at random moments: each file that they write is the old
-// one or the new one, and nothing else is left once the command has run to its end.
+// one, the new one or a report without a verdict, and nothing else is left once the command has run to its end.
 func TestKilledCommandsLeaveWholeFiles(t *testing.T) {
 	binary, err := os.Executable()
 	if err != nil {
@@ -57,6 +57,10 @@ func TestKilledCommandsLeaveWholeFiles(t *testing.T) {
 			began := time.Now()
 			start().Wait()
 			took, whole := time.Since(began), strings.Split(texts(), "\x00")
+			// A wrong flag ends ci after it has written its reports without a verdict.
+			wrong := &exec.Cmd{Path: binary, Args: strings.Fields("schism " + test.args + " --wrong"), Dir: dir}
+			wrong.Run()
+			pending := strings.Split(texts(), "\x00")
 			const old = "what was there before\n"
 			for range *flagKills {
 				for _, name := range test.files {
@@ -69,7 +73,7 @@ func TestKilledCommandsLeaveWholeFiles(t *testing.T) {
 				c.Process.Kill()
 				c.Wait()
 				for i, text := range strings.Split(texts(), "\x00") {
-					if text != whole[i] && text != old {
+					if text != whole[i] && text != pending[i] && text != old {
 						t.Errorf("killed after %v of %v it leaves %q", after, took, text)
 					}
 				}

@@ -1,7 +1,6 @@
 package command
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -71,8 +70,12 @@ func readShard(name string) ([]byte, error) {
 func (p *program) merge(ctx context.Context, w io.Writer, m *merger, out huntOutput) error {
 	r, shards := m.result()
 	hasLostProfile := r.Code == nil && len(shards.Aborted) == len(shards.Indexes)
-	if err := out.profile.save(r.Code); err != nil && !hasLostProfile {
-		return err
+	profileErr := out.profile.save(r.Code)
+	switch {
+	case hasLostProfile:
+		profileErr = nil
+	case profileErr != nil && r.Violations == 0:
+		return profileErr
 	}
 	if shards.Of == 0 && !out.asJSON {
 		fmt.Fprintln(w, "no verdict: all files are empty")
@@ -102,6 +105,6 @@ func (p *program) merge(ctx context.Context, w io.Writer, m *merger, out huntOut
 	plan.Replay = p.replayCommand
 	plan.Triage.Dir = out.artifacts
 	plan.Triage.OptionalTime = defaultShrinkTime
-	err := out.savePage(p.table.Drive(ctx, plan))
-	return cmp.Or(err, out.write(w, r, result, shards), exitOf(result))
+	out.savePage(p.table.Drive(ctx, plan))
+	return afterVerdict(exitOf(result), out.write(w, r, result, shards), profileErr)
 }

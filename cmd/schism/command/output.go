@@ -2,6 +2,7 @@ package command
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"io"
 	"os"
@@ -98,18 +99,38 @@ func terminal(stderr io.Writer) (*os.File, bool) {
 	return f, ok && term.IsTerminal(int(f.Fd()))
 }
 
+// lateError is an error, such as a full disk, after a subcommand has found a violation or was interrupted. It is
+// printed, but code remains the exit code.
+type lateError struct {
+	error
+	code exitCode
+}
+
+// afterVerdict returns the error of a subcommand that has reached a verdict, which is nil or an exitCode, and has then
+// written its results with the given errors.
+func afterVerdict(verdict error, errs ...error) error {
+	err := cmp.Or(errs...)
+	if code, _ := verdict.(exitCode); err != nil && (code == exitViolation || code == exitInterrupted) {
+		return lateError{err, code}
+	}
+	return cmp.Or(err, verdict)
+}
+
 // exit ends the command, whose verb returned err, and returns the exit code. A write to stdout that failed is an error,
 // whatever the verb returned.
 func (p *program) exit(err error, args []string, stdout, stderr *output) int {
 	failed := stdout.end()
-	var code exitCode
-	if err == nil || errors.As(err, &code) {
-		err = failed
+	if code, isCode := errors.AsType[exitCode](err); err == nil || isCode {
+		if failed == nil {
+			return int(code)
+		}
+		err = afterVerdict(code, failed)
 	}
-	if err == nil {
-		return int(code)
-	}
+
 	text, code := refusal(err, args), exitUsage
+	if late, isLate := errors.AsType[lateError](err); isLate {
+		code = late.code
+	}
 	var differs *scenarios.Unrepeatable
 	if errors.As(err, &differs) && failed == nil {
 		io.WriteString(stdout, differs.Text)

@@ -23,7 +23,7 @@ type full struct{}
 
 func (full) Write([]byte) (int, error) { return 0, errors.New("no space left") }
 
-// TestFailedWritesAreErrors: no verb succeeds if stdout takes nothing.
+// TestFailedWritesAreErrors: no verb succeeds if stdout takes nothing. A violation keeps its exit code.
 func TestFailedWritesAreErrors(t *testing.T) {
 	t.Setenv("GITHUB_ACTIONS", "")
 	t.Setenv("GITHUB_STEP_SUMMARY", "")
@@ -42,7 +42,11 @@ func TestFailedWritesAreErrors(t *testing.T) {
 	} {
 		var stderr bytes.Buffer
 		code := schism.run(strings.Fields(args), full{}, &stderr)
-		if code != int(exitUsage) || !strings.HasSuffix(stderr.String(), "no space left\n") {
+		want := exitUsage
+		if strings.HasPrefix(args, "replay") {
+			want = exitViolation
+		}
+		if code != int(want) || !strings.HasSuffix(stderr.String(), "no space left\n") {
 			t.Errorf("schism %s: exit code %d, on stderr %q", args, code, &stderr)
 		}
 	}

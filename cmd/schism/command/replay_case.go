@@ -57,9 +57,10 @@ func (p *program) replayCase(c *cobra.Command, file string, o replayOptions) err
 
 	shown := cmp.Or(review.Variant, r)
 	out := forPeople(c.OutOrStdout())
+	code := exitCode(review.Effects().Replay.ExitCode())
 	if !o.brief || r.Status == scenarios.CaseRegressed {
 		if err := p.printReplayed(c.OutOrStdout(), file, shown, further, o); err != nil {
-			return err
+			return afterVerdict(code, err)
 		}
 	}
 	if len(further) == 0 || o.details { // the report of a further failure names its own logs
@@ -73,7 +74,6 @@ func (p *program) replayCase(c *cobra.Command, file string, o replayOptions) err
 		io.WriteString(out, mismatchLines(r.Mismatches))
 	}
 
-	code := exitCode(review.Effects().Replay.ExitCode())
 	if review.Conclusion == "" || o.brief && code == exitViolation {
 		p.summarizeCase(c, file, kept, r, o)
 		return code

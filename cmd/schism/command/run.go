@@ -3,6 +3,7 @@ package command
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -137,18 +138,21 @@ func (p *program) show(c *cobra.Command, d display, run func(scenarios.Options) 
 		return nil, err
 	}
 	report, err := run(o)
-	if err := errors.Join(err, finish()); err != nil {
-		return nil, err
+	traceErr := finish()
+	if err != nil {
+		return nil, errors.Join(err, traceErr)
 	}
-	if err := writeHistory(report, d.historyFile); err != nil {
-		return nil, err
-	}
+
+	historyErr := writeHistory(report, d.historyFile)
 	if d.json {
 		err = json.NewEncoder(c.OutOrStdout()).Encode(report.JSON())
 	} else {
 		err = p.printStory(c.OutOrStdout(), report, d.details)
 	}
-	return report, err
+	if err := cmp.Or(traceErr, historyErr, err); err != nil {
+		return nil, afterVerdict(verdictCode(report.Verdict), err)
+	}
+	return report, nil
 }
 
 const pastUsage = "continue after a broken invariant, and also report the harm that clients see"

@@ -20,25 +20,23 @@ import (
 // counts each run in its record. Afterwards it stores its whole result there, and again after each report that it adds.
 // So its death loses only the work in progress.
 
-// ciState is the checkpoint of ci.
-type ciState struct {
+// workerState is the checkpoint of ci and hunt.
+type workerState struct {
 	Result *scenarios.Result
 	// HasFresh is set once the result has the checks of the scenarios.
 	HasFresh bool
-	// First points to the failure that was reported during the hunt. The result lacks it until HasFresh is set.
-	First any
-}
-
-// huntState is the checkpoint of hunt. Object is nil without --json.
-type huntState struct {
-	Result *scenarios.Result
+	// First and Drafted point to the fields of the plan with the failures that were saved during the hunt. The result
+	// lacks the first until HasFresh is set.
+	First, Drafted any
+	// Object is nil except for hunt --json.
 	Object *huntJSON
 }
 
 // salvage fills g with the results of a worker that has died.
 func (g *guard) salvage(e *inflight.Ending, isInterrupted bool) {
-	first := &g.table.NewPlan().First
-	state := ciState{First: first}
+	plan := g.table.NewPlan()
+	first := &plan.First
+	state := workerState{First: first, Drafted: &plan.Drafted}
 	if json.Unmarshal(e.State, &state) == nil {
 		g.Result = *state.Result
 	}
@@ -55,6 +53,9 @@ func (g *guard) salvage(e *inflight.Ending, isInterrupted bool) {
 				"to hunt without shrinking, add --shrink-time 0")
 		}
 	}
+	for _, l := range plan.Drafted {
+		g.AdoptDraft(l)
+	}
 	g.addLost(&g.Result, e)
 	g.End = ending.Crash
 	g.died = exitSummary(e)
@@ -66,12 +67,16 @@ func examinesFailure(l inflight.Loss) bool { return l.Violation != "" }
 // endHunt prints the result of a hunt whose worker has died. shard is nil unless the hunt is one.
 func (p *program) endHunt(c *cobra.Command, chosen []*scenarios.Scenario, e *inflight.Ending, out huntOutput,
 	shard *shardJSON) error {
-	var state huntState
-	if json.Unmarshal(e.State, &state) != nil {
+	plan := p.table.NewPlan()
+	state := workerState{Drafted: &plan.Drafted}
+	if json.Unmarshal(e.State, &state) != nil || !state.HasFresh {
 		state.Result = &scenarios.Result{Title: "hunt", Checks: unfinishedChecks(chosen)}
 		p.addFinished(state.Result, e, func(inflight.Run) bool { return true })
 	}
 	result := state.Result
+	for _, l := range plan.Drafted {
+		result.AdoptDraft(l)
+	}
 	p.addLost(result, e)
 	result.Remarks = append(result.Remarks, exitSummary(e))
 	result.End = ending.Crash
@@ -80,9 +85,7 @@ func (p *program) endHunt(c *cobra.Command, chosen []*scenarios.Scenario, e *inf
 	}
 	addTimeout(c.Context(), result)
 	if out.artifacts != "" {
-		if err := scenarios.SaveIndex(result, out.artifacts); err != nil {
-			result.Remarks = append(result.Remarks, "no page was kept: "+err.Error())
-		}
+		savePage(result, out.artifacts)
 	}
 	text := c.OutOrStdout()
 	if out.asJSON {
@@ -110,7 +113,7 @@ func (p *program) endHunt(c *cobra.Command, chosen []*scenarios.Scenario, e *inf
 	object.Verdict = result.VerdictWord()
 	object.End = result.End.String()
 	object.Result = result.JSON()
-	return cmp.Or(json.NewEncoder(c.OutOrStdout()).Encode(object), exitOf(result))
+	return afterVerdict(exitOf(result), json.NewEncoder(c.OutOrStdout()).Encode(object))
 }
 
 // exitSummary returns the remark on a dead worker.

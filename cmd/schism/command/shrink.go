@@ -53,26 +53,24 @@ func (p *program) newShrink() *cobra.Command {
 			if err := target.check(); err != nil {
 				return err
 			}
+			ignoreBrokenPipe()
 			small, err := p.makeSmaller(c.Context(), c.ErrOrStderr(), large, o)
 			if err != nil {
 				return err
 			}
-			file, err := target.write(small.Case.Text())
-			if err != nil {
-				return err
-			}
-			if file != "-" {
-				if err := p.writeShrunk(c.OutOrStdout(), original, small, file); err != nil {
-					return err
-				}
-			}
+			verdict := exitViolation
 			switch {
 			case c.Context().Err() != nil:
-				return exitInterrupted
+				verdict = exitInterrupted
 			case !small.Done:
-				return exitUnknown
+				verdict = exitUnknown
 			}
-			return exitViolation
+
+			file, err := target.write(small.Case.Text())
+			if err == nil && file != "-" {
+				err = p.writeShrunk(c.OutOrStdout(), original, small, file)
+			}
+			return afterVerdict(verdict, err)
 		},
 	}
 	c.Flags().Uint64Var(&seed, "seed", 1, "the seed of the run")

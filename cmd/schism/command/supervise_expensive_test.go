@@ -92,21 +92,22 @@ func TestKilledWorkerLosesNoResult(t *testing.T) {
 		hunt     = " exec cell hunt cell/tire --seeds 1-3 --keep-going --workers 1 --artifacts a"
 		detail   = `^    VIOLATION linearizability: .* step \d+ `
 		steps    = `^ +1\. at `
+		draft    = `^    replay   cell replay a/cell-tire-1-draft-`
 		unshrunk = ci + " --shrink-time 0"
 		first    = `^1 finding in 1 of 2 runs; .*stopped by an interrupt: interrupted$`
 	)
-	// The first seed is run twice, so the fourth run of cell/tire is the last of the hunt. The next three describe
-	// the failure. ci does that at once, after the second run.
+	// The first seed is run twice, and hunt runs it once more for its draft. So the fifth run of cell/tire is the last
+	// of the hunt. The next three describe the failure. ci does that at once, after the second run.
 	together(t, map[string][]string{
 		"ci hunts": {"7" + unshrunk + " --artifacts /dev/null", `^    steps    see the first failure above$`,
 			`^1 finding in 2 of 6 runs; 1 run has no verdict; `},
 		"ci describes":   {"3" + ci, detail, first},
 		"ci shrinks":     {"6" + ci, detail, steps, first, `^    replay   cell replay \S+-1000003-draft-`},
 		"ci draws":       {"6" + unshrunk, detail, steps, first, `^    replay   cell replay schism-artifacts/`},
-		"hunt hunts":     {"4" + hunt, detail, `^1 finding in 2 of 3 runs; 1 run has no verdict; `},
-		"hunt for JSON":  {"4" + hunt + " --json", `^{"runs":3,"violations":2,.*"unknown":1,.*"end":"interrupt"`},
-		"hunt has ended": {"5" + hunt + " --json", `^{"runs":3,"violations":3,.*"end":"interrupt"`},
-		"hunt draws":     {"8" + hunt, steps, `^    replay   cell replay a/`, `^1 finding in 3 of 3 runs; `, `^page `},
+		"hunt hunts":     {"5" + hunt, detail, draft, `^1 finding in 2 of 3 runs; 1 run has no verdict; `},
+		"hunt for JSON":  {"5" + hunt + " --json", `^{"runs":3,"violations":2,.*"unknown":1,.*"end":"interrupt"`},
+		"hunt has ended": {"6" + hunt + " --json", `^{"runs":3,"violations":3,.*"end":"interrupt"`},
+		"hunt draws":     {"9" + hunt, steps, `^    replay   cell replay a/`, `^1 finding in 3 of 3 runs; `, `^page `},
 	}, func(t *testing.T, _ string, test []string) {
 		mustMatch(t, terminate(t, t.TempDir(), "CELL_HANGS_IN="+test[0]), test[1:]...)
 	})

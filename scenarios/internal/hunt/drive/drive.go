@@ -55,6 +55,9 @@ type Plan struct {
 	Report *huntreport.HuntReport
 	// First is the failure of a new seed for OnFirst, or zero. It is no part of Result until Report is set.
 	First result.Located
+	// Drafted lists the first run of each other kind of violation, whose case was saved as a draft during the hunt.
+	// These failures are no part of Result; see [result.Result.AdoptDraft].
+	Drafted []result.Located
 	// Searches is the number of the failures that were chosen for shrinking, and TriageTime the time of all triage.
 	Searches   int
 	TriageTime time.Duration
@@ -97,6 +100,7 @@ func Run(ctx context.Context, t []*harness.Scenario, plan *Plan) *result.Result 
 		d.runSeeds(ctx, t)
 	}
 	d.triage.Run(ctx)
+	d.resolveDrafts()
 	d.recordFindings()
 	d.shortenEarlier()
 	d.adviseOnTime(ctx)
@@ -117,8 +121,8 @@ type driver struct {
 	earlier []*reported
 	// unchecked has the reason for each case among the artifacts that this hunt leaves out.
 	unchecked []string
-	// provisional is the record of the first failure until the findings are known, or nil.
-	provisional *reported
+	// provisional lists the records of First and Drafted, which stand until the findings are known.
+	provisional []*reported
 	// changedRuns counts the saved cases of another simulator whose runs have changed.
 	changedRuns sharedCount
 	// netTimes is HuntOptions.netTimes of the new seeds.
@@ -135,10 +139,29 @@ func newDriver(plan *Plan) *driver {
 func (d *driver) reportFirst(ctx context.Context, l result.Located) {
 	d.awaitsFirst = false
 	d.triage.First(ctx, l)
-	d.recordFirst(l)
+	d.recordAtOnce(l)
 	d.OnFirst(l.FirstReport())
 	l.IsPrinted = true
 	d.Watcher.Changed()
+}
+
+// draft saves the case of a failure during the hunt, which may be killed hours before its triage.
+func (d *driver) draft(ctx context.Context, l result.Located) {
+	d.triage.Draft(ctx, l)
+	if l.Case != "" {
+		d.Drafted = append(d.Drafted, l)
+		d.recordAtOnce(l)
+		d.Watcher.Changed()
+	}
+}
+
+// resolveDrafts removes the drafts of Drafted, except those that the triage has not replaced.
+func (d *driver) resolveDrafts() {
+	drafted := d.Drafted
+	d.Drafted = nil
+	for _, l := range drafted {
+		d.triage.ResolveDraft(l)
+	}
 }
 
 // unwatched is the [huntWatcher] that does nothing.

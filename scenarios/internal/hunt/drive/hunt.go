@@ -65,7 +65,8 @@ type HuntOptions struct {
 
 	// ofCommit is not zero if Seeds are that part of the seeds of a commit; see [HuntOptions.reseed].
 	ofCommit harness.Shard
-	// onFailure, if not nil, gets the first counted run with a new violation. The hunt pauses during the call.
+	// onFailure, if not nil, gets the first counted run of each kind of new violation, up to triage.MaxFindings. The
+	// hunt pauses during the call.
 	onFailure func(*harness.Scenario, huntreport.Sample)
 	// steering is nil unless the hunt looks behind its frequent bugs.
 	steering *steering
@@ -406,9 +407,9 @@ type huntTotals struct {
 	soFar huntreport.HuntReport
 	// hasAborted is set once a run was aborted.
 	hasAborted bool
-	// offered is the number of the samples that pause has seen, and hasPaused is set once it has taken one.
+	// offered is the number of the samples that pause has seen, and pausedFor lists the kinds that it has taken.
 	offered   int
-	hasPaused bool
+	pausedFor []result.Kind
 
 	// sums and spent have an element for each scenario.
 	sums  []huntreport.HuntSummary
@@ -476,9 +477,11 @@ func (t *huntTotals) count(result *hunt.Result[*scenarioRun]) {
 // pause implements hunt.Hunt.Pause. It looks only at counted runs, so that the first failure does not depend on the
 // workers. A run that is not deterministic can be neither shrunk nor saved, so it is not worth a pause.
 func (t *huntTotals) pause() (work func()) {
-	for ; t.offered < len(t.samples) && !t.hasPaused; t.offered++ {
-		if s := t.samples[t.offered]; !s.Unknown() && s.ID != harness.NotDeterministic {
-			t.hasPaused = true
+	for ; t.offered < len(t.samples) && len(t.pausedFor) < triage.MaxFindings; t.offered++ {
+		s := t.samples[t.offered]
+		kind := result.Kind{ID: s.ID, Subkind: s.Subkind, Place: s.Place}
+		if !s.Unknown() && s.ID != harness.NotDeterministic && !slices.Contains(t.pausedFor, kind) {
+			t.pausedFor = append(t.pausedFor, kind)
 			return func() { t.o.onFailure(t.all[huntreport.Places(t.all)[s.Scenario]], s) }
 		}
 	}

@@ -201,10 +201,13 @@ func (d *driver) record(scenario string, f *result.Failure, source *reported) *r
 	return r
 }
 
-// recordFirst records the first failure at once, since the user may end the process after its report.
-func (d *driver) recordFirst(l result.Located) {
-	if l.Check.File == "" {
-		d.provisional = d.record(l.Check.Scenario, l.Failure, nil)
+// recordAtOnce records a failure during the hunt, since the process may be ended before the findings are known.
+func (d *driver) recordAtOnce(l result.Located) {
+	if l.Check.File != "" {
+		return
+	}
+	if r := d.record(l.Check.Scenario, l.Failure, nil); r != nil {
+		d.provisional = append(d.provisional, r)
 	}
 }
 
@@ -213,8 +216,8 @@ func (d *driver) recordFindings() {
 	if !d.Earlier.Records {
 		return
 	}
-	if d.provisional != nil { // its finding may have a better example now
-		d.forget(d.provisional)
+	for _, r := range d.provisional { // its finding may have a better example now
+		d.forget(r)
 	}
 	findings, _ := d.Result.Findings()
 	for _, f := range findings {

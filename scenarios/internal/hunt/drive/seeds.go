@@ -28,12 +28,18 @@ func (d *driver) runSeeds(ctx context.Context, chosen []*harness.Scenario) {
 		o.steering = newSteering(chosen)
 		d.Command = o.steering.commands(d.Command)
 	}
-	if d.awaitsFirst {
+	// Without KeepGoing, the triage follows the first failure at once.
+	if d.awaitsFirst || o.KeepGoing && d.Triage.Dir != "" {
 		o.onFailure = func(s *harness.Scenario, found huntreport.Sample) {
 			defer d.Watcher.Pausing()()
 			f := huntreport.FailureWithRun(found, s, d.Command)
-			d.First = result.Located{Check: &result.Check{Scenario: s.Name}, Failure: &f}
-			d.reportFirst(ctx, d.First)
+			l := result.Located{Check: &result.Check{Scenario: s.Name}, Failure: &f}
+			if !d.awaitsFirst {
+				d.draft(ctx, l)
+				return
+			}
+			d.First = l
+			d.reportFirst(ctx, l)
 			o.steering.addShrunk(&found.Finding, f.Shrunk)
 		}
 	}

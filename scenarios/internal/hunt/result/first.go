@@ -7,7 +7,7 @@ import (
 	"schism/scenarios/internal/cases/brief"
 )
 
-// This file is about the failure that ci reports before its hunt is over.
+// This file is about the failures that are saved or reported before their hunt is over.
 
 // FirstReport returns the text with which a failure is printed at once. Its heading differs from that of a finding,
 // since the result will list the finding again.
@@ -31,6 +31,17 @@ func (l Located) Adopt(checks []*Check) {
 		l.Runs = counted.Runs
 		c.Failures[i] = l.Failure
 	}
+}
+
+// AdoptDraft is like [Located.Adopt] for a failure that has only a draft of its case. It returns false, and does
+// nothing, if a finding of that kind has a case already.
+func (r *Result) AdoptDraft(l Located) bool {
+	findings, _ := r.Findings()
+	if slices.ContainsFunc(findings, func(f *Finding) bool { return f.hasKind(l.Kind) && f.Case != "" }) {
+		return false
+	}
+	l.Adopt(r.Checks)
+	return true
 }
 
 // reportAfterFirst returns the report of a finding for a log, which may already have its steps.

@@ -57,6 +57,33 @@ func (t *Triage) cheapestFirst(ctx context.Context, all []result.Located, work f
 
 func (t *Triage) writesDrafts() bool { return t.Dir != "" && t.File == "" }
 
+// Draft gives a failure that is no part of the result a draft, which stays until [Triage.ResolveDraft].
+func (t *Triage) Draft(ctx context.Context, l result.Located) {
+	start := time.Now()
+	t.draftLongRuns(ctx, []result.Located{l})
+	t.spent += time.Since(start)
+}
+
+// ResolveDraft removes a draft of [Triage.Draft], unless it is the only case of its finding. That happens after an
+// interrupt, or if the disk has filled up since. A violation that has not repeated gets no case.
+func (t *Triage) ResolveDraft(l result.Located) {
+	isUnrepeatable := false
+	for _, c := range t.Result.Checks {
+		for _, f := range c.Failures {
+			if f.Case == l.Case { // the triage has made the same draft again, and has kept it
+				return
+			}
+			if e := t.examples[f]; f.Kind == l.Kind && e != nil && e.err != nil {
+				isUnrepeatable = true
+			}
+		}
+	}
+
+	if isUnrepeatable || !t.Result.AdoptDraft(l) {
+		t.removeDraft(l.Failure)
+	}
+}
+
 // draftLongRuns gives each failure that has not been repeated yet a draft, at the cost of one run.
 func (t *Triage) draftLongRuns(ctx context.Context, all []result.Located) {
 	start := time.Now()
