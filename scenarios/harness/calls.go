@@ -3,7 +3,6 @@ package harness
 import (
 	"fmt"
 
-	"schism/checker"
 	"schism/nemesis"
 	"schism/scenarios/internal/cases/recorded"
 	"schism/scenarios/internal/clients/calls"
@@ -61,17 +60,6 @@ func (h *host) takeCalls(config *sim.Config) {
 		}
 		return order, isCall
 	}
-}
-
-// availability returns the Availability of the run. The cluster owes no answer to a call that insists on one server,
-// since that server may be a follower, or cut off.
-func (h *host) availability() checker.Availability {
-	a := h.y.Availability
-	if h.board != nil {
-		except := a.Except
-		a.Except = func(input any) bool { return h.board.IsPinning() || (except != nil && except(input)) }
-	}
-	return a
 }
 
 // checkCalls returns an error if the clients of s cannot perform a call of the schedule.

@@ -3,8 +3,6 @@ package harness
 import (
 	"slices"
 
-	"schism/checker"
-	"schism/scenarios/internal/clients/checklist"
 	"schism/sim"
 )
 
@@ -24,66 +22,20 @@ func (r *Run) CheckOn(text string) {
 	r.checksOff = slices.DeleteFunc(r.checksOff, func(off string) bool { return off == text })
 }
 
-// The texts of the checks that depend on optional parts of a [System].
-const (
-	recoveryOff     = "recovery after the last fault: unset System.SafetyOnly"
-	insideOff       = "the invariants of the servers, such as one leader and a quorum for each commit: unset Outside"
-	leadersOff      = "one leader at a time, and faults aimed at it: implement sim.Leader"
-	viewsOff        = "equal replicas: set System.Replica, Decisions or Eventual"
-	positionsOff    = "the positions of answers in the log: set System.Replica or Decisions"
-	availabilityOff = "service during faults: set System.Availability"
-	failoverOff     = "writes while a server is down: set System.Availability.MayBeDown"
-)
+// insideOff names the checks that Outside turns off.
+const insideOff = "the invariants of the servers, such as one leader and a quorum for each commit: unset Outside"
 
-// listChecksOff records the checks that the system of the run leaves out. Whole programs have their own fields for the
-// checks of a cluster, so package programs lists those.
-func (h *host) listChecksOff() {
-	y := &h.y
-	if y.Protocol.Deployment.FromFlags || y.Protocol.Deployment.IsBuiltIn { // their users cannot set these parts
-		return
-	}
-	if y.SafetyOnly {
-		h.Run.CheckOff(recoveryOff)
-	}
-	if y.Protocol.Deployment.NoClients {
-		return
-	}
-	// The promise must be known before Setup, for the plans.
-	if a := h.system.Availability; h.scenario.mostServers() > 1 && a.MayBeDown == 0 && !a.BareQuorum && !y.SafetyOnly {
-		h.Run.CheckOff(failoverOff)
-	}
-	if y.isWholeProgram() || h.scenario.mostServers() < 2 {
-		return
-	}
-	if y.Replica == nil && y.Eventual.State == nil { // an eventually consistent system needs no leader
-		h.Run.CheckOff(leadersOff)
-	}
-	if y.Replica == nil && y.Decisions.Of == nil && y.Eventual.State == nil {
-		h.Run.CheckOff(viewsOff)
-	}
-	if !y.Availability.Promises() {
-		h.Run.CheckOff(availabilityOff)
+// offer records that a check is off, with the part of the System that turns it on, unless its user cannot set parts.
+func (h *host) offer(text string) {
+	if d := &h.y.Protocol.Deployment; !d.FromFlags && !d.IsBuiltIn {
+		h.Run.CheckOff(text)
 	}
 }
 
-// newServer returns a new machine for the server id. The methods of the machine can turn checks on.
-func (h *host) newServer(id sim.NodeID) sim.Machine {
-	if h.stage.reprobes && h.stage.view != (sim.View{}) {
-		h.stage.late.startedAt = h.stage.view.Now()
-	}
-	m := h.y.Server(id, h.Run.Servers)
-	switch m.(type) {
-	case checker.Replica:
-		h.Run.showsLog = h.Run.showsLog || h.y.Replica == nil
-		h.Run.CheckOn(leadersOff)
-		h.Run.CheckOn(viewsOff)
-		h.Run.checklist.Declare(checklist.Replica, 0)
-		h.Run.checklist.Declare(checklist.Leaders, 0)
-	case sim.Leader:
-		h.Run.CheckOn(leadersOff)
-		h.Run.checklist.Declare(checklist.Leaders, 0)
-	}
-	return m
+// isClusterOfMachines reports whether the checks of a cluster are parts of the System. Whole programs have their own
+// fields for these, so package programs offers them.
+func (h *host) isClusterOfMachines() bool {
+	return !h.y.Protocol.Deployment.NoClients && !h.y.isWholeProgram() && h.scenario.mostServers() > 1
 }
 
 // Doubt sets a function that is called at the end of the run with the ID of each violation. It returns the reason why
@@ -102,3 +54,22 @@ func (r *Run) addDoubts(violations []*sim.Violation) {
 		}
 	}
 }
+
+// judgesAnswers reports whether any judge receives the answers of the system.
+func (h *host) judgesAnswers() bool {
+	return h.clients.hasJudge() || h.y.Judge != nil || h.y.Eventual.hasSessions() || len(h.scenario.properties) > 0
+}
+
+// checksStates reports whether any check of safety looks into the servers of the run with the report r.
+func (h *host) checksStates(r *Report) bool {
+	y := &h.y
+	hasOwnChecks := y.Observers != nil || y.Conformance != nil
+	hasViews := h.Run.showsLog || y.Replica != nil || y.Decisions.Of != nil || y.Eventual.State != nil
+	hasRules := !r.Leaderless || h.Run.lease != nil || RaftResultOf(r) != nil
+	return hasOwnChecks || hasViews || hasRules
+}
+
+// ChecksNoSafety reports whether the service of the seeded run r has no judge, and its system no other check of safety.
+// Any answer then passes. A run of a case is exempt, since a test in steps asserts its own results. ChecksNoSafety is
+// exported for schism's own packages only.
+func ChecksNoSafety(r *Report) bool { return r.Seeded && r.checksNoSafety }

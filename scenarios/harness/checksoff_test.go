@@ -30,8 +30,10 @@ func TestChecksAreListedAsOffUntilTheSystemHasTheirParts(t *testing.T) {
 		{"decisions", 3, System{Decisions: checker.Decisions{Of: func(sim.Machine) []checker.Decision { return nil }}},
 			[]string{failover, leaders, service}},
 	} {
-		h := &host{scenario: &Scenario{Servers: tt.servers}, system: tt.y, y: tt.y}
-		h.listChecksOff()
+		h := rigRunner(&Scenario{Servers: tt.servers, System: tt.y}).Host
+		h.prepare(&Options{})
+		slices.Sort(h.Run.checksOff)
+		slices.Sort(tt.want)
 		if !slices.Equal(h.Run.checksOff, tt.want) {
 			t.Errorf("%s: these checks are off: %q, want %q", tt.name, h.Run.checksOff, tt.want)
 		}

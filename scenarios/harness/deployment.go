@@ -3,7 +3,6 @@ package harness
 import (
 	"time"
 
-	"schism/checker"
 	"schism/nemesis"
 	"schism/scenarios/internal/cases/places"
 	"schism/scenarios/internal/clients/calls"
@@ -11,13 +10,11 @@ import (
 	"schism/scenarios/internal/clients/promise"
 	"schism/scenarios/internal/faults/interruptions"
 	"schism/scenarios/internal/observe/forced"
-	"schism/scenarios/internal/observe/lease"
-	"schism/scenarios/internal/observe/overlap"
 	"schism/scenarios/internal/observe/proofs"
 	"schism/sim"
 )
 
-// This file connects runs with the dependencies and the lease of whole programs.
+// This file connects runs with the dependencies of whole programs.
 
 // Deployment holds the facts about a programs.Cluster that are needed before a run.
 // It is exported for schism's own packages only.
@@ -107,49 +104,6 @@ func (d *Deployment) Nodes() (nodes []sim.NodeID) {
 // requests returns the operator's requests for the runs of s.
 func (s *Scenario) requests() maintenance.Requests {
 	return s.System.Protocol.Deployment.Operator.AtScale(s.factor())
-}
-
-// watchLeaders adds the observers that count isolations of the leader, and measure how long two programs lead at once.
-func (h *host) watchLeaders(o *Options) {
-	h.watchIsolations()
-	h.overlap = overlap.Monitor{From: sim.Time(h.system.Startup)}
-	if h.system.isWholeProgram() && !o.Outside {
-		h.overlap.Bound = h.system.Protocol.Deployment.LeaderOverlap
-		h.stage.epilogue += h.overlap.Bound // the run waits for the end of an overlap
-		h.watch = append(h.watch, &h.overlap)
-	}
-}
-
-// judgeOverlap returns the report on an overlap of leaders that lasts for ever, since the run has no further event.
-func (h *host) judgeOverlap(stop sim.Stop) []checker.Report {
-	if stop != sim.StopQuiet || !h.overlap.IsUndecided() {
-		return nil
-	}
-	return []checker.Report{{Check: overlap.ID, Verdict: checker.Invalid, Blocked: -1,
-		Reason: "two servers claim to lead, and nothing will ever happen that could change that"}}
-}
-
-// WatchLease adds the checks of m to a run. Faults at the leader then hit the holder, unless a server claims to lead.
-// It is exported for schism's own packages only.
-func WatchLease(r *Run, m *lease.Monitor) { r.lease = m }
-
-// LeaseOf returns the monitor of a finished run, or nil. It is exported for schism's own packages only.
-func LeaseOf(r *Report) *lease.Monitor { return r.lease }
-
-// pendingLease returns the reason why the checks of the lease need a longer run, or "".
-func (h *host) pendingLease(v sim.View) string {
-	if h.Run.lease == nil {
-		return ""
-	}
-	return h.Run.lease.Pending(v)
-}
-
-// judgeLease returns the reports on the lease of a finished run.
-func (h *host) judgeLease(v sim.View) []checker.Report {
-	if h.Run.lease == nil {
-		return nil
-	}
-	return h.Run.lease.Reports(v, !h.y.SafetyOnly)
 }
 
 // Shown returns the input of an operation as reports print it. It is exported for schism's own packages only.

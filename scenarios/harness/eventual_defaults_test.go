@@ -47,7 +47,7 @@ func TestPutSupersedesEarlierOnesOfItsServerOrSession(t *testing.T) {
 		{"concurrent puts", SameServer, "c1 n1 put a, c2 n1 put b",
 			func(j *eventualJudge) { j.history[0].ReturnSeq = 9 }, false},
 	} {
-		j := kvHost(tt.scope).eventualJudge(kvHistory(tt.history))
+		j := newEventualJudge(kvHost(tt.scope), kvHistory(tt.history))
 		if tt.change != nil {
 			tt.change(j)
 		}
@@ -58,7 +58,7 @@ func TestPutSupersedesEarlierOnesOfItsServerOrSession(t *testing.T) {
 func TestStateHoldsAPutByItsValueOrThatOfARival(t *testing.T) {
 	history := kvHistory("c1 n1 put a, c2 ? put unknown, c3 ? put failed, c1 n1 get")
 	history[2].Outcome = sim.Failed
-	j := kvHost(0).eventualJudge(history)
+	j := newEventualJudge(kvHost(0), history)
 	for item, want := range map[string]bool{
 		"x=a": true, "x=unknown": true, "x=failed": false, "x=": false, "a": false,
 	} {
@@ -73,7 +73,7 @@ func TestReadShowsAPutOnlyByAValueThatWasWrittenOnce(t *testing.T) {
 		"c1 n1 get b, c1 n1 put a, c2 n2 put b": checker.NoEvidence,
 		"c1 n1 get, c1 n1 put a":                checker.Invisible,
 	} {
-		j := kvHost(SameServer).eventualJudge(kvHistory(history))
+		j := newEventualJudge(kvHost(SameServer), kvHistory(history))
 		rigWant(t, history, j.Sees(&j.history[0], &j.history[1]), want)
 	}
 }

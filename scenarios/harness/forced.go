@@ -126,14 +126,3 @@ func (h *host) blocking(survivors checker.ServerSet) string {
 	}
 	return h.split.Blocking(survivors)
 }
-
-// judgeLiveness returns the report on the progress of a finished run.
-func (h *host) judgeLiveness(v sim.View, stop sim.Stop) checker.Report {
-	if h.forced.Doubt() == "" {
-		live := h.cannotStart(v, h.live.Report(v, stop))
-		if live.Verdict != checker.Invalid || !h.forced.Excuses() {
-			return live
-		}
-	}
-	return checker.NotTold(checker.LivenessCheck, "no progress is owed, since "+h.forced.Doubt())
-}

@@ -40,23 +40,6 @@ func (h *host) isDown(v sim.View, n sim.NodeID) bool {
 	return !v.Up(n) && !v.Dead(n) && !h.without(n) && !h.forced.IsRemoved(n)
 }
 
-// cannotStart returns live, the report on liveness. If live has no verdict because a server has stopped by itself, and
-// is down after the last fault, the result is a violation instead.
-func (h *host) cannotStart(v sim.View, live checker.Report) checker.Report {
-	if live.Verdict != checker.Unknown || v.Now() < h.healed {
-		return live
-	}
-	for _, n := range v.Servers() {
-		if h.isDown(v, n) && !v.DownByFault(n) {
-			live.Check = LivenessDown
-			live.Verdict = checker.Invalid
-			live.Reason = fmt.Sprintf("%s is down after the last fault, at %s: it has stopped by itself", n, h.healed)
-			return live
-		}
-	}
-	return live
-}
-
 // settlingAdvice returns the advice for a run that has reached its time limit before the system had settled.
 func (h *host) settlingAdvice(v sim.View, r *sim.Result) string {
 	for _, n := range v.Servers() {
@@ -76,6 +59,7 @@ func (h *host) settlingAdvice(v sim.View, r *sim.Result) string {
 			alive |= 1 << i
 		}
 	}
+	recovery := checkOf[*recoveryCheck](h)
 	switch hasLost := alive.Len() < len(v.Servers()); {
 	case hasLost && h.tale.membership == nil && alive.Len() <= len(v.Servers())/2:
 		return "no majority is left, since nothing undoes a crash with the word forever"
@@ -84,8 +68,8 @@ func (h *host) settlingAdvice(v sim.View, r *sim.Result) string {
 	case h.forced.Removed() != 0 && !h.membership().Quorum(alive&^h.forced.Removed()):
 		return fmt.Sprintf("no quorum is left without {%v}, since a removed member returns only after replace",
 			h.forced.Removed())
-	case h.lastWrite.Reason != "" && allDone(v):
-		return h.lastWrite.Reason + ", so a longer System.Bounds.Leader can help"
+	case recovery != nil && recovery.lastWrite.Reason != "" && allDone(v):
+		return recovery.lastWrite.Reason + ", so a longer System.Bounds.Leader can help"
 	}
 	return "a longer Scenario.Settle can help"
 }

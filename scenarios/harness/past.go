@@ -53,6 +53,7 @@ func (r *Runner) continuing(o Options, makeRun func(Options) *Report) *Report {
 	if len(stopped.Violations) > 0 {
 		o.kept = stopped.Violations[0]
 	}
+	o.declared = &stopped.Checklist
 	o.Outside = stopped.Violation != nil
 	o.looksInside = !o.Outside
 	o.skipsConvergence = stopped.Verdict != checker.Unknown // that run may have waited in vain
@@ -63,15 +64,16 @@ func (r *Runner) continuing(o Options, makeRun func(Options) *Report) *Report {
 	return report
 }
 
-// watchMuted adds those observers to a run under Options.Outside whose knowledge others need: progress is owed only by
-// the members of the cluster, and a fault at the leader may hit the holder of a lease.
-func (h *host) watchMuted(o *Options) {
+// mutedObservers returns those observers of a run under Options.Outside whose knowledge others need: progress is owed
+// only by the members of the cluster, and a fault at the leader may hit the holder of a lease.
+func (h *host) mutedObservers(o *Options) (all []sim.Observer) {
 	if o.Outside && h.y.Members != nil {
-		h.watch = append(h.watch, &muted{Observer: h.split})
+		all = append(all, &muted{Observer: h.split})
 	}
 	if o.Outside && o.kept != nil && h.Run.lease != nil {
-		h.watch = append(h.watch, &muted{Observer: h.Run.lease})
+		all = append(all, &muted{Observer: h.Run.lease})
 	}
+	return all
 }
 
 // muted is an observer that stops at its first violation, and lets the run continue.

@@ -32,14 +32,6 @@ type configured interface {
 	LacksConfig(s *sim.StepInfo) bool
 }
 
-// watchReplacedServers adds a configCheck if a user's Setup has changed Server. Only the run shows whether the new
-// function wraps the built-in servers, which works, or replaces all of them.
-func (h *host) watchReplacedServers() {
-	if system, ok := h.Run.Reuse.(configured); ok && !isSame(h.y.Server, h.Run.provider.parts.Server) {
-		h.watch = append(h.watch, configCheck{system})
-	}
-}
-
 // configCheck ends a run without a verdict if the system lacks its configuration.
 type configCheck struct{ system configured }
 

@@ -32,6 +32,7 @@ func TestRunThatIsCutOffByItsLimitHasNoVerdict(t *testing.T) {
 		s.Whole = tt.isWhole
 		if tt.isPending {
 			r.Host.y.Pending = func(sim.View) string { return "a lease" }
+			r.Host.checks = append(r.Host.checks, startOwnJudge(r.Host, nil))
 		}
 		got := slices.ContainsFunc(r.judge(result), func(j Judgement) bool { return j.Verdict == checker.Unknown })
 		rigWant(t, tt.name, got, tt.want)
@@ -119,7 +120,7 @@ func TestServerThatTheScheduleLeavesDownIsNoViolation(t *testing.T) {
 		v := rigWorld{faults: tt.faults}.view(t)
 		h := &host{runConditions: tt.conditions}
 		rigWant(t, tt.name+": n3 should run", h.isDown(v, sim.Server(3)), tt.isDown)
-		rigWant(t, tt.name, h.cannotStart(v, checker.Report{}).Verdict, checker.Unknown)
+		rigWant(t, tt.name, (&recoveryCheck{checkBase: checkBase{h}}).cannotStart(v, checker.Report{}).Verdict, checker.Unknown)
 	}
 }
 

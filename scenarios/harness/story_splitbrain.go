@@ -120,13 +120,13 @@ func (h *host) splitBrainResult(r *Report) string {
 	}
 
 	var facts []string
-	isWatched := slices.Contains(h.watch, sim.Observer(h.split))
+	isWatched := checkOf[*splitBrainCheck](h) != nil
 	seesLogs := isWatched && (h.y.Replica != nil || h.tale.sight.hasLog)
 	if seesLogs || (isWatched && h.tale.sight.hasReign) {
 		facts = append(facts, "no "+h.tale.reign+" had two leaders")
 	}
-	if h.overlap.Bound > 0 && r.Leaders > 0 && !h.overlap.IsUndecided() {
-		facts = append(facts, fmt.Sprintf("leaders kept to the allowed overlap of %v", h.overlap.Bound))
+	if c := checkOf[*overlapCheck](h); c != nil && c.monitor.Bound > 0 && r.Leaders > 0 && !c.monitor.IsUndecided() {
+		facts = append(facts, fmt.Sprintf("leaders kept to the allowed overlap of %v", c.monitor.Bound))
 	}
 
 	switch {

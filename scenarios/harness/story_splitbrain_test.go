@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"schism/checker"
+	"schism/scenarios/internal/observe/overlap"
 	"schism/sim"
 )
 
@@ -34,8 +35,7 @@ func TestSplitBrainResultClaimsOnlyTheChecksThatWereMade(t *testing.T) {
 			"invalid: the first broken commit is that of n2 at 0.000000s; see the violation dual-commit"},
 	} {
 		h := &host{split: new(checker.SplitBrain), tale: narrator{reign: "term"}}
-		h.watch = []sim.Observer{h.split}
-		h.overlap.Bound = tt.overlap
+		h.checks = []check{new(splitBrainCheck), &overlapCheck{monitor: overlap.Monitor{Bound: tt.overlap}}}
 		if tt.leader != nil {
 			h.tale.noteSight(tt.leader)
 		}
@@ -46,7 +46,7 @@ func TestSplitBrainResultClaimsOnlyTheChecksThatWereMade(t *testing.T) {
 func TestOneServerIsNoSplitBrain(t *testing.T) {
 	for _, id := range splitBrainIDs {
 		h := &host{split: new(checker.SplitBrain), tale: narrator{reign: "term", servers: 1}}
-		h.watch = []sim.Observer{h.split}
+		h.checks = []check{new(splitBrainCheck)}
 		h.tale.noteSight(&rigServer{})
 		r := &Report{Violations: []*sim.Violation{{ID: id, Node: 1}}, Judgements: make([]Judgement, 1)}
 		rigWant(t, id, h.splitBrainResult(r), "")

@@ -27,11 +27,12 @@ func splitAdded(all []Check) (added, others []Check) {
 	return added, others
 }
 
-// OnlyAdded returns a log with the added checks of l.
+// OnlyAdded returns a log with the added checks and the waivers of l.
 func (l Log) OnlyAdded() (added Log) {
 	for _, c := range l.exercised(isAdded) {
 		added.Declare(c.Name, 0)
 	}
+	added.AddWaivers(l)
 	return added
 }
 

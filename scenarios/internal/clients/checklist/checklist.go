@@ -83,6 +83,16 @@ func (l *Log) add(u use) {
 	l.uses = append(l.uses, u)
 }
 
+// DropPartsOfMissing takes back the checks that are part of one which the run lacks. For example, Log.Leads only shows
+// the roles to the check of the leaders, which Outside turns off.
+func (l *Log) DropPartsOfMissing() {
+	declared := slices.Clone(l.uses)
+	l.uses = slices.DeleteFunc(l.uses, func(u use) bool {
+		whole := rowOf(u.Name).partOf
+		return whole != "" && !slices.ContainsFunc(declared, func(other use) bool { return other.Name == whole })
+	})
+}
+
 // Witness records an event of the run, such as a mark or the report of a judge. It exercises the declared checks that
 // wait for that event.
 func (l *Log) Witness(event string) {
@@ -103,7 +113,7 @@ func (l *Log) EndedBy(id string) {
 }
 
 // Waive records that a field of the test, such as Program.MayExit, has excused a violation. The declared checks cannot
-// show that, since the field may be set for only one of several programs.
+// show that, since the field may be set for only one of several programs. An id that ends in a colon is a prefix.
 func (l *Log) Waive(field, id string) {
 	if w := (waiver{field, id}); !slices.Contains(l.waivers, w) {
 		l.waivers = append(l.waivers, w)

@@ -71,7 +71,7 @@ func (l Log) Refine(id string, needs []Check) []Check {
 // Lacks returns a sentence for each of the needs that the runs of l have not met. id is the violation of the case.
 func (l Log) Lacks(id string, needs []Check) (lines []string) {
 	for _, w := range l.waivers {
-		if w.id == id {
+		if w.id == id || strings.HasSuffix(w.id, ":") && strings.HasPrefix(id, w.id) {
 			return []string{fmt.Sprintf("%s excuses %s in its runs", w.field, id)}
 		}
 	}

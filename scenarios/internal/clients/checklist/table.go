@@ -30,6 +30,7 @@ const (
 	LeaseDue      = "Lease.Due"
 	LeaseTakeover = "Lease.Takeover"
 
+	FinalReads      = "final-reads"
 	Recovery        = "recovery"
 	Reigns          = "Bounds.Reigns"
 	MayBeDown       = "Availability.MayBeDown"
@@ -85,6 +86,8 @@ type row struct {
 	idle string
 	// isWitnessOptional is set if the witness can be a consequence of the bug, so that a case must do without it.
 	isWitnessOptional bool
+	// partOf names the check that does the work of this one, which only supplies its view.
+	partOf string
 }
 
 var table = append([]row{
@@ -97,9 +100,9 @@ var table = append([]row{
 	{name: LeaderOverlap, reports: overlap.ID, isSole: true, witness: LeaderOverlap, isWitnessOptional: true,
 		idle: "no run has had a second leader"},
 	{name: LocalRead, reports: "convergence", witness: LocalReads, idle: "no run has compared the servers"},
-	{name: LogLeads, reports: "one-leader-per-reign", witness: LogLeads},
-	{name: LogApplied, reports: "agreement apply-order decision-lost", witness: LogApplied},
-	{name: LogState, reports: "state-divergence", witness: LogState},
+	{name: LogLeads, reports: "one-leader-per-reign", witness: LogLeads, partOf: Leaders},
+	{name: LogApplied, reports: "agreement apply-order decision-lost", witness: LogApplied, partOf: Decisions},
+	{name: LogState, reports: "state-divergence", witness: LogState, partOf: Decisions},
 	{name: LogMembers, reports: "membership-divergence", isSole: true, witness: LogMembers},
 
 	{name: LeaseActs, reports: lease.TwoHolders + " " + lease.NotHolder, witness: lease.MarkActs},
@@ -108,6 +111,7 @@ var table = append([]row{
 	{name: LeaseDue, reports: lease.NeverDone, isSole: true, witness: lease.MarkDue, idle: "no item has been due"},
 	{name: LeaseTakeover, reports: lease.NoTakeover + " " + lease.NeverDone, isSole: true},
 
+	{name: FinalReads, reports: "convergence", noun: "the final reads (no System.SafetyOnly or Scenario.Whole)"},
 	{name: Recovery, reports: "liveness-leader liveness-answer liveness-converge liveness-reigns liveness-down",
 		isSole: true, noun: "the check of the recovery (no System.SafetyOnly)"},
 	{name: Reigns, reports: "liveness-reigns", isSole: true},

@@ -11,6 +11,20 @@ import (
 	"schism/sim"
 )
 
+// panicsCheck makes the panic of a server a violation. Without it, that server stops as if it had crashed.
+type panicsCheck struct{ checkBase }
+
+func startPanics(h *host, o *Options) check {
+	if !o.Outside {
+		return &panicsCheck{checkBase{h}}
+	}
+	// A program reports its own panics, and a run past a violation follows one that had this check.
+	if !h.y.isWholeProgram() && o.kept == nil {
+		h.Run.checklist.Waive("Outside", "panic:")
+	}
+	return nil
+}
+
 // panicJudge decides whether the system under test has caused a panic within a check. Such a panic is a violation, so
 // that it has a seed and can be shrunk. Any other panic continues.
 type panicJudge struct{ host *host }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"schism/checker"
+	"schism/scenarios/internal/clients/checklist"
 	"schism/sim"
 	"schism/sim/printable"
 )
@@ -83,6 +84,25 @@ func (s *Scenario) checkViews(y *System) {
 	panic("the system of the scenario " + s.Name + ": " + problem)
 }
 
+// sessionsCheck judges the session guarantees of System.Eventual.
+type sessionsCheck struct{ checkBase }
+
+func startSessions(h *host, _ *Options) check {
+	if !h.y.Eventual.hasSessions() {
+		return nil
+	}
+	return &sessionsCheck{checkBase{h}}
+}
+
+func (c *sessionsCheck) judge(f finished) []Judgement {
+	return judgements(newEventualJudge(c.host, f.result.History).sessions()...)
+}
+
+func (c *sessionsCheck) declare(log *checklist.Log, _ *Report) {
+	log.DeclareIf(c.host.y.Eventual.ReadYourWrites != 0, checklist.ReadYourWrites)
+	log.DeclareIf(c.host.y.Eventual.MonotonicReads != 0, checklist.MonotonicReads)
+}
+
 // eventualJudge judges one history by an [Eventual] whose defaults are filled in.
 type eventualJudge struct {
 	Eventual
@@ -92,8 +112,8 @@ type eventualJudge struct {
 	answeredBy map[uint64]sim.NodeID
 }
 
-// eventualJudge returns the judge of a history as the world has recorded it.
-func (h *host) eventualJudge(history []sim.Op) *eventualJudge {
+// newEventualJudge returns the judge of a history as the world has recorded it.
+func newEventualJudge(h *host, history []sim.Op) *eventualJudge {
 	j := &eventualJudge{h.y.Eventual, outputs(history), h.clients.isWrite, map[uint64]sim.NodeID{}}
 	for _, op := range history {
 		if a, ok := op.Output.(*answered); ok {

@@ -37,7 +37,7 @@ func (h *host) stopRules() stopRules {
 	rules := stopRules{areAwaited: true, areIdle: h.Run.Setting(recorded.IdleAtStops) == "true"}
 	switch {
 	case h.scenario.Whole:
-	case h.boundsStops():
+	case h.system.Protocol.Deployment.StopsWithin > 0:
 		// The servers may stop one after the other, and a fault that does not end is waited for as long as one of them.
 		each := h.system.Protocol.Deployment.StopsWithin + classify.GracePeriod
 		rules.length = time.Duration(len(h.Run.Servers)+1) * each
@@ -47,18 +47,32 @@ func (h *host) stopRules() stopRules {
 	return rules
 }
 
-// boundsStops reports whether some server must exit after SIGTERM.
-func (h *host) boundsStops() bool { return h.system.Protocol.Deployment.StopsWithin > 0 }
-
 // isPending reports whether the run has to wait for a stop.
 func (r *stopRules) isPending(v sim.View) bool { return r.areAwaited && classify.HasStoppingServer(v) }
 
-// judgeStops returns a report without a verdict if the run has ended before Program.StopsWithin was decided.
-func (h *host) judgeStops(v sim.View) []checker.Report {
-	if h.stage.stops.isPending(v) && h.boundsStops() {
-		return []checker.Report{checker.NotTold("shutdown", stillStopping+", but the run ended before that was due")}
+// stopsCheck keeps a run going during a stop. The program itself reports a stop that takes too long.
+type stopsCheck struct{ checkBase }
+
+func startStops(h *host, _ *Options) check {
+	if !h.stage.stops.areAwaited {
+		return nil
 	}
-	return nil
+	return &stopsCheck{checkBase{h}}
+}
+
+func (*stopsCheck) pending(v sim.View) string {
+	if classify.HasStoppingServer(v) {
+		return stillStopping
+	}
+	return ""
+}
+
+// judge leaves a run without a verdict if it has ended before Program.StopsWithin was decided.
+func (c *stopsCheck) judge(f finished) []Judgement {
+	if c.pending(f.view) == "" || c.host.system.Protocol.Deployment.StopsWithin == 0 {
+		return nil
+	}
+	return judgements(checker.NotTold("shutdown", stillStopping+", but the run ended before that was due"))
 }
 
 // awaitsStop reports whether the client must put off its next operation until no server is stopping.

@@ -5,11 +5,29 @@ import (
 	"schism/scenarios/internal/clients/checklist"
 )
 
-// This file ties a case to the checks that its test has added to a system of schism's.
+// addedCheck leaves the run of a case without a verdict if it lacks a check that the test of the case has added to a
+// system of schism's.
+type addedCheck struct {
+	checkBase
+	reason string
+}
+
+func startAdded(h *host, _ *Options) check {
+	declareAdded(h)
+	reason := h.Run.checklist.LacksAdded(h.neededChecks)
+	if reason == "" {
+		return nil
+	}
+	return &addedCheck{checkBase{h}, reason}
+}
+
+func (c *addedCheck) judge(finished) []Judgement {
+	return judgements(checker.NotTold("added-checks", c.reason))
+}
 
 // declareAdded declares the checks that a test has added to a system of schism's, in its fields or by wrapping its
 // Setup.
-func (h *host) declareAdded() {
+func declareAdded(h *host) {
 	if h.Run.provider.system == nil && !h.system.Protocol.Deployment.IsBuiltIn {
 		return
 	}
@@ -22,16 +40,24 @@ func (h *host) declareAdded() {
 			h.Run.checklist.Declare(checklist.Added(field), 0)
 		}
 	}
-	if !h.scenario.isOutside(&Options{}) {
+
+	// A field counts only if the check that reads it is on.
+	if checkOf[*ownObservers](h) != nil {
 		declare("Observers", y.Observers, original.Observers, parts.Observers)
+	}
+	if checkOf[*splitBrainCheck](h) != nil {
 		declare("Replica", y.Replica, original.Replica, parts.Replica)
 		declare("Replies", y.Replies, original.Replies, parts.Replies)
 		declare("Members", y.Members, original.Members, parts.Members)
+	}
+	if checkOf[*agreementCheck](h) != nil {
 		declare("Decisions", y.Decisions, original.Decisions, parts.Decisions)
+	}
+	if checkOf[*availabilityCheck](h) != nil {
 		declare("Availability", deadlinesOf(y), deadlinesOf(original), deadlinesOf(parts))
-		if !h.isHarmOnly() {
-			declare("Conformance", y.Conformance, original.Conformance, parts.Conformance)
-		}
+	}
+	if checkOf[*conformanceCheck](h) != nil {
+		declare("Conformance", y.Conformance, original.Conformance, parts.Conformance)
 	}
 	if !y.SafetyOnly || parts.SafetyOnly {
 		declare("Bounds", y.Bounds, original.Bounds, parts.Bounds)
@@ -44,13 +70,6 @@ func (h *host) declareAdded() {
 	}
 	if !y.isWholeProgram() {
 		declare("Service.Judge", judgeOf(y.Service), judgeOf(original.Service), judgeOf(parts.Service))
-	}
-}
-
-// checkAdded compares the added checks with the needs of the case of the run, which may be nil.
-func (h *host) checkAdded(of *Case) {
-	if of != nil && of.Guard != nil {
-		h.Run.lacksCheck = h.Run.checklist.LacksAdded(of.Guard.Checks)
 	}
 }
 
@@ -71,11 +90,3 @@ func judgeOf(service Service) any {
 func (y ServiceOf[I, O]) ownJudge() any { return y.Judge }
 
 func (y Clients[O, In, Out]) ownJudge() any { return y.Judge }
-
-// judgeAdded leaves the run of a case without a verdict if it lacks a check that the test of the case has added.
-func (h *host) judgeAdded() []checker.Report {
-	if h.Run.lacksCheck == "" {
-		return nil
-	}
-	return []checker.Report{checker.NotTold("added-checks", h.Run.lacksCheck)}
-}

@@ -46,7 +46,7 @@ func TestHistoryWithADoubtIsJudgedBothWays(t *testing.T) {
 		reply := &attempts.Unknown{Doubt: &attempts.Doubt{Outcome: sim.OK, Seq: 2, Question: tt.question}}
 		history := []sim.Op{{CallSeq: 1, ReturnSeq: sim.StillOpen, Outcome: sim.Unknown, Output: reply}}
 		got := valid
-		for _, r := range h.judgeAnswers(history, checker.DefaultBudget) {
+		for _, r := range (&answersCheck{checkBase{h}}).judgeAnswers(history, checker.DefaultBudget) {
 			got = got.And(r.Verdict)
 		}
 		rigWant(t, tt.name, got, tt.want)

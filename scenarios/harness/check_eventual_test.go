@@ -53,7 +53,7 @@ func TestEventualKV(t *testing.T) {
 		{SameServer, "c1 n1 put a, c2 n1 put b", "x=a", "update-lost"},
 		{SameServer, "c1 n1 put a", "y=a", "update-lost"},
 	} {
-		j, got := kvHost(c.scope).eventualJudge(kvHistory(c.history)), ""
+		j, got := newEventualJudge(kvHost(c.scope), kvHistory(c.history)), ""
 		for _, r := range append(j.sessions(), j.updatesKept([][]string{{c.final}})) {
 			if r.Verdict != checker.Valid {
 				got += r.Check
@@ -67,7 +67,7 @@ func TestEventualKV(t *testing.T) {
 
 func TestSessionsWithoutEvidenceHaveNoVerdict(t *testing.T) {
 	for want, input := range map[string]any{"Eventual.Sees": "read", "System.Replies": KVOp{}} {
-		for _, r := range kvHost(SameServer).eventualJudge([]sim.Op{{Input: input, Outcome: sim.OK}}).sessions() {
+		for _, r := range newEventualJudge(kvHost(SameServer), []sim.Op{{Input: input, Outcome: sim.OK}}).sessions() {
 			if r.Verdict != checker.Unknown || !strings.Contains(r.Reason, want) {
 				t.Errorf("got %v, want a request for %s", r, want)
 			}
@@ -136,7 +136,7 @@ func TestSessionNeedsEvidenceOnlyForWhatIsPromised(t *testing.T) {
 		{"no operations", SameServer, nil},
 		{"any server may have answered", AnyServer, anonymous},
 	} {
-		for _, r := range kvHost(tt.scope).eventualJudge(tt.history).sessions() {
+		for _, r := range newEventualJudge(kvHost(tt.scope), tt.history).sessions() {
 			rigWant(t, tt.name, r.Verdict, checker.Valid)
 		}
 	}
@@ -169,7 +169,7 @@ func TestOnlyAnAcknowledgedUpdateCanBeLost(t *testing.T) {
 		{"c1 ? put a", true, checker.Valid},
 		{"c1 n1 get a", true, checker.Valid},
 	} {
-		j := kvHost(0).eventualJudge(kvHistory(tt.history))
+		j := newEventualJudge(kvHost(0), kvHistory(tt.history))
 		if !tt.hasHolds {
 			j.Holds = nil
 		}

@@ -43,10 +43,11 @@ func TestDecisionsAreWatchedOnlyFromInside(t *testing.T) {
 		{"outside", checker.Decisions{Of: noDecisions}, true, false},
 		{"no view", checker.Decisions{}, false, false},
 	} {
-		h := &host{y: System{Decisions: tt.decisions}, revives: true}
-		h.watchDecisions(&Options{Outside: tt.isOutside})
-		rigWant(t, tt.name+": is watched", len(h.watch) == 1, tt.want)
-		rigWant(t, tt.name+": must converge", h.mustConverge(), tt.want)
+		h := rigRunner(rigScenario()).Host
+		h.y.Decisions = tt.decisions
+		h.prepare(&Options{Outside: tt.isOutside})
+		rigWant(t, tt.name+": is watched", checkOf[*agreementCheck](h) != nil, tt.want)
+		rigWant(t, tt.name+": must converge", checkOf[*convergenceCheck](h) != nil, tt.want)
 	}
 }
 
@@ -97,7 +98,7 @@ func TestRunWaitsForDifferingServersUntilABoundEndsTheWait(t *testing.T) {
 		if tt.isBusy {
 			h.stage.busyUntil = 1
 		}
-		rigWant(t, tt.name, h.converging(v), tt.want)
+		rigWant(t, tt.name, startConvergence(h, nil).pending(v) != "", tt.want)
 	}
 }
 
@@ -128,9 +129,9 @@ func TestOnlyRunningMembersAreCompared(t *testing.T) {
 		h.y.Members = tt.members
 		v := tt.world.view(t)
 		rigWant(t, tt.name, Names(h.remaining(v)), tt.want)
-		rigWant(t, tt.name+": has reports", len(h.compareServers(v)) > 0, tt.want != "")
+		rigWant(t, tt.name+": has reports", len((&convergenceCheck{checkBase: checkBase{h}}).compareServers(v)) > 0, tt.want != "")
 	}
-	rigWant(t, "reports without a view", len(rigRunner(rigScenario()).Host.compareServers(rigWorld{}.view(t))), 0)
+	rigWant(t, "a check without a view", startConvergence(rigRunner(rigScenario()).Host, nil), nil)
 }
 
 func TestAnyJudgeOfAnswersCounts(t *testing.T) {
@@ -165,8 +166,10 @@ func TestDifferingServersAreAViolationOnceTheyCannotAgreeInTime(t *testing.T) {
 		h.bounds.Converge = time.Minute
 		tt.change(h)
 		got := checker.Valid
-		for _, r := range h.judgeViews(v, &sim.Result{Stop: tt.stop}) {
-			got = got.And(r.Verdict)
+		if c := startConvergence(h, nil); c != nil {
+			for _, r := range c.judge(finished{view: v, result: &sim.Result{Stop: tt.stop}}) {
+				got = got.And(r.Verdict)
+			}
 		}
 		rigWant(t, tt.name, got, tt.want)
 	}
@@ -190,9 +193,9 @@ func TestAcknowledgedWriteWithoutAnyDecisionLeavesNoVerdict(t *testing.T) {
 	} {
 		h := kvHost(0)
 		h.y.Decisions = tt.decisions
-		h.watchDecisions(new(Options))
+		c := startAgreement(h, new(Options))
 		step := &sim.StepInfo{Node: sim.Server(1), Machine: idleMachine{}, Event: &sim.Event{Kind: sim.Timeout}}
-		rigFails(t, tt.name, h.agreement.Observe(v, step), "")
-		rigWant(t, tt.name, h.judgeAgreement(kvHistory(tt.history)).Verdict, tt.want)
+		rigFails(t, tt.name, c.observers()[0].Observe(v, step), "")
+		rigWant(t, tt.name, c.judge(finished{result: &sim.Result{History: kvHistory(tt.history)}})[0].Verdict, tt.want)
 	}
 }

@@ -1,0 +1,60 @@
+package harness
+
+import (
+	"slices"
+
+	"schism/checker"
+	"schism/scenarios/internal/clients/checklist"
+	"schism/sim"
+)
+
+const availabilityOff = "service during faults: set System.Availability"
+
+// availabilityCheck requires a leader and answers during faults, by the deadlines of System.Availability.
+type availabilityCheck struct{ checkBase }
+
+func startAvailability(h *host, o *Options) check {
+	promises := h.y.Availability.Promises()
+	if !promises && h.isClusterOfMachines() {
+		h.offer(availabilityOff)
+	}
+	if !promises || o.Outside {
+		return nil
+	}
+	return &availabilityCheck{checkBase{h}}
+}
+
+func (c *availabilityCheck) observers() []sim.Observer { return []sim.Observer{c.host.service} }
+
+func (c *availabilityCheck) measure(r *Report) {
+	r.Used = c.host.service.Used()
+	r.Gaps = slices.Clone(c.host.service.Gaps())
+}
+
+func (c *availabilityCheck) judge(finished) []Judgement {
+	if c.host.forced.HasBegun() || c.host.forced.HasHadOutsider() { // the observer has missed the later events
+		return nil
+	}
+	return []Judgement{{checker.ServiceCheck, c.host.service.Report()}}
+}
+
+// The deadlines usually follow from the system's timeouts, which a fix may change, so they are not declared as
+// tolerances.
+func (c *availabilityCheck) declare(log *checklist.Log, _ *Report) {
+	a := &c.host.y.Availability
+	log.DeclareIf(a.Leader != checker.Allowance{}, checklist.ServiceLeader)
+	log.DeclareIf(a.Answer != checker.Allowance{}, checklist.ServiceAnswer)
+	log.DeclareIf(a.Lag > 0, checklist.ServiceLag)
+	log.DeclareIf(!a.Moves, checklist.SteadyLeader)
+}
+
+// availability returns the Availability of the run. The cluster owes no answer to a call that insists on one server,
+// since that server may be a follower, or cut off.
+func (h *host) availability() checker.Availability {
+	a := h.y.Availability
+	if h.board != nil {
+		except := a.Except
+		a.Except = func(input any) bool { return h.board.IsPinning() || (except != nil && except(input)) }
+	}
+	return a
+}

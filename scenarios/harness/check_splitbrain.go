@@ -1,0 +1,92 @@
+package harness
+
+import (
+	"reflect"
+
+	"schism/checker"
+	"schism/scenarios/internal/clients/checklist"
+	"schism/sim"
+)
+
+// The texts of the checks that depend on the views of the servers.
+const (
+	leadersOff   = "one leader at a time, and faults aimed at it: implement sim.Leader"
+	viewsOff     = "equal replicas: set System.Replica, Decisions or Eventual"
+	positionsOff = "the positions of answers in the log: set System.Replica or Decisions"
+)
+
+// splitBrainCheck requires one leader for each reign, and a quorum for each commit, as far as the servers show their
+// roles and their logs.
+type splitBrainCheck struct{ checkBase }
+
+func startSplitBrain(h *host, o *Options) check {
+	y := &h.y
+	if h.isClusterOfMachines() && y.Replica == nil && y.Eventual.State == nil { // such a system may need no leader
+		h.offer(leadersOff)
+		if y.Decisions.Of == nil {
+			h.offer(viewsOff)
+		}
+	}
+	if !h.judged && !y.Availability.Promises() || o.Outside {
+		return nil
+	}
+	return &splitBrainCheck{checkBase{h}}
+}
+
+func (c *splitBrainCheck) observers() []sim.Observer { return []sim.Observer{c.host.split} }
+
+func (c *splitBrainCheck) declare(log *checklist.Log, _ *Report) {
+	hasReplicas := c.host.y.Replica != nil || c.host.Run.hasReplicas
+	log.DeclareIf(hasReplicas, checklist.Replica)
+	log.DeclareIf(hasReplicas || c.host.Run.hasLeaders, checklist.Leaders)
+}
+
+// newServer returns a new machine for the server id. The methods of the machine can turn checks on.
+func (h *host) newServer(id sim.NodeID) sim.Machine {
+	if h.stage.reprobes && h.stage.view != (sim.View{}) {
+		h.stage.late.startedAt = h.stage.view.Now()
+	}
+	m := h.y.Server(id, h.Run.Servers)
+	switch m.(type) {
+	case checker.Replica:
+		h.Run.showsLog = h.Run.showsLog || h.y.Replica == nil
+		h.Run.CheckOn(leadersOff)
+		h.Run.CheckOn(viewsOff)
+		h.Run.hasReplicas = true
+	case sim.Leader:
+		h.Run.CheckOn(leadersOff)
+		h.Run.hasLeaders = true
+	}
+	return m
+}
+
+// claimant returns the server as the split-brain checks see it: with its log, or, if it shows none, with its role
+// alone. It returns nil for a machine that has neither.
+func (h *host) claimant(m sim.Machine) checker.Replica {
+	if r := h.Replica(m); r != nil {
+		h.Run.showsLog = h.Run.showsLog || hasLog(r)
+		return r
+	}
+	if _, leads := m.(sim.Leader); leads {
+		return checker.Plain(m)
+	}
+	return nil
+}
+
+// replicaReply is reply for the split-brain checks. It leaves out a position that refers to no visible log.
+func (h *host) replicaReply(input, output any) (checker.Reply, bool) {
+	reply, ok := h.reply(input, output)
+	switch hasDecisions := h.y.Decisions.Of != nil; {
+	case hasDecisions && (h.y.Replica == nil || !h.Run.showsLog):
+		reply.Position = 0
+	case ok && reply.Position > 0 && !h.Run.showsLog: // the checks would take a log that they cannot see for empty
+		h.Run.CheckOff(positionsOff)
+		return checker.Reply{}, false
+	}
+	return reply, ok
+}
+
+// hasLog reports whether r shows more than a role, unlike a result of [checker.Plain].
+func hasLog(r checker.Replica) bool {
+	return reflect.TypeOf(r) != reflect.TypeOf(checker.Plain(struct{ sim.Machine }{}))
+}
