@@ -21,11 +21,11 @@ func SetAccount(r *Run, account func(v *sim.Violation) *Account) { r.account = a
 func AccountOf(r *Report) *Account { return r.account }
 
 // addAccount sets the result of AccountOf.
-func (h *host) addAccount(r *Report) {
-	if h.Run.account == nil || len(r.Violations) == 0 {
+func (run *Run) addAccount(r *Report) {
+	if run.account == nil || len(r.Violations) == 0 {
 		return
 	}
-	r.account = h.Run.account(r.Violations[0])
+	r.account = run.account(r.Violations[0])
 	if r.account != nil && r.account.Remark != "" {
 		r.Violations[0].Detail += "\n    " + r.account.Remark
 	}

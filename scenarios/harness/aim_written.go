@@ -28,14 +28,14 @@ func (h *host) aimWrittenRoles(config *sim.Config, schedule nemesis.Schedule) {
 	infers := needsLeader && !h.system.Protocol.Deployment.IsBuiltIn
 	if infers {
 		h.stage.finder = copies.NewLeaderFinder(len(h.Run.Servers))
-		config.LikelyLeader = h.likelyLeader
+		config.LikelyLeader = h.Run.likelyLeader
 	} else if !h.hasCalls || config.StandIn != nil { // the story lists such faults, but a test in steps has none
 		return
 	}
 
 	lastResort := config.StandIn
 	config.StandIn = func(v sim.View) sim.NodeID {
-		if leader := h.likelyLeader(v); leader != 0 {
+		if leader := h.Run.likelyLeader(v); leader != 0 {
 			h.tale.guess = "; " + leader.String() + " is inferred to lead"
 			return leader
 		}
@@ -52,13 +52,13 @@ func (h *host) aimWrittenRoles(config *sim.Config, schedule nemesis.Schedule) {
 }
 
 // likelyLeader returns the leader by the evidence, or 0, and records a notice if there is one.
-func (h *host) likelyLeader(v sim.View) sim.NodeID {
-	if h.stage.finder == nil {
+func (r *Run) likelyLeader(v sim.View) sim.NodeID {
+	if r.stage.finder == nil {
 		return 0
 	}
-	leader := h.stage.finder.Leader(v)
+	leader := r.stage.finder.Leader(v)
 	if leader != 0 {
-		h.Run.Notice(cmp.Or(h.Run.drawsLeaders, experiment.InferredLeader))
+		r.Notice(cmp.Or(r.drawsLeaders, experiment.InferredLeader))
 	}
 	return leader
 }

@@ -18,7 +18,7 @@ func startAgreement(h *host, o *Options) check {
 	if h.y.Decisions.Of == nil || o.Outside {
 		return nil
 	}
-	h.ledger.Agreement = checker.NewAgreement(h.y.Decisions, h.reply)
+	h.ledger.Agreement = checker.NewAgreement(h.y.Decisions, h.y.reply)
 	return &agreementCheck{checkBase{h}, h.ledger.Agreement}
 }
 

@@ -119,7 +119,7 @@ func newEventualJudge(h *host, history []sim.Op) *eventualJudge {
 		if a, ok := op.Output.(*answered); ok {
 			j.answeredBy[op.CallSeq] = a.server
 		} else if op.Outcome == sim.OK {
-			reply, _ := h.reply(op.Input, op.Output)
+			reply, _ := h.y.reply(op.Input, op.Output)
 			j.answeredBy[op.CallSeq] = reply.Server
 		}
 	}

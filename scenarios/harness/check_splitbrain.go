@@ -75,7 +75,7 @@ func (h *host) claimant(m sim.Machine) checker.Replica {
 
 // replicaReply is reply for the split-brain checks. It leaves out a position that refers to no visible log.
 func (h *host) replicaReply(input, output any) (checker.Reply, bool) {
-	reply, ok := h.reply(input, output)
+	reply, ok := h.y.reply(input, output)
 	switch hasDecisions := h.y.Decisions.Of != nil; {
 	case hasDecisions && (h.y.Replica == nil || !h.Run.showsLog):
 		reply.Position = 0

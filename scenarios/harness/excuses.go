@@ -9,11 +9,11 @@ import (
 )
 
 // addExcuses completes the report of a run that was judged. It must be called before any other history is judged.
-func (h *host) addExcuses(r *Report, v sim.View) {
+func (run *Run) addExcuses(r *Report, v sim.View) {
 	if len(r.Judgements) == 0 {
 		return
 	}
-	if p := h.Run.promises; p != nil && p.Blamed > 0 {
+	if p := run.promises; p != nil && p.Blamed > 0 {
 		r.Excuses.Add(promise.Excuses{Elements: p.Blamed, ElementRuns: 1})
 	}
 

@@ -80,7 +80,7 @@ func (h *host) addScriptNotices(r *Report) {
 		return
 	}
 
-	h.noticePaths(r)
+	h.Run.noticePaths(r)
 	if text := r.unclaimedFaults(); text != "" && len(r.Violations) == 0 { // a failure has it in its report
 		r.Notices = append(r.Notices, text)
 	}
@@ -102,8 +102,8 @@ func (h *host) addScriptNotices(r *Report) {
 }
 
 // noticePaths adds the notices of a system with paths on the calls of a script.
-func (h *host) noticePaths(r *Report) {
-	system, hasPaths := h.Run.Reuse.(interface{ PathNotice(operation string) string })
+func (run *Run) noticePaths(r *Report) {
+	system, hasPaths := run.Reuse.(interface{ PathNotice(operation string) string })
 	for _, e := range r.Schedule {
 		call := classify.CallOf(e.Do)
 		if !hasPaths || call == nil {

@@ -23,11 +23,12 @@ func (h *host) addHangs(r *Report, v sim.View) {
 		}
 		if !wasAsked {
 			wasAsked = true
-			hangs := h.hangsBehind(violation, v)
+			lastWrite := lastSuccessfulWrite(v.History(), h.clients.isWrite)
+			hangs := hangsBehind(violation, v, h.healed, lastWrite)
 			text, first := programio.DescribeHangs(hangs)
 			violation.Detail += text
 			if first.Place == "" && programio.IsAboutProgress(violation.ID) {
-				violation.Detail += h.logsOfStall(v)
+				violation.Detail += logsOfStall(v, lastWrite)
 			}
 			r.hang = first
 			r.hangAliases = programio.AliasesOf(hangs, first)
@@ -41,8 +42,8 @@ func (h *host) addHangs(r *Report, v sim.View) {
 
 // logsOfStall returns a line for each server, after a newline, on its log since the last fault and the last write
 // that has succeeded.
-func (h *host) logsOfStall(v sim.View) (text string) {
-	since := h.lastSuccessfulWrite(v)
+func logsOfStall(v sim.View, lastWrite sim.Time) (text string) {
+	since := lastWrite
 	if faults := v.Applied(); len(faults) > 0 {
 		since = max(since, faults[len(faults)-1].At)
 	}
@@ -57,7 +58,7 @@ func (h *host) logsOfStall(v sim.View) (text string) {
 }
 
 // hangsBehind returns the hangs that may have caused a violation.
-func (h *host) hangsBehind(violation *sim.Violation, v sim.View) (all []programio.Hang) {
+func hangsBehind(violation *sim.Violation, v sim.View, healed, lastWrite sim.Time) (all []programio.Hang) {
 	for _, n := range v.Servers() {
 		program, ok := v.Machine(n).(programio.HangFinder)
 		if !ok {
@@ -67,7 +68,7 @@ func (h *host) hangsBehind(violation *sim.Violation, v sim.View) (all []programi
 		isSlow := strings.Contains(violation.Detail, "; "+n.String()+" is slow: ")
 		for _, hang := range program.Hangs() {
 			// The handler of a probe that waits for its own timeout is only a consequence.
-			isProbe := hang.Evidence == programio.UnusualRequest && hang.HasTimer && hang.Since >= h.healed
+			isProbe := hang.Evidence == programio.UnusualRequest && hang.HasTimer && hang.Since >= healed
 			if hang.IsEndless || !isSlow && !isProbe {
 				all = append(all, hang)
 			}
@@ -79,14 +80,14 @@ func (h *host) hangsBehind(violation *sim.Violation, v sim.View) (all []programi
 	if all == nil || !programio.IsAboutProgress(id) || id == "liveness-converge" || id == "service-lag" {
 		return all
 	}
-	programio.DiscountHangs(all, len(v.Servers()), h.lastSuccessfulWrite(v))
+	programio.DiscountHangs(all, len(v.Servers()), lastWrite)
 	return all
 }
 
 // lastSuccessfulWrite returns the call of the last write that has succeeded, or 0.
-func (h *host) lastSuccessfulWrite(v sim.View) (last sim.Time) {
-	for _, op := range v.History() {
-		if op.Outcome == sim.OK && h.clients.isWrite(op.Input) {
+func lastSuccessfulWrite(history []sim.Op, isWrite func(input any) bool) (last sim.Time) {
+	for _, op := range history {
+		if op.Outcome == sim.OK && isWrite(op.Input) {
 			last = max(last, op.Call)
 		}
 	}

@@ -151,12 +151,12 @@ func (l *exitLog) isHopeless(healed, now sim.Time) bool {
 
 // waitsInVain reports whether the run only waits for a server that a known finding keeps down. The clients must have
 // finished, so that the final reads of the other servers are still judged.
-func (h *host) waitsInVain(v sim.View) bool {
-	log := &h.Run.exits
-	if !log.endsEarly || !log.isHopeless(h.healed, v.Now()) {
+func (r *Run) waitsInVain(v sim.View) bool {
+	log := &r.exits
+	if !log.endsEarly || !log.isHopeless(r.Healed, v.Now()) {
 		return false
 	}
-	return allDone(v) || (h.stage.turns.areWaiting && h.stage.othersDone())
+	return allDone(v) || (r.stage.turns.areWaiting && r.stage.othersDone())
 }
 
 // needsAllServers reports whether the check with the given ID can fail merely because a server is down.
@@ -178,25 +178,25 @@ func restsOnFinalReads(j Judgement) bool {
 
 // isDownAtFinalReads reports whether a passed exit has kept a server down after the faults, and so late that the server
 // has had less than the time of the final reads to catch up.
-func (h *host) isDownAtFinalReads(r *Report) bool {
-	return h.Run.exits.downAfter(max(h.healed, r.End.Add(-h.stage.window)))
+func (run *Run) isDownAtFinalReads(r *Report) bool {
+	return run.exits.downAfter(max(run.Healed, r.End.Add(-run.stage.window)))
 }
 
 // excuseExits removes the failures from the report of a finished run that a server may have caused which a known
 // finding kept down. It reports whether too little is left for a verdict.
-func (h *host) excuseExits(r *Report) (unjudged bool) {
-	log := &h.Run.exits
+func (run *Run) excuseExits(r *Report) (unjudged bool) {
+	log := &run.exits
 	if v := r.Violation; v != nil {
 		return needsAllServers(v.ID) && log.downAfter(v.At.Add(-recentExit))
 	}
-	if !log.downAfter(h.healed) {
+	if !log.downAfter(run.Healed) {
 		return false
 	}
 	left := slices.DeleteFunc(slices.Clone(r.Judgements), func(j Judgement) bool {
 		switch {
 		case j.Verdict == checker.Valid:
 			return false
-		case restsOnFinalReads(j) && h.isDownAtFinalReads(r):
+		case restsOnFinalReads(j) && run.isDownAtFinalReads(r):
 			unjudged = true
 			return true
 		}
@@ -213,16 +213,16 @@ func (h *host) excuseExits(r *Report) (unjudged bool) {
 
 // concludeKnown completes the verdict of r with the known findings. If the run has no other violation, the first exit
 // that it has passed because of Scenario.Known becomes its violation, so that hunts count it. Others become notices.
-func (h *host) concludeKnown(r *Report) {
-	log := &h.Run.exits
+func (run *Run) concludeKnown(r *Report) {
+	log := &run.exits
 	r.passed = log.passed
-	unjudged := h.excuseExits(r)
+	unjudged := run.excuseExits(r)
 	if unjudged {
 		r.Violations = nil
 		r.Verdict = checker.Unknown
 		r.Judgements = []Judgement{{"settled", checker.NotTold("settled", "a known finding has kept a server down")}}
 	}
-	r.matchKnown(h.Run.settings)
+	r.matchKnown(run.settings)
 	if log.listed && len(log.passed) > 0 && (unjudged || r.Verdict == checker.Valid) {
 		first := log.passed[0]
 		r.Violations = []*sim.Violation{first.violation}

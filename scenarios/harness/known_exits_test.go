@@ -119,7 +119,7 @@ func TestKnownExitExcusesOnlyWhatAMissingServerExplains(t *testing.T) {
 			{"passes", checker.Report{Check: "other", Verdict: checker.Valid}},
 			{"fails", checker.Report{Check: tt.check, Verdict: checker.Invalid, Blocked: -1}},
 		})
-		h.concludeKnown(r)
+		h.Run.concludeKnown(r)
 		if r.Verdict != tt.want {
 			t.Errorf("%s fails after a restart at %v: verdict %v, want %v", tt.check, tt.restart, r.Verdict, tt.want)
 		}
@@ -212,7 +212,7 @@ func TestVerdictOfRunThatHasPassedAnExit(t *testing.T) {
 			all = []Judgement{{"passes", checker.Passed("other", 1)}}
 		}
 		r.conclude(all)
-		h.concludeKnown(r)
+		h.Run.concludeKnown(r)
 		if got := r.ID(); got != tt.want {
 			t.Errorf("%s: got %s, want %s", tt.name, got, tt.want)
 		}
@@ -236,7 +236,7 @@ func TestEachOtherPassedExitHasOneNotice(t *testing.T) {
 			r.Verdict = checker.Invalid
 			r.Violations = []*sim.Violation{{ID: "exit:a", Place: "a.go:1"}}
 		}
-		h.concludeKnown(r)
+		h.Run.concludeKnown(r)
 		if got := strings.Join(r.Notices, "; "); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
@@ -247,7 +247,7 @@ func TestRunWithoutAPassedExitKeepsItsVerdict(t *testing.T) {
 	h := &host{}
 	h.Run.exits.listed = true
 	r := &Report{Scenario: &Scenario{}, Result: &sim.Result{}, Verdict: checker.Valid}
-	h.concludeKnown(r)
+	h.Run.concludeKnown(r)
 	failed := &Report{Violations: []*sim.Violation{{}}}
 	if r.Verdict != checker.Valid || failed.isPassedExit() || (&Report{passed: exitsOf("exit:a")}).isPassedExit() {
 		t.Error(r.Verdict)

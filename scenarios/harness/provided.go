@@ -182,7 +182,7 @@ func (h *host) refuseUsersMachines() {
 	}
 
 	refuse := func(field, machines, way string) {
-		h.refuse(fmt.Errorf("the field System.%s cannot be used, since this system makes its own %s; %s",
+		h.Run.refuse(fmt.Errorf("the field System.%s cannot be used, since this system makes its own %s; %s",
 			field, machines, way))
 	}
 	hasClients := user.Service != nil || user.Client != nil || user.Workload != nil
@@ -205,7 +205,7 @@ func (h *host) noticeReplacedViews() {
 	user, original, y := &h.system, h.Run.provider.system, &h.y
 	notice := func(field string, ofUser, ofOriginal, ofRun any) {
 		if isOther(ofUser, ofOriginal) && !isSame(ofUser, ofRun) {
-			h.noticeUnused(field, "where Setup returns its own")
+			h.Run.noticeUnused(field, "where Setup returns its own")
 		}
 	}
 	notice("Replica", user.Replica, original.Replica, y.Replica)

@@ -67,12 +67,12 @@ func (h *host) addRaftRules(r *Report) {
 		return
 	}
 	r.raft = &raftReport{Result: h.Run.raft.Check(), otherVerdict: r.Verdict, harm: r.describeHarm()}
-	h.declareRules(&r.raft.Result)
+	h.Run.declareRules(&r.raft.Result)
 	for i := range r.raft.Alarms {
 		r.raft.violations = append(r.raft.violations, violationOf(&r.raft.Alarms[i]))
 	}
 	h.Run.addDoubts(r.raft.violations)
-	h.addHiddenAlarms(r)
+	h.Run.addHiddenAlarms(r)
 	r.addBrokenRules(h.Run.settings)
 
 	if r.Verdict == checker.Valid && h.lacksRaftMessages(r) {
@@ -84,9 +84,9 @@ func (h *host) addRaftRules(r *Report) {
 
 // addHiddenAlarms adds, for each known alarm, the first of its later alarms that is not known. A narrow known finding
 // would hide that one otherwise.
-func (h *host) addHiddenAlarms(r *Report) {
+func (run *Run) addHiddenAlarms(r *Report) {
 	raft := r.raft
-	isKnown := func(i int) bool { return r.findingFor(raft.violations[i], h.Run.settings) != nil }
+	isKnown := func(i int) bool { return r.findingFor(raft.violations[i], run.settings) != nil }
 	for i, first := range raft.Alarms {
 		if len(first.Later) == 0 || !isKnown(i) {
 			continue
@@ -96,7 +96,7 @@ func (h *host) addHiddenAlarms(r *Report) {
 			// A known finding looks the alarm up in the report, so the alarm must be added first.
 			raft.Alarms = append(raft.Alarms, later)
 			raft.violations = append(raft.violations, violationOf(&later))
-			h.Run.addDoubts(raft.violations[n:])
+			run.addDoubts(raft.violations[n:])
 			if !isKnown(n) {
 				break
 			}
@@ -122,13 +122,13 @@ func lostPremises(result *raftrules.Result) (lost raftrules.Premise) {
 }
 
 // declareRules adds the rules to the checklist that were broken, or were on for the whole run.
-func (h *host) declareRules(result *raftrules.Result) {
+func (r *Run) declareRules(result *raftrules.Result) {
 	lost := lostPremises(result)
 	for _, rule := range raftrules.Rules {
-		h.Run.checklist.DeclareIf(result.Judged > 0 && rule.Needs&lost == 0, rule.ID)
+		r.checklist.DeclareIf(result.Judged > 0 && rule.Needs&lost == 0, rule.ID)
 	}
 	for _, a := range result.Alarms {
-		h.Run.checklist.Declare(a.Rule.ID, 0)
+		r.checklist.Declare(a.Rule.ID, 0)
 	}
 }
 

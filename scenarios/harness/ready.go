@@ -56,15 +56,15 @@ func PromisesOf(r *Run) *promise.Run {
 }
 
 // plannedClass returns the class of a schedule whose faults violate the given assumptions.
-func (h *host) plannedClass(takes nemesis.Takes) promise.Class {
-	stopsAreCrashes := h.system.isWholeProgram() && WorkloadOf(&h.system).GracefulClass() != promise.Pauses
+func (y *System) plannedClass(takes nemesis.Takes) promise.Class {
+	stopsAreCrashes := y.isWholeProgram() && WorkloadOf(y).GracefulClass() != promise.Pauses
 	return classify.ClassOf(takes, stopsAreCrashes)
 }
 
 // promisedFault implements promise.Outages.Unwrap. An operator's request belongs to no class of faults.
-func (h *host) promisedFault(a sim.Action) sim.Action {
+func (y *System) promisedFault(a sim.Action) sim.Action {
 	a = unwrapFault(a)
-	if _, isRequest := h.system.Protocol.Deployment.Operator.Of(a); isRequest {
+	if _, isRequest := y.Protocol.Deployment.Operator.Of(a); isRequest {
 		return nil
 	}
 	return a
@@ -120,7 +120,7 @@ func (h *host) addPromises(r *Report) {
 		return
 	}
 	r.ready = &ReadyRun{Run: h.Run.promises, host: h, report: r}
-	r.ready.HasServerDown = h.isDownAtFinalReads(r)
+	r.ready.HasServerDown = h.Run.isDownAtFinalReads(r)
 	r.ready.owed, _ = r.ready.Owed()
 	if age := r.ready.ExcusedAge; age > 0 && r.Verdict == checker.Valid {
 		r.Notices = append(r.Notices, "an update was lost after more than "+age.String()+" in a run with a slow or "+
@@ -234,6 +234,6 @@ func (r *ReadyRun) rejudge(history []sim.Op) *Report {
 		all = append(all, Judgement{cmp.Or(report.Title, report.Check), report})
 	}
 	other.conclude(all)
-	r.host.concludeKnown(&other)
+	r.host.Run.concludeKnown(&other)
 	return &other
 }

@@ -15,7 +15,7 @@ import (
 const refusedCheck = "refused"
 
 // refuse records why the run cannot be made, unless err is nil. The first reason counts.
-func (h *host) refuse(err error) { h.Run.refusal = cmp.Or(h.Run.refusal, err) }
+func (r *Run) refuse(err error) { r.refusal = cmp.Or(r.refusal, err) }
 
 // refused returns the results of [Runner.run] for a run with a refusal.
 func (r *Runner) refused() (*sim.Result, []Judgement) {

@@ -25,7 +25,7 @@ func (r *Runner) names(c *Case) *nemesis.Names {
 		Marks:        nemesis.NameList{Names: p.MarkNames, More: p.MarkNames == nil},
 		Messages:     nemesis.NameList{Names: p.MessageKinds, More: p.MessageKinds == nil},
 		States:       nemesis.NameList{Names: r.Host.stateNames()},
-		Provocations: nemesis.NameList{Names: r.Host.provocationNames()},
+		Provocations: nemesis.NameList{Names: r.Host.system.provocationNames()},
 	}
 	if n.Marks.More {
 		n.Marks.Names = slices.Sorted(maps.Keys(p.Marks))
@@ -73,9 +73,9 @@ func (h *host) stateNames() []string {
 }
 
 // provocationNames returns the names of all provocations of the system.
-func (h *host) provocationNames() []string {
+func (y *System) provocationNames() []string {
 	var names []string
-	for _, p := range h.system.Protocol.Provocations {
+	for _, p := range y.Protocol.Provocations {
 		names = append(names, p.Name)
 	}
 	return names

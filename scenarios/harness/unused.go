@@ -9,8 +9,8 @@ import (
 // This file names the fields of a System that a run has not used.
 
 // noticeUnused records that a field has no effect under a condition.
-func (h *host) noticeUnused(field, condition string) {
-	h.Run.Notice("System." + field + " has no effect " + condition)
+func (r *Run) noticeUnused(field, condition string) {
+	r.Notice("System." + field + " has no effect " + condition)
 }
 
 // noticeLateParts names the parts that Setup has returned although they are needed before it is called. A Setup may
@@ -43,7 +43,7 @@ func (h *host) noticeLateParts(parts *System) {
 		isOther(late.MarkNames, early.MarkNames) || isOther(late.MessageKinds, early.MessageKinds) ||
 		isOther(late.Lease, early.Lease))
 	if !y.isWholeProgram() && isOther(parts.Setup, y.Setup) { // Usual wraps that of programs, so a copy would differ
-		h.noticeUnused("Setup", "if another Setup returns it; call it there")
+		h.Run.noticeUnused("Setup", "if another Setup returns it; call it there")
 	}
 }
 
@@ -52,10 +52,10 @@ func (h *host) noticeLateParts(parts *System) {
 func (h *host) noticeUnusedInPlan() {
 	s, y, original := h.scenario, &h.system, h.Run.provider.original()
 	if len(y.Sizes) == 1 && y.Sizes[0] != s.Servers && !s.changes.FixesSizes() && isOther(y.Sizes, original.Sizes) {
-		h.noticeUnused("Sizes", fmt.Sprintf("with one size, where Scenario.Servers is %d; set that too", s.Servers))
+		h.Run.noticeUnused("Sizes", fmt.Sprintf("with one size, where Scenario.Servers is %d; set that too", s.Servers))
 	}
 	if y.TimeScale != 0 && y.TimeScale != s.factor() && !h.Run.replays { // a case keeps its own scale
-		h.noticeUnused("TimeScale", "unless scenarios.Usual gets it")
+		h.Run.noticeUnused("TimeScale", "unless scenarios.Usual gets it")
 	}
 
 	assumes := y.Assumes
@@ -63,11 +63,11 @@ func (h *host) noticeUnusedInPlan() {
 		assumes &^= s.hostedAssumes
 	}
 	if h.takes&assumes != 0 && !s.isWritten(h.schedule) {
-		h.noticeUnused("Assumes", "on the faults of a plan unless scenarios.Usual gets it")
+		h.Run.noticeUnused("Assumes", "on the faults of a plan unless scenarios.Usual gets it")
 	}
 	owesFailover := y.Availability.MayBeDown > 0 || y.Availability.BareQuorum
 	if owesFailover && y.Protocol.Deployment.IsBuiltIn && !s.tools.IsDefault { // other systems have a checklist
-		h.noticeUnused("Availability.MayBeDown or BareQuorum", "on the faults of a built-in scenario")
+		h.Run.noticeUnused("Availability.MayBeDown or BareQuorum", "on the faults of a built-in scenario")
 	}
 }
 
@@ -77,9 +77,9 @@ func (h *host) refuseUnusedClients() {
 	switch y := &h.y; {
 	case y.Service == nil:
 	case y.Client != nil:
-		h.refuse(fmt.Errorf(format, "Client"))
+		h.Run.refuse(fmt.Errorf(format, "Client"))
 	case y.Workload != nil:
-		h.refuse(fmt.Errorf(format, "Workload"))
+		h.Run.refuse(fmt.Errorf(format, "Workload"))
 	}
 }
 
@@ -88,16 +88,16 @@ func (h *host) noticeUnusedParts() {
 	user, y := &h.system, &h.y
 	if p := &h.Run.provider; p.system != nil && !y.isWholeProgram() { // the user has not chosen these conditions
 		if user.Conformance != nil && h.isHarmOnly() {
-			h.noticeUnused("Conformance", "in a run that only shows the harm of a bug; use Observers")
+			h.Run.noticeUnused("Conformance", "in a run that only shows the harm of a bug; use Observers")
 		}
 		if (user.Observers != nil || user.Conformance != nil) && user.Outside {
-			h.noticeUnused("Observers or Conformance", "under System.Outside")
+			h.Run.noticeUnused("Observers or Conformance", "under System.Outside")
 		}
 		if user.Bounds != (checker.Bounds{}) && p.parts.SafetyOnly {
-			h.noticeUnused("Bounds", "on the verdict of a run whose recovery is not judged")
+			h.Run.noticeUnused("Bounds", "on the verdict of a run whose recovery is not judged")
 		}
 		if (user.Observers != nil || user.Conformance != nil) && h.forced.HasBegun() {
-			h.noticeUnused("Observers or Conformance", "after a restart with a forced member list")
+			h.Run.noticeUnused("Observers or Conformance", "after a restart with a forced member list")
 		}
 	}
 
@@ -106,15 +106,15 @@ func (h *host) noticeUnusedParts() {
 	}
 	const withoutLog = "unless the servers show a log; set System.Replica"
 	if y.Entry != nil {
-		h.noticeUnused("Entry", withoutLog)
+		h.Run.noticeUnused("Entry", withoutLog)
 	}
 	if y.Contents != nil && y.Decisions.Of == nil {
-		h.noticeUnused("Contents", withoutLog)
+		h.Run.noticeUnused("Contents", withoutLog)
 	}
 	if y.Availability.Lag > 0 {
-		h.noticeUnused("Availability.Lag", withoutLog)
+		h.Run.noticeUnused("Availability.Lag", withoutLog)
 	}
 	if y.Bounds.Log+y.Bounds.Growth > 0 {
-		h.noticeUnused("Bounds.Log or Growth", withoutLog)
+		h.Run.noticeUnused("Bounds.Log or Growth", withoutLog)
 	}
 }
