@@ -67,6 +67,7 @@ func TestNoticeOfHiddenValuesNeedsManyWritesAndSeveralServers(t *testing.T) {
 			holders[i] = tt.holders
 		}
 		h := &host{Run: Run{Servers: v.Servers()[:tt.servers]}, stage: stage{copies: rigCopies(v, holders...)}}
+		h.Run.stage = &h.stage
 		h.Run.noteAiming()
 		rigWant(t, tt.name, len(h.Run.notices) > 0, tt.want)
 	}

@@ -28,7 +28,8 @@ func (c *agreementCheck) observers() []sim.Observer { return []sim.Observer{c.mo
 func (c *agreementCheck) judge(f finished) []Judgement {
 	r := c.monitor.Report()
 	isAcknowledged := func(op sim.Op) bool { return op.Outcome == sim.OK && c.host.clients.isWrite(op.Input) }
-	if r.Effort.Operations == 0 && !c.host.y.Decisions.Partial && slices.ContainsFunc(f.result.History, isAcknowledged) {
+	isBlind := r.Effort.Operations == 0 && !c.host.y.Decisions.Partial
+	if isBlind && slices.ContainsFunc(f.result.History, isAcknowledged) {
 		r = checker.NotTold(r.Check, "writes were acknowledged, but no server has reported a decision")
 	}
 	return judgements(r)

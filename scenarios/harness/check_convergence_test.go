@@ -129,7 +129,8 @@ func TestOnlyRunningMembersAreCompared(t *testing.T) {
 		h.y.Members = tt.members
 		v := tt.world.view(t)
 		rigWant(t, tt.name, Names(h.remaining(v)), tt.want)
-		rigWant(t, tt.name+": has reports", len((&convergenceCheck{checkBase: checkBase{h}}).compareServers(v)) > 0, tt.want != "")
+		c := convergenceCheck{checkBase: checkBase{h}}
+		rigWant(t, tt.name+": has reports", len(c.compareServers(v)) > 0, tt.want != "")
 	}
 	rigWant(t, "a check without a view", startConvergence(rigRunner(rigScenario()).Host, nil), nil)
 }

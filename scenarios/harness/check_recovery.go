@@ -79,15 +79,16 @@ func (c *recoveryCheck) cannotStart(v sim.View, live checker.Report) checker.Rep
 		if c.host.isDown(v, n) && !v.DownByFault(n) {
 			live.Check = LivenessDown
 			live.Verdict = checker.Invalid
-			live.Reason = fmt.Sprintf("%s is down after the last fault, at %s: it has stopped by itself", n, c.host.healed)
+			live.Reason = fmt.Sprintf("%s is down after the last fault, at %s: it has stopped by itself", n,
+				c.host.healed)
 			return live
 		}
 	}
 	return live
 }
 
-// retryLastWrite sets recoveryCheck.lastWrite if the run with the given result is over. It precedes the other judgements, since
-// its rerun needs the meter, and may be aborted.
+// retryLastWrite sets recoveryCheck.lastWrite if the run with the given result is over. It precedes the other
+// judgements, since its rerun needs the meter, and may be aborted.
 func (r *Runner) retryLastWrite(result *sim.Result, o *Options) {
 	h := r.Host
 	c := checkOf[*recoveryCheck](h)

@@ -167,7 +167,8 @@ var plantedBugs = []plantedBug{
 		}
 	}},
 	{"panics", "panic:", func(s *Scenario, isOn bool) {
-		withServers(s, func(sim.NodeID) sim.Machine { return rigMachine(func(sim.Event, *sim.Effects) { panic("bug") }) })
+		server := rigMachine(func(sim.Event, *sim.Effects) { panic("bug") })
+		withServers(s, func(sim.NodeID) sim.Machine { return server })
 		s.System.Outside = s.System.Outside || !isOn
 	}},
 }

@@ -119,6 +119,8 @@ func TestKnownExitExcusesOnlyWhatAMissingServerExplains(t *testing.T) {
 			{"passes", checker.Report{Check: "other", Verdict: checker.Valid}},
 			{"fails", checker.Report{Check: tt.check, Verdict: checker.Invalid, Blocked: -1}},
 		})
+		h.Run.stage = &h.stage
+		h.Run.Healed = h.healed
 		h.Run.concludeKnown(r)
 		if r.Verdict != tt.want {
 			t.Errorf("%s fails after a restart at %v: verdict %v, want %v", tt.check, tt.restart, r.Verdict, tt.want)
@@ -212,6 +214,8 @@ func TestVerdictOfRunThatHasPassedAnExit(t *testing.T) {
 			all = []Judgement{{"passes", checker.Passed("other", 1)}}
 		}
 		r.conclude(all)
+		h.Run.stage = &h.stage
+		h.Run.Healed = h.healed
 		h.Run.concludeKnown(r)
 		if got := r.ID(); got != tt.want {
 			t.Errorf("%s: got %s, want %s", tt.name, got, tt.want)
@@ -236,6 +240,8 @@ func TestEachOtherPassedExitHasOneNotice(t *testing.T) {
 			r.Verdict = checker.Invalid
 			r.Violations = []*sim.Violation{{ID: "exit:a", Place: "a.go:1"}}
 		}
+		h.Run.stage = &h.stage
+		h.Run.Healed = h.healed
 		h.Run.concludeKnown(r)
 		if got := strings.Join(r.Notices, "; "); got != want {
 			t.Errorf("got %q, want %q", got, want)
@@ -247,6 +253,8 @@ func TestRunWithoutAPassedExitKeepsItsVerdict(t *testing.T) {
 	h := &host{}
 	h.Run.exits.listed = true
 	r := &Report{Scenario: &Scenario{}, Result: &sim.Result{}, Verdict: checker.Valid}
+	h.Run.stage = &h.stage
+	h.Run.Healed = h.healed
 	h.Run.concludeKnown(r)
 	failed := &Report{Violations: []*sim.Violation{{}}}
 	if r.Verdict != checker.Valid || failed.isPassedExit() || (&Report{passed: exitsOf("exit:a")}).isPassedExit() {

@@ -93,6 +93,7 @@ func TestHistoryFileNamesTheLevelThatWasOwed(t *testing.T) {
 		h := &host{}
 		h.Run.promises = &promise.Run{Workload: tt.workload}
 		r := &Report{Result: &sim.Result{}, model: tt.model}
+		h.Run.stage = &h.stage
 		h.addPromises(r)
 		if r.model != tt.want {
 			t.Errorf("got %q, want %q", r.model, tt.want)
@@ -127,6 +128,7 @@ func readyRun(known ...KnownFinding) *ReadyRun {
 	h.Run.promises = &promise.Run{Workload: stating("a", 0), OwnJudge: judge}
 	r := &Report{Scenario: &Scenario{Known: known}, Result: &sim.Result{History: history}}
 	r.conclude([]Judgement{{"own", checker.Passed("own", 1)}})
+	h.Run.stage = &h.stage
 	h.addPromises(r)
 	return r.ready
 }

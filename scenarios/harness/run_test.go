@@ -120,7 +120,8 @@ func TestServerThatTheScheduleLeavesDownIsNoViolation(t *testing.T) {
 		v := rigWorld{faults: tt.faults}.view(t)
 		h := &host{runConditions: tt.conditions}
 		rigWant(t, tt.name+": n3 should run", h.isDown(v, sim.Server(3)), tt.isDown)
-		rigWant(t, tt.name, (&recoveryCheck{checkBase: checkBase{h}}).cannotStart(v, checker.Report{}).Verdict, checker.Unknown)
+		c := recoveryCheck{checkBase: checkBase{h}}
+		rigWant(t, tt.name, c.cannotStart(v, checker.Report{}).Verdict, checker.Unknown)
 	}
 }
 

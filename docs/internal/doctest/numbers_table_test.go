@@ -82,7 +82,7 @@ func statementsOfGuides(r sourceReader) []statement {
 	const availability = "guides/availability.md"
 	election := r.constant(harnessDir+"host.go", "defaultElection").(int64)
 	bounds := checker.Timing{Election: time.Duration(election)}.Bounds()
-	stuckAfter := r.constant(harnessDir+"views.go", "stuckAfter").(int64)
+	stuckAfter := r.constant(harnessDir+"check_convergence.go", "stuckAfter").(int64)
 	horizon := r.literal("checker/liveness.go", "horizon: … * max(b.Leader,").(int64)
 	return []statement{
 		states(availability, "the deadline ({} s by default)", stuckAfter*int64(bounds.Leader)),

@@ -3,6 +3,7 @@
 package systemtest
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -123,24 +124,31 @@ func TestInterruptedRegressionCaseDoesNotPass(t *testing.T) {
 // spy is a test that records how it ends.
 type spy struct {
 	*testing.T
-	end string
+	end      string
+	cleanups []func()
 }
+
+func (s *spy) Cleanup(f func())                  { s.cleanups = append(s.cleanups, f) }
+func (s *spy) Errorf(format string, args ...any) { s.end += "\nFAIL " + fmt.Sprintf(format, args...) }
 
 func (s *spy) Fatalf(format string, args ...any) { s.stop("FAIL " + fmt.Sprintf(format, args...)) }
 func (s *spy) Skipf(format string, args ...any)  { s.stop("SKIP " + fmt.Sprintf(format, args...)) }
 func (s *spy) stop(end string) {
-	s.end = end
+	s.end += end
 	runtime.Goexit()
 }
 
 func spyOn(t *testing.T, test func(*spy)) string {
-	s, done := &spy{t, "PASS"}, make(chan bool)
+	s, done := &spy{T: t}, make(chan bool)
 	go func() {
 		defer close(done)
 		test(s)
 	}()
 	<-done
-	return s.end
+	for _, cleanup := range slices.Backward(s.cleanups) {
+		cleanup()
+	}
+	return cmp.Or(s.end, "PASS")
 }
 
 func TestCasesInTests(t *testing.T) {
