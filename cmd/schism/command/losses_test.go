@@ -149,6 +149,7 @@ func (w writer) meetSignal(t *testing.T, s syscall.Signal) {
 		t.Errorf("the running call has not written %q", w.ready)
 	}
 	syscall.Kill(-c.Process.Pid, s)
+	defer time.AfterFunc(patience, func() { syscall.Kill(-c.Process.Pid, syscall.SIGKILL) }).Stop()
 	c.Wait()
 
 	w.checkJUnit(t, dir)
