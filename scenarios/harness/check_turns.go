@@ -11,7 +11,7 @@ import (
 
 const failoverOff = "writes while a server is down: set System.Availability.MayBeDown"
 
-// turnsCheck requires writes while servers are down in turn. The default client takes the turns; see turns.go.
+// turnsCheck requires writes while servers are down in turn. The default client takes the turns; see client_turns.go.
 type turnsCheck struct{ checkBase }
 
 func startTurns(h *host, _ *Options) check {

@@ -191,7 +191,7 @@ func statementsOfReference(r sourceReader) []statement {
 		states(operationsPage, "pauses of up to {} s,",
 			r.constant(internalDir+"observe/writegap/writegap.go", "Pause")),
 		states(operationsPage, "with at most {} operations",
-			r.constant(harnessDir+"story_examples.go", "maxShownOps")),
+			r.constant(harnessDir+"narrator_examples.go", "maxShownOps")),
 		states(operationsPage, "can have up to {} servers",
 			r.constant(harnessDir+"experiment.go", "maxBuiltInServers")),
 

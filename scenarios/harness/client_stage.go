@@ -48,7 +48,7 @@ type stage struct {
 	mayExtend   bool
 	usualWindow time.Duration
 	comparison  comparisonWindow
-	// proveLasting is nil in a rerun, and unless the run has waitsInRerun; see lasting.go.
+	// proveLasting is nil in a rerun, and unless the run has waitsInRerun; see client_lasting.go.
 	proveLasting func(answers string) bool
 	lastRound    roundResult
 	// lastingFrom is the event in which that proof has succeeded, or 0. A rerun takes it from its run.
