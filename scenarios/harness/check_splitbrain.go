@@ -1,11 +1,14 @@
 package harness
 
 import (
+	"fmt"
 	"reflect"
+	"strings"
 
 	"schism/checker"
 	"schism/scenarios/internal/clients/checklist"
 	"schism/sim"
+	"schism/sim/printable"
 )
 
 // The texts of the checks that depend on the views of the servers.
@@ -89,4 +92,42 @@ func (h *host) replicaReply(input, output any) (checker.Reply, bool) {
 // hasLog reports whether r shows more than a role, unlike a result of [checker.Plain].
 func hasLog(r checker.Replica) bool {
 	return reflect.TypeOf(r) != reflect.TypeOf(checker.Plain(struct{ sim.Machine }{}))
+}
+
+// splitBrainResult returns the value of r.SplitBrain.
+func (h *host) splitBrainResult(r *Report) string {
+	if h.forced.HasBegun() {
+		isComplete := r.Violation == nil && r.kept == nil
+		// A violation from before the forced restart may show a split-brain that the monitor does not.
+		if line := h.forced.SplitBrainResult(isComplete); line != "" || h.tale.describeSplitBrain(r) == "" {
+			return line
+		}
+	}
+	switch evidence := h.tale.describeSplitBrain(r); {
+	case evidence != "" && h.tale.servers == 1:
+		// One server has no two sides. It has broken a rule, though, so the facts below do not hold either.
+		return ""
+	case evidence != "":
+		return "invalid: " + evidence
+	case len(r.Judgements) == 0:
+		return ""
+	}
+
+	var facts []string
+	isWatched := checkOf[*splitBrainCheck](h) != nil
+	seesLogs := isWatched && (h.y.Replica != nil || h.tale.sight.hasLog)
+	if seesLogs || (isWatched && h.tale.sight.hasReign) {
+		facts = append(facts, "no "+h.tale.reign+" had two leaders")
+	}
+	if c := checkOf[*overlapCheck](h); c != nil && c.monitor.Bound > 0 && r.Leaders > 0 && !c.monitor.IsUndecided() {
+		facts = append(facts, fmt.Sprintf("leaders kept to the allowed overlap of %v", c.monitor.Bound))
+	}
+
+	switch {
+	case facts == nil:
+		return ""
+	case seesLogs:
+		return "valid: " + strings.Join(facts, ", ") + ", each commit had a quorum, and no commits conflict"
+	}
+	return "valid: " + printable.List(facts) + "; this check sees only the roles, not the commits"
 }

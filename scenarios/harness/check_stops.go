@@ -74,15 +74,3 @@ func (c *stopsCheck) judge(f finished) []Judgement {
 	}
 	return judgements(checker.NotTold("shutdown", stillStopping+", but the run ended before that was due"))
 }
-
-// awaitsStop reports whether the client must put off its next operation until no server is stopping.
-func (c *readyClient) awaitsStop() bool {
-	s := c.script.stage
-	if s == nil || !s.stops.isPending(s.view) {
-		return false
-	}
-	isProbe := !c.player.Plays() && c.next >= len(c.script.Ops)-len(c.script.NotBefore)
-	// The faults of a turn are meant to meet its operations.
-	isInTurn := c.takesTurns() && c.turns.begun > 0
-	return !isInTurn && (s.stops.areIdle || isProbe || c.scriptDone())
-}

@@ -46,3 +46,16 @@ func (s *stage) prober() sim.NodeID {
 
 // IsProber reports whether c makes the final checks. The clients of whole programs find it by a type assertion.
 func (c *readyClient) IsProber() bool { return c.id == c.script.stage.prober() }
+
+// noteProbe records the open operation if it is a probe, a final read or a part of a turn.
+func (c *readyClient) noteProbe() {
+	s := c.script.stage
+	if s == nil || s.view == (sim.View{}) {
+		return
+	}
+
+	s.listsProbes = true
+	if c.scriptDone() || !c.player.Plays() && c.next >= len(c.script.Ops)-len(c.script.NotBefore) {
+		s.probeCalls = append(s.probeCalls, s.view.Seq())
+	}
+}

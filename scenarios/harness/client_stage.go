@@ -172,3 +172,9 @@ func (s *stage) othersDone() bool {
 		return ok && id != s.prober() && !c.Done()
 	})
 }
+
+// hasDelayedWork reports whether a server or a dependency is still in work that a fault has delayed.
+func (s *stage) hasDelayedWork() bool {
+	v := s.view
+	return max(v.DelayedUntil(v.Servers()...), v.DelayedUntil(v.Dependencies()...)) > v.Now()
+}

@@ -26,9 +26,3 @@ func longestDelay(schedule nemesis.Schedule) (longest time.Duration) {
 	}
 	return longest
 }
-
-// hasDelayedWork reports whether a server or a dependency is still in work that a fault has delayed.
-func (s *stage) hasDelayedWork() bool {
-	v := s.view
-	return max(v.DelayedUntil(v.Servers()...), v.DelayedUntil(v.Dependencies()...)) > v.Now()
-}

@@ -78,11 +78,11 @@ package harness
 //
 //	the contract with a system                 System, Scenario, ServiceOf
 //	settings                                   Pick, Has, Runner.unread
-//	the default client and its final reads     readyClient.Step
+//	the default client and its final reads     readyClient.Step, in client*.go
 //	the checks of a run                        host.prepare, host.judge
 //	doubts, excuses and promises in a report   host.complete
 //	cases                                      ParseCase, Runner.RunCase, Case.Settle
-//	stories                                    narrator, Report.WriteStory
+//	stories                                    narrator.Observe, in narrator*.go; Report.WriteStory
 //	a user's own faults                        Scenario.WithFaults
 //
 // Hunts, plans of faults, shrinking and the search for causes are not here, but below scenarios/internal.

@@ -179,3 +179,23 @@ func inOrderOfSizes(a sim.Action, sides string) string {
 	}
 	return ": " + strings.Join(append(ordered, left...), " | ")
 }
+
+// shownStalls is the number of stalls of slow starts that a timeline shows. A run can have hundreds.
+const shownStalls = 8
+
+// noteStallOfStart reports whether a fault begins or ends a stall of a slow start, and adds the first few of these
+// stalls to the timeline.
+func (c *narrator) noteStallOfStart(s *sim.StepInfo) bool {
+	stall, isOfStart := s.Action.(interface{ BeginsStallOfStart() bool })
+	if !isOfStart || !c.telling || !stall.BeginsStallOfStart() {
+		return isOfStart
+	}
+
+	c.stallsOfStarts++
+	if c.stallsOfStarts <= shownStalls {
+		c.note(s, MomentFault, "slow start: %s", s.Action)
+	} else if c.stallsOfStarts == shownStalls+1 {
+		c.note(s, MomentFault, "slow start: the servers' logs list the further stalls")
+	}
+	return true
+}

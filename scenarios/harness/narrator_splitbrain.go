@@ -4,16 +4,14 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"schism/checker"
 	"schism/scenarios/internal/observe/overlap"
 	"schism/scenarios/internal/observe/raftrules"
 	"schism/sim"
-	"schism/sim/printable"
 )
 
-// This file words the result of the checks for split-brain. They are observers, so they have no Judgement.
+// This file collects and words the evidence of a split-brain.
 
 // brokenCommitIDs lists the violations of a commit that lacks a quorum, or conflicts with another one. splitBrainIDs
 // adds the others in which two leaders, or a side without a quorum, have acted.
@@ -98,42 +96,4 @@ func (c *narrator) noteSight(m sim.Machine) {
 	counted, mayBeOrdinal := m.(interface{ ReignIsOrdinal() bool })
 	c.sight.hasReign = !mayBeOrdinal || !counted.ReignIsOrdinal()
 	c.sight.hasLog = c.ops.replica != nil && c.ops.replica(m) != nil
-}
-
-// splitBrainResult returns the value of r.SplitBrain.
-func (h *host) splitBrainResult(r *Report) string {
-	if h.forced.HasBegun() {
-		isComplete := r.Violation == nil && r.kept == nil
-		// A violation from before the forced restart may show a split-brain that the monitor does not.
-		if line := h.forced.SplitBrainResult(isComplete); line != "" || h.tale.describeSplitBrain(r) == "" {
-			return line
-		}
-	}
-	switch evidence := h.tale.describeSplitBrain(r); {
-	case evidence != "" && h.tale.servers == 1:
-		// One server has no two sides. It has broken a rule, though, so the facts below do not hold either.
-		return ""
-	case evidence != "":
-		return "invalid: " + evidence
-	case len(r.Judgements) == 0:
-		return ""
-	}
-
-	var facts []string
-	isWatched := checkOf[*splitBrainCheck](h) != nil
-	seesLogs := isWatched && (h.y.Replica != nil || h.tale.sight.hasLog)
-	if seesLogs || (isWatched && h.tale.sight.hasReign) {
-		facts = append(facts, "no "+h.tale.reign+" had two leaders")
-	}
-	if c := checkOf[*overlapCheck](h); c != nil && c.monitor.Bound > 0 && r.Leaders > 0 && !c.monitor.IsUndecided() {
-		facts = append(facts, fmt.Sprintf("leaders kept to the allowed overlap of %v", c.monitor.Bound))
-	}
-
-	switch {
-	case facts == nil:
-		return ""
-	case seesLogs:
-		return "valid: " + strings.Join(facts, ", ") + ", each commit had a quorum, and no commits conflict"
-	}
-	return "valid: " + printable.List(facts) + "; this check sees only the roles, not the commits"
 }

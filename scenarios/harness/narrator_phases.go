@@ -1,0 +1,52 @@
+package harness
+
+import (
+	"slices"
+
+	"schism/checker"
+	"schism/scenarios/internal/observe/sides"
+	"schism/sim"
+)
+
+// watchPhases passes a step on to the tracker of phases. A hunt needs only the times of an experiment's faults.
+func (c *narrator) watchPhases(v sim.View, s *sim.StepInfo) {
+	if s.Event.Kind == sim.Faulted {
+		c.phases.FollowFaults(v, s, c.telling)
+	}
+
+	switch {
+	case !c.telling:
+	case s.Node.IsClient() && s.Event.Kind != sim.Faulted:
+		c.phases.FollowClient(s)
+	default:
+		c.phases.FollowLinks(v, s.At)
+		hasQuorum := func(leader sim.NodeID) bool { return c.hasQuorum(v, leader) }
+		c.phases.FollowLeader(s.At, slices.ContainsFunc(v.Leaders(), hasQuorum))
+	}
+}
+
+// hasQuorum reports whether a leader can commit.
+func (c *narrator) hasQuorum(v sim.View, leader sim.NodeID) bool {
+	allegianceOf := func(n sim.NodeID) (a sides.Allegiance) {
+		r := c.ops.replica(v.Machine(n))
+		if r != nil {
+			a.Reign, _ = r.Reign()
+		}
+		if described, ok := r.(checker.Described); ok && c.ops.deployment.Forced != nil && c.reign == "epoch" {
+			a.MustJoin = true
+			a.Follows = described.Follows()
+		}
+		return a
+	}
+	return sides.HasQuorum(v, leader, allegianceOf, func(set checker.ServerSet) bool {
+		return c.sideOf(set.Len(), set) == Majority
+	})
+}
+
+// isGapOfStart reports whether the longest gap is that of the first election. With long timeouts, it would hide the
+// outage that a later fault has caused.
+func (c *narrator) isGapOfStart(r *Report) bool {
+	_, hasFault := r.firstFault(0)
+	later, _ := r.firstFault(1)
+	return sim.Time(r.WriteGap.From) < c.firstLeaderAt && (!hasFault || sim.Time(r.WriteGap.To) <= later)
+}
