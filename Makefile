@@ -100,10 +100,10 @@ platforms: ## test whole programs with Go 1.27, and for arm64 under qemu-aarch64
 			-test.run 'Probes|Programs|Violations/(panic|nil|exit|unlock|inotify)|Real|RunsRepeat/(kv|raft)'
 
 oracle: ## compare both services with a real etcd and a real ZooKeeper, which needs Java (ORACLE="-lists 2000")
-	cd scenarios/oracle/real && GOWORK=off go run . $(ORACLE)
+	cd scenarios/internal/oracle/real && GOWORK=off go run . $(ORACLE)
 
 record: ## play faults to real clusters (Linux, as root; RUN="arguments of schism run" ETCD=etcd, or SCRIPTS="z-grow e-*")
-	set -f; GOWORK=off go run -C scenarios/oracle/real -tags recorder . record -run "$$RUN" \
+	set -f; GOWORK=off go run -C scenarios/internal/oracle/real -tags recorder . record -run "$$RUN" \
 		-etcd "$(if $(findstring /,$(ETCD)),$(abspath $(ETCD)),$(ETCD))" $(SCRIPTS)
 
 margins: ## print how near healthy runs come to the bounds of availability (SEEDS=1-2000)
@@ -126,7 +126,7 @@ survival: ## measure how many cases survive harmless changes of machines, and ed
 	$(MAKE) survival-machines survival-programs
 
 survival-machines:
-	go test -tags expensive ./scenarios/outside -run SurviveHarmlessChanges -schism.survival -v -timeout 1h
+	go test -tags expensive ./scenarios/internal/outside -run SurviveHarmlessChanges -schism.survival -v -timeout 1h
 
 survival-programs:
 ifeq ($(shell uname),Linux)
@@ -161,7 +161,7 @@ container-test: ## build a local image, and run the tests of the container with 
 		go test -vet=off -count=1 -tags expensive -timeout 1h -v -run TestTutorialsInAContainer ./docs/...
 
 browser-test: ## test the teaching page in Chromium or Chrome (CHROMIUM=/usr/bin/chromium)
-	@scenarios/page/browser/run.sh test
+	@scenarios/tool/page/browser/run.sh test
 
 screenshots: ## make the pictures of the docs from the teaching page
-	@scenarios/page/browser/run.sh pictures
+	@scenarios/tool/page/browser/run.sh pictures

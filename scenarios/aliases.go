@@ -29,9 +29,6 @@ const Clean = harness.Clean
 // NotDeterministic is the ID of the finding that a run differs from its repetition.
 const NotDeterministic = harness.NotDeterministic
 
-// Unrepeatable is the error of a run that differs from its repetition.
-type Unrepeatable = harness.Unrepeatable
-
 // CaseOf runs s with the given seed and returns the run as a case, which expects the result of that run. It returns an
 // error if the run has no verdict.
 func CaseOf(s *Scenario, seed uint64) (*Case, error) { return harness.CaseOf(s, seed) }
@@ -63,10 +60,6 @@ const (
 // Service describes the clients of a system. Use a [ServiceOf] for the types of your operations, or [Clients] if the
 // clients are machines of your own.
 type Service = harness.Service
-
-// Coverage counts, for each kind of fault and each state of the system, how often the fault hit the system in that
-// state.
-type Coverage = harness.Coverage
 
 // KVOp is an operation of [KV]: "put x 1.2" or "get x". A server answers a get with the value as a string, or with ""
 // if the key has none. The answer to a put is ignored.
@@ -125,21 +118,6 @@ type Seeds = harness.Seeds
 
 // ParseSeeds reads a range such as "1-500", a single seed such as "7", or every fourth seed of a range, "1-500/4".
 func ParseSeeds(s string) (Seeds, error) { return harness.ParseSeeds(s) }
-
-// Shard is one of Of equal shares of some work, with the number Index, counted from 1. Each item of the work is in
-// exactly one shard.
-type Shard = harness.Shard
-
-// Whole is the shard of all the work, 1/1.
-var Whole = harness.Whole
-
-// ParseShard reads a shard such as "2/4", the second of four.
-func ParseShard(s string) (Shard, error) { return harness.ParseShard(s) }
-
-// CommitSeeds returns n seeds for a commit, with n from 1 to 2^40, so that each commit is tested with seeds of its own.
-// The first seed is the number in the first 12 hexadecimal digits of hash; the others follow it. CommitSeeds returns an
-// error if hash has fewer digits or other characters.
-func CommitSeeds(hash string, n uint64) (Seeds, error) { return harness.CommitSeeds(hash, n) }
 
 // Linearizable returns a function for [ServiceOf].Judge that requires all answers to be linearizable with respect to
 // spec.

@@ -121,7 +121,7 @@ type sideBySide struct {
 
 // row writes one row. Text that is too long for its column continues on the next line.
 func (b *sideBySide) row(head, left, right string) {
-	l, r := fold(left, b.width), fold(right, b.width)
+	l, r := printable.Fold(left, b.width), printable.Fold(right, b.width)
 	for i := range max(len(l), len(r)) {
 		var x, y string
 		if i < len(l) {
@@ -153,28 +153,6 @@ func (b *sideBySide) summary(protocol string, r *harness.Report) {
 	if lines := harness.ServiceLines(&shown, labelWidth) + harness.OrderLines(r, labelWidth); lines != "" {
 		fmt.Fprintf(b, "\n%s\n%s", protocol, lines)
 	}
-}
-
-// fold breaks s into lines of at most width characters, between words where it can.
-func fold(s string, width int) []string {
-	var lines []string
-	for utf8.RuneCountInString(s) > width {
-		cut := 0
-		for i := range s { // the last space that fits
-			if utf8.RuneCountInString(s[:i]) > width {
-				break
-			}
-			if s[i] == ' ' {
-				cut = i
-			}
-		}
-		if cut == 0 {
-			cut = len(string([]rune(s)[:width]))
-		}
-		lines = append(lines, s[:cut])
-		s = strings.TrimLeft(s[cut:], " ")
-	}
-	return append(lines, s)
 }
 
 // notationOf explains the abbreviations in the answers of a run's timeline, such as "(r3 n5)", on one line.

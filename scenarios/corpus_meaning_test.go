@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"schism/nemesis"
+	"schism/scenarios/harness"
 	"schism/sim"
 )
 
@@ -62,7 +63,7 @@ func TestRegressionCaseHasItsOwnConstantAndTodays(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	saved.Guard = &Guard{Violation: "panic"}
+	saved.Guard = &harness.Guard{Violation: "panic"}
 
 	for _, tt := range []struct {
 		name  string

@@ -3,7 +3,6 @@ package scenarios
 import (
 	"context"
 
-	"schism/scenarios/harness"
 	"schism/scenarios/internal/cases/casefiles"
 	"schism/scenarios/internal/failure/corpus"
 	"schism/scenarios/internal/failure/explain"
@@ -52,7 +51,7 @@ type Size = shrink.Size
 // operations, clients and servers. Then it simplifies the network, the disks and the faults, and finally it makes times
 // shorter and rounder. If the violation needs bad luck, such as several losses in a row, the result has them as pins.
 // It may have another seed, and the violation may come about in another way: only its ID and its subkind are preserved.
-// It ends with a recovery, so that it passes once the bug is fixed, and its [Guard] holds the original run.
+// It ends with a recovery, so that it passes once the bug is fixed, and its Guard holds the original run.
 func Shrink(ctx context.Context, c *Case, o ShrinkOptions) (*Shrunk, error) {
 	return shrink.Shrink(ctx, c, o)
 }
@@ -120,9 +119,6 @@ func NearestPassing(ctx context.Context, c *Case, o ExplainOptions) (*Neighbours
 //	Done     bool       // the search was not interrupted
 type PointOfNoReturn = explain.PointOfNoReturn
 
-// Notation explains an abbreviation in reports; see [harness.Notation].
-type Notation = harness.Notation
-
 // CasesDir is the directory of the built-in corpus, relative to the directory of this package. Its cases are replayed
 // before new seeds are tried.
 const CasesDir = "testdata/cases"
@@ -158,17 +154,9 @@ const CasesDir = "testdata/cases"
 //	go doc schism/scenarios/internal/failure/corpus.CorpusCase
 type CorpusCase = corpus.CorpusCase
 
-// KeepFailure writes the case c, which fails, to a new file in the directory dir and returns the file's name: run, then
-// the violation, "raft-kv-swarm-7-raft-commit-quorum.txtar". So it never has the name of a case that guards against
-// that violation. No file is replaced: if the name is taken by another text, a number is added.
-func KeepFailure(c *Case, dir, run string) (string, error) { return corpus.KeepFailure(c, dir, run) }
-
 // CaseFiles returns the case files in a directory, sorted by name. It does not enter subdirectories, and leaves out
 // hidden files, such as the lock files of editors.
 func CaseFiles(dir string) ([]string, error) { return casefiles.List(dir) }
-
-// Guard describes the failure for which a case was saved. See [harness.Guard] for its fields.
-type Guard = harness.Guard
 
 // CaseStatus is the outcome of checking a saved case.
 type CaseStatus = corpus.CaseStatus
@@ -197,30 +185,3 @@ const (
 //
 //	go doc schism/scenarios/internal/failure/corpus.CaseResult
 type CaseResult = corpus.CaseResult
-
-// Failure is the report of a failing run, with the command that repeats the run.
-//
-// This command shows its fields and methods:
-//
-//	go doc schism/scenarios/internal/failure/corpus.Failure
-type Failure = corpus.Failure
-
-// SaveOptions configures the method Save of [Failure].
-//
-// This command shows its fields:
-//
-//	go doc schism/scenarios/internal/failure/corpus.SaveOptions
-type SaveOptions = corpus.SaveOptions
-
-// KeepReport writes a page that shows the run of the case c, beside the file of the case, and returns its name. The
-// name is "" for a run that is too long. No file is replaced. The page holds the run, and needs neither schism nor the
-// tested system. A directory in testdata is meant to be committed, and the temporary folder is shared. So the page of a
-// case in either goes into a private temporary folder.
-func KeepReport(c *Case, file, command string) (string, error) {
-	return corpus.KeepReport(c, file, command)
-}
-
-// KeepAttachments runs the case c, and writes the files that its system attaches to the run, such as logs, into a
-// directory beside the file of the case. It returns that directory, or "" if the system has no Build or no such files.
-// If the case is in testdata or directly in the temporary folder, the directory is in the user's private folder.
-func KeepAttachments(c *Case, file string) (string, error) { return corpus.KeepAttachments(c, file) }

@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	"schism/scenarios"
+	"schism/scenarios/harness"
+	"schism/scenarios/tool"
 )
 
 // The flags of the property tests. Each can also be set as an environment variable: SCHISM_SEEDS for -schism.seeds.
@@ -50,7 +52,7 @@ func TestMain(m *testing.M) {
 		usage(err)
 	}
 	seedsNamed = *flagSeed != "" || *flagSeeds != ""
-	debug.SetGCPercent(scenarios.HuntGCPercent)
+	debug.SetGCPercent(tool.HuntGCPercent)
 	os.Exit(m.Run())
 }
 
@@ -74,7 +76,7 @@ const defaultRuns = 5
 
 // shardOf returns the seeds of the shard in text. It returns an error if the shard has none.
 func shardOf(seeds scenarios.Seeds, text string) (scenarios.Seeds, error) {
-	shard, err := scenarios.ParseShard(text)
+	shard, err := harness.ParseShard(text)
 	if share := seeds.Shard(shard); err != nil || share.Count() > 0 {
 		return share, err
 	}

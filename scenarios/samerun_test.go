@@ -15,7 +15,7 @@ import (
 	"schism/scenarios"
 	"schism/scenarios/examples/gossip"
 	"schism/scenarios/examples/paxos"
-	"schism/scenarios/recording"
+	"schism/scenarios/tool/recording"
 	"schism/sim"
 )
 

@@ -9,13 +9,12 @@ import (
 	"strings"
 	"unicode"
 
-	"schism/scenarios/entrypoint"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/cases/pagename"
 	"schism/scenarios/internal/failure/corpus"
 	"schism/scenarios/internal/hunt/drive"
 	"schism/scenarios/internal/plans/usual"
-	"schism/scenarios/lesson"
+	"schism/scenarios/tool/entrypoint"
 	"schism/sim/printable"
 )
 
@@ -196,50 +195,9 @@ func (t Table) WithKnown(known ...KnownFinding) Table {
 	return table
 }
 
-// findSaved is Find for the scenario of a saved case. It also has the default scenarios that t leaves out, those to
-// which t has added a property, and those of the teaching page, which belong to every table.
+// findSaved is Find for the scenario of a saved case; see [drive.Lookup].
 func (t Table) findSaved(name string) (*Scenario, error) {
-	s, err := t.Find(name)
-	if err == nil {
-		return s, nil
-	}
-	if s := usual.LeftOut(name, t); s != nil {
-		return s, nil
-	}
-	for _, s := range t {
-		if harness.HasProperty(s) && harness.WithPropertiesOf(s, name).Name == name {
-			return harness.WithPropertiesOf(s, name), nil
-		}
-	}
-	page, isOfPage := pagename.Parse(name)
-	if !isOfPage {
-		return nil, err
-	}
-
-	const usualServers = 5 // for a case without its own number
-	x := lesson.Experiment{Protocol: page.Protocol, Servers: usualServers, Work: make([][]string, page.Clients),
-		Seconds: page.Seconds, Switches: page.Switches, Classroom: page.Classroom}
-	c, err := x.Case()
-	if err != nil {
-		return nil, fmt.Errorf("the scenario %s: %w", name, err)
-	}
-
-	tools := usual.Tools
-	tools.WayPast = nil // its advice is about a scenario in the user's table
-	c.Scenario.Equip(tools, false)
-	return c.Scenario, nil
-}
-
-// tableOfCases is a table that finds the scenario of each case that it can read.
-type tableOfCases struct{ Table }
-
-func (t tableOfCases) Find(name string) (*Scenario, error) { return t.findSaved(name) }
-
-func (t tableOfCases) Must(name string) *Scenario {
-	if s, err := t.findSaved(name); err == nil {
-		return s
-	}
-	return t.Table.Must(name)
+	return drive.Lookup{Finder: t, All: t}.Find(name)
 }
 
 // Distinct returns t without the scenarios of [Usual] that would only repeat another scenario of t, because their

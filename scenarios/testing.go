@@ -11,13 +11,14 @@ import (
 	"time"
 
 	"schism/scenarios/harness"
-	"schism/scenarios/inflight"
 	"schism/scenarios/internal/cases/runname"
 	"schism/scenarios/internal/failure/corpus"
 	"schism/scenarios/internal/failure/pool"
+	"schism/scenarios/internal/hunt/huntreport"
 	"schism/scenarios/internal/hunt/testconfig"
 	"schism/scenarios/internal/hunt/triage"
 	"schism/scenarios/internal/plans/usual"
+	"schism/scenarios/tool/inflight"
 	"schism/sim"
 	"schism/sim/printable"
 )
@@ -61,13 +62,12 @@ type testHunt struct {
 
 	// testName is the name of t, whose methods a fuzz target must not call.
 	testName string
-	runner   *Runner
 	// test has the fields that all runs of the hunt have in common, for the watcher.
 	test inflight.Run
 	// sum adds up the runs so far.
 	sum HuntSummary
 	// code is nil unless the hunt counts statements. table, if not nil, adds up the hunts of a [HuntEach].
-	code  *CodeCoverage
+	code  *huntreport.CodeCoverage
 	table *tableHunt
 	// complete is set once each of Seeds has been run, with the scenario's own faults and workload.
 	complete bool
@@ -76,7 +76,7 @@ type testHunt struct {
 	// report returns the message about the run that has failed; it is nil while none has.
 	report func() string
 	// unrepeatable is set if the run that has failed differs from its repetition.
-	unrepeatable *Finding
+	unrepeatable *huntreport.Finding
 	// hasUncounted is set if sum does not count the runs truly, so that the hunt cannot word its verdict: a run has
 	// ended with an error, or a fuzzer makes runs in other processes.
 	hasUncounted bool
@@ -103,7 +103,7 @@ const (
 // A run that exits, overflows its stack or is stuck ends the test process. A second process of the test binary, the
 // watcher, then prints the seed of that run, and the command that repeats it.
 //
-// Runs that prove nothing fail the test; see the method Vacuous of [Tally]. Runs that match s.Known do not. Hunt logs
+// Runs that prove nothing fail the test. Runs that match s.Known do not. Hunt logs
 // them, the figures of the hunt, and what was not tested.
 //
 // Hunt first replays the cases of s in and below testdata/cases, both in the package's directory and in the current
@@ -150,7 +150,6 @@ func (h *testHunt) hunt(options []Option) {
 		return
 	}
 
-	h.runner = NewRunner(s)
 	h.Seeds = Seeds{First: 1, Last: uint64(pool.ScaledRuns(s, defaultTestSeeds, leastTestSeeds))}
 	h.configure(options)
 	if h.CaseFile != "" {
@@ -266,7 +265,7 @@ func (h *testHunt) nameRunsIn(r *HuntReport) {
 // keep shrinks and saves the case of a failure. So that the message is not lost, shrinking is aborted after a third of
 // the time until the deadline of the test, and by an interrupt. The replay of a seed does not shrink an expensive run
 // again.
-func (h *testHunt) keep(f *Failure, trial testconfig.Trial) {
+func (h *testHunt) keep(f *corpus.Failure, trial testconfig.Trial) {
 	c := h.caseOf(trial)
 	runs := ShrinkBudget(c.Scenario).Runs
 	if h.ShrinkRuns != nil {
@@ -334,7 +333,7 @@ func TellLast(t CleanupTB, options ...Option) func(*Case, *Report) {
 		h.guardCases(h.Table...)
 	}
 
-	var last *Failure
+	var last *corpus.Failure
 	var lastCase *Case
 	t.Cleanup(func() {
 		t.Helper()
@@ -345,7 +344,7 @@ func TellLast(t CleanupTB, options ...Option) func(*Case, *Report) {
 	})
 	return func(c *Case, r *Report) {
 		_, missing := Table(h.Table).Find(c.Scenario.Name) // an experiment has a copy of its scenario
-		last = &Failure{Report: r, Package: h.Package, Test: t.Name()}
+		last = &corpus.Failure{Report: r, Package: h.Package, Test: t.Name()}
 		lastCase = c
 		corpus.SetOrigin(last, corpus.Origin{First: c, NoReplay: missing != nil})
 	}
@@ -354,7 +353,7 @@ func TellLast(t CleanupTB, options ...Option) func(*Case, *Report) {
 // testProfile adds up the code coverage of all hunts of a test binary.
 var testProfile struct {
 	sync.Mutex
-	CodeCoverage
+	huntreport.CodeCoverage
 }
 
 // prepareCoverage builds the programs with counters, if SCHISM_COVERPROFILE asks for them and there are any.
@@ -366,7 +365,7 @@ func (h *testHunt) prepareCoverage() {
 	switch err := harness.PrepareCodeCoverage(h.s); err {
 	case harness.ErrNoPrograms:
 	case nil:
-		h.code = new(CodeCoverage)
+		h.code = new(huntreport.CodeCoverage)
 	default:
 		h.t.Fatalf("SCHISM_COVERPROFILE: %v", err)
 	}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -13,11 +14,12 @@ import (
 	"time"
 
 	"schism/scenarios/harness"
-	"schism/scenarios/inflight"
 	"schism/scenarios/internal/failure/corpus"
 	"schism/scenarios/internal/failure/unclaimed"
 	"schism/scenarios/internal/hunt/testconfig"
+	"schism/scenarios/internal/process/checkout"
 	"schism/scenarios/internal/process/plaindata"
+	"schism/scenarios/tool/inflight"
 	"schism/sim/printable"
 )
 
@@ -44,11 +46,11 @@ func (h *testHunt) guardDir(dir string, s *Scenario) {
 	h.t.Helper()
 	isOfScenario := func(name string) bool { return withoutProperty(name) == withoutProperty(s.Name) }
 	mayBeOwn := func(file string) bool { // a damaged file that names no scenario may be of any
-		names := scenariosOfFile(file)
+		names := corpus.ScenariosOfFile(file)
 		return names == nil || slices.ContainsFunc(names, isOfScenario)
 	}
 
-	files, misnamed, err := casesIn(dir, isOfScenario)
+	files, misnamed, err := corpus.CasesIn(dir, isOfScenario)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) { // without the directory, nothing was saved
 		h.inSubtest(filepath.Dir(dir), dir, func(TB) string { return notChecked(dir, err.Error()) })
 	}
@@ -259,4 +261,15 @@ func reviewCase(t TB, k *CorpusCase, replay string) (corpus.Outcome, string) {
 		return review.Outcome, reportOfCase(k, r, replay, twoSystems)
 	}
 	return review.Outcome, "\n" + strings.TrimPrefix(failureOfReview(review, r, replay), "\n")
+}
+
+// caseDirs returns the folders in which a test looks for cases: [CasesDir], and that folder of its package if the test
+// has changed its directory.
+func caseDirs() []string {
+	ofPackage := filepath.Join(checkout.StartDir(), CasesDir)
+	start, err := os.Stat(ofPackage)
+	if current, _ := os.Stat(CasesDir); err != nil || current != nil && os.SameFile(start, current) {
+		return []string{CasesDir}
+	}
+	return []string{ofPackage, CasesDir}
 }

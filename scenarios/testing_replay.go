@@ -10,12 +10,13 @@ import (
 	"testing"
 
 	"schism/scenarios/harness"
-	"schism/scenarios/inflight"
 	"schism/scenarios/internal/cases/brief"
 	"schism/scenarios/internal/failure/corpus"
+	"schism/scenarios/internal/hunt/drive"
 	"schism/scenarios/internal/hunt/testconfig"
 	"schism/scenarios/internal/process/checkout"
-	"schism/scenarios/wholefile"
+	"schism/scenarios/tool/inflight"
+	"schism/scenarios/tool/wholefile"
 	"schism/sim/printable"
 )
 
@@ -38,7 +39,7 @@ func replayPath(t TB, path string, table Table) {
 		replayFile(t, path, table)
 		return
 	}
-	files, misnamed, err := CasesOf(table, path)
+	files, misnamed, err := corpus.CasesIn(path, drive.Lookup{Finder: table, All: table}.Has)
 	if err != nil {
 		t.Fatalf("%v", err)
 	}
@@ -85,15 +86,9 @@ func replayUnderProperties(t TB, file string, table Table, missing error) {
 	}
 
 	if !isChecked {
-		t.Fatalf("%s", printable.Log(notChecked(file, OnlyWithProperty(missingProperty(missing))+"; "+afterRename)))
+		t.Fatalf("%s", printable.Log(notChecked(file,
+			corpus.OnlyWithProperty(missingProperty(missing))+"; "+afterRename)))
 	}
-}
-
-// OnlyWithProperty returns the reason why a table without the given property cannot check a case, and the edits that
-// end this. It is exported for schism's own packages only.
-func OnlyWithProperty(id string) string {
-	return "only the Go test with the property " + id + " can replay it; add the result of WithProperty to your " +
-		"table, or move the case into a subfolder"
 }
 
 // flightOfCase returns the run of a case in a test, for the watcher.

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"sync"
 
-	"schism/scenarios/inflight"
+	"schism/scenarios/tool/inflight"
 	"schism/sim/printable"
 )
 

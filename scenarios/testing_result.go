@@ -25,7 +25,7 @@ import (
 // reached, or too many runs were slow.
 func (h *testHunt) conclude() {
 	h.t.Helper()
-	r := huntreport.ReportOf(Table{h.s}, []HuntSummary{h.sum}, MergeOptions{Stopped: !h.complete})
+	r := huntreport.ReportOf(Table{h.s}, []HuntSummary{h.sum}, huntreport.MergeOptions{Stopped: !h.complete})
 	h.nameRunsIn(r)
 	h.saveCoverage()
 	reason := r.Tallies[0].NoVerdict
@@ -47,7 +47,7 @@ func (h *testHunt) conclude() {
 			hasMissedMark = true
 		}
 	}
-	res := r.Result(ResultOptions{})
+	res := r.Result(huntreport.ResultOptions{})
 	text := res.Notes() + res.Gaps()
 	if h.table != nil && h.report != nil && r.Runs > 0 {
 		h.table.loggedGaps = append(h.table.loggedGaps, res.NotTested...)
@@ -83,7 +83,7 @@ func (h *testHunt) conclude() {
 
 // failure shrinks and saves the failing run of a trial, and returns the message about it.
 func (h *testHunt) failure(trial testconfig.Trial, r *Report) string {
-	f := &Failure{Report: r, Package: h.Package, Test: h.t.Name()}
+	f := &corpus.Failure{Report: r, Package: h.Package, Test: h.t.Name()}
 	from := corpus.Origin{First: trial.Case}
 	with := h.nameOf(h.s, trial).With()
 	if !trial.Drawn {
@@ -124,7 +124,7 @@ type tableHunt struct {
 
 // addFailure adds the saved failure of a scenario, and returns the message for its subtest. One bug often fails every
 // scenario, so only the first failure of each finding has its steps.
-func (t *tableHunt) addFailure(s *Scenario, f *Failure) string {
+func (t *tableHunt) addFailure(s *Scenario, f *corpus.Failure) string {
 	saved := &ResultFailure{Status: result.Failed, Kind: corpus.KindOf(f.Report.Violations[0]), Runs: 1, HasSeed: true}
 	f.Describe(saved)
 	t.saved[s.Name] = saved
@@ -160,15 +160,15 @@ func (t *tableHunt) add(h *testHunt) {
 func (t *tableHunt) merged() *HuntReport {
 	var table Table
 	var sums []HuntSummary
-	var code *CodeCoverage
-	var o MergeOptions
+	var code *huntreport.CodeCoverage
+	var o huntreport.MergeOptions
 	for _, h := range t.hunts {
 		table = append(table, h.s)
 		sums = append(sums, h.sum)
 		o.Stopped = o.Stopped || !h.complete
 		o.Interrupted = o.Interrupted || h.isOutOfTime
 		if h.code != nil {
-			code = cmp.Or(code, new(CodeCoverage))
+			code = cmp.Or(code, new(huntreport.CodeCoverage))
 			code.Add(h.code)
 		}
 	}
@@ -182,7 +182,7 @@ func (t *tableHunt) merged() *HuntReport {
 
 // result returns the result of the report of the hunts, with the stories of the saved failures.
 func (t *tableHunt) result(r *HuntReport) *Result {
-	res := r.Result(ResultOptions{})
+	res := r.Result(huntreport.ResultOptions{})
 	for i, c := range res.Checks {
 		if h := t.hunts[i]; h.unrepeatable != nil { // the summary does not count that run
 			c.Runs++
@@ -215,7 +215,7 @@ func (t *tableHunt) conclude(test *testing.T) {
 	res.Title = test.Name()
 	res.HasFailedTest = test.Failed() // as with a mark that no run has reached
 	if len(t.saved) > 0 {
-		if err := SaveIndex(res, corpus.Absolute(t.hunts[0].artifacts())); err != nil {
+		if err := corpus.SaveIndex(res, corpus.Absolute(t.hunts[0].artifacts())); err != nil {
 			test.Logf("no page was kept: %v", err)
 		}
 		res.Figures = nil // they would separate the reports from the verdict, and the page has them
@@ -227,7 +227,7 @@ func (t *tableHunt) conclude(test *testing.T) {
 
 // slowFailure returns the message about a hunt in which too many runs have missed a deadline. Each of these runs is
 // valid, so its seed alone would pass. The message therefore repeats the whole hunt, and has one run as an example.
-func (h *testHunt) slowFailure(slow []ObligationTally) string {
+func (h *testHunt) slowFailure(slow []huntreport.ObligationTally) string {
 	var b strings.Builder
 	b.WriteString(huntreport.SlowLines(h.s, slow))
 	if h.Search == nil {
@@ -238,7 +238,7 @@ func (h *testHunt) slowFailure(slow []ObligationTally) string {
 
 // slowExample repeats the first slow run without baselines, so that its miss is a violation, and returns the message
 // about that. It returns "" if the run then has another result.
-func (h *testHunt) slowExample(slow ObligationTally) string {
+func (h *testHunt) slowExample(slow huntreport.ObligationTally) string {
 	trial := testconfig.Trial{Seed: slow.Seed, Drawn: true}
 	if h.CaseOf != nil {
 		trial.Case = h.CaseOf(slow.Seed)
@@ -246,7 +246,7 @@ func (h *testHunt) slowExample(slow ObligationTally) string {
 	c := *h.caseOf(trial)
 	c.Settings = append(slices.Clip(c.Settings), harness.Setting{Name: recorded.HardDeadlines, Value: "true"})
 	trial.Case = &c
-	r, err := h.run(h.runner, trial)
+	r, err := h.run(trial)
 	if err != nil || r.ID() != slow.ID {
 		return ""
 	}

@@ -9,92 +9,100 @@ import (
 	"time"
 
 	"schism/scenarios/harness"
-	"schism/scenarios/inflight"
 	"schism/scenarios/internal/hunt"
 	"schism/scenarios/internal/hunt/drive"
 	"schism/scenarios/internal/hunt/huntreport"
 	"schism/scenarios/internal/hunt/testconfig"
-	"schism/scenarios/internal/observe/cover"
+	"schism/scenarios/tool/inflight"
 	"schism/sim/printable"
 )
 
-// This file makes the runs of a [Hunt]: by seeds, as the subject of a hunt, or as a library such as rapid draws them.
-
-// testRun is the result of a run of a test.
-type testRun struct {
-	trial testconfig.Trial
-	// err is set if the run could not be made, or has not repeated. The other fields are then not valid.
-	err error
-	// report is kept only if the run fails the test.
-	report  *Report
-	finding *Finding
-	sum     *HuntSummary
-	code    *cover.Profile
-}
-
-func (r *testRun) fails() bool { return r.err != nil || r.finding != nil && !r.finding.Known }
-
-// Name implements [hunt.Subject].
-func (h *testHunt) Name() string { return h.s.Name }
-
-// Preflight implements [hunt.Subject].
-func (h *testHunt) Preflight(context.Context) error {
-	if err := harness.CheckBuiltInPlan(h.s); err != nil && h.CaseOf == nil { // a generator may replace the plan
-		return err
-	}
-
-	var warnings strings.Builder
-	err := Table{h.s}.Try(&warnings)
-	if warnings.Len() > 0 {
-		logf(h.t, "%s", strings.TrimSpace(warnings.String()))
-	}
-	return err
-}
-
-// NewRunner implements [hunt.Subject].
-func (h *testHunt) NewRunner() hunt.Runner[*testRun] {
-	runner := NewRunner(h.s)
-	return func(_ context.Context, job hunt.Job) (*testRun, uint64) {
-		trial := testconfig.Trial{Seed: job.Seed}
-		if h.CaseOf != nil {
-			trial.Case = h.CaseOf(trial.Seed)
-		}
-		return h.summarize(runner, trial)
-	}
-}
+// This file makes the runs of a [Hunt]: by seeds, through a plan of package drive, or as a library such as rapid draws
+// them.
 
 // runSeeds runs the seeds of the test, until one fails.
 func (h *testHunt) runSeeds() {
 	h.t.Helper()
-	seeds := hunt.Hunt[*testRun]{Entries: []hunt.Entry[*testRun]{{Subject: h, RepeatsFirst: h.table.repeatsFirst(h.s)}},
-		Seeds: drive.SeriesOf(h.Seeds), Workers: 1, Time: h.Time}
-	if h.AllCores && h.CaseOf == nil {
-		seeds.Workers = 0
+	if h.CaseOf != nil {
+		h.drawSeeds()
+		return
 	}
-	seeds.Decide = func(r *hunt.Result[*testRun]) hunt.Decision {
-		if r.Differs || r.Value.fails() {
-			return hunt.EndHunt
-		}
-		return hunt.Continue
+
+	plan := drive.NewPlan(Table{h.s})
+	plan.Test = &drive.Test{Flight: func(seed uint64) inflight.Run { return h.flight(testconfig.Trial{Seed: seed}) }}
+	var warnings strings.Builder
+	plan.Hunt = &HuntOptions{Seeds: h.Seeds, Time: h.Time, Workers: 1, NoRepeat: !h.table.repeatsFirst(h.s),
+		CodeCoverage: h.code != nil, Warnings: &warnings}
+	if h.AllCores {
+		plan.Hunt.Workers = 0
 	}
-	seeds.Count = func(r *hunt.Result[*testRun]) { _ = h.count(r.Value, r.Differs) }
-	outcome := seeds.Run(context.Background())
-	h.setupErr = outcome.Err
-	switch {
-	case h.report != nil:
-	case outcome.Interrupted:
-		h.isOutOfTime = true
-		logf(h.t, "the time limit has ended the hunt after %d of %d seeds", h.sum.Runs, h.Seeds.Count())
+	drive.Run(context.Background(), Table{h.s}, plan)
+	h.logWarnings(&warnings)
+
+	h.setupErr = plan.Report.TrialError
+	h.sum = plan.Report.Summaries[0]
+	h.code = plan.Report.Code
+	switch test := plan.Test; {
+	case test.Differing != nil:
+		h.noteDifference(testconfig.Trial{Seed: test.Differing.Seed})
+	case test.Failed != nil:
+		h.report = func() string { return h.failure(testconfig.Trial{Seed: test.Failed.Seed}, test.Failed) }
+	case plan.Report.Interrupted:
+		h.noteTimeLimit()
 	default:
-		h.complete = h.CaseOf == nil
+		h.complete = true
 	}
+}
+
+func (h *testHunt) logWarnings(warnings *strings.Builder) {
+	h.t.Helper()
+	if warnings.Len() > 0 {
+		logf(h.t, "%s", strings.TrimSpace(warnings.String()))
+	}
+}
+
+func (h *testHunt) noteTimeLimit() {
+	h.t.Helper()
+	h.isOutOfTime = true
+	logf(h.t, "the time limit has ended the hunt after %d of %d seeds", h.sum.Runs, h.Seeds.Count())
+}
+
+// noteDifference fails the test with a run that has not repeated, and returns the error about it.
+func (h *testHunt) noteDifference(trial testconfig.Trial) error {
+	c := h.caseOf(trial)
+	h.unrepeatable = &huntreport.Finding{Scenario: h.s.Name, Seed: trial.Seed, ID: NotDeterministic}
+	return h.noteError(&harness.Unrepeatable{Run: c.Name(), Text: c.Divergence()})
+}
+
+// noteError fails the test with an error, and returns it.
+func (h *testHunt) noteError(err error) error {
+	h.hasUncounted = true
+	h.report = err.Error
+	return err
 }
 
 // search lets a library draw the runs. It returns false if the library leaves the test to runSeeds.
 func (h *testHunt) search() bool {
 	h.t.Helper()
-	h.setupErr = h.Preflight(context.Background())
+	var warnings strings.Builder
+	h.setupErr = Table{h.s}.Try(&warnings)
+	h.logWarnings(&warnings)
 	return h.setupErr != nil || h.Search(h.try)
+}
+
+// drawSeeds runs the case that the library draws from each seed of the test, until one fails.
+func (h *testHunt) drawSeeds() {
+	h.t.Helper()
+	start := time.Now()
+	for i := range h.Seeds.Count() {
+		if h.Time > 0 && i > 0 && time.Since(start) > h.Time {
+			h.noteTimeLimit()
+			return
+		}
+		if seed := h.Seeds.At(i); h.try(testconfig.Trial{Seed: seed, Case: h.CaseOf(seed)}) != nil {
+			return
+		}
+	}
 }
 
 // try makes one run for a library. If the run fails the test, try returns a short error and leaves the rest to
@@ -104,30 +112,44 @@ func (h *testHunt) try(trial testconfig.Trial) error {
 	if trial.Drawn { // no seed identifies the case, so the number of its run takes that place
 		seed = uint64(h.sum.Runs)
 	}
-	run := func(context.Context, hunt.Job) (*testRun, uint64) { return h.summarize(h.runner, trial) }
+	var err error
+	run := func(context.Context, hunt.Job) (r *Report, digest uint64) {
+		if r, err = h.run(trial); err != nil {
+			return nil, 0
+		}
+		return r, drive.DigestOf(r)
+	}
 	job := hunt.Job{IsRepeated: h.sum.Runs == 0 || hunt.Repeats(h.s.Name, seed)}
-	return h.count(hunt.Try(context.Background(), run, job))
-}
-
-// summarize makes the run of a trial, and returns its result and digest.
-func (h *testHunt) summarize(runner *Runner, trial testconfig.Trial) (*testRun, uint64) {
-	r, err := h.run(runner, trial)
-	if err != nil {
-		return &testRun{trial: trial, err: err}, 0
+	r, differs := hunt.Try(context.Background(), run, job)
+	switch {
+	case err != nil:
+		return h.noteError(err)
+	case differs:
+		return h.noteDifference(trial)
 	}
-	run := &testRun{trial: trial, finding: drive.FindingOf(r, false), code: harness.ProfileOf(r)}
-	run.sum = huntreport.SummaryOf(r, trial.Seed, run.finding)
+
+	finding := drive.FindingOf(r, false)
+	sum := huntreport.SummaryOf(r, trial.Seed, finding)
 	if trial.Drawn || trial.Unreported || trial.Duplicate {
-		run.sum.Obligations = nil // the comparison with their baseline needs independent runs
+		sum.Obligations = nil // the comparison with their baseline needs independent runs
 	}
-	if run.fails() {
-		run.report = r
+	h.sum.Add(sum)
+	h.hasUncounted = h.hasUncounted || trial.Unreported
+	if h.code != nil {
+		huntreport.AddProfile(h.code, harness.ProfileOf(r))
 	}
-	return run, drive.DigestOf(r)
+
+	if finding == nil || finding.Known {
+		return nil
+	}
+	if !trial.Unreported {
+		h.report = func() string { return h.failure(trial, r) }
+	}
+	return errors.New(h.s.Name + ": " + r.ID())
 }
 
-// run makes the run of a trial. runner is for a trial without a case.
-func (h *testHunt) run(runner *Runner, trial testconfig.Trial) (r *Report, err error) {
+// run makes the run of a trial.
+func (h *testHunt) run(trial testconfig.Trial) (r *Report, err error) {
 	o := Options{CodeCoverage: h.code != nil, Audit: true}
 	switch c := trial.Case; {
 	case c == nil && (trial.Drawn || h.CaseOf != nil), c != nil && c.Scenario != h.s:
@@ -135,35 +157,9 @@ func (h *testHunt) run(runner *Runner, trial testconfig.Trial) (r *Report, err e
 	case c != nil:
 		inflight.Do(h.flight(trial), func() { r, err = c.Run(o) })
 	default:
-		inflight.Do(h.flight(trial), func() { r = runner.Run(trial.Seed, o) })
+		inflight.Do(h.flight(trial), func() { r = h.s.Run(trial.Seed, o) })
 	}
 	return r, err
-}
-
-// count adds a run to the summary. If the run fails the test, it prepares the message, and returns a short error.
-// differs is set if the run has not repeated.
-func (h *testHunt) count(run *testRun, differs bool) error {
-	if differs && run.err == nil {
-		c := h.caseOf(run.trial)
-		run.err = &Unrepeatable{Run: c.Name(), Text: c.Divergence()}
-		h.unrepeatable = &Finding{Scenario: h.s.Name, Seed: run.trial.Seed, ID: NotDeterministic}
-	}
-	h.hasUncounted = h.hasUncounted || run.err != nil || run.trial.Unreported
-	if run.err != nil {
-		h.report = run.err.Error
-		return run.err
-	}
-	h.sum.Add(run.sum)
-	if h.code != nil {
-		huntreport.AddProfile(h.code, run.code)
-	}
-	if !run.fails() {
-		return nil
-	}
-	if !run.trial.Unreported {
-		h.report = func() string { return h.failure(run.trial, run.report) }
-	}
-	return errors.New(h.s.Name + ": " + run.report.ID())
 }
 
 // tableProgress reports the progress of [HuntEach], since go test prints nothing before the end of a test.

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"schism/scenarios/internal/failure/corpus"
 	"schism/scenarios/internal/systemtest/toys"
 )
 
@@ -52,7 +53,7 @@ func TestSubtestsPrintTheStepsOfOneBugOnce(t *testing.T) {
 		{"c", "other", "\npicture  "},
 	} {
 		s := toys.Dictated(tt.scenario, &tt.violation)
-		f := &Failure{Report: s.Run(1, Options{}), Package: "p", Test: "T"}
+		f := &corpus.Failure{Report: s.Run(1, Options{}), Package: "p", Test: "T"}
 		f.Keep(0, t.TempDir())
 		if text := table.addFailure(s, f); f.File == "" || !strings.Contains(text, tt.want) {
 			t.Errorf("%s: want %q in\n%s", tt.scenario, tt.want, text)

@@ -10,9 +10,9 @@ import (
 
 	"schism/checker"
 	"schism/checker/internal/etcdreport"
+	"schism/checker/internal/watches"
 	"schism/checker/model"
 	"schism/checker/record"
-	"schism/checker/watches"
 	"schism/sim"
 	"schism/sim/printable"
 )

@@ -4,7 +4,7 @@ import (
 	"io"
 	"slices"
 
-	"schism/checker/picture"
+	"schism/checker/internal/picture"
 	"schism/checker/record"
 	"schism/checker/txn"
 	"schism/sim"

@@ -5,7 +5,7 @@ import (
 	"sort"
 
 	"schism/checker"
-	"schism/checker/picture"
+	"schism/checker/internal/picture"
 	"schism/checker/record"
 	"schism/sim"
 )

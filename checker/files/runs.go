@@ -10,9 +10,9 @@ import (
 	"strings"
 
 	"schism/checker"
+	"schism/checker/internal/stores"
 	"schism/checker/model"
 	"schism/checker/record"
-	"schism/checker/stores"
 	"schism/checker/textfile"
 	"schism/sim"
 	"schism/sim/printable"

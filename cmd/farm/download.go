@@ -15,13 +15,14 @@ import (
 	"schism/cmd/farm/internal/ledger"
 	"schism/cmd/farm/internal/queue"
 	"schism/scenarios"
-	"schism/scenarios/wholefile"
+	"schism/scenarios/tool"
+	"schism/scenarios/tool/wholefile"
 )
 
 // storedCase is a finding that has files in the object store. Dir is their directory, if they were downloaded.
 type storedCase struct {
-	Finding scenarios.Finding `json:"finding"`
-	Dir     string            `json:"directory,omitempty"`
+	Finding tool.Finding `json:"finding"`
+	Dir     string       `json:"directory,omitempty"`
 }
 
 // failure returns the description of a downloaded case, with the paths that its files have now. It returns nil if there

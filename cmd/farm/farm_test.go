@@ -20,6 +20,7 @@ import (
 	"schism/cmd/farm/internal/queue"
 	"schism/cmd/farm/internal/worker"
 	"schism/scenarios"
+	"schism/scenarios/tool"
 )
 
 // serve starts serve with an embedded server, and returns its address.
@@ -43,7 +44,7 @@ func buggySeeds(t *testing.T, bugs int, last uint64) []uint64 {
 	return seedsOf(scenarios.HuntAll(t.Context(), twin, o).Findings)
 }
 
-func seedsOf(findings []scenarios.Finding) (seeds []uint64) {
+func seedsOf(findings []tool.Finding) (seeds []uint64) {
 	for _, f := range findings {
 		seeds = append(seeds, f.Seed)
 	}

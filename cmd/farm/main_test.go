@@ -25,6 +25,7 @@ import (
 	"schism/cmd/farm/internal/ledger"
 	"schism/cmd/farm/internal/queue"
 	"schism/scenarios"
+	"schism/scenarios/tool"
 )
 
 // tableVariable makes the test binary act as the command, with the table of that name.
@@ -147,8 +148,8 @@ type huntResult struct {
 	Verdict                          string
 	Interrupted                      bool
 	Operations                       scenarios.Operations
-	Findings                         []scenarios.Finding
-	Best                             []scenarios.FindingGroup
+	Findings                         []tool.Finding
+	Best                             []tool.FindingGroup
 }
 
 // farmResult is the output of serve --json.

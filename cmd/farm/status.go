@@ -14,7 +14,8 @@ import (
 	"schism/cmd/farm/internal/queue"
 	"schism/cmd/internal/rate"
 	"schism/scenarios"
-	"schism/scenarios/ending"
+	"schism/scenarios/tool"
+	"schism/scenarios/tool/ending"
 	"schism/sim/printable"
 )
 
@@ -77,7 +78,7 @@ type statusJSON struct {
 // print downloads the cases of a hunt, prints its state, and returns its result. It prints the state even if a download
 // fails.
 func (f farm) print(c *cobra.Command, conn *queue.Conn, l *ledger.Ledger, o output) (*scenarios.Result, error) {
-	var findings []scenarios.Finding
+	var findings []tool.Finding
 	if o.asJSON {
 		var err error
 		if findings, err = conn.Findings(c.Context(), l); err != nil {
@@ -91,7 +92,7 @@ func (f farm) print(c *cobra.Command, conn *queue.Conn, l *ledger.Ledger, o outp
 	cases, downloadErr := download(c.Context(), conn, l, o.dir)
 	result := f.result(conn.Name, l, *report, cases)
 	if o.dir != "" && len(cases) > 0 && downloadErr == nil {
-		downloadErr = scenarios.SaveIndex(result, o.dir)
+		downloadErr = tool.SaveIndex(result, o.dir)
 	}
 	if o.asJSON {
 		_, left := l.Progress()

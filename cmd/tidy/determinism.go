@@ -16,7 +16,7 @@ var deterministic = []string{"sim", "raft", "zab", "nemesis", "checker", "scenar
 // check their determinism.
 var operating = []string{
 	// These watch runs from outside.
-	"scenarios/inflight", "scenarios/internal/observe/stall", "scenarios/internal/observe/expense",
+	"scenarios/tool/inflight", "scenarios/internal/observe/stall", "scenarios/internal/observe/expense",
 	"scenarios/internal/process/debugger", "scenarios/internal/process/handover",
 	"scenarios/internal/process/ownpanic", "scenarios/internal/process/waiting",
 	// This one compares the systems of two tests, and no run reads its result.
@@ -24,7 +24,7 @@ var operating = []string{
 	// These give runs their workers and their time, and write the results.
 	"scenarios/internal/hunt", "scenarios/internal/hunt/result", "scenarios/internal/hunt/triage",
 	// These find, build and run whole programs, or are compiled into them.
-	"scenarios/entrypoint", "scenarios/cachedir", "scenarios/gotool", "scenarios/programs/examples/...",
+	"scenarios/tool/entrypoint", "scenarios/tool/cachedir", "scenarios/tool/gotool", "scenarios/programs/examples/...",
 	"scenarios/programs/gotest/...", "scenarios/programs/maelstrom", "scenarios/programs/internal/build",
 	"scenarios/programs/internal/child", "scenarios/programs/internal/guest/boot",
 	"scenarios/programs/internal/guest/kernel", "scenarios/programs/internal/tlsclient",

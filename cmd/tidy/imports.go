@@ -29,7 +29,7 @@ var libraries = []library{
 	{path: "golang.org/x/sys", dirs: []string{"scenarios/programs/internal/child"}},
 	{path: "golang.org/x/net/http2/hpack", dirs: []string{"scenarios/programs/internal/decode"}},
 	{path: "golang.org/x/text", dirs: []string{"checker/textfile"}},
-	{path: "golang.org/x/mod", dirs: []string{"cmd", "scenarios/gotool"}},
+	{path: "golang.org/x/mod", dirs: []string{"cmd", "scenarios/tool/gotool"}},
 	{path: "golang.org/x/tools/cover", dirs: []string{"scenarios/programs/gotest"}},
 	{path: "golang.org/x/term", dirs: []string{"cmd"}},
 	{path: "github.com/rogpeppe/go-internal/testscript", dirs: []string{"cmd"}, testsOnly: true},

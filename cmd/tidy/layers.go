@@ -15,13 +15,14 @@ var layers = [][]string{
 	{"sim/recipe", "sim/wal"},
 	{"sim/simtest"},
 	{"raft", "zab", "nemesis", "checker"},
-	{"scenarios/cachedir", "scenarios/ending", "scenarios/entrypoint", "scenarios/gotool", "scenarios/wholefile"},
+	{"scenarios/tool/cachedir", "scenarios/tool/ending", "scenarios/tool/entrypoint", "scenarios/tool/gotool",
+		"scenarios/tool/wholefile"},
 	{internal + "cases", internal + "clients", internal + "faults", internal + "observe", internal + "process"},
 	{"scenarios/harness"},
-	{internal + "failure", internal + "plans", "scenarios/inflight", "scenarios/services"},
-	{internal + "builtin", internal + "hunt", "scenarios/recording"},
-	{"scenarios/lesson", "scenarios/programs"},
-	{"scenarios/page"},
+	{internal + "failure", internal + "plans", "scenarios/tool/inflight", "scenarios/services"},
+	{internal + "builtin", internal + "hunt", "scenarios/tool/recording"},
+	{"scenarios/tool/lesson", "scenarios/programs"},
+	{"scenarios/tool/page"},
 	{internal + "failure/corpus"},
 	{internal + "plans/usual"},
 	{internal + "hunt/huntreport"},
@@ -69,7 +70,8 @@ var fences = []fence{
 	only("checker/...", "sim", "sim/printable", "raft/kvapi", "zab/zkapi"),
 	// The tools work for any system, so they name no protocol.
 	{around: []string{"scenarios/...", "cmd/..."},
-		except: []string{"scenarios", internal + "builtin/...", "scenarios/lesson/...", "scenarios/oracle/...",
+		except: []string{"scenarios", "scenarios/tool", internal + "builtin/...", "scenarios/tool/lesson/...",
+			"scenarios/internal/oracle/...",
 			"scenarios/replicated"},
 		against: []string{"raft/...", "zab/...", "checker/kvspec", "checker/zkspec", internal + "builtin/..."}},
 	// The built-in systems use the contract of users' systems, and not the tools that run them.
@@ -79,17 +81,19 @@ var fences = []fence{
 	// An example uses only the API.
 	only("scenarios/examples/...", append([]string{"nemesis", "checker", "scenarios"}, forMachines...)...),
 	// A test of machines, and the teaching page, do not compile the simulated host.
-	{around: []string{"scenarios", internal + "...", "scenarios/lesson/...", "scenarios/page"},
+	{around: []string{"scenarios", internal + "...", "scenarios/tool/lesson/...", "scenarios/tool/page"},
 		against: []string{"scenarios/programs/..."}},
 	// A run reads no cache, and these users of the operating system cannot reach into a run.
-	{around: []string{"scenarios/harness"}, against: []string{"scenarios/cachedir", "scenarios/gotool"}},
-	{around: []string{"scenarios/inflight", internal + "hunt", internal + "hunt/result"},
+	{around: []string{"scenarios/harness"}, against: []string{"scenarios/tool/cachedir", "scenarios/tool/gotool"}},
+	{around: []string{"scenarios/tool/inflight", internal + "hunt", internal + "hunt/result"},
 		against: []string{"scenarios/harness"}},
 	// Most helpers of the command only start other programs, and the engine of the page must stay small.
 	{around: []string{"cmd/internal/..."}, except: []string{"cmd/internal/extension"}, against: everything,
-		but: []string{"cmd/internal/child", "cmd/internal/container", "scenarios/cachedir", "scenarios/entrypoint",
-			"scenarios/gotool"}},
-	only("cmd/schism/engine", "nemesis", "scenarios", "scenarios/harness", "scenarios/lesson", "scenarios/recording"),
+		but: []string{"cmd/internal/child", "cmd/internal/container", "scenarios/tool/cachedir",
+			"scenarios/tool/entrypoint",
+			"scenarios/tool/gotool"}},
+	only("cmd/schism/engine", "nemesis", "scenarios", "scenarios/harness", "scenarios/tool/lesson",
+		"scenarios/tool/recording"),
 	// Only tests use the toys.
 	{around: everything, against: []string{internal + "systemtest/..."}},
 	// The guest is compiled into users' programs.

@@ -16,6 +16,7 @@ import (
 	"schism/scenarios"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/faults/extreme"
+	"schism/scenarios/internal/hunt/huntreport"
 	"schism/scenarios/programs"
 	"schism/scenarios/services"
 	"schism/scenarios/steps"
@@ -203,7 +204,7 @@ func TestStoreWithAWatchdogPassesOnSlowDisks(t *testing.T) {
 func TestExitThatIsExcusedOnlyInTheOriginalRunWeakensItsCase(t *testing.T) {
 	c := handwritten(t, extremeStore("watchdog"), "", "1s call put x 1;5s recover")
 	original := handwritten(t, extremeStore("watchdog"), "", "500ms disk n1 sync 2s;1s call put x 1;5s recover")
-	c.Guard = &scenarios.Guard{Violation: "exit:main.giveUp", Original: original}
+	c.Guard = &harness.Guard{Violation: "exit:main.giveUp", Original: original}
 	c.Expect = scenarios.Clean
 
 	result, err := (&scenarios.CorpusCase{File: "exit.txtar", Case: c}).Check(t.Context(), false)
@@ -229,7 +230,7 @@ func TestExcusedExitWeakensTheCaseThatGuardsAgainstIt(t *testing.T) {
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			c := handwritten(t, tt.cluster, "", tt.faults)
-			c.Guard = &scenarios.Guard{Violation: tt.id}
+			c.Guard = &harness.Guard{Violation: tt.id}
 			c.Expect = scenarios.Clean
 			result, err := (&scenarios.CorpusCase{File: "exit.txtar", Case: c}).Check(t.Context(), false)
 			if err != nil {
@@ -393,7 +394,7 @@ func TestHuntNamesTheConditionsThatHadNoRun(t *testing.T) {
 			seed := seedsWith(t, s, tt.condition, 1)[0]
 			h := scenarios.HuntAll(t.Context(), scenarios.Table{s},
 				scenarios.HuntOptions{Seeds: scenarios.Seeds{First: seed, Last: seed}, NoRepeat: true})
-			gaps := strings.Join(h.Result(scenarios.ResultOptions{}).NotTested, "\n")
+			gaps := strings.Join(h.Result(huntreport.ResultOptions{}).NotTested, "\n")
 			got := regexp.MustCompile(`(?m)^a (slow|large) .*`).FindAllString(gaps, -1)
 			if fmt.Sprint(got) != fmt.Sprint(tt.want) || h.Verdict() != checker.Valid {
 				t.Errorf("got %v with %q, want %q", h.Verdict(), got, tt.want)

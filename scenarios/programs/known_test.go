@@ -13,6 +13,8 @@ import (
 	"schism/nemesis"
 	"schism/scenarios"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/failure/corpus"
+	"schism/scenarios/internal/hunt/huntreport"
 	"schism/scenarios/programs"
 	"schism/scenarios/services"
 	"schism/sim"
@@ -186,7 +188,7 @@ func TestReportsOfProgramsEndWithTheirWayPast(t *testing.T) {
 			`Reason: "not fixed yet"\},?\s*\)\n\nverdict INVALID .*\n$`)
 
 	c := plantedCluster("directory-order")
-	f := &scenarios.Failure{Report: shortestFailure(t, usual(t, c, "dense"))}
+	f := &corpus.Failure{Report: shortestFailure(t, usual(t, c, "dense"))}
 	f.Keep(60, t.TempDir())
 	contains(t, f, `setting  .*disk.listing hashed`)
 	saved, err := scenarios.Table{f.Report.Scenario}.ReadCase(f.File)
@@ -243,7 +245,7 @@ func TestKnownFindingDoesNotHideASecondLineOfItsFunction(t *testing.T) {
 	if h.Verdict() != checker.Valid {
 		t.Errorf("%v: %v", h.Verdict(), h.Findings)
 	}
-	contains(t, h.Result(scenarios.ResultOptions{}).Notes(), "known: .* at "+v.Place, "notice: .* at "+second.Place)
+	contains(t, h.Result(huntreport.ResultOptions{}).Notes(), "known: .* at "+v.Place, "notice: .* at "+second.Place)
 }
 
 func TestExitsAtOneLineAreGroupedByTheirMessages(t *testing.T) {
@@ -252,7 +254,7 @@ func TestExitsAtOneLineAreGroupedByTheirMessages(t *testing.T) {
 		s.System.Trial = nil // it would end the hunt at the first exit
 		h := scenarios.HuntAll(t.Context(), scenarios.Table{s},
 			scenarios.HuntOptions{Seeds: scenarios.Seeds{First: 1, Last: 8}, Workers: 1, KeepGoing: true})
-		findings, _ := h.Result(scenarios.ResultOptions{}).Findings()
+		findings, _ := h.Result(huntreport.ResultOptions{}).Findings()
 		var got []string
 		for _, f := range findings {
 			if f.ID == "exit:main.main" {

@@ -16,10 +16,12 @@ import (
 	"schism/nemesis"
 	"schism/scenarios"
 	"schism/scenarios/internal/clients/promise"
+	"schism/scenarios/internal/hunt/huntreport"
 	"schism/scenarios/internal/hunt/survey"
 	"schism/scenarios/programs"
 	"schism/scenarios/services"
 	"schism/scenarios/steps"
+	"schism/scenarios/tool"
 	"schism/sim"
 )
 
@@ -190,7 +192,7 @@ func TestSurveyAsksWhatAReplyMeans(t *testing.T) {
 	y := undeclared("log", "-alone=200 stored here", "-loses").System(t)
 	y.TimeScale = 1
 	y.Assumes = nemesis.TakesProcesses | nemesis.TakesUnsynced | nemesis.TakesDiskSuccess | nemesis.TakesRunning
-	subject, trialError, err := scenarios.Table(scenarios.Usual("s", y)).SurveySubject(io.Discard)
+	subject, trialError, err := tool.SubjectOfSurvey(scenarios.Table(scenarios.Usual("s", y)), io.Discard)
 	if trialError != nil || err != nil {
 		t.Fatal(trialError, err)
 	}
@@ -232,7 +234,7 @@ func TestEachAnswerToTheQuestionGivesAVerdict(t *testing.T) {
 			// A store that loses writes has passed. The line and the verdict must both say so.
 			contains(t, question, regexp.QuoteMeta("} /* "+tt.caveat+" */"))
 			hunt := huntTable(t, scenarios.Table{s}, 1)
-			contains(t, hunt.Result(scenarios.ResultOptions{}).Sentence(), tt.caveat+": valid$")
+			contains(t, hunt.Result(huntreport.ResultOptions{}).Sentence(), tt.caveat+": valid$")
 		}
 	}
 }

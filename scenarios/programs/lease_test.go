@@ -12,7 +12,7 @@ import (
 	"schism/nemesis"
 	"schism/scenarios"
 	"schism/scenarios/programs"
-	"schism/scenarios/recording"
+	"schism/scenarios/tool/recording"
 )
 
 func workers(args ...string) programs.Cluster {

@@ -13,8 +13,10 @@ import (
 	"schism/nemesis"
 	"schism/scenarios"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/hunt/huntreport"
 	"schism/scenarios/programs"
 	"schism/scenarios/services"
+	"schism/scenarios/tool"
 	"schism/sim"
 )
 
@@ -97,8 +99,8 @@ func TestShardsCrashAtEveryLine(t *testing.T) {
 		own := scenarios.Table{usual(t, generations("none"), "every-line")} // each process lists the lines itself
 		own = own.WithKnown(scenarios.KnownFinding{ID: "never", Reason: "a copy keeps the list"})
 		report := scenarios.HuntAll(t.Context(), own, scenarios.HuntOptions{
-			Seeds: scenarios.Seeds{First: 1, Last: lines}, Shard: scenarios.Shard{Index: shard, Of: 2}})
-		contains(t, report.Result(scenarios.ResultOptions{}).Text(), `crashed at 3 of 6 lines that change files`,
+			Seeds: scenarios.Seeds{First: 1, Last: lines}, Shard: harness.Shard{Index: shard, Of: 2}})
+		contains(t, report.Result(huntreport.ResultOptions{}).Text(), `crashed at 3 of 6 lines that change files`,
 			`no crash at these lines, which change files: main.go:\d+, main.go:\d+, main.go:\d+\n`)
 		var stored scenarios.HuntSummary
 		text, _ := json.Marshal(report.Summaries[0])
@@ -107,7 +109,7 @@ func TestShardsCrashAtEveryLine(t *testing.T) {
 		}
 		parts = append(parts, stored)
 	}
-	text := scenarios.MergeHunts(table, parts, scenarios.MergeOptions{}).Result(scenarios.ResultOptions{}).Text()
+	text := huntreport.MergeHunts(table, parts, huntreport.MergeOptions{}).Result(huntreport.ResultOptions{}).Text()
 	contains(t, text, `crashed at 6 of 6 lines that change files`)
 	if strings.Contains(text, "no crash at") {
 		t.Errorf("no line is left:\n%s", text)
@@ -121,7 +123,7 @@ func TestSweepCrashesInsideWriteFile(t *testing.T) {
 	s := scenarios.Table(scenarios.Usual("s", y)).Must("s/every-line")
 	list := harness.ToolsOf(s).Lines()
 
-	text := huntTable(t, scenarios.Table{s}, len(list.Lines)).Result(scenarios.ResultOptions{}).Text()
+	text := huntTable(t, scenarios.Table{s}, len(list.Lines)).Result(huntreport.ResultOptions{}).Text()
 	contains(t, text, `crashed at 1 of 2 lines`, `some calls of .*: `+lineOfGenerations(t, "OVERWRITE"))
 
 	// Each crash between the two calls must show, unless the key has had no value yet.
@@ -158,7 +160,7 @@ func TestLibraryExampleIsSweptUnderEachSetting(t *testing.T) {
 	list := harness.ToolsOf(s).Lines()
 
 	report := huntTable(t, scenarios.Table{s}, 2*list.FirstRound())
-	text := report.Result(scenarios.ResultOptions{}).Text()
+	text := report.Result(huntreport.ResultOptions{}).Text()
 	contains(t, text, `crashed at 5 of 5 lines`)
 	if report.Verdict() != checker.Valid || strings.Contains(text, "no crash") {
 		t.Error(text)
@@ -268,14 +270,14 @@ func TestSweepFindsALostWriteBehindAFailedFirstStart(t *testing.T) {
 				Server:  programs.Program{Package: "./testdata/halfmade", Args: []string{"-bugs=" + tt.bugs}},
 				Clients: programs.HTTP{Port: 8080, Get: "GET /{key}", Put: "PUT /{key} {value}", Workload: claim}}
 			table := scenarios.Table{usual(t, c, "every-line")}.WithKnown(tt.known...)
-			seeds, _ := scenarios.CommitSeeds("a41d09c6e5b8", tt.runs)
+			seeds, _ := harness.CommitSeeds("a41d09c6e5b8", tt.runs)
 
-			plan := table.NewPlan()
+			plan := tool.NewPlan(table)
 			plan.Result.IsCI = true
 			plan.ChoosesSeeds = true
-			plan.Shard = scenarios.Shard{Index: 1, Of: 1}
+			plan.Shard = harness.Shard{Index: 1, Of: 1}
 			plan.Hunt = &scenarios.HuntOptions{Seeds: seeds, KeepGoing: true}
-			contains(t, table.Drive(t.Context(), plan).Text(), tt.want...)
+			contains(t, tool.Drive(t.Context(), table, plan).Text(), tt.want...)
 		})
 	}
 }

@@ -65,7 +65,7 @@ func TestReplayHushesNewLogStatements(t *testing.T) {
 	if plain, err := c.Run(scenarios.Options{}); err != nil || plain.Digest == saved.Digest {
 		t.Errorf("a later run has the error %v, or is still hushed", err)
 	}
-	c.Guard = &scenarios.Guard{Violation: "linearizability"}
+	c.Guard = &harness.Guard{Violation: "linearizability"}
 	if harness.Hushed(c) != c {
 		t.Error("a regression case is hushed")
 	}

@@ -11,9 +11,10 @@ import (
 
 	"schism/checker"
 	"schism/scenarios"
+	"schism/scenarios/internal/hunt/huntreport"
 	"schism/scenarios/programs"
-	"schism/scenarios/recording"
 	"schism/scenarios/services"
+	"schism/scenarios/tool/recording"
 	"schism/sim"
 )
 
@@ -198,10 +199,10 @@ func TestHuntListsARequestThatNeverSucceeds(t *testing.T) {
 	c := journal("")
 	c.Operator["backup"] = programs.OperatorRequest{Send: "POST /backup"}
 	r := huntTable(t, scenarios.Table{usual(t, c, "maintenance")}, 4)
-	_, untested, _ := strings.Cut(r.Result(scenarios.ResultOptions{}).Summary(), "not tested")
+	_, untested, _ := strings.Cut(r.Result(huntreport.ResultOptions{}).Summary(), "not tested")
 	if r.Verdict() != checker.Valid || !strings.Contains(untested, `request "backup"`) ||
 		strings.Contains(untested, `request "compact"`) || strings.Contains(untested, "the operation") {
-		t.Error(r.Result(scenarios.ResultOptions{}).Summary())
+		t.Error(r.Result(huntreport.ResultOptions{}).Summary())
 	}
 }
 

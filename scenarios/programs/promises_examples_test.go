@@ -8,6 +8,7 @@ import (
 
 	"schism/checker"
 	"schism/scenarios"
+	"schism/scenarios/internal/hunt/huntreport"
 	"schism/scenarios/programs"
 	"schism/scenarios/services"
 )
@@ -21,7 +22,7 @@ func TestHuntsOfCorrectExamplesCouldSeeALoss(t *testing.T) {
 			c.Sizes = []int{3}
 		}
 		r := huntTable(t, scenarios.Usual(name, c.System(t)), 1)
-		summary := r.Result(scenarios.ResultOptions{}).Summary()
+		summary := r.Result(huntreport.ResultOptions{}).Summary()
 		t.Log(summary)
 		if r.Verdict() != checker.Valid || !strings.Contains(summary, "a lost update would have shown") ||
 			strings.Contains(summary, "most runs") {

@@ -13,9 +13,11 @@ import (
 	"schism/nemesis"
 	"schism/scenarios"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/hunt/huntreport"
 	"schism/scenarios/internal/hunt/survey"
 	"schism/scenarios/programs"
 	"schism/scenarios/services"
+	"schism/scenarios/tool"
 )
 
 // flusher returns the server of testdata/flusher, whose true guarantees follow from its flags. With peers, it has three
@@ -59,7 +61,7 @@ func TestSurveyFindsGuaranteesOfSmallServers(t *testing.T) {
 		t.Run(flags, func(t *testing.T) {
 			t.Parallel()
 			table := scenarios.Table(scenarios.Usual("s", flusher(t, services.Workload{Level: "linearizable"}, flags)))
-			subject, trialError, err := table.SurveySubject(io.Discard)
+			subject, trialError, err := tool.SubjectOfSurvey(table, io.Discard)
 			if trialError != nil || err != nil {
 				t.Fatal(trialError, err)
 			}
@@ -107,7 +109,7 @@ func testFlushingServerPasses(t *testing.T, runs int) {
 	table := scenarios.Usual("s", flusher(t, flushPromises, "-mode flush"))
 	r := huntTable(t, table, (runs+len(table)-1)/len(table))
 	if r.Verdict() != checker.Valid || r.Runs < runs {
-		t.Error(r.Result(scenarios.ResultOptions{}).Summary())
+		t.Error(r.Result(huntreport.ResultOptions{}).Summary())
 	}
 }
 
@@ -123,7 +125,7 @@ func TestTrialRunTakesPlaceUnderPromises(t *testing.T) {
 func TestServerThatDeletesItsDataBreaksPromises(t *testing.T) {
 	r := huntTable(t, scenarios.Usual("s", flusher(t, flushPromises, "-mode flush -wipe")), 2)
 	if r.First() == nil || r.Runs > 20 {
-		t.Error(r.Result(scenarios.ResultOptions{}).Summary())
+		t.Error(r.Result(huntreport.ResultOptions{}).Summary())
 	}
 }
 
@@ -168,7 +170,7 @@ func TestHuntsOfBlindAndSoundSetups(t *testing.T) {
 				seeds = 2
 			}
 			r := huntTable(t, scenarios.Table(scenarios.Usual("s", y)).WithKnown(tt.known...), seeds)
-			summary := r.Result(scenarios.ResultOptions{}).Summary()
+			summary := r.Result(huntreport.ResultOptions{}).Summary()
 			hasNotice := tt.want == valid && strings.Contains(summary, "would not have shown")
 			if r.Verdict() != tt.want || !strings.Contains(summary, tt.text) || tt.text == "" && hasNotice {
 				t.Errorf("want %v and %q, got\n%s", tt.want, tt.text, summary)
@@ -184,7 +186,7 @@ func TestHuntOfServerThatFailsMostRequestsHasNotice(t *testing.T) {
 	c.Settings = map[string][]string{"client.replies": {"strict"}} // other clients repeat an update until it succeeds
 	table := scenarios.Table(scenarios.Usual("s", c.System(t)))
 	r := huntTable(t, table.WithKnown(scenarios.KnownFinding{ID: "liveness-answer", Reason: "overload"}), 1)
-	if summary := r.Result(scenarios.ResultOptions{}).Summary(); !strings.Contains(summary, "tested little") {
+	if summary := r.Result(huntreport.ResultOptions{}).Summary(); !strings.Contains(summary, "tested little") {
 		t.Error(summary)
 	}
 }

@@ -11,6 +11,7 @@ import (
 
 	"schism/checker"
 	"schism/scenarios"
+	"schism/scenarios/internal/hunt/huntreport"
 	"schism/scenarios/programs"
 	"schism/scenarios/services"
 	"schism/sim"
@@ -72,7 +73,7 @@ func TestRollingRestartJudgesShutdowns(t *testing.T) {
 			if h.Verdict() == checker.Unknown {
 				reasons = s.Run(1, scenarios.Options{}).Reasons()
 			}
-			claims := h.Result(scenarios.ResultOptions{}).Claims
+			claims := h.Result(huntreport.ResultOptions{}).Claims
 			contains(t, fmt.Sprint(h.Verdict(), h.Findings, claims, h.Notices, reasons), tt.want)
 		})
 	}
@@ -201,7 +202,7 @@ func TestTwoLeadersAreMeasuredAndBounded(t *testing.T) {
 	if err := json.Unmarshal(text, &parts); err != nil {
 		t.Fatal(err)
 	}
-	merged := scenarios.MergeHunts(scenarios.Table{s}, parts, scenarios.MergeOptions{})
+	merged := huntreport.MergeHunts(scenarios.Table{s}, parts, huntreport.MergeOptions{})
 	contains(t, merged.Covered(), `both claimed to lead for up to [3-6]\.\d+s \(example/isolate-leader seed 1\)`)
 
 	contains(t, isolated(2*time.Second).Run(1, scenarios.Options{}).Violation, `leader-overlap`, `than the 2s`)

@@ -18,6 +18,7 @@ import (
 	"schism/scenarios"
 	"schism/scenarios/internal/hunt/testconfig"
 	"schism/scenarios/rapidtest"
+	"schism/scenarios/tool"
 )
 
 // TestMain fixes rapid's seed unless one is given: the suite must make the same runs each time.
@@ -26,7 +27,7 @@ func TestMain(m *testing.M) {
 	if flag.Lookup("rapid.seed").Value.String() == "0" {
 		flag.Set("rapid.seed", "1")
 	}
-	debug.SetGCPercent(scenarios.HuntGCPercent)
+	debug.SetGCPercent(tool.HuntGCPercent)
 	os.Exit(m.Run())
 }
 

@@ -7,12 +7,13 @@ import (
 	"schism/checker"
 	"schism/scenarios"
 	"schism/scenarios/harness"
+	"schism/scenarios/tool"
 )
 
 // BenchmarkEvent measures the time for each event, over all default scenarios of each machine. With -cpu 1, that is CPU
 // time, which includes the garbage collector.
 func BenchmarkEvent(b *testing.B) {
-	defer debug.SetGCPercent(debug.SetGCPercent(scenarios.HuntGCPercent))
+	defer debug.SetGCPercent(debug.SetGCPercent(tool.HuntGCPercent))
 	b.Run("raft/kv/standard", func(b *testing.B) { benchmarkEvent(b, scenarios.Must("raft/kv/standard")) })
 	for _, a := range correctApps {
 		b.Run("raft/"+a.name, func(b *testing.B) { benchmarkEvent(b, scenarios.Usual("app", a.OnRaft(nil))...) })

@@ -5,8 +5,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"schism/scenarios/inflight"
 	"schism/scenarios/internal/builtin/application"
+	"schism/scenarios/tool/inflight"
 )
 
 // CheckClock fails the test if the machine reads the clock, as one does that lets keys expire by time.Now. Its servers

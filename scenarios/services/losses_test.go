@@ -12,7 +12,9 @@ import (
 	"schism/checker/model"
 	"schism/nemesis"
 	"schism/scenarios"
+	"schism/scenarios/harness"
 	"schism/scenarios/internal/clients/promise"
+	"schism/scenarios/internal/hunt/huntreport"
 	"schism/scenarios/services"
 	"schism/sim"
 )
@@ -26,7 +28,7 @@ func lossesOf(r *scenarios.HuntReport) (sum promise.Tally) {
 	return sum
 }
 
-func summary(r *scenarios.HuntReport) string { return r.Result(scenarios.ResultOptions{}).Summary() }
+func summary(r *scenarios.HuntReport) string { return r.Result(huntreport.ResultOptions{}).Summary() }
 
 func wantText(t *testing.T, text string, wanted ...string) {
 	t.Helper()
@@ -203,7 +205,7 @@ func TestShardsAddUpToLossesOfHunt(t *testing.T) {
 	var parts []scenarios.HuntSummary
 	for i := range 2 {
 		shard := scenarios.HuntAll(t.Context(), table, scenarios.HuntOptions{Seeds: scenarios.Seeds{First: 1, Last: 2},
-			Shard: scenarios.Shard{Index: i + 1, Of: 2}})
+			Shard: harness.Shard{Index: i + 1, Of: 2}})
 		var read []scenarios.HuntSummary
 		text, err := json.Marshal(shard.Summaries)
 		if err == nil {
@@ -214,7 +216,7 @@ func TestShardsAddUpToLossesOfHunt(t *testing.T) {
 		}
 		parts = append(parts, read...)
 	}
-	merged := scenarios.MergeHunts(table, parts, scenarios.MergeOptions{})
+	merged := huntreport.MergeHunts(table, parts, huntreport.MergeOptions{})
 	if diff := cmp.Diff(lossesOf(whole), lossesOf(merged)); diff != "" || merged.Verdict() != checker.Unknown {
 		t.Error(merged.Verdict(), diff)
 	}

@@ -9,8 +9,10 @@ import (
 	"schism/checker"
 	"schism/checker/model"
 	"schism/scenarios"
+	"schism/scenarios/harness"
 	"schism/scenarios/internal/observe/proofs"
 	"schism/scenarios/services"
+	"schism/scenarios/tool"
 	"schism/sim"
 )
 
@@ -113,11 +115,11 @@ func TestCIProvesTheDivergenceOfAScenarioOnce(t *testing.T) {
 		table := scenarios.Table{scenario(hinderedProgram(w, func(id sim.NodeID, now sim.Time, m sim.Message) bool {
 			return id == sim.Server(3) && m.Kind() == "Log" && now < sim.Time(behind)
 		}), "calm")}
-		plan := table.NewPlan()
+		plan := tool.NewPlan(table)
 		plan.Hunt = &scenarios.HuntOptions{Seeds: scenarios.Seeds{First: 1, Last: 3}, Workers: workers, KeepGoing: true}
 		plan.ChoosesSeeds = true
-		plan.Shard = scenarios.Shard{Index: 1, Of: 1}
-		table.Drive(t.Context(), plan)
+		plan.Shard = harness.Shard{Index: 1, Of: 1}
+		tool.Drive(t.Context(), table, plan)
 		return plan.Report
 	}
 

@@ -9,6 +9,7 @@ import (
 
 	"schism/checker/model"
 	"schism/scenarios"
+	"schism/scenarios/internal/hunt/huntreport"
 	"schism/scenarios/services"
 	"schism/sim"
 )
@@ -127,7 +128,7 @@ func TestHuntsCountTheElementsThatDequeuesExcuse(t *testing.T) {
 		s := brokerScenario(services.Workload{Operations: []string{"enqueue", "enqueue", "dequeue"}}, tt.broker)
 		r := scenarios.HuntAll(t.Context(), []*scenarios.Scenario{s},
 			scenarios.HuntOptions{Seeds: scenarios.Seeds{First: 1, Last: 2}})
-		text := r.Result(scenarios.ResultOptions{}).Text()
+		text := r.Result(huntreport.ResultOptions{}).Text()
 		if !strings.Contains(text, tt.want) || strings.Contains(text, tt.missing) {
 			t.Errorf("%+v:\n%s", tt.broker, text)
 		}
@@ -150,7 +151,7 @@ func TestQueueIsReadDuringFaults(t *testing.T) {
 	s := brokerScenario(services.Workload{}, broker{})
 	r := scenarios.HuntAll(t.Context(), []*scenarios.Scenario{s},
 		scenarios.HuntOptions{Seeds: scenarios.Seeds{First: 1, Last: 4}})
-	text := r.Result(scenarios.ResultOptions{}).Summary()
+	text := r.Result(huntreport.ResultOptions{}).Summary()
 	if strings.Contains(text, "the operation dequeue") || strings.Contains(text, "operation enqueue") {
 		t.Errorf("an operation is listed as not tested:\n%s", text)
 	}

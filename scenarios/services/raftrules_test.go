@@ -11,6 +11,7 @@ import (
 	"schism/nemesis"
 	"schism/scenarios"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/hunt/huntreport"
 	"schism/scenarios/internal/observe/raftrules"
 	"schism/scenarios/services"
 	"schism/sim"
@@ -163,8 +164,8 @@ func TestShardsCountMessagesAndGaps(t *testing.T) {
 	if err := json.Unmarshal(must(json.Marshal(huntAll(t, table, 2).Summaries)), &parts); err != nil {
 		t.Fatal(err)
 	}
-	r := scenarios.MergeHunts(table, append(parts, parts...), scenarios.MergeOptions{})
-	result := r.Result(scenarios.ResultOptions{})
+	r := huntreport.MergeHunts(table, append(parts, parts...), huntreport.MergeOptions{})
+	result := r.Result(huntreport.ResultOptions{})
 	wantText(t, fmt.Sprint(result.Verdict, result.Figures, result.NotTested), "8 messages in 4 runs",
 		"4 of 4 runs: all rules, because a disk was wiped")
 	if r.Verdict() != checker.Valid {

@@ -13,6 +13,7 @@ import (
 	"schism/scenarios/internal/clients/promise"
 	"schism/scenarios/internal/failure/waypast"
 	"schism/scenarios/services"
+	"schism/scenarios/tool"
 	"schism/sim"
 )
 
@@ -157,7 +158,7 @@ func TestSurveyWithoutCrashesPassesOnlyRecoveredPanics(t *testing.T) {
 func TestPromisesDoNotChangeTheRunsOfASurvey(t *testing.T) {
 	digest := func(promises ...services.Promise) sim.Digest {
 		y := single(services.Workload{Model: "queue", Promises: promises}, wipesAtFourthStart)
-		subject, _, err := scenarios.Table(scenarios.Usual("s", y)).SurveySubject(t.Output())
+		subject, _, err := tool.SubjectOfSurvey(scenarios.Table(scenarios.Usual("s", y)), t.Output())
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -13,12 +13,13 @@ import (
 	"schism/scenarios"
 	"schism/scenarios/internal/hunt/survey"
 	"schism/scenarios/services"
+	"schism/scenarios/tool"
 	"schism/sim"
 )
 
 func surveyOf(t *testing.T, y scenarios.System, workers int) (*survey.Subject, *survey.Result) {
 	t.Helper()
-	subject, trialError, err := scenarios.Table(scenarios.Usual("s", y)).SurveySubject(io.Discard)
+	subject, trialError, err := tool.SubjectOfSurvey(scenarios.Table(scenarios.Usual("s", y)), io.Discard)
 	if trialError != nil || err != nil {
 		t.Fatal(trialError, err)
 	}
@@ -133,7 +134,7 @@ func TestInterruptedSurveyDropsItsCurrentRun(t *testing.T) {
 			lateSteps++
 		}
 	})
-	subject, _, err := scenarios.Table(scenarios.Usual("s", y)).SurveySubject(io.Discard)
+	subject, _, err := tool.SubjectOfSurvey(scenarios.Table(scenarios.Usual("s", y)), io.Discard)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -149,7 +150,7 @@ func TestInterruptedSurveyDropsItsCurrentRun(t *testing.T) {
 
 func TestSurveyThatEndsEarlyPromisesNothing(t *testing.T) {
 	table := scenarios.Table(scenarios.Usual("s", system(services.Workload{}, variant{})))
-	subject, _, err := table.SurveySubject(io.Discard)
+	subject, _, err := tool.SubjectOfSurvey(table, io.Discard)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -175,12 +176,12 @@ func TestSurveyRefusesServicesWithoutLevels(t *testing.T) {
 		"its service has no levels": own,
 		"its Judge never calls":     changed(variant{}, func(s *service) { s.Judge = nil }),
 	} {
-		_, _, err := scenarios.Table(scenarios.Usual("s", y)).SurveySubject(io.Discard)
+		_, _, err := tool.SubjectOfSurvey(scenarios.Table(scenarios.Usual("s", y)), io.Discard)
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("want %q in: %v", want, err)
 		}
 	}
-	_, _, err := scenarios.Table(scenarios.All).SurveySubject(io.Discard)
+	_, _, err := tool.SubjectOfSurvey(scenarios.Table(scenarios.All), io.Discard)
 	if err == nil || !strings.Contains(err.Error(), "one system") {
 		t.Error(err)
 	}

@@ -10,7 +10,7 @@ import (
 
 	"schism/scenarios/internal/hunt/triage"
 	"schism/scenarios/internal/process/checkout"
-	"schism/scenarios/wholefile"
+	"schism/scenarios/tool/wholefile"
 	"schism/sim/printable"
 )
 

@@ -12,6 +12,7 @@ import (
 	"schism/scenarios"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/cases/experiment"
+	"schism/scenarios/internal/failure/corpus"
 	"schism/scenarios/internal/hunt/huntreport"
 	"schism/scenarios/internal/hunt/testconfig"
 	"schism/scenarios/internal/hunt/triage"
@@ -187,14 +188,14 @@ func keepFiles(c *scenarios.Case, folder, command string) (lines []string) {
 	triage.MakeDir(dir)
 	stem := filepath.Join(dir, c.RunName()+"-steps")
 
-	switch file, err := scenarios.KeepReport(c, stem, command); {
+	switch file, err := corpus.KeepReport(c, stem, command); {
 	case err != nil:
 		lines = append(lines, "no picture was kept: "+err.Error())
 	case file != "":
 		lines = append(lines, "picture  "+file)
 	}
 
-	switch logs, err := scenarios.KeepAttachments(c, stem); {
+	switch logs, err := corpus.KeepAttachments(c, stem); {
 	case err != nil:
 		lines = append(lines, "no logs were kept: "+err.Error())
 	case logs != "":

@@ -13,10 +13,10 @@ import (
 	"schism/checker"
 	"schism/nemesis"
 	"schism/scenarios/harness"
-	"schism/scenarios/inflight"
 	"schism/scenarios/internal/cases/experiment"
 	"schism/scenarios/internal/cases/runname"
 	"schism/scenarios/internal/clients/calls"
+	"schism/scenarios/tool/inflight"
 	"schism/sim"
 	"schism/sim/printable"
 )

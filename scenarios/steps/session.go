@@ -13,13 +13,13 @@ import (
 	"schism/checker"
 	"schism/scenarios"
 	"schism/scenarios/harness"
-	"schism/scenarios/inflight"
 	"schism/scenarios/internal/cases/experiment"
 	"schism/scenarios/internal/cases/runname"
 	"schism/scenarios/internal/clients/calls"
 	"schism/scenarios/internal/hunt/huntreport"
 	"schism/scenarios/internal/hunt/testconfig"
 	"schism/scenarios/internal/observe/programio"
+	"schism/scenarios/tool/inflight"
 	"schism/sim/printable"
 )
 

@@ -10,9 +10,9 @@ import (
 	"testing"
 
 	"schism/checker"
+	"schism/checker/internal/watches"
 	"schism/checker/model"
 	"schism/checker/record"
-	"schism/checker/watches"
 	"schism/sim"
 )
 

@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"runtime"
 
-	"schism/scenarios/gotool"
+	"schism/scenarios/tool/gotool"
 )
 
 // BinaryName returns the name of the Linux build that lies beside the command in an archive for another system.

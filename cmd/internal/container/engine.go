@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"schism/scenarios/gotool"
+	"schism/scenarios/tool/gotool"
 )
 
 // engine is a running Docker or Podman.

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"schism/scenarios/gotool"
+	"schism/scenarios/tool/gotool"
 )
 
 // projectDir returns the directory in which a command works if it starts in dir. The flag -C of go and make changes it.

@@ -18,7 +18,7 @@ import (
 	"strings"
 
 	"schism/cmd/internal/container"
-	"schism/scenarios/gotool"
+	"schism/scenarios/tool/gotool"
 )
 
 const (

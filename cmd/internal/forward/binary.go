@@ -12,8 +12,8 @@ import (
 	"strings"
 	"time"
 
-	"schism/scenarios/cachedir"
-	"schism/scenarios/gotool"
+	"schism/scenarios/tool/cachedir"
+	"schism/scenarios/tool/gotool"
 )
 
 const (

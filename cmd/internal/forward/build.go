@@ -12,8 +12,8 @@ import (
 	"slices"
 	"strings"
 
-	"schism/scenarios/entrypoint"
-	"schism/scenarios/gotool"
+	"schism/scenarios/tool/entrypoint"
+	"schism/scenarios/tool/gotool"
 )
 
 // Test is a test binary.

@@ -6,7 +6,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"schism/scenarios/gotool"
+	"schism/scenarios/tool/gotool"
 )
 
 func TestLinkerFlagsOfTheUserStay(t *testing.T) {

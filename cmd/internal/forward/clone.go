@@ -19,8 +19,8 @@ import (
 	"golang.org/x/mod/modfile"
 
 	"schism/cmd/internal/child"
-	"schism/scenarios/cachedir"
-	"schism/scenarios/gotool"
+	"schism/scenarios/tool/cachedir"
+	"schism/scenarios/tool/gotool"
 )
 
 const (

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"schism/scenarios/gotool"
+	"schism/scenarios/tool/gotool"
 )
 
 func TestOnlyAFinishedSubcommandSucceeds(t *testing.T) {

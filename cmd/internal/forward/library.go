@@ -8,7 +8,7 @@ import (
 	"runtime/debug"
 	"strings"
 
-	"schism/scenarios/gotool"
+	"schism/scenarios/tool/gotool"
 )
 
 // Library is the copy of schism with which a test is built.

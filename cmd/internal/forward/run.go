@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"schism/cmd/internal/child"
-	"schism/scenarios/entrypoint"
+	"schism/scenarios/tool/entrypoint"
 )
 
 // firstSignalCode is the lowest exit code with which [child.Run] reports a signal.

@@ -14,7 +14,7 @@ import (
 	"schism/checker"
 	"schism/scenarios"
 	"schism/scenarios/harness"
-	"schism/scenarios/wholefile"
+	"schism/scenarios/tool/wholefile"
 	"schism/sim"
 	"schism/sim/printable"
 )

@@ -11,6 +11,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"schism/scenarios"
+	"schism/scenarios/harness"
+	"schism/scenarios/tool"
 	"schism/sim/printable"
 )
 
@@ -42,7 +44,7 @@ func (p *program) namedCases(c *cobra.Command, args []string) ([]string, error) 
 		return nil, err
 	}
 	for _, arg := range args {
-		for _, skipped := range scenarios.SkippedCases(arg) {
+		for _, skipped := range tool.SkippedCases(arg) {
 			if !slices.Contains(all, skipped.File) {
 				p.warn(c, printable.Text(skipped.File), "skipped: "+skipped.Reason)
 			}
@@ -84,7 +86,7 @@ func casesOrThoseBelow(dir string) ([]string, error) {
 	if len(files) > 0 {
 		return files, err
 	}
-	for _, below := range scenarios.SkippedCases(dir) {
+	for _, below := range tool.SkippedCases(dir) {
 		if namesCase(below.File) {
 			files = append(files, below.File)
 		}
@@ -113,7 +115,7 @@ func (p *program) eachFile(c *cobra.Command, files []string, do func(file string
 			return err
 		case err != nil && !errors.As(err, &code):
 			code = exitUsage
-			if _, differs := errors.AsType[*scenarios.Unrepeatable](err); differs {
+			if _, differs := errors.AsType[*harness.Unrepeatable](err); differs {
 				code = exitStale
 			}
 			if late, isLate := errors.AsType[lateError](err); isLate {

@@ -16,8 +16,8 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios"
-	"schism/scenarios/inflight"
 	"schism/scenarios/rapidtest"
+	"schism/scenarios/tool/inflight"
 	"schism/sim"
 )
 

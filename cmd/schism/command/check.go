@@ -17,7 +17,7 @@ import (
 
 	"schism/checker"
 	"schism/checker/files"
-	"schism/scenarios/wholefile"
+	"schism/scenarios/tool/wholefile"
 )
 
 // checkGCPercent is the setting of the garbage collector for check, in which most memory stays in use.

@@ -12,7 +12,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"schism/scenarios"
-	"schism/scenarios/ending"
+	"schism/scenarios/harness"
+	"schism/scenarios/tool/ending"
 )
 
 // ciOptions has the values of the flags of ci.
@@ -168,7 +169,7 @@ func (p *program) newGuard(patterns []string, o ciOptions) (*guard, error) {
 	g.commit = g.commitOf(o.commit, commitOfBinary())
 	if g.commit == "" {
 		g.commit = noCommit
-	} else if seeds, err = scenarios.CommitSeeds(g.commit, count); err != nil {
+	} else if seeds, err = harness.CommitSeeds(g.commit, count); err != nil {
 		return nil, err
 	}
 	// Each shard is judged alone. A shard that misses a planted bug fails, even if another shard finds the bug.

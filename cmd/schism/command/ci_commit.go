@@ -7,7 +7,7 @@ import (
 	"runtime/debug"
 	"strings"
 
-	"schism/scenarios/gotool"
+	"schism/scenarios/tool/gotool"
 )
 
 // commitOf returns the hash of the commit with the tested code, or "" if there is none. flag is the value of --commit,

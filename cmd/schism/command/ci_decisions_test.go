@@ -17,7 +17,8 @@ import (
 
 	"schism/checker"
 	"schism/scenarios"
-	"schism/scenarios/inflight"
+	"schism/scenarios/tool"
+	"schism/scenarios/tool/inflight"
 	"schism/sim"
 )
 
@@ -88,7 +89,7 @@ func TestPageOfAnEarlierRunIsReplaced(t *testing.T) {
 	if g.hasArtifacts() {
 		t.Error("a run without failures needs a page")
 	}
-	if err := scenarios.SaveIndex(&g.Result, g.artifacts); err != nil || !g.hasArtifacts() {
+	if err := tool.SaveIndex(&g.Result, g.artifacts); err != nil || !g.hasArtifacts() {
 		t.Errorf("the earlier page would stay: %v", err)
 	}
 }
@@ -278,7 +279,7 @@ func dictated(name string, outcome *string) *scenarios.Scenario {
 
 func TestDeadWorkerKeepsItsFirstFailure(t *testing.T) {
 	s := dictated("a", new("bug"))
-	first := scenarios.Table{s}.NewPlan().First
+	first := tool.NewPlan(scenarios.Table{s}).First
 	first.Check = &checked{Scenario: "a"}
 	first.Failure = new(newFailure(failed, "bug", "A bug", "replay first.txtar"))
 	first.HasSeed = true
@@ -314,7 +315,7 @@ func TestCIRepeatsUnevenRunsByTheirTime(t *testing.T) {
 			var r scenarios.HuntReport
 			for _, runs := range tt.runs {
 				r.Runs += runs
-				r.Tallies = append(r.Tallies, scenarios.Tally{Runs: runs})
+				r.Tallies = append(r.Tallies, tool.Tally{Runs: runs})
 			}
 
 			if got := g.repeatCommand(&r); !strings.HasPrefix(got, tt.want) {

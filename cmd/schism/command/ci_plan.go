@@ -7,7 +7,8 @@ import (
 	"time"
 
 	"schism/scenarios"
-	"schism/scenarios/inflight"
+	"schism/scenarios/tool"
+	"schism/scenarios/tool/inflight"
 )
 
 const (
@@ -25,7 +26,7 @@ const (
 
 // drive states the policy of ci, and has the driver carry it out.
 func (g *guard) drive(ctx context.Context, stdout, stderr io.Writer) {
-	plan := g.table.NewPlan()
+	plan := tool.NewPlan(g.table)
 	plan.Result = &g.Result
 	plan.Strict = g.strict
 	plan.Command = g.again
@@ -68,7 +69,7 @@ func (g *guard) drive(ctx context.Context, stdout, stderr io.Writer) {
 			Drafted: plan.Drafted})
 	}}
 
-	withoutRepeats(g.chosen, g.patterns).Drive(ctx, plan)
+	tool.Drive(ctx, withoutRepeats(g.chosen, g.patterns), plan)
 	g.shrunk = plan.Searches
 	g.saving = plan.TriageTime
 }

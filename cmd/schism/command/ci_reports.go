@@ -12,8 +12,8 @@ import (
 	"syscall"
 
 	"schism/scenarios"
-	"schism/scenarios/ending"
-	"schism/scenarios/wholefile"
+	"schism/scenarios/tool/ending"
+	"schism/scenarios/tool/wholefile"
 )
 
 // reportFile is a file that a run of ci writes at its end.

@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"schism/scenarios"
-	"schism/scenarios/ending"
 	"schism/scenarios/harness"
+	"schism/scenarios/tool/ending"
 	"schism/sim/printable"
 )
 

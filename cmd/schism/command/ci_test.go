@@ -16,6 +16,8 @@ import (
 	"pgregory.net/rapid"
 
 	"schism/scenarios"
+	"schism/scenarios/harness"
+	"schism/scenarios/tool"
 )
 
 // testCommit is the hash of a commit.
@@ -71,14 +73,14 @@ func TestCIMustFindMutants(t *testing.T) {
 	g := guardOf(t, 3, &blind)
 	g.drive(t.Context(), io.Discard, io.Discard)
 	c := g.Checks[0]
-	if c.Runs != scenarios.MutantRuns || c.Failures[0].ID != "mutant missed" || g.exitCode() != exitViolation {
+	if c.Runs != tool.MutantRuns || c.Failures[0].ID != "mutant missed" || g.exitCode() != exitViolation {
 		t.Errorf("%d runs, %v, exit code %d", c.Runs, c.Failures, g.exitCode())
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	g = guardOf(t, 3, &blind)
 	g.drive(ctx, io.Discard, io.Discard)
-	if c := g.Checks[0]; c.Status() != scenarios.ResultUnfinished || c.Failures != nil ||
+	if c := g.Checks[0]; c.Status() != tool.ResultUnfinished || c.Failures != nil ||
 		g.exitCode() != exitInterrupted {
 		t.Errorf("%v with %d failures if ci is interrupted, exit code %d", c.Status(), len(c.Failures), g.exitCode())
 	}
@@ -133,7 +135,7 @@ func TestCIShardsDivideTheCorpus(t *testing.T) {
 		var got []string
 		shards := rapid.IntRange(1, 20).Draw(t, "shards")
 		for i := range shards {
-			g := guard{program: schism, chosen: scenarios.All, shard: scenarios.Shard{Index: i + 1, Of: shards}}
+			g := guard{program: schism, chosen: scenarios.All, shard: harness.Shard{Index: i + 1, Of: shards}}
 			g.corpus = dir
 			if err := g.readCorpus(); err != nil {
 				t.Fatal(err)

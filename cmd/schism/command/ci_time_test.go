@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"schism/scenarios"
+	"schism/scenarios/tool"
 )
 
 // These tests cover the lines with which a slow system's failures are reported.
@@ -30,7 +31,7 @@ func TestLongHuntAnnouncesEachViolationOnce(t *testing.T) {
 	var o scenarios.HuntOptions
 	end := (&watcher{program: p, stderr: stderr}).Hunting("hunt", &o)
 	defer end()
-	soFar := &scenarios.HuntReport{Findings: []scenarios.Finding{{Scenario: "a", Seed: 1, ID: "bug", Known: true},
+	soFar := &scenarios.HuntReport{Findings: []tool.Finding{{Scenario: "a", Seed: 1, ID: "bug", Known: true},
 		{Scenario: "a", Seed: 2, ID: "bug", Expected: true}, {Scenario: "a", Seed: 3, ID: "bug"}}}
 	o.Progress(3, 9, soFar)
 	soFar.Findings = append(soFar.Findings, soFar.Findings[2])

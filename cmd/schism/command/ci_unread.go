@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"schism/scenarios"
-	"schism/scenarios/entrypoint"
+	"schism/scenarios/tool/entrypoint"
 	"schism/sim/printable"
 )
 

@@ -7,7 +7,7 @@ import (
 	"runtime/metrics"
 	"time"
 
-	"schism/scenarios"
+	"schism/scenarios/tool"
 )
 
 // growthPerProcessor is the number of bytes by which the heap may grow between two collections, for each processor.
@@ -22,7 +22,7 @@ func tuneCollector() (end func()) {
 	}
 
 	processors := int64(runtime.GOMAXPROCS(0))
-	percent := debug.SetGCPercent(scenarios.HuntGCPercent)
+	percent := debug.SetGCPercent(tool.HuntGCPercent)
 	limit := debug.SetMemoryLimit(-1)
 	if os.Getenv("GOMEMLIMIT") == "" {
 		debug.SetMemoryLimit(grantedMemory(os.DirFS("/"), max(3<<10, workerMebibytes*processors)) << 20)
@@ -43,7 +43,7 @@ func tuneCollector() (end func()) {
 // the next one comes at 900 MB. A fixed limit, on the other hand, would make a large system collect all the time.
 func boundGrowth(growth uint64, stop <-chan struct{}) {
 	samples := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/gogc:percent"}}
-	percent := scenarios.HuntGCPercent
+	percent := tool.HuntGCPercent
 	ticks := time.Tick(memoryEvery)
 	for {
 		select {
@@ -64,5 +64,5 @@ func boundGrowth(growth uint64, stop <-chan struct{}) {
 
 // percentFor returns the GOGC with which a live heap grows by at most the given bytes. A heap may always double.
 func percentFor(live, growth uint64) int {
-	return int(min(max(100, 100*growth/max(1, live)), scenarios.HuntGCPercent))
+	return int(min(max(100, 100*growth/max(1, live)), tool.HuntGCPercent))
 }

@@ -7,13 +7,13 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"schism/scenarios"
+	"schism/scenarios/harness"
 )
 
 // writeCoverage prints the number of times that each kind of fault happened, that it had an effect, and that it hit the
 // cluster in each state. A dot stands for 0, so that gaps are seen. The states that do not fit the given number of
 // columns follow in further tables; 0 is no limit.
-func writeCoverage(w io.Writer, c *scenarios.Coverage, columns int) error {
+func writeCoverage(w io.Writer, c *harness.Coverage, columns int) error {
 	rows := [][]string{append([]string{"fault", "times", "met"}, c.States...)}
 	for _, row := range c.Rows {
 		cells := []string{row.Fault, strconv.Itoa(row.Times), count(row.Met)}

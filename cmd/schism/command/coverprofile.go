@@ -8,7 +8,8 @@ import (
 
 	"schism/scenarios"
 	"schism/scenarios/harness"
-	"schism/scenarios/wholefile"
+	"schism/scenarios/tool"
+	"schism/scenarios/tool/wholefile"
 )
 
 // coverProfile is the value of the flag --coverprofile: a file, or "" for no code coverage.
@@ -34,7 +35,7 @@ func (file coverProfile) prepare(chosen []*scenarios.Scenario) error {
 	return nil
 }
 
-func (file coverProfile) save(code *scenarios.CodeCoverage) error {
+func (file coverProfile) save(code *tool.CodeCoverage) error {
 	switch {
 	case file == "":
 		return nil

@@ -13,7 +13,7 @@ import (
 	"runtime"
 	"strings"
 
-	"schism/scenarios/gotool"
+	"schism/scenarios/tool/gotool"
 )
 
 // enginePackage is the program that runs in the page.

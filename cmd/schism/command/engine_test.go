@@ -9,9 +9,9 @@ import (
 	"testing"
 	"time"
 
-	"schism/scenarios/cachedir"
-	"schism/scenarios/page"
-	"schism/scenarios/wholefile"
+	"schism/scenarios/tool/cachedir"
+	"schism/scenarios/tool/page"
+	"schism/scenarios/tool/wholefile"
 )
 
 // TestEngineIsBuiltOnce: as long as its source stays the same, the engine comes from the cache folder of the user.

@@ -16,6 +16,7 @@ import (
 	"schism/nemesis"
 	"schism/scenarios"
 	"schism/scenarios/harness"
+	"schism/scenarios/tool"
 	"schism/sim/printable"
 )
 
@@ -229,7 +230,7 @@ func (e *experiment) flagsFor(name string) []string {
 }
 
 // commandOf returns the command that shows the run of a finding.
-func (p *program) commandOf(f scenarios.Finding) string {
+func (p *program) commandOf(f tool.Finding) string {
 	args := []string{f.Scenario, "--seed", fmt.Sprint(f.Seed)}
 	if f.Without != "" {
 		args = append(args, "--"+withoutFlag, f.Without)

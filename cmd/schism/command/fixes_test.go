@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	"schism/scenarios"
+	"schism/scenarios/harness"
+	"schism/scenarios/tool"
 )
 
 const (
@@ -148,13 +150,13 @@ func TestCIFailsForAViolationWithTheFaultsThatAreStillClaimed(t *testing.T) {
 func TestCINamesEarlierFailuresWithoutAConclusion(t *testing.T) {
 	s := newLoop(t)
 	table := s.store.table(revision{"unsynced": true})
-	plan := table.NewPlan()
-	plan.Shard = scenarios.Whole
+	plan := tool.NewPlan(table)
+	plan.Shard = harness.Whole
 	plan.Triage.Dir = filepath.Join(s.dir, "out")
 	plan.Earlier.Time = -1 // it has already ended
 	plan.Earlier.OnConclusion = func(string) {}
-	r := table.Drive(t.Context(), plan)
-	if len(r.Checks) != 1 || r.Checks[0].Status() != scenarios.ResultUnknown ||
+	r := tool.Drive(t.Context(), table, plan)
+	if len(r.Checks) != 1 || r.Checks[0].Status() != tool.ResultUnknown ||
 		!strings.Contains(r.Text(), lostCase+": not finished") {
 		t.Errorf("without time:\n%s", r.Text())
 	}
@@ -184,7 +186,7 @@ func TestCITellsTheRegressionsOfOneBugOnce(t *testing.T) {
 	}
 
 	table := s.store.table(revision{"unsynced": true})
-	plan := table.NewPlan()
+	plan := tool.NewPlan(table)
 	plan.Triage.Workers = 1
 	files, _ := scenarios.CaseFiles(filepath.Join(s.dir, "cases"))
 	for _, file := range files {
@@ -192,7 +194,7 @@ func TestCITellsTheRegressionsOfOneBugOnce(t *testing.T) {
 	}
 	before := 0
 	plan.OnFirst = func(string) { before = plan.Result.Runs() }
-	if all := table.Drive(t.Context(), plan).Runs(); before != 1 || all != 8 {
+	if all := tool.Drive(t.Context(), table, plan).Runs(); before != 1 || all != 8 {
 		t.Errorf("the first report came after %d of %d cases, want 1 of 8", before, all)
 	}
 }

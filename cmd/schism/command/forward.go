@@ -21,7 +21,7 @@ import (
 	"schism/cmd/internal/container"
 	"schism/cmd/internal/forward"
 	"schism/scenarios"
-	"schism/scenarios/entrypoint"
+	"schism/scenarios/tool/entrypoint"
 	"schism/sim/printable"
 )
 

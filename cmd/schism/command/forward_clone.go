@@ -16,7 +16,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"schism/cmd/internal/forward"
-	"schism/scenarios/entrypoint"
+	"schism/scenarios/tool/entrypoint"
 )
 
 // rebuildVariable turns the new builds off if it is 0. A command that was built with -overlay needs that.

@@ -12,7 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"schism/cmd/internal/container"
-	"schism/scenarios"
+	"schism/scenarios/harness"
 	"schism/scenarios/programs/gotest"
 )
 
@@ -37,7 +37,7 @@ func (p *program) newTest() *cobra.Command {
 		verdict, err := gotest.Command{
 			Stdout: c.OutOrStdout(), Stderr: c.ErrOrStderr(), Quote: shellWord,
 			Format:     func(args ...string) string { return p.again("test", args...) },
-			ParseShard: func(text string) (scenarios.Shard, error) { return parseShard(text, os.Getenv) },
+			ParseShard: func(text string) (harness.Shard, error) { return parseShard(text, os.Getenv) },
 		}.Run(c.Context(), args)
 		switch {
 		case errors.Is(err, flag.ErrHelp):

@@ -10,8 +10,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"schism/scenarios"
-	"schism/scenarios/ending"
-	"schism/scenarios/inflight"
+	"schism/scenarios/tool"
+	"schism/scenarios/tool/ending"
+	"schism/scenarios/tool/inflight"
 )
 
 func (p *program) newHunt() *cobra.Command {
@@ -160,7 +161,7 @@ func (p *program) hunt(c *cobra.Command, chosen []*scenarios.Scenario, o scenari
 // driveHunt states the policy of hunt, has the driver carry it out, and prints the result.
 func (p *program) driveHunt(c *cobra.Command, chosen []*scenarios.Scenario, o scenarios.HuntOptions, out huntOutput,
 	shard *shardJSON) error {
-	plan := p.changedTable().NewPlan()
+	plan := tool.NewPlan(p.changedTable())
 	plan.Hunt = &o
 	plan.Command = p.again
 	plan.Replay = p.replayCommand
@@ -193,7 +194,7 @@ func (p *program) driveHunt(c *cobra.Command, chosen []*scenarios.Scenario, o sc
 		}
 	}
 
-	result := scenarios.Table(chosen).Drive(c.Context(), plan)
+	result := tool.Drive(c.Context(), scenarios.Table(chosen), plan)
 	addTimeout(c.Context(), result)
 	r := plan.Report
 	if r.TrialError != nil {

@@ -13,7 +13,7 @@ import (
 
 	"schism/scenarios"
 	"schism/scenarios/harness"
-	"schism/scenarios/inflight"
+	"schism/scenarios/tool/inflight"
 	"schism/sim/printable"
 )
 
@@ -25,7 +25,7 @@ func announceHunt(c *cobra.Command, chosen []*scenarios.Scenario, o *scenarios.H
 	}
 
 	switch t := timeoutOf(c.Context()); {
-	case o.ExpectMutants && !asJSON && o.Shard == scenarios.Shard{}:
+	case o.ExpectMutants && !asJSON && o.Shard == harness.Shard{}:
 		return writePlan(c.Context(), w, chosen, o)
 	case t.limit > 0:
 		_, err := fmt.Fprintf(w, "plan: seeds %s%s\n", o.Seeds, t.clause())

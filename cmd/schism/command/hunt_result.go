@@ -14,13 +14,14 @@ import (
 
 	"schism/cmd/internal/rate"
 	"schism/scenarios"
-	"schism/scenarios/wholefile"
+	"schism/scenarios/tool"
+	"schism/scenarios/tool/wholefile"
 	"schism/sim/printable"
 )
 
 // resultOf returns the result of the report of a subcommand, with the speed of its runs.
 func (p *program) resultOf(r *scenarios.HuntReport, subcommand string) *scenarios.Result {
-	result := r.Result(scenarios.ResultOptions{Command: p.again, RequireMarks: true})
+	result := r.Result(tool.ResultOptions{Command: p.again, RequireMarks: true})
 	p.addFigures(result, r, subcommand)
 	return result
 }
@@ -97,7 +98,7 @@ func (p *program) checkArtifacts(dir string) error {
 
 // makeArtifacts makes a directory for artifacts as the triage would.
 func (p *program) makeArtifacts(dir string) {
-	triage := p.table.NewPlan().Triage
+	triage := tool.NewPlan(p.table).Triage
 	triage.Dir = dir
 	triage.MakeDir()
 }
@@ -112,7 +113,7 @@ func (o huntOutput) savePage(result *scenarios.Result) {
 
 // savePage writes the page of a result into dir. An error becomes a remark, so the exit code remains the verdict.
 func savePage(result *scenarios.Result, dir string) {
-	if err := scenarios.SaveIndex(result, dir); err != nil {
+	if err := tool.SaveIndex(result, dir); err != nil {
 		result.Remarks = append(result.Remarks, "no page was kept: "+err.Error())
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"sync"
 
 	"schism/scenarios"
+	"schism/scenarios/harness"
 	"schism/sim/printable"
 )
 
@@ -17,15 +18,15 @@ import (
 const shardHelp = "do only one of n equal parts of the work, `i/n`; use auto in Kubernetes or Slurm"
 
 // parseShard reads the value of --shard: "2/4", or "auto" for the shard that the environment assigns.
-func parseShard(text string, getenv func(string) string) (scenarios.Shard, error) {
+func parseShard(text string, getenv func(string) string) (harness.Shard, error) {
 	if text != "auto" {
-		return scenarios.ParseShard(text)
+		return harness.ParseShard(text)
 	}
 	index, count, err := assignedShard(getenv)
 	if err != nil {
-		return scenarios.Shard{}, fmt.Errorf("--shard auto: %w", err)
+		return harness.Shard{}, fmt.Errorf("--shard auto: %w", err)
 	}
-	return scenarios.ParseShard(fmt.Sprintf("%d/%d", index+1, count))
+	return harness.ParseShard(fmt.Sprintf("%d/%d", index+1, count))
 }
 
 // assignedShard returns the index, counted from 0, and the number of the tasks of a Slurm array or a Kubernetes Job.

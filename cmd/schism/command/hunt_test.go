@@ -7,7 +7,9 @@ import (
 
 	"schism/checker"
 	"schism/scenarios"
-	"schism/scenarios/ending"
+	"schism/scenarios/harness"
+	"schism/scenarios/tool"
+	"schism/scenarios/tool/ending"
 )
 
 func TestStoppedHuntCountsTheScenariosWithoutARun(t *testing.T) {
@@ -22,7 +24,7 @@ func TestStoppedHuntCountsTheScenariosWithoutARun(t *testing.T) {
 	} {
 		r := &scenarios.HuntReport{Interrupted: true, End: ending.TimeLimit}
 		for i, runs := range test.runs {
-			r.Tallies = append(r.Tallies, scenarios.Tally{Scenario: scenarios.All[i], Runs: runs})
+			r.Tallies = append(r.Tallies, tool.Tally{Scenario: scenarios.All[i], Runs: runs})
 			r.Runs += runs
 		}
 		if out := schism.resultOf(r, "hunt").Text(); !strings.HasSuffix(out, test.want) {
@@ -42,7 +44,7 @@ func TestScenarioWithoutARunLeavesNoVerdict(t *testing.T) {
 		{0, ending.Pending, checker.Valid},
 	} {
 		r := &scenarios.HuntReport{End: test.end, Runs: 1 + test.runs,
-			Tallies: []scenarios.Tally{{Scenario: scenarios.All[0], Runs: 1},
+			Tallies: []tool.Tally{{Scenario: scenarios.All[0], Runs: 1},
 				{Scenario: scenarios.All[1], Runs: test.runs}}}
 		result := schism.resultOf(r, "hunt")
 		if r.Verdict() != test.want || exitOf(result) != verdictCode(test.want) {
@@ -53,9 +55,9 @@ func TestScenarioWithoutARunLeavesNoVerdict(t *testing.T) {
 
 func TestMissedObligationsAreExplained(t *testing.T) {
 	for missed := range 2 {
-		tally := scenarios.Tally{Scenario: scenarios.All[0]}
-		tally.Obligations = []scenarios.ObligationTally{{Obligations: checker.Obligations{Met: 9, Missed: missed}}}
-		out := schism.resultOf(&scenarios.HuntReport{Tallies: []scenarios.Tally{tally}}, "hunt").Text()
+		tally := tool.Tally{Scenario: scenarios.All[0]}
+		tally.Obligations = []tool.ObligationTally{{Obligations: checker.Obligations{Met: 9, Missed: missed}}}
+		out := schism.resultOf(&scenarios.HuntReport{Tallies: []tool.Tally{tally}}, "hunt").Text()
 		if strings.Count(out, "fails a hunt only if") != missed {
 			t.Errorf("with %d missed: got\n%s", missed, out)
 		}
@@ -94,7 +96,7 @@ func (w *failsOnce) Write(p []byte) (int, error) {
 }
 
 func TestTablesFollowOnlyAResultThatWasWritten(t *testing.T) {
-	r := &scenarios.HuntReport{Coverage: new(scenarios.Coverage)}
+	r := &scenarios.HuntReport{Coverage: new(harness.Coverage)}
 	result := new(scenarios.Result)
 	if err := (huntOutput{margins: true}).write(new(failsOnce), r, result, nil); err == nil {
 		t.Error("the error of the first write is lost")

@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"schism/scenarios"
+	"schism/scenarios/tool"
 	"schism/sim/printable"
 )
 
@@ -32,30 +32,30 @@ func (p *program) newIncidents() *cobra.Command {
 // listIncidents prints the name of each incident, where it happened, and a description on one line.
 func (p *program) listIncidents(out io.Writer) error {
 	g := group{}
-	for i := range scenarios.Incidents {
-		incident := &scenarios.Incidents[i]
+	for i := range tool.Incidents {
+		incident := &tool.Incidents[i]
 		g.lines = append(g.lines, [2]string{incident.Name, incident.Where}, [2]string{"", incident.Title()})
 	}
 	if err := writeGroups(out, []group{g}); err != nil {
 		return err
 	}
-	_, err := fmt.Fprintf(out, "\nto show one   %s\n", p.again("incidents", scenarios.Incidents[0].Name))
+	_, err := fmt.Fprintf(out, "\nto show one   %s\n", p.again("incidents", tool.Incidents[0].Name))
 	return err
 }
 
 // tellIncident prints the story of the incident with the given name, and the commands that repeat and change its run.
 func (p *program) tellIncident(out io.Writer, name string) error {
 	name = strings.TrimPrefix(name, "outage/") // as list prints it
-	at := slices.IndexFunc(scenarios.Incidents, func(i scenarios.Incident) bool { return i.Name == name })
+	at := slices.IndexFunc(tool.Incidents, func(i tool.Incident) bool { return i.Name == name })
 	if at < 0 {
 		var names []string
-		for i := range scenarios.Incidents {
-			names = append(names, scenarios.Incidents[i].Name)
+		for i := range tool.Incidents {
+			names = append(names, tool.Incidents[i].Name)
 		}
 		return fmt.Errorf("unknown incident %s%s; see %s", printable.Excerpt(name), printable.Suggest(name, names),
 			p.again("incidents"))
 	}
-	i := &scenarios.Incidents[at]
+	i := &tool.Incidents[at]
 	run := []string{i.Scenario().Name, "--seed", fmt.Sprint(i.Seed)}
 	return printForPeople(out, fmt.Sprintf("%s\nas a diagram %s\nall events   %s\nto change it %s\n", i.Story(),
 		p.again("show", run...), p.again("run", append(run, "--trace")...),

@@ -16,7 +16,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"schism/scenarios/entrypoint"
+	"schism/scenarios/tool/entrypoint"
 )
 
 //go:embed init_test.go.txt

@@ -18,7 +18,7 @@ import (
 	"golang.org/x/mod/modfile"
 
 	"schism/cmd/internal/forward"
-	"schism/scenarios/gotool"
+	"schism/scenarios/tool/gotool"
 )
 
 // writeModule creates the directory dir with a module that tests the main package in server. from is the value of the

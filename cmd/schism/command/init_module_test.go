@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"schism/scenarios/gotool"
+	"schism/scenarios/tool/gotool"
 )
 
 func TestNestedModuleFindsTheServerAndItsReplacements(t *testing.T) {

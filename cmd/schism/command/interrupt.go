@@ -10,7 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"schism/scenarios/inflight"
+	"schism/scenarios/tool/inflight"
 )
 
 // An interrupt ends each subcommand within seconds, although a run may take minutes. The runs of hunt and ci are in a

@@ -12,7 +12,7 @@ import (
 
 	"schism/checker"
 	"schism/scenarios"
-	"schism/scenarios/lesson"
+	"schism/scenarios/tool/lesson"
 )
 
 // linkHelp is the paragraph on links in the help of the subcommands that take one.

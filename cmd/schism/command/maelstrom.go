@@ -21,6 +21,7 @@ import (
 	"schism/cmd/internal/container"
 	"schism/scenarios"
 	"schism/scenarios/programs/maelstrom"
+	"schism/scenarios/tool"
 )
 
 func (p *program) newMaelstrom() *cobra.Command {
@@ -317,7 +318,7 @@ func (p *program) huntNode(c *cobra.Command, call *maelstromCall, source string)
 		s.Run(o.Seeds.First, scenarios.Options{})
 	}
 
-	plan := p.table.NewPlan()
+	plan := tool.NewPlan(p.table)
 	plan.Hunt = &o
 	plan.Command = p.again
 	plan.Replay = p.replayCommand
@@ -327,7 +328,7 @@ func (p *program) huntNode(c *cobra.Command, call *maelstromCall, source string)
 	plan.Triage.ShrinkTime = call.shrinkTime
 	plan.Triage.OptionalTime = call.shrinkTime
 	plan.Triage.Workers = o.Workers
-	result := p.table.Drive(c.Context(), plan)
+	result := tool.Drive(c.Context(), p.table, plan)
 
 	r := plan.Report
 	result.Title = c.Name()

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"schism/checker/textfile"
+	"schism/scenarios/tool"
 	"schism/sim/printable"
 )
 
@@ -99,12 +100,12 @@ func (p *program) merge(ctx context.Context, w io.Writer, m *merger, out huntOut
 	}
 
 	m.skipFatalRuns(result)
-	plan := p.changedTable().NewPlan()
+	plan := tool.NewPlan(p.changedTable())
 	plan.Result = result
 	plan.Command = p.again
 	plan.Replay = p.replayCommand
 	plan.Triage.Dir = out.artifacts
 	plan.Triage.OptionalTime = defaultShrinkTime
-	out.savePage(p.table.Drive(ctx, plan))
+	out.savePage(tool.Drive(ctx, p.table, plan))
 	return afterVerdict(exitOf(result), out.write(w, r, result, shards), profileErr)
 }

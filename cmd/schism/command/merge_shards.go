@@ -10,9 +10,10 @@ import (
 	"time"
 
 	"schism/scenarios"
-	"schism/scenarios/ending"
 	"schism/scenarios/harness"
-	"schism/scenarios/inflight"
+	"schism/scenarios/tool"
+	"schism/scenarios/tool/ending"
+	"schism/scenarios/tool/inflight"
 	"schism/sim/printable"
 )
 
@@ -78,14 +79,14 @@ func parseShardResult(data []byte) (*huntJSON, error) {
 		return nil, errors.New(want)
 	}
 	for _, i := range r.Shard.Indexes {
-		if _, err := scenarios.ParseShard(scenarios.Shard{Index: i, Of: r.Shard.Of}.String()); err != nil {
+		if _, err := harness.ParseShard(harness.Shard{Index: i, Of: r.Shard.Of}.String()); err != nil {
 			return nil, err
 		}
 	}
 	runs, findings := 0, 0
 	for _, s := range r.Shard.Summaries {
 		if !slices.Contains(r.Shard.Scenarios, s.Scenario) || s.Runs < len(s.Groups) ||
-			slices.ContainsFunc(s.Groups, func(g scenarios.FindingGroup) bool { return g.Runs < 1 }) {
+			slices.ContainsFunc(s.Groups, func(g tool.FindingGroup) bool { return g.Runs < 1 }) {
 			return nil, fmt.Errorf("the summary of %s is damaged", printable.Excerpt(s.Scenario))
 		}
 		runs += s.Runs
@@ -146,7 +147,7 @@ func (m *merger) result() (*scenarios.HuntReport, *shardJSON) {
 			sum.Missing = append(sum.Missing, i)
 		}
 	}
-	o := scenarios.MergeOptions{ExpectMutants: sum.ExpectMutants}
+	o := tool.MergeOptions{ExpectMutants: sum.ExpectMutants}
 	var parts []scenarios.HuntSummary
 	var seconds float64
 	for _, r := range m.results {
@@ -159,7 +160,7 @@ func (m *merger) result() (*scenarios.HuntReport, *shardJSON) {
 		seconds = max(seconds, r.WallS)
 	}
 	o.Stopped = o.Stopped || len(sum.Missing) > 0
-	r := scenarios.MergeHunts(m.chosen, parts, o)
+	r := tool.MergeHunts(m.chosen, parts, o)
 	switch {
 	case len(sum.Missing) > 0:
 		r.End = ending.MissingShard
@@ -172,7 +173,7 @@ func (m *merger) result() (*scenarios.HuntReport, *shardJSON) {
 	r.Coverage = m.coverage()
 	for _, part := range m.results {
 		if part.Code != nil {
-			r.Code = cmp.Or(r.Code, new(scenarios.CodeCoverage))
+			r.Code = cmp.Or(r.Code, new(tool.CodeCoverage))
 			r.Code.Add(part.Code)
 		}
 	}
@@ -185,7 +186,7 @@ func (m *merger) result() (*scenarios.HuntReport, *shardJSON) {
 func (m *merger) skipFatalRuns(result *scenarios.Result) {
 	for _, c := range result.Checks {
 		for _, f := range c.Failures {
-			isExample := func(found scenarios.Finding) bool {
+			isExample := func(found tool.Finding) bool {
 				return found.Scenario == c.Scenario && found.Seed == f.Seed
 			}
 			isOfCrashedShard := slices.ContainsFunc(m.results, func(r *huntJSON) bool {
@@ -198,7 +199,7 @@ func (m *merger) skipFatalRuns(result *scenarios.Result) {
 
 // coverage returns the sum of the coverage tables, or nil if the hunt has none. Each shard has only the rows and
 // columns that it reached.
-func (m *merger) coverage() *scenarios.Coverage {
+func (m *merger) coverage() *harness.Coverage {
 	counted := slices.DeleteFunc(slices.Clone(m.results), func(r *huntJSON) bool { return r.Coverage == nil })
 	if len(counted) == 0 {
 		return nil

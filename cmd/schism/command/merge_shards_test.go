@@ -8,6 +8,7 @@ import (
 
 	"schism/scenarios"
 	"schism/scenarios/harness"
+	"schism/scenarios/tool"
 )
 
 // shardOf returns the result of one of two shards. It has one valid run of the scenario a, until change has changed it.
@@ -28,15 +29,15 @@ func shardOf(t *testing.T, index int, change func(*huntJSON)) []byte {
 // withViolation makes the run of a shard fail.
 func withViolation(r *huntJSON) {
 	r.Violations = 1
-	r.Findings = []scenarios.Finding{{Scenario: "a", ID: "bug"}}
-	r.Shard.Summaries[0].Groups = []scenarios.FindingGroup{{Best: r.Findings[0], Runs: 1}}
+	r.Findings = []tool.Finding{{Scenario: "a", ID: "bug"}}
+	r.Shard.Summaries[0].Groups = []tool.FindingGroup{{Best: r.Findings[0], Runs: 1}}
 }
 
 func TestMergeRefusesDamagedAndForeignShards(t *testing.T) {
 	groups := func(runs ...int) func(*huntJSON) {
 		return func(r *huntJSON) {
 			for _, n := range runs {
-				r.Shard.Summaries[0].Groups = append(r.Shard.Summaries[0].Groups, scenarios.FindingGroup{Runs: n})
+				r.Shard.Summaries[0].Groups = append(r.Shard.Summaries[0].Groups, tool.FindingGroup{Runs: n})
 			}
 		}
 	}
@@ -80,8 +81,8 @@ func TestEndOfAMergedHunt(t *testing.T) {
 		r.Shard.Summaries[0].Groups[0].Runs = 2
 	}
 	covered := func(r *huntJSON) {
-		r.Coverage = new(scenarios.Coverage)
-		r.Code = new(scenarios.CodeCoverage)
+		r.Coverage = new(harness.Coverage)
+		r.Code = new(tool.CodeCoverage)
 	}
 	keepsGoing := func(r *huntJSON) { r.Shard.KeepGoing = true }
 	for i, test := range []struct {
@@ -138,7 +139,7 @@ func TestMergeNeedsAProfileOnlyOfShardsThatExist(t *testing.T) {
 func TestMergedCoverageSkipsColumnsThatAShardLacks(t *testing.T) {
 	all := scenarios.Table{{Name: "a"}}
 	states := harness.NewCoverage(all).States
-	m := merger{chosen: all, results: []*huntJSON{{Coverage: &scenarios.Coverage{States: states[1:3],
+	m := merger{chosen: all, results: []*huntJSON{{Coverage: &harness.Coverage{States: states[1:3],
 		Rows: []harness.CoverageRow{{Fault: "crash", Times: 7, In: []int{7}}}}}}}
 	if got := m.coverage(); slices.Max(got.Rows[0].In) != 7 {
 		t.Errorf("got %+v", got)

@@ -21,7 +21,7 @@ import (
 
 	"schism/cmd/schism/mutation"
 	"schism/scenarios"
-	"schism/scenarios/gotool"
+	"schism/scenarios/tool/gotool"
 	"schism/sim/printable"
 )
 

@@ -12,7 +12,7 @@ import (
 
 	"golang.org/x/term"
 
-	"schism/scenarios"
+	"schism/scenarios/harness"
 	"schism/sim/printable"
 )
 
@@ -131,7 +131,7 @@ func (p *program) exit(err error, args []string, stdout, stderr *output) int {
 	if late, isLate := errors.AsType[lateError](err); isLate {
 		code = late.code
 	}
-	var differs *scenarios.Unrepeatable
+	var differs *harness.Unrepeatable
 	if errors.As(err, &differs) && failed == nil {
 		io.WriteString(stdout, differs.Text)
 		stdout.end()

@@ -11,7 +11,7 @@ import (
 
 	"schism/cmd/internal/forward"
 	"schism/scenarios"
-	"schism/scenarios/entrypoint"
+	"schism/scenarios/tool/entrypoint"
 	"schism/sim/printable"
 )
 

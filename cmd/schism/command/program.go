@@ -15,8 +15,8 @@ import (
 	"schism/cmd/internal/container"
 	"schism/cmd/internal/extension"
 	"schism/scenarios"
-	"schism/scenarios/entrypoint"
-	"schism/scenarios/inflight"
+	"schism/scenarios/tool/entrypoint"
+	"schism/scenarios/tool/inflight"
 	"schism/sim/printable"
 )
 

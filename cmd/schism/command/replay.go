@@ -11,6 +11,7 @@ import (
 	"schism/checker"
 	"schism/scenarios"
 	"schism/scenarios/harness"
+	"schism/scenarios/tool"
 	"schism/sim"
 	"schism/sim/printable"
 )
@@ -84,7 +85,7 @@ func (p *program) newReplay() *cobra.Command {
 func (p *program) replayCases(c *cobra.Command, args []string, o replayOptions) error {
 	reasons := map[string]string{} // of the misnamed cases
 	files, err := caseFiles(args, func(dir string) ([]string, error) {
-		files, misnamed, err := scenarios.CasesOf(p.table, dir)
+		files, misnamed, err := tool.CasesOf(p.table, dir)
 		if len(files) == 0 {
 			files, err = casesOrThoseBelow(dir)
 		}

@@ -15,7 +15,7 @@ import (
 
 	"schism/checker"
 	"schism/scenarios"
-	"schism/scenarios/wholefile"
+	"schism/scenarios/tool/wholefile"
 	"schism/sim"
 )
 

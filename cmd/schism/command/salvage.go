@@ -11,9 +11,10 @@ import (
 
 	"schism/checker/reference"
 	"schism/scenarios"
-	"schism/scenarios/ending"
 	"schism/scenarios/harness"
-	"schism/scenarios/inflight"
+	"schism/scenarios/tool"
+	"schism/scenarios/tool/ending"
+	"schism/scenarios/tool/inflight"
 )
 
 // This file makes the result of a worker that has died, or was killed after an interrupt. While a worker hunts, it
@@ -34,7 +35,7 @@ type workerState struct {
 
 // salvage fills g with the results of a worker that has died.
 func (g *guard) salvage(e *inflight.Ending, isInterrupted bool) {
-	plan := g.table.NewPlan()
+	plan := tool.NewPlan(g.table)
 	first := &plan.First
 	state := workerState{First: first, Drafted: &plan.Drafted}
 	if json.Unmarshal(e.State, &state) == nil {
@@ -67,7 +68,7 @@ func examinesFailure(l inflight.Loss) bool { return l.Violation != "" }
 // endHunt prints the result of a hunt whose worker has died. shard is nil unless the hunt is one.
 func (p *program) endHunt(c *cobra.Command, chosen []*scenarios.Scenario, e *inflight.Ending, out huntOutput,
 	shard *shardJSON) error {
-	plan := p.table.NewPlan()
+	plan := tool.NewPlan(p.table)
 	state := workerState{Drafted: &plan.Drafted}
 	if json.Unmarshal(e.State, &state) != nil || !state.HasFresh {
 		state.Result = &scenarios.Result{Title: "hunt", Checks: unfinishedChecks(chosen)}
@@ -204,7 +205,7 @@ func (p *program) failureOfRun(r inflight.Run, id, detail string) failure {
 		f.Seed = r.Seed
 		f.HasSeed = true
 		f.RunName = r.Name
-		f.Command = p.commandOf(scenarios.Finding{ID: id, Scenario: r.Scenario, Seed: r.Seed, Without: r.Without})
+		f.Command = p.commandOf(tool.Finding{ID: id, Scenario: r.Scenario, Seed: r.Seed, Without: r.Without})
 	}
 	if slices.Contains([]string{harness.UnknownID, hangID, unfinishedID, ownPanicID}, id) {
 		f.Status = unknown
@@ -225,20 +226,20 @@ func reportOfChecks(chosen []*scenarios.Scenario, checks []*checked, passed []in
 	for _, c := range checks {
 		part := scenarios.HuntSummary{Scenario: c.Scenario, Runs: c.Runs}
 		for _, f := range c.Failures {
-			found := scenarios.Finding{Scenario: c.Scenario, Seed: f.Seed, ID: f.ID, Subkind: f.Subkind, Place: f.Place}
+			found := tool.Finding{Scenario: c.Scenario, Seed: f.Seed, ID: f.ID, Subkind: f.Subkind, Place: f.Place}
 			if f.Status != failed {
 				found.ID = harness.UnknownID
 				found.Reason, _, _ = strings.Cut(f.Text, "\n")
 			}
-			part.Groups = append(part.Groups, scenarios.FindingGroup{Best: found, Runs: f.Runs})
+			part.Groups = append(part.Groups, tool.FindingGroup{Best: found, Runs: f.Runs})
 		}
 		for _, r := range passed {
 			if r.Scenario == c.Scenario && r.Violation != "" {
-				known := scenarios.Finding{Scenario: c.Scenario, Seed: r.Seed, ID: r.Violation, Known: true}
-				part.Groups = append(part.Groups, scenarios.FindingGroup{Best: known, Runs: r.Runs})
+				known := tool.Finding{Scenario: c.Scenario, Seed: r.Seed, ID: r.Violation, Known: true}
+				part.Groups = append(part.Groups, tool.FindingGroup{Best: known, Runs: r.Runs})
 			}
 		}
 		parts = append(parts, part)
 	}
-	return scenarios.MergeHunts(chosen, parts, scenarios.MergeOptions{Interrupted: true})
+	return tool.MergeHunts(chosen, parts, tool.MergeOptions{Interrupted: true})
 }

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"schism/scenarios"
-	"schism/scenarios/recording"
+	"schism/scenarios/tool/recording"
 )
 
 // Scripts after which correct servers lose a write, or have a split-brain.

@@ -9,8 +9,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"schism/scenarios/lesson"
-	"schism/scenarios/page"
+	"schism/scenarios/tool/lesson"
+	"schism/scenarios/tool/page"
 )
 
 // writeStage writes the teaching page with the film of a run. That page runs nothing, so it needs no engine.

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"schism/scenarios/entrypoint"
+	"schism/scenarios/tool/entrypoint"
 )
 
 // hostedCalm is a scenario of the real etcd, which has a command of its own.

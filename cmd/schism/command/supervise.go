@@ -7,7 +7,7 @@ import (
 
 	"schism/scenarios"
 	"schism/scenarios/harness"
-	"schism/scenarios/inflight"
+	"schism/scenarios/tool/inflight"
 )
 
 // cancelGrace is the time after which an interrupted worker is killed. GitHub kills a cancelled step after 10 s.

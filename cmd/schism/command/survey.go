@@ -10,12 +10,13 @@ import (
 	"github.com/spf13/cobra"
 
 	"schism/scenarios"
-	"schism/scenarios/entrypoint"
+	"schism/scenarios/tool"
+	"schism/scenarios/tool/entrypoint"
 )
 
 // surveyFlags holds the flags of survey.
 type surveyFlags struct {
-	scenarios.SurveyOptions
+	tool.SurveyOptions
 	show   string
 	asJSON bool
 }
@@ -69,7 +70,7 @@ func (p *program) survey(c *cobra.Command, args []string, f surveyFlags) error {
 			return err
 		}
 	}
-	subject, trialError, err := chosen.SurveySubject(c.ErrOrStderr())
+	subject, trialError, err := tool.SubjectOfSurvey(chosen, c.ErrOrStderr())
 	switch {
 	case err != nil:
 		return err
@@ -118,7 +119,7 @@ func (p *program) systemNamed(name string) (scenarios.Table, error) {
 }
 
 // showSurveyed shrinks one run of a survey, and prints its story.
-func (p *program) showSurveyed(c *cobra.Command, subject *scenarios.SurveySubject, f surveyFlags) error {
+func (p *program) showSurveyed(c *cobra.Command, subject *tool.SurveySubject, f surveyFlags) error {
 	large, err := subject.Case(f.show)
 	if err != nil {
 		return err

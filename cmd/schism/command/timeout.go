@@ -20,7 +20,7 @@ import (
 
 	"schism/cmd/internal/child"
 	"schism/scenarios"
-	"schism/scenarios/ending"
+	"schism/scenarios/tool/ending"
 )
 
 const (

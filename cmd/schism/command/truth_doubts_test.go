@@ -11,6 +11,7 @@ import (
 	"schism/cmd/schism/command/testdata/truth"
 	"schism/scenarios"
 	"schism/scenarios/services"
+	"schism/scenarios/tool"
 )
 
 // The property accepts several verdicts for these subjects. This test requires the best one, and its explanation.
@@ -60,7 +61,7 @@ func TestDoubtsAreJudgedBothWaysOrCounted(t *testing.T) {
 
 			r := scenarios.HuntAll(t.Context(), []*scenarios.Scenario{scenario},
 				scenarios.HuntOptions{Seeds: scenarios.Seeds{First: 1, Last: 1}})
-			text := r.Result(scenarios.ResultOptions{}).Text()
+			text := r.Result(tool.ResultOptions{}).Text()
 			if !regexp.MustCompile(tt.want).MatchString(strings.Join(strings.Fields(text), " ")) {
 				t.Errorf("want %s in\n%s", tt.want, text)
 			}

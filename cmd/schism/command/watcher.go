@@ -10,7 +10,7 @@ import (
 	"schism/sim/printable"
 )
 
-// watcher shows the phases of [scenarios.Table.Drive] as progress on stderr. The driver documents its methods.
+// watcher shows the phases of [tool.Drive] as progress on stderr. The driver documents its methods.
 type watcher struct {
 	*program
 	stderr io.Writer

@@ -10,6 +10,7 @@ import (
 
 	"schism/checker"
 	"schism/scenarios"
+	"schism/scenarios/tool"
 )
 
 // wayScenario returns a new scenario with the named behaviour.
@@ -113,7 +114,7 @@ func TestCallerMayEndHuntAll(t *testing.T) {
 	o := scenarios.HuntOptions{Seeds: scenarios.Seeds{First: 1, Last: 30}, Workers: 1,
 		Progress: func(int, int, *scenarios.HuntReport) { cancel() }}
 	r := scenarios.HuntAll(ctx, scenarios.Table{wayScenario("valid")}, o)
-	if word := r.Result(scenarios.ResultOptions{}).VerdictWord(); r.Verdict() != checker.Valid || word != "unknown" {
+	if word := r.Result(tool.ResultOptions{}).VerdictWord(); r.Verdict() != checker.Valid || word != "unknown" {
 		t.Errorf("the report is %v, and its result %s", r.Verdict(), word)
 	}
 }

@@ -18,7 +18,7 @@ import (
 	"strings"
 
 	"schism/scenarios"
-	"schism/scenarios/gotool"
+	"schism/scenarios/tool/gotool"
 	"schism/sim/printable"
 )
 

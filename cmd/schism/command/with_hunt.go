@@ -15,7 +15,8 @@ import (
 	"text/tabwriter"
 
 	"schism/scenarios"
-	"schism/scenarios/ending"
+	"schism/scenarios/tool"
+	"schism/scenarios/tool/ending"
 )
 
 // built is a program that is built with a release of a module. file is "" for this program. start begins the commands
@@ -76,8 +77,8 @@ func (p *program) huntBoth(ctx context.Context, all []built, args []string, stdo
 
 // summary returns the number of runs with each violation, "4 dual-serve", and the first seed that found each. The
 // seeds need the given flags of an experiment, if there are any.
-func summary(findings []scenarios.Finding, flags string) (found, first string) {
-	count, by := map[string]int{}, map[string]scenarios.Finding{}
+func summary(findings []tool.Finding, flags string) (found, first string) {
+	count, by := map[string]int{}, map[string]tool.Finding{}
 	for _, f := range findings {
 		if f.Expected {
 			continue
@@ -103,7 +104,7 @@ func summary(findings []scenarios.Finding, flags string) (found, first string) {
 }
 
 // showing returns the subcommand that shows a run with a finding.
-func showing(f scenarios.Finding) string {
+func showing(f tool.Finding) string {
 	if f.ID == scenarios.NotDeterministic {
 		return "diverge"
 	}

@@ -7,6 +7,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"schism/scenarios"
+	"schism/scenarios/tool"
 )
 
 func TestWithIsCutFromAnyPlace(t *testing.T) {
@@ -53,7 +54,7 @@ func TestUnknownReleasesAreRefused(t *testing.T) {
 }
 
 func TestSummariesCountEachViolation(t *testing.T) {
-	found, first := summary([]scenarios.Finding{
+	found, first := summary([]tool.Finding{
 		{Scenario: "a", Seed: 9, ID: "stale"}, {Scenario: "b", Seed: 3, ID: "lost"},
 		{Scenario: "a", Seed: 2, ID: "stale"},
 		{Scenario: "c", Seed: 1, ID: "known", Expected: true},

@@ -15,7 +15,7 @@ import (
 	"fmt"
 	"syscall/js"
 
-	"schism/scenarios/lesson"
+	"schism/scenarios/tool/lesson"
 )
 
 func main() {

@@ -7,7 +7,7 @@ import (
 
 	"schism/scenarios"
 	"schism/scenarios/harness"
-	"schism/scenarios/recording"
+	"schism/scenarios/tool/recording"
 )
 
 func init() { define("schismOpen", open) }

@@ -122,11 +122,12 @@ func statementsOfGuides(r sourceReader) []statement {
 		states("guides/upgrading.md", "never has an effect, in {} or more steps", enoughIdle),
 		states("reference/steps.md", "may take {} minutes",
 			r.constant(internalDir+"cases/experiment/script.go", "MaxLength")),
-		states("guides/reports.md", "with up to {} servers", r.constant("scenarios/lesson/lesson.go", "maxServers")),
+		states("guides/reports.md", "with up to {} servers", r.constant("scenarios/tool/lesson/lesson.go",
+			"maxServers")),
 		states("guides/reports.md", "up to {} steps", r.constant(internalDir+"failure/explain/choice.go", "maxSteps")),
 		states("tour/6-teaching.md", "at most {} servers, and lasts at most {} simulated",
-			r.constant("scenarios/lesson/lesson.go", "maxServers"),
-			r.constant("scenarios/lesson/lesson.go", "maxSeconds")),
+			r.constant("scenarios/tool/lesson/lesson.go", "maxServers"),
+			r.constant("scenarios/tool/lesson/lesson.go", "maxSeconds")),
 		states("guides/promises.md", "crashes within {} second after",
 			r.constant(internalDir+"clients/promise/excuse.go", "dirtyTime")),
 	}
@@ -172,7 +173,7 @@ func statementsOfHunts(r sourceReader) []statement {
 
 func statementsOfReference(r sourceReader) []statement {
 	const hosting, violations = "reference/machines.md", "reference/violations.md"
-	const cache, maelstromServer = "scenarios/cachedir/cachedir.go", maelstromDir + "cluster/server.go"
+	const cache, maelstromServer = "scenarios/tool/cachedir/cachedir.go", maelstromDir + "cluster/server.go"
 	const incidents = internalDir + "builtin/raftkv/incidents.go"
 	const script = internalDir + "cases/experiment/script.go"
 	return []statement{
@@ -196,11 +197,11 @@ func statementsOfReference(r sourceReader) []statement {
 			r.constant(harnessDir+"experiment.go", "maxBuiltInServers")),
 
 		states(commandPage, "one event. The default is {} s,",
-			r.constant("scenarios/inflight/hang.go", "defaultHangLimit")),
+			r.constant("scenarios/tool/inflight/hang.go", "defaultHangLimit")),
 		states(commandPage, "after {} days, or when the cache exceeds {} GiB",
 			r.constant(cache, "maxUnused"), r.constant(cache, "maxCacheSize")),
 		states("guides/debugging.md", "older than {} days, and the oldest ones beyond {} MiB",
-			r.constant(cache, "maxUnused"), r.constant("scenarios/cachedir/temp.go", "maxTempSize")),
+			r.constant(cache, "maxUnused"), r.constant("scenarios/tool/cachedir/temp.go", "maxTempSize")),
 		states("guides/hunts.md", "gets up to {} s more", r.constant("cmd/schism/command/supervise.go", "cancelGrace")),
 		states("guides/hunts.md", "After at least {} such runs",
 			r.constant(internalDir+"hunt/masking/masking.go", "leastHopelessRuns")),
@@ -284,7 +285,7 @@ func statementsOfCosts(r sourceReader) []statement {
 
 func statementsOfOtherPages(r sourceReader) []statement {
 	const testingPage = "contributing/testing.md"
-	const oracle, benchmark = "scenarios/oracle/real/main.go", "scenarios/hosted/benchmark/main.go"
+	const oracle, benchmark = "scenarios/internal/oracle/real/main.go", "scenarios/hosted/benchmark/main.go"
 	return []statement{
 		states(testingPage, "random sequences of {} operations", r.literal(oracle, `"steps", …, "the`)),
 		states(testingPage, "gets {} hunts with different seeds, of at most {} CPU seconds",

@@ -14,7 +14,8 @@ import (
 
 	"schism/cmd/schism/command"
 	"schism/scenarios"
-	"schism/scenarios/ending"
+	"schism/scenarios/tool"
+	"schism/scenarios/tool/ending"
 )
 
 const resultsPage = "reference/results.md"
@@ -128,11 +129,11 @@ func TestResultsHaveTheExitCodesOfHunts(t *testing.T) {
 		}
 	}
 
-	for status := scenarios.ResultPassed; status <= scenarios.ResultFailed; status++ {
+	for status := tool.ResultPassed; status <= tool.ResultFailed; status++ {
 		check := &scenarios.ResultCheck{Runs: 1}
 		check.Fail(scenarios.ResultFailure{Status: status})
 		r := &scenarios.Result{Checks: []*scenarios.ResultCheck{check}, End: ending.Complete}
-		if status != scenarios.ResultStale { // hunt replays no cases
+		if status != tool.ResultStale { // hunt replays no cases
 			expect(r.VerdictWord(), "hunt", r)
 		}
 

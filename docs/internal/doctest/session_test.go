@@ -11,6 +11,7 @@ import (
 	"schism/cmd/schism/command"
 	"schism/nemesis"
 	"schism/scenarios"
+	"schism/scenarios/tool"
 )
 
 // session produces the blocks of one page that need no shell.
@@ -96,7 +97,7 @@ func (s *session) failure(args string) string {
 		s.t.Fatal(err)
 	}
 	dir := s.t.TempDir()
-	f := &scenarios.Failure{Report: scenarios.Must(name).Run(seed, scenarios.Options{})}
+	f := &tool.Failure{Report: scenarios.Must(name).Run(seed, scenarios.Options{})}
 	f.Keep(3000, dir)
 	var message strings.Builder
 	for line := range strings.Lines(strings.ReplaceAll(f.String(), dir+"/", "$TMPDIR/")) {

@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"schism/cmd/schism/command"
-	"schism/scenarios"
+	"schism/scenarios/internal/hunt/huntreport"
 )
 
 // This file runs the subcommand ci in a process of its own, and follows its runs.
@@ -34,7 +34,7 @@ type progress struct {
 	CPU  time.Duration
 	Runs int
 	// Findings has the first failing run of each scenario and violation, in the order of the runs.
-	Findings []scenarios.Finding
+	Findings []huntreport.Finding
 	// HasEnded is set if ci has ended by itself, which it does only after a failed trial run.
 	HasEnded bool
 }
@@ -148,7 +148,7 @@ func readProgress(dir string) (p progress) {
 		}
 		p.Runs += tally.Runs
 		if r := tally.First; tally.IsFailure {
-			p.Findings = append(p.Findings, scenarios.Finding{Scenario: r.Scenario, Seed: r.Seed, ID: r.Violation})
+			p.Findings = append(p.Findings, huntreport.Finding{Scenario: r.Scenario, Seed: r.Seed, ID: r.Violation})
 		}
 	}
 	return p

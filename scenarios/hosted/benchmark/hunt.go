@@ -13,6 +13,8 @@ import (
 
 	"schism/checker"
 	"schism/scenarios"
+	"schism/scenarios/internal/failure/corpus"
+	"schism/scenarios/internal/hunt/huntreport"
 )
 
 // firstHash is the hash of a commit of schism, which was chosen before any measurement.
@@ -110,7 +112,7 @@ func (h *hunt) proceed(p progress) bool {
 
 // judge records a finding as the find if the same seed is valid without the mistake, and as an alarm if it fails there
 // too. A run without a verdict is neither.
-func (h *hunt) judge(f scenarios.Finding) error {
+func (h *hunt) judge(f huntreport.Finding) error {
 	name := fmt.Sprintf("%s seed %d", f.Scenario, f.Seed)
 	switch f.ID {
 	case checker.Unknown.String():
@@ -131,7 +133,7 @@ func (h *hunt) judge(f scenarios.Finding) error {
 }
 
 // keep saves the case of a failing run, if the job asks for that.
-func (j job) keep(t target, f scenarios.Finding) error {
+func (j job) keep(t target, f huntreport.Finding) error {
 	if j.Keep == "" {
 		return nil
 	}
@@ -143,7 +145,7 @@ func (j job) keep(t target, f scenarios.Finding) error {
 	if err != nil {
 		return err
 	}
-	file, err := scenarios.KeepFailure(c, j.Keep, t.subject.name+"."+t.name+"."+j.Setup)
+	file, err := corpus.KeepFailure(c, j.Keep, t.subject.name+"."+t.name+"."+j.Setup)
 	if err == nil {
 		log.Print("saved ", file)
 	}

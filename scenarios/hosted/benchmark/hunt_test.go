@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"schism/scenarios"
+	"schism/scenarios/internal/hunt/huntreport"
 )
 
 func TestFindNeedsAValidTwinAndEndsWithinTheLimit(t *testing.T) {
@@ -16,10 +17,10 @@ func TestFindNeedsAValidTwinAndEndsWithinTheLimit(t *testing.T) {
 		return scenarios.Table{&s}
 	}
 	failing, valid := builtIn("raft/kv/canary"), builtIn("raft/kv/split-2-3")
-	found := []scenarios.Finding{{Scenario: "init/test", Seed: 1, ID: "agreement"}}
+	found := []huntreport.Finding{{Scenario: "init/test", Seed: 1, ID: "agreement"}}
 	for _, tt := range []struct {
 		name         string
-		findings     []scenarios.Finding
+		findings     []huntreport.Finding
 		control      scenarios.Table
 		limit        time.Duration
 		isFound      bool

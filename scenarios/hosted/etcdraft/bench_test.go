@@ -18,6 +18,7 @@ import (
 	"schism/raft/kvserver"
 	"schism/raft/mvcc"
 	"schism/scenarios"
+	"schism/scenarios/tool"
 	"schism/sim"
 )
 
@@ -62,7 +63,7 @@ func BenchmarkOwnRaft(b *testing.B) {
 // reportSpeed returns a function that reports the number of runs per second of CPU time, with the garbage collector as
 // in hunts.
 func reportSpeed(b *testing.B) func() {
-	gc := debug.SetGCPercent(scenarios.HuntGCPercent)
+	gc := debug.SetGCPercent(tool.HuntGCPercent)
 	before := cpuTime()
 	return func() {
 		b.ReportMetric(float64(b.N)/(cpuTime()-before).Seconds(), "runs/cpu-s")
@@ -106,7 +107,7 @@ func BenchmarkInTurn(b *testing.B) {
 }
 
 func inTurn(b *testing.B, s *scenarios.Scenario, noChecks bool) {
-	defer debug.SetGCPercent(debug.SetGCPercent(scenarios.HuntGCPercent))
+	defer debug.SetGCPercent(debug.SetGCPercent(tool.HuntGCPercent))
 	ten := func(round int, run func(seed uint64)) time.Duration {
 		before := cpuTime()
 		for i := range 10 {

@@ -7,12 +7,12 @@ import (
 	"go.etcd.io/raft/v3"
 
 	"schism/checker"
-	"schism/scenarios"
+	"schism/scenarios/harness"
 	"schism/sim"
 )
 
 // notation explains the texts of the library's messages and of the store's replies.
-var notation = []scenarios.Notation{
+var notation = []harness.Notation{
 	{Pattern: `\bLog:([1-9]\d*)/(\d+)`, Meaning: "the entry of term $1 at index $2"},
 	{Pattern: `\(r(\d+) (n\d+)\)`, Meaning: "$2 answered, at revision $1 of its store"},
 }

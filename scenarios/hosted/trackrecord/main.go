@@ -37,6 +37,7 @@ import (
 
 	"schism/checker"
 	"schism/scenarios"
+	"schism/scenarios/internal/failure/corpus"
 	"schism/sim/printable"
 )
 
@@ -162,7 +163,7 @@ func (b *bug) shrink(s *scenarios.Scenario, seed uint64) (string, error) {
 		return "", err
 	}
 	keep(last)
-	file, err := scenarios.KeepFailure(small.Case, *cases, strconv.Itoa(b.issue))
+	file, err := corpus.KeepFailure(small.Case, *cases, strconv.Itoa(b.issue))
 	log.Println("saved", file)
 	return printable.Count(small.To.Faults, "fault") + ", " + printable.Count(small.To.Ops, "operation"), err
 }

@@ -11,6 +11,7 @@ import (
 	"schism/checker"
 	"schism/scenarios"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/hunt/huntreport"
 	"schism/scenarios/internal/plans/faultplan"
 	"schism/sim"
 )
@@ -138,7 +139,7 @@ func TestOnlyASignificantExcessCounts(t *testing.T) {
 		want       bool
 	}{{0, 0, false}, {2, 2, false}, {4, 4, true}, {9, 100, false}, {10, 100, true}, {1100, 100_000, false},
 		{1200, 100_000, true}, {1, 100_000, false}} {
-		tally := scenarios.ObligationTally{Runs: c.runs, SlowRuns: c.slow}
+		tally := huntreport.ObligationTally{Runs: c.runs, SlowRuns: c.slow}
 		if tally.Baseline = sim.Percent; tally.Exceeds() != c.want {
 			t.Errorf("%d of %d runs exceed 1%%: want %v", c.slow, c.runs, c.want)
 		}

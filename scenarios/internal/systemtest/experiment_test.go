@@ -14,7 +14,7 @@ import (
 
 	"schism/checker"
 	"schism/scenarios"
-	"schism/scenarios/recording"
+	"schism/scenarios/tool/recording"
 	"schism/sim"
 )
 

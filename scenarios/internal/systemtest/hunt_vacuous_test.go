@@ -11,6 +11,7 @@ import (
 
 	"schism/checker"
 	"schism/scenarios"
+	"schism/scenarios/internal/hunt/huntreport"
 	"schism/sim"
 )
 
@@ -52,7 +53,7 @@ func huntAndMerge(t *testing.T, table ...*scenarios.Scenario) *scenarios.HuntRep
 	if err := json.Unmarshal(data, &stored); err != nil {
 		t.Fatal(err)
 	}
-	merged := scenarios.MergeHunts(table, stored, scenarios.MergeOptions{})
+	merged := huntreport.MergeHunts(table, stored, huntreport.MergeOptions{})
 	if diff := cmp.Diff(r.Covered(), merged.Covered()); diff != "" || merged.Verdict() != r.Verdict() {
 		t.Errorf("the verdict %v becomes %v\n%s", r.Verdict(), merged.Verdict(), diff)
 	}

@@ -8,6 +8,7 @@ import (
 	"schism/checker"
 	"schism/checker/model"
 	"schism/scenarios"
+	"schism/scenarios/internal/hunt/huntreport"
 	"schism/scenarios/services"
 	"schism/sim"
 )
@@ -45,7 +46,7 @@ func TestClusterNeedsAPromiseForNetworkFaults(t *testing.T) {
 			}}
 		r := scenarios.HuntAll(t.Context(), scenarios.Usual("s", y)[:1],
 			scenarios.HuntOptions{Seeds: scenarios.Seeds{First: 1, Last: 1}})
-		text := r.Result(scenarios.ResultOptions{}).Summary()
+		text := r.Result(huntreport.ResultOptions{}).Summary()
 		hasAdvice := strings.Contains(text, `Promises: []services.Promise{{UpTo: services.DiskErrors, Level: "lin`)
 		if r.Verdict() != tt.want || hasAdvice != (tt.want == checker.Unknown) ||
 			!strings.Contains(text, "checked the claim linearizable without faults; writes lost in ") ||
@@ -70,7 +71,7 @@ func TestVerdictNamesTheMilderFaultsOfARunIfTheyHaveTheSameClaim(t *testing.T) {
 			Plan: scenarios.Scripted("1s isolate n1\n2s pause n2\n3s recover")}, y)
 		r := scenarios.HuntAll(t.Context(), []*scenarios.Scenario{s},
 			scenarios.HuntOptions{Seeds: scenarios.Seeds{First: 1, Last: 1}})
-		if text := r.Result(scenarios.ResultOptions{}).Sentence(); !strings.Contains(text, want) {
+		if text := r.Result(huntreport.ResultOptions{}).Sentence(); !strings.Contains(text, want) {
 			t.Errorf("got %q, want %q", text, want)
 		}
 	}
@@ -99,7 +100,7 @@ func TestVerdictNamesCrashesAndPowerLossesBesideHarsherFaults(t *testing.T) {
 				Plan: scenarios.Scripted(tt.faults + "\n3s recover")}, y)
 			r := scenarios.HuntAll(t.Context(), []*scenarios.Scenario{s},
 				scenarios.HuntOptions{Seeds: scenarios.Seeds{First: 1, Last: 1}})
-			if text := r.Result(scenarios.ResultOptions{}).Sentence(); !strings.Contains(text, tt.want) {
+			if text := r.Result(huntreport.ResultOptions{}).Sentence(); !strings.Contains(text, tt.want) {
 				t.Errorf("got %q", text)
 			}
 		})
@@ -123,7 +124,7 @@ func TestFaultThatNeverHappensSelectsNoPromise(t *testing.T) {
 				scenarios.HuntOptions{Seeds: scenarios.Seeds{First: 1, Last: 1}})
 
 			const want = "linearizable under network faults; writes lost in a crash"
-			if text := r.Result(scenarios.ResultOptions{}).Sentence(); !strings.Contains(text, want) {
+			if text := r.Result(huntreport.ResultOptions{}).Sentence(); !strings.Contains(text, want) {
 				t.Errorf("%s: got %q, want %q", fault, text, want)
 			}
 		}

@@ -10,6 +10,7 @@ import (
 	"schism/raft/kvapi"
 	"schism/raft/kvserver"
 	"schism/scenarios"
+	"schism/scenarios/harness"
 	"schism/sim"
 	"schism/sim/printable"
 	"schism/zab/zkapi"
@@ -19,8 +20,8 @@ import (
 // parsers has a function for each kind of text that people write. It returns the error of the parser.
 var parsers = map[string]func(text string) error{
 	"seeds":      func(s string) error { _, err := scenarios.ParseSeeds(s); return err },
-	"shard":      func(s string) error { _, err := scenarios.ParseShard(s); return err },
-	"commit":     func(s string) error { _, err := scenarios.CommitSeeds(s, 1); return err },
+	"shard":      func(s string) error { _, err := harness.ParseShard(s); return err },
+	"commit":     func(s string) error { _, err := harness.CommitSeeds(s, 1); return err },
 	"scenario":   func(s string) error { _, err := scenarios.Find(s); return err },
 	"workload":   func(s string) error { _, err := scenarios.ParseWorkload(s); return err },
 	"digest":     func(s string) error { _, err := sim.ParseDigest(s); return err },

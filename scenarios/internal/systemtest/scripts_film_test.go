@@ -14,7 +14,7 @@ import (
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/faults/classify"
 	"schism/scenarios/internal/faults/memberlist"
-	"schism/scenarios/lesson"
+	"schism/scenarios/tool/lesson"
 	"schism/sim"
 )
 

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"schism/scenarios"
+	"schism/scenarios/internal/failure/corpus"
 )
 
 // named returns a scenario with that name.
@@ -51,7 +52,7 @@ func TestTableReadsCasesOfItsOwnScenarios(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	file, err := scenarios.KeepFailure(kept, dir, "register")
+	file, err := corpus.KeepFailure(kept, dir, "register")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -11,6 +11,7 @@ import (
 
 	"schism/checker"
 	"schism/scenarios"
+	"schism/scenarios/internal/hunt/huntreport"
 	"schism/sim"
 )
 
@@ -111,7 +112,7 @@ func TestTimeScaleLetsIsolationsOutlastTheTimeout(t *testing.T) {
 		}
 		name, _, _ := strings.Cut(tt.scale, ":")
 		isStretched := name != "time scale 1"
-		result := report.Result(scenarios.ResultOptions{}).Text()
+		result := report.Result(huntreport.ResultOptions{}).Text()
 		if strings.Contains(result, "; at "+name+", default deadlines") != isStretched {
 			t.Errorf("%+v: the verdict must name exactly the scales above 1:\n%s", tt, result)
 		}

@@ -9,6 +9,7 @@ import (
 
 	"schism/checker"
 	"schism/scenarios"
+	"schism/scenarios/harness"
 	"schism/sim"
 )
 
@@ -173,7 +174,7 @@ func TestStoryCannotBecomeSyntaxOfItsCase(t *testing.T) {
 	const foreign = "a\n-- case --\n  --  Schedule --\n-- --\n<<<<<<< a\n>>>>>>> b\r-- pins --\nb\n"
 	c := handwrittenCase(t, "raft/kv/calm", "-- workload --\nc1 1s put x 1\n-- schedule --\n")
 	c.Story = foreign
-	c.Guard = &scenarios.Guard{Violation: checker.Linearizability, Story: foreign}
+	c.Guard = &harness.Guard{Violation: checker.Linearizability, Story: foreign}
 
 	read, err := scenarios.ParseCase(c.Text())
 	if err != nil {

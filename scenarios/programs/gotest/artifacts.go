@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"schism/scenarios/programs/internal/guest/wire"
-	"schism/scenarios/wholefile"
+	"schism/scenarios/tool/wholefile"
 	"schism/sim/printable"
 )
 

@@ -13,10 +13,10 @@ import (
 	"strings"
 	"time"
 
-	"schism/scenarios/gotool"
 	"schism/scenarios/harness"
 	"schism/scenarios/programs/internal/build"
 	"schism/scenarios/programs/internal/node"
+	"schism/scenarios/tool/gotool"
 )
 
 // options holds the arguments of the command.

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"schism/scenarios/gotool"
 	"schism/scenarios/harness"
+	"schism/scenarios/tool/gotool"
 )
 
 // command returns a command whose printed commands have no quotes.

@@ -14,10 +14,10 @@ import (
 	"time"
 
 	"schism/checker"
-	"schism/scenarios/gotool"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/observe/cover"
 	"schism/scenarios/programs/internal/build"
+	"schism/scenarios/tool/gotool"
 )
 
 // Command connects the tests to the program that runs them. All fields are required.

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"schism/scenarios/gotool"
 	"schism/scenarios/programs/internal/build"
+	"schism/scenarios/tool/gotool"
 )
 
 // maxPlainTime bounds the real time of a test under plain go test, unless -timeout is shorter.

@@ -11,7 +11,7 @@ import (
 	"schism/scenarios/internal/cases/casefiles"
 	"schism/scenarios/programs/internal/guest/wire"
 	"schism/scenarios/programs/internal/solo"
-	"schism/scenarios/wholefile"
+	"schism/scenarios/tool/wholefile"
 	"schism/sim/digest"
 	"schism/sim/printable"
 )

@@ -13,9 +13,9 @@ import (
 	gocover "golang.org/x/tools/cover"
 
 	"schism/checker"
-	"schism/scenarios/gotool"
 	"schism/scenarios/internal/observe/cover"
 	"schism/scenarios/programs/internal/solo"
+	"schism/scenarios/tool/gotool"
 )
 
 // testUntested handles a package that has no tests under the tags of the call. A case may bring other tags.

@@ -12,8 +12,8 @@ import (
 	"slices"
 	"strings"
 
-	"schism/scenarios/gotool"
 	"schism/scenarios/programs/internal/build"
+	"schism/scenarios/tool/gotool"
 )
 
 // findSource implements [Source].

@@ -15,6 +15,7 @@ import (
 
 	"schism/cmd/internal/extension"
 	"schism/scenarios"
+	"schism/scenarios/tool"
 )
 
 // The names of files in an archive. The page and the logs are named after the case.
@@ -30,11 +31,11 @@ func document(host extension.Host, s *scenarios.Scenario, r request) ([]byte, er
 		return nil, err
 	}
 
-	failure := &scenarios.ResultFailure{Status: scenarios.ResultFailed, Runs: 1, HasSeed: true}
+	failure := &scenarios.ResultFailure{Status: tool.ResultFailed, Runs: 1, HasSeed: true}
 	failure.ID = r.Task.Shrink
 	failure.Seed = r.Task.Seeds.First
 	table := scenarios.Table{s}
-	plan := table.NewPlan()
+	plan := tool.NewPlan(table)
 	plan.Result.Checks = []*scenarios.ResultCheck{{Scenario: s.Name, Failures: []*scenarios.ResultFailure{failure}}}
 	plan.Replay = func(string) string { return host.Command("replay", caseFile) }
 	plan.Triage.Dir = dir
@@ -42,7 +43,7 @@ func document(host extension.Host, s *scenarios.Scenario, r request) ([]byte, er
 	plan.Triage.Shrinks = 1
 	plan.Triage.ShrinkTime = r.ShrinkTime
 	plan.Triage.Workers = 1
-	table.Drive(context.Background(), plan)
+	tool.Drive(context.Background(), table, plan)
 	switch {
 	case failure.Case != "":
 	case failure.Report != "": // the run repeats, so another attempt may be able to write its case

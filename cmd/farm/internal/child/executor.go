@@ -12,9 +12,9 @@ import (
 	"time"
 
 	"schism/cmd/farm/internal/ledger"
-	"schism/scenarios"
 	"schism/scenarios/harness"
-	"schism/scenarios/inflight"
+	"schism/scenarios/tool"
+	"schism/scenarios/tool/inflight"
 )
 
 // CrashID is the ID of the finding for a run that kills its process.
@@ -55,7 +55,7 @@ func (e *Executor) Hunt(ctx context.Context, t ledger.Task) (*ledger.Result, err
 			return nil, err
 		}
 		sum.Add(r)
-		if slices.ContainsFunc(r.Findings, func(f scenarios.Finding) bool { return f.Expected }) {
+		if slices.ContainsFunc(r.Findings, func(f tool.Finding) bool { return f.Expected }) {
 			break
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"schism/scenarios"
+	"schism/scenarios/tool"
 )
 
 // Ledger is the state of a hunt. It is stored as a whole, and its size does not grow with the number of runs.
@@ -46,8 +47,8 @@ type Account struct {
 
 // Case names the object with the shrunk case and the reports of a finding.
 type Case struct {
-	Finding scenarios.Finding `json:"finding"`
-	Object  string            `json:"object"`
+	Finding tool.Finding `json:"finding"`
+	Object  string       `json:"object"`
 }
 
 // Worker is a process that runs up to Slots tasks at once.
@@ -98,14 +99,14 @@ func (l *Ledger) Count(r *Result) bool {
 	}
 	delete(l.Open, key)
 	if t.Shrink != "" {
-		f := scenarios.Finding{Scenario: t.Scenario, Seed: t.Seeds.First, ID: t.Shrink}
+		f := tool.Finding{Scenario: t.Scenario, Seed: t.Seeds.First, ID: t.Shrink}
 		l.Cases = append(l.Cases, Case{f, r.Object})
 		return true
 	}
 	a := l.Accounts[slices.IndexFunc(l.Accounts, func(a *Account) bool { return a.Summary.Scenario == t.Scenario })]
 	for _, g := range r.Summary.Groups {
 		f := g.Best
-		isAlike := func(old scenarios.Finding) bool {
+		isAlike := func(old tool.Finding) bool {
 			return fails(old) && old.ID == f.ID && old.Subkind == f.Subkind && old.Place == f.Place
 		}
 		if fails(f) && !a.has(isAlike) {
@@ -123,16 +124,16 @@ func (l *Ledger) open(t Task) {
 }
 
 // fails reports whether f is an unexpected violation.
-func fails(f scenarios.Finding) bool { return !f.Expected && !f.Known && !f.Unknown() }
+func fails(f tool.Finding) bool { return !f.Expected && !f.Known && !f.Unknown() }
 
 // has reports whether the scenario has a group of findings that matches.
-func (a *Account) has(matches func(scenarios.Finding) bool) bool {
-	return slices.ContainsFunc(a.Summary.Groups, func(g scenarios.FindingGroup) bool { return matches(g.Best) })
+func (a *Account) has(matches func(tool.Finding) bool) bool {
+	return slices.ContainsFunc(a.Summary.Groups, func(g tool.FindingGroup) bool { return matches(g.Best) })
 }
 
 // unplanned returns the number of seeds of a scenario that still need a task.
 func (l *Ledger) unplanned(a *Account) int {
-	if a.has(func(f scenarios.Finding) bool { return f.Expected }) {
+	if a.has(func(f tool.Finding) bool { return f.Expected }) {
 		return 0
 	}
 	return l.Seeds.Count() - a.Planned
@@ -161,7 +162,7 @@ func (l *Ledger) Slots() (n int) {
 }
 
 // Report returns the report of the counted runs. If findings is nil, it lists only the best ones.
-func (l *Ledger) Report(table scenarios.Table, findings []scenarios.Finding) (*scenarios.HuntReport, error) {
+func (l *Ledger) Report(table scenarios.Table, findings []tool.Finding) (*scenarios.HuntReport, error) {
 	var chosen []*scenarios.Scenario
 	var parts []scenarios.HuntSummary
 	for _, a := range l.Accounts {
@@ -172,8 +173,8 @@ func (l *Ledger) Report(table scenarios.Table, findings []scenarios.Finding) (*s
 		chosen, parts = append(chosen, s), append(parts, a.Summary)
 	}
 	_, left := l.Progress()
-	r := scenarios.MergeHunts(chosen, parts,
-		scenarios.MergeOptions{ExpectMutants: l.ExpectMutants, Interrupted: left > 0, Findings: findings})
+	r := tool.MergeHunts(chosen, parts,
+		tool.MergeOptions{ExpectMutants: l.ExpectMutants, Interrupted: left > 0, Findings: findings})
 	r.Wall = l.Elapsed
 	return r, nil
 }

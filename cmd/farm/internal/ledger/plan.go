@@ -3,7 +3,7 @@ package ledger
 import (
 	"time"
 
-	"schism/scenarios"
+	"schism/scenarios/tool"
 )
 
 const (
@@ -39,7 +39,7 @@ func (l *Ledger) next() (best *Account, remaining float64) {
 		left := l.unplanned(a)
 		remaining += float64(left) * a.secondsPerRun()
 		// The open task of a mutant will probably find its bug, unless that is overdue.
-		waits := a.Mutant && a.Planned > a.Summary.Runs && a.Summary.Runs < scenarios.MutantRuns
+		waits := a.Mutant && a.Planned > a.Summary.Runs && a.Summary.Runs < tool.MutantRuns
 		if left > 0 && !waits && (best == nil || given(a) < given(best)) {
 			best = a
 		}

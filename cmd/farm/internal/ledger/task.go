@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"schism/scenarios"
+	"schism/scenarios/tool"
 )
 
 // Task is a unit of work: seeds to run, or a failing run to shrink.
@@ -33,7 +34,7 @@ func (t Task) String() string { return fmt.Sprintf("%s seeds %v", t.Scenario, t.
 type Result struct {
 	Task     Task                  `json:"task"`
 	Summary  scenarios.HuntSummary `json:"summary,omitzero"`
-	Findings []scenarios.Finding   `json:"findings,omitempty"`
+	Findings []tool.Finding        `json:"findings,omitempty"`
 	// Spent is the real time of the runs.
 	Spent time.Duration `json:"spent_ns"`
 	// Object is the name under which a shrink task has stored its files.
@@ -48,7 +49,7 @@ func (r *Result) Add(other *Result) {
 
 // AddUnfinished adds a run that did not end, as a finding with the given ID.
 func (r *Result) AddUnfinished(seed uint64, id string) {
-	f := scenarios.Finding{Scenario: r.Task.Scenario, Seed: seed, ID: id}
-	r.Add(&Result{Findings: []scenarios.Finding{f}, Summary: scenarios.HuntSummary{Runs: 1, FirstSeed: seed,
-		Groups: []scenarios.FindingGroup{{Best: f, Runs: 1}}}})
+	f := tool.Finding{Scenario: r.Task.Scenario, Seed: seed, ID: id}
+	r.Add(&Result{Findings: []tool.Finding{f}, Summary: scenarios.HuntSummary{Runs: 1, FirstSeed: seed,
+		Groups: []tool.FindingGroup{{Best: f, Runs: 1}}}})
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"schism/cmd/farm/internal/ledger"
-	"schism/scenarios"
+	"schism/scenarios/tool"
 )
 
 // ErrReplaced means that another connection has saved the ledger since this one loaded or saved it.
@@ -77,7 +77,7 @@ func (c *Conn) PutFindings(ctx context.Context, r *ledger.Result) error {
 }
 
 // Findings returns the findings of all runs that l counts. It must be the ledger that c has last loaded or saved.
-func (c *Conn) Findings(ctx context.Context, l *ledger.Ledger) (all []scenarios.Finding, err error) {
+func (c *Conn) Findings(ctx context.Context, l *ledger.Ledger) (all []tool.Finding, err error) {
 	prefix, next := c.subject("findings."), uint64(1)
 	err = c.retry(ctx, "loading the findings", func(bounded context.Context) error {
 		stream, err := c.js.Stream(bounded, c.stateStream())
@@ -92,7 +92,7 @@ func (c *Conn) Findings(ctx context.Context, l *ledger.Ledger) (all []scenarios.
 			if err != nil {
 				return err
 			}
-			var findings []scenarios.Finding
+			var findings []tool.Finding
 			if err := decode(m.Data, &findings); err != nil {
 				return permanent{err}
 			}

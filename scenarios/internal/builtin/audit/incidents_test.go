@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"schism/scenarios"
+	"schism/scenarios/tool"
 )
 
 // told lists events of each incident's story on which its explanation relies, in order.
@@ -59,8 +60,8 @@ var told = map[string][]string{
 }
 
 func TestIncidentsHappenAsTheyAreExplained(t *testing.T) {
-	for i := range scenarios.Incidents {
-		incident := &scenarios.Incidents[i]
+	for i := range tool.Incidents {
+		incident := &tool.Incidents[i]
 		t.Run(incident.Name, func(t *testing.T) {
 			story := incident.Story()
 			if len(told[incident.Name]) == 0 {
@@ -88,8 +89,8 @@ func TestIncidentsHappenAsTheyAreExplained(t *testing.T) {
 }
 
 func TestIncidentsAreInTheCorpus(t *testing.T) {
-	for i := range scenarios.Incidents {
-		incident := &scenarios.Incidents[i]
+	for i := range tool.Incidents {
+		incident := &tool.Incidents[i]
 		file := fmt.Sprintf("outage-%s-%d.txtar", incident.Name, incident.Seed)
 		c, err := scenarios.ReadCase(filepath.Join("../../..", scenarios.CasesDir, file))
 		if err != nil {

@@ -1,5 +1,5 @@
 // Package difference holds the parts that the models of etcd and ZooKeeper share to report a difference from the real
-// server. The recordings in scenarios/oracle test these notices: a script must get one exactly if it differs.
+// server. The recordings in scenarios/internal/oracle test these notices: a script must get one exactly if it differs.
 package difference
 
 import (

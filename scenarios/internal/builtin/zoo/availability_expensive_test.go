@@ -9,6 +9,7 @@ import (
 	"schism/checker"
 	"schism/scenarios"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/hunt/huntreport"
 )
 
 func TestSlowBugsExceedTheBaseline(t *testing.T) {
@@ -25,7 +26,7 @@ func TestSlowBugsExceedTheBaseline(t *testing.T) {
 			r = hunt(100)
 		}
 		if r.Verdict() != checker.Invalid ||
-			!slices.ContainsFunc(r.Slow(), func(o scenarios.ObligationTally) bool { return o.ID == m.finds[0] }) {
+			!slices.ContainsFunc(r.Slow(), func(o huntreport.ObligationTally) bool { return o.ID == m.finds[0] }) {
 			t.Errorf("%s: %v, want %s above its baseline: %v", m.bug, r.Verdict(), m.finds[0], r.Tallies[0].Obligations)
 		}
 	}

@@ -16,6 +16,7 @@ import (
 	"schism/checker"
 	"schism/scenarios"
 	"schism/scenarios/harness"
+	"schism/scenarios/tool"
 )
 
 var (
@@ -74,7 +75,7 @@ func TestWeights(t *testing.T) {
 	if *flagWeights == 0 {
 		t.Skip("ask for it by -schism.weights 200ms")
 	}
-	defer debug.SetGCPercent(debug.SetGCPercent(scenarios.HuntGCPercent))
+	defer debug.SetGCPercent(debug.SetGCPercent(tool.HuntGCPercent))
 	const pointsPerBug = 10
 	points, zoo := map[string]float64{}, readZoo(t)
 	for _, bug := range hardestBugs(t) {
@@ -121,7 +122,7 @@ func TestHardest(t *testing.T) {
 	if *flagHardest == 0 {
 		t.Skip("ask for it by -schism.hardest 10s")
 	}
-	defer debug.SetGCPercent(debug.SetGCPercent(scenarios.HuntGCPercent))
+	defer debug.SetGCPercent(debug.SetGCPercent(tool.HuntGCPercent))
 	var times []int64
 	for _, bug := range hardestBugs(t) {
 		ctx, cancel := context.WithCancel(t.Context())

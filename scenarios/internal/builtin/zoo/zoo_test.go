@@ -16,8 +16,8 @@ import (
 	"time"
 
 	"schism/checker"
-	"schism/scenarios"
 	"schism/scenarios/harness"
+	"schism/scenarios/tool"
 )
 
 var flagZoo = flag.Bool("schism.zoo", false, "hunt often for each mutant, which takes minutes, and write "+zooFile)
@@ -33,7 +33,7 @@ func TestZoo(t *testing.T) {
 	if !*flagZoo {
 		t.Skip("ask for it by -schism.zoo")
 	}
-	defer debug.SetGCPercent(debug.SetGCPercent(scenarios.HuntGCPercent))
+	defer debug.SetGCPercent(debug.SetGCPercent(tool.HuntGCPercent))
 	earlier, zoo := readZoo(t), map[string]catch{}
 	measure := func(name string, hunter func(*testing.T) hunt) {
 		zoo[name] = earlier[name] // -run may leave it out

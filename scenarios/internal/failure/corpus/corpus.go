@@ -20,7 +20,7 @@ import (
 	"schism/scenarios/internal/cases/constants"
 	"schism/scenarios/internal/failure/caseedit"
 	"schism/scenarios/internal/failure/regression"
-	"schism/scenarios/wholefile"
+	"schism/scenarios/tool/wholefile"
 	"schism/sim"
 	"schism/sim/printable"
 )
@@ -36,7 +36,9 @@ func (k *CorpusCase) Name() string {
 	return strings.TrimSuffix(filepath.Base(k.File), filepath.Ext(k.File))
 }
 
-// KeepFailure implements [schism/scenarios.KeepFailure].
+// KeepFailure writes the case c, which fails, to a new file in the directory dir and returns the file's name: run, then
+// the violation, "raft-kv-swarm-7-raft-commit-quorum.txtar". So it never has the name of a case that guards against
+// that violation. No file is replaced: if the name is taken by another text, a number is added.
 func KeepFailure(c *harness.Case, dir, run string) (string, error) {
 	return wholefile.Create(dir, run+"-"+wholefile.Stem(c.Expect), harness.CaseExtension, c.Text())
 }

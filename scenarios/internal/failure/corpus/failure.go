@@ -12,7 +12,6 @@ import (
 	"schism/checker"
 	"schism/nemesis"
 	"schism/scenarios/harness"
-	"schism/scenarios/inflight"
 	"schism/scenarios/internal/cases/brief"
 	"schism/scenarios/internal/clients/attempts"
 	"schism/scenarios/internal/clients/promise"
@@ -23,7 +22,8 @@ import (
 	"schism/scenarios/internal/hunt/result"
 	"schism/scenarios/internal/hunt/triage"
 	"schism/scenarios/internal/process/checkout"
-	"schism/scenarios/wholefile"
+	"schism/scenarios/tool/inflight"
+	"schism/scenarios/tool/wholefile"
 	"schism/sim"
 	"schism/sim/printable"
 )

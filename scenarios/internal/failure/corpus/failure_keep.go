@@ -13,16 +13,16 @@ import (
 	"strings"
 	"time"
 
-	"schism/scenarios/cachedir"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/cases/casefiles"
 	"schism/scenarios/internal/failure/shrink"
 	"schism/scenarios/internal/hunt/result"
 	"schism/scenarios/internal/hunt/triage"
 	"schism/scenarios/internal/observe/expense"
-	"schism/scenarios/page"
-	"schism/scenarios/recording"
-	"schism/scenarios/wholefile"
+	"schism/scenarios/tool/cachedir"
+	"schism/scenarios/tool/page"
+	"schism/scenarios/tool/recording"
+	"schism/scenarios/tool/wholefile"
 	"schism/sim"
 )
 
@@ -245,7 +245,10 @@ func ReuseSaved(f *Failure, c *harness.Case, dir string, find func(name string) 
 // maxPictured is the greatest number of events of a run that is written as a page. Browsers are slow with more.
 const maxPictured = 200_000
 
-// KeepReport implements [schism/scenarios.KeepReport].
+// KeepReport writes a page that shows the run of the case c, beside the file of the case, and returns its name. The
+// name is "" for a run that is too long. No file is replaced. The page holds the run, and needs neither schism nor the
+// tested system. A directory in testdata is meant to be committed, and the temporary folder is shared. So the page of a
+// case in either goes into a private temporary folder.
 func KeepReport(c *harness.Case, file, command string) (string, error) {
 	return keepReport(c, file, command, nil)
 }

@@ -11,13 +11,15 @@ import (
 	"slices"
 	"strings"
 
-	"schism/scenarios/cachedir"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/process/debugger"
-	"schism/scenarios/wholefile"
+	"schism/scenarios/tool/cachedir"
+	"schism/scenarios/tool/wholefile"
 )
 
-// KeepAttachments implements [schism/scenarios.KeepAttachments].
+// KeepAttachments runs the case c, and writes the files that its system attaches to the run, such as logs, into a
+// directory beside the file of the case. It returns that directory, or "" if the system has no Build or no such files.
+// If the case is in testdata or directly in the temporary folder, the directory is in the user's private folder.
 func KeepAttachments(c *harness.Case, file string) (string, error) {
 	if c.Scenario.System.Build == "" {
 		return "", nil

@@ -9,7 +9,7 @@ import (
 
 	"schism/scenarios"
 	"schism/scenarios/harness"
-	"schism/scenarios/recording"
+	"schism/scenarios/tool/recording"
 )
 
 // film returns the recording of a run.

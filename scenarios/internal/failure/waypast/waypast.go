@@ -13,9 +13,9 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/harness"
-	"schism/scenarios/inflight"
 	"schism/scenarios/internal/clients/promise"
 	"schism/scenarios/internal/faults/extreme"
+	"schism/scenarios/tool/inflight"
 )
 
 // Text returns the lines for the failing run r. If r is the result of shrinking, shrunk is the guard of its case, and

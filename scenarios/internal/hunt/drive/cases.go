@@ -11,11 +11,11 @@ import (
 
 	"schism/checker"
 	"schism/scenarios/harness"
-	"schism/scenarios/inflight"
 	"schism/scenarios/internal/failure/corpus"
 	"schism/scenarios/internal/failure/pool"
 	"schism/scenarios/internal/hunt/huntreport"
 	"schism/scenarios/internal/hunt/result"
+	"schism/scenarios/tool/inflight"
 	"schism/sim/printable"
 )
 

@@ -2,7 +2,7 @@
 //
 //	saved cases ─► earlier failures ─► trial runs and seeds ─► triage ─► result
 //
-// The subcommands ci, hunt, merge and maelstrom, and the farm, only state their policy in a plan.
+// The subcommands ci, hunt, merge and maelstrom, the farm and Go tests only state their policy in a plan.
 package drive
 
 import (
@@ -15,6 +15,7 @@ import (
 	"schism/scenarios/internal/hunt/result"
 	"schism/scenarios/internal/hunt/triage"
 	"schism/scenarios/internal/observe/expense"
+	"schism/scenarios/tool/inflight"
 )
 
 // Plan is the policy of one hunt, and holds its results so far. A field that is not set leaves its work out.
@@ -36,6 +37,9 @@ type Plan struct {
 	// these, and a sweep begins with its first round instead.
 	ChoosesSeeds bool
 	Shard        harness.Shard
+
+	// Test, if not nil, makes the hunt that of a Go test, which has one scenario.
+	Test *Test
 
 	// Triage bounds the work on the failures.
 	Triage triage.Budget
@@ -66,7 +70,18 @@ type Plan struct {
 	table corpus.Finder
 }
 
-// huntWatcher follows the work of [schism/scenarios.Table.Drive].
+// Test is the policy of a Go test. Its hunt ends at the first run that is neither valid nor known. The test itself
+// checks its cases and keeps its failure, since both belong in subtests and messages of package testing.
+type Test struct {
+	// Flight describes the run of a seed to the watcher of the process.
+	Flight func(seed uint64) inflight.Run
+	// Failed receives the run that has ended the hunt, if it has repeated.
+	Failed *harness.Report
+	// Differing receives the run that has ended the hunt by differing from its repetition. No summary counts it.
+	Differing *huntreport.Finding
+}
+
+// huntWatcher follows the work of [Run].
 type huntWatcher interface {
 	triage.Watcher
 	// Hunting begins runs with new seeds. It may set o.Progress.
@@ -75,7 +90,7 @@ type huntWatcher interface {
 	Pausing() (resume func())
 }
 
-// NewPlan implements [schism/scenarios.Table.NewPlan].
+// NewPlan returns an empty plan, in which names refer to the scenarios of t.
 func NewPlan(t corpus.Finder) *Plan {
 	noReplay := func(string) string { return "" }
 	return &Plan{
@@ -87,10 +102,17 @@ func NewPlan(t corpus.Finder) *Plan {
 	}
 }
 
-// Run implements [schism/scenarios.Table.Drive].
+// Run carries out a plan, with new seeds for the scenarios of t, and returns plan.Result. If ctx ends, the result has
+// all work up to then.
 func Run(ctx context.Context, t []*harness.Scenario, plan *Plan) *result.Result {
 	if plan.Result.IsCI {
 		defer expense.FitNotices(result.LogWidth)()
+	}
+
+	if plan.Test != nil {
+		plan.Hunt.test = plan.Test
+		plan.Report = HuntAll(ctx, t, *plan.Hunt)
+		return plan.Result
 	}
 
 	d := newDriver(plan)
@@ -109,7 +131,7 @@ func Run(ctx context.Context, t []*harness.Scenario, plan *Plan) *result.Result 
 	return plan.Result
 }
 
-// driver is one call of [schism/scenarios.Table.Drive].
+// driver is one call of [Run].
 type driver struct {
 	*Plan
 	triage *triage.Triage

@@ -12,6 +12,7 @@ import (
 	"schism/scenarios"
 	"schism/scenarios/internal/hunt/drive"
 	"schism/scenarios/internal/systemtest/toys"
+	"schism/scenarios/tool"
 	"schism/sim"
 )
 
@@ -36,7 +37,7 @@ func TestSavingAFailureRepeatsNoWork(t *testing.T) {
 			t.Errorf("before any further run, the failure lacks its violation:\n%s", text)
 		}
 	}
-	r := scenarios.Table{s}.Drive(t.Context(), plan)
+	r := tool.Drive(t.Context(), scenarios.Table{s}, plan)
 
 	// One run is for the story, one for the causes and the check of determinism, and one for the page.
 	if f := r.Checks[0].Failures[0]; *runs != 3 || f.Case == "" || !strings.Contains(f.Report, ".html\n") {
@@ -68,7 +69,7 @@ func TestFirstFailureIsReportedDuringTheHunt(t *testing.T) {
 				}
 			}
 
-			result := scenarios.Table{s}.Drive(ctx, plan).Text()
+			result := tool.Drive(ctx, scenarios.Table{s}, plan).Text()
 			cases, _ := scenarios.CaseFiles(plan.Triage.Dir)
 			if len(cases) != 1 || !strings.Contains(log, "shrunk   ") || strings.Contains(result, "shrunk   ") ||
 				!strings.Contains(result, filepath.ToSlash(cases[0])) || !strings.Contains(result, tt.sentence) {
@@ -91,7 +92,7 @@ func TestRegressionIsReportedBeforeTheSeeds(t *testing.T) {
 	plan.Result.Checks = []*scenarios.ResultCheck{{File: file, Scenario: "a", IsUnfinished: true}}
 	log := ""
 	plan.OnFirst = func(report string) { log += report }
-	scenarios.Table{s}.Drive(t.Context(), plan)
+	tool.Drive(t.Context(), scenarios.Table{s}, plan)
 	if strings.Count(log, "first failure: ") != 1 || !strings.Contains(log, "regression: bug is back") {
 		t.Errorf("got\n%s", log)
 	}

@@ -1,6 +1,7 @@
 package drive
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -11,9 +12,7 @@ import (
 	"time"
 
 	"schism/checker"
-	"schism/scenarios/ending"
 	"schism/scenarios/harness"
-	"schism/scenarios/inflight"
 	"schism/scenarios/internal/failure/corpus"
 	"schism/scenarios/internal/faults/classify"
 	"schism/scenarios/internal/hunt"
@@ -24,7 +23,14 @@ import (
 	"schism/scenarios/internal/observe/expense"
 	"schism/scenarios/internal/observe/proofs"
 	"schism/scenarios/internal/plans/usual"
+	"schism/scenarios/tool/ending"
+	"schism/scenarios/tool/inflight"
 )
+
+// HuntGCPercent is the setting of the garbage collector (GOGC) with which hunts are fast, in percent. Runs allocate
+// much memory and keep little of it. With the default of 100 there is a collection every few runs, and all workers
+// wait for it. The commands of schism set this value, with a soft memory limit, and lower it while the heap is large.
+const HuntGCPercent = 800
 
 // HuntOptions configures [HuntAll].
 type HuntOptions struct {
@@ -37,7 +43,7 @@ type HuntOptions struct {
 	// KeepGoing continues the hunt after a failure.
 	KeepGoing bool
 	// ExpectMutants treats the violations that a mutant must cause as expected: they do not stop the hunt. A mutant
-	// is run until one is found. If there is none in [schism/scenarios.MutantRuns] runs, the mutant counts as missed,
+	// is run until one is found. If there is none in [huntreport.MutantRuns] runs, the mutant counts as missed,
 	// which is a failure.
 	ExpectMutants bool
 	// Coverage counts which faults hit which states of the systems.
@@ -68,6 +74,8 @@ type HuntOptions struct {
 	// onFailure, if not nil, gets the first counted run of each kind of new violation, up to triage.MaxFindings. The
 	// hunt pauses during the call.
 	onFailure func(*harness.Scenario, huntreport.Sample)
+	// test is Plan.Test.
+	test *Test
 	// steering is nil unless the hunt looks behind its frequent bugs.
 	steering *steering
 	// runTimes, if not nil, gets the real time of each failing run. The report cannot hold it, since equal hunts must
@@ -225,10 +233,7 @@ func (s scenarioSubject) Preflight(context.Context) error {
 	if err := harness.CheckBuiltInPlan(s.s); err != nil {
 		return err
 	}
-	if s.o.Warnings == nil {
-		return Try(io.Discard, s.s)
-	}
-	return Try(s.o.Warnings, s.s)
+	return Try(cmp.Or(s.o.Warnings, io.Discard), s.s)
 }
 
 // NewRunner implements [hunt.Subject].
@@ -253,6 +258,10 @@ func (s scenarioSubject) NewRunner() hunt.Runner[*scenarioRun] {
 		}
 		flight := inflight.Run{Scenario: s.s.Name, Seed: job.Seed, Without: omitted.Words()}
 		flight.Name = huntreport.NameIn(s.s, &huntreport.Finding{Seed: job.Seed, Without: flight.Without})
+		if s.o.test != nil {
+			flight = s.o.test.Flight(job.Seed)
+			o.NoDigest = false // the test prints this report
+		}
 		run := s.precedents.run(job.Number, func(wait *proofs.Wait) *scenarioRun {
 			o.Wait = wait
 			start := time.Now()
@@ -342,7 +351,7 @@ func warnOnce(w io.Writer, text string) {
 type scenarioRun struct {
 	// name is the inflight.Run.Name of the run.
 	name string
-	// report is kept only until the hunt has decided on the run. Its hits are packed then.
+	// report is kept only until the hunt has decided on the run, unless it fails a Go test. Its hits are packed then.
 	report  *harness.Report
 	hits    []harness.PackedHit
 	finding *huntreport.Finding
@@ -433,6 +442,9 @@ func (t *huntTotals) decide(result *hunt.Result[*scenarioRun]) hunt.Decision {
 	t.hasAborted = t.hasAborted || isAborted(r)
 	run := result.Value
 	run.hits = t.kinds.Pack(r.Hits)
+	if t.o.test != nil && run.finding != nil && !run.finding.Known {
+		return hunt.EndHunt
+	}
 	run.report = nil
 	if t.o.Progress != nil {
 		huntreport.CountSummary(&t.soFar, run.sum)
@@ -456,6 +468,12 @@ func (t *huntTotals) decide(result *hunt.Result[*scenarioRun]) hunt.Decision {
 
 func (t *huntTotals) count(result *hunt.Result[*scenarioRun]) {
 	run := result.Value
+	if test := t.o.test; test != nil && result.Differs {
+		test.Differing = run.finding
+		return
+	} else if test != nil && run.report != nil {
+		test.Failed = run.report
+	}
 	t.sums[result.Entry].Add(run.sum)
 	t.spent[result.Entry] += result.Spent
 	if t.o.netTimes != nil {

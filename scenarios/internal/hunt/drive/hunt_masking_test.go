@@ -7,10 +7,11 @@ import (
 	"time"
 
 	"schism/scenarios"
-	"schism/scenarios/ending"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/hunt/drive"
 	"schism/scenarios/internal/systemtest/toys"
+	"schism/scenarios/tool"
+	"schism/scenarios/tool/ending"
 	"schism/sim"
 )
 
@@ -64,7 +65,7 @@ func TestTimedHuntLooksBehindAFrequentBug(t *testing.T) {
 		plan := timedPlan(t, table...)
 		text := ""
 		plan.OnReport = func() { text = plan.Result.Text() }
-		r := table.Drive(t.Context(), plan)
+		r := tool.Drive(t.Context(), table, plan)
 		for _, want := range []string{"run s/a --seed 6 --without power-losses,crashes\n",
 			"27 runs left out power losses and crashes; 13 kept all faults\n"} {
 			if !strings.Contains(text, want) {
@@ -95,7 +96,7 @@ func TestOtherHuntsKeepAllFaults(t *testing.T) {
 	for s, owesSeeds := range map[*scenarios.Scenario]bool{masked(): true, own: false} {
 		plan := timedPlan(t, s)
 		plan.OwesSeeds = owesSeeds
-		r := scenarios.Table{s}.Drive(t.Context(), plan)
+		r := tool.Drive(t.Context(), scenarios.Table{s}, plan)
 		if !strings.HasPrefix(r.Sentence(), "1 finding in 40 of 40 runs") {
 			t.Error(r.Text())
 		}
@@ -119,7 +120,7 @@ func TestTimedHuntEndsEarlyOnlyIfItCanFindNothingMore(t *testing.T) {
 		{"another system", scenarios.Table{broken(), toys.Dictated("s/b", new("valid"))}, 80, 1, ending.Complete},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			r := tt.table.Drive(t.Context(), timedPlan(t, tt.table...))
+			r := tool.Drive(t.Context(), tt.table, timedPlan(t, tt.table...))
 			saysSo := strings.Contains(r.Text(), "the hunt ended early")
 			if r.Runs() != tt.runs || r.ExitCode() != tt.code || r.End != tt.end ||
 				saysSo != (r.End == ending.Failure) {

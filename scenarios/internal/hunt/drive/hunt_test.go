@@ -14,13 +14,13 @@ import (
 	"pgregory.net/rapid"
 
 	"schism/checker"
-	"schism/scenarios/ending"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/hunt/huntreport"
 	"schism/scenarios/internal/hunt/result"
 	"schism/scenarios/internal/hunt/triage"
 	"schism/scenarios/internal/plans/usual"
 	"schism/scenarios/internal/systemtest/toys"
+	"schism/scenarios/tool/ending"
 	"schism/sim"
 )
 

@@ -18,7 +18,7 @@ import (
 	"schism/scenarios/internal/failure/corpus"
 	"schism/scenarios/internal/hunt/result"
 	"schism/scenarios/internal/plans/usual"
-	"schism/scenarios/wholefile"
+	"schism/scenarios/tool/wholefile"
 )
 
 // This file records which cases in a folder of artifacts stand for the findings of ci. The folder also has further runs

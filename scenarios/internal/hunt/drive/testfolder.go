@@ -5,7 +5,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"schism/scenarios/entrypoint"
+	"schism/scenarios/tool/entrypoint"
 	"schism/sim/printable"
 )
 

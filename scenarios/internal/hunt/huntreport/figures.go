@@ -11,7 +11,7 @@ import (
 	"schism/scenarios/internal/clients/attempts"
 	"schism/scenarios/internal/observe/cover"
 	"schism/scenarios/internal/observe/overlap"
-	"schism/scenarios/wholefile"
+	"schism/scenarios/tool/wholefile"
 	"schism/sim"
 	"schism/sim/printable"
 )

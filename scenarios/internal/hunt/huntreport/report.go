@@ -14,10 +14,10 @@ import (
 	"time"
 
 	"schism/checker"
-	"schism/scenarios/ending"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/cases/runname"
 	"schism/scenarios/internal/hunt/result"
+	"schism/scenarios/tool/ending"
 	"schism/sim/printable"
 )
 
@@ -264,7 +264,9 @@ type MergeOptions struct {
 	Findings []Finding
 }
 
-// MergeHunts implements [schism/scenarios.MergeHunts].
+// MergeHunts returns the report of a hunt in the given scenarios from the summaries of its parts, which must not have a
+// run in common. It ignores summaries of other scenarios. The report has no real times, EventsPerRun, Coverage or Code,
+// and each Tally.Seeds is the smallest range that has the seeds of all runs.
 func MergeHunts(all []*harness.Scenario, parts []HuntSummary, o MergeOptions) *HuntReport {
 	sums := EmptySummaries(all)
 	place := Places(all)

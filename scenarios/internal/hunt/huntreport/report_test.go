@@ -10,10 +10,10 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"schism/checker"
-	"schism/scenarios/ending"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/clients/promise"
 	"schism/scenarios/internal/systemtest/toys"
+	"schism/scenarios/tool/ending"
 )
 
 // These tests draw conclusions from summaries that are written by hand, and make no runs.

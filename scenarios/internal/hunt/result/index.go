@@ -8,7 +8,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"schism/scenarios/wholefile"
+	"schism/scenarios/tool/wholefile"
 )
 
 // SavePage writes the page as index.html into the directory dir, which it makes if need be, and returns its name. It

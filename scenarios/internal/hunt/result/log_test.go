@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"schism/scenarios/ending"
+	"schism/scenarios/tool/ending"
 )
 
 func TestLongVerdictOfCIKeepsBothEndsOnTheLastLine(t *testing.T) {

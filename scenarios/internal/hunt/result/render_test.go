@@ -12,8 +12,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"schism/scenarios/ending"
 	"schism/scenarios/internal/cases/brief"
+	"schism/scenarios/tool/ending"
 )
 
 var rewrite = flag.Bool("rewrite", false, "rewrite the golden files")

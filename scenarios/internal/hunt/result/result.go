@@ -22,8 +22,8 @@ import (
 	"time"
 
 	"schism/checker"
-	"schism/scenarios/ending"
 	"schism/scenarios/internal/cases/brief"
+	"schism/scenarios/tool/ending"
 	"schism/sim/printable"
 )
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"schism/scenarios/ending"
+	"schism/scenarios/tool/ending"
 	"schism/sim/printable"
 )
 

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"schism/scenarios/ending"
+	"schism/scenarios/tool/ending"
 )
 
 // checkWith returns a scenario of one run that has the given status.

@@ -14,10 +14,10 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/harness"
-	"schism/scenarios/inflight"
 	"schism/scenarios/internal/clients/promise"
 	"schism/scenarios/internal/faults/classify"
 	"schism/scenarios/internal/hunt"
+	"schism/scenarios/tool/inflight"
 )
 
 // Options configures a survey.

@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"schism/scenarios/harness"
-	"schism/scenarios/inflight"
 	"schism/scenarios/internal/hunt/result"
 	"schism/scenarios/internal/observe/raftrules"
-	"schism/scenarios/wholefile"
+	"schism/scenarios/tool/inflight"
+	"schism/scenarios/tool/wholefile"
 )
 
 // A draft is a case that stands for a failure until its final case is written. A time limit may end the process during

@@ -8,11 +8,11 @@ import (
 	"time"
 
 	"schism/scenarios/harness"
-	"schism/scenarios/inflight"
 	"schism/scenarios/internal/failure/shrink"
 	"schism/scenarios/internal/faults/classify"
 	"schism/scenarios/internal/hunt/result"
 	"schism/scenarios/internal/observe/raftrules"
+	"schism/scenarios/tool/inflight"
 	"schism/sim"
 )
 

@@ -6,10 +6,10 @@ import (
 
 	"schism/checker"
 	"schism/scenarios/harness"
-	"schism/scenarios/inflight"
 	"schism/scenarios/internal/failure/shrink"
 	"schism/scenarios/internal/hunt/result"
 	"schism/scenarios/internal/observe/raftrules"
+	"schism/scenarios/tool/inflight"
 )
 
 const (

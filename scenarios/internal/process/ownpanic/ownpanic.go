@@ -63,7 +63,7 @@ func isOwn(calls []call) bool {
 
 // systems lists the packages of schism that are systems under test, and no part of the harness.
 var systems = []string{"schism/raft", "schism/zab", "schism/scenarios/internal/builtin", "schism/scenarios/hosted",
-	"schism/scenarios/examples", "schism/scenarios/lesson/internal/cluster"}
+	"schism/scenarios/examples", "schism/scenarios/tool/lesson/internal/cluster"}
 
 func (c call) isSchism() bool { return c.isIn("schism") && !c.isIn(systems...) && !c.isInTest }
 

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"schism/scenarios"
+	"schism/scenarios/internal/failure/corpus"
 )
 
 func TestTemporaryFilesArePrivateAndDoNotPileUp(t *testing.T) {
@@ -17,13 +18,13 @@ func TestTemporaryFilesArePrivateAndDoNotPileUp(t *testing.T) {
 	t.Setenv("TMPDIR", temp)
 	var rounds [2][]string
 	for i := range rounds {
-		f := &scenarios.Failure{Report: scenarios.Must("raft/kv/canary").Run(1, scenarios.Options{})}
+		f := &corpus.Failure{Report: scenarios.Must("raft/kv/canary").Run(1, scenarios.Options{})}
 		f.Keep(0, temp)
 		saved := &scenarios.CorpusCase{File: f.File, Case: must(scenarios.ReadCase(f.File))}
 		logged := map[string]*bytes.Buffer{"n1.log": bytes.NewBufferString("PASSWORD=marmalade")}
 		logs, err := saved.Review().WriteLogs(&scenarios.Report{Attachments: logged})
 		if err != nil || logs == "" || f.Picture == "" ||
-			scenarios.SaveIndex(&scenarios.Result{Title: "TestStore"}, temp) != nil {
+			corpus.SaveIndex(&scenarios.Result{Title: "TestStore"}, temp) != nil {
 			t.Fatalf("a file is missing: %v\n%s", err, f)
 		}
 

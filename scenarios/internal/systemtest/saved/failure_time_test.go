@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"schism/scenarios"
+	"schism/scenarios/internal/failure/corpus"
 )
 
 // countedCanary returns a scenario with faults whose first seed fails, and the number of its runs so far.
@@ -28,8 +29,8 @@ func TestOptionalRunsOfAFailureObeyTheirBounds(t *testing.T) {
 			t.Fatal(err)
 		}
 		*runs = 0
-		f := scenarios.Failure{Report: c.Settled}
-		err = f.Save(ctx, c, scenarios.SaveOptions{Dir: t.TempDir(), OptionalTime: optional,
+		f := corpus.Failure{Report: c.Settled}
+		err = f.Save(ctx, c, corpus.SaveOptions{Dir: t.TempDir(), OptionalTime: optional,
 			Shrink: &scenarios.ShrinkOptions{Time: time.Nanosecond, Workers: 1}})
 		var described scenarios.ResultFailure
 		f.Describe(&described)

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"schism/scenarios"
+	"schism/scenarios/harness"
 )
 
 const (
@@ -108,7 +109,7 @@ func TestRefreshedCaseStillGuessesItsElections(t *testing.T) {
 func TestRefreshDoubtsAFaultAtAFollower(t *testing.T) {
 	for script, hasDoubt := range map[string]bool{"2s pause follower for 1s": true, "2s pause n1 for 1s": false} {
 		c := must(scenarios.CaseOf(scenarios.Must("raft/kv/calm").WithFaults(script), 1))
-		c.Guard = &scenarios.Guard{Violation: "linearizability"}
+		c.Guard = &harness.Guard{Violation: "linearizability"}
 		c.Simulator--
 		c.Digest++
 		review := (&scenarios.CorpusCase{Case: c}).Review()

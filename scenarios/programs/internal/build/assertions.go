@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"schism/scenarios/gotool"
+	"schism/scenarios/tool/gotool"
 )
 
 // The Antithesis Go SDK is on unless the tag sdkOff is set. Its releases with the suffix -default-no-op are off unless

@@ -11,7 +11,7 @@ import (
 	"testing/fstest"
 	"time"
 
-	"schism/scenarios/gotool"
+	"schism/scenarios/tool/gotool"
 )
 
 func TestUnsupportedSetupsGetARemedy(t *testing.T) {

@@ -6,7 +6,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"schism/scenarios/cachedir"
+	"schism/scenarios/tool/cachedir"
 )
 
 // reuse makes file another name of the latest binary in the cache, unless that is damaged. The go command reads only

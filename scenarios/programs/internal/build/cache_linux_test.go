@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"schism/scenarios/cachedir"
+	"schism/scenarios/tool/cachedir"
 )
 
 func TestBinaryStaysInTheCacheUntilItIsClosed(t *testing.T) {

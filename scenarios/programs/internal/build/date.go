@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"schism/scenarios/gotool"
+	"schism/scenarios/tool/gotool"
 )
 
 // DayAfterCommit returns the day after the last commit of the Git repository that contains dir, or else fallback.

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
-	"schism/scenarios/gotool"
 	"schism/scenarios/programs/internal/newlogs"
+	"schism/scenarios/tool/gotool"
 )
 
 func git(root string, args ...string) (string, error) {

@@ -6,8 +6,8 @@ import (
 	"os/exec"
 	"strings"
 
-	"schism/scenarios/gotool"
 	"schism/scenarios/programs/internal/overlay"
+	"schism/scenarios/tool/gotool"
 )
 
 func (s Source) mode() overlay.Mode { return overlay.Mode{Race: s.Race, Cover: s.Cover} }

@@ -5,7 +5,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"schism/scenarios/cachedir"
+	"schism/scenarios/tool/cachedir"
 )
 
 // WriteModule returns a directory in the cache that holds the given files, by their names.

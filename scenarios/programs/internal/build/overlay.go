@@ -11,8 +11,8 @@ import (
 	"slices"
 	"strings"
 
-	"schism/scenarios/cachedir"
 	"schism/scenarios/programs/internal/overlay"
+	"schism/scenarios/tool/cachedir"
 )
 
 // The names in the folder of an overlay, beside its sources.

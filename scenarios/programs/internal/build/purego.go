@@ -11,8 +11,8 @@ import (
 	"slices"
 	"strings"
 
-	"schism/scenarios/cachedir"
-	"schism/scenarios/gotool"
+	"schism/scenarios/tool/cachedir"
+	"schism/scenarios/tool/gotool"
 )
 
 // The go command has the race detector only with cgo, but C code bypasses the simulated kernel. So the overlay of such

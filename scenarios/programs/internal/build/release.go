@@ -6,8 +6,8 @@ import (
 	"path/filepath"
 	"regexp"
 
-	"schism/scenarios/cachedir"
-	"schism/scenarios/gotool"
+	"schism/scenarios/tool/cachedir"
+	"schism/scenarios/tool/gotool"
 )
 
 // exactVersion excludes queries such as "latest" and "v3.5", whose meaning changes over time.

@@ -13,9 +13,9 @@ import (
 	"strings"
 	"sync"
 
-	"schism/scenarios/cachedir"
 	"schism/scenarios/programs/internal/newlogs"
-	"schism/scenarios/wholefile"
+	"schism/scenarios/tool/cachedir"
+	"schism/scenarios/tool/wholefile"
 )
 
 // revision holds the Go files of a binary that the user can edit: all outside the toolchain and the module cache. They

@@ -5,9 +5,9 @@ import (
 	"io"
 	"sync"
 
-	"schism/scenarios/cachedir"
 	"schism/scenarios/internal/process/handover"
 	"schism/scenarios/programs/internal/newlogs"
+	"schism/scenarios/tool/cachedir"
 )
 
 // sharedBinary is a [Binary] with its private fields, as a supervisor passes it to its workers.

@@ -10,7 +10,7 @@ import (
 	"runtime"
 	"strings"
 
-	"schism/scenarios/gotool"
+	"schism/scenarios/tool/gotool"
 )
 
 // Package is a package that may have tests.

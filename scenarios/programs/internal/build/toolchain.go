@@ -11,8 +11,8 @@ import (
 	"slices"
 	"strings"
 
-	"schism/scenarios/gotool"
 	"schism/scenarios/programs/internal/overlay"
+	"schism/scenarios/tool/gotool"
 )
 
 // toolchain is the Go toolchain that a directory selects.

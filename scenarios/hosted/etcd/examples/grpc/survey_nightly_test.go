@@ -3,14 +3,14 @@
 package main
 
 import (
+	"hosted/etcd"
 	"io"
 	"testing"
-
-	"hosted/etcd"
 
 	"schism/scenarios"
 	"schism/scenarios/programs"
 	"schism/scenarios/services"
+	"schism/scenarios/tool"
 )
 
 func TestSurveyShowsLossOnlyWithoutFsync(t *testing.T) {
@@ -32,11 +32,11 @@ func testSurvey(t *testing.T, syncs bool, runs int) {
 		cluster.Server.Args = append(cluster.Server.Args, "--unsafe-no-fsync")
 	}
 	table := scenarios.Table(scenarios.Usual("etcd", cluster.System(t)))
-	subject, trialError, err := table.SurveySubject(io.Discard)
+	subject, trialError, err := tool.SubjectOfSurvey(table, io.Discard)
 	if trialError != nil || err != nil {
 		t.Fatal(trialError, err)
 	}
-	r, err := subject.Survey(t.Context(), scenarios.SurveyOptions{Runs: runs,
+	r, err := subject.Survey(t.Context(), tool.SurveyOptions{Runs: runs,
 		Command: func(reference string) string { return reference }})
 	if err != nil {
 		t.Fatal(err)

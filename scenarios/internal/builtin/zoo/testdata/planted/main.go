@@ -5,6 +5,8 @@
 //	planted FILE             prints the result of a saved case
 package main
 
+import "schism/scenarios/tool"
+
 import (
 	"context"
 	"fmt"
@@ -16,7 +18,7 @@ import (
 )
 
 func main() {
-	debug.SetGCPercent(scenarios.HuntGCPercent)
+	debug.SetGCPercent(tool.HuntGCPercent)
 	if len(os.Args) == 2 {
 		saved := scenarios.CorpusCase{File: os.Args[1], Case: must(scenarios.ReadCase(os.Args[1]))}
 		fmt.Println(must(saved.Check(context.Background(), false)).Summary(saved.Case))

@@ -1,0 +1,108 @@
+package lesson_test
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"schism/scenarios"
+	"schism/scenarios/tool/lesson"
+)
+
+// TestSavedCaseHasTheWholeExperiment reads each case with a table that has no scenarios. The plays leave servers down
+// and links cut, which is no violation.
+func TestSavedCaseHasTheWholeExperiment(t *testing.T) {
+	for seed := range uint64(24) {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			x, digest, isCorrect := lesson.RandomPlay(t, seed)
+			c, err := x.Case()
+			if err != nil {
+				t.Fatal(err)
+			}
+			saved, err := scenarios.Table{}.ParseCase(c.Text())
+			if err == nil {
+				err = saved.Settle()
+			}
+			if err != nil {
+				t.Fatal(err)
+			}
+
+			if saved.Digest.String() != digest {
+				t.Errorf("got the digest %s, and the page has %s:\n%s", saved.Digest, digest, c.Text())
+			}
+			if isCorrect && saved.Expect != scenarios.Clean {
+				t.Errorf("a correct protocol has the violation %s:\n%s", saved.Expect, c.Text())
+			}
+		})
+	}
+}
+
+// TestNameOfASavedScenarioKeepsItsMeaning has a case as a file records it, and compares it with its link.
+func TestNameOfASavedScenarioKeepsItsMeaning(t *testing.T) {
+	const text = `-- case --
+schema 2
+scenario page/raft/v1/3-clients/7s/half-is-enough
+seed 1
+servers 4
+probe false
+setting faults.as-written false
+-- workload --
+c1 1s put z 1.1
+c1 1283ms put z 1.2
+c2 1s put y 2.1
+c2 1378ms put x 2.2
+-- schedule --
+2.000001s split {n4 c1 c3} | {n1 n2 n3 c2}
+2.000002s split {n1 n4 c1 c3} | {n2 n3 c2}
+2.000002s mend {n4 c1 c3} -> {n1}
+2.000002s mend {n1} -> {n4 c1 c3}
+`
+	file := filepath.Join(t.TempDir(), "split.txtar")
+	if err := os.WriteFile(file, []byte(text), 0o666); err != nil {
+		t.Fatal(err)
+	}
+	c, err := scenarios.ReadCase(file)
+	if err == nil {
+		err = c.Settle()
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	x := lesson.Experiment{Protocol: "raft", Servers: 4, Seed: 1, Seconds: 7, Switches: []string{"half-is-enough"},
+		Schedule: c.Schedule.String(), Work: [][]string{c.Workload[0], c.Workload[1], nil}}
+	r, err := x.Run()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := c.Digest.String(); got != r.Digest {
+		t.Errorf("got the digest %s, want %s", got, r.Digest)
+	}
+}
+
+func TestRunOfThePageSaysWhatItLeavesOut(t *testing.T) {
+	all, _, err := lesson.ParseLink("v=2&protocol=zab&servers=3&at=0&seconds=3&work=at+2s+put+x+1&switch=lease-reads")
+	if err != nil {
+		t.Fatal(err)
+	}
+	c, err := all[0].Case()
+	if err != nil {
+		t.Fatal(err)
+	}
+	c.Workload = append(c.Workload, []string{"at 1s put x 2"})
+	r, err := c.Run(scenarios.Options{Story: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	for _, want := range []string{"not checked", "lease-reads is Raft's", "c2 is the storage"} {
+		if !strings.Contains(r.Story(), want) {
+			t.Errorf("the story lacks %q:\n%s", want, r.Story())
+		}
+	}
+	_, err = scenarios.Table{}.Find(c.Scenario.Name)
+	if err == nil || !strings.Contains(err.Error(), "teaching page") {
+		t.Errorf("the name of the scenario has the error %v", err)
+	}
+}

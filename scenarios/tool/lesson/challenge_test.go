@@ -1,0 +1,58 @@
+package lesson
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"schism/scenarios/tool/lesson/internal/film"
+)
+
+func filmOf(t *testing.T, x Experiment) *film.Film {
+	t.Helper()
+	f, err := x.film()
+	if err != nil {
+		t.Fatalf("%v: %+v", err, x)
+	}
+	return f
+}
+
+// TestChallenges checks that each challenge needs all moves of its solution, and pins the hints and the explanation.
+func TestChallenges(t *testing.T) {
+	var b strings.Builder
+	for _, c := range Challenges {
+		fmt.Fprintf(&b, "%s: %s\n", c.Name, c.Task)
+		for i, m := range c.moves {
+			g := c.Grade(new(c.Start.with(c.moves[:i]...)), nil)
+			if fmt.Fprintf(&b, "  hint: %s\n  %s\n", g.Text, m.text); g.Solved {
+				t.Errorf("%s is solved after %d moves", c.Name, i)
+			}
+		}
+		f := filmOf(t, c.Solution)
+		g := c.grade(&c.Solution, f)
+		if !g.Solved {
+			t.Errorf("%s is not solved: %v", c.Name, f.Beats)
+		}
+		fmt.Fprintf(&b, "  solved: %s\n  digest: %s\n%s", g.Text, f.Digest, facts(f, g.At, c.panel, false))
+	}
+	compareWithFile(t, "challenges.txt", b.String())
+}
+
+func TestGradesOfOtherTries(t *testing.T) {
+	locked := blue("zab", 5).with(ask(1500, 1, "lock"), ask(1700, 1, "put color green"), split(2000, 1))
+	for _, try := range []struct {
+		challenge, want string
+		x               Experiment
+	}{
+		{"lock", "before c1 heard of its expiry", locked.with(ask(7000, 2, "lock"))},
+		{"lock", "c1 learnt of the expiry first", locked.with(heal(5000), ask(7000, 2, "lock"))},
+		{"lose-unsaved", "Cut the leader off", first("raft")}, // the client repeats the dropped write
+		{"freeze", "does not test the question",
+			blue("raft", 5).with(drag(2000, 1, 2), ask(2000, 1, "put color green"), ask(2000, 2, "delete color"))},
+		{"freeze", "put the switches back", opening.on(halfIsEnough)},
+	} {
+		if g := named(Challenges, try.challenge).Grade(&try.x, nil); !strings.Contains(g.Text, try.want) {
+			t.Errorf("%s: got %q, want %q", try.challenge, g.Text, try.want)
+		}
+	}
+}

@@ -1,0 +1,373 @@
+// Package film records every fact and sentence that the teaching page shows about a run. The page only draws them;
+// web/film.js declares the same types. [Of] runs the page's own cluster, and a [Camera] watches any other run of the
+// built-in Raft or ZAB.
+//
+// Servers, clients and entries are indexes from 0, and None stands for none. Times are nanoseconds.
+package film
+
+import (
+	"reflect"
+	"sort"
+
+	"schism/scenarios/internal/observe/sides"
+	"schism/scenarios/tool/lesson/internal/cluster"
+	"schism/sim"
+)
+
+// None is the index of no server or entry, and Never the time of an event that does not happen.
+const (
+	None           = -1
+	Never sim.Time = 1 << 52
+)
+
+// Film is a recorded run.
+type Film struct {
+	// Name is "Raft" or "ZAB", and Reign "term" or "epoch".
+	Name   string   `json:"name"`
+	Reign  string   `json:"reign"`
+	Digest string   `json:"digest"`
+	End    sim.Time `json:"end"`
+	// Key is the record whose copies the servers show.
+	Key string `json:"key"`
+
+	// Clients holds the names of the clients that are drawn.
+	Clients []string `json:"clients"`
+
+	Servers []Track[Server] `json:"servers"`
+	Stores  []Track[Store]  `json:"stores"`
+	Timers  []Track[Timer]  `json:"timers"`
+	// Connections holds the server of each ZooKeeper client.
+	Connections []Track[int]   `json:"connections"`
+	Network     Track[Network] `json:"network"`
+	Verdict     Track[Verdict] `json:"verdict"`
+	// Conflict lists the versions of the record that contradict each other. It is empty unless a rule is broken.
+	Conflict Track[[]Version] `json:"conflict"`
+
+	Entries  []*Entry  `json:"entries"`
+	Ops      []*Op     `json:"ops"`
+	Messages []Message `json:"messages"`
+	Beats    []Beat    `json:"beats"`
+	// Exchanges lists the messages from and to clients, and Holdings their locks and leases.
+	Exchanges []Exchange `json:"exchanges"`
+	Holdings  []Holding  `json:"holdings"`
+	// Token is the highest fencing token that the storage has accepted, "" for none.
+	Token  Track[string] `json:"token"`
+	Checks []Check       `json:"checks"`
+}
+
+// Track is a value over time, as the list of its changes.
+type Track[T any] []Change[T]
+
+// Change is the value of a track after all events of an instant.
+type Change[T any] struct {
+	At sim.Time `json:"at"`
+	Is T        `json:"is"`
+}
+
+// At returns the value at a time. Before the first change, that is the first value.
+func (t Track[T]) At(at sim.Time) T {
+	return t[max(0, sort.Search(len(t), func(i int) bool { return t[i].At > at })-1)].Is
+}
+
+// set records the value from a time on, and reports whether it has changed.
+func (t *Track[T]) set(at sim.Time, value T) bool {
+	switch n := len(*t); {
+	case n > 0 && reflect.DeepEqual((*t)[n-1].Is, value):
+		return false
+	case n > 0 && (*t)[n-1].At == at:
+		(*t)[n-1].Is = value
+	default:
+		*t = append(*t, Change[T]{at, value})
+	}
+	return true
+}
+
+// Role is the role of a server.
+type Role string
+
+// The roles. Looking and Syncing are those of ZAB before a server serves. A Halted server has stopped by itself.
+const (
+	Follower     Role = "follower"
+	PreCandidate Role = "pre-candidate"
+	Candidate    Role = "candidate"
+	Leader       Role = "leader"
+	Looking      Role = "looking"
+	Syncing      Role = "syncing"
+	Crashed      Role = "crashed"
+	Halted       Role = "halted"
+)
+
+// Server is the state of a server's protocol.
+type Server struct {
+	Role    Role      `json:"role"`
+	Paused  bool      `json:"paused,omitempty"`
+	Reign   sim.Reign `json:"reign"`
+	Vote    int       `json:"vote"`
+	Follows int       `json:"follows"`
+	// Votes lists the servers whose votes a Raft candidate or leader has received, itself included.
+	Votes []int `json:"votes,omitempty"`
+	// Log lists the entries. The server has learnt that the first Commit of them are committed.
+	Log    []int `json:"log"`
+	Commit int   `json:"commit"`
+	// Kept is the number of entries before those of Log, which the previous change has; see [Film.Packed].
+	Kept int `json:"kept,omitempty"`
+	// Match and Next hold a Raft leader's indexes for each server.
+	Match []int `json:"match,omitempty"`
+	Next  []int `json:"next,omitempty"`
+	// Seat is "" for an ordinary voter, or a text such as "learner".
+	Seat string `json:"seat,omitempty"`
+	// Impaired is set in the film of a camera while the server runs under a fault, such as a slow disk.
+	Impaired bool `json:"impaired,omitempty"`
+	// DriftPPM is the deviation of the clock.
+	DriftPPM int32 `json:"driftPPM"`
+}
+
+// Up reports whether the process exists.
+func (s Server) Up() bool { return s.Role != Crashed && s.Role != Halted }
+
+// Store is the data that a server has applied.
+type Store struct {
+	// Copy describes the record Film.Key: "color = blue", "no color" or NotApplied.
+	Copy    string `json:"copy"`
+	Applied int    `json:"applied"`
+	// Revision and Compacted are etcd's current revision and the oldest readable one.
+	Revision  int `json:"revision"`
+	Compacted int `json:"compacted"`
+	// Rows lists the kept versions of etcd's keys in order, or the znodes in preorder.
+	Rows []Row `json:"rows"`
+	// Omitted counts the rows before those, which the film of a camera leaves out.
+	Omitted int `json:"omitted,omitempty"`
+}
+
+// NotApplied is the copy of a restarted server until it has applied as many entries as before its crash. The stores
+// are rebuilt from the log, so "no color" would look like the loss of a committed write.
+const NotApplied = "not applied yet"
+
+// Row is a version of a key, or a znode.
+type Row struct {
+	// Version is a revision or a zxid.
+	Version string `json:"version"`
+	Key     string `json:"key"`
+	Value   string `json:"value"`
+	Note    string `json:"note"`
+}
+
+// Timer is an election timeout that runs from Start to End. The zero value is none.
+type Timer struct {
+	Start sim.Time `json:"start"`
+	End   sim.Time `json:"end"`
+}
+
+// Network describes which nodes reach each other.
+type Network struct {
+	// Sides are the connected groups of servers, from left to right.
+	Sides []Side `json:"sides"`
+	// Reach counts for each server the running servers that it reaches in both directions, itself included.
+	Reach []int `json:"reach"`
+	// Leaders lists the leaders that can commit. Only a broken quorum rule allows more than one.
+	Leaders []int `json:"leaders"`
+	// Homes holds the side of each client, None if it reaches no server. A client that reaches several sides is on
+	// that of the server that it has asked last.
+	Homes []int `json:"homes"`
+	// Links lists the impaired links between servers.
+	Links []Link `json:"links"`
+
+	// roaming lists the clients that reach several sides.
+	roaming []int
+}
+
+// Side is a connected group of servers.
+type Side struct {
+	Members []int `json:"members"`
+	// Leader is the running member that claims the highest reign; one that can commit comes first. It is None if the
+	// status is NoLeader.
+	Leader int `json:"leader"`
+	// Reach is that of the leader if the leader decides the status, or else the greatest one. Live is set if that is a
+	// quorum.
+	Reach  int    `json:"reach"`
+	Live   bool   `json:"live"`
+	Status string `json:"status"`
+	// Tally counts the voters within that reach. A quorum is any Need of them, or else Rule describes it.
+	sides.Tally
+	Need int    `json:"need"`
+	Rule string `json:"rule,omitempty"`
+	// Rivals names the other leaders of the side that can commit by lists of their own, which Tally does not count.
+	Rivals string `json:"rivals,omitempty"`
+}
+
+// The values of Side.Status. A side is NotReady if its leader reaches a quorum that does not accept it. It is Frozen
+// only if it cannot recover while the faults last.
+const (
+	Frozen    = "frozen"
+	NoLeader  = "no leader yet"
+	NotReady  = "not ready yet"
+	CanCommit = "can commit"
+)
+
+// Link is a directed link. Trouble is "cut", or a property such as "latency".
+type Link struct {
+	From    int    `json:"from"`
+	To      int    `json:"to"`
+	Trouble string `json:"trouble"`
+}
+
+// Entry is an entry of the replicated log.
+type Entry struct {
+	Index int       `json:"index"`
+	Reign sim.Reign `json:"reign"`
+	// Stamp is the term, "t2", or the zxid, "2:1".
+	Stamp string `json:"stamp"`
+	// Text describes the entry, "color = blue", and Short fits a cell of a grid, "blue".
+	Text  string `json:"text"`
+	Short string `json:"short"`
+	// Committed is the time of the first commit, and Holders lists the servers that had the entry then.
+	Committed sim.Time `json:"committed"`
+	Holders   []int    `json:"holders,omitempty"`
+	// Op is the operation that wrote the entry, or nil.
+	Op *Op `json:"-"`
+
+	parent      int
+	committedIn sim.Reign
+	// news is the sentence for the commit of an entry that the leader made by itself.
+	news string
+	// ends is the name of the client whose session or lease the entry ends.
+	ends string
+	// isProbe is set if a probe has written the entry.
+	isProbe        bool
+	changesMembers bool
+}
+
+// Op is a line of work that a client of the page has begun, or an operation of any other client.
+type Op struct {
+	Client int `json:"client"`
+	// Line is the index of Work among the lines of the client.
+	Line int          `json:"line"`
+	Work cluster.Line `json:"-"`
+	// Text is an imperative, "write color = blue".
+	Text   string       `json:"text"`
+	Call   sim.Time     `json:"call"`
+	Return sim.Time     `json:"return"`
+	Badge  Track[Badge] `json:"badge"`
+	// Old is the time from which the result belongs to the past: shortly after Return, or at the next fault.
+	Old sim.Time `json:"old"`
+	// Written is set if the user has written the operation, or if it is one of a short workload.
+	Written bool `json:"written,omitempty"`
+	Answer  `json:"-"`
+
+	// input is that of the latest request, and entries lists those that the requests have become.
+	input   any
+	entries []*Entry
+	// call is the number of the schedule's line "call", or 0. Such a line may take several operations.
+	call int
+	// previous and next are the neighbours among the operations of the client, or nil.
+	previous, next *Op
+	// isOfPage is set for a line of work.
+	isOfPage bool
+}
+
+// Answer is the end of an operation.
+type Answer struct {
+	Outcome sim.Outcome
+	Server  int
+	// Refusal is the error with which the operation was answered, or "".
+	Refusal string
+	// Unchanged is the reason why a write without an error changed nothing, or "".
+	Unchanged string
+	// Value is the result of a read, "" for a missing record. Version is "revision 3", "zxid 1:4" or "token 1:4".
+	Value, Version string
+	// Missed is the newest committed write if a read was stale, or nil.
+	Missed *Entry
+	// remark is a sentence that explains Value, with a space before it, or "".
+	remark string
+}
+
+// Badge is the state of an operation, "… waits", with its reason.
+type Badge struct {
+	State  string `json:"state"`
+	Reason string `json:"reason"`
+}
+
+// Message is a message between two servers.
+type Message struct {
+	From int      `json:"from"`
+	To   int      `json:"to"`
+	Sent sim.Time `json:"sent"`
+	End  sim.Time `json:"end"`
+	Lost bool     `json:"lost,omitempty"`
+	// Kind is the protocol's name of the message, Sign its symbol on the stage, and Text its meaning.
+	Kind string `json:"kind"`
+	Sign string `json:"sign"`
+	Text string `json:"text"`
+}
+
+// Exchange is a message between a client and a server. Server is None for the storage.
+type Exchange struct {
+	Client int      `json:"client"`
+	Server int      `json:"server"`
+	Sent   sim.Time `json:"sent"`
+	End    sim.Time `json:"end"`
+	Lost   bool     `json:"lost,omitempty"`
+	// Kind is "request", or from the server "reply", "error" or "event".
+	Kind string `json:"kind"`
+}
+
+// Holding is a "lock" or a "lease" that a client has from From until Until. A client that has lost its lock believes
+// that it holds it until Noticed.
+type Holding struct {
+	Client  int      `json:"client"`
+	Kind    string   `json:"kind"`
+	From    sim.Time `json:"from"`
+	Until   sim.Time `json:"until"`
+	Noticed sim.Time `json:"noticed"`
+}
+
+// Beat is a sentence about an event.
+type Beat struct {
+	At   sim.Time `json:"at"`
+	Kind Kind     `json:"kind"`
+	Text string   `json:"text"`
+	// Mark is a label for the timeline.
+	Mark string `json:"mark,omitempty"`
+	// Stop is set if "Play" stops at the sentence in the film of a camera.
+	Stop bool `json:"stop,omitempty"`
+	// Who is the server or the client that the sentence is about, and Entry the entry of a commit or a drop.
+	Who   int    `json:"-"`
+	Entry *Entry `json:"-"`
+}
+
+// Kind is the kind of a beat.
+type Kind string
+
+// The kinds of beats. The page shows those of KindDetail only together with the messages.
+const (
+	KindFault    Kind = "fault"
+	KindCampaign Kind = "campaign"
+	KindDetail   Kind = "detail"
+	KindLead     Kind = "lead"
+	KindStepDown Kind = "step-down"
+	KindAsk      Kind = "ask"
+	KindCommit   Kind = "commit"
+	KindAnswer   Kind = "answer"
+	KindDrop     Kind = "drop"
+	KindWatch    Kind = "watch"
+	KindExpired  Kind = "expired"
+	KindNote     Kind = "note"
+	KindBroken   Kind = "broken"
+)
+
+// Check is a guarantee. If the run violates it, Broken is the time and Detail the evidence.
+type Check struct {
+	Name   string   `json:"name"`
+	Rule   string   `json:"rule"`
+	Broken sim.Time `json:"broken"`
+	Detail string   `json:"detail"`
+	// Unknown is set if the check was inconclusive.
+	Unknown bool `json:"unknown"`
+}
+
+// Verdict summarizes the checks up to an instant.
+type Verdict struct {
+	Broken bool   `json:"broken"`
+	Title  string `json:"title"`
+	Text   string `json:"text"`
+}

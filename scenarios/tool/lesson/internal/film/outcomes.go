@@ -1,0 +1,223 @@
+package film
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"schism/scenarios/tool/lesson/internal/cluster"
+	"schism/sim"
+	"schism/zab/zkapi"
+)
+
+// narrateOp adds the sentences and the badges of an operation, after the run.
+func (r *recorder) narrateOp(op *Op) {
+	_, entry := r.describe(op)
+	text := fmt.Sprintf("%s asks to %s.", op.Name(), op.Text)
+	if op.isOther() {
+		text = fmt.Sprintf("%s sends “%s”.", op.Name(), op.Text)
+	}
+	if isOfKind(op.input, zkapi.Sync) && op.sharesCall(op.next) { // the line is a get, and the read has no stop
+		text = fmt.Sprintf("%s asks to sync and %s.", op.Name(), op.next.Text)
+	}
+	if entry != "" {
+		text += r.describeShortfall(op)
+	}
+
+	// The call precedes its effects, which can happen in the same instant. But it follows the client's last answer.
+	place := 0
+	if !op.isOfPage && op.previous != nil && op.previous.Return == op.Call {
+		place = len(r.Beats)
+	}
+	r.Beats = slices.Insert(r.Beats, place, Beat{At: op.Call, Kind: KindAsk, Who: op.Client, Text: text,
+		Stop: op.Written && !op.sharesCall(op.previous)})
+	r.setBadge(op, Badge{State: "… waits"}, op.Call, op.Return)
+	if op.Return == Never {
+		return
+	}
+	if op.Reads() && op.Succeeded() {
+		op.Missed = r.missed(op)
+	}
+	badge, text := r.outcome(op, entry != "" || op.Work.Verb == cluster.Store)
+	if !op.Written && op.Outcome == sim.OK && (op.isOther() || op.Refusal != "") {
+		badge = Badge{State: "✓ answered"} // a hash, or an error that a drawn operation provokes, is no trouble
+	}
+	r.now = op.Return
+	r.say(KindAnswer, op.Client, "%s", text).Stop = op.Written && !op.sharesCall(op.next)
+
+	until := Never
+	if !op.Written && op.next != nil { // a workload has too many writes to follow the copies of each for ever
+		until = op.next.Call
+	}
+	r.setBadge(op, badge, op.Return, until)
+}
+
+// sharesCall reports whether another operation, which may be nil, belongs to the same line "call".
+func (o *Op) sharesCall(other *Op) bool { return other != nil && o.call != 0 && o.call == other.call }
+
+// describeShortfall returns a sentence on the missing votes if the client of a write reaches only a frozen side.
+func (r *recorder) describeShortfall(op *Op) string {
+	n := r.Network.At(op.Call)
+	home := n.Homes[op.Client]
+	if home == None || n.Sides[home].Live || slices.Contains(n.roaming, op.Client) {
+		return ""
+	}
+
+	side := n.Sides[home]
+	switch {
+	case side.Rule != "":
+		return fmt.Sprintf(" A commit needs %s, and its side has %s.", side.Rule, side.Tally)
+	case side.Votes >= side.Need: // its servers are no members by their own lists
+		return ""
+	case side.Voters < len(r.Servers):
+		return fmt.Sprintf(" A commit needs %d, and its side has %s.", side.Need, side.Tally)
+	}
+
+	who, reach := "no server on its side is in contact with more than", side.Reach
+	if side.Leader != None {
+		who, reach = Names(side.Leader)+" is in contact with only", n.Reach[side.Leader]
+	}
+	return fmt.Sprintf(" A commit needs %d of %d, and %s %d, itself included.", side.Need, side.Voters, who, reach)
+}
+
+// setBadge sets the badge of an operation during a period. A write without a reason gets the state of its copies.
+func (r *recorder) setBadge(op *Op, b Badge, from, to sim.Time) {
+	if _, entry := r.describe(op); entry == "" || b.Reason != "" {
+		op.Badge.set(from, b)
+		return
+	}
+	op.Badge.set(from, Badge{b.State, r.copies(op, from)})
+	for _, at := range r.changes {
+		if from < at && at < to {
+			op.Badge.set(at, Badge{b.State, r.copies(op, at)})
+		}
+	}
+}
+
+// copies describes the logs that have a write. Of several entries, a committed one counts, or else the latest.
+func (r *recorder) copies(op *Op, at sim.Time) string {
+	text := "in no log"
+	for _, e := range op.entries {
+		holders := r.Holders(e, at)
+		where := "on " + Names(holders...)
+		if len(holders) > 3 {
+			where = fmt.Sprintf("on %d servers", len(holders))
+		}
+		switch {
+		case holders == nil:
+		case e.Committed > at:
+			text = "uncommitted, " + where
+		case op.Succeeded() && op.Return <= at:
+			return where
+		default:
+			return "committed, " + where
+		}
+	}
+	return text
+}
+
+// missed returns the last write that was committed before a read began, if the read returned neither its value nor that
+// of a write committed during the read.
+func (r *recorder) missed(op *Op) *Entry {
+	var newest *Entry
+	for _, e := range r.writes[op.Work.Key] {
+		if e.Committed <= op.Return && e.Op.Work.Value == op.Value {
+			newest = nil
+		} else if e.Committed < op.Call && e.Op.Refusal == "" {
+			newest = e
+		}
+	}
+	if newest == nil || op.isOfPage {
+		return newest
+	}
+
+	// If the server has applied that write, then a transaction, a lease or a probe has changed the record since.
+	for _, at := range []sim.Time{op.Call, op.Return} {
+		if slices.Contains(r.Holders(newest, at), op.Server) && r.Stores[op.Server].At(at).Applied >= newest.Index {
+			return nil
+		}
+	}
+	return newest
+}
+
+// outcome returns the final badge and sentence of an operation.
+func (r *recorder) outcome(op *Op, writes bool) (Badge, string) {
+	client, server := op.Name(), "The storage"
+	if op.Server != None {
+		server = Names(op.Server)
+	}
+	request := fmt.Sprintf("%s's request to %s", client, op.Text)
+	if op.isOther() {
+		request = fmt.Sprintf("%s's request “%s”", client, op.Text)
+	}
+
+	switch verb := op.Work.Verb; {
+	case op.Outcome != sim.OK && !writes && !op.isOfPage: // such a client may give up at the first refusal
+		return Badge{State: "✕ no result"}, request + " ends without a result."
+	case op.Outcome != sim.OK && !writes:
+		return Badge{State: "✕ timed out"}, request + " gets no result in time."
+	case op.Outcome == sim.Failed:
+		return Badge{State: "✕ failed"}, request + " fails: no server has accepted it."
+	case op.Outcome != sim.OK:
+		return Badge{State: "? unknown"}, request + " ends without a result. It may or may not take effect."
+	case op.Refusal != "":
+		text := fmt.Sprintf("%s refuses %s: %s.", server, request, op.Refusal)
+		if verb == cluster.Put && r.cluster.ZAB && op.isOfPage {
+			text += " ZooKeeper has no request that either creates or updates, so a client must try again."
+		}
+		return Badge{"✕ refused", op.Refusal}, text
+	case op.isOther():
+		return Badge{State: "→ " + op.Value}, fmt.Sprintf("%s answers %s: %s", server, request, op.otherResult())
+	case op.Unchanged != "":
+		return Badge{"✓ no change", op.Unchanged},
+			fmt.Sprintf("%s confirms %s (%s). It changed nothing: %s.", server, request, op.Version, op.Unchanged)
+	case verb == cluster.Store:
+		return Badge{"✓ accepted", op.Version}, fmt.Sprintf("The storage accepts %s's write with %s.", client,
+			op.Version)
+	case verb == cluster.Watch:
+		return Badge{State: "✓ set"}, fmt.Sprintf("%s has set a watch on %s.", client, op.Work.Key)
+	case verb == cluster.Lock:
+		return Badge{"✓ got the lock", op.Version}, fmt.Sprintf("%s gets the lock, with %s.", client, op.Version)
+	case writes:
+		return Badge{State: "✓ committed"}, fmt.Sprintf("%s confirms %s (%s).", server, request, op.Version)
+	}
+	value, source := op.Value, fmt.Sprintf("from %s, %s", server, op.Version)
+	if value == "" {
+		value = "not found"
+	}
+	text := fmt.Sprintf("%s answers %s: %s (%s).", server, client, op.Result(), op.Version)
+	if op.Missed != nil {
+		value += ", stale"
+		text += fmt.Sprintf(" That is stale: %s was committed before %s asked.", op.Missed, client)
+	}
+	if op.Missed != nil && !r.cluster.ZAB && r.Stores[op.Server].At(op.Return).Copy == NotApplied {
+		text += fmt.Sprintf(" %s has not rebuilt its copy since its restart; real etcd keeps it on disk.", server)
+	}
+	return Badge{"→ " + value, source}, text
+}
+
+// recent is the longest time for which a result is shown as new.
+const recent = 900 * time.Millisecond
+
+// dateResults sets Op.Old. A fault ends the period early, or a side that has just frozen would show a new commit. So
+// does a side that freezes without a fault, as it does when its leader adds a member that is down.
+func (r *recorder) dateResults() {
+	faults := slices.DeleteFunc(slices.Clone(r.Beats), func(b Beat) bool { return b.Kind != KindFault })
+	for _, op := range r.Ops {
+		op.Old = op.Return.Add(recent)
+		for _, b := range faults {
+			if b.At > op.Return {
+				op.Old = min(op.Old, b.At)
+			}
+		}
+
+		if r.Network.At(op.Return).IsFrozenAt(op.Client) {
+			continue
+		}
+		for _, n := range r.Network {
+			if n.At > op.Return && n.Is.IsFrozenAt(op.Client) {
+				op.Old = min(op.Old, n.At)
+			}
+		}
+	}
+}

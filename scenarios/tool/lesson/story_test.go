@@ -1,0 +1,150 @@
+package lesson_test
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+
+	"schism/scenarios"
+	"schism/scenarios/tool/lesson/internal/film"
+	"schism/sim"
+)
+
+// These are scripts that learners try first.
+const (
+	staleOnZAB = "1s call put x old; 1.5s call get /x at n1 by c2; 2s isolate n1; 2.01s call put x new by c1; " +
+		"2.1s call get /x at n1 by c2"
+	staleOnEtcd = "3s call put x old; 4s isolate n1; 9s call put x new; 10s call get x serializable at n1"
+	lateCommit  = "1s call put x 0; 3s isolate leader; 3s call put x 1 at leader; 3.5s crash leader; 4s heal"
+	overwritten = "1s call put x 0; 2s split n1 n5 | rest; 2s call put x 1 at n5; 6s call put x 2"
+	powerLoss   = "1s call put x 1; 2s disk all sync 500ms; 2.1s call put x 2; 2.3s crash all losing 100%; " +
+		"3s reset disk all; 3s restart all"
+	threeValues = "3s call put x a; 4s call put x b; 5s call put x c; "
+)
+
+// wantTexts checks patterns on a text. One that begins with an exclamation mark must not match.
+func wantTexts(t *testing.T, text string, patterns []string) {
+	t.Helper()
+	for _, pattern := range patterns {
+		rest, isNegated := strings.CutPrefix(pattern, "!")
+		if regexp.MustCompile(rest).MatchString(text) == isNegated {
+			t.Errorf("want %q in:\n%s", pattern, text)
+		}
+	}
+}
+
+// stops returns the sentences that a film shows without "Messages", and its last verdict.
+func stops(f *film.Film) (text string) {
+	for _, b := range f.Beats {
+		if b.Stop || b.Mark != "" || b.Kind == film.KindNote {
+			text += b.Text + "\n"
+		}
+	}
+	return text + f.Verdict.At(f.End).Text
+}
+
+func TestBothViewsAnswerTheQuestionOfAScript(t *testing.T) {
+	type texts = []string
+	for _, tt := range []struct {
+		name, scenario, script string
+		terminal, film         texts
+	}{
+		{"stale on ZAB", "zab/zk/calm", staleOnZAB,
+			texts{"1 read was stale, which the system's claim allows: ZooKeeper", "!are linearizable"},
+			texts{"The stale read is allowed: ZooKeeper"}},
+		{"stale on etcd", "etcd/defaults", staleOnEtcd, texts{"linearizability +valid: .*stale reads are exempt"},
+			texts{"The stale read is allowed: a serializable read"}},
+		{"another key", "etcd/defaults", "3s call put x a; 4s isolate n1; 7s call put y b; " +
+			"9s call get x serializable at n1", texts{"!claim allows", "!exempt"}, texts{"!stale"}},
+		{"a stale range", "etcd/defaults", staleOnEtcd + "; 11s call get x limit 1 serializable at n1",
+			texts{"2 reads were stale"}, nil},
+		{"equal texts", "etcd/defaults", "3s call put x 0; 4s hold c1 -> all; 4s call put x 1 by c1; 10s cut c2; " +
+			"10s call put x 1 by c2; 11s release c1 -> all", texts{"!c2 has not learned"}, nil},
+		{"a client crashes", "etcd/defaults", "3s call put x 0; 4s deafen n5; 4s call put x 1 at n5 by c1; " +
+			"4.1s crash c1 for 1s; 9s heal", texts{"c1 crashes while it waits", `commits "put x 1"`}, nil},
+		{"retries", "raft/kv/calm", "1s call put x 0; 2s cut all -> c1 for 5s; 2s call put x 1 at leader by c1", nil,
+			texts{"commits “x = 1”", "!(?s)commits “x = 1”.*commits “x = 1”"}},
+		{"lying disks", "raft/kv/calm", "0.5s disk all lying; 1s call put x 1; 2s crash all losing 100%", nil,
+			texts{"“x = 1”. That entry was committed, and no log has it"}},
+		{"a late expiry", "etcd/defaults", "3s call lease-grant lease 7 ttl 20; 4s call put y 1 lease 7", nil,
+			texts{"has expired"}},
+		{"late commit", "zookeeper/defaults", lateCommit, texts{`n4 commits "set /x 1" after all`, "!stale,"},
+			texts{"n4 commits “x = 1”"}},
+		{"overwritten", "raft/kv/calm", overwritten, texts{`"put x 1" has been removed from the logs of n1 and n5`},
+			texts{"n1 removes “x = 1”", "n5 removes “x = 1”", "!commits “x = 2”"}},
+		{"never decided", "raft/kv/calm",
+			"1s call put x 0; 2s isolate leader; 2s call put x 1 at leader; 3s crash n5 forever",
+			texts{`"put x 1" has not been committed`}, texts{"“x = 1” is still uncommitted"}},
+		{"lost reply", "raft/kv/calm", "1s call put x 0; 2s cut all -> clients; 2s call put x 1 at leader",
+			texts{`has committed "put x 1", but c1 has not learned that`}, texts{"commits “x = 1”"}},
+		{"the same write twice", "raft/kv/calm", "1s call put x 1; 2s isolate leader; 2s call put x 1 at leader",
+			texts{`n5 has "put x 1": 1 of 5`, `removed from the log of n5`}, texts{"n5 removes"}},
+		{"watch", "etcd/defaults", "3s call watch x id 1 by c2; 6s call put x 1 by c1",
+			texts{"is notified.*x=1", `!is notified.*probe`}, texts{"watch on x reports: 1", "!reports: probe"}},
+		{"lease", "etcd/defaults", "3s call lease-grant lease 7 ttl 3; 4s call put lock c1 lease 7; 9s call get lock",
+			texts{"proposes to revoke a lease"}, texts{"has expired"}},
+		{"power loss", "raft/kv/calm", powerLoss, nil,
+			texts{"n1 crashes. It loses power", "!survives", "n1 loses “x = 2”", "!removes"}},
+		{"past read", "etcd/defaults", threeValues + "6s call get x rev 2", nil, texts{`x = a \(revision 2\)`}},
+		{"past range", "etcd/defaults", threeValues + "6s call get x rev 2 limit 1", nil,
+			texts{`the store is at revision 4`}},
+		{"exists", "zab/zk/calm", "1s call exists /lock", nil, texts{"the znode does not exist", "!refuses"}},
+		{"get on ZAB", "zab/zk/calm", "1s call get x", nil, texts{"c1 asks to sync and read x"}},
+		{"quoted path", "zab/zk/calm", `1s call get "/my config"`, texts{"notice .*the quoted text is a key"}, nil},
+		{"no slash", "zab/zk/calm", "1s call create x 1", texts{"notice .*must begin with a slash"}, nil},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			t.Parallel()
+			w := watch(t, scenarios.Must(tt.scenario).WithFaults(tt.script))
+			wantTexts(t, w.Report.Story(), tt.terminal)
+			wantTexts(t, stops(w.Film), tt.film)
+		})
+	}
+}
+
+func TestFilmDropsAnUnsyncedWriteAtThePowerLoss(t *testing.T) {
+	f := watch(t, scenarios.Must("raft/kv/calm").WithFaults(powerLoss)).Film
+	for _, e := range f.Entries {
+		if e.Text != "x = 2" {
+			continue
+		}
+		if before, after := f.Holders(e, 2299e6), f.Holders(e, 2300e6); before == nil || after != nil {
+			t.Errorf("the write is on %v before the power loss, and on %v after it", before, after)
+		}
+		return
+	}
+	t.Error("the film lacks the write")
+}
+
+func TestHalfIsEnoughShowsTheHarm(t *testing.T) {
+	s := scenarios.Must("raft/kv/calm").WithSetting("half-is-enough", "true").WithFaults(
+		"2s split n1 n5 c1 | n2 n3 n4 c2; 4s call put x 1 by c1; 4s call put x 2 by c2")
+	r := watch(t, s).Report
+	wantTexts(t, r.Story(), []string{"!has not heard from a quorum"})
+	if r.ID() != "revision-order" {
+		t.Errorf("the report begins with %s", r.ID())
+	}
+	checking := watch(t, s.WithSetting("no-check-quorum", "false")).Report
+	wantTexts(t, checking.Story(), []string{"not heard from a quorum"})
+}
+
+func TestTableAndFilmCountTheSameTimeWithoutALeader(t *testing.T) {
+	w := watch(t, scenarios.Must("zab/zk/calm").WithServers(4).WithFaults(
+		"2s links leader -> all loss 100% for 2s; 3s clog follower -> all for 1s; 5s cut leader -> follower for 4s"))
+	for _, p := range w.Report.JSON().Phases {
+		from, to := sim.Time(p.From), min(sim.Time(p.To), w.Film.End)
+		var shown sim.Time
+		for k, n := range w.Film.Network {
+			end := to
+			if k+1 < len(w.Film.Network) {
+				end = min(to, w.Film.Network[k+1].At)
+			}
+			if len(n.Is.Leaders) == 0 {
+				shown += max(0, end-max(from, n.At))
+			}
+		}
+		if shown.Sub(0) != *p.NoLeader {
+			t.Errorf("from %v, the film has %v without a leader, and the table %v", p.From, shown, *p.NoLeader)
+		}
+	}
+}

@@ -1,0 +1,171 @@
+package lesson_test
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"schism/scenarios"
+	"schism/scenarios/harness"
+	"schism/scenarios/tool/lesson"
+	"schism/scenarios/tool/lesson/internal/film"
+	"schism/sim"
+)
+
+func watch(t *testing.T, s *scenarios.Scenario) *lesson.Watched {
+	t.Helper()
+	w, err := lesson.Watch(harness.DrawCase(s, 1, sim.NewSeeded(1)), harness.Options{Story: true, PastViolations: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return w
+}
+
+// TestFilmAndTimelineCountAlike looks at the stage at 4 s.
+func TestFilmAndTimelineCountAlike(t *testing.T) {
+	for _, tt := range []struct {
+		name, system, members, script string
+		stage, timeline               []string
+	}{
+		{"observers", "zab/zk", "n1,n2,n3,n4:observer,n5:observer", "1s call put x 1; 2s crash {n1 n2 n5}",
+			[]string{"1 of 3 voters: frozen, quorum 2", "n5 (observer)"}, []string{"1 of 3 voters, which is no"}},
+		{"weights", "zab/zk", "n1:g1:w3,n2:g1:w1,n3:g1:w1", "1s call put x 1; 2s isolate n1",
+			[]string{"(weight 2 of 5): frozen", "n1 (weight 3)", "n4 (no member)"}, []string{"(weight 2 of 5)"}},
+		{"a crashed server is removed", "raft/kv", "n1,n2,n3,n4:learner", "1s crash n3; 2s call member-remove node n3",
+			[]string{"2 of 2 voters: can commit", "n3 (no member)", "n4 (learner)"}, []string{"2 of 3 voters"}},
+		{"an uncommitted list", "raft/kv", "n1", "0s crash n2; 2s call member-add node n2; 3s crash n3",
+			[]string{"1 of 2 voters: frozen", "elected by n1."}, []string{"1 of 2 voters, which is no"}},
+		{"dead links", "raft/kv", "", "1s call put x 1; 2s links all loss 100%",
+			[]string{"1 of 5: frozen"}, []string{"n1 reaches 1 of 5"}},
+		{"a forced list", "zab/zk", "", "1s call put x 1; 2s isolate n1; 2s crash n1; 3s restart n1 with members=n1",
+			[]string{"1 of 1 voter: can commit", "4 of 5: can commit", "leads too", "!still believes"},
+			[]string{"1 of 1 voter, which is a quorum"}},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			s := scenarios.Must(tt.system + "/calm")
+			if tt.members != "" {
+				s = s.WithSetting("members", tt.members)
+			}
+			w := watch(t, s.WithFaults(tt.script))
+			lesson.WantTexts(t, lesson.Picture(w.Film, 4*time.Second), tt.stage)
+			lesson.WantTexts(t, fmt.Sprint(w.Report.Moments), tt.timeline)
+		})
+	}
+}
+
+// TestFilmTellsAScript looks at the stage at 5 s.
+func TestFilmTellsAScript(t *testing.T) {
+	for _, tt := range []struct {
+		name, system, script string
+		want                 []string
+	}{
+		{"a sequential znode", "zab/zk", "1s call create /s- v persistent-sequential", []string{"commits “create /s-"}},
+		{"a fault and a call", "raft/kv", "1s isolate n1; 1s call get x", []string{"n4 and n5.\nc1 asks"}},
+		{"a closed session", "zab/zk", "1s call close-session", []string{"!has expired"}},
+		{"a revoked lease", "raft/kv", "1s call lease-grant lease 7 ttl 9; 2s call lease-revoke lease 7",
+			[]string{"!has expired"}},
+		{"an empty value", "raft/kv", `1s call txn {} then {put x ""} else {}; 2s call get x`,
+			[]string{`has x = ""`, "!does not exist"}},
+		{"a user's probe", "raft/kv", "1s call put x probe.9", []string{"write x = probe.9", "!probe.1"}},
+		{"a transaction", "raft/kv", "1s call put k 1; 2s call txn {} then {put k 2} else {}; 3s call get k",
+			[]string{"k = 2 (revision 3)", "!stale"}},
+		{"a blocking disk", "raft/kv", "1s call get x; 2s disk leader sync 3s blocking for 9s",
+			[]string{"on n5 takes 3s, and the whole server waits", "n5 is impaired", "!n1 is impaired"}},
+		{"a disk that was slow", "raft/kv", "1s call get x; 2s disk {n1 n2} sync 1s for 1s",
+			[]string{"on n1 and n2 takes 1s.", "!impaired"}},
+		{"a disk with two faults", "raft/kv", "1s call get x; 2s disk n1 sync 1s lying", []string{"sync 1s lying."}},
+		{"a failed condition", "raft/kv", "1s call txn {value k = 1} then {put x 1} else {}",
+			[]string{"else {} (the store is at revision 1). Its condition was false."}},
+		{"a true condition", "raft/kv", "1s call txn {mod k = 0} then {put x 1} else {}",
+			[]string{"then {ok} (the store is at revision 2). Its condition was true."}},
+		{"a removal", "raft/kv", "2s call member-remove node n1",
+			[]string{": members n2 n3 n4 n5 (the store is at revision 1)."}},
+		{"all keys", "raft/kv", `1s call get "\x00" on`,
+			[]string{"“read all keys”: not found (the store is at revision 1)."}},
+		{"children", "zab/zk", "1s call children /", []string{"cversion -1 (zxid 1:4)."}},
+		{"a crash for ever", "raft/kv", "1s call get x; 2s crash n1 forever", []string{"n1 stays down", "!injected"}},
+		{"a client's link", "raft/kv", "1s call get x; 2s cut c1 <-> n5 for 1s",
+			[]string{"injected: cut c1 <-> n5", "ends: cut c1 <-> n5"}},
+		{"a split", "raft/kv", "1s call get x; 2s split 2|3 for 1s", []string{"partitioned", "!A fault"}},
+		{"a rule", "raft/kv", "1s call get x; 2s rule drop AppendEntries from n5 to n1 for 1s", []string{"is over"}},
+		{"a cleared rule", "raft/kv", "1s call get x; 2s rule drop * from n5 to n1 for 2s; 3s clear rules",
+			[]string{"!is over"}},
+		{"a role's clock", "raft/kv", "1s call get x; 2s drift leader 10%", []string{"the clock of n5 runs"}},
+		{"no parent", "zab/zk", "1s call create /a/b 1", []string{"its parent does not exist"}},
+		{"two clusters", "zab/zk", "1s call get /x; 2s isolate n1 for 2s; 2s crash n1; 3s restart n1 with members=n1",
+			[]string{"by the list of n1; n5 leads another cluster"}},
+		{"two violations", "raft/kv", "1s call put x 1; 2s crash all; 2s wipe all; 3s restart all; 6s call get x",
+			[]string{"✕ The check raft-", "and linearizability fail.", "The same goes for n2, n3, n4 and n5."}},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			w := watch(t, scenarios.Must(tt.system+"/calm").WithFaults(tt.script))
+			lesson.WantTexts(t, lesson.Picture(w.Film, 5*time.Second), tt.want)
+		})
+	}
+}
+
+func TestPlayStopsAtFaultsLeadersAndWrittenCalls(t *testing.T) {
+	for _, tt := range []struct{ script, want string }{
+		{"2s crash leader for 1s", "fault lead fault lead fault fault"},
+		// The put takes a set and a create, and a read follows the recovery.
+		{"2s call put k 1", "fault lead ask answer"},
+	} {
+		t.Run(tt.script, func(t *testing.T) {
+			var stops []string
+			for _, b := range watch(t, scenarios.Must("zab/zk/calm").WithFaults(tt.script)).Film.Beats {
+				if b.Stop {
+					stops = append(stops, string(b.Kind))
+				}
+			}
+			if got := strings.Join(stops, " "); got != tt.want {
+				t.Errorf("the stops are %s", got)
+			}
+		})
+	}
+}
+
+func TestPlayStopsAtEachOperationOfAShortWorkload(t *testing.T) {
+	for _, b := range watch(t, scenarios.Must("raft/kv/update-delete")).Film.Beats {
+		if b.Kind == film.KindAnswer && !b.Stop {
+			t.Errorf("no stop at %q", b.Text)
+		}
+	}
+}
+
+func TestFilmEndsBeforeTheProbes(t *testing.T) {
+	f := watch(t, scenarios.Must("raft/kv/calm").WithFaults("1s call put x 1")).Film
+	lesson.WantTexts(t, lesson.Picture(f, f.End.Sub(0)), []string{"has x = 1", "!probe", "!hash", "!read x"})
+}
+
+func TestPackedFilmHasTheSameLogs(t *testing.T) {
+	script := "1s isolate leader; 1s call put x 1 at leader; 4s call put x 2"
+	f := watch(t, scenarios.Must("raft/kv/calm").WithFaults(script)).Film
+	for i, track := range f.Packed().Servers {
+		var log []int
+		for k, c := range track {
+			log = append(log[:c.Is.Kept], c.Is.Log...)
+			if want := f.Servers[i][k].Is.Log; !slices.Equal(log, want) {
+				t.Fatalf("at %v, %s has %v, want %v", c.At, film.Names(i), log, want)
+			}
+		}
+	}
+}
+
+func TestWatchedLinkHasTheDigestOfThePage(t *testing.T) {
+	for seed := range uint64(6) {
+		x, digest, _ := lesson.RandomPlay(t, seed)
+		c, err := x.Case()
+		if err != nil {
+			t.Fatal(err)
+		}
+		w, err := lesson.Watch(c, harness.Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if w.Film.Digest != digest || !w.Film.Ops[0].Written {
+			t.Errorf("play %d has the digest %s, want %s; first: %+v", seed, w.Film.Digest, digest, w.Film.Ops[0])
+		}
+	}
+}
