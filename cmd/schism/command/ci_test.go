@@ -66,7 +66,7 @@ func TestCIKeepsFreshFailures(t *testing.T) {
 	}
 }
 
-// TestCIMustFindMutants: a mutant fails if no run finds its bug, but only after [scenarios.MutantRuns] runs.
+// TestCIMustFindMutants: a mutant fails if no run finds its bug, but only after [tool.MutantRuns] runs.
 func TestCIMustFindMutants(t *testing.T) {
 	blind := *scenarios.Must("raft/kv/calm")
 	blind.Finds = []string{"no-such-violation"}

@@ -11,7 +11,7 @@ import (
 	"schism/sim"
 )
 
-// Outages are scenarios after published outages of etcd, Consul and other systems over Raft. scenarios.Incidents has
+// Outages are scenarios after published outages of etcd, Consul and other systems over Raft. tool.Incidents has
 // their sources.
 var Outages = []*harness.Scenario{
 	faultplan.Outage("cloudflare-2020", 3,

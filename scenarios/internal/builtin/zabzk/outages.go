@@ -8,7 +8,7 @@ import (
 	"schism/zab/zkserver"
 )
 
-// Outages are scenarios after published outages of ZooKeeper. scenarios.Incidents has their sources.
+// Outages are scenarios after published outages of ZooKeeper. tool.Incidents has their sources.
 var Outages = []*harness.Scenario{
 	faultplan.Outage("server-density-2016", 3,
 		"One of three servers is shut down while another one is slow: the third has no quorum", `

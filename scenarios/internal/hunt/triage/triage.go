@@ -49,7 +49,7 @@ type Keeper interface {
 	Save(ctx context.Context, f *result.Failure, c *harness.Case, r *harness.Report, o SaveOptions) error
 }
 
-// SaveOptions holds the fields of scenarios.SaveOptions that the triage decides. The failure has its case and its
+// SaveOptions holds the fields of corpus.SaveOptions that the triage decides. The failure has its case and its
 // report when Written is called.
 type SaveOptions struct {
 	Shrink          *shrink.ShrinkOptions
