@@ -16,7 +16,7 @@ const commandPage = "reference/command.md"
 // internalVariables pass values between schism's own processes.
 var internalVariables = []string{"SCHISM_FUZZ_FAILURES", "SCHISM_INTERNAL_FORWARD", "SCHISM_INTERNAL_ROLE",
 	"SCHISM_INTERNAL_START", "SCHISM_MUTANT", "SCHISM_BENCHMARK_JOB", "SCHISM_INTERNAL_DEBUGGED",
-	"SCHISM_INTERNAL_REAPER", "SCHISM_INTERNAL_CALL_START", "SCHISM_INTERNAL_REBUILT"}
+	"SCHISM_INTERNAL_REAPER", "SCHISM_INTERNAL_CALL_START", "SCHISM_INTERNAL_REBUILT", "SCHISM_INTERNAL_PIPE"}
 
 func TestReferenceListsEachVariable(t *testing.T) {
 	t.Chdir(manualDir)
