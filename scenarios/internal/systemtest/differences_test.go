@@ -108,6 +108,8 @@ func TestDifferencesOfTheDefaults(t *testing.T) {
 			"3s call member-remove node n2; 6s call get x serializable at n2", removed, ""},
 		{"a member does not hear of its removal", "raft/kv", 3, "",
 			"3s isolate n2; 9s call member-remove node n2; 11s call get x serializable at n2", "", ""},
+		{"the replacement of a removed member answers", "raft/kv", 3, "", "4s call member-remove node n2; " +
+			"6s crash n2; 7s replace n2; 9s restart n2; 10s call get x serializable at n2", "rejoined", "rejoined"},
 		{"a removed member returns", "raft/kv", 3, "",
 			"3s call member-remove node n2; 4s call member-add node n2; 6s call get x serializable at n2",
 			"old data", ""},

@@ -30,12 +30,13 @@ type differences struct {
 	// hasCalls is set if the user has written the operations, and so reads their answers.
 	hasCalls bool
 	// committed is the highest commit index that any server has had.
-	committed raft.Index
-	servers   []incarnation
-	members   []member
-	disks     []disk
-	clients   []openCall
-	links     difference.Links
+	committed  raft.Index
+	identities *identities
+	servers    []incarnation
+	members    []member
+	disks      []disk
+	clients    []openCall
+	links      difference.Links
 }
 
 // incarnation holds the facts about a server since its last start.
@@ -56,6 +57,7 @@ func (k *RaftKV) NewDifferences() sim.Observer {
 		k:               k,
 		electionTimeout: k.config(k.run.Servers[0], k.run.Servers).Raft.ElectionMin,
 		hasCalls:        k.run.Setting(recorded.Calls) != "",
+		identities:      k.identitiesOfRun(),
 		servers:         make([]incarnation, len(k.run.Servers)),
 		members:         make([]member, len(k.run.Servers)),
 		disks:           make([]disk, len(k.run.Servers)),

@@ -25,15 +25,11 @@ const (
 // etcdHealthInterval is the time for which a peer must have been connected before etcd counts it as healthy.
 const etcdHealthInterval = 5 * time.Second
 
-// member holds the facts about a server that outlast its restarts.
+// member holds the facts about a server that outlast its restarts, and that only the notices need.
 type member struct {
-	// listed is the membership that the server has applied last, and removed holds the servers that have left it.
-	listed, removed quorum.Members
-	// applied is the highest index that it has applied, which a restarted server has to reach again.
-	applied raft.Index
 	// addedAt is the time at which a leader has proposed to add it, or 0.
 	addedAt sim.Time
-	// hasData is set once it has had a log as a member.
+	// hasData is set once it has applied an entry as a member under its latest ID.
 	hasData bool
 	// hasOldData is set if it has been added again, and has not started with an empty disk since its removal.
 	hasOldData bool
@@ -53,7 +49,8 @@ func (m *member) noticeOnAnswer() string {
 
 // observeMember follows the membership of a server, and examines the changes that it proposes.
 func (d *differences) observeMember(v sim.View, s *sim.StepInfo, node *raft.Node) {
-	m := &d.members[s.Node.Number()-1]
+	self := slotOf(s.Node)
+	m := &d.members[self]
 	if s.Event.Kind == sim.Start && node.LastIndex() == 0 {
 		if m.hasData {
 			d.examineEmptyStart(v, s)
@@ -61,35 +58,10 @@ func (d *differences) observeMember(v sim.View, s *sim.StepInfo, node *raft.Node
 		*m = member{addedAt: m.addedAt}
 	}
 
-	if s.Event.Kind == sim.Start && !d.k.Setup.hasEtcdDefaults && hasForcedList(s.Event.Disk) {
-		forced, _ := node.Membership()
-		for slot := range d.members {
-			if (m.listed &^ forced.All()).Has(quorum.Slot(slot)) {
-				d.members[slot].isForcedOut = true
-			}
-		}
+	if !d.k.Setup.hasEtcdDefaults { // there, the servers follow the identities themselves, and removed ones exit
+		d.observeRemovals(v, s, node)
 	}
-
-	if _, isAppend := s.Event.Msg.(*raft.AppendEntries); isAppend && m.hasOldData && !d.k.Setup.hasEtcdDefaults {
-		d.notice(noticeOldData)
-	}
-
-	if node.AppliedIndex() > m.applied {
-		applied, _ := node.AppliedMembership()
-		m.applied = node.AppliedIndex()
-		m.hasData = true
-		// A server that catches up passes through old memberships, and may remove a member that has returned since.
-		if m.applied >= d.committed || node.Role() == raft.Leader {
-			m.removed = (m.removed | m.listed) &^ applied.All()
-			m.listed = applied.All()
-		}
-	}
-	// etcd's members keep dialing each other, and a peer answers a removed one with the news of its removal.
-	for slot, id := range v.Servers() {
-		if m.removed.Has(quorum.Slot(slot)) && difference.Reaches(v, s.Node, id) && !d.k.Setup.hasEtcdDefaults {
-			d.members[slot].hasExited = true
-		}
-	}
+	m.hasData = m.hasData || d.identities.applied[self] >= max(1, d.identities.renewedAt[self])
 
 	isProposal := func(f sim.Effect) bool { return f.Kind == sim.EffectMark && f.Name == "config-proposed" }
 	if r, ok := s.Event.Msg.(*kvapi.Request); ok && slices.ContainsFunc(s.Effects, isProposal) {
@@ -97,10 +69,37 @@ func (d *differences) observeMember(v sim.View, s *sim.StepInfo, node *raft.Node
 	}
 }
 
+// observeRemovals follows the identities, and finds the members that etcd would have stopped.
+func (d *differences) observeRemovals(v sim.View, s *sim.StepInfo, node *raft.Node) {
+	all, self := d.identities, slotOf(s.Node)
+	var forcedOut quorum.Members
+	if s.Event.Kind == sim.Start {
+		isForced := hasForcedList(s.Event.Disk) && node.LastIndex() > 0 // see noticeForcedEmpty
+		if members, _ := node.Membership(); isForced {
+			forcedOut = all.used &^ all.removed() &^ members.All()
+		}
+		all.followStart(node, s.Event.Joins, isForced)
+	}
+	all.followStep(node, s.Event)
+
+	if _, isAppend := s.Event.Msg.(*raft.AppendEntries); isAppend && d.members[self].hasOldData {
+		d.notice(noticeOldData)
+	}
+
+	// etcd's members keep dialing each other, and a peer answers a removed one with the news of its removal.
+	for _, id := range v.Servers() {
+		slot := slotOf(id)
+		m := &d.members[slot]
+		m.isForcedOut = m.isForcedOut || forcedOut.Has(slot)
+		isTold := all.by[self].Has(slot) && difference.Reaches(v, s.Node, id)
+		m.hasExited = all.renewedAt[slot] == unlisted && (m.hasExited || isTold)
+	}
+}
+
 // isKnownToAPeer reports whether a server reaches another that lists it as a member.
 func (d *differences) isKnownToAPeer(v sim.View, id sim.NodeID) bool {
 	return slices.ContainsFunc(v.Servers(), func(peer sim.NodeID) bool {
-		isListed := d.members[peer.Number()-1].listed.Has(quorum.Slot(id.Number() - 1))
+		isListed := d.identities.listed[slotOf(peer)].Has(slotOf(id))
 		return peer != id && isListed && difference.Reaches(v, id, peer)
 	})
 }
@@ -122,10 +121,8 @@ func (d *differences) examineChange(v sim.View, leader *raft.Node, op *kvapi.Op)
 	// In etcd, an added server is a new member with a new ID, whatever it has been before.
 	added := after.All() &^ before.All()
 	for slot := range d.members {
-		m := &d.members[slot]
-		m.removed &^= added
 		if added.Has(quorum.Slot(slot)) {
-			*m = member{applied: m.applied, addedAt: v.Now(), hasOldData: m.hasData}
+			d.members[slot] = member{addedAt: v.Now(), hasOldData: d.members[slot].hasData}
 		}
 	}
 }

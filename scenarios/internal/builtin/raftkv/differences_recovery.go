@@ -155,8 +155,8 @@ func slotOf(id sim.NodeID) quorum.Slot { return quorum.Slot(id.Number() - 1) }
 
 // isListed reports whether another server has id as a member.
 func (d *differences) isListed(id sim.NodeID) bool {
-	for slot, m := range d.members {
-		if quorum.Slot(slot) != slotOf(id) && m.listed.Has(slotOf(id)) {
+	for slot, listed := range d.identities.listed {
+		if quorum.Slot(slot) != slotOf(id) && listed.Has(slotOf(id)) {
 			return true
 		}
 	}

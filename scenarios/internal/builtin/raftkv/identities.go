@@ -8,7 +8,8 @@ import (
 	"schism/sim"
 )
 
-// This file gives the scenario etcd/defaults two things that etcd keeps on a member's disk, and our Raft does not.
+// This file follows two things that etcd keeps on a member's disk, and our Raft does not. The servers of the scenario
+// etcd/defaults act on them. In the experiments of other scenarios, only the notices of [differences] read them.
 //
 // The first is the member's ID. A removal is final for it, whether by member-remove or by --force-new-cluster: the
 // member exits as soon as it reaches a server that knows of its removal, even if its name has been added again. So a
@@ -32,6 +33,16 @@ type identities struct {
 	renewedAt []raft.Index
 	// hasForced is set once a server has forced a new cluster.
 	hasForced bool
+}
+
+// identitiesOfRun returns the identities of the present run. Most runs have none, so the first call makes them.
+func (k *RaftKV) identitiesOfRun() *identities {
+	if count := len(k.run.Servers); k.identities.by == nil {
+		k.identities = identities{by: make([]quorum.Members, count), commits: make([]savedCommit, count),
+			applied: make([]raft.Index, count), listed: make([]quorum.Members, count),
+			renewedAt: make([]raft.Index, count)}
+	}
+	return &k.identities
 }
 
 // savedCommit is a committed entry, with the term in which its server was when it knew that. etcd keeps both in one
@@ -60,12 +71,7 @@ func (k *RaftKV) withIdentity(c kvserver.Config) sim.Machine {
 		return kvserver.NewServer(c)
 	}
 
-	all := &k.identities
-	if count := len(k.run.Servers); all.by == nil {
-		*all = identities{by: make([]quorum.Members, count), commits: make([]savedCommit, count),
-			applied: make([]raft.Index, count), listed: make([]quorum.Members, count),
-			renewedAt: make([]raft.Index, count)}
-	}
+	all := k.identitiesOfRun()
 	saved := all.commits[c.Raft.ID.Number()-1]
 	c.Raft.SavedCommit = &saved.Position
 	c.Raft.SavedTerm = saved.serverTerm
@@ -88,7 +94,7 @@ func (r removingServer) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
 
 	switch _, isTold := ev.Msg.(removal); {
 	case ev.Kind == sim.Start:
-		r.start(self, now, ev, out)
+		r.start(now, ev, out)
 	case isFromServer && !isTold && r.all.by[self].Has(sender):
 		out.Send(ev.From, removal{})
 		return
@@ -101,17 +107,17 @@ func (r removingServer) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
 		node.NewcomersVote = !isStale
 		r.Server.Step(now, ev, out)
 	}
+	r.all.followStep(node, &ev)
+}
 
-	if node.LastIndex() > 0 {
-		r.all.used = r.all.used.With(self)
+// start starts the server, which exits if it is to force a new cluster and may not.
+func (r removingServer) start(now sim.Time, ev sim.Event, out *sim.Effects) {
+	isForced := hasForcedList(ev.Disk)
+	r.Server.Step(now, ev, out)
+	r.all.followStart(r.Raft(), ev.Joins, isForced)
+	if isForced && !mayForce(r.Raft()) {
+		out.Exit(noVoter)
 	}
-
-	// A message may be older than its sender's knowledge, so only a follower that has caught up shares that.
-	if isFromServer && ev.From == node.Leader() && node.CommitIndex() >= r.all.applied[sender] {
-		r.all.by[self] |= r.all.by[sender]
-	}
-	r.all.followApplied(self, node)
-	r.all.saveCommit(self, node, min(node.CommitIndex(), node.DurableIndex()))
 }
 
 // exit ends a removed member. If its log has its removal, etcd's leader has also sent it the commit.
@@ -125,6 +131,22 @@ func (r removingServer) exit(self quorum.Slot, out *sim.Effects) {
 	} else {
 		out.Exit(memberlist.RemovedByChange)
 	}
+}
+
+// followStep notes the state of a server after it has handled the event ev.
+func (all *identities) followStep(node *raft.Node, ev *sim.Event) {
+	self := slotOf(node.ID())
+	if node.LastIndex() > 0 {
+		all.used = all.used.With(self)
+	}
+
+	// A message may be older than its sender's knowledge, so only a follower that has caught up shares that.
+	sender, isServer := node.Slot(ev.From)
+	if ev.Kind == sim.Receive && isServer && ev.From == node.Leader() && node.CommitIndex() >= all.applied[sender] {
+		all.by[self] |= all.by[sender]
+	}
+	all.followApplied(self, node)
+	all.saveCommit(self, node, min(node.CommitIndex(), node.DurableIndex()))
 }
 
 // followApplied notes the members whose removal a server has applied. One that catches up passes through old
@@ -170,27 +192,19 @@ func (all *identities) removed() (removed quorum.Members) {
 	return removed
 }
 
-// start gives an empty disk a new identity, and lets a forced server remove all others.
-func (r removingServer) start(self quorum.Slot, now sim.Time, ev sim.Event, out *sim.Effects) {
-	isForced := hasForcedList(ev.Disk)
-	r.Server.Step(now, ev, out)
-
-	all := r.all
-	node := r.Raft()
+// followStart gives an empty disk a new identity, and lets a forced server remove all others.
+func (all *identities) followStart(node *raft.Node, isReplacement, isForced bool) {
+	self := slotOf(node.ID())
 	if node.LastIndex() == 0 {
-		all.empty(self, ev.Joins)
+		all.empty(self, isReplacement)
 	}
 	if node.LastIndex() < all.commits[self].Index { // a backup has replaced the disk
 		all.empty(self, false)
 	}
-	if !isForced {
+	if !isForced || !mayForce(node) {
 		return
 	}
 
-	if !mayForce(node) {
-		out.Exit(noVoter)
-		return
-	}
 	all.hasForced = true
 	members, _ := node.Membership()
 	all.by[self] = all.used &^ members.All()

@@ -66,7 +66,7 @@ type RaftKV struct {
 	isObserved bool
 	// checksConformance and hasServer are set once the run has called conformance and server.
 	checksConformance, hasServer bool
-	// identities is used only by the scenario [Defaults].
+	// identities is used only by the scenario [Defaults], and by the notices of experiments.
 	identities identities
 	// journal is nil unless a check needs it.
 	journal *raftJournal
