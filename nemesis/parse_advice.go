@@ -150,13 +150,8 @@ func nearest(typed string, known []string) []string {
 	if len(near) > 0 || len(typed) < 3 { // two letters resemble the beginning of too many words
 		return near
 	}
-
-	suggested := strings.FieldsFunc(printable.Suggest(typed, known), func(r rune) bool {
-		return strings.ContainsRune(" ,?", r)
-	})
-	const preamble = 4 // "; did you mean"
-	suggested = suggested[min(preamble, len(suggested)):]
-	return slices.DeleteFunc(known, func(w string) bool { return !slices.Contains(suggested, w) })
+	near, _ = printable.Nearest(typed, known)
+	return near
 }
 
 // unexpected reports the word w, in whose place the given words were possible.

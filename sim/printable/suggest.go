@@ -13,10 +13,22 @@ const maxSuggested = 8
 // the known names that come nearest to it, or "" if none is near. Names that contain the given one are nearest. Upper
 // and lower case do not matter. Of a name with parts, such as raft/kv/calm, the last ones are enough.
 func Suggest(given string, known []string) string {
-	if given == "" || len(given) > MaxExcerpt {
+	near, further := Nearest(given, known)
+	if len(near) == 0 {
 		return ""
 	}
-	var near []string
+	more := ""
+	if further > 0 {
+		more = fmt.Sprintf(" or one of %d more", further)
+	}
+	return "; did you mean " + strings.Join(near, ", ") + more + "?"
+}
+
+// Nearest returns the names that [Suggest] lists, in the order of known, and the number of those that it only counts.
+func Nearest(given string, known []string) (near []string, further int) {
+	if given == "" || len(given) > MaxExcerpt {
+		return nil, 0
+	}
 	least := 1 << 30
 	for _, name := range known {
 		c, ok := cost(strings.ToLower(given), strings.ToLower(name))
@@ -28,15 +40,10 @@ func Suggest(given string, known []string) string {
 		}
 		near = append(near, name)
 	}
-	if len(near) == 0 {
-		return ""
-	}
-	more := ""
 	if len(near) > maxSuggested+1 { // a single further name is no longer than its count
-		more = fmt.Sprintf(" or one of %d more", len(near)-maxSuggested)
-		near = near[:maxSuggested]
+		return near[:maxSuggested], len(near) - maxSuggested
 	}
-	return "; did you mean " + strings.Join(near, ", ") + more + "?"
+	return near, 0
 }
 
 // cost returns how far name is from the given one, and whether that is near: up to one typing error in each three
