@@ -11,7 +11,7 @@ import (
 	"schism/sim"
 )
 
-// writtenOp is an operation as [WriteHistory] writes it.
+// writtenOp is an operation as [WriteAnnotated] writes it.
 type writtenOp struct {
 	Client  string  `json:"client"`
 	Call    uint64  `json:"call"`
@@ -33,7 +33,7 @@ type Note struct {
 	Text string `json:"note"`
 }
 
-// WriteHistory writes a history as lines of JSON, one for each operation:
+// WriteAnnotated writes a history as lines of JSON, one for each operation:
 //
 //	{"client":"c1","call":31,"return":44,"input":"put x 1.1","output":"ok","outcome":"ok","seconds":[0.2,0.3]}
 //
@@ -41,10 +41,8 @@ type Note struct {
 // whose outcome is unknown has no return. The field seconds has the virtual times. Inputs and outputs are as fmt.Sprint
 // prints them, but for lists of texts, which are lists. An output that is a pointer to a struct stands in the field
 // reply, too, with all exported fields that are not zero. The command schism check reads this form.
-func WriteHistory(w io.Writer, history []sim.Op) error { return WriteAnnotated(w, history, nil) }
-
-// WriteAnnotated is [WriteHistory] with notes, which are in the order of their events. They stand before the operations
-// that were called after them:
+//
+// The notes are in the order of their events. They stand before the operations that were called after them:
 //
 //	{"at":30,"kind":"fault","note":"split leader+2 | rest"}
 func WriteAnnotated(w io.Writer, history []sim.Op, notes []Note) error {

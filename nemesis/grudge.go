@@ -39,15 +39,6 @@ func Halve(nodes []sim.NodeID) (first, second []sim.NodeID) {
 	return nodes[:h:h], nodes[h:]
 }
 
-// HalvesGrudge keeps the two halves of nodes apart; see [Halve].
-func HalvesGrudge(nodes []sim.NodeID) Grudge { return GroupsGrudge(Halve(nodes)) }
-
-// IsolateGrudge keeps one apart from all the other nodes.
-func IsolateGrudge(one sim.NodeID, nodes []sim.NodeID) Grudge {
-	alone := []sim.NodeID{one}
-	return GroupsGrudge(alone, without(nodes, alone))
-}
-
 // AloneGrudge keeps each of those in alone apart from all the other nodes, also from each other: Jepsen's primaries, if
 // they are those who would lead.
 func AloneGrudge(alone, nodes []sim.NodeID) Grudge {

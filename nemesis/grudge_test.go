@@ -45,10 +45,10 @@ func TestGrudgesCutWhatTheirDefinitionSays(t *testing.T) {
 		grudge nemesis.Grudge
 		want   view
 	}{
-		"halves": {nemesis.HalvesGrudge(all), view{n1: two, n2: two, n3: three, n4: three, n5: three}},
+		"halves": {nemesis.GroupsGrudge(nemesis.Halve(all)), view{n1: two, n2: two, n3: three, n4: three, n5: three}},
 		"groups": {nemesis.GroupsGrudge([]sim.NodeID{n1, n4}, []sim.NodeID{n2}, []sim.NodeID{n3}),
 			view{n1: {n1, n4, n5}, n2: {n2, n5}, n3: {n3, n5}, n4: {n1, n4, n5}, n5: all}},
-		"isolate": {nemesis.IsolateGrudge(n3, all), view{n1: {n1, n2, n4, n5}, n2: {n1, n2, n4, n5}, n3: {n3},
+		"isolate": {isolated(n3, all), view{n1: {n1, n2, n4, n5}, n2: {n1, n2, n4, n5}, n3: {n3},
 			n4: {n1, n2, n4, n5}, n5: {n1, n2, n4, n5}}},
 		"alone": {nemesis.AloneGrudge([]sim.NodeID{n1, n3}, all), view{n1: {n1}, n2: {n2, n4, n5}, n3: {n3},
 			n4: {n2, n4, n5}, n5: {n2, n4, n5}}},
@@ -103,10 +103,16 @@ func TestGrudgesOfFewNodesCutNothing(t *testing.T) {
 		g := nemesis.MajoritiesRingGrudge(servers(n))
 		g = append(g, nemesis.BridgeGrudge(servers(n))...)
 		if n < 2 {
-			g = append(g, nemesis.HalvesGrudge(servers(n))...)
+			g = append(g, nemesis.GroupsGrudge(nemesis.Halve(servers(n)))...)
 		}
 		if len(g) > 0 {
 			t.Errorf("of %d nodes, %v is cut", n, g)
 		}
 	}
+}
+
+// isolated returns the grudge that keeps one apart from all the other nodes.
+func isolated(one sim.NodeID, nodes []sim.NodeID) nemesis.Grudge {
+	others := slices.DeleteFunc(slices.Clone(nodes), func(n sim.NodeID) bool { return n == one })
+	return nemesis.GroupsGrudge([]sim.NodeID{one}, others)
 }

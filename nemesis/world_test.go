@@ -250,15 +250,15 @@ func TestPartitionsCutTheseLinksAndNoOthers(t *testing.T) {
 	}
 	rest := []sim.NodeID{n1, n2, n4, n5}
 	for text, want := range map[string]nemesis.Grudge{
-		"split {n1 n2} | {n3 n4 n5}":      nemesis.HalvesGrudge(servers(5)),
+		"split {n1 n2} | {n3 n4 n5}":      nemesis.GroupsGrudge(nemesis.Halve(servers(5))),
 		"split {n1 c1} | {n2}":            {{n1, n2}, {n2, n1}, {n2, c1}, {c1, n2}},
 		"split {n1 n9} | {n8}":            nil,
 		"split {n1 n1} | {n2 n2 n2}":      {{n1, n2}, {n2, n1}},
 		"ring {n1 n2 n3 n1 n2 n3}":        {{n1, n3}, {n3, n1}},
-		"split leader | rest":             nemesis.IsolateGrudge(n3, servers(5)),
+		"split leader | rest":             isolated(n3, servers(5)),
 		"split leader+1 | rest":           nemesis.GroupsGrudge([]sim.NodeID{n1, n3}, []sim.NodeID{n2, n4, n5}),
 		"split leader+9 | rest":           nil,
-		"isolate leaders":                 nemesis.IsolateGrudge(n3, servers(5)),
+		"isolate leaders":                 isolated(n3, servers(5)),
 		"isolate {n1 n3}":                 nemesis.AloneGrudge([]sim.NodeID{n1, n3}, servers(5)),
 		"deafen leader":                   nemesis.OneWayGrudge(rest, []sim.NodeID{n3}),
 		"mute leader":                     nemesis.OneWayGrudge([]sim.NodeID{n3}, rest),
@@ -279,7 +279,7 @@ func TestPartitionsCutTheseLinksAndNoOthers(t *testing.T) {
 
 func TestLeaderFaultsTakeTheLowestRunningServerIfNobodyLeads(t *testing.T) {
 	a := suffer(t, "crash {n1 n3}", "split leader | rest")
-	if d := cmp.Diff(nemesis.IsolateGrudge(n2, servers(5)), a.cuts(), cmp.Transformer("set", asSet)); d != "" {
+	if d := cmp.Diff(isolated(n2, servers(5)), a.cuts(), cmp.Transformer("set", asSet)); d != "" {
 		t.Errorf("(-want +got):\n%s", d)
 	}
 	a = suffer(t, "crash all", "split leader | rest", "crash leader", "pause leader", "deafen leader")

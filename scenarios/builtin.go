@@ -148,11 +148,5 @@ var damageScenarios = []*harness.Scenario{
 	mustFind(rottenDisk.On("zab/zk", zabzk.UsualZK(40)), zab.AckDurable, "committed-truncated"),
 }
 
-// ReadCorpus reads all cases in a directory, in the order of their names. If there is no such directory, it returns
-// no cases and no error.
-func ReadCorpus(dir string) ([]CorpusCase, error) {
-	return corpus.ReadCorpus(dir, Table(All).findSaved)
-}
-
 // ReadCase reads the case in the file with the given name.
 func ReadCase(name string) (*Case, error) { return corpus.ReadCase(name, Table(All).findSaved) }

@@ -33,7 +33,8 @@ func testScenario(t *testing.T, s *scenarios.Scenario) {
 		seeds.Last = seeds.First // TestEveryScenarioReachesItsMarks runs more
 	}
 	skipCases := func(c *testconfig.Config) { c.SkipsCases = true } // TestCorpus replays them
-	scenarios.Hunt(t, s, scenarios.WithSeeds(seeds), scenarios.WithTime(*flagTime), skipCases)
+	withTime := func(c *testconfig.Config) { c.Time = *flagTime }
+	scenarios.Hunt(t, s, scenarios.WithSeeds(seeds), withTime, skipCases)
 }
 
 // testMutant checks that the planted bug is found within 50 seeds.

@@ -11,7 +11,7 @@ func TestCorpus(t *testing.T) { testCorpus(t, true) }
 
 // testCorpus checks each case. Few variants need not reach all marks of a case, so it may then count as weakened.
 func testCorpus(t *testing.T, fewVariants bool) {
-	all, err := scenarios.ReadCorpus(scenarios.CasesDir)
+	all, err := scenarios.Table(scenarios.All).ReadCorpus(scenarios.CasesDir)
 	if err != nil {
 		t.Fatal(err)
 	}

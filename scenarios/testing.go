@@ -39,9 +39,6 @@ func WithSeeds(seeds Seeds) Option {
 	return func(c *testconfig.Config) { c.Seeds, c.SeedsGiven = seeds, true }
 }
 
-// WithTime bounds the real time of a hunt. After the duration d the hunt ends without an error.
-func WithTime(d time.Duration) Option { return func(c *testconfig.Config) { c.Time = d } }
-
 // WithShrinking sets the greatest number of runs with which a failing run is shrunk. The default is that of
 // [ShrinkBudget]; 0 leaves the run as it is.
 func WithShrinking(runs int) Option { return func(c *testconfig.Config) { c.ShrinkRuns = &runs } }

@@ -32,8 +32,8 @@ func TestConditionAgreesWithImpaired(t *testing.T) {
 	}
 }
 
-// TestLossesAreCountedAnewInEachRun: a world that is used again must not remember the bad luck of the run before.
-func TestLossesAreCountedAnewInEachRun(t *testing.T) {
+// TestStallsEndWithTheirRun: a world that is used again must not remember the bad luck of the run before.
+func TestStallsEndWithTheirRun(t *testing.T) {
 	talk := func(id sim.NodeID) sim.Machine {
 		return stepFunc(func(_ sim.Time, ev sim.Event, out *sim.Effects) {
 			switch {
@@ -48,14 +48,14 @@ func TestLossesAreCountedAnewInEachRun(t *testing.T) {
 		Peers: sim.Link{Loss: 90 * sim.Percent}}
 	w := sim.NewWorld(c)
 	w.Run()
-	if w.View().Stalled(n1) == 0 || w.View().Losses(n1) == 0 {
-		t.Fatalf("nothing was lost: %v, %d", w.View().Stalled(n1), w.View().Losses(n1))
+	if w.View().Stalled(n1) == 0 {
+		t.Fatal("no loss has stalled the channel")
 	}
 	c.Peers = sim.Link{}
 	w.Reset(c)
 	w.Run()
-	if w.View().Stalled(n1) != 0 || w.View().Losses(n1) != 0 {
-		t.Errorf("without losses: stalled until %v, %d losses", w.View().Stalled(n1), w.View().Losses(n1))
+	if w.View().Stalled(n1) != 0 {
+		t.Errorf("without losses: stalled until %v", w.View().Stalled(n1))
 	}
 }
 

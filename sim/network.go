@@ -263,16 +263,10 @@ func (w *World) drop(p *pending, why string) {
 	}
 }
 
-// countLoss counts a lost message, or a lost segment of a channel, for both of its ends.
+// countLoss records on a link that it has lost a message, or a segment of a channel.
 func (w *World) countLoss(from, to NodeID) {
 	if l := w.link(from, to); l != nil {
 		l.lostAt = w.now
-	}
-	for _, id := range [...]NodeID{from, to} {
-		if n := w.node(id); n != nil {
-			n.losses++
-			n.lostAt = w.now
-		}
 	}
 }
 

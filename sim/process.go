@@ -27,10 +27,6 @@ type process struct {
 
 	// dark says that the node went down by a loss of power, so that not even its operating system answers.
 	dark bool
-	// losses counts the messages that the node has sent or should have got, and that were lost.
-	losses uint64
-	// lostAt is the time of the last of them.
-	lostAt Time
 	// stalled is the time at which the last item arrives that is on its way through a channel of the node for at least
 	// stallMin.
 	stalled Time
@@ -136,8 +132,6 @@ func (n *process) reset(id NodeID, c *Config) {
 	n.replaced = 0
 	n.wipes = 0
 	n.config = nil
-	n.losses = 0
-	n.lostAt = 0
 	n.stalled = 0
 	n.late = 0
 	n.delayedUntil = 0

@@ -105,23 +105,6 @@ func (v View) IsCut(from, to NodeID) bool {
 	return l != nil && l.cut
 }
 
-// Losses is the number of messages from and to n that were lost so far, whatever the reason. It includes the segments
-// of channels that were sent again.
-func (v View) Losses(n NodeID) uint64 {
-	if p := v.w.node(n); p != nil {
-		return p.losses
-	}
-	return 0
-}
-
-// LostAt returns the time of the last loss that Losses counts, 0 if there is none.
-func (v View) LostAt(n NodeID) Time {
-	if p := v.w.node(n); p != nil {
-		return p.lostAt
-	}
-	return 0
-}
-
 // Stalled returns until when a channel of n is or was held up, 0 if that has not happened: a segment was lost at least
 // twice in a row, or a slow link has delayed it for as long. The channel stays slow until that segment arrives, even if
 // the link has recovered. A server may take this for the silence of its peer.

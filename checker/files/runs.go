@@ -18,7 +18,7 @@ import (
 	"schism/sim/printable"
 )
 
-// runLine matches an operation as checker.WriteHistory writes it.
+// runLine matches an operation as checker.WriteAnnotated writes it.
 var runLine = regexp.MustCompile(`\{"client":"c\d+","call":\d+,.*"outcome":"(unknown"\}|\w+","seconds":)`)
 
 // modelLine matches the first line of a history that names its model, level and initial state.

@@ -44,7 +44,7 @@ func (m Model) Levels() (names []string) {
 	return append(names, m.finalLevels()...)
 }
 
-// JudgeLevel is [Model.JudgeWith] for one of [Model.Levels], which replaces o.Ordering. It is the judge of the command
+// JudgeLevel is [Model.Judge] for one of [Model.Levels], which replaces o.Ordering. It is the judge of the command
 // schism check. Unlike [Queue], it takes a drain as a series of dequeues. It returns an error if m does not have the
 // level, or if the amounts in the history add up to more than 63 bits.
 //

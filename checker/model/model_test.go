@@ -210,7 +210,8 @@ func TestModelsAgreeWithEveryOrder(t *testing.T) {
 		number = n
 	}
 	orders := map[string]func([]sim.Op) bool{
-		"register": ordered(Register()), "cas-register": ordered(CASRegister()), "kv": ordered(KV()),
+		"register": ordered(Register()), "cas-register": ordered(CASRegister()),
+		"kv":             ordered(registers("", strings.Contains)),
 		"multi-register": ordered(MultiRegister()), "mutex": ordered(Mutex()), "queue": ordered(Queue()),
 		"set": ordered(Set()), "counter": ordered(Counter()), "log": ordered(Log()),
 		"bank": ordered(Bank(map[string]string{"1": "2", "2": "1"})),

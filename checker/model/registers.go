@@ -2,7 +2,6 @@ package model
 
 import (
 	"maps"
-	"strings"
 
 	"schism/checker"
 	"schism/sim"
@@ -14,10 +13,6 @@ func Register() *checker.Spec[string, Request, Reply] { return registers("", equ
 // CASRegister returns the specification of registers with the operations "read", "write" and "cas". A "cas" whose reply
 // is No found another value than Request.Old. If its reply has a Value, that is the value that it found.
 func CASRegister() *checker.Spec[string, Request, Reply] { return registers("", equal) }
-
-// KV returns the specification of a store with the operations "read", "write", "cas", "append" and "delete" on the
-// values of keys. A key without a value has the value "". A "delete" with the reply No found no value.
-func KV() *checker.Spec[string, Request, Reply] { return registers("", strings.Contains) }
 
 // equal reports whether a value shows that another one was written.
 func equal(seen, written string) bool { return seen == written }

@@ -100,8 +100,3 @@ func (m Model) JudgeOrdering(history []sim.Op, initial string, ordering checker.
 
 	return m.judge(history, initial, checker.Options{Ordering: ordering, Budget: budget})
 }
-
-// JudgeWith is like Judge, with further options.
-func (m Model) JudgeWith(history []sim.Op, initial string, o checker.Options) (checker.Report, error) {
-	return m.judge(history, initial, o)
-}

@@ -16,7 +16,7 @@ type Service struct {
 	NewOutput func() any
 }
 
-// ReadService reads the history of a service in r, as checker.WriteHistory writes it. Its inputs and outputs have the
+// ReadService reads the history of a service in r, as checker.WriteAnnotated writes it. Its inputs and outputs have the
 // types of the service. Errors are like those of [Read].
 func ReadService(r io.Reader, s Service) (*History, error) {
 	b := &serviceBuilder{builder: newBuilder(Fields{}, new(survey)), service: s}

@@ -35,12 +35,7 @@ type Transactions struct {
 // ReadTransactions reads the history of transactions in r, as Elle takes them: a transaction is a list such as
 // [[:append x 1] [:r x nil]] for lists, and [[:w x 1] [:r x nil]] for registers. In lines of JSON, input is such a
 // list; output is the list with the values that were read. The history of a run has the texts of
-// [model.Request] instead. Errors are like those of [Read].
-func ReadTransactions(r io.Reader, objects txn.Object) (*Transactions, error) {
-	return Fields{}.ReadTransactions(r, objects)
-}
-
-// ReadTransactions is like the function [ReadTransactions] for a file whose fields f maps.
+// [model.Request] instead. f maps the fields of the file. Errors are like those of [Read].
 func (f Fields) ReadTransactions(r io.Reader, objects txn.Object) (*Transactions, error) {
 	h, b, err := read(r, f, "txn", func(b *builder) *transactionBuilder {
 		return &transactionBuilder{builder: b, objects: objects, values: names{}, keys: names{},

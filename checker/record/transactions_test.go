@@ -53,7 +53,7 @@ func TestReadTransactionsTakesEachFormat(t *testing.T) {
 			"0:1 write 1 2[] ok [1 2]\n"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			h, err := ReadTransactions(strings.NewReader(test.file), test.objects)
+			h, err := new(Fields).ReadTransactions(strings.NewReader(test.file), test.objects)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -73,7 +73,8 @@ func TestReadTransactionsExplainsErrors(t *testing.T) {
 			"1: process 0 calls a transaction before the one in line 1 has ended"},
 		{`{:type :ok :value [[:r x 1]]}`, `1: want a list as the value that was read, not "1"`},
 	} {
-		if _, err := ReadTransactions(strings.NewReader(test.file), txn.Lists); err == nil || err.Error() != test.want {
+		_, err := new(Fields).ReadTransactions(strings.NewReader(test.file), txn.Lists)
+		if err == nil || err.Error() != test.want {
 			t.Errorf("%q: got the error %v, want %s", test.file, err, test.want)
 		}
 	}
@@ -96,7 +97,7 @@ func FuzzReadTransactions(f *testing.F) {
 		if registers {
 			objects = txn.Registers
 		}
-		h, err := ReadTransactions(bytes.NewReader(file), objects)
+		h, err := new(Fields).ReadTransactions(bytes.NewReader(file), objects)
 		if err != nil {
 			return
 		}

@@ -9,7 +9,7 @@ import (
 )
 
 // AppendOp appends the binary form of op to b: its kind and flags, and then the fields that it uses. Of all forms that
-// an operation could have it is the shortest, and DecodeOp takes no other.
+// an operation could have it is the shortest, and ReadOp takes no other.
 func AppendOp(b []byte, op *Op) []byte {
 	f := uses[op.Kind].fields
 	b = wire.AppendNumber(append(b, byte(op.Kind)), uint64(op.Flags))
@@ -56,16 +56,11 @@ func (c *Compare) append(b []byte) []byte {
 	return wire.AppendSigned(b, c.Number)
 }
 
-// ErrOp is wrapped by every error of DecodeOp.
+// ErrOp is wrapped by every error of ReadOp.
 var ErrOp = errors.New("not an operation")
 
-// DecodeOp reads what AppendOp writes. The operation shares no memory with data, and passes Check.
-func DecodeOp(data []byte) (Op, error) {
-	d := wire.NewDecoder(data)
-	return ReadOp(&d)
-}
-
-// ReadOp is [DecodeOp] for the rest of a decoder, which it reads to the end.
+// ReadOp reads what AppendOp writes from the rest of a decoder, to its end. The operation shares no memory with the
+// decoder's data, and passes Check.
 func ReadOp(rest *wire.Decoder) (op Op, err error) {
 	d := decoder{*rest}
 	d.op(&op, MaxDepth)

@@ -254,7 +254,7 @@ func FuzzDecodeOp(f *testing.F) {
 		f.Add(AppendOp(nil, &op))
 	}
 	f.Fuzz(func(t *testing.T, data []byte) {
-		op, err := DecodeOp(data)
+		op, err := ReadOp(new(wire.NewDecoder(data)))
 		if err != nil {
 			return
 		}
@@ -275,11 +275,11 @@ func TestAnyOpPrintsAndEncodes(t *testing.T) {
 			t.Fatalf("%s parses differently, error %v (-want +got):\n%s", op.String(), err, d)
 		}
 		data := AppendOp(nil, &op)
-		decoded, err := DecodeOp(data)
+		decoded, err := ReadOp(new(wire.NewDecoder(data)))
 		if d := cmp.Diff(op, decoded); err != nil || d != "" {
 			t.Fatalf("%s decodes differently, error %v (-want +got):\n%s", op.String(), err, d)
 		}
-		if _, err := DecodeOp(data[:len(data)-1]); !errors.Is(err, ErrOp) {
+		if _, err := ReadOp(new(wire.NewDecoder(data[:len(data)-1]))); !errors.Is(err, ErrOp) {
 			t.Fatalf("%s decodes without its last byte, error %v", op.String(), err)
 		}
 		if op.Fold(0) != decoded.Fold(0) {

@@ -83,6 +83,3 @@ func (k *keys) remove(key string) { k.tree.Delete(k.search(key)) }
 func (k *keys) ascend(key string, f func(*change) bool) {
 	k.tree.Ascend(k.search(key), func(at keyed) bool { return f(at.last) })
 }
-
-// len returns how many keys there are.
-func (k *keys) len() int { return k.tree.Len() }

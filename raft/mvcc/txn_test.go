@@ -145,8 +145,8 @@ func TestTxnOfManyPuts(t *testing.T) {
 	first := 0
 	op := tower(16, 4, &first)
 	store := New(nil)
-	if r := store.Apply(&op); r.Code != kvapi.OK || treesOf(&store).keys.len() != first {
-		t.Errorf("%v, %d keys", r.Code, treesOf(&store).keys.len())
+	if r := store.Apply(&op); r.Code != kvapi.OK || treesOf(&store).keys.tree.Len() != first {
+		t.Errorf("%v, %d keys", r.Code, treesOf(&store).keys.tree.Len())
 	}
 	op.Then[15].Then[15].Then[15].Then[15].Span.Key = "k000000"
 	if r := store.Apply(&op); r.Code != kvapi.ErrDuplicateKey {

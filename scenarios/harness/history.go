@@ -11,7 +11,7 @@ import (
 )
 
 // WriteHistory writes the operations of the clients as lines of JSON, which other tools can judge; see
-// [checker.WriteHistory]. If the run has a story, the faults and the changes of leaders are written, too. Under a
+// [checker.WriteAnnotated]. If the run has a story, the faults and the changes of leaders are written, too. Under a
 // promise that lets a crash lose recent updates, the history is written as the judge has got it.
 func (r *Report) WriteHistory(w io.Writer) error {
 	var notes []checker.Note

@@ -27,20 +27,6 @@ type Telling struct {
 	MaxLines int
 }
 
-// Sends returns the kinds of effects that send a message.
-func Sends() []sim.EffectKind {
-	return []sim.EffectKind{sim.EffectSend, sim.EffectSendSafe, sim.EffectSendOn}
-}
-
-// AllEffects returns every kind of effect.
-func AllEffects() []sim.EffectKind {
-	var all []sim.EffectKind
-	for k := sim.EffectSend; k <= sim.EffectExit; k++ {
-		all = append(all, k)
-	}
-	return all
-}
-
 // Story tells a run for people, and for comparison: a line for each event, with what was decided and why, and
 // indented lines for what the step asked for. Times are true times in whole milliseconds, rounded down. It is a
 // [sim.Tracer].

@@ -23,13 +23,13 @@ func few() sim.Config {
 
 func TestPlayTellsAWholeRun(t *testing.T) {
 	simtest.Play(t, few(), "play.txt", simtest.Telling{
-		Timers: []string{"gossip"}, Without: []string{"Synced"}, Effects: simtest.Sends(), MaxLines: 40,
+		Timers: []string{"gossip"}, Without: []string{"Synced"}, Effects: sends(), MaxLines: 40,
 	})
 }
 
 func TestScriptTellsWithProse(t *testing.T) {
 	s := simtest.NewScript(t, few(), simtest.Telling{Nodes: []sim.NodeID{1}, Kinds: []string{"Timeout", "Note"},
-		Effects: simtest.AllEffects(), Timers: []string{"gossip"}})
+		Effects: allEffects(), Timers: []string{"gossip"}})
 	s.Say("n1 wakes up by itself")
 	s.UntilMark("heard")
 	s.Say("somebody has heard of it by event %d", s.View().Seq())
@@ -45,7 +45,7 @@ func TestAloneOnAStageWithPuppets(t *testing.T) {
 		simtest.Line{After: ms(5), From: 2, To: 1, Msg: &note{8}},
 		simtest.Line{After: ms(5), From: sim.Client(1), To: 1, Msg: &note{1}},
 		simtest.Line{After: ms(12), From: 2, To: 1, Msg: &note{4}})
-	simtest.Play(t, c, "alone.txt", simtest.Telling{Nodes: []sim.NodeID{1}, Effects: simtest.Sends(),
+	simtest.Play(t, c, "alone.txt", simtest.Telling{Nodes: []sim.NodeID{1}, Effects: sends(),
 		Kinds: []string{"Note"}, Without: []string{"Lost"}})
 }
 
@@ -93,4 +93,18 @@ func TestUntilFailsWhenTheRunEndsBefore(t *testing.T) {
 	})
 	wantFailure(t, said, "the run ended before the mark never:\n[   0ms] n1 Start")
 	wantFailure(t, said, "[  40ms] the run ends: time limit")
+}
+
+// sends returns the kinds of effects that send a message.
+func sends() []sim.EffectKind {
+	return []sim.EffectKind{sim.EffectSend, sim.EffectSendSafe, sim.EffectSendOn}
+}
+
+// allEffects returns every kind of effect.
+func allEffects() []sim.EffectKind {
+	var all []sim.EffectKind
+	for k := sim.EffectSend; k <= sim.EffectExit; k++ {
+		all = append(all, k)
+	}
+	return all
 }

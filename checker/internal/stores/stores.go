@@ -60,7 +60,7 @@ func Find(name string) (Store, bool) {
 	return Store{}, false
 }
 
-// Read reads a history, as checker.WriteHistory writes it.
+// Read reads a history, as checker.WriteAnnotated writes it.
 func (s Store) Read(r io.Reader) (*record.History, error) { return record.ReadService(r, s.service) }
 
 // writeToResource matches an operation of the scenarios with locks that uses the protected resource, not the store.

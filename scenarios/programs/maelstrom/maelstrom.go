@@ -190,13 +190,11 @@ func (t *Test) cpuLimit() time.Duration {
 	return least + (margin * t.expectedCPU()).Truncate(time.Second)
 }
 
-// Figures returns lines with the messages per operation and the stable latencies of all runs so far. It ends their
-// recording, since the runs of the shrinker would distort them.
-func (t *Test) Figures() []string { return t.figures.end().lines() }
-
-// FiguresOf is like [Test.Figures], but covers only the runs that a hunt of s has counted, which have the first of its
-// seeds. For example, if seed 1 fails while another worker finishes seed 2, the report has one run, and so must the
-// figures. FiguresOf also returns them as a JSON object, or null if no run was judged.
+// FiguresOf returns lines with the messages per operation and the stable latencies, and the same figures as a JSON
+// object, or null if no run was judged. It ends their recording, since the runs of the shrinker would distort them.
+//
+// It covers only the runs that a hunt of s has counted, which have the first of its seeds. For example, if seed 1 fails
+// while another worker finishes seed 2, the report has one run, and so must the figures.
 func (t *Test) FiguresOf(s *harness.Scenario, seeds harness.Seeds, runs int) ([]string, json.RawMessage, error) {
 	counted := make(map[uint64]bool)
 	for i := range min(runs, maxRecorded) {

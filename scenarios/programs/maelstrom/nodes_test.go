@@ -329,7 +329,11 @@ func TestFiguresFollowFromTheTopologyAndTheLatency(t *testing.T) {
 	s.Run(1, scenarios.Options{})
 	r := s.Run(1, scenarios.Options{}) // a repetition must not count
 	perOperation := fmt.Sprintf("%.2f", float64(8*r.Updates)/float64(len(r.History)))
-	got := strings.Join(test.Figures(), "\n")
+	lines, _, err := test.FiguresOf(s, scenarios.Seeds{First: 1, Last: 1}, 1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	got := strings.Join(lines, "\n")
 	want := "^messages per operation: " + perOperation + " between servers.*\n" +
 		"stable latencies: .* maximum (3[5-9].|40.) ms$"
 	if !regexp.MustCompile(want).MatchString(got) {

@@ -106,12 +106,3 @@ func storeOf(c *cluster.Cluster) harness.System {
 	return raftkv.NewRaftKV(raftkv.RaftSetup{MayStop: true, Tune: c.TuneRaft,
 		Decorate: func(s *kvserver.Server) raftkv.RaftDecorator { return c.Decorate(s) }})
 }
-
-// Grade decides whether the run of x solves the challenge. It repeats the run, and does not need the recording.
-func (c *Challenge) Grade(x *Experiment, _ *recording.Recording) Grade {
-	f, err := x.film()
-	if err != nil {
-		return Grade{Text: err.Error()}
-	}
-	return c.grade(x, f).Grade
-}

@@ -23,7 +23,7 @@ func TestChallenges(t *testing.T) {
 	for _, c := range Challenges {
 		fmt.Fprintf(&b, "%s: %s\n", c.Name, c.Task)
 		for i, m := range c.moves {
-			g := c.Grade(new(c.Start.with(c.moves[:i]...)), nil)
+			g := c.gradeOf(new(c.Start.with(c.moves[:i]...)))
 			if fmt.Fprintf(&b, "  hint: %s\n  %s\n", g.Text, m.text); g.Solved {
 				t.Errorf("%s is solved after %d moves", c.Name, i)
 			}
@@ -51,8 +51,17 @@ func TestGradesOfOtherTries(t *testing.T) {
 			blue("raft", 5).with(drag(2000, 1, 2), ask(2000, 1, "put color green"), ask(2000, 2, "delete color"))},
 		{"freeze", "put the switches back", opening.on(halfIsEnough)},
 	} {
-		if g := named(Challenges, try.challenge).Grade(&try.x, nil); !strings.Contains(g.Text, try.want) {
+		if g := named(Challenges, try.challenge).gradeOf(&try.x); !strings.Contains(g.Text, try.want) {
 			t.Errorf("%s: got %q, want %q", try.challenge, g.Text, try.want)
 		}
 	}
+}
+
+// gradeOf runs x, and decides whether it solves the challenge.
+func (c *Challenge) gradeOf(x *Experiment) Grade {
+	f, err := x.film()
+	if err != nil {
+		return Grade{Text: err.Error()}
+	}
+	return c.grade(x, f).Grade
 }

@@ -95,10 +95,7 @@ func (c Class) Above() (t nemesis.Takes) {
 // of faults: a run of the class Pauses may have a pause, a slow disk or a wrong clock.
 func (c Class) Needs() nemesis.Takes { return classes[c].needs }
 
-// Assumption returns the constant for System.Assumes that leaves out the faults of c, or "" if that needs several.
-func (c Class) Assumption() string { return TakesSource(classes[c].assumption) }
-
-// AssumptionOf returns the value of the constant that [Class.Assumption] names, or 0.
+// AssumptionOf returns the constant for System.Assumes that leaves out the faults of c, or 0 if that needs several.
 func AssumptionOf(c Class) nemesis.Takes { return classes[c].assumption }
 
 // TakesSource returns t as an expression of Go: "nemesis.TakesProcesses | nemesis.TakesDiskSpeed". It returns

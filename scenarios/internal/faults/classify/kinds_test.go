@@ -133,7 +133,7 @@ func TestOnlyListedClassesAreValid(t *testing.T) {
 func TestClassesNameTheirAssumptions(t *testing.T) {
 	want := []string{"", "", "", "nemesis.TakesProcesses", "nemesis.TakesUnsynced", "nemesis.TakesDiskSuccess"}
 	for i, c := range Classes() {
-		if got := c.Assumption(); got != want[i] {
+		if got := TakesSource(AssumptionOf(c)); got != want[i] {
 			t.Errorf("%v: got %q, want %q", c, got, want[i])
 		}
 	}
