@@ -260,6 +260,16 @@ func (n *Node) NextIndex(id sim.NodeID) Index {
 	return n.peers[slot].next
 }
 
+// Flow returns how a leader sends entries to the member id: "probing", "replicating" or "snapshotting". It returns ""
+// if the node does not lead, or sends that server nothing.
+func (n *Node) Flow(id sim.NodeID) string {
+	slot, ok := n.slot(id)
+	if !ok || n.role != Leader || !n.followers.Has(slot) {
+		return ""
+	}
+	return [...]string{"probing", "replicating", "snapshotting"}[n.peers[slot].flow]
+}
+
 // Slot returns the slot of the server id; false if it is none.
 func (n *Node) Slot(id sim.NodeID) (quorum.Slot, bool) { return n.slot(id) }
 

@@ -291,6 +291,28 @@ func (p *Peer) Phase() Phase { return p.phase }
 // Leader is whom the server follows, itself if it leads, 0 while it looks.
 func (p *Peer) Leader() sim.NodeID { return p.leader }
 
+// Vote is the server for which this one votes while it looks, and otherwise the winner of its last election.
+func (p *Peer) Vote() sim.NodeID {
+	if p.state == Looking {
+		return p.election.vote.Leader
+	}
+	return p.election.current.Leader
+}
+
+// DurableIndex is the last transaction that would survive a loss of power.
+func (p *Peer) DurableIndex() Index { return p.disk.durable }
+
+// Learner returns the last transaction that the server id has acknowledged to this leader, and the stage of its
+// handshake, such as "syncing". The stage is "" if that server is not connected, or this one does not lead.
+func (p *Peer) Learner(id sim.NodeID) (acked Index, stage string) {
+	slot, ok := p.slot(id)
+	if !ok || p.state != Leading || slot == p.self {
+		return 0, ""
+	}
+	stages := [...]string{"", "registered", "promised", "syncing", "accepted", "serving"}
+	return p.lead.acked[slot], stages[p.lead.learners[slot].stage]
+}
+
 // AcceptedEpoch is the last epoch that the server has promised to take part in.
 func (p *Peer) AcceptedEpoch() Epoch { return p.acceptedEpoch }
 

@@ -123,7 +123,7 @@ func (p *property) run(t *rapid.T) {
 
 	w.take(func() {
 		t.Helper()
-		w.startUp(p.scenario)
+		w.startUp(p.scenario, p.StartsCold)
 		p.test(t, &Cluster{run: w.run})
 		w.awaitTasks()
 	})

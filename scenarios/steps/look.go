@@ -3,6 +3,7 @@ package steps
 import (
 	"slices"
 
+	"schism/checker"
 	"schism/sim"
 )
 
@@ -10,7 +11,7 @@ import (
 //
 // A condition calls these methods after each event, so they call t.Helper, which is slow, only when they fail.
 
-// State returns a copy of a server's state: its claim to lead, its term, its log and its positions in the log.
+// State returns a copy of a server's state: its role, its term, its log and its positions in the log.
 //
 // The server must implement [checker.Replica], or the system must set Replica, as the built-in Raft and ZAB do.
 // Otherwise State ends the test.
@@ -31,6 +32,29 @@ func (c *Cluster) State(server sim.NodeID) State {
 		return State{}
 	}
 	return r.logs[server.Number()-1].stateOf(replica, r.live.LogVersion(server))
+}
+
+// Status returns a server's vote, the leader that it knows, its durable position, its phase, and its view of each
+// follower if it leads. All are zero while the server is down.
+//
+// The server's [checker.Replica] must implement [checker.Inspectable], as those of the built-in Raft and ZAB do.
+// Otherwise Status ends the test.
+func (c *Cluster) Status(server sim.NodeID) checker.Status {
+	r := c.run
+	if !r.mayLookAt(server) {
+		r.t.Helper()
+		r.refuseLook(server)
+	}
+
+	if inspectable, ok := r.live.Replica(server).(checker.Inspectable); ok {
+		return inspectable.Status()
+	}
+	if !r.showsLogs || r.live.View().Up(server) {
+		r.t.Helper()
+		r.t.Fatalf("%v shows no status: a machine, or the Replica of its system, must implement checker.Inspectable",
+			server)
+	}
+	return checker.Status{}
 }
 
 // Leads reports whether a server is running and claims to lead. Unlike [Cluster.Leader], it neither waits nor asks for
@@ -115,7 +139,7 @@ const noLeaders = "the servers do not show their leader: a machine must implemen
 // Until asks the condition after each event, and the faults that follow strike within nanoseconds. Only the other
 // events of that instant happen first, and the messages that are queued right behind one on its link.
 //
-// The condition may call State, Leads, Now and Servers, and takes no step. It may also call Leader, and then does not
+// The condition may call State, Status, Leads, Now and Servers, and takes no step. It may also call Leader, and then does not
 // hold while there is no leader.
 func (c *Cluster) Until(holds func() bool) {
 	r := c.run

@@ -314,7 +314,7 @@ func TestMistakesInLookingEndTheTest(t *testing.T) {
 		{"a condition that never holds", raft, func(_ testing.TB, c *steps.Cluster) {
 			c.Fault("crash n1")
 			c.Until(never)
-		}, `(?s)not held within 30s\nn1: down\nn2: (in|leads) term \d.*the timeline of.*crash n1.*repeat`},
+		}, `(?s)not held within 30s\nn1: down\nn2: (\S+ in|leads) term \d.*the timeline of.*crash n1.*repeat`},
 		{"a step in a condition", raft, func(_ testing.TB, c *steps.Cluster) {
 			c.Until(func() bool { return c.Put("x", "1") == nil })
 		}, "the condition of Until must take no step"},

@@ -95,10 +95,15 @@ type run struct {
 	blocked      *time.Timer
 }
 
-// startUp lets the servers form a cluster, and elect a leader if they show one.
-func (r *run) startUp(s *harness.Scenario) {
+// startUp lets the servers form a cluster, and elect a leader if they show one. After a cold start, their machines only
+// exist.
+func (r *run) startUp(s *harness.Scenario, isCold bool) {
 	r.t.Helper()
-	r.sleep(s.System.Startup + time.Millisecond)
+	if isCold {
+		r.sleep(1)
+	} else {
+		r.sleep(s.System.Startup + time.Millisecond)
+	}
 
 	v := r.live.View()
 	r.showsLeaders = slices.ContainsFunc(v.Servers(), func(n sim.NodeID) bool {
@@ -107,7 +112,12 @@ func (r *run) startUp(s *harness.Scenario) {
 	})
 	r.showsLogs = slices.ContainsFunc(v.Servers(), func(n sim.NodeID) bool { return r.live.Replica(n) != nil })
 	r.logs = make([]logCopy, len(v.Servers()))
-	r.awaitLeader(r.live.Stretched(firstElection))
+
+	if isCold {
+		r.live.Hurry() // the first faults must precede the first messages
+	} else {
+		r.awaitLeader(r.live.Stretched(firstElection))
+	}
 }
 
 // firstElection bounds the wait for the first leader. Some systems have none, or elect one only for a request.

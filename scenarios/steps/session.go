@@ -80,6 +80,12 @@ func newSession(t testing.TB, s *scenarios.Scenario, pkg string, options []scena
 		t.Fatal("the options name no seed")
 	}
 
+	if e.StartsCold {
+		cold := *s
+		cold.DuringStartup = true
+		e.scenario = &cold
+	}
+
 	var findings strings.Builder
 	if err := (scenarios.Table{s}).Try(&findings); err != nil {
 		t.Fatal(err)

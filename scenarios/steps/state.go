@@ -17,6 +17,9 @@ type State struct {
 	Up bool
 	// Leads is the server's own claim. A leader that is cut off keeps it for a while.
 	Leads bool
+	// Role is "follower", "pre-candidate", "candidate" or "leader" in Raft, and "looking", "following", "leading" or
+	// "observing" in ZAB. It is "" if the server does not implement [checker.Inspectable].
+	Role string
 	// Term is Raft's current term, or ZAB's current epoch.
 	Term sim.Reign
 	// Log lists the entries that the server holds, whether or not they are on its disk yet. It lacks those that a
@@ -71,7 +74,7 @@ func (s State) String() string {
 		entries = append(entries, e.String())
 	}
 
-	role := "in"
+	role := strings.TrimPrefix(printable.Line(s.Role)+" in", " ")
 	if s.Leads {
 		role = "leads"
 	}
@@ -100,7 +103,11 @@ func (c *logCopy) stateOf(r checker.Replica, version uint64) State {
 	}
 
 	term, leads := r.Reign()
-	return State{Up: true, Leads: leads, Term: term, Log: append([]Entry(nil), c.entries...),
+	role := ""
+	if inspectable, ok := r.(checker.Inspectable); ok {
+		role = inspectable.Role()
+	}
+	return State{Up: true, Leads: leads, Role: role, Term: term, Log: append([]Entry(nil), c.entries...),
 		Last: r.LastPosition(), Committed: r.CommittedPosition(), Applied: r.AppliedPosition()}
 }
 

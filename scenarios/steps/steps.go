@@ -11,8 +11,12 @@ import (
 	"schism/sim/printable"
 )
 
-// Start starts the servers of s, and gives them up to 5 s, times the time scale, to elect a leader. The final checks
-// follow the end of the test and its cleanups.
+// WithColdStart lets the first step come at the instant after the servers have started, before any message has
+// arrived. By default, [Start], [Run] and [Check] first wait for System.Startup and for a leader.
+func WithColdStart() scenarios.Option { return func(c *testconfig.Config) { c.StartsCold = true } }
+
+// Start starts the servers of s, and gives them up to 5 s, times the time scale, to elect a leader; see
+// [WithColdStart]. The final checks follow the end of the test and its cleanups.
 //
 // Like [Run], it first replays the regression cases of s.
 //
@@ -134,7 +138,7 @@ func (e *session) start(t testing.TB, seed uint64) *run {
 		}
 	})
 
-	r.startUp(e.scenario)
+	r.startUp(e.scenario, e.StartsCold)
 	return r
 }
 

@@ -34,6 +34,8 @@ type Config struct {
 	SkipsCases bool
 	// NamesCases is set if the cases that the test passes to TellLast have the names of their runs already.
 	NamesCases bool
+	// StartsCold is set if a test in steps begins before the servers have formed a cluster.
+	StartsCold bool
 	// Package is the import path of the test.
 	Package string
 	// CaseOf, if not nil, returns the run for one of Seeds, in place of the scenario's own.
