@@ -19,13 +19,26 @@ var delayFaults = family{"Held messages", []form{
 		{"clog n1 -> all for 2s",
 			"holds back n1's messages to other servers, and delivers them together after 2 s", github2012},
 	}},
-	{"hold", func(p *parser) Fault { from, to := p.arrow(); return Hold{from, to} }, []example{
+	{"hold", (*parser).hold, []example{
 		{"hold n1 -> all",
 			"holds back n1's messages to other servers, until a `release` line in the schedule delivers them",
 			github2012},
+		{"hold AppendEntries #2 #5-9 from n1 to n2 and AppendEntries #1 from n1 to n3",
+			"holds back single messages, numbered by kind and link as they arrive from now on; on a connection, " +
+				"later ones wait behind them; a [test in steps](steps.md#holding-messages) writes such lines",
+			reordering},
+	}},
+	{"deliver", func(p *parser) Fault { return p.settleMessage(false) }, []example{
+		{"deliver AppendEntries #2 from n1 to n2",
+			"delivers that held message; if several holds have one with this number, `skip 1` at the end of the " +
+				"line means the second oldest", ""},
+	}},
+	{"drop", func(p *parser) Fault { return p.settleMessage(true) }, []example{
+		{"drop AppendEntries #5 from n1 to n2", "loses that held message, and resets its connection if it has one",
+			googleLoss},
 	}},
 	{"release", func(p *parser) Fault { from, to := p.arrow(); return Release{from, to} }, []example{
-		{"release n1 -> all", "ends the fault `hold`, and delivers the waiting messages at once", ""},
+		{"release n1 -> all", "ends the fault `hold` on whole links, and delivers the waiting messages at once", ""},
 	}},
 }}
 

@@ -17,7 +17,7 @@ var synonyms = []struct{ faults, names string }{
 	{"split", "netsplit divide separate"},
 	{"isolate, cut", "disconnect unplug block sever"},
 	{"heal, mend", "connect reconnect rejoin unblock"},
-	{"links all loss 10%", "drop loss flaky"},
+	{"links all loss 10%", "loss flaky"},
 	{"links all latency 100ms", "delay latency lag jitter"},
 	{"links all duplicate 5% within 1s", "duplicate"},
 	{"links all reorder 10% within 20ms", "reorder"},

@@ -41,6 +41,9 @@ func (Heal) Apply(f sim.Faults) {
 		f.Mend(from, to)
 		f.Release(from, to)
 	})
+	if c, ok := f.(sim.Control); ok {
+		c.EndHolds()
+	}
 }
 
 // String returns "heal".

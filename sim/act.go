@@ -25,9 +25,10 @@ type ActKind uint8
 
 // The kinds of acts. Those from ActCut on have an effect only if a message passes the link while they last.
 const (
-	ActNoLeader ActKind = iota // the fault has asked for the leader, and there was none
-	ActAtOnce                  // a change of a node, or of the channels on a link
-	ActStall                   // it has an effect only if Result.Stalls gets an entry for its fault
+	ActNoLeader     ActKind = iota // the fault has asked for the leader, and there was none
+	ActAtOnce                      // a change of a node, or of the channels on a link
+	ActStall                       // it has an effect only if Result.Stalls gets an entry for its fault
+	ActHoldMessages                // it has an effect only if Result.Holds gets its fault
 	ActCut
 	ActSetLink
 	ActClog

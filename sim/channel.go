@@ -58,7 +58,8 @@ const (
 )
 
 type item struct {
-	kind itemKind
+	kind      itemKind
+	screening screening
 	// by is the event that sent it.
 	by  uint32
 	msg Message
@@ -274,6 +275,9 @@ func (w *World) streamArrives(p *pending) bool {
 		return false
 	case c.tcp && c.repeats(&st.items[0], l, n):
 		w.move(c, end, w.now.Add(retryDelay))
+		return false
+	case len(w.holds) > 0 && w.holdsHead(p, st):
+		st.stalled = true
 		return false
 	}
 	it := st.pop()

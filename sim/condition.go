@@ -32,7 +32,7 @@ func (v View) LinkCondition(from, to NodeID) Condition {
 	switch {
 	case l == nil || l.cut || l.held || l.clogged > v.w.now:
 		return Broken
-	case l.blackhole || l.undialable || l.altered:
+	case l.blackhole || l.undialable || l.altered || v.w.holderOfMessages(from, to) != 0:
 		return Impaired
 	}
 	for i := range v.w.rules {

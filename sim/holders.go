@@ -63,6 +63,7 @@ func (v View) Holdings() (all []Holding) {
 		}
 		for _, to := range w.ids {
 			l := w.link(from, to)
+			add(w.holderOfMessages(from, to), propertyRule, Touch{from, to})
 			for k, by := range l.holders {
 				if by > 0 && l.deviates(propertyKind(k), w.now) {
 					add(by, propertyKind(k), Touch{from, to})

@@ -21,6 +21,10 @@ func maskAmong(observers []Observer) digestMask {
 
 // faultSum returns the digest of a fault.
 func (w *World) faultSum(a Action) Digest {
+	if w.beginsHold() { // its numbers may not be known yet; see hold.go
+		return Digest(0).MixString("hold")
+	}
+
 	text := a.String()
 	if w.mask != nil {
 		text = w.mask.MaskFault(text)

@@ -24,6 +24,8 @@ type link struct {
 	free Time
 	// flying counts the datagrams in flight.
 	flying int
+	// withheld counts the single messages that are held; see hold.go.
+	withheld int
 	// sent counts the datagrams that have left, copies included, modulo 2^16.
 	sent uint16
 	// parked is what arrived while the link was held: datagrams and resets of channels.
@@ -66,6 +68,8 @@ func (w *World) resetNetwork() {
 		*l = link{Link: w.cfg.defaultLink(w.ids[i/n], w.ids[i%n]), parked: l.parked[:0]}
 	}
 	w.rules = w.rules[:0]
+	w.holds = nil
+	w.held = nil
 	w.resetChannels()
 }
 
@@ -218,15 +222,19 @@ func (w *World) arrive(p *pending) bool {
 	switch {
 	case l.cut:
 		w.drop(p, "cut")
-	case w.stable && p.id > lateCopy:
+	case w.stable && p.id&^releasedCopy > lateCopy:
 		w.drop(p, "late duplicate")
 	case l.held:
 		l.parked = append(l.parked, *p)
 	case l.clogged > w.now:
 		l.flying++
 		w.schedule(l.clogged, p)
+	case p.id&releasedCopy != 0:
+		w.nodes[p.dest].late = w.now
+		return true
 	case l.Loss > 0 && w.chance(DecideLoss, p.from, w.ids[p.dest], l.Loss):
 		w.drop(p, "lost")
+	case len(w.holds) > 0 && w.screen(p, p.msg):
 	default:
 		if p.id&lateCopy != 0 {
 			w.nodes[p.dest].late = w.now

@@ -169,6 +169,8 @@ func (w *World) impairedLink(i int) string {
 		how = "is held"
 	case l.clogged > w.now:
 		how = "is clogged"
+	case w.holderOfMessages(from, to) != 0:
+		how = "has a hold of single messages"
 	case l.blackhole:
 		how = "swallows what channels send"
 	case l.altered:

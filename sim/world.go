@@ -22,6 +22,8 @@ type World struct {
 	ids      []NodeID  // of nodes
 	links    []link    // from node × to node
 	rules    []rule
+	holds    []hold
+	held     []heldMessage
 	channels []channel
 	triggers []trigger
 	watches  []watch

@@ -37,6 +37,9 @@ type liveRun struct {
 	// latest has the last event that the observers have seen.
 	latest   digestProbe
 	lookouts lookouts
+	// selections lists the holds whose functions are active. overflow is set once their numbers fit into no case.
+	selections []*selection
+	overflow   error
 	// violation is the one that has ended the run, or nil.
 	violation error
 	// now is the time that the run has reached. No event before it is left.
@@ -161,6 +164,9 @@ func (l *liveRun) Advance(end sim.Time, isDone func() bool) error {
 // check returns an error if the run cannot continue. It applies the bounds of [Runner.run].
 func (l *liveRun) check() error {
 	r := l.runner
+	if l.overflow != nil {
+		return l.overflow
+	}
 	if r.meter.Check(l.View()) {
 		return errors.New(r.meter.Reason())
 	}
@@ -282,6 +288,7 @@ func (l *liveRun) repeatPast() error {
 // bootAndReach makes a new world, and runs it until the given time without showing it to the test.
 func (l *liveRun) bootAndReach(now sim.Time) error {
 	l.lookouts.isMuted = true
+	defer l.resumeSelections()
 	defer func() { l.lookouts.isMuted = false }()
 	if err := l.boot(); err != nil {
 		return err

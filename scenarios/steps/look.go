@@ -142,6 +142,12 @@ const noLeaders = "the servers do not show their leader: a machine must implemen
 // The condition may call State, Status, Leads, Now and Servers, and takes no step. It may also call Leader, and then does not
 // hold while there is no leader.
 func (c *Cluster) Until(holds func() bool) {
+	c.run.t.Helper()
+	c.until(holds, "the condition has not held")
+}
+
+// until is Until with the words for its failure.
+func (c *Cluster) until(holds func() bool, failure string) {
 	r := c.run
 	r.t.Helper()
 	defer r.enter()()
@@ -162,7 +168,7 @@ func (c *Cluster) Until(holds func() bool) {
 	}
 	r.await(condition{deadline: r.after(r.patience()), isMet: isMet})
 	if !isMet() {
-		r.t.Fatalf("the condition has not held within %v%s%s", r.patience(), hint, r.describeServers())
+		r.t.Fatalf("%s within %v%s%s", failure, r.patience(), hint, r.describeServers())
 	}
 	r.sleep(1) // the rest of the instant
 }
@@ -184,14 +190,17 @@ func (c *Cluster) OnMessage(f func(from, to sim.NodeID, m sim.Message)) {
 	defer r.enter()()
 	r.checkOpen()
 
-	r.live.OnMessage(func(from, to sim.NodeID, m sim.Message) {
-		// If f does not return, as after t.Fatal, the world is left in the middle of an event.
-		r.looking = inCallback
-		r.isTorn = true
-		defer func() { r.looking = notLooking }()
-		f(from, to, m)
-		r.isTorn = false
-	})
+	r.live.OnMessage(func(from, to sim.NodeID, m sim.Message) { r.callBack(inCallback, func() { f(from, to, m) }) })
+}
+
+// callBack calls a function of the test within an event. If it does not return, as after t.Fatal, the world is left in
+// the middle of that event.
+func (r *run) callBack(name lookout, f func()) {
+	r.looking = name
+	r.isTorn = true
+	defer func() { r.looking = notLooking }()
+	f()
+	r.isTorn = false
 }
 
 // lookout names the function of the test that is running within a step.
@@ -201,6 +210,7 @@ const (
 	notLooking  lookout = ""
 	inCondition lookout = "the condition of Until"
 	inCallback  lookout = "the function of OnMessage"
+	inSelection lookout = "the function of Hold"
 )
 
 // noLeaderYet is the value of the panic with which Leader ends a condition.

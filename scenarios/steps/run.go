@@ -31,6 +31,7 @@ type live interface {
 	Replica(sim.NodeID) checker.Replica
 	LogVersion(sim.NodeID) uint64
 	OnMessage(func(from, to sim.NodeID, m sim.Message))
+	Hold(selects func(sim.HeldMessage) bool) (stop func(), err error)
 	Hurry()
 	Parse(text string) (nemesis.Entry, error)
 	Add(nemesis.Entry) error
@@ -219,7 +220,7 @@ func (r *run) checkOpen() {
 	r.t.Helper()
 	switch {
 	case !r.isClosed && r.isTorn:
-		r.t.Fatal("no step can follow a function of OnMessage that has ended the test")
+		r.t.Fatal("no step can follow a function of OnMessage or Hold that has ended the test")
 	case !r.isClosed:
 	case r.current != nil:
 		runtime.Goexit()

@@ -42,3 +42,10 @@ func (s *Size) Add(lines ...nemesis.Entry) error {
 	*s = sum
 	return nil
 }
+
+// Replace counts the line e in the place of the line old, with the errors of Add.
+func (s *Size) Replace(old, e nemesis.Entry) error {
+	s.lines--
+	s.bytes -= len(old.String())
+	return s.Add(e)
+}

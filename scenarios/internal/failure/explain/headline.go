@@ -154,7 +154,7 @@ func kindOfFault(fault sim.Action) string {
 		return "a stall of a goroutine"
 	case nemesis.Provoke:
 		return fmt.Sprintf("the action %q", f.What)
-	case nemesis.SetLinks, nemesis.AddRule, nemesis.Blackhole:
+	case nemesis.SetLinks, nemesis.AddRule, nemesis.Blackhole, nemesis.SettleMessage:
 		if broken&nemesis.TakesDelivery != 0 {
 			return aLossOfMessages
 		}

@@ -42,9 +42,10 @@ type Fault struct {
 	// met is set once the fault had an effect. missed has the reason for each node on which it had none.
 	met    bool
 	missed []string
-	// stalls is set if the fault has prepared a stall. applied is its index in sim.Result.Applied.
-	stalls  bool
-	applied int
+	// stalls is set if the fault has prepared a stall, and holds if it waits for single messages. applied is its index
+	// in sim.Result.Applied.
+	stalls, holds bool
+	applied       int
 	// links are the links that the fault has changed.
 	links []changedLink
 }
@@ -74,6 +75,8 @@ func (m *Tracker) Apply(do sim.Action, c sim.Control) *Fault {
 			f.met = true
 		case a.Kind == sim.ActStall:
 			f.stalls = true
+		case a.Kind == sim.ActHoldMessages:
+			f.holds = true
 		case a.Undoes:
 			f.undoes = true
 			m.undo(a)
@@ -161,9 +164,12 @@ func (m *Tracker) send(s *sim.StepInfo, to sim.NodeID, msg sim.Message) {
 	})
 }
 
-// End adds the stalls of the finished run.
+// End adds the stalls and the held messages of the finished run.
 func (m *Tracker) End(r *sim.Result) {
 	for _, f := range m.Faults {
+		if f.holds {
+			f.met = slices.Contains(r.Holds, f.applied)
+		}
 		if f.stalls {
 			f.met = slices.ContainsFunc(r.Stalls, func(s sim.Stalled) bool { return s.Fault == f.applied })
 		}
@@ -198,6 +204,8 @@ func (f *Fault) Reason() string {
 	switch {
 	case do == nil || f.met || do.Takes() == 0 && !restarts && !isInVain:
 		return ""
+	case f.holds:
+		return "no message matched it"
 	case f.stalls:
 		return "no goroutine reached the place and the pass"
 	case len(f.missed) > 0:

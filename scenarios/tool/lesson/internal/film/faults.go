@@ -103,6 +103,10 @@ func (r *recorder) describeFault(t *sim.Record, fault nemesis.Fault) (text, mark
 		if f.Action == sim.RuleDrop {
 			return describeDrop(f), "drop"
 		}
+	case nemesis.HoldMessages:
+		text = "Single messages will wait just before their receivers: " + f.String() + "."
+	case nemesis.SettleMessage:
+		text = "The schedule decides about a held message: " + f.String() + "."
 	case nemesis.SetLinks:
 		if text = r.describeLinks(t, r.linkEffect(f)); f.Link.Max > 0 {
 			return text, "delay"

@@ -1,0 +1,208 @@
+package nemesis
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"schism/sim"
+)
+
+// This file has the faults on single messages, with which a case records the step Hold of a test. Their forms are among
+// delayFaults.
+
+// HoldMessages stops single messages as they arrive, until [SettleMessage] or [Heal]. It numbers the messages of each
+// kind on each link from 1, from its own time on. On a channel, later messages wait behind a held one.
+//
+// HoldMessages is exported for schism's own packages only.
+type HoldMessages struct{ Messages []sim.Numbered }
+
+// Apply implements [Fault].
+func (h HoldMessages) Apply(f sim.Faults) {
+	if c, ok := f.(sim.Control); ok {
+		c.HoldMessages(h.Messages)
+	}
+}
+
+// With returns a copy of h that also holds the message with the given number, which must be the highest of its traffic.
+func (h HoldMessages) With(t sim.Traffic, number int) HoldMessages {
+	all := slices.Clone(h.Messages)
+	for i, n := range slices.Backward(all) {
+		switch {
+		case n.Traffic != t:
+			continue
+		case n.Last+1 == number:
+			all[i].Last = number
+			return HoldMessages{all}
+		}
+		return HoldMessages{slices.Insert(all, i+1, sim.Numbered{Traffic: t, First: number, Last: number})}
+	}
+	return HoldMessages{append(all, sim.Numbered{Traffic: t, First: number, Last: number})}
+}
+
+// String returns "hold Ack #2 #5-9 from n1 to n2 and Ack #1 from n3 to n2", or "hold no message".
+func (h HoldMessages) String() string {
+	var groups []string
+	numbers := ""
+	for i, n := range h.Messages {
+		numbers += " #" + strconv.Itoa(n.First)
+		if n.Last != n.First {
+			numbers += "-" + strconv.Itoa(n.Last)
+		}
+		if i+1 == len(h.Messages) || h.Messages[i+1].Traffic != n.Traffic {
+			groups = append(groups, fmt.Sprintf("%s%s from %v to %v", n.Kind, numbers, n.From, n.To))
+			numbers = ""
+		}
+	}
+
+	if groups == nil {
+		return "hold no message"
+	}
+	return "hold " + strings.Join(groups, " and ")
+}
+
+// Takes implements [Fault].
+func (HoldMessages) Takes() Takes { return TakesLatency | TakesOrder }
+
+// Plainer implements [Fault]: without one range of numbers, or with a half of one.
+func (h HoldMessages) Plainer() []Fault {
+	var fewer, halved []Fault
+	for i, n := range h.Messages {
+		with := func(ranges ...sim.Numbered) Fault {
+			return HoldMessages{slices.Concat(h.Messages[:i], ranges, h.Messages[i+1:])}
+		}
+		if len(h.Messages) > 1 {
+			fewer = append(fewer, with())
+		}
+		if n.First < n.Last {
+			early, late := n, n
+			early.Last = (n.First + n.Last) / 2
+			late.First = early.Last + 1
+			halved = append(halved, with(early), with(late))
+		}
+	}
+	return append(fewer, halved...)
+}
+
+// SettleMessage delivers or drops a message of [HoldMessages]. On a channel, a dropped message resets the channel.
+//
+// SettleMessage is exported for schism's own packages only.
+type SettleMessage struct {
+	sim.Traffic
+	Number int
+	// Skip is the number of older messages to pass over, which other holds keep under the same number.
+	Skip  int
+	Drops bool
+}
+
+// Apply implements [Fault].
+func (s SettleMessage) Apply(f sim.Faults) {
+	if c, ok := f.(sim.Control); ok {
+		c.SettleHeld(s.Traffic, s.Number, s.Skip, s.Drops)
+	}
+}
+
+// String returns "deliver Ack #2 from n1 to n2", or "drop Ack #2 from n1 to n2 skip 1".
+func (s SettleMessage) String() string {
+	verb := "deliver"
+	if s.Drops {
+		verb = "drop"
+	}
+	text := fmt.Sprintf("%s %s #%d from %v to %v", verb, s.Kind, s.Number, s.From, s.To)
+	if s.Skip > 0 {
+		text += " skip " + strconv.Itoa(s.Skip)
+	}
+	return text
+}
+
+// Takes implements [Fault].
+func (s SettleMessage) Takes() Takes {
+	if s.Drops {
+		return TakesDelivery | TakesStreams
+	}
+	return 0
+}
+
+// Plainer implements [Fault]: the oldest message with the number.
+func (s SettleMessage) Plainer() []Fault {
+	if s.Skip == 0 {
+		return nil
+	}
+	s.Skip = 0
+	return []Fault{s}
+}
+
+// hold reads a Hold or a HoldMessages.
+func (p *parser) hold() Fault {
+	if strings.EqualFold(p.peek(), "no") {
+		p.expect("no")
+		p.expect("message")
+		return HoldMessages{}
+	}
+	if !p.seesNumbered() {
+		from, to := p.arrow()
+		return Hold{from, to}
+	}
+
+	all := p.numbered()
+	for p.take("and") {
+		all = append(all, p.numbered()...)
+	}
+	return HoldMessages{all}
+}
+
+// seesNumbered reports whether the second of the next words is a number such as "#2".
+func (p *parser) seesNumbered() bool {
+	return len(p.words) > 1 && strings.HasPrefix(p.words[1].text, "#")
+}
+
+// numbered reads "Ack #2 #5-9 from n1 to n2". The result is empty only after an error.
+func (p *parser) numbered() (all []sim.Numbered) {
+	kind := p.known("message", p.plain("a kind of message"))
+	for p.err == nil && (all == nil || strings.HasPrefix(p.peek(), "#")) {
+		w := p.word("a number such as #2")
+		digits, isNumber := strings.CutPrefix(w, "#")
+		if !isNumber {
+			p.want("a number such as #2", w)
+		}
+
+		first, last, isRange := strings.Cut(digits, "-")
+		if !isRange {
+			last = first
+		}
+		n := sim.Numbered{First: p.positive(first), Last: p.positive(last)}
+		if n.Last < n.First {
+			p.want("a rising range", w)
+		}
+		all = append(all, n)
+	}
+
+	p.expect("from")
+	from := p.node()
+	p.expect("to")
+	to := p.node()
+	for i := range all {
+		all[i].Traffic = sim.Traffic{Kind: kind, From: from, To: to}
+	}
+	return all
+}
+
+// settleMessage reads a SettleMessage.
+func (p *parser) settleMessage(drops bool) Fault {
+	if drops && !p.seesNumbered() {
+		p.hint = "similar faults: links all loss 10%, rule drop"
+		p.fail("drop is for a held message, and needs its kind and number")
+	}
+
+	all := p.numbered()
+	if len(all) != 1 || all[0].First != all[0].Last {
+		p.fail("want the number of one message")
+		return SettleMessage{}
+	}
+	s := SettleMessage{Traffic: all[0].Traffic, Number: all[0].First, Drops: drops}
+	if p.take("skip") {
+		s.Skip = p.number(maxNumber)
+	}
+	return s
+}

@@ -1,0 +1,157 @@
+package steps
+
+import (
+	"fmt"
+	"slices"
+
+	"schism/nemesis"
+	"schism/sim"
+)
+
+// Hold stops each further message for which selects is true, just before its receiver would get it. The test can then
+// look at these messages, and deliver or drop each when it likes:
+//
+//	votes := c.Hold(func(_, _ sim.NodeID, m sim.Message) bool { return m.Kind() == "RequestVoteResponse" })
+//	first, second := votes.Next(), votes.Next()
+//	second.Deliver()
+//	first.Drop()
+//	votes.Release()
+//
+// selects has the limits of the function of [Cluster.OnMessage]. It does not see the messages that the network loses,
+// or that an earlier hold has stopped. On a connection, as in ZAB, later messages wait behind a held one.
+//
+// The faults "heal" and "recover" end all holds, and deliver their messages. So does the end of the test. A case
+// records the messages by their numbers, so it replays and shrinks without the function.
+func (c *Cluster) Hold(selects func(from, to sim.NodeID, m sim.Message) bool) *Hold {
+	r := c.run
+	r.t.Helper()
+	defer r.enter()()
+	r.checkOpen()
+
+	h := &Hold{c: c, site: callingSite()}
+	catch := func(m sim.HeldMessage) (isSelected bool) {
+		r.callBack(inSelection, func() { isSelected = selects(m.From, m.To, m.Message) })
+		if isSelected {
+			h.all = append(h.all, &Held{From: m.From, To: m.To, run: r, index: r.live.View().HeldCount()})
+		}
+		return isSelected
+	}
+
+	r.live.Hurry()
+	r.simulate(func() (err error) {
+		r.sites[r.live.Steps()] = h.site
+		h.stop, err = r.live.Hold(catch)
+		return err
+	})
+	return h
+}
+
+// Hold is the result of [Cluster.Hold].
+type Hold struct {
+	c    *Cluster
+	site site
+	// all lists the messages that the hold has stopped, and next is the first one that Next has not considered.
+	all  []*Held
+	next int
+	// stop ends the selection.
+	stop func()
+}
+
+// Messages returns the messages that are held now, in the order of their arrival. It takes no time, so the condition
+// of [Cluster.Until] may call it.
+func (h *Hold) Messages() []*Held {
+	return slices.DeleteFunc(slices.Clone(h.all), func(m *Held) bool { return !m.state().IsHeld })
+}
+
+// Next returns the oldest held message that it has not returned before. If there is none, it waits as [Cluster.Until]
+// does, and ends the test after 30 s.
+func (h *Hold) Next() *Held {
+	r := h.c.run
+	r.t.Helper()
+	hasNext := func() bool {
+		for h.next < len(h.all) && !h.all[h.next].state().IsHeld {
+			h.next++
+		}
+		return h.next < len(h.all)
+	}
+	for !hasNext() { // another task may take the message first
+		h.c.until(hasNext, fmt.Sprintf("the hold at %v has stopped no further message", h.site))
+	}
+	h.next++
+	return h.all[h.next-1]
+}
+
+// Stop lets further messages pass. Those that are held already stay so.
+func (h *Hold) Stop() {
+	r := h.c.run
+	r.t.Helper()
+	defer r.enter()()
+	r.checkOpen()
+	h.stop()
+}
+
+// Release calls Stop, and delivers the held messages in the order of their arrival.
+func (h *Hold) Release() {
+	h.c.run.t.Helper()
+	h.Stop()
+	from := callingSite()
+	for _, m := range h.all {
+		if m.state().IsHeld {
+			m.settle(from, false)
+		}
+	}
+}
+
+// Held is a message that a [Hold] has stopped.
+type Held struct {
+	From, To sim.NodeID
+
+	run *run
+	// index is the argument of sim.View.Held. A step may replace the world, and with it the message itself.
+	index int
+}
+
+func (m *Held) state() sim.HeldMessage { return m.run.live.View().Held(m.index) }
+
+// Message returns the message. The test must not change it, or keep it beyond the next step.
+func (m *Held) Message() sim.Message { return m.state().Message }
+
+// String returns the name of the message in the timeline, such as "Ack #2 from n1 to n2".
+func (m *Held) String() string {
+	s := m.state()
+	return fmt.Sprintf("%s #%d from %v to %v", s.Kind, s.Number, m.From, m.To)
+}
+
+// Deliver lets the message arrive at once, and returns when its receiver has handled it. Other faults still apply: a
+// cut loses or stalls the message, and a paused receiver gets it later. If it is no longer held, Deliver ends the test.
+func (m *Held) Deliver() {
+	m.run.t.Helper()
+	m.settle(callingSite(), false)
+}
+
+// Drop loses the message. On a connection, that resets the connection. If it is no longer held, Drop ends the test.
+func (m *Held) Drop() {
+	m.run.t.Helper()
+	m.settle(callingSite(), true)
+}
+
+// settle delivers or drops the message, for a call at the given site.
+func (m *Held) settle(from site, drops bool) {
+	r := m.run
+	r.t.Helper()
+	defer r.enter()()
+	r.checkOpen()
+	own := m.state()
+	if !own.IsHeld {
+		r.t.Fatalf("%v is no longer held: it was delivered or dropped, or a heal has released it", m)
+	}
+
+	do := nemesis.SettleMessage{Traffic: own.Traffic, Number: own.Number, Drops: drops}
+	for i := range m.index {
+		if older := r.live.View().Held(i); older.IsHeld && older.Traffic == own.Traffic && older.Number == own.Number {
+			do.Skip++
+		}
+	}
+	r.live.Hurry()
+	r.add(nemesis.Entry{Do: do}, from)
+}

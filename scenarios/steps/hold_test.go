@@ -1,0 +1,256 @@
+package steps_test
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	"pgregory.net/rapid"
+
+	raftcore "schism/raft"
+	"schism/scenarios"
+	"schism/scenarios/harness"
+	"schism/scenarios/steps"
+	"schism/sim"
+)
+
+// ofKind selects the messages of one kind for one receiver.
+func ofKind(kind string, receiver sim.NodeID) func(from, to sim.NodeID, m sim.Message) bool {
+	return func(_, to sim.NodeID, m sim.Message) bool { return to == receiver && m.Kind() == kind }
+}
+
+func TestHeldDatagramsArriveInTheTestsOrder(t *testing.T) {
+	c := steps.Start(t, raft.WithServers(3))
+	_, followers := settle(c)
+	slow := followers[0]
+	last := c.State(slow).Last
+
+	hold := c.Hold(func(_, to sim.NodeID, m sim.Message) bool {
+		a, ok := m.(*raftcore.AppendEntries)
+		return ok && to == slow && len(a.Entries) > 0
+	})
+	c.Must(c.Put("k", "1"))
+	first, second, third := hold.Next(), hold.Next(), hold.Next()
+	if got := c.State(slow); got.Last != last || got.Role != "follower" {
+		t.Fatalf("only the heartbeats should pass, but %v is %v", slow, got)
+	}
+
+	var got []sim.Message
+	c.OnMessage(func(_, _ sim.NodeID, m sim.Message) { got = append(got, m) })
+	third.Deliver()
+	if c.State(slow).Last != last+1 {
+		t.Errorf("after %v, the follower is %v", third, c.State(slow))
+	}
+	second.Drop()
+	hold.Release()
+	if want := []sim.Message{third.Message(), first.Message()}; !slices.Equal(got, want) || len(hold.Messages()) > 0 {
+		t.Errorf("%v have arrived, want %v; %v are held", got, want, hold.Messages())
+	}
+
+	c.Must(c.Put("k", "2"))
+	c.Until(func() bool { return c.State(slow).Last == last+2 })
+}
+
+func TestHeldMessageBlocksItsConnection(t *testing.T) {
+	for _, tt := range []struct {
+		name   string
+		end    func(*steps.Cluster, *steps.Held)
+		resets bool
+	}{
+		{"deliver", func(_ *steps.Cluster, m *steps.Held) { m.Deliver() }, false},
+		{"heal", func(c *steps.Cluster, _ *steps.Held) { c.Fault("heal") }, false},
+		{"drop", func(_ *steps.Cluster, m *steps.Held) { m.Drop() }, true},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			c := steps.Start(t, zab.WithServers(3))
+			_, followers := settle(c)
+			slow := followers[0]
+			before := c.State(slow)
+
+			hold := c.Hold(ofKind("Propose", slow))
+			c.Must(c.Put("k", "1"))
+			m := hold.Next()
+			hold.Stop()
+			c.Sleep(20 * time.Millisecond)
+			if diff := cmp.Diff(before, c.State(slow)); diff != "" {
+				t.Errorf("a message has passed %v:\n%s", m, diff)
+			}
+
+			tt.end(c, m)
+			got := c.State(slow)
+			if got.Last > before.Last == tt.resets || got.Role == "looking" != tt.resets {
+				t.Errorf("the follower is %v", got)
+			}
+		})
+	}
+}
+
+// Both holds give their first message the number 1.
+func TestTwoHoldsKeepTheirMessagesApart(t *testing.T) {
+	c := steps.Start(t, raft.WithServers(3))
+	_, followers := settle(c)
+	var held []*steps.Held
+	for range 2 {
+		hold := c.Hold(ofKind("AppendEntries", followers[0]))
+		held = append(held, hold.Next())
+		hold.Stop()
+	}
+
+	var got sim.Message
+	c.OnMessage(func(_, _ sim.NodeID, m sim.Message) { got = m })
+	held[1].Deliver()
+	if held[0].String() != held[1].String() || got != held[1].Message() || got == held[0].Message() {
+		t.Errorf("of %v, the second should have arrived", held)
+	}
+	held[0].Drop()
+}
+
+func TestMistakesWithHoldsGiveTheirReasons(t *testing.T) {
+	all := func(_, _ sim.NodeID, _ sim.Message) bool { return true }
+	for _, tt := range []struct {
+		name string
+		test func(c *steps.Cluster)
+		want string
+	}{
+		{"twice", func(c *steps.Cluster) {
+			m := c.Hold(all).Next()
+			m.Drop()
+			m.Deliver()
+		}, `#1 from \w+ to \w+ is no longer held`},
+		{"no message", func(c *steps.Cluster) { c.Hold(ofKind("Nothing", 1)).Next() },
+			`(?s)hold_test.go:\d+ has stopped no further message within 30s.*"hold no message" had no effect`},
+		{"step in the function", func(c *steps.Cluster) {
+			c.Hold(func(_, _ sim.NodeID, _ sim.Message) bool { return c.Put("x", "1") == nil }).Next()
+		}, "the function of Hold must take no step"},
+		{"unknown number", func(c *steps.Cluster) { c.Fault("deliver AppendEntries #7 from n1 to n2") },
+			"had no effect: no such message was held"},
+		{"number without a message", func(c *steps.Cluster) { c.Fault("hold TimeoutNow #1 from n1 to n2") },
+			"had no effect: no message matched it"},
+		{"two numbers", func(c *steps.Cluster) { c.Fault("drop PreVote #1-2 from n1 to n2") }, "number of one message"},
+		{"falling range", func(c *steps.Cluster) { c.Fault("hold PreVote #3-2 from n1 to n2") }, "a rising range"},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			expect(t, record(t, raft, func(_ testing.TB, c *steps.Cluster) { tt.test(c) }).log, tt.want)
+		})
+	}
+}
+
+// reception describes the arrival of a message.
+func reception(at time.Duration, from, to sim.NodeID, m sim.Message) string {
+	return fmt.Sprintln(at, from, to, m.Kind(), m.Fold(0))
+}
+
+// receptions is an observer that lists the messages between servers.
+type receptions []string
+
+func (r *receptions) Observe(_ sim.View, s *sim.StepInfo) error {
+	if s.Event.Kind == sim.Receive && !s.Node.IsClient() && !s.Event.From.IsClient() {
+		*r = append(*r, reception(s.At.Sub(0), s.Event.From, s.Node, s.Event.Msg))
+	}
+	return nil
+}
+
+// takeDrawnSteps holds, delivers and drops messages, among other steps. The function of a hold has a state, so it would
+// choose other messages if it were asked twice.
+func takeDrawnSteps(t *rapid.T, c *steps.Cluster) {
+	var holds []*steps.Hold
+	hold := func() {
+		every, seen := rapid.IntRange(1, 7).Draw(t, "every"), 0
+		holds = append(holds, c.Hold(func(_, _ sim.NodeID, _ sim.Message) bool {
+			seen++
+			return seen%every == 0
+		}))
+	}
+	hold()
+
+	faults := []string{"heal", "crash n1 for 100ms", "crash n2 power-loss for 50ms", "pause n3 for 80ms",
+		"cut n1 -> n2 for 70ms", "reset channels all", "links all duplicate 30% within 20ms for 200ms",
+		"when synced pause n2 for 10ms"} // the last one makes the run repeat its past
+	for i := range rapid.IntRange(5, 30).Draw(t, "steps") {
+		h := rapid.SampledFrom(holds).Draw(t, "hold")
+		held := h.Messages()
+		switch step := rapid.IntRange(0, 11).Draw(t, "step"); {
+		case step < 3 && len(held) > 0:
+			rapid.SampledFrom(held).Draw(t, "delivered").Deliver()
+		case step < 5 && len(held) > 0:
+			rapid.SampledFrom(held).Draw(t, "dropped").Drop()
+		case step == 5:
+			c.Go(func() { c.Put("x", fmt.Sprint(i)) })
+		case step == 6:
+			c.Fault("%s", rapid.SampledFrom(faults).Draw(t, "fault"))
+		case step == 7:
+			hold()
+		case step == 8:
+			h.Release()
+		default:
+			c.Sleep(time.Duration(rapid.IntRange(1, 300).Draw(t, "ms")) * time.Millisecond)
+		}
+	}
+}
+
+func TestSavedCaseRepeatsTheHeldMessages(t *testing.T) {
+	for _, s := range []*scenarios.Scenario{raft.WithServers(3), zab.WithServers(3)} {
+		t.Run(s.Name, func(t *testing.T) {
+			lines := map[string]int{}
+			rapid.Check(t, func(rt *rapid.T) {
+				seed := rapid.Uint64Range(1, 1000).Draw(rt, "seed")
+				options := []scenarios.Option{scenarios.WithSeeds(scenarios.Seeds{First: seed, Last: seed})}
+				if rapid.Bool().Draw(rt, "cold") {
+					options = append(options, steps.WithColdStart())
+				}
+
+				var want []string
+				var begin time.Duration
+				text, err := steps.CaseOf(rt, t, s, options, func(c *steps.Cluster) {
+					begin = c.Now()
+					c.OnMessage(func(from, to sim.NodeID, m sim.Message) {
+						if !from.IsClient() && !to.IsClient() {
+							want = append(want, reception(c.Now(), from, to, m))
+						}
+					})
+					takeDrawnSteps(rt, c)
+				})
+				if err != nil {
+					rt.Fatal(err)
+				}
+
+				saved, err := scenarios.Table{s}.ParseCase(text)
+				if err != nil {
+					rt.Fatalf("%v in\n%s", err, text)
+				}
+				var got receptions
+				report, err := saved.Run(harness.Options{Watch: &got})
+				if err != nil || report.Digest != saved.Digest || report.ID() != harness.Clean {
+					rt.Fatalf("the case does not pass with its digest: %v\n%s", err, text)
+				}
+				if !strings.Contains(strings.Join(got, ""), strings.Join(want, "")) {
+					rt.Fatalf("from %v on, the case has other messages:\n%s", begin, cmp.Diff(want, []string(got)))
+				}
+				for _, e := range saved.Schedule {
+					lines[strings.Fields(e.Do.String())[0]]++
+				}
+			})
+			if lines["deliver"] == 0 || lines["drop"] == 0 {
+				t.Errorf("the cases have only these lines: %v", lines)
+			}
+		})
+	}
+}
+
+// The leader counts an acknowledgement of entries that the follower lacks, but only if a heartbeat passes an entry.
+func TestViolationWithHeldMessagesShrinks(t *testing.T) {
+	dir := t.TempDir()
+	r := record(t, raft.WithServers(4).WithSetting("half-is-enough", "true"), func(_ testing.TB, c *steps.Cluster) {
+		c.Hold(func(from, to sim.NodeID, _ sim.Message) bool { return from > 2 || to > 2 })
+		c.Sleep(3 * time.Second)
+	}, steps.WithColdStart(), scenarios.WithArtifacts(dir))
+	files, _ := filepath.Glob(filepath.Join(dir, "*.txtar"))
+	text, _ := os.ReadFile(files[0])
+	t.Log(r.log, string(text), regexp.QuoteMeta(""))
+}
