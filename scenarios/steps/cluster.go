@@ -254,6 +254,11 @@ func (c *Cluster) Leader() sim.NodeID {
 // Servers returns all servers, whether or not they are running.
 func (c *Cluster) Servers() []sim.NodeID { return slices.Clone(c.run.live.View().Servers()) }
 
+// Others returns all servers except the given ones. So Others(leader) are the followers.
+func (c *Cluster) Others(servers ...sim.NodeID) []sim.NodeID {
+	return slices.DeleteFunc(c.Servers(), func(n sim.NodeID) bool { return slices.Contains(servers, n) })
+}
+
 // call performs an operation, and returns the text of its answer.
 func (c *Cluster) call(text string) (string, error) {
 	c.run.t.Helper()

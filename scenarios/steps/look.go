@@ -1,6 +1,7 @@
 package steps
 
 import (
+	"fmt"
 	"slices"
 
 	"schism/checker"
@@ -144,6 +145,20 @@ const noLeaders = "the servers do not show their leader: a machine must implemen
 func (c *Cluster) Until(holds func() bool) {
 	c.run.t.Helper()
 	c.until(holds, "the condition has not held")
+}
+
+// CatchUp waits for a leader, and then until the given servers have applied as many entries as its log has. It needs
+// [Cluster.State], and ends the test if either wait takes more than 30 s.
+func (c *Cluster) CatchUp(servers ...sim.NodeID) {
+	c.run.t.Helper()
+	if len(servers) == 0 {
+		c.run.t.Fatal("CatchUp has got no server")
+	}
+
+	last := c.State(c.Leader()).Last
+	isBehind := func(n sim.NodeID) bool { return c.State(n).Applied < last }
+	c.until(func() bool { return !slices.ContainsFunc(servers, isBehind) },
+		fmt.Sprintf("not all of %v have applied entry %d", servers, last))
 }
 
 // until is Until with the words for its failure.

@@ -1,7 +1,6 @@
 package steps_test
 
 import (
-	"slices"
 	"testing"
 	"time"
 
@@ -19,7 +18,7 @@ func settle(c *steps.Cluster) (leader sim.NodeID, followers []sim.NodeID) {
 	c.Must(c.Put("k", "0"))
 	c.Sleep(time.Second)
 	leader = c.Leader()
-	return leader, slices.DeleteFunc(c.Servers(), func(n sim.NodeID) bool { return n == leader })
+	return leader, c.Others(leader)
 }
 
 func TestRoleTellsACampaignerFromAFollower(t *testing.T) {

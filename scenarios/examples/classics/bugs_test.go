@@ -73,8 +73,11 @@ var bugs = []bug{
 			WaitsForDisk: func(sim.Message) bool { return false },
 			LeaderAck:    func(_, last raftcore.Index) raftcore.Index { return last },
 		}),
-		zab:    zabRules(zabcore.Rules{Waits: func(zabcore.Duty) bool { return false }}),
-		breaks: map[string]string{"TestWritesSurviveARestartOfAll": `"x" is "", want "1"`},
+		zab: zabRules(zabcore.Rules{Waits: func(zabcore.Duty) bool { return false }}),
+		breaks: map[string]string{
+			"TestWritesSurviveARestartOfAll":       `"x" is "", want "1"`,
+			"TestLeadersCopyCountsOnceItIsDurable": "one durable copy has committed",
+		},
 	},
 	{
 		name:   "leader-needs-no-quorum",
@@ -94,7 +97,35 @@ var bugs = []bug{
 			Supersedes: func(a, b zabcore.Vote, _ int) bool { return a.Leader > b.Leader },
 			Ahead:      func(zabcore.Epoch, zabcore.Zxid, zabcore.Epoch, zabcore.Zxid) bool { return false },
 		}),
-		breaks: map[string]string{"TestLatestLogWins": "has won without the write"},
+		breaks: map[string]string{
+			"TestLatestLogWins":            "has won without the write",
+			"TestStaleServerGetsNoPreVote": "has raised its term",
+		},
+	},
+	{
+		name:   "last-request-wins",
+		raft:   raftRules(raftcore.Rules{VoteFree: func(_, _ sim.NodeID) bool { return true }}),
+		breaks: map[string]string{"TestFirstRequestGetsTheVote": "the vote has moved"},
+	},
+	{
+		name:   "learners-never-vote",
+		raft:   raftRules(raftcore.Rules{MayVote: func(isVoter bool) bool { return isVoter }}),
+		breaks: map[string]string{"TestLearnerVotesBeforeItKnowsOfItsPromotion": notInTime},
+	},
+	{
+		name:   "one-probe-only",
+		raft:   raftRules(raftcore.Rules{ProbePaused: func(isPaused bool) bool { return isPaused }}),
+		breaks: map[string]string{"TestLostProbeIsRepeated": notInTime},
+	},
+	{
+		name:   "hints-are-ignored",
+		raft:   raftFilter(withoutHint),
+		breaks: map[string]string{"TestRejectionShortensTheSearch": "has rejected probes at"},
+	},
+	{
+		name:   "leader-is-out-of-the-election",
+		zab:    zabFilter(outOfTheElection),
+		breaks: map[string]string{"TestLeadingNotificationCompletesTheQuorum": "have not ended the election"},
 	},
 	{
 		name:   "timeout-now-is-ignored",
@@ -325,6 +356,28 @@ func withoutRevision(m sim.Message) sim.Message {
 	return &changed
 }
 
+// withoutHint makes a leader step back by one entry after each rejection.
+func withoutHint(m sim.Message) sim.Message {
+	r, ok := m.(*raftcore.AppendEntriesResponse)
+	if !ok || r.Success || r.Prev == 0 {
+		return m
+	}
+	changed := *r
+	changed.Hint = raftcore.Position{Term: r.Term, Index: r.Prev - 1}
+	return &changed
+}
+
+// outOfTheElection makes a server count a leader's notification only among the votes of other rounds.
+func outOfTheElection(m sim.Message) sim.Message {
+	n, ok := m.(*zabcore.Notification)
+	if !ok || n.State != zabcore.Leading {
+		return m
+	}
+	changed := *n
+	changed.Round++
+	return &changed
+}
+
 // step steps a server with the filtered event.
 func (f filter) step(server sim.Machine, now sim.Time, ev sim.Event, out *sim.Effects) {
 	if ev.Kind == sim.Receive {
@@ -365,8 +418,10 @@ func raftFilter(f filter) func(*raftkv.RaftSetup) {
 
 func raftIgnores(kind string) func(*raftkv.RaftSetup) { return raftFilter(ignoring(kind)) }
 
-func zabIgnores(kind string) func(*zabzk.ZabSetup) {
+func zabIgnores(kind string) func(*zabzk.ZabSetup) { return zabFilter(ignoring(kind)) }
+
+func zabFilter(f filter) func(*zabzk.ZabSetup) {
 	return func(setup *zabzk.ZabSetup) {
-		setup.Decorate = func(s *zkserver.Server) zabzk.Decorator { return &filteredZAB{s, ignoring(kind)} }
+		setup.Decorate = func(s *zkserver.Server) zabzk.Decorator { return &filteredZAB{s, f} }
 	}
 }

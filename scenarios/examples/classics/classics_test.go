@@ -2,7 +2,6 @@
 package classics
 
 import (
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -24,14 +23,14 @@ type cluster struct {
 }
 
 // on runs a test with three seeds. It skips the test if there is no such system.
-func on(t *testing.T, c cluster, test func(*testing.T, *steps.Cluster)) {
+func on(t *testing.T, c cluster, test func(*testing.T, *steps.Cluster), options ...scenarios.Option) {
 	t.Helper()
 	s := c.system(t)
 	if s == nil {
 		t.Run("absent", func(t *testing.T) { t.Skip("scenario_test.go has no system of this protocol") })
 		return
 	}
-	run(t, c.configure(t, s), test, scenarios.WithSeeds(scenarios.Seeds{First: 1, Last: 3}))
+	run(t, c.configure(t, s), test, append(options, scenarios.WithSeeds(scenarios.Seeds{First: 1, Last: 3}))...)
 }
 
 // configure returns s with the size and the setting of c. If s lacks one, only this test fails.
@@ -73,7 +72,7 @@ func roles(c *steps.Cluster) (leader sim.NodeID, followers []sim.NodeID) {
 	c.Sleep(time.Second)
 	write(c, "started", "yes")
 	leader = c.Leader()
-	return leader, slices.DeleteFunc(c.Servers(), func(n sim.NodeID) bool { return n == leader })
+	return leader, c.Others(leader)
 }
 
 // keepLeader fails the test if the leader steps down during the further steps.
@@ -83,13 +82,6 @@ func keepLeader(t *testing.T, c *steps.Cluster, leader sim.NodeID) {
 			t.Fatalf("the leader %v has stepped down", leader)
 		}
 	})
-}
-
-// catchUp waits until the servers have applied all that the leader has in its log. It needs State.
-func catchUp(c *steps.Cluster, servers ...sim.NodeID) {
-	last := c.State(c.Leader()).Last
-	isBehind := func(n sim.NodeID) bool { return c.State(n).Applied < last }
-	c.Until(func() bool { return !slices.ContainsFunc(servers, isBehind) })
 }
 
 // do calls one of the store's own operations, which must succeed, and returns its answer.

@@ -19,7 +19,7 @@ import (
 func TestRejoiningLeaderLosesItsEntries(t *testing.T) {
 	onBoth(t, 3, func(t *testing.T, c *steps.Cluster) {
 		old, followers := roles(c)
-		catchUp(c, followers...)
+		c.CatchUp(followers...)
 		p := c.State(old).Last + 1
 
 		c.Fault("isolate leader")
@@ -34,7 +34,7 @@ func TestRejoiningLeaderLosesItsEntries(t *testing.T) {
 		c.Fault("heal")
 		c.Until(func() bool { return c.State(old).At(p) != orphan })
 
-		catchUp(c, old)
+		c.CatchUp(old)
 		if diff := cmp.Diff(c.State(next).At(p), c.State(old).At(p)); diff != "" {
 			t.Errorf("the logs differ (-leader +rejoined):\n%s", diff)
 		}
@@ -49,7 +49,7 @@ func TestRejoiningLeaderLosesItsEntries(t *testing.T) {
 func TestFigure8(t *testing.T) {
 	on(t, cluster{raft, 5, "small-messages=true"}, func(t *testing.T, c *steps.Cluster) {
 		s1, rest := roles(c)
-		catchUp(c, rest...)
+		c.CatchUp(rest...)
 		s2, s3, s4, s5 := rest[0], rest[1], rest[2], rest[3]
 		p := c.State(s1).Last + 1
 
@@ -85,13 +85,7 @@ func TestFigure8(t *testing.T) {
 
 // elect lets only the given server campaign, until it leads.
 func elect(c *steps.Cluster, n sim.NodeID) {
-	var others []sim.NodeID
-	for _, other := range c.Servers() {
-		if other != n {
-			others = append(others, other)
-		}
-	}
-	c.Fault("rule drop PreVote from %v to *", others)
+	c.Fault("rule drop PreVote from %v to *", c.Others(n))
 	c.Until(func() bool { return c.Leads(n) })
 	c.Fault("clear rules")
 }
@@ -103,7 +97,7 @@ func elect(c *steps.Cluster, n sim.NodeID) {
 func TestFollowerCatchesUpByASnapshot(t *testing.T) {
 	test := func(t *testing.T, c *steps.Cluster) {
 		leader, followers := roles(c)
-		catchUp(c, followers...)
+		c.CatchUp(followers...)
 		behind := followers[0]
 		next := c.State(behind).Last + 1
 

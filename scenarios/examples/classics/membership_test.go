@@ -39,7 +39,7 @@ func TestAddedServerCatchesUpAndCounts(t *testing.T) {
 		c.Must(c.Put("x", "1"))
 
 		do(c, "member-add node "+joiner.String())
-		catchUp(c, joiner)
+		c.CatchUp(joiner)
 
 		c.Fault("crash %v", followers[1:])
 		if c.At(leader).Put("x", "2") == nil {
@@ -76,7 +76,7 @@ func TestLearnerDoesNotCount(t *testing.T) {
 		voter, learner := followers[0], followers[1]
 		remove(c, learner)
 		do(c, "member-add node "+learner.String()+" learner")
-		catchUp(c, learner)
+		c.CatchUp(learner)
 
 		c.Fault("crash %v", voter)
 		if c.At(leader).Put("x", "1") == nil {
