@@ -1,6 +1,7 @@
 package steps_test
 
 import (
+	"bytes"
 	"fmt"
 	"os"
 	"regexp"
@@ -14,6 +15,7 @@ import (
 	"pgregory.net/rapid"
 
 	"schism/scenarios"
+	"schism/scenarios/harness"
 	"schism/scenarios/steps"
 	"schism/sim"
 )
@@ -264,7 +266,7 @@ func TestRapidShrinksAFailedAssertion(t *testing.T) {
 		})
 	})
 	expect(t, output, ` in Test\w+:\n.*asks n1: put x 1\n.*\n.*asks n1: get x\n.*\n *picture  .*html\n`+
-		` *repeat   go test .* -rapid.failfile=`)
+		` *notice .*\n *case .*\n *trace .*\n *repeat   go test .* -rapid.failfile=`)
 }
 
 func TestPercentSignNeedsNoEscape(t *testing.T) {
@@ -303,5 +305,66 @@ func TestFailedAssertionHasAPicture(t *testing.T) {
 	}
 	if page, err := os.ReadFile(match[1]); err != nil || !strings.Contains(string(page), "<html") {
 		t.Errorf("the picture has %d bytes, and the error %v", len(page), err)
+	}
+}
+
+// savedCase returns the case that a log names.
+func savedCase(t *testing.T, log string) (*scenarios.Case, []byte) {
+	t.Helper()
+	match := regexp.MustCompile(`(?:case     |SCHISM_CASE=)(\S+)`).FindStringSubmatch(log)
+	if match == nil {
+		t.Fatalf("there is no case:\n%s", log)
+	}
+	text, err := os.ReadFile(match[1])
+	if err != nil {
+		t.Fatal(err)
+	}
+	c, err := scenarios.ParseCase(text)
+	if err != nil {
+		t.Fatalf("%v in\n%s", err, text)
+	}
+	return c, text
+}
+
+func TestEveryFailureLeavesACase(t *testing.T) {
+	for _, tt := range []struct {
+		name        string
+		test        func(*steps.Cluster)
+		expect      string
+		isAssertion bool
+	}{
+		{"assertion", func(c *steps.Cluster) { c.Want("k", "another value") }, harness.Clean, true},
+		{"no verdict", func(c *steps.Cluster) { c.Fault("crash {n1 n2 n3} forever") }, "", false},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			r := record(t, raft, func(_ testing.TB, c *steps.Cluster) {
+				settle(c)
+				tt.test(c)
+			})
+			expect(t, r.log, `trace    schism run \S+/failed/\S+txtar --trace`, `watch    schism show \S+ --format stage`)
+
+			c, text := savedCase(t, r.log)
+			hasCaveat := strings.Contains(r.log, "not the assertions") && bytes.Contains(text, []byte("not the assertions"))
+			if c.Expect != tt.expect || c.Guard != nil || hasCaveat != tt.isAssertion {
+				t.Errorf("the case pretends to another result:\n%s\n%s", r.log, text)
+			}
+
+			var got receptions
+			if _, err := c.Run(harness.Options{Watch: &got}); err != nil {
+				t.Fatal(err)
+			}
+			expect(t, strings.Join(got, ""), "AppendEntries")
+		})
+	}
+}
+
+func TestTimelineMergesRepeatedLines(t *testing.T) {
+	r := record(t, raft.WithServers(3).WithSetting("members", "n1,n2,n3:learner"), func(_ testing.TB, c *steps.Cluster) {
+		settle(c)
+		c.At(sim.Server(3)).Want("k", "0")
+	})
+	expect(t, r.log, `asks n3: get k\n.*\n.*the last 2 lines repeat \d\d times, until t=3\d\.`)
+	if lines := strings.Count(r.log, "\n"); lines > 30 {
+		t.Errorf("the log has %d lines:\n%s", lines, r.log)
 	}
 }

@@ -2,9 +2,6 @@ package steps_test
 
 import (
 	"fmt"
-	"os"
-	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -169,7 +166,7 @@ func takeDrawnSteps(t *rapid.T, c *steps.Cluster) {
 	}
 	hold()
 
-	faults := []string{"heal", "crash n1 for 100ms", "crash n2 power-loss for 50ms", "pause n3 for 80ms",
+	faults := []string{"heal", "crash n1 for 100ms", " for 50ms", "pause n3 for 80ms",
 		"cut n1 -> n2 for 70ms", "reset channels all", "links all duplicate 30% within 20ms for 200ms",
 		"when synced pause n2 for 10ms"} // the last one makes the run repeat its past
 	for i := range rapid.IntRange(5, 30).Draw(t, "steps") {
@@ -243,14 +240,17 @@ func TestSavedCaseRepeatsTheHeldMessages(t *testing.T) {
 	}
 }
 
-// The leader counts an acknowledgement of entries that the follower lacks, but only if a heartbeat passes an entry.
+// With half as a quorum, a leader commits on its side of the hold. Few of the held messages matter for that.
 func TestViolationWithHeldMessagesShrinks(t *testing.T) {
-	dir := t.TempDir()
 	r := record(t, raft.WithServers(4).WithSetting("half-is-enough", "true"), func(_ testing.TB, c *steps.Cluster) {
-		c.Hold(func(from, to sim.NodeID, _ sim.Message) bool { return from > 2 || to > 2 })
+		c.Hold(func(from, to sim.NodeID, _ sim.Message) bool { return from > 2 != (to > 2) })
 		c.Sleep(3 * time.Second)
-	}, steps.WithColdStart(), scenarios.WithArtifacts(dir))
-	files, _ := filepath.Glob(filepath.Join(dir, "*.txtar"))
-	text, _ := os.ReadFile(files[0])
-	t.Log(r.log, string(text), regexp.QuoteMeta(""))
+	}, steps.WithColdStart(), scenarios.WithShrinking(100))
+	c, text := savedCase(t, r.log)
+	if numbers := strings.Count(c.Schedule.String(), "#"); c.Expect == harness.Clean || numbers == 0 || numbers > 4 {
+		t.Errorf("want a violation with a few held messages:\n%s", text)
+	}
+	if report, err := c.Run(harness.Options{}); err != nil || report.ID() != c.Expect {
+		t.Errorf("the case does not fail without its test: %v\n%s", err, text)
+	}
 }

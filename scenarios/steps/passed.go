@@ -1,6 +1,6 @@
 package steps
 
-// This file keeps the case of a run that has passed, so that it can be watched.
+// This file keeps the case of a run without a violation, so that it can be watched.
 
 import (
 	"fmt"
@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"testing"
 
+	"schism/scenarios"
+	"schism/scenarios/internal/failure/corpus"
 	"schism/scenarios/internal/hunt/triage"
 	"schism/scenarios/internal/process/checkout"
 	"schism/scenarios/tool/wholefile"
@@ -37,31 +39,70 @@ func (e *session) keepPassed() {
 // passedFiles writes the files of e.passed, and returns the lines that name them.
 func (e *session) passedFiles() []string {
 	c := e.passed
-	file, err := e.savePassed()
+	file, err := "", c.Settle()
+	if err == nil {
+		file, err = saveCase(c, e.Artifacts, "passed")
+	}
 	if err != nil {
 		return []string{"no case was kept: " + err.Error()}
 	}
 
 	lines := []string{"case     " + file}
-	if c.Scenario.System.Protocol.Deployment.IsBuiltIn && c.Servers <= maxServersOnStage {
-		return append(lines, "watch    schism show "+checkout.ShellWord(file)+" --format stage --open")
+	if fitsStage(c) {
+		return append(lines, watchLine(file))
 	}
 
 	replay := "SCHISM_CASE=" + checkout.ShellWord(file) + " " + e.flight.Command
 	return append(lines, keepFiles(c, filepath.Dir(file), replay)...)
 }
 
-// savePassed writes e.passed, and returns the name of its file. It gets a folder of its own, since scripts take each
-// case in the folder of the artifacts for a failure.
-func (e *session) savePassed() (string, error) {
-	dir, err := filepath.Abs(e.Artifacts)
-	if err != nil {
-		return "", err
+// lacksAssertions is the caveat of the case of a failed assertion, in the log and in the file.
+const lacksAssertions = "the case has the steps, but not the assertions, so only the test guards against this failure"
+
+// keepFailedCase writes the case of a run that has failed an assertion or has no verdict, and returns the lines that
+// name it and its commands.
+func keepFailedCase(c *scenarios.Case, folder string, hasFailedAssertion bool) (lines []string) {
+	// A run without a verdict cannot be settled. Its case then expects no result, but can still be traced.
+	if err := c.Settle(); err != nil {
+		c.Events = 0
 	}
-	if err := e.passed.Settle(); err != nil {
+	if hasFailedAssertion {
+		c.Story = "notice   " + lacksAssertions + "\n\n" + c.Story
+		lines = append(lines, "notice   "+lacksAssertions)
+	}
+
+	file := ""
+	dir, err := corpus.ReportDir(folder)
+	if err == nil {
+		file, err = saveCase(c, dir, "failed")
+	}
+	if err != nil {
+		return []string{"no case was kept: " + err.Error()}
+	}
+
+	lines = append(lines, "case     "+file, "trace    schism run "+checkout.ShellWord(file)+" --trace")
+	if fitsStage(c) {
+		lines = append(lines, watchLine(file))
+	}
+	return lines
+}
+
+func fitsStage(c *scenarios.Case) bool {
+	return c.Scenario.System.Protocol.Deployment.IsBuiltIn && c.Servers <= maxServersOnStage
+}
+
+func watchLine(file string) string {
+	return "watch    schism show " + checkout.ShellWord(file) + " --format stage --open"
+}
+
+// saveCase writes c, and returns the name of its file. It gets a subfolder, since scripts take each case in the folder
+// of the artifacts for a violation.
+func saveCase(c *scenarios.Case, folder, subfolder string) (string, error) {
+	dir, err := filepath.Abs(folder)
+	if err != nil {
 		return "", err
 	}
 
 	triage.MakeDir(dir)
-	return wholefile.Create(filepath.Join(dir, "passed"), e.passed.RunName(), ".txtar", e.passed.Text())
+	return wholefile.Create(filepath.Join(dir, subfolder), c.RunName(), ".txtar", c.Text())
 }

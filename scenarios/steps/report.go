@@ -151,32 +151,10 @@ func (e *session) account(r *run, command string) string {
 		}
 	}
 
+	folder := cmp.Or(e.Artifacts, os.TempDir())
 	c.Events = report.Events // a long run gets no picture
-	return strings.Join(append(lines, keepFiles(c, cmp.Or(e.Artifacts, os.TempDir()), command)...), "\n")
-}
-
-// maxMoments is the number of lines of a timeline. The last ones matter most.
-const maxMoments = 200
-
-// timeline returns the events of a closed run, up to its last step.
-func timeline(r *run, report *scenarios.Report) (lines []string) {
-	moments := slices.DeleteFunc(report.Moments, func(m harness.TimelineEvent) bool { return m.At > r.live.Now() })
-	if omitted := len(moments) - maxMoments; omitted > 0 {
-		lines = append(lines, "  … "+printable.Count(omitted, "earlier moment")+" left out …")
-		moments = moments[omitted:]
-	}
-	answers := ""
-	for _, m := range moments {
-		lines = append(lines, fmt.Sprintf("  t=%-11s %s", m.At, m.Text))
-		if m.Kind == harness.MomentAnswer {
-			answers += m.Text + "\n"
-		}
-	}
-
-	if notation := report.Scenario.System.Protocol.Guide(answers, ""); notation != "" {
-		lines = append(lines, strings.TrimSuffix(notation, "\n"))
-	}
-	return lines
+	lines = append(lines, keepFiles(c, folder, command)...)
+	return strings.Join(append(lines, keepFailedCase(c, folder, r.hasFailed)...), "\n")
 }
 
 // keepFiles writes the page of a run and the logs of its programs into a folder, and returns a line for each.

@@ -287,7 +287,7 @@ func (f *Failure) Describe(in *result.Failure) {
 
 // SaveIndex implements [schism/scenarios.SaveIndex].
 func SaveIndex(r *result.Result, dir string) error {
-	reports, err := reportDir(dir)
+	reports, err := ReportDir(dir)
 	if err != nil {
 		return err
 	}

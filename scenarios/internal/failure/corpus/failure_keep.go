@@ -272,7 +272,7 @@ func keepReport(c *harness.Case, file, command string, mayRun func() bool) (stri
 	}
 
 	dir, name := filepath.Split(file)
-	if dir, err = reportDir(dir); err != nil {
+	if dir, err = ReportDir(dir); err != nil {
 		return "", err
 	}
 	file, err = wholefile.Create(dir, strings.TrimSuffix(name, harness.CaseExtension), ".html", text.Bytes())

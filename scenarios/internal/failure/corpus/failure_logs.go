@@ -48,7 +48,7 @@ func writeAttachments(r *harness.Report, file string) (string, error) {
 		return "", nil
 	}
 
-	dir, err := reportDir(filepath.Dir(file))
+	dir, err := ReportDir(filepath.Dir(file))
 	if err != nil {
 		return "", err
 	}
@@ -93,8 +93,8 @@ func hasOnly(dir string, files map[string]*bytes.Buffer) bool {
 	return len(entries) > 0
 }
 
-// reportDir returns the directory for the logs and pages of the cases in dir.
-func reportDir(dir string) (string, error) {
+// ReportDir returns the directory for the logs and pages of the cases in dir.
+func ReportDir(dir string) (string, error) {
 	if hasPrivateReports(dir) {
 		return cachedir.OpenTemp()
 	}

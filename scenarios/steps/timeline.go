@@ -1,0 +1,93 @@
+package steps
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"schism/scenarios"
+	"schism/scenarios/harness"
+	"schism/sim/printable"
+)
+
+// maxMoments is the number of lines of a timeline. The last ones matter most.
+const maxMoments = 200
+
+// timeline returns the events of a closed run, up to its last step.
+func timeline(r *run, report *scenarios.Report) (lines []string) {
+	moments := slices.DeleteFunc(report.Moments, func(m harness.TimelineEvent) bool { return m.At > r.live.Now() })
+	passages := passagesOf(moments)
+
+	answers := ""
+	shown := 0
+	for _, p := range slices.Backward(passages) {
+		own := p.lines()
+		if len(lines)+len(own) > maxMoments {
+			break
+		}
+		lines = append(own, lines...)
+		shown += len(p.moments)
+	}
+	for _, m := range moments[len(moments)-shown:] {
+		if m.Kind == harness.MomentAnswer {
+			answers += m.Text + "\n"
+		}
+	}
+
+	if omitted := len(moments) - shown; omitted > 0 {
+		lines = slices.Insert(lines, 0, "  … "+printable.Count(omitted, "earlier moment")+" left out …")
+	}
+	if notation := report.Scenario.System.Protocol.Guide(answers, ""); notation != "" {
+		lines = append(lines, strings.TrimSuffix(notation, "\n"))
+	}
+	return lines
+}
+
+// passage is a part of a timeline whose texts repeat with a period, such as a request and its refusal. Most passages
+// are a single moment.
+type passage struct {
+	moments []harness.TimelineEvent
+	period  int
+}
+
+const (
+	maxPeriod = 6
+	// minRounds is the number of rounds from which merging saves a line.
+	minRounds = 3
+)
+
+// passagesOf divides a timeline into passages.
+func passagesOf(moments []harness.TimelineEvent) (all []passage) {
+	for len(moments) > 0 {
+		best := passage{moments[:1], 1}
+		for period := 1; period <= maxPeriod; period++ {
+			end := period
+			for end < len(moments) && moments[end].Text == moments[end-period].Text {
+				end++
+			}
+			if rounds := end / period; rounds >= minRounds && rounds*period > len(best.moments) {
+				best = passage{moments[:rounds*period], period}
+			}
+		}
+		all = append(all, best)
+		moments = moments[len(best.moments):]
+	}
+	return all
+}
+
+// lines returns the first round of p, and one line for the others.
+func (p passage) lines() (lines []string) {
+	for _, m := range p.moments[:p.period] {
+		lines = append(lines, fmt.Sprintf("  t=%-11s %s", m.At, m.Text))
+	}
+	if len(p.moments) == p.period {
+		return lines
+	}
+
+	subject := "the last line repeats"
+	if p.period > 1 {
+		subject = fmt.Sprintf("the last %d lines repeat", p.period)
+	}
+	return append(lines, fmt.Sprintf("  … %s %d times, until t=%s …", subject, len(p.moments)/p.period-1,
+		p.moments[len(p.moments)-1].At))
+}
