@@ -166,7 +166,7 @@ func takeDrawnSteps(t *rapid.T, c *steps.Cluster) {
 	}
 	hold()
 
-	faults := []string{"heal", "crash n1 for 100ms", " for 50ms", "pause n3 for 80ms",
+	faults := []string{"heal", "crash n1 for 100ms", "crash n2 losing 50% for 50ms", "pause n3 for 80ms",
 		"cut n1 -> n2 for 70ms", "reset channels all", "links all duplicate 30% within 20ms for 200ms",
 		"when synced pause n2 for 10ms"} // the last one makes the run repeat its past
 	for i := range rapid.IntRange(5, 30).Draw(t, "steps") {

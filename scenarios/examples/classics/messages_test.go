@@ -60,12 +60,13 @@ func TestStaleServerGetsNoPreVote(t *testing.T) {
 // A learner can become a voter without hearing of it. If the leader then fails, the other voter needs its vote. So a
 // server votes even if it takes itself for a learner. Thesis §4.1; etcd's campaign_learner_must_vote.
 //
-// It needs learners, and the operation member-promote.
+// It needs learners, and the operations member-remove, member-add and member-promote.
 func TestLearnerVotesBeforeItKnowsOfItsPromotion(t *testing.T) {
-	on(t, cluster{raft, 3, "members=n1,n2,n3:learner"}, func(t *testing.T, c *steps.Cluster) {
-		learner := sim.Server(3)
-		leader, _ := roles(c)
-		voter := c.Others(leader, learner)[0]
+	on(t, cluster{raft, 3, ""}, func(t *testing.T, c *steps.Cluster) {
+		leader, followers := roles(c)
+		voter, learner := followers[0], followers[1]
+		remove(c, learner)
+		do(c, "member-add node "+learner.String()+" learner")
 		c.Until(func() bool { return c.Status(leader).Followers[learner].Match == c.State(leader).Last })
 
 		c.Hold(entriesFor(learner))
