@@ -80,6 +80,12 @@ var forms = []struct {
 	{"reset links leader -> leader", nemesis.ResetLinks{From: nemesis.Leader, To: nemesis.Leader}},
 	{"clog n1 -> all for 2s", nemesis.Clog{From: nemesis.Nodes(n1), To: nemesis.All, For: 2 * time.Second}},
 	{"hold n1 -> n2", nemesis.Hold{From: nemesis.Nodes(n1), To: nemesis.Nodes(n2)}},
+	{"hold no message", nemesis.HoldMessages{}},
+	{"hold Ack #2 #5-9 from n1 to n2 and Request #1 from c1 to n2", nemesis.HoldMessages{}.
+		With(acks, 2).With(sim.Traffic{Kind: "Request", From: c1, To: n2}, 1).
+		With(acks, 5).With(acks, 6).With(acks, 7).With(acks, 8).With(acks, 9)},
+	{"deliver Ack #2 from n1 to n2", nemesis.SettleMessage{Traffic: acks, Number: 2}},
+	{"drop Ack #5 from n1 to n2 skip 1", nemesis.SettleMessage{Traffic: acks, Number: 5, Skip: 1, Drops: true}},
 	{"release all", nemesis.Release{From: nemesis.All, To: nemesis.All}},
 	{"reset channels c1 -> n2", nemesis.ResetChannels{A: nemesis.Nodes(c1), B: nemesis.Nodes(n2)}},
 	{"half-open n1 -> {n2 c1}", nemesis.HalfOpen{Forgets: nemesis.Nodes(n1), Believes: nemesis.Nodes(n2, c1)}},
@@ -267,3 +273,6 @@ func FuzzParseFault(f *testing.F) {
 		}
 	})
 }
+
+// acks is the traffic of the forms with single messages.
+var acks = sim.Traffic{Kind: "Ack", From: n1, To: n2}

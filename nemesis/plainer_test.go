@@ -25,6 +25,7 @@ var plainable = []string{
 	"drag n1 5ms..50ms", "undrag {n1 n2}", "provoke {n1 n2} timeout-now", "reset links {n1 n2} -> all",
 	"links {n1 n2} -> all loss 20% latency 1ms..3ms tail 0.1% to 1s duplicate 5% within 1m0s queue 16 spacing 20ms",
 	"clog {n1 n2} -> n3 for 12.345s", "hold n1 -> {n2 n3}", "release n1 -> {n2 n3}", "reset channels {n1 n2} -> n3",
+	"hold Ack #2 #5-9 from n1 to n2 and Ack #1 from n3 to n2", "drop Ack #2 from n1 to n2 skip 1",
 	"half-open n1 -> {n2 n3}", "blackhole {n1 n2} -> n3",
 	"rule delay X by 1.5s from {n1 n2} to * share 50% for 200ms count 5",
 	"disk {n1 n2} sync 10ms..15ms read 1ms sync-error 5% write-error 1% capacity 65536 lying names-lying",

@@ -12,7 +12,7 @@ import (
 // TestEveryEffectIsTakenBySomeFault also checks that faults which only undo others, such as "heal", take nothing.
 func TestEveryEffectIsTakenBySomeFault(t *testing.T) {
 	undoing := strings.Fields("heal recover core mend restart resume unslow undrag release clear reset repair " +
-		"undrift thaw")
+		"undrift thaw deliver")
 	var all nemesis.Takes
 	for _, f := range forms {
 		verb, _, _ := strings.Cut(f.text, " ")

@@ -36,10 +36,10 @@ func (w *written) troubles() (all []string) {
 func TestEachExampleTakesADurationOrHasAReason(t *testing.T) {
 	// A target follows most of these words, so "lose n3" does not excuse a new fault such as "lose packets n3".
 	undoOthers := []string{"mend", "reset links", "release", "blackhole .* off", "clear rules", "restart", "resume",
-		"unslow", "undrag", "reset disk", "repair", "undrift", "thaw", "heal", "recover", "core"}
+		"unslow", "undrag", "reset disk", "repair", "undrift", "thaw", "heal", "recover", "core", "deliver .*"}
 	cannotBeUndone := []string{"reset channels", "half-open", "crash .* forever", "provoke", "wipe", "replace",
-		"restore", "lose", "call .*", "end"}
-	haveOwnLength := []string{"clog", "rule .*", "stall goroutine", "slew"}
+		"restore", "lose", "call .*", "end", "drop .*"}
+	haveOwnLength := []string{"clog", "rule .*", "stall goroutine", "slew", `hold \w+ #.*`}
 	reasons := slices.Concat(undoOthers, cannotBeUndone, haveOwnLength)
 	hasReason := regexp.MustCompile("^(" + strings.Join(reasons, "|") + `)($| all$| \{?n\d)`)
 

@@ -15,7 +15,8 @@ func TestEverythingThatAFaultMayDoIsNoted(t *testing.T) {
 		NewServer: func(NodeID) Machine { return idle{} }})
 	control := reflect.ValueOf(Control{w: w, records: true})
 	for m := range control.Type().Methods() {
-		if m.Name == "Record" {
+		// The faults on single messages touch only the links of those; see TestHoldStopsItsNumbersAlone.
+		if slices.Contains([]string{"Record", "HoldMessages", "SettleHeld", "EndHolds"}, m.Name) {
 			continue
 		}
 		node := Server(1)

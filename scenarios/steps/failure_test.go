@@ -341,10 +341,12 @@ func TestEveryFailureLeavesACase(t *testing.T) {
 				settle(c)
 				tt.test(c)
 			})
-			expect(t, r.log, `trace    schism run \S+/failed/\S+txtar --trace`, `watch    schism show \S+ --format stage`)
+			expect(t, r.log, `trace    schism run \S+/failed/\S+txtar --trace`,
+				`watch    schism show \S+ --format stage`)
 
 			c, text := savedCase(t, r.log)
-			hasCaveat := strings.Contains(r.log, "not the assertions") && bytes.Contains(text, []byte("not the assertions"))
+			const caveat = "not the assertions"
+			hasCaveat := strings.Contains(r.log, caveat) && bytes.Contains(text, []byte(caveat))
 			if c.Expect != tt.expect || c.Guard != nil || hasCaveat != tt.isAssertion {
 				t.Errorf("the case pretends to another result:\n%s\n%s", r.log, text)
 			}
@@ -359,7 +361,8 @@ func TestEveryFailureLeavesACase(t *testing.T) {
 }
 
 func TestTimelineMergesRepeatedLines(t *testing.T) {
-	r := record(t, raft.WithServers(3).WithSetting("members", "n1,n2,n3:learner"), func(_ testing.TB, c *steps.Cluster) {
+	s := raft.WithServers(3).WithSetting("members", "n1,n2,n3:learner")
+	r := record(t, s, func(_ testing.TB, c *steps.Cluster) {
 		settle(c)
 		c.At(sim.Server(3)).Want("k", "0")
 	})

@@ -140,8 +140,8 @@ const noLeaders = "the servers do not show their leader: a machine must implemen
 // Until asks the condition after each event, and the faults that follow strike within nanoseconds. Only the other
 // events of that instant happen first, and the messages that are queued right behind one on its link.
 //
-// The condition may call State, Status, Leads, Now and Servers, and takes no step. It may also call Leader, and then does not
-// hold while there is no leader.
+// The condition may call State, Status, Leads, Now and Servers, and takes no step. It may also call Leader, and then
+// does not hold while there is no leader.
 func (c *Cluster) Until(holds func() bool) {
 	c.run.t.Helper()
 	c.until(holds, "the condition has not held")

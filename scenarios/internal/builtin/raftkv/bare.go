@@ -65,27 +65,6 @@ func (l Log) Vote() (sim.Reign, sim.NodeID) { return sim.Reign(l.Node.Term()), l
 // StateHash implements [checker.Replica].
 func (l Log) StateHash() (checker.Position, sim.Digest) { return 0, 0 }
 
-// Role implements [checker.Inspectable].
-func (l Log) Role() string { return l.Node.Role().String() }
-
-// Status implements [checker.Inspectable].
-func (l Log) Status() checker.Status {
-	n := l.Node
-	s := checker.Status{Vote: n.Vote(), Leader: n.Leader(), Durable: checker.Position(n.DurableIndex())}
-	if n.Role() != raft.Leader {
-		return s
-	}
-
-	s.Followers = map[sim.NodeID]checker.Progress{}
-	for _, id := range n.Servers {
-		if flow := n.Flow(id); flow != "" {
-			s.Followers[id] = checker.Progress{Match: checker.Position(n.MatchIndex(id)),
-				Next: checker.Position(n.NextIndex(id)), State: flow}
-		}
-	}
-	return s
-}
-
 // BareProtocol returns the description of servers that embed a [Log], and have the default client. Their membership is
 // fixed, and they never hand the leadership over.
 func BareProtocol() harness.Protocol {

@@ -94,11 +94,5 @@ func (r raftReplica) EntryText(p checker.Position) string {
 	return c.Op.String()
 }
 
-// Role implements [checker.Inspectable].
-func (r raftReplica) Role() string { return Log{r.Raft()}.Role() }
-
-// Status implements [checker.Inspectable].
-func (r raftReplica) Status() checker.Status { return Log{r.Raft()}.Status() }
-
 // Follows implements [checker.Described].
 func (r raftReplica) Follows() sim.NodeID { return r.Raft().Leader() }

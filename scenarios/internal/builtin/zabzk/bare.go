@@ -68,27 +68,6 @@ func (l Log) Vote() (sim.Reign, sim.NodeID) { return sim.Reign(l.Peer.CurrentEpo
 // StateHash implements [checker.Replica].
 func (l Log) StateHash() (checker.Position, sim.Digest) { return 0, 0 }
 
-// Role implements [checker.Inspectable].
-func (l Log) Role() string { return l.Peer.State().String() }
-
-// Status implements [checker.Inspectable].
-func (l Log) Status() checker.Status {
-	p := l.Peer
-	s := checker.Status{Phase: p.Phase().String(), Vote: p.Vote(), Leader: p.Leader(),
-		Durable: checker.Position(p.DurableIndex())}
-	if p.State() != zab.Leading {
-		return s
-	}
-
-	s.Followers = map[sim.NodeID]checker.Progress{}
-	for _, id := range p.Servers {
-		if acked, stage := p.Learner(id); stage != "" {
-			s.Followers[id] = checker.Progress{Match: checker.Position(acked), State: stage}
-		}
-	}
-	return s
-}
-
 // BareProtocol returns the description of servers that embed a [Log], and have the default client. Their membership is
 // fixed.
 func BareProtocol() harness.Protocol {

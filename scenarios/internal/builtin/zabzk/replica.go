@@ -129,12 +129,6 @@ func (r zabReplica) EntryText(p checker.Position) string {
 	return t.Request()
 }
 
-// Role implements [checker.Inspectable].
-func (r zabReplica) Role() string { return Log{r.Zab()}.Role() }
-
-// Status implements [checker.Inspectable].
-func (r zabReplica) Status() checker.Status { return Log{r.Zab()}.Status() }
-
 // Follows implements [checker.Described].
 func (r zabReplica) Follows() sim.NodeID { return r.Zab().Leader() }
 

@@ -1,0 +1,81 @@
+package sim
+
+import (
+	"slices"
+	"testing"
+	"time"
+)
+
+// serialNumber is a message that counts from 1.
+type serialNumber struct{ n int }
+
+func (*serialNumber) Kind() string           { return "Serial" }
+func (*serialNumber) String() string         { return "a serial number" }
+func (m *serialNumber) Fold(d Digest) Digest { return d.Mix(uint64(m.n)) }
+
+// numberer sends n2 a message each millisecond, four in all, if it is n1.
+type numberer struct {
+	id       NodeID
+	sent     int
+	received []int
+}
+
+func (m *numberer) Step(_ Time, ev Event, out *Effects) {
+	switch {
+	case ev.Kind == Receive:
+		m.received = append(m.received, ev.Msg.(*serialNumber).n)
+	case ev.Kind == Timeout:
+		m.sent++
+		out.Send(2, &serialNumber{m.sent})
+	}
+	if m.id == 1 && m.sent < 4 {
+		out.SetTimer(0, time.Millisecond, time.Millisecond)
+	}
+}
+
+func (m *numberer) Clone() Machine { return &numberer{m.id, m.sent, slices.Clone(m.received)} }
+
+func (m *numberer) AppendHash(b []byte) []byte { return append(b, byte(m.sent), byte(len(m.received))) }
+
+func TestHoldStopsItsNumbersAlone(t *testing.T) {
+	w := NewWorld(Config{Servers: 2, Chooser: NewSeeded(1), Limit: Time(time.Second),
+		NewServer: func(id NodeID) Machine { return &numberer{id: id} }})
+	serials := Traffic{"Serial", 1, 2}
+	advance := func(w *World, until time.Duration) []int {
+		for w.StepBefore(Time(until)) {
+		}
+		return w.View().Machine(2).(*numberer).received
+	}
+	wantTouch := func(fault func(Control)) {
+		t.Helper()
+		w.acts = w.acts[:0]
+		w.applying = 1
+		fault(Control{w: w, records: true})
+		if got := w.touched(); !slices.Equal(got, []Touch{{1, 2}}) {
+			t.Errorf("the fault touches %v", got)
+		}
+	}
+
+	wantTouch(func(c Control) { c.HoldMessages([]Numbered{{serials, 2, 3}}) })
+	advance(w, 2500*time.Microsecond)
+	fork := w.Fork(nil, NewSeeded(1), nil)
+	if got := advance(w, 10*time.Millisecond); !slices.Equal(got, []int{1, 4}) {
+		t.Errorf("%v have arrived", got)
+	}
+	if v := w.View(); v.LinkCondition(1, 2) != Impaired || v.LinkCondition(2, 1) != Sound || v.Impaired() == "" {
+		t.Error("the held messages should impair their own link, and no other")
+	}
+
+	wantTouch(func(c Control) { c.SettleHeld(serials, 2, 0, true) })
+	wantTouch(func(c Control) { c.SettleHeld(serials, 3, 0, false) })
+	if got := advance(w, 20*time.Millisecond); !slices.Equal(got, []int{1, 4, 3}) || w.View().Impaired() != "" {
+		t.Errorf("%v have arrived, and the impairment is %q", got, w.View().Impaired())
+	}
+
+	// The fork has its own counts and messages.
+	advance(fork, 10*time.Millisecond)
+	Control{w: fork}.EndHolds()
+	if got := advance(fork, 20*time.Millisecond); len(got) != 4 || got[1] != 4 {
+		t.Errorf("in the fork, %v have arrived", got)
+	}
+}
