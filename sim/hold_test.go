@@ -33,7 +33,7 @@ func (m *numberer) Step(_ Time, ev Event, out *Effects) {
 	}
 }
 
-func (m *numberer) Clone() Machine { return &numberer{m.id, m.sent, slices.Clone(m.received)} }
+func (m *numberer) Clone() Cloner { return &numberer{m.id, m.sent, slices.Clone(m.received)} }
 
 func (m *numberer) AppendHash(b []byte) []byte { return append(b, byte(m.sent), byte(len(m.received))) }
 
