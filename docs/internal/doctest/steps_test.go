@@ -12,7 +12,6 @@ import (
 	"schism/raft/kvapi"
 	"schism/scenarios"
 	"schism/scenarios/steps"
-	"schism/sim"
 	"schism/zab/zkapi"
 )
 
@@ -113,7 +112,7 @@ func TestTableOfProvocationsIsComplete(t *testing.T) {
 
 func crashAfterOneCopy(t logger, c *steps.Cluster) {
 	leader := c.Leader()
-	follower := slices.DeleteFunc(c.Servers(), func(n sim.NodeID) bool { return n == leader })[0]
+	follower := c.Others(leader)[0]
 	c.Must(c.Put("x", "1"))
 	last := c.State(leader).Last
 	c.Until(func() bool { return c.State(follower).Applied == last })
