@@ -108,6 +108,32 @@ func TestTwoHoldsKeepTheirMessagesApart(t *testing.T) {
 	held[0].Drop()
 }
 
+// A fault that waits for a state makes the run repeat its past in a new world.
+func TestHoldOutlastsItsWorld(t *testing.T) {
+	c := steps.Start(t, raft.WithServers(3))
+	_, followers := settle(c)
+	asked := 0
+	hold := c.Hold(func(from, to sim.NodeID, m sim.Message) bool {
+		isSelected := ofKind("AppendEntries", followers[0])(from, to, m)
+		asked += int(sim.Bit(isSelected))
+		return isSelected
+	})
+	before := hold.Next()
+
+	c.Fault("when synced pause %v for 1ms", followers[1])
+	after := hold.Next()
+	if asked != 2 || !slices.Equal(hold.Messages(), []*steps.Held{before, after}) {
+		t.Errorf("the function has selected %d messages, and %v are held", asked, hold.Messages())
+	}
+
+	var got sim.Message
+	c.OnMessage(func(_, _ sim.NodeID, m sim.Message) { got = m })
+	before.Deliver()
+	if got != before.Message() {
+		t.Errorf("%v has not arrived", before)
+	}
+}
+
 func TestMistakesWithHoldsGiveTheirReasons(t *testing.T) {
 	all := func(_, _ sim.NodeID, _ sim.Message) bool { return true }
 	for _, tt := range []struct {
