@@ -21,6 +21,10 @@ var linkFaults = family{"Links", []form{
 		{"links n1 -> all queue 16",
 			"each link from n1 carries at most 16 messages at a time, and drops a random one on overflow", ebs2011},
 	}},
+	{"sites", (*parser).sites, []example{
+		{"sites {n1 n2} <-> rest latency 15ms..20ms",
+			"n1 and n2 lie in a site of their own; this is no fault, so `recover` keeps it", ""},
+	}},
 	{"reset links", func(p *parser) Fault { from, to := p.arrow(); return ResetLinks{from, to} }, []example{
 		{"reset links all", "ends the faults that begin with the word `links`; partitions remain", ""},
 	}},

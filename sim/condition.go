@@ -51,7 +51,7 @@ func (v View) LinkProperties(from, to NodeID) (present, configured Link) {
 	if l == nil {
 		return Link{}, Link{}
 	}
-	return l.Link, v.w.cfg.defaultLink(from, to)
+	return l.Link, v.w.configuredLink(from, to)
 }
 
 // DriftPPM returns the parts per million by which the clocks of n run fast, or slow if it is negative. It is exported

@@ -115,7 +115,20 @@ func (c Control) SetLink(from, to NodeID, props Link) {
 }
 
 // DefaultLink implements [Faults].
-func (c Control) DefaultLink(from, to NodeID) Link { return c.w.cfg.defaultLink(from, to) }
+func (c Control) DefaultLink(from, to NodeID) Link { return c.w.configuredLink(from, to) }
+
+// Configure gives a link other configured properties. That is no fault: it disturbs no deadline, and a link that a
+// fault has changed gets them when that fault ends.
+func (c Control) Configure(from, to NodeID, props Link) {
+	l := c.link(from, to, Act{Kind: ActSetLink})
+	if l == nil {
+		return
+	}
+	l.site = &props
+	if !l.altered {
+		l.Link = props
+	}
+}
 
 // Clog implements [Faults].
 func (c Control) Clog(from, to NodeID, d time.Duration) {

@@ -16,6 +16,9 @@ type link struct {
 	blackhole bool
 	// undialable says that no channel can be opened over the link.
 	undialable bool
+	// site, if not nil, replaces the properties of the Config as the configured ones. It never changes, so forks share
+	// it.
+	site *Link
 	// altered is set while Link differs from the configured properties.
 	altered bool
 	// clogged is when the clog ends, 0 for none.
@@ -53,6 +56,14 @@ func (c *Config) defaultLink(from, to NodeID) Link {
 		return c.ClientLinks
 	}
 	return c.Peers
+}
+
+// configuredLink returns the properties that a link has without faults.
+func (w *World) configuredLink(from, to NodeID) Link {
+	if l := w.link(from, to); l != nil && l.site != nil {
+		return *l.site
+	}
+	return w.cfg.defaultLink(from, to)
 }
 
 // resetNetwork makes every link as it is before the run.
@@ -184,7 +195,7 @@ func (w *World) isLate(d time.Duration, from, to NodeID) bool {
 	if d <= RetransmitDelay {
 		return false
 	}
-	usual := w.cfg.defaultLink(from, to)
+	usual := w.configuredLink(from, to)
 	return d > max(usual.Max, usual.TailMax)+usual.ReorderMax+usual.DuplicateMax
 }
 

@@ -52,6 +52,16 @@ func (c *availabilityCheck) declare(log *checklist.Log, _ *Report) {
 // since that server may be a follower, or cut off.
 func (h *host) availability() checker.Availability {
 	a := h.y.Availability
+	// The deadlines suit the scenario's network. A write through a follower takes two round trips between sites, and
+	// may wait for two more; an election with its synchronization takes up to six.
+	roundTrip := 2 * h.farthest
+	if a.Answer != (checker.Allowance{}) {
+		a.Answer.Usual += 4 * roundTrip
+	}
+	if a.Leader != (checker.Allowance{}) {
+		a.Leader.Usual += 6 * roundTrip
+	}
+
 	if h.board != nil {
 		except := a.Except
 		a.Except = func(input any) bool { return h.board.IsPinning() || (except != nil && except(input)) }

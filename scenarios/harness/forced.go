@@ -9,6 +9,7 @@ import (
 	"schism/nemesis"
 	"schism/scenarios/internal/faults/classify"
 	"schism/scenarios/internal/observe/forced"
+	"schism/scenarios/internal/observe/writegap"
 	"schism/sim"
 	"schism/sim/printable"
 )
@@ -88,7 +89,7 @@ func (h *host) watchForced() []sim.Observer {
 // untilForced returns an observer that ends its check once a forced list has made it void.
 func (h *host) untilForced(o sim.Observer) sim.Observer {
 	switch o.(type) {
-	case *narrator, *differences:
+	case *narrator, *differences, *writegap.Strandings:
 		return o
 	case *checker.Liveness:
 		return h.forced.WhileOwed(o)

@@ -199,6 +199,9 @@ func (l *liveRun) Parse(text string) (nemesis.Entry, error) {
 	if err != nil {
 		return nemesis.Entry{}, err
 	}
+	if _, isSites := line.Do.(nemesis.Sites); isSites {
+		return line, errors.New(`the deadlines of a run must know its sites before it begins; in a step, use "links"`)
+	}
 	if call := classify.CallOf(line.Do); call != nil {
 		return line, l.Board().Check(call)
 	}

@@ -27,20 +27,32 @@ func (c *narrator) watchPhases(v sim.View, s *sim.StepInfo) {
 
 // hasQuorum reports whether a leader can commit.
 func (c *narrator) hasQuorum(v sim.View, leader sim.NodeID) bool {
-	allegianceOf := func(n sim.NodeID) (a sides.Allegiance) {
-		r := c.ops.replica(v.Machine(n))
-		if r != nil {
-			a.Reign, _ = r.Reign()
-		}
-		if described, ok := r.(checker.Described); ok && c.ops.deployment.Forced != nil && c.reign == "epoch" {
-			a.MustJoin = true
-			a.Follows = described.Follows()
-		}
-		return a
-	}
+	allegianceOf := func(n sim.NodeID) sides.Allegiance { return c.allegianceOf(v, n) }
 	return sides.HasQuorum(v, leader, allegianceOf, func(set checker.ServerSet) bool {
 		return c.sideOf(set.Len(), set) == Majority
 	})
+}
+
+// serving returns the servers that back a leader which can commit.
+func (c *narrator) serving(v sim.View) (all checker.ServerSet) {
+	for _, leader := range v.Leaders() {
+		if c.hasQuorum(v, leader) {
+			all |= sides.Backers(v, leader, func(n sim.NodeID) sides.Allegiance { return c.allegianceOf(v, n) })
+		}
+	}
+	return all
+}
+
+func (c *narrator) allegianceOf(v sim.View, n sim.NodeID) (a sides.Allegiance) {
+	r := c.ops.replica(v.Machine(n))
+	if r != nil {
+		a.Reign, _ = r.Reign()
+	}
+	if described, ok := r.(checker.Described); ok && c.ops.deployment.Forced != nil && c.reign == "epoch" {
+		a.MustJoin = true
+		a.Follows = described.Follows()
+	}
+	return a
 }
 
 // isGapOfStart reports whether the longest gap is that of the first election. With long timeouts, it would hide the

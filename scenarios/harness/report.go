@@ -116,7 +116,8 @@ type Report struct {
 	// Updates is the number of operations in History that the service counts as writes, and UpdatesSucceeded the number
 	// of those with the outcome OK.
 	Updates, UpdatesSucceeded int
-	// WriteGap is the longest time without a successful write while clients were trying. It has the durations Length,
+	// WriteGap is the longest time without a successful write while clients were trying. In an experiment and with
+	// Options.Story, it leaves out the waits of stranded clients. It has the durations Length,
 	// From and To, and prints as text. It is zero if no client has tried to write. Probes do not count.
 	WriteGap writegap.Gap
 	// SplitBrain is the story's text on the checks for split-brain. It is "" if they were not made, if another
@@ -127,9 +128,11 @@ type Report struct {
 	phases      phases.Table
 	showsPhases bool
 	// timing is the result of TimingOf.
-	timing  writegap.Timing
-	profile *cover.Profile
-	lease   *lease.Monitor
+	timing writegap.Timing
+	// latencies holds those of the writes that timing describes.
+	latencies []time.Duration
+	profile   *cover.Profile
+	lease     *lease.Monitor
 	// raft is nil unless the run has checked Raft's rules.
 	raft *raftReport
 	// observed holds every time that a node has reached a mark of an observer. Reached has only the first of all.

@@ -5,7 +5,6 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/internal/faults/classify"
-	"schism/scenarios/internal/observe/writegap"
 	"schism/sim"
 )
 
@@ -27,10 +26,6 @@ func (h *host) extraTime() time.Duration {
 func (l *liveRun) Stretched(d time.Duration) time.Duration {
 	return d * max(1, l.runner.Host.Run.stretch) * time.Duration(l.runner.Scenario.factor())
 }
-
-// TimingOf returns the timeouts and the latency of writes of an experiment, and the zero value for other runs. It is
-// exported for schism's own packages only.
-func TimingOf(r *Report) writegap.Timing { return r.timing }
 
 // noticeFixedTimes keeps long timeouts from misleading the reader of a report.
 func (h *host) noticeFixedTimes(r *Report) {

@@ -3,10 +3,17 @@ package command
 import (
 	"bytes"
 	"context"
+	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
+	"os"
+	"slices"
 	"strings"
 	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
 
 	"schism/nemesis"
 	"schism/scenarios"
@@ -115,4 +122,46 @@ func FuzzMerge(f *testing.F) {
 			t.Errorf("%v, and %v for the output %s", code, again, out)
 		}
 	})
+}
+
+func TestShardsOfAnExperimentAddUpToItsDistributions(t *testing.T) {
+	const hunt = "hunt raft/kv/calm --servers 3 --seeds 1-9 --json"
+	gapsIn := func(output []byte) (gaps map[string]struct{ Outage, Latency map[string]any }) {
+		var object struct {
+			Gaps json.RawMessage `json:"write_gaps"`
+		}
+		if err := errors.Join(json.Unmarshal(output, &object), json.Unmarshal(object.Gaps, &gaps)); err != nil {
+			t.Fatalf("%v: %s", err, output)
+		}
+		return gaps
+	}
+
+	output := func(args string) []byte {
+		var out bytes.Buffer
+		Run(scenarios.All, strings.Fields(args), &out, io.Discard)
+		return out.Bytes()
+	}
+	t.Chdir(t.TempDir())
+	for _, shard := range []string{"1", "2"} {
+		if err := os.WriteFile(shard+".json", output(hunt+" --shard "+shard+"/2"), 0o666); err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	whole := gapsIn(output(hunt))
+	sum := output("merge 2.json 1.json --json")
+	if diff := cmp.Diff(whole, gapsIn(sum)); diff != "" || whole["raft/kv/calm"].Latency["p90_ns"] == nil {
+		t.Errorf("%v\n%s", whole, diff)
+	}
+
+	var lengths []time.Duration
+	for seed := uint64(1); seed <= 9; seed++ {
+		lengths = append(lengths, scenarios.Must("raft/kv/calm").WithServers(3).Run(seed,
+			scenarios.Options{}).WriteGap.Length)
+	}
+	slices.Sort(lengths)
+	median := time.Duration(whole["raft/kv/calm"].Outage["median_ns"].(float64))
+	if (median - lengths[4]).Abs() > lengths[4]/100 {
+		t.Errorf("the median is %v, and the single runs have %v", median, lengths)
+	}
 }

@@ -32,6 +32,7 @@ func TestPhasesListTheFaultsThatStillAct(t *testing.T) {
 		{"2s drift n1 10%; 2s disk n1 sync 1s; 3s undrift all",
 			"0s; 2s drift n1 100000ppm, disk n1 sync 1s; 3s disk n1 sync 1s; 8s"},
 		{"1s call put x 1; 2s call get x", "0s"},
+		{"0s sites n1 <-> rest latency 20ms; 2s crash n1 for 1s", "0s; 2s crash n1; 3s"},
 		{"1s call get x; 2s crash all; 3s restart n1 with members=n1",
 			"0s; 2s crash all; 3s crash all, restart n1 with members=n1; 8s restart n1 with members=n1"},
 		{"2s crash n2; 2s wipe n2; 3s restart n2", "0s; 2s crash n2, wipe n2"},
@@ -112,7 +113,7 @@ func TestStoryOfAScenarioHasPhasesIfAWriteWasAnsweredDuringACut(t *testing.T) {
 func TestFiguresOfAHuntCoverTheFaults(t *testing.T) {
 	t.Parallel()
 	calm := scenarios.Must("raft/kv/calm")
-	timing := harness.TimingOf(calm.WithFaults("2s links all latency 100ms for 5s").Run(1, scenarios.Options{}))
+	timing := harness.GapsOf(calm.WithFaults("2s links all latency 100ms for 5s").Run(1, scenarios.Options{}), 1).Timing
 	if timing.Median < 200*time.Millisecond || timing.From != 2*time.Second || timing.To != 7*time.Second {
 		t.Error(timing)
 	}

@@ -34,7 +34,7 @@ func (r *HuntReport) Result(o ResultOptions) *result.Result {
 	figures := r.figures()
 	res := &result.Result{End: r.End, Wall: r.Wall, KnownRuns: r.Known, Notices: slices.Clone(r.Notices),
 		Figures: figures.all, Statistics: figures.statistics, NotTested: r.notTested(&o), Claims: r.claims(),
-		OwesRuns: r.owesRuns()}
+		Charts: r.distributions(), OwesRuns: r.owesRuns()}
 	res.Include(r.plantedLosses())
 	for i := range r.Tallies {
 		t := &r.Tallies[i]

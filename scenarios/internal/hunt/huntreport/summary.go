@@ -72,7 +72,7 @@ type HuntSummary struct {
 	Faults firingTally `json:"faults"`
 	// Spread is opaque. It counts the outcomes by ranges of seeds, for the page of the hunt.
 	Spread result.Spread `json:"spread,omitzero"`
-	// WriteGaps is opaque. It holds the range of Report.WriteGap if the scenario is a user's own experiment.
+	// WriteGaps is opaque. It holds the distribution of Report.WriteGap if the scenario is a user's own experiment.
 	WriteGaps writegap.Tally `json:"write_gaps,omitzero"`
 }
 
@@ -103,10 +103,7 @@ func SummaryOf(r *harness.Report, seed uint64, finding *Finding) *HuntSummary {
 	s.Raft = raftTallyOf(r)
 	s.Checked = checkedBy(r)
 	if !harness.ChangesOf(r.Scenario).IsZero() {
-		s.WriteGaps = writegap.TallyOf(r.WriteGap, seed)
-		if s.WriteGaps.Runs > 0 {
-			s.WriteGaps.Timing = harness.TimingOf(r)
-		}
+		s.WriteGaps = harness.GapsOf(r, seed)
 	}
 	if finding == nil || finding.Known {
 		s.Losses = plantLoss(r)

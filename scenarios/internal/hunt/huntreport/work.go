@@ -53,10 +53,8 @@ func (r *HuntReport) figures() (l figureList) {
 	return l
 }
 
-// addWriteGaps adds the outages and the latencies of an experiment. They are its answer if it compares a few scenarios.
-// A hunt of many, such as one with the race detector, looks for findings, which these lines would bury.
+// addWriteGaps adds the worst run of each scenario of an experiment.
 func (r *HuntReport) addWriteGaps(l *figureList) {
-	const mostCompared = 3
 	isShown := len(r.Summaries) <= mostCompared
 	for i := range r.Summaries {
 		s := &r.Summaries[i]

@@ -81,7 +81,7 @@ func (r *Result) JUnit() string {
 	s := junitSuite{Name: "schism" + shard, Time: junitSeconds(r.Wall.Seconds()), Properties: []junitProperty{
 		{"commit", r.Commit}, {"shard", r.Shard}, {"verdict", r.VerdictWord()}, {"end", r.End.String()},
 		{"summary", r.Sentence()}}}
-	s.Notes = printable.Text(lines("", r.Figures) + lines("", r.remarks()) + r.Notes() +
+	s.Notes = printable.Text(r.chartsText() + lines("", r.Figures) + lines("", r.remarks()) + r.Notes() +
 		lines("not tested: ", r.notTested()))
 	for _, check := range r.Checks {
 		c := junitCaseOf(check)

@@ -48,6 +48,9 @@ func (r *Result) Page(dir string) string {
 	if t := r.Guarantees; t != nil {
 		body += section(capitalized(t.Title), t.element())
 	}
+	for _, chart := range r.Charts {
+		body += section(capitalized(chart.Title), chart.element())
+	}
 	body += section("Scenarios and seeds", gridOf(r, findings).element())
 	body += section("Known findings", listElement(r.Known))
 	body += section("Notices", listElement(r.Notices))

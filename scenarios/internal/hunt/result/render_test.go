@@ -85,7 +85,10 @@ func failing() *Result {
 		Notices:   []string{"n1 polls without a pause"},
 		NotTested: []string{"1 of 4 scenarios had no run: store/swarm", "never fired: store/blackout: crash n1"},
 		Figures:   []string{"950 of 1000 operations succeeded (95.0 %)"},
-		End:       ending.TimeLimit}
+		Charts: []Chart{{Title: "outage of a run", End: 2 * time.Second, Rows: []ChartRow{
+			{"store/split", 1234 * time.Millisecond, 1800 * time.Millisecond, 2 * time.Second, 7, []int{0, 10, 39, 1}},
+			{"store/calm", 3 * time.Millisecond, 5 * time.Millisecond, 9 * time.Millisecond, 2, []int{50, 0, 0, 0}}}}},
+		End: ending.TimeLimit}
 }
 
 // renderings returns r in each format, by the extension of its golden file.

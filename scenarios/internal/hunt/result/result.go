@@ -63,6 +63,8 @@ type Result struct {
 	NotTested []string
 	// Figures describes the work of the hunt: "52 restarts, 27 power losses that undid changes".
 	Figures []string
+	// Charts holds the distributions of an experiment.
+	Charts []Chart `json:",omitempty"`
 	// Statistics repeats those Figures that ShortText leaves out. None of them may limit the meaning of a pass.
 	Statistics []string `json:",omitempty"`
 
@@ -85,6 +87,7 @@ func (r *Result) Include(part *Result) {
 	r.Notices = append(r.Notices, part.Notices...)
 	r.NotTested = append(r.NotTested, part.NotTested...)
 	r.Figures = append(r.Figures, part.Figures...)
+	r.Charts = append(r.Charts, part.Charts...)
 	r.Statistics = append(r.Statistics, part.Statistics...)
 }
 

@@ -32,6 +32,7 @@ func (r *Result) ShortText() string {
 	short.Figures = slices.DeleteFunc(slices.Clone(r.Figures), func(line string) bool {
 		return slices.Contains(r.Statistics, line)
 	})
+	short.Charts = slices.DeleteFunc(slices.Clone(r.Charts), func(c Chart) bool { return c.IsDetail })
 	short.NotTested = r.withoutUnclaimed()
 	return short.Text()
 }
@@ -94,7 +95,7 @@ func (r *Result) Work() string { return r.work(r.Again) }
 
 // work is Work with the given command, which may be "".
 func (r *Result) work(again string) string {
-	text := lines("", r.Figures)
+	text := r.chartsText() + lines("", r.Figures)
 	if again != "" {
 		text += "again   " + again + "\n"
 	}

@@ -44,7 +44,8 @@ type fault struct {
 // update takes a fault, or the end of one, into account. It returns false if the event cannot have changed anything.
 func (f *faults) update(v sim.View, s *sim.StepInfo, needsText bool) bool {
 	do, expiry := classify.Fault(s.Action)
-	if do == nil || s.At >= expiry || classify.CallOf(do) != nil {
+	_, isSites := do.(nemesis.Sites)
+	if do == nil || s.At >= expiry || classify.CallOf(do) != nil || isSites {
 		return false
 	}
 	if classify.Ended(do) != nil {

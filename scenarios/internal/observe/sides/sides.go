@@ -57,13 +57,16 @@ type Allegiance struct {
 	Follows  sim.NodeID
 }
 
-// HasQuorum reports whether a running leader can commit: it exchanges messages with a quorum of servers that run, and
-// accept it.
+// HasQuorum reports whether a running leader can commit: its [Backers] are a quorum.
 func HasQuorum(
 	v sim.View, leader sim.NodeID, allegianceOf func(sim.NodeID) Allegiance, isQuorum func(checker.ServerSet) bool,
 ) bool {
+	return !v.Paused(leader) && isQuorum(Backers(v, leader, allegianceOf))
+}
+
+// Backers returns the servers that run, exchange messages with a running leader, and accept it.
+func Backers(v sim.View, leader sim.NodeID, allegianceOf func(sim.NodeID) Allegiance) (backers checker.ServerSet) {
 	reign, _ := v.Machine(leader).(sim.Leader).Reign()
-	var backers checker.ServerSet
 	for i, n := range v.Servers() {
 		if !v.Up(n) || v.Paused(n) || !Connected(v, leader, n) {
 			continue
@@ -72,7 +75,7 @@ func HasQuorum(
 			backers |= 1 << i
 		}
 	}
-	return !v.Paused(leader) && isQuorum(backers)
+	return backers
 }
 
 // Server is the state by which a server may speak for its side.

@@ -21,20 +21,23 @@ type Timing struct {
 	To   time.Duration `json:"to_ns,omitempty"`
 }
 
-// Latency returns the timing of writes that were called between two times, without the timeouts. Of two middle values,
-// the median is the lower.
-func Latency(writes []sim.Op, from, to sim.Time) Timing {
-	var latencies []time.Duration
+// Latencies returns the latencies of the successful ones among writes, from the shortest to the longest.
+func Latencies(writes []sim.Op) (latencies []time.Duration) {
 	for i := range writes {
 		if op := &writes[i]; op.Outcome == sim.OK {
 			latencies = append(latencies, op.Return.Sub(op.Call))
 		}
 	}
+	slices.Sort(latencies)
+	return latencies
+}
+
+// TimingOf returns the timing of writes that were called between two times, without the timeouts. It takes their
+// [Latencies]. Of two middle values, the median is the lower.
+func TimingOf(latencies []time.Duration, from, to sim.Time) Timing {
 	if len(latencies) == 0 {
 		return Timing{}
 	}
-
-	slices.Sort(latencies)
 	last := len(latencies) - 1
 	return Timing{Median: latencies[last/2], Slowest: latencies[last], From: time.Duration(from), To: time.Duration(to)}
 }

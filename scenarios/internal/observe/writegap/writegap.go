@@ -3,7 +3,6 @@
 package writegap
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -21,6 +20,8 @@ type Gap struct {
 	IsFinal bool `json:"final,omitempty"`
 	// Start, if not 0, is the time of the first success. The longer gap before it is left out; see [WithoutStart].
 	Start time.Duration `json:"start_ns,omitempty"`
+	// Stranded is the longest wait of one operation in the run that is no part of any gap; see [Strandings].
+	Stranded time.Duration `json:"stranded_ns,omitempty"`
 }
 
 // String returns the length and the times of g.
@@ -28,12 +29,19 @@ func (g Gap) String() string {
 	text := fmt.Sprintf("%v, from %v to %v", rounded(g.Length), rounded(g.From), rounded(g.To))
 	if idle := g.To - g.From - g.Length; idle > 0 {
 		text += fmt.Sprintf(" except for %v in which no client tried", rounded(idle))
+		if g.Stranded > 0 {
+			text += " or all were stranded"
+		}
 	}
 	if g.IsFinal {
 		text += "; none succeeded later"
 	}
 	if g.Start > 0 {
 		text += fmt.Sprintf("; not counting the start, until %v", rounded(g.Start))
+	}
+	if g.Stranded > 0 {
+		text += fmt.Sprintf("; apart from that, a stranded client waited %v while a quorum could serve",
+			rounded(g.Stranded))
 	}
 	return text
 }
@@ -176,49 +184,4 @@ func (s *sweep) record(to time.Duration) {
 	if s.isOpen && g.Length >= s.longest.Length {
 		s.longest = g
 	}
-}
-
-// Tally holds the range of the longest gaps of several runs.
-type Tally struct {
-	// Runs counts the runs in which a client has tried to write.
-	Runs int `json:"runs"`
-	// Least is the length of the longest gap in the best run.
-	Least time.Duration `json:"least_ns"`
-	// Worst is the longest gap of all, and Seed the lowest seed with its length.
-	Worst Gap    `json:"worst"`
-	Seed  uint64 `json:"seed,string"`
-	// Timing is that of the run with this seed.
-	Timing Timing `json:"timing,omitzero"`
-}
-
-// TallyOf returns the tally of one run.
-func TallyOf(g Gap, seed uint64) Tally {
-	if g == (Gap{}) {
-		return Tally{}
-	}
-	return Tally{Runs: 1, Least: g.Length, Worst: g, Seed: seed}
-}
-
-// Add adds other runs to t. Their order has no effect on the result.
-func (t *Tally) Add(other Tally) {
-	if t.Runs == 0 || other.Runs == 0 {
-		*t = cmp.Or(*t, other)
-		return
-	}
-	t.Runs += other.Runs
-	t.Least = min(t.Least, other.Least)
-	if cmp.Or(cmp.Compare(other.Worst.Length, t.Worst.Length), cmp.Compare(t.Seed, other.Seed)) > 0 {
-		t.Worst = other.Worst
-		t.Seed = other.Seed
-		t.Timing = other.Timing
-	}
-}
-
-// String describes the worst run and the best one.
-func (t Tally) String() string {
-	text := fmt.Sprintf("%v (seed %d)", t.Worst, t.Seed)
-	if t.Runs > 1 {
-		text += fmt.Sprintf("; %v in the best of %d runs", rounded(t.Least), t.Runs)
-	}
-	return text
 }

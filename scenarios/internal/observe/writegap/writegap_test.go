@@ -2,9 +2,13 @@ package writegap
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/google/go-cmp/cmp"
+	"pgregory.net/rapid"
 
 	"schism/sim"
 )
@@ -54,7 +58,7 @@ func TestTallyIgnoresTheOrderOfRuns(t *testing.T) {
 		var sum Tally
 		for i := range lengths {
 			seed := (first + i) % len(lengths)
-			sum.Add(TallyOf(Gap{Length: lengths[seed], To: lengths[seed]}, uint64(seed)))
+			sum.Add(TallyOf(uint64(seed), Gap{Length: lengths[seed], To: lengths[seed]}, Timing{}, nil))
 		}
 		if want := "3s, from 0s to 3s (seed 1); 1s in the best of 3 runs"; sum.String() != want {
 			t.Errorf("from seed %d on: got %v, want %s", first, sum, want)
@@ -82,8 +86,55 @@ func TestWithoutStart(t *testing.T) {
 
 func TestLatencyCountsOnlySuccessfulWrites(t *testing.T) {
 	history := historyOf(t, "put 0 4 ok; put 1 9 failed; put 2 3 ok; put 3 5 ok")
-	got := Latency(history, 0, 0)
+	got := TimingOf(Latencies(history), 0, 0)
 	if want := (Timing{Median: 2 * time.Second, Slowest: 4 * time.Second}); got != want {
 		t.Errorf("got %v, want %v", got, want)
+	}
+}
+
+func TestPercentilesAreWithinOnePercent(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		var sum Tally
+		var lengths []time.Duration
+		for seed, n := range rapid.SliceOfN(rapid.Int64Range(1, int64(time.Hour)), 1, 200).Draw(t, "lengths") {
+			lengths = append(lengths, time.Duration(n))
+			sum.Add(TallyOf(uint64(seed), Gap{Length: time.Duration(n)}, Timing{}, nil))
+		}
+
+		slices.Sort(lengths)
+		for percent, got := range map[int]time.Duration{50: sum.Outage.Median, 90: sum.Outage.P90} {
+			if want := lengths[(len(lengths)*percent+99)/100-1]; (got - want).Abs() > want/100 {
+				t.Errorf("%d %%: got %v, want %v", percent, got, want)
+			}
+		}
+		if sum.Outage.Worst != lengths[len(lengths)-1] || sum.Outage.Seed != sum.Seed {
+			t.Errorf("the worst is %v in seed %d", sum.Outage.Worst, sum.Outage.Seed)
+		}
+	})
+}
+
+func TestHistogramDoesNotGrowWithItsCounts(t *testing.T) {
+	var h Histogram
+	for d := time.Second; d < 2*time.Second; d += 10 * time.Microsecond {
+		h.Add(HistogramOf(d))
+	}
+	if len(h) > 65 || h.Count() != 100_000 {
+		t.Errorf("%d entries count %d durations", len(h), h.Count())
+	}
+}
+
+func TestOlderShardLeavesNoPercentiles(t *testing.T) {
+	older := Tally{Runs: 2, Least: time.Second, Worst: Gap{Length: 3 * time.Second}, Seed: 7}
+	newer := TallyOf(1, Gap{Length: 2 * time.Second}, Timing{}, []time.Duration{time.Millisecond})
+	for _, order := range [][]Tally{{older, newer, newer}, {newer, older, newer}, {newer, newer, older}} {
+		var sum Tally
+		for _, part := range order {
+			sum.Add(part)
+		}
+		want := older
+		want.Runs = 4
+		if diff := cmp.Diff(want, sum); diff != "" {
+			t.Error(diff)
+		}
 	}
 }

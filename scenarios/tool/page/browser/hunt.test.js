@@ -85,6 +85,23 @@ test('a cell of the grid has one colour, which is neutral unless a run was shrun
   assert.deepEqual(await cell('store/blackout', '12-13'), [neutral]);
 });
 
+test('the histograms of an experiment share an axis, and show a single run in the tail', async () => {
+  const page = await open({ url: GOLDEN });
+  const barsOf = (scenario) =>
+    page
+      .getByRole('img', { name: `histogram of ${scenario}` })
+      .locator('rect')
+      .evaluateAll((all) => all.map((bar) => bar.getBoundingClientRect().toJSON()));
+  const split = await barsOf('store/split');
+  const calm = await barsOf('store/calm');
+  const heights = split.map((bar) => Math.round(bar.height));
+  assert.deepEqual(heights, [0, 9, 32, 1]);
+  assert.equal(calm[0].height, split[2].height);
+  assert.equal(calm[3].left, split[3].left);
+  const row = page.locator('tr', { has: page.getByRole('img', { name: 'histogram of store/split' }) });
+  assert.match(await row.innerText(), /store\/split\s+1\.23s\s+1\.8s\s+2s\s+7/);
+});
+
 test('a finding links to its report after the artifacts have moved', async () => {
   const args = ['hunt', 'raft/kv/canary', '--seeds', '1-3', '--keep-going', '--artifacts', 'on the runner'];
   const hunt = spawnSync(process.env.SCHISM, args, { argv0: 'schism', cwd: folder });

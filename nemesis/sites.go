@@ -1,0 +1,59 @@
+package nemesis
+
+import (
+	"time"
+
+	"schism/sim"
+)
+
+// Sites states the latency between two groups of nodes, for the rest of the run. It describes the deployment, and is no
+// fault: [ResetLinks] and [Recover] return to this latency, and the deadlines of the checks allow for it.
+type Sites struct {
+	From, To Target
+	// Min and Max bound the time that a message takes.
+	Min, Max time.Duration
+}
+
+// sites reads a Sites.
+func (p *parser) sites() Fault {
+	var s Sites
+	s.From, s.To = p.arrow()
+	if !p.take("latency") {
+		p.fail(`want a latency, as in "sites {n1 n2} <-> rest latency 15ms..20ms"`)
+	}
+	s.Min, s.Max = p.between()
+	return s
+}
+
+// Apply implements [Fault].
+func (s Sites) Apply(f sim.Faults) {
+	world, canConfigure := f.(interface {
+		Configure(from, to sim.NodeID, props sim.Link)
+	})
+	if !canConfigure {
+		return
+	}
+	eachLink(f, s.From, s.To, func(from, to sim.NodeID) {
+		link := f.DefaultLink(from, to)
+		link.Min = s.Min
+		link.Max = s.Max
+		link.Mean = 0
+		world.Configure(from, to, link)
+	})
+}
+
+// String returns "sites {n1 n2} <-> rest latency 15ms..20ms".
+func (s Sites) String() string {
+	return "sites " + arrow(s.From, s.To) + " latency " + between(s.Min, s.Max)
+}
+
+// Takes implements [Fault].
+func (Sites) Takes() Takes { return 0 }
+
+// Plainer implements [Fault]: an even latency, or fewer links.
+func (s Sites) Plainer() []Fault {
+	even := nearer(s.Min, s.Max, func(lo, hi time.Duration) Fault { return Sites{s.From, s.To, lo, hi} })
+	return append(even, fewerLinks(s.From, s.To, func(from, to Target) Fault {
+		return Sites{from, to, s.Min, s.Max}
+	})...)
+}
