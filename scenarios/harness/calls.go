@@ -48,13 +48,13 @@ func (h *host) newClient(id sim.NodeID) sim.Machine {
 }
 
 // takeCalls lets the world pass the calls of the schedule to the clients.
-func (h *host) takeCalls(config *sim.Config) {
-	if h.board == nil {
+func takeCalls(board *calls.Board, config *sim.Config) {
+	if board == nil {
 		return
 	}
 	operate := config.Operate
 	config.Operate = func(v sim.View, n sim.NodeID, what string) (sim.Order, bool) {
-		order, isCall := h.board.Assign(v, n, what)
+		order, isCall := board.Assign(v, n, what)
 		if !isCall && operate != nil {
 			return operate(v, n, what)
 		}

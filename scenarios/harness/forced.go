@@ -79,7 +79,7 @@ func (h *host) watchForced() []sim.Observer {
 			o = h.forced.UntilOutsider(o, func() { h.Run.CheckOff(outsiderOff) })
 		}
 		if h.forces {
-			o = h.untilForced(o)
+			o = untilForced(h.forced, o)
 		}
 		all = append(all, o)
 	}
@@ -87,14 +87,14 @@ func (h *host) watchForced() []sim.Observer {
 }
 
 // untilForced returns an observer that ends its check once a forced list has made it void.
-func (h *host) untilForced(o sim.Observer) sim.Observer {
+func untilForced(monitor *forced.Monitor, o sim.Observer) sim.Observer {
 	switch o.(type) {
 	case *narrator, *differences, *writegap.Strandings:
 		return o
 	case *checker.Liveness:
-		return h.forced.WhileOwed(o)
+		return monitor.WhileOwed(o)
 	}
-	return h.forced.UntilBegun(o)
+	return monitor.UntilBegun(o)
 }
 
 // takeForced lets the world pass the forced lists to the disks.

@@ -305,6 +305,7 @@ var otherNumbers = []statement{
 	states("contributing/testing.md", "takes at most 15 minutes"),
 	states("contributing/testing.md", "about one in 40 of the bugs"),
 	states("guides/availability.md", "end with two turns"),
+	states("reference/experiments.md", "percentiles are within 1 % of the exact ones"),
 	states("guides/quorums.md", "ZooKeeper waits for its sync limit of 10 s"),
 	states("guides/quorums.md", "one round trip, and an election timeout of at least ten"),
 	states("guides/quorums.md", "etcd's default of 1 s, this run has no leader for 1.7 s"),
