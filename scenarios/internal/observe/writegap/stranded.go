@@ -87,6 +87,9 @@ func (s *Strandings) note(client sim.NodeID, isStranded bool, at sim.Time) {
 	}
 }
 
+// untilStranded is the output of a piece of an operation that ends when its client is stranded.
+type untilStranded struct{}
+
 // LeaveOut returns the history of a run that lasted until end, without the waits of stranded clients. It also returns
 // the longest time for which one operation was stranded. An operation becomes one piece for each of its other waits.
 func (s *Strandings) LeaveOut(history []sim.Op, end sim.Time) (pieces []sim.Op, longest time.Duration) {
@@ -103,6 +106,7 @@ func (s *Strandings) LeaveOut(history []sim.Op, end sim.Time) (pieces []sim.Op, 
 			if before := op; from > op.Call {
 				before.Return = from
 				before.Outcome = sim.Unknown
+				before.Output = untilStranded{}
 				pieces = append(pieces, before)
 			}
 			op.Call = to

@@ -3,6 +3,7 @@
 package writegap
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -40,8 +41,7 @@ func (g Gap) String() string {
 		text += fmt.Sprintf("; not counting the start, until %v", rounded(g.Start))
 	}
 	if g.Stranded > 0 {
-		text += fmt.Sprintf("; apart from that, a stranded client waited %v while a quorum could serve",
-			rounded(g.Stranded))
+		text += fmt.Sprintf("; a stranded client waited %v while a quorum could serve", rounded(g.Stranded))
 	}
 	return text
 }
@@ -64,13 +64,17 @@ func Longest(history []sim.Op, isWrite func(input any) bool, end sim.Time, pause
 	}
 
 	var s sweep
-	returns := make([]time.Duration, 0, 16) // of the successful writes in flight, in order
+	returns := make([]ending, 0, 16) // of the operations in flight, in order
+	expect := func(e ending) {
+		i, _ := slices.BinarySearchFunc(returns, e, func(a, b ending) int { return cmp.Compare(a.at, b.at) })
+		returns = slices.Insert(returns, i, e)
+	}
 	for i := range history {
 		op := &history[i]
 		call := time.Duration(op.Call)
 		until := time.Duration(min(op.Return, end))
-		for len(returns) > 0 && returns[0] <= call {
-			s.succeed(returns[0])
+		for len(returns) > 0 && returns[0].at <= call {
+			s.end(returns[0])
 			returns = slices.Delete(returns, 0, 1)
 		}
 
@@ -92,15 +96,17 @@ func Longest(history []sim.Op, isWrite func(input any) bool, end sim.Time, pause
 			}
 		case op.Outcome == sim.OK:
 			s.wait(call, until, 0)
-			at, _ := slices.BinarySearch(returns, until)
-			returns = slices.Insert(returns, at, until)
+			expect(ending{at: until})
 		default:
 			s.wait(call, until, pause)
 		}
+		if _, isStranded := op.Output.(untilStranded); isStranded {
+			expect(ending{at: until, isStranded: true})
+		}
 	}
 
-	for _, at := range returns {
-		s.succeed(at)
+	for _, e := range returns {
+		s.end(e)
 	}
 	s.gap.IsFinal = true
 	s.record(s.gap.To)
@@ -165,6 +171,19 @@ func (s *sweep) wait(call, until, tolerance time.Duration) {
 		s.idle = 0
 	}
 	s.gap.To = max(s.gap.To, until)
+}
+
+// ending is the success of a write, or the time from which a quorum could serve a client that is stranded.
+type ending struct {
+	at         time.Duration
+	isStranded bool
+}
+
+// end ends the gap, unless a stranded client leaves others waiting, for example for a slow leader.
+func (s *sweep) end(e ending) {
+	if !e.isStranded || s.gap.To <= e.at {
+		s.succeed(e.at)
+	}
 }
 
 // succeed ends the gap. The next one begins at once if a client still waits.
