@@ -20,7 +20,8 @@ import (
 )
 
 // harmOnly leaves out the checks of conformance, as for all other mutants.
-var harmOnly = change{"scenarios/harness/host.go", "func (h *host) watchConformance(o *Options)", "return"}
+var harmOnly = change{"scenarios/harness/check_own.go", "func startConformance(h *host, o *Options) check",
+	"return nil"}
 
 // buildPlanted builds testdata/planted with all slips, breaches and reverted fixes in dir, and returns its path. The
 // environment variable [mutation.Switch] switches one of them on, by its place in these three tables, from 1. All tests
