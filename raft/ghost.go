@@ -82,7 +82,7 @@ type shadow struct {
 	last            Position
 	// ownMatch is how much of the log the node took to be on its own disk.
 	ownMatch Index
-	match    []Index
+	match    []evidence
 	// config is the membership in force, ballot what it was when the node was elected.
 	config, ballot configNumber
 	// Reads: the ones answered so far, and for each pending one the lowest index that is not stale.
@@ -229,9 +229,9 @@ func (s *shadow) looksLike(n *Node) bool {
 		n.reads.finished == s.finished && len(n.reads.pending) == len(s.watermark)
 }
 
-// fail keeps the first violation of a step.
+// fail records a violation, unless the step has one that is at least as basic.
 func (g *Ghost) fail(id, format string, args ...any) {
-	if g.err == nil {
+	if outranks(id, g.err) {
 		g.err = sim.Violatef(id, format, args...)
 	}
 }

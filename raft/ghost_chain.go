@@ -32,6 +32,15 @@ func (c *chain) holds(i Index, h sim.Digest) bool {
 	return i < c.base || i <= c.last() && c.at(i).hash == h
 }
 
+// firstWithout returns the entry from which on the log, which does not hold the entry i, holds none of the hashes that
+// hashAt returns. The entry i must be between base and last.
+func (c *chain) firstWithout(i Index, hashAt func(Index) sim.Digest) Position {
+	for i > max(1, c.base) && !c.holds(i-1, hashAt(i-1)) {
+		i--
+	}
+	return Position{c.at(i).term, i}
+}
+
 // put makes l the entry i, and the last one unless it was there already. It reports whether it
 // removed others.
 func (c *chain) put(i Index, l link) (cut bool) {
@@ -115,35 +124,44 @@ type origins struct {
 
 type origin struct {
 	link
-	next int32 // in more, from 1; 0 is none
+	// after is the term of the entry before it.
+	after Term
+	next  int32 // in more, from 1; 0 is none
 }
 
 // find returns what was written first at p.
 func (o *origins) find(p Position) (sim.Digest, bool) {
+	x := o.at(p)
+	return x.hash, x.term != 0
+}
+
+// at returns the origin of p, or the zero value if nothing was written there.
+func (o *origins) at(p Position) origin {
 	if p.Index == 0 || p.Index > Index(len(o.heads)) {
-		return 0, false
+		return origin{}
 	}
 	for x := &o.heads[p.Index-1]; ; x = &o.more[x.next-1] {
 		if x.term == p.Term {
-			return x.hash, x.term != 0
+			return *x
 		}
 		if x.next == 0 {
-			return 0, false
+			return origin{}
 		}
 	}
 }
 
 // add remembers h at p, where nothing was written before.
-func (o *origins) add(p Position, h sim.Digest) {
+func (o *origins) add(p Position, after Term, h sim.Digest) {
 	for Index(len(o.heads)) < p.Index {
 		o.heads = append(o.heads, origin{})
 	}
 	x := &o.heads[p.Index-1]
 	if x.term == 0 {
 		x.link = link{term: p.Term, hash: h}
+		x.after = after
 		return
 	}
-	o.more = append(o.more, origin{link{term: p.Term, hash: h}, x.next})
+	o.more = append(o.more, origin{link{term: p.Term, hash: h}, after, x.next})
 	x.next = int32(len(o.more))
 }
 

@@ -1,6 +1,10 @@
 package raft
 
-import "slices"
+import (
+	"slices"
+
+	"schism/sim"
+)
 
 // checkStart checks that a restart has found what was durable, and of the writes of the log that were pending at the
 // crash the first few. The snapshot is a file of its own, which may be older or newer: s.written is what was found, and
@@ -66,7 +70,14 @@ func (g *Ghost) forgotten(s *shadow) {
 		g.fail(OneVote, "%s restarts with the vote %s in term %d, the vote %s was durable", s.id, read.vote, read.term,
 			had.vote)
 	case read.term == had.term && read.log.end() == had.log.end():
-		g.fail(Durability, "%s restarts with another log up to %v than that which was durable", s.id, had.log.end())
+		first := read.log.firstWithout(had.log.last(), func(i Index) sim.Digest {
+			if i < had.log.base {
+				return read.log.at(i).hash // the durable log has no entry to compare it with
+			}
+			return had.log.at(i).hash
+		})
+		g.fail(Durability, "%s restarts with another log up to %v than that which was durable; it first differs at %v",
+			s.id, had.log.end(), first)
 	default:
 		g.fail(Durability, "%s restarts in term %d with a log up to %v, term %d and a log up to %v were durable", s.id,
 			read.term, read.log.end(), had.term, had.log.end())

@@ -1,6 +1,9 @@
 package raft
 
 import (
+	"errors"
+	"fmt"
+
 	"schism/raft/quorum"
 	"schism/sim"
 )
@@ -34,8 +37,8 @@ const (
 	TermSanity = "raft-term-sanity"
 	// IndexOrder: applied ≤ commit ≤ last, and the first two never decrease in one incarnation.
 	IndexOrder = "raft-index-order"
-	// MatchSanity: what a leader takes as acknowledged is on the follower's disk, and
-	// match < next ≤ last+1.
+	// MatchSanity: what a leader takes as acknowledged is on the follower's disk, never decreases in one
+	// membership session, and match < next ≤ last+1.
 	MatchSanity = "raft-match-sanity"
 	// LeaderSublog: an entry appears first in the log of the leader of its term, and only that leader
 	// sends AppendEntries in that term.
@@ -75,6 +78,17 @@ var Invariants = [...]struct {
 	{20, Accounting},
 }
 
+// outranks reports whether a violation with the given ID replaces found, which an earlier check of the same step has
+// reported, and which may be nil. Counters, limits and timers derive from terms, roles and logs, so a wrong one may
+// only be a consequence: a server that ignores its leader does not restart its election timeout either.
+func outranks(id string, found error) bool {
+	isDerived := func(id string) bool {
+		return id == Accounting || id == Upkeep || id == timerRule || id == limitRule
+	}
+	v, ok := errors.AsType[*sim.Violation](found)
+	return !ok || isDerived(v.ID) && !isDerived(id)
+}
+
 // grow makes s long enough to have a place for t.
 func grow[T any](s []T, t Term) []T {
 	for Term(len(s)) <= t {
@@ -106,19 +120,35 @@ func (g *Ghost) entryWritten(s *shadow, e *Entry, l *link) bool {
 	first, ok := g.origins.find(p)
 	switch {
 	case !ok:
-		g.created(s, p, l.hash)
+		g.created(s, p, prev.term, l.hash)
 		if e.Type == EntryConfig && s.node != nil {
 			g.configCreated(s, prev.config, p)
 		}
 	case first != l.hash:
-		g.fail(LogMatching, "%s has another log up to %v", s.id, p)
+		g.fail(LogMatching, "%s has another log up to %v than the leader that created it: %s", s.id, p,
+			g.firstDifference(log, p))
 	}
 	return true
 }
 
-// created checks an entry that nobody wrote before.
-func (g *Ghost) created(s *shadow, p Position, h sim.Digest) {
-	g.origins.add(p, h)
+// firstDifference compares a log, which is about to get an entry at p, with the log in which that entry was created.
+// Each earlier entry has passed the same check, so the two logs are equal up to an index at which their terms are.
+func (g *Ghost) firstDifference(log *chain, p Position) string {
+	text := "the entry has other contents"
+	for p.Index > log.base {
+		p = Position{g.origins.at(p).after, p.Index - 1}
+		own := Position{log.at(p.Index).term, p.Index}
+		if own == p {
+			break
+		}
+		text = fmt.Sprintf("it first differs at %v, where that leader had %v", own, p)
+	}
+	return text
+}
+
+// created checks an entry that nobody wrote before. The entry before it has the term `after`.
+func (g *Ghost) created(s *shadow, p Position, after Term, h sim.Digest) {
+	g.origins.add(p, after, h)
 	// A leader that is being removed can append a forwarded proposal, and resign in the same step.
 	hasLed := s.role == Leader && s.term == p.Term
 	if n := s.node; n == nil || n.term != p.Term || n.role != Leader && !hasLed {

@@ -54,7 +54,7 @@ type monitor struct {
 	votes quorum.Members
 	reign reign
 
-	// step is the step in progress, and err its first violation.
+	// step is the step in progress, and err its most basic violation.
 	step *sim.StepInfo
 	err  error
 }
@@ -118,9 +118,9 @@ func (m *monitor) remember() {
 	w.members, w.finishedReads, w.deaf = n.configs.now.Membership, n.reads.finished, n.disk.missesSnapshot
 }
 
-// fail records the first violation of a step. The text follows the name of the server.
+// fail records a violation, unless the step has one that is at least as basic. The text follows the name of the server.
 func (m *monitor) fail(id, format string, args ...any) {
-	if m.err == nil {
+	if outranks(id, m.err) {
 		m.err = sim.Violatef(id, m.step.Node.String()+" "+format, args...)
 	}
 }

@@ -1,6 +1,7 @@
 package raft
 
 import (
+	"cmp"
 	"time"
 
 	"schism/raft/quorum"
@@ -39,11 +40,12 @@ func (m *monitor) timerSet(f *sim.Effect) {
 
 // restartsTimeout checks that a message restarts the election timeout if and only if it must (Raft figure 2).
 func (m *monitor) restartsTimeout(must bool) {
-	switch n := m.n; {
+	switch n, ev := m.n, m.step.Event; {
 	case must && n.lastContact != n.now:
-		m.fail(timerRule, "accepts %s, and does not restart its election timeout", m.step.Event.Msg.Kind())
+		m.fail(timerRule, "handles %s from %s, and does not restart its election timeout", ev.Msg.Kind(), ev.From)
 	case !must && n.lastContact != m.was.contact && m.was.role != Leader:
-		m.fail(timerRule, "restarts its election timeout for %s that it does not accept", m.step.Event.Msg.Kind())
+		m.fail(timerRule, "restarts its election timeout on %s from %s, which neither leads its term nor gets its vote",
+			ev.Msg.Kind(), ev.From)
 	}
 }
 
@@ -57,7 +59,7 @@ func (m *monitor) timedOut() {
 	case campaigns && !due && silence < n.ElectionMin:
 		m.fail(timerRule, "campaigns %v after its election timeout began", silence)
 	case campaigns && !m.mayCampaign():
-		m.fail(campaignRule, "campaigns without a vote, or before it has applied a committed membership change")
+		m.fail(campaignRule, "campaigns, although %s", m.reasonNotToCampaign())
 	case !campaigns && due && m.mayCampaign():
 		m.fail(campaignRule, "does not campaign after its election timeout")
 	}
@@ -70,17 +72,24 @@ func (m *monitor) timedOut() {
 // isNewcomer reports whether the node has the name of an earlier server, and no entry yet: it has no vote then.
 func (m *monitor) isNewcomer() bool { return m.joins && m.was.last.Index == 0 }
 
-// mayCampaign reports whether the node may start an election (thesis §4.2.2, etcd#12133).
-func (m *monitor) mayCampaign() bool {
+// mayCampaign reports whether the node may start an election.
+func (m *monitor) mayCampaign() bool { return m.reasonNotToCampaign() == "" }
+
+// reasonNotToCampaign returns the reason why the node must not start an election, or "" (thesis §4.2.2, etcd#12133).
+func (m *monitor) reasonNotToCampaign() string {
 	n, g := m.n, m.ghost
 	committed := g.committedConfig(n.commit)
 	switch {
-	case m.was.deaf || m.isNewcomer():
-		return false
-	case n.ApplyConfigAt == AtApply:
-		return m.isVoter() && committed == g.committedConfig(n.applied)
+	case m.was.deaf:
+		return "the log on its disk does not reach its snapshot"
+	case m.isNewcomer():
+		return "its vote belongs to an earlier server with its name"
+	case !m.isVoter() && (n.ApplyConfigAt == AtApply || !votersOf(&g.configs[committed].Membership).Has(n.self)):
+		return "it is no voter"
+	case n.ApplyConfigAt == AtApply && committed != g.committedConfig(n.applied):
+		return "it has not applied a committed membership change"
 	}
-	return m.isVoter() || votersOf(&g.configs[committed].Membership).Has(n.self)
+	return ""
 }
 
 // isHandedOver reports whether the event is a TimeoutNow from the node's current leader.
@@ -103,8 +112,13 @@ func (m *monitor) changedRole() {
 		m.becameCandidate()
 	case m.was.role == Leader:
 		m.needsTimer(electionTimer)
-		if n.transfer.to != 0 || n.lease.until != 0 || n.leader == m.step.Node {
-			m.fail(stepDownRule, "steps down, and keeps its transfer, its lease or itself as the leader")
+		switch {
+		case n.transfer.to != 0:
+			m.fail(stepDownRule, "steps down, and keeps its transfer to %s", n.transfer.to)
+		case n.lease.until != 0:
+			m.fail(stepDownRule, "steps down, and keeps its lease")
+		case n.leader == m.step.Node:
+			m.fail(stepDownRule, "steps down, and still takes itself for the leader")
 		}
 	}
 	if n := m.n; n.leader != 0 && (!m.ghost.led(n.leader, n.term) || n.role == PreCandidate) {
@@ -116,8 +130,10 @@ func (m *monitor) changedRole() {
 func (m *monitor) becameCandidate() {
 	n := m.n
 	switch _, told := m.step.Event.Msg.(*TimeoutNow); {
-	case told && !(m.isHandedOver() && m.mayCampaign()):
-		m.fail(transferRule, "obeys a TimeoutNow that is not from its current leader, or while it may not campaign")
+	case told && !m.isHandedOver():
+		m.fail(transferRule, "obeys a TimeoutNow that is not from its current leader")
+	case told && !m.mayCampaign():
+		m.fail(transferRule, "obeys a TimeoutNow, although %s", m.reasonNotToCampaign())
 	case !told && n.PreVote && !m.hasQuorum(m.votes):
 		m.fail(campaignRule, "enters term %d with the pre-votes of %s of %v", n.term, slots(m.votes.With(n.self)),
 			m.was.members)
@@ -170,7 +186,8 @@ func (m *monitor) voteRequested(r *RequestVote) {
 	m.learnedCommit(r, objection == "")
 	if r.PreVote || objection != "" {
 		if n.term != m.was.term || n.vote != m.was.vote {
-			m.fail(voteRule, "changes its term or vote for a pre-vote, or while it is bound to a leader")
+			m.fail(voteRule, "was in term %d, and after %s %v it is in term %d and %s, although %s", m.was.term,
+				kind(r), r, n.term, describeVote(n.vote), cmp.Or(objection, "that is only a pre-vote"))
 		}
 	} else {
 		m.adopts(r.Term)

@@ -6,6 +6,10 @@ import "schism/sim"
 // (Raft §5.1, §5.2).
 func (m *monitor) follows(t Term) bool {
 	n, from := m.n, m.step.Event.From
+	if m.ignores(t) {
+		m.fail(followerRule, "ignores %s from %s, the leader of its term %d; it is a %v, and %s",
+			m.step.Event.Msg.Kind(), from, t, n.role, describeVote(n.vote))
+	}
 	m.adopts(t)
 	m.restartsTimeout(t >= m.was.term)
 	if t < m.was.term {
@@ -19,6 +23,21 @@ func (m *monitor) follows(t Term) bool {
 	}
 	m.noteGrant()
 	return true
+}
+
+// ignores reports whether the node has not reacted at all to a message of t, which is its own term.
+func (m *monitor) ignores(t Term) bool {
+	n, was := m.n, &m.was
+	isUnchanged := n.term == was.term && n.role == was.role && n.leader == was.leader && n.lastContact == was.contact
+	return t == was.term && isUnchanged && len(m.step.Effects) == 0 && n.lastContact != n.now
+}
+
+// describeVote returns the words for a node's vote in its term.
+func describeVote(vote sim.NodeID) string {
+	if vote == 0 {
+		return "has not voted"
+	}
+	return "has voted for " + vote.String()
 }
 
 // noteGrant records that the leader may derive a lease from the answer of this step.

@@ -258,7 +258,10 @@ func (m *monitor) replicated(to sim.NodeID, a *AppendEntries) {
 func (m *monitor) handedOver(to sim.NodeID) {
 	m.reign.handedOver = true
 	slot, _ := m.n.slot(to)
-	if to != m.was.transferee && to != m.n.transfer.to || !m.holders(m.was.last.Index).Has(slot) {
-		m.fail(transferRule, "sends TimeoutNow to %s, which is not its successor or lacks entries", to)
+	switch {
+	case to != m.was.transferee && to != m.n.transfer.to:
+		m.fail(transferRule, "sends TimeoutNow to %s, which is not its successor", to)
+	case !m.holders(m.was.last.Index).Has(slot):
+		m.fail(transferRule, "sends TimeoutNow to %s, which has not acknowledged entry %d", to, m.was.last.Index)
 	}
 }

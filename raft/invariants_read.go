@@ -42,8 +42,10 @@ func (m *monitor) checkPendingRead() {
 // checkLeaseRead checks that the leader may rely on its lease (thesis §6.4.1).
 func (m *monitor) checkLeaseRead() {
 	switch n := m.n; {
-	case !n.CheckQuorum || m.reign.handedOver:
-		m.fail(leaseRule, "reads by its lease without CheckQuorum, or after a TimeoutNow")
+	case !n.CheckQuorum:
+		m.fail(leaseRule, "reads by its lease without CheckQuorum")
+	case m.reign.handedOver:
+		m.fail(leaseRule, "reads by its lease after it has sent a TimeoutNow")
 	case n.now >= m.reign.leaseEnd:
 		m.fail(leaseRule, "reads by a lease that has expired")
 	}

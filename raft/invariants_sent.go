@@ -120,16 +120,20 @@ func (g *Ghost) checkMatch(s *shadow, n *Node, from sim.NodeID) {
 		return
 	}
 	match, next, last := n.match[slot], n.peers[slot].next, n.log.LastIndex()
+	checked, session := g.matched(s, slot), n.peers[slot].session
+	if match < checked.match && session == checked.session && n.followers.Has(slot) {
+		g.fail(MatchSanity, "%s lowers its match index for %s from %d to %d", s.id, from, checked.match, match)
+	}
 	if match >= next || next > last+1 {
 		g.fail(MatchSanity, "%s has match %d and next %d for %s, and a log up to %d",
 			s.id, match, next, from, last)
 	} else if match >= n.log.base.Index && (match+1 < next || n.peers[slot].inflight != 0) {
 		g.checkInflight(s, n, &n.peers[slot], match)
 	}
-	if known := g.matched(s, slot); match == known {
+	s.match[slot] = evidence{session: session, match: match}
+	if match == checked.match {
 		return
 	}
-	s.match[slot] = match
 	other := g.shadow(from)
 	g.settle(other)
 	if match < s.written.log.base || match > last || other.written.term != n.term {
@@ -155,10 +159,10 @@ func (g *Ghost) checkInflight(s *shadow, n *Node, p *progress, match Index) {
 	}
 }
 
-// matched returns the match index of slot that was checked last, and makes room for the next one.
-func (g *Ghost) matched(s *shadow, slot quorum.Slot) Index {
+// matched returns the match index and the session of slot that were checked last, and makes room for the next ones.
+func (g *Ghost) matched(s *shadow, slot quorum.Slot) evidence {
 	for len(s.match) <= int(slot) {
-		s.match = append(s.match, 0)
+		s.match = append(s.match, evidence{})
 	}
 	return s.match[slot]
 }

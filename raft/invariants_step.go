@@ -53,7 +53,9 @@ func (g *Ghost) committedUpTo(s *shadow, n *Node) {
 	s.commit = n.commit
 	shared := min(n.commit, g.CommittedMax())
 	if h, _ := g.Committed(shared); !log.holds(shared, h) {
-		g.fail(StateMachineSafety, "%s commits entry %d, where another one is committed", s.id, shared)
+		first := log.firstWithout(shared, func(i Index) sim.Digest { return g.committed[i-1] })
+		g.fail(StateMachineSafety, "%s commits up to %d, and has the entry %v where another one is committed", s.id,
+			n.commit, first)
 		return
 	}
 	switch {

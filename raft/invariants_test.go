@@ -20,12 +20,12 @@ func violated(g *Ghost) string {
 func TestEntriesOfATermAreConsecutive(t *testing.T) {
 	leader := &shadow{id: sim.Server(1), node: &Node{role: Leader, term: 2}}
 	g := NewGhost()
-	g.created(leader, Position{2, 5}, 1)
-	g.created(leader, Position{2, 6}, 2)
+	g.created(leader, Position{2, 5}, 1, 1)
+	g.created(leader, Position{2, 6}, 2, 2)
 	if id := violated(g); id != "" {
 		t.Fatalf("consecutive entries violate %s", id)
 	}
-	g.created(leader, Position{2, 8}, 3)
+	g.created(leader, Position{2, 8}, 2, 3)
 	if id := violated(g); id != PrefixWithinTerm {
 		t.Errorf("a gap violates %q, want %s", id, PrefixWithinTerm)
 	}

@@ -36,7 +36,7 @@ func newScene() scene {
 	for _, e := range []Entry{{Term: 1, Index: 1}, {Term: 2, Index: 2}, {Term: 2, Index: 3}} {
 		hash := Extend(log.at(e.Index-1).hash, &e)
 		log.put(e.Index, link{term: e.Term, hash: hash})
-		g.origins.add(at(&e), hash)
+		g.origins.add(at(&e), log.at(e.Index-1).term, hash)
 		n.log.append(e)
 	}
 	for i, id := range n.Servers {
@@ -108,10 +108,18 @@ var violationExamples = []violationExample{
 	{ElectionSafety, "both lead term 2", func(c scene) { c.elect(2, 2) }},
 	{LeaderAppendOnly, "overwrites 3", func(c scene) { c.write(Entry{Term: 2, Index: 3, Data: []byte("x")}) }},
 	{LogMatching, "into a log of 1..3", func(c scene) { c.write(Entry{Term: 2, Index: 5}) }},
-	{LogMatching, "has another log", func(c scene) {
+	{LogMatching, "first differs at 2^1, where that leader had 2^2", func(c scene) {
 		c.n.role = Follower
-		c.write(Entry{Term: 2, Index: 3, Data: []byte("x")})
+		c.origins.add(Position{2, 4}, 2, 7)
+		c.s.written.log.put(2, link{term: 1})
+		c.s.written.log.put(3, link{term: 1})
+		c.write(Entry{Term: 2, Index: 4})
 	}},
+	{LogMatching, "has another log up to 3^2 than the leader that created it: the entry has other contents",
+		func(c scene) {
+			c.n.role = Follower
+			c.write(Entry{Term: 2, Index: 3, Data: []byte("x")})
+		}},
 	{LogMatching, "its disk one up to", func(c scene) {
 		c.n.log.append(Entry{Term: 2, Index: 4})
 		c.endStep()
@@ -130,9 +138,9 @@ var violationExamples = []violationExample{
 		c.elect(2, 3)
 		c.commitTo(2)
 	}},
-	{StateMachineSafety, "another one is committed", func(c scene) {
-		c.committed = []sim.Digest{7}
-		c.commitTo(2)
+	{StateMachineSafety, "up to 3, and has the entry 2^2 where another one is committed", func(c scene) {
+		c.committed = []sim.Digest{c.s.written.log.at(1).hash, 7, 8}
+		c.commitTo(3)
 	}},
 	{CommitQuorum, "commits entry 1 of term 1", func(c scene) { c.commitTo(1) }},
 	{CommitQuorum, "only the disks of", func(c scene) {
@@ -186,6 +194,14 @@ var violationExamples = []violationExample{
 	}},
 	{MatchSanity, "match 4 and next 4", func(c scene) {
 		c.n.match[1] = 4
+		c.endStep()
+	}},
+	{MatchSanity, "lowers its match index for n2 from 3 to 2", func(c scene) {
+		c.n.followers = 0b110
+		c.n.match[1] = 3
+		c.endStep()
+		c.n.match[1] = 2
+		c.n.peers[1].inflight++ // a consequence
 		c.endStep()
 	}},
 	{MatchSanity, "takes 3 as acknowledged", func(c scene) {
@@ -266,6 +282,11 @@ var violationExamples = []violationExample{
 		c.commitTo(2)
 		c.confirm(Read{OK: true, Index: 1})
 	}},
+	{ReadFresh, "confirms a read at 0", func(c scene) {
+		c.commitTo(2)
+		c.n.peers[1].inflight++ // its check runs first, but is less basic
+		c.confirm(Read{OK: true})
+	}},
 	{LeaseExclusive, "term 3 has committed", func(c scene) {
 		c.commits = []commit{{Position: Position{3, 4}}}
 		c.confirm(Read{OK: true, Lease: true})
@@ -288,10 +309,12 @@ var violationExamples = []violationExample{
 		c.s.durable.saved = 2
 		c.restart()
 	}},
-	{Durability, "restarts with another log", func(c scene) {
-		c.s.written.log.links[3].hash++
-		c.restart()
-	}},
+	{Durability, "restarts with another log up to 3^2 than that which was durable; it first differs at 2^2",
+		func(c scene) {
+			c.s.written.log.links[2].hash++
+			c.s.written.log.links[3].hash++
+			c.restart()
+		}},
 	{Durability, "restarts in term 2 with a log", func(c scene) {
 		c.s.written.log.reset()
 		c.restart()
@@ -335,6 +358,54 @@ func TestViolationsFire(t *testing.T) {
 			var found *sim.Violation
 			if !errors.As(c.err, &found) || found.ID != example.id || !strings.Contains(found.Detail, example.text) {
 				t.Errorf("got %v, want %s with %q", c.err, example.id, example.text)
+			}
+		})
+	}
+}
+
+func TestConformanceSaysWhatAServerDidWithItsLeadersMessage(t *testing.T) {
+	heartbeat := &AppendEntries{Term: 2, Prev: Position{2, 3}}
+	answer := sim.Effect{Kind: sim.EffectSendSafe, To: sim.Server(2),
+		Msg: &AppendEntriesResponse{Term: 2, Success: true, Match: 3}}
+	tests := []struct {
+		name     string
+		role     Role
+		msg      sim.Message
+		effects  []sim.Effect
+		restarts bool
+		want     string
+	}{
+		{"correct", Follower, heartbeat, []sim.Effect{answer}, true, ""},
+		{"no restart", Follower, heartbeat, []sim.Effect{answer}, false,
+			"raft-timer-rule: n1 handles AppendEntries from n2, and does not restart its election timeout"},
+		{"no reaction", Follower, heartbeat, nil, false,
+			"raft-follower-rule: n1 ignores AppendEntries from n2, the leader of its term 2; it is a follower, and " +
+				"has voted for n1"},
+		{"no reaction to a snapshot", Candidate, &InstallSnapshot{Term: 2}, nil, false,
+			"raft-follower-rule: n1 ignores InstallSnapshot from n2, the leader of its term 2; it is a candidate"},
+		{"an answer as a candidate", Candidate, heartbeat, []sim.Effect{answer}, false,
+			"raft-follower-rule: n1 hears from n2, the leader of its term, and is a candidate"},
+	}
+	for _, test := range tests {
+		t.Run(test.name, func(t *testing.T) {
+			c := newScene()
+			c.n.role = test.role
+			c.n.leader = sim.Server(2)
+			c.n.now = sim.Time(time.Second)
+			m := monitor{ghost: c.Ghost, n: c.n, step: &sim.StepInfo{Node: c.n.ID(), Effects: test.effects,
+				Event: &sim.Event{Kind: sim.Receive, From: sim.Server(2), Msg: test.msg}}}
+			m.remember()
+			if test.restarts {
+				c.n.lastContact = c.n.now
+			}
+
+			m.check()
+			got := ""
+			if v, ok := errors.AsType[*sim.Violation](m.err); ok {
+				got = v.ID + ": " + v.Detail
+			}
+			if !strings.HasPrefix(got, test.want) || test.want == "" && got != "" {
+				t.Errorf("got %q, want %q", got, test.want)
 			}
 		})
 	}

@@ -16,8 +16,8 @@ type Ghost struct {
 	// leaderOf is the established leader of each epoch, lastOf the number of its last transaction.
 	leaderOf []sim.NodeID
 	lastOf   []uint32
-	// made holds, for every transaction, the hash of the history up to it.
-	made map[Zxid]sim.Digest
+	// made holds, for every transaction, the history in which it was proposed.
+	made map[Zxid]origin
 	// committed is what is committed, from index 1.
 	committed []link2
 	// committedIn holds, for each of those, the earliest epoch whose leader has committed it. A deposed leader can
@@ -83,7 +83,7 @@ type shadow struct {
 
 // NewGhost returns a ghost that has seen nothing.
 func NewGhost() *Ghost {
-	g := &Ghost{made: make(map[Zxid]sim.Digest), reconfigs: make(map[Zxid]*Ensemble)}
+	g := &Ghost{made: make(map[Zxid]origin), reconfigs: make(map[Zxid]*Ensemble)}
 	g.visit = g.record
 	return g
 }

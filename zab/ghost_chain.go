@@ -8,6 +8,13 @@ type link2 struct {
 	hash sim.Digest
 }
 
+// origin describes the history in which a transaction was proposed: its hash up to that transaction, and the zxid of
+// the one before.
+type origin struct {
+	hash  sim.Digest
+	after Zxid
+}
+
 // chain is a history as the ghost remembers it: links[0] stands for everything up to base.
 type chain struct {
 	base  Index

@@ -2,6 +2,7 @@ package zab
 
 import (
 	"encoding/binary"
+	"fmt"
 	"strings"
 
 	"schism/sim"
@@ -135,16 +136,33 @@ func (g *Ghost) logged(s *shadow, r *record, l *link2) bool {
 	first, known := g.made[r.at.Zxid]
 	switch {
 	case !known:
-		g.created(s, r.at.Zxid, l.hash)
-	case first != l.hash:
-		g.fail(SameTransaction, "%s has another history up to %v", s.id, r.at.Zxid)
+		g.created(s, r.at.Zxid, origin{l.hash, prev.zxid})
+	case first.hash != l.hash:
+		g.fail(SameTransaction, "%s has another history up to %v than the leader that proposed it: %s", s.id, r.at.Zxid,
+			g.firstDifference(h.links[:r.at.Index-h.base], r.at.Zxid))
 	}
 	return true
 }
 
+// firstDifference compares the history own, which is about to get z, with the one in which z was proposed. Each earlier
+// transaction has passed the same check, so the two histories are equal up to the last zxid that both have.
+func (g *Ghost) firstDifference(own []link2, z Zxid) string {
+	text := "the transaction has other contents"
+	for theirs := g.made[z].after; len(own) > 0 && own[len(own)-1].zxid != theirs; {
+		if last := own[len(own)-1].zxid; last > theirs {
+			text = fmt.Sprintf("the first difference is %v, which that leader did not have", last)
+			own = own[:len(own)-1]
+		} else {
+			text = fmt.Sprintf("the first difference is %v, which it lacks", theirs)
+			theirs = g.made[theirs].after
+		}
+	}
+	return text
+}
+
 // created checks a transaction that nobody wrote before.
-func (g *Ghost) created(s *shadow, z Zxid, h sim.Digest) {
-	g.made[z] = h
+func (g *Ghost) created(s *shadow, z Zxid, o origin) {
+	g.made[z] = o
 	e := z.Epoch()
 	if int(e) >= len(g.leaderOf) || g.leaderOf[e] != s.id {
 		g.fail(Integrity, "%s writes %v, which no leader has proposed", s.id, z)

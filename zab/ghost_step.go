@@ -131,8 +131,12 @@ func (g *Ghost) commits(s *shadow, p *Peer) {
 	s.committed = p.committed
 	shared := min(p.committed, g.Committed())
 	if !h.holds(shared, g.at(shared)) {
-		g.fail(TotalOrder, "%s commits %d=%v, others have committed %v there", s.id, shared,
-			h.links[shared-h.base].zxid, g.at(shared).zxid)
+		first := shared
+		for first > max(1, h.base) && !h.holds(first-1, g.at(first-1)) {
+			first--
+		}
+		g.fail(TotalOrder, "%s commits %d=%v, others have committed %v there", s.id, first,
+			h.links[first-h.base].zxid, g.at(first).zxid)
 		return
 	}
 	_, leads := p.Reign()

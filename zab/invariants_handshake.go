@@ -20,7 +20,8 @@ func (g *Ghost) checkHandshake(s *shadow, p *Peer, st *sim.StepInfo) {
 		owed = owedByLearner(p, st)
 	}
 	if owed != "" && len(p.disk.waiting)+len(p.disk.covered) == 0 {
-		g.fail(HandshakeMoves, "%s waits for nothing, and does not %s", s.id, owed)
+		g.fail(HandshakeMoves, "%s is %v in the %v phase, waits for nothing, and does not %s", s.id, p.state, p.phase,
+			owed)
 	}
 }
 

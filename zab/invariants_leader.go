@@ -119,9 +119,12 @@ func (m *monitor) checkPhases() {
 	if p.phase == Broadcast {
 		m.needsQuorum(syncRule, "establishes its epoch", func(l *downlink) bool { return l.accepted && !l.observer })
 		disk := &m.ghost.shadow(m.step.Node).durable
-		if disk.current != p.acceptedEpoch || m.zxidAt(p.committed) < m.reign.initial.Zxid {
-			m.fail(syncRule, "establishes epoch %d before it is current on its disk and its history is committed",
-				p.acceptedEpoch)
+		switch committed := m.zxidAt(p.committed); {
+		case disk.current != p.acceptedEpoch:
+			m.fail(syncRule, "establishes epoch %d while %d is current on its disk", p.acceptedEpoch, disk.current)
+		case committed < m.reign.initial.Zxid:
+			m.fail(syncRule, "establishes epoch %d, and commits its history only up to %v of %v", p.acceptedEpoch,
+				committed, m.reign.initial.Zxid)
 		}
 	}
 }
@@ -129,6 +132,9 @@ func (m *monitor) checkPhases() {
 // toLearner records and checks a message to the learner at slot. A nil message closes the channel.
 func (m *monitor) toLearner(slot Slot, msg sim.Message) {
 	p, l := m.p, &m.reign.learners[slot]
+	if proposal, ok := msg.(*Propose); ok && !l.forwarding {
+		m.checkNoGap(slot, proposal.Txn.Zxid)
+	}
 	l.record(msg)
 	switch msg.(type) {
 	case nil:
@@ -143,9 +149,22 @@ func (m *monitor) toLearner(slot Slot, msg sim.Message) {
 		l.forwarding = true
 		m.checkForwarded(slot)
 	case *UpToDate:
-		if !l.accepted || p.phase != Broadcast {
-			m.fail(syncRule, "lets %s serve before it and a quorum have accepted the history", p.Servers[slot])
+		if !l.accepted {
+			m.fail(syncRule, "lets %s serve, which has not accepted the history", p.Servers[slot])
+		} else if p.phase != Broadcast {
+			m.fail(syncRule, "lets %s serve while it is itself in the %v phase", p.Servers[slot], p.phase)
 		}
+	}
+}
+
+// checkNoGap checks that the synchronization of the learner at slot leaves out no transaction before z. The learner
+// cannot notice that the last ones of an epoch are missing.
+func (m *monitor) checkNoGap(slot Slot, z Zxid) {
+	sent := m.reign.learners[slot].proposed
+	h := &m.ghost.shadow(m.step.Node).written.history
+	if i, ok := h.find(sent); ok && i < h.last() && m.zxidAt(i+1) < z {
+		m.fail(syncRule, "synchronizes %s with %v after %v, and leaves out %v", m.p.Servers[slot], z, sent,
+			m.zxidAt(i+1))
 	}
 }
 

@@ -57,8 +57,10 @@ func (m *monitor) checkLearner() {
 		}
 	}
 	switch last, committed := p.history.Last().Zxid, m.zxidAt(p.committed); {
-	case u.upToDate != (p.phase == Broadcast):
-		m.fail(syncRule, "is in the %v phase; the broadcast phase begins with UpToDate", p.phase)
+	case u.upToDate && p.phase != Broadcast:
+		m.fail(syncRule, "has received UpToDate, and stays in the %v phase", p.phase)
+	case !u.upToDate && p.phase == Broadcast:
+		m.fail(syncRule, "enters the broadcast phase before it has received UpToDate")
 	case !u.upToDate:
 	case last != u.proposed || committed != u.committed:
 		m.fail(broadcastRule, "has logged %v and committed %v, its leader has sent %v and %v", last, committed,

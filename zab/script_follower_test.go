@@ -61,6 +61,17 @@ func TestFollowerForgetsAnInterruptedSnapshot(t *testing.T) {
 	must(t, s, epochs(3, 0), history(0, 0))
 }
 
+// ZK-4925: a follower writes no history with a gap, and asks for another synchronization.
+func TestFollowerRefusesAGapInTheSynchronization(t *testing.T) {
+	k := led(
+		line{hears: "FollowerInfo", says: says(&zab.LeaderInfo{Epoch: 2})},
+		line{hears: "AckEpoch", says: says(&zab.Sync{Mode: zab.Diff}, txn(1, 1), commit(1, 1), txn(1, 3),
+			commit(1, 3), newLeader(2))},
+		line{hears: "FollowerInfo accepted epoch 2", check: history(0, 0)})
+	k.elects = []sim.NodeID{3, 3}
+	k.play(t)
+}
+
 // QuorumPeerMainTest.testFailedTxnAsPartOfQuorumLoss: what failed with its leader is cut off by the next one.
 func TestFollowerCutsOffWhatFailedWithItsLeader(t *testing.T) {
 	k := led(

@@ -94,15 +94,16 @@ func (p *Peer) handleSync(m *Sync, out *sim.Effects) {
 	n.stage, n.sync = syncing, m
 }
 
-// queueTxn keeps a transaction in memory that arrives during the synchronization.
+// queueTxn keeps a transaction in memory that arrives during the synchronization. Like handlePropose it accepts no gap,
+// since the acknowledgement of NewLeader would also confirm the missing transaction (ZK-4925).
 func (p *Peer) queueTxn(t Txn, out *sim.Effects) {
 	n := &p.learn
 	last := n.sync.At.Zxid
 	if len(n.queue) > 0 {
 		last = n.queue[len(n.queue)-1].Zxid
 	}
-	if t.Zxid <= last {
-		p.lookForLeader("a proposal out of order", out)
+	if !t.Zxid.follows(last) {
+		p.lookForLeader("a proposal that does not follow "+last.String(), out)
 		return
 	}
 	n.queue = append(n.queue, t)

@@ -104,12 +104,25 @@ var violationExamples = []violationExample{
 		c.promises(c.s, 2, sim.Server(2))
 		c.send(&LeaderInfo{Epoch: 2})
 	}},
-	{SameTransaction, "has another history", func(c scene) {
+	{SameTransaction, "the first difference is 2:2, which it lacks", func(c scene) {
+		c.made[nth(3).Zxid] = origin{after: nth(2).Zxid}
+		c.made[NewZxid(3, 1)] = origin{after: nth(3).Zxid}
+		c.log(recordTxn, Position{NewZxid(3, 1), 2})
+	}},
+	{SameTransaction, "the first difference is 2:1, which that leader did not have", func(c scene) {
+		c.made[NewZxid(3, 1)] = origin{}
+		c.log(recordTxn, Position{NewZxid(3, 1), 3})
+	}},
+	{SameTransaction, "up to 2:2 than the leader that proposed it: the transaction has other contents", func(c scene) {
 		c.record(appendRecord(nil, recordTxn, nth(2), []byte("x")))
 	}},
 	{SameTransaction, "its disk one up to", func(c scene) {
 		c.p.history.txns = c.p.history.txns[:1]
 		c.endStep()
+	}},
+	{TotalOrder, "commits 1=2:1, others have committed 1:1 there", func(c scene) {
+		c.committed = []link2{{zxid: NewZxid(1, 1)}, {zxid: NewZxid(1, 2)}}
+		c.commitTo(2)
 	}},
 	{TotalOrder, "others have committed", func(c scene) {
 		c.committed = append(c.committed, link2{zxid: 3<<32 + 1})
@@ -282,6 +295,36 @@ func TestViolationsFire(t *testing.T) {
 			var found *sim.Violation
 			if !errors.As(c.err, &found) || found.ID != example.id || !strings.Contains(found.Detail, example.text) {
 				t.Errorf("got %v, want %s with %q", c.err, example.id, example.text)
+			}
+		})
+	}
+}
+
+func TestConformanceNamesTheTransactionThatASynchronizationLeavesOut(t *testing.T) {
+	tests := []struct {
+		name string
+		next Zxid
+		want string
+	}{
+		{"no gap", nth(2).Zxid, ""},
+		{"the end of an epoch", NewZxid(3, 1), "n1 synchronizes n2 with 3:1 after 2:1, and leaves out 2:2"},
+	}
+	for _, test := range tests {
+		t.Run(test.name, func(t *testing.T) {
+			c := newScene()
+			p := c.p
+			p.history.txns = append(p.history.txns, Txn{Zxid: NewZxid(3, 1)})
+			m := monitor{Conformance: NewConformance(c.Ghost), p: p, step: &sim.StepInfo{Node: p.ID()},
+				reign: reign{learners: make([]downlink, 3)}}
+			m.toLearner(1, &Sync{Mode: Diff, At: nth(1)})
+			m.toLearner(1, &Propose{Txn{Zxid: test.next}})
+
+			got := ""
+			if v, ok := errors.AsType[*sim.Violation](m.err); ok {
+				got = v.Detail
+			}
+			if got != test.want {
+				t.Errorf("got %q, want %q", got, test.want)
 			}
 		})
 	}

@@ -47,10 +47,11 @@ var raft = Group{"Raft", []Entry{
 		"taking an index or a snapshot from a message without checking it",
 		"the indexes in the last message"},
 	{"raft-match-sanity",
-		"A leader may count an entry as stored on a server only if the entry is durable in that server's log.",
+		"A leader may count an entry as stored on a server only if the entry is durable in that server's log. It " +
+			"must not lower that count.",
 		"acknowledging entries that are not synced, or that differ from the leader's; counting an " +
-			"acknowledgement from an earlier term",
-		"the last disk writes and truncations of the server that lacks the entry"},
+			"acknowledgement from an earlier term, or one that a later one has overtaken",
+		"the follower's last acknowledgements, disk writes and truncations"},
 	{"raft-leader-sublog",
 		"Only the leader of a term may create and send entries in that term.",
 		"a leader that adopts a later term without stepping down",
@@ -126,7 +127,8 @@ var raft = Group{"Raft", []Entry{
 	{"raft-follower-rule",
 		"A follower must accept and commit only entries that match its leader's log. It must acknowledge them, but " +
 			"only after they are durable.",
-		"a wrong check of the previous entry; a response that misreports how far the two logs match",
+		"a return before the message is handled; a wrong check of the previous entry; a response that misreports " +
+			"how far the two logs match",
 		"the last message and the response to it"},
 	{"raft-replication-rule",
 		"A new leader must append an empty entry, and send heartbeats. The leader must commit an entry of its term " +

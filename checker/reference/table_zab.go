@@ -12,8 +12,8 @@ var zab = Group{"ZAB", []Entry{
 	{"zab-same-transaction",
 		"If two servers have a transaction with the same ID (zxid), their logs must be equal up to that transaction, " +
 			"in memory and on disk.",
-		"a leader that fails to make a follower truncate its log (TRUNC); a log that changes in memory but not on " +
-			"disk",
+		"a synchronization that leaves out a transaction (DIFF), or fails to remove one (TRUNC); a log that changes " +
+			"in memory but not on disk",
 		"the server's last synchronization with a leader"},
 	{"zab-total-order",
 		"All servers must commit the same transaction at each log position.",
@@ -115,7 +115,8 @@ var zab = Group{"ZAB", []Entry{
 		"a wrong quorum; counting a follower that accepted the epoch from another leader",
 		"the servers that the leader counts, and their logs"},
 	{"zab-sync-rule",
-		"A server must not serve clients until a quorum has accepted the new leader's whole log.",
+		"A new leader must send a follower each transaction that it lacks. A server must not serve clients until a " +
+			"quorum has accepted the new leader's whole log.",
 		"a leader that sends a follower only some of the missing transactions, or tells the follower too " +
 			"early to start serving (UpToDate)",
 		"the acknowledgements of the NewLeader message"},

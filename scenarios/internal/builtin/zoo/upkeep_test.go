@@ -9,7 +9,6 @@ import (
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/builtin/variant"
 	"schism/sim"
-	"schism/zab"
 )
 
 // deaf is an observer that does not report the violations with the given IDs.
@@ -37,7 +36,6 @@ func TestHarmIsFoundWithoutTheCheckOfItsCause(t *testing.T) {
 		{"a follower obeys a leader of an older term", 3, "panic:raft.(*Node).accept"},
 		{"a read is answered only when the client asks again", 12, "service-answer"},
 		{"a follower delays each commit until the next proposal or the tenth ping", 3, "service-lag"},
-		{"an observer never receives the transactions that were in flight when it joined", 7, zab.Contiguous},
 		{"a leader sends no new proposals to a follower that is still synchronizing", 11, "liveness-down"},
 		{"a request that should only check a znode's version overwrites its data", 1, zkspec.LinearizableWrites},
 		{"sessions end after half of their timeout", 2, zkspec.SessionEarly},
