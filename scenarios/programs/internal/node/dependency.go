@@ -78,5 +78,5 @@ func (p *process) superviseDependency(ev *sim.Event) {
 		lack = "no line matches Dependency.Ready"
 	}
 	p.host.Fail(sim.Violatef(NotReady, "%s (%s) is not ready within %v (Dependency.Within): %s; its log ends with: %s",
-		p.id, d.Name, d.Within, lack, readable(strings.Join(p.tail, " | "))))
+		p.id, d.Name, d.Within, lack, readable(strings.Join(p.tail.lines, " | "))))
 }

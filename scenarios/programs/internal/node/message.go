@@ -72,7 +72,7 @@ func withoutQuotes(message string) string {
 // earlier line may be about anything, and would split the runs of one bug.
 func (p *process) exitSubkind(s stack) string {
 	isLogger := func(f frame) bool { return fatalCall.MatchString(f.Function) }
-	if len(p.tail) == 0 || p.loggedAt != p.host.View().Now() && !slices.ContainsFunc(s, isLogger) {
+	if len(p.tail.lines) == 0 || p.loggedAt != p.host.View().Now() && !slices.ContainsFunc(s, isLogger) {
 		return ""
 	}
 	return constantWords(p.lastWords())
