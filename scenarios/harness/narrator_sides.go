@@ -17,13 +17,18 @@ type sideTale struct {
 	needsMajority bool
 	// isBlocked is set while a dead link is not cut. Its fault, such as a clog, may end without an event.
 	isBlocked bool
-	// lines holds the latest description. Its moments begin at the index first, and have the time at.
-	lines []string
-	first int
-	at    sim.Time
+	// lines holds the latest description, which has the time at. shown is the number of its moments in the timeline,
+	// and first the index of the first.
+	lines        []string
+	at           sim.Time
+	first, shown int
+	// withoutQuorum holds the servers that are down or reach no quorum, and withoutQuorumBefore those before the time
+	// at.
+	withoutQuorum, withoutQuorumBefore checker.ServerSet
 }
 
-// watchSides adds a line for each side to the timeline if a fault, a crash or a restart has changed the sides.
+// watchSides adds a line for each side to the timeline if a server has gained or lost a quorum, by a fault, a crash
+// or a restart.
 func (c *narrator) watchSides(v sim.View, s *sim.StepInfo) {
 	t := &c.sideTale
 	mayChange := s.Event.Kind == sim.Faulted || s.Event.Kind == sim.Crashed || s.Event.Kind == sim.Start
@@ -38,26 +43,47 @@ func (c *narrator) watchSides(v sim.View, s *sim.StepInfo) {
 		return set != uncutFrom(v, n)
 	})
 	lines := c.describeSides(v)
+	withoutQuorum := c.serversWithoutQuorum(v)
 	// The event of a crash comes before that of its fault, but the sides belong below the fault.
 	mustMove := s.At == t.at && s.Event.Kind == sim.Faulted
-	if slices.Equal(lines, t.lines) && !mustMove {
+	if slices.Equal(lines, t.lines) && withoutQuorum == t.withoutQuorum && !mustMove {
 		return
 	}
 
 	if s.At == t.at { // servers that start together do so in several events, and only the result is of interest
-		for i := range t.lines {
+		for i := range t.shown {
 			c.moments[t.first+i].Text = ""
 		}
+	} else {
+		t.withoutQuorumBefore = t.withoutQuorum
 	}
 	t.lines = lines
-	t.first = len(c.moments)
+	t.withoutQuorum = withoutQuorum
 	t.at = s.At
+	t.shown = 0
+	if withoutQuorum == t.withoutQuorumBefore {
+		return
+	}
+
+	t.first = len(c.moments)
+	t.shown = len(lines)
 	if lines == nil && !mayChange {
 		c.noteOp(s, 0, MomentMark, "all servers reach each other again")
 	}
 	for _, line := range lines {
 		c.noteOp(s, 0, MomentMark, line)
 	}
+}
+
+// serversWithoutQuorum returns the servers that are down, or reach no quorum of servers that are not paused.
+func (c *narrator) serversWithoutQuorum(v sim.View) (servers checker.ServerSet) {
+	for i, n := range v.Servers() {
+		_, set := c.reach(v, n)
+		if !v.Up(n) || c.sideOf(set.Len(), set) != Majority || c.describePaused(v, set) != "" {
+			servers |= 1 << i
+		}
+	}
+	return servers
 }
 
 // describeSides returns a sentence for each group of running servers that reach the same servers. It returns none if

@@ -31,6 +31,10 @@ func TestScriptsHaveTheirStoriesForEverySeed(t *testing.T) {
 		{"refused write", raft, "2s call put x 1; 4s call put x 3 at follower",
 			`"ErrNotLeader": the only server that was asked has refused it`, `may or may not`},
 		{"paused majority", raft, "2s pause n2 for 9s; 3s crash n3 for 8s", `but n2 is paused`, `t=3.*may commit`},
+		{"a cut that leaves each server a quorum", raft, "2s cut n1 <-> n2; 3s cut n1 <-> n3",
+			`t=3.* n1 reaches 1 of 3`, `t=2.* a majority is`},
+		{"a crash without a quorum", raft, "2s isolate n1; 3s crash n1", `t=2.* n2 and n3 reach 2 of 3`,
+			`t=3.* a majority is`},
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
