@@ -2,6 +2,7 @@ package command
 
 import (
 	"io"
+	"slices"
 	"strings"
 	"testing"
 
@@ -30,6 +31,25 @@ func TestStoppedHuntCountsTheScenariosWithoutARun(t *testing.T) {
 		if out := schism.resultOf(r, "hunt").Text(); !strings.HasSuffix(out, test.want) {
 			t.Errorf("after %v runs: got\n%swant %q", test.runs, out, test.want)
 		}
+	}
+}
+
+func TestHuntThatStopsAtAFailureHasOneLineOnTheRest(t *testing.T) {
+	for _, test := range []struct {
+		end  ending.Reason
+		want []string
+	}{
+		{ending.Failure, []string{"1 of 2 scenarios had no run before the failure"}},
+		{ending.Complete, []string{"1 of 2 scenarios had no run: raft/kv/canary",
+			"not found yet: the known bug of raft/kv/canary (0 seeds; a rare bug takes up to 200)"}},
+	} {
+		t.Run(test.end.String(), func(t *testing.T) {
+			r := &scenarios.HuntReport{End: test.end, Pending: []string{"raft/kv/canary"}, Tallies: []tool.Tally{
+				{Scenario: scenarios.Must("raft/kv/calm"), Runs: 1}, {Scenario: scenarios.Must("raft/kv/canary")}}}
+			if got := schism.resultOf(r, "hunt").NotTested; !slices.Equal(got, test.want) {
+				t.Errorf("got %q, want %q", got, test.want)
+			}
+		})
 	}
 }
 

@@ -34,6 +34,12 @@ func (p *program) newList() *cobra.Command {
 			"the scenarios that match. With a word such as \"lock\", it searches the names and the descriptions.",
 		Args: cobra.ArbitraryArgs,
 		RunE: func(c *cobra.Command, args []string) error {
+			for i, arg := range args {
+				// A comparison is no scenario, so search would not take this word for a group.
+				if group := strings.TrimSuffix(arg, "/") + "/..."; p.comparisons(group) != nil {
+					args[i] = group
+				}
+			}
 			chosen, err := p.search(args)
 			if err != nil {
 				return err

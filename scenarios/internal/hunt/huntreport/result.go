@@ -9,6 +9,7 @@ import (
 	"schism/scenarios/internal/faults/classify"
 	"schism/scenarios/internal/hunt/result"
 	"schism/scenarios/internal/plans/usual"
+	"schism/scenarios/tool/ending"
 	"schism/sim"
 	"schism/sim/printable"
 )
@@ -201,8 +202,9 @@ const maxMarks = 5
 // notTested returns the lines on the gaps of the hunt.
 func (r *HuntReport) notTested(o *ResultOptions) []string {
 	lines := r.withoutRuns()
+	endedEarly := r.Interrupted || r.End == ending.Failure
 	for _, t := range r.Tallies {
-		if slices.Contains(r.Pending, t.Scenario.Name) && !r.Interrupted {
+		if slices.Contains(r.Pending, t.Scenario.Name) && !endedEarly {
 			lines = append(lines, fmt.Sprintf("not found yet: the known bug of %s (%s; a rare bug takes up to %d)",
 				t.Scenario.Name, printable.Count(t.Runs, "seed"), MutantRuns))
 		}
@@ -244,9 +246,13 @@ func (r *HuntReport) withoutRuns() []string {
 	if count == 0 {
 		return nil
 	}
+
+	line := fmt.Sprintf("%d of %s had no run", count, printable.Count(len(r.Tallies), "scenario"))
+	if r.End == ending.Failure { // the reader has come for the finding
+		return []string{line + " before the failure"}
+	}
 	if count > mostNames {
 		names = append(names[:mostNames], "…")
 	}
-	return []string{fmt.Sprintf("%d of %s had no run: %s", count, printable.Count(len(r.Tallies), "scenario"),
-		strings.Join(names, ", "))}
+	return []string{line + ": " + strings.Join(names, ", ")}
 }
