@@ -107,7 +107,7 @@ func BriefOf(r *Report, causes *Slice) (b brief.Report) {
 	b.Headline = r.Headline(causes)
 	b.Violations = r.violationLines(causes != nil)
 	b.Notes = r.ruleNotes()
-	if entry, found := r.Scenario.System.Protocol.Reference(r.Violations[0].ID); found {
+	if entry, found := ReferenceOf(r); found {
 		b.Rule = entry.Rule
 	}
 	if r.Known != nil {
@@ -131,6 +131,24 @@ func BriefOf(r *Report, causes *Slice) (b brief.Report) {
 
 // Opening returns the text of [BriefOf]. It is exported for schism's own packages only.
 func (r *Report) Opening(causes *Slice) string { return BriefOf(r, causes).String() }
+
+// ReferenceOf returns the entry of the first violation in r, with the advice for its subkind. It is exported for
+// schism's own packages only.
+func ReferenceOf(r *Report) (reference.Entry, bool) {
+	if len(r.Violations) == 0 {
+		return reference.Entry{}, false
+	}
+	v, y := r.Violations[0], &r.Scenario.System
+	e, found := y.Protocol.Reference(v.ID)
+	e = e.For(v.ID, v.Subkind)
+
+	// The final reads come long after the step that made two logs differ, and Raft's rules would name that step.
+	hasDivergedLogs := v.ID == "level:local-reads" && v.Subkind == "diverged"
+	if hasDivergedLogs && y.isWholeProgram() && !y.Protocol.Deployment.FromFlags && r.raft == nil {
+		e.Look += "; if the servers use Raft, add Raft: &programs.Raft{} to the Cluster, to check its rules"
+	}
+	return e, found
+}
 
 // Reference returns the entry of a violation ID in the terms of the protocol. It is exported for schism's own packages
 // only.

@@ -75,13 +75,16 @@ func legend(notation []Notation, text string) (lines []string) {
 }
 
 // Guide returns the lines that follow the events of a report: the legend of text, and the advice of the reference on
-// the violation id, if it has any. It is exported for schism's own packages only.
-func (p *Protocol) Guide(text, id string) string {
+// the violation of advised, which may be nil. It is exported for schism's own packages only.
+func (p *Protocol) Guide(text string, advised *Report) string {
 	var b strings.Builder
 	if lines := p.Legend(text); lines != nil {
 		b.WriteString("notation " + strings.Join(lines, "\n         ") + "\n")
 	}
-	if entry, found := p.Reference(id); found {
+	if advised == nil {
+		return b.String()
+	}
+	if entry, found := ReferenceOf(advised); found {
 		b.WriteString(entry.Advice())
 	}
 	return b.String()

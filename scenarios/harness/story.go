@@ -149,14 +149,14 @@ func (r *Report) guide(text string, parts storyParts) string {
 	}
 
 	p := &r.Scenario.System.Protocol
-	legend := parts.causes.Wrap(p.Guide(text, ""))
+	legend := parts.causes.Wrap(p.Guide(text, nil))
 	if legend != "" && parts.after != "" {
 		legend += "\n"
 	}
 	if parts.causes != nil && parts.causes.Overwritten || HangOf(r) != nil || r.account != nil {
 		return legend + parts.after // the steps show the cause, and the usual ones, such as a stale read, would mislead
 	}
-	return legend + parts.after + parts.causes.Wrap(p.Guide("", r.ID()))
+	return legend + parts.after + parts.causes.Wrap(p.Guide("", r))
 }
 
 // writeResults writes the outcomes of the operations, and the results of the checks. A short story has fewer of both.

@@ -105,9 +105,9 @@ func (p *program) explain(c *cobra.Command, kept *scenarios.Case, remark string,
 	slice.Passing = nil // the full search follows
 	slice = slice.Within(columns(out))
 	text := fmt.Sprintf("%s\nWhat led to it\n%s", report.Opening(slice), slice)
-	advised := report.ID()
+	advised := report
 	if slice.Overwritten || harness.HangOf(report) != nil {
-		advised = "" // the steps show the cause, and the usual ones would mislead
+		advised = nil // the steps show the cause, and the usual ones would mislead
 	}
 	printForPeople(out, fmt.Sprintf("%s%s\n%s\n", kept.Name(), remark,
 		printable.Text(text+slice.Wrap(kept.Scenario.System.Protocol.Guide(text, advised)))))

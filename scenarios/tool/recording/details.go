@@ -138,7 +138,7 @@ func (d *detailer) setGap(n sim.NodeID, kind string, event uint64) {
 
 // finish adds the details that come from the report of the run.
 func (d *detailer) finish(report *harness.Report) {
-	f, protocol := &d.film, &report.Scenario.System.Protocol
+	f := &d.film
 	faults := slices.Clone(report.Applied)
 	for _, e := range report.Schedule {
 		seq := uint64(0)
@@ -149,7 +149,7 @@ func (d *detailer) finish(report *harness.Report) {
 		}
 		f.Applied = append(f.Applied, seq)
 	}
-	if entry, found := protocol.Reference(report.ID()); found {
+	if entry, found := harness.ReferenceOf(report); found {
 		if hang := harness.HangOf(report); hang != nil {
 			entry.Causes = "a goroutine that is blocked, or has not released a lock"
 			entry.Look = hang.Place

@@ -2,6 +2,7 @@ package zoo
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -93,5 +94,29 @@ func TestReportsOpenWithTheirCause(t *testing.T) {
 		if !regexp.MustCompile("(?s)" + test.want).MatchString(opening) {
 			t.Errorf("%s does not open with %s:\n%s", test.scenario, test.want, opening)
 		}
+	}
+}
+
+func TestAStuckServerIsShownWithItsPhaseAndItsUnansweredMessages(t *testing.T) {
+	const unanswered = `has got \d+ messages? from n\d, and n\d none from`
+	for _, test := range []struct {
+		bug, want     string
+		hasUnanswered bool
+	}{
+		{"B4", `n4 ends with the role "leading" in the phase "broadcast"`, true},
+		{"R5", `n2 ends with the role "looking" in the phase "election", and knows no leader`, false},
+		{"F01", `n1 ends with the role "follower", and takes n4 for the leader`, false},
+	} {
+		t.Run(test.bug, func(t *testing.T) {
+			all := failingMutants()
+			isMeant := func(m failingMutant) bool { return strings.HasPrefix(m.name(), test.bug+" ") }
+			m := all[slices.IndexFunc(all, isMeant)]
+			r := m.scenario.Run(m.seed, harness.Options{})
+			report := strings.Join(strings.Fields(r.Opening(r.Causes())), " ")
+			hasUnanswered := regexp.MustCompile(unanswered).MatchString(report)
+			if !strings.Contains(report, test.want) || hasUnanswered != test.hasUnanswered {
+				t.Errorf("want %q, with unanswered messages: %v; got\n%s", test.want, test.hasUnanswered, report)
+			}
+		})
 	}
 }

@@ -131,7 +131,7 @@ func clues(r *harness.Report, causes *harness.Slice, b brief.Report) (text strin
 
 	// The report shows the cause of an overwritten value, a wrong log or a hang, and the usual ones would mislead.
 	showsCause := causes != nil && (causes.Overwritten || harness.AccountOf(r) != nil) || harness.HangOf(r) != nil
-	if entry, found := r.Scenario.System.Protocol.Reference(r.ID()); found && !showsCause {
+	if entry, found := harness.ReferenceOf(r); found && !showsCause {
 		text += "usually  " + entry.Causes + "\n"
 	}
 	return brief.Wrap(text, min(cmp.Or(b.Width, brief.IndentedWidth), brief.IndentedWidth), len("usually  "))
@@ -280,7 +280,7 @@ func (f *Failure) Describe(in *result.Failure) {
 	protocol := &told.Scenario.System.Protocol
 	in.Notation = protocol.Legend(in.Report)
 	in.WayPast = printable.Log(told.WayPast(f.Report))
-	if entry, found := protocol.Reference(told.ID()); found && harness.HangOf(told) == nil {
+	if entry, found := harness.ReferenceOf(told); found && harness.HangOf(told) == nil {
 		in.Advice = entry.Advice()
 	}
 }

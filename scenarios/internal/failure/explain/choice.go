@@ -23,7 +23,8 @@ const firstClues, firstFaults = 2, 2
 //
 // The steps compete for the room in this order:
 //
-//  1. the first silent server of a stall, and the two facts that contradict each other;
+//  1. the state and the unanswered messages of a stuck server, the first silent server of a stall, and the two facts
+//     that contradict each other;
 //  2. the damage, the servers' complaints, the lost messages that the failure needs, and the other required steps;
 //  3. in a shrunk run, the operator's requests, the faults that matter most, and the restarts of the servers at fault;
 //  4. in a stall, a second silent server, the steps that repeat, and the messages that have ceased unless a server
@@ -53,6 +54,9 @@ func (q *inquiry) cause(lines []sliceLine, loop []harness.SliceLine) []harness.C
 	silent := q.silent[:min(len(q.silent), firstSilent)]
 	clues := q.openingClues(slices.Concat(q.required, faults), len(repeats)+len(silent))
 	c := &choice{inquiry: q}
+	for _, step := range append(q.stuckState(), q.unanswered()...) {
+		c.add(step)
+	}
 	c.addEvents(silent[:min(len(silent), 1)])
 	c.addEvents(clues[:min(len(clues), firstClues)])
 	c.addEvents(required)

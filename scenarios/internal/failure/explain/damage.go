@@ -16,6 +16,8 @@ type damage struct {
 	isOverwritten bool
 	// isErased is set if that state has no value at all.
 	isErased bool
+	// hasUpdates is set if the steps are the updates before the final reads.
+	hasUpdates bool
 }
 
 // findDamage returns the damage behind the violation. It is empty unless the violation is an answer that has missed an

@@ -113,6 +113,9 @@ type serverState struct {
 	// list and follows are its membership and its leader. They are known only after a forced restart.
 	list    checker.Membership
 	follows sim.NodeID
+	// role and status are those of a [checker.Inspectable]. role is "" for other servers.
+	role   string
+	status checker.Status
 }
 
 // describe fills in the input and the outcomes of e, in words and by kind, and its rank.
@@ -361,6 +364,10 @@ func (t *causalTrace) describeState(s *serverState, e *event, r *sim.Record, add
 		leader = replica
 		t.traceList(s, r.Machine)
 		t.traceVote(s, replica, e)
+	}
+	if shown, ok := replica.(checker.Inspectable); ok {
+		s.role = shown.Role()
+		s.status = shown.Status()
 	}
 	if leader != nil {
 		s.hasRole = true

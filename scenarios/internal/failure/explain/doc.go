@@ -6,7 +6,9 @@
 //   - damage.go follows an update that an answer has missed, through messages, files and the fields of machines. The
 //     update was overwritten (overwrite.go), lost in a restart, or has not been used (missed.go).
 //   - updates.go follows all updates of a shrunk run if no value identifies one, as with a counter.
+//   - diverged.go finds the steps at which two servers that differ in the end got the last updates of the key.
 //   - stuck.go finds the last complaint of a server that does not work.
+//   - unanswered.go shows the role of a stuck machine, and its messages to which peers have not replied.
 //   - silent.go finds the last activity of a server that does nothing during a stall.
 //   - blocked.go leads up to the step at which a goroutine began to wait for ever.
 //   - rules.go shows the messages that break one of Raft's rules.

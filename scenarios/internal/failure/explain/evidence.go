@@ -99,6 +99,9 @@ func (q *inquiry) findClues() {
 		t.describePrograms()
 	}
 	q.damage = q.findDamage()
+	if !q.damage.hasUpdates {
+		q.damage.support = append(q.lastUpdates(), q.damage.support...)
+	}
 	if t.programs.any {
 		q.follow()
 	} else {

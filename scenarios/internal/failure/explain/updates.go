@@ -61,6 +61,7 @@ func (q *inquiry) followUpdates() (d damage) {
 			d.support = append(d.support, e)
 		}
 	}
+	d.hasUpdates = true
 	q.sortByNearness(d.support, d.steps)
 	d.support = d.support[:min(len(d.support), maxUpdateSteps)]
 	return d

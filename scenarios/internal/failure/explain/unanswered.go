@@ -1,0 +1,87 @@
+package explain
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"schism/scenarios/harness"
+	"schism/sim"
+	"schism/sim/printable"
+)
+
+// maxUnanswered is the number of peers whose silence a report shows.
+const maxUnanswered = 2
+
+// answerTime is the time after which a message counts as unanswered. Before that, the answer may be on its way.
+const answerTime = 200 * time.Millisecond
+
+// unanswered returns a step for each peer that has received messages of a stuck machine, and has since sent it none
+// that arrived. The busy servers of such a stall are often healthy, and their steps would point away from this one.
+func (q *inquiry) unanswered() (steps []harness.CauseStep) {
+	stuck := q.stuckServer()
+	if stuck == 0 || q.programs.any {
+		return nil
+	}
+	for _, peer := range slices.Sorted(maps.Keys(q.states)) {
+		asked := q.askedInVain(stuck, peer)
+		if len(asked) == 0 || len(steps) == maxUnanswered || q.violation.At.Sub(asked[0].at) < answerTime {
+			continue
+		}
+		last := asked[len(asked)-1]
+		text := fmt.Sprintf("%s; since %s, %s has got %s from %s, and %s none from %s", plainly(lineOf(*last)),
+			asked[0].at, peer, printable.Count(len(asked), "message"), stuck, stuck, peer)
+		steps = append(steps, harness.CauseStep{Seq: last.seq, At: last.at, Text: text})
+	}
+	return steps
+}
+
+// stuckState returns a step with the state in which a stuck server ends, if its machine shows one.
+func (q *inquiry) stuckState() []harness.CauseStep {
+	n := q.stuckServer()
+	if n == 0 || q.states[n].role == "" {
+		return nil
+	}
+
+	s := q.states[n]
+	text := fmt.Sprintf("%s ends with the role %q", n, s.role)
+	if s.status.Phase != "" {
+		text += fmt.Sprintf(" in the phase %q", s.status.Phase)
+	}
+	if leader := s.status.Leader; leader == 0 {
+		text += ", and knows no leader"
+	} else if leader != n {
+		text += fmt.Sprintf(", and takes %s for the leader", leader)
+	}
+	last := q.Happening(q.last[n])
+	return []harness.CauseStep{{Seq: last.seq, At: last.at, Text: text}}
+}
+
+// stuckServer returns the running server that a stall is about, or 0.
+func (q *inquiry) stuckServer() sim.NodeID {
+	isAboutOne := q.violation.ID == "service-lag" || q.violation.ID == "liveness-converge"
+	if n := q.suspect(); isAboutOne && q.states[n] != nil && !q.states[n].down {
+		return n
+	}
+	return 0
+}
+
+// askedInVain returns the steps at which peer has received a message of the present incarnation of n, since n has last
+// received one of peer. It returns none if they are all replies, which need no answer.
+func (q *inquiry) askedInVain(n, peer sim.NodeID) (steps []*event) {
+	for seq := min(q.violation.Seq, uint64(len(q.Events)-1)); seq > 0 && n != peer; seq-- {
+		e := &q.Events[seq]
+		if e.Node == n && (e.kind == sim.Start || e.kind == sim.Receive && e.from == peer) {
+			break
+		}
+		if e.Node == peer && e.kind == sim.Receive && e.from == n {
+			steps = append(steps, e)
+		}
+	}
+	if !slices.ContainsFunc(steps, func(e *event) bool { return !e.isReply() }) {
+		return nil
+	}
+	slices.Reverse(steps)
+	return steps
+}
