@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"schism/scenarios/internal/clients/attempts"
+	"schism/scenarios/internal/clients/promise"
 	"schism/scenarios/internal/faults/classify"
 	"schism/scenarios/internal/process/ownpanic"
 	"schism/sim"
@@ -270,12 +271,22 @@ func (c *readyClient) pause(now sim.Time, out *sim.Effects) {
 		wait = c.player.Think()
 	default:
 		wait = c.script.Ops[c.next].Pause
+		wait += c.untilBurst(now.Add(wait))
 		_, hasSuspect := c.suspect() // it gets the whole time to recover
 		if i := c.next - (len(c.script.Ops) - len(c.script.NotBefore)); i >= 0 && (!c.isRecovered() || hasSuspect) {
 			wait = max(wait, c.script.NotBefore[i].Sub(now))
 		}
 	}
 	out.SetTimer(timerPause, start+wait, start+wait)
+}
+
+// untilBurst returns the time for which the next operation, which is due at the given time, waits for the other
+// clients.
+func (c *readyClient) untilBurst(due sim.Time) time.Duration {
+	if s := c.script.stage; s == nil || !s.promises.IsBurst(c.script.Ops[c.next].Op) {
+		return 0
+	}
+	return promise.BurstPeriod - time.Duration(due)%promise.BurstPeriod
 }
 
 // probeIsEarly returns the time until the heal if the next operation is the last write among the probes, and else 0.

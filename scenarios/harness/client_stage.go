@@ -65,6 +65,8 @@ type stage struct {
 	isFinalOver bool
 	// timeouts is that of the Run.
 	timeouts time.Duration
+	// promises is that of the Run.
+	promises *promise.Run
 	// withLargeValues is that of the Run.
 	withLargeValues *promise.Workload
 	// isImpatient is set under Options.Patience.
@@ -100,6 +102,7 @@ func (h *host) prepareStage() {
 		returns: h.Run.Returns, readable: h.remaining, turns: h.turnRules(), copies: h.newTracker(),
 		marksFewCopies: h.aims.fewCopies, clientHabits: h.habits, timeouts: h.Run.timeouts,
 		recovery: h.bounds.Leader, stops: h.stopRules(), withLargeValues: h.Run.withLargeValues,
+		promises:  h.Run.promises,
 		extraTime: h.extraTime() + h.timeForDelayedWork(), proberIndex: h.proberIndex}
 	h.stage.text = h.system.Protocol.Deployment.Text
 	if h.revives {

@@ -155,6 +155,9 @@ func (y ServiceOf[I, O]) player(before player, r *Run) player {
 			calls = y.draw(calls, c, id, len(r.Servers), writeEvery)
 			for i := first; i < len(calls); i++ {
 				calls[i].Pause *= r.pauses
+				if r.promises.IsBurst(calls[i].Op) {
+					calls[i].Pause = 0
+				}
 				offerLargeValue(r, &calls[i].Op)
 			}
 			return calls

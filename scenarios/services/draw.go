@@ -16,13 +16,15 @@ import (
 type drawer struct {
 	*service
 	keys, valueSize int
+	// bursts is the number of the first operations of each client that belong to a burst.
+	bursts int
 	// last maps the number of a client to its last write or acquire. Operations are drawn before the run, so that is
 	// the best guess for a cas or a release that succeeds.
 	last map[string]model.Request
 }
 
 func (s *service) newDrawer(keys, valueSize int) *drawer {
-	return &drawer{s, keys, valueSize, map[string]model.Request{}}
+	return &drawer{service: s, keys: keys, valueSize: valueSize, last: map[string]model.Request{}}
 }
 
 const (
@@ -60,8 +62,11 @@ func (s *service) inputs() promise.Inputs {
 
 // draw implements ServiceOf.Op. unique has the form "CLIENT.NUMBER".
 func (d *drawer) draw(pick func(int) int, unique string) model.Request {
-	client, _, _ := strings.Cut(unique, ".")
+	client, number, _ := strings.Cut(unique, ".")
 	r := d.request(d.Operations[pick(len(d.Operations))], pick, unique)
+	if n, _ := strconv.Atoi(number); n >= 1 && n <= d.bursts && client != promise.ProbeClient {
+		return d.inBurst(r, n, unique)
+	}
 	last, hasLast := d.last[client]
 	if client == promise.ProbeClient && d.Model == "kv" {
 		r.Key = promise.ProbeKey
@@ -79,6 +84,36 @@ func (d *drawer) draw(pick func(int) int, unique string) model.Request {
 	if r.Do == "write" || r.Do == "cas" || d.Model == "mutex" {
 		d.last[client] = r
 	}
+	return r
+}
+
+// burstsOf returns the number of bursts in a run whose clients have the given number of operations. They take at most a
+// sixth of these. A survey has none, since its runs must not depend on the promises.
+func (s *service) burstsOf(run *promise.Run, perClient int) int {
+	level := run.Expected().Level
+	judgesOnlyTheEnd := level == "eventual" || level == promise.Convergent
+	if !judgesOnlyTheEnd || s.Model != "kv" || s.burstUpdate() == "" || run.IsSurvey || !run.DrawsOperations {
+		return 0
+	}
+	return min(promise.MaxBursts, perClient/6)
+}
+
+// burstUpdate returns the operation that replaces a read or a cas in a burst, or "" if the workload has none.
+func (s *service) burstUpdate() string {
+	for _, do := range []string{"write", "append"} {
+		if slices.Contains(s.Operations, do) {
+			return do
+		}
+	}
+	return ""
+}
+
+// inBurst turns the drawn operation r into an update of the n-th burst.
+func (d *drawer) inBurst(r model.Request, n int, unique string) model.Request {
+	if r.Do == "read" || r.Do == "cas" {
+		r = d.request(d.burstUpdate(), func(int) int { return 0 }, unique)
+	}
+	r.Key = promise.BurstKey(n)
 	return r
 }
 

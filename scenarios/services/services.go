@@ -264,6 +264,8 @@ func (s *service) setUp(r *harness.Run, y *harness.ServiceOf[model.Request, mode
 	if perClient != defaultPerClient { // Scenario.Busy may raise the default
 		y.PerClient = cmp.Or(y.PerClient, perClient)
 	}
+	d.bursts = s.burstsOf(run, cmp.Or(y.PerClient, defaultPerClient))
+	run.HasBursts = d.bursts > 0
 	y.Pause = cmp.Or(y.Pause, pauses/time.Duration(max(defaultPerClient, y.PerClient)))
 }
 

@@ -159,6 +159,8 @@ type Run struct {
 	Workload *Workload
 	// DrawsOperations is set if that workload draws the operations, and no function of the user's does.
 	DrawsOperations bool
+	// HasBursts is set if those operations begin with bursts; see burst.go.
+	HasBursts bool
 	// Lender is the workload whose judge the service has, if that is the judge of any workload.
 	Lender *Workload
 	Outages

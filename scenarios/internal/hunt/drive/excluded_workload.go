@@ -112,6 +112,9 @@ func (u *usage) allow(in promise.Inputs) {
 	u.keys[""] = true
 	u.keys[promise.ProbeKey] = true
 	u.keys[extreme.Key] = true // without its size, the large value is an ordinary write
+	for i := range promise.MaxBursts {
+		u.keys[promise.BurstKey(i+1)] = true
+	}
 	for _, key := range in.Keys() {
 		u.keys[key] = true
 	}
