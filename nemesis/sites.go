@@ -28,18 +28,12 @@ func (p *parser) sites() Fault {
 // Apply implements [Fault].
 func (s Sites) Apply(f sim.Faults) {
 	world, canConfigure := f.(interface {
-		Configure(from, to sim.NodeID, props sim.Link)
+		Configure(from, to sim.NodeID, least, most time.Duration)
 	})
 	if !canConfigure {
 		return
 	}
-	eachLink(f, s.From, s.To, func(from, to sim.NodeID) {
-		link := f.DefaultLink(from, to)
-		link.Min = s.Min
-		link.Max = s.Max
-		link.Mean = 0
-		world.Configure(from, to, link)
-	})
+	eachLink(f, s.From, s.To, func(from, to sim.NodeID) { world.Configure(from, to, s.Min, s.Max) })
 }
 
 // String returns "sites {n1 n2} <-> rest latency 15ms..20ms".

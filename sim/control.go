@@ -117,17 +117,33 @@ func (c Control) SetLink(from, to NodeID, props Link) {
 // DefaultLink implements [Faults].
 func (c Control) DefaultLink(from, to NodeID) Link { return c.w.configuredLink(from, to) }
 
-// Configure gives a link other configured properties. That is no fault: it disturbs no deadline, and a link that a
-// fault has changed gets them when that fault ends.
-func (c Control) Configure(from, to NodeID, props Link) {
+// Configure gives a link another configured latency. That is no fault, and disturbs no deadline. A link whose latency a
+// fault has changed gets it when that fault ends.
+func (c Control) Configure(from, to NodeID, least, most time.Duration) {
 	l := c.link(from, to, Act{Kind: ActSetLink})
 	if l == nil {
 		return
 	}
-	l.site = &props
-	if !l.altered {
-		l.Link = props
+
+	former := c.DefaultLink(from, to)
+	site := former
+	site.Min = least
+	site.Max = most
+	site.Mean = 0
+	l.site = &site
+	l.Link = l.Link.moved(former, site)
+	l.altered = l.Link != site
+}
+
+// moved returns the properties of a link whose configured ones change from former to present. It takes the present
+// latency, unless a fault has set another one. For example, a link that only loses messages continues to lose them.
+func (l Link) moved(former, present Link) Link {
+	if l.Min == former.Min && l.Max == former.Max && l.Mean == former.Mean {
+		l.Min = present.Min
+		l.Max = present.Max
+		l.Mean = present.Mean
 	}
+	return l
 }
 
 // Clog implements [Faults].

@@ -108,7 +108,8 @@ func (w *World) restorer(p Property) func(Control) {
 		return func(c Control) { c.link(p.From, p.To, Act{Kind: ActAtOnce}).undialable = false }
 	case p.kind == propertyLink:
 		before := l.Link
-		return func(c Control) { c.SetLink(p.From, p.To, before) }
+		configured := w.configuredLink(p.From, p.To)
+		return func(c Control) { c.SetLink(p.From, p.To, before.moved(configured, c.DefaultLink(p.From, p.To))) }
 	case p.kind == propertyHold && !l.held:
 		return func(c Control) { c.Release(p.From, p.To) }
 	case p.kind == propertyBlackhole && !l.blackhole:

@@ -102,3 +102,52 @@ func TestSitesOutlastTheRecoveryAndItsDeadlines(t *testing.T) {
 		}
 	}
 }
+
+// The leader keeps its quorum by heartbeats, but commits nothing. A client that tries the missing follower meanwhile
+// must not divide that outage into short ones.
+func TestStrandedClientDoesNotEndAnOutage(t *testing.T) {
+	t.Parallel()
+	for _, fault := range []string{"crash", "isolate"} {
+		t.Run(fault, func(t *testing.T) {
+			s := scenarios.Must("etcd/defaults").WithFaults("4s " + fault + " follower for 25s; " +
+				"5s rule drop * with entries from * to * for 20s")
+			for seed := uint64(1); seed <= 5; seed++ {
+				if gap := s.Run(seed, scenarios.Options{}).WriteGap; gap.To-gap.From < 18*time.Second {
+					t.Errorf("seed %d: %v", seed, gap)
+				}
+			}
+		})
+	}
+}
+
+func TestSitesCombineWithFaultsOfTheirLinks(t *testing.T) {
+	t.Parallel()
+	const sites = "1s sites all latency 40ms; "
+	for _, tt := range []struct {
+		name, faults string
+		// roundTrip is that between two servers from 6 s to 9 s.
+		roundTrip time.Duration
+	}{
+		{"a fault ends", "0s links all loss 1% for 2s; " + sites, 80 * time.Millisecond},
+		{"a fault lasts", "0s links all loss 1%; " + sites, 80 * time.Millisecond},
+		{"one of two faults ends", "0s links all loss 1%; 0s links all loss 2% for 2s; " + sites,
+			80 * time.Millisecond},
+		{"a latency ends", "0s links all latency 5ms for 2s; " + sites, 80 * time.Millisecond},
+		{"a latency lasts", "0s links all latency 15ms; " + sites, 30 * time.Millisecond},
+		{"a later latency ends", sites + "2s links all latency 5ms for 2s; ", 80 * time.Millisecond},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			s := scenarios.Must("etcd/defaults").WithFaults(tt.faults + "6s pause follower for 3s")
+			phases := s.Run(1, scenarios.Options{Story: true}).JSON().Phases
+			var median time.Duration
+			for _, phase := range phases {
+				if phase.From == 6*time.Second {
+					median = phase.Median
+				}
+			}
+			if median < tt.roundTrip || median > 5*tt.roundTrip/2 {
+				t.Errorf("a write takes %v, want one or two round trips of %v: %v", median, tt.roundTrip, phases)
+			}
+		})
+	}
+}

@@ -63,7 +63,7 @@ func Longest(history []sim.Op, isWrite func(input any) bool, end sim.Time, pause
 		return Gap{}
 	}
 
-	var s sweep
+	s := sweep{ordinary: pause / 4}
 	returns := make([]ending, 0, 16) // of the operations in flight, in order
 	expect := func(e ending) {
 		i, _ := slices.BinarySearchFunc(returns, e, func(a, b ending) int { return cmp.Compare(a.at, b.at) })
@@ -80,7 +80,7 @@ func Longest(history []sim.Op, isWrite func(input any) bool, end sim.Time, pause
 
 		writes := isWrite(op.Input)
 		if writes {
-			s.tryWrite(call, until, pause/4)
+			s.tryWrite(call, until)
 		}
 
 		switch {
@@ -89,7 +89,7 @@ func Longest(history []sim.Op, isWrite func(input any) bool, end sim.Time, pause
 			// A client that is stuck in a read is not idle: the outage keeps it from its next write.
 			if op.Outcome != sim.OK || until-call > pause {
 				s.wait(call, until, pause)
-			} else if until-call > pause/4 {
+			} else if until-call > s.ordinary {
 				s.wait(call, until, 0)
 			} else if s.hasOnlyReads && call < s.gap.To {
 				s.succeed(call) // this client is served, and is free to write
@@ -147,12 +147,18 @@ type sweep struct {
 	writesEnd time.Duration
 	// idle is the idle time since gap.From.
 	idle time.Duration
+	// ordinary is the longest wait or pause that shows no outage.
+	ordinary time.Duration
+	// isStranded is set if the last wait has ended because its client was stranded. untilStranded is the open gap up to
+	// such a time, or zero.
+	isStranded    bool
+	untilStranded Gap
 }
 
 // tryWrite records the call of a write. If it follows the stuck read that has opened the gap within an ordinary pause,
 // that read has not kept the clients from writing, and the gap begins with the write.
-func (s *sweep) tryWrite(call, until, ordinary time.Duration) {
-	if s.hasOnlyReads && call-s.gap.From <= ordinary {
+func (s *sweep) tryWrite(call, until time.Duration) {
+	if s.hasOnlyReads && call-s.gap.From <= s.ordinary {
 		s.isOpen = false
 	}
 	s.hasOnlyReads = false
@@ -160,15 +166,15 @@ func (s *sweep) tryWrite(call, until, ordinary time.Duration) {
 }
 
 // wait records that a client waits for an answer, which opens or extends the gap. The time before the call is idle if
-// it exceeds the tolerance.
+// it exceeds the tolerance, or if the clients were stranded.
 func (s *sweep) wait(call, until, tolerance time.Duration) {
-	if call-s.gap.To > tolerance {
+	if call-s.gap.To > tolerance || s.isStranded {
 		s.idle += call - s.gap.To
 	}
+	s.isStranded = false
 	if !s.isOpen {
 		s.isOpen = true
-		s.gap.From = call
-		s.idle = 0
+		s.begin(call)
 	}
 	s.gap.To = max(s.gap.To, until)
 }
@@ -179,10 +185,15 @@ type ending struct {
 	isStranded bool
 }
 
-// end ends the gap, unless a stranded client leaves others waiting, for example for a slow leader.
+// end ends the gap at a success. If the last waiting client is stranded, the gap only rests: that a leader has a quorum
+// does not prove that it can commit. For example, its entries may be lost while its heartbeats arrive.
 func (s *sweep) end(e ending) {
-	if !e.isStranded || s.gap.To <= e.at {
+	switch {
+	case !e.isStranded:
 		s.succeed(e.at)
+	case s.gap.To <= e.at:
+		s.isStranded = true
+		s.untilStranded = s.until(e.at)
 	}
 }
 
@@ -191,16 +202,30 @@ func (s *sweep) succeed(at time.Duration) {
 	s.record(at)
 	s.isOpen = s.gap.To > at
 	s.hasOnlyReads = s.writesEnd <= at
+	s.begin(at)
+}
+
+func (s *sweep) begin(at time.Duration) {
 	s.gap.From = at
 	s.idle = 0
+	s.untilStranded = Gap{}
+}
+
+// until returns the open gap up to the given time. It has ended when its clients were stranded, if they have waited no
+// more than an ordinary time since.
+func (s *sweep) until(to time.Duration) Gap {
+	g := s.gap
+	g.To = to
+	g.Length = to - g.From - s.idle
+	if s.untilStranded != (Gap{}) && g.Length-s.untilStranded.Length <= s.ordinary {
+		return s.untilStranded
+	}
+	return g
 }
 
 // record keeps the open gap, up to the given time, if it is the longest so far.
 func (s *sweep) record(to time.Duration) {
-	g := s.gap
-	g.To = to
-	g.Length = to - g.From - s.idle
-	if s.isOpen && g.Length >= s.longest.Length {
+	if g := s.until(to); s.isOpen && g.Length >= s.longest.Length {
 		s.longest = g
 	}
 }
