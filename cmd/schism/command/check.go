@@ -2,6 +2,7 @@ package command
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -59,6 +60,9 @@ func (p *program) newCheck() *cobra.Command {
 			}
 			if os.Getenv("GOGC") == "" {
 				defer debug.SetGCPercent(debug.SetGCPercent(checkGCPercent))
+			}
+			if o.html != "" {
+				ignoreBrokenPipe()
 			}
 			return p.checkFiles(c, args, o)
 		},
@@ -134,9 +138,10 @@ func (o *checkOptions) complete() (err error) {
 }
 
 // checkFiles judges each file, and returns the exit code. A file that cannot be read does not keep the others from
-// being judged.
+// being judged, and neither does a result that cannot be printed.
 func (p *program) checkFiles(c *cobra.Command, names []string, o checkOptions) error {
 	var results []*files.Result
+	var printErr error
 	for _, name := range names {
 		result, err := p.checkFile(c, name, o)
 		switch {
@@ -149,11 +154,9 @@ func (p *program) checkFiles(c *cobra.Command, names []string, o checkOptions) e
 		default:
 			results = append(results, result)
 		}
-		if err := o.print(c.OutOrStdout(), result); err != nil {
-			return afterVerdict(verdictOfFiles(results, len(results)), err)
-		}
+		printErr = cmp.Or(printErr, o.print(c.OutOrStdout(), result))
 	}
-	return afterVerdict(verdictOfFiles(results, len(names)), o.savePage(results))
+	return afterVerdict(verdictOfFiles(results, len(names)), printErr, o.savePage(results))
 }
 
 // verdictOfFiles returns the error, and so the exit code, for the results of those of n files that could be read.

@@ -111,11 +111,17 @@ func (p *program) explain(c *cobra.Command, kept *scenarios.Case, remark string,
 	}
 	printForPeople(out, fmt.Sprintf("%s%s\n%s\n", kept.Name(), remark,
 		printable.Text(text+slice.Wrap(kept.Scenario.System.Protocol.Guide(text, advised)))))
-	err = p.analyze(c, kept, o, func(title, text string) error { return printForPeople(out, title+"\n"+text+"\n") })
+	printPart := func(text string) error {
+		if err := printForPeople(out, text); err != nil {
+			return afterVerdict(exitViolation, err)
+		}
+		return nil
+	}
+	err = p.analyze(c, kept, o, func(title, text string) error { return printPart(title + "\n" + text + "\n") })
 	if err != nil {
 		return err
 	}
-	if err := printForPeople(out, report.WayPast(nil)); err != nil {
+	if err := printPart(report.WayPast(nil)); err != nil {
 		return err
 	}
 	if remark := harness.SimulatorRemark(kept, report); remark != "" {

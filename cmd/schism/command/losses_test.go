@@ -174,6 +174,23 @@ func (w writer) meetSignal(t *testing.T, s syscall.Signal) {
 	}
 }
 
+func TestBrokenStdoutLosesNoFinding(t *testing.T) {
+	// The descriptor 4 is a pipe whose reader has gone.
+	const brokenPipe = "mkfifo pipe; exec 3<>pipe 4>pipe 3<&-; "
+	for _, tt := range []struct{ name, line, file string }{
+		{"merge", "cell hunt cell/lose --shard 1/1 --json > shard; cell merge shard --artifacts out >&4",
+			"out/index.html"},
+		{"check", "cell check stale.csv --model kv --html out/page.html >&4", "out/page.html"},
+		{"explain", "ulimit -f 0; cell explain cell/lose --runs 1 --prefixes 1 > out/text", "out/text"},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			dir := folderOfWriters(t)
+			expect(t, dir, brokenPipe+tt.line, 1, "broken pipe|file too large")
+			expect(t, dir, "test -f "+tt.file, 0)
+		})
+	}
+}
+
 func TestFullTemporaryFolderChangesNoResult(t *testing.T) {
 	dir := t.TempDir()
 	out := expect(t, dir, noRoom+"cell hunt cell/sound --seeds 1-4 --shard 1/2 --json 2>/dev/null", 0)

@@ -39,6 +39,9 @@ func (p *program) newMerge() *cobra.Command {
 					return fmt.Errorf("%s: %w", file, err)
 				}
 			}
+			if out.artifacts != "" {
+				ignoreBrokenPipe()
+			}
 			return p.merge(c.Context(), c.OutOrStdout(), &m, out)
 		},
 	}
