@@ -142,7 +142,8 @@ func (o *checkOptions) complete() (err error) {
 func (p *program) checkFiles(c *cobra.Command, names []string, o checkOptions) error {
 	var results []*files.Result
 	var printErr error
-	for _, name := range names {
+	hasViolation := false
+	for i, name := range names {
 		result, err := p.checkFile(c, name, o)
 		switch {
 		case c.Context().Err() != nil:
@@ -155,6 +156,13 @@ func (p *program) checkFiles(c *cobra.Command, names []string, o checkOptions) e
 			results = append(results, result)
 		}
 		printErr = cmp.Or(printErr, o.print(c.OutOrStdout(), result))
+
+		// The call may be interrupted at a later file, so the first violation is saved at once.
+		if !hasViolation && result.Verdict == checker.Invalid.String() && i+1 < len(names) &&
+			!wholefile.IsStream(o.html) {
+			hasViolation = true
+			_ = o.savePage(results) // the last call reports the error
+		}
 	}
 	return afterVerdict(verdictOfFiles(results, len(names)), printErr, o.savePage(results))
 }

@@ -191,6 +191,12 @@ func TestBrokenStdoutLosesNoFinding(t *testing.T) {
 	}
 }
 
+// Opening the pipe waits until check has come to its second file.
+func TestCheckSavesAViolationBeforeItsNextFile(t *testing.T) {
+	expect(t, folderOfWriters(t), "mkfifo later; cell check stale.csv later --model kv --html out/page.html & "+
+		"exec 3> later; kill -KILL $!; grep -q stale.csv out/page.html", 0)
+}
+
 func TestFullTemporaryFolderChangesNoResult(t *testing.T) {
 	dir := t.TempDir()
 	out := expect(t, dir, noRoom+"cell hunt cell/sound --seeds 1-4 --shard 1/2 --json 2>/dev/null", 0)
