@@ -70,3 +70,9 @@ func TestStageRefusesWhatItCannotShow(t *testing.T) {
 		})
 	}
 }
+
+func TestFilmCallsSitesNoFault(t *testing.T) {
+	out := expect(t, t.TempDir(), `schism show raft/kv/calm --faults '0s sites all latency 5ms' --format stage -o - | `+
+		`grep -o '"text":"[^"]*sites all[^"]*"'`, 0)
+	mustMatch(t, out, "The network has this latency from now on: sites all latency 5ms")
+}

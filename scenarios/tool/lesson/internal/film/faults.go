@@ -111,6 +111,8 @@ func (r *recorder) describeFault(t *sim.Record, fault nemesis.Fault) (text, mark
 		if text = r.describeLinks(t, r.linkEffect(f)); f.Link.Max > 0 {
 			return text, "delay"
 		}
+	case nemesis.Sites:
+		text = "The network has this latency from now on: " + f.String() + "."
 	case nemesis.ResetLinks:
 		if text = r.describeLinks(t, "travel normally"); text == "" {
 			text = "The links get their usual properties back: " + f.String() + "."
