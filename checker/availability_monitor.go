@@ -166,7 +166,10 @@ func (s *Service) fault(v liveView, st *sim.StepInfo) {
 // update finds the core and its leader, and waives the obligations that they no longer have.
 func (s *Service) update(v liveView) {
 	revisitAll(v)
-	isQuorum := s.split.Suffices
+	// A server that wins elections and cannot commit may take the leadership from the core again and again.
+	isQuorum := func(have ServerSet) bool {
+		return s.split.Suffices(have) && !slices.ContainsFunc(s.core.reaches, s.split.electsInVain)
+	}
 	if isDisrupted(v) || hasStoppingServer(v) { // without a core, nothing is owed
 		isQuorum = func(ServerSet) bool { return false }
 		s.disturbed = v.Now()

@@ -298,7 +298,7 @@ func (l *Liveness) membershipInForce(v liveView) Membership {
 
 func (l *Liveness) survivorsAreQuorum(v liveView) bool {
 	m := l.membershipInForce(v)
-	return m.Quorum(m.Members() &^ l.dead)
+	return CanProgress(m, m.Members()&^l.dead)
 }
 
 // unhealthy returns the reason why the system is not whole, "" if it is. Without a quorum it never is again.
@@ -317,7 +317,7 @@ func (l *Liveness) unhealthy(v liveView) string {
 		return fmt.Sprintf("the survivors {%s} are no quorum of %s", l.core&upTo(len(v.Servers())), l.blocked)
 	}
 	if l.core != AllServers && l.membership != nil {
-		if m := l.membership(); m != nil && !m.Quorum(m.Members()&l.core) {
+		if m := l.membership(); m != nil && !CanProgress(m, m.Members()&l.core) {
 			return fmt.Sprintf("the servers that recover (%s) are no quorum", l.core&upTo(len(v.Servers())))
 		}
 	}

@@ -8,8 +8,8 @@ import (
 
 // Membership is who takes part from some position of a log on. It never changes.
 type Membership interface {
-	// Quorum reports whether the servers in have are enough to commit. Any two sets that are have a server in common.
-	// More than enough is enough.
+	// Quorum reports whether the servers in have are enough to commit. More than enough is enough. Unless the
+	// membership is [Electing], they also elect a leader, so any two such sets must have a server in common.
 	Quorum(have ServerSet) bool
 	// Members are the servers that replicate the log, with or without a vote.
 	Members() ServerSet
@@ -152,7 +152,7 @@ func (s *SplitBrain) heed(g *ghost, seq uint64, before int) {
 // server goes by or has in its log. A membership may have a method Passive() ServerSet, for members that receive only
 // committed entries, such as ZAB's observers. They do not count towards the next membership until it is committed.
 func (s *SplitBrain) Suffices(have ServerSet) bool {
-	if len(s.members) == 0 || !s.settled().is.Quorum(have) {
+	if len(s.members) == 0 || !CanProgress(s.settled().is, have) {
 		return false
 	}
 	for i := range s.ghosts {
@@ -208,6 +208,12 @@ func describeMembers(m Membership) string {
 // depend on the outdated memberships of other servers.
 func (s *SplitBrain) sustains(i int, have ServerSet) bool {
 	return len(s.members) > 0 && s.settled().is.Quorum(have) && s.sufficesFor(&s.ghosts[i], have)
+}
+
+// electsInVain reports whether the servers in have can elect a leader that they cannot keep in office.
+func (s *SplitBrain) electsInVain(have ServerSet) bool {
+	m, differs := s.Membership().(Electing)
+	return differs && m.Elects(have) && !m.Quorum(have)
 }
 
 // sufficesFor reports whether have is a quorum of the memberships that g uses, or is about to use.

@@ -1,6 +1,7 @@
 package checker
 
 import (
+	"cmp"
 	"math/bits"
 	"strings"
 
@@ -63,9 +64,65 @@ func MajorityOf(voters ServerSet) Membership { return majority(voters) }
 type majority ServerSet
 
 func (m majority) Quorum(have ServerSet) bool {
-	voters := bits.OnesCount64(uint64(m))
-	return bits.OnesCount64(uint64(have)&uint64(m)) >= voters/2+1
+	return (have & ServerSet(m)).Len() >= majorityOf(ServerSet(m).Len())
 }
 
 func (m majority) Members() ServerSet { return ServerSet(m) }
 func (m majority) Passing() bool      { return false }
+
+// majorityOf returns the smallest majority of a number of voters.
+func majorityOf(voters int) int { return voters/2 + 1 }
+
+// Electing is a [Membership] in which an election needs another quorum than a commit. The checks then compare each
+// election and each answer with these quorums, and do not require them to overlap. Quorums that are unsafe show as a
+// conflict, such as a lost write.
+type Electing interface {
+	Membership
+	// Elects reports whether the servers in have are enough to elect a leader.
+	Elects(have ServerSet) bool
+}
+
+// CanElect reports whether the servers in have are enough to elect a leader under m.
+func CanElect(m Membership, have ServerSet) bool {
+	if e, ok := m.(Electing); ok {
+		return e.Elects(have)
+	}
+	return m.Quorum(have)
+}
+
+// CanProgress reports whether the servers in have can both elect a leader and commit under m. Progress is owed only by
+// such servers.
+func CanProgress(m Membership, have ServerSet) bool {
+	e, differs := m.(Electing)
+	return m.Quorum(have) && (!differs || e.Elects(have))
+}
+
+// Quorums is the [Electing] membership in which each server has one vote. With Quorums{Servers: 5, Election: 4,
+// Commit: 2}, four of five servers elect a leader, and any two commit. A size of 0 means a majority.
+type Quorums struct {
+	Servers, Election, Commit int
+}
+
+// Sizes returns the numbers of servers that elect and that commit, with a majority in the place of 0.
+func (q Quorums) Sizes() (election, commit int) {
+	usual := majorityOf(q.Servers)
+	return cmp.Or(q.Election, usual), cmp.Or(q.Commit, usual)
+}
+
+// Quorum implements [Membership].
+func (q Quorums) Quorum(have ServerSet) bool {
+	_, commit := q.Sizes()
+	return (have & q.Members()).Len() >= commit
+}
+
+// Elects implements [Electing].
+func (q Quorums) Elects(have ServerSet) bool {
+	election, _ := q.Sizes()
+	return (have & q.Members()).Len() >= election
+}
+
+// Members implements [Membership].
+func (q Quorums) Members() ServerSet { return upTo(q.Servers) }
+
+// Passing implements [Membership].
+func (Quorums) Passing() bool { return false }

@@ -15,8 +15,9 @@ import (
 //	served-without-quorum   an operation without a lease is answered, and the servers from which no chain of messages
 //	                        has reached its server since the call are a quorum
 //
-// Votes and confirmations only have to intersect every commit quorum, so flexible quorums pass. The first leader may be
-// appointed without an election.
+// Votes and confirmations only have to intersect every commit quorum, so flexible quorums pass. If the membership is
+// [Electing], they must instead be an election quorum and a commit quorum. The first leader may be appointed without an
+// election.
 func (s *SplitBrain) Conformance() sim.Observer {
 	return &quorumRules{split: s, voters: map[vote]ServerSet{}}
 }
@@ -109,10 +110,11 @@ func (q *quorumRules) elected(g *ghost, own vote) error {
 	s := q.split
 	q.elects = true
 	others := upTo(len(s.ghosts)) &^ q.voters[own] &^ q.unseenVoters(own.reign)
-	if len(s.leaderOf) > 1 && s.settled().is.Quorum(others) &&
-		(g.changes == nil || s.asOf(g, q.governing(g)).is.Quorum(others)) {
-		return sim.Violatef(electedWithoutQuorum, "%s leads reign %d with the votes of %v; the others are a quorum",
-			own.node, own.reign, q.voters[own])
+	flaw := q.flawOfVotes(s.settled().is, others)
+	if len(s.leaderOf) > 1 && flaw != "" &&
+		(g.changes == nil || q.flawOfVotes(s.asOf(g, q.governing(g)).is, others) != "") {
+		return sim.Violatef(electedWithoutQuorum, "%s leads reign %d with the votes of %v; %s",
+			own.node, own.reign, q.voters[own], flaw)
 	}
 	p := s.highest()
 	for p > 0 && s.chain[p].reign >= own.reign {
@@ -123,6 +125,33 @@ func (q *quorumRules) elected(g *ghost, own vote) error {
 			own.node, own.reign, p, s.chain[p].reign)
 	}
 	return nil
+}
+
+// othersAreQuorum is the flaw of too few servers under a membership that has only one kind of quorum.
+const othersAreQuorum = "the others are a quorum"
+
+// flawOfVotes returns the reason why a leader cannot do without the votes of the others under m, or "".
+func (q *quorumRules) flawOfVotes(m Membership, others ServerSet) string {
+	declared, isDeclared := m.(Electing)
+	switch {
+	case isDeclared && !declared.Elects(upTo(len(q.servers))&^others):
+		return "that is no election quorum"
+	case !isDeclared && m.Quorum(others):
+		return othersAreQuorum
+	}
+	return ""
+}
+
+// flawOfAnswer returns the reason why an answer must depend on more servers than those reached under m, or "".
+func (q *quorumRules) flawOfAnswer(m Membership, reached ServerSet) string {
+	_, isDeclared := m.(Electing)
+	switch {
+	case isDeclared && !m.Quorum(reached):
+		return "that is no commit quorum"
+	case !isDeclared && m.Quorum(upTo(len(q.servers))&^reached):
+		return othersAreQuorum
+	}
+	return ""
 }
 
 // unseenVoters returns the servers that have left a reign without showing a vote in it. They may still have cast one: a
@@ -183,11 +212,12 @@ func (q *quorumRules) served(c *quorumCall, server sim.NodeID) error {
 			}
 		}
 	}
+	var flaw string
 	for _, m := range q.split.members[c.membership:] {
-		if !m.is.Quorum(upTo(len(q.servers)) &^ reached) {
+		if flaw = q.flawOfAnswer(m.is, reached); flaw == "" {
 			return nil
 		}
 	}
 	return sim.Violatef(servedWithoutQuorum, "%s answers an operation called at event %d, and since then only %v "+
-		"can have influenced it; the others are a quorum", server, c.seq, reached)
+		"can have influenced it; %s", server, c.seq, reached, flaw)
 }

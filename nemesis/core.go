@@ -63,3 +63,50 @@ func fateOf(d draw, n Target) []Fault {
 	}
 	return []Fault{to}
 }
+
+// Sparing returns a drawn schedule in which at least the needed number of servers recover. Plans spare a majority,
+// which is too few for a larger quorum. So servers join the core, and the last crashes that are for ever are left out.
+// Sparing is exported for schism's own packages only.
+func Sparing(s Schedule, servers []sim.NodeID, needed int) (spared Schedule) {
+	mayFail := len(servers) - needed
+	var joined []sim.NodeID
+	for _, e := range s {
+		fault := e.Do
+		if bounded, ok := fault.(Before); ok {
+			fault = bounded.Do
+		}
+
+		switch f := fault.(type) {
+		case CrashForever:
+			if mayFail--; mayFail < 0 {
+				continue
+			}
+		case Core:
+			outside := without(servers, f.Target.Nodes)
+			joined = outside[:max(0, len(outside)-max(0, mayFail))]
+			e.Do = Core{Nodes(slices.Sorted(slices.Values(slices.Concat(f.Target.Nodes, joined)))...)}
+			if len(joined) == len(outside) {
+				e.Do = Recover{}
+			}
+		default:
+			if slices.ContainsFunc(outsidersIn(f), func(n sim.NodeID) bool { return slices.Contains(joined, n) }) {
+				continue
+			}
+		}
+		spared = append(spared, e)
+	}
+	return spared
+}
+
+// outsidersIn returns the servers that a result of fateOf names.
+func outsidersIn(fate Fault) []sim.NodeID {
+	switch f := fate.(type) {
+	case Crash:
+		return f.Target.Nodes
+	case Pause:
+		return f.Target.Nodes
+	case Cut:
+		return slices.Concat(f.From.Nodes, f.To.Nodes)
+	}
+	return nil
+}

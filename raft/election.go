@@ -8,7 +8,7 @@ import (
 )
 
 // This file elects a leader (Raft §5.2, §5.4.1). Two facts make an election safe. Each server has one vote in a term,
-// and any two majorities share a server, so a term has at most one leader. A server also refuses a candidate whose log
+// and any two election quorums share a server, so a term has at most one leader. A server also refuses a candidate whose log
 // is behind its own, so the winner has every committed entry.
 //
 //	follower --timeout--> pre-candidate --quorum of pre-votes--> candidate --quorum of votes--> leader
@@ -149,6 +149,9 @@ func (n *Node) countVote(slot quorum.Slot, yes bool, out *sim.Effects) {
 
 	// A majority of all voters is needed, and not of those that answer. Otherwise each side of a partition would elect
 	// a leader (TestCandidateWinsWithAMajority). A joint membership needs a majority of each half.
+	//
+	// If the two quorums differ, this is the election quorum. A pre-vote needs the same, since it predicts the election:
+	// with fewer, a side that cannot win would raise its term, and with more, a side that can win would not try.
 	switch n.rules.VoteResult(n.members, n.granted, n.refused&^n.granted) {
 	case quorum.Won:
 		n.noteCount(n.granted, "yes", "win", out)
@@ -403,7 +406,8 @@ func (n *Node) checkQuorum(out *sim.Effects) {
 	heard := n.recentActive.With(n.self)
 	n.recentActive, n.earlierActive = 0, n.recentActive
 
-	if n.CheckQuorum && n.members.VoteResult(heard, 0) != quorum.Won {
+	// A leader is of use exactly while it can commit, so this is the commit quorum, whatever its election has needed.
+	if n.CheckQuorum && !n.members.CanCommit(heard) {
 		out.Mark("check-quorum-failed")
 		n.becomeFollower(n.term, 0, out)
 		return

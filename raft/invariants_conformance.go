@@ -260,10 +260,16 @@ func (m *monitor) recipients() quorum.Members {
 	return all
 }
 
-// hasQuorum reports whether the node and others are a quorum of the membership before or after the step.
+// hasQuorum reports whether the node and others are a commit quorum of the membership before or after the step.
 func (m *monitor) hasQuorum(others quorum.Members) bool {
 	have := others.With(m.n.self)
 	return isQuorum(&m.was.members, have) || isQuorum(&m.n.configs.now.Membership, have)
+}
+
+// hasVotes reports whether the node and its voters are an election quorum of the membership before or after the step.
+func (m *monitor) hasVotes() bool {
+	have := m.votes.With(m.n.self)
+	return canElect(&m.was.members, have) || canElect(&m.n.configs.now.Membership, have)
 }
 
 // isVoter reports whether the node has a vote in the membership in force.

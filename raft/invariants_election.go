@@ -103,7 +103,7 @@ func (m *monitor) changedRole() {
 	switch n := m.n; {
 	case n.role == Leader:
 		disk := &m.ghost.shadow(m.step.Node).durable
-		if m.was.role != Candidate || disk.term != n.term || !m.hasQuorum(m.votes) {
+		if m.was.role != Candidate || disk.term != n.term || !m.hasVotes() {
 			m.fail(campaignRule, "leads term %d with the votes of %s of %v, and term %d on its disk", n.term,
 				slots(m.votes.With(n.self)), m.was.members, disk.term)
 		}
@@ -134,7 +134,7 @@ func (m *monitor) becameCandidate() {
 		m.fail(transferRule, "obeys a TimeoutNow that is not from its current leader")
 	case told && !m.mayCampaign():
 		m.fail(transferRule, "obeys a TimeoutNow, although %s", m.reasonNotToCampaign())
-	case !told && n.PreVote && !m.hasQuorum(m.votes):
+	case !told && n.PreVote && !m.hasVotes():
 		m.fail(campaignRule, "enters term %d with the pre-votes of %s of %v", n.term, slots(m.votes.With(n.self)),
 			m.was.members)
 	}

@@ -84,6 +84,8 @@ func (n *Node) renewLease() {
 	if n.Lease == 0 {
 		return
 	}
+
+	// The grants of a commit quorum prevent every election, since each election quorum has one of those servers.
 	n.answered[n.self] = n.reads.round
 	answered := quorum.CommittedIndex(n.members, n.answered)
 	count := 0

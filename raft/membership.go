@@ -89,6 +89,12 @@ func (m Membership) String() string {
 	if m.AutoLeave {
 		s.WriteString(", leaves")
 	}
+	if size := m.Voters.Election; size != 0 {
+		fmt.Fprintf(&s, ", %d to elect", size)
+	}
+	if size := m.Voters.Commit; size != 0 {
+		fmt.Fprintf(&s, ", %d to commit", size)
+	}
 	return s.String()
 }
 

@@ -97,6 +97,7 @@ func (n *Node) confirmReads() {
 	}
 
 	// The highest round that a quorum has answered is found in the same way as the highest index that a quorum has.
+	// The commit quorum is enough, since it overlaps each election quorum. So a leader that can write can also read.
 	n.answered[n.self] = q.round
 	answered := quorum.CommittedIndex(n.members, n.answered)
 

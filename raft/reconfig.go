@@ -24,7 +24,8 @@ const (
 	ConfigPending
 	// NoCommitInTerm means that the leader has not committed anything in its term.
 	NoCommitInTerm
-	// BadChange means that [Membership.Next] does not allow the change, or that it names no server.
+	// BadChange means that [Membership.Next] does not allow the change, that it names no server, or that
+	// the [Config] declares the size of a quorum.
 	BadChange
 	// LearnerBehind means that a learner is to vote that does not have most of the log yet.
 	LearnerBehind
@@ -65,6 +66,9 @@ func (n *Node) ProposeConfig(c Change, context []byte, out *sim.Effects) (Index,
 		return 0, 0, NotLeader
 	case !n.rules.ProposalAllowed(n.transfer.to != 0):
 		return 0, 0, HandingOver
+	case n.members.IsSized():
+		// The quorums before and after a change overlap because they are majorities. Fixed sizes need not.
+		return 0, 0, BadChange
 	}
 
 	p := n.configProposal(c)

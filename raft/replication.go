@@ -320,6 +320,8 @@ func (n *Node) ackOwnLog(out *sim.Effects) {
 // advanceCommit commits the highest entry that a quorum has on its disks, and with it all earlier ones (Raft §5.3). The
 // small side of a partition has no quorum, so its leader commits nothing.
 func (n *Node) advanceCommit(out *sim.Effects) {
+	// This is the commit quorum. It must overlap each election quorum, but no other commit quorum: the leader of a term
+	// alone decides what is committed in it.
 	i := n.rules.Committed(n.members, n.match)
 	if i <= n.commit {
 		return

@@ -66,7 +66,7 @@ type Rules struct {
 	// CommitAllowed says whether a leader of term may commit an entry of the term entry by counting
 	// replicas. Raft §5.4.2.
 	CommitAllowed func(entry, term Term) bool
-	// Committed returns the index that a quorum has acknowledged.
+	// Committed returns the index that a commit quorum has acknowledged.
 	Committed func(j quorum.Joint, acked []Index) Index
 	// LeaderAck is how much of its own log a leader counts as acknowledged, of which the entries up
 	// to durable are on its disk. Thesis §10.2.1.

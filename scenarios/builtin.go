@@ -32,6 +32,7 @@ func listed(lists ...[]*harness.Scenario) []*harness.Scenario {
 		s.Weight = usual.WeightOf(s)
 		s.Equip(usual.Tools, true)
 		s.System.Protocol.Deployment.IsBuiltIn = true
+		s.System.Protocol.Deployment.AssumesMajorities = !slices.Contains(raftkv.ForAnyQuorums, s.Name)
 		s.System.HarmOnly = s.Mutant() // also for a copy without Finds
 		asListed = append(asListed, *s)
 	}

@@ -55,6 +55,8 @@ type Deployment struct {
 	ClockCheck interface {
 		Offer(key string, args []string)
 	}
+	// AssumesMajorities is set for a built-in scenario that takes other quorums only together with a user's faults.
+	AssumesMajorities bool
 	// PastViolations makes System.Outside mean Options.PastViolations.
 	PastViolations bool
 	// Needs, if not nil, returns the checks that an operation needs besides those of the scenario; see [NeedsOf].

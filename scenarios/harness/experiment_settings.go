@@ -78,6 +78,11 @@ func (s *Scenario) checkSetting(name, value string) (string, error) {
 		return value, changed.checkSmallestSize()
 	}
 
+	// A system may explain why it does not offer the setting.
+	if _, err := s.sampleOffers(0, nil); err == nil && refusal == nil {
+		_, refusal = s.withSettings(s.changes.Settings.With(name, value)).sampleOffers(0, nil)
+	}
+
 	switch {
 	case refusal != nil:
 		return "", refusal

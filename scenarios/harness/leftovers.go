@@ -63,7 +63,7 @@ func (h *host) settlingAdvice(v sim.View, r *sim.Result) string {
 	switch hasLost := alive.Len() < len(v.Servers()); {
 	case hasLost && h.tale.membership == nil && alive.Len() <= len(v.Servers())/2:
 		return "no majority is left, since nothing undoes a crash with the word forever"
-	case hasLost && (!h.membership().Quorum(alive) || h.blocking(alive) != ""):
+	case hasLost && (!checker.CanProgress(h.membership(), alive) || h.blocking(alive) != ""):
 		return "no quorum is left, since nothing undoes a crash with the word forever"
 	case h.forced.Removed() != 0 && !h.membership().Quorum(alive&^h.forced.Removed()):
 		return fmt.Sprintf("no quorum is left without {%v}, since a removed member returns only after replace",

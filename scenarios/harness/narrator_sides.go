@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"schism/checker"
+	"schism/scenarios/internal/observe/sides"
 	"schism/sim"
 	"schism/sim/printable"
 )
@@ -152,6 +153,9 @@ func (c *narrator) describePaused(v sim.View, set checker.ServerSet) string {
 // commit, since a change that is under way may make them a quorum.
 func (c *narrator) describeMembers(set checker.ServerSet) string {
 	share := c.shareOf(set)
+	if q, isDeclared := c.membership().(checker.Quorums); isDeclared {
+		return share + ", which is " + sides.DescribeQuorums(q, set)
+	}
 	if c.sideOf(set.Len(), set) == Majority {
 		return share + ", which is a quorum of the present membership"
 	}

@@ -28,6 +28,18 @@ func (q requests) Warn(text string) {
 	q.run.warnings = append(q.run.warnings, text)
 }
 
+// Decline refuses the run if a user has given one of the named settings, which it does not offer.
+func (q requests) Decline(names []string, reason string) {
+	for _, name := range names {
+		if q.run.isGiven(name) {
+			Refuse(fmt.Errorf("setting %s: %s", name, reason))
+		}
+	}
+}
+
+// AssumesMajorities reports whether the description or the faults of the scenario are only right with majorities.
+func (q requests) AssumesMajorities() bool { return q.run.assumesMajorities }
+
 // Switch returns the value of a setting that is false by default.
 func (q requests) Switch(name string) (isOn, isGiven bool) { return requested(q.run, name, false) }
 

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"schism/checker"
 	"schism/nemesis"
 	"schism/scenarios/internal/faults/classify"
 	"schism/scenarios/internal/faults/extreme"
@@ -22,11 +23,25 @@ func (s *Scenario) DrawSchedule(c sim.Chooser, servers, clients []sim.NodeID) ne
 // drawPlan is DrawSchedule, and also returns the large value for the workload of the run.
 func (s *Scenario) drawPlan(c sim.Chooser, servers, clients []sim.NodeID) (nemesis.Schedule, extreme.Value) {
 	schedule := timescale.Stretch(s.Plan(c, servers, clients), s.planFactor())
+	schedule = s.sparingQuorums(schedule, servers)
 	schedule, large := s.addExtreme(c, schedule, servers)
 	if kinds := s.changes.Without; kinds != 0 {
 		schedule = kinds.RemoveFrom(schedule)
 	}
 	return s.Postpone(schedule), large
+}
+
+// sparingQuorums changes a drawn schedule so that both declared quorums recover. A user's own faults stay as they are.
+func (s *Scenario) sparingQuorums(schedule nemesis.Schedule, servers []sim.NodeID) nemesis.Schedule {
+	q, isDeclared := s.System.Members.(checker.Quorums)
+	if !isDeclared {
+		q = s.changes.Settings.Quorums(len(servers))
+	}
+	if q.Servers == 0 || s.isWritten(schedule) {
+		return schedule
+	}
+	election, commit := q.Sizes()
+	return nemesis.Sparing(schedule, servers, max(election, commit))
 }
 
 // Postpone turns a schedule whose times count from the end of System.Startup into one for a run. It is exported for

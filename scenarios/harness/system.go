@@ -84,7 +84,7 @@ type System struct {
 	// acknowledged entry is lost or missed need it. Nil means [Reply].At of the default client.
 	Replies checker.Replies
 	// Members is the membership at the start, if entries of the log can change it; see [checker.Reconfigurable]. Nil
-	// means that a majority of all servers is a quorum.
+	// means that a majority of all servers is a quorum. [checker.Quorums] declares other sizes.
 	Members checker.Membership
 	// Bounds are the longest times for a leader, an answer and equal logs once all faults are healed. A run lasts until
 	// these are judged. A time of 0 has its default, which is for election timeouts of up to 1 s; [checker.Timing]

@@ -158,7 +158,7 @@ func reachedBy(v sim.View, node *raft.Node) (reached quorum.Members) {
 
 // isQuorum reports whether the servers are a quorum of m.
 func isQuorum(servers quorum.Members, m raft.Membership) bool {
-	return m.Voters.VoteResult(servers, 0) == quorum.Won
+	return m.Voters.CanCommit(servers)
 }
 
 // hasWorkingLeader reports whether a server is or reaches its leader, and that leader reaches a quorum.

@@ -47,6 +47,9 @@ func (forcedLists) File(list string, servers []sim.NodeID) (name string, data []
 
 func (forcedLists) Membership(server sim.Machine) checker.Membership {
 	m, _ := raftServerOf(server).Raft().Membership()
+	if v := m.Voters; v.IsSized() {
+		return checker.Quorums{Servers: v.Incoming.Len(), Election: int(v.Election), Commit: int(v.Commit)}
+	}
 	return raftMembership{
 		incoming: checker.ServerSet(m.Voters.Incoming),
 		outgoing: checker.ServerSet(m.Voters.Outgoing),

@@ -113,6 +113,7 @@ const disruptionByRemoved = "and without check-quorum, a removed server can depo
 // followSettings fits the deadlines and the checks of the run to its settings.
 func (k *RaftKV) followSettings() {
 	k.followMembers()
+	k.followQuorums()
 	k.election = k.Setup.longestElection()
 	k.heartbeat = raftHeartbeat
 	if k.settings.HasRequests() {

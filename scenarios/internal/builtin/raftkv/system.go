@@ -40,6 +40,8 @@ type RaftKV struct {
 	stretch time.Duration
 	// listed is the value of the setting members. It is zero without that setting.
 	listed raft.Membership
+	// quorums holds the settings election-quorum and commit-quorum. It is zero without them.
+	quorums checker.Quorums
 	// applyConfigAt is the time at which changes of the membership take effect, and snapshotEvery the number of entries
 	// between two snapshots.
 	applyConfigAt raft.ConfigTime
@@ -328,6 +330,8 @@ func (k *RaftKV) config(id sim.NodeID, servers []sim.NodeID) kvserver.Config {
 		c.Raft.Voters = inSlots(servers, k.listed.Voters.Incoming)
 		c.Raft.Learners = inSlots(servers, k.listed.Learners)
 	}
+	c.Raft.ElectionQuorum = k.quorums.Election
+	c.Raft.CommitQuorum = k.quorums.Commit
 	c.Raft.ElectionMin, c.Raft.ElectionMax, c.Raft.Heartbeat = raftElectionMin, raftElectionMax, raftHeartbeat
 	c.Raft.Mail, c.Memory = &k.mail, &k.memory
 	c.SnapshotEvery = k.Setup.SnapshotEvery

@@ -8,6 +8,7 @@ import (
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/builtin/tuning"
 	"schism/scenarios/internal/clients/calls"
+	"schism/scenarios/internal/cases/experiment"
 	"schism/sim"
 	"schism/zab"
 )
@@ -31,6 +32,8 @@ func (k *ZabZK) drawSettings() {
 			k.settings.Offer(row, harness.RequestsOf(k.run))
 		}
 	}
+	harness.RequestsOf(k.run).Decline(experiment.QuorumSettings, "ZAB has one quorum for elections and commits; "+
+		"change it by weights and groups, as in members=n1:g1:w2,n2:g1:w1,n3:g1:w1")
 	k.initLimit = initLimit.request(k.run)
 	k.syncLimit = syncLimit.request(k.run)
 	if mayBreak {

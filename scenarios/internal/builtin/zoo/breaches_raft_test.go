@@ -105,7 +105,7 @@ var raftBreaches = []breach{
 	{"a deposed leader keeps its transfer", "etcd/member-corners", "raft-step-down-rule",
 		statement("raft/election.go", "n.transfer, n.uncommitted = transfer{}, 0", "n.uncommitted = 0")},
 	{"learners count in the quorum check", "etcd/member-corners", "raft-step-down-rule",
-		expression("raft/election.go", "n.members.VoteResult(heard, 0) != quorum.Won",
+		expression("raft/election.go", "!n.members.CanCommit(heard)",
 			"heard.Len() < n.members.Incoming.Quorum()")},
 	{"a leader ignores a later term in an answer", "raft/kv/swarm", "raft-term-rule",
 		statement("raft/node.go", "n.becomeFollower(t, 0, out)", "")},

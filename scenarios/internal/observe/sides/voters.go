@@ -127,3 +127,19 @@ func needed(m checker.Membership, servers int) (voters checker.ServerSet) {
 	}
 	return voters
 }
+
+// DescribeQuorums returns a text such as "enough to commit (2), but not to elect a leader (4)".
+func DescribeQuorums(q checker.Quorums, set checker.ServerSet) string {
+	election, commit := q.Sizes()
+	toElect := fmt.Sprintf("to elect a leader (%d)", election)
+	toCommit := fmt.Sprintf("to commit (%d)", commit)
+	switch elects, commits := q.Elects(set), q.Quorum(set); {
+	case elects && commits:
+		return "enough " + toElect + " and " + toCommit
+	case elects:
+		return "enough " + toElect + ", but not " + toCommit
+	case commits:
+		return "enough " + toCommit + ", but not " + toElect
+	}
+	return "too few " + toElect + " or " + toCommit
+}

@@ -1,0 +1,87 @@
+package raftkv
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"schism/checker"
+	"schism/nemesis"
+	"schism/scenarios/harness"
+	"schism/scenarios/internal/builtin/tuning"
+	"schism/scenarios/internal/cases/experiment"
+	"schism/scenarios/internal/faults/classify"
+)
+
+// This file has the settings election-quorum and commit-quorum.
+
+// ForAnyQuorums names the scenarios whose description and faults are right for any quorums.
+var ForAnyQuorums = []string{
+	"raft/kv/calm", "raft/kv/one-way", "raft/kv/bridge", "raft/kv/crash-storm", "raft/kv/clock-skew", "raft/kv/swarm",
+	"raft/kv/core", "raft/kv/catalogue", "raft/kv/rare", "raft/kv/power-cuts", "raft/kv/standard", "raft/kv/survivors",
+	"etcd/swarm", "etcd/crowd", "etcd/watch", "etcd/bank", "etcd/linearizable-reads", "etcd/lease-reads",
+	"etcd/move-leader", "etcd/late-messages",
+}
+
+// followQuorums reads the two settings, and declares them to the checks. It must follow followMembers.
+func (k *RaftKV) followQuorums() {
+	user := harness.RequestsOf(k.run)
+	k.quorums = checker.Quorums{}
+	if reason := k.reasonForMajorities(); reason != "" {
+		user.Decline(experiment.QuorumSettings, reason)
+		return
+	}
+
+	q, err := experiment.ParseQuorums(len(k.run.Servers), func(name string) string {
+		return user.Text(name, experiment.Majority, "2")
+	})
+	if err == nil && q.Servers != 0 {
+		err = k.conflictWithQuorums()
+	}
+	if err != nil {
+		harness.Refuse(err)
+	}
+	if q.Servers == 0 {
+		return
+	}
+
+	k.quorums = q
+	k.parts.Members = q
+	if gap := tuning.DescribeGap(q); gap != "" {
+		user.Warn("these quorums are unsafe, so a violation need not be a bug: " + gap)
+	}
+}
+
+// reasonForMajorities returns the reason why the scenario does not offer the settings, or "".
+func (k *RaftKV) reasonForMajorities() string {
+	const advice = "; use raft/kv/swarm, or raft/kv/calm with your own faults"
+	switch s := k.Setup; {
+	case s.hasEtcdDefaults:
+		return "etcd has only majorities" + advice
+	case s.members.Ops > 0:
+		return "this scenario changes the membership, which needs majorities" + advice
+	case harness.RequestsOf(k.run).AssumesMajorities():
+		return "this scenario assumes majorities" + advice
+	}
+	return ""
+}
+
+// conflictWithQuorums returns an error if another wish of the user needs majorities.
+func (k *RaftKV) conflictWithQuorums() error {
+	forces := func(e nemesis.Entry) bool { return classify.ForcedMembers(e.Do) != "" }
+	var other error
+	switch {
+	case k.settings.Has(tuning.HalfIsEnough):
+		other = errors.New(tuning.HalfIsEnough + ", which replaces both quorums")
+	case k.settings.HasMembers():
+		other = errors.New("the setting " + tuning.Members + ", since they count all servers as voters")
+	case k.changesMembers():
+		other = errors.New("a change of the membership, which is safe only with majorities")
+	case slices.ContainsFunc(harness.RequestsOf(k.run).Schedule(), forces):
+		other = errors.New("a forced member list")
+	default:
+		return nil
+	}
+	return fmt.Errorf("the settings %s and %s cannot be combined with %w", experiment.ElectionQuorum,
+		experiment.CommitQuorum, other)
+}
