@@ -21,7 +21,7 @@ import (
 //
 // A message binds its sender once it is received, since a crash may prevent it from leaving.
 type invariants struct {
-	quorum   int
+	quorums  checker.Quorums
 	promised map[sim.NodeID]ballot
 	accepted map[sim.NodeID]map[slot]proposal
 	rounds   map[ballot]*round
@@ -42,8 +42,9 @@ type round struct {
 	proposed map[slot]proposal
 }
 
-func newInvariants() *invariants {
-	return &invariants{promised: map[sim.NodeID]ballot{}, accepted: map[sim.NodeID]map[slot]proposal{},
+func newInvariants(q checker.Quorums) *invariants {
+	return &invariants{quorums: q,
+		promised: map[sim.NodeID]ballot{}, accepted: map[sim.NodeID]map[slot]proposal{},
 		rounds: map[ballot]*round{}, votes: map[proposal]checker.ServerSet{}, chosen: map[slot]command{},
 		checked: map[sim.NodeID]int{}, stores: []map[string]string{{}}, newest: map[sim.NodeID]uint64{}}
 }
@@ -53,7 +54,7 @@ func (c *invariants) Observe(v sim.View, st *sim.StepInfo) error {
 	if st.Machine == nil || st.Node.IsClient() || st.RefusesStart() {
 		return nil
 	}
-	c.quorum = len(v.Servers())/2 + 1
+	c.quorums.Servers = len(v.Servers())
 	if m, ok := st.Event.Msg.(*message); ok && st.Event.Kind == sim.Receive {
 		c.record(st.Event.From, m)
 	}
@@ -83,13 +84,15 @@ func (c *invariants) record(from sim.NodeID, m *message) {
 	switch r := c.rounds[m.ballot]; {
 	case m.kind == prepare && r == nil:
 		c.rounds[m.ballot] = &round{after: m.slot, highest: map[slot]proposal{}, proposed: map[slot]proposal{}}
-	case m.kind == promise && r != nil && r.promises.Len() < c.quorum:
+	case m.kind == promise && r != nil && !c.quorums.Elects(r.promises):
 		r.promises |= sender
 		r.highest = keepHighest(r.highest, m.proposals)
 	case m.kind == accepted:
 		c.accepted[from] = keepHighest(c.accepted[from], m.proposals)
 		for _, p := range m.proposals {
-			if c.votes[p] |= sender; c.votes[p].Len() == c.quorum {
+			wasChosen := c.quorums.Quorum(c.votes[p])
+			c.votes[p] |= sender
+			if !wasChosen && c.quorums.Quorum(c.votes[p]) {
 				c.chosen[p.slot] = p.command
 			}
 		}
@@ -106,7 +109,7 @@ func (c *invariants) checkMessage(n sim.NodeID, m *message) error {
 			n, m.kind, m.ballot, c.promised[n])
 	case m.kind == promise && r != nil:
 		return c.checkVotes(n, r.after, keepHighest(nil, m.proposals))
-	case m.kind == accept && (r == nil || r.promises.Len() < c.quorum):
+	case m.kind == accept && (r == nil || !c.quorums.Elects(r.promises)):
 		return sim.Violatef("unsafe-proposal", "%s proposes in ballot %d, which no quorum has promised", n, m.ballot)
 	case m.kind == accept:
 		return r.checkProposals(n, m)

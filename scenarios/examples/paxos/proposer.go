@@ -21,7 +21,7 @@ func (s *server) handlePromise(from sim.NodeID, m *message, out *sim.Effects) {
 		}
 	}
 	s.promises[from] = true
-	if s.isQuorum(s.promises) {
+	if len(s.promises) >= s.election {
 		s.becomeLeader(out)
 	}
 }
@@ -75,7 +75,7 @@ func (s *server) handleAccepted(from sim.NodeID, m *message, out *sim.Effects) {
 			continue
 		}
 		votes[from] = true
-		if s.isQuorum(votes) {
+		if len(votes) >= s.commit {
 			chosen = append(chosen, s.pending[p.slot])
 			delete(s.pending, p.slot)
 			delete(s.votes, p.slot)

@@ -28,6 +28,8 @@ const (
 type server struct {
 	id      sim.NodeID
 	servers []sim.NodeID
+	// A ballot needs election promises, and a proposal needs commit votes.
+	election, commit int
 
 	// The acceptor. Only this part survives a crash.
 	wal      wal.Log
@@ -52,7 +54,9 @@ type server struct {
 }
 
 func newServer(id sim.NodeID, servers []sim.NodeID) sim.Machine {
-	return &server{id: id, servers: servers, accepted: map[slot]proposal{}, chosen: map[slot]proposal{},
+	majority := len(servers)/2 + 1
+	return &server{id: id, servers: servers, election: majority, commit: majority,
+		accepted: map[slot]proposal{}, chosen: map[slot]proposal{},
 		values: map[string]string{}, executed: map[sim.NodeID]uint64{}, waiting: map[sim.NodeID]*request{}}
 }
 
@@ -123,8 +127,6 @@ func (s *server) broadcast(m *message, out *sim.Effects) {
 		out.Send(n, m)
 	}
 }
-
-func (s *server) isQuorum(servers map[sim.NodeID]bool) bool { return len(servers) > len(s.servers)/2 }
 
 // after returns the proposals for the slots after n, in order.
 func after(n slot, proposals map[slot]proposal) []proposal {

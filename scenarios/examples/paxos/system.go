@@ -14,6 +14,10 @@ import (
 // Table holds the store under the default faults.
 var Table scenarios.Table = scenarios.Usual("paxos", system())
 
+// Flexible is like Table, but two of five servers elect a leader, and four commit. That would be unsafe in Raft.
+var Flexible scenarios.Table = scenarios.Usual("flexible-paxos",
+	withQuorums(checker.Quorums{Servers: 5, Election: 2, Commit: 4}))
+
 // system describes the store to the harness.
 func system() scenarios.System {
 	clients := scenarios.KV(2)
@@ -25,7 +29,7 @@ func system() scenarios.System {
 		Decisions: checker.Decisions{Of: func(m sim.Machine) []checker.Decision { return serverOf(m).decisions }},
 		Contents:  func(m sim.Machine) map[string]string { return serverOf(m).values },
 
-		Conformance: func() []sim.Observer { return []sim.Observer{newInvariants()} },
+		Conformance: func() []sim.Observer { return []sim.Observer{newInvariants(checker.Quorums{})} },
 		Protocol: scenarios.Protocol{
 			Reign:       "ballot",
 			Messages:    []string{prepare, promise, accept, accepted, reject, heartbeat, fetch, decide},
@@ -39,6 +43,22 @@ func system() scenarios.System {
 			Provocations: []scenarios.Provocation{{Name: "campaign", Message: provokeCampaign}},
 		},
 	}
+}
+
+// withQuorums returns the store with other quorums than majorities, as in Flexible Paxos (Howard, Malkhi and Spiegelman,
+// 2016). It is safe exactly if q.Election + q.Commit > q.Servers. Unlike in Raft, two election quorums need not overlap,
+// since each ballot belongs to one server from the start.
+func withQuorums(q checker.Quorums) scenarios.System {
+	y := system()
+	y.Sizes = []int{q.Servers}
+	y.Members = q // the checks and the faults go by this declaration
+	y.Conformance = func() []sim.Observer { return []sim.Observer{newInvariants(q)} }
+	y.Server = func(id sim.NodeID, servers []sim.NodeID) sim.Machine {
+		s := serverOf(newServer(id, servers))
+		s.election, s.commit = q.Sizes()
+		return s
+	}
+	return y
 }
 
 // provokeCampaign lets a fault start a new ballot at any moment, while messages of the old one are in flight.
