@@ -43,7 +43,7 @@ func ifMutated[T any](number int, wrong, right T) T {
 }`
 
 // breaches lists all breaches.
-var breaches = slices.Concat(raftBreaches, zabBreaches)
+var breaches = slices.Concat(raftBreaches, zabBreaches, quorumBreaches)
 
 func breachNumber(i int) int { return len(slips) + 1 + i }
 

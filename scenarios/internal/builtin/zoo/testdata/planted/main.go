@@ -3,6 +3,8 @@
 //
 //	planted SCENARIO SEEDS   prints the seed and the ID of the first finding, or "0 clean"
 //	planted FILE             prints the result of a saved case
+//
+// Settings for five servers may follow the name in SCENARIO, as in "raft/kv/swarm commit-quorum=2".
 package main
 
 import "schism/scenarios/tool"
@@ -13,6 +15,7 @@ import (
 	"log"
 	"os"
 	"runtime/debug"
+	"strings"
 
 	"schism/scenarios"
 )
@@ -26,7 +29,7 @@ func main() {
 	}
 
 	o := scenarios.HuntOptions{Seeds: must(scenarios.ParseSeeds(os.Args[2])), Workers: 1, NoRepeat: true}
-	r := scenarios.HuntAll(context.Background(), scenarios.Table{scenarios.Must(os.Args[1])}, o)
+	r := scenarios.HuntAll(context.Background(), scenarios.Table{scenario(os.Args[1])}, o)
 	switch {
 	case r.Runs == 0:
 		log.Fatal("the hunt has made no run")
@@ -35,6 +38,16 @@ func main() {
 	default:
 		fmt.Println(r.Findings[0].Seed, r.Findings[0].ID)
 	}
+}
+
+func scenario(text string) *scenarios.Scenario {
+	words := strings.Fields(text)
+	s := scenarios.Must(words[0])
+	for _, setting := range words[1:] {
+		name, value, _ := strings.Cut(setting, "=")
+		s = s.WithServers(5).WithSetting(name, value)
+	}
+	return s
 }
 
 func must[T any](value T, err error) T {
