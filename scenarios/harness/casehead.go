@@ -80,6 +80,7 @@ var headWords = map[string]func(c *Case, value string) error{
 	wordWithServers:  func(*Case, string) error { return nil }, // see headScenario
 	wordWithFaults:   func(*Case, string) error { return nil },
 	wordWithout:      func(*Case, string) error { return nil },
+	wordPast:         func(*Case, string) error { return nil },
 	wordWithSetting:  func(*Case, string) error { return nil },
 	"arguments":      func(c *Case, value string) error { c.arguments = value; return nil },
 	"shrinking":      headShrinking,

@@ -19,6 +19,8 @@ const (
 	wordWithSetting = "with-setting"
 	// wordWithout holds the argument of [Without].
 	wordWithout = "without"
+	// wordPast has no value, and stands for [PastViolations].
+	wordPast = "past-violations"
 )
 
 // changeLines returns the lines of a head that record the changes.
@@ -32,6 +34,9 @@ func changeLines(c experiment.Changes) string {
 	}
 	if c.Without != 0 {
 		text += fmt.Sprintln(wordWithout, c.Without.Words())
+	}
+	if c.IsPast {
+		text += fmt.Sprintln(wordPast)
 	}
 	for _, s := range c.Settings {
 		text += fmt.Sprintln(wordWithSetting, s.Name, s.Value)
@@ -53,6 +58,11 @@ func parseChanges(head string) (c experiment.Changes, err error) {
 			c.Settings = c.Settings.With(s.Name, s.Value)
 		case wordWithout:
 			c.Without, err = classify.ParseKinds(value)
+		case wordPast:
+			c.IsPast = true
+			if value != "" {
+				err = fmt.Errorf("want no value, not %s", printable.Excerpt(value))
+			}
 		case wordWithFaults:
 			c.Script, err = experiment.Parse(value, nil)
 		}
@@ -76,6 +86,7 @@ func (s *Scenario) asRecorded(head string) (*Scenario, error) {
 
 	s = s.withoutChanges().withSettings(changes.Settings)
 	s = Without(s, changes.Without)
+	s.changes.IsPast = changes.IsPast
 	if changes.Script != nil {
 		s = s.withScript(changes.Script)
 	}

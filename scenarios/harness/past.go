@@ -18,6 +18,14 @@ import (
 // In both cases the second run ends as under Options.Outside, without waiting for equal logs. The first run has done
 // that wait. So the digest is that of a run under Outside, unless System.Pending depends on an observer.
 
+// PastViolations returns a copy of s whose runs all have Options.PastViolations. Its cases record that, so they shrink
+// and replay with the same harm. PastViolations is exported for schism's own packages only.
+func PastViolations(s *Scenario) *Scenario {
+	c := s.clone()
+	c.changes.IsPast = true
+	return c
+}
+
 // isOutside reports whether the user has turned off the checks that look into the servers.
 func (s *Scenario) isOutside(o *Options) bool {
 	return o.Outside || s.System.Outside && !s.System.Protocol.Deployment.PastViolations
@@ -25,7 +33,7 @@ func (s *Scenario) isOutside(o *Options) bool {
 
 // continues reports whether a run of s with the options o continues after a broken invariant, and reports it.
 func (s *Scenario) continues(o *Options) bool {
-	return (o.PastViolations || s.System.Outside) && !s.isOutside(o) && !o.NoChecks
+	return (o.PastViolations || s.changes.IsPast || s.System.Outside) && !s.isOutside(o) && !o.NoChecks
 }
 
 // continuing returns the report of a run that may continue after a broken invariant. makeRun makes the run with the
@@ -59,7 +67,7 @@ func (r *Runner) continuing(o Options, makeRun func(Options) *Report) *Report {
 	o.skipsConvergence = stopped.Verdict != checker.Unknown // that run may have waited in vain
 	report := makeRun(o)
 	if report != nil {
-		report.isPast = o.PastViolations
+		report.isPast = o.PastViolations && !r.Scenario.changes.IsPast // the changes have their own flag
 	}
 	return report
 }
@@ -145,6 +153,7 @@ func (r *Report) isKept() bool { return r.kept != nil && r.Violations[0] == r.ke
 func (c *Case) stopping() *Case {
 	s := *c.Scenario
 	s.System.Outside = false
+	s.changes.IsPast = false
 	stopped := *c
 	stopped.Scenario = &s
 	return &stopped

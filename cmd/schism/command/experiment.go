@@ -26,6 +26,7 @@ const (
 	faultsFlag  = "faults"
 	setFlag     = "set"
 	withoutFlag = "without"
+	pastFlag    = "past-violations"
 )
 
 // experimentHelp is the paragraph on these flags in the help of run.
@@ -41,6 +42,8 @@ type experiment struct {
 	servers, faults, without *string
 	// settings holds the values of --set, each as NAME=VALUE.
 	settings []string
+	// isPast is the value of --past-violations, except in run and show, which also apply it to a case.
+	isPast bool
 	// text holds the faults once their file has been read. A pipe can be read only once.
 	text *string
 	// changed lists the scenarios to which the flags have been applied.
@@ -66,11 +69,17 @@ func (p *program) addExperimentFlags(c *cobra.Command) {
 		c.Flags().Func(setFlag, "choose a setting of the system, as `NAME=VALUE`; may be repeated",
 			p.experiment.addSetting)
 	}
+	if c.Flags().Lookup(pastFlag) == nil {
+		c.Flags().BoolVar(&p.experiment.isPast, pastFlag, false, pastUsage)
+	}
 
 	checkCount := c.Args
 	c.Args = func(c *cobra.Command, args []string) error {
 		namesCases := func(arg string) bool { return namesCase(arg) || (isDir(arg) && strings.Contains(c.Use, "DIR")) }
 		if p.experiment.isSet() && slices.ContainsFunc(args, namesCases) && !p.namesScenario(args) {
+			if p.experiment.isPast {
+				return fmt.Errorf("instead of --%s, add the line %[1]s to the head of the case file", pastFlag)
+			}
 			return errors.New("a case file has its own servers, faults and settings: edit it, or name a scenario")
 		}
 		return checkCount(c, args)
@@ -90,7 +99,7 @@ func addOnceFlag(f *pflag.FlagSet, name, usage string, to **string) {
 
 // isSet reports whether one of the flags is given.
 func (e *experiment) isSet() bool {
-	return e.servers != nil || e.faults != nil || e.settings != nil || e.without != nil
+	return e.servers != nil || e.faults != nil || e.settings != nil || e.without != nil || e.isPast
 }
 
 // apply returns s with the servers, faults and settings of the flags.
@@ -119,6 +128,9 @@ func (e *experiment) apply(s *scenarios.Scenario) (changed *scenarios.Scenario, 
 		if changed, err = harness.ParseWithout(changed, *e.without); err != nil {
 			return nil, fmt.Errorf("--%s: %w", withoutFlag, err)
 		}
+	}
+	if e.isPast {
+		changed = harness.PastViolations(changed)
 	}
 	e.changed = append(e.changed, changed)
 	return changed, nil
@@ -263,7 +275,16 @@ func (e *experiment) restore(servers, faults string) {
 // changedTable returns the table in which the name of a changed scenario means that copy.
 func (p *program) changedTable() scenarios.Table { return slices.Concat(p.experiment.changed, p.table) }
 
-// experimentFlags lists the flags with which a user changes a scenario.
+// experimentIn returns the flags of a command line that change a scenario, in the form of flagsIn.
+func experimentIn(args []string) string {
+	text := flagsIn(args, experimentFlags)
+	if slices.Contains(args, "--"+pastFlag) || slices.Contains(args, "--"+pastFlag+"=true") {
+		text += " --" + pastFlag
+	}
+	return text
+}
+
+// experimentFlags lists the flags with a value by which a user changes a scenario.
 var experimentFlags = []string{serversFlag, faultsFlag, withoutFlag, setFlag}
 
 // flagsIn returns the named flags of a command line as the end of another command, with a space before each. Each of

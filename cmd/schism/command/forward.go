@@ -288,7 +288,7 @@ func (p *program) remindOfOwnScenarios(c *cobra.Command, operands, args []string
 		return
 	}
 
-	forOwn := p.again(c.Name(), relativePath(".", dirs[0])) + flagsIn(args, slices.Concat(seedFlags, experimentFlags))
+	forOwn := p.again(c.Name(), relativePath(".", dirs[0])) + flagsIn(args, seedFlags) + experimentIn(args)
 	fmt.Fprintf(c.ErrOrStderr(), "%s: these are the built-in scenarios; for your own, run: %s\n", p.name, forOwn)
 }
 

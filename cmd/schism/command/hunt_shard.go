@@ -71,6 +71,7 @@ type shardJSON struct {
 	Servers       string   `json:"servers,omitempty"`
 	Faults        string   `json:"faults,omitempty"`
 	Settings      []string `json:"settings,omitempty"`
+	IsPast        bool     `json:"past_violations,omitempty"`
 
 	// Indexes lists the shards in this result, and Aborted those of them that ended early. Crashed lists the
 	// aborted ones whose process died or hung. A signal has ended the others.
@@ -99,6 +100,7 @@ func (p *program) describeShard(chosen []*scenarios.Scenario, o *scenarios.HuntO
 		Of: o.Shard.Of, Indexes: []int{o.Shard.Index}}
 	s.Servers, s.Faults = p.experiment.describe()
 	s.Settings = p.experiment.settings
+	s.IsPast = p.experiment.isPast
 	for _, c := range chosen {
 		s.Scenarios = append(s.Scenarios, c.Name)
 	}

@@ -20,7 +20,7 @@ import (
 // merger collects the results of the shards of one hunt.
 type merger struct {
 	table scenarios.Table
-	// experiment gets the flags --servers, --faults and --set of the hunt.
+	// experiment gets the flags --servers, --faults, --set and --past-violations of the hunt.
 	experiment experiment
 	// chosen lists the scenarios of the hunt.
 	chosen  []*scenarios.Scenario
@@ -42,6 +42,7 @@ func (m *merger) add(file string, data []byte) error {
 		m.files = make(map[int]string)
 		m.experiment.restore(r.Shard.Servers, r.Shard.Faults)
 		m.experiment.settings = r.Shard.Settings
+		m.experiment.isPast = r.Shard.IsPast
 		for _, name := range r.Shard.Scenarios {
 			s, err := m.table.Find(name)
 			if err == nil {
@@ -116,6 +117,8 @@ func compareShards(x, y *huntJSON) string {
 		return "--servers or --faults"
 	case !slices.Equal(a.Settings, b.Settings):
 		return "--set"
+	case a.IsPast != b.IsPast:
+		return "--" + pastFlag
 	case a.KeepGoing != b.KeepGoing:
 		return "--keep-going"
 	case a.mayBeSalvaged() || b.mayBeSalvaged():

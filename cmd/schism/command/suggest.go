@@ -134,7 +134,7 @@ func flagError(c *cobra.Command, err error) error {
 // foreignFlag returns advice if given means a flag that selects a run, and only other subcommands than c have it. A
 // similar name among own, the flags of c, would give another run: --workers does not replace --servers.
 func foreignFlag(c *cobra.Command, given string, own []string) string {
-	for _, name := range slices.Concat([]string{"seed", "past-violations"}, experimentFlags) {
+	for _, name := range slices.Concat([]string{"seed", pastFlag}, experimentFlags) {
 		flag := "--" + name
 		if slices.Contains(own, flag) || slices.Contains(own, flag+"s") { // hunt takes one seed as --seeds 7
 			continue

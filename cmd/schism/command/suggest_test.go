@@ -137,7 +137,7 @@ func followAdvice(t *testing.T, r *rand.Rand, args []string, i int) []string {
 
 func TestFlagOfARunIsNotReplacedByAnother(t *testing.T) {
 	for _, line := range []string{"ci --servers 3", "ci --server 3", "ci --seed 3", "ci --set a=b",
-		"hunt all --without crashes", "shrink raft/kv/canary --past-violations"} {
+		"hunt all --without crashes", "ci --past-violations"} {
 		t.Run(line, func(t *testing.T) {
 			if got := typed(t, strings.Fields(line)...); !strings.Contains(got, " is a flag of ") {
 				t.Errorf("got %s", got)

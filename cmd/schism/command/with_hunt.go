@@ -55,11 +55,11 @@ func (p *program) huntBoth(ctx context.Context, all []built, args []string, stdo
 		if i == 0 {
 			code = ended
 		}
-		found, first := summary(r.Findings, flagsIn(args, experimentFlags))
+		found, first := summary(r.Findings, experimentIn(args))
 		fmt.Fprintf(table, "%s\t%d\t%s\t%s\n", b.release, r.Runs, found, first)
 		if r.First != nil {
 			again = append(again, fmt.Sprintf("    %s %s %s --seed %d%s", b.start, showing(*r.First), r.First.Scenario,
-				r.First.Seed, flagsIn(args, experimentFlags)))
+				r.First.Seed, experimentIn(args)))
 		}
 	}
 	if err := table.Flush(); err != nil {

@@ -24,6 +24,8 @@ type Changes struct {
 	// Without holds the kinds of fault that are taken out of each drawn schedule. That replaces nothing, so the run is
 	// set up and judged like any other of its scenario.
 	Without classify.Kinds
+	// IsPast is set if each run continues after a broken invariant. That replaces nothing either.
+	IsPast bool
 	// FormerHealAt is the end of the plan that Script has replaced. The usual workload may last until then.
 	FormerHealAt time.Duration
 	// Err, if not nil, means that the script names a server that the runs lack. Other Sizes can still correct that.
@@ -46,6 +48,9 @@ func (c Changes) Flags() (args []string) {
 	}
 	if c.Without != 0 {
 		args = append(args, "--without", c.Without.Words())
+	}
+	if c.IsPast {
+		args = append(args, "--past-violations")
 	}
 	if c.Script != nil {
 		args = append(args, "--faults", c.Script.String())
