@@ -9,6 +9,7 @@ import (
 	"schism/raft/kvserver"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/builtin/raftkv"
+	"schism/scenarios/internal/builtin/tuning"
 	"schism/scenarios/internal/builtin/zabzk"
 	"schism/scenarios/internal/cases/pagename"
 	"schism/scenarios/internal/cases/recorded"
@@ -77,9 +78,9 @@ func systemOf(c *cluster.Cluster, turnedOn []string) harness.System {
 		// An experiment ends at a fixed time, often with a cut in place or a server down, so no recovery is owed.
 		parts.SafetyOnly = true
 		r.CheckOff("recovery after the last fault, and the protocol's rules for each step: the page leaves them out")
-		for _, s := range switches {
-			if c.ZAB && !s.ZAB && slices.Contains(turnedOn, s.Name) {
-				r.Notice("the switch " + s.Name + " is Raft's, and has no effect on ZAB")
+		for _, name := range turnedOn {
+			if c.ZAB && tuning.ZAB.Find(name) == nil {
+				r.Notice("the switch " + name + " is Raft's, and has no effect on ZAB")
 			}
 		}
 		parts.Service = harness.Clients[cluster.Line, any, any]{
@@ -103,6 +104,6 @@ func storeOf(c *cluster.Cluster) harness.System {
 	if c.ZAB {
 		return zabzk.NewZabZK(zabzk.ZabSetup{MayStop: true, Tune: c.TuneZAB})
 	}
-	return raftkv.NewRaftKV(raftkv.RaftSetup{MayStop: true, Tune: c.TuneRaft,
+	return raftkv.NewRaftKV(raftkv.RaftSetup{MayStop: true, Tune: c.TuneRaft, Quorums: c.Quorums,
 		Decorate: func(s *kvserver.Server) raftkv.RaftDecorator { return c.Decorate(s) }})
 }

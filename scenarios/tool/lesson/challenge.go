@@ -34,6 +34,8 @@ type Challenge struct {
 	moves []move
 	// panel is the view beside the stage; see step.
 	panel string
+	// hasOpenQuorums is set if the reader may choose the sizes of the quorums.
+	hasOpenQuorums bool
 }
 
 // Grade is the result of a try.
@@ -80,7 +82,7 @@ func (c *Challenge) instructions() (texts []string) {
 // grade decides whether f, the run of x, solves the challenge.
 func (c *Challenge) grade(x *Experiment, f *film.Film) result {
 	for _, s := range x.Switches {
-		if !slices.Contains(c.Start.Switches, s) {
+		if !slices.Contains(c.Start.Switches, s) && !(c.hasOpenQuorums && isQuorumSwitch(s)) {
 			return hint("This task needs its own rules: put the switches back.")
 		}
 	}

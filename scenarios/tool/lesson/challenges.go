@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"time"
 
+	"schism/scenarios/internal/cases/experiment"
 	"schism/scenarios/tool/lesson/internal/film"
 )
 
@@ -146,6 +147,17 @@ var Challenges = withSolutions([]Challenge{
 		Answers:  []string{"1 | 3", "2 | 2"}, Right: 1,
 		Why:   "Two majorities always share a server. Two halves need not, so each continues without the other.",
 		panel: "logs", moves: []move{drag(2000, 1, 4), ask(2000, 1, "put color green")},
+	},
+	{
+		Name: "small-side", Title: "Keep the small side writing", goal: smallSideWrites, Start: blue("raft", 5),
+		Task:     "Choose both quorums under “Rules of the servers”, so that two of five can write without a split-brain.",
+		Question: "If two servers commit, how many must elect?",
+		Answers:  []string{"Three", "Four"}, Right: 1,
+		Why:            "Any four include one of any two, so each leader has every commit. The price: the three cannot elect.",
+		hasOpenQuorums: true,
+		moves: []move{setQuorum(2000, "Votes to elect", experiment.ElectionQuorum, 4),
+			setQuorum(2000, "Copies to commit", experiment.CommitQuorum, 2), drag(2000, 1, 5),
+			ask(2000, 1, "put color green")},
 	},
 })
 

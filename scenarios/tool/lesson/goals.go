@@ -7,6 +7,8 @@ import (
 	"strings"
 	"time"
 
+	"schism/checker"
+	"schism/scenarios/internal/builtin/tuning"
 	"schism/scenarios/tool/lesson/internal/cluster"
 	"schism/scenarios/tool/lesson/internal/film"
 	"schism/sim"
@@ -80,6 +82,37 @@ func frozen(f *film.Film) result {
 		}
 	}
 	return hint("Now let the client on the other side write.")
+}
+
+// smallSideWrites: fewer than half of the servers commit a write, with quorums under which no run has a split-brain.
+func smallSideWrites(f *film.Film) result {
+	for _, c := range f.Checks {
+		if c.Broken != film.Never {
+			return missed(c.Broken, "That is a split-brain: a leader was elected without the servers that commit. "+
+				"Raise the votes to elect.")
+		}
+	}
+
+	rules := f.Network.At(f.End).Sides[0]
+	if 2*rules.Need > rules.Voters {
+		return hint("A commit needs %d copies, which no small side has. Open “Rules of the servers”.", rules.Need)
+	}
+	if gap := tuning.DescribeGap(checker.Quorums{Servers: rules.Voters, Election: rules.Elect,
+		Commit: rules.Need}); gap != "" {
+		return hint("These quorums allow a split-brain: %s.", gap)
+	}
+
+	isOnSmallSide := func(op *film.Op, at sim.Time) bool {
+		n := f.Network.At(at)
+		return n.Homes[op.Client] != film.None && 2*len(n.Sides[n.Homes[op.Client]].Members) < len(f.Servers)
+	}
+	for _, op := range f.Ops {
+		if updates(op) && op.Succeeded() && isOnSmallSide(op, op.Call) && isOnSmallSide(op, op.Return) {
+			return solved(op.Return, "%s could %s on the small side, and the others cannot elect a rival.", op.Name(),
+				op.Text)
+		}
+	}
+	return hint("Drag the leader and one other server aside, and let their client write.")
 }
 
 // twoLeaders: a server is elected while another one believes that it leads.

@@ -43,7 +43,8 @@ type Experiment struct {
 	//	get color rev 2, swap color blue green, compact 3   (etcd)
 	//	lock, store          create the ephemeral znode /lock; write to a storage with its zxid (ZooKeeper)
 	Work [][]string `json:"work"`
-	// Switches change how the servers work, see [Switches].
+	// Switches change how the servers work, see [Switches]. "election-quorum=4" and "commit-quorum=2" choose Raft's
+	// quorums.
 	Switches []string `json:"switches"`
 	// Seconds is the length of the run, at most 60.
 	Seconds int `json:"seconds"`

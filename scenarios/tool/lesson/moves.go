@@ -65,6 +65,12 @@ func crash(ms int, server string) move {
 	return fault(ms, "crash "+server).instruction(ms, "click %s and choose “Crash”", server)
 }
 
+// setQuorum chooses the size of a quorum in the menu with the given label.
+func setQuorum(ms int, label, setting string, size int) move {
+	m := move{apply: func(x *Experiment) { *x = x.on(fmt.Sprintf("%s=%d", setting, size)) }}
+	return m.instruction(ms, "set “%s” to %d", label, size)
+}
+
 // dropRequest drops the request for a vote that n1 is about to send to a server.
 func dropRequest(ms int, to string) move {
 	return fault(ms-1, "rule drop RequestVote from n1 to "+to+" count 1").

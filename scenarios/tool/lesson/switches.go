@@ -3,11 +3,13 @@ package lesson
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"schism/raft"
 	"schism/raft/kvserver"
 	"schism/scenarios/internal/builtin/splitbrain"
 	"schism/scenarios/internal/builtin/tuning"
+	"schism/scenarios/internal/cases/experiment"
 	"schism/scenarios/tool/lesson/internal/cluster"
 	"schism/sim/printable"
 	"schism/zab"
@@ -45,6 +47,38 @@ func listSwitches() (list []Switch) {
 
 const halfIsEnough = tuning.HalfIsEnough
 
+// isQuorumSwitch reports whether a switch has the size of a quorum, as "election-quorum=4" does.
+func isQuorumSwitch(name string) bool {
+	setting, _, _ := strings.Cut(name, "=")
+	return slices.Contains(experiment.QuorumSettings, setting)
+}
+
+// chooseQuorums sets c.Quorums by the named switches. Like Raft's other switches, they have no effect on ZAB.
+func chooseQuorums(c *cluster.Cluster, names []string) error {
+	values := map[string]string{}
+	for _, name := range slices.Compact(slices.Sorted(slices.Values(names))) {
+		setting, value, _ := strings.Cut(name, "=")
+		if _, isRepeated := values[setting]; isRepeated {
+			return fmt.Errorf("the switch %s has two values", printable.Excerpt(setting))
+		}
+		values[setting] = value
+	}
+
+	q, err := experiment.ParseQuorums(c.Servers, func(setting string) string {
+		if value, isGiven := values[setting]; isGiven {
+			return value
+		}
+		return experiment.Majority
+	})
+	if q.Servers != 0 && slices.Contains(names, halfIsEnough) {
+		return fmt.Errorf("the size of a quorum cannot be combined with the switch %s", halfIsEnough)
+	}
+	if !c.ZAB {
+		c.Quorums = q
+	}
+	return err
+}
+
 // turnOn configures the servers of c with the named switches.
 func turnOn(c *cluster.Cluster, names []string) error {
 	if c.Quorum = c.Servers/2 + 1; slices.Contains(names, halfIsEnough) {
@@ -52,8 +86,12 @@ func turnOn(c *cluster.Cluster, names []string) error {
 			names = append(slices.Clip(names), tuning.NoCheckQuorum) // that check counts a majority
 		}
 	}
+	if err := chooseQuorums(c, names); err != nil {
+		return err
+	}
+
 	var on []Switch
-	for _, name := range names {
+	for _, name := range slices.DeleteFunc(slices.Clone(names), isQuorumSwitch) {
 		i := slices.IndexFunc(switches, func(s Switch) bool { return s.Name == name })
 		if i < 0 {
 			return fmt.Errorf("there is no switch %s", printable.Excerpt(name))
@@ -62,6 +100,8 @@ func turnOn(c *cluster.Cluster, names []string) error {
 	}
 	c.TuneRaft = func(config *kvserver.Config) {
 		config.Raft.Rules = &raft.Rules{}
+		config.Raft.ElectionQuorum = c.Quorums.Election
+		config.Raft.CommitQuorum = c.Quorums.Commit
 		for _, s := range on {
 			tuning.Raft.Find(s.Name).TurnOn(config)
 		}

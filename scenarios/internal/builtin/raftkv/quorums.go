@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
 
 	"schism/checker"
 	"schism/nemesis"
@@ -33,7 +34,7 @@ func (k *RaftKV) followQuorums() {
 	}
 
 	q, err := experiment.ParseQuorums(len(k.run.Servers), func(name string) string {
-		return user.Text(name, experiment.Majority, "2")
+		return user.Text(name, k.Setup.usualQuorum(name), "2")
 	})
 	if err == nil && q.Servers != 0 {
 		err = k.conflictWithQuorums()
@@ -50,6 +51,18 @@ func (k *RaftKV) followQuorums() {
 	if gap := tuning.DescribeGap(q); gap != "" {
 		user.Warn("these quorums are unsafe, so a violation need not be a bug: " + gap)
 	}
+}
+
+// usualQuorum returns the default of one of the two settings.
+func (s *RaftSetup) usualQuorum(name string) string {
+	size := s.Quorums.Commit
+	if name == experiment.ElectionQuorum {
+		size = s.Quorums.Election
+	}
+	if size == 0 {
+		return experiment.Majority
+	}
+	return strconv.Itoa(size)
 }
 
 // reasonForMajorities returns the reason why the scenario does not offer the settings, or "".

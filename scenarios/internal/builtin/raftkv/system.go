@@ -125,6 +125,8 @@ type RaftSetup struct {
 	// badElections lets servers start elections at any time, whether there is a leader or not. Then only safety is
 	// judged.
 	badElections bool
+	// Quorums holds the defaults of the settings election-quorum and commit-quorum. Its number of servers is unused.
+	Quorums checker.Quorums
 	// Tune, if not nil, changes the configuration of each server.
 	Tune func(*kvserver.Config)
 	// leaderMoves is the number of leadership transfers that clients request. As many more terms are allowed after the

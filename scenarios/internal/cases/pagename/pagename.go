@@ -34,7 +34,7 @@ func (n Name) String() string {
 	return strings.Join(append(parts, n.Switches...), "/")
 }
 
-var form = regexp.MustCompile(`^page/(raft|zab)(/v1)?/(\d{1,3})-clients/(\d{1,3})s((?:/[a-z-]+)*)$`)
+var form = regexp.MustCompile(`^page/(raft|zab)(/v1)?/(\d{1,3})-clients/(\d{1,3})s((?:/[a-z-]+(?:=\w+)?)*)$`)
 
 // Parse reads a result of String. It checks neither the range of the numbers nor the names of the switches.
 func Parse(text string) (n Name, ok bool) {

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { after } from 'node:test';
 import { stop } from './browser.js';
-import { catalog, choose, drag, onPage, press, seek, shows, text, trouble, until } from './reader.js';
+import { catalog, choose, drag, onPage, press, seek, setQuorum, shows, text, trouble, until } from './reader.js';
 import { inspect } from './screens.js';
 
 after(stop);
@@ -20,6 +20,7 @@ async function follow(page, move) {
   const label = /“(.*)”/.exec(move)?.[1];
   if (Number(await page.locator('#scrubber').inputValue()) < Number(at)) await seek(page, at);
   if (verb === 'drag') for (const node of nodes) await drag(page, node, /left|right/.exec(move)[0]);
+  else if (verb === 'set') await setQuorum(page, label, /\d(?=\.$)/.exec(move)[0]);
   else if (verb === 'press') await press(page, label);
   else if (verb === 'choose') await page.getByLabel('Number of parts').selectOption({ label });
   else await (move.includes('messages') ? trouble : choose)(page, nodes[0], label);

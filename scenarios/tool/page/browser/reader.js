@@ -80,3 +80,11 @@ export async function until(page, pattern, selector = '#say') {
   for (let i = 0; i < 80 && !pattern.test(await text(page, selector)); i++) await page.keyboard.press('.');
   await shows(page, selector, pattern);
 }
+
+/** Chooses the size of a quorum among the rules of the servers. */
+export async function setQuorum(page, label, size) {
+  const drawer = page.getByText('Rules of the servers', { exact: true });
+  await drawer.click();
+  await page.getByLabel(label).selectOption({ label: size });
+  await drawer.click();
+}

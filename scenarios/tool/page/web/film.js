@@ -12,7 +12,7 @@
  * @typedef {{version: string, key: string, value: string, note: string}} Row
  * @typedef {{copy: string, applied: number, revision: number, compacted: number, rows: Row[], omitted?: number}} Store
  * @typedef {{members: number[], leader: number, reach: number, live: boolean, status: string, votes: number,
- *   voters: number, need: number, rule?: string, weight?: string, rivals?: string}} Side
+ *   voters: number, need: number, elect?: number, rule?: string, weight?: string, rivals?: string}} Side
  * @typedef {{from: number, to: number, trouble: string}} Link
  * @typedef {{sides: Side[], reach: number[], leaders: number[], homes: number[], links: Link[]}} Network
  * @typedef {{index: number, stamp: string, text: string, short: string, committed: number, holders?: number[]}} Entry

@@ -24,6 +24,35 @@ function drawNumber(id, number, last) {
   refill(part(`${id}-word`), COUNT[number]);
 }
 
+/** The menus for the sizes of Raft's quorums. A choice is a switch such as "election-quorum=4". */
+const QUORUMS = ['election-quorum', 'commit-quorum'];
+
+/** This switch replaces both quorums, so it excludes their sizes. */
+const HALF = 'half-is-enough';
+
+/** @param {string} name */
+const settingOf = (name) => name.split('=')[0];
+
+function drawQuorums() {
+  const { servers, protocol, switches } = view.experiment;
+  part('quorum-sizes').hidden = protocol === 'zab';
+  for (const id of QUORUMS) {
+    const sizes = range(servers).map((i) => make('option', { value: `${id}=${i + 1}` }, String(i + 1)));
+    refill(part(id), make('option', { value: `${id}=majority` }, 'a majority'), ...sizes);
+    field(id).value = switches.find((name) => settingOf(name) === id) ?? `${id}=majority`;
+  }
+}
+
+/**
+ * Runs the experiment again with other switches.
+ * @param {string[]} removed the settings to turn off
+ * @param {string[]} added
+ */
+function changeRules(removed, added) {
+  const others = view.experiment.switches.filter((name) => !removed.includes(settingOf(name)));
+  branch({ ...view.experiment, switches: [...others, ...added] }, view.t);
+}
+
 /** Hides the controls that the reader does not need yet. */
 function revealControls() {
   const isFreePlay = !isGuided() && !view.opening;
@@ -72,6 +101,7 @@ export function drawSettings() {
       return make('li', {}, make('label', {}, box, ` ${s.text}${s.breaks ? ' (breaks a guarantee)' : ''}`));
     });
   refill(part('switches'), ...items);
+  drawQuorums();
 }
 
 /** @param {string} id @param {(input: HTMLInputElement) => void} apply */
@@ -96,10 +126,12 @@ export function useSettings() {
     'seed',
     (input) => input.reportValidity() && branch({ ...view.experiment, seed: String(Number(input.value)) }, view.t),
   );
-  onChoice('switches', ({ value, checked }) => {
-    const others = view.experiment.switches.filter((name) => name !== value);
-    branch({ ...view.experiment, switches: checked ? [...others, value] : others }, view.t);
-  });
+  onChoice('switches', ({ value, checked }) =>
+    changeRules(value === HALF ? [value, ...QUORUMS] : [value], checked ? [value] : []),
+  );
+  for (const id of QUORUMS) {
+    onChoice(id, ({ value }) => changeRules([id, HALF], value === `${id}=majority` ? [] : [value]));
+  }
   onChoice('probes', ({ checked }) => (view.probes = checked));
   onChoice('messages', ({ checked }) => (view.messages = checked));
   for (const panel of ['logs', 'data']) onChoice(panel, ({ checked }) => (view.panel = checked ? panel : ''));

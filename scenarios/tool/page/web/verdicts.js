@@ -14,12 +14,13 @@ import { range } from './words.js';
 /** Returns the sides. While a server is dragged, they are a preview. @returns {Side[]} */
 export function sidesNow() {
   const { held, films } = view;
-  const { sides, reach } = current(films[0].network);
+  const { sides, reach, leaders } = current(films[0].network);
   return sides.map((side, k) => {
     if (held && sides.length > 1) {
       const members = range(held.length).filter((i) => held[i] === k);
       const running = members.filter((i) => reach[i] > 0).length;
-      const live = running >= side.need;
+      const canLead = running >= (side.elect ?? 0) || members.some((i) => leaders.includes(i));
+      const live = running >= side.need && canLead;
       return {
         ...side,
         members,
@@ -65,8 +66,9 @@ function countOf({ votes, voters }) {
 }
 
 /** Returns the condition under which a side may commit. @param {Side} side */
-function ruleOf({ voters, need, rule }) {
+function ruleOf({ voters, need, elect, rule }) {
   if (!voters) return '';
+  if (elect) return `${elect} to elect, ${need} to commit`;
   if (rule) return `quorum: ${rule}`;
   return isTaught('quorum') && 2 * need > voters ? `quorum: ${need}` : `${need} are enough`;
 }

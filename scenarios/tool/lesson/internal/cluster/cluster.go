@@ -5,6 +5,7 @@ package cluster
 import (
 	"time"
 
+	"schism/checker"
 	"schism/nemesis"
 	"schism/raft/kvserver"
 	"schism/sim"
@@ -15,11 +16,13 @@ import (
 type Cluster struct {
 	// ZAB selects ZAB with the ZooKeeper-like tree, in place of Raft with the etcd-like store.
 	ZAB bool
-	// Quorum is the number of servers that commit an entry.
+	// Quorum is the number of servers that commit an entry, unless Quorums declares another.
 	Servers, Quorum int
 	Seed            uint64
 	Length          time.Duration
 	Schedule        nemesis.Schedule
+	// Quorums holds the sizes that the reader has chosen for Raft, or is zero.
+	Quorums checker.Quorums
 	// Work holds the lines of each visible client.
 	Work [][]Line
 	// Classroom selects the settings of lesson.Experiment.Classroom.

@@ -191,6 +191,8 @@ type Side struct {
 	sides.Tally
 	Need int    `json:"need"`
 	Rule string `json:"rule,omitempty"`
+	// Elect is the number of votes for an election if the quorums are declared, and otherwise 0. Need is for a commit.
+	Elect int `json:"elect,omitempty"`
 	// Rivals names the other leaders of the side that can commit by lists of their own, which Tally does not count.
 	Rivals string `json:"rivals,omitempty"`
 }

@@ -159,7 +159,7 @@ func (r *recorder) side(n *Network, group []sim.NodeID, standings []sides.Server
 		s.Status = Frozen
 	case s.Leader != None && standings[s.Leader].HasQuorum():
 		s.Status = NotReady
-	case s.Leader != None && r.preventsElection(n, s.Leader, own):
+	case !checker.CanElect(speaker.List, speaker.Reach), s.Leader != None && r.preventsElection(n, s.Leader, own):
 		s.Status = Frozen
 	default:
 		s.Leader = None
@@ -176,11 +176,17 @@ func (r *recorder) side(n *Network, group []sim.NodeID, standings []sides.Server
 	s.Live = s.Status != Frozen
 	s.Reach = speaker.Reach.Len()
 	s.Tally = sides.Count(list, speaker.Reach, len(r.Servers))
-	s.Need = r.need(list)
+	s.Need = r.need(list, checker.Membership.Quorum)
+	if list.isSized() {
+		s.Elect = r.need(list, checker.CanElect)
+	}
 	s.Rule = list.rule()
 	if list.Members() == 0 && r.watched == nil { // no server has started, but the page knows its own list
 		s.Tally = sides.Count(nil, 0, len(r.Servers))
 		s.Need = r.cluster.Quorum
+		if q := r.cluster.Quorums; q.Servers != 0 {
+			s.Elect, s.Need = q.Sizes()
+		}
 	}
 	r.seatStopped(s.Members, list)
 	return s

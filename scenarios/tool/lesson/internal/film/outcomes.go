@@ -67,6 +67,8 @@ func (r *recorder) describeShortfall(op *Op) string {
 	switch {
 	case side.Rule != "":
 		return fmt.Sprintf(" A commit needs %s, and its side has %s.", side.Rule, side.Tally)
+	case side.Votes >= side.Need && side.Votes < side.Elect:
+		return fmt.Sprintf(" A new leader needs %d votes, and its side has %s.", side.Elect, side.Tally)
 	case side.Votes >= side.Need: // its servers are no members by their own lists
 		return ""
 	case side.Voters < len(r.Servers):

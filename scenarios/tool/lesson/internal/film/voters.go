@@ -20,6 +20,8 @@ type memberList interface {
 	sides.Weighted
 	// rule describes a quorum if no number of voters does, and is otherwise "".
 	rule() string
+	// isSized reports whether the list declares the sizes of its two quorums.
+	isSized() bool
 	// seat describes the member with the index i, and is "" for an ordinary voter.
 	seat(i int) string
 }
@@ -32,6 +34,14 @@ type raftList struct {
 
 // Quorum implements [checker.Membership].
 func (l raftList) Quorum(have checker.ServerSet) bool {
+	if l.isSized() {
+		return l.list.Voters.CanCommit(quorum.Members(have))
+	}
+	return l.Elects(have)
+}
+
+// Elects implements [checker.Electing].
+func (l raftList) Elects(have checker.ServerSet) bool {
 	count := quorum.Joint.VoteResult
 	if l.rules != nil && l.rules.VoteResult != nil {
 		count = l.rules.VoteResult
@@ -56,6 +66,8 @@ func (l raftList) rule() string {
 	}
 	return ""
 }
+
+func (l raftList) isSized() bool { return l.list.Voters.IsSized() }
 
 func (l raftList) seat(i int) string {
 	if l.list.Learners.Has(quorum.Slot(i)) {
@@ -113,6 +125,8 @@ func (l zabList) rule() string {
 	return ""
 }
 
+func (l zabList) isSized() bool { return false }
+
 func (l zabList) seat(i int) string {
 	if l.active.Observers.Has(zab.Slot(i)) {
 		return "observer"
@@ -137,8 +151,8 @@ func seatIn(l memberList, i int) string {
 	return l.seat(i)
 }
 
-// need returns the Side.Need of a list.
-func (f *Film) need(l memberList) int {
+// need returns the number of voters of a list that are enough for a purpose, or 0 if no number describes that.
+func (f *Film) need(l memberList, isEnough func(checker.Membership, checker.ServerSet) bool) int {
 	if l.rule() != "" {
 		return 0
 	}
@@ -146,7 +160,7 @@ func (f *Film) need(l memberList) int {
 	voters := sides.Voters(l, len(f.Servers))
 	var taken checker.ServerSet
 	for i := range f.Servers {
-		if !l.Quorum(taken) {
+		if !isEnough(l, taken) {
 			taken |= voters & (1 << i)
 		}
 	}
