@@ -150,8 +150,8 @@ func (n *Node) countVote(slot quorum.Slot, yes bool, out *sim.Effects) {
 	// A majority of all voters is needed, and not of those that answer. Otherwise each side of a partition would elect
 	// a leader (TestCandidateWinsWithAMajority). A joint membership needs a majority of each half.
 	//
-	// If the two quorums differ, this is the election quorum. A pre-vote needs the same, since it predicts the election:
-	// with fewer, a side that cannot win would raise its term, and with more, a side that can win would not try.
+	// If the two quorums differ, this is the election quorum. A pre-vote needs the same, since it predicts the
+	// election. With fewer, a side that cannot win would raise its term, and with more, one that can would not try.
 	switch n.rules.VoteResult(n.members, n.granted, n.refused&^n.granted) {
 	case quorum.Won:
 		n.noteCount(n.granted, "yes", "win", out)

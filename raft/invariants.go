@@ -227,7 +227,8 @@ func (g *Ghost) holders(i Index) (m quorum.Members) {
 func (g *Ghost) elected(s *shadow, n *Node) {
 	g.leaderOf = grow(g.leaderOf, n.term)
 	if other := g.leaderOf[n.term]; other != 0 && other != s.id {
-		g.fail(ElectionSafety, "%s and %s both lead term %d", other, s.id, n.term)
+		g.fail(ElectionSafety, "%s and %s both lead term %d%s", other, s.id, n.term,
+			g.rivalElectors(other, s.id, n.term))
 	}
 	g.leaderOf[n.term] = s.id
 	s.match, s.ballot = s.match[:0], s.config
@@ -235,8 +236,8 @@ func (g *Ghost) elected(s *shadow, n *Node) {
 	for i := len(g.commits) - 1; i >= 0; i-- {
 		if c := g.commits[i]; c.Term < n.term {
 			if !s.written.log.holds(c.Index, g.committed[c.Index-1]) {
-				g.fail(LeaderCompleteness, "%s leads term %d without entry %d, committed in term %d",
-					s.id, n.term, c.Index, c.Term)
+				g.fail(LeaderCompleteness, "%s leads term %d without entry %d, committed in term %d%s",
+					s.id, n.term, c.Index, c.Term, g.unawareElectors(s.id, n.term, c.Index))
 			}
 			g.checkOverlap(s, c.config)
 			return

@@ -124,8 +124,8 @@ func (g *Ghost) checkLaterLeaders(s *shadow, n *Node) {
 			continue
 		}
 		if !other.written.log.holds(n.commit, g.committed[n.commit-1]) {
-			g.fail(LeaderCompleteness, "%s leads term %d without entry %d, which %s commits in term %d",
-				other.id, other.term, n.commit, s.id, n.term)
+			g.fail(LeaderCompleteness, "%s leads term %d without entry %d, which %s commits in term %d%s",
+				other.id, other.term, n.commit, s.id, n.term, g.unawareElectors(other.id, other.term, n.commit))
 		}
 		g.checkOverlap(other, s.config)
 	}

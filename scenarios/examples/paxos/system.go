@@ -45,8 +45,8 @@ func system() scenarios.System {
 	}
 }
 
-// withQuorums returns the store with other quorums than majorities, as in Flexible Paxos (Howard, Malkhi and Spiegelman,
-// 2016). It is safe exactly if q.Election + q.Commit > q.Servers. Unlike in Raft, two election quorums need not overlap,
+// withQuorums returns the store with other quorums than majorities, as in Flexible Paxos (Howard and others, 2016).
+// It is safe exactly if q.Election + q.Commit > q.Servers. Unlike in Raft, two election quorums need not overlap,
 // since each ballot belongs to one server from the start.
 func withQuorums(q checker.Quorums) scenarios.System {
 	y := system()

@@ -150,10 +150,10 @@ var Challenges = withSolutions([]Challenge{
 	},
 	{
 		Name: "small-side", Title: "Keep the small side writing", goal: smallSideWrites, Start: blue("raft", 5),
-		Task:     "Choose both quorums under “Rules of the servers”, so that two of five can write without a split-brain.",
+		Task:     "Choose both quorums among the rules of the servers. Let two of five write without a split-brain.",
 		Question: "If two servers commit, how many must elect?",
 		Answers:  []string{"Three", "Four"}, Right: 1,
-		Why:            "Any four include one of any two, so each leader has every commit. The price: the three cannot elect.",
+		Why:            "Any four include one of any two, so a leader has every commit. But now three cannot elect.",
 		hasOpenQuorums: true,
 		moves: []move{setQuorum(2000, "Votes to elect", experiment.ElectionQuorum, 4),
 			setQuorum(2000, "Copies to commit", experiment.CommitQuorum, 2), drag(2000, 1, 5),

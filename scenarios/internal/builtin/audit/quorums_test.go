@@ -43,7 +43,7 @@ func runnerWith(name string, q checker.Quorums) *harness.Runner {
 		WithSetting("election-quorum", strconv.Itoa(q.Election)).WithSetting("commit-quorum", strconv.Itoa(q.Commit)))
 }
 
-// wantValid requires a number of runs to be valid. Each pair has its own seeds, so that the pairs meet different faults.
+// wantValid requires a number of runs to be valid. Each pair has its own seeds, so that pairs meet different faults.
 func wantValid(t *testing.T, name string, q checker.Quorums, runs int) {
 	runner := runnerWith(name, q)
 	for i := range runs {

@@ -49,7 +49,7 @@ func (k *RaftKV) followQuorums() {
 	k.quorums = q
 	k.parts.Members = q
 	if gap := tuning.DescribeGap(q); gap != "" {
-		user.Warn("these quorums are unsafe, so a violation need not be a bug: " + gap)
+		user.Warn("these quorums are unsafe, so a violation need not be a bug; for example, " + gap)
 	}
 }
 
