@@ -71,6 +71,45 @@ var quorumStories = []struct {
 	}},
 }
 
+func TestConformanceComparesWithTheDeclaredQuorums(t *testing.T) {
+	confirmedBy := func(followers ...int) func(*quorumStage) {
+		return func(st *quorumStage) {
+			st.elect(2, 3, 4, 5)
+			st.call(1)
+			for _, from := range followers {
+				st.deliver(from, 2)
+			}
+			st.ack(1, 2, 2)
+		}
+	}
+	for _, test := range []struct {
+		name             string
+		election, commit int
+		story            func(*quorumStage)
+		id               string
+	}{
+		{"four votes of four", 4, 2, func(st *quorumStage) { st.elect(2, 3, 4, 5) }, ""},
+		{"three votes of four", 4, 4, func(st *quorumStage) { st.elect(2, 3, 4) }, electedWithoutQuorum},
+		{"votes need not overlap a commit quorum", 2, 2, func(st *quorumStage) { st.elect(2, 3) }, ""},
+		{"two confirmations of two", 4, 2, confirmedBy(3), ""},
+		{"one confirmation of two", 4, 2, confirmedBy(), servedWithoutQuorum},
+		{"three confirmations of four", 4, 4, confirmedBy(3, 4), servedWithoutQuorum},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			s := NewSplitBrain(asReplica, asReply)
+			s.StartWith(Quorums{Servers: 5, Election: test.election, Commit: test.commit})
+			st := &quorumStage{stage: newStage(t, s), rules: s.Conformance()}
+			st.after = st.check
+			calm(st.stage)
+
+			test.story(st)
+			if st.found != nil || st.broken != test.id {
+				t.Errorf("got %q and %v, want only %q", st.broken, st.found, test.id)
+			}
+		})
+	}
+}
+
 func TestConformanceNamesTheBrokenRule(t *testing.T) {
 	for _, test := range quorumStories {
 		t.Run(test.name, func(t *testing.T) {

@@ -113,6 +113,7 @@
 //     (thesis §6.4).
 //   - raft-lease-rule: a lease runs from the start of a quorum's round, less the drift, and ends with a transfer
 //     (thesis §6.4.1).
+//   - raft-upkeep: a leader has a lease once a commit quorum has answered for one; a node syncs its writes.
 //   - raft-snapshot-prefix: a snapshot holds committed state, and is durable before the log is cut (§7).
 //   - raft-snapshot-rule: chunks and installed snapshots are acknowledged; compaction also cuts the log on the disk;
 //     a start repairs a log that misses its snapshot (figure 13).

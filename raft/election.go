@@ -8,8 +8,8 @@ import (
 )
 
 // This file elects a leader (Raft §5.2, §5.4.1). Two facts make an election safe. Each server has one vote in a term,
-// and any two election quorums share a server, so a term has at most one leader. A server also refuses a candidate whose log
-// is behind its own, so the winner has every committed entry.
+// and any two election quorums share a server, so a term has at most one leader. A server also refuses a candidate
+// whose log is behind its own, so the winner has every committed entry.
 //
 //	follower --timeout--> pre-candidate --quorum of pre-votes--> candidate --quorum of votes--> leader
 //

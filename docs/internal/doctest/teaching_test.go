@@ -85,6 +85,10 @@ func TestQuestionsAboutQuorums(t *testing.T) {
 		{"split-brain", result{1,
 			`split-brain +invalid: \{n1, n2\}[^\n]*"set /x 2"[^\n]*\{n3, n4, n5\}[^\n]*"delete /x"`},
 			" with members=n1,n2", "", result{0, `split-brain +valid`}},
+		{"gain of other quorums", result{0, `\{n1 n5\} acknowledged [1-9]\d*, \{n2 n3 n4\} 0.*split-brain +valid`},
+			"election-quorum=4", "election-quorum=3", result{1, `VIOLATION raft-leader-completeness.*do not overlap`}},
+		{"price of other quorums", result{0, tenSeconds},
+			" --set election-quorum=4 --set commit-quorum=2", "", result{0, short}},
 	}
 	commands := regexp.MustCompile(`(?m)^schism run .*`).FindAllString(read(t, "guides/quorums.md"), -1)
 	if len(commands) != len(answers) {

@@ -178,7 +178,7 @@ func TestEachRecordingHasAPlayableScript(t *testing.T) {
 func TestCommandsOnQuorumsAreRecordedOrUnplayable(t *testing.T) {
 	all := readScripts(t, ownScripts)
 	page := readText(t, "../../../docs/guides/quorums.md")
-	commands := regexp.MustCompile(`(?m)^schism run (.*)`).FindAllStringSubmatch(page, -1)
+	commands := regexp.MustCompile(`(?m)^schism run ((?:etcd|zookeeper)/.*)`).FindAllStringSubmatch(page, -1)
 	if len(commands) == 0 {
 		t.Fatal("the page has no commands")
 	}

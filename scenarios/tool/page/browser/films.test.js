@@ -153,3 +153,15 @@ onFilm(
     await page.locator('#logs').check();
   },
 );
+
+const REVERSED = ['--set', 'election-quorum=4', '--set', 'commit-quorum=2'];
+
+onFilm(
+  'a film counts by the declared quorums',
+  ['raft/kv/calm', ...REVERSED, '--faults', '2s split leader+1 | rest for 8s'],
+  async (page) => {
+    await seek(page, 8);
+    assert.equal(await text(page, '.verdict b'), '2 of 5: can commit | 3 of 5: frozen');
+    await shows(page, '.verdict', /4 to elect, 2 to commit/);
+  },
+);

@@ -14,6 +14,7 @@ import {
   openCard,
   press,
   seek,
+  setQuorum,
   shows,
   text,
   trouble,
@@ -172,6 +173,22 @@ for (const protocol of ['raft', 'zab']) {
     await shows(page, '#say', /Linearizability is violated/);
   });
 }
+
+onPage('with four to elect and two to commit, the 2|3 split has the opposite outcome', async (page) => {
+  await seek(page, 4);
+  assert.equal(await text(page, '.verdict b'), '2 of 5: frozen | 3 of 5: can commit');
+  await setQuorum(page, 'Votes to elect', '4');
+  await setQuorum(page, 'Copies to commit', '2');
+  await seek(page, 4);
+  assert.equal(await text(page, '.verdict b'), '2 of 5: can commit | 3 of 5: frozen');
+  await shows(page, '.verdict', /4 to elect, 2 to commit/);
+  await shows(page, '[data-client="0"]', /green✓ committed/);
+  assert.doesNotMatch(await text(page, '#verdict'), /✕/);
+
+  await setQuorum(page, 'Votes to elect', 'a majority');
+  await seek(page, 4);
+  await shows(page, '#verdict', /✕/);
+});
 
 const played = (protocol, at, schedule, work) =>
   `#v=2&seed=1&seconds=8&servers=5&${new URLSearchParams({ protocol, at, schedule, work })}&work=`;
