@@ -23,7 +23,7 @@ func TestPaxosIsSafeExactlyIfItsQuorumsOverlap(t *testing.T) {
 			}
 			t.Run(fmt.Sprintf("%d elect, %d commit", election, commit), func(t *testing.T) {
 				y := withQuorums(checker.Quorums{Servers: servers, Election: election, Commit: commit})
-				s := scenarios.Usual("paxos", y).Must("paxos/swarm")
+				s := scenarios.Table(scenarios.Usual("paxos", y)).Must("paxos/swarm")
 				if election+commit > servers {
 					scenarios.Hunt(t, s, scenarios.WithSeeds(scenarios.Seeds{First: 1, Last: lastSeed}))
 					return
