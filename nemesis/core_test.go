@@ -2,6 +2,7 @@ package nemesis_test
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -91,4 +92,33 @@ func (a *arena) fate(n sim.NodeID) string {
 		return "deaf"
 	}
 	return "whole"
+}
+
+func TestSparingLetsTheNeededServersRecover(t *testing.T) {
+	const core = "1s crash n1; 2s core {n1 n2 n3}; 3s cut n4 -> all; 3s cut all -> n4; 3s pause n5"
+	parse := func(text string) nemesis.Schedule {
+		s, err := nemesis.ParseSchedule(strings.ReplaceAll(text, ";", "\n"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		return s
+	}
+	for _, tt := range []struct {
+		name, drawn string
+		needed      int
+		want        string
+	}{
+		{"a majority", core, 3, core},
+		{"one joins the core", core, 4, "1s crash n1; 2s core {n1 n2 n3 n4}; 3s pause n5"},
+		{"all join the core", core, 5, "1s crash n1; 2s recover"},
+		{"one crash for ever", "1s crash n1 forever; 2s crash n2 forever; 3s recover", 4,
+			"1s crash n1 forever; 3s recover"},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			got := nemesis.Sparing(parse(tt.drawn), servers(5), tt.needed)
+			if d := cmp.Diff(parse(tt.want).String(), got.String()); d != "" {
+				t.Errorf("(-want +got):\n%s", d)
+			}
+		})
+	}
 }

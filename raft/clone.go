@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"slices"
 
+	"schism/raft/quorum"
 	"schism/sim"
 )
 
@@ -54,8 +55,13 @@ func (e *encoder) image(m *image) {
 	e.bytes(m.file)
 }
 
+func (e *encoder) joint(j quorum.Joint) {
+	e.u64(uint64(j.Incoming)<<32|uint64(j.Outgoing), uint64(j.Election)<<8|uint64(j.Commit))
+}
+
 func (e *encoder) config(c *config) {
-	e.u64(uint64(c.index), uint64(c.Voters.Incoming)<<32|uint64(c.Voters.Outgoing))
+	e.u64(uint64(c.index))
+	e.joint(c.Voters)
 	e.u64(uint64(c.Learners)<<32|uint64(c.LearnersNext), sim.Bit(c.AutoLeave))
 }
 
@@ -68,8 +74,8 @@ func (n *Node) AppendHash(b []byte) []byte {
 	e.u64(uint64(n.lastContact), uint64(n.timerContact)) // now is set by every step
 	e.u64(uint64(n.granted), uint64(n.refused), uint64(n.recentActive), uint64(n.earlierActive))
 	n.configs.encode(&e)
-	e.u64(uint64(n.members.Incoming)<<32|uint64(n.members.Outgoing), uint64(n.followers),
-		sim.Bit(n.joins)<<1|sim.Bit(n.configChanged))
+	e.joint(n.members)
+	e.u64(uint64(n.followers), sim.Bit(n.joins)<<1|sim.Bit(n.configChanged))
 	e.u64(uint64(n.uncommitted))
 	n.log.encode(&e)
 	n.disk.encode(&e)

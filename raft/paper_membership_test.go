@@ -104,6 +104,17 @@ func TestLeaderChangesTheMembershipOneByOne(t *testing.T) {
 	}
 }
 
+func TestDeclaredQuorumsKeepTheMembership(t *testing.T) {
+	s := newSolo(t, 3, func(c *raft.Config) {
+		fiveOf(raft.AtAppend)(c)
+		c.CommitQuorum = 2
+	})
+	s.elect()
+	s.sync()
+	s.ack(1, 2, 3)
+	s.change(add4, raft.BadChange)
+}
+
 func TestLeaderRefusesChangesThatMakeNoSense(t *testing.T) {
 	s := ofFive(t, raft.AtAppend, nil)
 	s.change(raft.Change{Voters: 0b11000}, raft.BadChange)

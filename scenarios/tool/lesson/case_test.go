@@ -39,6 +39,31 @@ func TestSavedCaseHasTheWholeExperiment(t *testing.T) {
 	}
 }
 
+// TestSavedCaseKeepsTheQuorums also shows that the checks count by them: with majorities, both runs would fail alike.
+func TestSavedCaseKeepsTheQuorums(t *testing.T) {
+	for _, tt := range []struct{ election, want string }{{"4", scenarios.Clean}, {"3", "raft-leader-completeness"}} {
+		t.Run(tt.election, func(t *testing.T) {
+			x := lesson.Experiment{Protocol: "raft", Servers: 5, Seed: 1, Seconds: 4, Classroom: true,
+				Schedule: "2s split {n1 n5 c1} | {n2 n3 n4}", Work: [][]string{{"at 2s put color green"}},
+				Switches: []string{"election-quorum=" + tt.election, "commit-quorum=2"}}
+			c, err := x.Case()
+			if err != nil {
+				t.Fatal(err)
+			}
+			saved, err := scenarios.Table{}.ParseCase(c.Text())
+			if err == nil {
+				err = saved.Settle()
+			}
+			if err != nil {
+				t.Fatal(err)
+			}
+			if saved.Expect != tt.want {
+				t.Errorf("got %s, want %s:\n%s", saved.Expect, tt.want, c.Text())
+			}
+		})
+	}
+}
+
 // TestNameOfASavedScenarioKeepsItsMeaning has a case as a file records it, and compares it with its link.
 func TestNameOfASavedScenarioKeepsItsMeaning(t *testing.T) {
 	const text = `-- case --

@@ -40,6 +40,7 @@ func TestChallenges(t *testing.T) {
 
 func TestGradesOfOtherTries(t *testing.T) {
 	locked := blue("zab", 5).with(ask(1500, 1, "lock"), ask(1700, 1, "put color green"), split(2000, 1))
+	onSmallSide := blue("raft", 5).with(drag(2000, 1, 5), ask(2000, 1, "put color green"))
 	for _, try := range []struct {
 		challenge, want string
 		x               Experiment
@@ -50,6 +51,14 @@ func TestGradesOfOtherTries(t *testing.T) {
 		{"freeze", "does not test the question",
 			blue("raft", 5).with(drag(2000, 1, 2), ask(2000, 1, "put color green"), ask(2000, 2, "delete color"))},
 		{"freeze", "put the switches back", opening.on(halfIsEnough)},
+		{"freeze", "put the switches back", opening.on("commit-quorum=4")},
+		{"small-side", "That is a split-brain", onSmallSide.on("commit-quorum=2")},
+		{"small-side", "allow a split-brain", onSmallSide.on("election-quorum=4", "commit-quorum=1")},
+		{"small-side", "cannot elect a rival", onSmallSide.on("election-quorum=5", "commit-quorum=1")},
+		{"small-side", "put the switches back", onSmallSide.on(halfIsEnough)},
+		{"small-side", "cannot be combined", onSmallSide.on(halfIsEnough, "commit-quorum=2")},
+		{"small-side", "has two values", onSmallSide.on("commit-quorum=1", "commit-quorum=2")},
+		{"small-side", "want at most 5", onSmallSide.on("election-quorum=6")},
 	} {
 		if g := named(Challenges, try.challenge).gradeOf(&try.x); !strings.Contains(g.Text, try.want) {
 			t.Errorf("%s: got %q, want %q", try.challenge, g.Text, try.want)

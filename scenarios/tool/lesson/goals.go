@@ -88,7 +88,7 @@ func frozen(f *film.Film) result {
 func smallSideWrites(f *film.Film) result {
 	for _, c := range f.Checks {
 		if c.Broken != film.Never {
-			return missed(c.Broken, "That is a split-brain: a leader was elected without the servers that commit. "+
+			return missed(c.Broken, "That is a split-brain: two groups have decided without each other. "+
 				"Raise the votes to elect.")
 		}
 	}

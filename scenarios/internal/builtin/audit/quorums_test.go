@@ -96,3 +96,23 @@ func testTheory(t *testing.T, runs int, sizes ...int) {
 }
 
 func TestExactlyTheSafeQuorumsPass(t *testing.T) { testTheory(t, 3, 3, 4, 5) }
+
+// TestDeadlinesRunOnlyIfEachWinnerCanCommit cuts the leader n5 off from some servers. The four others could elect and
+// commit, and have a deadline for that, unless n5 still reaches enough of them to win again.
+func TestDeadlinesRunOnlyIfEachWinnerCanCommit(t *testing.T) {
+	for _, tt := range []struct {
+		name, lost string
+		elections  int
+	}{
+		{"n5 reaches an election quorum", "{n3 n4}", 1},
+		{"n5 reaches no quorum", "{n2 n3 n4}", 2},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			r := scenarios.Must("raft/kv/calm").WithSetting("commit-quorum", "4").
+				WithFaults("2s cut n5 <-> "+tt.lost+" for 10s").Run(1, harness.Options{})
+			if r.Verdict != checker.Valid || len(r.Gaps) != tt.elections {
+				t.Errorf("%v with the timed elections %v, want %d", r.Verdict, r.Gaps, tt.elections)
+			}
+		})
+	}
+}

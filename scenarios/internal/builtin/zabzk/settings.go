@@ -7,8 +7,8 @@ import (
 	"schism/checker"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/builtin/tuning"
-	"schism/scenarios/internal/clients/calls"
 	"schism/scenarios/internal/cases/experiment"
+	"schism/scenarios/internal/clients/calls"
 	"schism/sim"
 	"schism/zab"
 )
