@@ -25,8 +25,12 @@ type sideTale struct {
 	first, shown int
 	// withoutQuorum holds the servers that are down or reach no quorum, and withoutQuorumBefore those before the time
 	// at.
-	withoutQuorum, withoutQuorumBefore checker.ServerSet
+	withoutQuorum, withoutQuorumBefore lackingServers
 }
+
+// lackingServers holds the servers that lack a quorum for a commit, and those that lack one for an election. The two
+// differ only if the quorums are declared.
+type lackingServers struct{ toCommit, toElect checker.ServerSet }
 
 // watchSides adds a line for each side to the timeline if a server has gained or lost a quorum, by a fault, a crash
 // or a restart.
@@ -77,14 +81,37 @@ func (c *narrator) watchSides(v sim.View, s *sim.StepInfo) {
 }
 
 // serversWithoutQuorum returns the servers that are down, or reach no quorum of servers that are not paused.
-func (c *narrator) serversWithoutQuorum(v sim.View) (servers checker.ServerSet) {
+func (c *narrator) serversWithoutQuorum(v sim.View) (servers lackingServers) {
 	for i, n := range v.Servers() {
 		_, set := c.reach(v, n)
-		if !v.Up(n) || c.sideOf(set.Len(), set) != Majority || c.describePaused(v, set) != "" {
-			servers |= 1 << i
+		commits, elects := c.powersOf(set &^ pausedServers(v))
+		if !v.Up(n) || !commits {
+			servers.toCommit |= 1 << i
+		}
+		if !v.Up(n) || !elects {
+			servers.toElect |= 1 << i
 		}
 	}
 	return servers
+}
+
+// powersOf reports whether a set of servers is enough to commit, and to elect a leader.
+func (c *narrator) powersOf(set checker.ServerSet) (commits, elects bool) {
+	commits = c.sideOf(set.Len(), set) == Majority
+	if c.membership == nil {
+		return commits, commits
+	}
+	return commits, checker.CanElect(c.membershipOf(set), set)
+}
+
+// pausedServers returns the servers that are paused.
+func pausedServers(v sim.View) (paused checker.ServerSet) {
+	for i, n := range v.Servers() {
+		if v.Paused(n) {
+			paused |= 1 << i
+		}
+	}
+	return paused
 }
 
 // describeSides returns a sentence for each group of running servers that reach the same servers. It returns none if
@@ -134,18 +161,14 @@ func (c *narrator) describeSides(v sim.View) (lines []string) {
 
 // describePaused returns a clause such as ", but n2 is paused" if a set is a quorum only with its paused servers.
 func (c *narrator) describePaused(v sim.View, set checker.ServerSet) string {
-	awake := set
-	var paused []string
-	for i, n := range v.Servers() {
-		if set>>i&1 != 0 && v.Paused(n) {
-			awake &^= 1 << i
-			paused = append(paused, n.String())
-		}
-	}
-
-	if c.sideOf(set.Len(), set) == Minority || c.sideOf(awake.Len(), awake) == Majority {
+	asleep := set & pausedServers(v)
+	commits, elects := c.powersOf(set)
+	stillCommits, stillElects := c.powersOf(set &^ asleep)
+	if (!commits || stillCommits) && (!elects || stillElects) {
 		return ""
 	}
+
+	paused := strings.Fields(inSet(v.Servers(), asleep))
 	return fmt.Sprintf(", but %s %s paused", printable.List(paused), printable.Plural(len(paused), "is", "are"))
 }
 
