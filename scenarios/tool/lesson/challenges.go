@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"time"
 
-	"schism/scenarios/internal/cases/experiment"
+	"schism/scenarios/internal/cases/quorums"
 	"schism/scenarios/tool/lesson/internal/film"
 )
 
@@ -150,13 +150,13 @@ var Challenges = withSolutions([]Challenge{
 	},
 	{
 		Name: "small-side", Title: "Keep the small side writing", goal: smallSideWrites, Start: blue("raft", 5),
-		Task:     "Choose both quorums among the rules of the servers. Let two of five write without a split-brain.",
+		Task:     "Choose the two quorums in the servers' rules, and let two of five write without a split-brain.",
 		Question: "If two servers commit, how many must elect?",
 		Answers:  []string{"Three", "Four"}, Right: 1,
 		Why:            "Any four include one of any two, so a leader has every commit. But now three cannot elect.",
 		hasOpenQuorums: true,
-		moves: []move{setQuorum(2000, "Votes to elect", experiment.ElectionQuorum, 4),
-			setQuorum(2000, "Copies to commit", experiment.CommitQuorum, 2), drag(2000, 1, 5),
+		moves: []move{setQuorum(2000, "Votes to elect", quorums.Election, 4),
+			setQuorum(2000, "Copies to commit", quorums.Commit, 2), drag(2000, 1, 5),
 			ask(2000, 1, "put color green")},
 	},
 })

@@ -9,7 +9,7 @@ import (
 	"schism/raft/kvserver"
 	"schism/scenarios/internal/builtin/splitbrain"
 	"schism/scenarios/internal/builtin/tuning"
-	"schism/scenarios/internal/cases/experiment"
+	"schism/scenarios/internal/cases/quorums"
 	"schism/scenarios/tool/lesson/internal/cluster"
 	"schism/sim/printable"
 	"schism/zab"
@@ -50,7 +50,7 @@ const halfIsEnough = tuning.HalfIsEnough
 // isQuorumSwitch reports whether a switch has the size of a quorum, as "election-quorum=4" does.
 func isQuorumSwitch(name string) bool {
 	setting, _, _ := strings.Cut(name, "=")
-	return slices.Contains(experiment.QuorumSettings, setting)
+	return slices.Contains(quorums.Settings, setting)
 }
 
 // chooseQuorums sets c.Quorums by the named switches. Like Raft's other switches, they have no effect on ZAB.
@@ -64,11 +64,11 @@ func chooseQuorums(c *cluster.Cluster, names []string) error {
 		values[setting] = value
 	}
 
-	q, err := experiment.ParseQuorums(c.Servers, func(setting string) string {
+	q, err := quorums.Parse(c.Servers, func(setting string) string {
 		if value, isGiven := values[setting]; isGiven {
 			return value
 		}
-		return experiment.Majority
+		return quorums.Majority
 	})
 	if q.Servers != 0 && slices.Contains(names, halfIsEnough) {
 		return fmt.Errorf("the size of a quorum cannot be combined with the switch %s", halfIsEnough)

@@ -10,7 +10,7 @@ import (
 	"schism/nemesis"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/builtin/tuning"
-	"schism/scenarios/internal/cases/experiment"
+	"schism/scenarios/internal/cases/quorums"
 	"schism/scenarios/internal/faults/classify"
 )
 
@@ -29,11 +29,11 @@ func (k *RaftKV) followQuorums() {
 	user := harness.RequestsOf(k.run)
 	k.quorums = checker.Quorums{}
 	if reason := k.reasonForMajorities(); reason != "" {
-		user.Decline(experiment.QuorumSettings, reason)
+		user.Decline(quorums.Settings, reason)
 		return
 	}
 
-	q, err := experiment.ParseQuorums(len(k.run.Servers), func(name string) string {
+	q, err := quorums.Parse(len(k.run.Servers), func(name string) string {
 		return user.Text(name, k.Setup.usualQuorum(name), "2")
 	})
 	if err == nil && q.Servers != 0 {
@@ -56,11 +56,11 @@ func (k *RaftKV) followQuorums() {
 // usualQuorum returns the default of one of the two settings.
 func (s *RaftSetup) usualQuorum(name string) string {
 	size := s.Quorums.Commit
-	if name == experiment.ElectionQuorum {
+	if name == quorums.Election {
 		size = s.Quorums.Election
 	}
 	if size == 0 {
-		return experiment.Majority
+		return quorums.Majority
 	}
 	return strconv.Itoa(size)
 }
@@ -95,6 +95,6 @@ func (k *RaftKV) conflictWithQuorums() error {
 	default:
 		return nil
 	}
-	return fmt.Errorf("the settings %s and %s cannot be combined with %w", experiment.ElectionQuorum,
-		experiment.CommitQuorum, other)
+	return fmt.Errorf("the settings %s and %s cannot be combined with %w", quorums.Election,
+		quorums.Commit, other)
 }

@@ -7,7 +7,7 @@ import (
 	"schism/checker"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/builtin/tuning"
-	"schism/scenarios/internal/cases/experiment"
+	"schism/scenarios/internal/cases/quorums"
 	"schism/scenarios/internal/clients/calls"
 	"schism/sim"
 	"schism/zab"
@@ -32,7 +32,7 @@ func (k *ZabZK) drawSettings() {
 			k.settings.Offer(row, harness.RequestsOf(k.run))
 		}
 	}
-	harness.RequestsOf(k.run).Decline(experiment.QuorumSettings, "ZAB has one quorum for elections and commits; "+
+	harness.RequestsOf(k.run).Decline(quorums.Settings, "ZAB has one quorum for elections and commits; "+
 		"change it by weights and groups, as in members=n1:g1:w2,n2:g1:w1,n3:g1:w1")
 	k.initLimit = initLimit.request(k.run)
 	k.syncLimit = syncLimit.request(k.run)

@@ -3,6 +3,9 @@ package experiment
 import (
 	"cmp"
 	"slices"
+
+	"schism/checker"
+	"schism/scenarios/internal/cases/quorums"
 )
 
 // Setting is a setting of the system whose value a user has chosen.
@@ -27,4 +30,17 @@ func (list Settings) With(name, value string) Settings {
 // Has reports whether the list has the named setting.
 func (list Settings) Has(name string) bool {
 	return slices.ContainsFunc(list, func(s Setting) bool { return s.Name == name })
+}
+
+// Quorums returns the quorums that s declares for a number of servers, or the zero value.
+func (s Settings) Quorums(servers int) checker.Quorums {
+	q, _ := quorums.Parse(servers, func(name string) string { // the system refuses a wrong value
+		for _, chosen := range s {
+			if chosen.Name == name {
+				return chosen.Value
+			}
+		}
+		return quorums.Majority
+	})
+	return q
 }

@@ -1,4 +1,6 @@
-package experiment
+// Package quorums names and reads the two settings that declare the sizes of quorums. The engine of the teaching page
+// imports it, and must stay small, so it is no part of package experiment.
+package quorums
 
 import (
 	"fmt"
@@ -10,19 +12,19 @@ import (
 
 // These settings declare the sizes of the two quorums. Majority is their default, which suits any number of servers.
 const (
-	ElectionQuorum = "election-quorum"
-	CommitQuorum   = "commit-quorum"
-	Majority       = "majority"
+	Election = "election-quorum"
+	Commit   = "commit-quorum"
+	Majority = "majority"
 )
 
-// QuorumSettings lists those settings.
-var QuorumSettings = []string{ElectionQuorum, CommitQuorum}
+// Settings lists those settings.
+var Settings = []string{Election, Commit}
 
-// ParseQuorums reads the settings that valueOf returns, for a run with the given number of servers. It returns the zero
+// Parse reads the settings that valueOf returns, for a run with the given number of servers. It returns the zero
 // value if both are a majority.
-func ParseQuorums(servers int, valueOf func(name string) string) (checker.Quorums, error) {
+func Parse(servers int, valueOf func(name string) string) (checker.Quorums, error) {
 	var sizes [2]int
-	for i, name := range QuorumSettings {
+	for i, name := range Settings {
 		value := valueOf(name)
 		if value == Majority {
 			continue
@@ -44,17 +46,4 @@ func ParseQuorums(servers int, valueOf func(name string) string) (checker.Quorum
 		return checker.Quorums{}, nil
 	}
 	return checker.Quorums{Servers: servers, Election: sizes[0], Commit: sizes[1]}, nil
-}
-
-// Quorums returns the quorums that s declares for a number of servers, or the zero value.
-func (s Settings) Quorums(servers int) checker.Quorums {
-	q, _ := ParseQuorums(servers, func(name string) string { // the system refuses a wrong value
-		for _, chosen := range s {
-			if chosen.Name == name {
-				return chosen.Value
-			}
-		}
-		return Majority
-	})
-	return q
 }
