@@ -44,7 +44,7 @@ func (p *program) newCheck() *cobra.Command {
 			"Check reads JSON Lines, CSV, porcupine's test files, and the output of Jepsen, Maelstrom and\n" +
 			"etcd's robustness tests. The name - stands for standard input.\n\n" +
 			"The models, and their levels with the default first:\n" + modelHelp() + "\n" +
-			"Exit code: 0 all are valid, 2 a file cannot be read, 1 a history is invalid, 3 one has no\n" +
+			"Exit code: 0 all are valid, 1 a history is invalid, 2 a file cannot be read, 3 one has no\n" +
 			"verdict. If several codes apply, check returns the first one in this list.",
 		Example: p.example("check history.edn --model cas-register", "check store/latest --model set --level set-full",
 			"check *.jsonl --model kv --json"),
@@ -173,10 +173,10 @@ func verdictOfFiles(results []*files.Result, n int) error {
 		return slices.ContainsFunc(results, func(r *files.Result) bool { return r.Verdict == v.String() })
 	}
 	switch {
-	case len(results) < n:
-		return exitUsage
 	case some(checker.Invalid):
 		return exitViolation
+	case len(results) < n:
+		return exitUsage
 	case some(checker.Unknown):
 		return exitUnknown
 	}
