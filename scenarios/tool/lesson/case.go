@@ -91,6 +91,11 @@ func systemOf(c *cluster.Cluster, turnedOn []string) harness.System {
 				if id.Number() > len(c.Work) && c.Classroom && len(s.Ops) > 0 {
 					r.Notice(id.String() + " is the storage that the lock protects, so its operations are left out")
 				}
+				if c.ZAB && slices.ContainsFunc(s.Ops,
+					func(l cluster.Line) bool { return l.Verb == cluster.GetSynced }) {
+					r.Notice("the page also judges whether a read after sync is fresh; ZooKeeper does not promise " +
+						"that, so a stale one leaves this run valid")
+				}
 				return c.Client(id, servers, s.Ops)
 			},
 		}

@@ -81,10 +81,15 @@ func (c *Challenge) instructions() (texts []string) {
 
 // grade decides whether f, the run of x, solves the challenge.
 func (c *Challenge) grade(x *Experiment, f *film.Film) result {
-	for _, s := range x.Switches {
-		if !slices.Contains(c.Start.Switches, s) && !(c.hasOpenQuorums && isQuorumSwitch(s)) {
-			return hint("This task needs its own rules: put the switches back.")
-		}
+	switches := slices.Sorted(slices.Values(x.Switches))
+	if c.hasOpenQuorums {
+		switches = slices.DeleteFunc(switches, isQuorumSwitch)
+	}
+	if !slices.Equal(switches, slices.Sorted(slices.Values(c.Start.Switches))) {
+		return hint("This task needs its own rules: put the switches back.")
+	}
+	if x.Servers != c.Start.Servers {
+		return hint("This task needs %d servers.", c.Start.Servers)
 	}
 	return c.goal(f)
 }

@@ -22,8 +22,13 @@ func TestChallenges(t *testing.T) {
 	var b strings.Builder
 	for _, c := range Challenges {
 		fmt.Fprintf(&b, "%s: %s\n", c.Name, c.Task)
+		var last string
 		for i, m := range c.moves {
 			g := c.gradeOf(new(c.Start.with(c.moves[:i]...)))
+			if g.Text == last {
+				t.Errorf("%s repeats its hint after the move %d: %s", c.Name, i, g.Text)
+			}
+			last = g.Text
 			if fmt.Fprintf(&b, "  hint: %s\n  %s\n", g.Text, m.text); g.Solved {
 				t.Errorf("%s is solved after %d moves", c.Name, i)
 			}
@@ -47,9 +52,14 @@ func TestGradesOfOtherTries(t *testing.T) {
 	}{
 		{"lock", "before c1 heard of its expiry", locked.with(ask(7000, 2, "lock"))},
 		{"lock", "c1 learnt of the expiry first", locked.with(heal(5000), ask(7000, 2, "lock"))},
-		{"lose-unsaved", "Cut the leader off", first("raft")}, // the client repeats the dropped write
+		{"lose-unsaved", "No write was left in a log", first("raft")}, // the client repeats the dropped write
 		{"freeze", "does not test the question",
 			blue("raft", 5).with(drag(2000, 1, 2), ask(2000, 1, "put color green"), ask(2000, 2, "delete color"))},
+		{"truncate", "c1 is connected to n1, so drag", blue("zab", 5).with(drag(2000, 5))},
+		{"truncate", "since c1 was connected to n1", blue("zab", 5).with(drag(2000, 5), ask(2000, 1,
+			"put color green"))},
+		{"two-leaders", "put the switches back", blue("raft", 5).with(drag(2000, 5))},
+		{"four", "needs 4 servers", blue("raft", 2).with(drag(2000, 1), ask(2000, 1, "put color green"))},
 		{"freeze", "put the switches back", opening.on(halfIsEnough)},
 		{"freeze", "put the switches back", opening.on("commit-quorum=4")},
 		{"small-side", "That is a split-brain", onSmallSide.on("commit-quorum=2")},

@@ -73,7 +73,7 @@ var Challenges = withSolutions([]Challenge{
 		moves: laggingRead,
 	},
 	{
-		Name: "three-by-three", Title: "Nine servers, all frozen", goal: allFrozen, Start: blue("raft", 9),
+		Name: "three-by-three", Title: "Nine servers, all frozen", goal: allFrozen(maxServers), Start: blue("raft", 9),
 		Task:     "Partition nine servers so that no side can commit, and show it with a write.",
 		Question: "How many parts does that take?",
 		Answers:  []string{"Two", "Three", "Five"}, Right: 1,
@@ -82,7 +82,7 @@ var Challenges = withSolutions([]Challenge{
 			instruction(2000, "choose “three” parts in the headline"), ask(2000, 1, "put color green")},
 	},
 	{
-		Name: "four", Title: "Four servers, all frozen", goal: allFrozen, Start: blue("raft", 4),
+		Name: "four", Title: "Four servers, all frozen", goal: allFrozen(2), Start: blue("raft", 4),
 		Task:     "Freeze four servers with a single cut, and show it with a write.",
 		Question: "Could a single cut freeze five?",
 		Answers:  []string{"No", "Yes"}, Right: 0,
@@ -103,22 +103,21 @@ var Challenges = withSolutions([]Challenge{
 		Task:     "These leaders never step down on their own. Freeze all five by cutting links in one direction.",
 		Question: "Which links do you cut?",
 		Answers:  []string{"Those from the leader", "Those to the leader"}, Right: 1,
-		Why: "Its heartbeats prevent an election, but no acknowledgment reaches it. With check-quorum it would " +
+		Why: "A commit needs messages in both directions. With check-quorum, a leader that hears no quorum would " +
 			"step down.",
 		moves: []move{fault(2000, "cut {n1 n2 n3 n4} -> n5").
 			instruction(2000, "click n5 and let the messages to it “never arrive”")},
 	},
 	{
 		Name: "old-terms", Title: "Figure 8: a committed write is lost", Start: figureEight,
-		goal: violates(film.LeaderCompleteness,
-			"Step to the commit of green. Then give n3 a quorum, before the entry of term 3 spreads."),
+		goal: violates(film.LeaderCompleteness, hintAtFigureEight),
 		Task: "These leaders wrongly commit entries of earlier terms by counting copies. Let n5 commit green, " +
 			"and then elect a leader without it.",
 		Question: "How could n3 win?",
 		Answers:  []string{"Its last entry has a later term", "It votes twice"}, Right: 0,
 		Why: "n3's no-op of term 2 beats green of term 1. So Raft commits an old entry only together with one " +
 			"of the leader's own term (figure 8 of the paper).",
-		begin: 2500 * time.Millisecond, panel: "logs", moves: []move{split(2513, 1, 5).byDragging(2513, "right", 2, 4)},
+		begin: figureEightBegins, panel: "logs", moves: []move{split(2513, 1, 5).byDragging(2513, "right", 2, 4)},
 	},
 	{
 		Name: "truncate", Title: "ZooKeeper: a proposal without a quorum", goal: dropped, Start: blue("zab", 5),
@@ -140,8 +139,7 @@ var Challenges = withSolutions([]Challenge{
 	},
 	{
 		Name: "half", Title: "When half is enough", Start: blue("raft", 4).on(halfIsEnough),
-		goal: violates(film.StateMachineSafety,
-			"Give each side two servers, and let the old leader's client write."),
+		goal:     violates(film.StateMachineSafety, hintAtHalves),
 		Task:     "Here two of four servers count as a quorum. Make the committed logs differ.",
 		Question: "Which partition does it?",
 		Answers:  []string{"1 | 3", "2 | 2"}, Right: 1,
@@ -176,6 +174,9 @@ var (
 var figureEight = blue("raft", 5).paper().on("commit-old-terms").with(
 	split(2000, 1, 5), ask(2000, 1, "put color green"), fault(2200, "provoke n3 timeout"),
 	split(2227, 1, 2, 4, 5), fault(2450, "provoke n5 timeout"))
+
+// figureEightBegins is the time after the last move of figureEight at which the reader takes over.
+const figureEightBegins = 2500 * time.Millisecond
 
 // withSolutions completes challenges from their moves.
 func withSolutions(all []Challenge) []Challenge {

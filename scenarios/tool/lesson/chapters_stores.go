@@ -82,9 +82,9 @@ func zooKeeperChapter() chapter {
 					"*ephemeral* znode belongs to a session."},
 			{cue: "session of c1 has expired", ms: 100,
 				Focus: "c1 row:/workers",
-				Text: "c1 has been cut off from the quorum for longer than its session timeout, here 2 " +
-					"seconds. The leader has ended c1's session, and /workers/c1 is gone. So /workers lists the " +
-					"clients that are still in contact."},
+				Text: "The session timeout, here 2 seconds, has passed since the leader last heard a heartbeat of " +
+					"c1. So it has ended c1's session, and /workers/c1 is gone. /workers lists the clients that " +
+					"are still in contact."},
 			{Run: watchedTwice("zab"), ms: 1900, Asks: true,
 				Focus: "c2",
 				Text: "c2 has set a *watch* on /color. Now c1 writes green, and then red. How many " +

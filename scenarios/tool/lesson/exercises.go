@@ -109,12 +109,15 @@ func frozenByCrashes(f *film.Film) result {
 		}
 		return servers
 	}
+	isTooFew := func(at sim.Time) bool { return at > 0 && len(f.Servers)-len(crashed(at)) < quorumOf(f) }
+	if at := firstInstant(f, isTooFew); at != film.Never {
+		return solved(at, "%s have crashed, which leaves no quorum.", film.Names(crashed(at)...))
+	}
+
 	at := firstInstant(f, func(at sim.Time) bool {
 		return at > 0 && !slices.ContainsFunc(f.Network.At(at).Sides, func(s film.Side) bool { return s.Live })
 	})
-	switch down := crashed(at); {
-	case at != film.Never && len(f.Servers)-len(down) < quorumOf(f):
-		return solved(at, "%s have crashed, and the others are frozen.", film.Names(down...))
+	switch down := crashed(f.End); {
 	case at != film.Never:
 		return missed(at, "The cluster froze, but a cut or a pause helped. Use only crashes.")
 	case len(f.Network.At(f.End).Links) > 0:
@@ -122,7 +125,7 @@ func frozenByCrashes(f *film.Film) result {
 	case down == nil:
 		return hint("Click a server, and press “Crash”.")
 	default:
-		return hint("The servers that still run are a quorum. Crash another one.")
+		return hint("The %d servers that still run are a quorum. Crash another one.", len(f.Servers)-len(down))
 	}
 }
 

@@ -60,26 +60,58 @@ func leaderCutOff(f *film.Film, at sim.Time) bool {
 	return leader != film.None && len(now.Sides[now.SideOf(leader)].Members) < quorumOf(f)
 }
 
+// isDivided reports whether the run ends in a partition.
+func isDivided(f *film.Film) bool { return len(f.Network.At(f.End).Sides) > 1 }
+
+// lastChange returns the time from which the links stay as they are until a later time.
+func lastChange(f *film.Film, until sim.Time) (at sim.Time) {
+	for i, n := range f.Network[1:] {
+		if n.At <= until && !slices.Equal(n.Is.Links, f.Network[i].Is.Links) {
+			at = n.At
+		}
+	}
+	return at
+}
+
+// lastOp returns the last operation that is called from a time on and matches, or nil. Hints use it, so that none asks
+// for the move that the reader has just made.
+func lastOp(f *film.Film, from sim.Time, matches func(*film.Op) bool) *film.Op {
+	for _, op := range slices.Backward(f.Ops) {
+		if op.Call >= from && matches(op) {
+			return op
+		}
+	}
+	return nil
+}
+
+// hintAtLeader returns the hint for a run that does not end with the leader on a small side.
+func hintAtLeader(f *film.Film) result {
+	if isDivided(f) {
+		return hint("The leader is on the larger side, which does not test the question. Move it to the smaller one.")
+	}
+	return hint("Drag the leader aside.")
+}
+
 // frozen: a write is stuck on the side of the old leader, and another one commits during the partition. With the leader
 // in the majority, the run would fit the wrong prediction that the leader's side continues.
 func frozen(f *film.Film) result {
-	i := slices.IndexFunc(f.Ops, func(op *film.Op) bool {
-		return updates(op) && stuck(f, op) && leaderCutOff(f, op.Call)
-	})
-	switch {
-	case i >= 0:
-	case leaderCutOff(f, f.End):
-		return hint("Click the client on the smaller side, and let it write.")
-	case len(f.Network.At(f.End).Sides) > 1:
-		return hint("The leader is on the larger side, which does not test the question. Move it to the smaller one.")
-	default:
-		return hint("Drag the leader aside.")
-	}
-	for _, op := range f.Ops {
-		if waits := f.Ops[i]; op != waits && updates(op) && op.Succeeded() && leaderCutOff(f, op.Return) {
-			return solved(max(op.Return, waits.Call.Add(stuckFor)), "%s could not %s, but %s could %s.", waits.Name(),
-				waits.Text, op.Name(), op.Text)
+	isStuck := func(op *film.Op) bool { return updates(op) && stuck(f, op) && leaderCutOff(f, op.Call) }
+	for _, waits := range f.Ops {
+		for _, op := range f.Ops {
+			if op != waits && isStuck(waits) && updates(op) && op.Succeeded() && leaderCutOff(f, op.Return) {
+				return solved(max(op.Return, waits.Call.Add(stuckFor)), "%s could not %s, but %s could %s.",
+					waits.Name(), waits.Text, op.Name(), op.Text)
+			}
 		}
+	}
+
+	switch waits := lastOp(f, 0, isStuck); {
+	case !leaderCutOff(f, f.End):
+		return hintAtLeader(f)
+	case waits == nil:
+		return hint("Click the client on the smaller side, and let it write.")
+	case lastOp(f, lastChange(f, f.End), func(op *film.Op) bool { return updates(op) && op.Client == 1 }) != nil:
+		return hint("The other side has no quorum either. It needs three running servers.")
 	}
 	return hint("Now let the client on the other side write.")
 }
@@ -125,6 +157,12 @@ func twoLeaders(f *film.Film) result {
 			}
 		}
 	}
+	switch {
+	case len(beats(f, film.KindLead)) > 1:
+		return hint("The old leader was down, or knew of the election. It must keep running, and hear nothing.")
+	case isDivided(f):
+		return hint("No side can elect another leader. That takes a quorum without the old one.")
+	}
 	return hint("The others elect a new leader only if they stop hearing the old one.")
 }
 
@@ -144,35 +182,75 @@ func dropped(f *film.Film) result {
 			return hint("Play until the other side has a leader, and then heal.")
 		}
 	}
-	return hint("Cut the leader off, and let its client write before it steps down.")
+	return hintAtProposal(f)
 }
 
-// kept: a side in which some servers lack a committed write gets a leader, which has it.
+// hintAtProposal returns the next step towards a write in the log of a leader without a quorum.
+func hintAtProposal(f *film.Film) result {
+	since := lastChange(f, f.End)
+	write := lastOp(f, since, updates)
+	if !leaderCutOff(f, f.End) {
+		if since > 0 && !isDivided(f) {
+			return hint("No write was left in a log without a quorum. Press “Restart”, and drag the leader aside.")
+		}
+		return hintAtLeader(f)
+	}
+
+	// A client of ZooKeeper sends everything to one server, and needs some time to find another.
+	n := f.Network.At(since)
+	server := f.Connections[0].At(since - 1)
+	isApart := server != film.None && n.Homes[0] != film.None && n.SideOf(server) != n.Homes[0]
+	switch {
+	case isApart && write == nil:
+		return hint("c1 is connected to %s, so drag that server to the leader's side too.", film.Names(server))
+	case isApart:
+		return hint("The write has not reached the leader, since c1 was connected to %s. Press “Restart”, and drag "+
+			"%[1]s aside together with the leader.", film.Names(server))
+	case write == nil:
+		return hint("Let the client on the leader's side write, before the leader steps down.")
+	case write.Succeeded():
+		return hint("That write has had a quorum. Let the client on the old leader's side write.")
+	}
+	return hint("The leader had already stepped down. Press “Restart”, and write before you press Play.")
+}
+
+// kept: a side of three, in which some servers lack a committed write, gets a leader, which has it.
 func kept(f *film.Film) result {
 	for _, n := range f.Network {
+		formed := lastChange(f, n.At)
 		for _, side := range n.Is.Sides {
 			for _, e := range f.Entries {
-				if e.Op == nil || e.Committed >= n.At || side.Status != film.CanCommit || len(n.Is.Sides) == 1 {
+				if e.Op == nil || e.Committed >= formed || side.Status != film.CanCommit || len(side.Members) != 3 {
 					continue
 				}
-				then := f.Network.At(e.Committed)
+				holders := f.Holders(e, formed)
 				without := slices.DeleteFunc(slices.Clone(side.Members), func(i int) bool {
-					return then.SideOf(i) == then.SideOf(e.Holders[0])
+					return slices.Contains(holders, i)
 				})
-				if len(without) > 0 && slices.Contains(f.Holders(e, n.At), side.Leader) {
+				if len(without) > 0 && slices.Contains(holders, side.Leader) {
 					return solved(n.At, "%s had missed %s, but the leader of that side, %s, has it.",
 						film.Names(without...), e, film.Names(side.Leader))
 				}
 			}
 		}
 	}
-	return hint("Choose three servers that include n1 or n5.")
+	if slices.ContainsFunc(f.Network.At(f.End).Sides, func(s film.Side) bool { return len(s.Members) > 3 }) {
+		return hint("That side has more than three servers. Make a side of three, with n1 or n5.")
+	}
+	return hint("Choose three running servers that include n1 or n5.")
 }
 
-// changedInPartition returns the first write that was committed during a partition, or nil.
-func changedInPartition(f *film.Film) *film.Entry {
-	for _, e := range f.Entries {
-		if e.Op != nil && e.Committed != film.Never && len(f.Network.At(e.Committed).Sides) > 1 {
+// overtaken returns the last write that a later leader has committed, if the side of a client has a server that still
+// believes at that time that it leads. Otherwise it returns nil.
+func overtaken(f *film.Film, client int, at sim.Time) *film.Entry {
+	n := f.Network.At(at)
+	if n.Homes[client] == film.None || n.Sides[n.Homes[client]].Leader == film.None {
+		return nil
+	}
+
+	leader := f.Servers[n.Sides[n.Homes[client]].Leader].At(at)
+	for _, e := range slices.Backward(f.Entries) {
+		if e.Op != nil && e.Committed < at && e.Reign > leader.Reign && leader.Role == film.Leader && !leader.Paused {
 			return e
 		}
 	}
@@ -181,10 +259,26 @@ func changedInPartition(f *film.Film) *film.Entry {
 
 // hintAtRead returns the next step towards a read at a deposed leader.
 func hintAtRead(f *film.Film) result {
-	if e := changedInPartition(f); e != nil {
-		return hint("Play until %s is committed. Then let the client on the old leader's side read.", e)
+	for client := range f.Clients {
+		e := overtaken(f, client, f.End)
+		isOwnRead := func(op *film.Op) bool { return op.Client == client && op.Reads() }
+		switch {
+		case e == nil:
+		case lastOp(f, lastChange(f, f.End), isOwnRead) != nil:
+			return hint("That read does not count. Play until %s is committed, and then choose “Read color” on "+
+				"the old leader's side.", e)
+		default:
+			return hint("Play until %s is committed. Then let the client on the old leader's side read.", e)
+		}
 	}
-	return hint("Cut the leader off, and let the client on the other side write.")
+
+	switch {
+	case !leaderCutOff(f, f.End):
+		return hintAtLeader(f)
+	case lastOp(f, lastChange(f, f.End), updates) != nil:
+		return hint("No new leader has committed that write. It must come from the client on the larger side.")
+	}
+	return hint("Now let the client on the other side write.")
 }
 
 // staleFromLeader: a server that believes that it leads answers a default read with a stale value.
@@ -198,111 +292,208 @@ func staleFromLeader(f *film.Film) result {
 	return hintAtRead(f)
 }
 
-// freshOrNothing: a default read is stuck after the other side has changed the record.
+// freshOrNothing: a default read is stuck at a replaced leader, after its successor has changed the record.
 func freshOrNothing(f *film.Film) result {
-	e := changedInPartition(f)
 	for _, op := range f.Ops {
-		if e != nil && e.Committed < op.Call && op.Work.Verb == cluster.Get && stuck(f, op) {
+		if e := overtaken(f, op.Client, op.Call); e != nil && op.Work.Verb == cluster.Get && stuck(f, op) {
 			return solved(op.Call.Add(stuckFor), "%s's read had to wait, so it did not miss %s.", op.Name(), e)
 		}
 	}
 	return hintAtRead(f)
 }
 
-// staleThenSynced: a client reads a stale value, and then the newest one after a sync.
+// staleThenSynced: c2 reads a stale value, and then the newest one after a sync.
 func staleThenSynced(f *film.Film) result {
-	next := hint("Delay the messages to the server that c2 is connected to: click that server.")
-	if len(f.Network.At(f.End).Links) > 0 {
-		next = hint("c2's server must lag. Let c1 write, and let c2 read right after the confirmation.")
-	}
-	for i, stale := range f.Ops {
-		if stale.Missed == nil {
-			continue
-		}
-		next = hint("Now let %s sync and read.", stale.Name())
-		for _, op := range f.Ops[i+1:] {
-			if op.Client == stale.Client && op.Work.Verb == cluster.GetSynced && op.Succeeded() && op.Missed == nil {
-				return solved(op.Return, "%s read %s, and after a sync %s.", op.Name(), stale.Result(), op.Result())
-			}
-		}
-	}
-	return next
-}
-
-// allFrozen: a write is stuck while no side of a partition is large enough for a quorum.
-func allFrozen(f *film.Film) result {
-	sizes := func(at sim.Time) (text []string) {
-		for _, side := range f.Network.At(at).Sides {
-			if len(side.Members) >= side.Need {
-				return nil
-			}
-			text = append(text, strconv.Itoa(len(side.Members)))
-		}
-		return text
-	}
+	const c2 = 1
+	var stale, synced *film.Op
 	for _, op := range f.Ops {
-		if s := sizes(op.Call); s != nil && updates(op) && stuck(f, op) {
-			return solved(op.Call.Add(stuckFor), "%s: no side had the quorum of %d.", strings.Join(s, " | "),
-				quorumOf(f))
+		switch {
+		case op.Client != c2:
+		case op.Missed != nil:
+			stale = op
+			synced = nil
+		case stale == nil || op.Work.Verb != cluster.GetSynced:
+		case op.Outcome == sim.OK:
+			return solved(op.Return, "%s read %s, and after a sync %s.", op.Name(), stale.Result(), op.Result())
+		default:
+			synced = op
 		}
 	}
-	if sizes(f.End) != nil {
-		return hint("Now let a client write.")
+
+	since := lastChange(f, f.End)
+	server := f.Connections[c2].At(f.End)
+	isDelayed := slices.ContainsFunc(f.Network.At(f.End).Links, func(l film.Link) bool { return l.To == server })
+	write := lastOp(f, since, updates)
+	switch {
+	case synced != nil:
+		return hint("The sync has no answer. c2's server must reach the leader, so end the cut, and sync again.")
+	case stale != nil:
+		return hint("Now let c2 sync and read.")
+	case server == film.None:
+		return hint("c2 has lost its server. Press “Restart”, and only delay the messages to that server.")
+	case !isDelayed:
+		return hint("Delay the messages to %s, the server that c2 is connected to: click it.", film.Names(server))
+	case write == nil:
+		return hint("%s now lags. Let c1 write.", film.Names(server))
+	case lastOp(f, write.Call, func(op *film.Op) bool { return op.Client == c2 && op.Reads() }) != nil:
+		return hint("That read was fresh. Let c1 write again, and choose “Read color” at c2 before you press Play.")
 	}
-	return hint("One side is still large enough. Drag servers, or change the number of parts in the headline.")
+	return hint("Now let c2 read, right after the confirmation.")
 }
 
-// deposed: a leader with a quorum steps down for a term that never had a leader.
+// allFrozen returns the goal that a write is stuck while no side is large enough for a quorum, in a partition of at
+// most the given number of parts.
+func allFrozen(mostParts int) func(*film.Film) result {
+	return func(f *film.Film) result {
+		sizes := func(at sim.Time) (text []string) {
+			for _, side := range f.Network.At(at).Sides {
+				if len(side.Members) >= side.Need {
+					return nil
+				}
+				text = append(text, strconv.Itoa(len(side.Members)))
+			}
+			return text
+		}
+		for _, op := range f.Ops {
+			if s := sizes(op.Call); s != nil && len(s) <= mostParts && updates(op) && stuck(f, op) {
+				return solved(op.Call.Add(stuckFor), "%s: no side had the quorum of %d.", strings.Join(s, " | "),
+					quorumOf(f))
+			}
+		}
+
+		switch parts := len(f.Network.At(f.End).Sides); {
+		case parts > mostParts:
+			return hint("That takes more than one cut. Choose “two” parts in the headline.")
+		case sizes(f.End) != nil:
+			return hint("Now let a client write.")
+		case parts == 1:
+			return hint("Drag servers aside, or change the number of parts in the headline.")
+		case parts < mostParts:
+			return hint("One side is still large enough. Could another number of parts help?")
+		}
+		return hint("One side is still large enough. Move one of its servers across the cut.")
+	}
+}
+
+// deposed: a leader with a quorum steps down for a term that never had a leader, and that a server has raised while it
+// was cut off from that leader.
 func deposed(f *film.Film) result {
 	for _, b := range beats(f, film.KindStepDown) {
 		was, now := f.Servers[b.Who].At(b.At-1), f.Servers[b.Who].At(b.At)
-		replaced := slices.ContainsFunc(beats(f, film.KindLead), func(l film.Beat) bool {
+		isReplaced := slices.ContainsFunc(beats(f, film.KindLead), func(l film.Beat) bool {
 			return l.At < b.At && f.Servers[l.Who].At(l.At).Reign > was.Reign
 		})
-		earlier := f.Network.At(b.At.Add(-200 * time.Millisecond))
-		if now.Reign > was.Reign && !replaced && len(earlier.Links) > 0 && earlier.Reach[b.Who] >= quorumOf(f) {
-			return solved(b.At, "%s led term %d with a quorum, and stepped down for term %d.", film.Names(b.Who),
-				was.Reign, now.Reign)
+		if now.Reign <= was.Reign || isReplaced || f.Network.At(b.At - 1).Reach[b.Who] < quorumOf(f) {
+			continue
+		}
+
+		for i, track := range f.Servers {
+			first := slices.IndexFunc(track, func(c film.Change[film.Server]) bool { return c.Is.Reign > was.Reign })
+			unheard := film.Link{From: b.Who, To: i, Trouble: "cut"}
+			if first >= 0 && track[first].At < b.At && track.At(b.At).Reign >= now.Reign &&
+				slices.Contains(f.Network.At(track[first].At).Links, unheard) {
+				return solved(b.At, "%s led term %d with a quorum, and stepped down for term %d of %s.",
+					film.Names(b.Who), was.Reign, now.Reign, film.Names(i))
+			}
 		}
 	}
-	if len(f.Network.At(f.End).Sides) > 1 {
+
+	switch {
+	case leaderCutOff(f, f.End):
+		return hint("A leader without a quorum is not healthy. Heal, and cut off a follower instead.")
+	case isDivided(f):
 		return hint("Play until the term of a cut-off follower has grown, and then heal.")
+	case slices.ContainsFunc(f.Network, func(n film.Change[film.Network]) bool { return len(n.Is.Sides) > 1 }):
+		return hint("No follower has come back with a higher term. Cut one off, and play before you heal.")
 	}
-	return hint("Cut off one follower.")
+	return hint("Drag one follower aside.")
 }
 
-// deaf: for a second, a leader that all others hear stays in office without a quorum.
+// deaf: for a second, all servers run and are frozen, and each impaired link is a cut in only one direction.
 func deaf(f *film.Film) result {
-	leader := func(n film.Network) int {
-		s := n.Sides[0]
-		if s.Live || len(n.Links) == 0 ||
-			slices.ContainsFunc(n.Links, func(l film.Link) bool { return l.To != s.Leader }) {
-			return film.None
-		}
-		return s.Leader
+	isOneWay := func(at sim.Time) bool {
+		links := f.Network.At(at).Links
+		isDown := func(t film.Track[film.Server]) bool { return !t.At(at).Up() || t.At(at).Paused }
+		return !slices.ContainsFunc(f.Servers, isDown) && !slices.ContainsFunc(links, func(l film.Link) bool {
+			return l.Trouble != "cut" || slices.Contains(links, film.Link{From: l.To, To: l.From, Trouble: "cut"})
+		})
 	}
+	thaws := func(at sim.Time) bool {
+		isLive := func(s film.Side) bool { return s.Status != film.Frozen }
+		return !isOneWay(at) || slices.ContainsFunc(f.Network.At(at).Sides, isLive)
+	}
+
 	for _, n := range f.Network {
 		later := n.At.Add(time.Second)
-		if i := leader(n.Is); i != film.None && later <= f.End && leader(f.Network.At(later)) == i {
-			return solved(later, "%s heard no quorum for a second, and no other server was elected.", film.Names(i))
+		thawsEarly := func(at sim.Time) bool { return at >= n.At && at <= later && thaws(at) }
+		if n.At == 0 || later > f.End || firstInstant(f, thawsEarly) != film.Never {
+			continue
 		}
+		leader := n.Is.Sides[0].Leader
+		if leader == film.None || slices.ContainsFunc(n.Is.Links, func(l film.Link) bool { return l.From == leader }) {
+			return solved(later, "For a second, no server could win an election or commit.")
+		}
+		return solved(later, "%s heard no quorum for a second, and its heartbeats prevented an election.",
+			film.Names(leader))
 	}
-	return hint("Click the leader, and choose which of its messages never arrive.")
+
+	switch end := f.Network.At(f.End); {
+	case !isOneWay(f.End):
+		return hint("This task needs only cuts in one direction. Press “Restart”.")
+	case len(end.Links) == 0:
+		return hint("Click the leader, and choose which of its messages never arrive.")
+	case len(beats(f, film.KindLead)) > 1:
+		return hint("The others elect a leader once they stop hearing the old one. Play, and try the other direction.")
+	}
+	return hint("The leader still hears a quorum. Cut more of the links to it.")
 }
 
-// violates returns the goal of violating a guarantee.
-func violates(check int, advice string) func(*film.Film) result {
+// violates returns the goal of violating a guarantee. advice gives the hints.
+func violates(check int, advice func(*film.Film) result) func(*film.Film) result {
 	return func(f *film.Film) result {
 		if c := f.Checks[check]; c.Broken != film.Never {
 			return solved(c.Broken, "%s", c.Detail)
 		}
-		return hint("%s", advice)
+		return advice(f)
 	}
+}
+
+// hintAtFigureEight returns the next step in the run figureEight.
+func hintAtFigureEight(f *film.Film) result {
+	const how = "to the commit of green. Then give n3 a quorum, before the entry of term 3 spreads."
+	if lastChange(f, f.End) > sim.Time(figureEightBegins) {
+		return hint("That came too early or too late, or n3 has no quorum. Press “Restart”, and step %s", how)
+	}
+	return hint("Step %s", how)
+}
+
+// hintAtHalves returns the next step towards commits on two halves.
+func hintAtHalves(f *film.Film) result {
+	switch sides := f.Network.At(f.End).Sides; {
+	case len(sides) == 1:
+		return hint("Give each side two servers.")
+	case len(sides) > 2 || len(sides[0].Members) != len(sides[1].Members):
+		return hint("A single server is no quorum, even here. Make two halves.")
+	case lastOp(f, lastChange(f, f.End), updates) != nil:
+		return hint("Only one side has committed something new. The client of the old leader must write.")
+	}
+	return hint("Now let the old leader's client write.")
 }
 
 // twoHolders: a client gets the lock before the previous holder has learnt that its session has expired.
 func twoHolders(f *film.Film) result {
-	next := hint("Cut c1 off from the quorum, play until its session expires, and let c2 take the lock.")
+	next := hint("Drag c1's server aside, so that c1 is cut off from the quorum.")
+	expiry := slices.IndexFunc(f.Beats, func(b film.Beat) bool { return b.Mark == "expiry" })
+	isRequest := func(op *film.Op) bool { return op.Work.Verb == cluster.Lock && op.Client != 0 }
+	switch {
+	case expiry >= 0 && lastOp(f, 0, isRequest) != nil:
+		next = hint("c1's session still lived at that request. Play until it has expired, and ask again.")
+	case expiry >= 0:
+		next = hint("Play until c1's session has expired, and then let c2 take the lock.")
+	case isDivided(f):
+		next = hint("c1 is still on the side of the quorum. Its side must be the smaller one.")
+	}
+
 	var holder *film.Op
 	for _, op := range f.Ops {
 		if op.Work.Verb != cluster.Lock || !op.Succeeded() {
@@ -315,7 +506,7 @@ func twoHolders(f *film.Film) result {
 				return solved(op.Return, "%s got the lock with %s, and %s with %s, before %[1]s heard of its expiry.",
 					holder.Name(), holder.Version, op.Name(), op.Version)
 			}
-			next = hint("%s learnt of the expiry first. Keep it cut off.", holder.Name())
+			next = hint("%s learnt of the expiry first. Press “Restart”, and keep it cut off.", holder.Name())
 		}
 		holder = op
 	}

@@ -53,7 +53,9 @@ func (r *recorder) fault(t *sim.Record) {
 // isToldByEffects reports whether the sentences on the network and on the servers describe a fault, and its end.
 func (r *recorder) isToldByEffects(t *sim.Record, fault nemesis.Fault) bool {
 	switch f := fault.(type) {
-	case nemesis.Split, nemesis.SplitRest, nemesis.SplitLeader, nemesis.Heal, nemesis.Cut, nemesis.Mend:
+	case nemesis.Mend: // a drag on the page splits the servers, and mends the links within each side
+		return r.watched == nil || r.changesCuts() || f.From.String() == f.To.String()
+	case nemesis.Split, nemesis.SplitRest, nemesis.SplitLeader, nemesis.Heal, nemesis.Cut:
 		// The sentence on the network omits a client that still reaches some server.
 		return r.watched == nil || r.changesCuts()
 	case nemesis.Crash, nemesis.Restart, nemesis.Pause, nemesis.Resume:

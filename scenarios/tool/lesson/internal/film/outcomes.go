@@ -64,7 +64,9 @@ func (r *recorder) describeShortfall(op *Op) string {
 	}
 
 	side := n.Sides[home]
-	switch {
+	switch server := r.Connections[op.Client].At(op.Call); {
+	case server != None && n.SideOf(server) != home:
+		return fmt.Sprintf(" It is connected to %s, which it cannot reach.", Names(server))
 	case side.Rule != "":
 		return fmt.Sprintf(" A commit needs %s, and its side has %s.", side.Rule, side.Tally)
 	case side.Votes >= side.Need && side.Votes < side.Elect:

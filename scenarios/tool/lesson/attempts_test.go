@@ -1,0 +1,175 @@
+package lesson
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+type attemptsAt struct {
+	name          string
+	right, misses []string
+}
+
+// attempts has right solutions and near misses for each task. A move is its time in milliseconds, and then the numbers
+// of the servers on the left, a client with its operation, or a fault.
+var attempts = []attemptsAt{
+	{"freeze", []string{"2000 5; 2000 c1 write; 2000 c2 write", "2000 4 5; 3000 c2 write; 4000 c1 delete color",
+		"2000 1 2; 2000 c1 write; 2500 heal; 3000 5; 3000 c3 write; 3000 c2 write"},
+		[]string{"2000 1 2; 2000 c1 write; 2000 c2 write", "2000 5; 2000 c1 read; 2000 c2 write",
+			"2000 5; 2000 c1 write; 3000 heal; 4000 c2 write"}},
+	{"two-leaders", []string{"2000 1 5", "2000 cut n5 <-> {n1 n2 n3 n4}", "2000 1; 2100 heal; 3000 5"},
+		[]string{"2000 crash n5", "2000 1 2", "2000 provoke n1 timeout"}},
+	{"lose-unsaved", []string{"2000 5; 2000 c1 write; 4000 heal", "2000 2 5; 2000 c1 delete color; 4000 heal",
+		"2000 1; 2500 heal; 3000 5; 3000 c1 write; 5000 heal"},
+		[]string{"2000 5; 2000 c1 write", "2000 5; 2000 c1 write; 2050 heal", "2000 5; 3500 c1 write; 3600 crash n5"}},
+	{"lose-saved", []string{"4000 1 2 5", "4000 1 2 3", "4000 2 3 4; 4500 1 4 5"},
+		[]string{"4000 heal", "4000 1 2 3 5", "4000 2 3 4"}},
+	{"old-leader", []string{"2000 1 5; 3000 c2 write; 4000 c1 read", "2000 5; 3000 c2 delete color; 4000 c1 read",
+		"2000 5; 2100 c1 read; 3000 c2 write; 4000 c1 read"},
+		[]string{"2000 5; 3000 c1 read; 4000 c2 write", "2000 1; 3000 c2 write; 4000 c1 get color local",
+			"2000 5; 3000 c2 write; 4000 c2 read"}},
+	{"fresh-reads", []string{"2000 1 5; 3000 c2 write; 4000 c1 read", "2000 5; 3000 c2 delete color; 4000 c1 read",
+		"2000 1; 2200 c2 write; 2500 heal; 3000 5; 4000 c2 delete color; 5000 c1 read"},
+		[]string{"2000 1; 2200 c2 write; 3000 c1 read", "2000 5; 3000 c1 read",
+			"2000 5; 3000 c2 write; 3500 crash n5; 4000 c1 read"}},
+	{"sync", []string{"2000 LAG; 3000 c1 write; 3100 c2 read; 5000 c2 get color synced",
+		"2000 LAG; 3000 c1 delete color; 3100 c2 read; 3200 c2 get color synced",
+		"2000 c2 get color synced; 2500 LAG; 3000 c1 write; 3100 c2 read; 3150 c2 read; 3200 c2 get color synced"},
+		[]string{"2000 LAG; 3000 c1 write; 3100 c2 read; 5000 c2 read",
+			"2000 LAG; 3000 c1 write; 3100 c2 get color synced",
+			"2000 links n5 -> n1 latency 400ms; 3000 c2 write; 3100 c1 read; 3200 c1 get color synced"}},
+	{"three-by-three", []string{"2000 THIRDS; 2000 c2 write",
+		"2000 split {n1 c1} | {n2 n3 n4 n5} | rest; 3000 c1 write",
+		"2000 1 2 3 4; 2000 c1 write; 3000 THIRDS; 3000 c2 write"},
+		[]string{"2000 THIRDS", "2000 THIRDS; 2000 c1 read", "2000 1 2 3 4; 2000 crash n9; 2000 c1 write"}},
+	{"four", []string{"2000 1 2; 2000 c1 write", "2000 3 4; 3000 c2 delete color", "2000 1; 2500 1 2; 2500 c2 write"},
+		[]string{"2000 split {n1 n2 c1} | {n3 c2} | {n4 c3}; 2000 c1 write", "2000 1; 2000 c1 write",
+			"2000 crash {n1 n2}; 2000 c1 write"}},
+	{"comes-back", []string{"2000 2; 4000 heal", "2000 1 2; 4000 heal", "2000 1; 2010 heal; 3000 3; 5000 heal"},
+		[]string{"2000 links n3 -> n2 duplicate 100% within 50ms; 3000 provoke n1 timeout", "2000 5; 4000 heal",
+			"2000 1; 2010 heal"}},
+	{"deaf", []string{"2000 cut n5 -> {n1 n2 n3 n4}; 4000 cut {n1 n2 n3 n5} -> n4", "2000 cut {n1 n2 n3} -> n5",
+		"2000 1; 2100 heal; 3000 cut {n1 n2 n3 n4} -> n5"},
+		[]string{"2000 cut n5 -> {n1 n2 n3 n4}", "2000 cut {n1 n2} -> n5", "2000 crash {n1 n2}; 2000 cut n3 -> n5",
+			"2000 split {n1 n2} | {n3 n4} | n5", "2000 cut {n1 n2 n3 n4} -> n5; 2500 heal"}},
+	{"old-terms", []string{"2513 5", "2513 2 3 4", "2513 1 5; 5000 heal"}, []string{"2513 heal", "3000 1 5",
+		"2513 2 3"}},
+	{"truncate", []string{"2000 1 5; 2000 c1 delete color; 4000 heal", "2000 1 5; 2010 c1 write; 5000 heal",
+		"2000 c1 read; 3000 1 5; 3000 c1 write; 5000 heal"},
+		[]string{"2000 5; 2000 c1 write; 4000 heal", "2000 1 5; 2000 c1 write", "2000 1 5; 2000 c1 write; 2020 heal"}},
+	{"lock", []string{"2000 1 3; 5000 c2 lock", "2000 1; 2500 c2 lock; 5000 c2 lock",
+		"2000 cut c1 <-> {n1 n2 n3 n4 n5}; 5000 c2 lock"},
+		[]string{"2000 1; 2500 c2 lock", "2000 1; 5000 heal; 7000 c2 lock", "2000 1 3 5; 5000 c3 lock"}},
+	{"half", []string{"2000 2 4; 2000 c1 write", "2000 1 2; 2000 c2 write", "2000 1; 2500 1 4; 2500 c1 delete color"},
+		[]string{"2000 4; 2000 c1 write", "2000 1 4", "2000 1 4; 3000 c2 write"}},
+
+	{"split-brain", []string{"3600 1 2 5", "3600 1 4 5", "3600 5; 4000 1 3 5"},
+		[]string{"3600 5", "3600 heal", "3600 1 3 5; 3600 crash n3"}},
+	{"quorum", []string{"2000 crash n5; 3000 crash n2; 4000 crash n4", "2000 crash {n3 n4 n5}",
+		"2000 crash n1; 2500 restart n1; 3000 crash {n2 n3 n4}",
+		"2000 split {n1 n2} | {n3 n4} | n5; 3000 heal; 4000 crash {n1 n2 n3}"},
+		[]string{"2000 crash {n1 n2}", "2000 crash {n1 n2}; 2000 pause n3", "2000 1; 2000 crash {n2 n3}"}},
+	{"election", []string{"1999 DROP n3; 1999 DROP n4; 1999 DROP n5; 2000 provoke n1 timeout",
+		"1999 DROP n2; 1999 DROP n3; 1999 DROP n5; 2000 provoke n1 timeout",
+		"2000 provoke n2 timeout; 2999 DROP n2; 2999 DROP n3; 2999 DROP n4; 3000 provoke n1 timeout"},
+		[]string{"1999 DROP n2; 1999 DROP n3; 2000 provoke n1 timeout", "2000 provoke n1 timeout; 2005 crash n1",
+			"1999 DROP n2; 1999 DROP n3; 1999 DROP n4; 1999 DROP n5; 2000 provoke n1 timeout"}},
+	{"replication", []string{"2360 heal", "2350 1 3 5", "2350 c2 read; 2350 heal"},
+		[]string{"3000 heal", "2350 1 5", "2350 crash {n1 n5}; 2350 heal"}},
+	{"etcd", []string{"2000 c1 get color rev 2; 2200 c1 compact 3; 2400 c1 get color rev 2; 2600 c1 read",
+		"2000 c2 write; 2100 c2 write; 2200 c2 get color rev 4; 2300 c2 compact 5; 2400 c2 get color rev 4; 2500 c2 read",
+		"2000 c2 read; 2100 c2 get color rev 2; 2200 c1 compact 3; 2400 c2 get color rev 2; 2600 c1 get color local"},
+		[]string{"2000 c2 compact 3; 2200 c2 get color rev 2; 2400 c2 read",
+			"2000 c2 get color rev 2; 2200 c2 compact 3; 2400 c2 read",
+			"2000 c2 get color rev 2; 2200 c2 compact 3; 2400 c2 get color rev 2"}},
+	{"zookeeper", []string{"2300 c2 lock; 6000 c2 lock", "2500 c2 lock; 2700 c2 lock; 5000 c2 lock",
+		"2500 c2 read; 2600 c2 lock; 5000 c2 lock"},
+		[]string{"5000 c2 lock", "2500 c2 lock", "2500 c2 lock; 2600 heal; 5000 c2 lock"}},
+	{"comparison", []string{"2000 1 5; 4000 c2 write", "2000 5; 4000 c2 delete color",
+		"2000 5; 3000 c1 write; 5000 c2 write"},
+		[]string{"2000 1; 4000 c2 write", "2000 5; 4000 c1 write", "2000 5; 3000 heal; 4000 c2 write"}},
+}
+
+var shorthands = strings.NewReplacer("write", "put color red", "read", "get color",
+	"LAG", "links n5 -> n2 latency 400ms", "THIRDS", "split {n1 n2 n3 c1} | {n4 n5 n6 c2} | {n7 n8 n9 c3}",
+	"DROP", "rule drop RequestVote from n1 to")
+
+var moveForm = regexp.MustCompile(`^(\d+) (?:([\d ]+)$|c(\d) (.*)|(.*))`)
+
+func movesOf(text string) (moves []move) {
+	for line := range strings.SplitSeq(shorthands.Replace(text), "; ") {
+		m := moveForm.FindStringSubmatch(line)
+		var ms int
+		fmt.Sscan(m[1], &ms)
+		switch {
+		case m[2] != "":
+			var left []int
+			for word := range strings.FieldsSeq(m[2]) {
+				left = append(left, int(word[0]-'0'))
+			}
+			moves = append(moves, split(ms, left...))
+		case m[3] != "":
+			moves = append(moves, ask(ms, int(m[3][0]-'0'), m[4]))
+		case strings.HasPrefix(m[5], "rule"):
+			moves = append(moves, fault(ms, m[5]+" count 1"))
+		default:
+			moves = append(moves, fault(ms, m[5]))
+		}
+	}
+	return moves
+}
+
+func TestTaskIsSolvedExactlyByItsRightAttempts(t *testing.T) {
+	for _, c := range slices.Concat(Challenges, exercises) {
+		t.Run(c.Name, func(t *testing.T) {
+			i := slices.IndexFunc(attempts, func(a attemptsAt) bool { return a.name == c.Name })
+			if i < 0 || len(attempts[i].right) < 3 || len(attempts[i].misses) < 3 {
+				t.Fatal("attempts needs three right solutions and three near misses")
+			}
+			for _, text := range slices.Concat(attempts[i].right, attempts[i].misses) {
+				if g := attempt(t, &c, movesOf(text)...); g.Solved != slices.Contains(attempts[i].right, text) {
+					t.Errorf("%s: solved is %t: %s", text, g.Solved, g.Text)
+				}
+			}
+		})
+	}
+}
+
+// randomMoves returns some uses of the page's controls after the beginning of a task, in the form of attempts.
+func randomMoves(r *rand.Rand, c *Challenge) string {
+	pick := func(all ...string) string { return all[r.IntN(len(all))] }
+	server := func() string { return fmt.Sprint(1 + r.IntN(c.Start.Servers)) }
+	var moves []string
+	for ms := int(c.begin.Milliseconds()); len(moves) < 4; ms += 2 + r.IntN(2)*r.IntN(1500) {
+		moves = append(moves, fmt.Sprint(ms, " ", pick(server(), server()+" "+server(), "heal", "c1 write", "c2 write",
+			pick("c1 read", "c2 read"), pick("crash n", "pause n", "cut all -> n")+server(),
+			pick("c2 lock", "c2 get color synced", "LAG", "provoke n"+server()+" timeout"))))
+	}
+	return strings.Join(moves, "; ")
+}
+
+// With -v, this test prints the random attempts that solve a challenge.
+func TestRandomMovesGetASentence(t *testing.T) {
+	for _, c := range Challenges {
+		r := rand.New(rand.NewPCG(1, 0))
+		for range randomAttempts {
+			text := randomMoves(r, &c)
+			if c.Start.Servers < 5 && strings.Contains(text, "LAG") {
+				continue
+			}
+			g := attempt(t, &c, movesOf(text)...)
+			if g.Solved {
+				t.Logf("%s: %s: %s", c.Name, text, g.Text)
+			}
+			if !strings.HasSuffix(g.Text, ".") && !strings.HasSuffix(g.Text, "?") || strings.Contains(g.Text, "%!") {
+				t.Errorf("%s: %s: %q", c.Name, text, g.Text)
+			}
+		}
+	}
+}
+
+const randomAttempts = 60
