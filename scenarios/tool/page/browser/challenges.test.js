@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { after } from 'node:test';
 import { stop } from './browser.js';
-import { catalog, choose, drag, onPage, press, seek, setQuorum, shows, text, trouble, until } from './reader.js';
+import { catalog, choose, follow, onPage, press, shows, text, trouble, until } from './reader.js';
 import { inspect } from './screens.js';
 
 after(stop);
@@ -13,18 +13,6 @@ after(stop);
 const explanations = readFileSync(new URL('../../lesson/testdata/challenges.txt', import.meta.url), 'utf8').match(
   /(?<=solved: ).*/g,
 );
-
-async function follow(page, move) {
-  const [, at, verb] = /^At (\S+) s, (\w+)/.exec(move);
-  const nodes = move.match(/[nc]\d/g);
-  const label = /“(.*)”/.exec(move)?.[1];
-  if (Number(await page.locator('#scrubber').inputValue()) < Number(at)) await seek(page, at);
-  if (verb === 'drag') for (const node of nodes) await drag(page, node, /left|right/.exec(move)[0]);
-  else if (verb === 'set') await setQuorum(page, label, /\d(?=\.$)/.exec(move)[0]);
-  else if (verb === 'press') await press(page, label);
-  else if (verb === 'choose') await page.getByLabel('Number of parts').selectOption({ label });
-  else await (move.includes('messages') ? trouble : choose)(page, nodes[0], label);
-}
 
 onPage("the teacher's solutions run, and do not count as the reader's", async (page) => {
   for (const [i, explanation] of explanations.entries()) {

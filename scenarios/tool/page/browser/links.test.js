@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { after, test } from 'node:test';
 import { open, stop } from './browser.js';
-import { catalog, choose, drag, onPage, press, seek, shows, text, visit } from './reader.js';
+import { catalog, choose, drag, freePlay, onPage, press, seek, shows, text, visit } from './reader.js';
 
 after(stop);
 
@@ -54,6 +54,39 @@ onPage("a link to another computer's file can be pasted", async (page) => {
   assert.match(await sharedLink(page), /#v=2&chapter=etcd&step=3$/);
 });
 
+onPage('a link can be pasted within a sentence or a command', async (page) => {
+  await drag(page, 'n2', 'left');
+  const link = await sharedLink(page);
+  for (const pasted of [`See ${link}.`, `schism run '${link}'`]) {
+    await freePlay(page);
+    await press(page, 'Share');
+    await page.locator('#link').fill(pasted);
+    await press(page, 'Open a pasted link');
+    assert.equal(await sharedLink(page), link);
+  }
+});
+
+onPage('a step shows the number in its link', async (page) => {
+  for (const [step, shown] of [
+    ['5', '5'],
+    ['check', '5b'],
+    ['6', '6'],
+  ]) {
+    await visit(page, `#v=2&chapter=replication&step=${step}`);
+    await shows(page, '#when', new RegExp(`^Step ${shown} of 7`));
+  }
+});
+
+test('a recipient finds the dialog by the buttons that it names', async () => {
+  const page = await open();
+  for (const [, label] of (await text(page, '#local')).matchAll(/“(.*?)”/g)) {
+    assert.ok(await page.getByRole('button', { name: label }).first().isVisible(), label);
+    await press(page, label);
+  }
+  assert.ok(await page.locator('#link').isVisible());
+  await page.context().close();
+});
+
 test('the film in the page is the one that its engine records', async () => {
   const page = await open();
   await press(page, 'Free play');
@@ -71,11 +104,14 @@ for (const [what, hash] of Object.entries({
   'with an unknown fault': 'v=1&protocol=raft&servers=5&seed=1&at=1&seconds=8&schedule=1s+explode+n1&work=1s+put+x+1',
   'with markup': 'v=1&at=1&protocol=<img src=x onerror=alert(1)>',
   'to an unknown step': 'v=2&chapter=etcd&step=99',
+  'to a step with a broken run': 'v=2&chapter=etcd&step=1&protocol=raft',
 })) {
-  onPage(`a link ${what} is reported`, async (page) => {
+  onPage(`a link ${what} is reported, and changes nothing`, async (page) => {
+    await drag(page, 'n2', 'left');
+    const own = await sharedLink(page);
     await visit(page, `#${hash}`);
-    await shows(page, '#notice', /Here is the first screen/);
-    await shows(page, '#guide', /^Start the lesson$/);
+    await shows(page, '#notice', /This link cannot be opened/);
+    assert.equal(await sharedLink(page), own);
   });
 }
 

@@ -88,3 +88,16 @@ export async function setQuorum(page, label, size) {
   await page.getByLabel(label).selectOption({ label: size });
   await drawer.click();
 }
+
+/** Makes a move that the teacher's sheet describes. */
+export async function follow(page, move) {
+  const [, at, verb] = /^At (\S+) s, (\w+)/.exec(move);
+  const nodes = move.match(/[nc]\d/g);
+  const label = /“(.*)”/.exec(move)?.[1];
+  if (Number(await page.locator('#scrubber').inputValue()) < Number(at)) await seek(page, at);
+  if (verb === 'drag') for (const node of nodes) await drag(page, node, /left|right/.exec(move)[0]);
+  else if (verb === 'set') await setQuorum(page, label, /\d(?=\.$)/.exec(move)[0]);
+  else if (verb === 'press') await press(page, label);
+  else if (verb === 'choose') await page.getByLabel('Number of parts').selectOption({ label });
+  else await (move.includes('messages') ? trouble : choose)(page, nodes[0], label);
+}

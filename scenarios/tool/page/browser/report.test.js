@@ -1,7 +1,10 @@
 // Reports of single runs: they show the run, what a violation needed, and what would have happened without a fault.
 
 import assert from 'node:assert/strict';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
 import { after, test } from 'node:test';
 import { violations } from './axe.js';
 import { stop } from './browser.js';
@@ -209,11 +212,28 @@ test('P15: without its fault the same case ends otherwise', async () => {
   await shown(page, '#verdict', 'raft-leader-completeness');
   await page.getByLabel('One more fault').fill('3s explode n1');
   await run.click();
-  await shown(page, '#outcome', 'explode');
+  assert.doesNotMatch(await (await shown(page, '#outcome', 'explode')).textContent(), /line \d/);
   await page.getByLabel('split').uncheck();
   await page.getByLabel('One more fault').fill('3s crash n4; 4s crash n5');
   await run.click();
   await shown(page, '#outcome', 'Another run: valid');
+
+  const [download] = await Promise.all([page.waitForEvent('download'), page.getByText('save its case').click()]);
+  const file = join(mkdtempSync(join(tmpdir(), 'what-if-')), download.suggestedFilename());
+  await download.saveAs(file);
+  const output = execFileSync(process.env.SCHISM, ['replay', file], { encoding: 'utf8' });
+  rmSync(dirname(file), { recursive: true });
+  assert.match(output, /crash n4|n4 crashes/);
+});
+
+test('the violating line is shown whole, and the address follows the key v', async () => {
+  const page = await report(CANARY, SCREENS.laptop);
+  const line = await shown(page, '#needed [aria-current]', '');
+  const [list, box] = [await page.locator('#needed').boundingBox(), await line.boundingBox()];
+  assert.ok(box.y + box.height <= list.y + list.height + 1, 'the line is cut off');
+  await page.locator('#diagram').press(',');
+  await page.locator('#diagram').press('v');
+  assert.equal(new URL(page.url()).hash, `#e${await line.getAttribute('data-event')}`);
 });
 
 const OUTAGE = ['--set', 'members=n1,n2,n3,n4:observer,n5:observer', '--faults', '2s crash {n1 n2} for 10s', '--light'];

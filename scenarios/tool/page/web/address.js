@@ -100,16 +100,26 @@ export function share() {
   );
 }
 
-/** Shows the view of a link, or the first screen with a notice if the link is broken. @param {string} link */
-export function openLink(link) {
+/**
+ * Opens the link in a pasted text. The page writes no link that ends in punctuation, so that belongs to the sentence or
+ * the command around it.
+ * @param {string} text
+ */
+export function openPasted(text) {
+  if (text.trim()) openLink(text.trim().replace(/[.,;:!?)\]>'"`]+$/, ''));
+}
+
+/** Shows the view of a link. A broken link changes nothing, and gets a notice. @param {string} link */
+function openLink(link) {
   halt();
+  const kept = { ...view };
   const fields = link.slice(link.indexOf('#') + 1).trim();
   if (!fields) return openFirstScreen();
   try {
     openFields(new URLSearchParams(fields));
   } catch (error) {
-    openFirstScreen();
-    view.notice = `This link cannot be opened: ${/** @type {Error} */ (error).message}. Here is the first screen.`;
+    halt();
+    Object.assign(view, kept, { notice: `This link cannot be opened: ${/** @type {Error} */ (error).message}.` });
     changed();
   }
 }

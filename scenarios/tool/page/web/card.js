@@ -16,12 +16,17 @@ export function openCard(which) {
   const [kind, row, index] = which.split(' ');
   halt();
   view.card = { kind, row: Number(row), index: Number(index) };
+  view.card.byKey = ownerOf(view.card)?.matches(':focus-visible');
   changed();
   keyed('close')?.focus({ preventScroll: true });
 }
 
+/**
+ * Closes the card. Only a reader who opened it by a key gets the focus back. After a click, the arrow keys would move
+ * the server instead of turning the step.
+ */
 export function closeCard() {
-  if (view.card) ownerOf(view.card)?.focus({ preventScroll: true });
+  if (view.card) (view.card.byKey ? ownerOf(view.card) : part('say'))?.focus({ preventScroll: true });
   view.card = null;
   changed();
 }

@@ -6,6 +6,7 @@ import { catalog } from './catalog.js';
 import { answerButtons, feedback } from './chapter.js';
 import { button } from './controls.js';
 import { make, part, refill } from './dom.js';
+import { borrows } from './experiment.js';
 import { regroupTo } from './hand.js';
 import { glideTo, goTo, halt } from './player.js';
 import { isSolved, noteSolved } from './solved.js';
@@ -31,13 +32,16 @@ export function tryQuorum(three) {
   if (view.grade?.solved) glideTo(view.grade.at);
 }
 
+/** Reports whether the run rests on the teacher's solution. @param {Challenge} c */
+const isShown = (c) => borrows(view.experiment, c.start, c.solution);
+
 /** @param {Challenge} c @returns {Speech} */
 export function challengeSpeech(c) {
   const again = button('plain', 'Restart', 'challenge', c.name);
   if (isDecided()) {
     const next = catalog.challenges[catalog.challenges.indexOf(c) + 1];
     return {
-      title: ['✓ Solved', feedback(c)].filter(Boolean).join(' · '),
+      title: [isShown(c) ? 'The answer' : '✓ Solved', feedback(c)].filter(Boolean).join(' · '),
       text: `*${view.grade?.text}* ${c.why}`,
       buttons: [again, ...(next ? [button('plain main', 'Next', 'challenge', next.name)] : [])],
     };
@@ -61,7 +65,7 @@ export function challengeSpeech(c) {
 /** Lists the challenges. One counts as solved only after the reader's own moves. */
 export function drawChallenges() {
   const open = challengeNamed();
-  if (open && isDecided() && view.before.length) noteSolved(open.name);
+  if (open && isDecided() && view.before.length && !isShown(open)) noteSolved(open.name);
   const items = catalog.challenges.map((c) =>
     make('li', {}, button('link', c.title, 'challenge', c.name), isSolved(c.name) ? ' ✓ solved' : ''),
   );

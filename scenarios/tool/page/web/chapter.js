@@ -35,7 +35,7 @@ export function openChapter(name, step) {
     place: `${name} ${step}`,
     panel,
     messages,
-    guess: chapter === view.chapter ? view.guess : -1,
+    guess: chapter === view.chapter && step > chapter.steps.findIndex(({ asks }) => asks) ? view.guess : -1,
   });
   glideTo(at);
 }
@@ -76,13 +76,23 @@ export function stepSpeech(chapter) {
   return { title, more: [button('link', 'Return to the step', 'chapter', `${chapter.name} ${view.step}`)] };
 }
 
+/**
+ * Returns the number of the step, which is the one in its link. A step that was inserted after step 5 is "5b".
+ * @param {Chapter} chapter
+ */
+function stepNumber({ steps }) {
+  const isNumbered = steps.map(({ link }) => /^\d+$/.test(link));
+  const number = isNumbered.slice(0, view.step + 1).filter(Boolean).length;
+  return `Step ${number}${isNumbered[view.step] ? '' : 'b'} of ${isNumbered.filter(Boolean).length}`;
+}
+
 /** Adds the number of the step, and the buttons that turn it. @param {Chapter} chapter @param {Speech} speech */
 export function withSteps(chapter, speech) {
   const first = chapter === catalog.chapters[0] && view.step === 0;
   const next = !isExercise() ? 'Next' : chapter === catalog.chapters.at(-1) ? 'Challenges' : 'Next chapter';
   return {
     ...speech,
-    title: [`Step ${view.step + 1} of ${chapter.steps.length}`, speech.title].filter(Boolean).join(' · '),
+    title: [stepNumber(chapter), speech.title].filter(Boolean).join(' · '),
     buttons: [...(first ? [] : [button('plain', 'Back', 'backward')]), button('plain main', next, 'forward')],
   };
 }

@@ -115,12 +115,11 @@ function clientLines(c, cutOff, frozen) {
   }
   const result = resultOf(latest, latest.line, '');
   const reason = plain(current(latest.badge).reason);
-  if (!holding.length)
-    return [
-      request,
-      result,
-      make('small', { class: !cutOff && reason !== '' && 'reason' }, (!cutOff && reason) || connection),
-    ];
+  // Once a result is old, the server that gets the next request matters more than the reason of that result.
+  const hasReason = reason !== '' && !cutOff && (connection === '' || view.t < latest.old);
+  if (!holding.length) {
+    return [request, result, make('small', { class: hasReason && 'reason' }, hasReason ? reason : connection)];
+  }
   const isolation = cutOff ? [make('small', {}, connection)] : [];
   // A lock takes one of the three lines. The storage's answer is about the token, so that replaces the request.
   if (reason.startsWith('token')) return [...isolation, result, make('small', {}, reason), ...holding];

@@ -1,6 +1,6 @@
 // The commands of buttons and keys.
 
-import { openLink, share } from './address.js';
+import { openPasted, share } from './address.js';
 import { closeCard, openCard } from './card.js';
 import { catalog, isRecording } from './catalog.js';
 import { openChallenge, tryQuorum } from './challenge.js';
@@ -8,7 +8,7 @@ import { openChapter, turnStep } from './chapter.js';
 import { dialog, field, targetOf } from './controls.js';
 import { keyed, part } from './dom.js';
 import { showAnswer } from './exercise.js';
-import { halves, withFaults } from './experiment.js';
+import { firstExperiment, halves, withFaults } from './experiment.js';
 import { opsOf } from './film.js';
 import { regroupTo } from './hand.js';
 import { chosenLinkFaults } from './links.js';
@@ -77,7 +77,14 @@ const COMMANDS = {
     else if (!view.chapter) nextEvent();
     else if (!turnStep(1)) COMMANDS.challenge(catalog.challenges[0].name);
   },
-  backward: () => (view.chapter ? turnStep(-1) : previousEvent()),
+  backward() {
+    const [first] = catalog.challenges;
+    const last = catalog.chapters[catalog.chapters.length - 1];
+    const followsLesson = view.experiment.challenge === first.name && !view.before.length && view.t === first.begin;
+    if (view.chapter) turnStep(-1);
+    else if (followsLesson) openChapter(last.name, last.steps.length - 1);
+    else previousEvent();
+  },
   guess(answer) {
     if (!keyed(`guess${answer}`)) return;
     view.guess = Number(answer);
@@ -99,6 +106,11 @@ const COMMANDS = {
     focusText();
   },
   three: tryQuorum,
+  again() {
+    if (view.chapter) COMMANDS.learn('');
+    else if (view.experiment.challenge) COMMANDS.challenge(view.experiment.challenge);
+    else branch(firstExperiment(view.experiment, view.experiment.servers), FIRST_TIME);
+  },
   leave() {
     halt();
     if (view.chapter && !view.before.length) return startOver(catalog.opening, FIRST_TIME);
@@ -110,7 +122,7 @@ const COMMANDS = {
   open: (id) => dialog(id).showModal(),
   print: () => print(),
   share,
-  follow: () => openLink(field('link').value),
+  follow: () => openPasted(field('link').value),
 };
 
 /**

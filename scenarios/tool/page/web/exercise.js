@@ -1,11 +1,11 @@
 // The exercise at the end of a chapter. The engine grades the reader's run, and the page then gives the answer.
 
 /** @import {Chapter} from './catalog.js' */
-/** @import {Experiment} from './experiment.js' */
 /** @import {Speech} from './telling.js' */
 import { openChapter } from './chapter.js';
 import { button } from './controls.js';
 import { make } from './dom.js';
+import { borrows } from './experiment.js';
 import { isOnStep } from './focus.js';
 import { glideTo } from './player.js';
 import { noteSolved } from './solved.js';
@@ -19,16 +19,13 @@ export function showAnswer() {
   glideTo(view.grade?.at ?? view.t);
 }
 
-/** Returns the moves of a run as a text, which a link or the Back button leaves unchanged. @param {Experiment} x */
-const movesOf = (x) => [x.schedule, ...x.work.flat()].join();
-
 /** Returns the result of the reader's attempt, or the task with a hint. @param {Chapter} chapter @returns {Speech} */
 export function exerciseSpeech({ name, steps, solution, outcome }) {
   const { grade, experiment } = view;
   const task = steps[view.step].text;
   const again = button('plain', 'Try again', 'chapter', `${name} ${view.step}`);
   const answer = button('plain', 'Show the answer', 'answer');
-  if (movesOf(experiment) === movesOf(solution) && grade) {
+  if (grade?.solved && borrows(experiment, steps[view.step].run, solution)) {
     return { title: 'The answer', text: `*${grade.text}* ${outcome}`, more: [again] };
   }
   if (grade?.solved && isDecided()) {

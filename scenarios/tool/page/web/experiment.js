@@ -13,9 +13,13 @@ import { SECOND, range, serverName } from './words.js';
 
 const COLORS = ['green', 'red', 'pink', 'gold', 'teal', 'gray', 'lime', 'navy', 'plum', 'cyan'];
 
-/** Returns the first experiment for any number of servers. @param {string} protocol @param {number} servers */
-export function firstExperiment(protocol, servers) {
-  const x = { ...catalog.opening, protocol, servers };
+/**
+ * Returns the first experiment for any number of servers, with the protocol, the rules and the seed of another one.
+ * @param {Experiment} other
+ * @param {number} servers
+ */
+export function firstExperiment({ protocol, switches, seed }, servers) {
+  const x = { ...catalog.opening, protocol, switches, seed, servers };
   return {
     ...x,
     schedule: servers > 1 ? x.schedule.replace(/split [^;\n]*/, splitFault(groupsOf(x, halves(servers)))) : '',
@@ -91,8 +95,11 @@ function timeIn(line) {
 /** @param {number} t */
 const duration = (t) => `${+(t / SECOND).toFixed(9)}s`;
 
+/** The greatest length of an experiment, in seconds. */
+export const LONGEST_RUN = 60;
+
 /** Returns a length of x that shows the effects of an action at time t. @param {Experiment} x @param {number} t */
-const lengthFor = (x, t) => Math.min(60, Math.max(x.seconds, Math.ceil(t / SECOND + 4)));
+const lengthFor = (x, t) => Math.min(LONGEST_RUN, Math.max(x.seconds, Math.ceil(t / SECOND + 4)));
 
 /**
  * Returns x without the operations that begin after time t.
@@ -140,3 +147,16 @@ export function freshValue(x) {
   const lines = x.work.flat();
   return COLORS.find((color) => !lines.some((line) => line.endsWith(` ${color}`))) ?? `shade${lines.length}`;
 }
+
+/** Returns the faults and the operations of x. @param {Experiment} x */
+const linesOf = (x) => [...x.schedule.split(/[\n;]/), ...x.work.flat()].map((line) => line.trim());
+
+/**
+ * Reports whether x has a move of the shown solution of a task. The reader's own moves differ from these in their times,
+ * since each happens a microsecond after the instant that is shown.
+ * @param {Experiment} x
+ * @param {Experiment} start
+ * @param {Experiment} solution
+ */
+export const borrows = (x, start, solution) =>
+  linesOf(solution).some((line) => !linesOf(start).includes(line) && linesOf(x).includes(line));

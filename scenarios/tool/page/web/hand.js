@@ -61,6 +61,7 @@ function carry({ clientX, clientY }) {
 function putDown(event) {
   const side = view.held;
   grip?.element.classList.remove('held');
+  if (side) grip?.element.blur(); // the arrow keys go on turning the steps
   grip = view.held = null;
   if (side) regroupTo(event.type === 'pointerup' ? side : sideOfEach());
 }
@@ -121,7 +122,10 @@ function useClients() {
     heldClient.element.style.translate = `${clientX - heldClient.x}px`;
   });
   clients.addEventListener('pointerup', ({ clientX }) => {
-    if (heldClient && dragged) shiftClient(heldClient.element, Math.sign(clientX - heldClient.x));
+    if (heldClient && dragged) {
+      heldClient.element.blur();
+      shiftClient(heldClient.element, Math.sign(clientX - heldClient.x));
+    }
     heldClient = null;
   });
   clients.addEventListener('pointercancel', () => {

@@ -49,6 +49,7 @@ async function goLive() {
   }
   useHand();
   addEventListener('hashchange', followAddress);
+  addEventListener('storage', draw);
 }
 
 hooks.draw = draw;

@@ -71,9 +71,9 @@ function play(rest = 0) {
   changed();
 }
 
-/** Continues after an action. In a chapter or a challenge, and among messages, time waits for the reader. */
+/** Continues after an action. In a chapter or a challenge, among messages, and at a notice, time waits for the reader. */
 export function playOn() {
-  if (isGuided() || view.messages) goTo(view.t);
+  if (isGuided() || view.messages || view.notice) goTo(view.t);
   else play(0.5);
 }
 

@@ -6,7 +6,7 @@ import { button } from './controls.js';
 import { make } from './dom.js';
 import { freshValue, withoutLaterWork } from './experiment.js';
 import { opsOf } from './film.js';
-import { current, view } from './state.js';
+import { current, labelOf, view } from './state.js';
 import { plain } from './terms.js';
 
 /** Returns the label and the operation of each choice. @param {Film} film */
@@ -27,8 +27,11 @@ function choicesOf({ key, name, stores }) {
     return [...common, synced, ['Take the lock', 'lock'], ...storage];
   }
   const revision = Math.max(1, ...stores.map((store) => current(store).revision));
-  const past = [revision - 2, revision - 1]
-    .filter((r) => r > 1)
+  // The exercise on etcd names the first write, which has revision 2, and then a revision that the reader has read.
+  const read = view.experiment.work.flat().map((line) => Number(/ rev (\d+)$/.exec(line)?.[1]));
+  const past = [...new Set([2, read.findLast(Boolean) ?? 2, revision - 2, revision - 1])]
+    .filter((r) => r > 1 && r < revision)
+    .sort((a, b) => a - b)
     .map((r) => [`Read at revision ${r}`, `get ${key} rev ${r}`]);
   return [...common, local, ...past, ['Compact the history', `compact ${revision}`]];
 }
@@ -40,9 +43,11 @@ export function clientCard(film, client) {
     (c) =>
       homes[c] === homes[client] && view.films.every((f) => opsOf(f, c, view.t).every((op) => op.return <= view.t)),
   );
-  const past = opsOf(film, client, view.t)
+  const past = view.films
+    .flatMap((f) => opsOf(f, client, view.t).map((op) => ({ op, label: labelOf(f) })))
+    .sort((a, b) => a.op.line - b.op.line)
     .slice(-4)
-    .map((op) => make('li', {}, op.text, make('small', {}, current(op.badge).state)));
+    .map(({ op, label }) => make('li', {}, op.text, make('small', {}, label + current(op.badge).state)));
   const head = [
     make('h2', {}, `${clientName(client)}: a client`),
     make('ul', { 'aria-label': 'Its latest operations' }, ...past),

@@ -8,7 +8,7 @@ import { firstExperiment, halves, thirds } from './experiment.js';
 import { isOnStep } from './focus.js';
 import { regroupTo } from './hand.js';
 import { goTo, halt, player } from './player.js';
-import { FIRST_TIME, branch, changed, isGuided, isUntouched, show, sideOfEach, startOver, view } from './state.js';
+import { FIRST_TIME, branch, changed, isGuided, isUntouched, sideOfEach, view } from './state.js';
 import { isTaught } from './terms.js';
 import { COUNT, SECOND, range } from './words.js';
 
@@ -114,14 +114,17 @@ function onChoice(id, apply) {
 }
 
 export function useSettings() {
-  onChoice('servers', ({ value }) =>
-    startOver(firstExperiment(view.experiment.protocol, Number(value)), FIRST_TIME, { opening: view.opening }),
-  );
+  onChoice('servers', ({ value }) => {
+    const wasChallenge = Boolean(view.experiment.challenge);
+    branch(firstExperiment(view.experiment, Number(value)), FIRST_TIME);
+    if (wasChallenge)
+      view.notice = 'This is free play, with the rules of the challenge. “Undo” returns to the challenge.';
+  });
   onChoice('parts', ({ value }) => {
     const { servers } = view.experiment;
     regroupTo({ 2: halves(servers), 3: thirds(servers) }[value] ?? Array(servers).fill(0));
   });
-  onChoice('protocol', ({ id }) => show({ ...view.experiment, protocol: id }, view.t));
+  onChoice('protocol', ({ id }) => branch({ ...view.experiment, protocol: id }, view.t));
   onChoice(
     'seed',
     (input) => input.reportValidity() && branch({ ...view.experiment, seed: String(Number(input.value)) }, view.t),

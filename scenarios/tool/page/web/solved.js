@@ -2,28 +2,27 @@
 
 const PLACE = 'schism: solved challenges';
 
-const solved = load();
+/** @type {Set<string>} */
+const known = new Set();
 
-/** @returns {Set<string>} */
-function load() {
+/** Returns the solved tasks. It reads the storage each time, since another tab may have added to it. */
+function solved() {
   try {
-    return new Set(JSON.parse(localStorage.getItem(PLACE) ?? '[]'));
+    for (const name of JSON.parse(localStorage.getItem(PLACE) ?? '[]')) known.add(name);
   } catch {
-    return new Set(); // no storage, or not ours
+    // There is no storage, or its value is not ours.
   }
+  return known;
 }
 
 /** Reports whether a task was solved. @param {string} name */
-export function isSolved(name) {
-  return solved.has(name);
-}
+export const isSolved = (name) => solved().has(name);
 
 /** Notes that a task is solved. @param {string} name */
 export function noteSolved(name) {
-  solved.add(name);
   try {
-    localStorage.setItem(PLACE, JSON.stringify([...solved]));
+    localStorage.setItem(PLACE, JSON.stringify([...solved().add(name)]));
   } catch {
-    /* then it is known until the page is closed */
+    known.add(name); // then it is known until the page is closed
   }
 }

@@ -4,13 +4,14 @@
 /** @import {Experiment} from './experiment.js' */
 /** @import {Beat, Film, Track} from './film.js' */
 import { catalog, isRecording } from './catalog.js';
-import { freshValue, withFaults, withOp, withoutLaterFaults, withoutLaterWork } from './experiment.js';
+import { LONGEST_RUN, freshValue, withFaults, withOp, withoutLaterFaults, withoutLaterWork } from './experiment.js';
 import { STORES, valueAt } from './film.js';
+import { SECOND } from './words.js';
 
 /**
  * @typedef {{solved: boolean, missed: boolean, text: string, at: number, later: string}} Grade
- * @typedef {{kind: string, row: number, index: number}} Card a server, client or message of one of the films, or
- *   the current step
+ * @typedef {{kind: string, row: number, index: number, byKey?: boolean}} Card a server, client or message of one of
+ *   the films, or the current step
  * @typedef {{experiment: Experiment, t: number}} Branch
  */
 
@@ -75,6 +76,9 @@ export function sideOfEach() {
 /** Returns the name of a film's store, or that of its protocol if the rules are changed. @param {Film} film */
 export const systemName = ({ name }) => (view.experiment.switches.length ? name : STORES[name]);
 
+/** Returns what precedes a text about a film: the name of its system, if two are shown. @param {Film} film */
+export const labelOf = (film) => (view.films.length > 1 ? `${systemName(film)}: ` : '');
+
 /** Reports whether the stage still shows the picture with which the opening and free play begin. */
 export const isUntouched = () => !isRecording && view.experiment === catalog.opening && view.t === FIRST_TIME;
 
@@ -100,11 +104,8 @@ function isMajor({ at, kind, mark, stop }) {
 
 /** Returns the sentences of all films in order. With two films, all but the faults name their system. */
 export function story() {
-  const both = view.films.length > 1;
   return view.films
-    .flatMap((film) =>
-      film.beats.map((beat) => ({ ...beat, label: both && beat.kind !== 'fault' ? `${systemName(film)}: ` : '' })),
-    )
+    .flatMap((film) => film.beats.map((beat) => ({ ...beat, label: beat.kind === 'fault' ? '' : labelOf(film) })))
     .filter((beat) => view.messages || isMajor(beat))
     .sort((a, b) => a.at - b.at);
 }
@@ -171,11 +172,22 @@ export function branch(experiment, t) {
 /** Returns the first whole microsecond after the instant that is shown. */
 const justAfter = () => Math.ceil(view.t / 1e3) * 1e3 + 1e3;
 
+/** The notice after a move at the end of the longest run. */
+export const TOO_LATE = 'A run lasts at most a minute, so no move fits in here. Go back in time, or start again.';
+
+/** Reports whether the run has no time left to show the effect of a move, and then says so. */
+function isTooLate() {
+  if (view.t < (LONGEST_RUN - 1) * SECOND) return false;
+  view.notice = TOO_LATE;
+  return true;
+}
+
 /**
  * Replaces the future by faults that happen now. In free play, two clients can then write, to show the effect.
  * @param {string[]} faults
  */
 export function act(faults) {
+  if (isTooLate()) return;
   const t = justAfter();
   let x = withFaults(withoutLaterFaults(withoutLaterWork(view.experiment, view.films, view.t), view.t), t, faults);
   for (const c of isGuided() || !view.probes ? [] : [0, 1]) {
@@ -186,6 +198,7 @@ export function act(faults) {
 
 /** Replaces the future operations by one that a client calls now. @param {number} client @param {string} op */
 export function ask(client, op) {
+  if (isTooLate()) return;
   branch(withOp(withoutLaterWork(view.experiment, view.films, view.t), justAfter(), client, op), justAfter());
 }
 

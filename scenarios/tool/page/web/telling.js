@@ -7,7 +7,7 @@ import { make, part, refill } from './dom.js';
 import { exerciseSpeech } from './exercise.js';
 import { isOnStep, isPredicting } from './focus.js';
 import { player } from './player.js';
-import { current, isExercise, isGuided, isUntouched, sentenceNow, view } from './state.js';
+import { TOO_LATE, current, isExercise, isGuided, isUntouched, labelOf, sentenceNow, view } from './state.js';
 import { plain } from './terms.js';
 import { seconds } from './words.js';
 
@@ -52,7 +52,11 @@ export function drawText() {
   const time = `Now ${seconds(view.t)}${sentence.at < view.t ? `, last event at ${seconds(sentence.at)}` : ''}`;
   const passing = `${plain(sentence.text).split(/[.:]/)[0]} …`;
   part('notice').hidden = !view.notice;
-  refill(part('notice'), view.notice);
+  refill(
+    part('notice'),
+    view.notice,
+    ...(view.notice === TOO_LATE ? [' ', button('link', 'Start again', 'again')] : []),
+  );
   refill(
     part('when'),
     [speech.title, speech.text ? isOnStep() && player.gliding && passing : time].filter(Boolean).join(' · '),
@@ -95,12 +99,19 @@ function verdictOf(film) {
 
 /** Draws the verdict and the checks up to the instant that is shown. */
 function drawChecks() {
-  const verdicts = view.films.map(verdictOf);
+  const verdicts = view.films.map((film) => ({ ...verdictOf(film), label: labelOf(film) }));
   const worst = verdicts.find((v) => v.broken) ?? verdicts.find((v) => !v.title.startsWith('✓'));
-  const { broken, title, text } = worst ?? verdicts.find((v) => v.text.includes('stale')) ?? verdicts[0];
+  const notable = worst ?? verdicts.find((v) => v.text.includes('stale'));
+  const { broken, title, text } = notable ?? verdicts[0];
+  const others = verdicts.filter((v) => v.broken && v !== notable);
   part('verdict').classList.toggle('broken', broken);
   const routine = view.chapter && !broken && !text.includes('stale');
-  refill(part('verdict'), ...(isPredicting() ? [] : [make('b', {}, plain(title)), routine ? '' : ` ${plain(text)}`]));
+  const words = [
+    make('b', {}, `${worst?.label ?? ''}${plain(title)}`),
+    routine ? '' : ` ${worst ? '' : (notable?.label ?? '')}${plain(text)}`,
+    ...others.map((v) => make('b', {}, ` ${v.label}${plain(v.title)}`)),
+  ];
+  refill(part('verdict'), ...(isPredicting() ? [] : words));
   const items = view.films.flatMap((film) =>
     film.checks.map((check) => {
       const failed = check.broken <= view.t;

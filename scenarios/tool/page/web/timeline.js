@@ -128,7 +128,7 @@ function strandsOf(film) {
 /** @param {Film} film @param {number} top @param {number} height */
 function ribbonOf(film, top, height) {
   const unit = (height + STRAND_GAP) / film.servers.length;
-  const name = view.films.length > 1 && plotted.width > 900 ? film.name : '';
+  const name = view.films.length > 1 ? film.name : '';
   const strands = strandsOf(film)
     .filter(({ from }) => from < plotted.until)
     .flatMap(({ from, to, offset, size, look, label }) => {

@@ -29,9 +29,10 @@ export function useEngine(saved, open) {
   part('runOn').addEventListener('submit', (event) => {
     event.preventDefault();
     try {
-      part('outcome').textContent = runAgain(saved, open);
+      refill(part('outcome'), ...runAgain(saved, open));
     } catch (error) {
-      part('outcome').textContent = /** @type {Error} */ (error).message;
+      // The number counts the lines of the whole schedule, but the reader has typed only one.
+      part('outcome').textContent = /** @type {Error} */ (error).message.replace(/line \d+(, |: )/, '');
     }
   });
   part('runOn').addEventListener('reset', () => {
@@ -54,9 +55,15 @@ function runAgain(saved, open) {
   const same = recording.digest === saved.digest;
   look(same ? saved : recording);
   part('back').hidden = same;
-  if (same) return 'The same run again.';
+  if (same) return ['The same run again.'];
   drawComparison('The saved run', { text: '', moments: saved.moments });
-  return recording.found.length
-    ? `Another run, which breaks ${recording.found[0].id}.`
-    : `Another run: ${recording.verdict}.`;
+  const [found] = recording.found;
+  const file = { href: `data:text/plain,${encodeURIComponent(recording.case)}`, download: 'what-if.txtar' };
+  return [
+    found ? `Another run, which breaks ${found.id}.` : `Another run: ${recording.verdict}.`,
+    ' To repeat it, ',
+    make('a', file, 'save its case'),
+    ' and run ',
+    make('code', {}, `schism replay ${file.download}`),
+  ];
 }

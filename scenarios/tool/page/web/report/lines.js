@@ -61,6 +61,8 @@ export function lineItems(lines, event) {
  */
 export function scrollToEvent(list, event) {
   const link = [...list.querySelectorAll('a')].findLast((a) => Number(a.dataset.event) <= event);
-  if (!link || (link.offsetTop >= list.scrollTop && link.offsetTop < list.scrollTop + list.clientHeight)) return;
-  list.scrollTop = link.offsetTop - list.clientHeight * 0.7;
+  if (!link) return;
+  const bottom = link.offsetTop + link.offsetHeight;
+  if (link.offsetTop >= list.scrollTop && bottom <= list.scrollTop + list.clientHeight) return;
+  list.scrollTop = Math.min(link.offsetTop, bottom - list.clientHeight * 0.8);
 }

@@ -21,13 +21,18 @@ const ACTIONS = {
   ArrowRight: () => pan(STEP),
   ',': () => select(view.event - 1),
   '.': () => select(view.event + 1),
-  v: () => look(view.run.recording),
+  v() {
+    look(view.run.recording);
+    writeAddress();
+  },
 };
+
+const writeAddress = () => history.replaceState(null, '', view.event ? `#e${view.event}` : '#');
 
 /** Selects an event, and puts it into the address. @param {number} event */
 function select(event) {
   choose(event);
-  history.replaceState(null, '', `#e${view.event}`);
+  writeAddress();
 }
 
 /** Selects the event in the address, if there is one. */
