@@ -15,7 +15,7 @@ type attemptsAt struct {
 }
 
 // attempts has right solutions and near misses for each task. A move is its time in milliseconds, and then the numbers
-// of the servers on the left, a client with its operation, or a fault.
+// of the servers on the left, a client with its operation, a fault, or the size of a quorum.
 var attempts = []attemptsAt{
 	{"freeze", []string{"2000 5; 2000 c1 write; 2000 c2 write", "2000 4 5; 3000 c2 write; 4000 c1 delete color",
 		"2000 1 2; 2000 c1 write; 2500 heal; 3000 5; 3000 c3 write; 3000 c2 write"},
@@ -66,6 +66,11 @@ var attempts = []attemptsAt{
 		[]string{"2000 1; 2500 c2 lock", "2000 1; 5000 heal; 7000 c2 lock", "2000 1 3 5; 5000 c3 lock"}},
 	{"half", []string{"2000 2 4; 2000 c1 write", "2000 1 2; 2000 c2 write", "2000 1; 2500 1 4; 2500 c1 delete color"},
 		[]string{"2000 4; 2000 c1 write", "2000 1 4", "2000 1 4; 3000 c2 write"}},
+	{"small-side", []string{"0 ELECT4; 0 COMMIT2; 2000 1 5; 2000 c1 write",
+		"0 ELECT4; 0 COMMIT2; 2000 1 2 3; 3000 c2 write",
+		"0 election-quorum=5; 0 commit-quorum=1; 2000 5; 2000 c1 delete color"},
+		[]string{"0 COMMIT2; 2000 1 5; 2000 c1 write", "0 ELECT4; 0 COMMIT2; 2000 1 2; 2000 c2 write",
+			"0 ELECT4; 2000 1 5; 2000 c1 write", "0 ELECT4; 0 COMMIT2; 2000 c1 write; 3000 1 5"}},
 
 	{"split-brain", []string{"3600 1 2 5", "3600 1 4 5", "3600 5; 4000 1 3 5"},
 		[]string{"3600 5", "3600 heal", "3600 1 3 5; 3600 crash n3"}},
@@ -81,7 +86,8 @@ var attempts = []attemptsAt{
 	{"replication", []string{"2360 heal", "2350 1 3 5", "2350 c2 read; 2350 heal"},
 		[]string{"3000 heal", "2350 1 5", "2350 crash {n1 n5}; 2350 heal"}},
 	{"etcd", []string{"2000 c1 get color rev 2; 2200 c1 compact 3; 2400 c1 get color rev 2; 2600 c1 read",
-		"2000 c2 write; 2100 c2 write; 2200 c2 get color rev 4; 2300 c2 compact 5; 2400 c2 get color rev 4; 2500 c2 read",
+		"2000 c2 write; 2100 c2 write; 2200 c2 get color rev 4; 2300 c2 compact 5; 2400 c2 get color rev 4; " +
+			"2500 c2 read",
 		"2000 c2 read; 2100 c2 get color rev 2; 2200 c1 compact 3; 2400 c2 get color rev 2; 2600 c1 get color local"},
 		[]string{"2000 c2 compact 3; 2200 c2 get color rev 2; 2400 c2 read",
 			"2000 c2 get color rev 2; 2200 c2 compact 3; 2400 c2 read",
@@ -96,7 +102,7 @@ var attempts = []attemptsAt{
 
 var shorthands = strings.NewReplacer("write", "put color red", "read", "get color",
 	"LAG", "links n5 -> n2 latency 400ms", "THIRDS", "split {n1 n2 n3 c1} | {n4 n5 n6 c2} | {n7 n8 n9 c3}",
-	"DROP", "rule drop RequestVote from n1 to")
+	"ELECT4", "election-quorum=4", "COMMIT2", "commit-quorum=2", "DROP", "rule drop RequestVote from n1 to")
 
 var moveForm = regexp.MustCompile(`^(\d+) (?:([\d ]+)$|c(\d) (.*)|(.*))`)
 
@@ -114,6 +120,8 @@ func movesOf(text string) (moves []move) {
 			moves = append(moves, split(ms, left...))
 		case m[3] != "":
 			moves = append(moves, ask(ms, int(m[3][0]-'0'), m[4]))
+		case isQuorumSwitch(m[5]):
+			moves = append(moves, move{apply: func(x *Experiment) { *x = x.on(m[5]) }})
 		case strings.HasPrefix(m[5], "rule"):
 			moves = append(moves, fault(ms, m[5]+" count 1"))
 		default:

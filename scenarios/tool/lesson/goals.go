@@ -126,8 +126,12 @@ func smallSideWrites(f *film.Film) result {
 	}
 
 	rules := f.Network.At(f.End).Sides[0]
-	if 2*rules.Need > rules.Voters {
+	switch {
+	case 2*rules.Need <= rules.Voters:
+	case rules.Elect == 0:
 		return hint("A commit needs %d copies, which no small side has. Open “Rules of the servers”.", rules.Need)
+	default:
+		return hint("A commit still needs %d copies. Lower “Copies to commit”.", rules.Need)
 	}
 	if gap := tuning.DescribeGap(checker.Quorums{Servers: rules.Voters, Election: rules.Elect,
 		Commit: rules.Need}); gap != "" {
@@ -144,7 +148,20 @@ func smallSideWrites(f *film.Film) result {
 				op.Text)
 		}
 	}
-	return hint("Drag the leader and one other server aside, and let their client write.")
+
+	end := f.Network.At(f.End)
+	home := end.Homes[0]
+	switch {
+	case !isDivided(f):
+		return hint("Drag the leader and one other server aside.")
+	case !leaderCutOff(f, f.End):
+		return hintAtLeader(f)
+	case home != film.None && len(end.Sides[home].Members) < rules.Need:
+		return hint("One server has too few copies. Press “Restart”, and drag two aside before you press Play.")
+	case lastOp(f, lastChange(f, f.End), updates) != nil:
+		return hint("That write has not committed on the small side. Let the client on the leader's side write.")
+	}
+	return hint("Now let the client on the small side write.")
 }
 
 // twoLeaders: a server is elected while another one believes that it leads.

@@ -3,7 +3,20 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { open, pageFile, stop } from './browser.js';
-import { catalog, choose, drag, onPage, openCard, press, seek, shows, text, until, visit } from './reader.js';
+import {
+  catalog,
+  choose,
+  drag,
+  onPage,
+  openCard,
+  press,
+  seek,
+  setQuorum,
+  shows,
+  text,
+  until,
+  visit,
+} from './reader.js';
 
 after(stop);
 
@@ -52,6 +65,12 @@ onPage('another size keeps the rules, and can be undone', async (page) => {
   await until(page, /✕/, '#verdict');
   await press(page, 'Undo');
   assert.equal(await page.locator('.server').count(), 5);
+});
+
+onPage('another size says that it drops a quorum which does not fit', async (page) => {
+  await setQuorum(page, 'Votes to elect', '4');
+  await page.getByLabel('Number of servers').selectOption('3');
+  await shows(page, '#notice', /is a majority again/);
 });
 
 onPage('another size says that it leaves a challenge, and Undo returns', async (page) => {

@@ -53,6 +53,19 @@ function changeRules(removed, added) {
   branch({ ...view.experiment, switches: [...others, ...added] }, view.t);
 }
 
+/** Starts free play with another number of servers, and with the same rules. @param {number} servers */
+function resize(servers) {
+  const { challenge, switches } = view.experiment;
+  const fitting = switches.filter((name) => !(Number(name.split('=')[1]) > servers));
+  branch(firstExperiment({ ...view.experiment, switches: fitting }, servers), FIRST_TIME);
+  view.notice = [
+    challenge ? 'This is free play, with the rules of the challenge. “Undo” returns to the challenge.' : '',
+    fitting.length < switches.length ? 'A quorum was larger than the cluster, and is a majority again.' : '',
+  ]
+    .join(' ')
+    .trim();
+}
+
 /** Hides the controls that the reader does not need yet. */
 function revealControls() {
   const isFreePlay = !isGuided() && !view.opening;
@@ -114,12 +127,7 @@ function onChoice(id, apply) {
 }
 
 export function useSettings() {
-  onChoice('servers', ({ value }) => {
-    const wasChallenge = Boolean(view.experiment.challenge);
-    branch(firstExperiment(view.experiment, Number(value)), FIRST_TIME);
-    if (wasChallenge)
-      view.notice = 'This is free play, with the rules of the challenge. “Undo” returns to the challenge.';
-  });
+  onChoice('servers', ({ value }) => resize(Number(value)));
   onChoice('parts', ({ value }) => {
     const { servers } = view.experiment;
     regroupTo({ 2: halves(servers), 3: thirds(servers) }[value] ?? Array(servers).fill(0));
