@@ -25,8 +25,32 @@ func (n *Node) start(d *sim.Disk, out *sim.Effects) {
 	n.restartTimeout(out)
 }
 
-// load reads the snapshot and the log.
+// Stored returns a node with the log that a start of n would find on d, or nil if that log is unreadable. The node is
+// only for reading that log. Neither n nor d changes.
+func (n *Node) Stored(d *sim.Disk) *Node {
+	stored := &Node{settings: n.settings}
+	if stored.loadLog(d, &sim.Effects{}) != nil {
+		return nil
+	}
+	return stored
+}
+
+// load reads the log, and the memberships and the commit index that follow from it.
 func (n *Node) load(d *sim.Disk, out *sim.Effects) error {
+	if err := n.loadLog(d, out); err != nil {
+		return err
+	}
+	if err := n.loadForced(d); err != nil {
+		return err
+	}
+	n.useSavedCommit(out)
+	n.restoreConfigs()
+	n.inferCommit()
+	return nil
+}
+
+// loadLog reads the snapshot and the log.
+func (n *Node) loadLog(d *sim.Disk, out *sim.Effects) error {
 	var m image
 	file, err := d.ReadFile(SnapshotFile)
 	switch {
@@ -43,16 +67,7 @@ func (n *Node) load(d *sim.Disk, out *sim.Effects) error {
 		return err
 	}
 	n.disk.wal.Limit(n.SegmentBytes)
-	if err := n.useSnapshot(m); err != nil {
-		return err
-	}
-	if err := n.loadForced(d); err != nil {
-		return err
-	}
-	n.useSavedCommit(out)
-	n.restoreConfigs()
-	n.inferCommit()
-	return nil
+	return n.useSnapshot(m)
 }
 
 // useSavedCommit restores the commit index from Config.SavedCommit, unless a damaged disk has lost that entry. After a

@@ -89,6 +89,9 @@ func (v View) Durable(n NodeID) WriteSeq {
 	return 0
 }
 
+// Disk returns the disk of n, which must exist. It must only be read, and is exported for schism's own packages only.
+func (v View) Disk(n NodeID) *Disk { return &v.w.node(n).disk }
+
 // OtherEnd returns who is at the other end of a channel of n, 0 if n has no such channel.
 func (v View) OtherEnd(n NodeID, c ChanID) NodeID {
 	if p := v.w.node(n); p != nil {

@@ -23,6 +23,16 @@ func (p *Peer) start(d *sim.Disk, out *sim.Effects) {
 	}
 }
 
+// Stored returns a peer with the history that a start of p would find on d, or nil if that history is unreadable. The
+// peer is only for reading that history. Neither p nor d changes.
+func (p *Peer) Stored(d *sim.Disk) *Peer {
+	stored := New(p.Config)
+	if stored.loadHistory(d, &sim.Effects{}) != nil {
+		return nil
+	}
+	return stored
+}
+
 // load reads the epochs, the snapshot and the log (QuorumPeer.loadDataBase). A last transaction of an epoch that is
 // not current yet is what a crash leaves between the two writes of accepting a leader: it is fine as long as that
 // epoch was accepted (ZK-1653).
@@ -34,6 +44,21 @@ func (p *Peer) load(d *sim.Disk, out *sim.Effects) error {
 	if p.currentEpoch, err = readEpoch(d, CurrentEpochFile); err != nil {
 		return err
 	}
+	if err := p.loadHistory(d, out); err != nil {
+		return err
+	}
+	p.disk.logged = p.history.LastIndex()
+	switch last := p.history.Last().Zxid.Epoch(); {
+	case p.currentEpoch > p.acceptedEpoch:
+		return fmt.Errorf("the current epoch %d is later than the accepted one %d", p.currentEpoch, p.acceptedEpoch)
+	case last > p.acceptedEpoch:
+		return fmt.Errorf("the last transaction is of epoch %d, the accepted one is %d", last, p.acceptedEpoch)
+	}
+	return p.loadForced(d, out)
+}
+
+// loadHistory reads the snapshot and the log.
+func (p *Peer) loadHistory(d *sim.Disk, out *sim.Effects) error {
 	var m image
 	file, err := d.ReadFile(SnapshotFile)
 	switch {
@@ -49,17 +74,7 @@ func (p *Peer) load(d *sim.Disk, out *sim.Effects) error {
 		return err
 	}
 	p.disk.wal.Limit(p.SegmentBytes)
-	if err := p.useSnapshot(m); err != nil {
-		return err
-	}
-	p.disk.logged = p.history.LastIndex()
-	switch last := p.history.Last().Zxid.Epoch(); {
-	case p.currentEpoch > p.acceptedEpoch:
-		return fmt.Errorf("the current epoch %d is later than the accepted one %d", p.currentEpoch, p.acceptedEpoch)
-	case last > p.acceptedEpoch:
-		return fmt.Errorf("the last transaction is of epoch %d, the accepted one is %d", last, p.acceptedEpoch)
-	}
-	return p.loadForced(d, out)
+	return p.useSnapshot(m)
 }
 
 // readEpoch reads an epoch file; there is none before the first epoch.

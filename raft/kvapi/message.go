@@ -23,6 +23,13 @@ type Request struct {
 	Op      Op
 }
 
+// Carries returns the name of r, and whether r asks for the operation of a history with the given input. It is exported
+// for schism's own packages only.
+func (r *Request) Carries(input any) (session, seq uint64, ok bool) {
+	op, ok := input.(*Op)
+	return uint64(r.Session), uint64(r.Seq), ok && op.Kind == r.Op.Kind
+}
+
 // Response answers a Request.
 type Response struct {
 	// Session, Seq and Attempt are the request's; in the answer to OpenSession, Session is the new session.

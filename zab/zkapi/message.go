@@ -32,10 +32,20 @@ type ConnectResponse struct {
 	Timeout Millis
 }
 
+// Opens returns the session of the connection. It is exported for schism's own packages only.
+func (r *ConnectResponse) Opens() uint64 { return uint64(r.Session) }
+
 // Request asks for one operation.
 type Request struct {
 	Xid Xid
 	Op  Op
+}
+
+// Carries returns the Xid of r, and whether r asks for the operation of a history with the given input. The session is
+// always 0, since it belongs to the connection. Carries is exported for schism's own packages only.
+func (r *Request) Carries(input any) (session, xid uint64, ok bool) {
+	op, ok := input.(*Op)
+	return 0, uint64(r.Xid), ok && op.Kind == r.Op.Kind
 }
 
 // Reply answers the Request of the same Xid.

@@ -3,6 +3,9 @@ package ztree
 import (
 	"cmp"
 	"fmt"
+	"iter"
+	"slices"
+	"strings"
 )
 
 // Contents describes each field of each node, and the sessions, by name, for reports.
@@ -33,4 +36,24 @@ func (n *node) describe(path string, all map[string]string) {
 	for _, child := range n.children {
 		child.describe(path+"/"+child.name, all)
 	}
+}
+
+// Backward returns the paths of the nodes below a parent, in reverse preorder: /b, /a/y, /a/x, /a. It visits only the
+// nodes that the caller takes.
+func (t *Tree) Backward(parent string) iter.Seq[string] {
+	return func(yield func(string) bool) {
+		if n := t.find(parent); n != nil {
+			n.backward(strings.TrimSuffix(parent, "/"), yield)
+		}
+	}
+}
+
+// backward yields the paths below n, which has the given path. It reports whether the caller wants more.
+func (n *node) backward(path string, yield func(string) bool) bool {
+	for _, child := range slices.Backward(n.children) {
+		if below := path + "/" + child.name; !child.backward(below, yield) || !yield(below) {
+			return false
+		}
+	}
+	return true
 }
