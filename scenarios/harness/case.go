@@ -84,6 +84,8 @@ type Case struct {
 	form fileForm
 	// isNew is set in the copy with which a handwritten file collects its defaults; see [Case.adoptDefaults].
 	isNew bool
+	// isPast is set if all runs of the case have Options.PastViolations; see [Continuing].
+	isPast bool
 	// isLive is set if the schedule grows during the run, as it does in a test in steps.
 	isLive bool
 	// arguments is the Deployment.Arguments with which the case was settled, or "" if it does not record them.
@@ -256,7 +258,7 @@ func (c *Case) Explain() (*Report, *Slice, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	if c.Scenario.continues(&Options{}) {
+	if c.Scenario.continues(&Options{PastViolations: c.isPast}) {
 		return literal.explainPast()
 	}
 	return c.Scenario.tools.Explain(literal)
@@ -289,6 +291,7 @@ func (c *Case) Runner() *Runner {
 // RunCase runs a case. The case must have the scenario, the number of servers, the network, the disk and the time
 // scale of the runner, see [Case.Runner]. Its errors are those of [Case.Run].
 func (r *Runner) RunCase(c *Case, o Options) (report *Report, err error) {
+	o.PastViolations = o.PastViolations || c.isPast
 	report = r.continuing(o, func(o Options) (one *Report) {
 		one, err = r.runCase(c, o)
 		return one

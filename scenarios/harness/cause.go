@@ -47,6 +47,9 @@ func (r *Report) Causes() *Slice {
 	if r.Seeded {
 		c = DrawCase(r.Scenario, r.Seed, sim.NewSeeded(r.Seed))
 	}
+	if r.isPast {
+		c = Continuing(c)
+	}
 	again, causes, err := c.Explain()
 	endsEarlier := r.isPassedExit() || r.isKept()
 	if err != nil || again.Digest != r.Digest && !endsEarlier || again.ID() != r.ID() {

@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -118,6 +119,11 @@ func (w *rewinder) rewound() sim.Chooser {
 // whose consequences the run is there to show.
 func (h *host) addKeptViolation(r *Report) {
 	v := h.kept
+	if v != nil && h.hasCalls && r.Known == nil {
+		// The probes follow the last written call, and often run into the harm that a call has met first.
+		slices.SortStableFunc(r.Violations, func(a, b *sim.Violation) int { return cmp.Compare(a.At, b.At) })
+	}
+
 	// A wrong answer, or a server that is stuck for ever, is found in both runs.
 	isRepeated := func(other *sim.Violation) bool { return other.ID == v.ID }
 	if v == nil || slices.ContainsFunc(r.Violations, isRepeated) {
@@ -149,6 +155,16 @@ func (h *host) addKeptViolation(r *Report) {
 // isKept reports whether the first violation of r is one that the run has continued past.
 func (r *Report) isKept() bool { return r.kept != nil && r.Violations[0] == r.kept }
 
+// Continuing returns a copy of c whose runs all have Options.PastViolations, also those that explain it. It is exported
+// for schism's own packages only.
+func Continuing(c *Case) *Case {
+	past := *c
+	past.isPast = true
+	past.Settled = nil
+	past.Needed = nil
+	return &past
+}
+
 // stopping returns a copy of c whose run ends at the first broken invariant.
 func (c *Case) stopping() *Case {
 	s := *c.Scenario
@@ -156,10 +172,11 @@ func (c *Case) stopping() *Case {
 	s.changes.IsPast = false
 	stopped := *c
 	stopped.Scenario = &s
+	stopped.isPast = false
 	return &stopped
 }
 
-// explainPast is [Case.Explain] for a scenario that continues after a broken invariant. An explanation describes the
+// explainPast is [Case.Explain] for a case that continues after a broken invariant. An explanation describes the
 // servers as they are at the end of its run, so that of an invariant needs the run that ends there.
 func (c *Case) explainPast() (*Report, *Slice, error) {
 	r, err := c.Run(Options{Story: true, Repeats: true})
