@@ -162,7 +162,10 @@ func (c *narrator) Observe(v sim.View, s *sim.StepInfo) error {
 	c.world = v
 	if !c.telling {
 		v.Subscribe(c, sim.TopicRole|sim.TopicMessage)
-	} else if classify.IsServer(s.Node) {
+	} else {
+		c.trackWrites(v, s)
+	}
+	if c.telling && classify.IsServer(s.Node) {
 		c.watchDisk(s)
 	}
 	switch {
@@ -191,10 +194,10 @@ func (c *narrator) Observe(v sim.View, s *sim.StepInfo) error {
 			c.watchReplies(v, s)
 		}
 		if c.telling {
-			c.watchLog(s)
 			c.watchCopies(s)
 		}
 	}
+	c.noteFates(s)
 	c.watchSides(v, s)
 	if c.followsPhases {
 		c.watchPhases(v, s)

@@ -2,33 +2,48 @@ package harness
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 
 	"schism/checker"
-	"schism/scenarios/internal/observe/scripted"
+	"schism/scenarios/internal/observe/fates"
 	"schism/sim"
 	"schism/sim/printable"
 )
 
-// This file follows a write that the timeline shows after its client has given it up:
+// This file follows a write that the timeline shows, after its client has got the answer or has given it up:
 //
 //	n4 commits "put x 1" after all, although c1 has given it up
 //	"put x 1" has been removed from the logs of n1 and n5: it was never committed
+//	"put x 2" was committed, but no log has it any more
 
-// abandoned is such a write, with the fate that the timeline has for it so far.
-type abandoned struct {
+// closedOp is such a write, with the fate that the timeline has for it so far.
+type closedOp struct {
 	openOp
-	told scripted.Fate
+	told fates.Fate
 }
 
-// watchLog passes the log of the server of the step s on, and records the fates that have changed.
-func (c *narrator) watchLog(s *sim.StepInfo) {
-	if s.Machine == nil {
-		return
+// newTracker returns the tracker of a timeline, which follows only the logs that describe their entries.
+func (t *opTale) newTracker() *fates.Tracker {
+	return &fates.Tracker{
+		LogOf: func(m sim.Machine) fates.Log {
+			log, _ := t.replica(m).(checker.Described)
+			return log
+		},
+		TextOf: func(input any) string { return fmt.Sprint(t.deployment.Shown(input)) },
 	}
-	if log, ok := c.ops.replica(s.Machine).(checker.Described); ok {
-		c.ops.fates.Step(s.Node, log)
-		c.noteFates(s)
+}
+
+// trackWrites shows an event to the tracker, and keeps the closed writes that it has affected for noteFates.
+func (c *narrator) trackWrites(v sim.View, s *sim.StepInfo) {
+	if c.ops.tracker == nil {
+		c.ops.tracker = c.ops.newTracker()
+		c.ops.closed = map[*fates.Write]*closedOp{}
+	}
+	for _, w := range c.ops.tracker.Step(v, s) {
+		if o := c.ops.closed[w]; o != nil {
+			c.ops.affected = append(c.ops.affected, o)
+		}
 	}
 }
 
@@ -36,12 +51,12 @@ func (c *narrator) watchLog(s *sim.StepInfo) {
 func (c *narrator) closeWrite(s *sim.StepInfo, o *openOp, outcome sim.Outcome) {
 	switch {
 	case o.write == nil:
-	case outcome != sim.Unknown || !o.isShown && !c.ops.showsUnanswered:
-		c.ops.fates.Forget(o.write)
-	default:
-		o.write.IsOpen = false
-		c.ops.abandoned = append(c.ops.abandoned, abandoned{openOp: *o})
-		c.noteFates(s)
+	case outcome == sim.OK && o.isShown && (o.write.Fate() == fates.Committed || o.write.Fate() == fates.Lost):
+		c.ops.closed[o.write] = &closedOp{*o, fates.Committed}
+		c.noteFate(s, c.ops.closed[o.write]) // the answer may have been in flight during a power loss
+	case outcome == sim.Unknown && (o.isShown || c.ops.showsUnanswered):
+		c.ops.closed[o.write] = &closedOp{*o, fates.InNoLog}
+		c.noteFate(s, c.ops.closed[o.write])
 	}
 }
 
@@ -57,50 +72,75 @@ func (c *narrator) closeCrashed(s *sim.StepInfo) {
 	})
 }
 
-// noteFates records each abandoned write whose fate has changed.
+// noteFates records the fates that have changed. The event of a crash comes before that of its fault, but a loss
+// belongs below the fault.
 func (c *narrator) noteFates(s *sim.StepInfo) {
-	for i := range c.ops.abandoned {
-		a := &c.ops.abandoned[i]
-		if fate := a.write.Fate(); fate != a.told {
-			if text := a.describe(s); text != "" {
-				c.noteOp(s, a.number, MomentCopies, text)
-			}
-			a.told = fate
+	if s.Event.Kind == sim.Crashed {
+		return
+	}
+	for _, o := range c.ops.affected {
+		c.noteFate(s, o)
+	}
+	c.ops.affected = c.ops.affected[:0]
+}
+
+// noteFate records the fate of o, unless the timeline has it.
+func (c *narrator) noteFate(s *sim.StepInfo, o *closedOp) {
+	if fate := o.write.Fate(); fate != o.told {
+		if text := o.describe(s); text != "" {
+			c.noteOp(s, o.number, MomentCopies, text)
 		}
+		o.told = fate
 	}
 }
 
-// describe returns the sentence on the new fate of a in the step s, or "".
-func (a *abandoned) describe(s *sim.StepInfo) string {
-	switch w := a.write; {
-	case w.Fate() == scripted.Committed && s.Node == w.Committer:
-		return fmt.Sprintf("%s commits %s after all, although %s has given it up", s.Node, quoted(a.text), a.client)
-	case w.Fate() == scripted.Committed:
-		return fmt.Sprintf("%s has committed %s, but %s has not learned that", w.Committer, quoted(a.text), a.client)
-	case w.Fate() == scripted.Removed:
-		names := serverNames(w.Former)
-		return fmt.Sprintf("%s has been removed from the %s of %s: it was never committed", quoted(a.text),
-			printable.Plural(len(names), "log", "logs"), printable.List(names))
-	case w.Fate() == scripted.Ambiguous:
-		return fmt.Sprintf("%s of %s is not followed further, since another call has the same text", quoted(a.text),
-			a.client)
-	case a.told == scripted.Removed:
-		return fmt.Sprintf("%s gets %s again, from a message that was in flight", s.Node, quoted(a.text))
+// describe returns the sentence on the new fate of o in the step s, or "".
+func (o *closedOp) describe(s *sim.StepInfo) string {
+	w, text := o.write, quoted(o.text)
+	switch fate := w.Fate(); {
+	case fate == fates.Ambiguous:
+		return fmt.Sprintf("%s of %s is not followed further, since another call has the same text", text, o.client)
+	case fate == fates.Removed:
+		return fmt.Sprintf("%s has been removed from %s: it was never committed", text, logsOf(w.Former))
+	case fate == fates.Lost:
+		return text + " was committed, but no log has it any more"
+	case fate == fates.Committed && w.Entry().Committed == s.Seq:
+		return fmt.Sprintf("%s commits %s after all, although %s has given it up", s.Node, text, o.client)
+	case fate == fates.Committed && o.told != fates.Lost:
+		return fmt.Sprintf("%s has committed %s, but %s has not learned that", w.Entry().Committer, text, o.client)
+	case o.told != fates.Removed && o.told != fates.Lost:
+		return ""
+	case s.Event.Kind == sim.Receive:
+		return fmt.Sprintf("%s gets %s again, from a message that was in flight", s.Node, text)
 	}
-	return ""
+	return fmt.Sprintf("%s is in %s again", text, logsOf(w.Holders()))
 }
 
-// noteUndecided ends the timeline with the fates that it lacks: those of the abandoned writes that are not decided, and
+// logsOf returns a text such as "the logs of n1 and n5".
+func logsOf(servers checker.ServerSet) string {
+	return fmt.Sprintf("the %s of %s", printable.Plural(servers.Len(), "log", "logs"),
+		printable.List(serverNames(servers)))
+}
+
+// noteUndecided ends the timeline with the fates that it lacks: those of the closed writes that are not decided, and
 // those of the writes whose clients still wait.
 func (c *narrator) noteUndecided(result *sim.Result) {
-	end := &sim.StepInfo{At: result.End, Seq: result.Events}
+	end := &sim.StepInfo{At: result.End, Seq: result.Events, Event: &sim.Event{}}
+	c.noteFates(end)
 	for _, o := range slices.Clone(c.ops.open) {
 		c.closeWrite(end, &o, sim.Unknown)
 	}
-	for _, a := range c.ops.abandoned {
-		if a.told == scripted.Uncommitted {
-			c.noteOp(end, a.number, MomentCopies, quoted(a.text)+" has not been committed when the run ends")
+
+	byNumber := func(a, b *closedOp) int { return a.number - b.number }
+	for _, o := range slices.SortedFunc(maps.Values(c.ops.closed), byNumber) {
+		if o.told != fates.Uncommitted {
+			continue
 		}
+		text := quoted(o.text) + " has not been committed when the run ends"
+		if holders := o.write.Holders(); holders&^c.ops.tracker.Unread == 0 {
+			text += "; only a restart would show whether it is still in " + logsOf(holders)
+		}
+		c.noteOp(end, o.number, MomentCopies, text)
 	}
-	c.ops.abandoned = nil
+	clear(c.ops.closed)
 }

@@ -9,6 +9,7 @@ import (
 	"schism/scenarios/internal/clients/promise"
 	"schism/scenarios/internal/faults/classify"
 	"schism/scenarios/internal/faults/extreme"
+	"schism/scenarios/internal/observe/fates"
 	"schism/scenarios/internal/observe/scripted"
 	"schism/sim"
 	"schism/sim/printable"
@@ -25,7 +26,7 @@ type openOp struct {
 	text   string
 	writes bool
 	// write is nil unless writes is set.
-	write *scripted.Write
+	write *fates.Write
 	// holders are the servers whose logs have the entry of the write, which the leader of the given reign has made.
 	// copies is the index of the moment that counts them, -1 if there is none since the last refusal.
 	holders checker.ServerSet
@@ -42,12 +43,14 @@ type openOp struct {
 // opTale follows operations from the call to the answer, for the story: the server that a client asks, the servers that
 // have the entry of a write, and the answer.
 type opTale struct {
-	isWrite   func(input any) bool
-	replica   func(sim.Machine) checker.Replica
-	open      []openOp
-	fates     scripted.Fates
-	abandoned []abandoned
-	script    scripted.Script
+	isWrite func(input any) bool
+	replica func(sim.Machine) checker.Replica
+	open    []openOp
+	script  scripted.Script
+	// closed holds the writes that the timeline follows after their end, and affected those that may have a new fate.
+	tracker  *fates.Tracker
+	closed   map[*fates.Write]*closedOp
+	affected []*closedOp
 	// deployment has the text of the operations.
 	deployment Deployment
 	// told has the numbers of the operations whose outcome the story tells. The moments before the outcome of all
@@ -81,7 +84,7 @@ func (c *narrator) watchCalls(v sim.View, s *sim.StepInfo) {
 		o := openOp{number: number, client: s.Node, input: f.Value, called: s.Seq, text: operationText(shown),
 			copies: -1, writes: c.ops.isWrite(f.Value)}
 		if o.writes {
-			o.write = c.ops.fates.Follow(fmt.Sprint(shown))
+			o.write = c.ops.tracker.CalledIn(s.Seq)
 		}
 		if c.ops.isCalled != nil && !c.ops.isCalled() {
 			c.ops.script.NoteProbe(o.writes)
@@ -206,12 +209,7 @@ func (c *narrator) watchReturns(v sim.View, s *sim.StepInfo) {
 		}
 		o := c.openOf(s.Node)
 		if o == nil {
-			c.ops.open = slices.DeleteFunc(c.ops.open, func(o openOp) bool {
-				if o.client == s.Node {
-					c.ops.fates.Forget(o.write)
-				}
-				return o.client == s.Node
-			})
+			c.ops.open = slices.DeleteFunc(c.ops.open, func(o openOp) bool { return o.client == s.Node })
 			continue
 		}
 		if f.Outcome == sim.OK {

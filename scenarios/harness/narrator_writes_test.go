@@ -15,21 +15,23 @@ func rigNarrator(text string, writes bool) *narrator {
 	c := &narrator{servers: 3, ops: opTale{replica: rigReplica, told: map[int]bool{},
 		open: []openOp{{number: 1, client: sim.Client(1), text: text, writes: writes, copies: -1}}}}
 	if writes {
-		c.ops.open[0].write = c.ops.fates.Follow(text)
+		c.trackWrites(sim.View{}, &sim.StepInfo{Seq: 1, Node: sim.Client(1), Event: &sim.Event{},
+			Effects: []sim.Effect{{Kind: sim.EffectInvoke, Value: text}}})
+		c.ops.open[0].write = c.ops.tracker.CalledIn(1)
 	}
 	return c
 }
 
 // rigStep shows the step of a server to the parts of c that read its log.
 func rigStep(c *narrator, s *sim.StepInfo) {
-	c.watchLog(s)
+	c.trackWrites(sim.View{}, s)
 	c.watchCopies(s)
 }
 
 // rigWrite returns a step in which a server changes a file, and then has the given log.
 func rigWrite(server int, kind sim.EffectKind, reign sim.Reign, entries ...string) *sim.StepInfo {
 	return &sim.StepInfo{Node: sim.Server(server), Machine: &rigLog{reign: reign, entries: entries},
-		Effects: []sim.Effect{{Kind: kind}}}
+		Event: &sim.Event{}, Effects: []sim.Effect{{Kind: kind}}}
 }
 
 // rigStory returns the lines of the story so far.
@@ -67,6 +69,33 @@ func TestStoryCountsTheServersThatHaveWrittenAnEntry(t *testing.T) {
 		}
 		c.tell(sim.Client(1))
 		rigWant(t, tt.name, rigStory(c), tt.want)
+	}
+}
+
+func TestFateOnADiskOfAnotherSystemIsUnknownUntilTheRestart(t *testing.T) {
+	crash := &sim.StepInfo{Node: sim.Server(1), Event: &sim.Event{Kind: sim.Crashed}}
+	holds, lacks := rigWrite(1, sim.EffectSync, 1, "put x"), rigWrite(1, sim.EffectSync, 1)
+	const undecided = `"put x" has not been committed when the run ends`
+	for _, tt := range []struct {
+		name  string
+		steps []*sim.StepInfo
+		want  string
+	}{
+		{"no restart", []*sim.StepInfo{holds, crash},
+			undecided + "; only a restart would show whether it is still in the log of n1"},
+		{"a restart with the entry", []*sim.StepInfo{holds, crash, holds}, undecided},
+		{"a restart without it", []*sim.StepInfo{holds, crash, lacks},
+			`"put x" has been removed from the log of n1: it was never committed`},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			c := rigNarrator("put x", true)
+			c.ops.open[0].isShown = true
+			for _, s := range tt.steps {
+				rigStep(c, s)
+			}
+			_, fate, _ := strings.Cut(rigStory(c), "\n")
+			rigWant(t, "the fate", fate, tt.want)
+		})
 	}
 }
 

@@ -57,7 +57,7 @@ func TestStageRefusesWhatItCannotShow(t *testing.T) {
 	table := append(blankScenarios(scenarios.KV(2)), scenarios.Must("raft/kv/calm"))
 	for _, tt := range []struct{ args, want string }{
 		{"blank/calm", "blank/calm has other servers; the HTML report"},
-		{"raft/kv/calm --servers 10", "this run has 10; the HTML report"},
+		{"raft/kv/calm --servers 10", "this run has 10 servers; the HTML report"},
 		{"raft/kv/calm --explain", "only the HTML report"},
 		{"raft/kv/calm --open", "--open needs a file"},
 	} {

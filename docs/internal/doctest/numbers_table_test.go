@@ -78,6 +78,7 @@ func statementsOfTutorials(r sourceReader) []statement {
 }
 
 func statementsOfGuides(r sourceReader) []statement {
+	filmEvents := r.constant("scenarios/tool/lesson/watch.go", "maxEvents")
 	enoughIdle := r.constant("scenarios/steps/idle.go", "enoughIdle").(int64)
 	const availability = "guides/availability.md"
 	election := r.constant(harnessDir+"host.go", "defaultElection").(int64)
@@ -128,6 +129,8 @@ func statementsOfGuides(r sourceReader) []statement {
 		states("tour/6-teaching.md", "at most {} servers, and lasts at most {} simulated",
 			r.constant("scenarios/tool/lesson/lesson.go", "maxServers"),
 			r.constant("scenarios/tool/lesson/lesson.go", "maxSeconds")),
+		states("tour/6-teaching.md", "A film can have {} events", filmEvents),
+		states("guides/upgrading.md", "a run with more than {} events", filmEvents),
 		states("guides/promises.md", "crashes within {} second after",
 			r.constant(internalDir+"clients/promise/excuse.go", "dirtyTime")),
 	}

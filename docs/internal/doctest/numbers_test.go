@@ -107,6 +107,9 @@ func (s statement) pattern(t *testing.T) (*regexp.Regexp, string) {
 		if word, ok := numberWords[number]; ok {
 			spellings += "|(?i:" + word + ")"
 		}
+		if thousands, ok := strings.CutSuffix(number, "000"); ok {
+			spellings += "|" + thousands + ",000"
+		}
 		pattern += "(?:" + spellings + ")" + regexp.QuoteMeta(rest)
 		text += number + rest
 	}

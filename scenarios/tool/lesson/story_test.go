@@ -6,7 +6,9 @@ import (
 	"testing"
 
 	"schism/scenarios"
+	"schism/scenarios/harness"
 	"schism/scenarios/tool/lesson/internal/film"
+	"schism/scenarios/tool/recording"
 	"schism/sim"
 )
 
@@ -85,6 +87,17 @@ func TestBothViewsAnswerTheQuestionOfAScript(t *testing.T) {
 			texts{"proposes to revoke a lease"}, texts{"has expired"}},
 		{"power loss", "raft/kv/calm", powerLoss, nil,
 			texts{"n1 crashes. It loses power", "!survives", "n1 loses “x = 2”", "!removes"}},
+		{"power loss without a restart", "raft/kv/calm", "1s call put x 1; 2s isolate n5; 2s disk n5 sync 2s; " +
+			"2.01s call put x 2 at n5 by c1; 2.2s crash n5 losing 100%; 2.3s crash n5 forever; 4s heal; 5s call get x",
+			texts{`"put x 2" has been removed from the log of n5`}, texts{"n5 loses “x = 2”", "!still uncommitted"}},
+		{"lying disks", "raft/kv/calm", lyingDisks, texts{`t=3.000000s +"put x 2" was committed, but no log has it`},
+			texts{"no log has it any more"}},
+		{"equal writes", "raft/kv/calm", "1s call put a 1 by c1; 1s call put a 1 by c2; 2s split n5 c1 | rest; " +
+			"2s call put x 1 at n5 by c1; 2s call put x 1 at n4 by c2; 9s heal",
+			texts{`"put x 1" has been removed from the log of n5`, "!not followed"}, nil},
+		{"multi", "zab/zk/calm", "1s call get x at n5; 2s split n5 c1 | rest; " +
+			"2s call multi {create /a 1; create /b 2} at n5 by c1; 9s heal",
+			texts{`"multi .*" has been removed from the log of n5`}, nil},
 		{"past read", "etcd/defaults", threeValues + "6s call get x rev 2", nil, texts{`x = a \(revision 2\)`}},
 		{"past range", "etcd/defaults", threeValues + "6s call get x rev 2 limit 1", nil,
 			texts{`the store is at revision 4`}},
@@ -114,6 +127,48 @@ func TestFilmDropsAnUnsyncedWriteAtThePowerLoss(t *testing.T) {
 		return
 	}
 	t.Error("the film lacks the write")
+}
+
+const lyingDisks = "1s call put x 1; 1.5s disk all lying; 2s call put x 2; 3s crash all losing 100%; 4s restart all; " +
+	"6s call get x"
+
+func TestStoppedServersShowTheDataThatTheirDisksHaveKept(t *testing.T) {
+	f := watch(t, scenarios.Must("raft/kv/calm").WithServers(3).WithFaults(lyingDisks)).Film
+	for i, track := range f.Stores {
+		before, after := track.At(2900e6), track.At(3500e6)
+		if before.Copy != "x = 2" || after.Copy != "x = 1" || len(after.Rows) != 1 {
+			t.Errorf("%s has %+v before the power loss, and %+v after it", film.Names(i), before, after)
+		}
+	}
+}
+
+func TestRunPastAViolationIsExplainedByTheUsersCalls(t *testing.T) {
+	for _, tt := range []struct {
+		name     string
+		scenario *scenarios.Scenario
+	}{
+		{"a lease read", scenarios.Must("raft/kv/calm").WithServers(3).WithSetting("lease-reads", "true").WithFaults(
+			"1s call put x old; 2s isolate n1; 2s drift n1 -90%; 3s call put x new; 3.5s call get x at n1")},
+		{"a wiped disk", scenarios.Must("etcd/defaults").WithServers(3).WithFaults("3s crash n3; 7s call put x 1; " +
+			"8s crash {n1 n2}; 8s wipe n2; 9s restart n2; 11s restart n3; 17s call get x")},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			r := tt.scenario.Run(1, harness.Options{Story: true, PastViolations: true})
+			if r.ID() != "fresh-reads" || r.Causes() == nil {
+				t.Errorf("the run begins with %s, and has the causes %v", r.ID(), r.Causes())
+			}
+
+			c := harness.DrawCase(tt.scenario, 1, sim.NewSeeded(1))
+			report, err := recording.Report(c, harness.Options{PastViolations: true})
+			if err != nil {
+				t.Fatal(err)
+			}
+			if len(report.Cause) == 0 || len(report.Needed) == 0 || report.Digest != r.Digest.String() {
+				t.Errorf("the report has the digest %s, the steps %v and the events %v", report.Digest, report.Cause,
+					report.Needed)
+			}
+		})
+	}
 }
 
 func TestHalfIsEnoughShowsTheHarm(t *testing.T) {

@@ -3,6 +3,7 @@
 package lesson
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -18,7 +19,11 @@ import (
 )
 
 // ErrNoStage is wrapped by the error for a run that the stage cannot show.
-var ErrNoStage = errors.New("the stage shows only the built-in Raft and ZAB, with at most 9 servers")
+var ErrNoStage = errors.New("the stage shows only the built-in Raft and ZAB, with at most 9 servers and 500,000 events")
+
+// maxEvents bounds the run of a film, which a browser must hold whole. Five idle servers of ZAB make about 430,000
+// events in the half hour that faults may last.
+const maxEvents = 500_000
 
 // Watched is a run with its film.
 type Watched struct {
@@ -34,12 +39,16 @@ func Watch(c *harness.Case, o harness.Options) (*Watched, error) {
 	case protocol.Deployment.Forced == nil: // only the built-in servers show their member lists
 		return nil, otherSystem
 	case c.Servers > maxServers:
-		return nil, fmt.Errorf("%w, and this run has %d", ErrNoStage, c.Servers)
+		return nil, fmt.Errorf("%w, and this run has %d servers", ErrNoStage, c.Servers)
 	}
 
+	o.MaxEvents = cmp.Or(o.MaxEvents, maxEvents+1) // a longer run is refused without waiting for its end
 	report, err := c.Run(o)
 	if err != nil {
 		return nil, err
+	}
+	if report.Events > maxEvents {
+		return nil, fmt.Errorf("%w, and this run has more after %.0f s", ErrNoStage, report.End.Sub(0).Seconds())
 	}
 
 	camera := film.NewCamera(film.Run{IsZAB: protocol.Reign == "epoch", Servers: c.Servers, Result: report.Result,

@@ -1,7 +1,9 @@
 package lesson_test
 
 import (
+	"errors"
 	"fmt"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -137,6 +139,74 @@ func TestPlayStopsAtEachOperationOfAShortWorkload(t *testing.T) {
 func TestFilmEndsBeforeTheProbes(t *testing.T) {
 	f := watch(t, scenarios.Must("raft/kv/calm").WithFaults("1s call put x 1")).Film
 	lesson.WantTexts(t, lesson.Picture(f, f.End.Sub(0)), []string{"has x = 1", "!probe", "!hash", "!read x"})
+}
+
+func TestNoLogHasAProbeInTheLastInstant(t *testing.T) {
+	f := watch(t, scenarios.Must("raft/kv/calm").WithFaults("1s call put x 1")).Film
+	for _, e := range f.Entries {
+		if holders := f.Holders(e, f.End); strings.Contains(e.Text, "probe") && holders != nil {
+			t.Errorf("%s is on %s", e, film.Names(holders...))
+		}
+	}
+}
+
+// On ZooKeeper, a put of a new key is a set and a create, and a get is a sync and a read.
+func TestEachCallIsOneOperationOfTheFilm(t *testing.T) {
+	f := watch(t, scenarios.Must("zab/zk/calm").WithFaults("1s call put x 1; 2s call get x")).Film
+	var card []string
+	for _, op := range f.Ops {
+		card = append(card, op.Text+" "+op.Badge.At(f.End).State)
+	}
+	if want := []string{"write x = 1 ✓ committed", "sync and read x → 1"}; !slices.Equal(card, want) {
+		t.Errorf("the client's card has %q, want %q", card, want)
+	}
+}
+
+// Allocated bytes stand for the cost, since they do not depend on the load of the machine.
+func TestFilmCostsInProportionToItsCalls(t *testing.T) {
+	for _, system := range []string{"raft/kv", "zab/zk"} {
+		t.Run(system, func(t *testing.T) {
+			cost := func(calls int) uint64 {
+				var script strings.Builder
+				for i := range calls {
+					fmt.Fprintf(&script, "%dms call put k%d v\n", 2000+40*i, i)
+				}
+				var before, after runtime.MemStats
+				runtime.ReadMemStats(&before)
+				watch(t, scenarios.Must(system+"/calm").WithFaults(script.String())).Film.Packed()
+				runtime.ReadMemStats(&after)
+				return after.TotalAlloc - before.TotalAlloc
+			}
+			if small, large := cost(80), cost(400); large > 6*small {
+				t.Errorf("80 calls allocate %d bytes, and five times as many %d", small, large)
+			}
+		})
+	}
+}
+
+func TestLongRunIsRefusedWithTheLimit(t *testing.T) {
+	s := scenarios.Must("zab/zk/calm").WithServers(9).WithFaults("1200s crash n1")
+	_, err := lesson.Watch(harness.DrawCase(s, 1, sim.NewSeeded(1)), harness.Options{})
+	if !errors.Is(err, lesson.ErrNoStage) || !strings.Contains(err.Error(), "500,000 events") {
+		t.Errorf("the error is %v", err)
+	}
+}
+
+func TestPackedFilmHasTheSameMessages(t *testing.T) {
+	f := watch(t, scenarios.Must("raft/kv/calm").WithFaults("1s isolate leader")).Film
+	packed := f.Packed()
+	var messages []film.Message
+	var sent sim.Time
+	for _, flight := range packed.Flights {
+		m := packed.Messages[flight[0]]
+		sent += sim.Time(flight[1])
+		m.Sent = sent
+		m.End = sent + sim.Time(flight[2])
+		messages = append(messages, m)
+	}
+	if !slices.Equal(messages, f.Messages) {
+		t.Errorf("the %d flights differ from the %d messages", len(messages), len(f.Messages))
+	}
 }
 
 func TestPackedFilmHasTheSameLogs(t *testing.T) {

@@ -40,20 +40,23 @@ type Passing struct {
 // Report returns the recording of a case for a report: with the logs of programs, a legend, and the causes of its
 // violation, if it has one.
 func Report(c *harness.Case, o harness.Options) (*Recording, error) {
+	if o.PastViolations {
+		c = harness.Continuing(c)
+	}
 	o.Attachments = true
-	recorder, report, err := record(c, o)
+	recorder, err := record(c, o)
 	if err != nil {
 		return nil, err
 	}
 	r := &recorder.film
-	if err := r.addCauses(c, report); err != nil {
+	if err := r.addCauses(c); err != nil {
 		return nil, err
 	}
 
 	// The narrator selects its examples while the run is made, so the shorter timeline needs a run of its own.
 	if len(r.Needed) == 0 {
 		told, err := c.Run(harness.Options{Story: true, Repeats: true, Budget: o.Budget, MaxEvents: o.MaxEvents,
-			Outside: o.Outside, PastViolations: o.PastViolations})
+			Outside: o.Outside})
 		if err != nil {
 			return nil, err
 		}
@@ -69,15 +72,10 @@ func Report(c *harness.Case, o harness.Options) (*Recording, error) {
 	return r, nil
 }
 
-// addCauses explains the first violation in report, the run of c, if there is one.
-func (r *Recording) addCauses(c *harness.Case, report *harness.Report) error {
+// addCauses explains the first violation of the run of c, if there is one.
+func (r *Recording) addCauses(c *harness.Case) error {
 	switch {
 	case len(r.Found) == 0 || !c.Scenario.Equipped():
-	case r.PastViolations: // the case alone may end at another violation, whose causes would mislead
-		r.Headline = printable.Text(report.Headline(nil))
-		if needed := report.Causes(); needed != nil {
-			r.Explain(needed)
-		}
 	case c.Needed != nil && c.Digest.String() == r.Digest:
 		r.Explain(c.Needed)
 	default:

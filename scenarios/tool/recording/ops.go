@@ -1,8 +1,6 @@
 package recording
 
 import (
-	"strings"
-
 	"schism/scenarios/internal/failure/explain"
 	"schism/sim"
 	"schism/sim/printable"
@@ -13,11 +11,9 @@ type versioned interface{ Version() string }
 
 // ops adds the operations of the clients to the recording.
 func (r *recorder) ops(history []sim.Op) {
-	taken := make([]bool, len(r.film.Entries))
 	for i := range history {
 		op := r.op(&history[i])
-		if op.Entry = r.entryOf(&op, taken); op.Entry >= 0 {
-			taken[op.Entry] = true
+		if op.Entry = r.entryOf(&op); op.Entry >= 0 {
 			r.film.Entries[op.Entry].Version = op.Version
 		}
 		r.film.Ops = append(r.film.Ops, op)
@@ -46,19 +42,11 @@ func (r *recorder) op(o *sim.Op) Op {
 
 // entryOf returns the index of the entry of a write, -1 if there is none. If a leader lost the entry and the client
 // asked another leader, there are two: the result is the committed one, or else the last one.
-func (r *recorder) entryOf(op *Op, taken []bool) int {
-	found := -1
-	for i := range r.film.Entries {
-		e := &r.film.Entries[i]
-		// The text of an entry may lack the conditions of the operation, which come last.
-		does := e.Text == op.Text || e.Text != "" && strings.HasPrefix(op.Text, e.Text+" ")
-		if !does || taken[i] || r.made[i] < op.Called {
-			continue
-		}
-		if e.Saved != 0 {
+func (r *recorder) entryOf(op *Op) int {
+	if w := r.tracker.CalledIn(op.Called); w != nil {
+		if i, ok := r.entries[w.Entry()]; ok {
 			return i
 		}
-		found = i
 	}
-	return found
+	return -1
 }

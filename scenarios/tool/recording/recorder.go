@@ -7,8 +7,9 @@ import (
 
 	"schism/checker"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/failure/explain"
 	"schism/scenarios/internal/faults/classify"
-	"schism/scenarios/internal/observe/changes"
+	"schism/scenarios/internal/observe/fates"
 	"schism/scenarios/internal/observe/programio"
 	"schism/sim"
 	"schism/sim/printable"
@@ -17,17 +18,17 @@ import (
 // Of runs a case and returns the recording of the run. It returns an error if the case cannot be run. Story, Trace and
 // Watch of o are set here.
 func Of(c *harness.Case, o harness.Options) (*Recording, error) {
-	r, _, err := record(c, o)
+	r, err := record(c, o)
 	if err != nil {
 		return nil, err
 	}
 	return &r.film, nil
 }
 
-// record runs a case, and returns the finished recorder and the report of the run.
-func record(c *harness.Case, o harness.Options) (*recorder, *harness.Report, error) {
+// record runs a case, and returns the finished recorder.
+func record(c *harness.Case, o harness.Options) (*recorder, error) {
 	runner := c.Runner()
-	r := &recorder{servers: c.Servers, words: map[string]int{}, entries: map[changes.Entry]int{},
+	r := &recorder{servers: c.Servers, words: map[string]int{}, entries: map[*fates.Entry]int{},
 		states: c.Scenario.System.Protocol.States, replica: runner.Host.Replica, scenario: c.Scenario}
 	r.film = Recording{Format: Format, Scenario: c.Scenario.Name, Name: c.Name(), Seed: fmt.Sprint(c.Seed),
 		Reign: c.Scenario.System.Protocol.Reign, Servers: c.Servers, Nodes: []string{""},
@@ -47,7 +48,9 @@ func record(c *harness.Case, o harness.Options) (*recorder, *harness.Report, err
 	for _, id := range c.Scenario.System.Protocol.Deployment.Nodes() {
 		r.film.Nodes = append(r.film.Nodes, id.String())
 	}
-	r.logs = make([]serverLog, c.Servers)
+	r.logs = make([]fates.Server, c.Servers)
+	r.tracker.LogOf = func(m sim.Machine) fates.Log { return r.replica(m) }
+	r.tracker.TextOf = func(input any) string { return explain.InputText(r.scenario, input) }
 	details := &detailer{recorder: r, runner: runner, open: map[sim.NodeID]int{}}
 	o.Story = true
 	o.EveryOperation = true
@@ -55,14 +58,14 @@ func record(c *harness.Case, o harness.Options) (*recorder, *harness.Report, err
 	o.Watch = r
 	report, err := runner.RunCase(c, o)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 
 	r.film.PastViolations = o.PastViolations
 	r.film.Doc = report.Scenario.Doc
 	r.conclude(c, report)
 	details.finish(report)
-	return r, report, nil
+	return r, nil
 }
 
 // recorder is a tracer and an observer, which fills a recording.
@@ -73,21 +76,13 @@ type recorder struct {
 	clients  int
 	view     sim.View
 	words    map[string]int
-	entries  map[changes.Entry]int
-	// made has, for each entry, the event after which a log had it for the first time.
-	made    []uint64
-	logs    []serverLog
+	tracker  fates.Tracker
+	// entries holds the indexes in Recording.Entries, and logs the log of each server at its last State.
+	entries map[*fates.Entry]int
+	logs    []fates.Server
 	states  []harness.State
 	replica func(sim.Machine) checker.Replica
 }
-
-// serverLog is the log of a server after its last State. The entries below first are compacted.
-type serverLog struct {
-	changes.Log
-	first checker.Position
-}
-
-func (l *serverLog) held() []changes.Entry { return l.Between(l.first, l.Last()) }
 
 // Observe implements [sim.Observer].
 func (r *recorder) Observe(v sim.View, _ *sim.StepInfo) error {
@@ -121,9 +116,12 @@ func (r *recorder) Trace(t *sim.Record) {
 	e.Kind, e.What = append(e.Kind, r.word(kind)), append(e.What, r.word(what))
 	e.From = append(e.From, r.number(t.Event.From))
 	e.Cause = append(e.Cause, t.SentBy)
-	switch {
-	case !r.hasView():
+	if !r.hasView() {
 		return
+	}
+
+	r.tracker.Step(r.view, t.StepInfo)
+	switch {
 	case t.Action != nil:
 		r.cuts(t)
 	case classify.IsServer(t.Node):
@@ -182,15 +180,14 @@ func (r *recorder) server(id sim.NodeID, event uint64) {
 	place := id.Number() - 1
 	all := r.film.States[place]
 	before := &all[len(all)-1]
-	now := State{Event: event, Up: r.view.Up(id), Paused: r.view.Paused(id), Reign: before.Reign,
-		First: before.First, Keep: len(r.logs[place].held())}
-	m := r.view.Machine(id)
-	if m != nil {
-		r.look(m, place, &now)
-	}
-	if !now.Up { // what is on its disk is still there
-		now.Committed = before.Committed
-		now.Applied = before.Applied
+	now := State{Event: event, Up: r.view.Up(id), Paused: r.view.Paused(id), Reign: before.Reign}
+	kept := r.log(id, &now)
+	if now.Up {
+		r.look(r.view.Machine(id), &now)
+	} else {
+		now.Committed = min(before.Committed, kept)
+		now.Applied = min(before.Applied, kept)
+		now.Unread = r.tracker.Unread>>place&1 != 0 && len(r.logs[place].Log) > 0
 	}
 	if same(before, &now) {
 		return
@@ -202,11 +199,12 @@ func (r *recorder) server(id sim.NodeID, event uint64) {
 func same(a, b *State) bool {
 	return len(b.Add) == 0 && b.First == a.First && b.Up == a.Up && b.Paused == a.Paused && b.Leads == a.Leads &&
 		b.Reign == a.Reign && b.Vote == a.Vote && b.Follows == a.Follows && b.Committed == a.Committed &&
-		b.Applied == a.Applied && slices.Equal(a.In, b.In) && b.Keep == a.Keep+len(a.Add)
+		b.Applied == a.Applied && slices.Equal(a.In, b.In) && b.Keep == a.Keep+len(a.Add) &&
+		b.Unread == a.Unread
 }
 
 // look fills s with the state of a running server.
-func (r *recorder) look(m sim.Machine, place int, s *State) {
+func (r *recorder) look(m sim.Machine, s *State) {
 	for i := range r.states {
 		if state := &r.states[i]; state.Name != "" && state.In(m) {
 			s.In = append(s.In, state.Name)
@@ -224,49 +222,31 @@ func (r *recorder) look(m sim.Machine, place int, s *State) {
 	s.Vote = r.number(vote)
 	s.Committed = uint64(replica.CommittedPosition())
 	s.Applied = uint64(replica.AppliedPosition())
-	described, _ := replica.(checker.Described)
-	if described != nil {
+	if described, ok := replica.(checker.Described); ok {
 		s.Follows = r.number(described.Follows())
 	}
-	r.log(replica, described, &r.logs[place], s)
-	r.saved(&r.logs[place], s)
 }
 
-// log records how the log of a server has changed.
-func (r *recorder) log(replica checker.Replica, described checker.Described, l *serverLog, s *State) {
-	if replica.FirstPosition() < l.first { // compacted entries are back, which the recording has dropped
-		l.Log = changes.Log{}
+// log records how the log of a server has changed. It returns the last position that has not.
+func (r *recorder) log(id sim.NodeID, s *State) uint64 {
+	before, now := r.logs[id.Number()-1], r.tracker.Server(id)
+	r.logs[id.Number()-1] = now
+	kept := fates.Common(before.Log, now.Log)
+	s.First = uint64(now.Compacted) + 1
+	if now.Compacted >= before.Compacted { // or else entries are back that the recording has dropped
+		s.Keep = max(0, kept-now.Compacted)
 	}
-	_, appended := l.Update(replica)
-	l.first = replica.FirstPosition()
-	held := l.held()
-	s.First = uint64(l.first)
-	s.Keep = max(0, len(held)-len(appended))
-	for _, key := range held[s.Keep:] {
-		i, known := r.entries[key]
-		if !known {
-			i = len(r.film.Entries)
-			r.entries[key] = i
-			e := Entry{Position: uint64(key.Position), Reign: key.Reign}
-			if described != nil {
-				e.Text = printable.Text(described.EntryText(key.Position))
-			}
-			r.film.Entries = append(r.film.Entries, e)
-			r.made = append(r.made, s.Event)
-		}
-		s.Add = append(s.Add, i)
-	}
-}
 
-// saved marks the entries that a server has just learnt to be committed.
-func (r *recorder) saved(l *serverLog, s *State) {
-	for _, key := range slices.Backward(l.Between(l.first, checker.Position(s.Committed))) {
-		e := &r.film.Entries[r.entries[key]]
-		if e.Saved != 0 {
-			return
+	for _, i := range now.Log[now.Compacted+s.Keep:] {
+		e := r.tracker.Entries[i]
+		if _, isKnown := r.entries[e]; !isKnown {
+			r.entries[e] = len(r.film.Entries)
+			r.film.Entries = append(r.film.Entries,
+				Entry{Position: uint64(e.Position), Reign: e.Reign, Text: printable.Text(e.Text)})
 		}
-		e.Saved = s.Event
+		s.Add = append(s.Add, r.entries[e])
 	}
+	return uint64(kept)
 }
 
 // conclude adds the results of the run: the verdict, the checks, the violations, the story and the operations.
@@ -286,6 +266,11 @@ func (r *recorder) conclude(c *harness.Case, report *harness.Report) {
 	}
 	f.Overview = harness.OverviewOf(report)
 	f.Moments = r.moments(report)
+	for _, e := range r.tracker.Entries {
+		if i, ok := r.entries[e]; ok {
+			f.Entries[i].Saved = e.Committed
+		}
+	}
 	r.ops(report.History)
 }
 

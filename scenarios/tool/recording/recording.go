@@ -149,6 +149,8 @@ type State struct {
 	// Up is false while the server is down. Paused is true while its process is stopped and keeps its memory.
 	Up     bool `json:"up"`
 	Paused bool `json:"paused,omitempty"`
+	// Unread is set while a server is down and its disk cannot be read. The log is then the last one that it has shown.
+	Unread bool `json:"unread,omitempty"`
 	// Leads reports whether the server believes that it leads.
 	Leads bool      `json:"leads,omitempty"`
 	Reign sim.Reign `json:"reign"`

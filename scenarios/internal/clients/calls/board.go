@@ -48,6 +48,8 @@ type Order struct {
 	// isUnderWay is set once that has its answer.
 	first, request any
 	isUnderWay     bool
+	// number is the position in Board.Orders, from 1, or 0.
+	number int
 	// isReadBack is set if the order is no call, but reads a key that a call has written.
 	isReadBack bool
 	// failures counts the attempts of such a read that have got no answer.
@@ -182,6 +184,7 @@ func (b *Board) Assign(v sim.View, server sim.NodeID, line string) (_ sim.Order,
 		return sim.Order{IsCall: true}, true
 	}
 	b.Orders = append(b.Orders, o)
+	o.number = len(b.Orders)
 	return sim.Order{Client: o.Client, Message: o, IsCall: true}, true
 }
 

@@ -2,7 +2,6 @@ package calls
 
 import (
 	"fmt"
-	"slices"
 	"time"
 
 	"schism/checker"
@@ -71,7 +70,7 @@ func (d *Desk) CallNumber() int {
 	if len(d.orders) == 0 || d.orders[0].isReadBack {
 		return 0
 	}
-	return 1 + slices.Index(d.board.Orders, d.orders[0])
+	return d.orders[0].number
 }
 
 // Close leaves the client to itself at once.

@@ -1,5 +1,5 @@
 // Package changes works out what a step has changed in a server, by comparing the server with its state before the
-// step. Stories, explanations and recordings all use it, so that they agree. The safety checks keep their own state.
+// step. Stories and explanations both use it, so that they agree. The safety checks keep their own state.
 package changes
 
 import (

@@ -1,5 +1,5 @@
-// Package scripted decides which events of a run belong to the story of its written calls, and follows each written
-// write until its entry is committed or removed. The timeline and the film both ask it.
+// Package scripted decides which events of a run belong to the story of its written calls. The timeline and the film
+// both ask it.
 //
 // The engine of the teaching page imports this package, so it must not import the harness.
 package scripted

@@ -3,7 +3,7 @@
 /** @import {Experiment} from './experiment.js' */
 /** @import {Film} from './film.js' */
 import { part } from './dom.js';
-import { expandLogs } from './film.js';
+import { unpack } from './film.js';
 
 /**
  * @typedef {{link: string, text: string, details: string, focus: string, run: Experiment, at: number, panel: string,
@@ -27,7 +27,7 @@ export const catalog = JSON.parse(part('catalog').textContent);
 /** Whether the page only plays the film of one run. It then has no engine, so nothing may change the experiment. */
 export const isRecording = Boolean(catalog.recorded);
 
-expandLogs(catalog.film);
+if (isRecording) unpack(catalog.film);
 
 /** Returns the name of a client. A recording leaves some clients out. @param {number} c counts from 0 */
 export const clientName = (c) => (isRecording ? catalog.film.clients[c] : `c${c + 1}`);

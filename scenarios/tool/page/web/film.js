@@ -44,6 +44,7 @@
  * @property {Entry[]} entries
  * @property {Op[]} ops
  * @property {Message[]} messages
+ * @property {number[][]} [flights]
  * @property {Beat[]} beats
  * @property {Exchange[]} exchanges
  * @property {Holding[]} holdings
@@ -76,13 +77,27 @@ export const opsOf = (film, client, t) => film.ops.filter((op) => op.client === 
 export const isDown = (server) => server.role === 'crashed' || server.role === 'halted';
 
 /**
- * Completes the logs of a recording, in which each state of a server omits the entries that it has kept.
+ * Restores the logs and the messages of a recording, which Film.Packed has shortened.
  * @param {Film} film
  */
-export function expandLogs(film) {
+export function unpack(film) {
   for (const track of film.servers) {
-    track.forEach(({ is }, n) => {
-      if (is.kept) is.log = track[n - 1].is.log.slice(0, is.kept).concat(is.log);
-    });
+    // The states share one array while the log only grows. A copy for each would cost the square of the writes.
+    /** @type {number[]} */
+    let latest = [];
+    for (const { is } of track) {
+      const kept = is.kept ?? 0;
+      const entries = kept < latest.length ? latest.slice(0, kept) : latest;
+      for (const entry of is.log) entries.push(entry);
+      const { length } = entries;
+      Object.defineProperty(is, 'log', { get: () => entries.slice(0, length) });
+      latest = entries;
+    }
   }
+
+  let sent = 0;
+  film.messages = (film.flights ?? []).map(([index, pause, duration]) => {
+    sent += pause;
+    return { ...film.messages[index], sent, end: sent + duration };
+  });
 }

@@ -131,7 +131,7 @@ func (r *recorder) adoptVerdict() {
 		r.Verdict.set(0, Verdict{Title: "✓ No guarantee is violated."})
 		history := r.watched.Result.History
 		isStale := func(op *Op) bool {
-			return op.Written && slices.ContainsFunc(history, func(read sim.Op) bool {
+			return op.Written && !isWrite(op.input) && slices.ContainsFunc(history, func(read sim.Op) bool {
 				return index(read.Client) == op.Client && read.Return == op.Return && splitbrain.IsStale(history, &read)
 			})
 		}

@@ -46,7 +46,7 @@ func (r *recorder) checkLeader(i int, s Server) {
 	}
 	r.leaders[s.Reign] = i
 	for id, e := range r.Entries {
-		if e.Committed != Never && e.committedIn < s.Reign && !slices.Contains(s.Log, id) {
+		if e.Committed != Never && e.committedIn < s.Reign && (len(s.Log) < e.Index || s.Log[e.Index-1] != id) {
 			r.violate(LeaderCompleteness, "%s was committed, but %s became leader without it.", e, Names(i))
 		}
 	}
@@ -54,12 +54,11 @@ func (r *recorder) checkLeader(i int, s Server) {
 
 // checkCommit checks an entry that has just been committed.
 func (r *recorder) checkCommit(e *Entry) {
-	for _, other := range r.Entries {
-		if other != e && other.Index == e.Index && other.Committed != Never {
-			r.violate(StateMachineSafety, "Two different entries are committed at index %d: %s and %s.", e.Index, other,
-				e)
-		}
+	if other := r.committed[e.Index]; other != nil {
+		r.violate(StateMachineSafety, "Two different entries are committed at index %d: %s and %s.", e.Index, other, e)
+		return
 	}
+	r.committed[e.Index] = e
 }
 
 // judge checks the history, and sets the verdict for each instant.

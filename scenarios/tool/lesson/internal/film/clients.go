@@ -35,11 +35,9 @@ func (r *recorder) client(t *sim.Record) {
 	for _, f := range t.Effects {
 		switch {
 		case f.Kind == sim.EffectInvoke:
-			r.begin(c, t.Machine, f.Value)
+			r.begin(c, t, f.Value)
 		case f.Kind == sim.EffectReturn:
 			r.end(c, f.Outcome, f.Value)
-		case f.Msg != nil && r.open[c] != nil && r.open[c].Return == Never:
-			r.noteRequest(t, r.open[c], f.Msg)
 		}
 	}
 }
@@ -56,13 +54,13 @@ func (r *recorder) zooKeeperOf(m sim.Machine) *zkserver.Client {
 	return zk
 }
 
-// begin records that client c, with the machine m, has called an operation. The page's clients may call several for
-// one line of work.
-func (r *recorder) begin(c int, m sim.Machine, input any) {
+// begin records that client c has called an operation in the step t. One line of work, and one line "call", may take
+// several: on ZooKeeper, a put is a set and perhaps a create, and a get is a sync and a read.
+func (r *recorder) begin(c int, t *sim.Record, input any) {
 	last := r.open[c]
 	op := last
-	if own, ok := m.(*cluster.Client); !ok {
-		op = r.watched.newOp(c, m, input)
+	if own, ok := t.Machine.(*cluster.Client); !ok {
+		op = r.watched.newOp(c, t.Machine, input)
 	} else if last == nil || last.Line != own.Begun-1 {
 		op = &Op{Line: own.Begun - 1, Work: own.Line(), Written: true, isOfPage: true}
 	}
@@ -70,14 +68,19 @@ func (r *recorder) begin(c int, m sim.Machine, input any) {
 		return
 	}
 
+	if op.call != 0 && last != nil && last.call == op.call {
+		if isOfKind(last.input, zkapi.Sync) && op.Reads() {
+			last.Work = cluster.Line{Verb: cluster.GetSynced, Key: op.Work.Key}
+			last.Text, _ = r.describe(last)
+		}
+		op = last
+	}
+	r.ops[r.tracker.CalledIn(t.Seq)] = op
 	if op != last {
 		op.Client = c
 		op.Call = r.now
 		op.Text, _ = r.describe(op)
 		op.previous = last
-		if last != nil {
-			last.next = op
-		}
 		r.open[c] = op
 		r.Ops = append(r.Ops, op)
 	}
@@ -103,42 +106,6 @@ func (r *recorder) end(c int, outcome sim.Outcome, output any) {
 		op.readOther(output)
 	}
 	r.moveClient(c, op.Server)
-}
-
-// requestID is the position of a request among those of a client's session. Its entry in the log has the same one.
-// Texts would not do: two requests may have the same, and a sequential znode gets another path than its request has.
-type requestID struct {
-	client       string
-	session, seq uint64
-}
-
-// noteRequest records a message of a client if it is the request of op, and not one that opens a session, say.
-func (r *recorder) noteRequest(t *sim.Record, op *Op, m sim.Message) {
-	switch m := m.(type) {
-	case *kvapi.Request:
-		if in, ok := op.input.(*kvapi.Op); ok && in.Kind == m.Op.Kind {
-			r.requests[requestID{op.Name(), uint64(m.Session), uint64(m.Seq)}] = op
-		}
-	case *zkapi.Request:
-		zk := r.zooKeeperOf(t.Machine)
-		if in, ok := op.input.(*zkapi.Op); ok && zk != nil && in.Kind == m.Op.Kind {
-			r.requests[requestID{op.Name(), uint64(zk.Session()), uint64(m.Xid)}] = op
-		}
-	}
-}
-
-// attribute sets the operation of an entry that a request has become.
-func (r *recorder) attribute(e *Entry, id requestID) {
-	op := r.requests[id]
-	if op == nil {
-		return
-	}
-
-	// A line of work may prepare its write with other entries, such as the grant of a lease.
-	if _, text := r.describe(op); text != "" && (!op.isOfPage || text == e.Text) {
-		e.Op = op
-		e.Text = text
-	}
 }
 
 // notification describes the watch events that a client receives.

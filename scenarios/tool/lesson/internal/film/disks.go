@@ -6,18 +6,11 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/internal/faults/classify"
+	"schism/scenarios/internal/observe/fates"
 	"schism/sim"
 )
 
-// This file draws a stopped server with the entries that its disk has kept. Only its next start shows these, so the
-// film then goes back to the fault that has destroyed the others.
-
-// disk is the state of a server's disk since its last start.
-type disk struct {
-	harm harm
-	// since is the time of its crash, or of the latest damage after that.
-	since sim.Time
-}
+// This file describes the harm to the disks, and the entries that a stopped server has lost.
 
 // harm is the worst thing that has happened to a disk.
 type harm int
@@ -46,7 +39,6 @@ func (r *recorder) harmDisks(t *sim.Record, fault nemesis.Fault) {
 			if r.Servers[i].At(r.now - 1).Up() { // the crash of a server that is down has no sentence
 				r.setHarm(i, unpowered)
 			}
-			r.disks[i].since = r.now
 		}
 	}
 	if kinds&classify.Damage == 0 || classify.ForcedMembers(fault) != "" {
@@ -55,7 +47,6 @@ func (r *recorder) harmDisks(t *sim.Record, fault nemesis.Fault) {
 
 	for _, i := range r.stoppedTargets(t) {
 		r.setHarm(i, damaged)
-		r.disks[i].since = r.now
 		switch fault.(type) {
 		case nemesis.Wipe, nemesis.Replace:
 			r.wipe(i)
@@ -65,71 +56,71 @@ func (r *recorder) harmDisks(t *sim.Record, fault nemesis.Fault) {
 
 // setHarm records harm to the disk of server i, and corrects the sentence on its crash if that has happened already.
 func (r *recorder) setHarm(i int, h harm) {
-	former := r.disks[i].harm
-	r.disks[i].harm = max(former, h)
+	former := r.harms[i]
+	r.harms[i] = max(former, h)
 	for k, b := range slices.Backward(r.Beats) {
 		if b.Kind != KindFault || b.Who != i {
 			continue
 		}
 		if rest, isOnCrash := strings.CutSuffix(b.Text, afterCrash[former]); isOnCrash && former < damaged {
-			r.Beats[k].Text = rest + afterCrash[r.disks[i].harm]
+			r.Beats[k].Text = rest + afterCrash[r.harms[i]]
 		}
 		return
 	}
 }
 
-// wipe empties the log and the store of server i, which is down.
+// wipe resets the state and the store of server i, which is down. The tracker empties its log.
 func (r *recorder) wipe(i int) {
-	r.disks[i].harm = wiped
+	r.harms[i] = wiped
 	r.applied[i] = 0
 	r.Stores[i].set(r.now, r.emptyStore())
 
 	old := r.Servers[i].At(r.now)
-	r.Servers[i].set(r.now, Server{Role: old.Role, Seat: old.Seat, Vote: None, Follows: None, Log: []int{}})
-	r.narrateLoss(i, r.now, old.Log)
+	r.Servers[i].set(r.now, Server{Role: old.Role, Seat: old.Seat, Vote: None, Follows: None, Log: old.Log})
 }
 
-// keepOnly removes the entries that server i, which is starting with the given log, has lost while it was down.
-func (r *recorder) keepOnly(i int, log []int) {
-	track, since := &r.Servers[i], r.disks[i].since
-	before := track.At(r.now).Log
-	kept := 0
-	for kept < min(len(before), len(log)) && before[kept] == log[kept] {
-		kept++
-	}
-	if kept == len(before) {
-		return
+// lose records that the disk of server i has kept only the first entries of a log. The loss of a committed write has a
+// sentence only if no copy is left.
+func (r *recorder) lose(i int, log []int, kept int) {
+	if r.Stores[i].At(r.now).Applied > kept {
+		r.applied[i] = kept
+		r.Stores[i].set(r.now, r.storeAfter(i, log[:kept]))
 	}
 
-	next := slices.IndexFunc(*track, func(c Change[Server]) bool { return c.At >= since })
-	if next < 0 {
-		next = len(*track)
-	}
-	if next == len(*track) || (*track)[next].At > since {
-		*track = slices.Insert(*track, next, Change[Server]{since, track.At(since)})
-	}
-	for k := next; k < len(*track); k++ {
-		s := &(*track)[k].Is
-		s.Log = s.Log[:min(kept, len(s.Log))]
-		s.Commit = min(kept, s.Commit)
-	}
-	r.narrateLoss(i, since, before[kept:])
-}
-
-// narrateLoss describes the writes that the disk of server i has lost at a time. A committed one matters only if no
-// copy is left.
-func (r *recorder) narrateLoss(i int, at sim.Time, lost []int) {
-	for _, id := range lost {
+	isHeld := func(e *Entry) bool { return r.Holders(e, r.now) != nil }
+	isCommitted := func(e *Entry) bool { return e.Committed != Never }
+	told := map[*Op]bool{} // a write that was sent again has several entries
+	for _, id := range log[kept:] {
 		e := r.Entries[id]
-		status := "That entry was not committed."
-		switch {
-		case e.Op == nil || e.Committed <= at && r.Holders(e, at) != nil:
+		if e.Op == nil || told[e.Op] {
 			continue
-		case e.Committed <= at:
+		}
+		told[e.Op] = true
+
+		status := "That entry was not committed."
+		if k := slices.IndexFunc(e.Op.entries, isCommitted); k >= 0 {
+			if slices.ContainsFunc(e.Op.entries, isHeld) {
+				continue
+			}
+			e = e.Op.entries[k]
 			status = "That entry was committed, and no log has it any more."
 		}
-		b := r.say(KindDrop, i, "%s loses %s. %s", Names(i), e, status)
-		b.At = at
-		b.Entry = e
+		r.say(KindDrop, i, "%s loses %s. %s", Names(i), e, status).Entry = e
 	}
+}
+
+// storeAfter returns the store that server i had when it had applied exactly the given log. If it has applied the last
+// entry together with later ones, there was no such store, and the result has no data.
+func (r *recorder) storeAfter(i int, log []int) Store {
+	empty := r.emptyStore()
+	if len(log) == 0 {
+		return empty
+	}
+	for _, c := range slices.Backward(r.Stores[i]) {
+		if c.Is.Applied == len(log) && fates.Common(r.Servers[i].At(c.At).Log, log) == len(log) {
+			return c.Is
+		}
+	}
+	empty.Copy = NotApplied
+	return empty
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"schism/scenarios/internal/observe/fates"
 	"schism/sim"
 )
 
@@ -116,13 +117,13 @@ func pluralMark(b Beat, servers []int) string {
 	return Names(servers...) + verb
 }
 
-// hideProbes ends the film before the first probe takes effect, since that overwrites the record of the experiment. If
+// hideProbes ends the film before a log has the first probe, since that overwrites the record of the experiment. If
 // there is more to see, the film ends after that instead, and a sentence explains the probes' values.
 func (r *recorder) hideProbes() {
 	first := Never
 	for _, e := range r.Entries {
 		if e.isProbe {
-			first = min(first, e.Committed)
+			first = min(first, e.moves[0])
 		}
 	}
 
@@ -132,7 +133,8 @@ func (r *recorder) hideProbes() {
 	}
 	if first <= end {
 		r.now = first
-		r.say(KindNote, None, "To check the recovery, schism now overwrites x. These requests are not drawn.")
+		r.say(KindNote, None, "To check the recovery, schism now overwrites x with values such as “probe.1”. "+
+			"These requests are not drawn.")
 	}
 	if end < r.End && r.watched.hasProbes {
 		r.now = end
@@ -175,6 +177,9 @@ func (f *Film) endAt(end sim.Time) {
 
 // Packed returns a copy for encoding/json, in which Server.Kept replaces the part of each log that has not changed. The
 // size of a film would otherwise grow with the square of its writes.
+//
+// Most messages are heartbeats that differ only in their times. So Messages holds each distinct one once, without
+// times. Flights holds for each message its index there, the time since the previous one was sent, and its duration.
 func (f *Film) Packed() *Film {
 	packed := *f
 	packed.Servers = nil
@@ -185,12 +190,26 @@ func (f *Film) Packed() *Film {
 		var previous []int
 		for k := range track {
 			s := &track[k].Is
-			for s.Kept < min(len(previous), len(s.Log)) && previous[s.Kept] == s.Log[s.Kept] {
-				s.Kept++
-			}
+			s.Kept = fates.Common(previous, s.Log)
 			previous = s.Log
 			s.Log = s.Log[s.Kept:]
 		}
+	}
+
+	packed.Messages = []Message{}
+	indexes := map[Message]int64{}
+	var sent sim.Time
+	for _, m := range f.Messages {
+		timeless := m
+		timeless.Sent = 0
+		timeless.End = 0
+		if _, isKnown := indexes[timeless]; !isKnown {
+			indexes[timeless] = int64(len(packed.Messages))
+			packed.Messages = append(packed.Messages, timeless)
+		}
+		flight := [3]int64{indexes[timeless], int64(m.Sent - sent), int64(m.End - m.Sent)}
+		packed.Flights = append(packed.Flights, flight)
+		sent = m.Sent
 	}
 	return &packed
 }

@@ -47,6 +47,8 @@ type Film struct {
 	Ops      []*Op     `json:"ops"`
 	Messages []Message `json:"messages"`
 	Beats    []Beat    `json:"beats"`
+	// Flights is set only by [Film.Packed].
+	Flights [][3]int64 `json:"flights,omitempty"`
 	// Exchanges lists the messages from and to clients, and Holdings their locks and leases.
 	Exchanges []Exchange `json:"exchanges"`
 	Holdings  []Holding  `json:"holdings"`
@@ -65,8 +67,11 @@ type Change[T any] struct {
 }
 
 // At returns the value at a time. Before the first change, that is the first value.
-func (t Track[T]) At(at sim.Time) T {
-	return t[max(0, sort.Search(len(t), func(i int) bool { return t[i].At > at })-1)].Is
+func (t Track[T]) At(at sim.Time) T { return t[max(0, len(t)-len(t.after(at))-1)].Is }
+
+// after returns the changes that are later than a time.
+func (t Track[T]) after(at sim.Time) Track[T] {
+	return t[sort.Search(len(t), func(i int) bool { return t[i].At > at }):]
 }
 
 // set records the value from a time on, and reports whether it has changed.
@@ -228,7 +233,8 @@ type Entry struct {
 	// Op is the operation that wrote the entry, or nil.
 	Op *Op `json:"-"`
 
-	parent      int
+	// moves lists the times at which a log has gained or lost the entry.
+	moves       []sim.Time
 	committedIn sim.Reign
 	// news is the sentence for the commit of an entry that the leader made by itself.
 	news string
@@ -259,10 +265,10 @@ type Op struct {
 	// input is that of the latest request, and entries lists those that the requests have become.
 	input   any
 	entries []*Entry
-	// call is the number of the schedule's line "call", or 0. Such a line may take several operations.
+	// call is the number of the schedule's line "call", or 0. Such a line may take several requests.
 	call int
-	// previous and next are the neighbours among the operations of the client, or nil.
-	previous, next *Op
+	// previous is the operation of the client before this one, or nil.
+	previous *Op
 	// isOfPage is set for a line of work.
 	isOfPage bool
 }

@@ -3,34 +3,28 @@ package film
 import (
 	"fmt"
 	"slices"
+	"sort"
 	"time"
 
 	"schism/scenarios/tool/lesson/internal/cluster"
 	"schism/sim"
-	"schism/zab/zkapi"
 )
 
-// narrateOp adds the sentences and the badges of an operation, after the run.
-func (r *recorder) narrateOp(op *Op) {
-	_, entry := r.describe(op)
+// callOf returns the sentence on the call of an operation.
+func (r *recorder) callOf(op *Op) Beat {
 	text := fmt.Sprintf("%s asks to %s.", op.Name(), op.Text)
 	if op.isOther() {
 		text = fmt.Sprintf("%s sends “%s”.", op.Name(), op.Text)
 	}
-	if isOfKind(op.input, zkapi.Sync) && op.sharesCall(op.next) { // the line is a get, and the read has no stop
-		text = fmt.Sprintf("%s asks to sync and %s.", op.Name(), op.next.Text)
-	}
-	if entry != "" {
+	if _, entry := r.describe(op); entry != "" {
 		text += r.describeShortfall(op)
 	}
+	return Beat{At: op.Call, Kind: KindAsk, Who: op.Client, Text: text, Stop: op.Written}
+}
 
-	// The call precedes its effects, which can happen in the same instant. But it follows the client's last answer.
-	place := 0
-	if !op.isOfPage && op.previous != nil && op.previous.Return == op.Call {
-		place = len(r.Beats)
-	}
-	r.Beats = slices.Insert(r.Beats, place, Beat{At: op.Call, Kind: KindAsk, Who: op.Client, Text: text,
-		Stop: op.Written && !op.sharesCall(op.previous)})
+// narrateResult adds the badges of an operation and the sentence on its end, after the run.
+func (r *recorder) narrateResult(op *Op) {
+	_, entry := r.describe(op)
 	r.setBadge(op, Badge{State: "… waits"}, op.Call, op.Return)
 	if op.Return == Never {
 		return
@@ -43,17 +37,9 @@ func (r *recorder) narrateOp(op *Op) {
 		badge = Badge{State: "✓ answered"} // a hash, or an error that a drawn operation provokes, is no trouble
 	}
 	r.now = op.Return
-	r.say(KindAnswer, op.Client, "%s", text).Stop = op.Written && !op.sharesCall(op.next)
-
-	until := Never
-	if !op.Written && op.next != nil { // a workload has too many writes to follow the copies of each for ever
-		until = op.next.Call
-	}
-	r.setBadge(op, badge, op.Return, until)
+	r.say(KindAnswer, op.Client, "%s", text).Stop = op.Written
+	r.setBadge(op, badge, op.Return, Never)
 }
-
-// sharesCall reports whether another operation, which may be nil, belongs to the same line "call".
-func (o *Op) sharesCall(other *Op) bool { return other != nil && o.call != 0 && o.call == other.call }
 
 // describeShortfall returns a sentence on the missing votes if the client of a write reaches only a frozen side.
 func (r *recorder) describeShortfall(op *Op) string {
@@ -91,7 +77,13 @@ func (r *recorder) setBadge(op *Op, b Badge, from, to sim.Time) {
 		return
 	}
 	op.Badge.set(from, Badge{b.State, r.copies(op, from)})
-	for _, at := range r.changes {
+
+	var changes []sim.Time
+	for _, e := range op.entries {
+		changes = append(append(changes, e.moves...), e.Committed)
+	}
+	slices.Sort(changes)
+	for _, at := range changes {
 		if from < at && at < to {
 			op.Badge.set(at, Badge{b.State, r.copies(op, at)})
 		}
@@ -124,11 +116,15 @@ func (r *recorder) copies(op *Op, at sim.Time) string {
 // of a write committed during the read.
 func (r *recorder) missed(op *Op) *Entry {
 	var newest *Entry
-	for _, e := range r.writes[op.Work.Key] {
-		if e.Committed <= op.Return && e.Op.Work.Value == op.Value {
-			newest = nil
-		} else if e.Committed < op.Call && e.Op.Refusal == "" {
+	writes := r.writes[op.Work.Key]
+	count := sort.Search(len(writes), func(k int) bool { return writes[k].Committed > op.Return })
+	for _, e := range slices.Backward(writes[:count]) {
+		if e.Op.Work.Value == op.Value {
+			break
+		}
+		if e.Committed < op.Call && e.Op.Refusal == "" {
 			newest = e
+			break
 		}
 	}
 	if newest == nil || op.isOfPage {
@@ -206,21 +202,27 @@ const recent = 900 * time.Millisecond
 // dateResults sets Op.Old. A fault ends the period early, or a side that has just frozen would show a new commit. So
 // does a side that freezes without a fault, as it does when its leader adds a member that is down.
 func (r *recorder) dateResults() {
-	faults := slices.DeleteFunc(slices.Clone(r.Beats), func(b Beat) bool { return b.Kind != KindFault })
+	var faults []sim.Time
+	for _, b := range r.Beats {
+		if b.Kind == KindFault {
+			faults = append(faults, b.At)
+		}
+	}
+	slices.Sort(faults)
+
 	for _, op := range r.Ops {
 		op.Old = op.Return.Add(recent)
-		for _, b := range faults {
-			if b.At > op.Return {
-				op.Old = min(op.Old, b.At)
-			}
+		if next, _ := slices.BinarySearch(faults, op.Return+1); next < len(faults) {
+			op.Old = min(op.Old, faults[next])
 		}
 
 		if r.Network.At(op.Return).IsFrozenAt(op.Client) {
 			continue
 		}
-		for _, n := range r.Network {
-			if n.At > op.Return && n.Is.IsFrozenAt(op.Client) {
+		for _, n := range r.Network.after(op.Return) {
+			if n.At >= op.Old || n.Is.IsFrozenAt(op.Client) {
 				op.Old = min(op.Old, n.At)
+				break
 			}
 		}
 	}

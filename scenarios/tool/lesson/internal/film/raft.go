@@ -5,16 +5,35 @@ import (
 	"slices"
 	"strconv"
 
+	"schism/checker"
 	"schism/raft"
 	"schism/raft/kvapi"
 	"schism/raft/kvserver"
 	"schism/raft/mvcc"
+	"schism/scenarios/internal/observe/fates"
 	"schism/scenarios/tool/lesson/internal/cluster"
 	"schism/sim"
 )
 
 var raftRoles = map[raft.Role]Role{
 	raft.Follower: Follower, raft.PreCandidate: PreCandidate, raft.Candidate: Candidate, raft.Leader: Leader,
+}
+
+// raftLog is the fates.Log of a server.
+type raftLog struct{ *kvserver.Server }
+
+func (l raftLog) FirstPosition() checker.Position {
+	return checker.Position(l.Raft().Log().Base().Index) + 1
+}
+func (l raftLog) LastPosition() checker.Position { return checker.Position(l.Raft().LastIndex()) }
+func (l raftLog) CommittedPosition() checker.Position {
+	return checker.Position(l.Raft().CommitIndex())
+}
+func (l raftLog) Follows() sim.NodeID { return l.Raft().Leader() }
+
+func (l raftLog) EntryAt(p checker.Position) (sim.Reign, sim.Digest, bool) {
+	e, ok := l.Raft().Log().Entry(raft.Index(p))
+	return sim.Reign(e.Term), raft.Extend(0, &e), ok
 }
 
 // raftState updates s and the store from the machine of server i.
@@ -25,35 +44,26 @@ func (r *recorder) raftState(i int, m *kvserver.Server, s *Server) {
 	r.lists[i] = raftList{list, n.Rules}
 	s.Seat = seatIn(r.lists[i], i)
 
-	base := n.Log().Base()
 	s.Commit, s.Match, s.Next = int(n.CommitIndex()), nil, nil
-	s.Log = r.snapshotted(i, int(base.Index), fmt.Sprintf("t%d", base.Term))
-	for at := base.Index; at < n.LastIndex(); at++ {
-		e, _ := n.Log().Entry(at + 1)
-		s.Log = r.extend(i, s.Log, raft.Extend(0, &e), func() *Entry { return r.raftEntry(&e) })
-	}
 	if s.Role == Leader {
 		for _, id := range r.view.Servers() {
 			s.Match, s.Next = append(s.Match, int(n.MatchIndex(id))), append(s.Next, int(n.NextIndex(id)))
 		}
 	}
 	if applied := int(n.AppliedIndex()); applied != r.Stores[i].At(r.now).Applied {
-		r.setStore(i, s.Log, r.versions(m.Store(), applied))
+		r.setStore(i, s.Log, r.versions(i, m.Store(), s.Log[:min(applied, len(s.Log))]))
 	}
 }
 
 // raftEntry describes a new entry.
-func (r *recorder) raftEntry(raw *raft.Entry) *Entry {
+func (r *recorder) raftEntry(log raftLog, p checker.Position) *Entry {
+	raw, _ := log.Raft().Log().Entry(raft.Index(p))
 	e := &Entry{Reign: sim.Reign(raw.Term), Stamp: fmt.Sprintf("t%d", raw.Term), Text: "no-op", Short: "no-op"}
 	if raw.Type == raft.EntryConfig {
 		e.Text, e.Short = "new membership", "members"
 		e.changesMembers = true
 	} else if c, err := kvserver.DecodeCommand(raw.Data); raw.Type == raft.EntryNormal && err == nil {
 		r.describeCommand(e, c.Client, &c.Op)
-	}
-
-	if name, ok := kvserver.NameOf(raw); ok {
-		r.attribute(e, requestID{name.Client.String(), uint64(name.Session), uint64(name.Seq)})
 	}
 	return e
 }
@@ -93,11 +103,18 @@ func valueOf(kv kvapi.KeyValue) string {
 	return shown(kv.Value)
 }
 
-// versions returns the versions that an etcd store has kept.
-func (r *recorder) versions(live *mvcc.Store, applied int) Store {
+// history is an etcd store after it has applied a log.
+type history struct {
+	Store
+	log []int
+}
+
+// versions returns the versions that the store of server i has kept, after it has applied a log. If the store has only
+// grown since the last call, just the new revisions are read.
+func (r *recorder) versions(i int, live *mvcc.Store, log []int) Store {
 	store := live.Clone()
-	s := Store{Copy: record(r.Key, ""), Applied: applied, Revision: int(store.Revision()),
-		Compacted: max(0, int(store.Compacted())), Rows: []Row{}}
+	compacted := max(0, int(store.Compacted()))
+	s := r.histories[i].Store
 	add := func(kv kvapi.KeyValue) {
 		row := Row{Version: strconv.Itoa(int(kv.ModRevision)), Key: kv.Key, Value: valueOf(kv)}
 		if row.Value == "" {
@@ -109,14 +126,25 @@ func (r *recorder) versions(live *mvcc.Store, applied int) Store {
 			s.Copy = record(kv.Key, row.Value)
 		}
 	}
-	all, oldest := kvapi.Prefix(""), kvapi.Revision(max(1, s.Compacted))
-	for _, kv := range store.Read(&kvapi.Op{Kind: kvapi.Range, Span: all, Revision: oldest}).KVs {
-		add(kv)
+
+	all := kvapi.Prefix("")
+	before := r.histories[i].log
+	hasOnlyGrown := len(before) > 0 && fates.Common(before, log) == len(before) && s.Compacted == compacted
+	if !hasOnlyGrown {
+		s = Store{Copy: record(r.Key, ""), Revision: max(1, compacted), Compacted: compacted, Rows: []Row{}}
+		oldest := store.Read(&kvapi.Op{Kind: kvapi.Range, Span: all, Revision: kvapi.Revision(s.Revision)})
+		for _, kv := range oldest.KVs {
+			add(kv)
+		}
 	}
-	events, _ := store.Events(mvcc.Window{From: oldest + 1, To: store.Revision(), Span: all}, nil)
+	events, _ := store.Events(mvcc.Window{From: kvapi.Revision(s.Revision) + 1, To: store.Revision(), Span: all}, nil)
 	for _, e := range events {
 		add(e.KV)
 	}
+
+	s.Applied = len(log)
+	s.Revision = int(store.Revision())
+	r.histories[i] = history{s, log}
 	return s
 }
 

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"schism/raft/kvserver"
+	"schism/scenarios/internal/observe/fates"
 	"schism/scenarios/tool/lesson/internal/cluster"
 	"schism/sim"
 	"schism/sim/printable"
@@ -24,23 +25,30 @@ type recorder struct {
 	now     sim.Time
 	// times holds the time of each event, and changes those at which a server or the network changed.
 	times, changes []sim.Time
-	entries        map[entryKey]int
+	// tracker follows the writes and the logs, and has the same indexes of entries. ops maps its writes to those of
+	// visible clients, and commits is the number of its commits that the film has.
+	tracker fates.Tracker
+	ops     map[*fates.Write]*Op
+	commits int
+	// committed holds the first entry that was committed at each index.
+	committed map[int]*Entry
 	// sessions maps ZooKeeper's sessions to the names of their clients.
 	sessions map[zkapi.SessionID]string
 	// open holds the latest operation of each client.
 	open []*Op
 	// writes holds the committed writes of each record that took effect, in the order of their commits.
 	writes map[string][]*Entry
-	// requests maps each request that a visible client has sent to its operation.
-	requests map[requestID]*Op
 	// groups are those of the latest split, and blocked is the latest result of countBlocked.
 	groups  [][]sim.NodeID
 	blocked int
-	disks   []disk
+	// harms holds the harm to each disk since the last start of its server.
+	harms []harm
 	// leaders maps each reign to its first leader.
 	leaders map[sim.Reign]int
 	// applied holds the greatest number of entries that each server has applied.
 	applied []int
+	// histories holds the latest versions of each etcd server.
+	histories []history
 	// lists holds the latest member list of each server.
 	lists []memberList
 	// asked holds the server with which each client has dealt last.
@@ -54,11 +62,12 @@ type recorder struct {
 
 // newRecorder returns a recorder whose servers show their copies of key.
 func newRecorder(c *cluster.Cluster, key string) *recorder {
-	r := &recorder{Film: blank(c, key), cluster: c, times: []sim.Time{0}, entries: map[entryKey]int{},
-		sessions: map[zkapi.SessionID]string{}, requests: map[requestID]*Op{}, writes: map[string][]*Entry{},
+	r := &recorder{Film: blank(c, key), cluster: c, times: []sim.Time{0}, ops: map[*fates.Write]*Op{},
+		committed: map[int]*Entry{}, sessions: map[zkapi.SessionID]string{}, writes: map[string][]*Entry{},
 		leaders: map[sim.Reign]int{}, open: make([]*Op, len(c.Work)), asked: make([]int, len(c.Work)),
-		applied: make([]int, c.Servers), disks: make([]disk, c.Servers),
+		applied: make([]int, c.Servers), harms: make([]harm, c.Servers), histories: make([]history, c.Servers),
 		lists: slices.Repeat([]memberList{raftList{}}, c.Servers)}
+	r.tracker = fates.Tracker{LogOf: logOf, Found: r.addEntry}
 	r.say(KindFault, None, "The cluster starts with %s and no leader.", printable.Count(c.Servers, "server"))
 	return r
 }
@@ -92,10 +101,21 @@ func (r *recorder) narrate(digest sim.Digest) {
 	r.Digest = digest.String()
 	r.Beats = append(r.Beats, r.ruleEnds...)
 	r.narrateNetwork()
+
+	// A call precedes its effects, which can happen in the same instant. But it follows the client's last answer.
+	var calls []Beat
 	for _, op := range r.Ops {
-		r.narrateOp(op)
+		if !op.isOfPage && op.previous != nil && op.previous.Return == op.Call {
+			r.Beats = append(r.Beats, r.callOf(op))
+		} else {
+			calls = append(calls, r.callOf(op))
+		}
+		r.narrateResult(op)
 		r.hold(op)
 	}
+	slices.Reverse(calls)
+	r.Beats = append(calls, r.Beats...)
+
 	r.dateResults()
 	r.recordConflicts()
 }
@@ -144,6 +164,7 @@ func (r *recorder) Trace(t *sim.Record) {
 		return
 	}
 	r.times = append(r.times, t.At)
+	r.tracker.Step(r.view, t.StepInfo)
 	if r.blocked > 0 && r.blocked != r.countBlocked() {
 		r.blocked = r.countBlocked()
 		r.recordNetwork()
@@ -179,6 +200,11 @@ func (r *recorder) server(i int, t *sim.Record) bool {
 	id, before := sim.Server(i+1), r.Servers[i].At(r.now)
 	s := before
 	list := r.lists[i]
+	if log := r.tracker.Server(id).Log; log != nil {
+		s.Log = log
+	}
+	kept := fates.Common(before.Log, s.Log)
+	s.Commit = min(s.Commit, kept)
 	s.Paused, s.DriftPPM = r.view.Paused(id), r.view.DriftPPM(id)
 	s.Impaired = r.watched != nil && r.view.Condition(id) == sim.Impaired
 	exit := slices.IndexFunc(t.Effects, func(f sim.Effect) bool { return f.Kind == sim.EffectExit })
@@ -200,12 +226,6 @@ func (r *recorder) server(i int, t *sim.Record) bool {
 			r.zabElection(i, t, before, &s)
 		}
 	}
-	if before.Up() && !s.Up() {
-		r.disks[i].since = r.now
-	} else if !before.Up() && s.Up() {
-		r.keepOnly(i, s.Log)
-		before = r.Servers[i].At(r.now)
-	}
 	if !r.Servers[i].set(r.now, s) {
 		return r.lists[i] != list
 	}
@@ -217,7 +237,12 @@ func (r *recorder) server(i int, t *sim.Record) bool {
 	if !before.Up() { // a forced restart brings its own list
 		list = r.lists[i]
 	}
-	r.narrateLog(i, before, s, list)
+	r.noteMoves(before.Log[kept:], s.Log[kept:])
+	if t.Machine == nil && !s.Up() {
+		r.lose(i, before.Log, kept)
+	} else {
+		r.narrateLog(i, before.Log[kept:], s, list)
+	}
 	return true
 }
 
@@ -230,6 +255,17 @@ func undecorated(m sim.Machine) sim.Machine {
 		return m.Decorated()
 	}
 	return m
+}
+
+// logOf is fates.Tracker.LogOf.
+func logOf(m sim.Machine) fates.Log {
+	switch m := undecorated(m).(type) {
+	case *kvserver.Server:
+		return raftLog{m}
+	case *zkserver.Server:
+		return zabLog{m}
+	}
+	return nil
 }
 
 // say adds a sentence about the current instant. The result is valid until the next call.

@@ -4,69 +4,52 @@ import (
 	"fmt"
 	"slices"
 
+	"schism/scenarios/internal/observe/fates"
 	"schism/scenarios/internal/observe/sides"
 	"schism/scenarios/tool/lesson/internal/cluster"
 	"schism/sim"
 )
 
-// entryKey identifies an entry by its index and the digest of its reign and content.
-type entryKey struct {
-	index   int
-	content sim.Digest
-}
-
-// extend appends an entry to the log of server i. It calls describe if no log had the entry before.
-func (r *recorder) extend(i int, log []int, content sim.Digest, describe func() *Entry) []int {
-	key := entryKey{len(log) + 1, content}
-	if known, ok := r.entries[key]; ok {
-		return append(log, known)
+// addEntry is fates.Tracker.Found.
+func (r *recorder) addEntry(found *fates.Entry, server sim.NodeID, log fates.Log) {
+	e := &Entry{Text: "in a snapshot", Short: "…"}
+	switch log := log.(type) {
+	case raftLog:
+		e = r.raftEntry(log, found.Position)
+	case zabLog:
+		e = r.zabEntry(log, found.Position)
 	}
-	e := describe()
-	if e.Index, e.Committed, e.parent = key.index, Never, None; len(log) > 0 {
-		e.parent = log[len(log)-1]
-	}
-	switch {
-	case e.Op == nil:
-	case len(e.Op.entries) > 0:
-		r.say(KindAsk, i, "%s has sent its request again. %s appends %s at index %d.", e.Op.Name(), Names(i), e,
-			e.Index)
-	default:
-		r.say(KindDetail, i, "%s appends %s at index %d.", Names(i), e, e.Index)
-	}
-	if e.Op != nil {
-		e.Op.entries = append(e.Op.entries, e)
-		e.isProbe = false // a user may write such a value too
-	}
-	r.entries[key] = len(r.Entries)
+	e.Index = int(found.Position)
+	e.Committed = Never
 	r.Entries = append(r.Entries, e)
-	return append(log, r.entries[key])
+
+	op := r.ops[found.Write]
+	if op == nil {
+		return
+	}
+	// A line of work may prepare its write with other entries, such as the grant of a lease.
+	_, text := r.describe(op)
+	if text == "" || op.isOfPage && text != e.Text {
+		return
+	}
+
+	e.Op = op
+	e.Text = text
+	e.isProbe = false // a user may write such a value too
+	if len(op.entries) > 0 {
+		r.say(KindAsk, index(server), "%s has sent its request again. %s appends %s at index %d.", op.Name(), server, e,
+			e.Index)
+	} else {
+		r.say(KindDetail, index(server), "%s appends %s at index %d.", server, e, e.Index)
+	}
+	op.entries = append(op.entries, e)
 }
 
-// snapshotted returns the entries that the snapshot of server i replaces. The last one has the given index and stamp.
-func (r *recorder) snapshotted(i, index int, stamp string) []int {
-	if index == 0 {
-		return []int{}
+// noteMoves records the time at which some entries have left or entered a log.
+func (r *recorder) noteMoves(removed, added []int) {
+	for _, id := range slices.Concat(removed, added) {
+		r.Entries[id].moves = append(r.Entries[id].moves, r.now)
 	}
-
-	// After a forced restart, two clusters may use one stamp. So the server's own log and its leader's come first.
-	own := r.Servers[i].At(r.now)
-	for _, j := range []int{i, max(0, own.Follows)} {
-		if log := r.Servers[j].At(r.now).Log; len(log) >= index && r.Entries[log[index-1]].Stamp == stamp {
-			return slices.Clone(log[:index])
-		}
-	}
-
-	log := make([]int, index)
-	e := slices.IndexFunc(r.Entries, func(e *Entry) bool { return e.Index == index && e.Stamp == stamp })
-	if e == None { // no log has shown that entry
-		for k := range log {
-			r.extend(i, log[:k], 0, func() *Entry { return &Entry{Text: "in a snapshot", Short: "…"} })
-		}
-	}
-	for ; e != None; e = r.Entries[e].parent {
-		log[r.Entries[e].Index-1] = e
-	}
-	return log
 }
 
 // maxRows is the number of rows that a camera keeps of a store. A busy workload would otherwise fill megabytes.
@@ -79,8 +62,9 @@ func (r *recorder) setStore(i int, log []int, s Store) {
 		s.Copy = NotApplied
 	}
 	if r.watched != nil {
-		s.Omitted = max(0, len(s.Rows)-maxRows)
-		s.Rows = slices.Clone(s.Rows[s.Omitted:])
+		extra := max(0, len(s.Rows)-maxRows)
+		s.Omitted += extra
+		s.Rows = s.Rows[extra:]
 	}
 	r.Stores[i].set(r.now, s)
 }
@@ -109,10 +93,10 @@ func (r *recorder) narrateProcess(i int, before, s Server) {
 	verb, more := "", "."
 	switch {
 	case before.Up() && s.Role == Crashed:
-		verb, more = "crashes", "."+afterCrash[r.disks[i].harm]
+		verb, more = "crashes", "."+afterCrash[r.harms[i]]
 	case !before.Up() && s.Up() && r.now > 0:
 		verb, more = "restarts", r.describeRestart(i)
-		r.disks[i] = disk{}
+		r.harms[i] = intact
 	case !before.Paused && s.Paused:
 		verb, more = "pauses", ", as in a long garbage collection: it neither sends nor handles messages."
 	case before.Paused && !s.Paused:
@@ -126,9 +110,9 @@ func (r *recorder) narrateProcess(i int, before, s Server) {
 // describeRestart returns the end of the sentence on a restart of server i.
 func (r *recorder) describeRestart(i int) string {
 	switch {
-	case r.disks[i].harm == wiped:
+	case r.harms[i] == wiped:
 		return " with an empty disk. It has forgotten its log and its votes."
-	case r.disks[i].harm == damaged:
+	case r.harms[i] == damaged:
 		return " and reads what the fault has left on its disk."
 	case r.Stores[i].At(r.now).Copy == NotApplied:
 		return " and reads its log from disk. It rebuilds its copy once it learns which entries are committed."
@@ -182,9 +166,9 @@ func (r *recorder) narrateLeader(i int, t *sim.Record, before, s Server) {
 
 // narrateLog describes the entries that a server has removed, or is the first to commit. list is the one by which
 // it has counted: a change of the members may take effect with its own commit.
-func (r *recorder) narrateLog(i int, before, s Server, list memberList) {
-	for k, id := range before.Log {
-		if e := r.Entries[id]; e.Op != nil && (k >= len(s.Log) || s.Log[k] != id) {
+func (r *recorder) narrateLog(i int, removed []int, s Server, list memberList) {
+	for _, id := range removed {
+		if e := r.Entries[id]; e.Op != nil && !slices.Contains(r.Holders(e, r.now), i) {
 			status := "That entry was not committed"
 			if e.Committed != Never {
 				status = "That entry was committed"
@@ -192,12 +176,12 @@ func (r *recorder) narrateLog(i int, before, s Server, list memberList) {
 			r.say(KindDrop, i, "%s removes %s from its log. %s.", Names(i), e, status).Entry = e
 		}
 	}
-	for _, id := range s.Log[:min(s.Commit, len(s.Log))] {
-		if e := r.Entries[id]; e.Committed == Never {
-			e.Committed, e.committedIn, e.Holders = r.now, s.Reign, r.Holders(e, r.now)
-			r.commit(i, e, list)
-		}
+	for _, id := range r.tracker.Commits[r.commits:] {
+		e := r.Entries[id]
+		e.Committed, e.committedIn, e.Holders = r.now, s.Reign, r.Holders(e, r.now)
+		r.commit(i, e, list)
 	}
+	r.commits = len(r.tracker.Commits)
 }
 
 // commit describes the first commit of an entry, and records its effect on a record.
@@ -218,7 +202,8 @@ func (r *recorder) commit(i int, e *Entry, list memberList) {
 
 	l := e.Op.Work
 	past := r.writes[l.Key]
-	repeated := slices.ContainsFunc(past, func(other *Entry) bool { return other.Op == e.Op })
+	isEarlier := func(other *Entry) bool { return other != e && other.Committed != Never }
+	repeated := slices.ContainsFunc(e.Op.entries, isEarlier)
 	if !repeated && (l.Verb != cluster.Swap || len(past) > 0 && past[len(past)-1].Op.Work.Value == l.Old) {
 		r.writes[l.Key] = append(past, e)
 	}

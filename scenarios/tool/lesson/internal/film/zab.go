@@ -3,16 +3,35 @@ package film
 import (
 	"cmp"
 	"fmt"
-	"path"
 	"slices"
 	"strings"
 
+	"schism/checker"
 	"schism/sim"
 	"schism/zab"
 	"schism/zab/zkapi"
 	"schism/zab/zkserver"
 	"schism/zab/ztree"
 )
+
+// zabLog is the fates.Log of a server.
+type zabLog struct{ *zkserver.Server }
+
+func (l zabLog) FirstPosition() checker.Position {
+	return checker.Position(l.Zab().History().Base().Index) + 1
+}
+func (l zabLog) LastPosition() checker.Position {
+	return checker.Position(l.Zab().History().LastIndex())
+}
+func (l zabLog) CommittedPosition() checker.Position {
+	return checker.Position(l.Zab().CommittedIndex())
+}
+func (l zabLog) Follows() sim.NodeID { return l.Zab().Leader() }
+
+func (l zabLog) EntryAt(p checker.Position) (sim.Reign, sim.Digest, bool) {
+	txn, ok := l.Zab().History().At(zab.Index(p))
+	return sim.Reign(txn.Zxid.Epoch()), zab.Extend(0, &txn), ok
+}
 
 // zabState updates s and the store from the machine of server i.
 func (r *recorder) zabState(i int, m *zkserver.Server, s *Server) {
@@ -28,23 +47,17 @@ func (r *recorder) zabState(i int, m *zkserver.Server, s *Server) {
 	default:
 		s.Role = Syncing
 	}
-	h := p.History()
 	r.lists[i] = zabList{p.Ensemble(), p.Pending(), p.Rules}
 	s.Seat = seatIn(r.lists[i], i)
-	s.Log = r.snapshotted(i, int(h.Base().Index), h.Base().Zxid.String())
-	for at := h.Base().Index; at < h.LastIndex(); at++ {
-		txn, _ := h.At(at + 1)
-		s.Log = r.extend(i, s.Log, zab.Extend(0, &txn), func() *Entry { return r.zabEntry(&txn) })
-	}
-	store := Store{Copy: record(r.Key, ""), Applied: int(p.AppliedIndex()), Rows: []Row{}}
-	if store.Applied != r.Stores[i].At(r.now).Applied || s.Role != r.Servers[i].At(r.now).Role {
-		r.walk(m.Tree(), "/", &store)
-		r.setStore(i, s.Log, store)
+	applied := int(p.AppliedIndex())
+	if applied != r.Stores[i].At(r.now).Applied || s.Role != r.Servers[i].At(r.now).Role {
+		r.setStore(i, s.Log, r.znodes(m.Tree(), applied))
 	}
 }
 
 // zabEntry describes a new entry.
-func (r *recorder) zabEntry(raw *zab.Txn) *Entry {
+func (r *recorder) zabEntry(log zabLog, p checker.Position) *Entry {
+	raw, _ := log.Zab().History().At(zab.Index(p))
 	e := &Entry{Reign: sim.Reign(raw.Zxid.Epoch()), Stamp: raw.Zxid.String(), Text: "a failed request", Short: "error"}
 	txn, _ := zkapi.DecodeTxn(raw.Data)
 	key, client := strings.TrimPrefix(txn.Path, "/"), r.sessions[txn.Session]
@@ -70,33 +83,37 @@ func (r *recorder) zabEntry(raw *zab.Txn) *Entry {
 			e.news = fmt.Sprintf("The session of %s has expired. The leader commits its end, which deletes any "+
 				"ephemeral znodes of that session.", client)
 		}
-	default:
-		return e
 	}
-
-	r.attribute(e, requestID{client, uint64(txn.Session), uint64(txn.Xid)})
 	return e
 }
 
-// walk adds the znodes below parent to s, except ZooKeeper's own.
-func (r *recorder) walk(tree *ztree.Tree, parent string, s *Store) {
-	children := slices.Clone(tree.Read(&zkapi.Op{Kind: zkapi.GetChildren, Path: parent}, nil).Children)
-	slices.Sort(children)
-	for _, name := range children {
-		at := path.Join(parent, name)
-		if at == zkapi.SystemPath {
+// znodes returns the znodes of a tree, except ZooKeeper's own. A camera reads only those that it keeps.
+func (r *recorder) znodes(tree *ztree.Tree, applied int) Store {
+	read := func(path string) zkapi.Result { return tree.Read(&zkapi.Op{Kind: zkapi.GetData, Path: path}, nil) }
+	s := Store{Copy: record(r.Key, ""), Applied: applied, Rows: []Row{}}
+	if node := read("/" + r.Key); node.Code == zkapi.OK {
+		s.Copy = record(r.Key, shown(node.Data))
+	}
+
+	for path := range tree.Backward("/") {
+		if path == zkapi.SystemPath || strings.HasPrefix(path, zkapi.SystemPath+"/") {
 			continue
 		}
-		node := tree.Read(&zkapi.Op{Kind: zkapi.GetData, Path: at}, nil)
-		row := Row{Version: node.Stat.Mzxid.String(), Key: at, Value: node.Data}
+		if r.watched != nil && len(s.Rows) == maxRows {
+			break
+		}
+		node := read(path)
+		row := Row{Version: node.Stat.Mzxid.String(), Key: path, Value: node.Data}
 		if owner := node.Stat.EphemeralOwner; owner != 0 {
 			row.Note = "ephemeral, session of " + cmp.Or(r.sessions[owner], "a client")
 		}
-		if s.Rows = append(s.Rows, row); at == "/"+r.Key {
-			s.Copy = record(r.Key, shown(node.Data))
-		}
-		r.walk(tree, at, s)
+		s.Rows = append(s.Rows, row)
 	}
+	slices.Reverse(s.Rows)
+
+	own := 2 + len(slices.Collect(tree.Backward(zkapi.SystemPath))) // with the root and SystemPath itself
+	s.Omitted = tree.Len() - own - len(s.Rows)
+	return s
 }
 
 // zabElection records and describes the vote of a looking server.

@@ -7,7 +7,7 @@ export const FORMAT = 1;
  * @typedef {{event: number, at: number, text: string, steps?: number[], kind?: string, fault?: boolean}} Line
  * @typedef {{id: string, detail: string, at: number, event: number, node: number}} Violation
  * @typedef {{event: number, up: boolean, paused?: boolean, leads?: boolean, reign: number, follows?: number,
- *   committed: number, applied: number, first: number, keep: number, add?: number[]}} State
+ *   committed: number, applied: number, first: number, keep: number, add?: number[], unread?: boolean}} State
  * @typedef {{client: number, text: string, answer: string, outcome: string, called: number, returned: number,
  *   return: number}} Op
  */

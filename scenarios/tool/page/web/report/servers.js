@@ -51,8 +51,9 @@ function entryCell(server, position, conflict) {
 }
 
 /** @param {Server} server */
-function roleOf({ up, paused, leads, follows, reign, committed, applied }) {
+function roleOf({ up, paused, unread, leads, follows, reign, committed, applied }) {
   const { recording } = view.run;
+  if (unread) return 'down; only a restart shows which of these entries are left';
   if (!up || paused) return up ? 'paused' : 'down';
   const role = leads ? 'leads' : follows ? `follows ${recording.nodes[follows]} in` : 'is in';
   const progress = recording.entries.length ? `; committed ${committed}, applied ${applied}` : '';

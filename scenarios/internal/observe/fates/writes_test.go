@@ -1,4 +1,4 @@
-package scripted
+package fates
 
 import "testing"
 
@@ -12,9 +12,9 @@ func TestEntryOfAWriteMayLackItsConditions(t *testing.T) {
 		{"another key", "put xy", "put x", false},
 		{"an entry without a text", " put x", "", false},
 	} {
-		var f Fates
-		w := f.Follow(tt.op)
-		if got := f.writerOf(tt.entry) == w; got != tt.want {
+		w := &Write{isOpen: true}
+		tracker := Tracker{TextOf: func(any) string { return tt.op }, writes: writes{unnamed: []*Write{w}}}
+		if got := tracker.writerOf(&Entry{Text: tt.entry}, nil) == w; got != tt.want {
 			t.Errorf("%s: the entry belongs to the write: %v, want %v", tt.name, got, tt.want)
 		}
 	}
