@@ -11,7 +11,7 @@ import (
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/builtin/raftkv"
 	"schism/scenarios/internal/builtin/zabzk"
-	"schism/scenarios/internal/hunt/drive"
+	"schism/scenarios/internal/process/collector"
 	"schism/zab/zkserver"
 )
 
@@ -38,7 +38,7 @@ func grown(m measured, size runSize) *harness.Scenario {
 // BenchmarkGrowth alternates between runs of the standard size and larger ones, and reports the ratios of their times
 // and of their events.
 func BenchmarkGrowth(b *testing.B) {
-	defer debug.SetGCPercent(debug.SetGCPercent(drive.HuntGCPercent))
+	defer debug.SetGCPercent(debug.SetGCPercent(collector.Percent))
 	sizes := []runSize{{15, 1, 1}, {32, 1, 1}, {5, 3, 1}, {5, 10, 1}, {5, 1, 3}, {5, 1, 10}, {5, 10, 10}}
 	for _, m := range protocols() {
 		for _, size := range sizes {

@@ -15,7 +15,7 @@ import (
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/builtin/raftkv"
 	"schism/scenarios/internal/builtin/zabzk"
-	"schism/scenarios/internal/hunt/drive"
+	"schism/scenarios/internal/process/collector"
 	"schism/sim"
 	"schism/zab/zkserver"
 )
@@ -72,7 +72,7 @@ func BenchmarkStandard(b *testing.B) {
 }
 
 func benchmarkRuns(b *testing.B, s *harness.Scenario, o harness.Options) {
-	defer debug.SetGCPercent(debug.SetGCPercent(drive.HuntGCPercent))
+	defer debug.SetGCPercent(debug.SetGCPercent(collector.Percent))
 	runner := harness.NewRunner(s)
 	runner.Run(0, o)
 	b.ReportAllocs()
@@ -169,7 +169,7 @@ func BenchmarkForkWorld(b *testing.B) {
 
 // BenchmarkHuntScaling compares hunts with one worker and with two, which must be at least 1.8 times as fast.
 func BenchmarkHuntScaling(b *testing.B) {
-	defer debug.SetGCPercent(debug.SetGCPercent(drive.HuntGCPercent))
+	defer debug.SetGCPercent(debug.SetGCPercent(collector.Percent))
 	all := []*harness.Scenario{Must("raft/kv/standard")}
 	var took [2]time.Duration
 	for b.Loop() {

@@ -18,6 +18,7 @@ import (
 	"schism/scenarios/internal/hunt/testconfig"
 	"schism/scenarios/internal/hunt/triage"
 	"schism/scenarios/internal/plans/usual"
+	"schism/scenarios/internal/process/collector"
 	"schism/scenarios/tool/inflight"
 	"schism/sim"
 	"schism/sim/printable"
@@ -147,6 +148,7 @@ func (h *testHunt) hunt(options []Option) {
 		return
 	}
 
+	defer collector.Relax()()
 	h.Seeds = Seeds{First: 1, Last: uint64(pool.ScaledRuns(s, defaultTestSeeds, leastTestSeeds))}
 	h.configure(options)
 	if h.CaseFile != "" {
@@ -175,6 +177,7 @@ func (h *testHunt) hunt(options []Option) {
 // of a finding prints the steps.
 func HuntEach(t *testing.T, table []*Scenario, options ...Option) {
 	t.Helper()
+	defer collector.Relax()() // otherwise a collection would follow each scenario
 	config := testconfig.Config{Package: testconfig.CallingPackage()}
 	total := &tableHunt{saved: make(map[string]*ResultFailure)}
 	var hunted []*Scenario

@@ -15,6 +15,7 @@ import (
 	"schism/scenarios/internal/hunt/drive"
 	"schism/scenarios/internal/hunt/testconfig"
 	"schism/scenarios/internal/process/checkout"
+	"schism/scenarios/internal/process/collector"
 	"schism/scenarios/tool/inflight"
 	"schism/scenarios/tool/wholefile"
 	"schism/sim/printable"
@@ -35,6 +36,7 @@ func Replay(t TB, file string) {
 // replayPath is Replay with the given table.
 func replayPath(t TB, path string, table Table) {
 	t.Helper()
+	defer collector.Relax()()
 	if info, err := os.Stat(path); err != nil || !info.IsDir() {
 		replayFile(t, path, table)
 		return

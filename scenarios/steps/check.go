@@ -14,6 +14,7 @@ import (
 	"schism/scenarios/internal/cases/experiment"
 	"schism/scenarios/internal/cases/runname"
 	"schism/scenarios/internal/hunt/testconfig"
+	"schism/scenarios/internal/process/collector"
 	"schism/sim/printable"
 )
 
@@ -30,6 +31,7 @@ import (
 // The function test cannot call rapid.SyncTest, which needs a property that rapid.Check has got with the test itself.
 func Check(t *testing.T, s *scenarios.Scenario, test func(*rapid.T, *Cluster), options ...scenarios.Option) {
 	t.Helper()
+	defer collector.Relax()()
 	options = append([]scenarios.Option{scenarios.WithSeeds(drawnSeeds)}, options...)
 	pkg := testconfig.CallingPackage()
 	if os.Getenv("SCHISM_CASE") != "" {

@@ -8,6 +8,7 @@ import (
 	"schism/scenarios/internal/cases/runname"
 	"schism/scenarios/internal/failure/pool"
 	"schism/scenarios/internal/hunt/testconfig"
+	"schism/scenarios/internal/process/collector"
 	"schism/sim/printable"
 )
 
@@ -23,6 +24,7 @@ func WithColdStart() scenarios.Option { return func(c *testconfig.Config) { c.St
 // The options and variables are those of [scenarios.Hunt]. Start runs only the first of their seeds, by default 1.
 func Start(t testing.TB, s *scenarios.Scenario, options ...scenarios.Option) *Cluster {
 	t.Helper()
+	t.Cleanup(collector.Relax())
 	e := newSession(t, s, testconfig.CallingPackage(), options)
 	t.Cleanup(func() {
 		t.Helper()
@@ -50,6 +52,7 @@ func Run(t *testing.T, s *scenarios.Scenario, test func(*testing.T, *Cluster), o
 
 	t.Run(s.Name, func(t *testing.T) {
 		t.Helper()
+		t.Cleanup(collector.Relax())
 		e := newSession(t, s, pkg, options)
 		t.Cleanup(func() { // it also follows the seeds that run in parallel
 			t.Helper()

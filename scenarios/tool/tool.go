@@ -17,6 +17,7 @@ import (
 	"schism/scenarios/internal/hunt/huntreport"
 	"schism/scenarios/internal/hunt/result"
 	"schism/scenarios/internal/hunt/survey"
+	"schism/scenarios/internal/process/collector"
 )
 
 type (
@@ -50,7 +51,7 @@ type (
 
 // The statuses in a result, and the limits of a hunt.
 const (
-	HuntGCPercent    = drive.HuntGCPercent
+	HuntGCPercent    = collector.Percent
 	MutantRuns       = huntreport.MutantRuns
 	ResultPassed     = result.Passed
 	ResultUnfinished = result.Unfinished
@@ -66,6 +67,9 @@ var (
 	SaveIndex        = corpus.SaveIndex
 	OnlyWithProperty = corpus.OnlyWithProperty
 )
+
+// RelaxCollector lets a small heap grow far between collections, until end is called.
+func RelaxCollector() (end func()) { return collector.Relax() }
 
 // NewPlan returns an empty plan for [Drive], in which names refer to the scenarios of t.
 func NewPlan(t scenarios.Table) *drive.Plan {

@@ -25,14 +25,3 @@ func TestALazyCollectorHasAMemoryLimit(t *testing.T) {
 		}
 	}
 }
-
-func TestHeapGrowsByBoundedBytes(t *testing.T) {
-	for _, tt := range []struct {
-		live uint64
-		want int
-	}{{0, 800}, {16, 800}, {32, 400}, {100, 128}, {5000, 100}} {
-		if got := percentFor(tt.live<<20, 128<<20); got != tt.want {
-			t.Errorf("%d MiB: got %d %%, want %d %%", tt.live, got, tt.want)
-		}
-	}
-}

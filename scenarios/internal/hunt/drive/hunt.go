@@ -27,11 +27,6 @@ import (
 	"schism/scenarios/tool/inflight"
 )
 
-// HuntGCPercent is the setting of the garbage collector (GOGC) with which hunts are fast, in percent. Runs allocate
-// much memory and keep little of it. With the default of 100 there is a collection every few runs, and all workers
-// wait for it. The commands of schism set this value, with a soft memory limit, and lower it while the heap is large.
-const HuntGCPercent = 800
-
 // HuntOptions configures [HuntAll].
 type HuntOptions struct {
 	// Seeds are the seeds with which every scenario is run.
@@ -260,12 +255,15 @@ func (s scenarioSubject) NewRunner() hunt.Runner[*scenarioRun] {
 		flight.Name = huntreport.NameIn(s.s, &huntreport.Finding{Seed: job.Seed, Without: flight.Without})
 		if s.o.test != nil {
 			flight = s.o.test.Flight(job.Seed)
-			o.NoDigest = false // the test prints this report
+			o.NoDigest = o.NoDigest && !s.s.System.Protocol.Goroutines // their runs cost too much to repeat
 		}
 		run := s.precedents.run(job.Number, func(wait *proofs.Wait) *scenarioRun {
 			o.Wait = wait
 			start := time.Now()
 			inflight.Do(flight, func() { r = runners[omitted].Run(job.Seed, o) })
+			if s.o.test != nil && o.NoDigest && failsTest(r) {
+				inflight.Do(flight, func() { r = s.withDigest(r, o) })
+			}
 			made := newScenarioRun(r, FindingOf(r, s.o.ExpectMutants))
 			made.name = flight.Name
 			made.spent = time.Since(start)
@@ -279,6 +277,22 @@ func (s scenarioSubject) NewRunner() hunt.Runner[*scenarioRun] {
 		}
 		return last, DigestOf(r)
 	}
+}
+
+// failsTest reports whether a run ends the hunt of a Go test.
+func failsTest(r *harness.Report) bool {
+	f := FindingOf(r, false)
+	return f != nil && !f.Known
+}
+
+// withDigest repeats a failing run for its digest, which the test prints. Other runs do without one, since it formats
+// each message of most users' machines. If the failure does not repeat, the first report stands.
+func (s scenarioSubject) withDigest(r *harness.Report, o harness.Options) *harness.Report {
+	o.NoDigest = false
+	if again := s.s.Run(r.Seed, o); again.ID() == r.ID() {
+		return again
+	}
+	return r
 }
 
 // DigestOf returns the digest with which a hunt compares the repetition of a run.
