@@ -15,7 +15,7 @@ const wordCall = "call"
 // callLines are the lines with which a schedule replaces the workload. They break nothing.
 var callLines = family{"Operations", []form{
 	{wordCall, (*parser).call, []example{
-		{"call put x 1", "lets an idle client [call an operation](experiments.md#calling-operations)", ""},
+		{"call put x 1", "lets an idle client call an operation", ""},
 		{"call get x at n3 by c2", "lets c2 send the operation to n3, and to no other server", ""},
 	}},
 	{"end", func(*parser) Fault { return call{} }, []example{

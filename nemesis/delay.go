@@ -25,7 +25,7 @@ var delayFaults = family{"Held messages", []form{
 			github2012},
 		{"hold AppendEntries #2 #5-9 from n1 to n2 and AppendEntries #1 from n1 to n3",
 			"holds back single messages, numbered by kind and link as they arrive from now on; on a connection, " +
-				"later ones wait behind them; a [test in steps](steps.md#holding-messages) writes such lines",
+				"later ones wait behind them; a test in steps writes such lines",
 			reordering},
 	}},
 	{"deliver", func(p *parser) Fault { return p.settleMessage(false) }, []example{

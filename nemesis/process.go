@@ -20,7 +20,7 @@ var processFaults = family{"Processes", []form{
 	{"restart", (*parser).restart, []example{
 		{"restart n3", "if n3 is down, starts it again with the files that are on its disk", ""},
 		{"restart n1 with members=n1",
-			"if n1 is down, starts it with its data and a [forced member list](#forced-member-lists) (built-in " +
+			"if n1 is down, starts it with its data and a forced member list (built-in " +
 				"Raft and ZAB only)", forcedCluster},
 	}},
 	{"pause", func(p *parser) Fault { return Pause{p.target()} }, []example{

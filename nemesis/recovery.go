@@ -10,8 +10,8 @@ import (
 var recoveryFaults = family{"Recovery", []form{
 	{"heal", func(*parser) Fault { return Heal{} }, []example{
 		{"heal",
-			"ends all network partitions, and the faults [`clog`, `hold`](#held-messages), " +
-				"[`blackhole` and `firewall`](#channels)",
+			"ends all network partitions, and the faults `clog`, `hold`, " +
+				"`blackhole` and `firewall`",
 			""},
 	}},
 	{"recover", func(*parser) Fault { return Recover{} }, []example{

@@ -23,8 +23,8 @@ var ruleFaults = family{"Messages", []form{
 		{"rule duplicate RequestVote by 1s from * to *",
 			"each RequestVote message arrives again after 1 s", etcd14890},
 		{"rule truncate * from n1 to n2 count 1",
-			"delivers only part of the next data that n1 sends to n2, and then closes the connection ([whole " +
-				"programs](programs.md) only)",
+			"delivers only part of the next data that n1 sends to n2, and then closes the connection (whole " +
+				"programs only)",
 			ec2Resets},
 		{"rule truncate * from n1 to n2 for 2s",
 			"for 2 s, closes connections while n1 is sending data to n2; after each interruption, only larger " +

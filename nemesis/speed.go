@@ -14,7 +14,7 @@ var speedFaults = family{"Slow servers", []form{
 		return s
 	}, []example{
 		{"slow n2 5ms..50ms",
-			"adds a delay of 5 to 50 ms before each of n2's background tasks (a [machine](machines.md) starts these " +
+			"adds a delay of 5 to 50 ms before each of n2's background tasks (a machine starts these " +
 				"with `Effects.Run`)", roblox},
 	}},
 	{"unslow", func(p *parser) Fault { return Unslow{p.target()} }, []example{
@@ -34,7 +34,7 @@ var speedFaults = family{"Slow servers", []form{
 	{"stall goroutine", (*parser).stallGoroutine, []example{
 		{"stall goroutine n2 at store.go:31 for 1s",
 			"the next goroutine of n2 that reaches line 31 of `store.go` stops for 1 s; the line must lock, use a " +
-				"Go channel or an atomic, or change a file ([whole programs](programs.md) only)",
+				"Go channel or an atomic, or change a file (whole programs only)",
 			etcd13967},
 		{"stall goroutine n2 draw 7 pass 3 for 1s then crash",
 			"stops a goroutine for 1 s at a random source line, then crashes and restarts n2; `draw 7` seeds the " +

@@ -9,43 +9,54 @@ import (
 	"schism/sim/printable"
 )
 
-// Takes is a set of what a system may rely on while nothing is wrong, and faults take from it. Every fault declares
-// what it takes, and a scenario which of these its guarantees do not rely on; see [Budget].
+// Takes is a set of assumptions on which a system may rely. Every fault declares the assumptions that it takes away. If
+// System.Assumes lists one of them, the default scenarios leave out that fault; see also [Budget].
 type Takes uint32
 
-// What faults take.
+// The assumptions that faults take away.
 const (
-	// TakesDelivery is that messages which are sent arrive.
+	// TakesDelivery is the assumption that every message arrives. It rules out partitions, and other faults that lose
+	// messages.
 	TakesDelivery Takes = 1 << iota
-	// TakesLatency is that they arrive in the time that the configuration says.
+	// TakesLatency is the assumption that messages are never unusually late. It rules out faults that delay or hold
+	// back messages.
 	TakesLatency
-	// TakesOrder is that they arrive about in the order in which they are sent, apart from the latency's jitter.
+	// TakesOrder is the assumption that messages arrive roughly in the order in which they were sent. It rules out
+	// faults that reorder or duplicate messages, or delay some more than others.
 	TakesOrder
-	// TakesOnce is that they arrive no more than once.
+	// TakesOnce is the assumption that no message arrives twice. It rules out faults that duplicate messages.
 	TakesOnce
-	// TakesStreams is that channels stay open while both ends want it.
+	// TakesStreams is the assumption that connections can be opened, and stay open until one end closes them. It rules
+	// out faults that break or block connections, including "rule drop", since dropping a message ends its connection.
 	TakesStreams
-	// TakesProcesses is that processes run, and remember.
+	// TakesProcesses is the assumption that processes do not crash. It rules out all crashes.
 	TakesProcesses
-	// TakesSteps is that a step happens as a whole, or not at all.
+	// TakesSteps is the assumption that a server never crashes partway through handling an event. It rules out the
+	// fault "crash ... midway".
 	TakesSteps
-	// TakesSpeed is that processes handle what comes as soon as the configuration says.
+	// TakesSpeed is the assumption that processes are never paused or slowed down. It rules out faults that pause,
+	// block or slow down a server or a goroutine.
 	TakesSpeed
-	// TakesUnsynced is that what is written stays although it is not synced.
+	// TakesUnsynced is the assumption that written data survives even if it was not synced. It rules out power losses
+	// and failed syncs.
 	TakesUnsynced
-	// TakesDiskSpeed is that disks are as fast as the configuration says.
+	// TakesDiskSpeed is the assumption that disks never slow down. It rules out slow and hanging disks.
 	TakesDiskSpeed
-	// TakesDiskSuccess is that disks do what they are asked to; they say so when they do not.
+	// TakesDiskSuccess is the assumption that disk writes and syncs succeed. It rules out write errors, failed syncs
+	// and full disks.
 	TakesDiskSuccess
-	// TakesDurable is that what is synced stays as it is.
+	// TakesDurable is the assumption that synced data is never lost or corrupted. It rules out damaged disks, and disks
+	// that only pretend to sync.
 	TakesDurable
-	// TakesWall is that wall clocks are right, up to the drift.
+	// TakesWall is the assumption that wall clocks show the right time, apart from drift. It rules out the clock faults
+	// "jump", "slew" and "coarsen".
 	TakesWall
-	// TakesRate is that clocks run as fast as the configuration says.
+	// TakesRate is the assumption that clocks never change their speed. It rules out the fault "drift".
 	TakesRate
-	// TakesRunning is that clocks run at all.
+	// TakesRunning is the assumption that clocks never stop. It rules out the fault "freeze".
 	TakesRunning
-	// TakesCause is that servers do what they do for a reason of their own.
+	// TakesCause is the assumption that servers decide for themselves when to start an election or take a snapshot. It
+	// rules out the fault "provoke", which forces such actions.
 	TakesCause
 
 	takesEnd

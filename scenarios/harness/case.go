@@ -22,6 +22,29 @@ import (
 //
 // The seed has a separate stream of random numbers for each kind of decision, and for each node or link. If a change of
 // the code draws more numbers of one kind, all others stay the same, and most cases remain valid.
+//
+// # The file
+//
+// docs/guides/cases.md shows a file with its main sections. A file can also have these:
+//
+//   - "statements" has the function, the statement and the caller of each line at which a fault stalls a goroutine. To
+//     drop the need for such a fault, delete its line there, and lower the number in the line "needs faults".
+//   - "interruptions" has the points at which the goroutines of a whole program are switched or delayed.
+//   - "failure/story" is the timeline of the failing run of a regression case.
+//
+// These lines of the section "case" need a word of explanation:
+//
+//   - In "world links *", the star means only the links between servers.
+//   - "elections" and "original-elections" hold the times of the first elections in the failure. If a new timeout moves
+//     the elections, further variants move their faults with them.
+//   - "setting faults.as-written false" lets the seed order the faults of one instant. Change it to true if you replace
+//     drawn faults by your own.
+//   - "constant" notes a setting for which the test had only one value, and "open" the settings of the host that the
+//     case leaves to the test.
+//   - "needs unclaimed" keeps a fault that the system did not claim to survive even when the bug was found.
+//
+// A file without the lines "simulator" and "digest" is judged as a new run of its test is: with the test's time scale
+// and known findings, and the host's defaults. Saving it records all these.
 type Case struct {
 	// Scenario has the system and the plan of faults. A case that is shrunk may differ from it in the fields below.
 	Scenario *Scenario

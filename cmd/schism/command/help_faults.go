@@ -2,7 +2,6 @@ package command
 
 import (
 	"fmt"
-	"regexp"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -26,10 +25,7 @@ clients. A count such as 2 followers or 2 servers is a target too.
 In a split or a link, rest means the other servers. In a fault that undoes
 another, a role means the server that was hit. Links are n1 -> n2 or n1 <-> n2.`
 
-// markup matches the parts of Markdown's links and code spans that are not their text.
-var markup = regexp.MustCompile("[`[]|\\]\\([^)]*\\)")
-
-// newFaultsTopic returns the topic of "help faults", which lists the examples of the reference.
+// newFaultsTopic returns the topic of "help faults", which lists the examples of package nemesis.
 func newFaultsTopic() *cobra.Command {
 	const (
 		indent = "      "
@@ -44,7 +40,7 @@ func newFaultsTopic() *cobra.Command {
 			family = e.Family
 			fmt.Fprintf(&text, "\n\n%s:", family)
 		}
-		effect := strings.Fields(markup.ReplaceAllString(e.Effect, ""))
+		effect := strings.Fields(strings.ReplaceAll(e.Effect, "`", ""))
 		fmt.Fprintf(&text, "\n  %s\n%s", e.Text, fill(indent, effect, len(indent), width))
 	}
 	return &cobra.Command{Use: "faults", Short: "The notation of --faults", Long: text.String()}

@@ -31,6 +31,13 @@ func (p *program) newSurvey() *cobra.Command {
 			"For each class of faults, survey prints whether the claim held, the strongest consistency level\n" +
 			"that held, and the age of the oldest lost write. It also reports panics, failed starts, and\n" +
 			"whether writes succeeded while a server was down.\n\n" +
+			"Lost updates do not lower the level. The table has these words:\n" +
+			"  only dirty reads  a crash destroyed only unacknowledged updates, which clients had read\n" +
+			"  OF ANY AGE        even updates that were acknowledged long before a crash were lost\n" +
+			"  EVEN SAVED ONES   updates survived one crash, but vanished in a later one\n" +
+			"  NOT BOUNDED       the servers agreed in the end, but the losses have no limit\n" +
+			"  NONE              the system violated even the weakest level\n" +
+			"  NO VERDICT        the runs do not show a level\n\n" +
 			"A broken claim is a bug, unless the documentation of the system allows it. For that case, survey\n" +
 			"offers a weaker promise, provided that hunts would still notice the loss of an old write.\n\n" +
 			"If your test has several systems, name one: for the scenario server/calm, SYSTEM is \"server\".\n\n" +

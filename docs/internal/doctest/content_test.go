@@ -49,16 +49,16 @@ func TestWorkflowRuns(t *testing.T) {
 	}
 }
 
-// TestEveryFaultHasALine looks for each type of package nemesis that is a fault among the examples, which faults.md
-// shows.
+// TestEveryFaultHasALine looks for each type of package nemesis that is a fault among the examples, which
+// "help faults" shows.
 func TestEveryFaultHasALine(t *testing.T) {
 	t.Chdir(manualDir)
 	// Before is in the schedule at the beginning of the page. An ending is an event, which nobody can write.
 	shown := map[string]bool{"Before": true, "ending": true}
 	for _, e := range nemesis.Examples() {
 		f, err := nemesis.ParseFault(e.Text)
-		if err != nil {
-			t.Error(err)
+		if err != nil || f.String() != e.Text {
+			t.Errorf("%q is read as %v: %v", e.Text, f, err)
 			continue
 		}
 		shown[reflect.TypeOf(f).Name()] = true
@@ -71,7 +71,7 @@ func TestEveryFaultHasALine(t *testing.T) {
 	for _, file := range files {
 		for _, m := range receiver.FindAllStringSubmatch(read(t, file), -1) {
 			if !shown[m[1]] && !strings.HasSuffix(file, "_test.go") {
-				t.Errorf("faults.md has no line with the fault %s", m[1])
+				t.Errorf("the help has no line with the fault %s", m[1])
 			}
 		}
 	}
@@ -100,13 +100,17 @@ func TestPagesCountTheBugs(t *testing.T) {
 var modulePages = []string{"../cmd/farm/README.md", "../scenarios/hosted/etcd/README.md",
 	"../scenarios/hosted/etcdraft/README.md", "../scenarios/hosted/hashicorpraft/README.md"}
 
+// sourcePages lie beside the code that they describe.
+var sourcePages = []string{"../scenarios/README.md", "../scenarios/internal/README.md",
+	"../scenarios/internal/oracle/README.md", "../scenarios/programs/internal/README.md"}
+
 // link matches a link with its target.
 var link = regexp.MustCompile(`\]\(([^)\s]+)\)`)
 
 // TestLinksLeadSomewhere follows each link to a file or to a heading. The index must have a link to each page.
 func TestLinksLeadSomewhere(t *testing.T) {
 	t.Chdir(manualDir)
-	for _, page := range slices.Concat(pages(t), modulePages, []string{"../" + zooPage, "../scenarios/README.md"}) {
+	for _, page := range slices.Concat(pages(t), modulePages, sourcePages, []string{"../" + zooPage}) {
 		text := read(t, page)
 		for _, m := range link.FindAllStringSubmatch(text, -1) {
 			file, heading, _ := strings.Cut(m[1], "#")

@@ -56,9 +56,6 @@ func statementsOfTutorials(r sourceReader) []statement {
 		states(goTests, "each test runs with {} seeds",
 			r.literal(gotestDir+"flags.go", "default:\n\t\to.seeds = harness.Seeds{First: 1, Last: …}")),
 		states(goTests, "makes {} extra runs", r.constant(gotestDir+"variants.go", "defaultVariants")),
-		states(testPage, "each of at least {} seeds", r.constant(gotestDir+"tally.go", "enoughSeeds")),
-		states(testPage, "gets {} million more", r.constant(gotestDir+"slowed.go", "reservePoints").(int64)/1_000_000),
-		states(testPage, "progress every {} seconds", r.constant(gotestDir+"progress.go", "progressInterval")),
 		states(resultsPage, "or {} GiB of memory", r.constant(programsDir+"internal/solo/solo.go", "memory")),
 		states(testPage, "a delay of {} ms or more", countedPause+int64(time.Millisecond)),
 
@@ -84,15 +81,12 @@ func statementsOfGuides(r sourceReader) []statement {
 	election := r.constant(harnessDir+"host.go", "defaultElection").(int64)
 	bounds := checker.Timing{Election: time.Duration(election)}.Bounds()
 	stuckAfter := r.constant(harnessDir+"check_convergence.go", "stuckAfter").(int64)
-	horizon := r.literal("checker/liveness.go", "horizon: … * max(b.Leader,").(int64)
 	return []statement{
 		states(availability, "the deadline ({} s by default)", stuckAfter*int64(bounds.Leader)),
-		states(availability, "that extra time, {} s by default", horizon*int64(bounds.Leader)),
 		states(availability, "need more than {} s after a restart", bounds.Leader),
 		states(availability, "expects up to {} % of", checker.DefaultBaseline),
 		states(availability, "allow {} % of the runs", checker.DefaultBaseline),
 		states(availability, "election timeouts of up to {} s,", election),
-		states(availability, "more than {} new terms", bounds.Reigns),
 		states(availability, "clusters of up to {} servers", checker.MaxServers),
 		// The search is bounded by its steps. The comment on that bound derives the number of servers from it.
 		states(availability, "With more than {} servers",
@@ -100,26 +94,11 @@ func statementsOfGuides(r sourceReader) []statement {
 
 		states("guides/cases.md", "up to {} times with other seeds",
 			r.constant(internalDir+"failure/regression/variants.go", "smallVariants")),
-		states("guides/reports.md", "a run that has at most {},",
-			r.constant(internalDir+"failure/corpus/failure.go", "maxTinyOps")),
-		states("guides/cases.md", "Beyond {} combinations",
-			r.constant(internalDir+"cases/constants/constants.go", "maxCombinations")),
-		states("guides/cases.md", "up to {} further failures",
-			r.constant("scenarios/internal/failure/corpus/corpus_further.go", "MaxFurther")),
-		states("guides/ci.md", "ends after about {} minutes", r.constant(commandDir+"ci_plan.go", "earlierTime")),
-		states("guides/ci.md", "fewer than {} runs", r.constant("scenarios/internal/hunt/drive/enough.go", "fewRuns")),
-		states("guides/ci.md", "each of them {},", r.constant("scenarios/internal/hunt/drive/enough.go", "enoughRuns")),
 		states("guides/ci.md", "picks up to {} runs", r.constant(commandDir+"ci_plan.go", "maxShrunk")),
-		states("guides/ci.md", "taken {} times", r.constant(internalDir+"hunt/triage/search.go", "allSearches")),
-		states("guides/ci.md", "about {} tries", r.constant(internalDir+"hunt/triage/search.go", "leastTries")),
-		states("guides/hunts.md", "with that failure, up to {},",
-			r.constant(internalDir+"hunt/result/others.go", "maxOtherScenarios")),
 		states("guides/properties.md", "fuzz test runs the seeds 1 to {},",
 			r.constant("scenarios/rapidtest/fuzz.go", "corpusSeeds")),
 		states("reference/steps.md", "gives up after {} s", r.constant("scenarios/steps/cluster.go", "patience")),
 		states("reference/steps.md", "no effect in {} or more steps", enoughIdle),
-		states("reference/steps.md", "If 2 to {} seeds leave a call without an effect, `Run` continues with the next "+
-			"ones, up to {} in all", enoughIdle-1, enoughIdle),
 		states("guides/upgrading.md", "never has an effect, in {} or more steps", enoughIdle),
 		states("reference/steps.md", "may take {} minutes",
 			r.constant(internalDir+"cases/experiment/script.go", "MaxLength")),
@@ -140,47 +119,25 @@ func statementsOfHunts(r sourceReader) []statement {
 	const hunts, timescale = "guides/hunts.md", internalDir + "faults/timescale/timescale.go"
 	failover := r.constant(timescale, "baseFailover").(int64)
 	scales := r.list(timescale, "factors = []int{…}")
-	const life = internalDir + "plans/situations/life.go"
-	outageEnds := r.literal(life, "(*planBuilder).longOutage, length: …,").(int64)
-	outageBegins := r.list(life, "longOutage() {\n\tbegin := p.Within(…)")
-	shortestOutage := time.Duration(outageEnds - outageBegins[1].(int64))
 	return []statement{
 		states(defaultsPage, "most scenarios have {} servers, or {} if",
 			r.constant(internalDir+"plans/situations/situations.go", "defaultServers"),
 			r.literal(programsDir+"cluster.go", "b.sizes = []int{…}")),
-		states(defaultsPage, "about {} s by default",
-			r.constant(internalDir+"plans/situations/quiet.go", "leastQuiet")),
-		states(defaultsPage, "cut off for more than {} minutes", shortestOutage.Truncate(time.Minute)),
 		states(defaultsPage, "replaces its leader within {} s.", failover),
-		states(defaultsPage, "| up to {} s, or none within {} s | up to {} s | up to {} s |", failover,
-			r.constant("scenarios/internal/plans/usual/scale.go", "longestFailover"),
-			failover*scales[1].(int64), failover*scales[2].(int64)),
-		states(defaultsPage, "| time scale | {} | {} | {} | {} |", scales...),
-		states(defaultsPage, "at least {} s times the scale", r.constant(harnessDir+"scale.go", "longIsolation")),
-		states(hunts, "names the {} largest functions",
-			r.constant("scenarios/internal/hunt/huntreport/figures.go", "maxUnreached")),
-		states(hunts, "one valid history in {}.", checker.AuditEvery),
-		states(hunts, "planned in at least {} runs",
-			r.constant("scenarios/internal/hunt/huntreport/notices.go", "enoughPlanned")),
+		states(defaultsPage, "*time scale* of {}, {}, {} or {}.", scales...),
 		states(hunts, "test with {} seeds or more", r.constant("scenarios/testing.go", "enoughSeeds")),
-		states(hunts, "After {} runs of the", r.constant(internalDir+"hunt/huntreport/result.go", "runsForMarks")),
-		states(hunts, "They wait for {} runs", r.constant(internalDir+"hunt/huntreport/report.go", "enoughRuns")),
 		states(hunts, "about one run in {}.", r.constant(internalDir+"hunt/repeat.go", "repeatEvery")),
-		states(hunts, "at least {} in the whole hunt, or at least {} under",
-			r.constant("scenarios/internal/hunt/huntreport/losses.go", "leastHiddenInAll"),
-			r.constant("scenarios/internal/hunt/huntreport/losses.go", "leastHiddenInClass")),
 
 		states("reference/machines.md", "deadlines by {}, {}, {} or {},", scales...),
 	}
 }
 
 func statementsOfReference(r sourceReader) []statement {
-	const hosting, violations = "reference/machines.md", "reference/violations.md"
+	const hosting, violations = "reference/machines.md", rulesText
 	const cache, maelstromServer = "scenarios/tool/cachedir/cachedir.go", maelstromDir + "cluster/server.go"
 	const incidents = internalDir + "builtin/raftkv/incidents.go"
 	const script = internalDir + "cases/experiment/script.go"
 	return []statement{
-		states(faultsPage, "by default is up to {} %", r.constant(harnessDir+"leftovers.go", "usualDriftPPM")),
 		states(operationsPage, "recover {} s after the last fault, which must end within {} minutes",
 			r.constant(script, "RecoverAfter"), r.constant(script, "MaxLength")),
 		states(operationsPage, "The default is {} ms, and etcd's",
@@ -191,11 +148,6 @@ func statementsOfReference(r sourceReader) []statement {
 			r.constant(internalDir+"builtin/raftkv/system.go", "raftHeartbeat")),
 		states(operationsPage, "The default is {} ms, and ZooKeeper's",
 			r.constant(internalDir+"builtin/zabzk/system.go", "zabTick")),
-		states(operationsPage, "does so for at least {} s,", r.constant(script, "triggerWait")),
-		states(operationsPage, "pauses of up to {} s,",
-			r.constant(internalDir+"observe/writegap/writegap.go", "Pause")),
-		states(operationsPage, "with at most {} operations",
-			r.constant(harnessDir+"narrator_examples.go", "maxShownOps")),
 		states(operationsPage, "can have up to {} servers",
 			r.constant(harnessDir+"experiment.go", "maxBuiltInServers")),
 
@@ -205,14 +157,6 @@ func statementsOfReference(r sourceReader) []statement {
 			r.constant(cache, "maxUnused"), r.constant(cache, "maxCacheSize")),
 		states("guides/debugging.md", "older than {} days, and the oldest ones beyond {} MiB",
 			r.constant(cache, "maxUnused"), r.constant("scenarios/tool/cachedir/temp.go", "maxTempSize")),
-		states("guides/hunts.md", "gets up to {} s more", r.constant("cmd/schism/command/supervise.go", "cancelGrace")),
-		states("guides/hunts.md", "After at least {} such runs",
-			r.constant(internalDir+"hunt/masking/masking.go", "leastHopelessRuns")),
-		states("guides/debugging.md", "stays for up to {} days", r.constant(cache, "maxUnusedSource")),
-		states("guides/debugging.md", "lists at most {} waits",
-			r.constant(internalDir+"observe/programio/hang.go", "maxHangs")),
-		states(commandPage, "terminal. The default is {}.",
-			r.constant(internalDir+"failure/explain/program.go", "programWidth")),
 
 		states(hosting, "keys (at most {})", r.constant(harnessDir+"kv.go", "maxKVKeys")),
 		states(hosting, "After {} s by default", r.constant(harnessDir+"service.go", "defaultGiveUp")),
@@ -230,8 +174,7 @@ func statementsOfReference(r sourceReader) []statement {
 }
 
 func statementsOfPrograms(r sourceReader) []statement {
-	const page, spin = "reference/programs.md", programsDir + "internal/guest/kernel/spin.go"
-	const schedule = programsDir + "internal/guest/kernel/schedule.go"
+	const page = "reference/programs.md"
 	lags := r.list(nodeDir+"process.go", "return []time.Duration{…}")
 	return []statement{
 		states(page, "must then exit within {} s ", r.constant(programsDir+"restarts.go", "defaultStopsWithin")),
@@ -239,18 +182,8 @@ func statementsOfPrograms(r sourceReader) []statement {
 		states(page, "`Limits.Goroutines` to {}.", r.literal(commandDir+"init_test.go.txt", "Goroutines: …}},")),
 		states(page, "counts as ready after {} s ", r.constant(programsDir+"formation.go", "defaultPause")),
 		states(page, "reserves the first {} s ", r.constant(programsDir+"formation.go", "defaultWithin")),
-		states(page, "takes longer than {} s ",
-			r.constant(internalDir+"clients/maintenance/maintenance.go", "defaultWithin")),
 		states(hostPage, "each server is {} ms ahead", r.constant(nodeDir+"offset.go", "spreadStep")),
 		states(hostPage, "delays goroutines by up to {} ms", lags[len(lags)-1]),
-		states(defaultsPage, "lists the lines in {} runs",
-			r.constant("scenarios/internal/plans/usual/lines.go", "listingSeeds")),
-		states(hostPage, "After {} million scheduling points",
-			r.constant(schedule, "fuel").(int64)*r.constant(schedule, "maxBusySteps").(int64)/1e6),
-		states(hostPage, "suspended for up to {} ms",
-			r.literal(spin, "maxSkip = millisecond, … * millisecond").(int64)*int64(time.Millisecond)),
-		states(hostPage, "after {} s of retransmissions",
-			time.Duration(r.constant(nodeDir+"timeout.go", "retryLimit").(int64)).Round(time.Second)),
 		states(page, "use more than {} GiB of memory", r.constant(programsDir+"program.go", "defaultMemory")),
 		states(page, "log more than {} MiB", r.constant(programsDir+"program.go", "defaultLog")),
 		states(page, "more than {} CPU seconds", r.constant(programsDir+"program.go", "defaultStep")),
@@ -265,8 +198,6 @@ func statementsOfExtremes(r sourceReader) []statement {
 		states(defaultsPage, "For {} s after each start", r.constant(slow, "startLength")),
 		states(defaultsPage, "has {} KiB, {} KiB or {} MiB.", r.constant(value, "LeastSize"),
 			r.constant(value, "mediumSize"), r.constant(value, "largestSize")),
-		states(defaultsPage, "gets at most {} KiB,", r.constant(value, "LeastSize")),
-		states(defaultsPage, "has at most {} digits", r.literal(internalDir+"clients/padding/padding.go", `\d{1,…})B`)),
 		states("reference/programs.md", "or {} times its largest",
 			r.constant(programsDir+"program.go", "loggedValues")),
 	}
@@ -287,11 +218,10 @@ func statementsOfCosts(r sourceReader) []statement {
 }
 
 func statementsOfOtherPages(r sourceReader) []statement {
-	const testingPage = "contributing/testing.md"
 	const oracle, benchmark = "scenarios/internal/oracle/real/main.go", "scenarios/hosted/benchmark/main.go"
 	return []statement{
-		states(testingPage, "random sequences of {} operations", r.literal(oracle, `"steps", …, "the`)),
-		states(testingPage, "gets {} hunts with different seeds, of at most {} CPU seconds",
+		states("../scenarios/internal/oracle/README.md", "random sequences of {} operations", r.literal(oracle, `"steps", …, "the`)),
+		states("../scenarios/internal/README.md", "gets {} hunts with different seeds, of at most {} CPU seconds",
 			r.literal(benchmark, `"ranges", …, "the`), r.literal(benchmark, `"cpu", …, "the`)),
 		states("../scenarios/hosted/etcd/README.md", "stand for {}, {} and {}.",
 			r.literal("scenarios/hosted/etcd/etcd.go", `{"3.5": …,`),
@@ -307,7 +237,6 @@ var otherNumbers = []statement{
 	states("contributing/testing.md", "takes more than ten minutes on two cores"),
 	states("contributing/testing.md", "takes at most 15 minutes"),
 	states("contributing/testing.md", "about one in 40 of the bugs"),
-	states("guides/availability.md", "end with two turns"),
 	states("reference/experiments.md", "percentiles are within 1 % of the exact ones"),
 	states("guides/quorums.md", "ZooKeeper waits for its sync limit of 10 s"),
 	states("guides/quorums.md", "one round trip, and an election timeout of at least ten"),
@@ -317,9 +246,9 @@ var otherNumbers = []statement{
 	states("guides/hunts.md", "a snapshot every 10,000 entries"),
 	states(hostPage, "network writes arrives in two parts"),
 	states("reference/programs.md", "at least three workers, because some bugs involve three"),
-	states("reference/violations.md", "If two logs have"),
-	states("reference/violations.md", "Two healthy servers must not"),
-	states("reference/violations.md", "Two workers must not"),
+	states(rulesText, "If two logs have"),
+	states(rulesText, "Two healthy servers must not"),
+	states(rulesText, "Two workers must not"),
 	states(testPage, "`-delay 5ms` delays goroutines by up to 5 ms"),
 	states("start/your-protocol.md", "five servers, a dozen faults and more than a hundred operations"),
 	states(labsPage, "may compute for five minutes"),

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"schism/checker/reference"
 	"schism/sim"
 )
 
@@ -26,8 +27,8 @@ func states(page, phrase string, values ...any) statement { return statement{pag
 func TestStatedNumbers(t *testing.T) {
 	t.Chdir(manualDir)
 	// unchecked holds the prose of each page. The numbers are removed from it once a table has accounted for them.
-	unchecked := map[string]string{}
-	for _, page := range slices.Concat(pages(t), modulePages) {
+	unchecked := map[string]string{rulesText: rules()}
+	for _, page := range slices.Concat(pages(t), modulePages, sourcePages) {
 		if !strings.HasPrefix(page, "evidence/") && page != measurementsPage { // these figures are measurements
 			unchecked[page] = prose(read(t, page))
 		}
@@ -50,9 +51,23 @@ func TestStatedNumbers(t *testing.T) {
 	}
 }
 
+// rulesText stands in a statement for the rules that the subcommand explain prints.
+const rulesText = "the output of explain"
+
+// rules returns those rules in the form of prose.
+func rules() string {
+	var all []string
+	for _, g := range reference.Table {
+		for _, e := range g.Entries {
+			all = append(all, strings.ReplaceAll(e.Rule, "reign", "term"))
+		}
+	}
+	return strings.Join(all, " | ")
+}
+
 var (
-	// notProse matches the blocks of code, the targets of links, and the generated examples of faults.
-	notProse = regexp.MustCompile("(?s)```.*?```|\\]\\([^)]*\\)|<!-- examples of .*<!-- end of the examples -->")
+	// notProse matches the blocks of code, and the targets of links.
+	notProse = regexp.MustCompile("(?s)```.*?```|\\]\\([^)]*\\)")
 	// itemStart matches the end of a paragraph, or the start of an item of a list with its number.
 	itemStart = regexp.MustCompile(`\n\n+(\d+\. )?|\n(- |\d+\. )`)
 )

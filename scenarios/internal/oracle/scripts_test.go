@@ -155,7 +155,7 @@ func TestRecordedScripts(t *testing.T) {
 		counts[agreement.Agrees], counts[agreement.Varies], counts[agreement.Differs])
 	t.Log(summary)
 
-	const page = "../../../docs/contributing/testing.md"
+	const page = "README.md"
 	manual := strings.Join(strings.Fields(readText(t, page)), " ")
 	if played == len(all) && *scriptsFile == ownScripts && !strings.Contains(manual, summary) {
 		t.Errorf("%s lacks that sentence", page)

@@ -2,6 +2,35 @@
 // Maelstrom. It turns the flags of "maelstrom test" into a scenario, and leaves hunting and reporting to the command.
 //
 // This package serves schism's command, and is not stable API.
+//
+// # Differences from Maelstrom
+//
+// docs/reference/maelstrom.md has the differences that most often fail a node. These are the others:
+//
+//   - Partitions. Maelstrom: They begin with the workload, and have the same mean length in all runs. schism: They
+//     begin in the first half of the workload. Without "--nemesis-interval", each run draws their mean length.
+//   - Requests in lin-kv. Maelstrom: Half of the clients only read. There are more compare-and-sets than writes, and
+//     new keys over time. "--concurrency" is "1n". schism: In most runs, the clients of some node only read. The types
+//     have equal shares, and the keys stay. "--concurrency" is "2n".
+//   - Skipped or repeated messages. Maelstrom: A poll that returns an empty list for a key makes the checker forget
+//     the client's position there. schism: The next poll with messages must still continue at that position.
+//   - The order of a client's sends. Maelstrom: An assignment without the key makes the checker forget the client's
+//     last send to it. schism: The offsets must rise, whichever keys are assigned.
+//   - Cycles among sends and polls. Maelstrom: The checker also searches for them. schism: Each key is judged by
+//     itself.
+//   - A poll whose commit fails. Maelstrom: Its messages are not judged. schism: Its messages are judged.
+//   - Final polls. Maelstrom: Each client polls all keys at once and commits, for 10 s in all. schism: A client polls
+//     each key at each node without committing, until 10 s pass without a new message.
+//   - A newly assigned key. Maelstrom: Its source starts at offset 0, although its documentation lets a client resume
+//     at the committed offset. schism: A client starts at 0.
+//   - A type of request that has never succeeded. Maelstrom: The test fails. schism: A client first tries it again at
+//     each node, after the last fault.
+//   - "--consistency-models". Maelstrom: It accepts all of Elle's models. schism: It refuses some, such as "read-
+//     atomic", and then lists the others.
+//   - Computers. Maelstrom: All nodes run on your computer. schism: Each node has a simulated computer, with the empty
+//     folders "/tmp" and "~/maelstrom". It cannot see your files, and all nodes have the same process ID.
+//   - Latencies. Maelstrom: They depend on your computer. schism: Computing takes almost no virtual time. Under "--
+//     latency 0", a message between nodes or services takes half a millisecond.
 package maelstrom
 
 import (
