@@ -67,9 +67,9 @@ func (p *program) resetReports(args []string) {
 
 	pending := &scenarios.Result{Title: "ci", IsCI: true, End: ending.Pending,
 		Remarks: []string{"the call has written no result: it is still running, has failed to start, or was killed"}}
-	artifacts, _ := cutFlag("artifacts", args)
-	junit, _ := cutFlag("junit", args)
-	summary, _ := cutFlag("summary", args)
+	artifacts := flagValue("artifacts", args)
+	junit := flagValue("junit", args)
+	summary := flagValue("summary", args)
 	for _, f := range []reportFile{
 		{name: junit, render: pending.JUnit},
 		{name: summary, render: func() string { return pending.Markdown(maxSummary) }},

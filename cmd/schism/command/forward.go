@@ -322,7 +322,7 @@ func (p *program) runTest(root *cobra.Command, original []string, d destination)
 			return inLinux.Run(ctx)
 		}
 	}
-	step, _ := cutFlag("debug", d.args)
+	step := flagValue("debug", d.args)
 	test, err := forward.Build(ctx, d.dir, step != "", root.ErrOrStderr())
 	if err != nil {
 		return 0, err

@@ -101,7 +101,7 @@ func (p *program) otherSource(ctx context.Context, c call) *forward.Clone {
 
 // source returns the source that the current folder uses, or else that of the first case that c names. It may be nil.
 func (c call) source(ctx context.Context) *forward.Clone {
-	corpus, _ := cutFlag("corpus", c.words())
+	corpus := flagValue("corpus", c.words())
 	names := append([]string{corpus}, c.operands...)
 	i := slices.IndexFunc(names, exists)
 	if clone := forward.CloneFor(ctx, "."); clone != nil || i < 0 {

@@ -23,7 +23,7 @@ func MainWithFlag(name, usage string, table func(value string) (scenarios.Table,
 
 // program returns the program for a command line.
 func (f tableFlag) program(args []string, table func(string) (scenarios.Table, error)) (*program, error) {
-	value, _ := cutFlag(f.name, args[1:])
+	value := flagValue(f.name, args[1:])
 	t, err := table(value)
 	if err != nil {
 		return nil, err

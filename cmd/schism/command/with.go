@@ -45,6 +45,18 @@ func cutFlag(name string, args []string) (_ string, others []string) {
 	return "", args
 }
 
+// flagValue returns the value of the named flag among args, or "". As in the parser of flags, the last one counts.
+func flagValue(name string, args []string) (last string) {
+	for {
+		value, others := cutFlag(name, args)
+		if len(others) == len(args) {
+			return last
+		}
+		last = value
+		args = others
+	}
+}
+
 // runWith runs the command with the given arguments in a program that is built with another release of a module.
 func (p *program) runWith(ctx context.Context, with string, args []string, stdout, stderr io.Writer) error {
 	module, version, ok := strings.Cut(with, "@")

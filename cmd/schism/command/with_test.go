@@ -66,3 +66,17 @@ func TestSummariesCountEachViolation(t *testing.T) {
 		t.Errorf("without findings: %q, %q", found, first)
 	}
 }
+
+func TestLastValueOfAFlagCounts(t *testing.T) {
+	for args, want := range map[string]string{
+		"ci":                             "",
+		"ci --junit a --junit=b":         "b",
+		"ci --junit a --junit=":          "",
+		"ci --junit a -- --junit b":      "a",
+		"ci --junit a --time 1s --junit": "a",
+	} {
+		if got := flagValue("junit", strings.Fields(args)); got != want {
+			t.Errorf("%s: got %q, want %q", args, got, want)
+		}
+	}
+}
