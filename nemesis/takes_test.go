@@ -10,9 +10,10 @@ import (
 )
 
 // TestEveryEffectIsTakenBySomeFault also checks that faults which only undo others, such as "heal", take nothing.
+// Neither does "sites", which describes the deployment.
 func TestEveryEffectIsTakenBySomeFault(t *testing.T) {
 	undoing := strings.Fields("heal recover core mend restart resume unslow undrag release clear reset repair " +
-		"undrift thaw deliver")
+		"undrift thaw deliver sites")
 	var all nemesis.Takes
 	for _, f := range forms {
 		verb, _, _ := strings.Cut(f.text, " ")

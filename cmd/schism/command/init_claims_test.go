@@ -65,7 +65,7 @@ func (m *starterModule) hunt(test, scenarios string, code int, text string) {
 	if code != 0 { // about a third of the runs miss a late sync, and a hunt ends at its first failure
 		runs = 8
 	}
-	line := fmt.Sprintf("SCHISM_RUNS=%d ./copies -test.run '^%s$/server/^(%s)$'", runs, test, scenarios)
+	line := fmt.Sprintf("SCHISM_RUNS=%d ./copies -test.v -test.run '^%s$/server/^(%s)$'", runs, test, scenarios)
 	expect(m.T, m.dir, line, code, text)
 }
 
@@ -101,7 +101,7 @@ func TestStarterClaimsWork(t *testing.T) {
 	t.Setenv("SCHISM_ARTIFACTS", t.TempDir())
 	var hunts []func()
 	passes := func(test, scenarios, words string) {
-		pattern := `^schism: \w+: no violation in .*; checked the claim .*` + regexp.QuoteMeta(words) + ".*: valid$"
+		pattern := `schism: \w+: no violation in .*; checked the claim .*` + regexp.QuoteMeta(words) + ".*: valid$"
 		hunts = append(hunts, func() { m.hunt(test, scenarios, 0, pattern) })
 	}
 	servers := []struct {

@@ -85,6 +85,8 @@ func (l *life) outcomeOfSave(c *savedCase) caseOutcome {
 	switch {
 	case strings.Contains(text, "no verdict"):
 		return caseHasNoVerdict
+	case strings.Contains(text, weakenedSave):
+		return caseIsUntested
 	case !savedFile.MatchString(text), strings.Contains(text, "a variant fails"):
 		return caseFails
 	case strings.Contains(text, "is weakened"), strings.Contains(text, "drops a need: the test no longer"):

@@ -103,7 +103,7 @@ func TestCaseNeedsItsSettingsAndItsPromise(t *testing.T) {
 	const lost = `the test no longer has its setting "mode fast"`
 	s.expect("unsynced modeless", "replay DIR/bug.txtar", 4, "no verdict: .*"+lost)
 	s.expect("unsynced modeless", "replay DIR/cases", 3, "weakened: "+lost)
-	s.expect("unsynced modeless", "save DIR/cases -o DIR/cases", 0, "weakened: "+lost)
+	s.expect("unsynced modeless", "save DIR/cases -o DIR/cases", 2, "not saved, since "+lost)
 	s.expect("unsynced renamed", "replay DIR/cases", 1, "violation: linearizability")
 	s.expect("unsynced may-lose", "replay DIR/cases", 3, "weakened: it needs the level linearizable, under which")
 

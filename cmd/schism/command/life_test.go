@@ -209,7 +209,7 @@ func (l *life) toggle(word string) { l.now[word] = !l.now[word] }
 func (l *life) schism(args ...string) (int, string) {
 	code, stdout, stderr := command.Execute(l.test.Context(), l.table(l.now), args...)
 	l.Logf("%v: schism %q: exit code %d\n%s%s", l.now, args, code, stderr, lastLines(stdout, 25))
-	if code == 2 && !strings.Contains(stderr, refusedSave) {
+	if code == 2 && !strings.Contains(stderr, refusedSave) && !strings.Contains(stderr, weakenedSave) {
 		l.Fatalf("%s has ended with an error", args[0])
 	}
 	return code, stderr + stdout
@@ -218,6 +218,9 @@ func (l *life) schism(args ...string) (int, string) {
 // refusedSave is the error of save for a run that today's test cannot judge. For example, a weaker level needs the
 // final reads, which shrinking may have removed.
 const refusedSave = "the run has no verdict"
+
+// weakenedSave is the error of save for a regression case that may have lost its point.
+const weakenedSave = ": not saved, since "
 
 func lastLines(text string, n int) string {
 	lines := slices.Collect(strings.Lines(text))
@@ -303,6 +306,10 @@ func (l *life) fixAndKeep(c *savedCase) {
 	}
 	if strings.Contains(text, refusedSave) {
 		l.judge(c, caseHasNoVerdict)
+		return
+	}
+	if strings.Contains(text, weakenedSave) {
+		l.judge(c, caseIsUntested)
 		return
 	}
 	m := savedFile.FindStringSubmatch(text)
