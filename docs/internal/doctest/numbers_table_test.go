@@ -220,7 +220,8 @@ func statementsOfCosts(r sourceReader) []statement {
 func statementsOfOtherPages(r sourceReader) []statement {
 	const oracle, benchmark = "scenarios/internal/oracle/real/main.go", "scenarios/hosted/benchmark/main.go"
 	return []statement{
-		states("../scenarios/internal/oracle/README.md", "random sequences of {} operations", r.literal(oracle, `"steps", …, "the`)),
+		states("../scenarios/internal/oracle/README.md", "random sequences of {} operations",
+			r.literal(oracle, `"steps", …, "the`)),
 		states("../scenarios/internal/README.md", "gets {} hunts with different seeds, of at most {} CPU seconds",
 			r.literal(benchmark, `"ranges", …, "the`), r.literal(benchmark, `"cpu", …, "the`)),
 		states("../scenarios/hosted/etcd/README.md", "stand for {}, {} and {}.",
@@ -247,6 +248,7 @@ var otherNumbers = []statement{
 	states(hostPage, "network writes arrives in two parts"),
 	states("reference/programs.md", "at least three workers, because some bugs involve three"),
 	states(rulesText, "If two logs have"),
+	states(rulesText, "If two servers have"),
 	states(rulesText, "Two healthy servers must not"),
 	states(rulesText, "Two workers must not"),
 	states(testPage, "`-delay 5ms` delays goroutines by up to 5 ms"),
