@@ -21,6 +21,9 @@ var operating = []string{
 	"scenarios/internal/process/ownpanic", "scenarios/internal/process/waiting",
 	// This one compares the systems of two tests, and no run reads its result.
 	"scenarios/internal/process/plaindata",
+	// This one decides only when garbage is collected. A run could notice that only by what is banned below: weak
+	// pointers, finalizers, or the statistics of the runtime.
+	"scenarios/internal/process/collector",
 	// These give runs their workers and their time, and write the results.
 	"scenarios/internal/hunt", "scenarios/internal/hunt/result", "scenarios/internal/hunt/triage",
 	// These find, build and run whole programs, or are compiled into them.
