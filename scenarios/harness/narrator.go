@@ -342,8 +342,8 @@ func (c *narrator) watchReplies(v sim.View, s *sim.StepInfo) {
 			continue
 		}
 
-		reach, side := c.reach(v, s.Node)
-		on = c.sideOf(reach, side)
+		side := c.peersOf(v, s.Node)
+		on = c.sideOf(side.Len(), side)
 		client := receiver(v, s, f)
 		if said == replyAcked {
 			c.phases.Hear(client, s.Node)

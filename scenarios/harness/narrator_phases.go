@@ -29,6 +29,7 @@ func (c *narrator) watchPhases(v sim.View, s *sim.StepInfo) {
 func (c *narrator) hasQuorum(v sim.View, leader sim.NodeID) bool {
 	allegianceOf := func(n sim.NodeID) sides.Allegiance { return c.allegianceOf(v, n) }
 	return sides.HasQuorum(v, leader, allegianceOf, func(set checker.ServerSet) bool {
+		set &^= c.forced.Strangers(leader)
 		return c.sideOf(set.Len(), set) == Majority
 	})
 }
@@ -37,7 +38,8 @@ func (c *narrator) hasQuorum(v sim.View, leader sim.NodeID) bool {
 func (c *narrator) serving(v sim.View) (all checker.ServerSet) {
 	for _, leader := range v.Leaders() {
 		if c.hasQuorum(v, leader) {
-			all |= sides.Backers(v, leader, func(n sim.NodeID) sides.Allegiance { return c.allegianceOf(v, n) })
+			backers := sides.Backers(v, leader, func(n sim.NodeID) sides.Allegiance { return c.allegianceOf(v, n) })
+			all |= backers &^ c.forced.Strangers(leader)
 		}
 	}
 	return all

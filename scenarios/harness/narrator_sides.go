@@ -83,8 +83,7 @@ func (c *narrator) watchSides(v sim.View, s *sim.StepInfo) {
 // serversWithoutQuorum returns the servers that are down, or reach no quorum of servers that are not paused.
 func (c *narrator) serversWithoutQuorum(v sim.View) (servers lackingServers) {
 	for i, n := range v.Servers() {
-		_, set := c.reach(v, n)
-		commits, elects := c.powersOf(set &^ pausedServers(v))
+		commits, elects := c.powersOf(c.peersOf(v, n) &^ pausedServers(v))
 		if !v.Up(n) || !commits {
 			servers.toCommit |= 1 << i
 		}
@@ -114,15 +113,15 @@ func pausedServers(v sim.View) (paused checker.ServerSet) {
 	return paused
 }
 
-// describeSides returns a sentence for each group of running servers that reach the same servers. It returns none if
-// every server reaches all.
+// describeSides returns a sentence for each group of running servers that reach the same servers of their own
+// cluster. It returns none if every server reaches all.
 func (c *narrator) describeSides(v sim.View) (lines []string) {
 	var reached, groups []checker.ServerSet
 	for i, n := range v.Servers() {
 		if !v.Up(n) {
 			continue
 		}
-		_, set := c.reach(v, n)
+		set := c.peersOf(v, n)
 		if !slices.Contains(reached, set) {
 			reached = append(reached, set)
 			groups = append(groups, 0)
@@ -140,7 +139,7 @@ func (c *narrator) describeSides(v sim.View) (lines []string) {
 			printable.Plural(group.Len(), "reaches", "reach")
 		paused := c.describePaused(v, reached[i])
 		if c.membership != nil {
-			lines = append(lines, subject+" "+c.describeMembers(reached[i])+paused)
+			lines = append(lines, subject+" "+c.describeMembers(reached[i])+paused+c.describeStrangers(v, group))
 			continue
 		}
 
@@ -170,6 +169,22 @@ func (c *narrator) describePaused(v sim.View, set checker.ServerSet) string {
 
 	paused := strings.Fields(inSet(v.Servers(), asleep))
 	return fmt.Sprintf(", but %s %s paused", printable.List(paused), printable.Plural(len(paused), "is", "are"))
+}
+
+// describeStrangers returns a clause such as "; n3 has another member list" if a group reaches servers that do not
+// count for it.
+func (c *narrator) describeStrangers(v sim.View, group checker.ServerSet) string {
+	var strangers checker.ServerSet
+	for i, n := range v.Servers() {
+		if group>>i&1 != 0 {
+			strangers |= sides.Reach(v, n) & c.forced.Strangers(n)
+		}
+	}
+	if strangers == 0 {
+		return ""
+	}
+	return fmt.Sprintf("; %s %s another member list", printable.List(serverNames(strangers)),
+		printable.Plural(strangers.Len(), "has", "have"))
 }
 
 // describeMembers describes a set of servers by their membership. It does not conclude that they must not

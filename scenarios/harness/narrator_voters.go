@@ -17,6 +17,11 @@ func (c *narrator) tally(set checker.ServerSet) sides.Tally {
 // shareOf returns a text such as "2 of 5 servers".
 func (c *narrator) shareOf(set checker.ServerSet) string { return c.tally(set).String() }
 
+// peersOf returns the servers that n reaches and that belong to its own cluster, n included.
+func (c *narrator) peersOf(v sim.View, n sim.NodeID) checker.ServerSet {
+	return sides.Reach(v, n) &^ c.forced.Strangers(n)
+}
+
 // membershipOf returns the membership by which a set of servers goes. That is the committed one, unless the servers
 // show their own lists.
 func (c *narrator) membershipOf(set checker.ServerSet) checker.Membership {

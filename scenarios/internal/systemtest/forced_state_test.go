@@ -168,7 +168,7 @@ func TestForcedServerOfEtcdContinuesAlone(t *testing.T) {
 		{"it grows again", 3, alone + "11s crash {n2 n3}; " + regrowth, scenarios.Clean, ""},
 		{"a removed server is no voter", 3, "5s crash all; 7s restart n1 with members=n1; " +
 			"8s replace n2; 14s call member-add node n2; 22s wipe n3; 22s restart n3", scenarios.Clean,
-			"n1 and n3 reach 1 of 2 voters, which is no quorum"},
+			"n1 reaches 1 of 2 voters, which is no quorum .*; n3 has another member list"},
 		{"a delete of nothing", 3, missed("delete y"), scenarios.Clean, ""},
 		{"a delete of a key", 3, missed("delete x"), "forced-lost-write", ""},
 		{"an empty branch", 3, missed("txn {} then {} else {put y 1}"), scenarios.Clean, ""},

@@ -66,6 +66,25 @@ func (m *Monitor) MembershipOf(set checker.ServerSet) checker.Membership {
 	return nil
 }
 
+// Strangers returns the running servers that belong to another cluster than n. Two servers do so if each is in its own
+// list, and one of the lists lacks the other server. For example, n1 with the list {n1 n2 n3} cannot count on n3 with
+// the forced list {n3}. Lists also differ while a change spreads. So servers with the same leader are no strangers, and
+// there are none before the first forced start. m may be nil.
+func (m *Monitor) Strangers(n sim.NodeID) (set checker.ServerSet) {
+	if !m.HasBegun() || len(m.running(setOf(n))) == 0 {
+		return 0
+	}
+	for _, other := range m.running(checker.AllServers) {
+		both := setOf(n) | setOf(other)
+		areListed := m.listOf(n).Members()&m.listOf(other).Members()&both == both
+		shareLeader := m.leaderOf(n) != 0 && m.leaderOf(n) == m.leaderOf(other)
+		if !areListed && !shareLeader {
+			set |= setOf(other)
+		}
+	}
+	return set
+}
+
 // Blocking is [checker.SplitBrain.Blocking] for the time after a forced start.
 func (m *Monitor) Blocking(survivors checker.ServerSet) string {
 	speaker := m.speaker(survivors)
