@@ -4,8 +4,10 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"schism/checker"
+	"schism/scenarios/internal/faults/classify"
 	"schism/scenarios/internal/observe/fates"
 	"schism/sim"
 	"schism/sim/printable"
@@ -44,6 +46,19 @@ func (c *narrator) trackWrites(v sim.View, s *sim.StepInfo) {
 		if o := c.ops.closed[w]; o != nil {
 			c.ops.affected = append(c.ops.affected, o)
 		}
+	}
+}
+
+// trackViolation shows the tracker the log after the step that has broken an invariant. The narrator does not get that
+// step, although it often decides a fate: a leader commits a write without a quorum, for example. A log cannot be
+// trusted after a panic, nor if its view is invalid.
+func (c *narrator) trackViolation(v *sim.Violation) {
+	if v == nil || c.ops.tracker == nil || v.ID == checker.InvalidView || strings.HasPrefix(v.ID, "panic:") {
+		return
+	}
+	if classify.IsServer(v.Node) && c.world.Up(v.Node) {
+		c.trackWrites(c.world, &sim.StepInfo{At: v.At, Seq: v.Seq, Node: v.Node, Event: &sim.Event{},
+			Machine: c.world.Machine(v.Node)})
 	}
 }
 
@@ -104,7 +119,7 @@ func (o *closedOp) describe(s *sim.StepInfo) string {
 		return fmt.Sprintf("%s has been removed from %s: it was never committed", text, logsOf(w.Former))
 	case fate == fates.Lost:
 		return text + " was committed, but no log has it any more"
-	case fate == fates.Committed && w.Entry().Committed == s.Seq:
+	case fate == fates.Committed && w.Entry().Committed == s.Seq && s.Node != 0:
 		return fmt.Sprintf("%s commits %s after all, although %s has given it up", s.Node, text, o.client)
 	case fate == fates.Committed && o.told != fates.Lost:
 		return fmt.Sprintf("%s has committed %s, but %s has not learned that", w.Entry().Committer, text, o.client)
@@ -126,6 +141,7 @@ func logsOf(servers checker.ServerSet) string {
 // those of the writes whose clients still wait.
 func (c *narrator) noteUndecided(result *sim.Result) {
 	end := &sim.StepInfo{At: result.End, Seq: result.Events, Event: &sim.Event{}}
+	c.trackViolation(result.Violation)
 	c.noteFates(end)
 	for _, o := range slices.Clone(c.ops.open) {
 		c.closeWrite(end, &o, sim.Unknown)
