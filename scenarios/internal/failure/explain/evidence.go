@@ -109,7 +109,7 @@ func (q *inquiry) findClues() {
 	}
 	var losses []*event
 	losses, q.needsLoss = q.neededLosses()
-	q.required = withoutNil(slices.Concat(q.complaints(), losses, []*event{q.largeWrite()}, q.required))
+	q.required = withoutNil(slices.Concat(q.complaints(), losses, []*event{q.largeWrite()}, q.required, q.lostCommit()))
 
 	q.blockage = q.blockedStep()
 	if q.blockage == nil {
@@ -204,11 +204,8 @@ func (q *inquiry) addFaults() {
 			q.add(now.since[sim.Touch{From: n}], "")
 		}
 		if e.Node != 0 && e.kind == sim.Start {
-			for _, f := range slices.Backward(e.Faults) {
-				if fault := &q.Events[f]; fault.breaks &&
-					slices.Contains(namedNodes(fault.Said[0]+fault.target), e.Node) {
-					q.add(f, "")
-				}
+			for _, fault := range q.faultsBefore(e) {
+				q.add(fault.seq, "")
 			}
 			q.add(q.faults.crashBefore(e.Node, e.seq), "")
 		}
