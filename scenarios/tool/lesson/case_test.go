@@ -131,3 +131,23 @@ func TestRunOfThePageSaysWhatItLeavesOut(t *testing.T) {
 		t.Errorf("the name of the scenario has the error %v", err)
 	}
 }
+
+func TestRunOfALinkSaysThatOnlyThePageJudgesAReadAfterSync(t *testing.T) {
+	for work, want := range map[string]bool{"at+2s+get+x+synced": true, "at+2s+get+x": false} {
+		all, _, err := lesson.ParseLink("v=2&protocol=zab&servers=3&at=0&seconds=3&work=" + work)
+		if err != nil {
+			t.Fatal(err)
+		}
+		c, err := all[0].Case()
+		if err != nil {
+			t.Fatal(err)
+		}
+		r, err := c.Run(scenarios.Options{Story: true})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if strings.Contains(r.Story(), "the page also judges whether a read after sync is fresh") != want {
+			t.Errorf("%s has the story:\n%s", work, r.Story())
+		}
+	}
+}

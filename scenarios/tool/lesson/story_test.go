@@ -7,6 +7,7 @@ import (
 
 	"schism/scenarios"
 	"schism/scenarios/harness"
+	"schism/scenarios/tool/lesson"
 	"schism/scenarios/tool/lesson/internal/film"
 	"schism/scenarios/tool/recording"
 	"schism/sim"
@@ -98,6 +99,10 @@ func TestBothViewsAnswerTheQuestionOfAScript(t *testing.T) {
 		{"multi", "zab/zk/calm", "1s call get x at n5; 2s split n5 c1 | rest; " +
 			"2s call multi {create /a 1; create /b 2} at n5 by c1; 9s heal",
 			texts{`"multi .*" has been removed from the log of n5`}, nil},
+		{"a stranger is no voter", "zookeeper/defaults", "5s crash n3; 6s restart n3 with members=n3; " +
+			"10s split n1 n2 n3 | rest for 30s", texts{"!n3 reach .* a quorum",
+			"t=10.*n1 and n2 reach 2 of 5 servers, which is no quorum .*; n3 has another member list",
+			"t=10.*n3 reaches 1 of 1 voter, which is a quorum"}, nil},
 		{"past read", "etcd/defaults", threeValues + "6s call get x rev 2", nil, texts{`x = a \(revision 2\)`}},
 		{"past range", "etcd/defaults", threeValues + "6s call get x rev 2 limit 1", nil,
 			texts{`the store is at revision 4`}},
@@ -169,6 +174,40 @@ func TestRunPastAViolationIsExplainedByTheUsersCalls(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestStepsOfAWrongAnswerShowTheLossOfItsWrite(t *testing.T) {
+	const stale = "1s call put x old; 1.5s disk n3 sync 400ms; 1.6s call put x older; 1.8s crash n3 losing 100%; " +
+		"1.9s restart n3; 1.9s reset disk n3; 3s isolate n1; 3s drift n1 -90%; 4s call put x new; 4.5s call get x at n1"
+	for _, tt := range []struct {
+		name, script string
+		want         []string
+	}{
+		{"lying disks", lyingDisks, []string{`power loss .* loses 4 \(put x 2\)`}},
+		{"a wiped disk", "0.5s crash n3; 2s call put x 1; 3s crash {n1 n2}; 3s wipe n2; " +
+			"4s restart {n2 n3}; 7s call get x", []string{"fault: wipe n2", `n2: .*loses .*put x 1`}},
+		{"a harmless loss", stale, []string{"!loses"}},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			s := scenarios.Must("raft/kv/calm").WithServers(3).WithSetting("lease-reads", "true").WithFaults(tt.script)
+			var steps string
+			for _, step := range s.Run(1, harness.Options{Story: true, PastViolations: true}).Causes().Cause {
+				steps += step.Text + "\n"
+			}
+			wantTexts(t, steps, append(tt.want, "answers c1: get x"))
+		})
+	}
+}
+
+func TestBothViewsShowTheCommitThatEndsARun(t *testing.T) {
+	s := scenarios.Must("raft/kv/calm").WithSetting("half-is-enough", "true").WithFaults(
+		"1s call put a 1 by c1; 2s split n1 n5 c1 | rest; 2.1s call put x 1 by c1")
+	w, err := lesson.Watch(harness.DrawCase(s, 1, sim.NewSeeded(1)), harness.Options{Story: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	wantTexts(t, w.Report.Story(), []string{`n5 has committed "put x 1", but c1 has not`, "!has not been committed"})
+	wantTexts(t, stops(w.Film), []string{"n5 commits “x = 1”", "!still uncommitted"})
 }
 
 func TestHalfIsEnoughShowsTheHarm(t *testing.T) {

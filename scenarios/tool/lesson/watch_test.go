@@ -91,6 +91,8 @@ func TestFilmTellsAScript(t *testing.T) {
 		{"a client's link", "raft/kv", "1s call get x; 2s cut c1 <-> n5 for 1s",
 			[]string{"injected: cut c1 <-> n5", "ends: cut c1 <-> n5"}},
 		{"a split", "raft/kv", "1s call get x; 2s split 2|3 for 1s", []string{"partitioned", "!A fault"}},
+		{"a drag on the page", "raft/kv", "1s call get x; 2s split n2 c1 | rest; 2s mend {n2 c1} -> {n2 c1}",
+			[]string{"partitioned", "!A fault"}},
 		{"a rule", "raft/kv", "1s call get x; 2s rule drop AppendEntries from n5 to n1 for 1s", []string{"is over"}},
 		{"a cleared rule", "raft/kv", "1s call get x; 2s rule drop * from n5 to n1 for 2s; 3s clear rules",
 			[]string{"!is over"}},
@@ -159,6 +161,27 @@ func TestEachCallIsOneOperationOfTheFilm(t *testing.T) {
 	}
 	if want := []string{"write x = 1 ✓ committed", "sync and read x → 1"}; !slices.Equal(card, want) {
 		t.Errorf("the client's card has %q, want %q", card, want)
+	}
+}
+
+// A server's card lists the end of its log. A ZAB server gets entries again when it synchronizes with a new leader.
+func TestNoLogOfAFilmHasAnEntryTwice(t *testing.T) {
+	const script = "1s call put x 1; 2s isolate leader for 3s; 2s call put x 2 at leader; 4s call put x 3; " +
+		"6s crash all losing 100%; 7s wipe n1; 7s restart all; 9s call put x 4"
+	for _, system := range []string{"raft/kv", "zab/zk"} {
+		f := watch(t, scenarios.Must(system+"/calm").WithFaults(script)).Film
+		for i, track := range f.Servers {
+			for _, c := range track {
+				stamps := map[string]bool{}
+				for k, id := range c.Is.Log {
+					e := f.Entries[id]
+					if e.Index != k+1 || system == "zab/zk" && stamps[e.Stamp] {
+						t.Fatalf("%s: at %v, %s has %+v in place %d", system, c.At, film.Names(i), e, k+1)
+					}
+					stamps[e.Stamp] = true
+				}
+			}
+		}
 	}
 }
 
