@@ -10,8 +10,10 @@ import (
 	"pgregory.net/rapid"
 
 	"schism/checker"
+	"schism/raft/kvapi"
 	"schism/scenarios"
 	"schism/sim"
+	"schism/zab/zkapi"
 )
 
 // The replacement of a server that has crashed forever is a server like any other, and may lead.
@@ -58,13 +60,26 @@ func TestCorrectProceduresAreValid(t *testing.T) {
 				s.Network.Loss = 0 // a lost request for a vote would let a transfer time out
 				r := s.Run(seed, scenarios.Options{})
 				// After the script, the harness also asks the servers that are gone.
-				hasFailed := func(op sim.Op) bool { return op.Call <= sim.Time(book.end) && op.Outcome != sim.OK }
+				hasFailed := func(op sim.Op) bool {
+					return op.Call <= sim.Time(book.end) && (op.Outcome != sim.OK || isError(op.Output))
+				}
 				if r.Verdict != checker.Valid || slices.ContainsFunc(r.History, hasFailed) {
 					t.Fatalf("%s\n%s", script, s.Run(seed, scenarios.Options{Story: true}).Story())
 				}
 			})
 		})
 	}
+}
+
+// isError reports whether a store has answered with an error, which counts as the outcome OK.
+func isError(output any) bool {
+	switch o := output.(type) {
+	case *kvapi.Output:
+		return o.Code != kvapi.OK
+	case *zkapi.Output:
+		return o.Code != zkapi.OK
+	}
+	return false
 }
 
 // runbook writes the script of an operator who makes no mistake. Between two procedures, each server is in exactly one
@@ -115,7 +130,10 @@ func (b *runbook) drawProcedure() {
 		possible = append(possible, b.force)
 	}
 	if len(b.gone) > 0 {
-		possible = append(possible, b.addVoter, b.addLearner, b.grow)
+		possible = append(possible, b.addVoter, b.grow)
+	}
+	if len(b.gone) > 0 && (!b.isEtcd || len(b.learners) == 0) { // etcd refuses a second learner
+		possible = append(possible, b.addLearner)
 	}
 	if len(b.learners) > 0 {
 		possible = append(possible, b.promote)
