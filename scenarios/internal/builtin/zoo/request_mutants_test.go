@@ -24,7 +24,7 @@ var requestMutants = []raftMutant{
 	}), "raft/kv/swarm", 4, []string{checker.Linearizability}},
 	{"", "a put detaches the key's lease although the client asked to keep the lease", inStores(mvcc.Rules{
 		Attached: func(_, given kvapi.LeaseID, _ bool) kvapi.LeaseID { return given },
-	}), "raft/kv/swarm", 101, []string{checker.Linearizability}},
+	}), "raft/kv/swarm", 128, []string{checker.Linearizability}},
 }
 
 // zabRequestMutants are bugs of ZAB and its store that only some requests or settings show.
