@@ -121,6 +121,9 @@ func (q *quorumRules) elected(g *ghost, own vote) error {
 		p--
 	}
 	if p > 0 && !g.log.holds(p, s.chain[p].hash) {
+		for p > 1 && !g.log.holds(p-1, s.chain[p-1].hash) {
+			p--
+		}
 		return sim.Violatef(leaderIncomplete, "%s leads reign %d without entry %d, which reign %d has committed",
 			own.node, own.reign, p, s.chain[p].reign)
 	}

@@ -2,6 +2,7 @@ package checker
 
 import (
 	"errors"
+	"strings"
 	"testing"
 
 	"schism/sim"
@@ -15,6 +16,8 @@ type quorumStage struct {
 	sender sim.NodeID
 	// broken is the ID of the first violation of the rules.
 	broken string
+	// detail is its text.
+	detail string
 }
 
 func (st *quorumStage) check(step *sim.StepInfo) {
@@ -25,6 +28,7 @@ func (st *quorumStage) check(step *sim.StepInfo) {
 	var found *sim.Violation
 	if errors.As(st.rules.Observe(sim.View{}, step), &found) && st.broken == "" {
 		st.broken = found.ID
+		st.detail = found.Error()
 	}
 }
 
@@ -107,6 +111,20 @@ func TestConformanceComparesWithTheDeclaredQuorums(t *testing.T) {
 				t.Errorf("got %q and %v, want only %q", st.broken, st.found, test.id)
 			}
 		})
+	}
+}
+
+func TestIncompleteLeaderIsShownWithItsFirstMissingEntry(t *testing.T) {
+	s := NewSplitBrain(asReplica, asReply)
+	st := &quorumStage{stage: newStage(t, s), rules: s.Conformance()}
+	st.after = st.check
+	calm(st.stage)
+
+	st.write(3, entries(1, 1, 1, 1), 1, 4, 5)
+	st.commit(4, 1)
+	st.elect(2, 3, 4)
+	if !strings.Contains(st.detail, "without entry 3,") {
+		t.Errorf("n2 lacks the entries 3 and 4, but the violation is %q", st.detail)
 	}
 }
 

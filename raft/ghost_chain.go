@@ -32,13 +32,21 @@ func (c *chain) holds(i Index, h sim.Digest) bool {
 	return i < c.base || i <= c.last() && c.at(i).hash == h
 }
 
-// firstWithout returns the entry from which on the log, which does not hold the entry i, holds none of the hashes that
-// hashAt returns. The entry i must be between base and last.
-func (c *chain) firstWithout(i Index, hashAt func(Index) sim.Digest) Position {
+// position returns the place of the entry i, which is between base and last.
+func (c *chain) position(i Index) Position { return Position{c.at(i).term, i} }
+
+// firstWithout returns the index from which on the log, which does not hold the entry i, holds none of the hashes that
+// hashAt returns.
+func (c *chain) firstWithout(i Index, hashAt func(Index) sim.Digest) Index {
 	for i > max(1, c.base) && !c.holds(i-1, hashAt(i-1)) {
 		i--
 	}
-	return Position{c.at(i).term, i}
+	return i
+}
+
+// firstMissing returns the first committed entry that is not in a log which lacks the committed entry i.
+func (g *Ghost) firstMissing(log *chain, i Index) Index {
+	return log.firstWithout(i, func(i Index) sim.Digest { return g.committed[i-1] })
 }
 
 // put makes l the entry i, and the last one unless it was there already. It reports whether it

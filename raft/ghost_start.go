@@ -77,7 +77,7 @@ func (g *Ghost) forgotten(s *shadow) {
 			return had.log.at(i).hash
 		})
 		g.fail(Durability, "%s restarts with another log up to %v than that which was durable; it first differs at %v",
-			s.id, had.log.end(), first)
+			s.id, had.log.end(), read.log.position(first))
 	default:
 		g.fail(Durability, "%s restarts in term %d with a log up to %v, term %d and a log up to %v were durable", s.id,
 			read.term, read.log.end(), had.term, had.log.end())

@@ -236,8 +236,9 @@ func (g *Ghost) elected(s *shadow, n *Node) {
 	for i := len(g.commits) - 1; i >= 0; i-- {
 		if c := g.commits[i]; c.Term < n.term {
 			if !s.written.log.holds(c.Index, g.committed[c.Index-1]) {
+				first := g.firstMissing(&s.written.log, c.Index)
 				g.fail(LeaderCompleteness, "%s leads term %d without entry %d, committed in term %d%s",
-					s.id, n.term, c.Index, c.Term, g.unawareElectors(s.id, n.term, c.Index))
+					s.id, n.term, first, g.committedIn[first-1], g.unawareElectors(s.id, n.term, first))
 			}
 			g.checkOverlap(s, c.config)
 			return

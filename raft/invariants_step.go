@@ -53,7 +53,7 @@ func (g *Ghost) committedUpTo(s *shadow, n *Node) {
 	s.commit = n.commit
 	shared := min(n.commit, g.CommittedMax())
 	if h, _ := g.Committed(shared); !log.holds(shared, h) {
-		first := log.firstWithout(shared, func(i Index) sim.Digest { return g.committed[i-1] })
+		first := log.position(g.firstMissing(log, shared))
 		g.fail(StateMachineSafety, "%s commits up to %d, and has the entry %v where another one is committed", s.id,
 			n.commit, first)
 		return
@@ -124,8 +124,9 @@ func (g *Ghost) checkLaterLeaders(s *shadow, n *Node) {
 			continue
 		}
 		if !other.written.log.holds(n.commit, g.committed[n.commit-1]) {
+			first := g.firstMissing(&other.written.log, n.commit)
 			g.fail(LeaderCompleteness, "%s leads term %d without entry %d, which %s commits in term %d%s",
-				other.id, other.term, n.commit, s.id, n.term, g.unawareElectors(other.id, other.term, n.commit))
+				other.id, other.term, first, s.id, n.term, g.unawareElectors(other.id, other.term, first))
 		}
 		g.checkOverlap(other, s.config)
 	}

@@ -128,12 +128,12 @@ var violationExamples = []violationExample{
 	{LogMatching, "another entry was written there first", func(c scene) {
 		c.send(&AppendEntries{Term: 2, Entries: []Entry{{Term: 1, Index: 1, Data: []byte("x")}}})
 	}},
-	{LeaderCompleteness, "without entry 2, committed in term 2", func(c scene) {
+	{LeaderCompleteness, "without entry 1, committed in term 2", func(c scene) {
 		c.commitTo(2)
 		c.shadows[1].written.log.reset()
 		c.elect(2, 3)
 	}},
-	{LeaderCompleteness, "without entry 2, which n1 commits", func(c scene) {
+	{LeaderCompleteness, "without entry 1, which n1 commits", func(c scene) {
 		c.shadows[1].written.log.reset()
 		c.elect(2, 3)
 		c.commitTo(2)

@@ -22,9 +22,13 @@ func (g *Ghost) established(s *shadow, p *Peer) {
 	for top > 0 && g.at(top).zxid.Epoch() > e {
 		top-- // its acknowledgements took so long that a later leader has committed already
 	}
-	if !s.written.history.holds(top, g.at(top)) {
+	if history := &s.written.history; !history.holds(top, g.at(top)) {
+		first := top
+		for first > 1 && !history.holds(first-1, g.at(first-1)) {
+			first--
+		}
 		g.fail(LeaderCompleteness, "%s leads epoch %d with a history up to %v, without %d=%v, which is committed",
-			s.id, e, s.written.history.end(), top, g.at(top).zxid)
+			s.id, e, history.end(), first, g.at(first).zxid)
 	}
 }
 

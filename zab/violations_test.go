@@ -128,7 +128,8 @@ var violationExamples = []violationExample{
 		c.committed = append(c.committed, link2{zxid: 3<<32 + 1})
 		c.commitTo(2)
 	}},
-	{LeaderCompleteness, "leads epoch 3", func(c scene) {
+	{LeaderCompleteness, "leads epoch 3 with a history up to 0=0:0, without 1=", func(c scene) {
+		c.commitTo(2)
 		c.shadows[1].written.history.cut(0)
 		c.established(c.shadows[1], &Peer{currentEpoch: 3})
 	}},

@@ -49,7 +49,7 @@ func TestStepsFitALogInEverySubcommand(t *testing.T) {
 		"show a.txtar --format text -o -"} {
 		var out strings.Builder
 		Run(scenarios.All, strings.Fields(args), &out, &out)
-		if !regexp.MustCompile(`commits entry 6 .*\n {5,9}\w.* cut off from n3 n4\n`).MatchString(out.String()) {
+		if !regexp.MustCompile(`commits entry 5 .*\n {5,9}\w.* cut off from n3 n4\n`).MatchString(out.String()) {
 			t.Errorf("%s lacks the end of the long step:\n%s", args, &out)
 		}
 		for _, line := range step.FindAllString(out.String(), -1) {

@@ -82,7 +82,7 @@ func TestReportsOpenWithTheirCause(t *testing.T) {
 		seed     uint64
 		want     string
 	}{
-		{"raft/kv/canary", 1, `rule: A leader must .*n5 commits entry 13 .*3 of 5 .*n4 leads term 2 .*n3 n4, 2 of 5`},
+		{"raft/kv/canary", 1, `rule: A leader must .*n5 commits entry 12 .*3 of 5 .*n4 leads term 2 .*n3 n4, 2 of 5`},
 		{"zab/zk/canary", 1, `commits entry .*leads epoch 2.* 2 of 5`},
 		{"zab/zk/pipe-sync", 1, `get /x -> 2.4 .* misses .set /x 2.10 -> ok .*sync /x .*only n5, 1 of 5`},
 		{"etcd/unsafe-lock", 3,

@@ -33,10 +33,10 @@ async function shown(page, selector, hasText) {
 const CAUSES = {
   'raft/kv/canary --seed 1': [
     ['#title', 'A new leader lacked a committed entry'],
-    ['#detail', 'n4 leads term 2 without entry 13'],
+    ['#detail', 'n4 leads term 2 without entry 12'],
     ['#otherText', /The run passes without the fault .*split/],
     ['#rule', 'A leader must have every entry'],
-    ['#cause li', /n5 commits entry 13 .* 3 of 5/],
+    ['#cause li', /n5 commits entry 12 .* 3 of 5/],
     ['#cause li', /n4 leads term 2 .* n3 n4, 2 of 5/],
     ['#diagram text', 'partition {n1 n2 n5} | {n3 n4}'],
     ['#diagram text', 'RequestVote t2 last 11^1'],
@@ -77,8 +77,8 @@ test('each event can be searched, selected and linked', async () => {
   const page = await report([...CANARY, '--light']);
   await shown(page, '#event', /n4 receives from n3: RequestVoteResponse t2 granted; counts yes from \{n3 n4\}/);
   await shown(page, '#next', 'schism shrink raft/kv/canary --seed 1');
-  await page.locator('.badge').filter({ hasText: 'commits entry 13' }).click();
-  await shown(page, '#needed [aria-current]', 'commits 13');
+  await page.locator('.badge').filter({ hasText: 'commits entry 12' }).click();
+  await shown(page, '#needed [aria-current]', 'commits 12');
   await page.getByLabel('Search').fill('n2 receives +5^1');
   await (await shown(page, '#matches a', 'n2 receives from n5')).click();
   await shown(page, '#diagram path.key', /n5 → n2: .*\+5\^1/);
