@@ -116,6 +116,7 @@ func (w *World) screen(p *pending, m Message) (isHeld bool) {
 		}
 
 		isHeld = true
+		w.hasStopped = true
 		w.held = append(w.held, heldMessage{candidate, h.holder, *p})
 		w.link(t.From, t.To).withheld++
 		if fault := int(h.holder) - 1; !slices.Contains(w.result.Holds, fault) {

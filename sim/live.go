@@ -6,10 +6,13 @@ import "slices"
 
 // StepBefore handles the next event if that is due before the time end, and reports whether it has done so. Unlike
 // [World.Step], it does not end a run that has nothing left to do. It is exported for schism's own packages only.
+//
+// It also returns true at the instant at which a hold stops a message. That is no event, but a test may wait for it.
 func (w *World) StepBefore(end Time) bool {
 	before := w.result.Events
+	w.hasStopped = false
 	w.advanceBefore(before+1, end)
-	return w.result.Events > before
+	return w.result.Events > before || w.hasStopped
 }
 
 // Plan adds a fault for a future instant, and reports whether it has done so. The run is then the same as if

@@ -18,16 +18,18 @@ type World struct {
 	// flying is where dropFlying gathers slots. It is no part of the state.
 	flying []uint32
 
-	nodes    []process // servers, then clients
-	ids      []NodeID  // of nodes
-	links    []link    // from node × to node
-	rules    []rule
-	holds    []hold
-	held     []heldMessage
-	channels []channel
-	triggers []trigger
-	watches  []watch
-	ownMarks ownMarks
+	nodes []process // servers, then clients
+	ids   []NodeID  // of nodes
+	links []link    // from node × to node
+	rules []rule
+	holds []hold
+	held  []heldMessage
+	// hasStopped is set if a hold has stopped a message since the last call of StepBefore began.
+	hasStopped bool
+	channels   []channel
+	triggers   []trigger
+	watches    []watch
+	ownMarks   ownMarks
 	// serving is the server that has last taken over; see StateTookOver.
 	serving incarnation
 	storage storage
@@ -263,7 +265,7 @@ func (w *World) next(end Time) (slot uint32, ok bool) {
 		}
 		if len(w.instant) == 0 {
 			first := w.queue.first()
-			if first >= end {
+			if first >= end || w.hasStopped && end != Never {
 				return 0, false
 			}
 			w.now = first

@@ -88,6 +88,27 @@ func TestHeldMessageBlocksItsConnection(t *testing.T) {
 	}
 }
 
+// A held message is no event, and the next event may be a heartbeat away.
+func TestNextReturnsWhenItsMessageIsHeld(t *testing.T) {
+	for _, s := range []*scenarios.Scenario{raft, zab} {
+		t.Run(s.Name, func(t *testing.T) {
+			c := steps.Start(t, s.WithServers(3))
+			var arrivals []time.Duration
+			hold := c.Hold(func(_, _ sim.NodeID, _ sim.Message) bool {
+				arrivals = append(arrivals, c.Now())
+				return true
+			})
+			for i := range 20 {
+				m := hold.Next()
+				if late := c.Now() - arrivals[i]; late > time.Microsecond {
+					t.Fatalf("Next has returned %v after %v was held", late, m)
+				}
+				m.Deliver()
+			}
+		})
+	}
+}
+
 // Both holds give their first message the number 1.
 func TestTwoHoldsKeepTheirMessagesApart(t *testing.T) {
 	c := steps.Start(t, raft.WithServers(3))
