@@ -93,11 +93,13 @@ func (p *parser) checkBraces(operation []word) {
 	}
 }
 
-// quotedOperand returns the quoted text at the beginning of rest, if the words before it have begun a call, and else
-// "". Such a text is one word, whatever it contains.
+// quotedOperand returns the quoted text at the beginning of rest, if the words before it have begun a call or a
+// fault on single messages, and else "". Such a text is one word, whatever it contains.
 func quotedOperand(before []word, rest string) string {
-	isCall := func(w word) bool { return strings.EqualFold(w.text, wordCall) }
-	if rest[0] != '"' || !slices.ContainsFunc(before, isCall) {
+	takesTexts := func(w word) bool {
+		return slices.Contains([]string{wordCall, "hold", "deliver", "drop"}, strings.ToLower(w.text))
+	}
+	if rest[0] != '"' || !slices.ContainsFunc(before, takesTexts) {
 		return ""
 	}
 	quoted, _ := strconv.QuotedPrefix(rest)

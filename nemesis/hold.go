@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode"
 
 	"schism/sim"
 )
@@ -51,7 +52,7 @@ func (h HoldMessages) String() string {
 			numbers += "-" + strconv.Itoa(n.Last)
 		}
 		if i+1 == len(h.Messages) || h.Messages[i+1].Traffic != n.Traffic {
-			groups = append(groups, fmt.Sprintf("%s%s from %v to %v", n.Kind, numbers, n.From, n.To))
+			groups = append(groups, fmt.Sprintf("%s%s from %v to %v", spellKind(n.Kind), numbers, n.From, n.To))
 			numbers = ""
 		}
 	}
@@ -60,6 +61,16 @@ func (h HoldMessages) String() string {
 		return "hold no message"
 	}
 	return "hold " + strings.Join(groups, " and ")
+}
+
+// spellKind returns a kind of message as one word. A user's machine chooses its kinds freely, so one such as "pre vote"
+// needs quotes.
+func spellKind(kind string) string {
+	isOdd := func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }
+	if kind == "" || strings.ContainsFunc(kind, isOdd) {
+		return strconv.Quote(kind)
+	}
+	return kind
 }
 
 // Takes implements [Fault].
@@ -109,7 +120,7 @@ func (s SettleMessage) String() string {
 	if s.Drops {
 		verb = "drop"
 	}
-	text := fmt.Sprintf("%s %s #%d from %v to %v", verb, s.Kind, s.Number, s.From, s.To)
+	text := fmt.Sprintf("%s %s #%d from %v to %v", verb, spellKind(s.Kind), s.Number, s.From, s.To)
 	if s.Skip > 0 {
 		text += " skip " + strconv.Itoa(s.Skip)
 	}
@@ -135,7 +146,7 @@ func (s SettleMessage) Plainer() []Fault {
 
 // hold reads a Hold or a HoldMessages.
 func (p *parser) hold() Fault {
-	if strings.EqualFold(p.peek(), "no") {
+	if strings.EqualFold(p.peek(), "no") && !p.seesNumbered() {
 		p.expect("no")
 		p.expect("message")
 		return HoldMessages{}
@@ -158,8 +169,13 @@ func (p *parser) seesNumbered() bool {
 }
 
 // numbered reads "Ack #2 #5-9 from n1 to n2". The result is empty only after an error.
+//
+// Unlike that of a rule, the kind need not be declared, since a test can hold any message that a machine sends.
 func (p *parser) numbered() (all []sim.Numbered) {
-	kind := p.known("message", p.plain("a kind of message"))
+	kind := p.plain("a kind of message")
+	if unquoted, err := strconv.Unquote(kind); err == nil {
+		kind = unquoted
+	}
 	for p.err == nil && (all == nil || strings.HasPrefix(p.peek(), "#")) {
 		w := p.word("a number such as #2")
 		digits, isNumber := strings.CutPrefix(w, "#")

@@ -2,6 +2,8 @@ package steps_test
 
 import (
 	"fmt"
+	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -299,5 +301,52 @@ func TestViolationWithHeldMessagesShrinks(t *testing.T) {
 	}
 	if report, err := c.Run(harness.Options{}); err != nil || report.ID() != c.Expect {
 		t.Errorf("the case does not fail without its test: %v\n%s", err, text)
+	}
+}
+
+// note is a message of any kind.
+type note struct{ kind string }
+
+func (m *note) Kind() string                 { return m.kind }
+func (m *note) Fold(d sim.Digest) sim.Digest { return d.MixString(m.kind) }
+func (m *note) String() string               { return "" }
+
+// noteSender sends its note to n2 every 10 ms.
+type noteSender struct{ note *note }
+
+func (m noteSender) Step(_ sim.Time, ev sim.Event, out *sim.Effects) {
+	if ev.Kind != sim.Receive {
+		out.Send(2, m.note)
+		out.SetTimer(0, 10*time.Millisecond, 10*time.Millisecond)
+	}
+}
+
+// The kinds of a user's messages may be words of the language of faults, no words at all, or undeclared.
+func TestCaseHoldsMessagesOfAnyKind(t *testing.T) {
+	for _, kind := range []string{"No", "and", "call", "pre vote", "a, b; c", "# x", `"q"`, "a->b", "", "{", "a\nb"} {
+		t.Run(kind, func(t *testing.T) {
+			server := func(sim.NodeID, []sim.NodeID) sim.Machine { return noteSender{&note{kind}} }
+			system := scenarios.System{Server: server, Protocol: scenarios.Protocol{MessageKinds: []string{"Other"}}}
+			s := scenarios.Hosting(scenarios.Scenario{Name: "notes/calm", Servers: 2, Network: scenarios.LAN()}, system)
+			r := record(t, s, func(t testing.TB, c *steps.Cluster) {
+				hold := c.Hold(ofKind(kind, 2))
+				hold.Next().Deliver()
+				hold.Next().Drop()
+				t.Fatal("an assertion")
+			})
+
+			file := regexp.MustCompile(`case     (\S+)`).FindStringSubmatch(r.log)
+			if file == nil {
+				t.Fatalf("there is no case:\n%s", r.log)
+			}
+			text, _ := os.ReadFile(file[1])
+			saved, err := scenarios.Table{s}.ParseCase(text)
+			if err != nil {
+				t.Fatalf("%v in\n%s", err, text)
+			}
+			if report, err := saved.Run(harness.Options{}); err != nil || report.Digest != saved.Digest {
+				t.Errorf("the case has another run: %v\n%s", err, text)
+			}
+		})
 	}
 }
