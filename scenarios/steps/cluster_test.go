@@ -84,13 +84,13 @@ func failover(t *testing.T, c *steps.Cluster) {
 func TestEveryFaultIsAStep(t *testing.T) { checkEveryFault(t, raft) }
 
 // checkEveryFault injects each kind of fault in mid-run, and relies on the final comparison of the digests. It leaves
-// out those that lose synced data, and those that name something which s need not have.
+// out those that lose synced data, and those that name something which s need not have. No step can be "sites".
 func checkEveryFault(t *testing.T, s *scenarios.Scenario, more ...string) {
 	faults := append(more, "crash minority", "when synced crash leader", "crash c1", "pause c1")
 	for _, example := range nemesis.Examples() {
 		fault, _ := nemesis.ParseFault(example.Text)
 		verb, _, _ := strings.Cut(example.Text, " ")
-		isSpecial := slices.Contains([]string{"call", "end", "core", "rule", "provoke", "stall"}, verb)
+		isSpecial := slices.Contains([]string{"call", "end", "core", "rule", "provoke", "stall", "sites"}, verb)
 		if !isSpecial && fault.Takes()&nemesis.TakesDurable == 0 {
 			faults = append(faults, example.Text)
 		}
