@@ -351,7 +351,7 @@ func (l *liveRun) Judge(o Options) (*Case, *Report, error) {
 func (l *liveRun) judgeEndingAt(end time.Duration, o Options) (*Case, *Report, error) {
 	c := l.caseEndingAt((end + time.Millisecond).Truncate(time.Millisecond))
 
-	probe := &digestProbe{until: l.latest.event}
+	probe := &digestProbe{until: l.latest.event, next: o.Watch}
 	o.Watch = probe
 	report, err := c.Run(o)
 	if err != nil {

@@ -360,6 +360,26 @@ func TestEveryFailureLeavesACase(t *testing.T) {
 	}
 }
 
+func TestFailedUntilShowsTheLastMessages(t *testing.T) {
+	r := record(t, raft.WithServers(3), func(_ testing.TB, c *steps.Cluster) {
+		leader, followers := settle(c)
+		c.Fault("cut %v -> %v", leader, followers[0])
+		c.Until(func() bool { return c.Leads(followers[0]) })
+	})
+	expect(t, r.log, `the last messages.*\n(.*\n)*.* from n\d PreVoteResponse t\d refused \(\d\d+ of this form\)`)
+	if lines := strings.Count(r.log, " receives from "); lines > 8 {
+		t.Errorf("the heartbeats of 30 s should take few lines:\n%s", r.log)
+	}
+}
+
+func TestFailedUntilShowsThePhaseOfAStuckServer(t *testing.T) {
+	r := record(t, zab.WithServers(3), func(_ testing.TB, c *steps.Cluster) {
+		c.Hold(func(_, _ sim.NodeID, _ sim.Message) bool { return true })
+		c.Until(func() bool { return c.Leads(1) })
+	}, steps.WithColdStart())
+	expect(t, r.log, `n1: looking in term 0.*, in the phase election`, "no message has arrived during the failed wait")
+}
+
 func TestTimelineMergesRepeatedLines(t *testing.T) {
 	s := raft.WithServers(3).WithSetting("members", "n1,n2,n3:learner")
 	r := record(t, s, func(_ testing.TB, c *steps.Cluster) {

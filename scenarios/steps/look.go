@@ -6,6 +6,7 @@ import (
 
 	"schism/checker"
 	"schism/sim"
+	"schism/sim/printable"
 )
 
 // This file lets a test look at the servers and their messages. Looking takes no time, and changes no run.
@@ -181,8 +182,10 @@ func (c *Cluster) until(holds func() bool, failure string) {
 		}
 		return hasHeld
 	}
+	begin := r.live.Now()
 	r.await(condition{deadline: r.after(r.patience()), isMet: isMet})
 	if !isMet() {
+		r.failedWait.from, r.failedWait.to = begin, r.live.Now()
 		r.t.Fatalf("%s within %v%s%s", failure, r.patience(), hint, r.describeServers())
 	}
 	r.sleep(1) // the rest of the instant
@@ -283,6 +286,9 @@ func (r *run) describeServers() (text string) {
 		switch replica := r.live.Replica(n); {
 		case replica != nil:
 			text += "\n" + n.String() + ": " + r.logs[n.Number()-1].stateOf(replica, r.live.LogVersion(n)).String()
+			if inspectable, ok := replica.(checker.Inspectable); ok && inspectable.Status().Phase != "" {
+				text += ", in the phase " + printable.Line(inspectable.Status().Phase)
+			}
 		case r.showsLogs && !r.live.View().Up(n):
 			text += "\n" + n.String() + ": " + State{}.String()
 		}

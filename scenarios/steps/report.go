@@ -129,11 +129,13 @@ func (e *session) summary() string {
 
 // account describes a closed run that has failed: its timeline, its faults without an effect, and its files.
 func (e *session) account(r *run, command string) string {
-	c, report, err := r.judge(harness.Options{Story: true})
+	messages := &lastMessages{from: r.failedWait.from, to: r.failedWait.to}
+	c, report, err := r.judge(harness.Options{Story: true, Watch: messages})
 	if err != nil {
 		return "there is no timeline, since the run could not be repeated"
 	}
 	lines := append([]string{"the timeline of " + c.Name() + ":"}, timeline(r, report)...)
+	lines = append(lines, messages.lines()...)
 
 	for _, text := range report.Notices {
 		if text == experiment.NoLivingClient {

@@ -74,6 +74,8 @@ type run struct {
 	sites map[int]site
 	// openUntils counts the calls of Until that have not returned.
 	openUntils int
+	// failedWait is the time of the call of Until that has ended the test, or the zero value.
+	failedWait struct{ from, to sim.Time }
 	// abandon ends the steps after a violation, and does not return. If endsAtLimit is set, it also ends them at the
 	// limit of virtual time, and isCut records that.
 	abandon            func()

@@ -1,12 +1,18 @@
 package steps
 
 import (
+	"cmp"
 	"fmt"
+	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
 	"schism/scenarios"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/clients/calls"
+	"schism/scenarios/internal/failure/explain"
+	"schism/sim"
 	"schism/sim/printable"
 )
 
@@ -90,4 +96,69 @@ func (p passage) lines() (lines []string) {
 	}
 	return append(lines, fmt.Sprintf("  … %s %d times, until t=%s …", subject, len(p.moments)/p.period-1,
 		p.moments[len(p.moments)-1].At))
+}
+
+// maxForms is the number of messages that are shown after a failed Until.
+const maxForms = 12
+
+// lastMessages observes the messages that arrive between two times, and keeps the last one of each form. A form is a
+// text without its numbers, so all heartbeats and their answers take two lines, and leave room for a refusal.
+type lastMessages struct {
+	from, to sim.Time
+	// seen is the last event so far. The observer may be shown a run twice.
+	seen  uint64
+	forms map[string]*messageForm
+}
+
+// messageForm holds the last message of a form, and the number of all.
+type messageForm struct {
+	event uint64
+	line  string
+	count int
+}
+
+var digits = regexp.MustCompile(`0x[[:xdigit:]]+|\d+`)
+
+// Observe implements [sim.Observer].
+func (l *lastMessages) Observe(v sim.View, s *sim.StepInfo) error {
+	_, isCall := s.Event.Msg.(*calls.Order)
+	if s.Event.Kind != sim.Receive || isCall || s.Seq <= l.seen || v.Now() < l.from || v.Now() >= l.to {
+		return nil
+	}
+	l.seen = s.Seq
+
+	text := explain.MessageText(s.Event.Msg)
+	form := digits.ReplaceAllString(text, "")
+	if l.forms == nil {
+		l.forms = map[string]*messageForm{}
+	}
+	if l.forms[form] == nil {
+		l.forms[form] = &messageForm{}
+	}
+	f := l.forms[form]
+	f.event = s.Seq
+	f.line = fmt.Sprintf("  t=%-11s %v receives from %v %s", v.Now(), s.Node, s.Event.From, text)
+	f.count++
+	return nil
+}
+
+// lines returns the latest messages in the order of their arrival, or nil if no wait has failed.
+func (l *lastMessages) lines() []string {
+	switch {
+	case l.to == 0:
+		return nil
+	case len(l.forms) == 0:
+		return []string{"no message has arrived during the failed wait"}
+	}
+
+	byArrival := func(a, b *messageForm) int { return cmp.Compare(a.event, b.event) }
+	forms := slices.SortedFunc(maps.Values(l.forms), byArrival)
+	lines := []string{"the last messages of the failed wait, without those that differ only in numbers:"}
+	for _, f := range forms[max(0, len(forms)-maxForms):] {
+		if f.count > 1 {
+			f.line += fmt.Sprintf(" (%d of this form)", f.count)
+		}
+		lines = append(lines, f.line)
+	}
+	return lines
 }

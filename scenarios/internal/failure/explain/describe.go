@@ -225,7 +225,7 @@ func describeInput(r *sim.Record) string {
 		if slices.ContainsFunc(r.Effects, func(f sim.Effect) bool { return f.Kind == sim.EffectReturn }) {
 			return "" // the operation returns the content of the message
 		}
-		return messageText(r.Event.Msg)
+		return MessageText(r.Event.Msg)
 	case sim.Opened, sim.Closed:
 		return r.Event.Kind.String() + " channel"
 	case sim.SyncFailed, sim.WriteFailed:
@@ -247,8 +247,8 @@ func outcomeText(text string) string {
 	return Shortened(text, maxSliceText)
 }
 
-// messageText returns a message on one line. That of a machine may hold a user's value as it is.
-func messageText(m sim.Message) string {
+// MessageText returns a message on one line. That of a machine may hold a user's value as it is.
+func MessageText(m sim.Message) string {
 	if r, ok := m.(*harness.Reply); ok {
 		return printable.Line(strings.TrimSpace(harness.ReplyText(r)))
 	}

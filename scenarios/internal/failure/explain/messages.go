@@ -80,7 +80,7 @@ func (t *causalTrace) describeViolation(e *event, r *sim.Record) {
 		if f.Msg == nil || t.repliesTo(e, f.Msg) {
 			continue
 		}
-		text := Shortened(messageText(f.Msg), maxSliceText)
+		text := Shortened(MessageText(f.Msg), maxSliceText)
 		if f.Kind == sim.EffectSendSafe {
 			text += " once its writes are durable"
 		}
