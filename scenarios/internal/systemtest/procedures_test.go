@@ -61,7 +61,7 @@ func TestCorrectProceduresAreValid(t *testing.T) {
 				r := s.Run(seed, scenarios.Options{})
 				// After the script, the harness also asks the servers that are gone.
 				hasFailed := func(op sim.Op) bool {
-					return op.Call <= sim.Time(book.end) && (op.Outcome != sim.OK || isError(op.Output))
+					return op.Call <= sim.Time(book.end) && (op.Outcome != sim.OK || isError(op))
 				}
 				if r.Verdict != checker.Valid || slices.ContainsFunc(r.History, hasFailed) {
 					t.Fatalf("%s\n%s", script, s.Run(seed, scenarios.Options{Story: true}).Story())
@@ -72,12 +72,14 @@ func TestCorrectProceduresAreValid(t *testing.T) {
 }
 
 // isError reports whether a store has answered with an error, which counts as the outcome OK.
-func isError(output any) bool {
-	switch o := output.(type) {
+func isError(op sim.Op) bool {
+	switch o := op.Output.(type) {
 	case *kvapi.Output:
 		return o.Code != kvapi.OK
 	case *zkapi.Output:
-		return o.Code != zkapi.OK
+		// On ZAB, the first put of a key is a set that finds no node, and then a create.
+		isFirstPut := op.Input.(*zkapi.Op).Kind == zkapi.SetData && o.Code == zkapi.NoNode
+		return o.Code != zkapi.OK && !isFirstPut
 	}
 	return false
 }
@@ -87,7 +89,9 @@ func isError(output any) bool {
 type runbook struct {
 	t             *rapid.T
 	isZab, isEtcd bool
-	lines         []string
+	// minVoters is the number of voters that a change of the membership must leave, even one that adds a learner.
+	minVoters int
+	lines     []string
 	// end is the time of the last line.
 	end time.Duration
 	// gone holds the servers that are down and no members. The last of the voters is the newest.
@@ -96,6 +100,11 @@ type runbook struct {
 
 func newRunbook(t *rapid.T, servers int, scenario string) *runbook {
 	b := &runbook{t: t, isZab: strings.HasPrefix(scenario, "z"), isEtcd: scenario == "etcd/defaults"}
+	b.minVoters = 1
+	if scenario == "zab/zk/calm" { // it has ZooKeeper's default standaloneEnabled=true
+		b.minVoters = 2
+	}
+
 	b.then(4, "call put x 0")
 	for i := range servers {
 		b.voters = append(b.voters, sim.Server(i+1).String())
@@ -123,7 +132,7 @@ func (b *runbook) drawProcedure() {
 	if len(b.voters) >= 3 { // the others are a quorum
 		possible = append(possible, b.replace)
 	}
-	if len(b.voters) >= 3 || len(b.voters) == 2 && !b.isZab { // ZooKeeper refuses a reconfig to one voter
+	if len(b.voters) > b.minVoters {
 		possible = append(possible, b.remove)
 	}
 	if len(b.voters) >= 2 {
@@ -132,7 +141,8 @@ func (b *runbook) drawProcedure() {
 	if len(b.gone) > 0 {
 		possible = append(possible, b.addVoter, b.grow)
 	}
-	if len(b.gone) > 0 && (!b.isEtcd || len(b.learners) == 0) { // etcd refuses a second learner
+	hasRoom := !b.isEtcd || len(b.learners) == 0 // etcd refuses a second learner
+	if len(b.gone) > 0 && hasRoom && len(b.voters) >= b.minVoters {
 		possible = append(possible, b.addLearner)
 	}
 	if len(b.learners) > 0 {
@@ -212,6 +222,15 @@ func (b *runbook) join(n string, isLearner bool) {
 
 func (b *runbook) promote() {
 	n := b.take(&b.learners)
+	// In ZooKeeper, an observer does not count for the quorum of the new ensemble, and a lone voter is none. The
+	// observer must then leave, and join as a voter.
+	if b.isZab && len(b.voters) == 1 {
+		b.then(2, "call member-remove node %s", n)
+		b.stop(settleSeconds, n)
+		b.join(n, false)
+		return
+	}
+
 	if b.isZab {
 		b.then(2, "call reconfig joining %s", n)
 	} else {
