@@ -152,6 +152,16 @@ func (l *Liveness) Reset(after sim.Time) {
 	l.join(new(Ledger))
 }
 
+// MoveHeal replaces the argument of Reset by an earlier time, which has not yet come. A fault must happen at that time,
+// so that l observes it. MoveHeal is exported for schism's own packages only.
+func (l *Liveness) MoveHeal(after sim.Time) {
+	l.after = after
+	if l.whole {
+		l.healed = after
+		l.next = after
+	}
+}
+
 // join makes ledger the ledger of l.
 func (l *Liveness) join(ledger *Ledger) {
 	p := &l.promises

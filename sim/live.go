@@ -27,6 +27,13 @@ func (w *World) Plan(at Time, do Action) bool {
 	return true
 }
 
+// MoveHeal replaces Config.Healed and Config.Limit by earlier times that have not yet come. Events that are scheduled
+// already stay, even after the new limit. MoveHeal is exported for schism's own packages only.
+func (w *World) MoveHeal(healed, limit Time) {
+	w.cfg.Healed = healed
+	w.cfg.Limit = limit
+}
+
 // Digest returns the digest of the run so far.
 func (v View) Digest() Digest { return v.w.result.Digest }
 

@@ -68,7 +68,7 @@ func (s *Scenario) checkCalls(schedule nemesis.Schedule) error {
 		return nil
 	}
 
-	board := s.sampleBoard()
+	board := s.sampleHost().board
 	for _, e := range schedule {
 		if call := classify.CallOf(e.Do); call != nil {
 			if err := board.Check(call); err != nil {
@@ -79,8 +79,8 @@ func (s *Scenario) checkCalls(schedule nemesis.Schedule) error {
 	return nil
 }
 
-// sampleBoard returns a board with the clients of s, which have not started.
-func (s *Scenario) sampleBoard() *calls.Board {
+// sampleHost returns a host that is set up for calls. Its board has the clients of s, which have not started.
+func (s *Scenario) sampleHost() *host {
 	r := NewRunner(s)
 	h := r.Host
 	h.setUp(r.chooser, runConditions{hasCalls: true}, nil)
@@ -88,5 +88,5 @@ func (s *Scenario) sampleBoard() *calls.Board {
 	for _, id := range r.clients {
 		h.newClient(id)
 	}
-	return h.board
+	return h
 }

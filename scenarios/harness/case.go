@@ -301,14 +301,17 @@ func (c *Case) Run(o Options) (*Report, error) { return c.Runner().RunCase(c, o)
 
 // Runner returns a runner for c, and for all cases with the same scenario, number of servers, network, disk and time
 // scale.
-func (c *Case) Runner() *Runner {
+func (c *Case) Runner() *Runner { return NewRunner(c.scenarioOfRunner()) }
+
+// scenarioOfRunner returns a copy of the scenario of c with the servers, the network, the disk and the time scale of c.
+func (c *Case) scenarioOfRunner() *Scenario {
 	factor, _ := c.timeScale() // RunCase reports the error
 	s := *c.Scenario.atScale(factor)
 	s.scale = factor
 	s.Servers = c.Servers
 	s.Network = c.Network
 	s.Disk = c.Disk
-	return NewRunner(&s)
+	return &s
 }
 
 // RunCase runs a case. The case must have the scenario, the number of servers, the network, the disk and the time
@@ -332,6 +335,15 @@ func (r *Runner) runCase(c *Case, o Options) (*Report, error) {
 	}
 
 	report := r.play(chooser, c.Schedule, o)
+	r.addCase(report, c, pinned)
+	if o.Story {
+		report.Scenario = report.Scenario.describing(c)
+	}
+	return report, nil
+}
+
+// addCase completes the report on the run of c, whose choices pinned has counted.
+func (r *Runner) addCase(report *Report, c *Case, pinned *sim.Pinned) {
 	report.Seed = c.Seed
 	report.Draws = pinned.Asked
 	report.Idle = pinned.Idle()
@@ -341,10 +353,6 @@ func (r *Runner) runCase(c *Case, o Options) (*Report, error) {
 	report.service = r.Host.y.Service
 	report.constants = r.Host.Run.constants
 	report.constants.Saved = c.constants // Settle leaves those of the scenario as they were read
-	if o.Story {
-		report.Scenario = report.Scenario.describing(c)
-	}
-	return report, nil
 }
 
 // beginCase sets the host up for a case. It returns the chooser of the run, and the pins within that.

@@ -101,6 +101,7 @@ func (h *host) startChecks(o *Options) {
 	for _, each := range all {
 		h.watch = append(h.watch, each.observers...)
 	}
+	h.watchRecovery()
 	h.watchIsolations()
 	h.watchDifferences()
 	if h.tale.followsPhases {

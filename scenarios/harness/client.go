@@ -447,10 +447,8 @@ func (c *readyClient) end(now sim.Time, a *answered, outcome sim.Outcome, out *s
 	if outcome == sim.OK || looksDone {
 		c.noteSuccess()
 	}
-	s := c.script.stage
 	if c.proves && outcome == sim.OK {
-		s.recovered = min(s.recovered, s.view.Now())
-		s.isProven = true
+		c.script.stage.proveRecovery()
 	}
 	c.hangUp(out)
 	final := c.scriptDone()

@@ -1,7 +1,6 @@
 package harness
 
 import (
-	"slices"
 	"time"
 
 	"schism/scenarios/internal/cases/recorded"
@@ -75,10 +74,8 @@ func (c *readyClient) skipRest() {
 // the remaining probes and the final reads need not wait for the bound. The operation must be a write that begins after
 // all faults and all operations of other clients, since those may disrupt the system again.
 func (c *readyClient) provesRecovery() bool {
-	s := c.script.stage
-	return c.busyUntil() > 0 && c.IsProber() && !c.open.reads && s.view.Now() > s.healed && s.othersDone() &&
-		c.next >= len(c.script.Ops)-len(c.script.NotBefore) && s.view.Impaired() == "" &&
-		!slices.ContainsFunc(s.view.Servers(), func(n sim.NodeID) bool { return !s.view.Up(n) && s.returns(n) })
+	return c.busyUntil() > 0 && c.IsProber() && !c.open.reads &&
+		c.next >= len(c.script.Ops)-len(c.script.NotBefore) && c.script.stage.isQuiet()
 }
 
 // isRecovered reports whether an operation has proved the recovery.

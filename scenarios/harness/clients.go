@@ -33,7 +33,10 @@ type player interface {
 	// probe adds operations of the prober after the heal, unless that client plays a recipe. healed is the time
 	// of the last fault; if it is 0 there are no faults, and the writes are left out. leader is the time at which there
 	// must be a leader. probe reports whether the system must answer a write after healed.
+	// A second call in a run moves the times of the probes.
 	probe(healed, leader sim.Time) bool
+	// releaseProbes lets the prober call the remaining probes without waiting for their times.
+	releaseProbes()
 	// machine returns the machine of the client id.
 	machine(id sim.NodeID, servers []sim.NodeID) sim.Machine
 	// isWrite reports whether the input of an operation is a write.
@@ -199,6 +202,8 @@ func (p *clientsPlayer[O, In, Out]) probe(healed, leader sim.Time) bool {
 	if len(p.Probes) == 0 || p.parts[p.stage.prober().Number()-1].recipe != nil {
 		return false
 	}
+	p.probes = p.probes[:0]
+	p.probed = p.probed[:0] // the script of the prober shares this memory
 	writes := 0
 	for i := range p.Probes {
 		if p.Writes(p.Input(&p.Probes[i])) {
@@ -218,6 +223,9 @@ func (p *clientsPlayer[O, In, Out]) probe(healed, leader sim.Time) bool {
 	}
 	return writes > 0
 }
+
+// releaseProbes implements player.
+func (p *clientsPlayer[O, In, Out]) releaseProbes() { clear(p.probed) }
 
 // machine implements player.
 func (p *clientsPlayer[O, In, Out]) machine(id sim.NodeID, servers []sim.NodeID) sim.Machine {

@@ -56,10 +56,16 @@ func (r *Runner) watchFaults(faults []sim.Planned) {
 	r.hits = r.hits[:0]
 	r.missed.Reset(r.Scenario.Network)
 	for i := range faults {
-		if classify.CallOf(faults[i].Do) == nil {
-			faults[i].Do = watchedFault{faults[i].Do, r, i}
-		}
+		faults[i].Do = r.watched(faults[i].Do, i)
 	}
+}
+
+// watched returns an action that records its effect, unless it is a call. index is its position in the schedule.
+func (r *Runner) watched(a sim.Action, index int) sim.Action {
+	if classify.CallOf(a) != nil {
+		return a
+	}
+	return watchedFault{a, r, index}
 }
 
 // watchedFault is a fault that records a [Hit] when it is applied.

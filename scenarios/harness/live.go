@@ -10,6 +10,7 @@ import (
 	"schism/checker"
 	"schism/nemesis"
 	"schism/scenarios/internal/cases/experiment"
+	"schism/scenarios/internal/cases/recorded"
 	"schism/scenarios/internal/clients/calls"
 	"schism/scenarios/internal/faults/classify"
 	"schism/scenarios/internal/observe/sides"
@@ -19,8 +20,9 @@ import (
 
 // liveRun is a run whose script is written while it runs, by package steps.
 //
-// It checks the invariants, but gives no verdict. Many checks must know the time of the heal beforehand, so the verdict
-// comes from a second, ordinary run of the finished script; see Judge. That run must repeat all events of this one.
+// It checks the invariants. Many systems must know the time of the heal beforehand, so in general the verdict comes
+// from a second, ordinary run of the finished script; see Judge. That run must repeat all events of this one. Only a
+// brief run may continue into its recovery instead; see live_recovery.go.
 type liveRun struct {
 	// base is the scenario of the test, and open the case of the run, whose heal is as late as a script allows.
 	base *Scenario
@@ -28,8 +30,11 @@ type liveRun struct {
 	open *Case
 	// hasProbes is Case.Probe. Clients without a desk would plan their probes by the time of the heal.
 	hasProbes bool
+	// isBrief is set while the run may continue into its recovery, with the short wait, and hasProceeded once it has.
+	isBrief, hasProceeded bool
 
 	runner *Runner
+	pinned *sim.Pinned
 	script experiment.Script
 	size   experiment.Size
 	// planned lists the lines of the script that are from the scenario's plan, with the times of the run.
@@ -50,14 +55,26 @@ type liveRun struct {
 	hurriesUntil sim.Time
 }
 
-// StartLive starts a run of s without faults and operations. The caller must close it. It is a method of the host so
-// that only schism's own packages see it.
-func (*host) StartLive(s *Scenario, seed uint64) (*liveRun, error) {
-	l := &liveRun{base: s, seed: seed, hasProbes: s.sampleBoard().TakesCalls()}
-	if err := l.boot(); err != nil {
-		return nil, err
+// LiveStarter returns a function that starts a run of s without faults and operations. The caller must close that run.
+// If isBrief is set, the run may end its wait after the recovery early. The runs of a script never do.
+//
+// LiveStarter is a method of the host, which may be nil, so that only schism's own packages see it.
+func (*host) LiveStarter(s *Scenario) func(seed uint64, isBrief bool) (*liveRun, error) {
+	h := s.sampleHost()
+	takesCalls := h.board.TakesCalls()
+	mayBeBrief := takesCalls && h.learnsHealLate() && s.changes.Script == nil
+	return func(seed uint64, isBrief bool) (*liveRun, error) {
+		l := &liveRun{base: s, seed: seed, hasProbes: takesCalls, isBrief: isBrief && mayBeBrief}
+		if err := l.boot(); err != nil {
+			return nil, err
+		}
+		return l, nil
 	}
-	return l, nil
+}
+
+// caseEndingAfter is caseEndingAt for the next whole millisecond after the given time.
+func (l *liveRun) caseEndingAfter(end time.Duration) *Case {
+	return l.caseEndingAt((end + time.Millisecond).Truncate(time.Millisecond))
 }
 
 // caseEndingAt returns the script as a case with the line "end" at the given time. Its scenario has only that line,
@@ -80,8 +97,11 @@ func (l *liveRun) caseEndingAt(at time.Duration) *Case {
 func (l *liveRun) boot() error {
 	l.open = l.caseEndingAt(experiment.MaxLength)
 	l.open.isLive = true
+	if l.isBrief {
+		l.open.recordOnce(recorded.ShortWait, "true")
+	}
 	r := l.open.Runner()
-	chooser, _, err := r.beginCase(l.open, Options{})
+	chooser, pinned, err := r.beginCase(l.open, Options{})
 	if err != nil {
 		return err
 	}
@@ -90,12 +110,13 @@ func (l *liveRun) boot() error {
 		l.lookouts.versions = make([]uint64, len(r.servers))
 	}
 	l.latest = digestProbe{until: math.MaxUint64, next: &l.lookouts}
-	r.start(chooser, l.open.Schedule, &Options{Watch: &l.latest})
+	r.start(chooser, l.open.Schedule, &Options{Watch: &l.latest, Coverage: l.isBrief})
 	r.origin.options.Watch = nil // a rerun must not move it
 	if r.Scenario.System.isWholeProgram() {
 		r.meter = r.newMeter()
 	}
 	l.runner = r
+	l.pinned = pinned
 	l.now = 0
 	l.stretchBegin = 0
 	return r.obstacle()
@@ -104,8 +125,13 @@ func (l *liveRun) boot() error {
 // Close ends the processes of the run.
 func (l *liveRun) Close() { l.runner.world.Close() }
 
-// Now returns the time that the run has reached. Within an event, the world is ahead of the field now.
-func (l *liveRun) Now() sim.Time { return max(l.now, l.View().Now()) }
+// Now returns the time that the steps have reached. Within an event, the world is ahead of the field now.
+func (l *liveRun) Now() sim.Time {
+	if l.hasProceeded {
+		return l.now
+	}
+	return max(l.now, l.View().Now())
+}
 
 // View returns the present state of the world.
 func (l *liveRun) View() sim.View { return l.runner.world.View() }
@@ -226,11 +252,15 @@ func (l *liveRun) Add(e nemesis.Entry) error {
 	}
 
 	needsForesight := l.needsForesight(e)
+	var do sim.Action = postponed(e.Do, begin)
+	if l.isBrief {
+		do = l.runner.watched(do, len(l.script))
+	}
 	for at, retry := l.nextInstant(); ; at = at.Add(retry) {
 		if err := l.Advance(at, nil); err != nil {
 			return err
 		}
-		if needsForesight || l.runner.world.Plan(at, postponed(e.Do, begin)) {
+		if needsForesight || l.runner.world.Plan(at, do) {
 			break
 		}
 	}
@@ -333,24 +363,45 @@ func (l *liveRun) Effects(r *Report) []experiment.Effect {
 	return effects
 }
 
-// Judge runs the script as an ordinary case: with the recovery, the probes, the final reads and all judges. It returns
-// an error if that run lacks the events of the live one.
+// Judge gives the verdict on the script as a case: with the recovery, the probes, the final reads and all judges. It
+// returns an error if the run of that case lacks the events of the live one.
+//
+// A brief run has the verdict of its own recovery only if that is valid. Otherwise the full wait decides, so that the
+// seed alone repeats the failure. A violation that only the short wait shows still counts.
 func (l *liveRun) Judge(o Options) (*Case, *Report, error) {
 	end := max(l.now.Sub(0)-l.base.faultsBegin(), l.script.End())
-	c, report, err := l.judgeEndingAt(end, o)
+	if !l.isBrief || o.Story || o.Watch != nil {
+		return l.judgeFully(end, o)
+	}
 
-	// A world forgets a datagram that would arrive after its time limit, so a full queue may lose another one than in
-	// the live run. A later end keeps them all. It costs idle time, so it is only the second try.
-	if delay := l.script.LongestDelay(); err != nil && delay > 0 {
-		return l.judgeEndingAt(min(end+delay, experiment.MaxLength-time.Millisecond), o)
+	l.isBrief = false
+	brief, first := l.proceed(end, o)
+	if first != nil && first.Verdict == checker.Valid {
+		return brief, first, nil
+	}
+	c, report, err := l.judgeFully(end, o)
+	fails := func(r *Report) bool { return r != nil && r.Verdict == checker.Invalid && r.Known == nil }
+	if err == nil && fails(first) && !fails(report) {
+		l.violation = first.Violations[0]
+		return l.judgeAs(brief, o)
 	}
 	return c, report, err
 }
 
-// judgeEndingAt is Judge for a script that ends just after the given time.
-func (l *liveRun) judgeEndingAt(end time.Duration, o Options) (*Case, *Report, error) {
-	c := l.caseEndingAt((end + time.Millisecond).Truncate(time.Millisecond))
+// judgeFully is Judge with the full wait, for a script that ends just after the given time.
+func (l *liveRun) judgeFully(end time.Duration, o Options) (*Case, *Report, error) {
+	c, report, err := l.judgeAs(l.caseEndingAfter(end), o)
 
+	// A world forgets a datagram that would arrive after its time limit, so a full queue may lose another one than in
+	// the live run. A later end keeps them all. It costs idle time, so it is only the second try.
+	if delay := l.script.LongestDelay(); err != nil && delay > 0 {
+		return l.judgeAs(l.caseEndingAfter(min(end+delay, experiment.MaxLength-time.Millisecond)), o)
+	}
+	return c, report, err
+}
+
+// judgeAs is Judge by a new run of c, which has the script.
+func (l *liveRun) judgeAs(c *Case, o Options) (*Case, *Report, error) {
 	probe := &digestProbe{until: l.latest.event, next: o.Watch}
 	o.Watch = probe
 	report, err := c.Run(o)

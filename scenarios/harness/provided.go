@@ -21,7 +21,7 @@ func Provided(y System) System {
 	original := y
 	y.Setup = func(r *Run) System {
 		parts := original.Setup(r)
-		r.provider = provider{&original, parts}
+		r.provider = provider{&original, parts, y.Setup}
 		return parts
 	}
 	return y
@@ -34,6 +34,8 @@ type provider struct {
 	// Setup.
 	system *System
 	parts  System
+	// setUp is the Setup of the result of [Provided].
+	setUp func(*Run) System
 }
 
 // original returns p.system, or an empty System.

@@ -57,6 +57,9 @@ func (*textPlayer) plainer(string) []string { return nil }
 // probe implements player.
 func (*textPlayer) probe(_, _ sim.Time) bool { return false }
 
+// releaseProbes implements player.
+func (*textPlayer) releaseProbes() {}
+
 // machine implements player.
 func (p *textPlayer) machine(id sim.NodeID, servers []sim.NodeID) sim.Machine {
 	return p.textClients.machine(id, servers, p.work[id.Number()-1])

@@ -42,6 +42,7 @@ type live interface {
 	CountPlanned() int
 	Advance(end sim.Time, isDone func() bool) error
 	Close()
+	WaitFully()
 	Judge(harness.Options) (*harness.Case, *harness.Report, error)
 	Effects(*harness.Report) []experiment.Effect
 }
@@ -170,6 +171,9 @@ func (r *run) add(line nemesis.Entry, from site) {
 }
 
 func (r *run) judge(o harness.Options) (c *harness.Case, report *harness.Report, err error) {
+	if r.hasFailed || r.isTorn || r.isAsking {
+		r.live.WaitFully()
+	}
 	inflight.Do(r.flight, func() { c, report, err = r.live.Judge(o) })
 	if err != nil {
 		return nil, nil, err

@@ -16,6 +16,7 @@ import (
 	"schism/scenarios/internal/cases/experiment"
 	"schism/scenarios/internal/cases/runname"
 	"schism/scenarios/internal/clients/calls"
+	"schism/scenarios/internal/hunt"
 	"schism/scenarios/internal/hunt/huntreport"
 	"schism/scenarios/internal/hunt/testconfig"
 	"schism/scenarios/internal/observe/programio"
@@ -29,6 +30,8 @@ type session struct {
 	t        testing.TB
 	scenario *scenarios.Scenario
 	began    time.Time
+	// startLive starts a run of scenario.
+	startLive func(seed uint64, isBrief bool) (live, error)
 	// ownSeeds are the seeds without the environment variables.
 	ownSeeds scenarios.Seeds
 	// flight describes the test to the watcher, and has the command that runs it.
@@ -40,6 +43,8 @@ type session struct {
 	mutex sync.Mutex
 	// valid, known and skipped count the runs that have passed the final checks, by their results.
 	valid, known, skipped int
+	// unjudged counts the runs that have started, and have not had the final checks.
+	unjudged int
 	// sum adds up the valid and the known runs, as in a hunt. timed has the seeds whose deadlines it has counted.
 	sum   huntreport.HuntSummary
 	timed map[uint64]bool
@@ -93,6 +98,9 @@ func newSession(t testing.TB, s *scenarios.Scenario, pkg string, options []scena
 	if findings.Len() > 0 {
 		t.Log(printable.Log(strings.TrimSpace(findings.String())))
 	}
+
+	start := new(harness.Runner).Host.LiveStarter(e.scenario)
+	e.startLive = func(seed uint64, isBrief bool) (live, error) { return start(seed, isBrief) }
 	e.began = time.Now()
 	return e
 }
@@ -105,10 +113,31 @@ func (e *session) isOver() bool {
 	return e.violation != nil || isLate
 }
 
+// fullWaitEvery is the number of seeds of which one has the full wait.
+const fullWaitEvery = 8
+
+// waitsFully reports whether a new run must keep the full wait after its recovery, although the system may show earlier
+// that it has recovered. Some bugs need a long quiet time, such as a leader that resigns when idle. So the first run
+// waits, which may be the only one, and so does one seed in eight.
+//
+// After a missed deadline all runs wait, since short ones would dilute the share of misses: a bug that shows in half of
+// the full waits would show in 6 of 100 runs, which the baseline still allows. A run that overlaps an earlier one
+// cannot know of its miss, so it waits too.
+func (e *session) waitsFully(seed uint64) bool {
+	isMissed := func(o huntreport.ObligationTally) bool { return o.SlowRuns > 0 }
+	return e.valid == 0 || e.unjudged > 0 || slices.ContainsFunc(e.sum.Obligations, isMissed) ||
+		hunt.IsOneIn(fullWaitEvery, e.scenario.Name, seed)
+}
+
 // newRun starts a run, of whose name the caller sets only the seeds.
 func (e *session) newRun(t rapid.TB, name runname.InTest) *run {
 	t.Helper()
-	live, err := harness.NewRunner(e.scenario).Host.StartLive(e.scenario, name.Seed)
+	e.mutex.Lock()
+	isBrief := !e.waitsFully(name.Seed)
+	e.unjudged++
+	e.mutex.Unlock()
+
+	live, err := e.startLive(name.Seed, isBrief)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -135,6 +164,7 @@ func (e *session) judge(r *run) (hasViolation bool, err error) {
 
 	e.mutex.Lock()
 	defer e.mutex.Unlock()
+	e.unjudged--
 	if err == nil && report.Known == nil && report.Verdict == checker.Invalid {
 		if e.violation == nil || c.Seed < e.violation.Seed {
 			e.violation = c

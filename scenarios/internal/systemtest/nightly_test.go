@@ -7,9 +7,11 @@ import "schism/scenarios"
 func init() {
 	*scriptRuns = 5000
 	drawnSchedules = 100
+	continuedRuns = 300
 	observedScenarios = scenarios.All
 }
 
 var _ = TestScripts
+var _ = TestAContinuedRunIsThatOfItsCase
 var _ = TestDrawnSchedulesAreAccepted
 var _ = TestCorrectServersAreNotBlamedWithoutObservers

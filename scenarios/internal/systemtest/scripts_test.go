@@ -4,7 +4,6 @@
 package systemtest
 
 import (
-	"errors"
 	"flag"
 	"fmt"
 	"slices"
@@ -146,7 +145,16 @@ func (x experiment) isTolerated(r *scenarios.Report) bool {
 
 // checkAsSteps takes the lines as steps. The script that they leave must have the same run, and so must its case.
 func (x experiment) checkAsSteps() error {
-	c, stepped, err := x.takeSteps()
+	var steps []stepLine
+	for _, l := range x.lines {
+		steps = append(steps, stepLine{l.pause, l.text})
+	}
+	if c, r, err := judgeSteps(x.scenario, x.seed, true, steps); err == nil && hasShortWait(c) {
+		if err := compareWithCase(c, r); err != nil {
+			return err
+		}
+	}
+	c, stepped, err := judgeSteps(x.scenario, x.seed, false, steps)
 	if err != nil {
 		return fmt.Errorf("in steps: %w", err)
 	}
@@ -174,33 +182,4 @@ func (x experiment) checkAsSteps() error {
 			describe(replayed))
 	}
 	return nil
-}
-
-// takeSteps does what package steps does for a test that injects the lines.
-func (x experiment) takeSteps() (*scenarios.Case, *scenarios.Report, error) {
-	live, err := harness.NewRunner(x.scenario).Host.StartLive(x.scenario, x.seed)
-	if err != nil {
-		return nil, nil, err
-	}
-	take := func(l line) error {
-		if err := live.Advance(live.Now().Add(l.pause), nil); err != nil {
-			return err
-		}
-		entry, err := live.Parse(l.text)
-		if err != nil {
-			return err
-		}
-		return live.Add(entry)
-	}
-
-	for _, l := range x.lines {
-		if err = take(l); err != nil {
-			break
-		}
-	}
-	live.Close()
-	if _, isViolation := errors.AsType[*sim.Violation](err); err != nil && !isViolation {
-		return nil, nil, err
-	}
-	return live.Judge(harness.Options{})
 }

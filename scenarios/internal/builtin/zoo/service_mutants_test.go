@@ -43,6 +43,8 @@ var serviceMutants = []raftMutant{
 		"raft/kv/split-2-3", 1, []string{kvserver.RequestDropped}},
 	{"", "a follower starts an election at every hundredth heartbeat", strict(around(newRestless)),
 		"raft/kv/calm", 1, []string{"service-steady"}},
+	{"", "an idle leader resigns after five election timeouts", strict(around(newBored)),
+		"raft/kv/standard", 1, []string{"service-steady"}},
 	{"", "no snapshot is ever made, and the log grows",
 		inConfig(func(c *kvserver.Config) { c.SnapshotEvery = 1 << 30 }),
 		"raft/kv/swarm", 1, []string{"liveness-converge"}},
@@ -109,6 +111,29 @@ func (d *restless) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
 		}
 	}
 	d.Server.Step(now, ev, out)
+}
+
+// bored is a leader that hands its office to the next server once no client has asked it for five election timeouts.
+type bored struct {
+	*kvserver.Server
+	// since is the time of the last request, or of the last step in another role.
+	since sim.Time
+}
+
+func newBored(s *kvserver.Server) raftkv.RaftDecorator { return &bored{Server: s} }
+
+func (d *bored) Decorated() *kvserver.Server { return d.Server }
+
+func (d *bored) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
+	d.Server.Step(now, ev, out)
+	n := d.Raft()
+	switch _, isRequest := ev.Msg.(*kvapi.Request); {
+	case isRequest || n.Role() != raft.Leader:
+		d.since = now
+	case now.Sub(d.since) > 5*n.ElectionMax:
+		d.since = now
+		out.Send(n.Servers[n.ID().Number()%len(n.Servers)], &raft.TimeoutNow{Term: n.Term()})
+	}
 }
 
 // discreet is a leader of which nine of ten heartbeats do not say what is committed.

@@ -67,6 +67,9 @@ const (
 	LeaderByElection = "leader.by-election"
 	// MaelstromCommand holds the flags of a Maelstrom test, so that replay needs none.
 	MaelstromCommand = "maelstrom"
+	// ShortWait ends the wait after the recovery once the system has shown that it has recovered. A case without it
+	// waits for the whole of Bounds.Leader.
+	ShortWait = "recovery.short-wait"
 	// TimeScale is the factor by which the timeouts and deadlines of the run are stretched.
 	TimeScale = "time.scale"
 )

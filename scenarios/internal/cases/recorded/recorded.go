@@ -29,6 +29,7 @@ var values = map[string][]string{
 	RecheckingClients: boolean,
 	SeedShift:         nil,
 	Shapes:            nil,
+	ShortWait:         boolean,
 	SkipLate:          boolean,
 	Span:              nil,
 	TimeScale:         nil,
