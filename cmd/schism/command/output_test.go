@@ -43,7 +43,7 @@ func TestFailedWritesAreErrors(t *testing.T) {
 		var stderr bytes.Buffer
 		code := schism.run(strings.Fields(args), full{}, &stderr)
 		want := exitUsage
-		if strings.HasPrefix(args, "replay") {
+		if strings.HasPrefix(args, "replay") || strings.HasPrefix(args, "explain") {
 			want = exitViolation
 		}
 		if code != int(want) || !strings.HasSuffix(stderr.String(), "no space left\n") {

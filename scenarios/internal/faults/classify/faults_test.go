@@ -25,6 +25,7 @@ func TestEveryDurationOfAFaultIsALengthOrAnInstantOrFixed(t *testing.T) {
 	// These are speeds and errors of clocks, which no time scale stretches.
 	fixed := []string{"CoarsenWall.Step", "JumpWall.By", "SlewWall.By", "Drag.Min", "Drag.Max", "Slow.Min", "Slow.Max",
 		"Link.Min", "Link.Mean", "Link.Max", "Link.TailMax", "Link.DuplicateMax", "Link.ReorderMax", "Link.Spacing",
+		"Sites.Min", "Sites.Max",
 		"DiskProfile.SyncMin", "DiskProfile.SyncMax", "DiskProfile.ReadMin", "DiskProfile.ReadMax",
 		"DiskProfile.FullIn", // SetDisk ignores it
 	}
