@@ -14,9 +14,9 @@ const tailLines = 3
 //	main.(*store).open(0xc000012345, {0x0, 0x0})
 //		/src/store.go:31 +0x5e
 //
-// Only debug.Stack prints the header, the arguments and the offset.
+// Only debug.Stack prints the header, the arguments and the offset. Package log may put a time before the header.
 var (
-	traceHeader   = regexp.MustCompile(`^goroutine \d+ \[.*\]:$`)
+	traceHeader   = regexp.MustCompile(`^[\d/:. ]*goroutine \d+ \[.*\]:$`)
 	traceFunction = regexp.MustCompile(`^(created by .*|\S+(\(.*\))?)$`)
 	tracePlace    = regexp.MustCompile(`^\t.+\.(go|s):\d+( \+0x[0-9a-f]+)?$`)
 )
@@ -36,7 +36,7 @@ func (t *tail) add(line string) {
 	canUndo := t.canUndo
 	t.canUndo = false
 	switch {
-	case strings.TrimSpace(line) == "", strings.HasPrefix(line, "goroutine ") && traceHeader.MatchString(line):
+	case strings.TrimSpace(line) == "", strings.HasSuffix(line, "]:") && traceHeader.MatchString(line):
 	case line[0] == '\t' && canUndo && tracePlace.MatchString(line) && traceFunction.MatchString(t.last()):
 		t.lines = t.before
 	default:

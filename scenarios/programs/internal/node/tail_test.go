@@ -16,6 +16,7 @@ func TestTailLeavesOutStackTraces(t *testing.T) {
 		{"no trace", "a\nb\nc\nd\n", []string{"b", "c", "d"}},
 		{"debug.Stack", "a\nb\nthe index is damaged\n" + string(debug.Stack()) + "\n",
 			[]string{"a", "b", "the index is damaged"}},
+		{"log.Print", "an error\n2009/11/10 23:00:00 " + string(debug.Stack()), []string{"an error"}},
 		{"pkg/errors", "no such file\n" + frames + "cannot open\n" + frames, []string{"no such file", "cannot open"}},
 		{"a line after a trace", "a\n" + frames + "b\n", []string{"a", "b"}},
 		{"a sentence with a place", "the check has failed at\n\tdb.go:31\n",
