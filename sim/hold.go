@@ -97,6 +97,11 @@ func (w *World) Select(since Time, f func(HeldMessage) bool) {
 	}
 }
 
+// IsSelecting reports whether the hold that has begun at the given time still has the function of [World.Select].
+func (w *World) IsSelecting(since Time) bool {
+	return slices.ContainsFunc(w.holds, func(h hold) bool { return h.since == since && h.selects != nil })
+}
+
 // HeldCount returns the number of messages that holds have stopped so far.
 func (v View) HeldCount() int { return len(v.w.held) }
 

@@ -20,20 +20,22 @@ type selection struct {
 }
 
 // Hold adds a line that stops each further message for which selects is true. Such a message gets the next position
-// in [sim.View.Held], which it keeps in every world of the run. After stop, selects is not called any more.
-func (l *liveRun) Hold(selects func(sim.HeldMessage) bool) (stop func(), err error) {
+// in [sim.View.Held], which it keeps in every world of the run. After stop or a heal, selects is not called any more,
+// and isActive is false.
+func (l *liveRun) Hold(selects func(sim.HeldMessage) bool) (stop func(), isActive func() bool, err error) {
 	line := len(l.script)
 	if err := l.Add(nemesis.Entry{Do: nemesis.HoldMessages{}}); err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 
 	s := &selection{line, sim.Time(l.base.faultsBegin() + l.script[line].When.After), selects}
 	l.selections = append(l.selections, s)
 	l.resumeSelections()
-	return func() {
+	stop = func() {
 		l.selections = slices.DeleteFunc(l.selections, func(other *selection) bool { return other == s })
 		l.runner.world.Select(s.since, nil)
-	}, nil
+	}
+	return stop, func() bool { return l.runner.world.IsSelecting(s.since) }, nil
 }
 
 // resumeSelections gives the world the functions of the active holds.

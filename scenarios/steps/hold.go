@@ -6,6 +6,7 @@ import (
 
 	"schism/nemesis"
 	"schism/sim"
+	"schism/sim/printable"
 )
 
 // Hold stops each further message for which selects is true, just before its receiver would get it. The test can then
@@ -40,7 +41,7 @@ func (c *Cluster) Hold(selects func(from, to sim.NodeID, m sim.Message) bool) *H
 	r.live.Hurry()
 	r.simulate(func() (err error) {
 		r.sites[r.live.Steps()] = h.site
-		h.stop, err = r.live.Hold(catch)
+		h.stop, h.isActive, err = r.live.Hold(catch)
 		return err
 	})
 	return h
@@ -53,8 +54,9 @@ type Hold struct {
 	// all lists the messages that the hold has stopped, and next is the first one that Next has not considered.
 	all  []*Held
 	next int
-	// stop ends the selection.
-	stop func()
+	// stop ends the selection. isActive is false after that, and after a heal.
+	stop     func()
+	isActive func() bool
 }
 
 // Messages returns the messages that are held now, in the order of their arrival. It takes no time, so the condition
@@ -64,7 +66,7 @@ func (h *Hold) Messages() []*Held {
 }
 
 // Next returns the oldest held message that it has not returned before. If there is none, it waits as [Cluster.Until]
-// does, and ends the test after 30 s.
+// does, and ends the test after 30 s, or as soon as the hold has ended.
 func (h *Hold) Next() *Held {
 	r := h.c.run
 	r.t.Helper()
@@ -75,7 +77,11 @@ func (h *Hold) Next() *Held {
 		return h.next < len(h.all)
 	}
 	for !hasNext() { // another task may take the message first
-		h.c.until(hasNext, fmt.Sprintf("the hold at %v has stopped no further message", h.site))
+		if !h.isActive() {
+			r.t.Fatalf("the hold at %v has no further message, and Stop, Release, heal or recover has ended it", h.site)
+		}
+		h.c.until(func() bool { return hasNext() || !h.isActive() },
+			fmt.Sprintf("the hold at %v has stopped no further message", h.site))
 	}
 	h.next++
 	return h.all[h.next-1]
@@ -100,6 +106,25 @@ func (h *Hold) Release() {
 			m.settle(from, false)
 		}
 	}
+}
+
+// describeHeld returns a line on the messages that are still held, after a newline, or "" if there are none. A test
+// that has forgotten one may wait in vain, above all on a connection.
+func (r *run) describeHeld() string {
+	var held []*Held
+	for i := range r.live.View().HeldCount() {
+		if m := r.live.View().Held(i); m.IsHeld {
+			held = append(held, &Held{From: m.From, To: m.To, run: r, index: i})
+		}
+	}
+
+	switch len(held) {
+	case 0:
+		return ""
+	case 1:
+		return "\nstill held: " + printable.Line(held[0].String())
+	}
+	return fmt.Sprintf("\nstill held: %s, and %d more", printable.Line(held[0].String()), len(held)-1)
 }
 
 // Held is a message that a [Hold] has stopped.

@@ -171,6 +171,26 @@ func TestMistakesWithHoldsGiveTheirReasons(t *testing.T) {
 		}, `#1 from \w+ to \w+ is no longer held`},
 		{"no message", func(c *steps.Cluster) { c.Hold(ofKind("Nothing", 1)).Next() },
 			`(?s)hold_test.go:\d+ has stopped no further message within 30s.*"hold no message" had no effect`},
+		{"after Stop", func(c *steps.Cluster) {
+			hold := c.Hold(all)
+			hold.Stop()
+			hold.Next()
+		}, "has no further message, and Stop, Release, heal or recover has ended it"},
+		{"after a heal", func(c *steps.Cluster) {
+			hold := c.Hold(ofKind("Nothing", 1))
+			c.Go(func() {
+				c.Sleep(time.Second)
+				c.Fault("heal")
+			})
+			hold.Next()
+		}, "has no further message, and Stop, Release, heal or recover has ended it"},
+		{"forgotten", func(c *steps.Cluster) {
+			hold := c.Hold(ofKind("AppendEntries", c.Others(c.Leader())[0]))
+			hold.Next().Drop()
+			hold.Next()
+			hold.Stop()
+			c.Until(func() bool { return false })
+		}, `still held: AppendEntries #2 from n\d to n\d\n`},
 		{"step in the function", func(c *steps.Cluster) {
 			c.Hold(func(_, _ sim.NodeID, _ sim.Message) bool { return c.Put("x", "1") == nil }).Next()
 		}, "the function of Hold must take no step"},
@@ -185,6 +205,19 @@ func TestMistakesWithHoldsGiveTheirReasons(t *testing.T) {
 			expect(t, record(t, raft, func(_ testing.TB, c *steps.Cluster) { tt.test(c) }).log, tt.want)
 		})
 	}
+}
+
+// Hundreds of deliveries would push the earlier steps out of the timeline.
+func TestTimelineMergesTheDeliveriesOfARelease(t *testing.T) {
+	r := record(t, raft.WithServers(3), func(t testing.TB, c *steps.Cluster) {
+		hold := c.Hold(ofKind("AppendEntries", c.Others(c.Leader())[0]))
+		for range 250 {
+			hold.Next()
+		}
+		hold.Release()
+		t.Fatal("an assertion")
+	})
+	expect(t, r.log, `leads term 1\n(.*\n)*.*deliver AppendEntries #1 .*\n +… 248 more deliveries …\n.* #250 from`)
 }
 
 // reception describes the arrival of a message.

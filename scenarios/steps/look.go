@@ -186,7 +186,7 @@ func (c *Cluster) until(holds func() bool, failure string) {
 	r.await(condition{deadline: r.after(r.patience()), isMet: isMet})
 	if !isMet() {
 		r.failedWait.from, r.failedWait.to = begin, r.live.Now()
-		r.t.Fatalf("%s within %v%s%s", failure, r.patience(), hint, r.describeServers())
+		r.t.Fatalf("%s within %v%s%s%s", failure, r.patience(), hint, r.describeServers(), r.describeHeld())
 	}
 	r.sleep(1) // the rest of the instant
 }

@@ -31,7 +31,7 @@ type live interface {
 	Replica(sim.NodeID) checker.Replica
 	LogVersion(sim.NodeID) uint64
 	OnMessage(func(from, to sim.NodeID, m sim.Message))
-	Hold(selects func(sim.HeldMessage) bool) (stop func(), err error)
+	Hold(selects func(sim.HeldMessage) bool) (stop func(), isActive func() bool, err error)
 	Hurry()
 	Parse(text string) (nemesis.Entry, error)
 	Add(nemesis.Entry) error

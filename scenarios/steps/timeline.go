@@ -53,19 +53,25 @@ func timeline(r *run, report *scenarios.Report) (lines []string) {
 // are a single moment.
 type passage struct {
 	moments []harness.TimelineEvent
-	period  int
+	// period is 0 for a long series of deliveries, as from [Hold.Release], whose texts all differ.
+	period int
 }
 
 const (
 	maxPeriod = 6
 	// minRounds is the number of rounds from which merging saves a line.
 	minRounds = 3
+	// maxDeliveries is the length of the longest series of deliveries that is shown in full.
+	maxDeliveries = 10
 )
 
 // passagesOf divides a timeline into passages.
 func passagesOf(moments []harness.TimelineEvent) (all []passage) {
 	for len(moments) > 0 {
 		best := passage{moments[:1], 1}
+		if count := deliveriesAtStart(moments); count > maxDeliveries {
+			best = passage{moments[:count], 0}
+		}
 		for period := 1; period <= maxPeriod; period++ {
 			end := period
 			for end < len(moments) && moments[end].Text == moments[end-period].Text {
@@ -81,10 +87,24 @@ func passagesOf(moments []harness.TimelineEvent) (all []passage) {
 	return all
 }
 
+// deliveriesAtStart counts the first moments that deliver a held message.
+func deliveriesAtStart(moments []harness.TimelineEvent) (count int) {
+	for count < len(moments) && strings.HasPrefix(moments[count].Text, "deliver ") {
+		count++
+	}
+	return count
+}
+
+func lineOf(m harness.TimelineEvent) string { return fmt.Sprintf("  t=%-11s %s", m.At, m.Text) }
+
 // lines returns the first round of p, and one line for the others.
 func (p passage) lines() (lines []string) {
+	if last := len(p.moments) - 1; p.period == 0 {
+		return []string{lineOf(p.moments[0]), fmt.Sprintf("  … %d more deliveries …", last-1), lineOf(p.moments[last])}
+	}
+
 	for _, m := range p.moments[:p.period] {
-		lines = append(lines, fmt.Sprintf("  t=%-11s %s", m.At, m.Text))
+		lines = append(lines, lineOf(m))
 	}
 	if len(p.moments) == p.period {
 		return lines
