@@ -70,8 +70,9 @@ func (o object) judge(j *job, r io.Reader) (*Result, error) {
 		f.Weaker = o.weakerLevel(j, h, m.Levels())
 	}
 	f.withhold(j.vacuity(h))
-	if o.staleness && !j.stopped() {
-		f.addStaleness(versionsOf(withCertainOrder(h)), j.Level != checker.Linearizable.String())
+	allowsStale := j.Level != checker.Linearizable.String()
+	if o.staleness && (allowsStale || d.Verdict != checker.Valid) && !j.stopped() {
+		f.addStaleness(versionsOf(withCertainOrder(h)), allowsStale)
 	}
 	if j.Picture {
 		f.picture = f.drawHistory(h, describeRequest)

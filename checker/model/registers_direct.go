@@ -105,7 +105,7 @@ func writesByValue(ops []registerOp) map[string][]valueWrite {
 		}
 	}
 	slices.SortStableFunc(all, func(a, b *registerOp) int { return cmp.Compare(a.CallSeq, b.CallSeq) })
-	writes := make(map[string][]valueWrite)
+	writes := make(map[string][]valueWrite, len(all))
 	for _, op := range all {
 		w := valueWrite{op, op}
 		earlier := writes[op.Value]
@@ -119,9 +119,15 @@ func writesByValue(ops []registerOp) map[string][]valueWrite {
 
 // hasUniqueValues reports whether each write has a value of its own, and each reply shows a whole value.
 func hasUniqueValues(ops []registerOp, writes map[string][]valueWrite) bool {
-	return len(writes[""]) == 0 && !slices.ContainsFunc(ops, func(o registerOp) bool {
-		return o.Write && len(writes[o.Value]) > 1 || o.Swap && !o.Write
-	})
+	count := 0
+	for i := range ops {
+		if ops[i].Write {
+			count++
+		} else if ops[i].Swap {
+			return false
+		}
+	}
+	return count == len(writes) && len(writes[""]) == 0
 }
 
 // latestOverwrites returns acknowledged writes, sorted both by their calls and by their returns. It leaves out each

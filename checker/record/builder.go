@@ -70,6 +70,9 @@ func (b *builder) append(in any, client string, line int) *sim.Op {
 		b.current[client] = process
 		b.h.Clients = append(b.h.Clients, client)
 	}
+	if n := len(b.h.Ops); n == cap(b.h.Ops) { // append grows a long slice by a quarter, and so copies it five times
+		b.h.Ops = slices.Grow(b.h.Ops, n)
+	}
 	b.h.Ops = append(b.h.Ops, sim.Op{Client: sim.Client(process%maxClients + 1), Process: process, Input: in,
 		ReturnSeq: sim.StillOpen, Return: sim.Never})
 	b.h.Lines = append(b.h.Lines, line)

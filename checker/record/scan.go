@@ -192,6 +192,10 @@ func (s *scanner) word(c byte) (value, error) {
 
 // scalar returns the value of a word. It accepts Python's spelling of constants, too.
 func scalar(word string, line int) value {
+	if len(word) > 1 && word[0] == ':' {
+		return value{kind: kindKeyword, text: word[1:], line: line}
+	}
+
 	v := value{kind: kindSymbol, text: word, line: line}
 	switch word {
 	case "", "nil", "null", "NULL", "None":
@@ -199,9 +203,7 @@ func scalar(word string, line int) value {
 	case "true", "True", "TRUE", "false", "False", "FALSE":
 		v.kind, v.text = kindBool, strings.ToLower(word)
 	default:
-		if word[0] == ':' && len(word) > 1 {
-			v.kind, v.text = kindKeyword, word[1:]
-		} else if _, ok := literal.Number(word); ok {
+		if _, ok := literal.Number(word); ok {
 			v.kind = kindNumber
 		}
 	}
