@@ -30,15 +30,20 @@ func (d *Deployment) needsOfCalls(schedule nemesis.Schedule) (needs calls.Needs)
 }
 
 // needsOfWorkload is needsOfCalls for the workload of a case. Most drawn workloads have leases, and do without the
-// checks of their ends.
-func (d *Deployment) needsOfWorkload(w Workload) (needs calls.Needs) {
+// checks of their ends. known holds the needs of earlier operations, and gets those of w.
+func (d *Deployment) needsOfWorkload(w Workload, known map[string]calls.Needs) (needs calls.Needs) {
 	if d.Needs == nil {
 		return 0
 	}
 	for _, lines := range w {
 		for _, line := range lines {
 			_, operation, _ := strings.Cut(line, " ") // the line begins with a pause
-			needs |= d.Needs(operation)
+			need, isKnown := known[operation]
+			if !isKnown {
+				need = d.Needs(operation)
+				known[operation] = need
+			}
+			needs |= need
 		}
 	}
 	return needs &^ calls.Leases
@@ -48,7 +53,7 @@ func (d *Deployment) needsOfWorkload(w Workload) (needs calls.Needs) {
 func (h *host) chooseNeeds(of *Case) {
 	needs := h.needs
 	if of != nil {
-		needs |= h.system.Protocol.Deployment.needsOfWorkload(of.Workload)
+		needs |= h.system.Protocol.Deployment.needsOfWorkload(of.Workload, h.knownNeeds)
 	}
 	if !h.Run.isTurnedOff(recorded.FollowingChecks) {
 		h.Run.needs = needs

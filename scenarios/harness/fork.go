@@ -14,6 +14,8 @@ type ForkPoint struct {
 	Next sim.Chooser
 	// Calm leaves out the faults after the fork point, except recoveries; see gate.
 	Calm bool
+	// HasSkipped is set by the run once Calm has left out a fault. Otherwise the run is the same as without Calm.
+	HasSkipped bool
 
 	chooser *sim.Switch
 	passed  bool
@@ -53,7 +55,9 @@ func (g gated) DiskTime() (sim.Time, bool) { return diskTime(g.Action) }
 
 // Apply implements [sim.Action].
 func (g gated) Apply(f sim.Faults) {
-	if !g.point.passed {
-		g.Action.Apply(f)
+	if g.point.passed {
+		g.point.HasSkipped = true
+		return
 	}
+	g.Action.Apply(f)
 }

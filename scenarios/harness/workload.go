@@ -2,6 +2,7 @@ package harness
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -145,6 +146,7 @@ func (p *part[O, In, Out]) play(lines []string, parse func(string) (O, error)) (
 	if p.recipe != nil {
 		return len(lines) - 1, p.playRecipe(lines)
 	}
+	p.ops = slices.Grow(p.ops, len(lines))
 	for i, line := range lines {
 		op, err := parseOperation(line, parse)
 		if err != nil {

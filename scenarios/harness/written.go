@@ -7,6 +7,7 @@ import (
 	"schism/nemesis"
 	"schism/scenarios/internal/cases/pagename"
 	"schism/scenarios/internal/cases/recorded"
+	"schism/scenarios/internal/clients/calls"
 	"schism/scenarios/internal/faults/classify"
 	"schism/sim"
 )
@@ -82,7 +83,7 @@ func (c *Case) recordRules() {
 
 // recordDrawnWorkload states that the operations of c were drawn, if written ones would get further checks.
 func (c *Case) recordDrawnWorkload() {
-	if c.Scenario.System.Protocol.Deployment.needsOfWorkload(c.Workload) != 0 {
+	if c.Scenario.System.Protocol.Deployment.needsOfWorkload(c.Workload, map[string]calls.Needs{}) != 0 {
 		c.recordOnce(recorded.FollowingChecks, "false")
 	}
 }

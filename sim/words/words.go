@@ -53,12 +53,17 @@ type Parser struct {
 
 // NewParser returns a parser of s.
 func NewParser(s string) *Parser {
-	p := &Parser{}
-	for s = strings.TrimLeft(s, spaces); s != "" && p.err == nil; s = strings.TrimLeft(s, spaces) {
+	p := &Parser{rest: make([]token, 0, min(strings.Count(s, " ")+1, 64))}
+	for s = strings.TrimLeftFunc(s, isSpace); s != "" && p.err == nil; s = strings.TrimLeftFunc(s, isSpace) {
 		s = p.next(s)
 	}
 	return p
 }
+
+// isSpace reports whether c is one of spaces, and endsWord whether it is one of spaces or marks. They are several times
+// as fast as a search in these constants, and each run of a case parses its whole workload.
+func isSpace(c rune) bool  { return c == ' ' || c == '\t' || c == '\u00a0' }
+func endsWord(c rune) bool { return isSpace(c) || c == '{' || c == '}' || c == ';' }
 
 // next reads the token at the beginning of s, and returns what follows it.
 func (p *Parser) next(s string) string {
@@ -69,7 +74,7 @@ func (p *Parser) next(s string) string {
 	if s[0] == '"' {
 		return p.quoted(s)
 	}
-	n := strings.IndexAny(s, spaces+marks)
+	n := strings.IndexFunc(s, endsWord)
 	if n < 0 {
 		n = len(s)
 	}

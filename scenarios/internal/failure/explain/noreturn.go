@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 
 	"schism/scenarios/harness"
@@ -101,9 +102,7 @@ func NoReturn(ctx context.Context, c *harness.Case, o ExplainOptions) (*PointOfN
 	}
 	s.expected = 2 * len(at) * o.Continuations
 	for _, events := range at {
-		p := s.prefix(events)
-		p.Scheduled = s.runContinuations(events, false)
-		s.result.Prefixes = append(s.result.Prefixes, p)
+		s.result.Prefixes = append(s.result.Prefixes, s.prefix(events))
 	}
 	s.findPoint(last)
 	if s.result.Done = ctx.Err() == nil; !s.result.Done {
@@ -132,38 +131,73 @@ type noReturnSearch struct {
 	progress
 }
 
-// prefix returns the prefix with the given number of events, after calm continuations only.
+// continuation is the result of one run after a prefix. The zero value stands for a run that was not made.
+type continuation struct {
+	isMade, hasFailed bool
+	// hasSkipped is set if the run has left out a fault, because it is calm.
+	hasSkipped bool
+}
+
+// shareOf counts the continuations.
+func shareOf(all []continuation) (share Share) {
+	for _, c := range all {
+		if c.isMade {
+			share.Runs++
+		}
+		if c.hasFailed {
+			share.Failed++
+		}
+	}
+	return share
+}
+
+// prefix returns the prefix with the given number of events, after both kinds of continuation.
 func (s *noReturnSearch) prefix(events uint64) Prefix {
-	return Prefix{Events: events, At: s.trace.Events[events].at, Calm: s.runContinuations(events, true)}
+	calm := make([]continuation, s.options.Continuations)
+	s.workers.All(s.ctx, len(calm), func(worker, i int) { calm[i] = s.continueAfter(events, true, worker, i) })
+
+	scheduled := slices.Clone(calm)
+	s.workers.All(s.ctx, len(calm), func(worker, i int) {
+		if calm[i].hasSkipped { // otherwise it would be the same run
+			scheduled[i] = s.continueAfter(events, false, worker, i)
+		}
+	})
+	return Prefix{Events: events, At: s.trace.Events[events].at, Calm: shareOf(calm), Scheduled: shareOf(scheduled)}
+}
+
+// doomedPrefix returns the prefix with the given number of events if nearly all its calm continuations fail, and
+// otherwise nil. Passing runs are the long ones, so it stops once too many have passed, as after 5 of 40.
+func (s *noReturnSearch) doomedPrefix(events uint64) *Prefix {
+	calm := make([]continuation, s.options.Continuations)
+	for done := 0; done < len(calm); {
+		batch := calm[done:min(done+s.workers.Workers(), len(calm))]
+		s.workers.All(s.ctx, len(batch), func(worker, i int) {
+			batch[i] = s.continueAfter(events, true, worker, done+i)
+		})
+		done += len(batch)
+
+		share := shareOf(calm)
+		left := len(calm) - done
+		if best := (Share{Failed: share.Failed + left, Runs: share.Runs + left}); !best.nearlyAll() {
+			return nil
+		}
+	}
+	return &Prefix{Events: events, At: s.trace.Events[events].at, Calm: shareOf(calm)}
 }
 
 // spareContinued is the number of events that a continuation may have beyond twice those of the case.
 const spareContinued = 2000
 
-// runContinuations continues the run after the given number of events, and counts the failures. calm selects the kind
-// of continuation.
-func (s *noReturnSearch) runContinuations(events uint64, calm bool) (share Share) {
-	failed, made := make([]bool, s.options.Continuations), make([]bool, s.options.Continuations)
+// continueAfter makes the i-th continuation after the given number of events, on a worker. calm selects its kind.
+func (s *noReturnSearch) continueAfter(events uint64, calm bool, worker, i int) continuation {
 	limit := 2*len(s.trace.Events) + spareContinued
 	if s.id == harness.Livelock {
 		limit = 0
 	}
-	s.workers.All(s.ctx, len(failed), func(worker, i int) {
-		seed := ^s.c.Seed + uint64(i) // far from the seeds near that of the case, which other runs use
-		t := &harness.ForkPoint{After: events, Next: sim.NewSeeded(seed), Calm: calm}
-		r, err := s.workers.Runner(worker, s.c).RunCase(s.c, harness.Options{MaxEvents: limit, Turn: t})
-		made[i] = err == nil
-		failed[i] = made[i] && r.ID() == s.id
-	})
-	for i := range failed {
-		if made[i] {
-			share.Runs++
-		}
-		if failed[i] {
-			share.Failed++
-		}
-	}
-	return share
+	seed := ^s.c.Seed + uint64(i) // far from the seeds near that of the case, which other runs use
+	t := &harness.ForkPoint{After: events, Next: sim.NewSeeded(seed), Calm: calm}
+	r, err := s.workers.Runner(worker, s.c).RunCase(s.c, harness.Options{MaxEvents: limit, Turn: t, NoDigest: true})
+	return continuation{isMade: err == nil, hasFailed: err == nil && r.ID() == s.id, hasSkipped: t.HasSkipped}
 }
 
 // findPoint searches for the shortest prefix from which nearly all calm continuations fail. last is the event of the
@@ -184,8 +218,8 @@ func (s *noReturnSearch) findPoint(last uint64) {
 	}
 	for above-below > 1 && s.ctx.Err() == nil {
 		middle := below + (above-below)/2
-		if p := s.prefix(middle); p.Calm.nearlyAll() {
-			above, s.result.Point = middle, &p
+		if p := s.doomedPrefix(middle); p != nil {
+			above, s.result.Point = middle, p
 		} else {
 			below = middle
 		}
