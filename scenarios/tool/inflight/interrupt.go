@@ -4,6 +4,7 @@ import (
 	"context"
 	"os"
 	"os/signal"
+	"runtime"
 	"syscall"
 	"time"
 )
@@ -18,11 +19,14 @@ const hangup = syscall.Signal(1)
 // Interrupts lists the signals after which a process saves its results and ends. A closed terminal sends SIGHUP. Under
 // nohup that is left out, since a handler would undo the protection.
 var Interrupts = func() []os.Signal {
-	if signal.Ignored(hangup) {
+	if isIgnored(hangup) {
 		return []os.Signal{os.Interrupt, syscall.SIGTERM}
 	}
 	return []os.Signal{os.Interrupt, syscall.SIGTERM, hangup}
 }()
+
+// isIgnored is signal.Ignored, which panics in WebAssembly, where there are no signals.
+func isIgnored(s os.Signal) bool { return runtime.GOARCH != "wasm" && signal.Ignored(s) }
 
 // Interruptible calls work with a context that ends if the process gets one of [Interrupts]. It returns that signal, or
 // nil. The caller must save its results, and then pass the signal to [Raise]. A second interrupt has its usual
@@ -31,7 +35,7 @@ func Interruptible(work func(context.Context)) os.Signal {
 	signals := make(chan os.Signal, 1)
 	for _, s := range Interrupts {
 		// A shell lets its background jobs ignore SIGINT, since Ctrl-C is meant for the job in the foreground.
-		if s != os.Interrupt || !signal.Ignored(s) {
+		if s != os.Interrupt || !isIgnored(s) {
 			signal.Notify(signals, s)
 		}
 	}
