@@ -1,4 +1,4 @@
-module hosted/trackrecord
+module schism/scenarios/hosted/trackrecord
 
 go 1.26.0
 
