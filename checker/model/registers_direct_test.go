@@ -105,3 +105,29 @@ func TestLinearizableHistoryHasTheWeakerOrderings(t *testing.T) {
 		t.Errorf("got %v: %s", r.Verdict, r.Reason)
 	}
 }
+
+// The chains judge a long history first, but leave its violation to refuteRegister.
+func TestLongHistoryWithUniqueValues(t *testing.T) {
+	var history []sim.Op
+	add := func(in *Request, out *Reply) {
+		seq := uint64(2 * len(history))
+		history = append(history, sim.Op{Client: sim.Client(1), Input: in, Output: out, Outcome: sim.OK,
+			CallSeq: seq + 1, ReturnSeq: seq + 2})
+	}
+	for i := range 1000 {
+		add(&Request{Do: "write", Value: strconv.Itoa(i)}, &Reply{})
+		add(&Request{Do: "read"}, &Reply{Value: strconv.Itoa(i)})
+	}
+
+	for _, tt := range []struct {
+		value   string
+		verdict checker.Verdict
+		by      checker.Checks
+	}{{"999", checker.Valid, checker.ByChains}, {"998", checker.Invalid, checker.ByChains},
+		{"never", checker.Invalid, checker.ByDirect}} {
+		misread(history, tt.value)
+		if r := checker.Judge(CASRegister(), history, checker.DefaultBudget); r.Verdict != tt.verdict || r.By != tt.by {
+			t.Errorf("a last read of %s: got %v by %v", tt.value, r.Verdict, r.By)
+		}
+	}
+}

@@ -52,7 +52,7 @@ type requestBuilder struct {
 }
 
 func newRequestBuilder(b *builder, m model.Model) *requestBuilder {
-	return &requestBuilder{builder: b, model: m, values: names{}, keys: names{}, groups: names{},
+	return &requestBuilder{builder: b, model: m,
 		reads: make(map[string]*model.Request), writtenMaps: make(map[string]bool), opened: make(map[string]int),
 		readArguments: make(map[string]*value), possibleKeys: make(map[string]bool)}
 }
@@ -155,9 +155,9 @@ func (b *requestBuilder) request(do string, key, v *value) (*model.Request, erro
 		return nil, wrong(v.line, "want a request to etcd as a map with the field Type")
 	}
 	var err error
-	keys := b.keys
+	keys := &b.keys
 	if in.Do == "txn" { // the group 0 and the register "0" are different things
-		keys = b.groups
+		keys = &b.groups
 	}
 	if in.Key, err = keys.key(key); err != nil {
 		return nil, err

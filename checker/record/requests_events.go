@@ -130,7 +130,7 @@ func (b *requestBuilder) completion(in *model.Request, e *event, called int) (*m
 			}
 		case in.Value == "":
 			in.Value = b.name(v)
-		case b.values[in.Value].kind == v.kind && b.name(v) != in.Value:
+		case b.values.owner(in.Value).kind == v.kind && b.name(v) != in.Value:
 			return nil, differs(e.line, "value", called)
 		case slices.ContainsFunc(v.items, func(item value) bool { return item.String() == in.Value }):
 			b.extended = append(b.extended, extendedWrite{v.String(), called, e.line})

@@ -38,7 +38,7 @@ type Transactions struct {
 // [model.Request] instead. f maps the fields of the file. Errors are like those of [Read].
 func (f Fields) ReadTransactions(r io.Reader, objects txn.Object) (*Transactions, error) {
 	h, b, err := read(r, f, "txn", func(b *builder) *transactionBuilder {
-		return &transactionBuilder{builder: b, objects: objects, values: names{}, keys: names{},
+		return &transactionBuilder{builder: b, objects: objects,
 			lists: make(map[string][]string), servers: make(map[int]string)}
 	})
 	if err != nil {
