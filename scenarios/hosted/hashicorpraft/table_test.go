@@ -5,6 +5,7 @@ package hashicorpraft
 import (
 	"flag"
 	"fmt"
+	"os"
 	"slices"
 	"testing"
 
@@ -90,6 +91,28 @@ func TestCaseWithTasksAmongItsOperationsReplays(t *testing.T) {
 	isTransfer := func(m sim.Reached) bool { return m.Mark == markTransfers }
 	if r.Verdict != checker.Valid || !slices.ContainsFunc(r.Reached, isTransfer) {
 		t.Errorf("want a valid run with a transfer, not\n%s", r.Story())
+	}
+}
+
+// In this case, a heartbeat of term 9 deposes the frozen leader of term 8 just after it has accepted a request. That
+// server then appends the request with term 9, which another server leads, and keeps the entry. This is issue 695.
+//
+// The case is aimed at the bug, so it is no find of a hunt: it holds the heartbeat back until four clients write.
+func TestDeposedLeaderAppendsInItsSuccessorsTerm(t *testing.T) {
+	text, err := os.ReadFile("testdata/issue-695.txtar")
+	if err != nil {
+		t.Fatal(err)
+	}
+	c, err := table(t, "").ParseCase(text)
+	if err != nil {
+		t.Fatal(err)
+	}
+	r, err := c.Run(scenarios.Options{Story: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if r.ID() != "agreement" {
+		t.Errorf("want the violation agreement, not\n%s", r.Story())
 	}
 }
 

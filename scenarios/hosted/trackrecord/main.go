@@ -19,6 +19,7 @@
 //   - 695 of hashicorp/raft: The bug is a race. It occurs only if a heartbeat from a newer term arrives while the old
 //     leader is between two particular statements of its code. The scenario hashicorp/clock-skew can reach it when a
 //     frozen leader resumes, but does so very rarely. With Raft's rules, hunts do find another effect of this race.
+//     A script that aims at the race reaches it; see testdata/issue-695.txtar in the module hashicorpraft.
 package main
 
 import (
