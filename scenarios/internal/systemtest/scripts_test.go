@@ -147,7 +147,7 @@ func (x experiment) isTolerated(r *scenarios.Report) bool {
 func (x experiment) checkAsSteps() error {
 	var steps []stepLine
 	for _, l := range x.lines {
-		steps = append(steps, stepLine{l.pause, l.text})
+		steps = append(steps, stepLine(l))
 	}
 	if c, r, err := judgeSteps(x.scenario, x.seed, true, steps); err == nil && hasShortWait(c) {
 		if err := compareWithCase(c, r); err != nil {
