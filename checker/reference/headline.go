@@ -65,7 +65,6 @@ const (
 	twoLeaders       = "Two servers led the same reign"
 	twoCommits       = "Two servers committed different entries at one position"
 	incompleteLeader = "A new leader lacked a committed entry"
-	logsDiffer       = "Two logs that share an entry differed before it"
 	staleAnswer      = "An answer missed an acknowledged write"
 	noOrder          = "Clients got answers that fit no order of their operations"
 )
@@ -107,7 +106,7 @@ var headlines = map[string]string{
 	"applied-uncommitted":    "A server applied an uncommitted entry, or committed one that it lacked",
 	"state-divergence":       "Two servers had different states after the same entries",
 	"membership-divergence":  "Two servers had different memberships at one position",
-	"log-matching":           logsDiffer,
+	"log-matching":           "Two logs that share an entry differed before it",
 	"minority-ack":           "A server that was cut off from every quorum acknowledged an operation",
 	"elected-without-quorum": "A server became the leader without a quorum",
 	"leader-incomplete":      incompleteLeader,
@@ -179,10 +178,10 @@ var headlines = map[string]string{
 
 	"raft-election-safety":      twoLeaders,
 	"raft-leader-append-only":   "A leader removed or overwrote an entry of its log",
-	"raft-log-matching":         logsDiffer,
+	"raft-log-matching":         "Copies of the log did not match",
 	"raft-leader-completeness":  incompleteLeader,
 	"raft-state-machine-safety": twoCommits,
-	"raft-commit-quorum":        "A leader committed an entry too early",
+	"raft-commit-quorum":        "A server committed an entry too early",
 	"raft-vote-up-to-date":      "A server voted for a candidate whose log was behind its own",
 	"raft-durability":           "Committed or durable state was lost",
 	"raft-read-fresh":           "A read missed a committed entry",

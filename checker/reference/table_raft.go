@@ -10,7 +10,8 @@ var raft = Group{"Raft", []Entry{
 		"a leader that accepts another leader's entries without stepping down",
 		"the term of the last message"},
 	{"raft-log-matching",
-		"If two logs have an entry with the same index and term, the logs must be equal up to that entry.",
+		"If two logs have an entry with the same index and term, the logs must be equal up to that entry. A " +
+			"server's log must also be the same in memory and on its disk.",
 		"a missing check of the previous entry; conflicting entries that are not removed; a log that changes in " +
 			"memory but not on disk",
 		"how each server got the entry"},
