@@ -2,10 +2,11 @@ package record
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode"
+
+	"schism/sim/lazyregexp"
 )
 
 // ErrorText is a text that a file has as the error of some operations, with the meaning that it was given.
@@ -39,19 +40,19 @@ const (
 
 // The patterns apply to the words of a text, in lower case and with single spaces between them.
 var (
-	absencePattern = regexp.MustCompile(`\b(not ?found|no ?such|no ?(key|node|value|entry|rows?|record|data|item)|` +
+	absencePattern = lazyregexp.New(`\b(not ?found|no ?such|no ?(key|node|value|entry|rows?|record|data|item)|` +
 		`(does ?not|doesn t|not|non) ?exist(s|ent)?|missing|absent|enoent|404|redis nil|empty|unknown key|not set)\b`)
-	absentKeyPattern = regexp.MustCompile(`\b(key (\S+ )?(is |was )?(not ?found|(does ?not|doesn t|not) ?exists?)|` +
+	absentKeyPattern = lazyregexp.New(`\b(key (\S+ )?(is |was )?(not ?found|(does ?not|doesn t|not) ?exists?)|` +
 		`no ?such ?key|err ?no ?key)\b`)
-	absentServerPattern = regexp.MustCompile(`\b((host|leader|route|peer|server|endpoint|quorum|connection) ` +
+	absentServerPattern = lazyregexp.New(`\b((host|leader|route|peer|server|endpoint|quorum|connection) ` +
 		`(is |was )?(not found|missing)|(no such|missing) (host|leader))\b`)
-	transientPattern = regexp.MustCompile(`time ?out|timed ?out|deadline|cancel|leader|quorum|unavailable|` +
+	transientPattern = lazyregexp.New(`time ?out|timed ?out|deadline|cancel|leader|quorum|unavailable|` +
 		`unreachable|conn|refused|reset|broken pipe|\beof\b|closed|closing|network|transport|\bdial\b|socket|` +
 		`partition|no route|shut ?down|shutting|stopped|crash|killed|interrupt|abort|dropped|busy|overload|too many|` +
 		`exhausted|retr[yi]|try again|temporar|not ready|no (reply|response|answer)|redirect|wrong group|internal|` +
 		`\b(408|429|50[0-4])\b|indeterminate|ambiguous|maybe|^(err )?(unknown|true)$`)
 	// fillerPattern matches the words that may stand beside those of absence in a text about the key.
-	fillerPattern = regexp.MustCompile(`^(err|error|the|is|was|in|to|key|value|record|entry|item|object|get|read|` +
+	fillerPattern = lazyregexp.New(`^(err|error|the|is|was|in|to|key|value|record|entry|item|object|get|read|` +
 		`failed|rpc|code|desc|status|http|text|message|sql|result|set|zk|kv|store|queue)$`)
 )
 

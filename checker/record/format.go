@@ -4,22 +4,23 @@ import (
 	"bytes"
 	"cmp"
 	"io"
-	"regexp"
 	"slices"
 	"strings"
+
+	"schism/sim/lazyregexp"
 )
 
 var (
 	// dataStart matches the beginning of EDN or JSON up to the first key, whose first character shows which it is. The
 	// first map may have a tag and stand in lists, or in a form such as (def h [...]).
-	dataStart = regexp.MustCompile(`^[ \t,]*(?:\((?:[\w./*?!^:-]+\s+|"[^"]*"\s*)+)*(?:'?[\[(]` + blanks + `)*` +
+	dataStart = lazyregexp.New(`^[ \t,]*(?:\((?:[\w./*?!^:-]+\s+|"[^"]*"\s*)+)*(?:'?[\[(]` + blanks + `)*` +
 		`(?:#[\w.:/-]+\s*)*\{` + blanks + `([":}])`)
 	// operationField matches a field that only operations have.
-	operationField = regexp.MustCompile(`(?i)[":]call"?[\s:]|[":]type"?[\s:]+"?(?:invoke|ok|fail|info)\b`)
+	operationField = lazyregexp.New(`(?i)[":]call"?[\s:]|[":]type"?[\s:]+"?(?:invoke|ok|fail|info)\b`)
 	// commentStart matches the beginning of a line that is a comment.
-	commentStart = regexp.MustCompile(`^\s*(?:;|//|#[\s#{])`)
+	commentStart = lazyregexp.New(`^\s*(?:;|//|#[\s#{])`)
 	// loggerLine matches a line of Jepsen's logger.
-	loggerLine = regexp.MustCompile(`\b(?:INFO|WARN)\b.*\bjepsen\.[a-z]`)
+	loggerLine = lazyregexp.New(`\b(?:INFO|WARN)\b.*\bjepsen\.[a-z]`)
 )
 
 const (

@@ -4,9 +4,10 @@ import (
 	"encoding/csv"
 	"errors"
 	"io"
-	"regexp"
 	"slices"
 	"strings"
+
+	"schism/sim/lazyregexp"
 )
 
 // tableHeader returns the separator of the columns if line is the header of a history in CSV.
@@ -79,7 +80,7 @@ func (f *file) readTable(separator rune) error {
 }
 
 // cellError matches the errors that a spreadsheet shows in a cell, such as #REF! and #N/A. They begin no comment.
-var cellError = regexp.MustCompile(`^#([A-Z/0]+[!?]|N/A)$`)
+var cellError = lazyregexp.New(`^#([A-Z/0]+[!?]|N/A)$`)
 
 // maxColumns is the largest number of columns in a table.
 const maxColumns = 1000

@@ -3,13 +3,14 @@ package record
 import (
 	"bytes"
 	"io"
-	"regexp"
 	"strings"
+
+	"schism/sim/lazyregexp"
 )
 
 // logOperation matches the process, the type and the function of an operation in a Jepsen log. Jepsen's log pattern
 // puts a time zone in braces before it. A process with a name must begin the line or the message.
-var logOperation = regexp.MustCompile(
+var logOperation = lazyregexp.New(
 	`^(?:(?:(?:[^{"]|\{\w+\})*?\s)??(-?\d+|:[\w-]+)|(?:.*jepsen\.(?:util|print):? )?"?(\w[\w.-]*)"?)` +
 		`\s+:((?i)invoke|ok|fail|info)\s+:(\S+)\s*`)
 

@@ -1,8 +1,9 @@
 package record
 
 import (
-	"regexp"
 	"slices"
+
+	"schism/sim/lazyregexp"
 )
 
 // timeSuffix is a pattern for the end of the name of a time, as in call_ns or startedAtUnixNano.
@@ -11,7 +12,7 @@ const timeSuffix = `(at|time|ts|timestamp|stamp|tick|step|seq|index|clock|offset
 
 // otherNames lists, for each field, patterns for the plain names that programs use instead, the likeliest first. A name
 // that often stands for something else, such as "path" or "id", is not among them: the readers ask about such a field.
-var otherNames = map[string][]*regexp.Regexp{
+var otherNames = map[string][]*lazyregexp.Regexp{
 	"client": patterns(`^(client|clerk|proc|process|thread|worker|goroutine|actor)(id|idx|index|no|num|name)?$`,
 		`^(session(id)?|cid|pid|tid|gid|who)$`),
 	"call": patterns(`^t?(call(ed)?|inv|invoked?|invocation)`+timeSuffix,
@@ -35,22 +36,22 @@ var otherNames = map[string][]*regexp.Regexp{
 	"error":   patterns(`^(err(or)?(msg|message|text|str|string)|exception)$`),
 }
 
-func patterns(texts ...string) (all []*regexp.Regexp) {
+func patterns(texts ...string) (all []*lazyregexp.Regexp) {
 	for _, text := range texts {
-		all = append(all, regexp.MustCompile(text))
+		all = append(all, lazyregexp.New(text))
 	}
 	return all
 }
 
 // rank returns the index of the first pattern in otherNames[field] that matches a plain name, or -1.
 func rank(field, name string) int {
-	return slices.IndexFunc(otherNames[field], func(p *regexp.Regexp) bool { return p.MatchString(name) })
+	return slices.IndexFunc(otherNames[field], func(p *lazyregexp.Regexp) bool { return p.MatchString(name) })
 }
 
 // The words that programs use for the two halves of an operation.
 var (
-	callWord   = regexp.MustCompile(`^(event)?(invoke|invocation|inv|call|begin|start|request|req)(event)?$`)
-	returnWord = regexp.MustCompile(`^(event)?(return|ret|end|finish|complete|completion|response|resp|reply)(event)?$`)
+	callWord   = lazyregexp.New(`^(event)?(invoke|invocation|inv|call|begin|start|request|req)(event)?$`)
+	returnWord = lazyregexp.New(`^(event)?(return|ret|end|finish|complete|completion|response|resp|reply)(event)?$`)
 )
 
 func isCallWord(word string) bool   { return callWord.MatchString(plainName(word)) }

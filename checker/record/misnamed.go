@@ -1,12 +1,12 @@
 package record
 
 import (
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"schism/sim"
+	"schism/sim/lazyregexp"
 )
 
 // unknownField is a field that the formats do not have.
@@ -49,21 +49,21 @@ const (
 )
 
 // traitPatterns has a pattern for the plain names with each trait, in the order of the constants.
-var traitPatterns = []*regexp.Regexp{
-	regexp.MustCompile(`^(client|process|thread|worker|session|server|node|host|replica|leader|peer|endpoint|member|` +
+var traitPatterns = []*lazyregexp.Regexp{
+	lazyregexp.New(`^(client|process|thread|worker|session|server|node|host|replica|leader|peer|endpoint|member|` +
 		`request|req|op|operation|trace|span|call|msg|message|run|test|tx|txn)?(id|uuid|no|num|number|name|index)?$|` +
 		`^(seq|sequence|serial|attempt|retr|latency|duration|elapsed|took|time|ts$|version|ver$|rev|term|epoch|zxid|` +
 		`etag|consistency|level|tag|comment|debug|addr|url|region|zone|phase|via|deadline|logger)|` +
 		`(time|timestamp|revision|version|edat|millis|nanos)$`),
-	regexp.MustCompile(`^(k|name|path|obj|object|reg|register|resource|file|filename|topic|queue|lock|counter|cell|` +
+	lazyregexp.New(`^(k|name|path|obj|object|reg|register|resource|file|filename|topic|queue|lock|counter|cell|` +
 		`row|item|slot|var|variable|znode|doc|document|entity|location|loc)(name|id|path|key)?$|^key`),
-	regexp.MustCompile(`^(table|bucket|namespace|ns|db|database|column|collection|keyspace|tenant)(name|id)?$`),
-	regexp.MustCompile(`^(delta|amount|amt|by|n|count|incr?|increment|diff|val|v|args?\d?|qty|quantity)$`),
-	regexp.MustCompile(`^(ttl|lease|expir|expect|if(match|none|absent|not|version|exists)|nx$|xx$)`),
-	regexp.MustCompile(`^(result|res|ret|retval|returned|response|resp|out|got|observed|read|val|data)(value)?$`),
-	regexp.MustCompile(`token|fenc|^(index|offset|position|pos)$`),
-	regexp.MustCompile(`^(err(or)?(msg|message|text|str|string)|exception)$`),
-	regexp.MustCompile(`^(code|errno|rc|(status|http|err|error|result|response)(code|status))$`),
+	lazyregexp.New(`^(table|bucket|namespace|ns|db|database|column|collection|keyspace|tenant)(name|id)?$`),
+	lazyregexp.New(`^(delta|amount|amt|by|n|count|incr?|increment|diff|val|v|args?\d?|qty|quantity)$`),
+	lazyregexp.New(`^(ttl|lease|expir|expect|if(match|none|absent|not|version|exists)|nx$|xx$)`),
+	lazyregexp.New(`^(result|res|ret|retval|returned|response|resp|out|got|observed|read|val|data)(value)?$`),
+	lazyregexp.New(`token|fenc|^(index|offset|position|pos)$`),
+	lazyregexp.New(`^(err(or)?(msg|message|text|str|string)|exception)$`),
+	lazyregexp.New(`^(code|errno|rc|(status|http|err|error|result|response)(code|status))$`),
 }
 
 // plainName returns the last part of a path in lower case and without separators: "timedout" for "output.timed_out".

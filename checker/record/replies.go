@@ -2,7 +2,6 @@ package record
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -10,6 +9,7 @@ import (
 	"schism/checker/internal/literal"
 	"schism/checker/model"
 	"schism/sim"
+	"schism/sim/lazyregexp"
 )
 
 // done is the reply that has no values. Many operations share it, to save memory.
@@ -24,7 +24,7 @@ var answers = map[string]bool{
 }
 
 // printedReply matches a model.Reply as fmt prints it, and so as the history of a run holds it.
-var printedReply = regexp.MustCompile(`^&?\{(true|false) (.*) \[(.*)\] <nil>\}$`)
+var printedReply = lazyregexp.New(`^&?\{(true|false) (.*) \[(.*)\] <nil>\}$`)
 
 // setOutput sets the reply to the whole operation e from env, whose content may also show that it did not succeed.
 func (b *requestBuilder) setOutput(e *entry, op *sim.Op, env *envelope) (err error) {

@@ -10,7 +10,7 @@ const internal = "scenarios/internal/"
 // layers lists the layers from the bottom up. A package may import its own layer and those below it. A directory stands
 // for all below it too, unless a longer one is listed.
 var layers = [][]string{
-	{"sim/printable"},
+	{"sim/lazyregexp", "sim/printable"},
 	{"sim"},
 	{"sim/recipe", "sim/wal"},
 	{"sim/simtest"},
@@ -67,7 +67,7 @@ var fences = []fence{
 	{around: []string{internal + "builtin/zabzk", internal + "builtin/zkcheck"}, against: []string{"raft/..."}},
 	// Faults suit any system, and an oracle shares no code with what it judges.
 	only("nemesis/...", "sim", "sim/printable"),
-	only("checker/...", "sim", "sim/printable", "raft/kvapi", "zab/zkapi"),
+	only("checker/...", "sim", "sim/lazyregexp", "sim/printable", "raft/kvapi", "zab/zkapi"),
 	// The tools work for any system, so they name no protocol.
 	{around: []string{"scenarios/...", "cmd/..."},
 		except: []string{"scenarios", "scenarios/tool", internal + "builtin/...", "scenarios/tool/lesson/...",

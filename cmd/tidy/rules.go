@@ -226,6 +226,8 @@ var exceptions = []exception{
 		"a script is drawn from its seed"},
 	{"scenarios/internal/observe/proofs/", ruleImport, "sync",
 		"workers share results that follow from their keys alone"},
+	{"sim/lazyregexp/", ruleImport, "sync", "an expression is compiled once for all workers"},
+	{"sim/lazyregexp/", ruleImport, "os", "the name of the program decides only when an expression is compiled"},
 	{"scenarios/internal/cases/sites/", ruleImport, "sync", "each package of a program is parsed once for all workers"},
 	{"scenarios/programs/*", ruleImport, "os", "builds and logs are printed; Serve runs inside a simulated program"},
 	{"scenarios/programs/*", ruleImport, "sync", "binaries and certificates are made once for all workers"},

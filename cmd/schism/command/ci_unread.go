@@ -4,12 +4,12 @@ import (
 	"fmt"
 	"io/fs"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
 	"schism/scenarios"
 	"schism/scenarios/tool/entrypoint"
+	"schism/sim/lazyregexp"
 	"schism/sim/printable"
 )
 
@@ -65,7 +65,7 @@ func isWithin(path, dir string) bool {
 }
 
 // ignored matches the names of directories that are not searched, much as the go command ignores them.
-var ignored = regexp.MustCompile(`^[._]|^(vendor|node_modules)$`)
+var ignored = lazyregexp.New(`^[._]|^(vendor|node_modules)$`)
 
 // countCases returns the number of cases of the chosen scenarios in dir. It leaves out the files that save, shrink and
 // failing tests drop outside of a corpus: failures, and cases in the current directory that guard against nothing.

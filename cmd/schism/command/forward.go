@@ -11,7 +11,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -22,6 +21,7 @@ import (
 	"schism/cmd/internal/forward"
 	"schism/scenarios"
 	"schism/scenarios/tool/entrypoint"
+	"schism/sim/lazyregexp"
 	"schism/sim/printable"
 )
 
@@ -127,7 +127,7 @@ func (p *program) destinationOfBareCI(args []string) (*destination, error) {
 
 // usualName matches the names that scenarios.Usual gives, such as register/crash-storm. A built-in scenario with a
 // similar name would be a misleading suggestion for these.
-var usualName = regexp.MustCompile(`^[\w-]+/[\w-]+$`)
+var usualName = lazyregexp.New(`^[\w-]+/[\w-]+$`)
 
 // destination returns the test for a call that names a scenario which is not built in, or nil if there is none.
 func (c call) destination() (*destination, error) {

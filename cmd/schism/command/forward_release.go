@@ -7,10 +7,10 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"regexp"
 	"runtime/debug"
 
 	"schism/cmd/internal/forward"
+	"schism/sim/lazyregexp"
 )
 
 // withReleases adds the result of [releaseNote] to an error.
@@ -53,7 +53,7 @@ func describeReleases(own, library forward.Library, folder string) string {
 }
 
 // shortCommit matches the part of a commit's hash that a pseudo-version has.
-var shortCommit = regexp.MustCompile(`^[0-9a-f]{12}`)
+var shortCommit = lazyregexp.New(`^[0-9a-f]{12}`)
 
 // releaseName returns a text such as "commit 408ba51a2b3c" or "release v1.2.0", or "" if l has neither.
 func releaseName(l forward.Library) string {

@@ -5,7 +5,6 @@ import (
 	"flag"
 	"fmt"
 	"os"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -14,6 +13,7 @@ import (
 	"schism/cmd/internal/container"
 	"schism/scenarios/harness"
 	"schism/scenarios/programs/gotest"
+	"schism/sim/lazyregexp"
 )
 
 func (p *program) newTest() *cobra.Command {
@@ -58,10 +58,10 @@ func (p *program) newTest() *cobra.Command {
 }
 
 // helpFlag matches the arguments that ask package flag for help.
-var helpFlag = regexp.MustCompile(`^--?h(elp)?$`)
+var helpFlag = lazyregexp.New(`^--?h(elp)?$`)
 
 // flagLine matches the name of a flag in the help of package flag.
-var flagLine = regexp.MustCompile(`(?m)^  -([\w.-]+)`)
+var flagLine = lazyregexp.New(`(?m)^  -([\w.-]+)`)
 
 // completeTest offers a shell the flags of test, which cobra does not know, or else files.
 func completeTest(_ *cobra.Command, _ []string, begun string) ([]string, cobra.ShellCompDirective) {

@@ -1,9 +1,10 @@
 package command
 
 import (
-	"regexp"
 	"slices"
 	"strings"
+
+	"schism/sim/lazyregexp"
 )
 
 // commonFlags lists the flags that most users need, for each subcommand that has many flags.
@@ -25,10 +26,10 @@ var commonFlags = map[string][]string{
 
 var (
 	// flagSection matches the list of flags in a help page, with its title.
-	flagSection = regexp.MustCompile(`(?m)^Flags:\n(?: .*\n)+`)
+	flagSection = lazyregexp.New(`(?m)^Flags:\n(?: .*\n)+`)
 	// flagEntry matches one flag in that list, and captures its name. cobra prints "  -o, --output file  text". Package
 	// flag, which the subcommand test uses, prints "  -seeds A-B", and the text on further lines.
-	flagEntry = regexp.MustCompile(`(?m)^ +(?:-\w, )?--?([\w.-]+).*\n(?:(?: {4}\t| {7}).*\n)*`)
+	flagEntry = lazyregexp.New(`(?m)^ +(?:-\w, )?--?([\w.-]+).*\n(?:(?: {4}\t| {7}).*\n)*`)
 )
 
 // commonFlagsFirst divides the alphabetical list of flags in a help page into the common flags, in the given order, and

@@ -9,7 +9,6 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
-	"regexp"
 	"runtime/debug"
 	"slices"
 	"strings"
@@ -19,6 +18,7 @@ import (
 
 	"schism/cmd/internal/forward"
 	"schism/scenarios/tool/gotool"
+	"schism/sim/lazyregexp"
 )
 
 // writeModule creates the directory dir with a module that tests the main package in server. from is the value of the
@@ -100,11 +100,11 @@ func (m serverModule) replacements(dir string) []string {
 type moduleSource struct{ dir, path, version string }
 
 // gitURL matches the address of a repository. Its groups are the host, the path and the revision.
-var gitURL = regexp.MustCompile(`^(?:[a-z+]+://)?(?:[\w.-]+@)?` +
+var gitURL = lazyregexp.New(`^(?:[a-z+]+://)?(?:[\w.-]+@)?` +
 	`([\w-]+(?:\.[\w-]+)+)[:/]([\w./~-]+?)(?:\.git)?/?(?:@(\S+))?$`)
 
 // urlWithPort matches an address with a port. In git@host:22/schism, the number is a folder.
-var urlWithPort = regexp.MustCompile(`^(?:[a-z+]+://(?:[^/]*@)?)?[\w.-]+:\d+/`)
+var urlWithPort = lazyregexp.New(`^(?:[a-z+]+://(?:[^/]*@)?)?[\w.-]+:\d+/`)
 
 // modulePath returns the path under which the go command downloads a Git repository. The suffix .git spares it a
 // question to the host's web server, but is forbidden for these hosts, which the go command knows.

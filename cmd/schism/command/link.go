@@ -5,7 +5,6 @@ package command
 import (
 	"errors"
 	"fmt"
-	"regexp"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -13,6 +12,7 @@ import (
 	"schism/checker"
 	"schism/scenarios"
 	"schism/scenarios/tool/lesson"
+	"schism/sim/lazyregexp"
 )
 
 // linkHelp is the paragraph on links in the help of the subcommands that take one.
@@ -22,9 +22,9 @@ const linkHelp = "" +
 
 var (
 	// linkStart matches the first field of a link as the page writes it.
-	linkStart = regexp.MustCompile(`(^|#)v=\d+&`)
+	linkStart = lazyregexp.New(`(^|#)v=\d+&`)
 	// linkPart matches the parts of a link that no name of a scenario has.
-	linkPart = regexp.MustCompile(`#|://|(^|&)(v|protocol|chapter)=`)
+	linkPart = lazyregexp.New(`#|://|(^|&)(v|protocol|chapter)=`)
 )
 
 // namesLink reports whether an argument is meant as a link of the teaching page, which may be damaged. The name of a

@@ -2,8 +2,9 @@ package command
 
 import (
 	"debug/buildinfo"
-	"regexp"
 	"strings"
+
+	"schism/sim/lazyregexp"
 )
 
 // adoptBuildFlags sets --tags and --ldflags to those of the binary in --bin, unless the user has given them. As flags,
@@ -30,7 +31,7 @@ func (m *maelstromCall) adoptBuildFlags() {
 }
 
 // linkerWord matches one word in the value of -ldflags, as the go command divides it.
-var linkerWord = regexp.MustCompile(`'[^']*'|"[^"]*"|\S+`)
+var linkerWord = lazyregexp.New(`'[^']*'|"[^"]*"|\S+`)
 
 // definitionsIn returns the flags -X among the linker's flags. The others, such as -s and -linkmode, do not change the
 // behavior of a node, and may not suit the simulated computer.

@@ -10,7 +10,6 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"regexp"
 	"runtime"
 	"slices"
 	"strconv"
@@ -22,6 +21,7 @@ import (
 	"schism/cmd/schism/mutation"
 	"schism/scenarios"
 	"schism/scenarios/tool/gotool"
+	"schism/sim/lazyregexp"
 	"schism/sim/printable"
 )
 
@@ -30,7 +30,7 @@ var mutable = []string{"raft", "raft/kvserver", "raft/mvcc", "zab", "zab/zkserve
 
 // notServers matches the files of these packages that are no part of a server: clients, checks, and the handling of
 // memory.
-var notServers = regexp.MustCompile(`_test\.go$|/(ghost\w*|invariants\w*|clone|digest|memory|slab|mail|config|` +
+var notServers = lazyregexp.New(`_test\.go$|/(ghost\w*|invariants\w*|clone|digest|memory|slab|mail|config|` +
 	`message|types|doc|plainer|\w*work|workload\w*|client\w*|recipe|lock|contest|bank|queue)\.go$|` +
 	`^raft/kvserver/(election|subscription)\.go$|^zab/zkserver/(link|members)\.go$`)
 

@@ -2,10 +2,10 @@ package command
 
 import (
 	"io"
-	"regexp"
 	"strings"
 	"unicode/utf8"
 
+	"schism/sim/lazyregexp"
 	"schism/sim/printable"
 )
 
@@ -26,7 +26,7 @@ func fitLog(writers ...io.Writer) (end func()) {
 }
 
 // wholeInLog matches the lines that scripts search for, or that end with a command or a path.
-var wholeInLog = regexp.MustCompile(
+var wholeInLog = lazyregexp.New(
 	`^(\S+: found: )? *(VIOLATION|(also|earlier|page|logs|replay|inspect)  |\S+; replay: )`)
 
 // fitted returns text with its long lines broken.

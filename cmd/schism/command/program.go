@@ -4,7 +4,6 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
-	"regexp"
 	"runtime"
 	"runtime/debug"
 	"slices"
@@ -17,6 +16,7 @@ import (
 	"schism/scenarios"
 	"schism/scenarios/tool/entrypoint"
 	"schism/scenarios/tool/inflight"
+	"schism/sim/lazyregexp"
 	"schism/sim/printable"
 )
 
@@ -112,11 +112,11 @@ func callingTest() (name string) {
 }
 
 // testFunction matches the function of a test, and its closures: example.com/notes.TestSchism.func1.
-var testFunction = regexp.MustCompile(`(?:^|/)[^./]+\.(Test[^./]*)[^/]*$`)
+var testFunction = lazyregexp.New(`(?:^|/)[^./]+\.(Test[^./]*)[^/]*$`)
 
 // temporary matches the files of programs that go run and go test have built: go-build12/b001/exe/schism in the
 // directory for temporary files, or schism in a directory of Go's cache that is named for its hash.
-var temporary = regexp.MustCompile(`/go-build[0-9]+/b[0-9]+/|/[0-9a-f]{64}-d/[^/]*$`)
+var temporary = lazyregexp.New(`/go-build[0-9]+/b[0-9]+/|/[0-9a-f]{64}-d/[^/]*$`)
 
 // again returns a command that the user can run, such as "./schism replay small.txtar". Every printed subcommand is
 // spelled here, since only p knows how the user reaches its table.

@@ -3,12 +3,12 @@ package command
 import (
 	"io"
 	"os"
-	"regexp"
 	"strings"
 	"unicode/utf8"
 
 	"golang.org/x/term"
 
+	"schism/sim/lazyregexp"
 	"schism/sim/printable"
 )
 
@@ -81,7 +81,7 @@ func (s screen) render(text string) string {
 }
 
 // causeLine matches the first line of a rule, a step or the passing run in a report, and captures its indentation.
-var causeLine = regexp.MustCompile(`^( *)  (rule: |\d\. at |the run passes )`)
+var causeLine = lazyregexp.New(`^( *)  (rule: |\d\. at |the run passes )`)
 
 // rejoined undoes the breaks in the steps of a report that was laid out for a wider screen. Otherwise, long and short
 // lines would alternate.
@@ -110,34 +110,34 @@ func (s screen) continuesWideStep(step, next string) bool {
 }
 
 // commandLine matches the label of a command, which must stay in one piece to be pasted.
-var commandLine = regexp.MustCompile(
+var commandLine = lazyregexp.New(
 	`^ *(again|replay|inspect|test|as a diagram|all events|to change it) +\S`)
 
 // goCode matches the beginning of a statement, a field or an element of a list in advice.
-var goCode = regexp.MustCompile(`\b(system|table|cluster)(\.\w+)* \|?= |^(\w+\.\w+)?\{|` +
+var goCode = lazyregexp.New(`\b(system|table|cluster)(\.\w+)* \|?= |^(\w+\.\w+)?\{|` +
 	`\b[A-Z]\w+: (&?programs\.|services\.|map\[|\[\]|["\x60].*,( //|$))`)
 
 // highlights lists the parts of lines that get a style. The second group of a pattern is the part.
 var highlights = []struct {
-	pattern *regexp.Regexp
+	pattern *lazyregexp.Regexp
 	style   string
 }{
-	{regexp.MustCompile(`^(verdict )(VALID)`), "1;32"},
-	{regexp.MustCompile(`^(verdict )(INVALID)`), "1;31"},
-	{regexp.MustCompile(`^(verdict )(UNKNOWN)`), "1;33"},
-	{regexp.MustCompile(`^()(REGRESSION:|VIOLATION(?::| \S+))`), "1;31"},
-	{regexp.MustCompile(`^(  )(t=[0-9.]+s)`), "2"},
+	{lazyregexp.New(`^(verdict )(VALID)`), "1;32"},
+	{lazyregexp.New(`^(verdict )(INVALID)`), "1;31"},
+	{lazyregexp.New(`^(verdict )(UNKNOWN)`), "1;33"},
+	{lazyregexp.New(`^()(REGRESSION:|VIOLATION(?::| \S+))`), "1;31"},
+	{lazyregexp.New(`^(  )(t=[0-9.]+s)`), "2"},
 }
 
 // firstColumn matches the start of a line up to its main text: the indentation, and the number of a step or a label
 // that two spaces follow.
-var firstColumn = regexp.MustCompile(`^ +\d+\. |^ *(?:notation |\S+(?: \S+){0,2}  +)?`)
+var firstColumn = lazyregexp.New(`^ +\d+\. |^ *(?:notation |\S+(?: \S+){0,2}  +)?`)
 
 // leastWidth is the width below which lines are left to the terminal.
 const leastWidth = 40
 
 // lastColumn matches a short last column, such as the digest after a verdict.
-var lastColumn = regexp.MustCompile(`   (\S.{0,30})$`)
+var lastColumn = lazyregexp.New(`   (\S.{0,30})$`)
 
 // wrap breaks a line at spaces so that it fits the screen, unless a word or a command does not. The further lines begin
 // below its main text, or with a small indentation if that would take more than half of the width.

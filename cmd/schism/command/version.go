@@ -2,13 +2,13 @@ package command
 
 import (
 	"fmt"
-	"regexp"
 	"runtime"
 	"runtime/debug"
 
 	"github.com/spf13/cobra"
 
 	"schism/scenarios/harness"
+	"schism/sim/lazyregexp"
 )
 
 func newVersion() *cobra.Command {
@@ -37,7 +37,7 @@ func versionText() string {
 
 // pseudoVersion matches the version that Go gives to a commit without a tag. It ends in the first 12 digits of the
 // commit.
-var pseudoVersion = regexp.MustCompile(`[-.][0-9]{14}-([0-9a-f]{12})(\+|$)`)
+var pseudoVersion = lazyregexp.New(`[-.][0-9]{14}-([0-9a-f]{12})(\+|$)`)
 
 // moduleVersion returns the version and the commit of the module schism in a program. The program may belong to another
 // module, which requires schism.

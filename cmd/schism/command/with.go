@@ -12,13 +12,13 @@ import (
 	"os/exec"
 	"path"
 	"path/filepath"
-	"regexp"
 	"runtime/debug"
 	"slices"
 	"strings"
 
 	"schism/scenarios"
 	"schism/scenarios/tool/gotool"
+	"schism/sim/lazyregexp"
 	"schism/sim/printable"
 )
 
@@ -172,7 +172,7 @@ func ownModules(ctx context.Context) ([]string, error) {
 	return all, nil
 }
 
-var minorVersion = regexp.MustCompile(`^v[0-9]+\.[0-9]+`)
+var minorVersion = lazyregexp.New(`^v[0-9]+\.[0-9]+`)
 
 // releaseTag returns the build tag for a release: "raft_v3.6" for go.etcd.io/raft/v3 and v3.6.0. A version without
 // numbers, such as the name of a branch, is part of the tag as it is.
@@ -184,7 +184,7 @@ func releaseTag(module, version string) string {
 	return strings.ReplaceAll(name+"_"+cmp.Or(minorVersion.FindString(version), version), "-", "_")
 }
 
-var majorVersion = regexp.MustCompile(`^v[0-9]+$`)
+var majorVersion = lazyregexp.New(`^v[0-9]+$`)
 
 // goCommand runs the go command and returns its output. work is the file of the workspace, "" for the usual one.
 func goCommand(ctx context.Context, work string, args ...string) (string, error) {

@@ -4,8 +4,9 @@ import (
 	"go/build"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
+
+	"schism/sim/lazyregexp"
 )
 
 // cgoFiles returns the test files that a build constraint leaves out without cgo.
@@ -22,7 +23,7 @@ func (s *suite) cgoFiles() []string {
 	})
 }
 
-var declaration = regexp.MustCompile(`(?m)^func ((?:Test|Example|Fuzz)(?:[\p{Lu}\p{Lo}\pN_][\pL\pN_]*)?)\(`)
+var declaration = lazyregexp.New(`(?m)^func ((?:Test|Example|Fuzz)(?:[\p{Lu}\p{Lo}\pN_][\pL\pN_]*)?)\(`)
 
 // reportCgoTests reports the selected tests in cgoFiles, unless the binary has another version of them.
 func (s *suite) reportCgoTests(built []string) {

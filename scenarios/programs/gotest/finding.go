@@ -4,13 +4,13 @@ import (
 	"cmp"
 	"fmt"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
 	"schism/scenarios/internal/faults/interruptions"
 	"schism/scenarios/programs/internal/guest/wire"
 	"schism/scenarios/programs/internal/solo"
+	"schism/sim/lazyregexp"
 )
 
 // kind is the kind of a failure. It begins its symptom.
@@ -69,7 +69,7 @@ func (f *finding) setMessage(text string) {
 	f.message = gistOf(text, f.test.name)
 }
 
-var rapidDraw = regexp.MustCompile(`\[rapid\] draw .*`)
+var rapidDraw = lazyregexp.New(`\[rapid\] draw .*`)
 
 // inputSize measures the input that rapid has printed, or is 0. With fewer switches it can shrink that less far.
 func inputSize(output string) int { return len(strings.Join(rapidDraw.FindAllString(output, -1), "")) }

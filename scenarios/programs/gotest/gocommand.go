@@ -12,13 +12,13 @@ import (
 	"os"
 	"path"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
 	"schism/scenarios/programs/internal/build"
 	"schism/scenarios/programs/internal/guest/wire"
 	"schism/scenarios/programs/internal/solo"
+	"schism/sim/lazyregexp"
 )
 
 // Many tests build their program themselves, with go build or go run. The real go command cannot run in the simulation.
@@ -53,7 +53,7 @@ func parseStub(text string) (r buildRequest, ok bool) {
 }
 
 // flagName matches the flag in an error of the package flag.
-var flagName = regexp.MustCompile(`\B-[\w-]+`)
+var flagName = lazyregexp.New(`\B-[\w-]+`)
 
 // goCall is a call of go build or go run.
 type goCall struct {

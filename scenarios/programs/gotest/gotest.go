@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -18,6 +17,7 @@ import (
 	"schism/scenarios/internal/observe/cover"
 	"schism/scenarios/programs/internal/build"
 	"schism/scenarios/tool/gotool"
+	"schism/sim/lazyregexp"
 )
 
 // Command connects the tests to the program that runs them. All fields are required.
@@ -68,7 +68,7 @@ func (c Command) Run(ctx context.Context, args []string) (checker.Verdict, error
 }
 
 // reachedCount matches the count of a block that has run.
-var reachedCount = regexp.MustCompile(`(?m) [1-9]\d*$`)
+var reachedCount = lazyregexp.New(`(?m) [1-9]\d*$`)
 
 // inMode converts a profile with counts to a mode of go test. Tools merge only profiles of the same mode.
 func inMode(profile []byte, mode string) []byte {

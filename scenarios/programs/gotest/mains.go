@@ -6,11 +6,11 @@ import (
 	"go/token"
 	"io/fs"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
 	"schism/scenarios/internal/cases/sites"
+	"schism/sim/lazyregexp"
 )
 
 // mainPackage is a program that a module can build.
@@ -21,7 +21,7 @@ type mainPackage struct {
 	names []string
 }
 
-var majorVersion = regexp.MustCompile(`/v\d+$`)
+var majorVersion = lazyregexp.New(`/v\d+$`)
 
 // binaryName returns the name that the go command gives to the binary of an import path or a file.
 func binaryName(source string) string {

@@ -2,13 +2,13 @@ package gotest
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"unicode"
 
 	"schism/scenarios/programs/internal/solo"
+	"schism/sim/lazyregexp"
 )
 
 // gist is the part of a failure's message that stays the same from run to run: its words, separated by single spaces,
@@ -25,9 +25,9 @@ const maxWords = 50
 var (
 	// volatileText matches temporary paths, places in the source, and stacks. Some versions of testify end their
 	// traces with a place in the assembly of the runtime, whose file also depends on the processor.
-	volatileText = regexp.MustCompile(solo.TempDir + `/\S*|\S+\.(go|s):\d+|(?s:goroutine \d+ \[.*)`)
+	volatileText = lazyregexp.New(solo.TempDir + `/\S*|\S+\.(go|s):\d+|(?s:goroutine \d+ \[.*)`)
 	// volatileWord matches a word that may be a part of a number, an identifier in hexadecimal, or a date.
-	volatileWord = regexp.MustCompile(`\d|^(?i:[a-f]{4,})$|^(Mon|Tue|Wed|Thu|Fri|Sat|Sun)$|^[A-Z][a-z]{2,5}day$|` +
+	volatileWord = lazyregexp.New(`\d|^(?i:[a-f]{4,})$|^(Mon|Tue|Wed|Thu|Fri|Sat|Sun)$|^[A-Z][a-z]{2,5}day$|` +
 		`^(Jan(uary)?|Feb(ruary)?|Mar(ch)?|Apr(il)?|May|June?|July?|Aug(ust)?|Sep(tember)?|Oct(ober)?)$|` +
 		`^(Nov|Dec)(ember)?$`)
 )

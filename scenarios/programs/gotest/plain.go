@@ -4,13 +4,13 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 
 	"schism/scenarios/programs/internal/build"
 	"schism/scenarios/tool/gotool"
+	"schism/sim/lazyregexp"
 )
 
 // maxPlainTime bounds the real time of a test under plain go test, unless -timeout is shorter.
@@ -33,7 +33,7 @@ func (p *plainOutput) hasTimedOut() bool {
 }
 
 // turn matches the lines after which the output belongs to another test.
-var turn = regexp.MustCompile(`(?m)^=== (?:RUN|CONT|NAME) +(\S+)$`)
+var turn = lazyregexp.New(`(?m)^=== (?:RUN|CONT|NAME) +(\S+)$`)
 
 // hasCrashedIn reports whether the process has ended while the test with the given name, or one below it, was running.
 // A signal does not count, since it comes from outside, as for want of memory.
@@ -63,7 +63,7 @@ func (p *plainOutput) excerpt(name string) (lines []string) {
 }
 
 // framing matches the other lines that go test adds to the output of tests.
-var framing = regexp.MustCompile(`^(=== | *--- (PASS|SKIP|FAIL): |FAIL(\t|$))`)
+var framing = lazyregexp.New(`^(=== | *--- (PASS|SKIP|FAIL): |FAIL(\t|$))`)
 
 func (s *suite) plainTimeout() time.Duration {
 	return min(maxPlainTime, cmp.Or(s.timeout, maxPlainTime))

@@ -5,11 +5,12 @@ import (
 	"fmt"
 	"io"
 	"math"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 	"unicode/utf16"
+
+	"schism/sim/lazyregexp"
 )
 
 const indent = "    "
@@ -95,10 +96,10 @@ func (p *printer) line(test, text string) {
 
 var (
 	// colour matches the sequences that set the colour or the style of a terminal's text.
-	colour = regexp.MustCompile(`\x1b\[[\d;:]*m`)
+	colour = lazyregexp.New(`\x1b\[[\d;:]*m`)
 	// margin matches the indentation of a line, with the place of its message and the sign of a diff.
-	margin     = regexp.MustCompile(`^\s*(\S+\.go:\d+: )?[\s\p{Zs}]*[-+]?[\s\p{Zs}]*`)
-	otherSpace = regexp.MustCompile(`[^\P{Zs} ]`)
+	margin     = lazyregexp.New(`^\s*(\S+\.go:\d+: )?[\s\p{Zs}]*[-+]?[\s\p{Zs}]*`)
+	otherSpace = lazyregexp.New(`[^\P{Zs} ]`)
 )
 
 // readable returns a line of a test's output without colours, and with plain spaces in its margin, where go-cmp may

@@ -9,7 +9,6 @@ import (
 	"os/exec"
 	"path"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"sync"
 
@@ -17,6 +16,7 @@ import (
 	"schism/scenarios/programs/internal/build"
 	"schism/scenarios/programs/internal/guest/wire"
 	"schism/scenarios/programs/internal/solo"
+	"schism/sim/lazyregexp"
 )
 
 // programs holds the programs that the tests of a package have started. It is safe for concurrent use.
@@ -45,7 +45,7 @@ func (p *programs) close() {
 type brokenProgram struct{ error }
 
 // systemPath matches the paths at which only the real machine has programs.
-var systemPath = regexp.MustCompile(`^/(s?bin|usr)/`)
+var systemPath = lazyregexp.New(`^/(s?bin|usr)/`)
 
 // program returns the program for a command of a test.
 //

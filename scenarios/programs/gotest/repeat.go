@@ -2,17 +2,17 @@ package gotest
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
 	"schism/scenarios/programs/internal/solo"
 	"schism/sim/digest"
+	"schism/sim/lazyregexp"
 	"schism/sim/printable"
 )
 
 // realAddress matches the addresses in a stack trace, which differ from process to process.
-var realAddress = regexp.MustCompile(`0x[0-9a-f]+`)
+var realAddress = lazyregexp.New(`0x[0-9a-f]+`)
 
 // trace returns the lines that must be equal in two attempts of a seed. a may be nil.
 func (a *attempt) trace() (lines []string) {

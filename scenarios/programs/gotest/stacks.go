@@ -3,12 +3,12 @@ package gotest
 import (
 	"cmp"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
 	"schism/scenarios/programs/internal/guest/wire"
 	"schism/scenarios/programs/internal/stacks"
+	"schism/sim/lazyregexp"
 )
 
 // A report shows at most maxFrames frames of a goroutine, and maxHolders holders of its lock.
@@ -56,7 +56,7 @@ func (f frame) isInTestFile() bool { return strings.HasSuffix(f.file, "_test.go"
 type goroutines []*goroutine
 
 // waitsForTests matches the functions in which a test waits only for other tests.
-var waitsForTests = regexp.MustCompile(`^(testing\.\(\*[TF]\)\.(Run|Parallel|Fuzz)|testing/synctest\.Test)$`)
+var waitsForTests = lazyregexp.New(`^(testing\.\(\*[TF]\)\.(Run|Parallel|Fuzz)|testing/synctest\.Test)$`)
 
 // parseStacks reads a report of the Go runtime.
 func (s *suite) parseStacks(report string) (all goroutines) {

@@ -3,12 +3,12 @@ package gotest
 import (
 	"context"
 	"fmt"
-	"regexp"
 	"slices"
 
 	"schism/scenarios/internal/cases/sites"
 	"schism/scenarios/internal/faults/interruptions"
 	"schism/scenarios/programs/internal/guest/wire"
+	"schism/sim/lazyregexp"
 )
 
 // target is a need of a case in the current source.
@@ -44,7 +44,7 @@ func (s *sources) targetOf(n need) target {
 	return t
 }
 
-var callPattern = regexp.MustCompile(`\w+\(`)
+var callPattern = lazyregexp.New(`\w+\(`)
 
 // yielding returns a new slice with the lines that may have a scheduling point.
 func yielding(lines []sites.Line) []sites.Line {

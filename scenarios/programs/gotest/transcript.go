@@ -2,13 +2,13 @@ package gotest
 
 import (
 	"cmp"
-	"regexp"
 	"strconv"
 	"strings"
 	"time"
 
 	"schism/scenarios/programs/internal/guest/wire"
 	"schism/scenarios/programs/internal/solo"
+	"schism/sim/lazyregexp"
 )
 
 // action is the kind of an event of go test -json.
@@ -50,12 +50,12 @@ func (e entry) line() string {
 }
 
 var (
-	framingLine = regexp.MustCompile(`^=== (RUN|PAUSE|CONT|NAME|ATTR) +(\S*)`)
-	resultLine  = regexp.MustCompile(`^ *--- (PASS|FAIL|SKIP): `)
+	framingLine = lazyregexp.New(`^=== (RUN|PAUSE|CONT|NAME|ATTR) +(\S*)`)
+	resultLine  = lazyregexp.New(`^ *--- (PASS|FAIL|SKIP): `)
 	// Since Go 1.27, ^O and ^N enclose errors, and an escape precedes these characters in the test's own output.
 	unescape = strings.NewReplacer("\x1b\x1b", "\x1b", "\x1b\x16", `\x16`, "\x1b\x0f", "\x0f", "\x1b\x0e", "\x0e",
 		"\x0f", "", "\x0e", "")
-	unframedLine = regexp.MustCompile(`([^\n])` + marker)
+	unframedLine = lazyregexp.New(`([^\n])` + marker)
 )
 
 // transcriber merges the events of a run with its output. The frames in the output only assign its lines to tests.

@@ -13,9 +13,10 @@ package constants
 import (
 	"crypto/sha256"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
+
+	"schism/sim/lazyregexp"
 )
 
 // Constant is a setting with a value.
@@ -25,9 +26,9 @@ type Constant struct{ Name, Value string }
 func (c Constant) String() string { return c.Name + " " + c.Value }
 
 var (
-	shortWord = regexp.MustCompile(`^[\pL\d_.+%-]{1,24}$`)
-	place     = regexp.MustCompile(`[/\\]|:\d`)
-	amount    = regexp.MustCompile(`^([-+.]?\d|(true|false)$)`)
+	shortWord = lazyregexp.New(`^[\pL\d_.+%-]{1,24}$`)
+	place     = lazyregexp.New(`[/\\]|:\d`)
+	amount    = lazyregexp.New(`^([-+.]?\d|(true|false)$)`)
 )
 
 // placePrefix begins the hash of a path or an address.

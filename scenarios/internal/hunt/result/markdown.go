@@ -3,10 +3,10 @@ package result
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
+	"schism/sim/lazyregexp"
 	"schism/sim/printable"
 )
 
@@ -167,8 +167,8 @@ func codeBlock(text string) string {
 // harmless matches lines of which GitHub takes no part as markup, and linked those parts of such lines that it would
 // still turn into a link, an emoji or a list.
 var (
-	harmless = regexp.MustCompile(`^(?:[\pL\pN][\pL\pN ,.;:()%/=+'"…-]*)?$`)
-	linked   = regexp.MustCompile(`(?i)://|www\.|:[\w+-]+:|^\d+[.)]( |$)`)
+	harmless = lazyregexp.New(`^(?:[\pL\pN][\pL\pN ,.;:()%/=+'"…-]*)?$`)
+	linked   = lazyregexp.New(`(?i)://|www\.|:[\w+-]+:|^\d+[.)]( |$)`)
 )
 
 // prose returns a line as it is if Markdown shows it so, and else as a piece of code.

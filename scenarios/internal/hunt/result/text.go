@@ -3,12 +3,12 @@ package result
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"text/tabwriter"
 
 	"schism/scenarios/internal/cases/brief"
+	"schism/sim/lazyregexp"
 )
 
 // maxListed is the number of findings that text lists one by one. A user's own check may have very many IDs.
@@ -124,7 +124,7 @@ func (r *Result) Gaps() string {
 
 // unclaimedCheck matches a check that waits for a further claim, as in "equal replicas: set System.Replica". A check
 // that the test has asked for, or has opted out of, has another remedy, such as "correct" or "unset".
-var unclaimedCheck = regexp.MustCompile("^" + CheckOff + ".*: (set|implement|give) [^:]*$")
+var unclaimedCheck = lazyregexp.New("^" + CheckOff + ".*: (set|implement|give) [^:]*$")
 
 // withoutUnclaimed returns r.NotTested without the unclaimed checks. They stay beside a finding, since one of them may
 // show its cause.

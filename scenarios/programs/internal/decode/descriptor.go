@@ -5,8 +5,9 @@ import (
 	"compress/gzip"
 	"io"
 	"reflect"
-	"regexp"
 	"slices"
+
+	"schism/sim/lazyregexp"
 )
 
 // Schema holds the protobuf types and the gRPC methods of one program.
@@ -118,8 +119,8 @@ func unpack(data []byte) []byte {
 }
 
 var (
-	identifier = regexp.MustCompile(`^[A-Za-z_]\w*$`)
-	dottedName = regexp.MustCompile(`^[A-Za-z_][\w.]*$`)
+	identifier = lazyregexp.New(`^[A-Za-z_]\w*$`)
+	dottedName = lazyregexp.New(`^[A-Za-z_][\w.]*$`)
 )
 
 // fileFields returns the fields of the FileDescriptorProto with which data begins, or nil.

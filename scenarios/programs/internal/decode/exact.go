@@ -3,8 +3,9 @@ package decode
 import (
 	"bytes"
 	"encoding/base64"
-	"regexp"
 	"strconv"
+
+	"schism/sim/lazyregexp"
 )
 
 // NewExactConn returns a decoder for checks, and not for reports. Its messages have a [Value] in place of a text. A
@@ -29,7 +30,7 @@ func (c *Conn) HasGap() bool {
 func (c *Conn) HasLargeMessage() bool { return c.hasLargeMessage }
 
 // textBeginning matches the beginning of HTTP, of JSON, and of net/rpc with gob, after an optional prefix.
-var textBeginning = regexp.MustCompile(`^(?s:.?([A-Z]{3,16} [/*h]|\{")|.{0,32}ServiceMethod)`)
+var textBeginning = lazyregexp.New(`^(?s:.?([A-Z]{3,16} [/*h]|\{")|.{0,32}ServiceMethod)`)
 
 // isKnownBeginning reports whether the first bytes of a connection belong to a message that later writes will complete.
 // That some format needs more bytes proves nothing, since almost any bytes can be a length.

@@ -2,9 +2,10 @@ package decode
 
 import (
 	"bytes"
-	"regexp"
 	"strconv"
 	"strings"
+
+	"schism/sim/lazyregexp"
 )
 
 // http1 is HTTP/1 (RFC 9112). A message is complete with its body. But a chunked body, or one that lasts until the
@@ -20,13 +21,13 @@ type http1 struct {
 }
 
 var (
-	requestLine = regexp.MustCompile(`^([A-Z]{3,16}) ([!-~]+) HTTP/1\.[01]\r?\n`)
-	statusLine  = regexp.MustCompile(`^HTTP/1\.[01] ([0-9]{3}[ -~]*)\r?\n`)
+	requestLine = lazyregexp.New(`^([A-Z]{3,16}) ([!-~]+) HTTP/1\.[01]\r?\n`)
+	statusLine  = lazyregexp.New(`^HTTP/1\.[01] ([0-9]{3}[ -~]*)\r?\n`)
 	// firstLine matches the beginning of either line.
-	firstLine     = regexp.MustCompile(`^([A-Z]{1,16}|[A-Z]{3,16} [!-~]*( [HTP/1.0]*)?|HTTP/[ -~]*)\r?$`)
-	endOfHead     = regexp.MustCompile(`\n\r?\n`)
-	contentLength = regexp.MustCompile(`(?i)\ncontent-length: *([0-9]+)`)
-	chunked       = regexp.MustCompile(`(?i)\ntransfer-encoding:[^\n]*chunked`)
+	firstLine     = lazyregexp.New(`^([A-Z]{1,16}|[A-Z]{3,16} [!-~]*( [HTP/1.0]*)?|HTTP/[ -~]*)\r?$`)
+	endOfHead     = lazyregexp.New(`\n\r?\n`)
+	contentLength = lazyregexp.New(`(?i)\ncontent-length: *([0-9]+)`)
+	chunked       = lazyregexp.New(`(?i)\ntransfer-encoding:[^\n]*chunked`)
 )
 
 // maxTarget is the length of a request's target in a message.

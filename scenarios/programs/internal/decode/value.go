@@ -3,12 +3,13 @@ package decode
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"unicode"
 	"unicode/utf8"
+
+	"schism/sim/lazyregexp"
 )
 
 // value is a decoded value of any format: nil, a bool, a number, a string, which may be binary, a list, a record or a
@@ -97,11 +98,11 @@ const maxFields, maxString, maxElements = 200, 40, 3
 
 var (
 	// leading matches the names of the fields that come first.
-	leading = regexp.MustCompile(`(?i)^(type|kind|op|term|epoch|ballot|view)$`)
+	leading = lazyregexp.New(`(?i)^(type|kind|op|term|epoch|ballot|view)$`)
 	// verdict matches the names of the booleans that are shown even if they are false.
-	verdict = regexp.MustCompile(`(?i)^ok$|succe|grant|accept|found|^vote|promise|ack$`)
+	verdict = lazyregexp.New(`(?i)^ok$|succe|grant|accept|found|^vote|promise|ack$`)
 	// boilerplate matches the names of the fields that say nothing about a run.
-	boilerplate = regexp.MustCompile(`(?i:^(protocol_?version|jsonrpc|timestamp)$)|[a-z]edAt$|ed_at$`)
+	boilerplate = lazyregexp.New(`(?i:^(protocol_?version|jsonrpc|timestamp)$)|[a-z]edAt$|ed_at$`)
 )
 
 // message returns the message with the value v, which the given side has sent.
@@ -255,7 +256,7 @@ func (p *printer) matters(f field, depth, n int) bool {
 }
 
 // origin matches the names of the fields that are left out if they name the sender.
-var origin = regexp.MustCompile(`(?i)^(id|addr|address|from|sender|source|(leader|candidate)_?(id)?)$`)
+var origin = lazyregexp.New(`(?i)^(id|addr|address|from|sender|source|(leader|candidate)_?(id)?)$`)
 
 // quote returns a short form of a string: in quotation marks if it is text, and else its size.
 func quote(s string) string {

@@ -2,11 +2,11 @@ package node
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
 	"schism/checker/model"
+	"schism/sim/lazyregexp"
 )
 
 // acknowledgements finds errors among the replies that count as the success of an update. Some servers answer
@@ -18,7 +18,7 @@ import (
 // The map holds the distinct lists of such words in the replies to each operation.
 type acknowledgements map[string][][]string
 
-var failureWord = regexp.MustCompile(`\b(err|error|exception|fail|failed|failure|timeout|timed out|deadline|lost|` +
+var failureWord = lazyregexp.New(`\b(err|error|exception|fail|failed|failure|timeout|timed out|deadline|lost|` +
 	`unavailable|unable|cannot|could not|refused|rejected|denied|aborted|(no|not|not the) leader)\b`)
 
 // add records the reply with which an operation has succeeded, and returns the notices that follow from it.

@@ -5,11 +5,11 @@ import (
 	"encoding/json"
 	"fmt"
 	"path"
-	"regexp"
 	"strings"
 
 	"schism/scenarios/harness"
 	"schism/scenarios/programs/internal/guest/wire"
+	"schism/sim/lazyregexp"
 )
 
 // AssertionOutput is the variable that makes the Antithesis Go SDK write its assertions to the world.
@@ -92,7 +92,7 @@ func (p *process) asserted(line []byte) {
 	}
 }
 
-var nameParts = regexp.MustCompile(`[a-z0-9]+`)
+var nameParts = lazyregexp.New(`[a-z0-9]+`)
 
 // name returns the message as a word, for marks and IDs: "leader-has-a-quorum". If the message has no Latin letter or
 // digit, its place takes over: "main-go-12".

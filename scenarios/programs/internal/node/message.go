@@ -1,9 +1,10 @@
 package node
 
 import (
-	"regexp"
 	"slices"
 	"strings"
+
+	"schism/sim/lazyregexp"
 )
 
 // Many programs pass every error of their start to one call of log.Fatal. The place of such an exit does not identify
@@ -15,20 +16,20 @@ const maxConstantWords = 24
 
 var (
 	// quoted matches a text in quotes. An opening single quote follows no letter, unlike the apostrophe in "can't".
-	quoted = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|\B'[^'\s]*'`)
+	quoted = lazyregexp.New(`"(?:[^"\\]|\\.)*"|\B'[^'\s]*'`)
 	// fileError matches the text of an fs.PathError or an os.LinkError, whose file may have a name such as CURRENT.
-	fileError = regexp.MustCompile(`\b(open|read|write|sync|close|stat|seek|truncate|remove|mkdir|rename)` +
+	fileError = lazyregexp.New(`\b(open|read|write|sync|close|stat|seek|truncate|remove|mkdir|rename)` +
 		`( [^\s:]+){1,2}: (no such file|file exists|file already closed|is a directory|not a directory|` +
 		`directory not empty|permission denied|input/output error|no space left|invalid argument|bad file descriptor)`)
 	// networkError matches the rest of a message from an error of the network on. One fault causes any of these errors,
 	// depending on the instant at which it strikes.
-	networkError = regexp.MustCompile(`\b((dial|read|write) (tcp|udp)|connection (refused|reset)|i/o timeout|` +
+	networkError = lazyregexp.New(`\b((dial|read|write) (tcp|udp)|connection (refused|reset)|i/o timeout|` +
 		`context deadline exceeded|broken pipe|no route to host).*`)
 	// errorAttribute matches the names under which a structured log has the message and the error.
-	errorAttribute = regexp.MustCompile(`\b(msg|err|error)=`)
+	errorAttribute = lazyregexp.New(`\b(msg|err|error)=`)
 	// constantWord matches a word of at least two letters. Numbers, addresses, paths, names with an extension and other
 	// attributes all contain further characters. A single letter is mostly a key of the workload.
-	constantWord = regexp.MustCompile(`^\pL[\pL'_-]*\pL$`)
+	constantWord = lazyregexp.New(`^\pL[\pL'_-]*\pL$`)
 )
 
 // constantWords returns the words of a message that are the same in all runs of one bug, with the colons between its

@@ -3,7 +3,6 @@ package node
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -11,6 +10,7 @@ import (
 	"schism/scenarios/programs/internal/guest/wire"
 	"schism/scenarios/programs/internal/stacks"
 	"schism/sim"
+	"schism/sim/lazyregexp"
 )
 
 // access is one of the two accesses of a data race.
@@ -23,10 +23,10 @@ type access struct {
 var (
 	// library matches a place in the standard library, whose first directory has no dot. So has a module such as
 	// "server", which is why the directories are listed.
-	library = regexp.MustCompile(`^(bufio|bytes|compress|container|context|crypto|database|encoding|fmt|hash|io|iter|` +
+	library = lazyregexp.New(`^(bufio|bytes|compress|container|context|crypto|database|encoding|fmt|hash|io|iter|` +
 		`log|maps|math|net|os|reflect|regexp|slices|sort|strconv|strings|sync|syscall|text|time|vendor)/`)
 	// assignment matches a statement such as s.n++ or m[k] = v. Its group is the last name of the target.
-	assignment = regexp.MustCompile(`^\s*\*?(?:\S+?\.)??(\w+)(?:\[.*?\])?(?:\+\+|--| (?:[-+*/%&|^]|<<|>>|&\^)?= )`)
+	assignment = lazyregexp.New(`^\s*\*?(?:\S+?\.)??(\w+)(?:\[.*?\])?(?:\+\+|--| (?:[-+*/%&|^]|<<|>>|&\^)?= )`)
 )
 
 // own returns the stack from the innermost function of the program, which has made the access directly or through the

@@ -3,12 +3,12 @@ package node
 import (
 	"cmp"
 	"path"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"schism/scenarios/programs/internal/stacks"
+	"schism/sim/lazyregexp"
 )
 
 // maxFrames is the number of frames in a violation.
@@ -22,14 +22,14 @@ type frame = stacks.Frame
 var (
 	// machinery matches the functions of the runtime and the kernel. messenger matches those that end a program on
 	// behalf of their caller.
-	machinery = regexp.MustCompile(`^(runtime\.|internal/|panic$)`)
-	messenger = regexp.MustCompile(`^(os|log|log/slog|sync|syscall)\.|/(zap|zapcore|logrus|zerolog|klog|glog)[./]|` +
+	machinery = lazyregexp.New(`^(runtime\.|internal/|panic$)`)
+	messenger = lazyregexp.New(`^(os|log|log/slog|sync|syscall)\.|/(zap|zapcore|logrus|zerolog|klog|glog)[./]|` +
 		`(?i)\.(panic|fatal|must|check|assert)(f|ln)?(\[\.\.\.\])?$`)
 	// fatalCall matches the functions of loggers that print a message and then end the program.
-	fatalCall = regexp.MustCompile(`(?i)\.(fatal|panic)(f|ln|w|s|depth)?$|/zerolog\.\(\*Event\)\.msg$`)
+	fatalCall = lazyregexp.New(`(?i)\.(fatal|panic)(f|ln|w|s|depth)?$|/zerolog\.\(\*Event\)\.msg$`)
 	// dispatcher matches the places at which the standard library calls a handler of the program. At the outer end of a
 	// stack they explain nothing.
-	dispatcher = regexp.MustCompile(`^(net/http|net/rpc|reflect|sync)/`)
+	dispatcher = lazyregexp.New(`^(net/http|net/rpc|reflect|sync)/`)
 )
 
 // parseStack returns the stack of the running goroutine in a report of the Go runtime.

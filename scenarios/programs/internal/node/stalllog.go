@@ -2,10 +2,10 @@ package node
 
 import (
 	"fmt"
-	"regexp"
 	"time"
 
 	"schism/sim"
+	"schism/sim/lazyregexp"
 )
 
 // This file says what a server keeps logging while its cluster makes no progress. That needs no knowledge of the
@@ -34,7 +34,7 @@ func (p *process) remember(text string) {
 }
 
 // wordWithDigit matches a number, a time or an ID in a line of a log.
-var wordWithDigit = regexp.MustCompile(`\w*\d[\w.:]*`)
+var wordWithDigit = lazyregexp.New(`\w*\d[\w.:]*`)
 
 // statementOf returns the part of a line that does not change between the calls of its statement.
 func statementOf(line string) string { return wordWithDigit.ReplaceAllString(line, "#") }

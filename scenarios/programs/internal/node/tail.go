@@ -1,8 +1,9 @@
 package node
 
 import (
-	"regexp"
 	"strings"
+
+	"schism/sim/lazyregexp"
 )
 
 // tailLines is the number of log lines in the report of an exit.
@@ -16,9 +17,9 @@ const tailLines = 3
 //
 // Only debug.Stack prints the header, the arguments and the offset. Package log may put a time before the header.
 var (
-	traceHeader   = regexp.MustCompile(`^[\d/:. ]*goroutine \d+ \[.*\]:$`)
-	traceFunction = regexp.MustCompile(`^(created by .*|\S+(\(.*\))?)$`)
-	tracePlace    = regexp.MustCompile(`^\t.+\.(go|s):\d+( \+0x[0-9a-f]+)?$`)
+	traceHeader   = lazyregexp.New(`^[\d/:. ]*goroutine \d+ \[.*\]:$`)
+	traceFunction = lazyregexp.New(`^(created by .*|\S+(\(.*\))?)$`)
+	tracePlace    = lazyregexp.New(`^\t.+\.(go|s):\d+( \+0x[0-9a-f]+)?$`)
 )
 
 // tail holds the last lines of a log that may explain an exit. Empty lines and stack traces are left out, since they

@@ -3,13 +3,13 @@ package raftwire
 import (
 	"cmp"
 	"math"
-	"regexp"
 	"slices"
 	"strconv"
 
 	"schism/scenarios/internal/observe/raftrules"
 	"schism/scenarios/programs/internal/decode"
 	"schism/sim"
+	"schism/sim/lazyregexp"
 )
 
 // readEntries adds the entries in list to the append m.
@@ -80,7 +80,7 @@ type content struct {
 // maxDepth bounds the nesting of encodings within strings.
 const maxDepth = 8
 
-var isConfigurationKind = regexp.MustCompile(`conf|member|` + changesVoters).MatchString
+var isConfigurationKind = lazyregexp.New(`conf|member|` + changesVoters).MatchString
 
 // contentOf returns the content of an entry, or of a value at some depth in it. Servers keep their own notes in their
 // entries, under any names. So only those fields of the entry count that are named like a command, and no flag does.

@@ -2,11 +2,11 @@ package raftwire
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
 	"schism/scenarios/programs/internal/decode"
+	"schism/sim/lazyregexp"
 )
 
 // trait is a set of facts that the name of a field suggests.
@@ -47,39 +47,39 @@ const (
 // traitPattern matches the normalized names of the fields that have a trait.
 type traitPattern struct {
 	trait   trait
-	pattern *regexp.Regexp
+	pattern *lazyregexp.Regexp
 }
 
 // traits holds patterns for the whole names of fields.
 var traits = []traitPattern{
-	{namesGroup, regexp.MustCompile(`(group|shard|partition|region|range|cluster|tablet)(id|name)?$|^gid$`)},
-	{namesTerm, regexp.MustCompile(`term$`)},
-	{namesSnapshot, regexp.MustCompile(`snap(shot)?(data|bytes)?$`)},
-	{namesVoters, regexp.MustCompile(`^(is|new|old)?(conf|config|servers|peers|members|voters|learners|nodes)$|` +
+	{namesGroup, lazyregexp.New(`(group|shard|partition|region|range|cluster|tablet)(id|name)?$|^gid$`)},
+	{namesTerm, lazyregexp.New(`term$`)},
+	{namesSnapshot, lazyregexp.New(`snap(shot)?(data|bytes)?$`)},
+	{namesVoters, lazyregexp.New(`^(is|new|old)?(conf|config|servers|peers|members|voters|learners|nodes)$|` +
 		changesVoters)},
-	{namesKind, regexp.MustCompile(`type$|kind$|^(op|operation|action|command|cmd|commandname|phase)$`)},
-	{namesTransfer, regexp.MustCompile(`transfer|force|disrupt|timeoutnow`)},
-	{isRoutine, regexp.MustCompile(`^(id|from|to|src|dest|dst)$|version$|time|transfer|force|disrupt|` +
+	{namesKind, lazyregexp.New(`type$|kind$|^(op|operation|action|command|cmd|commandname|phase)$`)},
+	{namesTransfer, lazyregexp.New(`transfer|force|disrupt|timeoutnow`)},
+	{isRoutine, lazyregexp.New(`^(id|from|to|src|dest|dst)$|version$|time|transfer|force|disrupt|` +
 		`(candidate|leader|node|server|peer|sender|source|target|msg|request|from|to)(id)?$`)},
-	{isPayload, regexp.MustCompile(`command|cmd|data|key|val|^op|type|kind|payload|content|body|msg|message|request|` +
+	{isPayload, lazyregexp.New(`command|cmd|data|key|val|^op|type|kind|payload|content|body|msg|message|request|` +
 		`arg|entry|action|record|item|query|^[kv]$`)},
-	{isLocal, regexp.MustCompile(`edat$|time|date$|^ts$|expir|deadline|ttl|offset|position|commit|applied|count|` +
+	{isLocal, lazyregexp.New(`edat$|time|date$|^ts$|expir|deadline|ttl|offset|position|commit|applied|count|` +
 		`^ack|acks$|replica|votes|status|state$|result|reply|response|^err|meta|trace|checksum|crc|index$|term$`)},
-	{isNumbered, regexp.MustCompile(`^[0-9]+$`)},
-	{isOwnIndex, regexp.MustCompile(`^(log|entry)?(index|idx)$`)},
+	{isNumbered, lazyregexp.New(`^[0-9]+$`)},
+	{isOwnIndex, lazyregexp.New(`^(log|entry)?(index|idx)$`)},
 }
 
 // replyTraits holds patterns for the last part of a name such as "header.id".
 var replyTraits = []traitPattern{
-	{namesStatus, regexp.MustCompile(`(status|state|code|result|outcome)$|` +
+	{namesStatus, lazyregexp.New(`(status|state|code|result|outcome)$|` +
 		`^(err|error|data|payload|body|reply|response)$`)},
-	{namesSuccess, regexp.MustCompile(`^(ok|success|handled)$`)},
-	{namesConflict, regexp.MustCompile(`conflict|mismatch|backoff|^reject(ed)?(hint|index|term)$|^x(term|index|len)$`)},
-	{isStamp, regexp.MustCompile(`^(id|ts|now|inreplyto|(is)?heartbeat)$|(protocol|proto|api)version$|` +
+	{namesSuccess, lazyregexp.New(`^(ok|success|handled)$`)},
+	{namesConflict, lazyregexp.New(`conflict|mismatch|backoff|^reject(ed)?(hint|index|term)$|^x(term|index|len)$`)},
+	{isStamp, lazyregexp.New(`^(id|ts|now|inreplyto|(is)?heartbeat)$|(protocol|proto|api)version$|` +
 		`(time|timestamp|latency|duration|elapsed)(ms|us|ns)?$|(msg|message|request|req|rpc|call|trace|span)id$|` +
 		`^(from|src|dest|dst|votedfor)$|^(current)?(leader|node|server|peer|follower|sender)(id|hint)?$`)},
-	{mayEcho, regexp.MustCompile(`^(seq|sequence|nonce|round)$`)},
-	{mayLag, regexp.MustCompile(`^lastlog$|commit|applied|retry|hint`)},
+	{mayEcho, lazyregexp.New(`^(seq|sequence|nonce|round)$`)},
+	{mayLag, lazyregexp.New(`^lastlog$|commit|applied|retry|hint`)},
 }
 
 // label describes the name of a field. A run has few names and many messages, so each name is examined only once.

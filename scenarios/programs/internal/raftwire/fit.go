@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
 	"schism/scenarios/internal/observe/raftrules"
+	"schism/sim/lazyregexp"
 )
 
 // usage records how well a name fits the messages of a run.
@@ -51,7 +51,7 @@ type method struct {
 func (m *method) String() string { return m.shown }
 
 // pathParameter matches a segment of a path that is likely to be a value, and would give each run its own reasons.
-var pathParameter = regexp.MustCompile(`/[0-9][^/]*`)
+var pathParameter = lazyregexp.New(`/[0-9][^/]*`)
 
 // maxMethods bounds the methods that gaps name, since a path may contain any key.
 const maxMethods = 64

@@ -2,13 +2,13 @@ package raftwire
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 
 	"schism/scenarios/internal/observe/raftrules"
 	"schism/scenarios/programs/internal/decode"
 	"schism/sim"
+	"schism/sim/lazyregexp"
 )
 
 // Undecoded records that a server has sent bytes to another one that are in no message.
@@ -103,11 +103,11 @@ func (r *Reader) checkGroup(q Request, m *method, fs fields) {
 }
 
 var (
-	groupParameter = regexp.MustCompile(`(?i)[?&]((?:group|shard|partition|gid)\w*)=[^&]*`)
+	groupParameter = lazyregexp.New(`(?i)[?&]((?:group|shard|partition|gid)\w*)=[^&]*`)
 	// mentionsTerm reports whether a text, such as a query or a form, has a field for a term.
-	mentionsTerm = regexp.MustCompile(`(?i)term\\?"? *[=:>]`).MatchString
+	mentionsTerm = lazyregexp.New(`(?i)term\\?"? *[=:>]`).MatchString
 	// isPaperMethod reports whether a normalized method has a name that no client's request has.
-	isPaperMethod = regexp.MustCompile(`requestvote|appendentries|installsnapshot`).MatchString
+	isPaperMethod = lazyregexp.New(`requestvote|appendentries|installsnapshot`).MatchString
 )
 
 // checkOtherRequest records the gaps for a request that was not read as one of Raft.

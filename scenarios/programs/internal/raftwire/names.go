@@ -4,10 +4,11 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode"
+
+	"schism/sim/lazyregexp"
 )
 
 // name is a name of the Raft paper, which a program may spell differently.
@@ -206,19 +207,19 @@ const changesVoters = `join|leave|conf(ig)?change|changeconf|configuration|membe
 
 // purposes holds patterns for the normalized names of methods. The first match counts.
 var purposes = []struct {
-	pattern *regexp.Regexp
+	pattern *lazyregexp.Regexp
 	purpose purpose
 }{
-	{regexp.MustCompile(changesVoters), reconfiguring},
-	{regexp.MustCompile(`(vote|append|entries|heartbeat|snapshot)(reply|res|ack|ok|granted)`), answering},
-	{regexp.MustCompile(`(get|fetch|pull|request)(snapshot|log|entries)`), copying},
-	{regexp.MustCompile(`prevote|prerequestvote|preelect`), preVoting},
-	{regexp.MustCompile(`vote`), voting},
-	{regexp.MustCompile(`snapshot`), installing},
-	{regexp.MustCompile(`append`), appending},
-	{regexp.MustCompile(`heartbeat`), beating},
-	{regexp.MustCompile(`timeoutnow|readindex|transferleader|leader(ship)?transfer|forward|propose`), harmless},
-	{regexp.MustCompile(`snap|sync|catchup|restore|recover|replicate|install|entries|logs?$`), copying},
+	{lazyregexp.New(changesVoters), reconfiguring},
+	{lazyregexp.New(`(vote|append|entries|heartbeat|snapshot)(reply|res|ack|ok|granted)`), answering},
+	{lazyregexp.New(`(get|fetch|pull|request)(snapshot|log|entries)`), copying},
+	{lazyregexp.New(`prevote|prerequestvote|preelect`), preVoting},
+	{lazyregexp.New(`vote`), voting},
+	{lazyregexp.New(`snapshot`), installing},
+	{lazyregexp.New(`append`), appending},
+	{lazyregexp.New(`heartbeat`), beating},
+	{lazyregexp.New(`timeoutnow|readindex|transferleader|leader(ship)?transfer|forward|propose`), harmless},
+	{lazyregexp.New(`snap|sync|catchup|restore|recover|replicate|install|entries|logs?$`), copying},
 }
 
 // methodPurposes holds the purpose of each name that may be that of a method.
