@@ -11,6 +11,7 @@ import (
 	"schism/scenarios/internal/faults/extreme"
 	"schism/scenarios/internal/faults/timescale"
 	"schism/sim"
+	"schism/sim/printable"
 )
 
 // DrawSchedule calls s.Plan, stretches its faults by the time scale, may add an extreme condition, and postpones all by
@@ -29,6 +30,20 @@ func (s *Scenario) drawPlan(c sim.Chooser, servers, clients []sim.NodeID) (nemes
 		schedule = kinds.RemoveFrom(schedule)
 	}
 	return s.Postpone(schedule), large
+}
+
+// checkQuorums refuses a run if its declared quorums do not fit its number of servers. The checks would ignore some
+// servers or wait for missing ones. Without Quorums.Servers, for example, no commit would have a quorum.
+func checkQuorums(m checker.Membership, servers int) {
+	q, isDeclared := m.(checker.Quorums)
+	switch {
+	case !isDeclared:
+	case q.Servers != servers:
+		Refuse(fmt.Errorf("System.Members is %+v, but the run has %s: want Servers: %d, or other System.Sizes", q,
+			printable.Count(servers, "server"), servers))
+	case min(q.Election, q.Commit) < 0 || max(q.Election, q.Commit) > servers:
+		Refuse(fmt.Errorf("System.Members is %+v: want sizes from 1 to %d, or 0 for a majority", q, servers))
+	}
 }
 
 // sparingQuorums changes a drawn schedule so that both declared quorums recover. A user's own faults stay as they are.
