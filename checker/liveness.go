@@ -320,15 +320,17 @@ func (l *Liveness) unhealthy(v liveView) string {
 	}
 	if l.dead != 0 && !l.survivorsAreQuorum(v) {
 		verb := printable.Plural(l.dead.Len(), "starts", "start")
-		return fmt.Sprintf("%s never %s again, and the others are no quorum of the membership {%s}", l.dead, verb,
-			describeMembers(l.membershipInForce(v)))
+		m := l.membershipInForce(v)
+		return fmt.Sprintf("%s never %s again, and the others are no %s of the membership {%s}", l.dead, verb,
+			MissingQuorum(m, m.Members()&^l.dead), describeMembers(m))
 	}
 	if l.blocked != "" {
 		return fmt.Sprintf("the survivors {%s} are no quorum of %s", l.core&upTo(len(v.Servers())), l.blocked)
 	}
 	if l.core != AllServers && l.membership != nil {
 		if m := l.membership(); m != nil && !CanProgress(m, m.Members()&l.core) {
-			return fmt.Sprintf("the servers that recover (%s) are no quorum", l.core&upTo(len(v.Servers())))
+			return fmt.Sprintf("the servers that recover (%s) are no %s", l.core&upTo(len(v.Servers())),
+				MissingQuorum(m, m.Members()&l.core))
 		}
 	}
 	return unhealthy(v, l.core)

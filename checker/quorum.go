@@ -97,6 +97,19 @@ func CanProgress(m Membership, have ServerSet) bool {
 	return m.Quorum(have) && (!differs || e.Elects(have))
 }
 
+// MissingQuorum names the kind of quorum that the servers in have lack under m: "election quorum" if they can only
+// commit, "commit quorum" if they can only elect, and otherwise "quorum".
+// MissingQuorum is exported for schism's own packages only.
+func MissingQuorum(m Membership, have ServerSet) string {
+	switch elects, commits := CanElect(m, have), m.Quorum(have); {
+	case commits && !elects:
+		return "election quorum"
+	case elects && !commits:
+		return "commit quorum"
+	}
+	return "quorum"
+}
+
 // Quorums is the [Electing] membership in which each server has one vote. With Quorums{Servers: 5, Election: 4,
 // Commit: 2}, four of five servers elect a leader, and any two commit. A size of 0 means a majority.
 type Quorums struct {

@@ -64,7 +64,8 @@ func (h *host) settlingAdvice(v sim.View, r *sim.Result) string {
 	case hasLost && h.tale.membership == nil && alive.Len() <= len(v.Servers())/2:
 		return "no majority is left, since nothing undoes a crash with the word forever"
 	case hasLost && (!checker.CanProgress(h.membership(), alive) || h.blocking(alive) != ""):
-		return "no quorum is left, since nothing undoes a crash with the word forever"
+		return "no " + checker.MissingQuorum(h.membership(), alive) +
+			" is left, since nothing undoes a crash with the word forever"
 	case h.forced.Removed() != 0 && !h.membership().Quorum(alive&^h.forced.Removed()):
 		return fmt.Sprintf("no quorum is left without {%v}, since a removed member returns only after replace",
 			h.forced.Removed())

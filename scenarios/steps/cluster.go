@@ -226,7 +226,7 @@ func (c *Cluster) Now() time.Duration {
 }
 
 // Leader waits until a server leads and can reach a quorum, and returns it. So after a partition, it returns the leader
-// of the majority, and not one that is cut off. It returns 0 if there is none within 30 s.
+// that can commit, and not one that is cut off. It returns 0 if there is none within 30 s.
 //
 // Leader counts the quorum itself, so it cannot show that a minority has elected a leader; [Cluster.Leads] can. If
 // there is a leader, it takes no time, except in a loop that has called it 10,000 times at one instant.

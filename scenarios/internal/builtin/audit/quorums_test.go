@@ -116,3 +116,20 @@ func TestDeadlinesRunOnlyIfEachWinnerCanCommit(t *testing.T) {
 		})
 	}
 }
+
+// Three servers cannot elect, but a leader among them still commits. So no sentence may say that they have no quorum at
+// all, or that they can commit without a leader.
+func TestSentencesNameTheQuorumThatIsMissing(t *testing.T) {
+	s := scenarios.Must("raft/kv/calm").WithFaults("2s crash 2 followers forever\n3s call put x 1").
+		WithSetting("election-quorum", "4").WithSetting("commit-quorum", "2")
+	story := s.Run(1, harness.Options{Story: true}).Story()
+	for _, want := range []string{
+		"reach 3 of 5 servers, which is enough for a leader to commit (2), but not to elect one (4)",
+		"the others are no election quorum of the membership",
+		"no election quorum is left",
+	} {
+		if !strings.Contains(story, want) {
+			t.Errorf("want %q in\n%s", want, story)
+		}
+	}
+}

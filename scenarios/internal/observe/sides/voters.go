@@ -128,7 +128,7 @@ func needed(m checker.Membership, servers int) (voters checker.ServerSet) {
 	return voters
 }
 
-// DescribeQuorums returns a text such as "enough to commit (2), but not to elect a leader (4)".
+// DescribeQuorums returns a text such as "enough for a leader to commit (2), but not to elect one (4)".
 func DescribeQuorums(q checker.Quorums, set checker.ServerSet) string {
 	election, commit := q.Sizes()
 	toElect := fmt.Sprintf("to elect a leader (%d)", election)
@@ -138,8 +138,8 @@ func DescribeQuorums(q checker.Quorums, set checker.ServerSet) string {
 		return "enough " + toElect + " and " + toCommit
 	case elects:
 		return "enough " + toElect + ", but not " + toCommit
-	case commits:
-		return "enough " + toCommit + ", but not " + toElect
+	case commits: // these servers are frozen unless they already have a leader
+		return fmt.Sprintf("enough for a leader %s, but not to elect one (%d)", toCommit, election)
 	}
 	return "too few " + toElect + " or " + toCommit
 }
