@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"time"
 
+	"schism/checker"
 	"schism/scenarios/internal/cases/recorded"
 	"schism/scenarios/internal/faults/timescale"
 	"schism/scenarios/internal/observe/isolation"
@@ -79,6 +80,7 @@ func (h *host) watchIsolations() {
 	h.isolations = isolation.Counter{}
 	if h.scenario.tools.Scale != nil {
 		h.isolations.Leader = h.knownLeader
+		h.isolations.Declared, _ = h.y.Members.(checker.Electing)
 		h.isolations.Chances = h.chancesToSeeLeader
 		h.isolations.Least = longIsolation * time.Duration(h.scenario.factor())
 		h.watch = append(h.watch, &h.isolations)

@@ -2,7 +2,9 @@ package paxos
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
+	"strings"
 	"testing"
 
 	"schism/checker"
@@ -39,6 +41,68 @@ func TestPaxosIsSafeExactlyIfItsQuorumsOverlap(t *testing.T) {
 				}
 				t.Error("no run has a conflict")
 			})
+		}
+	}
+}
+
+func TestQuorumsMustFitTheServers(t *testing.T) {
+	for q, want := range map[checker.Quorums]string{
+		{Election: 4, Commit: 2}:              "want Servers: 5",
+		{Servers: 3, Election: 2, Commit: 2}:  "want Servers: 5",
+		{Servers: 5, Election: 6, Commit: 2}:  "from 1 to 5",
+		{Servers: 5, Election: 4, Commit: -1}: "from 1 to 5",
+	} {
+		y := system()
+		y.Sizes = []int{5}
+		y.Members = q
+		func() {
+			defer func() {
+				if got := fmt.Sprint(recover()); !strings.Contains(got, want) {
+					t.Errorf("%+v: got the refusal %s, want %q", q, got, want)
+				}
+			}()
+			scenarios.Table(scenarios.Usual("paxos", y)).Must("paxos/calm").Run(1, scenarios.Options{})
+		}()
+	}
+}
+
+func TestSmallKeepsTheServersOfTheQuorums(t *testing.T) {
+	y := system()
+	y.Sizes = nil
+	y.Members = checker.Quorums{Servers: 5}
+	r := scenarios.Table(scenarios.Usual("paxos", y)).Must("paxos/small").Run(1, scenarios.Options{})
+	if r.Verdict != checker.Valid {
+		t.Error(r.Failure())
+	}
+}
+
+func TestDescriptionsPromiseNoOutcomeOfMajorities(t *testing.T) {
+	for _, s := range Flexible {
+		if regexp.MustCompile(`must stop|no group has|the others elect`).MatchString(s.Doc) {
+			t.Errorf("%s: %s", s.Name, s.Doc)
+		}
+	}
+}
+
+func TestBareQuorumSparesTheLargerQuorum(t *testing.T) {
+	for election, want := range map[int]int{3: 2, 4: 1, 5: 0} {
+		y := withQuorums(checker.Quorums{Servers: 5, Election: election, Commit: 6 - election})
+		r := scenarios.Table(scenarios.Usual("paxos", y)).Must("paxos/bare-quorum").Run(1, scenarios.Options{})
+		lastCrash := regexp.MustCompile(`7.001s crash (\{.*\}|n\d)`).FindString(r.Schedule.String())
+		if got := strings.Count(lastCrash, "n"); got != want || r.Verdict != checker.Valid {
+			t.Errorf("with %d to elect, %d servers fail, want %d; the run is %v:\n%s", election, got, want, r.Verdict,
+				r.Schedule)
+		}
+	}
+}
+
+// With four to elect, the three servers of a 2|3 split elect nobody, however long the split lasts.
+func TestIsolationsCountOnlyBesideAnElectionQuorum(t *testing.T) {
+	y := withQuorums(checker.Quorums{Servers: 5, Election: 4, Commit: 2})
+	for name, want := range map[string]bool{"paxos/split-2-3": false, "paxos/isolate-leader": true} {
+		r := scenarios.Table(scenarios.Usual("paxos", y)).Must(name).Run(1, scenarios.Options{})
+		if (r.Isolations > 0) != want {
+			t.Errorf("%s has %d isolations", name, r.Isolations)
 		}
 	}
 }

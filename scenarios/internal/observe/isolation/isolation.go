@@ -6,11 +6,13 @@ import (
 	"slices"
 	"time"
 
+	"schism/checker"
 	"schism/sim"
 )
 
 // Counter is an observer of one run. An isolation begins when a fault cuts the leader off, in both directions, from a
-// majority of servers that run and reach each other. It ends with the first fault after which that does not hold.
+// majority of servers that run and reach each other. It ends with the first fault after which that does not hold. With
+// declared quorums, the servers of an election quorum take the place of that majority.
 type Counter struct {
 	// Leader returns the server that has begun to lead last, or 0 if none is known to lead.
 	Leader func(sim.View) sim.NodeID
@@ -19,6 +21,8 @@ type Counter struct {
 	Chances func(sim.View) uint64
 	// Least is the length of the shortest isolation that counts. Many plans have shorter ones on purpose.
 	Least time.Duration
+	// Declared holds the quorums if an election has its own, and is otherwise nil.
+	Declared checker.Electing
 
 	// Isolations counts those that have ended, and Elections those among them in which another server began to lead.
 	Isolations, Elections int
@@ -45,14 +49,14 @@ func (c *Counter) Observe(v sim.View, s *sim.StepInfo) error {
 	if s.Event.Kind != sim.Faulted {
 		return nil
 	}
-	if c.isolated != 0 && !isIsolated(v, c.isolated) {
+	if c.isolated != 0 && !c.isIsolated(v, c.isolated) {
 		c.end(s.At)
 	}
-	if leader := c.Leader(v); c.isolated == 0 && leader != 0 && v.Up(leader) && isIsolated(v, leader) {
+	if leader := c.Leader(v); c.isolated == 0 && leader != 0 && v.Up(leader) && c.isIsolated(v, leader) {
 		c.isolated = leader
 		c.since = s.At
 		c.isReplaced = false
-		c.isHindered = !hasSoundMajority(v, leader)
+		c.isHindered = !c.hasSoundQuorum(v, leader)
 		c.chances = c.Chances(v)
 	}
 	return nil
@@ -81,7 +85,7 @@ func (c *Counter) end(at sim.Time) {
 }
 
 // isIsolated reports whether the servers that are cut off from n could elect a leader.
-func isIsolated(v sim.View, n sim.NodeID) bool {
+func (c *Counter) isIsolated(v sim.View, n sim.NodeID) bool {
 	var others []sim.NodeID
 	for _, other := range v.Servers() {
 		if v.Up(other) && isApart(v, n, other) {
@@ -93,18 +97,31 @@ func isIsolated(v sim.View, n sim.NodeID) bool {
 			return false
 		}
 	}
-	return 2*len(others) > len(v.Servers())
+	return c.canElect(v, others)
 }
 
-// hasSoundMajority reports whether a majority of the servers is cut off from n, and has no fault of its own.
-func hasSoundMajority(v sim.View, n sim.NodeID) bool {
-	sound := 0
+// hasSoundQuorum reports whether enough servers for an election are cut off from n, and have no fault of their own.
+func (c *Counter) hasSoundQuorum(v sim.View, n sim.NodeID) bool {
+	var sound []sim.NodeID
 	for _, other := range v.Servers() {
 		if isApart(v, n, other) && v.Condition(other) == sim.Sound {
-			sound++
+			sound = append(sound, other)
 		}
 	}
-	return 2*sound > len(v.Servers())
+	return c.canElect(v, sound)
+}
+
+// canElect reports whether the servers are enough to elect a leader whom they can also keep in office.
+func (c *Counter) canElect(v sim.View, servers []sim.NodeID) bool {
+	if c.Declared == nil {
+		return 2*len(servers) > len(v.Servers())
+	}
+
+	var set checker.ServerSet
+	for _, n := range servers {
+		set |= 1 << (n.Number() - 1)
+	}
+	return checker.CanProgress(c.Declared, set)
 }
 
 // isApart reports whether both links between two servers are cut.

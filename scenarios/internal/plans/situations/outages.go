@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"schism/checker"
 	"schism/nemesis"
 	"schism/sim"
 )
@@ -57,7 +58,7 @@ func (p *planBuilder) blackout(first sim.Trigger, limit time.Duration, leader, f
 }
 
 // bareQuorum draws the faults of another situation, and then lets a minority fail. So each of the other servers must
-// work, and have all that it has promised, without time to catch up.
+// work, and have all that it has promised, without time to catch up. Declared quorums spare the larger of the two.
 //
 // Many correct systems wait for all their servers. So the minority stays away to the end of the run only if the system
 // promises to recover without it.
@@ -70,7 +71,17 @@ func (p *planBuilder) bareQuorum() {
 	if p.OneIn(2) { // the quorum must also elect a leader
 		p.Add(at(fails-ms), p.crash(nemesis.Leader))
 	}
-	lost, quorum := nodes(order[:p.minority()]...), nodes(order[p.minority():]...)
+
+	mayFail := p.minority()
+	if q, isDeclared := p.system.Members.(checker.Quorums); isDeclared {
+		election, commit := q.Sizes()
+		mayFail = len(order) - max(election, commit)
+	}
+	if mayFail <= 0 {
+		return
+	}
+
+	lost, quorum := nodes(order[:mayFail]...), nodes(order[mayFail:]...)
 	last := nemesis.Schedule{{When: at(fails + ms), Do: p.crash(lost)}}
 	if p.system.Availability.BareQuorum {
 		p.ending = append(nemesis.Schedule{{When: at(fails), Do: nemesis.Core{Target: quorum}}}, last...)

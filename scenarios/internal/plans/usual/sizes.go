@@ -107,8 +107,17 @@ func (d *duplicate) holdsFor(y *harness.System, servers int) bool {
 	return servers <= d.upTo
 }
 
+// withMajorityOutcome names the templates whose description ends in an outcome that only majorities have.
+var withMajorityOutcome = []string{
+	faultplan.SplitTwoThree.Name, faultplan.SplitThreeWays.Name, faultplan.IsolateLeader.Name,
+}
+
 // docFor returns the description of a template for the system y. Those of most partitions count five servers.
 func docFor(t faultplan.Template, y *harness.System) string {
+	_, hasOtherQuorums := y.Members.(checker.Electing)
+	if hasOtherQuorums && slices.Contains(withMajorityOutcome, t.Name) {
+		t.Doc, _, _ = strings.Cut(t.Doc, ":")
+	}
 	if !slices.ContainsFunc(y.Sizes, func(n int) bool { return n != t.Servers }) {
 		return t.Doc
 	}
@@ -120,7 +129,7 @@ func docFor(t faultplan.Template, y *harness.System) string {
 		case d.holdsFor(y, largest):
 			return fmt.Sprintf("Like %s with %s, so a hunt of all scenarios skips it", d.of.Name,
 				printable.Count(largest, "server"))
-		case t.Name == faultplan.SplitTwoThree.Name:
+		case t.Name == faultplan.SplitTwoThree.Name && !hasOtherQuorums:
 			doc = "Partition with the leader in the minority: that side must stop, the others elect a new leader"
 		case d.upTo > 1:
 			doc = "Scaled from five servers: " + t.Doc
