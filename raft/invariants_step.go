@@ -85,6 +85,7 @@ func (g *Ghost) leaderCommits(s *shadow, n *Node) {
 	}
 	by := &g.configs[s.config] // as of the last step: a change takes effect behind what the step commits
 	if have := g.holders(n.commit); !isQuorum(&by.Membership, have) {
+		g.checkOverwrittenCopies(s, n)
 		g.fail(CommitQuorum, "%s leads term %d and commits entry %d, which of %v only the disks of %s hold",
 			s.id, n.term, n.commit, by.Membership, slots(have))
 	}
@@ -92,6 +93,22 @@ func (g *Ghost) leaderCommits(s *shadow, n *Node) {
 	if news {
 		g.commits = append(g.commits, commit{Position{n.term, n.commit}, s.config})
 		g.checkLaterLeaders(s, n)
+	}
+}
+
+// checkOverwrittenCopies reports the conflict that can hide behind a commit with too few copies if the quorums are
+// declared. A follower acknowledges the entry, and a later leader replaces it while that message is under way. The
+// leader s has then counted correctly, and the fault is that the later leader could be elected without the entry.
+func (g *Ghost) checkOverwrittenCopies(s *shadow, n *Node) {
+	if !g.hasSizes() {
+		return
+	}
+	for i := range g.shadows {
+		log := &g.shadows[i].written.log
+		if later := log.end().Term; later > n.term && !log.holds(n.commit, g.committed[n.commit-1]) {
+			g.fail(LeaderCompleteness, "%s has led term %d without entry %d, which %s commits in term %d",
+				g.leaderOf[later], later, n.commit, s.id, n.term)
+		}
 	}
 }
 

@@ -117,6 +117,11 @@ func TestDeadlinesRunOnlyIfEachWinnerCanCommit(t *testing.T) {
 	}
 }
 
+// In one of these runs, a later leader overwrites a copy while its acknowledgement is under way.
+func TestOverwrittenCopyIsAConflict(t *testing.T) {
+	wantConflicts(t, checker.Quorums{Servers: 7, Election: 1, Commit: 4}, 5)
+}
+
 // Three servers cannot elect, but a leader among them still commits. So no sentence may say that they have no quorum at
 // all, or that they can commit without a leader.
 func TestSentencesNameTheQuorumThatIsMissing(t *testing.T) {
