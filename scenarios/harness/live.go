@@ -267,6 +267,12 @@ func (l *liveRun) Add(e nemesis.Entry) error {
 
 	l.script = append(l.script, experiment.StartingAt(e, l.now.Sub(0)-begin))
 	if needsForesight {
+		// The system may refuse the line, as Raft with other quorums refuses a change of the membership. The steps so
+		// far must still be judged, so the line leaves the script.
+		if err := refusalOf(func() { l.caseEndingAt(experiment.MaxLength) }); err != nil {
+			l.script = l.script[:len(l.script)-1]
+			return err
+		}
 		return l.repeatPast()
 	}
 	r := l.runner // its reruns need the schedule

@@ -391,3 +391,48 @@ func TestTimelineMergesRepeatedLines(t *testing.T) {
 		t.Errorf("the log has %d lines:\n%s", lines, r.log)
 	}
 }
+
+func TestStepThatTheSettingsExcludeFailsTheTest(t *testing.T) {
+	s := scenarios.Must("raft/kv/calm").WithSetting("election-quorum", "4").WithSetting("commit-quorum", "2")
+	for want, step := range map[string]func(*steps.Cluster){
+		"a change of the membership": func(c *steps.Cluster) { _, _ = c.Do("member-remove node n2") },
+		"a forced member list":       func(c *steps.Cluster) { c.Fault("restart n1 with members=n1") },
+	} {
+		r := record(t, s, func(_ testing.TB, c *steps.Cluster) {
+			c.Fault("crash n1")
+			step(c)
+		})
+		if !r.hasFailed || r.isSkipped {
+			t.Errorf("%s does not fail the test:\n%s", want, r.log)
+		}
+		expect(t, r.log, "cannot be combined with "+want)
+	}
+}
+
+// A skip in a cleanup would replace the panic, and the test would pass.
+func TestPanicInTheFinalChecksIsNotSkipped(t *testing.T) {
+	s := *scenarios.Must("raft/kv/calm")
+	isBroken := false
+	setUp := s.System.Setup
+	s.System.Setup = func(run *scenarios.Run) scenarios.System {
+		if isBroken {
+			panic("broken")
+		}
+		return setUp(run)
+	}
+
+	r := &recorder{TB: t}
+	steps.Start(r, &s, scenarios.WithArtifacts(t.TempDir())).Sleep(time.Second)
+	isBroken = true
+	var running sync.WaitGroup
+	for _, cleanup := range slices.Backward(r.cleanups) {
+		running.Go(func() {
+			defer func() { _ = recover() }()
+			cleanup()
+		})
+		running.Wait()
+	}
+	if !r.hasFailed || r.isSkipped {
+		t.Errorf("the test has not failed:\n%s", r.log)
+	}
+}

@@ -51,6 +51,8 @@ func (e *session) conclude(command string) {
 		e.t.Log(e.summary())
 		e.keepPassed()
 	case e.t.Failed(): // by a case, whose report package testing would lose if a cleanup skipped the test
+	case e.unjudged > 0: // a panic has ended a run, and a skip would replace that panic
+		e.t.Error("a run has ended before its final checks")
 	case e.skipped > 0 && e.known > 0:
 		e.t.Skip("every run was skipped, or has had a known finding")
 	case e.skipped > 0:
