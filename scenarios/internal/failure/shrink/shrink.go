@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"schism/checker"
+	"schism/nemesis"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/clients/attempts"
 	"schism/scenarios/internal/failure/caseedit"
@@ -224,6 +225,7 @@ func (s *Shrinking) finish(want string) error {
 	if small == nil {
 		return fmt.Errorf("%s: the smaller case fails only without a recovery", s.Best.Name())
 	}
+	small = s.repaired(small)
 	small.Guard = &harness.Guard{Violation: want, Original: s.unshrunk(), Aborted: s.Result.Aborted,
 		OriginalElections: s.unshrunkElections()}
 	if s.Result.Aborted {
@@ -297,6 +299,36 @@ func (s *Shrinking) recovered() *harness.Case {
 		return nil
 	}
 	return caseedit.Inputs(s.Best)
+}
+
+// repaired returns c with a repair of its damaged disks just before its recovery, if the original case has one and the
+// violation stays. The violation does not need that repair, so the search has removed it. But a correct server may
+// refuse to start on unreadable sectors, and the case would then fail after the fix.
+func (s *Shrinking) repaired(c *harness.Case) *harness.Case {
+	isRepair := func(e nemesis.Entry) bool {
+		_, ok := e.Do.(nemesis.Repair)
+		return ok
+	}
+	isDamage := func(e nemesis.Entry) bool {
+		switch e.Do.(type) {
+		case nemesis.Rot, nemesis.BreakSectors, nemesis.Misdirect:
+			return true
+		}
+		return false
+	}
+	last := len(c.Schedule) - 1
+	if !slices.ContainsFunc(c.Schedule, isDamage) || !slices.ContainsFunc(s.original.Schedule, isRepair) ||
+		c.Schedule[last].Do != nemesis.Fault(nemesis.Recover{}) {
+		return c
+	}
+
+	repaired := caseedit.Inputs(c)
+	repair := nemesis.Entry{When: c.Schedule[last].When, Do: nemesis.Repair{Target: nemesis.All}}
+	repaired.Schedule = slices.Insert(repaired.Schedule, last, repair)
+	if r := s.Crew.Run(0, repaired, harness.Options{}); r != nil && s.sameKind(r) {
+		return repaired
+	}
+	return c
 }
 
 // spareEvents is the number of events that a smaller case may have beyond one and a half times those of the previous
