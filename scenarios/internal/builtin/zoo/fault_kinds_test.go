@@ -87,7 +87,7 @@ var needs = []need{
 	{"break", "a server ignores a disk read error, and starts with empty state", "raft/kv/bad-sectors", 4},
 
 	{"drift", "leases ignore the drift of clocks", "etcd/lease-reads", 2},
-	{"freeze", "a read does not wait until earlier entries are applied", "raft/kv/swarm", 114},
+	{"freeze", "a read does not wait until earlier entries are applied", "raft/kv/swarm", 161},
 	{"jump", "the leader's lease is timed by the wall clock, which can jump", "etcd/lease-reads-wall", 6},
 	{"slew", "the leader's lease is timed by the wall clock, which can jump", "etcd/lease-reads-wall", 5},
 	{"coarsen", "the leader's lease is timed by the wall clock, which can jump", "etcd/lease-reads-wall", 3},

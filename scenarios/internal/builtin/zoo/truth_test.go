@@ -46,8 +46,8 @@ type step struct {
 	lists []checker.Membership
 }
 
-// voters counts the servers that turn some set into a quorum of m, and those of them that the node reaches.
-func (s *step) voters(m checker.Membership) (reached, all int) {
+// voters counts the servers that turn some set into a quorum of m, and those of them that are among some.
+func voters(m checker.Membership, some []sim.NodeID) (among, all int) {
 	var voters checker.ServerSet
 	for set := range m.Members() + 1 {
 		for own := checker.ServerSet(1); own <= set; own <<= 1 {
@@ -56,10 +56,27 @@ func (s *step) voters(m checker.Membership) (reached, all int) {
 			}
 		}
 	}
-	for _, n := range s.reached {
-		reached += int(voters >> (n.Number() - 1) & 1)
+	for _, n := range some {
+		among += int(voters >> (n.Number() - 1) & 1)
 	}
-	return reached, voters.Len()
+	return among, voters.Len()
+}
+
+// isCount reports whether the words of a phrase such as "2 of 3 voters" count some servers rightly.
+func (s *step) isCount(some []sim.NodeID, words []string) bool {
+	if !strings.HasPrefix(words[2], "voter") {
+		return is(len(some), words[0])
+	}
+
+	// A server counts by its own list, which may be behind the committed one or ahead of it.
+	isCounted := func(list checker.Membership) bool {
+		among, all := voters(list, some)
+		return is(among, words[0]) && is(all, words[1])
+	}
+	if s.lists == nil {
+		return isCounted(s.members)
+	}
+	return slices.ContainsFunc(s.lists, isCounted)
 }
 
 // auditor checks sentences against the trace of a run. It shares no code with the narrator and the slice.
@@ -194,24 +211,11 @@ var claims = []claim{
 		func(s *step, m []string) bool { return is(s.committed, m[1]) }},
 	{regexp.MustCompile(`(?:applies|applied up to) (?:\d+…)?(\d+)`),
 		func(s *step, m []string) bool { return s.last == 0 || is(s.applied, m[1]) }},
-	{regexp.MustCompile(`in the log of ([n\d ]+), (\d+) of`),
-		func(s *step, m []string) bool { return !s.leads || is(s.holders, m[1]) && is(len(s.holders), m[2]) }},
+	{regexp.MustCompile(`in the log of ([n\d ]+), (\d+) of (\d+) (\w+)`),
+		func(s *step, m []string) bool { return !s.leads || is(s.holders, m[1]) && s.isCount(s.holders, m[2:]) }},
 	{regexp.MustCompile(`is cut off from ([n\d ]+)`), func(s *step, m []string) bool { return is(s.deaf, m[1]) }},
-	{regexp.MustCompile(`which reaches (\d+) of (\d+) (\w+)`), func(s *step, m []string) bool {
-		if !strings.HasPrefix(m[3], "voter") {
-			return is(len(s.reached), m[1])
-		}
-
-		// A side counts by the list of one of its servers, which may be behind the committed one or ahead of it.
-		isCounted := func(list checker.Membership) bool {
-			reached, all := s.voters(list)
-			return is(reached, m[1]) && is(all, m[2])
-		}
-		if s.lists == nil {
-			return isCounted(s.members)
-		}
-		return slices.ContainsFunc(s.lists, isCounted)
-	}},
+	{regexp.MustCompile(`which reaches (\d+) of (\d+) (\w+)`),
+		func(s *step, m []string) bool { return s.isCount(s.reached, m[1:]) }},
 	{regexp.MustCompile(`(\d+) messages? \w+ lost`), func(s *step, m []string) bool { return is(s.lost, m[1]) }},
 	{regexp.MustCompile(`receives from (\w+) (\w+)`),
 		func(s *step, m []string) bool { return is(s.from, m[1]) && strings.HasPrefix(s.message, m[2]) }},
