@@ -77,9 +77,9 @@ func TestSummaryListsTheChecksThatWereOffInAllRunsOfASystem(t *testing.T) {
 	want := []string{
 		"a: always",
 		"recovery after the last fault: unset System.SafetyOnly",
+		"service during faults: set System.Availability",
 		"a: one leader at a time, and faults aimed at it: implement sim.Leader",
 		"equal replicas: set System.Replica, Decisions or Eventual",
-		"service during faults: set System.Availability",
 	}
 	if diff := cmp.Diff(want, r.ChecksOff); diff != "" {
 		t.Error(diff)
