@@ -16,6 +16,7 @@ import (
 	"schism/scenarios/internal/faults/memberlist"
 	"schism/scenarios/tool/lesson"
 	"schism/sim"
+	"schism/zab/zkapi"
 )
 
 // TestFilmsOfScripts compares the film of each drawn script with a second run of it. With correct servers, no client
@@ -65,7 +66,7 @@ func (x experiment) checkFilm(s *scenarios.Scenario, seen *filmCoverage) error {
 		return err
 	}
 
-	critic := &filmCritic{Watched: w, replica: s.System.Protocol.Deployment.Forced.Replica}
+	critic := &filmCritic{Watched: w, replica: s.System.Protocol.Deployment.Forced.Replica, callAt: map[uint64]int{}}
 	o := x.options()
 	o.Watch = critic
 	r := s.Run(x.seed, o)
@@ -88,6 +89,8 @@ func (x experiment) checkFilm(s *scenarios.Scenario, seen *filmCoverage) error {
 type filmCritic struct {
 	*lesson.Watched
 	replica func(sim.Machine) memberlist.Replica
+	// callAt holds the number of the line "call" on which a client works in an event, by the number of that event.
+	callAt map[uint64]int
 	// A film shows the end of each instant. So a difference at the time `at` is pending until a later event comes.
 	at           sim.Time
 	pending, err error
@@ -95,6 +98,10 @@ type filmCritic struct {
 
 // Observe implements [sim.Observer].
 func (c *filmCritic) Observe(v sim.View, s *sim.StepInfo) error {
+	if desk, ok := s.Machine.(interface{ CallNumber() int }); ok {
+		c.callAt[s.Seq] = desk.CallNumber()
+	}
+
 	if s.At > c.at && c.err == nil {
 		c.err = c.pending
 	}
@@ -134,10 +141,35 @@ func (c *filmCritic) compare(v sim.View) error {
 	return nil
 }
 
+// joinCalls returns a history in which each line "call" is one operation, from the call of its first request to the end
+// of its last. On ZooKeeper, for example, a put of a new key is a set that answers NoNode, and then a create. A request
+// that may have changed the store is never joined with a later one, so that a film cannot hide it.
+func (c *filmCritic) joinCalls(history []sim.Op) (joined []sim.Op) {
+	places := map[int]int{}
+	for _, op := range history {
+		call := c.callAt[op.CallSeq]
+		if i, ok := places[call]; ok && call != 0 && hasChangedNothing(joined[i]) {
+			op.Call = joined[i].Call
+			joined[i] = op
+			continue
+		}
+		places[call] = len(joined)
+		joined = append(joined, op)
+	}
+	return joined
+}
+
+// hasChangedNothing reports whether a request is a read, has failed, or has got an error from ZooKeeper.
+func hasChangedNothing(op sim.Op) bool {
+	input, ok := op.Input.(interface{ Writes() bool })
+	output, _ := op.Output.(*zkapi.Output)
+	return ok && !input.Writes() || op.Outcome == sim.Failed || output != nil && output.Code != zkapi.OK
+}
+
 // checkOps returns an error unless the film has exactly the operations of a history, without its probes.
 func (c *filmCritic) checkOps(history []sim.Op, seen *filmCoverage) error {
 	drawn := c.Film.Ops
-	for _, op := range history {
+	for _, op := range c.joinCalls(history) {
 		text := fmt.Sprint(op.Input)
 		isDrawn := len(drawn) > 0 && drawn[0].Name() == op.Client.String() && drawn[0].Call == op.Call
 		switch {
