@@ -196,6 +196,23 @@ func (o *oracle) event(node, from int, since uint64, text string) bool {
 	return false
 }
 
+// connection returns the server that has last granted a client of ZooKeeper its session, or 0 if the client has left it
+// since. It leaves when the channel closes, and when it gives up a request (timer 1) or a silent server (timer 2).
+func (o *oracle) connection(node int) (server int) {
+	for e := range o.after {
+		if o.Events.Node[e] != node {
+			continue
+		}
+		switch kind, what := o.Words[o.Events.Kind[e]], o.Words[o.Events.What[e]]; {
+		case strings.HasPrefix(what, "ConnectResponse session"):
+			server = o.Events.From[e]
+		case kind == "Closed" && o.Events.From[e] == server, kind == "Timeout" && (what == "1" || what == "2"):
+			server = 0
+		}
+	}
+	return server
+}
+
 // side checks the heading of a side. A side in which some server reaches a quorum is frozen only under a leader that
 // the server still hears, and that never steps down.
 func (o *oracle) side(s film.Side) bool {
