@@ -28,62 +28,6 @@ func hint(format string, args ...any) result {
 	return result{Grade: Grade{Text: fmt.Sprintf(format, args...)}}
 }
 
-// beats returns the beats of one kind.
-func beats(f *film.Film, kind film.Kind) []film.Beat {
-	return slices.DeleteFunc(slices.Clone(f.Beats), func(b film.Beat) bool { return b.Kind != kind })
-}
-
-// stuckFor is the time without an answer that shows that an operation is stuck.
-const stuckFor = 500 * time.Millisecond
-
-// stuck reports whether the client of an operation was on a frozen side, and had no answer after stuckFor.
-func stuck(f *film.Film, op *film.Op) bool {
-	until := op.Call.Add(stuckFor)
-	for _, at := range []sim.Time{op.Call, until} {
-		if n := f.Network.At(at); n.Homes[op.Client] == film.None || n.Sides[n.Homes[op.Client]].Live {
-			return false
-		}
-	}
-	return until <= f.End && (op.Outcome != sim.OK || op.Return > until)
-}
-
-func updates(op *film.Op) bool { return op.Work.Verb == cluster.Put || op.Work.Verb == cluster.Delete }
-
-// leaderCutOff reports whether the last server that could commit before the partition at a time is in a minority then.
-func leaderCutOff(f *film.Film, at sim.Time) bool {
-	leader, now := film.None, f.Network.At(at)
-	for _, n := range f.Network {
-		if n.At <= at && len(n.Is.Sides) == 1 && len(n.Is.Leaders) > 0 {
-			leader = n.Is.Leaders[0]
-		}
-	}
-	return leader != film.None && len(now.Sides[now.SideOf(leader)].Members) < quorumOf(f)
-}
-
-// isDivided reports whether the run ends in a partition.
-func isDivided(f *film.Film) bool { return len(f.Network.At(f.End).Sides) > 1 }
-
-// lastChange returns the time from which the links stay as they are until a later time.
-func lastChange(f *film.Film, until sim.Time) (at sim.Time) {
-	for i, n := range f.Network[1:] {
-		if n.At <= until && !slices.Equal(n.Is.Links, f.Network[i].Is.Links) {
-			at = n.At
-		}
-	}
-	return at
-}
-
-// lastOp returns the last operation that is called from a time on and matches, or nil. Hints use it, so that none asks
-// for the move that the reader has just made.
-func lastOp(f *film.Film, from sim.Time, matches func(*film.Op) bool) *film.Op {
-	for _, op := range slices.Backward(f.Ops) {
-		if op.Call >= from && matches(op) {
-			return op
-		}
-	}
-	return nil
-}
-
 // hintAtLeader returns the hint for a run that does not end with the leader on a small side.
 func hintAtLeader(f *film.Film) result {
 	if isDivided(f) {
@@ -92,10 +36,22 @@ func hintAtLeader(f *film.Film) result {
 	return hint("Drag the leader aside.")
 }
 
+// hintAtStoppedLeader returns the hint for a run that ends with the old leader down or paused.
+func hintAtStoppedLeader(f *film.Film) result {
+	return hint("The leader %s must keep running. Press “Restart”, and only drag it aside.",
+		film.Names(oldLeader(f, f.End)))
+}
+
 // frozen: a write is stuck on the side of the old leader, and another one commits during the partition. With the leader
-// in the majority, the run would fit the wrong prediction that the leader's side continues.
+// in the majority, or crashed, the run would fit the wrong prediction that the leader's side continues.
 func frozen(f *film.Film) result {
-	isStuck := func(op *film.Op) bool { return updates(op) && stuck(f, op) && leaderCutOff(f, op.Call) }
+	isStuck := func(op *film.Op) bool {
+		if !updates(op) || !stuck(f, op) || !leaderCutOff(f, op.Call) || !isWithLeader(f, op.Client, op.Call) {
+			return false
+		}
+		leader := f.Servers[oldLeader(f, op.Call)]
+		return isRunning(leader.At(op.Call)) && isRunning(leader.At(op.Call.Add(stuckFor)))
+	}
 	for _, waits := range f.Ops {
 		for _, op := range f.Ops {
 			if op != waits && isStuck(waits) && updates(op) && op.Succeeded() && leaderCutOff(f, op.Return) {
@@ -105,18 +61,23 @@ func frozen(f *film.Film) result {
 		}
 	}
 
+	isStuckElsewhere := func(op *film.Op) bool {
+		return updates(op) && stuck(f, op) && !isWithLeader(f, op.Client, op.Call)
+	}
 	switch waits := lastOp(f, 0, isStuck); {
 	case !leaderCutOff(f, f.End):
 		return hintAtLeader(f)
+	case waits == nil && !isRunning(f.Servers[oldLeader(f, f.End)].At(f.End)):
+		return hintAtStoppedLeader(f)
 	case waits == nil:
 		return hint("Click the client on the smaller side, and let it write.")
-	case lastOp(f, lastChange(f, f.End), func(op *film.Op) bool { return updates(op) && op.Client == 1 }) != nil:
+	case lastOp(f, lastChange(f, f.End), isStuckElsewhere) != nil:
 		return hint("The other side has no quorum either. It needs three running servers.")
 	}
 	return hint("Now let the client on the other side write.")
 }
 
-// smallSideWrites: fewer than half of the servers commit a write, with quorums under which no run has a split-brain.
+// smallSideWrites: two servers commit a write without the others, with quorums under which no run has a split-brain.
 func smallSideWrites(f *film.Film) result {
 	for _, c := range f.Checks {
 		if c.Broken != film.Never {
@@ -138,26 +99,27 @@ func smallSideWrites(f *film.Film) result {
 		return hint("These quorums allow a split-brain: %s.", gap)
 	}
 
-	isOnSmallSide := func(op *film.Op, at sim.Time) bool {
+	reachesTwo := func(op *film.Op, at sim.Time) bool {
 		n := f.Network.At(at)
-		return n.Homes[op.Client] != film.None && 2*len(n.Sides[n.Homes[op.Client]].Members) < len(f.Servers)
+		return n.Homes[op.Client] != film.None && n.Sides[n.Homes[op.Client]].Reach == 2
 	}
 	for _, op := range f.Ops {
-		if updates(op) && op.Succeeded() && isOnSmallSide(op, op.Call) && isOnSmallSide(op, op.Return) {
-			return solved(op.Return, "%s could %s on the small side, and the others cannot elect a rival.", op.Name(),
+		if updates(op) && op.Succeeded() && reachesTwo(op, op.Call) && reachesTwo(op, op.Return) {
+			return solved(op.Return, "%s could %s with two servers, and the others cannot elect a rival.", op.Name(),
 				op.Text)
 		}
 	}
 
-	end := f.Network.At(f.End)
-	home := end.Homes[0]
 	switch {
 	case !isDivided(f):
 		return hint("Drag the leader and one other server aside.")
 	case !leaderCutOff(f, f.End):
 		return hintAtLeader(f)
-	case home != film.None && len(end.Sides[home].Members) < rules.Need:
-		return hint("One server has too few copies. Press “Restart”, and drag two aside before you press Play.")
+	case !isRunning(f.Servers[oldLeader(f, f.End)].At(f.End)):
+		return hintAtStoppedLeader(f)
+	case f.Network.At(f.End).Reach[oldLeader(f, f.End)] < 2:
+		return hint("The leader is alone. Drag a second server to its side.").until(stepDown(f),
+			"The leader has stepped down. Press “Restart”, and drag two aside before you press Play.")
 	case lastOp(f, lastChange(f, f.End), updates) != nil:
 		return hint("That write has not committed on the small side. Let the client on the leader's side write.")
 	}
@@ -195,9 +157,20 @@ func dropped(f *film.Film) result {
 		}
 	}
 	for _, e := range f.Entries {
-		if e.Op != nil && e.Committed == film.Never && f.Holders(e, f.End) != nil {
-			return hint("Play until the other side has a leader, and then heal.")
+		holders := f.Holders(e, f.End)
+		if e.Op == nil || e.Committed != film.Never || holders == nil {
+			continue
 		}
+		if len(f.Network.At(f.End).Links) == 0 {
+			return hint("The write is still in the log of %s. A server drops it only while it runs under a new leader.",
+				film.Names(holders...))
+		}
+		replaced := firstInstant(f, func(at sim.Time) bool {
+			isLater := func(i int) bool { return f.Servers[i].At(at).Reign > e.Reign }
+			return slices.ContainsFunc(f.Network.At(at).Leaders, isLater)
+		})
+		return hint("Play until the other side has a leader, and then heal.").until(replaced,
+			"The other side has a leader. Now heal.")
 	}
 	return hintAtProposal(f)
 }
@@ -205,7 +178,6 @@ func dropped(f *film.Film) result {
 // hintAtProposal returns the next step towards a write in the log of a leader without a quorum.
 func hintAtProposal(f *film.Film) result {
 	since := lastChange(f, f.End)
-	write := lastOp(f, since, updates)
 	if !leaderCutOff(f, f.End) {
 		if since > 0 && !isDivided(f) {
 			return hint("No write was left in a log without a quorum. Press “Restart”, and drag the leader aside.")
@@ -213,20 +185,41 @@ func hintAtProposal(f *film.Film) result {
 		return hintAtLeader(f)
 	}
 
+	leader := oldLeader(f, f.End)
+	if !isRunning(f.Servers[leader].At(f.End)) {
+		return hintAtStoppedLeader(f)
+	}
+
+	// The leader may have been dragged to either side, so its client may be c1 or c2.
+	n := f.Network.At(f.End)
+	client := slices.Index(n.Homes, n.SideOf(leader))
+	if client < 0 {
+		return hint("Drag a client to the leader's side.")
+	}
+	write := lastOp(f, since, func(op *film.Op) bool { return updates(op) && isWithLeader(f, op.Client, op.Call) })
+	if write != nil {
+		client = write.Client
+	}
+
 	// A client of ZooKeeper sends everything to one server, and needs some time to find another.
-	n := f.Network.At(since)
-	server := f.Connections[0].At(since - 1)
-	isApart := server != film.None && n.Homes[0] != film.None && n.SideOf(server) != n.Homes[0]
-	switch {
-	case isApart && write == nil:
-		return hint("c1 is connected to %s, so drag that server to the leader's side too.", film.Names(server))
+	server := f.Connections[client].At(since - 1)
+	isApart := server != film.None && n.SideOf(server) != n.SideOf(leader)
+	members := n.Sides[n.SideOf(leader)].Members
+	others := slices.DeleteFunc(slices.Clone(members), func(i int) bool { return i == leader })
+	const tooLate = "The leader has stepped down. Press “Restart”, and write before you press Play."
+	switch name := f.Clients[client]; {
+	case isApart && write != nil:
+		return hint("The write has not reached the leader, since %s was connected to %s. Press “Restart”, and drag "+
+			"%[2]s aside together with the leader.", name, film.Names(server))
+	case isApart && len(others) > 0:
+		return hint("%s is connected to %s. Drag that server to the leader's side, and %s away.", name,
+			film.Names(server), film.Names(others...)).until(stepDown(f), tooLate)
 	case isApart:
-		return hint("The write has not reached the leader, since c1 was connected to %s. Press “Restart”, and drag "+
-			"%[1]s aside together with the leader.", film.Names(server))
+		return hint("%s is connected to %s, so drag that server to the leader's side too.", name, film.Names(server)).
+			until(stepDown(f), tooLate)
 	case write == nil:
-		return hint("Let the client on the leader's side write, before the leader steps down.")
-	case write.Succeeded():
-		return hint("That write has had a quorum. Let the client on the old leader's side write.")
+		return hint("Let the client on the leader's side write, before the leader steps down.").
+			until(stepDown(f), tooLate)
 	}
 	return hint("The leader had already stepped down. Press “Restart”, and write before you press Play.")
 }
@@ -283,16 +276,20 @@ func hintAtRead(f *film.Film) result {
 		case e == nil:
 		case lastOp(f, lastChange(f, f.End), isOwnRead) != nil:
 			return hint("That read does not count. Play until %s is committed, and then choose “Read color” on "+
-				"the old leader's side.", e)
+				"the old leader's side.", e).
+				until(e.Committed, "That read does not count. Now choose “Read color” on the old leader's side.")
 		default:
-			return hint("Play until %s is committed. Then let the client on the old leader's side read.", e)
+			return hint("Play until %s is committed. Then let the client on the old leader's side read.", e).
+				until(e.Committed, "Now let the client on the old leader's side read.")
 		}
 	}
 
-	switch {
+	switch write := lastOp(f, lastChange(f, f.End), updates); {
 	case !leaderCutOff(f, f.End):
 		return hintAtLeader(f)
-	case lastOp(f, lastChange(f, f.End), updates) != nil:
+	case write != nil && write.Succeeded():
+		return hint("The old leader must still believe that it leads, run, and have a client on its side.")
+	case write != nil:
 		return hint("No new leader has committed that write. It must come from the client on the larger side.")
 	}
 	return hint("Now let the client on the other side write.")
@@ -378,11 +375,14 @@ func allFrozen(mostParts int) func(*film.Film) result {
 			}
 		}
 
+		isStopped := func(t film.Track[film.Server]) bool { return !isRunning(t.At(f.End)) }
 		switch parts := len(f.Network.At(f.End).Sides); {
 		case parts > mostParts:
 			return hint("That takes more than one cut. Choose “two” parts in the headline.")
 		case sizes(f.End) != nil:
 			return hint("Now let a client write.")
+		case slices.ContainsFunc(f.Servers, isStopped):
+			return hint("The partition alone must freeze the servers, without a crash or a pause. Press “Restart”.")
 		case parts == 1:
 			return hint("Drag servers aside, or change the number of parts in the headline.")
 		case parts < mostParts:
@@ -419,18 +419,31 @@ func deposed(f *film.Film) result {
 	case leaderCutOff(f, f.End):
 		return hint("A leader without a quorum is not healthy. Heal, and cut off a follower instead.")
 	case isDivided(f):
-		return hint("Play until the term of a cut-off follower has grown, and then heal.")
+		return hint("Play until the term of a cut-off follower has grown, and then heal.").until(outgrown(f),
+			"A follower's term has passed the leader's. Now heal.")
 	case slices.ContainsFunc(f.Network, func(n film.Change[film.Network]) bool { return len(n.Is.Sides) > 1 }):
 		return hint("No follower has come back with a higher term. Cut one off, and play before you heal.")
 	}
 	return hint("Drag one follower aside.")
 }
 
+// outgrown returns the time from which a server has a higher term than a leader that can commit in the last partition,
+// or film.Never.
+func outgrown(f *film.Film) sim.Time {
+	since := lastChange(f, f.End)
+	return firstInstant(f, func(at sim.Time) bool {
+		leaders := f.Network.At(at).Leaders
+		return at >= since && len(leaders) > 0 && slices.ContainsFunc(f.Servers, func(t film.Track[film.Server]) bool {
+			return t.At(at).Reign > f.Servers[leaders[0]].At(at).Reign
+		})
+	})
+}
+
 // deaf: for a second, all servers run and are frozen, and each impaired link is a cut in only one direction.
 func deaf(f *film.Film) result {
 	isOneWay := func(at sim.Time) bool {
 		links := f.Network.At(at).Links
-		isDown := func(t film.Track[film.Server]) bool { return !t.At(at).Up() || t.At(at).Paused }
+		isDown := func(t film.Track[film.Server]) bool { return !isRunning(t.At(at)) }
 		return !slices.ContainsFunc(f.Servers, isDown) && !slices.ContainsFunc(links, func(l film.Link) bool {
 			return l.Trouble != "cut" || slices.Contains(links, film.Link{From: l.To, To: l.From, Trouble: "cut"})
 		})
@@ -477,11 +490,29 @@ func violates(check int, advice func(*film.Film) result) func(*film.Film) result
 
 // hintAtFigureEight returns the next step in the run figureEight.
 func hintAtFigureEight(f *film.Film) result {
-	const how = "to the commit of green. Then give n3 a quorum, before the entry of term 3 spreads."
-	if lastChange(f, f.End) > sim.Time(figureEightBegins) {
-		return hint("That came too early or too late, or n3 has no quorum. Press “Restart”, and step %s", how)
+	const (
+		side  = "give n3 a side of three servers that have no entry of term 3."
+		again = "That came too early or too late, or n3 has no quorum. Press “Restart”, and step to the commit of " +
+			"green. Then " + side
+	)
+	committed, spread := film.Never, film.Never
+	for _, e := range f.Entries {
+		if e.Short == "green" {
+			committed = min(committed, e.Committed)
+		}
+		if e.Reign == 3 {
+			spread = min(spread, firstInstant(f, func(at sim.Time) bool { return len(f.Holders(e, at)) >= 3 }))
+		}
 	}
-	return hint("Step %s", how)
+
+	switch changed := lastChange(f, f.End); {
+	case changed <= sim.Time(figureEightBegins):
+		return hint("Step to the commit of green. Then %s", side).until(committed, "Green is committed. Now "+side)
+	case committed <= changed && changed < spread:
+		// The side takes two drags, so the first one is no failure yet.
+		return hint("Before you press Play, %s", side).until(spread, again)
+	}
+	return hint("%s", again)
 }
 
 // hintAtHalves returns the next step towards commits on two halves.
@@ -504,9 +535,11 @@ func twoHolders(f *film.Film) result {
 	isRequest := func(op *film.Op) bool { return op.Work.Verb == cluster.Lock && op.Client != 0 }
 	switch {
 	case expiry >= 0 && lastOp(f, 0, isRequest) != nil:
-		next = hint("c1's session still lived at that request. Play until it has expired, and ask again.")
+		next = hint("c1's session still lived at that request. Play until it has expired, and ask again.").
+			until(f.Beats[expiry].At, "Now let c2 take the lock once more.")
 	case expiry >= 0:
-		next = hint("Play until c1's session has expired, and then let c2 take the lock.")
+		next = hint("Play until c1's session has expired, and then let c2 take the lock.").
+			until(f.Beats[expiry].At, "Now let c2 take the lock.")
 	case isDivided(f):
 		next = hint("c1 is still on the side of the quorum. Its side must be the smaller one.")
 	}

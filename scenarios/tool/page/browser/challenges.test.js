@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { after } from 'node:test';
 import { stop } from './browser.js';
-import { catalog, choose, follow, onPage, press, shows, text, trouble, until } from './reader.js';
+import { catalog, choose, drag, follow, onPage, press, seek, shows, text, trouble, until } from './reader.js';
 import { inspect } from './screens.js';
 
 after(stop);
@@ -23,6 +23,17 @@ onPage("the teacher's solutions run, and do not count as the reader's", async (p
   assert.doesNotMatch(await text(page, '#challenges'), /solved/);
 });
 
+// This comes before the solutions, since the shared page remembers them.
+onPage('a run that misses its goal is not solved', async (page) => {
+  const { title, moves } = catalog.challenges.find((c) => c.name === 'small-side');
+  await press(page, title);
+  await press(page, 'Three');
+  for (const move of moves.filter((move) => !move.includes('Votes to elect'))) await follow(page, move);
+  await until(page, /That is a split-brain/);
+  await shows(page, '#when', /Not solved/);
+  assert.doesNotMatch(await text(page, '#challenges'), /solved/);
+});
+
 catalog.challenges.forEach(({ title, answers, right, moves, why }, i) => {
   onPage(title, async (page) => {
     const name = `challenge-${String(i + 1).padStart(2, '0')}`;
@@ -38,6 +49,14 @@ catalog.challenges.forEach(({ title, answers, right, moves, why }, i) => {
     assert.ok((await text(page, '#challenges')).includes(`${title} ✓ solved`));
     assert.deepEqual([...defects, ...(await inspect(page, `${name}-solved`))], []);
   });
+});
+
+onPage('a hint moves on once the reader has played as far as it says', async (page) => {
+  await press(page, 'The server that comes back');
+  await drag(page, 'n1', 'left');
+  await shows(page, '#more', /Hint: Play until/);
+  await seek(page, 4);
+  await shows(page, '#more', /Hint: .*Now heal/);
 });
 
 onPage('no other quorum loses the committed write', async (page) => {

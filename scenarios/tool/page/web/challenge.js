@@ -10,7 +10,7 @@ import { borrows } from './experiment.js';
 import { regroupTo } from './hand.js';
 import { glideTo, goTo, halt } from './player.js';
 import { isSolved, noteSolved } from './solved.js';
-import { isDecided, startOver, view } from './state.js';
+import { hintNow, isDecided, startOver, view } from './state.js';
 import { range } from './words.js';
 
 /** Returns a challenge, by default the open one. */
@@ -38,6 +38,7 @@ const isShown = (c) => borrows(view.experiment, c.start, c.solution);
 /** @param {Challenge} c @returns {Speech} */
 export function challengeSpeech(c) {
   const again = button('plain', 'Restart', 'challenge', c.name);
+  if (view.grade?.missed && isDecided()) return { title: '✕ Not solved', text: view.grade.text, buttons: [again] };
   if (isDecided()) {
     const next = catalog.challenges[catalog.challenges.indexOf(c) + 1];
     return {
@@ -49,7 +50,7 @@ export function challengeSpeech(c) {
   const acted = view.before.length > 0;
   if (view.guess < 0 && !acted) return { title: 'Predict', text: `${c.task} *${c.question}*`, more: answerButtons(c) };
   const begun = acted || view.t !== c.begin;
-  const advice = view.grade?.solved ? 'Now press Play.' : `Hint: ${view.grade?.text}`;
+  const advice = view.grade?.solved || view.grade?.missed ? 'Now press Play.' : `Hint: ${hintNow()}`;
   return {
     title: `Moves: ${view.before.length}, par ${c.par}`,
     text: begun ? '' : c.task,
@@ -65,7 +66,7 @@ export function challengeSpeech(c) {
 /** Lists the challenges. One counts as solved only after the reader's own moves. */
 export function drawChallenges() {
   const open = challengeNamed();
-  if (open && isDecided() && view.before.length && !isShown(open)) noteSolved(open.name);
+  if (open && view.grade?.solved && isDecided() && view.before.length && !isShown(open)) noteSolved(open.name);
   const items = catalog.challenges.map((c) =>
     make('li', {}, button('link', c.title, 'challenge', c.name), isSolved(c.name) ? ' ✓ solved' : ''),
   );

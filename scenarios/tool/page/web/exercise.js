@@ -9,7 +9,7 @@ import { borrows } from './experiment.js';
 import { isOnStep } from './focus.js';
 import { glideTo } from './player.js';
 import { noteSolved } from './solved.js';
-import { branch, isDecided, view } from './state.js';
+import { branch, hintNow, isDecided, view } from './state.js';
 
 /** Plays the solution of the open exercise. */
 export function showAnswer() {
@@ -35,8 +35,7 @@ export function exerciseSpeech({ name, steps, solution, outcome }) {
   if (grade && isDecided()) return { title: '✕ Not solved', text: grade.text, more: [again, answer] };
   if (isOnStep()) return { title: 'Your turn', text: task, more: [answer] };
   // An attempt that is not decided yet gets the same advice, whether it will succeed or not.
-  const hint = grade?.later && view.t >= grade.at ? grade.later : grade?.text;
-  const advice = !grade ? '' : grade.solved || grade.missed ? 'Press Play when you are ready.' : `Hint: ${hint}`;
+  const advice = !grade ? '' : grade.solved || grade.missed ? 'Press Play when you are ready.' : `Hint: ${hintNow()}`;
   for (const element of [again, answer]) element.setAttribute('class', 'link');
   return { title: 'Your turn', more: [make('p', {}, `${task} `, make('b', {}, advice), ' ', again, ' · ', answer)] };
 }

@@ -92,6 +92,9 @@ export const isExercise = () => view.step + 1 === view.chapter?.steps.length;
 export const isDecided = () =>
   Boolean(view.grade && (view.grade.solved || view.grade.missed) && view.t >= view.grade.at);
 
+/** Returns the hint for the shown instant. */
+export const hintNow = () => (view.grade?.later && view.t >= view.grade.at ? view.grade.later : view.grade?.text);
+
 /**
  * Reports whether a sentence is told while messages are hidden. A recording may have hundreds of random operations,
  * whose sentences would replace each other too fast to be read.

@@ -1,0 +1,58 @@
+package lesson
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+)
+
+// The moves are written as in attempts. "1 2 3 4" leaves the leader n5 on the right, with c2 instead of c1.
+func TestHintDescribesTheAttempt(t *testing.T) {
+	for _, try := range []struct{ challenge, moves, want string }{
+		{"freeze", "2000 1 2 3 4; 2000 c2 write", "Now let the client on the other side write"},
+		{"freeze", "2000 1 2 3; 2000 crash n1; 2000 c2 write; 2000 c1 write", "no quorum either"},
+		{"freeze", "2000 5; 2000 crash n5; 2000 c1 write", "n5 must keep running"},
+		{"lose-unsaved", "2000 5; 2000 crash n5; 2000 c1 write", "n5 must keep running"},
+		{"lose-unsaved", "2000 5; 2000 c1 write; 3000 crash n5; 4000 heal", "still in the log of n5"},
+		{"fresh-reads", "2000 5; 3000 c2 write; 3500 crash n5; 4000 c1 read", "must still believe that it leads"},
+		{"three-by-three", "2000 9; 2000 crash {n1 n2 n3 n4}; 2000 c1 write", "The partition alone"},
+		{"old-terms", "2513 2 3", "Before you press Play"},
+		{"old-terms", "3000 2 3", "too early or too late"},
+		{"truncate", "2000 1 2 3 4", "c2 is connected to n2"},
+		{"truncate", "2000 1 2 3 4; 2000 c2 write", "since c2 was connected to n2"},
+		{"truncate", "2000 2 3 4", "c2 is connected to n2. Drag that server to the leader's side, and n1 away"},
+		{"small-side", "0 ELECT4; 0 COMMIT2; 2000 1 5", "Now let the client on the small side write"},
+		{"small-side", "0 ELECT4; 0 COMMIT2; 2000 1 2 3 4", "Drag a second server"},
+	} {
+		g := attempt(t, named(Challenges, try.challenge), movesOf(try.moves)...)
+		if !strings.Contains(g.Text, try.want) {
+			t.Errorf("%s: %s: got %q, want %q", try.challenge, try.moves, g.Text, try.want)
+		}
+	}
+}
+
+// A hint that says "Play until" gives way once that has happened, and the move that it then names solves the challenge.
+func TestHintMovesOnWithTheRun(t *testing.T) {
+	for _, try := range []struct{ challenge, moves, want, next string }{
+		{"lose-unsaved", "2000 5; 2000 c1 write", "Now heal", "heal"},
+		{"truncate", "2000 1 5; 2000 c1 write", "Now heal", "heal"},
+		{"old-leader", "2000 5; 2000 c2 write", "Now let the client on the old leader's side read", "c1 read"},
+		{"fresh-reads", "2000 5; 2000 c2 write", "Now let the client on the old leader's side read", "c1 read"},
+		{"comes-back", "2000 1", "Now heal", "heal"},
+		{"old-terms", "2500 c2 read", "Now give n3", "2 3 4"},
+		{"lock", "2000 1", "Now let c2 take the lock", "c2 lock"},
+		{"lock", "2000 1; 2500 c2 lock", "Now let c2 take the lock", "c2 lock"},
+	} {
+		c := named(Challenges, try.challenge)
+		g := attempt(t, c, movesOf(try.moves)...)
+		if !strings.Contains(g.Later, try.want) {
+			t.Errorf("%s: %s: the later hint is %q, want %q", c.Name, try.moves, g.Later, try.want)
+			continue
+		}
+		moves := fmt.Sprintf("%s; %d %s", try.moves, time.Duration(g.At).Milliseconds()+1, try.next)
+		if g := attempt(t, c, movesOf(moves)...); !g.Solved {
+			t.Errorf("%s: %s: %s", c.Name, moves, g.Text)
+		}
+	}
+}
