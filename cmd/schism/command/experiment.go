@@ -33,7 +33,7 @@ const (
 const experimentHelp = "" +
 	"With --servers and --faults, the scenario runs your own experiment. Its usual workload continues\n" +
 	"through the faults, and all nodes recover 5 s after the last one. A newline or a semicolon ends\n" +
-	"each fault. docs/reference/faults.md lists them all.\n" +
+	"each fault. \"help faults\" lists them all.\n" +
 	"--set chooses a setting of the system, such as no-pre-vote=true. A wrong name prints the list.\n\n"
 
 // experiment holds the values of these flags.

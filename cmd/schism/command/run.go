@@ -30,7 +30,7 @@ func (p *program) newRun() *cobra.Command {
 		Use:   "run SCENARIO... | FILE | LINK",
 		Short: "Run a scenario once, and print its timeline and verdict",
 		Long: "Run runs a scenario with one seed, or a case file, and prints a timeline of faults, leaders and\n" +
-			"operations, and then the verdict. The same seed always gives the same run.\n\n" +
+			"operations, and then the verdict. With the same code, the same seed gives the same run.\n\n" +
 			experimentHelp + linkHelp +
 			"If you name several scenarios, run prints only the timeline and the verdict of each. In that\n" +
 			"form, finding a scenario's planted bug does not count as a failure.\n" +
