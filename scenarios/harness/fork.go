@@ -14,11 +14,19 @@ type ForkPoint struct {
 	Next sim.Chooser
 	// Calm leaves out the faults after the fork point, except recoveries; see gate.
 	Calm bool
-	// HasSkipped is set by the run once Calm has left out a fault. Otherwise the run is the same as without Calm.
+	// HasSkipped is set once Calm has left out a fault, in the run or in a further one that its report rests on.
+	// Otherwise the report is the same as without Calm.
 	HasSkipped bool
 
 	chooser *sim.Switch
 	passed  bool
+	// original is the point of which this one is a copy, or nil.
+	original *ForkPoint
+}
+
+// copyWith returns the point for a further run of the same continuation, in which next makes the later choices.
+func (t *ForkPoint) copyWith(next sim.Chooser) *ForkPoint {
+	return &ForkPoint{After: t.After, Next: next, Calm: t.Calm, original: t}
 }
 
 // wait runs w up to the fork point, and lets t.Next make the choices from there on.
@@ -55,9 +63,11 @@ func (g gated) DiskTime() (sim.Time, bool) { return diskTime(g.Action) }
 
 // Apply implements [sim.Action].
 func (g gated) Apply(f sim.Faults) {
-	if g.point.passed {
-		g.point.HasSkipped = true
+	if !g.point.passed {
+		g.Action.Apply(f)
 		return
 	}
-	g.Action.Apply(f)
+	for t := g.point; t != nil; t = t.original {
+		t.HasSkipped = true
+	}
 }

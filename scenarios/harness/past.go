@@ -49,7 +49,7 @@ func (r *Runner) continuing(o Options, makeRun func(Options) *Report) *Report {
 	var afterTurn rewinder
 	if o.Turn != nil {
 		afterTurn.rest = o.Turn.Next
-		first.Turn = &ForkPoint{After: o.Turn.After, Next: afterTurn.rewound(), Calm: o.Turn.Calm}
+		first.Turn = o.Turn.copyWith(afterTurn.rewound())
 	}
 	stopped := makeRun(first)
 	if stopped == nil {
@@ -57,7 +57,7 @@ func (r *Runner) continuing(o Options, makeRun func(Options) *Report) *Report {
 	}
 
 	if o.Turn != nil {
-		o.Turn = &ForkPoint{After: o.Turn.After, Next: afterTurn.rewound(), Calm: o.Turn.Calm}
+		o.Turn = o.Turn.copyWith(afterTurn.rewound())
 	}
 	if len(stopped.Violations) > 0 {
 		o.kept = stopped.Violations[0]
