@@ -12,6 +12,7 @@ import (
 	"schism/scenarios"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/cases/experiment"
+	"schism/scenarios/internal/cases/recorded"
 	"schism/scenarios/internal/failure/corpus"
 	"schism/scenarios/internal/hunt/huntreport"
 	"schism/scenarios/internal/hunt/testconfig"
@@ -27,6 +28,10 @@ func (e *session) conclude(command string) {
 	e.t.Helper()
 	if e.violation != nil {
 		e.t.Error(printable.Log(e.violation.Name() + " fails"))
+		if slices.ContainsFunc(e.violation.Settings, isShortWait) {
+			e.t.Log("notice: this run has ended its wait after the recovery early; its seed alone gets the full " +
+				"wait, which lacks the violation, so replay the case")
+		}
 		e.keep(e.violation, e.report)
 	}
 	if e.failed != nil {
@@ -63,6 +68,8 @@ func (e *session) conclude(command string) {
 		e.t.Skip("the flags of the test have left no run; see -run, -short and -rapid.checks")
 	}
 }
+
+func isShortWait(s scenarios.Setting) bool { return s.Name == recorded.ShortWait && s.Value == "true" }
 
 // judgeTogether fails the test for the reasons that no run shows alone.
 func (e *session) judgeTogether() {

@@ -1,7 +1,9 @@
 package steps_test
 
 import (
+	"errors"
 	"fmt"
+	"os"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -133,4 +135,22 @@ func TestParallelSeedsKeepTheFullWait(t *testing.T) {
 	if got := short.Load(); got != 1 {
 		t.Errorf("%d runs have the short wait, want only the second, which overlaps no earlier one", got)
 	}
+}
+
+// A single run has the full wait, so the seed of such a violation passes alone.
+func TestAViolationOfTheShortWaitSaysThatItsSeedPasses(t *testing.T) {
+	c := newChild(t, func() {
+		s := scenarios.Must("raft/kv/calm").WithProperty("wait", func(r *scenarios.Report) error {
+			isWanted := !hasFullWait(r) || os.Getenv("FAILS_ALWAYS") != "" && r.Seed == 2
+			if len(r.Schedule) > 2 && isWanted { // the trial of the scenario has no steps
+				return errors.New("the wait is wrong")
+			}
+			return nil
+		})
+		steps.Run(t, s, func(_ *testing.T, c *steps.Cluster) { isolateTheLeader(c) }, scenarios.WithShrinking(0))
+	})
+	const notice = "its seed alone gets the full wait"
+	expect(t, c.fails(), "with seed 2 fails", notice, "SCHISM_CASE=")
+	c.passes("SCHISM_SEED=2")
+	reject(t, c.fails("FAILS_ALWAYS=1"), notice)
 }
