@@ -101,7 +101,7 @@ func TestStarterClaimsWork(t *testing.T) {
 	t.Setenv("SCHISM_ARTIFACTS", t.TempDir())
 	var hunts []func()
 	passes := func(test, scenarios, words string) {
-		pattern := `schism: \w+: no violation in .*; checked the claim .*` + regexp.QuoteMeta(words) + ".*: valid$"
+		pattern := `^ +no violation in .*; checked the claim .*` + regexp.QuoteMeta(words) + ".*: valid$"
 		hunts = append(hunts, func() { m.hunt(test, scenarios, 0, pattern) })
 	}
 	servers := []struct {
