@@ -247,7 +247,7 @@ func majorityWrites(f *film.Film) result {
 		case op.Succeeded() && leaderCutOff(f, op.Return):
 			return solved(op.Return, "%s could %s without the old leader.", op.Name(), op.Text)
 		case n.Homes[op.Client] == film.None || !n.Sides[n.Homes[op.Client]].Live:
-			next = hint("%s is on a side without a quorum. Let the client on the other side write.", op.Name())
+			next = hint("%s's side has no quorum. Use the other client.", op.Name())
 		default:
 			next = hint("%s asked before both systems had a new leader. Press Play.", op.Name()).
 				until(leaderReplaced(f), write)

@@ -65,7 +65,7 @@ func TestOtherAttemptsAtExercises(t *testing.T) {
 		{"zookeeper", "missed: c2 first asked after", []move{ask(5000, 2, "lock")}},
 		{"zookeeper", "hint: c1 can keep its session", []move{ask(2500, 2, "lock"), heal(2600)}},
 		{"comparison", "hint: The leader n5 is not", []move{drag(2000, 1), ask(4000, 2, "put color green")}},
-		{"comparison", "hint: c1 is on a side without", []move{drag(2000, 5), ask(4000, 1, "put color green")}},
+		{"comparison", "hint: c1's side has no quorum", []move{drag(2000, 5), ask(4000, 1, "put color green")}},
 	} {
 		g, kind := attempt(t, named(exercises, try.name), try.moves...), "hint: "
 		if g.Solved {

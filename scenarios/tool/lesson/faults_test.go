@@ -86,5 +86,5 @@ func TestWriteThatCannotReachItsServerBlamesNoQuorum(t *testing.T) {
 	x := Experiment{Protocol: "zab", Servers: 5, Seed: 1, Seconds: 4, Classroom: true,
 		Schedule: "2s split n5 c1 | rest", Work: [][]string{{"at 1s create color blue", "at 2.01s put color green"}}}
 	WantTexts(t, Picture(filmOf(t, x), 2100*time.Millisecond),
-		[]string{"It is connected to n1, which it cannot reach.", "!A commit needs"})
+		[]string{"c1 is connected to n1, which it cannot reach.", "!A commit needs"})
 }

@@ -149,7 +149,7 @@ func (o *oracle) aboutClients(c claim) bool {
 	case c.has(" asks to "):
 		return slices.ContainsFunc(o.Ops, func(p op) bool { return p.Client == o.Servers+n[0] && p.Call == o.now })
 	case c.has("which it cannot reach"):
-		return o.connection(o.Servers+c.subject) == n[0] && o.cut(o.Servers+c.subject, n[0])
+		return o.connection(o.Servers+n[0]) == n[1] && o.cut(o.Servers+n[0], n[1])
 	case c.has("in contact with only"):
 		return o.reach(n[2]) == n[3] && n[3] < n[0]
 	case c.has("no server on its side"):

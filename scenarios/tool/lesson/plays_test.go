@@ -113,7 +113,7 @@ func TestRareSituationsAreDescribedTruly(t *testing.T) {
 		{"It changed nothing: color is not blue", 3000,
 			blue("raft", 5).with(ask(2000, 1, "put color red"), ask(2500, 1, "swap color blue pink"))},
 		{"another write has just created the znode", 4000, blue("zab", 5).with(race...)},
-		{"It is connected to n1, which it cannot reach.", 2100,
+		{"c1 is connected to n1, which it cannot reach.", 2100,
 			blue("zab", 5).with(fault(2000, "split n5 c1 | rest"), ask(2010, 1, "put color red"))},
 		{"leaders [3 4]", 5000, blue("zab", 5).on(halfIsEnough).with(split(2000, 1, 5), heal(4000))},
 	} {

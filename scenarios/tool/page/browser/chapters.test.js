@@ -127,9 +127,10 @@ const EXERCISES = {
     await drag(page, 'n1', 'left');
     await hints(page, /n5 is not cut off/);
     await drag(page, 'n5', 'left');
+    await shows(page, '#say', /^The network is partitioned: n5 \| [^.]+\.$/); // told once for both systems
     await choose(page, 'c1', 'Write color = green');
-    await shows(page, '#say', /^c1 asks to write color = green\. A commit [^.]+\.$/);
-    await hints(page, /c1 is on a side without a quorum/);
+    await shows(page, '#say', /^c1 asks to write color = green\. etcd: A commit [^.]+\. ZooKeeper: c1 is connected/);
+    await hints(page, /c1's side has no quorum/);
     await drag(page, 'n5', 'left');
     await until(page, /Hint: Now click c2/, '#more');
     await shows(page, '.verdict b', /4 of 5: can commit/);

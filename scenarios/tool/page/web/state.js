@@ -118,9 +118,14 @@ export function sentenceNow() {
   const past = story().filter((beat) => beat.at <= view.t);
   const { at } = past[past.length - 1];
   const beats = past.filter((beat) => beat.at === at);
-  const told = beats.map(({ label, text }) =>
-    beats.some((other) => other.text === text && other.label !== label) ? text : label + text,
-  );
+  const told = beats.flatMap(({ label, text, kind }) => {
+    const others = beats.filter((other) => other.label !== label);
+    if (others.some((other) => other.text === text)) return text;
+    // Both systems get the same request, but it may wait for different reasons.
+    const [request, reason] = text.split(/(?<=\.) (.*)/);
+    if (kind !== 'ask' || !others.some((other) => other.text.startsWith(request))) return label + text;
+    return reason ? [request, label + reason] : request;
+  });
   const text = [...new Set(told)].join(' ');
   return { at, text, beats };
 }

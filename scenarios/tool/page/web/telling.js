@@ -106,9 +106,11 @@ function drawChecks() {
   const others = verdicts.filter((v) => v.broken && v !== notable);
   part('verdict').classList.toggle('broken', broken);
   const routine = view.chapter && !broken && !text.includes('stale');
+  // A text that names its system needs no label.
+  const label = worst || !notable || text.includes(notable.label.replace(': ', '')) ? '' : notable.label;
   const words = [
     make('b', {}, `${worst?.label ?? ''}${plain(title)}`),
-    routine ? '' : ` ${worst ? '' : (notable?.label ?? '')}${plain(text)}`,
+    routine ? '' : ` ${label}${plain(text)}`,
     ...others.map((v) => make('b', {}, ` ${v.label}${plain(v.title)}`)),
   ];
   refill(part('verdict'), ...(isPredicting() ? [] : words));

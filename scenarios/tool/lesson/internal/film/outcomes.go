@@ -52,7 +52,7 @@ func (r *recorder) describeShortfall(op *Op) string {
 	side := n.Sides[home]
 	switch server := r.Connections[op.Client].At(op.Call); {
 	case server != None && n.SideOf(server) != home:
-		return fmt.Sprintf(" It is connected to %s, which it cannot reach.", Names(server))
+		return fmt.Sprintf(" %s is connected to %s, which it cannot reach.", op.Name(), Names(server))
 	case side.Rule != "":
 		return fmt.Sprintf(" A commit needs %s, and its side has %s.", side.Rule, side.Tally)
 	case side.Votes >= side.Need && side.Votes < side.Elect:
