@@ -51,7 +51,8 @@ var speedFaults = family{"Slow servers", []form{
 	}},
 }}
 
-// Slow delays every task that a node queues for itself by Min to Max, 0 ≤ Min ≤ Max.
+// Slow delays every task that a node queues for itself by Min to Max, 0 ≤ Min ≤ Max. It has no effect on whole
+// programs; use [Drag] for those.
 type Slow struct {
 	Target   Target
 	Min, Max time.Duration

@@ -43,7 +43,8 @@ type System struct {
 	// TimeScale stretches the default scenarios for a system with long timeouts. It multiplies the times of their
 	// faults, the pauses and default timeouts of the clients of a [ServiceOf], and the default Bounds. It is 1, 2, 4 or
 	// 8. With 0 it is measured from the time that a failover takes. Cases record it. It has no effect on scenarios of
-	// your own. Set it here, not in Setup.
+	// your own. The measurement uses the default settings, so a much longer timeout in --set may need a larger scale.
+	// Set it here, not in Setup.
 	TimeScale int
 	// Trial, if not nil, is called before a hunt of s. It can make a run to find mistakes in the test itself, which
 	// the hunt would report as bugs of the system. An error ends the hunt. Set it here, not in Setup.

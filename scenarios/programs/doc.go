@@ -40,6 +40,23 @@
 //     closes it or dies with unread data.
 //   - Writes block once the peer has 256 KiB of unread data, or 64 KiB in a pipe.
 //
+// Three things differ from Linux. A paused node accepts no new connections. A full receive window never causes a
+// timeout. Data counts as acknowledged as soon as it is sent to a reachable peer.
+//
+// # Processes
+//
+// A program sees two CPUs, and its standard output and error are pipes. All processes have the same process ID. So that
+// runs repeat, memory statistics are constant, and fmt prints made-up addresses for pointers. An object is never
+// garbage-collected once its pointer has been printed or used as a map key.
+//
+// # Files
+//
+// Sparse files, fallocate, O_TMPFILE, O_DIRECT, RENAME_NOREPLACE and file locks work as on ext4. A write to a shared
+// mapping counts as a write to the file, and an access beyond the end of the file raises SIGBUS. A program that touches
+// many megabytes of writable mappings runs slowly, because schism compares those pages with the files after each step.
+//
+// If a power loss undoes a rename or a truncation, all data that was appended afterwards is lost too.
+//
 // # Durable file names
 //
 // The creation, renaming or removal of a file becomes durable when the file system commits its journal. With the

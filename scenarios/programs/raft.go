@@ -15,7 +15,8 @@ import (
 // mistake even in a run in which it harms no client. The check changes no event of a run.
 //
 // It reads net/rpc, HTTP with JSON, gRPC and the transport of hashicorp/raft, all without TLS. The servers must form
-// one group, in which a majority decides.
+// one group, in which a majority decides. It cannot read a protocol that has one method for all messages, whose
+// requests have the fields of replies, or that sends its replies as separate requests or in a stream.
 //
 // # Assumptions
 //

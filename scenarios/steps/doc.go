@@ -38,6 +38,10 @@
 // checks of a hunt, such as porcupine's. For that, schism repeats the steps as a script, and verifies that their events
 // are the same.
 //
+// On the built-in Raft and ZAB, and on a replicated state machine, the run ends once an idle cluster has kept its
+// leader for an election timeout. Some bugs need a longer wait. So the first run, one seed in eight, and a run with
+// WithFaults wait as long as the runs of a hunt do. A case records which wait it had.
+//
 // A violation is shrunk, and saved as an ordinary case. A case does not hold the test's own assertions. If one of these
 // fails, the test prints the timeline, the name of a picture, and a command that repeats it.
 //
