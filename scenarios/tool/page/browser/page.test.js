@@ -156,6 +156,8 @@ onPage('ZooKeeper: two events of one instant, an unknown outcome, and a sync', a
 
 onPage('an error of ZooKeeper is not shown as a commit', async (page) => {
   await visit(page, '#v=1&protocol=zab&servers=5&at=4&seconds=8&work=1s+put+color+red');
+  await shows(page, '.client', /✕ refusedconnected to n5/);
+  await seek(page, 1.1); // only a recent result has its reason
   await shows(page, '.client', /✕ refusedthe znode does not exist/);
 });
 
