@@ -48,14 +48,26 @@ func (c *Case) parseStoredSchedule(text string, isOlder bool, check func(nemesis
 	return nil, err
 }
 
-// Reschedule gives c the schedule in text. As in a script, a recovery follows the faults that text adds. Reschedule is
-// exported for schism's own packages only.
+// Reschedule gives c the schedule in text. As in a script, a recovery follows the faults that text adds. If the faults
+// differ, c then expects its new run. Reschedule is exported for schism's own packages only.
 func Reschedule(c *Case, text string) error {
 	schedule, err := c.parseSchedule(text, fileForm{})
-	if err != nil {
+	if err != nil || schedule.String() == c.Schedule.String() {
 		return err
 	}
+	c.replaceSchedule(schedule)
 
+	// The former failure is no bug that has been fixed, so the case must not guard against it.
+	c.Expect = ""
+	c.Guard = nil
+	if SettleByOneRun(c) != nil { // a run without a verdict can still be shown
+		c.Story = ""
+	}
+	return nil
+}
+
+// replaceSchedule gives c the schedule, and a recovery after its new faults.
+func (c *Case) replaceSchedule(schedule nemesis.Schedule) {
 	saved := map[string]bool{}
 	for _, e := range c.Schedule {
 		saved[e.String()] = true
@@ -64,7 +76,7 @@ func Reschedule(c *Case, text string) error {
 	formerEnd := LastInstant(c.Schedule)
 	c.Schedule = schedule
 	if c.Scenario.Whole { // such a run ends at a fixed time, and no recovery is owed
-		return nil
+		return
 	}
 
 	if left := leftover.Candidates(schedule); slices.ContainsFunc(left, isAdded) {
@@ -75,7 +87,6 @@ func Reschedule(c *Case, text string) error {
 		c.Scenario = c.Scenario.clone()
 		c.Scenario.Settle += more
 	}
-	return nil
 }
 
 // recoveryOf returns the fault that ends those of a schedule. If only a core comes back, the checks ignore the other

@@ -115,6 +115,7 @@ func TestUnsettledFileTakesNoDefaults(t *testing.T) {
 func TestRecoveryFollowsAnAddedFault(t *testing.T) {
 	for _, added := range []string{"", "3s crash n4; 4s crash n5", "11s crash n1", "20s split 2|3", "1m pause all"} {
 		c := editedCase(t, scenarios.Must("raft/kv/calm").WithFaults("2s crash n2 for 3s"))
+		former := c.Digest
 		if err := harness.Reschedule(c, c.Schedule.String()+added); err != nil {
 			t.Fatal(err)
 		}
@@ -122,7 +123,7 @@ func TestRecoveryFollowsAnAddedFault(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if r.ID() != scenarios.Clean || (r.Digest == c.Digest) != (added == "") {
+		if r.ID() != scenarios.Clean || r.Digest != c.Digest || (r.Digest == former) != (added == "") {
 			t.Errorf("with %q, the result is %s, with the digest %v: %s", added, r.ID(), r.Digest, r.Reasons())
 		}
 	}

@@ -281,7 +281,7 @@ const MARKUP = '</script><img/src=x/onerror=document.title=1>';
 
 test('text of a case stays text', async () => {
   const file = save('raft/kv/canary');
-  writeFileSync(file, readFileSync(file, 'utf8').replaceAll('lease-revoke lease 201', `put x ${MARKUP}`));
+  writeFileSync(file, readFileSync(file, 'utf8').replaceAll('lease-grant lease 401 ttl 2', `put x ${MARKUP}`));
   const page = await report([file, '--light']);
   await page.getByLabel('Search').fill('<img');
   for (const id of ['cause', 'diagram', 'needed', 'servers', 'matches']) await shown(page, `#${id}`, MARKUP);
