@@ -100,7 +100,7 @@ export function withSteps(chapter, speech) {
 export function drawChapters() {
   const items = catalog.chapters.map((chapter, i) => {
     const item = button('', `${i + 1} `, 'chapter', `${chapter.name} 0`);
-    item.append(make('span', {}, chapter.title), isSolved(`chapter ${chapter.name}`) ? ' ✓' : '');
+    item.append(make('span', {}, chapter.title), isSolved(`chapter ${chapter.name}`) ? make('b', {}, ' ✓') : '');
     item.setAttribute('aria-current', String(chapter === view.chapter));
     return item;
   });
