@@ -13,6 +13,9 @@ import (
 // for example, sends its signal to its child, and then once more to the whole process group.
 const EchoTime = time.Second
 
+// raiseTime is how long [Raise] waits for its signal to end the process.
+const raiseTime = 5 * time.Second
+
 // hangup is SIGHUP, for which package syscall has no name on js.
 const hangup = syscall.Signal(1)
 
@@ -66,10 +69,14 @@ func Interruptible(work func(context.Context)) os.Signal {
 	return <-received
 }
 
-// Raise sends a signal to this process. Where that is not possible, as on Windows, it exits.
+// Raise sends a signal to this process. Where that is not possible, as on Windows, it exits. It returns only if the
+// process survives the signal, for example because a test handles it.
 func Raise(s os.Signal) {
 	self, err := os.FindProcess(os.Getpid())
 	if err != nil || self.Signal(s) != nil {
 		os.Exit(1)
 	}
+	// Any thread may get the signal, and a busy machine may let that thread wait. Meanwhile, a failed test could exit
+	// with 1, and a script that runs tests in a loop would go on after Ctrl-C.
+	time.Sleep(raiseTime)
 }
