@@ -22,8 +22,9 @@ A line begins with its time:
 A target is a node such as n3 or c1, a role, or a group such as {leader c1}.
 The roles are leader, follower, followers, leaders, minority, majority, all and
 clients. A count such as 2 followers or 2 servers is a target too.
-In a split or a link, rest means the other servers. In a fault that undoes
-another, a role means the server that was hit. Links are n1 -> n2 or n1 <-> n2.`
+In a split or a link, rest means the other servers and dependencies. In a fault
+that undoes another, a role means the server that was hit. Links are n1 -> n2
+or n1 <-> n2.`
 
 // newFaultsTopic returns the topic of "help faults", which lists the examples of package nemesis.
 func newFaultsTopic() *cobra.Command {

@@ -21,7 +21,8 @@ func (p *program) newLinux() *cobra.Command {
 			"Go's module cache. The SCHISM_ variables, GOFLAGS and Go's download settings are passed on, as\n" +
 			"are the variables of CI systems that schism reads, and the file of GitHub's summary. To set\n" +
 			"another variable, write NAME=VALUE before the command.\n\n" +
-			"The container's name begins with schism-. It ends with this command, even if that is killed.\n\n" +
+			"The container's name begins with schism-. The container ends when this command ends, even if\n" +
+			"the command is killed.\n\n" +
 			"Builds are kept in a volume whose name begins with schism-cache. Temporary files, such as the\n" +
 			"case of a failure, are kept in schism/linux/tmp in your cache folder. You may remove both between\n" +
 			"calls.\n\n" +
