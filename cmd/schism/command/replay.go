@@ -55,7 +55,7 @@ func (p *program) newReplay() *cobra.Command {
 			"regression. If the code is not deterministic, replay prints the first event that differs between\n" +
 			"two runs. In subdirectories, it ignores the cases of unknown scenarios.\n\n" +
 			"Exit code: 0 valid, 1 violation, 3 no verdict or a weakened case, 4 stale or not deterministic.\n" +
-			"A saved failure that your fix has ended also gives 4, until you save it as a regression case.",
+			"A saved failure gives 4 if its run has changed, even after a good fix, until you save it again.",
 		Args: takesSome,
 		RunE: func(c *cobra.Command, args []string) error {
 			if o.workers < 0 {
