@@ -57,7 +57,7 @@ func document(host extension.Host, s *scenarios.Scenario, r request) ([]byte, er
 		note = "not shrunk: the process ended during the search\n"
 	}
 	inArchive := strings.NewReplacer(dir+string(filepath.Separator), "", filepath.ToSlash(dir)+"/", "")
-	texts := []*string{&failure.Report, &failure.Brief, &failure.Account.Notes, &failure.Case, &failure.Page}
+	texts := []*string{&failure.Report, &failure.Account.Notes, &failure.Case, &failure.Page}
 	for _, text := range texts {
 		*text = inArchive.Replace(*text)
 	}

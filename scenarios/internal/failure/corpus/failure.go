@@ -274,15 +274,8 @@ func (f *Failure) Describe(in *result.Failure) {
 		in.Shrunk = shrunkOf(f.Shrunk, told, causes, f.mayRun)
 	}
 
-	// Only programs that were written for earlier releases read the other fields, apart from WayPast.
 	in.Report = printable.Log(account.String())
-	in.Brief = in.Report
-	protocol := &told.Scenario.System.Protocol
-	in.Notation = protocol.Legend(in.Report)
 	in.WayPast = printable.Log(told.WayPast(f.Report))
-	if entry, found := harness.ReferenceOf(told); found && harness.HangOf(told) == nil {
-		in.Advice = entry.Advice()
-	}
 }
 
 // SaveIndex implements [schism/scenarios.SaveIndex].

@@ -291,13 +291,11 @@ type Failure struct {
 type Story struct {
 	// Account is the report of the run. The failure has its command.
 	Account brief.Report `json:",omitzero"`
-	// Report and Brief hold the text of Account, for programs of earlier releases. The failures that those have stored
-	// lack Account. They have a long text in Report, and its beginning in Brief.
+	// Report is the text of Account. The failures that earlier releases have stored lack Account. They have a long
+	// text in Report, and its beginning in Brief, which is otherwise "".
 	Report, Brief string
-	// Notation explains the abbreviations in Report. Advice names the usual causes, and WayPast the ways to continue
-	// the hunt. The first two remain for programs of earlier releases, and no renderer reads them.
-	Notation        []string
-	Advice, WayPast string
+	// WayPast names the ways to continue the hunt.
+	WayPast string
 	// Case and Page are the files of the case and of its report, with slashes. Each may be "".
 	Case, Page string
 	// Shrunk is nil if the run was not shrunk.
