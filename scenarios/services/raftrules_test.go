@@ -54,7 +54,7 @@ func (o voter) Observe(v sim.View, s *sim.StepInfo) error {
 	at := raftrules.Moment{Seq: s.Seq, At: s.At}
 	o.transcript.Send(request, at)
 	o.transcript.Send(reply, at)
-	o.transcript.Arrive(reply, at)
+	o.transcript.Arrive(reply)
 	return nil
 }
 

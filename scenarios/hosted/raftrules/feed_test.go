@@ -59,7 +59,7 @@ func (f *feed) Observe(_ sim.View, step *sim.StepInfo) error {
 		received = f.inFlight[delivery{step.Event.Msg, step.Node}]
 	}
 	if received != nil {
-		f.arrive(received, now)
+		f.arrive(received)
 	}
 
 	for _, effect := range step.Effects {
@@ -85,8 +85,8 @@ func (f *feed) Observe(_ sim.View, step *sim.StepInfo) error {
 	return nil
 }
 
-func (f *feed) arrive(m *rules.Message, now rules.Moment) {
-	f.transcript.Arrive(m, now)
+func (f *feed) arrive(m *rules.Message) {
+	f.transcript.Arrive(m)
 	for _, last := range []rules.Index{anyIndex, m.Log.Index + rules.Index(len(m.Entries))} {
 		t := topic{min(m.Kind, rules.Append), m.From, m.To, m.Term, last} // the same reply answers a snapshot
 		if m.Kind != rules.Reply && f.earliest[t] == nil {

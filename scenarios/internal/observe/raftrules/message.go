@@ -80,9 +80,8 @@ type Message struct {
 	HasMatch bool
 	Match    Index
 
-	// Sent is the event in which the message was sent, and Arrived the one in which it first arrived, if any. The
-	// transcript sets both.
-	Sent, Arrived Moment
+	// Sent is the event in which the message was sent. The transcript sets it.
+	Sent Moment
 
 	// number counts the messages of the transcript from 1. incarnation counts the earlier restarts of the sender.
 	number      int

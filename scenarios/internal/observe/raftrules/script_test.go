@@ -119,6 +119,6 @@ func (p *player) send(m *Message, rest []string) {
 	p.now.At++
 	p.Send(m, p.now)
 	if len(rest) == 0 || rest[0] != "lost" {
-		p.Arrive(m, p.now)
+		p.Arrive(m)
 	}
 }

@@ -63,7 +63,7 @@ func (t *Transcript) Send(m *Message, at Moment) {
 	}
 	if m.Kind == Reply {
 		q := m.Request
-		t.Arrive(q, at)
+		t.Arrive(q)
 		q.isAccepted = q.isAccepted || m.OK
 		q.isRefused = !q.isAccepted
 	}
@@ -77,12 +77,11 @@ func (t *Transcript) Send(m *Message, at Moment) {
 
 // Arrive records that the receiver can read m from now on. An early call is safe, and a late one is not. Only the first
 // call for a message counts.
-func (t *Transcript) Arrive(m *Message, at Moment) {
+func (t *Transcript) Arrive(m *Message) {
 	if t.isClosed || m.number == 0 || m.arrives {
 		return
 	}
 	m.arrives = true
-	m.Arrived = at
 	t.add(event{kind: arrived, message: m})
 }
 

@@ -29,7 +29,7 @@ func (b *base) sendRaft(c *raftwire.Conn, data []byte) []*raftrules.Message {
 // another message, or only the end of a line.
 func (b *base) receiveRaft(s *segment) {
 	for _, m := range s.raft {
-		b.run.Raft.Transcript().Arrive(m, b.moment())
+		b.run.Raft.Transcript().Arrive(m)
 	}
 }
 

@@ -39,7 +39,7 @@ func exchange(r *Reader, to int, call string) []*raftrules.Message {
 		all = append(all, write(to, "HTTP/1.1 %s", reply)...)
 	}
 	for _, m := range all {
-		r.transcript.Arrive(m, raftrules.Moment{})
+		r.transcript.Arrive(m)
 	}
 	return all
 }
@@ -349,7 +349,7 @@ func FuzzOnlyRequestsWithATermAreRead(f *testing.F) {
 			t.Errorf("got the reply %v to %v", m, call.Message)
 		}
 		if m != nil {
-			r.transcript.Arrive(m, at)
+			r.transcript.Arrive(m)
 		}
 
 		c := r.NewConn(n1, n2, 80)

@@ -181,7 +181,7 @@ func vote(r *Reader, candidate int, reply string) *raftrules.Message {
 	body := decode.JSON([]byte(`{"term":2}`))
 	q := Request{From: sim.Server(candidate), To: sim.Server(2), Method: "vote", Body: body}
 	m := r.Reply(r.Request(q, raftrules.Moment{}), decode.JSON([]byte(reply)), false, raftrules.Moment{})
-	r.transcript.Arrive(m, raftrules.Moment{})
+	r.transcript.Arrive(m)
 	return m
 }
 

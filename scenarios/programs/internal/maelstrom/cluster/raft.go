@@ -63,7 +63,7 @@ func (f *raftFeed) Observe(_ sim.View, s *sim.StepInfo) error {
 	}
 	at := raftrules.Moment{Seq: s.Seq, At: s.At}
 	if m, ok := s.Event.Msg.(*protocol.Message); ok && f.read[m] != nil {
-		f.reader.Transcript().Arrive(f.read[m], at)
+		f.reader.Transcript().Arrive(f.read[m])
 	}
 	for i := range s.Effects {
 		e := &s.Effects[i]
