@@ -54,15 +54,6 @@ func introductory(name string) *harness.Scenario {
 	return updatedelete.Scenarios[i]
 }
 
-// FindComparison returns the comparison with the given name; false if there is none.
-func FindComparison(name string) (Comparison, bool) {
-	all := Comparisons()
-	if i := slices.IndexFunc(all, func(c Comparison) bool { return c.Name == name }); i >= 0 {
-		return all[i], true
-	}
-	return Comparison{}, false
-}
-
 // Write makes the runs of both protocols with the given seed, writes their stories side by side, and returns the
 // worse verdict.
 func (c Comparison) Write(w io.Writer, seed uint64) (checker.Verdict, error) {

@@ -79,9 +79,6 @@ func TestKnownFindingsAreCountedAndDoNotFail(t *testing.T) {
 	if !strings.Contains(log.text, want) {
 		t.Errorf("the log lacks %q:\n%s", want, log.text)
 	}
-	if lines := r.KnownSummary(); len(lines) != 1 || !strings.HasPrefix(lines[0], r.Findings[0].String()) {
-		t.Errorf("the summary does not begin with the first run: %q", lines)
-	}
 }
 
 // loggedTest is a test that keeps its log.

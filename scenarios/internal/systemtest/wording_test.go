@@ -4,6 +4,7 @@ package systemtest
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -254,10 +255,12 @@ func TestComparisonHasNoFigureAboutAScript(t *testing.T) {
 	}
 	for _, test := range tests {
 		t.Run(test.name+" "+test.script, func(t *testing.T) {
-			both, found := scenarios.FindComparison(test.name)
-			if !found {
+			all := scenarios.Comparisons()
+			i := slices.IndexFunc(all, func(c scenarios.Comparison) bool { return c.Name == test.name })
+			if i < 0 {
 				t.Fatal("there is no such comparison")
 			}
+			both := all[i]
 			if test.script != "" {
 				both.Raft = both.Raft.WithFaults(test.script)
 				both.ZAB = both.ZAB.WithFaults(test.script)

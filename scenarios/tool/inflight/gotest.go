@@ -51,14 +51,13 @@ func GoTest(pkg, test string) string {
 }
 
 // Schism returns the beginning of a command that reaches the scenarios of this test process through the installed
-// command, anywhere in its project. It returns "" if the package has no test TestSchism. If isBuiltInName is set, the
-// scenario has the name of a built-in one, so the command must name the test.
-func Schism(isBuiltInName bool) string {
+// command, anywhere in its project. It returns "" if the package has no test TestSchism.
+func Schism() string {
 	if flag.Lookup("test.run") == nil || entrypoint.File(packageDir) == "" {
 		return ""
 	}
 	start := cmp.Or(os.Getenv("SCHISM_INTERNAL_START"), "schism")
-	if isBuiltInName || !slices.Equal(entrypoint.InProject(packageDir), []string{packageDir}) {
+	if !slices.Equal(entrypoint.InProject(packageDir), []string{packageDir}) {
 		start += " --in " + checkout.ShellWord(packageDir)
 	}
 	return start

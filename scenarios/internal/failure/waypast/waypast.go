@@ -100,7 +100,7 @@ func pastWrongAnswer(r, original *harness.Report, n needs) []way {
 		return []way{promise.RefusalAdvice()}
 	}
 	survey := way{"only if its documentation promises less, state that in Workload.Promises; a survey shows the gap"}
-	if start := cmp.Or(r.Command, original.Command, inflight.Schism(false)); start != "" {
+	if start := cmp.Or(r.Command, original.Command, inflight.Schism()); start != "" {
 		survey = append(survey, "  "+start+" survey "+path.Dir(r.Scenario.Name))
 	}
 	return append([]way{survey}, n.withoutSettings(&r.Scenario.System.Protocol, n.takes == 0)...)

@@ -18,7 +18,6 @@ import (
 	"schism/scenarios/internal/cases/runname"
 	"schism/scenarios/internal/hunt/result"
 	"schism/scenarios/tool/ending"
-	"schism/sim/printable"
 )
 
 // Finding is the first violation of one run, or the fact that the run has no verdict.
@@ -222,28 +221,6 @@ func (f Finding) line(name string) string {
 		return "no verdict: " + run
 	}
 	return fmt.Sprintf("%s: %s: %s", label, run, f.ID)
-}
-
-// KnownSummary returns a line for each known finding that runs of the hunt have matched, and for each place in the code
-// at which they have. It has the number of these runs and the first of them:
-// "known: store/dense seed 7: dual-serve: issue 12 (3 runs)".
-func (r *HuntReport) KnownSummary() []string {
-	type bug struct{ id, reason, place string }
-	var firsts []Finding
-	runs := make(map[bug]int)
-	for _, f := range r.Findings {
-		if b := (bug{f.ID, f.Reason, f.Place}); f.Known {
-			if runs[b]++; runs[b] == 1 {
-				firsts = append(firsts, f)
-			}
-		}
-	}
-	var lines []string
-	for _, f := range firsts {
-		count := printable.Count(runs[bug{f.ID, f.Reason, f.Place}], "run")
-		lines = append(lines, fmt.Sprintf("%s (%s)", f.line(r.nameOf(&f)), count))
-	}
-	return lines
 }
 
 // KnownFinding returns the finding of a run whose violations are known.

@@ -176,16 +176,6 @@ func (c *Check) Status() Status {
 // Fail adds a failure.
 func (c *Check) Fail(f Failure) { c.Failures = append(c.Failures, &f) }
 
-// Add adds the runs of other, which has later seeds of the same scenario.
-func (c *Check) Add(other *Check) {
-	c.Seeds = strings.TrimSpace(c.Seeds + " " + other.Seeds)
-	c.Runs += other.Runs
-	c.Spent += other.Spent
-	c.Spread.Add(other.Spread)
-	c.Sequels = slices.Clone(c.Sequels).Add(other.Sequels...)
-	c.Failures = append(c.Failures, other.Failures...)
-}
-
 // Kind holds the properties by which failing runs are grouped before anything is known about their causes.
 type Kind struct {
 	// ID is the ID of the violation, or a short name for another problem, such as "out of time".
