@@ -322,7 +322,7 @@ func (l *Liveness) unhealthy(v liveView) string {
 		verb := printable.Plural(l.dead.Len(), "starts", "start")
 		m := l.membershipInForce(v)
 		return fmt.Sprintf("%s never %s again, and the others are no %s of the membership {%s}", l.dead, verb,
-			MissingQuorum(m, m.Members()&^l.dead), describeMembers(m))
+			MissingQuorum(m, m.Members()&^l.dead), DescribeMembers(m))
 	}
 	if l.blocked != "" {
 		return fmt.Sprintf("the survivors {%s} are no quorum of %s", l.core&upTo(len(v.Servers())), l.blocked)

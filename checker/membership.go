@@ -188,16 +188,17 @@ func (s *SplitBrain) Blocking(survivors ServerSet) (name string) {
 		case name != "" || s.sufficesFor(g, survivors):
 		case m.from > s.settled().from:
 			name = fmt.Sprintf("the proposed membership {%v}, which binds %v before it is committed",
-				describeMembers(m.is), sim.Server(i+1))
+				DescribeMembers(m.is), sim.Server(i+1))
 		case s.settled().is.Members().has(i): // the outdated list of a removed server hinders no member
-			name = fmt.Sprintf("the membership {%v}, which binds %v", describeMembers(m.is), sim.Server(i+1))
+			name = fmt.Sprintf("the membership {%v}, which binds %v", DescribeMembers(m.is), sim.Server(i+1))
 		}
 	}
 	return name
 }
 
-// describeMembers lists the members. The built-in systems mark those without a vote, as in "n1, n2, n3:learner".
-func describeMembers(m Membership) string {
+// DescribeMembers lists the members. The built-in systems mark those without a vote, as in "n1, n2, n3:learner".
+// DescribeMembers is exported for schism's own packages only.
+func DescribeMembers(m Membership) string {
 	if described, ok := m.(interface{ DescribeMembers() string }); ok {
 		return described.DescribeMembers()
 	}

@@ -442,9 +442,8 @@ func (c *Case) Drift(r *Report) []string {
 	if c.Expect == "" {
 		return []string{"it has no expected result yet"}
 	}
-	isExcused := c.Regression() && r.Known != nil
-	if id := r.ID(); id != c.Expect && !isExcused {
-		add("its result is %s, not %s", id, c.Expect)
+	if !hasResultOf(c, r) {
+		add("its result is %s, not %s", r.ID(), c.Expect)
 	}
 	for _, p := range r.Idle {
 		add("the pin %q has no effect: the run makes no such choice", p.String())

@@ -31,7 +31,7 @@ func (v *Review) addRegressionRuns(ctx context.Context, r *CaseResult) (*regress
 	hidesGuarded := false
 	isPlanted := func(_ *harness.Case, report *harness.Report, isOriginal bool) bool {
 		isFound := c.Scenario.Found(report)
-		hidesGuarded = hidesGuarded || isFound && !isOriginal && HasViolation(report, c.Guard.Violation)
+		hidesGuarded = hidesGuarded || isFound && !isOriginal && regression.HasViolation(report, c.Guard.Violation)
 		return isFound
 	}
 	runs, err := v.addVariants(ctx, r, regression.Options{IsOtherBug: isPlanted})

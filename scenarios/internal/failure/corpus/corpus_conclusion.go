@@ -14,7 +14,6 @@ import (
 	"schism/scenarios/internal/failure/regression"
 	"schism/scenarios/internal/hunt/result"
 	"schism/scenarios/internal/observe/raftrules"
-	"schism/sim"
 	"schism/sim/printable"
 )
 
@@ -61,18 +60,13 @@ func (v *Review) conclude(ctx context.Context, own *CaseResult) (err error) {
 		return v.concludeAcrossSimulators(ctx, own, r)
 	case r.Report.Verdict == checker.Unknown:
 		v.Conclusion = fmt.Sprintf("no verdict: %s: %s", where, r.Report.Reasons())
-	case HasViolation(r.Report, c.Expect) && (r.Report.Known != nil || difference(&c, r.Report) == ""):
+	case regression.HasViolation(r.Report, c.Expect) && (r.Report.Known != nil || difference(&c, r.Report) == ""):
 		v.Outcome = v.outcomeOfSavedViolation(r.Report)
 		v.Conclusion = fmt.Sprintf("still fails: %s, %s", c.Expect, where)
 	default:
 		return v.concludeFromVariants(ctx, r)
 	}
 	return nil
-}
-
-// HasViolation reports whether any violation of r has the given ID.
-func HasViolation(r *harness.Report, id string) bool {
-	return slices.ContainsFunc(r.Violations, func(v *sim.Violation) bool { return v.ID == id })
 }
 
 // placeOfOwnRun names r, the run of the saved case c, in a conclusion.

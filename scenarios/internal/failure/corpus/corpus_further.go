@@ -9,6 +9,7 @@ import (
 	"schism/scenarios/internal/cases/runname"
 	"schism/scenarios/internal/clients/promise"
 	"schism/scenarios/internal/failure/caseedit"
+	"schism/scenarios/internal/failure/regression"
 	"schism/scenarios/internal/hunt/result"
 	"schism/scenarios/internal/hunt/triage"
 	"schism/scenarios/internal/observe/raftrules"
@@ -86,7 +87,7 @@ type postponedFailure struct {
 // isOtherBug is that of [regression.Options].
 func (s *failureSorter) isOtherBug(c *harness.Case, r *harness.Report, isOriginal bool) bool {
 	// A saved rule of Raft is judged by itself, so no other failure can be a sign of its bug.
-	if raftrules.IsRule(s.saved.Expect) && !HasViolation(r, s.saved.Expect) {
+	if raftrules.IsRule(s.saved.Expect) && !regression.HasViolation(r, s.saved.Expect) {
 		s.postpone(c, r, isOriginal)
 		return true
 	}

@@ -348,7 +348,7 @@ func lostConstants(r *harness.Report) (names []string) {
 
 // isOtherKnownBug reports whether r, a run of c, has only known findings, and not the violation that c expects.
 func isOtherKnownBug(c *harness.Case, r *harness.Report) bool {
-	return r.Known != nil && !HasViolation(r, c.Expect)
+	return r.Known != nil && !regression.HasViolation(r, c.Expect)
 }
 
 // Remark returns a doubt about the result of the case, or "". Summaries and conclusions already contain it.

@@ -37,7 +37,7 @@ func (v *Review) concludeAcrossSimulators(ctx context.Context, own, r *CaseResul
 	}
 
 	switch {
-	case HasViolation(r.Report, c.Expect):
+	case regression.HasViolation(r.Report, c.Expect):
 		v.Outcome = v.outcomeOfSavedViolation(r.Report)
 		v.Conclusion = fmt.Sprintf("still fails: %s%s; %s", c.Expect, where, own.simulatorRemark)
 	case isNewViolation(r.Report):
@@ -63,14 +63,14 @@ func (v *Review) concludeAcrossSimulators(ctx context.Context, own, r *CaseResul
 // run of r by the first one with that violation, or else with another one, or else without a verdict.
 func (v *Review) searchVariants(ctx context.Context, r *CaseResult) (*regression.Result, error) {
 	c := r.Run
-	if HasViolation(r.Report, c.Expect) {
+	if regression.HasViolation(r.Report, c.Expect) {
 		return nil, nil
 	}
 	guardOwnFailure(c)
 
 	var other *harness.Case
 	isOtherBug := func(run *harness.Case, report *harness.Report, _ bool) bool {
-		if HasViolation(report, c.Expect) {
+		if regression.HasViolation(report, c.Expect) {
 			return false
 		}
 		other = cmp.Or(other, run)

@@ -16,6 +16,7 @@ import (
 	"schism/scenarios/internal/clients/attempts"
 	"schism/scenarios/internal/clients/promise"
 	"schism/scenarios/internal/failure/explain"
+	"schism/scenarios/internal/failure/regression"
 	"schism/scenarios/internal/failure/shrink"
 	"schism/scenarios/internal/failure/waypast"
 	"schism/scenarios/internal/faults/classify"
@@ -190,7 +191,7 @@ func (f *Failure) cutNote() string {
 		printable.Count(f.cut.To.Events, "event"))
 	var later []string
 	for _, v := range f.Report.Violations {
-		if !HasViolation(f.cut.Case.Settled, v.ID) && !slices.Contains(later, v.ID) {
+		if !regression.HasViolation(f.cut.Case.Settled, v.ID) && !slices.Contains(later, v.ID) {
 			later = append(later, v.ID)
 		}
 	}

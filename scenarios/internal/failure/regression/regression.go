@@ -362,7 +362,7 @@ func (r *Result) judge(c *harness.Case, report *harness.Report) (isJudged bool) 
 	}
 
 	// A broken rule of Raft neither ends a run nor keeps any other check from judging it.
-	breaksOnlyOtherRules := harness.VerdictWithoutRules(report) == checker.Valid && !hasViolation(report, r.guarded)
+	breaksOnlyOtherRules := harness.VerdictWithoutRules(report) == checker.Valid && !HasViolation(report, r.guarded)
 	isJudged = breaksOnlyOtherRules || raftrules.IsRule(r.guarded) && KeepsRule(report, r.guarded)
 	if isJudged {
 		r.noteCleared(report)

@@ -22,14 +22,15 @@ import (
 // a second vote. So such a run counts only if it has waited for progress after its last fault.
 func KeepsRule(r *harness.Report, id string) bool {
 	isOn := len(r.Checklist.Lacks(id, []checklist.Check{{Name: id}})) == 0
-	if !isOn || hasViolation(r, id) {
+	if !isOn || HasViolation(r, id) {
 		return false
 	}
 	v := r.Violation
 	return v == nil || strings.HasPrefix(v.ID, "liveness-") && v.At >= harness.LastInstant(r.Schedule)
 }
 
-func hasViolation(r *harness.Report, id string) bool {
+// HasViolation reports whether any violation of r has the given ID.
+func HasViolation(r *harness.Report, id string) bool {
 	return slices.ContainsFunc(r.Violations, func(v *sim.Violation) bool { return v.ID == id })
 }
 

@@ -36,14 +36,6 @@ type Replica interface {
 	Follows() sim.NodeID
 }
 
-// Describe returns the members of a list, with the roles that the list can name.
-func Describe(list checker.Membership) string {
-	if described, ok := list.(interface{ DescribeMembers() string }); ok {
-		return described.DescribeMembers()
-	}
-	return list.Members().String()
-}
-
 // WithRole returns a text such as "n1, n2, n3:learner", in which the members without a vote have the given role.
 func WithRole(members, voters checker.ServerSet, role string) string {
 	var names []string

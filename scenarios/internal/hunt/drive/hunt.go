@@ -511,7 +511,7 @@ func (t *huntTotals) count(result *hunt.Result[*scenarioRun]) {
 func (t *huntTotals) pause() (work func()) {
 	for ; t.offered < len(t.samples) && len(t.pausedFor) < triage.MaxFindings; t.offered++ {
 		s := t.samples[t.offered]
-		kind := result.Kind{ID: s.ID, Subkind: s.Subkind, Place: s.Place}
+		kind := huntreport.KindOfFinding(&s.Finding)
 		if !s.Unknown() && s.ID != harness.NotDeterministic && !slices.Contains(t.pausedFor, kind) {
 			t.pausedFor = append(t.pausedFor, kind)
 			return func() { t.o.onFailure(t.all[huntreport.Places(t.all)[s.Scenario]], s) }

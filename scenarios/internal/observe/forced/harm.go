@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"schism/checker"
-	"schism/scenarios/internal/faults/memberlist"
 	"schism/sim"
 	"schism/sim/printable"
 )
@@ -27,7 +26,7 @@ type write struct {
 
 func (w write) String() string {
 	return fmt.Sprintf("{%v}, a quorum of the members {%s}, acknowledged %s at %v", w.group,
-		memberlist.Describe(w.list), textOf(&w.op), w.op.Return)
+		checker.DescribeMembers(w.list), textOf(&w.op), w.op.Return)
 }
 
 func textOf(op *sim.Op) string { return printable.Excerpt(printable.Line(op.Input)) }

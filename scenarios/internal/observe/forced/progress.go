@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"schism/checker"
-	"schism/scenarios/internal/faults/memberlist"
 	"schism/sim"
 )
 
@@ -91,7 +90,7 @@ func (m *Monitor) Blocking(survivors checker.ServerSet) string {
 	for _, n := range m.running(survivors) {
 		isNeeded := m.listOf(speaker).Members()&setOf(n) != 0
 		if (n == speaker || !m.leads(speaker)) && isNeeded && !m.listOf(n).Quorum(survivors) {
-			return fmt.Sprintf("the membership {%s} of %v", memberlist.Describe(m.listOf(n)), n)
+			return fmt.Sprintf("the membership {%s} of %v", checker.DescribeMembers(m.listOf(n)), n)
 		}
 	}
 	return ""
@@ -128,7 +127,7 @@ func (m *Monitor) disagreement() string {
 			return fmt.Sprintf("%v has exited as a removed member, and a list still names it", n)
 		case machine == nil:
 		case m.lastStart(n) > 0 && m.listOf(n).Members()&setOf(n) == 0:
-			return fmt.Sprintf("%v is not in its own member list {%s}", n, memberlist.Describe(m.listOf(n)))
+			return fmt.Sprintf("%v is not in its own member list {%s}", n, checker.DescribeMembers(m.listOf(n)))
 		case speaker == 0:
 		case m.Protocol.ListKey(machine) != m.Protocol.ListKey(m.view.Machine(speaker)):
 			return fmt.Sprintf("%v and %v have different member lists", n, speaker)
