@@ -18,10 +18,13 @@ A line begins with its time:
   +1.5s                        from the previous line
   30ms after leader-elected#3  from the third election
   0s when synced on leader     from the moment a server enters a state
+After a mark or a state, 'since 5s' ignores those of the run's first 5s, and
+'before 20s' cancels the fault if it has not happened in the first 20s.
 
 A target is a node such as n3 or c1, a role, or a group such as {leader c1}.
 The roles are leader, follower, followers, leaders, minority, majority, all and
-clients. A count such as 2 followers or 2 servers is a target too.
+clients. A count such as 2 followers or 2 servers is a target too, and * stands
+for all servers, clients and dependencies.
 In a split or a link, rest means the other servers and dependencies. In a fault
 that undoes another, a role means the server that was hit. Links are n1 -> n2
 or n1 <-> n2.`
