@@ -112,6 +112,9 @@ func MissingQuorum(m Membership, have ServerSet) string {
 
 // Quorums is the [Electing] membership in which each server has one vote. With Quorums{Servers: 5, Election: 4,
 // Commit: 2}, four of five servers elect a leader, and any two commit. A size of 0 means a majority.
+//
+// As System.Members, it applies to the checks of both Replica and Decisions, and to the generated faults. System.Sizes
+// must then list only Servers. Flexible in scenarios/examples/paxos is an example.
 type Quorums struct {
 	Servers, Election, Commit int
 }

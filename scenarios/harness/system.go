@@ -57,6 +57,9 @@ type System struct {
 	// The built-in and the hosted systems, and whole programs, come with a Setup that drops none of your fields.
 	// Observers, Conformance, Judge and Pending are added to its own. The deadlines that you set in Bounds and
 	// Availability replace its own. With Server, Service, Workload or Client, a run is refused, and has no verdict.
+	//
+	// To run a built-in scenario with your own server code, write a Setup that calls the original one. Set Server and
+	// HarmOnly in the System that it returns.
 	Setup func(r *Run) System
 
 	// Replica returns the log of a server for the checks, nil for a machine that has none. If Replica is nil, the
@@ -83,6 +86,9 @@ type System struct {
 	Eventual Eventual
 	// Replies returns the position in the log that belongs to the answer of an operation. The checks that no
 	// acknowledged entry is lost or missed need it. Nil means [Reply].At of the default client.
+	//
+	// If a leader answers a read under its lease, set Leased in the result. Otherwise the check served-without-quorum
+	// may report that read.
 	Replies checker.Replies
 	// Members is the membership at the start, if entries of the log can change it; see [checker.Reconfigurable]. Nil
 	// means that a majority of all servers is a quorum. [checker.Quorums] declares other sizes.

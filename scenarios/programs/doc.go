@@ -43,17 +43,24 @@
 // Three things differ from Linux. A paused node accepts no new connections. A full receive window never causes a
 // timeout. Data counts as acknowledged as soon as it is sent to a reachable peer.
 //
+// Socket buffer sizes have no effect, and a listener's backlog is unlimited.
+//
 // # Processes
 //
 // A program sees two CPUs, and its standard output and error are pipes. All processes have the same process ID. So that
 // runs repeat, memory statistics are constant, and fmt prints made-up addresses for pointers. An object is never
 // garbage-collected once its pointer has been printed or used as a map key.
 //
+// By default, the wall clocks of the servers differ only by nanoseconds. Servers that seed a random generator with the
+// time in milliseconds or seconds therefore all get the same numbers, unless you change the setting clock.offsets.
+//
 // # Files
 //
 // Sparse files, fallocate, O_TMPFILE, O_DIRECT, RENAME_NOREPLACE and file locks work as on ext4. A write to a shared
 // mapping counts as a write to the file, and an access beyond the end of the file raises SIGBUS. A program that touches
 // many megabytes of writable mappings runs slowly, because schism compares those pages with the files after each step.
+//
+// msync syncs the whole file, whatever its range. A write to mapped memory never causes a disk error.
 //
 // If a power loss undoes a rename or a truncation, all data that was appended afterwards is lost too.
 //

@@ -81,6 +81,9 @@ type Program struct {
 	// MayHalt lets a server stay silent after a disk error, for example to wait for its operator. By default, a server
 	// that then neither answers, refuses nor exits has the violation hang:silent. With MayHalt, a lock that the server
 	// has forgotten to release after a disk error goes unreported too.
+	//
+	// A crash or a restart can hide that a server was hanging. So if a process seems to hang, schism repeats the run
+	// without ending that process, and sends it a write and a read. If it does not answer, that is hang:silent.
 	MayHalt bool
 	// NeverHalts has no effect.
 	//

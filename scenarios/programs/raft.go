@@ -18,6 +18,12 @@ import (
 // one group, in which a majority decides. It cannot read a protocol that has one method for all messages, whose
 // requests have the fields of replies, or that sends its replies as separate requests or in a stream.
 //
+// A run continues after a broken rule. Its report explains the first broken rule, names the others, and says whether a
+// client was harmed. If one rule is a known finding, other broken rules and wrong answers still fail the run.
+//
+// A violation has the subkind across-restart if the server has restarted between the messages that contradict each
+// other, which suggests that it has not saved its state. Otherwise the subkind is no-restart.
+//
 // # Assumptions
 //
 // Some variants of Raft are safe for reasons that no message shows, and can still break a rule. The rules assume that

@@ -143,6 +143,9 @@ const noLeaders = "the servers do not show their leader: a machine must implemen
 //
 // The condition may call State, Status, Leads, Now and Servers, and takes no step. It may also call Leader, and then
 // does not hold while there is no leader.
+//
+// A saved case does not hold the condition, but only the time at which it became true. After a change to the servers,
+// the faults of the case may come at the wrong moment, so keep the Go test as well.
 func (c *Cluster) Until(holds func() bool) {
 	c.run.t.Helper()
 	c.until(holds, "the condition has not held")

@@ -27,6 +27,12 @@
 //     each node, after the last fault.
 //   - "--consistency-models". Maelstrom: It accepts all of Elle's models. schism: It refuses some, such as "read-
 //     atomic", and then lists the others.
+//   - Final reads of sets and counters. Maelstrom: All clients read at once. schism: A client reads one node after
+//     another, and each answer is checked. Even then, the service seq-kv may give a node stale values, unless that node
+//     has just changed a value in seq-kv.
+//   - The service lww-kv. Maelstrom: Contrary to its documentation, it does not merge its replicas, and ignores
+//     create_if_not_exists. schism: It follows the documentation, so a node that relies on these features can pass here
+//     and fail under Maelstrom.
 //   - Computers. Maelstrom: All nodes run on your computer. schism: Each node has a simulated computer, with the empty
 //     folders "/tmp" and "~/maelstrom". It cannot see your files, and all nodes have the same process ID.
 //   - Latencies. Maelstrom: They depend on your computer. schism: Computing takes almost no virtual time. Under "--
