@@ -79,11 +79,16 @@ type Workload struct {
 	// UniquePositions declares that the reply to each append or enqueue is its position in the log or the queue, such
 	// as a sequence number or an offset. No two acknowledged updates of one object may then have the same position, at
 	// any level, even if the earlier element is gone.
+	//
+	// For HTTP, name the field of the reply that holds the position, as in "POST /publish {value} -> seq". A client of
+	// your own returns the position in Reply.Value.
 	UniquePositions bool
 	// Redelivers declares that a dequeue without an answer takes nothing from a queue, as where the server delivers an
 	// element again until the client confirms it. Such a dequeue then excuses no loss, and the final reads wait for
 	// missing elements to return. It needs the level total-queue. A client program that has confirmed an element must
 	// return it, even after its context is canceled. The element then counts as delivered.
+	//
+	// Without Redelivers, a dequeue without an answer may have taken an element, so each excuses one missing element.
 	Redelivers bool
 	// MaxValueSize bounds the one large value that some runs of whole programs write, in bytes; 0 is
 	// 1 MiB. A server may always refuse that value with an error, so only one that mishandles it by design needs the

@@ -4,6 +4,14 @@
 // into the table of docs/evidence/track-record.md. Run it in its own directory. Its arguments are the issues to try;
 // the default is all.
 //
+// # The method
+//
+// Each release is built without failpoints, the hooks through which etcd's own tests inject faults. By default, the
+// shrinker gets 150 runs for each failure.
+//
+// An old release has several bugs, so a failing run is attributed to a bug by the symptom and the log lines that
+// bugs.go lists. The failing scenario then runs on a release with the fix, though not always on the earliest one.
+//
 // # The misses
 //
 // These are our best guesses at the reason for each miss. We have not confirmed them by experiment.

@@ -42,4 +42,7 @@
 // that are unrelated to the violation, and then routine elections and old faults. If the system is stuck, it keeps the
 // faults around the last progress, because the cause is usually among them. The last progress of a single stuck server
 // is the last value that it stored. If all writes have stopped, it is the last acknowledged write.
+//
+// If a whole program hangs and no goroutine is to blame, the report shows the log line that each server keeps
+// repeating, or else the server's last log line.
 package explain

@@ -3,6 +3,8 @@
 //
 // Triage never changes the status of a failure. A violation that does not repeat has still happened: it keeps its first
 // report, and gets no case.
+//
+// If the chains of blocked goroutines in two hangs end at different source lines, the hangs are two findings.
 package triage
 
 import (
