@@ -23,6 +23,9 @@ import (
 
 // writeModule creates the directory dir with a module that tests the main package in server. from is the value of the
 // flag. If that fails, dir is removed again.
+//
+// A library needs such a module. If its own go.mod required schism, its users could not tidy their modules, since Go
+// cannot download schism. The requirement could also raise the library's go line, which can change its behaviour.
 func (s starter) writeModule(c *cobra.Command, dir, server, from string) (err error) {
 	ctx := c.Context()
 	root, err := goOutput(ctx, server, nil, "env", "GOMOD")
