@@ -3,9 +3,10 @@
 package main
 
 import (
-	"hosted/etcd"
 	"io"
 	"testing"
+
+	"hosted/etcd"
 
 	"schism/scenarios"
 	"schism/scenarios/programs"
@@ -15,10 +16,10 @@ import (
 
 func TestSurveyShowsLossOnlyWithoutFsync(t *testing.T) {
 	t.Run("fsync", func(t *testing.T) { testSurvey(t, true, 6) })
-	// Most power losses leave such a cluster without a leader, or damage its database. Of the runs of one-crash whose
-	// power loss keeps some unsynced writes, about one in four reads a loss. So this survey has the subcommand's
-	// default number of runs. A new default scenario can change their seeds, and then the sample may lack such a run.
-	t.Run("no-fsync", func(t *testing.T) { testSurvey(t, false, 30) })
+	// Most power losses leave such a cluster without a leader, or damage its database. Only about one run of one-crash
+	// in twenty reads a loss, and that scenario gets a third of the runs. A new default scenario can change its seeds,
+	// and then the sample may lack such a run.
+	t.Run("no-fsync", func(t *testing.T) { testSurvey(t, false, 45) })
 }
 
 func testSurvey(t *testing.T, syncs bool, runs int) {
