@@ -17,9 +17,9 @@ import (
 
 // seedDraws draws the seeds of Check.
 //
-// Rapid prefers small numbers, so a quarter of 100 draws would repeat a seed. A hash of several draws would not, but it
-// would shift the test's own draws in the fail files that users have. So the draw stays, and a repeated one is
-// discarded.
+// Rapid prefers small numbers, so a quarter of 100 draws would repeat a seed. A hash of several draws would not, but
+// rapid tries to shrink each draw, and a failure that depends on its seed would then take about twice as many runs to
+// shrink. So there is one draw, and a repeated one is discarded.
 type seedDraws struct {
 	// used has the seeds of the runs that have passed, and draws counts all draws.
 	used  map[uint64]bool

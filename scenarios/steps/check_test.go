@@ -40,24 +40,6 @@ func TestCheckMayRepeatChosenSeeds(t *testing.T) {
 	expect(t, c.passes("-rapid.checks=30", "-test.v"), "30 valid runs")
 }
 
-// oldFailFile was written by the first release of Check, for the draws of TestOldFailFileKeepsItsDraws.
-const oldFailFile = "v0.4.8#56\n0x0\n0x0\n0x0\n0x0\n0x1486342748b279\n0x2bc\n0x0\n0x1"
-
-func TestOldFailFileKeepsItsDraws(t *testing.T) {
-	c := newChild(t, func() {
-		steps.Check(t, raft, func(t *rapid.T, c *steps.Cluster) {
-			n := rapid.IntRange(0, 1000).Draw(t, "n")
-			if server := rapid.SampledFrom(c.Servers()).Draw(t, "server"); n >= 700 && server.Number() == 2 {
-				t.Fatalf("%d at %v", n, server)
-			}
-		})
-	})
-	if err := os.WriteFile(filepath.Join(c.dir, "old.fail"), []byte(oldFailFile), 0o666); err != nil {
-		t.Fatal(err)
-	}
-	expect(t, c.fails("-rapid.failfile=old.fail"), "failed after 0 tests: 700 at n2", "draw server: n2\n")
-}
-
 func TestCommandOfCheckRepeatsItsFailure(t *testing.T) {
 	for i, args := range [][]string{
 		nil,
