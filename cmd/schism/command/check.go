@@ -18,6 +18,7 @@ import (
 
 	"schism/checker"
 	"schism/checker/files"
+	"schism/checker/txn"
 	"schism/scenarios/tool/wholefile"
 )
 
@@ -44,6 +45,8 @@ func (p *program) newCheck() *cobra.Command {
 			"Check reads JSON Lines, CSV, porcupine's test files, and the output of Jepsen, Maelstrom and\n" +
 			"etcd's robustness tests. The name - stands for standard input.\n\n" +
 			"The models, and their levels with the default first:\n" + modelHelp() + "\n" +
+			"If a file has only the results of transactions, and not their calls, the default level is\n" +
+			txn.SessionSerializable.Name + ".\n\n" +
 			"Exit code: 0 all are valid, 1 a history is invalid, 2 a file cannot be read, 3 one has no\n" +
 			"verdict. If several codes apply, check returns the first one in this list.",
 		Example: p.example("check history.edn --model cas-register", "check store/latest --model set --level set-full",

@@ -132,9 +132,10 @@ func (c Command) newFlagSet(o *options) *flag.FlagSet {
 	f.Func("childpkg", "build the program that tests start under a name from a main package, `NAME=PACKAGE`\n"+
 		"(default: the module's main package or file of that name)", o.setChildPackage)
 	f.IntVar(&o.shrinkRuns, "shrink", 200, "the most `runs` for shrinking a failure")
-	f.BoolVar(&o.plain, "plain", true, "run a test once under the real go test if it fails in every seed,\n"+
-		"or if the simulation may have kept it from failing. A test that looks for real\n"+
-		"files, programs or servers is run in this way only if you pass the flag yourself")
+	f.BoolVar(&o.plain, "plain", true, "run a test once under the real go test if it fails in every seed\n"+
+		"or keeps hanging, or if the simulation may have kept it from failing. A test that\n"+
+		"looks for real files, programs or servers is run in this way only if you pass the\n"+
+		"flag yourself")
 	f.BoolVar(&o.debug, "debug", false, "save each shrunk run, and print the command that opens it in a debugger")
 	f.Func("env", "set a variable for the tests, `NAME=VALUE`; they see no others", func(s string) error {
 		o.env = append(o.env, s)

@@ -1,6 +1,6 @@
 // Package corpus reports, shrinks and saves failing runs, and checks the saved cases.
 //
-// Package scenarios has aliases of most types, so each exported field or method is stable. Where only schism's own
+// Package scenarios has aliases of most types, so users see each exported field or method. Where only schism's own
 // packages need an operation, it is therefore a function.
 package corpus
 

@@ -1,7 +1,7 @@
 // Package huntreport adds up the runs of a hunt, and concludes from them: the findings, the figures, and the parts that
 // were not tested.
 //
-// Package scenarios has aliases of most types, so each exported field or method is stable. Where only schism's own
+// Package scenarios has aliases of most types, so users see each exported field or method. Where only schism's own
 // packages need an operation, it is therefore a function.
 package huntreport
 
