@@ -1,6 +1,7 @@
 package decode
 
 import (
+	"bufio"
 	"bytes"
 	"context"
 	_ "embed"
@@ -132,19 +133,49 @@ func (l oneConn) Accept() (net.Conn, error) {
 	return nil, net.ErrClosed
 }
 
+// sender makes a request on one connection. An http.Client would not do, since on a busy computer it may dial again:
+// if its first connection is not yet in the pool, or if it has not heard within 50 ms that a request was written.
+type sender func(*http.Request) (*http.Response, error)
+
+func http1Sender(c net.Conn) sender {
+	responses := bufio.NewReader(c)
+	return func(request *http.Request) (*http.Response, error) {
+		if err := request.Write(c); err != nil {
+			return nil, err
+		}
+		return http.ReadResponse(responses, request)
+	}
+}
+
+func http2Sender(c net.Conn, protocols *http.Protocols) sender {
+	transport := http.Transport{Protocols: protocols,
+		DialContext: func(context.Context, string, string) (net.Conn, error) { return c, nil }}
+	return must(transport.NewClientConn(context.Background(), "http", "n2:80")).RoundTrip
+}
+
+func must[T any](value T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return value
+}
+
 // posts sends each body to a server that returns it, or fails with the status 14 of gRPC if it is empty.
 func posts(http2 bool, target, contentType string, bodies ...string) []write {
 	protocols := new(http.Protocols)
 	protocols.SetHTTP1(!http2)
 	protocols.SetUnencryptedHTTP2(http2)
 	return recordOf(func(c net.Conn) {
-		client := http.Client{Transport: &http.Transport{Protocols: protocols,
-			DialContext: func(context.Context, string, string) (net.Conn, error) { return c, nil }}}
+		send := http1Sender(c)
+		if http2 {
+			send = http2Sender(c, protocols)
+		}
 		for _, body := range bodies {
-			if r, err := client.Post("http://n2"+target, contentType, strings.NewReader(body)); err == nil {
-				_, _ = io.Copy(io.Discard, r.Body)
-				r.Body.Close()
-			}
+			request := must(http.NewRequest(http.MethodPost, "http://n2"+target, strings.NewReader(body)))
+			request.Header.Set("Content-Type", contentType)
+			response := must(send(request))
+			must(io.Copy(io.Discard, response.Body))
+			response.Body.Close()
 		}
 	}, func(c net.Conn) {
 		l := make(oneConn, 1)
