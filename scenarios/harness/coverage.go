@@ -27,8 +27,8 @@ type Hit struct {
 	leaderless bool
 	// hasStandIn is like leaderless, but is also set if the servers never show a leader.
 	hasStandIn bool
-	// changesLinks is set if the fault has changed a link or added a rule, whether or not a message has met it.
-	changesLinks bool
+	// awaitsMessages is the result of [missed.Fault.AwaitsMessages].
+	awaitsMessages bool
 	// of is the scenario of the run.
 	of *Scenario
 }
@@ -116,7 +116,7 @@ func (r *Runner) watchedHits(result *sim.Result) []Hit {
 	hits := slices.Clone(r.hits)
 	r.missed.End(result)
 	for i, f := range r.missed.Faults {
-		hits[i].changesLinks = f.ChangesLinks()
+		hits[i].awaitsMessages = f.AwaitsMessages()
 		if f.Ends != nil {
 			hits[i].entry = f.String()
 			hits[i].ends = f.Ends.String()

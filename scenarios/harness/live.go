@@ -344,12 +344,12 @@ func (l *liveRun) Effects(r *Report) []experiment.Effect {
 	// The role of a single server is no guess, and neither is that of the holder of a lease.
 	needsLeader := len(l.runner.servers) > 1 && l.runner.Host.Run.lease == nil
 	isLeaderless := map[int]bool{}
-	changesLinks := map[int]bool{}
+	awaitsMessages := map[int]bool{}
 	for _, hit := range r.Hits {
 		if hit.hasStandIn && needsLeader {
 			isLeaderless[hit.index] = true
 		}
-		changesLinks[hit.index] = hit.changesLinks
+		awaitsMessages[hit.index] = hit.awaitsMessages
 	}
 
 	script := l.base.Postpone(nemesis.Schedule(l.script))
@@ -364,7 +364,7 @@ func (l *liveRun) Effects(r *Report) []experiment.Effect {
 			continue
 		}
 		effects = append(effects, experiment.Effect{Step: step, Line: experiment.StepText(e), Missed: missed,
-			MayMiss: e.Do.Takes() == 0 || changesLinks[i], IsLeaderless: isLeaderless[i]})
+			MayMiss: e.Do.Takes() == 0 || awaitsMessages[i], IsLeaderless: isLeaderless[i]})
 	}
 	return effects
 }

@@ -115,6 +115,13 @@ func TestCallThatMayMissPasses(t *testing.T) {
 			c.Fault("rule drop Request from * to * for 1s")
 			c.Sleep(2 * time.Second)
 		}, `20 of its 20 steps.* no Request passed`},
+		{"a hold that guards against a message", 20, func(t *testing.T, c *steps.Cluster) {
+			votes := c.Hold(func(_, _ sim.NodeID, m sim.Message) bool { return m.Kind() == "RequestVote" })
+			c.Must(c.Put("x", "1"))
+			if held := votes.Messages(); len(held) > 0 {
+				t.Errorf("the server has sent %v", held)
+			}
+		}, `20 of its 20 steps.* no message matched it`},
 		{"a cut", 20, func(_ *testing.T, c *steps.Cluster) {
 			c.Fault("cut n1 -> c1 for 1s")
 			c.Sleep(2 * time.Second)

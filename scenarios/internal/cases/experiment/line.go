@@ -22,8 +22,8 @@ type Effect struct {
 	Step int
 	// Line is the result of [StepText]. Missed is the reason why the fault had no effect, or "" if it had one.
 	Line, Missed string
-	// MayMiss is set if the lack of an effect is no mistake. A repair may be a precaution, and a rule or a cut is in
-	// force even if no message meets it.
+	// MayMiss is set if the lack of an effect is no mistake. A repair may be a precaution, and a rule, a cut or a hold
+	// is active even if no message meets it. For example, a test may hold RequestVote to show that none is sent.
 	MayMiss bool
 	// IsLeaderless is set if a role of the fault has depended on the leader while no server claimed to lead.
 	IsLeaderless bool

@@ -91,8 +91,9 @@ func (m *Tracker) Apply(do sim.Action, c sim.Control) *Fault {
 	return f
 }
 
-// ChangesLinks reports whether f has changed a link or added a rule. It has an effect only if a message meets that.
-func (f *Fault) ChangesLinks() bool { return len(f.links) > 0 }
+// AwaitsMessages reports whether f has changed a link, added a rule or begun a hold. Such a fault is active from then
+// on, but has an effect only if a message meets it.
+func (f *Fault) AwaitsMessages() bool { return len(f.links) > 0 || f.holds }
 
 // miss records the reason why an act of f had no effect. All links share one reason.
 func (f *Fault) miss(a sim.Act) {
