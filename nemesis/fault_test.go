@@ -83,9 +83,9 @@ var forms = []struct {
 	{"clog n1 -> all for 2s", nemesis.Clog{From: nemesis.Nodes(n1), To: nemesis.All, For: 2 * time.Second}},
 	{"hold n1 -> n2", nemesis.Hold{From: nemesis.Nodes(n1), To: nemesis.Nodes(n2)}},
 	{"hold no message", nemesis.HoldMessages{}},
-	{"hold Ack #2 #5-9 from n1 to n2 and Request #1 from c1 to n2", nemesis.HoldMessages{}.
-		With(acks, 2).With(sim.Traffic{Kind: "Request", From: c1, To: n2}, 1).
-		With(acks, 5).With(acks, 6).With(acks, 7).With(acks, 8).With(acks, 9)},
+	{"hold Ack #2 #5-9 from n1 to n2 and Request #1 from c1 to n2", nemesis.HoldMessages{Messages: []sim.Numbered{
+		{Traffic: acks, First: 2, Last: 2}, {Traffic: acks, First: 5, Last: 9},
+		{Traffic: sim.Traffic{Kind: "Request", From: c1, To: n2}, First: 1, Last: 1}}}},
 	{"deliver Ack #2 from n1 to n2", nemesis.SettleMessage{Traffic: acks, Number: 2}},
 	{"drop Ack #5 from n1 to n2 skip 1", nemesis.SettleMessage{Traffic: acks, Number: 5, Skip: 1, Drops: true}},
 	{"release all", nemesis.Release{From: nemesis.All, To: nemesis.All}},

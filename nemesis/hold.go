@@ -26,35 +26,53 @@ func (h HoldMessages) Apply(f sim.Faults) {
 	}
 }
 
-// With returns a copy of h that also holds the message with the given number, which must be the highest of its traffic.
-func (h HoldMessages) With(t sim.Traffic, number int) HoldMessages {
-	all := slices.Clone(h.Messages)
-	for i, n := range slices.Backward(all) {
-		switch {
-		case n.Traffic != t:
-			continue
-		case n.Last+1 == number:
-			all[i].Last = number
-			return HoldMessages{all}
-		}
-		return HoldMessages{slices.Insert(all, i+1, sim.Numbered{Traffic: t, First: number, Last: number})}
+// HoldBuilder collects the numbers of a [HoldMessages] while its messages arrive. The zero value is ready for use. It is
+// exported for schism's own packages only.
+type HoldBuilder struct {
+	messages []sim.Numbered
+	// last has the position of the last range of each traffic.
+	last map[sim.Traffic]int
+}
+
+// Fault returns the hold of the messages so far. A later Add may extend its ranges.
+func (b *HoldBuilder) Fault() HoldMessages { return HoldMessages{slices.Clip(b.messages)} }
+
+// Add adds a message, whose number must be the highest of its traffic. It returns the number of bytes by which the text
+// of the fault grows, without printing all of it.
+func (b *HoldBuilder) Add(t sim.Traffic, number int) (growth int) {
+	length := func(ranges ...sim.Numbered) int { return len(HoldMessages{ranges}.String()) }
+	i, isKnown := b.last[t]
+	if isKnown && b.messages[i].Last+1 == number {
+		before := b.messages[i]
+		b.messages[i].Last = number
+		return length(b.messages[i]) - length(before)
 	}
-	return HoldMessages{append(all, sim.Numbered{Traffic: t, First: number, Last: number})}
+
+	added := sim.Numbered{Traffic: t, First: number, Last: number}
+	if b.last == nil {
+		b.last = map[sim.Traffic]int{}
+		growth = length(added) - length()
+	} else { // for a new traffic, the first range stands for all others
+		growth = length(b.messages[i], added) - length(b.messages[i])
+	}
+	b.last[t] = len(b.messages)
+	b.messages = append(b.messages, added)
+	return growth
 }
 
 // String returns "hold Ack #2 #5-9 from n1 to n2 and Ack #1 from n3 to n2", or "hold no message".
 func (h HoldMessages) String() string {
 	var groups []string
-	numbers := ""
-	for i, n := range h.Messages {
-		numbers += " #" + strconv.Itoa(n.First)
-		if n.Last != n.First {
-			numbers += "-" + strconv.Itoa(n.Last)
+	for _, ranges := range sim.ByTraffic(h.Messages) {
+		var numbers []byte
+		for _, n := range ranges {
+			numbers = strconv.AppendInt(append(numbers, " #"...), int64(n.First), 10)
+			if n.Last != n.First {
+				numbers = strconv.AppendInt(append(numbers, '-'), int64(n.Last), 10)
+			}
 		}
-		if i+1 == len(h.Messages) || h.Messages[i+1].Traffic != n.Traffic {
-			groups = append(groups, fmt.Sprintf("%s%s from %v to %v", spellKind(n.Kind), numbers, n.From, n.To))
-			numbers = ""
-		}
+		t := ranges[0].Traffic
+		groups = append(groups, fmt.Sprintf("%s%s from %v to %v", spellKind(t.Kind), numbers, t.From, t.To))
 	}
 
 	if groups == nil {
@@ -76,9 +94,21 @@ func spellKind(kind string) string {
 // Takes implements [Fault].
 func (HoldMessages) Takes() Takes { return TakesLatency | TakesOrder }
 
-// Plainer implements [Fault]: without one range of numbers, or with a half of one.
+// maxPlainer bounds the ranges that Plainer treats one by one, since each of its results is a copy of them all.
+const maxPlainer = 64
+
+// Plainer implements [Fault]: without one range of numbers, or with a half of one. A longer list than maxPlainer loses
+// several ranges at once.
 func (h HoldMessages) Plainer() []Fault {
 	var fewer, halved []Fault
+	if all := h.Messages; len(all) > maxPlainer {
+		for i := range maxPlainer {
+			from, to := i*len(all)/maxPlainer, (i+1)*len(all)/maxPlainer
+			fewer = append(fewer, HoldMessages{slices.Concat(all[:from], all[to:])})
+		}
+		return fewer
+	}
+
 	for i, n := range h.Messages {
 		with := func(ranges ...sim.Numbered) Fault {
 			return HoldMessages{slices.Concat(h.Messages[:i], ranges, h.Messages[i+1:])}

@@ -276,7 +276,7 @@ func (w *World) streamArrives(p *pending) bool {
 	case c.tcp && c.repeats(&st.items[0], l, n):
 		w.move(c, end, w.now.Add(retryDelay))
 		return false
-	case len(w.holds) > 0 && w.holdsHead(p, st):
+	case (l.withheld > 0 || w.holds.mayStop()) && w.holdsHead(p, st):
 		st.stalled = true
 		return false
 	}

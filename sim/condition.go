@@ -8,7 +8,7 @@ const (
 	// Sound is a node or link that works as it is configured.
 	Sound Condition = iota
 	// Impaired is one that works, but not as configured: a slow disk, a clock that drifts, a link with a higher loss, a
-	// rule about some of its messages.
+	// rule about some of its messages, a held message.
 	Impaired
 	// Broken is one that does nothing: a node that is down or paused, a link that is cut, held or clogged.
 	Broken
@@ -32,7 +32,7 @@ func (v View) LinkCondition(from, to NodeID) Condition {
 	switch {
 	case l == nil || l.cut || l.held || l.clogged > v.w.now:
 		return Broken
-	case l.blackhole || l.undialable || l.altered || v.w.holderOfMessages(from, to) != 0:
+	case l.blackhole || l.undialable || l.altered || l.withheld > 0:
 		return Impaired
 	}
 	for i := range v.w.rules {

@@ -203,8 +203,8 @@ type Result struct {
 	Applied   []AppliedFault
 	// Stalls lists the goroutines that faults have stopped.
 	Stalls []Stalled
-	// Holds lists the faults that have held a single message, by their indexes in Applied. It is exported for schism's
-	// own packages only.
+	// Holds lists the faults that have held a single message, by their indexes in Applied, in rising order. It is
+	// exported for schism's own packages only.
 	Holds []int
 	// Digest covers every event and effect of the run; Checkpoints are its values along the way.
 	Digest      Digest

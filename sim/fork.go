@@ -42,7 +42,7 @@ func (w *World) Fork(into *World, chooser Chooser, observers []Observer) *World 
 	into.out.tracing = false
 	into.lastMsg, into.lastSum = nil, 0
 	w.forkLinks(into)
-	w.forkHolds(into)
+	into.holds = w.holds.fork()
 	w.forkChannels(into)
 	w.forkNodes(into)
 	r := into.result

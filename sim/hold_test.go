@@ -57,7 +57,11 @@ func TestHoldStopsItsNumbersAlone(t *testing.T) {
 	}
 
 	wantTouch(func(c Control) { c.HoldMessages([]Numbered{{serials, 2, 3}}) })
+	if v := w.View(); v.LinkCondition(1, 2) != Sound || v.Impaired() != "" {
+		t.Error("a hold without a message should impair nothing")
+	}
 	advance(w, 2500*time.Microsecond)
+	stable := w.Fork(nil, NewSeeded(1), nil)
 	fork := w.Fork(nil, NewSeeded(1), nil)
 	if got := advance(w, 10*time.Millisecond); !slices.Equal(got, []int{1, 4}) {
 		t.Errorf("%v have arrived", got)
@@ -70,6 +74,12 @@ func TestHoldStopsItsNumbersAlone(t *testing.T) {
 	wantTouch(func(c Control) { c.SettleHeld(serials, 3, 0, false) })
 	if got := advance(w, 20*time.Millisecond); !slices.Equal(got, []int{1, 4, 3}) || w.View().Impaired() != "" {
 		t.Errorf("%v have arrived, and the impairment is %q", got, w.View().Impaired())
+	}
+
+	// A rerun must not depend on the numbers of the future, which a live run does not know.
+	stable.Stabilize()
+	if got := advance(stable, 10*time.Millisecond); !slices.Equal(got, []int{1, 3, 4}) {
+		t.Errorf("after Stabilize, %v have arrived", got)
 	}
 
 	// The fork has its own counts and messages.

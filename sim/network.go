@@ -79,8 +79,7 @@ func (w *World) resetNetwork() {
 		*l = link{Link: w.cfg.defaultLink(w.ids[i/n], w.ids[i%n]), parked: l.parked[:0]}
 	}
 	w.rules = w.rules[:0]
-	w.holds = nil
-	w.held = nil
+	w.holds = holds{}
 	w.resetChannels()
 }
 
@@ -245,7 +244,7 @@ func (w *World) arrive(p *pending) bool {
 		return true
 	case l.Loss > 0 && w.chance(DecideLoss, p.from, w.ids[p.dest], l.Loss):
 		w.drop(p, "lost")
-	case len(w.holds) > 0 && w.screen(p, p.msg):
+	case w.holds.mayStop() && w.screen(p, p.msg):
 	default:
 		if p.id&lateCopy != 0 {
 			w.nodes[p.dest].late = w.now

@@ -135,6 +135,7 @@ type deferredEvent struct {
 // limit becomes MaxTime.
 func (w *World) Stabilize(isolate ...NodeID) {
 	w.stable = true
+	w.holds.stopNoMore() // the lines that would deliver further messages no longer happen
 	w.noteRetransmissions()
 	if w.cfg.KeepBeyondLimit {
 		w.cfg.Limit = MaxTime

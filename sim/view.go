@@ -172,8 +172,8 @@ func (w *World) impairedLink(i int) string {
 		how = "is held"
 	case l.clogged > w.now:
 		how = "is clogged"
-	case w.holderOfMessages(from, to) != 0:
-		how = "has a hold of single messages"
+	case l.withheld > 0:
+		how = "has a held message"
 	case l.blackhole:
 		how = "swallows what channels send"
 	case l.altered:

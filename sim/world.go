@@ -22,8 +22,7 @@ type World struct {
 	ids   []NodeID  // of nodes
 	links []link    // from node × to node
 	rules []rule
-	holds []hold
-	held  []heldMessage
+	holds holds
 	// hasStopped is set if a hold has stopped a message since the last call of StepBefore began.
 	hasStopped bool
 	channels   []channel
@@ -181,6 +180,7 @@ func (w *World) Extend(maxEvents uint64) {
 func (w *World) Result() *Result {
 	r := w.result
 	r.End = w.now
+	r.Holds = w.holds.faults()
 	r.History = append([]Op(nil), r.History...)
 	r.Reached = append([]Reached(nil), r.Reached...)
 	r.Applied = append([]AppliedFault(nil), r.Applied...)

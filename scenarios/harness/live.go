@@ -42,7 +42,7 @@ type liveRun struct {
 	// latest has the last event that the observers have seen.
 	latest   digestProbe
 	lookouts lookouts
-	// selections lists the holds whose functions are active. overflow is set once their numbers fit into no case.
+	// selections lists the calls of Hold. overflow is set once their numbers fit into no case.
 	selections []*selection
 	overflow   error
 	// violation is the one that has ended the run, or nil.
@@ -237,6 +237,14 @@ func (l *liveRun) Parse(text string) (nemesis.Entry, error) {
 // Add appends a line to the script, and lets it happen at about the next whole millisecond, or at once after Hurry.
 // Each line has an instant of its own.
 func (l *liveRun) Add(e nemesis.Entry) error {
+	if err := l.plan(e); err != nil {
+		return err
+	}
+	return l.Advance(l.now+1, nil)
+}
+
+// plan is Add up to the instant of the line, which has not happened yet.
+func (l *liveRun) plan(e nemesis.Entry) error {
 	begin := l.base.faultsBegin()
 	if l.now.Sub(0)+(experiment.Script{e}).End()+time.Second > experiment.MaxLength {
 		return experiment.ErrTooLong
@@ -278,7 +286,7 @@ func (l *liveRun) Add(e nemesis.Entry) error {
 	r := l.runner // its reruns need the schedule
 	r.origin.schedule = append(r.origin.schedule, l.base.Postpone(nemesis.Schedule(l.script[len(l.script)-1:]))...)
 	r.Host.Run.exits.schedule = r.origin.schedule
-	return l.Advance(l.now+1, nil)
+	return nil
 }
 
 // needsForesight reports whether a world must have a line from its start. For example, it can restore a disk only if it
@@ -314,7 +322,7 @@ func (l *liveRun) repeatPast() error {
 		}
 
 		if l.View().Digest() == past {
-			return l.Advance(now+1, nil)
+			return nil
 		}
 		if !needsBackup || shifts == maxShifts {
 			return errors.New("a run must be prepared for this fault from its start, and the earlier steps then go " +
@@ -327,11 +335,11 @@ func (l *liveRun) repeatPast() error {
 // bootAndReach makes a new world, and runs it until the given time without showing it to the test.
 func (l *liveRun) bootAndReach(now sim.Time) error {
 	l.lookouts.isMuted = true
-	defer l.resumeSelections()
 	defer func() { l.lookouts.isMuted = false }()
 	if err := l.boot(); err != nil {
 		return err
 	}
+	l.resumeSelections()
 	return l.Advance(now, nil)
 }
 
@@ -352,15 +360,25 @@ func (l *liveRun) Effects(r *Report) []experiment.Effect {
 		awaitsMessages[hit.index] = hit.awaitsMessages
 	}
 
-	script := l.base.Postpone(nemesis.Schedule(l.script))
+	type line struct {
+		when sim.Trigger
+		text string
+	}
+	steps := map[line]int{}
+	for step, e := range slices.Backward(l.base.Postpone(nemesis.Schedule(l.script))) {
+		if !classify.IsCall(e) {
+			steps[line{e.When, e.Do.String()}] = step
+		}
+	}
+
 	var effects []experiment.Effect
 	for i, missed := range r.missedLines() {
 		e := r.Schedule[i]
 		if classify.IsCall(e) || l.isPlanned(e.When, e.Do) {
 			continue
 		}
-		step := indexOfLine(script, e.When, e.Do)
-		if step < 0 { // the final recovery is no step
+		step, isStep := steps[line{e.When, e.Do.String()}]
+		if !isStep { // the final recovery is no step
 			continue
 		}
 		effects = append(effects, experiment.Effect{Step: step, Line: experiment.StepText(e), Missed: missed,
@@ -370,7 +388,7 @@ func (l *liveRun) Effects(r *Report) []experiment.Effect {
 }
 
 // Judge gives the verdict on the script as a case: with the recovery, the probes, the final reads and all judges. It
-// returns an error if the run of that case lacks the events of the live one.
+// returns an error if the run of that case lacks the events of the live one, and has no violation.
 //
 // A brief run has the verdict of its own recovery only if that is valid. Otherwise the full wait decides, so that the
 // seed alone repeats the failure. A violation that only the short wait shows still counts.
@@ -418,8 +436,11 @@ func (l *liveRun) judgeAs(c *Case, o Options) (*Case, *Report, error) {
 		if err := c.Repeats(report); err != nil {
 			return nil, nil, err
 		}
-		return nil, nil, fmt.Errorf("%s: the steps do not repeat as a script; the system must not depend on "+
-			"Run.Healed or Run.Drift, or keep state between runs", c.Name())
+		// A violation may have ended the script before the last event of the steps. Its case repeats in any event.
+		if report.Verdict != checker.Invalid {
+			return nil, nil, fmt.Errorf("%s: the steps do not repeat as a script; the system must not depend on "+
+				"Run.Healed or Run.Drift, or keep state between runs", c.Name())
+		}
 	}
 	if l.violation != nil && report.Verdict != checker.Invalid {
 		return nil, nil, fmt.Errorf("%s: the steps have a violation that their script lacks: %w", c.Name(), l.violation)

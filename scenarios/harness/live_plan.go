@@ -56,7 +56,10 @@ func (l *liveRun) AddPlan(lines experiment.Script) (end time.Duration, err error
 	}
 	l.script = append(l.script, lines...)
 	l.planned = l.base.Postpone(nemesis.Schedule(lines))
-	return end, l.repeatPast()
+	if err := l.repeatPast(); err != nil {
+		return 0, err
+	}
+	return end, l.Advance(l.now+1, nil)
 }
 
 // isPlanned reports whether a line of the run is from AddPlan.

@@ -10,6 +10,7 @@ import (
 
 // watchPhases passes a step on to the tracker of phases. A hunt needs only the times of an experiment's faults.
 func (c *narrator) watchPhases(v sim.View, s *sim.StepInfo) {
+	c.phases.FollowHolds(v, s)
 	if s.Event.Kind == sim.Faulted {
 		c.phases.FollowFaults(v, s, c.telling)
 	}

@@ -17,6 +17,9 @@ var BlockedAfter = &blockedAfter
 // Digest returns the digest of the run so far.
 func (c *Cluster) Digest() sim.Digest { return c.run.live.View().Digest() }
 
+// View returns the world of the live run.
+func (c *Cluster) View() sim.View { return c.run.live.View() }
+
 // CaseOf takes the steps of one run, and returns the text of its case. Unlike a test, it writes no file.
 func CaseOf(rt *rapid.T, t *testing.T, s *scenarios.Scenario, options []scenarios.Option,
 	test func(*Cluster)) ([]byte, error) {

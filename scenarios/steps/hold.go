@@ -33,7 +33,9 @@ func (c *Cluster) Hold(selects func(from, to sim.NodeID, m sim.Message) bool) *H
 	catch := func(m sim.HeldMessage) (isSelected bool) {
 		r.callBack(inSelection, func() { isSelected = selects(m.From, m.To, m.Message) })
 		if isSelected {
-			h.all = append(h.all, &Held{From: m.From, To: m.To, run: r, index: r.live.View().HeldCount()})
+			held := &Held{From: m.From, To: m.To, run: r, index: r.live.View().HeldCount()}
+			h.held = append(h.held, held)
+			h.unseen = append(h.unseen, held)
 		}
 		return isSelected
 	}
@@ -51,9 +53,9 @@ func (c *Cluster) Hold(selects func(from, to sim.NodeID, m sim.Message) bool) *H
 type Hold struct {
 	c    *Cluster
 	site site
-	// all lists the messages that the hold has stopped, and next is the first one that Next has not considered.
-	all  []*Held
-	next int
+	// held lists the messages that the hold has stopped, and unseen those that Next has not returned. Each list loses a
+	// message that has gone when it is next read.
+	held, unseen []*Held
 	// stop ends the selection. isActive is false after that, and after a heal.
 	stop     func()
 	isActive func() bool
@@ -62,7 +64,8 @@ type Hold struct {
 // Messages returns the messages that are held now, in the order of their arrival. It takes no time, so the condition
 // of [Cluster.Until] may call it.
 func (h *Hold) Messages() []*Held {
-	return slices.DeleteFunc(slices.Clone(h.all), func(m *Held) bool { return !m.state().IsHeld })
+	h.held = slices.DeleteFunc(h.held, func(m *Held) bool { return !m.state().IsHeld })
+	return slices.Clone(h.held)
 }
 
 // Next returns the oldest held message that it has not returned before. If there is none, it waits as [Cluster.Until]
@@ -71,10 +74,10 @@ func (h *Hold) Next() *Held {
 	r := h.c.run
 	r.t.Helper()
 	hasNext := func() bool {
-		for h.next < len(h.all) && !h.all[h.next].state().IsHeld {
-			h.next++
+		for len(h.unseen) > 0 && !h.unseen[0].state().IsHeld {
+			h.unseen = h.unseen[1:]
 		}
-		return h.next < len(h.all)
+		return len(h.unseen) > 0
 	}
 	for !hasNext() { // another task may take the message first
 		if !h.isActive() {
@@ -83,8 +86,9 @@ func (h *Hold) Next() *Held {
 		h.c.until(func() bool { return hasNext() || !h.isActive() },
 			fmt.Sprintf("the hold at %v has stopped no further message", h.site))
 	}
-	h.next++
-	return h.all[h.next-1]
+	m := h.unseen[0]
+	h.unseen = h.unseen[1:]
+	return m
 }
 
 // Stop lets further messages pass. Those that are held already stay so.
@@ -101,7 +105,7 @@ func (h *Hold) Release() {
 	h.c.run.t.Helper()
 	h.Stop()
 	from := callingSite()
-	for _, m := range h.all {
+	for _, m := range h.Messages() {
 		if m.state().IsHeld {
 			m.settle(from, false)
 		}
@@ -171,12 +175,8 @@ func (m *Held) settle(from site, drops bool) {
 		r.t.Fatalf("%v is no longer held: it was delivered or dropped, or a heal has released it", m)
 	}
 
-	do := nemesis.SettleMessage{Traffic: own.Traffic, Number: own.Number, Drops: drops}
-	for i := range m.index {
-		if older := r.live.View().Held(i); older.IsHeld && older.Traffic == own.Traffic && older.Number == own.Number {
-			do.Skip++
-		}
-	}
+	skip := r.live.View().HeldAhead(m.index)
+	do := nemesis.SettleMessage{Traffic: own.Traffic, Number: own.Number, Skip: skip, Drops: drops}
 	r.live.Hurry()
 	r.add(nemesis.Entry{Do: do}, from)
 }

@@ -220,17 +220,18 @@ func TestTimelineMergesTheDeliveriesOfARelease(t *testing.T) {
 	expect(t, r.log, `leads term 1\n(.*\n)*.*deliver AppendEntries #1 .*\n +… 248 more deliveries …\n.* #250 from`)
 }
 
-// reception describes the arrival of a message.
-func reception(at time.Duration, from, to sim.NodeID, m sim.Message) string {
-	return fmt.Sprintln(at, from, to, m.Kind(), m.Fold(0))
+// reception describes the arrival of a message, and the faults that a check would see then.
+func reception(v sim.View, from, to sim.NodeID, m sim.Message) string {
+	return fmt.Sprintln(v.Now(), from, to, m.Kind(), m.Fold(0), v.LinkCondition(to, from), v.Timeliness(from, to),
+		v.HeldCount())
 }
 
 // receptions is an observer that lists the messages between servers.
 type receptions []string
 
-func (r *receptions) Observe(_ sim.View, s *sim.StepInfo) error {
+func (r *receptions) Observe(v sim.View, s *sim.StepInfo) error {
 	if s.Event.Kind == sim.Receive && !s.Node.IsClient() && !s.Event.From.IsClient() {
-		*r = append(*r, reception(s.At.Sub(0), s.Event.From, s.Node, s.Event.Msg))
+		*r = append(*r, reception(v, s.Event.From, s.Node, s.Event.Msg))
 	}
 	return nil
 }
@@ -249,7 +250,8 @@ func takeDrawnSteps(t *rapid.T, c *steps.Cluster) {
 	hold()
 
 	faults := []string{"heal", "crash n1 for 100ms", "crash n2 losing 50% for 50ms", "pause n3 for 80ms",
-		"cut n1 -> n2 for 70ms", "reset channels all", "links all duplicate 30% within 20ms for 200ms",
+		"cut n1 -> n2 for 70ms", "isolate follower for 60ms", "reset channels all",
+		"links all duplicate 30% within 20ms for 200ms",
 		"when synced pause n2 for 10ms"} // the last one makes the run repeat its past
 	for i := range rapid.IntRange(5, 30).Draw(t, "steps") {
 		h := rapid.SampledFrom(holds).Draw(t, "hold")
@@ -290,7 +292,7 @@ func TestSavedCaseRepeatsTheHeldMessages(t *testing.T) {
 					begin = c.Now()
 					c.OnMessage(func(from, to sim.NodeID, m sim.Message) {
 						if !from.IsClient() && !to.IsClient() {
-							want = append(want, reception(c.Now(), from, to, m))
+							want = append(want, reception(c.View(), from, to, m))
 						}
 					})
 					takeDrawnSteps(rt, c)

@@ -26,26 +26,33 @@ type Size struct{ lines, bytes int }
 func (s *Size) Add(lines ...nemesis.Entry) error {
 	sum := *s
 	for _, e := range lines {
-		text := e.String()
+		length := len(e.String())
 		sum.lines++
-		sum.bytes += len(text)
-		switch {
-		case len(text) > MaxLineBytes:
-			return fmt.Errorf("the line %s has %d bytes in a case, more than %d", printable.Excerpt(text), len(text),
-				MaxLineBytes)
-		case sum.bytes > MaxBytes:
-			return fmt.Errorf("the faults and operations have more than %d MiB, which no case can hold", MaxBytes>>20)
-		case sum.lines > MaxLines:
-			return fmt.Errorf("there are more than %d faults and operations, which no case can hold", MaxLines)
+		sum.bytes += length
+		if err := sum.check(e, length); err != nil {
+			return err
 		}
 	}
 	*s = sum
 	return nil
 }
 
-// Replace counts the line e in the place of the line old, with the errors of Add.
-func (s *Size) Replace(old, e nemesis.Entry) error {
-	s.lines--
-	s.bytes -= len(old.String())
-	return s.Add(e)
+// Grow counts further bytes of the line e, which has the given length with them. It has the errors of Add.
+func (s *Size) Grow(e nemesis.Entry, length, growth int) error {
+	s.bytes += growth
+	return s.check(e, length)
+}
+
+// check returns an error if a case could not hold the lines, or the one line e, which has the given length.
+func (s *Size) check(e nemesis.Entry, length int) error {
+	switch {
+	case length > MaxLineBytes:
+		return fmt.Errorf("the line %s has %d bytes in a case, more than %d", printable.Excerpt(e.String()), length,
+			MaxLineBytes)
+	case s.bytes > MaxBytes:
+		return fmt.Errorf("the faults and operations have more than %d MiB, which no case can hold", MaxBytes>>20)
+	case s.lines > MaxLines:
+		return fmt.Errorf("there are more than %d faults and operations, which no case can hold", MaxLines)
+	}
+	return nil
 }

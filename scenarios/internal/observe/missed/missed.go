@@ -169,7 +169,7 @@ func (m *Tracker) send(s *sim.StepInfo, to sim.NodeID, msg sim.Message) {
 func (m *Tracker) End(r *sim.Result) {
 	for _, f := range m.Faults {
 		if f.holds {
-			f.met = slices.Contains(r.Holds, f.applied)
+			_, f.met = slices.BinarySearch(r.Holds, f.applied)
 		}
 		if f.stalls {
 			f.met = slices.ContainsFunc(r.Stalls, func(s sim.Stalled) bool { return s.Fault == f.applied })

@@ -1,6 +1,7 @@
 package phases
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -19,6 +20,9 @@ type faults struct {
 	holdings []sim.Holding
 	// lastLine is the time of the latest line.
 	lastLine sim.Time
+	// holds has the holds of single messages, by their indexes. Such a line acts whenever it has a message, so it can
+	// return to lines without a further fault.
+	holds map[int]*fault
 }
 
 // fault is a line of the schedule that has happened. It acts until the time end at most, and only while:
@@ -65,6 +69,13 @@ func (f *faults) update(v sim.View, s *sim.StepInfo, needsText bool) bool {
 		line.text = textOf(v, do)
 	}
 
+	if _, isHold := do.(nemesis.HoldMessages); isHold {
+		if f.holds == nil {
+			f.holds = map[int]*fault{}
+		}
+		f.holds[line.index] = line
+	}
+
 	f.lastLine = s.At
 	f.lines = append(f.lines, line)
 	freed := f.count(v)
@@ -107,11 +118,22 @@ func (f *faults) count(v sim.View) (freed []sim.Holding) {
 	held := map[int]int{}
 	for _, h := range f.holdings {
 		held[h.Fault]++
+		if hold := f.holds[h.Fault]; hold != nil {
+			f.list(hold)
+		}
 	}
 	for _, a := range f.lines {
 		a.held = held[a.index]
 	}
 	return slices.DeleteFunc(before, func(h sim.Holding) bool { return f.isHeld(h.Property) })
+}
+
+// list puts a line into its place in f.lines, unless it is there.
+func (f *faults) list(line *fault) {
+	byIndex := func(a *fault, index int) int { return cmp.Compare(a.index, index) }
+	if i, isThere := slices.BinarySearchFunc(f.lines, line.index, byIndex); !isThere {
+		f.lines = slices.Insert(f.lines, i, line)
+	}
 }
 
 func (f *faults) isHeld(p sim.Property) bool {

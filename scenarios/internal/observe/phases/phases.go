@@ -43,6 +43,8 @@ type Tracker struct {
 	faults faults
 	// cuts lists the beginnings of the phases, at increasing times.
 	cuts []cut
+	// stopped is the number of held messages that FollowHolds has seen.
+	stopped int
 	// turns lists the times at which the cluster has got and lost a leader, alternately.
 	turns []sim.Time
 	// heard maps each client to the last server that has answered it, and answeredBy the events of returns to theirs.
@@ -71,6 +73,25 @@ func (t *Tracker) FollowFaults(v sim.View, s *sim.StepInfo, isDetailed bool) {
 		next.sides = sidesOf(v, sides.Connected)
 		next.cutSides = sidesOf(v, isUncut)
 	}
+	t.begin(next)
+}
+
+// FollowHolds must see each step, before the other methods. A hold stops a message between two events, and only then
+// begins to act.
+func (t *Tracker) FollowHolds(v sim.View, s *sim.StepInfo) {
+	first := t.stopped
+	t.stopped = v.HeldCount()
+	if first == t.stopped || s.Event.Kind == sim.Faulted { // the world has the fault already; see FollowFaults
+		return
+	}
+
+	at := v.Held(first).At
+	t.expire(at - 1)
+	next := t.cuts[len(t.cuts)-1]
+	next.at = max(next.at, at)
+	next.seq = s.Seq
+	t.faults.count(v)
+	t.faults.prune(next.at)
 	t.begin(next)
 }
 
