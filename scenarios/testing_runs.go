@@ -155,6 +155,7 @@ func (h *testHunt) run(trial testconfig.Trial) (r *Report, err error) {
 	case c == nil && (trial.Drawn || h.CaseOf != nil), c != nil && c.Scenario != h.s:
 		return nil, fmt.Errorf("the generator must draw cases of the test's scenario, %s", h.s.Name)
 	case c != nil:
+		o.Coverage = harness.ChangesOf(h.s).Script != nil // a case does not record the effects of its faults by itself
 		inflight.Do(h.flight(trial), func() { r, err = c.Run(o) })
 	default:
 		inflight.Do(h.flight(trial), func() { r = h.s.Run(trial.Seed, o) })

@@ -29,6 +29,7 @@ const (
 	ActAtOnce                      // a change of a node, or of the channels on a link
 	ActStall                       // it has an effect only if Result.Stalls gets an entry for its fault
 	ActHoldMessages                // it has an effect only if Result.Holds gets its fault
+	ActProvoke                     // a provocation of a server that runs; the server may still ignore its message
 	ActCut
 	ActSetLink
 	ActClog
@@ -36,6 +37,9 @@ const (
 	ActBlackhole
 	ActRule
 )
+
+// Ignored is the Missed of an act of the kind ActProvoke. It is exported for schism's own packages only.
+const Ignored = "ignored it"
 
 // Record applies a, and returns its acts. They are valid until the next fault. It is for schism's own packages only.
 func (c Control) Record(a Action) []Act {

@@ -204,12 +204,20 @@ func (c Control) Provoke(id NodeID, what string) {
 	if c.order(id, what) {
 		return
 	}
-	if n := c.running(id); n != nil && n.machine != nil && c.w.cfg.Provoke != nil {
+	if !c.Up(id) {
+		c.running(id) // it records the miss
+		return
+	}
+
+	act := Act{Kind: ActProvoke, Touch: Touch{From: id}, Missed: Ignored}
+	if n := c.w.node(id); n.machine != nil && c.w.cfg.Provoke != nil {
 		if from, m, ok := c.w.cfg.Provoke(c.w.View(), id, what); ok {
+			act.Missed = ""
 			n.faultyAt = c.w.now
 			c.w.deliver(from, id, m)
 		}
 	}
+	c.record(act)
 }
 
 // Order is a provocation that a client carries out; see Config.Operate. It is for schism's own packages only.

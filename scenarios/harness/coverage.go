@@ -29,6 +29,8 @@ type Hit struct {
 	hasStandIn bool
 	// awaitsMessages is the result of [missed.Fault.AwaitsMessages].
 	awaitsMessages bool
+	// hasProvoked is set for a provocation that has found a running server, even one that ignores it.
+	hasProvoked bool
 	// of is the scenario of the run.
 	of *Scenario
 }
@@ -84,7 +86,9 @@ func (w watchedFault) Apply(f sim.Faults) {
 	hit := Hit{Fault: FaultKind(do.String()), in: w.r.Host.situation(w.r.world.View()), of: w.r.Scenario}
 	elects := reportsLeaders(w.r.world.View())
 	hit.index = w.index
-	hit.hasStandIn = w.r.missed.Apply(w.Action, f.(sim.Control)).Leaderless
+	applied := w.r.missed.Apply(w.Action, f.(sim.Control), w.r.Host.system.Protocol.markOfObeying(do))
+	hit.hasStandIn = applied.Leaderless
+	hit.hasProvoked = applied.HasProvoked
 	hit.leaderless = hit.hasStandIn && elects
 	w.r.hits = append(w.r.hits, hit)
 }

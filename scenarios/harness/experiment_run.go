@@ -159,55 +159,6 @@ func (r *Report) idleFaults() (sentences []string) {
 	return sentences[:min(len(sentences), maxMissed)]
 }
 
-// FilesToDamage returns the files that the plan of s must hit, or nil. It is exported for schism's own packages only.
-func FilesToDamage(s *Scenario) []string {
-	if s.changes.Script != nil {
-		return nil
-	}
-	return s.System.Protocol.Deployment.DamagedFiles
-}
-
-// HasIdleFaults reports whether r is a seeded run of a script with faults, none of which has had an effect. Repairs and
-// calls are no faults. With [FilesToDamage], it reports the same of the damage in the plan. It is exported for schism's
-// own packages only.
-func HasIdleFaults(r *Report) bool {
-	if !r.Seeded {
-		return false
-	}
-	damages := FilesToDamage(r.Scenario) != nil
-	if r.Scenario.changes.Script == nil && !damages {
-		return false
-	}
-
-	isFault := func(e nemesis.Entry) bool {
-		if damages {
-			return e.Do.Takes()&nemesis.TakesDurable != 0
-		}
-		fault, _ := classify.Fault(e.Do)
-		_, provokes := fault.(nemesis.Provoke)
-		return provokes || e.Do.Takes() != 0
-	}
-	hasHit := func(h Hit) bool { return h.Missed == "" && h.index < len(r.Schedule) && isFault(r.Schedule[h.index]) }
-	return slices.ContainsFunc(r.Schedule, isFault) && !slices.ContainsFunc(r.Hits, hasHit)
-}
-
-// missedLines returns, for each entry of the schedule, the reason why it had no effect, or "". All are "" if the run
-// has not watched its faults.
-func (r *Report) missedLines() []string {
-	missed := make([]string, len(r.Schedule))
-	for i, e := range r.Schedule {
-		if e.When.Waits() && len(r.Hits) > 0 && !classify.IsCall(e) { // a fault that has happened has a hit
-			missed[i] = "it waited in vain"
-		}
-	}
-	for _, h := range r.Hits {
-		if h.index < len(missed) {
-			missed[h.index] = h.Missed
-		}
-	}
-	return missed
-}
-
 // replacedFaults returns a sentence for each fault that has ended an earlier one as a side effect, up to maxMissed.
 func (r *Report) replacedFaults() (sentences []string) {
 	for _, h := range r.Hits {

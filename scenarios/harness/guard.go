@@ -117,10 +117,13 @@ func isOneLine(text string) bool {
 
 // EffectiveFaults returns the indices in r.Schedule of the faults that happened and hit their target. Entries that only
 // undo faults do not count. The run must have been made with Options.Story or Options.Coverage.
+//
+// A provocation hits any server that runs. Whether that server obeys depends on its code, which a fix may well change.
 func (r *Report) EffectiveFaults() []int {
 	var effective []int
 	for _, h := range r.Hits {
-		if h.Missed == "" && !h.leaderless && h.index < len(r.Schedule) && r.Schedule[h.index].Do.Takes() != 0 {
+		hasHit := (h.Missed == "" || h.hasProvoked) && !h.leaderless
+		if hasHit && h.index < len(r.Schedule) && r.Schedule[h.index].Do.Takes() != 0 {
 			effective = append(effective, h.index)
 		}
 	}

@@ -72,6 +72,7 @@ func TestFaultIsEffectiveIfItHitsItsTargetAndBreaksSomething(t *testing.T) {
 		{"a crash", Hit{}, 1},
 		{"of a server that is down", Hit{Missed: "n1 was down"}, 0},
 		{"of a stand-in for the leader", Hit{leaderless: true}, 0},
+		{"an ignored provocation", Hit{Missed: "n1 ignored it", hasProvoked: true}, 1},
 		{"a recovery", Hit{index: 1}, 0},
 		{"not of the schedule", Hit{index: 2}, 0},
 	} {

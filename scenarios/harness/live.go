@@ -351,14 +351,6 @@ func (l *liveRun) Steps() int { return len(l.script) }
 func (l *liveRun) Effects(r *Report) []experiment.Effect {
 	// The role of a single server is no guess, and neither is that of the holder of a lease.
 	needsLeader := len(l.runner.servers) > 1 && l.runner.Host.Run.lease == nil
-	isLeaderless := map[int]bool{}
-	awaitsMessages := map[int]bool{}
-	for _, hit := range r.Hits {
-		if hit.hasStandIn && needsLeader {
-			isLeaderless[hit.index] = true
-		}
-		awaitsMessages[hit.index] = hit.awaitsMessages
-	}
 
 	type line struct {
 		when sim.Trigger
@@ -372,17 +364,18 @@ func (l *liveRun) Effects(r *Report) []experiment.Effect {
 	}
 
 	var effects []experiment.Effect
-	for i, missed := range r.missedLines() {
-		e := r.Schedule[i]
-		if classify.IsCall(e) || l.isPlanned(e.When, e.Do) {
+	for _, effect := range r.effects() {
+		e := r.Schedule[effect.Step]
+		if l.isPlanned(e.When, e.Do) {
 			continue
 		}
 		step, isStep := steps[line{e.When, e.Do.String()}]
 		if !isStep { // the final recovery is no step
 			continue
 		}
-		effects = append(effects, experiment.Effect{Step: step, Line: experiment.StepText(e), Missed: missed,
-			MayMiss: e.Do.Takes() == 0 || awaitsMessages[i], IsLeaderless: isLeaderless[i]})
+		effect.Step = step
+		effect.IsLeaderless = effect.IsLeaderless && needsLeader
+		effects = append(effects, effect)
 	}
 	return effects
 }

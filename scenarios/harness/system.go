@@ -204,6 +204,21 @@ type Provocation struct {
 	// Message returns a message that makes the server id, whose machine is m, perform the action. from is the sender of
 	// the message. A nil message means that the action is impossible now.
 	Message func(id sim.NodeID, m sim.Machine) (from sim.NodeID, message sim.Message)
+	// Mark is for a message that a server may ignore, as a learner does with TimeoutNow. If it is not "", the
+	// provocation has had an effect only if the server then reaches this mark.
+	Mark string
+}
+
+// markOfObeying returns the Mark of the provocation that a fault names, or "".
+func (p *Protocol) markOfObeying(fault sim.Action) string {
+	if provoke, ok := fault.(nemesis.Provoke); ok {
+		for _, provocation := range p.Provocations {
+			if provocation.Name == provoke.What {
+				return provocation.Mark
+			}
+		}
+	}
+	return ""
 }
 
 // Faults returns the configuration for [nemesis.Swarm] with the given kinds of faults. The faults happen from 1 s to 30

@@ -71,6 +71,18 @@ func TestChildOtherScenario(t *testing.T) {
 	rapidtest.CheckCases(t, failing(t), rapid.Just(rapidtest.Case(scenarios.Must("raft/kv/calm")).Example(1)))
 }
 
+// deadWipe returns a scenario with a line that never has an effect.
+func deadWipe(t *testing.T) *scenarios.Scenario {
+	failing(t)
+	return scenarios.Must("raft/kv/calm").WithServers(3).WithFaults("1s crash n1; 2s wipe n2")
+}
+
+func TestChildDeadLine(t *testing.T) { rapidtest.Check(t, deadWipe(t)) }
+func TestChildDeadLineInCases(t *testing.T) {
+	s := deadWipe(t)
+	rapidtest.CheckCases(t, s, rapidtest.Case(s))
+}
+
 // TestChildNearItsTimeout has a clock by which each run takes 20 minutes.
 func TestChildNearItsTimeout(t *testing.T) {
 	failing(t)
@@ -158,6 +170,7 @@ func TestFailureHasOneSeedAndNamesRapidsFile(t *testing.T) {
 }
 
 func TestFlagsAndVariablesAreObeyed(t *testing.T) {
+	const deadLine = `has no verdict: "2s wipe n2" has had no effect in 20 tries`
 	for _, test := range []struct {
 		name, arg, want string
 		passes          bool
@@ -170,6 +183,9 @@ func TestFlagsAndVariablesAreObeyed(t *testing.T) {
 		{"TestSwarmsAreSurvived", "SCHISM_CASE=../testdata/cases/zab-zk-swarm-7.txtar",
 			"SKIP: TestSwarmsAreSurvived/raft", true},
 		{"FuzzSwarm", "SCHISM_RUNS=12", "FuzzSwarm/seed#11", true},
+		{"TestChildDeadLine", "SCHISM_RUNS=20", deadLine, false},
+		{"TestChildDeadLine", "-rapid.checks=20", deadLine, false},
+		{"TestChildDeadLineInCases", "-rapid.checks=20", deadLine, false},
 		{"TestChildOtherScenario", "-rapid.nofailfile", "must draw cases of the test's scenario", false},
 	} {
 		if out, passed := child(t, ".", test.name, "-test.v", test.arg); passed != test.passes ||

@@ -27,42 +27,44 @@ func callingSite() site {
 
 func (s site) String() string { return fmt.Sprintf("%s:%d", path.Base(s.file), s.line) }
 
-func compareSites(a, b site) int {
-	return cmp.Or(cmp.Compare(a.file, b.file), cmp.Compare(a.line, b.line))
+// source is one kind of fault at one call.
+type source struct {
+	site site
+	kind string
 }
 
-// idleFaults counts the faults without an effect in the runs of a test, whose author would otherwise believe that the
-// system has survived them. For the same reason, it counts those whose roles were a guess.
+func compareSources(a, b source) int {
+	return cmp.Or(cmp.Compare(a.site.file, b.site.file), cmp.Compare(a.site.line, b.site.line),
+		cmp.Compare(a.kind, b.kind))
+}
+
+// idleFaults counts the faults without an effect in the runs of a test, and those whose roles were a guess.
 //
-// It counts by calls of Fault, and not by texts. In a loop that crashes each server after a crash of the leader, the
-// text "crash n1" may never have an effect, although the call does its job.
+// It counts by calls of Fault and by kinds, and not by texts. In a loop that crashes each server after a crash of the
+// leader, the text "crash n1" may never have an effect, although the call does its job. But in a loop over "isolate
+// leader" and "wipe all", the hits of the first say nothing about the second.
 type idleFaults struct {
 	// areDrawn is set if rapid draws the steps. Many of them then miss, such as the crash of a server that is down, so
 	// only a call that never has an effect is worth a notice.
 	areDrawn bool
 	// hidesLeaders is set if the servers never show a leader.
 	hidesLeaders bool
-	calls        map[site]*faultCount
+	calls        map[source]*faultCount
 }
 
-// faultCount counts the steps of one call of Fault in the valid runs.
+// faultCount counts the steps of one source.
 type faultCount struct {
-	// idle counts those of the missed steps that should have had an effect.
-	steps, missed, idle, leaderless int
-	// hasHit is set if a step has had an effect, even in a run that was skipped or has had a known finding.
-	hasHit bool
+	experiment.Tries
+	// steps, missed and leaderless count only the valid runs.
+	steps, missed, leaderless int
 	// firstMissed and firstLeaderless are the first steps of their kinds.
 	firstMissed, firstLeaderless experiment.Effect
 }
 
-// enoughIdle is the number of idle steps from which a call without any effect fails its test. A fault that hits in half
-// of its steps misses so many in a row once in a million times.
-const enoughIdle = 20
-
-// countOf returns the counts of the call at a site.
-func (f *idleFaults) countOf(s site) *faultCount {
+// countOf returns the counts of a source.
+func (f *idleFaults) countOf(s source) *faultCount {
 	if f.calls == nil {
-		f.calls = map[site]*faultCount{}
+		f.calls = map[source]*faultCount{}
 	}
 	if f.calls[s] == nil {
 		f.calls[s] = new(faultCount)
@@ -70,55 +72,41 @@ func (f *idleFaults) countOf(s site) *faultCount {
 	return f.calls[s]
 }
 
-// add adds the faults of a run that has reached its end.
-func (f *idleFaults) add(r *run, report *harness.Report) {
+// add adds the faults of a run. Unless it is valid, only its hits count.
+func (f *idleFaults) add(r *run, report *harness.Report, isValid bool) {
 	f.hidesLeaders = !r.showsLeaders
 	for _, effect := range r.live.Effects(report) {
-		count := f.countOf(r.sites[effect.Step])
-		count.steps++
-		if effect.Missed != "" {
-			count.missed++
-			count.firstMissed = cmp.Or(count.firstMissed, effect)
-			if !effect.MayMiss {
-				count.idle++
-			}
+		count := f.countOf(source{r.sites[effect.Step], effect.Kind})
+		count.Add(experiment.TriesOf(effect, isValid))
+		if !isValid {
 			continue
 		}
 
-		count.hasHit = true
-		if effect.IsLeaderless {
+		count.steps++
+		switch {
+		case effect.Missed != "":
+			count.missed++
+			count.firstMissed = cmp.Or(count.firstMissed, effect)
+		case effect.IsLeaderless:
 			count.leaderless++
 			count.firstLeaderless = cmp.Or(count.firstLeaderless, effect)
 		}
 	}
 }
 
-// addHits adds only the effects of a run that may have ended before its other faults had their chance.
-func (f *idleFaults) addHits(r *run, report *harness.Report) {
-	for _, effect := range r.live.Effects(report) {
-		if effect.Missed == "" {
-			f.countOf(r.sites[effect.Step]).hasHit = true
-		}
-	}
-}
+// sources returns all sources, in the order of the code.
+func (f *idleFaults) sources() []source { return slices.SortedFunc(maps.Keys(f.calls), compareSources) }
 
-// sites returns the sites of all calls, in the order of the code.
-func (f *idleFaults) sites() []site { return slices.SortedFunc(maps.Keys(f.calls), compareSites) }
-
-// isUndecided reports whether a call has never had an effect, but has had too few steps to fail the test.
+// isUndecided reports whether a source has never had an effect, but has had too few steps to fail the test.
 func (f *idleFaults) isUndecided() bool {
-	return slices.ContainsFunc(f.sites(), func(s site) bool {
-		count := f.calls[s]
-		return !count.hasHit && 0 < count.idle && count.idle < enoughIdle
-	})
+	return slices.ContainsFunc(f.sources(), func(s source) bool { return f.calls[s].IsUndecided() })
 }
 
-// failures returns a sentence for each call that fails the test.
+// failures returns a sentence for each source that fails the test.
 func (f *idleFaults) failures() (all []string) {
-	for _, s := range f.sites() {
-		count := f.calls[s]
-		if !count.hasHit && count.idle >= enoughIdle {
-			all = append(all, count.misses(s)+"; correct that call, or delete it")
+	for _, s := range f.sources() {
+		if count := f.calls[s]; count.IsMistake() {
+			all = append(all, count.misses(s.site)+"; correct that fault, or delete it")
 		}
 	}
 	return all
@@ -134,13 +122,13 @@ func (c *faultCount) misses(s site) string {
 		c.steps, first.Line, first.Missed)
 }
 
-// sentences returns a sentence for each call that is worth a notice, up to maxNotices, and one for the rest.
+// sentences returns a sentence for each source that is worth a notice, up to maxNotices, and one for the rest.
 func (f *idleFaults) sentences() []string {
 	var all []string
-	for _, s := range f.sites() {
+	for _, s := range f.sources() {
 		count := f.calls[s]
-		if count.missed > 0 && !(f.areDrawn && count.hasHit) {
-			all = append(all, count.misses(s))
+		if count.missed > 0 && !(f.areDrawn && count.HasHit) {
+			all = append(all, count.misses(s.site))
 		}
 	}
 
@@ -150,7 +138,7 @@ func (f *idleFaults) sentences() []string {
 	return append(all, f.guesses()...)
 }
 
-// guesses returns a sentence for each call with a role that no server has confirmed, up to maxNotices.
+// guesses returns a sentence for each source with a role that no server has confirmed, up to maxNotices.
 func (f *idleFaults) guesses() []string {
 	reason := "no server led at that time; to wait for a leader, call Leader first"
 	if f.hidesLeaders {
@@ -158,14 +146,14 @@ func (f *idleFaults) guesses() []string {
 	}
 
 	var all []string
-	for _, s := range f.sites() {
+	for _, s := range f.sources() {
 		switch count := f.calls[s]; {
 		case count.leaderless == 0, f.areDrawn && !f.hidesLeaders && count.leaderless < count.steps:
 		case count.steps == 1:
 			all = append(all, fmt.Sprintf("%q had to guess its role, since %s", count.firstLeaderless.Line, reason))
 		default:
 			all = append(all, fmt.Sprintf("the fault at %v, such as %q, had to guess its role in %d of its %d steps, "+
-				"since %s", s, count.firstLeaderless.Line, count.leaderless, count.steps, reason))
+				"since %s", s.site, count.firstLeaderless.Line, count.leaderless, count.steps, reason))
 		}
 	}
 	return all[:min(len(all), maxNotices)]

@@ -44,6 +44,20 @@ func TestCallWithoutAnyEffectFailsItsTest(t *testing.T) {
 				c.Fault("wipe n1")
 			}, fewSeeds)
 		}, idleWipe},
+		{"another kind hits in the same call", func(t *testing.T) {
+			steps.Run(t, store, func(_ *testing.T, c *steps.Cluster) {
+				for _, fault := range []string{"pause n1", "heal", "wipe n1"} {
+					c.Fault(fault)
+				}
+			}, fewSeeds)
+		}, idleWipe},
+		{"a provocation that the leader ignores", func(t *testing.T) {
+			steps.Run(t, raft.WithServers(3), func(_ *testing.T, c *steps.Cluster) {
+				for _, what := range []string{"snapshot", "timeout-now"} {
+					c.Fault("provoke leader %s", what)
+				}
+			}, fewSeeds)
+		}, `has no verdict: .* 20 of its 20 steps; in the first, "provoke leader timeout-now", n\d ignored it`},
 		{"beside the scenario's faults", func(t *testing.T) {
 			steps.Run(t, store.WithFaults("1s pause n1; 2s resume n1"), func(_ *testing.T, c *steps.Cluster) {
 				c.StartFaults()
@@ -138,8 +152,9 @@ func TestDrawnFaultsMayMiss(t *testing.T) {
 	c := newChild(t, func() {
 		steps.Check(t, store, func(t *rapid.T, c *steps.Cluster) {
 			c.Fault("crash n1")
-			for range 3 { // only the text "wipe n1" ever has an effect
-				c.Fault("%s %v", rapid.SampledFrom([]string{"crash", "wipe"}).Draw(t, "fault"), sim.Server(1))
+			c.Fault("restart n1")
+			for range 3 { // only the first step ever has an effect
+				c.Fault("crash %v", rapid.SampledFrom(c.Servers()).Draw(t, "server"))
 			}
 		})
 	})

@@ -183,11 +183,11 @@ func (e *session) judge(r *run) (hasViolation bool, err error) {
 	case report.Known != nil:
 		e.known++
 		e.sum.Add(huntreport.SummaryOf(report, r.flight.Seed, huntreport.KnownFinding(report)))
-		e.idle.addHits(r, report)
+		e.idle.add(r, report, false)
 		e.notice("a run has had the known finding " + report.ID() + ": " + report.Known.Reason)
 	case r.isSkipped:
 		e.skipped++
-		e.idle.addHits(r, report)
+		e.idle.add(r, report, false)
 	default:
 		e.addValid(r, c, report)
 	}
@@ -217,7 +217,7 @@ func (e *session) addValid(r *run, c *scenarios.Case, report *scenarios.Report) 
 	e.timed[r.flight.Seed] = true
 	e.sum.Add(sum)
 
-	e.idle.add(r, report)
+	e.idle.add(r, report, true)
 	e.plan.add(r)
 	if r.hasGuessedClaim {
 		e.caveat(guessedClaim)

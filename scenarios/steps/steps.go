@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"schism/scenarios"
+	"schism/scenarios/internal/cases/experiment"
 	"schism/scenarios/internal/cases/runname"
 	"schism/scenarios/internal/failure/pool"
 	"schism/scenarios/internal/hunt/testconfig"
@@ -80,7 +81,7 @@ func (e *session) needsSeed(done int) bool {
 
 	e.mutex.Lock()
 	defer e.mutex.Unlock()
-	return 1 < done && done < enoughIdle && e.idle.isUndecided()
+	return 1 < done && done < experiment.EnoughMisses && e.idle.isUndecided()
 }
 
 // These are the default numbers of seeds of Run.

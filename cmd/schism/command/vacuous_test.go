@@ -3,6 +3,7 @@ package command
 import (
 	"bytes"
 	"fmt"
+	"io"
 	"os"
 	"strings"
 	"testing"
@@ -172,5 +173,56 @@ func TestHuntHasNoVerdictIfNoWrittenFaultHasAnEffect(t *testing.T) {
 				t.Errorf("exit code %d, want %d:\n%s", code, tt.code, &out)
 			}
 		})
+	}
+}
+
+func TestHuntHasNoVerdictIfOneWrittenFaultNeverHasAnEffect(t *testing.T) {
+	const (
+		deadWipe = "1s crash leader for 1s; 1.5s wipe follower"
+		learner  = "--set members=n1,n2,n3:learner"
+	)
+	for _, tt := range []struct {
+		name, faults, flags string
+		code                exitCode
+		want                string
+	}{
+		{"20 misses", deadWipe, "--workers 2", exitUnknown, `"1.5s wipe follower" has had no effect in 20 tries`},
+		{"19 misses", deadWipe, "--seeds 1-19", exitValid, `"1.5s wipe follower" had no effect in a run`},
+		{"a mark never comes", "1s crash n1; 0s after leader-elected#9 crash n2", "", exitUnknown, "in one, it waited"},
+		{"the leader ignores a provocation", "1s provoke leader timeout-now", "", exitUnknown, "ignored it"},
+		{"a learner ignores it", "1s provoke n3 timeout-now", learner, exitUnknown, "n3 ignored it"},
+		{"a voter obeys it in some runs", "1s provoke n2 timeout-now", learner, exitValid, "n2 ignored it"},
+		{"lines that may miss", "1s crash n1 for 1s; 1s restart n2; 1s rule drop InstallSnapshot from * to * for 1s; " +
+			"3s heal", "", exitValid, "no InstallSnapshot passed"},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			var out bytes.Buffer
+			args := strings.Fields("hunt raft/kv/calm --servers 3 --seeds 1-20 " + tt.flags)
+			code := Run(scenarios.All, append(args, "--faults", tt.faults), &out, &out)
+			if text := strings.Join(strings.Fields(out.String()), " "); code != int(tt.code) ||
+				!strings.Contains(text, tt.want) {
+				t.Errorf("exit code %d, want %d and %q:\n%s", code, tt.code, tt.want, &out)
+			}
+		})
+	}
+}
+
+func TestMissesOfShardsAddUp(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, shard := range []string{"1", "2"} {
+		var out bytes.Buffer
+		args := strings.Fields("hunt raft/kv/calm --servers 3 --seeds 1-20 --json --shard " + shard + "/2")
+		if code := Run(scenarios.All, append(args, "--faults", "1s crash n1; 2s wipe n2"), &out, io.Discard); code != 0 {
+			t.Fatalf("a shard with 10 misses has the exit code %d:\n%s", code, &out)
+		}
+		if err := os.WriteFile(shard, out.Bytes(), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	var out bytes.Buffer
+	code := Run(scenarios.All, []string{"merge", "2", "1"}, &out, &out)
+	if code != int(exitUnknown) || !strings.Contains(out.String(), `"2s wipe n2" has had no effect in 20 tries`) {
+		t.Errorf("exit code %d:\n%s", code, &out)
 	}
 }

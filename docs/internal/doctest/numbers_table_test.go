@@ -76,7 +76,7 @@ func statementsOfTutorials(r sourceReader) []statement {
 
 func statementsOfGuides(r sourceReader) []statement {
 	filmEvents := r.constant("scenarios/tool/lesson/watch.go", "maxEvents")
-	enoughIdle := r.constant("scenarios/steps/idle.go", "enoughIdle").(int64)
+	enoughIdle := r.constant("scenarios/internal/cases/experiment/effect.go", "EnoughMisses").(int64)
 	const availability = "guides/availability.md"
 	election := r.constant(harnessDir+"host.go", "defaultElection").(int64)
 	bounds := checker.Timing{Election: time.Duration(election)}.Bounds()

@@ -475,8 +475,12 @@ var raftProtocol = harness.Protocol{
 		"PreVote", "PreVoteResponse", "InstallSnapshot", "InstallSnapshotResponse", "TimeoutNow"},
 	Replication: []string{"AppendEntries", "InstallSnapshot"},
 	MarkNames:   raftMarkNames, MessageKinds: raftMessageKinds,
-	Provocations: []harness.Provocation{{Name: timeoutNow, Message: campaignNow}, {Name: harness.TakeSnapshot,
-		Message: func(id sim.NodeID, _ sim.Machine) (sim.NodeID, sim.Message) { return id, &kvserver.TakeSnapshot{} }}},
+	Provocations: []harness.Provocation{
+		{Name: timeoutNow, Message: campaignNow, Mark: "transfer-campaign"},
+		{Name: harness.TakeSnapshot, Message: func(id sim.NodeID, _ sim.Machine) (sim.NodeID, sim.Message) {
+			return id, &kvserver.TakeSnapshot{}
+		}},
+	},
 	WriteOutcome: raftWriteOutcome, WriteResult: raftWriteResult, Notation: raftNotation,
 }
 

@@ -16,19 +16,6 @@ import (
 // ErrTooLong is the error of a step that would end after MaxLength.
 var ErrTooLong = fmt.Errorf("the steps must end within %v of virtual time", MaxLength)
 
-// Effect is the outcome of one fault in one run.
-type Effect struct {
-	// Step is the position of the fault in the script.
-	Step int
-	// Line is the result of [StepText]. Missed is the reason why the fault had no effect, or "" if it had one.
-	Line, Missed string
-	// MayMiss is set if the lack of an effect is no mistake. A repair may be a precaution, and a rule, a cut or a hold
-	// is active even if no message meets it. For example, a test may hold RequestVote to show that none is sent.
-	MayMiss bool
-	// IsLeaderless is set if a role of the fault has depended on the leader while no server claimed to lead.
-	IsLeaderless bool
-}
-
 // InferredLeader is programio.DrawnLeader for machines.
 const InferredLeader = `faults at "the leader" hit an inferred server, since no machine implements sim.Leader`
 

@@ -70,6 +70,8 @@ type HuntSummary struct {
 	Lines sweep.Tally `json:"file_lines,omitzero"`
 	// Faults is opaque. HuntReport.NeverFired follows from it.
 	Faults firingTally `json:"faults"`
+	// Written is opaque. It records which lines of a script have had an effect, and how often the others have missed.
+	Written writtenTally `json:"written_faults,omitempty"`
 	// Spread is opaque. It counts the outcomes by ranges of seeds, for the page of the hunt.
 	Spread result.Spread `json:"spread,omitzero"`
 	// WriteGaps is opaque. It holds the distribution of Report.WriteGap if the scenario is a user's own experiment.
@@ -100,6 +102,7 @@ func SummaryOf(r *harness.Report, seed uint64, finding *Finding) *HuntSummary {
 	if harness.ChecksNoSafety(r) {
 		s.Unchecked = s.Operations.Succeeded
 	}
+	s.Written = writtenTallyOf(r, finding == nil)
 	s.Raft = raftTallyOf(r)
 	s.Checked = checkedBy(r)
 	if !harness.ChangesOf(r.Scenario).IsZero() {
@@ -159,6 +162,7 @@ func (s *HuntSummary) Add(other *HuntSummary) {
 	s.Checked = s.Checked.Add(other.Checked)
 	s.Raft.add(other.Raft)
 	s.Faults.add(other.Faults)
+	s.Written = s.Written.add(other.Written)
 	s.Lines.Add(other.Lines)
 	s.WriteGaps.Add(other.WriteGaps)
 	s.TimeScale = max(s.TimeScale, other.TimeScale) // they are equal, unless one has no runs

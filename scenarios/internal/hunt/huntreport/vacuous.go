@@ -17,7 +17,7 @@ import (
 // Vacuous reports whether the scenario has no verdict although its runs have one. That is so in these cases:
 //
 //   - None of its operations succeeded. A system that never answers passes every check of safety.
-//   - It has a script of faults, and none of them had an effect in any run.
+//   - It has a script of faults, and none of them had an effect in any run, or one has missed 20 times without a hit.
 //   - It is a result of DamagedFiles, and no fault has found one of the given files.
 //   - A known finding ended each run of its system, so that no history was judged.
 //   - Its system has a built-in workload, and in some class of faults the hunt could not have seen a lost update: a
@@ -41,6 +41,7 @@ func (t *Tally) hasFound() bool { return t.Violations+t.Mutants > 0 }
 
 // NoVerdict returns the reason why the runs of one scenario prove nothing, or "". t is the tally of sum.
 func NoVerdict(t *Tally, sum *HuntSummary) string {
+	mistakes := sum.Written.mistakes()
 	switch {
 	case t.hasFound():
 		return ""
@@ -50,6 +51,8 @@ func NoVerdict(t *Tally, sum *HuntSummary) string {
 		return endedEarly(sum)
 	case t.Operations.noneSucceeded():
 		return t.Operations.String()
+	case mistakes != "":
+		return mistakes
 	case t.Unknown < t.Runs && sum.Faults.Idle == t.Runs: // a run without a verdict may have ended before its faults
 		if files := harness.FilesToDamage(t.Scenario); files != nil {
 			return fmt.Sprintf("no fault has found a file %s in %s; correct the arguments of DamagedFiles",

@@ -20,6 +20,8 @@ type Tracker struct {
 	Faults []*Fault
 	// open lists the faults of links that have met no message yet.
 	open []*Fault
+	// provoked lists the provocations whose servers have not yet reached their marks.
+	provoked []provocation
 	// sent has the time of the last message on each link, and inFlight the longest time that one usually travels.
 	sent     map[sim.Touch]sim.Time
 	inFlight time.Duration
@@ -35,6 +37,8 @@ type Fault struct {
 	what sim.Action
 	// Leaderless is set if the fault asked for the leader while there was none.
 	Leaderless bool
+	// HasProvoked is set if the fault is a provocation that has found a running server, even one that ignores it.
+	HasProvoked bool
 	// Ends is an earlier fault that this one has ended as a side effect, or nil.
 	Ends *Fault
 	// undoes is set if the fault has undone a change of a link.
@@ -56,19 +60,29 @@ type changedLink struct {
 	over bool
 }
 
+// provocation is a message that a fault has given to a server, which reaches a mark if it obeys.
+type provocation struct {
+	fault  *Fault
+	server sim.NodeID
+	mark   string
+}
+
 // Reset begins a run in which messages usually travel for the times of link.
 func (m *Tracker) Reset(link sim.Link) {
 	*m = Tracker{sent: make(map[sim.Touch]sim.Time), inFlight: max(link.Max, link.TailMax) + link.ReorderMax}
 }
 
-// Apply lets a fault happen, and returns its record.
-func (m *Tracker) Apply(do sim.Action, c sim.Control) *Fault {
+// Apply lets a fault happen, and returns its record. If the fault is a provocation and obeyed is not "", it has an
+// effect only once a provoked server reaches that mark.
+func (m *Tracker) Apply(do sim.Action, c sim.Control, obeyed string) *Fault {
 	f := &Fault{at: c.Now(), what: do, applied: -1}
 	for _, a := range c.Record(do) {
 		f.applied = a.Fault
 		switch {
 		case a.Kind == sim.ActNoLeader:
 			f.Leaderless = true
+		case a.Kind == sim.ActProvoke:
+			m.provoke(f, a, obeyed)
 		case a.Missed != "":
 			f.miss(a)
 		case a.Kind == sim.ActAtOnce:
@@ -108,6 +122,34 @@ func (f *Fault) miss(a sim.Act) {
 	}
 }
 
+// provoke adds a provoked server to f. If there is a mark, the server counts as ignoring f until it reaches that.
+func (m *Tracker) provoke(f *Fault, a sim.Act, mark string) {
+	f.HasProvoked = true
+	switch {
+	case a.Missed != "":
+		f.miss(a)
+	case mark == "":
+		f.met = true
+	default:
+		a.Missed = sim.Ignored
+		f.miss(a)
+		m.provoked = append(m.provoked, provocation{f, a.From, mark})
+	}
+}
+
+// reach records that a server has reached a mark. That is the effect of the latest provocation that awaits it, and the
+// server has ignored all earlier ones.
+func (m *Tracker) reach(server sim.NodeID, mark string) {
+	awaits := func(p provocation) bool { return p.server == server && p.mark == mark }
+	for _, p := range slices.Backward(m.provoked) {
+		if awaits(p) {
+			p.fault.met = true
+			break
+		}
+	}
+	m.provoked = slices.DeleteFunc(m.provoked, awaits)
+}
+
 // change adds a link to f. Except for a rule, the change also meets the messages that are in flight.
 func (m *Tracker) change(f *Fault, a sim.Act) {
 	if a.Kind == sim.ActSetLink {
@@ -140,6 +182,8 @@ func (m *Tracker) Observe(v sim.View, s *sim.StepInfo) error {
 			m.send(s, v.OtherEnd(s.Node, e.Chan), e.Msg)
 		case sim.EffectDial:
 			m.send(s, e.To, nil)
+		case sim.EffectMark:
+			m.reach(s.Node, e.Name)
 		}
 	}
 	if k, ok := v.Machine(s.Node).(kernel); ok {
