@@ -25,8 +25,13 @@ func (s *Service) client(v liveView, st *sim.StepInfo) *sim.Violation {
 	for i := range st.Effects {
 		switch f := &st.Effects[i]; {
 		case isBetweenAttempts(st.Effects, i):
-		case f.Kind == sim.EffectInvoke && s.Answer.total() > 0:
-			s.call(v, st.Node, f.Value)
+		case f.Kind == sim.EffectInvoke:
+			s.setActing(v, st.Node, s.ledger.isAction(f.Value))
+			if s.Answer.total() > 0 {
+				s.call(v, st.Node, f.Value)
+			}
+		case f.Kind == sim.EffectReturn && !r.open:
+			s.setActing(v, st.Node, false)
 		case !r.open:
 		case f.Kind == sim.EffectMark && f.Name == MarkNoncommittal:
 			s.ledger.waive(&r.obligation, waivedUnknown)
@@ -63,6 +68,8 @@ func (s *Service) call(v liveView, c sim.NodeID, input any) {
 		deadline: v.Now().Add(r.answers.left())}
 	s.ledger.begin(v, &r.obligation)
 	switch {
+	case s.actions.suspends:
+		s.ledger.waive(&r.obligation, waivedAction)
 	case !r.linked:
 		s.ledger.waive(&r.obligation, waivedFault)
 	case !s.healthyLeader():

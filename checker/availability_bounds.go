@@ -21,10 +21,15 @@ type Availability struct {
 	// Misled is set if a server that is partly connected to the quorum may keep it from making progress, as in ZAB.
 	// Deadlines then hold only while each other server reaches all of the quorum or none.
 	Misled bool
-	// Moves is set if leaders may step down without a fault, for example because a client asks them to.
+	// Moves is set if leaders may step down without a fault and without an operator's action, as in Raft without
+	// PreVote.
 	Moves bool
-	// Except reports whether an operation may take longer, such as a change of the membership. Nil means that none may.
+	// Except reports whether an operation may take longer, such as a wait for a lock. Nil means that none may.
 	Except func(input any) bool
+	// Disrupts reports whether an operation is an action of an operator, such as a transfer of the leadership or a
+	// change of the membership. Nil means that none is. No deadline of Availability holds until the operation returns,
+	// but for at most the longest of them. After the recovery, each action allows one reign more than Bounds.Reigns.
+	Disrupts func(input any) bool
 	// Lingers is Misled for leaders only. It is set if a leader without a quorum does not step down, as in Raft without
 	// CheckQuorum.
 	Lingers bool

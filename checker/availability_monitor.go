@@ -27,7 +27,7 @@ const ServiceCheck = "service"
 //
 // A leader that is impaired, for example by a slow disk or a lossy link, may still hold a quorum. Then the core cannot
 // replace it, and owes nothing. If the membership changes, the core must be a quorum of each membership that a server
-// uses.
+// uses. The actions of an operator suspend all obligations; see Availability.Disrupts.
 type Service struct {
 	adapt Adapter
 	split *SplitBrain
@@ -45,8 +45,9 @@ type Service struct {
 	leader sim.NodeID
 	reign  sim.Reign
 	since  sim.Time
-	// disturbed is the time of the last fault, or of the end of one.
+	// disturbed is the time of the last fault or action of an operator, or of the end of one.
 	disturbed sim.Time
+	actions   actions
 	// growAt is the time at which servers that have come back join the core.
 	growAt sim.Time
 
@@ -101,6 +102,7 @@ func (s *Service) join(l *Ledger) {
 	p := &s.promises
 	s.ledger, l.adapt = l, s.adapt
 	l.misled, l.lingers, l.moves = s.Misled, s.Lingers, s.Moves
+	l.disrupts = s.Disrupts
 	l.promises = append(l.promises, &p.leader, &p.steady, &p.answer, &p.lag)
 	if s.Promises() {
 		l.polls = append(l.polls, func(v sim.View) { s.update(v) })
@@ -143,6 +145,7 @@ func (s *Service) observe(v liveView, st *sim.StepInfo) (found *sim.Violation) {
 func (s *Service) fault(v liveView, st *sim.StepInfo) {
 	for len(s.calls) < len(v.Clients()) {
 		s.calls = append(s.calls, request{answers: account{Allowance: s.Answer}})
+		s.actions.callsUntil = append(s.actions.callsUntil, 0)
 	}
 	for len(s.followers) < len(v.Servers()) {
 		s.followers = append(s.followers, follower{})
@@ -152,13 +155,19 @@ func (s *Service) fault(v liveView, st *sim.StepInfo) {
 		s.replicas = append(s.replicas, replicaOf(v, s.adapt, n))
 		s.followers[i].caughtUp = false
 	}
-	s.disturbed, s.growAt = st.At, sim.Never
 	s.update(v)
+	s.disturb(st.At)
 	if st.At == 0 && s.core.servers != 0 { // the servers start one by one
 		s.core.grow(AllServers)
 	}
+}
+
+// disturb records a disturbance, after which the servers need time to find their leader.
+func (s *Service) disturb(at sim.Time) {
+	s.disturbed = at
+	s.growAt = sim.Never
 	if s.mode == estimatedDeadlines { // explicit bounds do not allow for the time that a server needs to rejoin
-		s.growAt = st.At.Add(s.grace())
+		s.growAt = at.Add(s.grace())
 		s.next = min(s.next, s.growAt)
 	}
 }
@@ -170,7 +179,11 @@ func (s *Service) update(v liveView) {
 	isQuorum := func(have ServerSet) bool {
 		return s.split.Suffices(have) && !slices.ContainsFunc(s.core.reaches, s.split.electsInVain)
 	}
-	if isDisrupted(v) || hasStoppingServer(v) { // without a core, nothing is owed
+	lapse := waivedFault
+	if s.reviewActions(v) {
+		lapse = waivedAction
+	}
+	if lapse == waivedAction || hasStoppingServer(v) { // without a core, nothing is owed
 		isQuorum = func(ServerSet) bool { return false }
 		s.disturbed = v.Now()
 	}
@@ -180,8 +193,8 @@ func (s *Service) update(v liveView) {
 			waited > s.Leader.Usual {
 			s.elections.settle(waited)
 		}
-		s.ledger.waive(&s.election, waivedFault)
-		s.vacate(v, waivedFault)
+		s.ledger.waive(&s.election, lapse)
+		s.vacate(v, lapse)
 	case s.leader != 0 && !s.keepsQuorum(s.leader.Number()-1):
 		s.vacate(v, waivedFault)
 	case s.leader == 0:
@@ -206,15 +219,6 @@ func (s *Service) update(v liveView) {
 			s.ledger.waive(&f.obligation, waivedOutside)
 		}
 	}
-}
-
-// isDisrupted reports whether a client has suspended the promise of availability, as an operator does who moves the
-// leadership or has removed a server.
-func isDisrupted(v liveView) bool {
-	return slices.ContainsFunc(v.Clients(), func(id sim.NodeID) bool {
-		c, ok := v.Machine(id).(interface{ DisruptsService() bool })
-		return ok && c.DisruptsService()
-	})
 }
 
 // revisitAll asks for the next step of each server: after a change of the core or of its leader, the same state of a
@@ -250,11 +254,13 @@ func (s *Service) server(v liveView, st *sim.StepInfo) (found *sim.Violation) {
 }
 
 // deposed ends the tenure of the leader, which has stepped down. With hard deadlines any recent fault excuses that.
-// With estimates only a fault of the core does: a server that merely rejoins should not cause an election.
+// With estimates only a fault of the core does: a server that merely rejoins should not cause an election, unless an
+// operator has asked for one.
 func (s *Service) deposed(v liveView) *sim.Violation {
 	o, quiet := &s.tenure, v.Now().Sub(s.disturbed)
-	if s.mode == hardDeadlines && quiet <= s.Leader.total() ||
-		s.mode == estimatedDeadlines && v.Now().Sub(s.since) <= s.Leader.Usual {
+	anyFaultExcuses := s.mode == hardDeadlines || s.actions.isUnfinished
+	isNewCore := s.mode == estimatedDeadlines && v.Now().Sub(s.since) <= s.Leader.Usual
+	if anyFaultExcuses && quiet <= s.Leader.total() || isNewCore {
 		s.ledger.waive(o, waivedFault)
 	}
 	o.start = v.Now().Add(-s.grace())
@@ -330,7 +336,9 @@ func (s *Service) grow(v liveView) {
 	if s.leader != 0 && v.Now() >= s.growAt {
 		s.growAt = sim.Never
 		s.core.grow(s.core.sound[s.leader.Number()-1])
+		s.tenure.servers = s.core.servers
 		s.beginTenure(v)
+		s.finishActions(v)
 		s.update(v) // a client may not reach the new servers
 	}
 }

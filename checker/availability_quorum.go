@@ -21,7 +21,7 @@ func (c *core) update(v liveView, quorum func(ServerSet) bool) (same bool) {
 	c.sound, c.reaches = c.sound[:0], c.reaches[:0]
 	conditions := make([]sim.Condition, 0, MaxServers)
 	for i, a := range servers {
-		conditions = append(conditions, v.Condition(a))
+		conditions = append(conditions, conditionOf(v, a))
 		c.sound, c.reaches = append(c.sound, 0), append(c.reaches, 0)
 		for j, b := range servers[:i+1] {
 			if both := between(v, a, b, max(conditions[i], conditions[j])); both != sim.Broken {
@@ -39,6 +39,15 @@ func (c *core) update(v liveView, quorum func(ServerSet) bool) (same bool) {
 	}
 	c.servers = c.largest(quorum)
 	return false
+}
+
+// conditionOf returns the condition of a server. A whole program that may have been removed counts as impaired: it owes
+// nothing, but may still lead. A majority of all servers that lacks it is a quorum whether or not it is a member.
+func conditionOf(v liveView, n sim.NodeID) sim.Condition {
+	if m, ok := v.Machine(n).(interface{ IsRemoved() bool }); ok && m.IsRemoved() {
+		return max(v.Condition(n), sim.Impaired)
+	}
+	return v.Condition(n)
 }
 
 // grow adds those of the candidates to the core that reach all of its servers.

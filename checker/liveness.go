@@ -71,6 +71,8 @@ type Liveness struct {
 	begun, led     bool
 	ledAt          sim.Time
 	reign, highest sim.Reign
+	// actions counts the actions of an operator that have been open since healed. Each may begin a reign.
+	actions sim.Reign
 	// leads is set if the highest reign has a leader. changed is the time at which either was last seen to change.
 	leads   bool
 	changed sim.Time
@@ -341,6 +343,12 @@ func (l *Liveness) begin(v liveView) {
 	l.begun = true
 	l.reign, _ = highestReign(v, l.adapt, l.members())
 	l.highest, l.changed = l.reign, l.healed
+	l.actions = 0
+	for i := range l.waiting {
+		if w := &l.waiting[i]; w.pending && l.ledger.isAction(w.input) {
+			l.actions++
+		}
+	}
 	l.owe(v, &l.election, &l.promises.leader, l.healed)
 	l.owe(v, &l.convergence, &l.promises.converge, l.healed)
 	if l.bounds.Reigns > 0 {
@@ -435,7 +443,7 @@ const reignsEvery = time.Second
 // reigns checks the number of reigns that have begun since the heal.
 func (l *Liveness) reigns(v liveView) *sim.Violation {
 	highest, _ := highestReign(v, l.adapt, l.members())
-	if highest <= l.reign+l.bounds.Reigns || l.awaitsWork {
+	if highest <= l.reign+l.bounds.Reigns+l.actions || l.awaitsWork {
 		return nil
 	}
 	return l.ledger.miss(v, &l.stability, func() string {

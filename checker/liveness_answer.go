@@ -86,6 +86,9 @@ func (l *Liveness) client(v liveView, st *sim.StepInfo) *sim.Violation {
 			w.disrupts = l.disrupts != nil && l.disrupts(f.Value)
 			l.settled = false
 			l.aimed = false
+			if l.ledger.isAction(f.Value) {
+				l.actions++
+			}
 			if w.disrupts {
 				l.heal(v)
 			}
@@ -138,7 +141,7 @@ func (l *Liveness) gaveUp(v liveView, w *waiting) *sim.Violation {
 		switch t := l.ledger.trial; {
 		case w.outside || w.wasted > v.Now().Sub(w.since)/wastedDivisor:
 			l.ledger.waive(&w.obligation, waivedOutside)
-		case !f.conclusive && (l.ledger.moves || l.membership != nil), suspectsElection(v.Machine(w.node)):
+		case !f.conclusive && (l.ledger.moves || l.actions > 0 || l.membership != nil), suspectsElection(v.Machine(w.node)):
 			l.ledger.waive(&w.obligation, waivedNoLeader)
 		case t != nil && w.since >= t.at.Add(l.bounds.Leader):
 			f.conclusive = true

@@ -47,6 +47,7 @@ const (
 // The reasons for which obligations are waived.
 const (
 	waivedFault      = "fault"
+	waivedAction     = "operator's action"
 	waivedLate       = "late message"
 	waivedLoss       = "lost message"
 	waivedPartial    = "partial partition"
@@ -131,8 +132,9 @@ type Ledger struct {
 
 	promises []*promise
 	adapt    Adapter
-	// misled, lingers and moves are the fields of the system's [Availability].
+	// misled, lingers, moves and disrupts are the fields of the system's [Availability].
 	misled, lingers, moves bool
+	disrupts               func(input any) bool
 	// polls look for progress that is not noticed at the event that makes it.
 	polls []func(v sim.View)
 	// trial is nil unless this run is a rerun that has been stabilized.
@@ -148,6 +150,9 @@ func (l *Ledger) Keep(s *Service, live *Liveness) {
 	s.join(l)
 	live.join(l)
 }
+
+// isAction reports whether an operation is an action of an operator.
+func (l *Ledger) isAction(input any) bool { return l.disrupts != nil && l.disrupts(input) }
 
 // Obligations returns the counts for each promise that has had an obligation.
 func (l *Ledger) Obligations() []Obligations {

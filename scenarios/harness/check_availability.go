@@ -62,9 +62,9 @@ func (h *host) availability() checker.Availability {
 		a.Leader.Usual += 6 * roundTrip
 	}
 
+	a.Disrupts = eitherInput(a.Disrupts, h.Run.disrupts)
 	if h.board != nil {
-		except := a.Except
-		a.Except = func(input any) bool { return h.board.IsPinning() || (except != nil && except(input)) }
+		a.Except = eitherInput(func(any) bool { return h.board.IsPinning() }, a.Except)
 	}
 	return a
 }

@@ -161,12 +161,20 @@ func overlaidAvailability(a, base checker.Availability) checker.Availability {
 	a.Misled = a.Misled || base.Misled
 	a.Moves = a.Moves || base.Moves
 	a.Lingers = a.Lingers || base.Lingers
-	if except := a.Except; except == nil {
-		a.Except = base.Except
-	} else if base.Except != nil {
-		a.Except = func(input any) bool { return except(input) || base.Except(input) }
-	}
+	a.Except = eitherInput(a.Except, base.Except)
+	a.Disrupts = eitherInput(a.Disrupts, base.Disrupts)
 	return a
+}
+
+// eitherInput returns a function that selects the inputs which a or b selects. A nil function selects none.
+func eitherInput(a, b func(input any) bool) func(input any) bool {
+	switch {
+	case a == nil:
+		return b
+	case b == nil:
+		return a
+	}
+	return func(input any) bool { return a(input) || b(input) }
 }
 
 // refuseUsersMachines refuses servers and clients that the run would not build, since it would pass without them.

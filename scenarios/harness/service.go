@@ -82,8 +82,8 @@ type ServiceOf[I, O any] struct {
 
 	// Final, if it has Reads, makes the default client read everything from every server at the end of a run.
 	Final FinalReads[I]
-	// Disrupts reports whether op is a fault of its own, such as an operator's request to remove the leader. The time
-	// that the system has to recover begins anew when such an operation ends. It may be nil.
+	// Disrupts reports whether op is a fault of its own, such as an operator's request to remove the leader. Such an
+	// operation counts for Availability.Disrupts, and the time to recover begins anew when it ends. It may be nil.
 	Disrupts func(op I) bool
 	// Setup, if not nil, is called before each run with a copy of the service, which it may change. It can call [Pick].
 	Setup func(r *Run, y *ServiceOf[I, O])

@@ -161,17 +161,20 @@ func timing(r *scenarios.Run) checker.Timing {
 // availability returns how fast the store serves while a quorum works.
 func (y *Setup) availability(r *scenarios.Run, o *raft.Config) checker.Availability {
 	if !y.Available {
-		return checker.Availability{}
+		return checker.Availability{Disrupts: isAction}
 	}
 	a := timing(r).Availability()
 	a.Baseline, a.Lingers = checker.DefaultBaseline, !o.CheckQuorum
-	a.Moves = y.changesMembers(r) || !o.PreVote || !o.CheckQuorum
+	a.Moves = !o.PreVote || !o.CheckQuorum
 	a.Answer.Usual += retryEvery * tick // the library drops forwarded requests without notice
-	a.Except = func(input any) bool {   // a transfer waits for its target, which may be outside the quorum
-		op, ok := input.(*kvapi.Op)
-		return ok && op.Kind == kvapi.MoveLeader
-	}
+	a.Disrupts = isAction
 	return a
+}
+
+// isAction reports whether an operation changes the membership or the leader.
+func isAction(input any) bool {
+	op, ok := input.(*kvapi.Op)
+	return ok && (op.Kind >= kvapi.MemberAdd && op.Kind <= kvapi.MemberDemote || op.Kind == kvapi.MoveLeader)
 }
 
 // bounds returns the longest times after the heal.
@@ -182,9 +185,8 @@ func (y *Setup) bounds(r *scenarios.Run, o *raft.Config) checker.Bounds {
 		b.Reigns += 10 // of the ten elections until there must be a leader, each takes a term
 	}
 	if y.Members.Ops > 0 {
-		// Changes may continue after the heal. Each can take a term, and an operation may have to wait until a removed
-		// leader hands over at its next retry, and for the election.
-		b.Reigns += sim.Reign(y.Members.Ops)
+		// Changes may continue after the heal. An operation may have to wait until a removed leader hands over at its
+		// next retry, and for the election.
 		b.Answer += retryEvery*tick + electionMax
 	}
 	return b

@@ -92,9 +92,9 @@ func (d dialect) ReadsOf(op calls.Operation, request any) (reads []calls.Read, i
 func (s *RaftSetup) needs(operation string) calls.Needs {
 	op, _ := kvapi.ParseOp(operation) // the lines of recipes and some common operations do not parse, and need nothing
 	switch {
-	case op.Kind >= kvapi.MemberAdd && op.Kind <= kvapi.MemberDemote && s.members.Ops == 0:
+	case changesMembers(&op) && s.members.Ops == 0:
 		return calls.Members
-	case op.Kind == kvapi.MoveLeader && s.leaderMoves == 0 && s.members.Ops == 0:
+	case op.Kind == kvapi.MoveLeader && s.members.Ops == 0:
 		return calls.Moves
 	case op.Kind == kvapi.Watch && s.Workload.Mix.Watch == 0 && s.judgeEvents == nil:
 		return calls.Watches

@@ -47,7 +47,8 @@ func cornerSetup() RaftSetup {
 // memberCornerSetup is the setup of etcd/member-corners.
 func memberCornerSetup() RaftSetup {
 	s := cornerSetup()
-	s.varied, s.maxLearners, s.leaderMoves = false, 2, 20
+	s.varied = false
+	s.maxLearners = 2
 	s.members = kvserver.MemberWork{
 		Ops: 20, Servers: []sim.NodeID{1, 2, 3, 4, 5}, Voters: 3, MinVoters: 2, ThinkMax: 200 * time.Millisecond,
 		Mix: kvserver.MemberMix{List: 1, Local: 1, Add: 2, Learn: 3, Promote: 3, Demote: 1, Remove: 2, Replace: 4,

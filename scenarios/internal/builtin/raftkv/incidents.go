@@ -36,7 +36,7 @@ var EtcdIncidents = []*harness.Scenario{
 		Budget: nemesis.Budget{Takes: nemesis.TakesDelivery | nemesis.TakesStreams},
 		HealAt: 30 * time.Second, Settle: time.Minute, Network: faultplan.LAN, Disk: faultplan.SSD,
 		Want:   []string{"transfer-begun", "transfer-aborted", "transfer-campaign", harness.MarkMajorityAcked},
-		System: NewRaftKV(RaftSetup{drawOps: drawTransfers, leaderMoves: transfersEach, SnapshotEvery: 50}),
+		System: NewRaftKV(RaftSetup{drawOps: drawTransfers, SnapshotEvery: 50}),
 	},
 	{
 		Name: "etcd/late-messages", Servers: 5, Clients: 4,

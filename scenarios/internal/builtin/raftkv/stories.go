@@ -53,7 +53,7 @@ var EtcdStories = []*harness.Scenario{
 		Budget: faultplan.LateReads,
 		HealAt: 10 * faultplan.ShortSlot, Settle: time.Minute, Network: fastNetwork, Disk: faultplan.SSD,
 		Want: []string{harness.MarkTwoLeaders, harness.MarkMajorityAcked, "read-by-lease", "check-quorum-failed"},
-		System: NewRaftKV(RaftSetup{drawOps: leaseReaders, leaderMoves: leaseTransfers, SnapshotEvery: 50,
+		System: NewRaftKV(RaftSetup{drawOps: leaseReaders, SnapshotEvery: 50,
 			Tune: leaseReads(faultplan.LeaseDriftPPM)}),
 	},
 	{
@@ -64,7 +64,7 @@ var EtcdStories = []*harness.Scenario{
 		HealAt: 10 * faultplan.ShortSlot, Settle: time.Minute, Network: fastNetwork, Disk: faultplan.SSD,
 		Want:  []string{"read-by-lease"},
 		Finds: []string{raft.LeaseExclusive, raft.ReadFresh, kvspec.FreshReads},
-		System: NewRaftKV(RaftSetup{drawOps: leaseReaders, leaderMoves: leaseTransfers, SnapshotEvery: 50,
+		System: NewRaftKV(RaftSetup{drawOps: leaseReaders, SnapshotEvery: 50,
 			Tune: leaseReads(0)}),
 	},
 	{
@@ -75,7 +75,7 @@ var EtcdStories = []*harness.Scenario{
 		HealAt: 10 * faultplan.ShortSlot, Settle: time.Minute, Network: fastNetwork, Disk: faultplan.SSD,
 		Want:  []string{"read-by-lease"},
 		Finds: []string{raft.LeaseExclusive, raft.ReadFresh, kvspec.FreshReads},
-		System: NewRaftKV(RaftSetup{drawOps: leaseReaders, leaderMoves: leaseTransfers, SnapshotEvery: 50,
+		System: NewRaftKV(RaftSetup{drawOps: leaseReaders, SnapshotEvery: 50,
 			Tune: leaseReads(faultplan.LeaseDriftPPM)}),
 	},
 	{
@@ -85,7 +85,7 @@ var EtcdStories = []*harness.Scenario{
 		Budget: nemesis.Budget{Takes: faultplan.LateReads.Takes&^nemesis.TakesRate | nemesis.TakesWall},
 		HealAt: 10 * faultplan.ShortSlot, Settle: time.Minute, Network: fastNetwork, Disk: faultplan.SSD,
 		Want: []string{harness.MarkTwoLeaders, harness.MarkMajorityAcked, "read-by-lease", "check-quorum-failed"},
-		System: NewRaftKV(RaftSetup{drawOps: leaseReaders, leaderMoves: leaseTransfers, SnapshotEvery: 50,
+		System: NewRaftKV(RaftSetup{drawOps: leaseReaders, SnapshotEvery: 50,
 			Tune: leaseReads(faultplan.LeaseDriftPPM)}),
 	},
 	{

@@ -129,9 +129,6 @@ type RaftSetup struct {
 	Quorums checker.Quorums
 	// Tune, if not nil, changes the configuration of each server.
 	Tune func(*kvserver.Config)
-	// leaderMoves is the number of leadership transfers that clients request. As many more terms are allowed after the
-	// last fault.
-	leaderMoves int
 	// strictReads checks serializable reads as if they were linearizable.
 	strictReads bool
 	// Checks are further checks of the history, for this scenario only.
@@ -245,7 +242,6 @@ func inSlots(servers []sim.NodeID, slots quorum.Members) (chosen []sim.NodeID) {
 func (k *RaftKV) bounds() checker.Bounds {
 	bounds := k.timing().Bounds()
 	bounds.Baseline = k.Setup.baseline()
-	bounds.Reigns += sim.Reign(k.Setup.leaderMoves)
 	if k.Setup.Tune == nil && k.snapshotEvery > 0 { // else it may keep longer logs
 		bounds.Growth = checker.Position(faultplan.LogGrowth(k.snapshotEvery))
 	}
@@ -307,18 +303,29 @@ func (k *RaftKV) timing() checker.Timing {
 // availability returns how fast the store serves while a quorum works.
 func (k *RaftKV) availability() checker.Availability {
 	if k.Setup.MayStop || k.parts.SafetyOnly {
-		return checker.Availability{}
+		return checker.Availability{Disrupts: isAction}
 	}
 	a := k.timing().Availability()
 	a.Baseline = k.Setup.baseline()
 	a.Except = k.mayGoUnanswered
+	a.Disrupts = isAction
 	a.Lingers = k.settings.Has(tuning.NoCheckQuorum)
-	isMoved := k.Setup.leaderMoves > 0 || k.needs.Has(calls.Moves) || k.changesMembers()
-	a.Moves = isMoved || k.settings.Has(tuning.NoPreVote) || a.Lingers
+	a.Moves = k.settings.Has(tuning.NoPreVote) || a.Lingers
 	if k.settings.Has(tuning.Forwarding) {
 		a.Answer.Usual += k.heartbeat // a follower learns with the next heartbeat that its write is committed
 	}
 	return a
+}
+
+// isAction reports whether an operation changes the membership or the leader.
+func isAction(input any) bool {
+	op, ok := input.(*kvapi.Op)
+	return ok && (changesMembers(op) || op.Kind == kvapi.MoveLeader)
+}
+
+// changesMembers reports whether op changes the membership.
+func changesMembers(op *kvapi.Op) bool {
+	return op.Kind >= kvapi.MemberAdd && op.Kind <= kvapi.MemberDemote
 }
 
 // config returns the intended configuration of a server.

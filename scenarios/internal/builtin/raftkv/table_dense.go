@@ -49,7 +49,7 @@ func denseMembers() RaftSetup {
 	w := Revisions(20)
 	w.ThinkMin, w.ThinkMax = 0, 2*denseThink
 	return RaftSetup{
-		Workload: w, drawLimits: true, SnapshotEvery: 10, leaderMoves: changes,
+		Workload: w, drawLimits: true, SnapshotEvery: 10,
 		members: kvserver.MemberWork{
 			Ops: changes, Servers: []sim.NodeID{1, 2, 3, 4, 5}, Voters: 3, MinVoters: 1, ThinkMax: denseThink,
 			Mix: kvserver.MemberMix{List: 1, Local: 1, Add: 4, Learn: 2, Promote: 3, Demote: 1, Remove: 3, Replace: 3,

@@ -48,7 +48,8 @@ func cornerSetup() ZabSetup {
 // reconfigCornerSetup is the setup of zab/zk/reconfig-corners.
 func reconfigCornerSetup() ZabSetup {
 	s := cornerSetup()
-	s.varied, s.recipeClients, s.leaderMoves = false, 1, 12
+	s.varied = false
+	s.recipeClients = 1
 	s.ensemble = zab.Ensemble{Voters: 0b00111, Observers: 0b01000}
 	s.Recipe = zkserver.MemberWork{Rounds: 12, Servers: []sim.NodeID{1, 2, 3, 4, 5}, MinVoters: 1, Any: true,
 		ThinkMax: 500 * time.Millisecond}.Draw

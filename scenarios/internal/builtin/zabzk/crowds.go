@@ -39,7 +39,6 @@ var ZabZKCrowds = []*harness.Scenario{
 			Recipe: zkserver.MemberWork{Rounds: 8, Servers: []sim.NodeID{1, 2, 3, 4, 5}, MinVoters: 2, Any: true,
 				ThinkMax: time.Second}.Draw,
 			recipeClients: 2,
-			leaderMoves:   16,
 		}),
 	},
 }

@@ -109,8 +109,6 @@ type ZabSetup struct {
 	tick time.Duration
 	// ensemble is the membership at the start. The zero value means that all servers vote.
 	ensemble zab.Ensemble
-	// leaderMoves is the number of reconfigs that may remove a leader after the last fault, each with a new epoch.
-	leaderMoves int
 	// impolite makes clients pipeline requests, see [zkserver.ClientConfig.Impolite].
 	impolite bool
 	// corners adds pipelined writes, rare settings and rare requests, see Corners.
@@ -238,7 +236,6 @@ func (k *ZabZK) system() harness.System {
 func (k *ZabZK) bounds() checker.Bounds {
 	bounds := k.timing().Bounds()
 	bounds.All, bounds.Baseline = true, k.Setup.baseline()
-	bounds.Reigns += sim.Reign(k.Setup.leaderMoves)
 	if k.Setup.Tune == nil && k.snapshotEvery > 0 { // else it may keep longer logs
 		bounds.Growth = checker.Position(faultplan.LogGrowth(k.snapshotEvery))
 	}
@@ -281,15 +278,21 @@ func (k *ZabZK) timing() checker.Timing {
 // case of timing, in which notifications are lost.
 func (k *ZabZK) availability() checker.Availability {
 	if k.Setup.MayStop || k.Setup.anyLeader {
-		return checker.Availability{}
+		return checker.Availability{Disrupts: isReconfig}
 	}
 	a := k.timing().Availability()
 	a.Baseline = k.Setup.baseline()
 	a.Leader = checker.Allowance{Usual: 8 * k.tick, Reserve: 2*k.Setup.notifyMax() + 10*k.tick}
 	a.Misled = true                  // a server may vote for one that it does not reach
 	a.Lag = k.tick + k.run.RoundTrip // commits are sent at once
-	a.Moves = k.changesMembers()     // leaders are removed
+	a.Disrupts = isReconfig
 	return a
+}
+
+// isReconfig reports whether an operation changes the ensemble, which may remove its leader.
+func isReconfig(input any) bool {
+	op, ok := input.(*zkapi.Op)
+	return ok && op.Kind == zkapi.Reconfig
 }
 
 // config returns the intended configuration of a server.

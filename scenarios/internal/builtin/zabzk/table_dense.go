@@ -43,6 +43,6 @@ func denseReconfig() ZabSetup {
 		Workload: w, SnapshotEvery: 8, ensemble: zab.Ensemble{Voters: 0b00111, Observers: 0b01000},
 		Recipe: zkserver.MemberWork{Rounds: changes, Servers: []sim.NodeID{1, 2, 3, 4, 5}, MinVoters: 1, Any: true,
 			ThinkMax: denseThink}.Draw,
-		recipeClients: 1, leaderMoves: changes,
+		recipeClients: 1,
 	}
 }

@@ -8,7 +8,7 @@ type Needs uint8
 const (
 	// Members stands for changes of the membership. Each quorum must then be one of the membership in force.
 	Members Needs = 1 << iota
-	// Moves stands for transfers of the leadership, after which a new leader is no sign of trouble.
+	// Moves stands for transfers of the leadership, whose target may be no server of the run.
 	Moves
 	Watches
 	Leases

@@ -5,7 +5,7 @@ import "schism/scenarios/internal/faults/classify"
 // Other packages find these methods by type assertions, and would silently do without one that was renamed.
 var (
 	_ classify.Doubtful        = (*process)(nil)
-	_ classify.Excusable       = (*process)(nil)
+	_ classify.Excusable       = (*process)(nil) // its IsRemoved also for checker/availability_quorum.go
 	_ classify.Killable        = (*process)(nil)
 	_ classify.Stoppable       = (*process)(nil) // also for checker/liveness_health.go
 	_ classify.StopReporter    = (*process)(nil)
@@ -15,7 +15,7 @@ var (
 
 // The packages checker and sim cannot import classify. The comments name the callers.
 var (
-	_ interface{ DisruptsService() bool }  = (*sender)(nil)      // checker/availability_monitor.go
+	_ interface{ DisruptsService() bool }  = (*sender)(nil)      // checker/availability_actions.go
 	_ interface{ LastError() string }      = (*client[any])(nil) // checker/liveness_answer.go
 	_ interface{ SuspectsElection() bool } = (*client[any])(nil) // checker/liveness_answer.go
 	_ interface{ ReignIsOrdinal() bool }   = leader{}            // checker/liveness_health.go

@@ -119,11 +119,10 @@ func (s *sender) IsIdle() bool { return s.flight() == nil }
 // Done reports whether s is idle, so that a run does not end during a request.
 func (s *sender) Done() bool { return s.IsIdle() }
 
-// DisruptsService reports whether the servers owe no availability: a disrupting request is open, or the quorum may
-// differ from that of the whole cluster.
+// DisruptsService reports whether a disrupting request is open, so that the servers owe no availability.
 func (s *sender) DisruptsService() bool {
 	f := s.flight()
-	return f != nil && f.Disrupts || s.outsiders() > 0 || s.isReduced()
+	return f != nil && f.Disrupts
 }
 
 // Take implements [maintenance.Sender].
