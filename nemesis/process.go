@@ -173,10 +173,6 @@ func (c CrashForever) Plainer() []Fault {
 // In a written schedule, "restart n1 with members=n1" also forces a member list on the built-in Raft or ZAB. On ZAB,
 // the other servers learn that list only with the next reconfig, so restart each server that needs the list in this
 // way.
-//
-// To grow a Raft cluster afterwards, start each replaced server before you call member-add, if the new quorum needs its
-// vote. Otherwise the leader may lose its quorum and step down, and then no election can succeed. The scenario
-// etcd/defaults does not need this order.
 type Restart struct{ Target Target }
 
 // Apply implements [Fault].

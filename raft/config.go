@@ -62,7 +62,8 @@ type Config struct {
 	// the next entry or heartbeat.
 	AnnounceCommits bool
 	// NewcomersVote lets a server that replaces another grant votes before a leader has sent it any entry, as etcd's
-	// does. That is safe only if its predecessor was removed first.
+	// does. That is safe only for a candidate whose log has the removal of the predecessor, so an application may
+	// change the field between steps. Without it, a cluster that needs the vote of a newcomer elects no leader.
 	NewcomersVote bool
 	// SavedCommit, if not nil, is the last entry that the node knew to be committed before this start, which etcd
 	// keeps on its disk. A start with a forced membership discards all later entries, as --force-new-cluster does.

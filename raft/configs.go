@@ -17,6 +17,9 @@ const (
 	// node does not campaign while its commit index covers a change that it has not applied. After a restart, it
 	// concludes from its log which changes are committed (inferCommit). And the messages of an election carry the
 	// commit index (commitForVotes).
+	//
+	// A node that restarts may still count by the membership before the last change, and wait for a server that was
+	// removed and shut down. To rule that out, the application must supply Config.SavedCommit.
 	AtApply
 )
 

@@ -4,6 +4,7 @@ import (
 	"schism/raft"
 	"schism/raft/kvserver"
 	"schism/raft/quorum"
+	"schism/scenarios/internal/cases/recorded"
 	"schism/scenarios/internal/faults/memberlist"
 	"schism/sim"
 )
@@ -25,6 +26,8 @@ type identities struct {
 	by []quorum.Members
 	// commits holds the last entry that each server has had on its disk, and known to be committed.
 	commits []savedCommit
+	// removals holds the entry that has last removed each name, as the first server to apply it knew it.
+	removals []savedCommit
 	// applied holds the highest index that each has applied, and listed its members at that index.
 	applied []raft.Index
 	listed  []quorum.Members
@@ -40,7 +43,7 @@ func (k *RaftKV) identitiesOfRun() *identities {
 	if count := len(k.run.Servers); k.identities.by == nil {
 		k.identities = identities{by: make([]quorum.Members, count), commits: make([]savedCommit, count),
 			applied: make([]raft.Index, count), listed: make([]quorum.Members, count),
-			renewedAt: make([]raft.Index, count)}
+			renewedAt: make([]raft.Index, count), removals: make([]savedCommit, count)}
 	}
 	return &k.identities
 }
@@ -65,26 +68,28 @@ const unlisted = ^raft.Index(0)
 // noVoter is the reason with which a learner or a removed member exits if it is to force a new cluster.
 const noVoter = "panic: only a voter can force a new cluster, since it removes all other members"
 
-// withIdentity returns the server for a configuration, and wraps it if its run needs the facts above.
+// withIdentity returns the server for a configuration, and wraps it if its run needs the facts above, or
+// those of a [roster].
 func (k *RaftKV) withIdentity(c kvserver.Config) sim.Machine {
-	if !k.Setup.hasEtcdDefaults {
-		return kvserver.NewServer(c)
+	listed := func() listedServer { return listedServer{kvserver.NewServer(c), k.rosterOfRun(), c.Raft.NewcomersVote} }
+	switch {
+	case k.Setup.hasEtcdDefaults:
+		all := k.identitiesOfRun()
+		saved := all.commits[c.Raft.ID.Number()-1]
+		c.Raft.SavedCommit = &saved.Position
+		c.Raft.SavedTerm = saved.serverTerm
+		return removingServer{listed(), all}
+	case k.changesMembers() && k.run.Setting(recorded.Calls) != "":
+		return listed()
 	}
-
-	all := k.identitiesOfRun()
-	saved := all.commits[c.Raft.ID.Number()-1]
-	c.Raft.SavedCommit = &saved.Position
-	c.Raft.SavedTerm = saved.serverTerm
-	return removingServer{kvserver.NewServer(c), all}
+	return kvserver.NewServer(c)
 }
 
 // removingServer is the [RaftDecorator] that turns removed members away.
 type removingServer struct {
-	*kvserver.Server
+	listedServer
 	all *identities
 }
-
-func (r removingServer) Decorated() *kvserver.Server { return r.Server }
 
 func (r removingServer) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
 	node := r.Raft()
@@ -102,10 +107,7 @@ func (r removingServer) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
 		r.exit(self, out)
 		return
 	default:
-		// A candidate that has missed the renewal of this name asks the earlier ID, which no longer answers.
-		isStale := isFromServer && r.all.applied[sender] < r.all.renewedAt[self]
-		node.NewcomersVote = !isStale
-		r.Server.Step(now, ev, out)
+		r.listedServer.Step(now, ev, out)
 	}
 	r.all.followStep(node, &ev)
 }
@@ -113,17 +115,20 @@ func (r removingServer) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
 // start starts the server, which exits if it is to force a new cluster and may not.
 func (r removingServer) start(now sim.Time, ev sim.Event, out *sim.Effects) {
 	isForced := hasForcedList(ev.Disk)
-	r.Server.Step(now, ev, out)
+	r.listedServer.Step(now, ev, out)
 	r.all.followStart(r.Raft(), ev.Joins, isForced)
 	if isForced && !mayForce(r.Raft()) {
 		out.Exit(noVoter)
 	}
 }
 
-// exit ends a removed member. If its log has its removal, etcd's leader has also sent it the commit.
+// exit ends a removed member. If its log has its removal, etcd's leader has also sent it the commit, together with the
+// term of that commit. The member's own term may be older: it may have been cut off when a later leader committed.
 func (r removingServer) exit(self quorum.Slot, out *sim.Effects) {
-	if last, index := r.Raft().LastMembership(); !last.All().Has(self) {
-		r.all.saveCommit(self, r.Raft(), index)
+	removal := r.all.removals[self]
+	term, isInLog := r.Raft().Log().Term(removal.Index)
+	if isInLog && term == removal.Term && removal.Index > r.all.commits[self].Index {
+		r.all.commits[self] = removal
 	}
 
 	if r.all.hasForced {
@@ -165,6 +170,7 @@ func (all *identities) followApplied(self quorum.Slot, node *raft.Node) {
 	left := all.listed[self] &^ members.All() & all.used
 	if isFirst || node.Role() == raft.Leader {
 		all.by[self] |= left
+		all.noteRemovals(left, node)
 		all.renew(all.listed[self]&^members.All(), unlisted)
 		if all.listed[self] != 0 {
 			all.renew(members.All()&^all.listed[self], applied)
@@ -174,6 +180,17 @@ func (all *identities) followApplied(self quorum.Slot, node *raft.Node) {
 	}
 	all.applied[self] = applied
 	all.listed[self] = members.All()
+}
+
+// noteRemovals records that the membership which node has just applied has removed the given members.
+func (all *identities) noteRemovals(removed quorum.Members, node *raft.Node) {
+	_, index := node.Membership()
+	term, _ := node.Log().Term(index)
+	for slot := range all.removals {
+		if removed.Has(quorum.Slot(slot)) && index <= node.CommitIndex() {
+			all.removals[slot] = savedCommit{raft.Position{Term: term, Index: index}, node.Term()}
+		}
+	}
 }
 
 func (all *identities) renew(slots quorum.Members, at raft.Index) {

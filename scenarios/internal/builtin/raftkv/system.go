@@ -70,6 +70,8 @@ type RaftKV struct {
 	checksConformance, hasServer bool
 	// identities is used only by the scenario [Defaults], and by the notices of experiments.
 	identities identities
+	// roster is used only by that scenario, and if a user changes the membership.
+	roster roster
 	// journal is nil unless a check needs it.
 	journal *raftJournal
 	// memberChanges is used only if the membership changes.
@@ -200,6 +202,7 @@ func setUpRaft(r *harness.Run, setup *RaftSetup) harness.System {
 	k.checksConformance = false
 	k.hasServer = false
 	k.identities = identities{}
+	k.roster = nil
 	k.mail.Reset()
 	k.requests.Reset()
 	k.memory.Reset()
