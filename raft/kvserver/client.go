@@ -22,7 +22,8 @@ type ClientConfig struct {
 	Ops []Operation
 	// Recipe, if not nil, is what it plays instead. The client has a copy of its own.
 	Recipe Recipe
-	// NotBefore holds the last operations back, one each: none is called before its time, on the client's clock.
+	// NotBefore holds the last operations back, one each: none is called before its time, on the client's clock. They
+	// probe whether the cluster has recovered, so they outlast Timeout until each server has been asked.
 	NotBefore []sim.Time
 	// Sessions makes the client open a session, in which each write is done once however often it is asked for
 	// (thesis §6.3). Without it writes are as in etcd.
@@ -224,6 +225,9 @@ func (c *Client) timeout(now sim.Time, t sim.TimerID, out *sim.Effects) {
 	case t == timerTimeout && c.phase == awaiting:
 		c.stopAwaiting(out)
 	case !c.busy():
+	case t == timerTimeout && c.isProbing() && c.repeats() && int(c.attempt) <= len(c.cfg.Servers):
+		// With four of five servers gone, each probe could otherwise spend its whole time on those four.
+		out.SetTimer(timerTimeout, c.cfg.Patience, c.cfg.Patience)
 	case t == timerTimeout:
 		c.turn()
 		c.giveUp(out)
@@ -237,12 +241,18 @@ func (c *Client) timeout(now sim.Time, t sim.TimerID, out *sim.Effects) {
 	}
 }
 
+// isProbing reports whether the open or next operation is one that ClientConfig.NotBefore holds back.
+func (c *Client) isProbing() bool {
+	left := len(c.cfg.Ops) - c.next
+	return !c.player.Plays() && 0 < left && left <= len(c.cfg.NotBefore)
+}
+
 // early returns for how long the next operation is held back.
 func (c *Client) early(now sim.Time) time.Duration {
-	if i := c.next - len(c.cfg.Ops) + len(c.cfg.NotBefore); !c.player.Plays() && i >= 0 && i < len(c.cfg.NotBefore) {
-		return c.cfg.NotBefore[i].Sub(now)
+	if !c.isProbing() {
+		return 0
 	}
-	return 0
+	return c.cfg.NotBefore[c.next-len(c.cfg.Ops)+len(c.cfg.NotBefore)].Sub(now)
 }
 
 // busy reports whether an operation of the store is open.
