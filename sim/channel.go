@@ -2,8 +2,9 @@ package sim
 
 import "time"
 
-// DialTimeout is how long a dialer waits for an answer before the channel counts as closed. RetransmitDelay is how
-// much later an item of a channel arrives for each time that the link loses it, at most MaxRetransmits times.
+// DialTimeout is how long a dialer waits for an answer before the channel counts as closed; between distant sites,
+// it waits for two round trips. RetransmitDelay is how much later an item of a channel arrives for each time that the
+// link loses it, at most MaxRetransmits times.
 const (
 	DialTimeout     = time.Second
 	RetransmitDelay = 200 * time.Millisecond
@@ -141,8 +142,20 @@ func (w *World) dial(n *process, to NodeID, t Token) {
 	}
 	id := w.newChannel(n, place, t)
 	w.enqueue(&w.channels[id-1], 0, item{kind: itemDial, by: w.sending})
-	w.schedule(w.now.Add(DialTimeout), &pending{kind: pendDialTimeout, aux: uint32(id), from: to, dest: self,
-		life: n.life})
+	w.schedule(w.now.Add(w.dialTimeout(int(self), place)), &pending{kind: pendDialTimeout, aux: uint32(id), from: to,
+		dest: self, life: n.life})
+}
+
+// dialTimeout returns the timeout of a dial between the nodes at two places. It is at least twice the round trip
+// between their sites, since no channel could open across a distance that takes longer than DialTimeout.
+func (w *World) dialTimeout(a, b int) time.Duration {
+	var roundTrip time.Duration
+	for _, l := range [...]*link{w.linkAt(a, b), w.linkAt(b, a)} {
+		if l.site != nil {
+			roundTrip += l.site.Max
+		}
+	}
+	return max(DialTimeout, 2*roundTrip)
 }
 
 // sendOn sends m over the channel, if its end at n is open.

@@ -324,6 +324,7 @@ func (r *Runner) RunCase(c *Case, o Options) (report *Report, err error) {
 	})
 	if err == nil && !o.NoDigest && !o.NoChecks {
 		c.noticeDrawnRules(report)
+		report.blameSites(&o)
 	}
 	return report, err
 }

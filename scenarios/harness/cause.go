@@ -62,6 +62,9 @@ func (r *Report) Causes() *Slice {
 // there is none: "An acknowledged write was lost in a power failure". causes may be nil. Then the sentence follows from
 // the ID and the subkind alone, and names no fault. Headline is exported for schism's own packages only.
 func (r *Report) Headline(causes *Slice) string {
+	if r.distance != nil && len(r.Violations) > 0 {
+		return "The " + r.distance.String()
+	}
 	if causes != nil && causes.Headline != "" {
 		return causes.Headline
 	}
@@ -135,6 +138,10 @@ func BriefOf(r *Report, causes *Slice) (b brief.Report) {
 // Opening returns the text of [BriefOf]. It is exported for schism's own packages only.
 func (r *Report) Opening(causes *Slice) string { return BriefOf(r, causes).String() }
 
+// BlamesSites reports whether the headline of r names its sites as the cause. It is exported for schism's own packages
+// only.
+func BlamesSites(r *Report) bool { return r.distance != nil }
+
 // ReferenceOf returns the entry of the first violation in r, with the advice for its subkind. It is exported for
 // schism's own packages only.
 func ReferenceOf(r *Report) (reference.Entry, bool) {
@@ -144,6 +151,9 @@ func ReferenceOf(r *Report) (reference.Entry, bool) {
 	v, y := r.Violations[0], &r.Scenario.System
 	e, found := y.Protocol.Reference(v.ID)
 	e = e.For(v.ID, v.Subkind)
+	if r.distance != nil {
+		e.Causes, e.Look = r.distance.advice()
+	}
 
 	// The final reads come long after the step that made two logs differ, and Raft's rules would name that step.
 	hasDivergedLogs := v.ID == "level:local-reads" && v.Subkind == "diverged"

@@ -54,7 +54,7 @@ func (h *host) availability() checker.Availability {
 	a := h.y.Availability
 	// The deadlines suit the scenario's network. A write through a follower takes two round trips between sites, and
 	// may wait for two more; an election with its synchronization takes up to six.
-	roundTrip := 2 * h.farthest
+	roundTrip := h.Run.siteTrip
 	if a.Answer != (checker.Allowance{}) {
 		a.Answer.Usual += 4 * roundTrip
 	}

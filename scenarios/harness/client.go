@@ -87,11 +87,11 @@ type readyClient struct {
 
 // DefaultClient returns the machine that y uses if its field Client is nil, for clients that wrap it.
 func (y ServiceOf[I, O]) DefaultClient(id sim.NodeID, servers []sim.NodeID, s Script[Call[I], I, O]) sim.Machine {
-	scale := time.Duration(1)
-	if s.stage != nil {
-		scale = max(scale, s.stage.timeouts)
+	if s.stage != nil && s.stage.run != nil {
+		y.setTimeouts(s.stage.run)
+	} else {
+		y.setTimeouts(new(Run))
 	}
-	y.setTimeouts(scale)
 	return y.ready(id, servers, s)
 }
 

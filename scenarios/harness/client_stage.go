@@ -37,7 +37,7 @@ type stage struct {
 	isProven  bool
 	// recovery is the time that the system may take to recover.
 	recovery time.Duration
-	// extraTime extends the time limit of a run whose servers have long timeouts, or whose faults delay work.
+	// extraTime extends the time limit of a run with long timeouts, distant sites, or faults that delay work.
 	extraTime time.Duration
 	// returns is Run.Returns.
 	returns func(sim.NodeID) bool
@@ -63,6 +63,7 @@ type stage struct {
 	silent []string
 	// isFinalOver is set if that round has ended after the window.
 	isFinalOver bool
+	run         *Run
 	// timeouts is that of the Run.
 	timeouts time.Duration
 	// promises is that of the Run.
@@ -102,8 +103,8 @@ func (h *host) prepareStage() {
 		returns: h.Run.Returns, readable: h.remaining, turns: h.turnRules(), copies: h.newTracker(),
 		marksFewCopies: h.aims.fewCopies, clientHabits: h.habits, timeouts: h.Run.timeouts,
 		recovery: h.bounds.Leader, stops: h.stopRules(), withLargeValues: h.Run.withLargeValues,
-		promises:  h.Run.promises,
-		extraTime: h.extraTime() + h.timeForDelayedWork(), proberIndex: h.proberIndex}
+		promises: h.Run.promises, run: &h.Run,
+		extraTime: h.extraTime() + h.timeForDelayedWork() + h.timeForSites(), proberIndex: h.proberIndex}
 	h.stage.text = h.system.Protocol.Deployment.Text
 	if h.revives {
 		h.stage.answer = h.bounds.Answer

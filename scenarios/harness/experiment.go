@@ -53,7 +53,7 @@ func (s *Scenario) WithFaults(text string) *Scenario {
 	if s.checkForced(nemesis.Schedule(script), checker.MaxServers) != nil {
 		script = nil
 	}
-	if refusal := s.checkCalls(nemesis.Schedule(script)); refusal != nil {
+	if refusal := cmp.Or(s.checkCalls(nemesis.Schedule(script)), checkSites(nemesis.Schedule(script))); refusal != nil {
 		script = nil
 		err = refusal
 	}

@@ -13,8 +13,6 @@ import (
 
 // runConditions are the conditions of a run that follow from its schedule.
 type runConditions struct {
-	// farthest is the longest latency between two sites, or 0.
-	farthest time.Duration
 	// healed is the time from which on nothing is broken any more. drift is the greatest deviation of a clock. If probe
 	// is set, the first client writes once everything is healed, unless it plays a recipe.
 	healed sim.Time
@@ -57,8 +55,6 @@ func (r *Runner) forecast(schedule nemesis.Schedule) runConditions {
 		switch do := do.(type) {
 		case nemesis.Drift:
 			f.drift = max(f.drift, checker.PPM(do.PPM))
-		case nemesis.Sites:
-			f.farthest = max(f.farthest, do.Max)
 		case nemesis.CrashForever:
 			f.mortal = true
 		case nemesis.StallGoroutine:

@@ -30,6 +30,8 @@ type liveRun struct {
 	open *Case
 	// hasProbes is Case.Probe. Clients without a desk would plan their probes by the time of the heal.
 	hasProbes bool
+	// siteTrip is the value of recorded.SiteTrip, or 0.
+	siteTrip time.Duration
 	// isBrief is set while the run may continue into its recovery, with the short wait, and hasProceeded once it has.
 	isBrief, hasProceeded bool
 
@@ -63,8 +65,10 @@ func (*host) LiveStarter(s *Scenario) func(seed uint64, isBrief bool) (*liveRun,
 	h := s.sampleHost()
 	takesCalls := h.board.TakesCalls()
 	mayBeBrief := takesCalls && h.learnsHealLate() && s.changes.Script == nil
+	siteTrip := s.plannedSiteTrips(&h.Run)
 	return func(seed uint64, isBrief bool) (*liveRun, error) {
 		l := &liveRun{base: s, seed: seed, hasProbes: takesCalls, isBrief: isBrief && mayBeBrief}
+		l.siteTrip = siteTrip(seed)
 		if err := l.boot(); err != nil {
 			return nil, err
 		}
@@ -89,6 +93,9 @@ func (l *liveRun) caseEndingAt(at time.Duration) *Case {
 	c := DrawCase(s, l.seed, sim.NewSeeded(l.seed))
 	c.Scenario.Plan = planned
 	c.Probe = l.hasProbes
+	if l.siteTrip > 0 {
+		c.recordOnce(recorded.SiteTrip, l.siteTrip.String())
+	}
 	c.provenance = provenance{} // the seed has none of the steps
 	return c
 }

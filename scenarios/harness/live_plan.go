@@ -12,9 +12,9 @@ import (
 
 // This file lets a live run play the plan of its scenario.
 
-// PlansFaults reports whether the plan of the scenario has a fault for the seed of the run.
+// PlansFaults reports whether the plan of the scenario has a fault or sites for the seed of the run.
 func (l *liveRun) PlansFaults() bool {
-	if CheckBuiltInPlan(l.base) != nil { // the plan might panic
+	if l.siteTrip > 0 || CheckBuiltInPlan(l.base) != nil { // the plan might panic
 		return true
 	}
 	return l.base.Plan(sim.NewSeeded(l.seed), l.runner.servers, l.runner.clients).Takes() != 0
@@ -93,7 +93,8 @@ func (l *liveRun) dropPlannedNotices(r *Report) {
 func (l *liveRun) CountPlanned() (n int) {
 	for _, applied := range l.runner.world.Result().Applied {
 		fault, expiry := classify.Fault(applied.What)
-		if l.isPlanned(applied.When, applied.What) && fault.Takes() != 0 && applied.At < expiry {
+		_, isSites := fault.(nemesis.Sites)
+		if l.isPlanned(applied.When, applied.What) && (fault.Takes() != 0 || isSites) && applied.At < expiry {
 			n++
 		}
 	}

@@ -149,6 +149,8 @@ type Report struct {
 	renewals []renewal
 	// drawnRules is the warning of [Case.noticeDrawnRules], or "".
 	drawnRules string
+	// distance is nil unless the sites have caused the first violation, or the lack of a verdict.
+	distance *distance
 	// account is the result of AccountOf.
 	account *Account
 	// service is that of the run of a case.

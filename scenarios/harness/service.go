@@ -74,7 +74,8 @@ type ServiceOf[I, O any] struct {
 	// These fields are for the default client. It sends a [Request] to the server that the call names. If there is no
 	// answer within Patience (0 is 500 ms), it asks the next server. After GiveUp (0 is 2 s) the operation ends with
 	// the outcome Unknown. The client sends a write to another server only after a refusal, or if Repeats is set: then
-	// servers must recognise a request that they have already done.
+	// servers must recognise a request that they have already done. Distant sites lengthen both times; see
+	// [Run.ClientTimeouts].
 	Patience, GiveUp time.Duration
 	Repeats          bool
 	// Client, if not nil, returns a client machine of your own in the place of the default client; see Clients.Machine.
@@ -144,7 +145,7 @@ func (y ServiceOf[I, O]) player(before player, r *Run) player {
 		r.disrupts = func(input any) bool { op, ok := input.(I); return ok && y.Disrupts(op) }
 	}
 	y.PerClient, y.Pause = y.load(r)
-	y.setTimeouts(r.timeouts)
+	y.setTimeouts(r)
 	if y.Probes == nil && y.Op != nil {
 		y.Probes = y.writesByOp()
 	}
@@ -178,10 +179,12 @@ func (y ServiceOf[I, O]) player(before player, r *Run) player {
 	return c.player(before, r)
 }
 
-// setTimeouts gives Patience and GiveUp their defaults at a time scale, unless they are set.
-func (y *ServiceOf[I, O]) setTimeouts(scale time.Duration) {
-	y.Patience = cmp.Or(y.Patience, scale*defaultPatience)
-	y.GiveUp = cmp.Or(y.GiveUp, scale*defaultGiveUp)
+// setTimeouts gives Patience and GiveUp their defaults at the time scale of the run r, unless they are set, and fits
+// them to its sites.
+func (y *ServiceOf[I, O]) setTimeouts(r *Run) {
+	scale := max(1, r.timeouts)
+	y.Patience, y.GiveUp = r.ClientTimeouts(cmp.Or(y.Patience, scale*defaultPatience),
+		cmp.Or(y.GiveUp, scale*defaultGiveUp))
 }
 
 // load returns the number of operations of each client in the run r, and the longest pause before one.

@@ -22,9 +22,11 @@ func (h *host) extraTime() time.Duration {
 	return 2 * (h.bounds.Leader + h.bounds.Converge)
 }
 
-// Stretched returns the time that a step waits in this run, if it waits for d with the default timeouts.
+// Stretched returns the time that a step waits in this run, if it waits for d with the default timeouts and without
+// sites.
 func (l *liveRun) Stretched(d time.Duration) time.Duration {
-	return d * max(1, l.runner.Host.Run.stretch) * time.Duration(l.runner.Scenario.factor())
+	r := &l.runner.Host.Run
+	return d * max(max(1, r.stretch)*r.timeouts, r.siteFactor())
 }
 
 // noticeFixedTimes keeps long timeouts from misleading the reader of a report.

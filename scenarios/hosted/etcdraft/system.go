@@ -154,6 +154,7 @@ func pick[T scenarios.Settable](r *scenarios.Run, fixed bool, name string, usual
 
 // timing returns the worst delays without faults.
 func timing(r *scenarios.Run) checker.Timing {
+	patience, _ := r.ClientTimeouts(usualPatience, usualGiveUp)
 	return checker.Timing{Election: electionMax, RoundTrip: r.RoundTrip, Retry: patience,
 		Heartbeat: heartbeatTicks * tick}
 }

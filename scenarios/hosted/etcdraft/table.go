@@ -82,10 +82,10 @@ var leases = scenarios.Hosting(scenarios.Scenario{
 	Want: []string{"read-confirmed"},
 }, System(Setup{Store: NewKV, Available: true, Workload: reading, Leases: true}))
 
-// Clients ask another server after patience, and give an operation up after giveUp.
+// Without sites, clients ask another server after usualPatience, and give an operation up after usualGiveUp.
 const (
-	patience = 500 * time.Millisecond
-	giveUp   = 2 * time.Second
+	usualPatience = 500 * time.Millisecond
+	usualGiveUp   = 2 * time.Second
 )
 
 // service returns the clients of schism's own store.
@@ -94,6 +94,7 @@ func (y *Setup) service(r *scenarios.Run, servers *Config) scenarios.Service {
 	if servers.singleVoter {
 		changes.MinVoters = 1
 	}
+	patience, giveUp := r.ClientTimeouts(usualPatience, usualGiveUp)
 	c := scenarios.Clients[kvserver.Operation, kvapi.Op, kvapi.Output]{
 		Draw: func(ops []kvserver.Operation, c sim.Chooser, id sim.NodeID) []kvserver.Operation {
 			if y.Members.Ops > 0 && id.Number() == len(r.Clients) {

@@ -135,13 +135,13 @@ func (a *App) setUp(r *harness.Run, p *protocol) harness.System {
 	invariants.Reset()
 
 	service := a.Service
-	service.Patience = patience
+	service.Patience, _ = r.ClientTimeouts(patience, 0)
 	service.Judge = l.judgeHistory
 
-	bounds := checker.Timing{Election: p.election, RoundTrip: r.RoundTrip, Retry: patience}.Bounds()
+	bounds := checker.Timing{Election: p.election, RoundTrip: r.RoundTrip, Retry: service.Patience}.Bounds()
 	bounds.Baseline = checker.DefaultBaseline
 	if l.losesReplies {
-		bounds.Answer += patience
+		bounds.Answer += service.Patience
 	}
 
 	return harness.System{

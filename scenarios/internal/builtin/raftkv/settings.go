@@ -1,6 +1,7 @@
 package raftkv
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -184,14 +185,18 @@ const (
 	suitedHeartbeat = 200 * time.Millisecond
 )
 
-// followTimeouts fits the waits of the clients and of the harness to the timeouts of the servers.
+// followTimeouts fits the waits of the clients and of the harness to the timeouts of the servers, and to the sites.
 func (k *RaftKV) followTimeouts() {
-	if stretch := tuning.Stretch(k.heartbeat, suitedHeartbeat); stretch != k.stretch {
-		k.stretch = stretch
+	stretch := tuning.Stretch(k.heartbeat, suitedHeartbeat)
+	patience, giveUp := k.run.ClientTimeouts(stretch*raftPatience, stretch*cmp.Or(k.Setup.GiveUp, raftTimeout))
+	k.giveUp = giveUp
+	if patience != k.patience {
+		k.patience = patience
 		k.parts.Service = k.clients()
 	}
-	if k.election > k.Setup.longestElection() || k.stretch > 1 {
-		harness.RequestsOf(k.run).AllowLongTimeouts(max(k.stretch, tuning.Stretch(k.election, suitedElection)))
+
+	if k.election > k.Setup.longestElection() || stretch > 1 {
+		harness.RequestsOf(k.run).AllowLongTimeouts(max(stretch, tuning.Stretch(k.election, suitedElection)))
 	}
 }
 

@@ -31,13 +31,13 @@ type RaftKV struct {
 	Setup *RaftSetup
 	// needs holds the checks that a user's operations add to those of Setup.
 	needs calls.Needs
-	// parts are the functions and checks of the system. Only their deadlines and scope follow the settings.
+	// parts are the functions and checks of the system. Only their clients, deadlines and scope follow the settings.
 	parts    harness.System
 	settings tuning.Choice[kvserver.Config]
 	// The deadlines of this run allow for this election timeout, and this time between heartbeats.
 	election, heartbeat time.Duration
-	// stretch multiplies the waits of the clients, also in parts.Service.
-	stretch time.Duration
+	// patience and giveUp are the timeouts of the clients, also in parts.Service.
+	patience, giveUp time.Duration
 	// listed is the value of the setting members. It is zero without that setting.
 	listed raft.Membership
 	// quorums holds the settings election-quorum and commit-quorum. It is zero without them.
@@ -191,7 +191,6 @@ func setUpRaft(r *harness.Run, setup *RaftSetup) harness.System {
 		}
 		k.memberChanges = harness.Changes{Run: r, Proposed: "config-proposed", Done: "config-applied",
 			Promotes: kvapi.MemberPromote.String() + "-"}
-		k.stretch = 1
 		k.parts = k.system()
 		r.Reuse = k
 	}
@@ -261,7 +260,7 @@ func (k *RaftKV) system() harness.System {
 		watch = append(watch, &k.memberChanges)
 	}
 	y := harness.System{
-		Server: k.server, Service: k.clients(), Replies: k.replies,
+		Server: k.server, Replies: k.replies,
 		Observers: func() []sim.Observer {
 			k.isObserved = true
 			return k.forIdentities(watch...)
@@ -299,7 +298,7 @@ func (k *RaftKV) LacksConfig(s *sim.StepInfo) bool {
 // timing returns the worst delays without faults, from which the bounds are computed.
 func (k *RaftKV) timing() checker.Timing {
 	return checker.Timing{
-		Election: k.election, RoundTrip: k.run.RoundTrip, Retry: k.stretch * raftPatience, Heartbeat: k.heartbeat,
+		Election: k.election, RoundTrip: k.run.RoundTrip, Retry: k.patience, Heartbeat: k.heartbeat,
 	}
 }
 
@@ -393,7 +392,7 @@ func (k *RaftKV) clients() harness.Service {
 		Draw: k.draw, Parse: kvserver.ParseOperation, Plainer: kvserver.Operation.Plainer,
 		Writes:  func(input any) bool { op, ok := input.(*kvapi.Op); return ok && op.Writes() },
 		Input:   func(o *kvserver.Operation) any { return &o.In },
-		Machine: k.client, Retry: k.stretch * raftPatience,
+		Machine: k.client, Retry: k.patience,
 	}
 	if k.Setup.Recipe != nil {
 		c.Recipe = func(c sim.Chooser, id sim.NodeID) recipe.Recipe[kvapi.Op, kvapi.Output] {
@@ -449,8 +448,8 @@ func (k *RaftKV) client(id sim.NodeID, servers []sim.NodeID,
 	}
 	c := kvserver.DefaultClientConfig(id, servers, s.Ops)
 	c.Recipe, c.NotBefore = s.Recipe, s.NotBefore
-	c.Timeout = k.stretch * cmp.Or(k.Setup.GiveUp, raftTimeout)
-	c.Patience = k.stretch * raftPatience
+	c.Timeout = k.giveUp
+	c.Patience = k.patience
 	c.Requests = &k.requests
 	c.Sessions = k.Setup.Sessions
 	c.RoundRobin = k.isRoundRobin()

@@ -1,6 +1,7 @@
 package zabzk
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
@@ -70,7 +71,7 @@ func (k *ZabZK) followMembers() {
 func (k *ZabZK) drawSessionTimeout() {
 	const name, usual, least = "session-timeout", zabAskedSession, 600 * time.Millisecond
 	if !k.Setup.shortSessions {
-		own := k.stretch * usual
+		own, _ := k.run.ClientTimeouts(tuning.Stretch(k.tick, suitedTick)*usual, 0)
 		if k.Setup.hasZooKeeperDefaults {
 			own = zkCliSession
 		}
@@ -105,16 +106,20 @@ func (k *ZabZK) followSettings() {
 // suitedTick is the longest tick that the waits of the clients and the lengths of the scenarios suit.
 const suitedTick = 300 * time.Millisecond
 
-// followTick fits the waits of the clients and of the harness to the tick.
+// followTick fits the waits of the clients and of the harness to the tick, and to the sites.
 func (k *ZabZK) followTick() {
-	if stretch := tuning.Stretch(k.tick, suitedTick); stretch != k.stretch {
-		k.stretch = stretch
+	stretch := tuning.Stretch(k.tick, suitedTick)
+	patience, giveUp := k.run.ClientTimeouts(stretch*zabConnect, stretch*cmp.Or(k.Setup.GiveUp, zabTimeout))
+	k.giveUp = giveUp
+	if patience != k.patience {
+		k.patience = patience
 		k.parts.Service = k.clients()
 	}
+
 	if k.Setup.hasZooKeeperDefaults { // its long pauses between votes need a longer run at any tick
-		harness.RequestsOf(k.run).AllowLongTimeouts(max(k.stretch, 2))
+		harness.RequestsOf(k.run).AllowLongTimeouts(max(stretch, 2))
 	} else if k.tick > k.Setup.tick {
-		harness.RequestsOf(k.run).AllowLongTimeouts(k.stretch)
+		harness.RequestsOf(k.run).AllowLongTimeouts(stretch)
 	}
 }
 

@@ -30,7 +30,7 @@ type ZabZK struct {
 	Setup *ZabSetup
 	// needs holds the checks that a user's operations add to those of Setup.
 	needs calls.Needs
-	// parts are the functions and checks of the system. Only their deadlines and scope follow the settings.
+	// parts are the functions and checks of the system. Only their clients, deadlines and scope follow the settings.
 	parts harness.System
 	// snapshotEvery is the number of transactions between two snapshots.
 	snapshotEvery int
@@ -47,8 +47,8 @@ type ZabZK struct {
 	settings tuning.Choice[zkserver.Config]
 	// tick is the tick for which the deadlines of this run allow.
 	tick time.Duration
-	// stretch multiplies the waits of the clients, also in parts.Service.
-	stretch time.Duration
+	// patience and giveUp are the timeouts of the clients, also in parts.Service.
+	patience, giveUp time.Duration
 
 	mail  zkserver.Mail
 	ghost *zab.Ghost
@@ -172,7 +172,6 @@ func setUpZab(r *harness.Run, setup *ZabSetup) harness.System {
 			k.watchEvents.Follow(zabLogOf)
 		}
 		k.memberChanges = harness.Changes{Run: r, Proposed: "reconfig-proposed", Done: "reconfig-activated"}
-		k.stretch = 1
 		k.parts = k.system()
 		r.Reuse = k
 	}
@@ -218,7 +217,7 @@ func (k *ZabZK) system() harness.System {
 		watch = append(watch, &observerSyncs{observers: k.Setup.ensemble.Observers, run: k.run}, &k.memberChanges)
 	}
 	return harness.System{
-		Server: k.server, Service: k.clients(),
+		Server:     k.server,
 		SafetyOnly: k.Setup.anyLeader,
 		Replies:    func(_, _ any) (checker.Reply, bool) { return checker.Reply{}, false },
 		Observers: func() []sim.Observer {
@@ -270,7 +269,7 @@ func (k *ZabZK) LacksConfig(s *sim.StepInfo) bool {
 // leader.
 func (k *ZabZK) timing() checker.Timing {
 	return checker.Timing{
-		Election: k.Setup.notifyMax() + 10*k.tick, RoundTrip: k.run.RoundTrip, Retry: k.stretch * zabConnect,
+		Election: k.Setup.notifyMax() + 10*k.tick, RoundTrip: k.run.RoundTrip, Retry: k.patience,
 	}
 }
 
@@ -346,7 +345,7 @@ func (k *ZabZK) clients() harness.Service {
 		Draw: k.draw, Parse: zkserver.ParseOperation, Plainer: zkserver.Operation.Plainer,
 		Writes:  func(input any) bool { op, ok := input.(*zkapi.Op); return ok && op.Kind.Writes() },
 		Input:   func(o *zkserver.Operation) any { return &o.In },
-		Machine: k.client, Retry: k.stretch * zabConnect,
+		Machine: k.client, Retry: k.patience,
 	}
 	if k.Setup.Recipe != nil {
 		c.Recipe = k.recipe
@@ -398,8 +397,8 @@ func (k *ZabZK) client(id sim.NodeID, servers []sim.NodeID,
 	}
 	c := zkserver.DefaultClientConfig(id, servers, s.Ops)
 	c.Recipe, c.NotBefore, c.Impolite, c.Pipelines = s.Recipe, s.NotBefore, k.Setup.impolite, k.Setup.corners
-	c.Timeout = k.stretch * cmp.Or(k.Setup.GiveUp, zabTimeout)
-	c.ConnectTimeout = k.stretch * zabConnect
+	c.Timeout = k.giveUp
+	c.ConnectTimeout = k.patience
 	c.Mail = &k.mail
 	if k.Setup.corners && id.Number() == 1 {
 		c.Servers = twice(servers)

@@ -70,6 +70,9 @@ const (
 	// ShortWait ends the wait after the recovery once the system has shown that it has recovered. A case without it
 	// waits for the whole of Bounds.Leader.
 	ShortWait = "recovery.short-wait"
+	// SiteTrip is the least round trip between sites for which the clients and the deadlines allow. Tests in steps
+	// record it, since they add their sites only during the run.
+	SiteTrip = "sites.round-trip"
 	// TimeScale is the factor by which the timeouts and deadlines of the run are stretched.
 	TimeScale = "time.scale"
 )

@@ -30,6 +30,7 @@ var values = map[string][]string{
 	SeedShift:         nil,
 	Shapes:            nil,
 	ShortWait:         boolean,
+	SiteTrip:          nil,
 	SkipLate:          boolean,
 	Span:              nil,
 	TimeScale:         nil,

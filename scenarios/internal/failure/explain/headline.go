@@ -21,6 +21,9 @@ const maxNamedKinds = 3
 // faults of other runs have no part in the violation.
 func (q *inquiry) headline() string {
 	text := q.report.Headline(nil)
+	if harness.BlamesSites(q.report) {
+		return text
+	}
 	needed := q.neededConditions()
 	switch missed := q.missedWrite(); {
 	case harness.AccountOf(q.report) != nil:

@@ -102,16 +102,17 @@ func (c *comparer) activate(out *sim.Effects) {
 
 func (c *comparer) step(now sim.Time, ev *sim.Event, out *sim.Effects) {
 	v := c.clients.node().host.View()
+	patience, _ := c.clients.node().run.ClientTimeouts(requestPatience, 0)
 	switch {
 	case ev.Kind != sim.Timeout || ev.Timer != timerOperator:
 		c.conclude(v, c.receiver(ev).step(now, ev, out, nil), out)
 	case c.current.number != 0:
-		c.conclude(v, &result{outcome: sim.Unknown, problem: fmt.Sprint("no answer within ", requestPatience)}, out)
+		c.conclude(v, &result{outcome: sim.Unknown, problem: fmt.Sprint("no answer within ", patience)}, out)
 	case len(c.reads) > 0:
 		c.current = c.reads[0]
 		c.current.number = firstLocalRead + sim.Token(c.tries)
 		c.tries++
-		out.SetTimer(timerOperator, requestPatience, requestPatience)
+		out.SetTimer(timerOperator, patience, patience)
 		c.conclude(v, c.sender(true).step(now, ev, out, &c.current), out)
 	case v.Now() < c.clients.node().run.Healed || !othersDone(v, c.clients.node().id):
 		out.SetTimer(timerOperator, retryInterval, retryInterval)
