@@ -212,7 +212,8 @@ func TestMissesOfShardsAddUp(t *testing.T) {
 	for _, shard := range []string{"1", "2"} {
 		var out bytes.Buffer
 		args := strings.Fields("hunt raft/kv/calm --servers 3 --seeds 1-20 --json --shard " + shard + "/2")
-		if code := Run(scenarios.All, append(args, "--faults", "1s crash n1; 2s wipe n2"), &out, io.Discard); code != 0 {
+		args = append(args, "--faults", "1s crash n1; 2s wipe n2")
+		if code := Run(scenarios.All, args, &out, io.Discard); code != 0 {
 			t.Fatalf("a shard with 10 misses has the exit code %d:\n%s", code, &out)
 		}
 		if err := os.WriteFile(shard, out.Bytes(), 0o600); err != nil {
