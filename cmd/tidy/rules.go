@@ -195,6 +195,11 @@ var exceptions = []exception{
 	{"sim/simtest/walk.go", rulePointerText, "(reflect.Value).UnsafeAddr", "tests change fields that are not exported"},
 	{"sim/simtest/walk.go", ruleFloat, "(reflect.Value).Float", "walks any value there is; decides nothing"},
 	{"sim/simtest/walk.go", ruleFloat, "(reflect.Value).Complex", "walks any value there is; decides nothing"},
+	{"sim/simtest/walk.go", ruleFloat, "float64", "walks any value there is; decides nothing"},
+	{"sim/simtest/diff.go", ruleFloat, "float64", "compares any two values, without arithmetic"},
+	{"sim/simtest/diff.go", ruleFloat, "(reflect.Value).Float", "compares any two values, without arithmetic"},
+	{"sim/simtest/diff.go", ruleFloat, "(reflect.Value).Complex", "compares any two values, without arithmetic"},
+	{"sim/simtest/diff.go", rulePointerText, "(reflect.Value).Pointer", "compares two functions of one process"},
 
 	{"scenarios/*", ruleImport, "context", "hunts and searches can be interrupted; a run cannot"},
 	{"scenarios/*", ruleImport, "os", "cases are files, and the environment names what a test runs"},

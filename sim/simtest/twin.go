@@ -3,10 +3,6 @@ package simtest
 import (
 	"bytes"
 	"fmt"
-	"reflect"
-
-	"github.com/google/go-cmp/cmp"
-	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"schism/sim"
 )
@@ -192,13 +188,4 @@ func effectsSum(effects []sim.Effect) sim.Digest {
 		}
 	}
 	return d
-}
-
-// diffEffects compares effects in depth. A nil slice equals an empty one.
-func diffEffects(a, b []sim.Effect) string {
-	if reflect.DeepEqual(a, b) || len(a)+len(b) == 0 {
-		return ""
-	}
-	everything := cmp.Exporter(func(reflect.Type) bool { return true })
-	return cmp.Diff(a, b, everything, cmpopts.EquateEmpty())
 }

@@ -328,9 +328,10 @@ func (w *walker) scalar(v reflect.Value, at spot) {
 			w.change(v, at, "its first byte differs", func() { v.SetString(string(s[0]^1) + s[1:]) })
 		}
 	case reflect.Float32, reflect.Float64:
-		w.change(v, at, "it is another number", func() { v.SetFloat(v.Float() + 1) })
+		w.change(v, at, "it is another number", func() { v.SetFloat(otherNumber(v.Float())) })
 	case reflect.Complex64, reflect.Complex128:
-		w.change(v, at, "it is another number", func() { v.SetComplex(v.Complex() + 1) })
+		other := complex(otherNumber(real(v.Complex())), imag(v.Complex()))
+		w.change(v, at, "it is another number", func() { v.SetComplex(other) })
 	default:
 		n := v.Type().Bits()
 		for _, bit := range [...]int{0, n / 2, n - 1} { // the last is the sign, if there is one
@@ -343,4 +344,13 @@ func (w *walker) scalar(v reflect.Value, at spot) {
 			})
 		}
 	}
+}
+
+// otherNumber returns a number that differs from f, even as a float32. Adding 1 does not change a NaN or a large one.
+func otherNumber(f float64) float64 {
+	const exact = 1 << 23
+	if -exact < f && f < exact {
+		return f + 1
+	}
+	return 0
 }

@@ -2,6 +2,7 @@ package simtest
 
 import (
 	"fmt"
+	"reflect"
 
 	"schism/sim"
 )
@@ -41,7 +42,7 @@ type handout struct {
 
 // Observe implements [sim.Observer].
 func (w *watcher) Observe(_ sim.View, s *sim.StepInfo) error {
-	if m := s.Event.Msg; m != nil && s.Event.Kind == sim.Receive {
+	if m := s.Event.Msg; isKey(m) && s.Event.Kind == sim.Receive {
 		if was, ok := w.sums[m]; ok && was != m.Fold(0) {
 			return sim.Violatef("message-changed",
 				"event %d: %s changed the %s from %s that it received: it says %s now",
@@ -54,8 +55,8 @@ func (w *watcher) Observe(_ sim.View, s *sim.StepInfo) error {
 		switch {
 		case f.Msg != nil:
 			m := f.Msg
-			if _, ok := w.sums[m]; !ok {
-				w.sums[m] = m.Fold(0)
+			if err := w.remember(s, m); err != nil {
+				return err
 			}
 			h.sum = func() sim.Digest { return m.Fold(0) }
 		case f.Value != nil:
@@ -65,13 +66,26 @@ func (w *watcher) Observe(_ sim.View, s *sim.StepInfo) error {
 			continue
 		}
 		h.was = h.sum()
-		if was, ok := w.sums[f.Msg]; f.Msg != nil && ok && was != h.was {
-			return sim.Violatef("message-changed",
-				"event %d: %s sends a %s anew that is in use, and has changed it: %s",
-				s.Seq, s.Node, f.Msg.Kind(), f.Msg)
-		}
 		w.given = append(w.given, h)
 	}
+	return nil
+}
+
+// isKey reports whether m can be a key of watcher.sums. A struct with a slice or a function cannot, so only atEnd finds
+// its changes.
+func isKey(m sim.Message) bool { return m != nil && reflect.ValueOf(m).Comparable() }
+
+// remember records the sum of a message that the step s sends. It returns a violation if that has had another one.
+func (w *watcher) remember(s *sim.StepInfo, m sim.Message) error {
+	if !isKey(m) {
+		return nil
+	}
+	sum := m.Fold(0)
+	if was, ok := w.sums[m]; ok && was != sum {
+		return sim.Violatef("message-changed", "event %d: %s sends a %s anew that is in use, and has changed it: %s",
+			s.Seq, s.Node, m.Kind(), m)
+	}
+	w.sums[m] = sum
 	return nil
 }
 
