@@ -67,7 +67,7 @@ func (c *checker) checkImports(f *file) {
 }
 
 // testSupport lists the packages that are for tests, though not in test files.
-var testSupport = []string{"sim/simtest", "scenarios/rapidtest", "scenarios/steps"}
+var testSupport = []string{"sim/simtest", "scenarios/rapidtest", "scenarios/steps", internal + "hunt/rapidcheck"}
 
 // libraryOf returns the library that the package with the path p belongs to, or nil.
 func libraryOf(p string) *library {

@@ -267,6 +267,8 @@ var exceptions = []exception{
 	{"scenarios/internal/hunt/testconfig/subtest.go", ruleImport, "sync", "tests run in parallel"},
 	{"scenarios/internal/hunt/testconfig/subtest.go", ruleImport, "testing", "a case fails in a subtest"},
 	{"scenarios/internal/hunt/testconfig/", ruleClock, "time.Now", "the timeout of a test aborts shrinking"},
+	{"scenarios/internal/hunt/rapidcheck/", ruleImport, "testing", "rapid checks a property in a test"},
+	{"scenarios/internal/hunt/rapidcheck/countdown.go", ruleClock, "time.Now", "the timeout of a test ends a search"},
 	{"scenarios/tool/inflight/child.go", ruleInit, "init function",
 		"acts only in a process that this package has started"},
 	{"scenarios/steps/", ruleImport, "testing", "functions for tests take a *testing.T"},

@@ -1,8 +1,6 @@
 package rapidtest
 
 import (
-	"fmt"
-	"regexp"
 	"slices"
 	"testing"
 	"time"
@@ -10,6 +8,7 @@ import (
 	"pgregory.net/rapid"
 
 	"schism/scenarios"
+	"schism/scenarios/internal/hunt/rapidcheck"
 	"schism/scenarios/internal/hunt/testconfig"
 	"schism/sim/printable"
 )
@@ -50,7 +49,7 @@ func check(t *testing.T, s *scenarios.Scenario, cases *rapid.Generator[*scenario
 		if cases != nil {
 			c.CaseOf = func(seed uint64) *scenarios.Case { return cases.Example(int(seed)) }
 			draw = func(t *rapid.T) testconfig.Trial {
-				seed := testconfig.RapidSeed(t)
+				seed := rapidcheck.Seed(t)
 				return testconfig.Trial{Case: cases.Draw(t, "case"), Drawn: true, RapidSeed: seed}
 			}
 		}
@@ -59,9 +58,14 @@ func check(t *testing.T, s *scenarios.Scenario, cases *rapid.Generator[*scenario
 			if c.SeedsGiven {
 				return false
 			}
-			p := property{draw: draw, try: try, start: time.Now(), limit: c.Time, countdown: testconfig.NewCountdown(t)}
-			p.search(t)
-			if p.brake.IsPulled() {
+			p := property{t: t, draw: draw, try: try, start: time.Now(), limit: c.Time,
+				countdown: rapidcheck.NewCountdown(t)}
+			p.search.Report = p.report
+			p.search.Run(t, p.run)
+			if p.search.Failure != nil && p.failure == nil { // the hunt has no failing run with which to end the test
+				t.FailNow()
+			}
+			if p.isOutOfTime {
 				t.Logf("the time limit has ended the search after %s", printable.Count(p.runs, "run"))
 			}
 			if p.runs == 0 && !t.Failed() {
@@ -72,67 +76,33 @@ func check(t *testing.T, s *scenarios.Scenario, cases *rapid.Generator[*scenario
 	})...)
 }
 
-// continuing is a test that rapid does not end after a failing run. The hunt ends it, with its report. If the goroutine
-// were exiting by then, the report would have a line of the runtime's panic.go in place of the test's line.
-type continuing struct {
-	*testing.T
-	property *property
-}
-
-// Name is the point at which the brake takes hold.
-func (c continuing) Name() string {
-	c.property.brake.Hold()
-	return c.T.Name()
-}
-
-// FailNow ends the test only if there is no failing run to report.
-func (c continuing) FailNow() {
-	if c.property.failure == nil {
-		c.T.FailNow()
-	}
-}
-
-// Errorf holds back rapid's message about a failing run. That would come before the report, and would first offer
-// rapid's file of random numbers, which passes silently once the code has changed. The report offers the case instead.
-func (c continuing) Errorf(format string, args ...any) {
-	c.Helper()
-	message := fmt.Sprintf(format, args...)
-	if !rapidFailure.MatchString(message) || c.property.failure == nil {
-		c.T.Errorf("%s", message)
-		return
-	}
-	c.Fail()
-	if file := rapidFile.FindStringSubmatch(message); file != nil {
-		c.Logf("rapid has written %s; you can delete that file, and should not commit it", file[1])
-	}
-}
-
-// These patterns match parts of rapid's message.
-var (
-	rapidFailure = regexp.MustCompile(`^\[rapid\] failed after \d+ tests`)
-	rapidFile    = regexp.MustCompile(`-rapid\.failfile=("[^"]+")`)
-)
-
 // property is the function that rapid checks, with its state.
 type property struct {
-	draw func(*rapid.T) testconfig.Trial
-	try  func(testconfig.Trial) error
+	t      *testing.T
+	search rapidcheck.Search
+	draw   func(*rapid.T) testconfig.Trial
+	try    func(testconfig.Trial) error
 	// limit bounds the real time since start, 0 is no bound. countdown is the limit that go test -timeout sets.
-	start     time.Time
-	limit     time.Duration
-	countdown *testconfig.Countdown
-	brake     testconfig.Brake
-	runs      int
+	start       time.Time
+	limit       time.Duration
+	countdown   *rapidcheck.Countdown
+	isOutOfTime bool
+	runs        int
 	// failure is the error of the first failing run. confirmed is set once rapid has repeated its draws.
 	failure   error
 	confirmed bool
 }
 
-// search lets rapid check the property.
-func (p *property) search(t *testing.T) {
-	t.Helper()
-	defer p.brake.Release()
-	rapid.Check(continuing{t, p}, p.run)
+// report holds back rapid's message about a failing run. That would come before the hunt's report, and would first
+// offer rapid's file of random numbers, which passes silently once the code has changed. The hunt offers the case.
+func (p *property) report(f *rapidcheck.Failure) {
+	p.t.Helper()
+	switch {
+	case p.failure == nil:
+		p.t.Error(f.Text)
+	case f.File != "":
+		p.t.Logf("rapid has written %s; you can delete that file, and should not commit it", f.File)
+	}
 }
 
 // run is one call of the property. After a failure, rapid repeats the same draws once, and then tries to shrink them,
@@ -145,7 +115,8 @@ func (p *property) run(t *rapid.T) {
 		p.draw(t)
 		p.confirmed = true
 	case p.limit > 0 && p.runs > 0 && time.Since(p.start) > p.limit, p.countdown.IsOver():
-		p.brake.Pull()
+		p.isOutOfTime = true
+		p.search.Stop()
 	default:
 		p.failure = p.try(p.draw(t))
 		p.runs++

@@ -16,7 +16,7 @@ import (
 	"pgregory.net/rapid"
 
 	"schism/scenarios"
-	"schism/scenarios/internal/hunt/testconfig"
+	"schism/scenarios/internal/hunt/rapidcheck"
 	"schism/scenarios/rapidtest"
 	"schism/scenarios/tool"
 )
@@ -71,6 +71,17 @@ func TestChildOtherScenario(t *testing.T) {
 	rapidtest.CheckCases(t, failing(t), rapid.Just(rapidtest.Case(scenarios.Must("raft/kv/calm")).Example(1)))
 }
 
+func TestChildFailsFirst(t *testing.T) {
+	failing(t)
+	t.Run("row", func(t *testing.T) { t.Error("an unrelated failure") })
+	rapidtest.Check(t, scenarios.Must("raft/kv/calm").WithServers(3))
+}
+
+func TestChildBrokenGenerator(t *testing.T) {
+	s := failing(t)
+	rapidtest.CheckCases(t, s, rapid.Custom(func(*rapid.T) *scenarios.Case { panic("there is no case") }))
+}
+
 // deadWipe returns a scenario with a line that never has an effect.
 func deadWipe(t *testing.T) *scenarios.Scenario {
 	failing(t)
@@ -87,7 +98,7 @@ func TestChildDeadLineInCases(t *testing.T) {
 func TestChildNearItsTimeout(t *testing.T) {
 	failing(t)
 	now := time.Now().Add(-20 * time.Minute)
-	testconfig.Clock = func() time.Time {
+	rapidcheck.Clock = func() time.Time {
 		now = now.Add(20 * time.Minute)
 		return now
 	}
@@ -183,6 +194,8 @@ func TestFlagsAndVariablesAreObeyed(t *testing.T) {
 		{"TestSwarmsAreSurvived", "SCHISM_CASE=../testdata/cases/zab-zk-swarm-7.txtar",
 			"SKIP: TestSwarmsAreSurvived/raft", true},
 		{"FuzzSwarm", "SCHISM_RUNS=12", "FuzzSwarm/seed#11", true},
+		{"TestChildFailsFirst", "-rapid.checks=3", "passed 3 tests", false},
+		{"TestChildBrokenGenerator", "-rapid.nofailfile", "panic after 0 tests: there is no case", false},
 		{"TestChildDeadLine", "SCHISM_RUNS=20", deadLine, false},
 		{"TestChildDeadLine", "-rapid.checks=20", deadLine, false},
 		{"TestChildDeadLineInCases", "-rapid.checks=20", deadLine, false},

@@ -13,6 +13,7 @@ import (
 	"schism/scenarios"
 	"schism/scenarios/internal/cases/experiment"
 	"schism/scenarios/internal/cases/runname"
+	"schism/scenarios/internal/hunt/rapidcheck"
 	"schism/scenarios/internal/hunt/testconfig"
 	"schism/scenarios/internal/process/collector"
 	"schism/sim/printable"
@@ -25,8 +26,10 @@ import (
 // 30 minutes, which ends its steps. As [Run] does, Check first replays the regression cases of s.
 //
 // Rapid's flags, such as -rapid.checks, decide the number of runs, and the search ends shortly before the timeout of go
-// test. The options and variables are those of [scenarios.Hunt]; if they name seeds, each run draws one of these.
-// Otherwise the seeds differ from run to run.
+// test. By default, the seeds differ from run to run. The options and variables are those of [scenarios.Hunt]. If they
+// name the seeds or their number, Check runs each of these in turn, even if that takes more runs than -rapid.checks.
+// With fewer seeds than checks, it repeats them with other draws. Rapid's file of a failure lacks a named seed, so the
+// printed command has SCHISM_SEED.
 //
 // The function test cannot call rapid.SyncTest, which needs a property that rapid.Check has got with the test itself.
 func Check(t *testing.T, s *scenarios.Scenario, test func(*rapid.T, *Cluster), options ...scenarios.Option) {
@@ -46,10 +49,15 @@ func Check(t *testing.T, s *scenarios.Scenario, test func(*rapid.T, *Cluster), o
 		return
 	}
 
-	p := &property{session: newSession(t, s, pkg, options), test: test}
+	p := &property{session: newSession(t, s, pkg, options), test: test, used: map[uint64]bool{}}
+	p.drawsSeeds = p.Seeds.Last == drawnSeeds.Last // a shard has a part of them
 	p.flight.Command = p.commandOfDraws()
 	p.idle.areDrawn = true
-	p.countdown = testconfig.NewCountdown(t)
+	p.countdown = rapidcheck.NewCountdown(t)
+	p.search.Report = p.reportFailure
+	if !p.drawsSeeds {
+		p.search.LeastChecks = p.Seeds.Count()
+	}
 
 	defer func() { // the function of the test may end the goroutine, by a method of the outer t
 		t.Helper()
@@ -58,60 +66,45 @@ func Check(t *testing.T, s *scenarios.Scenario, test func(*rapid.T, *Cluster), o
 			t.FailNow()
 		}
 	}()
-	defer p.brake.Release()
-	rapid.Check(&rapidTest{T: t, property: p}, p.run)
+	p.search.Run(t, p.run)
 }
 
 // drawnSeeds are the default seeds of Check.
 var drawnSeeds = scenarios.Seeds{First: 1, Last: 1 << 30}
 
-// property is one call of Check. Rapid calls its method run in up to three phases:
-//
-//  1. The search, until a run fails.
-//  2. The shrinking of that run, once session.failed is set. A run that fails here is at once repeated, and rapid
-//     gives up if the result differs.
-//  3. A last run with the log turned on, once rapid has reported the failure.
-//
-// Rapid does not learn of a violation, since it would need thousands of runs to shrink it.
+// property is one call of Check. Rapid shrinks a failure once session.failed is set. It does not learn of a violation,
+// since it would need thousands of runs to shrink that.
 type property struct {
 	*session
 	test      func(*rapid.T, *Cluster)
-	countdown *testconfig.Countdown
-	brake     testconfig.Brake
-	seeds     seedDraws
+	search    rapidcheck.Search
+	countdown *rapidcheck.Countdown
+	// used has the drawn seeds of the checks that have passed.
+	used map[uint64]bool
 
-	// latest is the test of the latest call. Rapid uses one for its whole search, and a new one for each other call.
-	latest *rapid.T
 	// hasJustFailed is set if the latest call has failed, and lacksVerdict if session.failed has no verdict.
 	hasJustFailed, lacksVerdict bool
 	// hasEndedEarly is set once a call has made no run.
 	hasEndedEarly bool
 	// cut counts the valid runs that have reached the limit of virtual time.
 	cut int
-	// rapidFlags are the flags with which rapid repeats its failure. They are nil before phase 3.
-	rapidFlags []string
 }
 
 // run is the function that rapid checks.
 func (p *property) run(t *rapid.T) {
 	t.Helper()
-	isRepetition := p.hasJustFailed || p.rapidFlags != nil
-	continuesSearch := t == p.latest
+	isRepetition := p.hasJustFailed || p.search.Failure != nil
 	p.hasJustFailed = false
-	p.latest = t
 	if p.isOver() || p.countdown.IsOver() && !isRepetition {
 		p.hasEndedEarly = true
-		if continuesSearch || p.violation != nil { // otherwise rapid may have a failure to report
-			p.brake.Pull()
+		if p.search.IsCheck(t) || p.violation != nil { // otherwise rapid may have a failure to report
+			p.search.Stop()
 		}
 		return
 	}
-	if !continuesSearch { // a run that rapid repeats or shrinks must keep its seed
-		p.seeds = seedDraws{used: map[uint64]bool{}}
-	}
 
-	name := runname.InTest{IsDrawn: true, RapidSeed: testconfig.RapidSeed(t)}
-	name.Seed = p.seeds.draw(t, p.Seeds)
+	name := runname.InTest{IsDrawn: true, RapidSeed: rapidcheck.Seed(t), NeedsSeed: !p.drawsSeeds}
+	name.Seed = p.seedOf(t)
 	w := &walk{run: p.newRun(t, name), t: t}
 	w.endsAtLimit = true
 	t.Cleanup(func() { // it is the first, so the test's own cleanups can still take steps
@@ -198,11 +191,11 @@ func isDiscard(value any) bool { return fmt.Sprintf("%T", value) == "rapid.inval
 func (p *property) finish(w *walk) {
 	w.t.Helper()
 	w.close()
-	failsUnseen := p.rapidFlags != nil && p.failed == nil // as by a panic in a cleanup
+	failsUnseen := p.search.Failure != nil && p.failed == nil // as by a panic in a cleanup
 	w.hasFailed = w.t.Failed() || w.panicked != nil || failsUnseen
 	w.isSkipped = w.isSkipped || p.t.Skipped()
-	if !w.hasFailed && !w.isSkipped {
-		p.seeds.use(w.flight.Seed)
+	if !w.hasFailed && !w.isSkipped && p.drawsSeeds && p.search.IsCheck(w.t) {
+		p.used[w.flight.Seed] = true
 	}
 
 	// While rapid shrinks a failed assertion, only the assertions matter.

@@ -5,14 +5,17 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	"pgregory.net/rapid"
 
 	"schism/scenarios"
-	"schism/scenarios/internal/hunt/testconfig"
+	"schism/scenarios/internal/hunt/rapidcheck"
 	"schism/scenarios/steps"
+	"schism/sim"
 )
 
 // electionIn returns the last words "elected at" of an output, by which a test tells its seeds apart.
@@ -38,6 +41,63 @@ func TestRunsOfCheckDiffer(t *testing.T) {
 func TestCheckMayRepeatChosenSeeds(t *testing.T) {
 	c := newChild(t, func() { steps.Check(t, store, func(*rapid.T, *steps.Cluster) {}, fewSeeds) })
 	expect(t, c.passes("-rapid.checks=30", "-test.v"), "30 valid runs")
+}
+
+// Each seed has its own digest, so the runs of Run are the measure for those of Check.
+func TestCheckRunsEachNamedSeed(t *testing.T) {
+	c := newChild(t, func() {
+		s := raft.WithServers(3)
+		steps.Run(t, s, func(_ *testing.T, c *steps.Cluster) { fmt.Println("Run has", c.Digest()) }, firstSeeds(5))
+		steps.Check(t, s, func(t *rapid.T, c *steps.Cluster) {
+			fmt.Println("Check has", c.Digest())
+			if rapid.IntRange(0, 3).Draw(t, "n") == 3 {
+				t.SkipNow()
+			}
+		}, firstSeeds(5))
+	})
+
+	for _, args := range [][]string{
+		{"-rapid.checks=2"},
+		{"-rapid.checks=2", "SCHISM_RUNS=9"},
+		{"-rapid.checks=1", "SCHISM_SEEDS=101-108", "SCHISM_SHARD=2/2"},
+	} {
+		output := c.passes(append(args, "-test.v")...)
+		ofRun := regexp.MustCompile(`Run (has .*)`).FindAllStringSubmatch(output, -1)
+		ofCheck := regexp.MustCompile(`Check (has .*)`).FindAllStringSubmatch(output, -1)
+		if len(ofRun) < 4 || !slices.EqualFunc(ofRun, ofCheck, func(a, b []string) bool { return a[1] == b[1] }) {
+			t.Errorf("%q: Run and Check have other runs:\n%s", args, output)
+		}
+		reject(t, output, `\[rapid\] OK`)
+	}
+}
+
+func TestVariablesThatAreNotObeyedInFullGiveANotice(t *testing.T) {
+	c := newChild(t, func() { steps.Check(t, store, func(*rapid.T, *steps.Cluster) {}) })
+	output := c.passes("SCHISM_RUNS=1000", "SCHISM_TIME=1ns", "SCHISM_COVERPROFILE=cover.out", "-test.v")
+	expect(t, output, "the time limit has ended the search after 1 valid run", "SCHISM_COVERPROFILE covers only hunts")
+}
+
+func TestFailureOfCheckKeepsItsNamedSeed(t *testing.T) {
+	c := newChild(t, func() {
+		steps.Check(t, raft.WithServers(3), func(t *rapid.T, c *steps.Cluster) {
+			n := rapid.IntRange(10, 1000).Draw(t, "n")
+			fmt.Println("elected at", c.Now())
+			switch {
+			case c.Now().String() != os.Getenv("FAILS_AT"):
+			case os.Getenv("EXITS") != "":
+				c.OnMessage(func(_, _ sim.NodeID, _ sim.Message) { os.Exit(1) })
+				c.Sleep(time.Second)
+			default:
+				t.Fatalf("the number is %d", n)
+			}
+		}, firstSeeds(9))
+	})
+	failsAt := "FAILS_AT=" + strings.Fields(c.passes("SCHISM_SEED=7", "-rapid.checks=1"))[2]
+
+	output := c.fails(failsAt, "-rapid.checks=4") // the seed 7 is in the second round
+	expect(t, output, "the number is 10\n", "specify SCHISM_SEED=7 and -run=", "repeat   SCHISM_SEED=7 go test")
+	expect(t, c.fails(append(c.repeatArguments(output), failsAt)...), "after 0 tests: the number is 10\n")
+	expect(t, c.fails(failsAt, "EXITS=1"), `with seed 7 and -rapid.seed=\d+`, `SCHISM_SEED=7 go test .* -rapid.seed=`)
 }
 
 func TestCommandOfCheckRepeatsItsFailure(t *testing.T) {
@@ -172,7 +232,7 @@ func TestCheckWithoutARunIsSkipped(t *testing.T) {
 func TestCheckEndsBeforeTheTimeout(t *testing.T) {
 	c := newChild(t, func() {
 		now := time.Now()
-		testconfig.Clock = func() time.Time { return now }
+		rapidcheck.Clock = func() time.Time { return now }
 		runs := 0
 		defer func() { fmt.Println("there were", runs, "runs") }()
 		steps.Check(t, store, func(t *rapid.T, c *steps.Cluster) {

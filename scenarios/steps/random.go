@@ -8,7 +8,7 @@ import (
 
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/cases/experiment"
-	"schism/scenarios/internal/hunt/testconfig"
+	"schism/scenarios/internal/hunt/rapidcheck"
 )
 
 // StartFaults starts the scenario's own faults, such as the random crashes of raft/kv/crash-storm, as the seed of
@@ -35,7 +35,7 @@ func (c *Cluster) StartFaults() (end time.Duration) {
 		return err
 	})
 	if t, ok := r.t.(*rapid.T); ok {
-		lines = keptLines(lines, testconfig.RapidReplays(t)).Draw(t, "the scenario's faults").lines
+		lines = keptLines(lines, rapidcheck.Replays(t)).Draw(t, "the scenario's faults").lines
 	}
 
 	r.noteSupersededClaims()

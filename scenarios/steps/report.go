@@ -91,7 +91,7 @@ func (e *session) judgeTogether() {
 
 // commandOfAll returns the command that repeats all runs of the session.
 func (e *session) commandOfAll() string {
-	if e.Seeds == e.ownSeeds || e.idle.areDrawn { // the command of Check has its seeds
+	if e.Seeds == e.ownSeeds || e.drawsSeeds { // the command has the range of drawn seeds already
 		return e.flight.Command
 	}
 	return fmt.Sprintf("SCHISM_SEEDS=%v %s", e.Seeds, e.flight.Command)

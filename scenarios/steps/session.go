@@ -34,6 +34,8 @@ type session struct {
 	startLive func(seed uint64, isBrief bool) (live, error)
 	// ownSeeds are the seeds without the environment variables.
 	ownSeeds scenarios.Seeds
+	// drawsSeeds is set under Check if no option or variable names the seeds.
+	drawsSeeds bool
 	// flight describes the test to the watcher, and has the command that runs it.
 	flight inflight.Run
 	// keep has a violation shrunk, saved and printed after the test.
@@ -85,6 +87,10 @@ func newSession(t testing.TB, s *scenarios.Scenario, pkg string, options []scena
 		t.Fatal("the options name no seed")
 	}
 
+	if e.CoverProfile != "" {
+		e.caveat("SCHISM_COVERPROFILE covers only hunts, and lacks the runs of this test")
+	}
+
 	if e.StartsCold {
 		cold := *s
 		cold.DuringStartup = true
@@ -105,11 +111,15 @@ func newSession(t testing.TB, s *scenarios.Scenario, pkg string, options []scena
 	return e
 }
 
-// isOver reports whether the session makes no further run. The time limit does not end rapid's shrinking.
+// isOver reports whether the session makes no further run, and gives a notice if the time limit is the reason. That
+// limit does not end rapid's shrinking.
 func (e *session) isOver() bool {
 	e.mutex.Lock()
 	defer e.mutex.Unlock()
 	isLate := e.Time > 0 && time.Since(e.began) > e.Time && e.valid > 0 && e.failed == nil
+	if isLate {
+		e.caveat("the time limit has ended the search after " + printable.Count(e.valid, "valid run"))
+	}
 	return e.violation != nil || isLate
 }
 
@@ -147,6 +157,7 @@ func (e *session) newRun(t rapid.TB, name runname.InTest) *run {
 	r := &run{t: t, name: name, flight: e.flight, live: live, sites: map[int]site{}}
 	r.flight.Seed = name.Seed
 	r.flight.RapidSeed = name.RapidSeed
+	r.flight.NeedsSeed = name.NeedsSeed
 	r.flight.Name = name.String()
 	return r
 }

@@ -42,7 +42,8 @@ func Start(t testing.TB, s *scenarios.Scenario, options ...scenarios.Option) *Cl
 //
 // The options and variables are those of [scenarios.Hunt]. So the default seeds are 1 to 100, or fewer for whole
 // programs. If there are 2 to 19 seeds, and a call of [Cluster.Fault] has had no effect in any of them, Run continues
-// with the next seeds, up to 20 in all, to find out whether that call is a mistake.
+// with the next seeds, up to 20 in all, to find out whether that call is a mistake. In place of WithAllCores, call
+// t.Parallel in the function test.
 //
 // Like a hunt, Run fails if too many of its runs miss a deadline.
 func Run(t *testing.T, s *scenarios.Scenario, test func(*testing.T, *Cluster), options ...scenarios.Option) {

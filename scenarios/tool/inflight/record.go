@@ -20,8 +20,9 @@ type Run struct {
 	Without string `json:",omitempty"`
 	// Name, if not "", names the run in place of Scenario and Seed, which may not repeat it.
 	Name string `json:",omitempty"`
-	// RapidSeed, if not 0, repeats the run of a test in place of Seed.
+	// RapidSeed, if not 0, repeats the run of a test in place of Seed, or together with it if NeedsSeed is set.
 	RapidSeed uint64 `json:",omitempty"`
+	NeedsSeed bool   `json:",omitempty"`
 	// File names a saved case.
 	File string `json:",omitempty"`
 	// Case is the text of a case that a generator has drawn. A lost one is saved in the directory Artifacts.

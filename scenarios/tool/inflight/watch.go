@@ -82,10 +82,10 @@ func watch(dir string, signals <-chan os.Signal) {
 // watcher are those of TestArgs.
 func testCommand(r Run) (args, env []string) {
 	args = append(slices.Clone(os.Args[1:]), "-test.run="+r.Test)
-	switch {
-	case r.RapidSeed != 0:
+	if r.RapidSeed != 0 {
 		args = append(args, fmt.Sprint("-rapid.seed=", r.RapidSeed))
-	case r.File == "":
+	}
+	if r.File == "" && (r.RapidSeed == 0 || r.NeedsSeed) {
 		env = []string{fmt.Sprint("SCHISM_SEED=", r.Seed), "SCHISM_SHARD="}
 	}
 	return args, env
@@ -111,6 +111,8 @@ func (l Loss) report() string {
 	case l.Command == "":
 	case l.File != "":
 		text += fmt.Sprintf("replay   %s\n", l.Command)
+	case l.RapidSeed != 0 && l.NeedsSeed:
+		text += fmt.Sprintf("replay   SCHISM_SEED=%d %s -rapid.seed=%d\n", l.Seed, l.Command, l.RapidSeed)
 	case l.RapidSeed != 0:
 		text += fmt.Sprintf("replay   %s -rapid.seed=%d\n", l.Command, l.RapidSeed)
 	default:

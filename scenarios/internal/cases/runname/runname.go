@@ -40,6 +40,8 @@ type InTest struct {
 	// IsDrawn is set if a library has drawn the run. RapidSeed then repeats it, unless it is 0.
 	IsDrawn   bool
 	RapidSeed uint64
+	// NeedsSeed is set if RapidSeed repeats the run only together with Seed.
+	NeedsSeed bool
 }
 
 // String returns the name of the run.
@@ -50,6 +52,8 @@ func (r InTest) With() string {
 	switch {
 	case !r.IsDrawn:
 		return fmt.Sprint(" with seed ", r.Seed)
+	case r.RapidSeed != 0 && r.NeedsSeed:
+		return fmt.Sprintf(" with seed %d and -rapid.seed=%d", r.Seed, r.RapidSeed)
 	case r.RapidSeed != 0:
 		return fmt.Sprint(" with -rapid.seed=", r.RapidSeed)
 	}

@@ -56,7 +56,7 @@ type Trial struct {
 	Unreported bool
 	// Duplicate is set if an earlier trial had the same Seed.
 	Duplicate bool
-	// RapidSeed is the result of [RapidSeed] for a drawn case, or 0.
+	// RapidSeed is the value of -rapid.seed that repeats a drawn case, or 0.
 	RapidSeed uint64
 }
 

@@ -1,9 +1,12 @@
-package testconfig
+package rapidcheck
 
-import "time"
+import (
+	"testing"
+	"time"
+)
 
 // Countdown ends a search with rapid so early that its result is printed before go test ends the process. Rapid does
-// that itself only for a *testing.T, and not for the wrappers with which schism edits its messages.
+// that itself only for a *testing.T, and not for the wrapper with which a [Search] edits its messages.
 type Countdown struct {
 	now func() time.Time
 	// end is the time by which the last run must have ended. It is zero if the test has no timeout.
@@ -18,8 +21,8 @@ type Countdown struct {
 var Clock = time.Now
 
 // NewCountdown returns the countdown of a search that begins now in the test t.
-func NewCountdown(t any) *Countdown {
-	deadline, isBounded := Deadline(t)
+func NewCountdown(t *testing.T) *Countdown {
+	deadline, isBounded := t.Deadline()
 	if !isBounded {
 		return &Countdown{}
 	}

@@ -1,17 +1,19 @@
-package testconfig
+package rapidcheck
 
 import (
 	"math/bits"
 	"reflect"
+
+	"pgregory.net/rapid"
 )
 
-// RapidSeed returns the value of -rapid.seed whose first check has the draws of t, a *rapid.T that has not drawn yet.
+// Seed returns the value of -rapid.seed whose first check has the draws of t, which has not drawn yet.
 // It returns 0 if there is none, as while rapid shrinks a failure or replays a file.
 //
 // Rapid prints the seed only for a failure that it has shrunk and written to a file, and has no method for it. So
-// RapidSeed reads the state of its generator, Bob Jenkins's small one, and undoes the rounds that follow the seeding.
+// Seed reads the state of its generator, Bob Jenkins's small one, and undoes the rounds that follow the seeding.
 // The first state has a constant and three copies of the seed, so another generator gives 0, and no wrong seed.
-func RapidSeed(t any) uint64 {
+func Seed(t *rapid.T) uint64 {
 	var state [4]uint64
 	for i, name := range []string{"a", "b", "c", "d"} {
 		word := fieldAt(reflect.ValueOf(t), "s", "ctx", name)
@@ -35,8 +37,8 @@ func RapidSeed(t any) uint64 {
 	return 0
 }
 
-// RapidReplays reports whether t, a *rapid.T, draws recorded bits, as while rapid shrinks a failure or replays a file.
-func RapidReplays(t any) bool { return fieldAt(reflect.ValueOf(t), "s", "buf").IsValid() }
+// Replays reports whether t draws recorded bits, as while rapid shrinks a failure or replays a file.
+func Replays(t *rapid.T) bool { return fieldAt(reflect.ValueOf(t), "s", "buf").IsValid() }
 
 // fieldAt follows a path of fields through pointers and interfaces. It returns the zero Value if one is missing.
 func fieldAt(v reflect.Value, path ...string) reflect.Value {

@@ -1,4 +1,4 @@
-package testconfig
+package rapidcheck
 
 import (
 	"testing"
