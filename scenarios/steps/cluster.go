@@ -159,8 +159,9 @@ func (c *Cluster) Want(key, value string) {
 //
 // A fault that waits, such as "30ms after leader-elected crash leader", waits for the next 10 s.
 //
-// A call of Fault that never has an effect fails the test, once it has been executed 20 times in all runs. A repair,
-// such as "heal", only gets a notice in the log, and so does a rule or a cut that no message meets.
+// If one kind of fault at one call never has an effect, it fails the test, once it has been executed 20 times in all
+// runs. A repair, such as "heal", only gets a notice in the log, and so does a rule, a cut or a hold that no message
+// meets. A provocation that its server ignores has had no effect.
 //
 // If no server claims to lead, a role such as "leader" or "2 followers" is a guess, which also gets a notice. For
 // servers that never show a leader, the guess follows their messages, elections and writes.
