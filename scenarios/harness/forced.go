@@ -59,12 +59,8 @@ func (h *host) prepareForced() {
 		return
 	}
 
-	first := h.y.Members
-	if first == nil {
-		first = checker.MajorityOf(1<<len(h.Run.Servers) - 1)
-	}
-	h.forced = forced.New(forced.Setup{Protocol: protocol, Forces: h.forces, First: first, Notice: h.Run.Notice,
-		Exempt: h.exempt})
+	h.forced = forced.New(forced.Setup{Protocol: protocol, Forces: h.forces, First: h.firstMembership(),
+		Notice: h.Run.Notice, Exempt: h.exempt})
 }
 
 // watchForced puts the monitor before the observers of a run, and lets their checks end when they no longer apply.

@@ -332,11 +332,25 @@ func (l *liveRun) repeatPast() error {
 			return nil
 		}
 		if !needsBackup || shifts == maxShifts {
-			return errors.New("a run must be prepared for this fault from its start, and the earlier steps then go " +
-				"differently; test it without steps, with scenarios.Hunt and Scenario.WithFaults")
+			return l.errOfOtherPast()
 		}
 		line.Do = postponed(line.Do, time.Nanosecond)
 	}
+}
+
+// errOfOtherPast returns the error for a line with which the earlier steps do not repeat.
+func (l *liveRun) errOfOtherPast() error {
+	remedy := "test it without steps, with scenarios.Hunt and Scenario.WithFaults"
+	type preparer interface {
+		PreparingSetting() (name, value string, ok bool)
+	}
+	if system, isPreparer := l.runner.Host.Run.Reuse.(preparer); isPreparer {
+		if name, value, ok := system.PreparingSetting(); ok {
+			remedy = fmt.Sprintf("give the scenario WithSetting(%q, %q)", name, value)
+		}
+	}
+	return errors.New("a run must be prepared for this step from its start, and the earlier steps then go " +
+		"differently; " + remedy)
 }
 
 // bootAndReach makes a new world, and runs it until the given time without showing it to the test.

@@ -12,14 +12,14 @@ import (
 
 // This file has the parts of a run that follow the member list of a built-in system.
 
-// AimAtVoters makes the roles in faults go by the voters. membersOf returns the membership that a server obeys.
-func (q requests) AimAtVoters(membersOf func(sim.Machine) checker.Membership) {
-	q.run.membersOf = membersOf
-}
+// AimAtVoters makes the roles in faults go by the voters, for a system that has been given its first members.
+func (q requests) AimAtVoters() { q.run.hasMemberList = true }
 
-// aimAtVoters applies AimAtVoters to the world of the run.
+// aimAtVoters applies AimAtVoters to the world of the run. It also applies if a user changes or forces the membership,
+// since "follower" could otherwise mean a learner, or a server that has been removed.
 func (h *host) aimAtVoters(config *sim.Config) {
-	if h.Run.membersOf != nil {
+	mayHaveNonVoters := h.Run.hasMemberList || h.forces || h.Run.needs.Has(calls.Members)
+	if mayHaveNonVoters && h.system.Protocol.Deployment.Forced != nil {
 		config.Voters = h.voters
 		config.Minority = h.minorityOfVoters
 	}
@@ -28,11 +28,12 @@ func (h *host) aimAtVoters(config *sim.Config) {
 // aimedMembership returns the membership of the leader, or else of the running server with the most commits. It must
 // not come from an observer, since a run has the same events without its observers.
 func (h *host) aimedMembership(v sim.View) checker.Membership {
+	membersOf := h.system.Protocol.Deployment.Forced.Membership
 	if leader, ok := v.Leader(); ok {
-		return h.Run.membersOf(v.Machine(leader))
+		return membersOf(v.Machine(leader))
 	}
 
-	members := h.y.Members
+	members := h.firstMembership()
 	var most checker.Position
 	for _, n := range v.Servers() {
 		if !v.Up(n) {
@@ -40,7 +41,7 @@ func (h *host) aimedMembership(v sim.View) checker.Membership {
 		}
 		if r := h.Replica(v.Machine(n)); r != nil && r.CommittedPosition() > most {
 			most = r.CommittedPosition()
-			members = h.Run.membersOf(v.Machine(n))
+			members = membersOf(v.Machine(n))
 		}
 	}
 	return members
@@ -106,7 +107,7 @@ func (h *host) noticeStrangers(r *Report) {
 // returns "" if the scenario does not take that setting.
 func (h *host) listForSpares() string {
 	const name = "members"
-	if h.Run.membersOf != nil {
+	if h.Run.hasMemberList {
 		return h.Run.Setting(name)
 	}
 	if offers, _ := h.scenario.sampleOffers(0, nil); offers[name].values == nil {

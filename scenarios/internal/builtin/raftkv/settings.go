@@ -163,10 +163,7 @@ func (k *RaftKV) followMembers() {
 	}
 	k.listed = listed
 	k.parts.Members = checkedMembership(listed)
-	harness.RequestsOf(k.run).AimAtVoters(func(m sim.Machine) checker.Membership {
-		own, _ := raftServerOf(m).Raft().Membership()
-		return checkedMembership(own)
-	})
+	harness.RequestsOf(k.run).AimAtVoters()
 }
 
 // checkedMembership returns the voters and learners of m in the form that the checks use.

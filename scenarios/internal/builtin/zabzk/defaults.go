@@ -39,12 +39,33 @@ func (s *ZabSetup) notifyMax() time.Duration {
 	return zabNotifyMax
 }
 
-// followZooKeeper turns off the ways in which our ZAB is more careful than ZooKeeper after an operator's mistake. A
-// script with a reconfig implies standaloneEnabled=false, which ZooKeeper's manual advises beside reconfigEnabled.
+// noStandalone is the setting for ZooKeeper's standaloneEnabled=false.
+const noStandalone = "no-standalone"
+
+// chooseStandalone sets k.isStandalone. A script with a reconfig implies false, which ZooKeeper's manual advises beside
+// reconfigEnabled.
+func (k *ZabZK) chooseStandalone() {
+	k.isStandalone = !k.needs.Has(calls.Members)
+	if !k.Setup.hasZooKeeperDefaults {
+		return
+	}
+
+	isOn, isGiven := harness.RequestsOf(k.run).Switch(noStandalone)
+	if isGiven {
+		k.isStandalone = !isOn
+	}
+}
+
+// PreparingSetting returns the setting that a test in steps needs if it calls a reconfig after a forced list of one
+// server. Unlike a script, it cannot show that reconfig beforehand. The harness calls it.
+func (k *ZabZK) PreparingSetting() (name, value string, ok bool) {
+	return noStandalone, "true", k.Setup.hasZooKeeperDefaults && k.needs.Has(calls.Members)
+}
+
+// followZooKeeper turns off the ways in which our ZAB is more careful than ZooKeeper after an operator's mistake.
 func (k *ZabZK) followZooKeeper(c *zkserver.Config) {
-	isDynamic := k.needs.Has(calls.Members)
-	c.SingleVoter = isDynamic
-	c.Zab.Standalone = !isDynamic
+	c.SingleVoter = !k.isStandalone
+	c.Zab.Standalone = k.isStandalone
 	c.Zab.Rewinds = true
 	c.Zab.Rules = &zab.Rules{Yields: func(_, _ zab.Epoch) bool { return false }}
 }

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"schism/scenarios/internal/builtin/difference"
-	"schism/scenarios/internal/clients/calls"
 	"schism/sim"
 	"schism/zab"
 	"schism/zab/zkapi"
@@ -120,7 +119,7 @@ func (d *differences) observeLoneServer(v sim.View, p *zab.Peer, own *past) {
 	}
 
 	switch {
-	case d.k.needs.Has(calls.Members): // a reconfig implies standaloneEnabled=false
+	case !d.k.isStandalone:
 	case e.Voters.Len() > 1:
 		isStillLone := own.loneEpoch != 0 && own.loneEpoch == p.CurrentEpoch() && p.State() == zab.Looking
 		if isStillLone && slices.ContainsFunc(v.Servers(), hasEnsemble) {

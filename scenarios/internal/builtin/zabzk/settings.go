@@ -5,12 +5,10 @@ import (
 	"fmt"
 	"time"
 
-	"schism/checker"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/builtin/tuning"
 	"schism/scenarios/internal/cases/quorums"
 	"schism/scenarios/internal/clients/calls"
-	"schism/sim"
 	"schism/zab"
 )
 
@@ -35,6 +33,7 @@ func (k *ZabZK) drawSettings() {
 	}
 	harness.RequestsOf(k.run).Decline(quorums.Settings, "ZAB has one quorum for elections and commits; "+
 		"change it by weights and groups, as in members=n1:g1:w2,n2:g1:w1,n3:g1:w1")
+	k.chooseStandalone()
 	k.initLimit = initLimit.request(k.run)
 	k.syncLimit = syncLimit.request(k.run)
 	if mayBreak {
@@ -62,9 +61,7 @@ func (k *ZabZK) followMembers() {
 	}
 	k.ensemble = listed
 	k.parts.Members = zabMembership{&k.ensemble}
-	harness.RequestsOf(k.run).AimAtVoters(func(m sim.Machine) checker.Membership {
-		return zabMembership{zabServerOf(m).Zab().Ensemble()}
-	})
+	harness.RequestsOf(k.run).AimAtVoters()
 }
 
 // drawSessionTimeout sets the timeout that the clients ask for. Only a scenario with short sessions draws it.

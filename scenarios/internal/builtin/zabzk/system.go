@@ -38,6 +38,8 @@ type ZabZK struct {
 	sessionTimeout time.Duration
 	// initLimit and syncLimit are the user's values of these settings, or 0.
 	initLimit, syncLimit int
+	// isStandalone is ZooKeeper's standaloneEnabled.
+	isStandalone bool
 	// containerEvery is how often leaders look for nodes that they delete of their own accord.
 	containerEvery time.Duration
 	// mix is that of the workload in this run, ensemble its membership at the start; the zero value means that all
