@@ -35,9 +35,10 @@ func newServing(t *testing.T, baseline sim.Ratio) *serving {
 	split := NewSplitBrain(asReplica, asReply)
 	v := &serving{living{stage: newStage(t, split)}, NewService(asReplica, split)}
 	v.service.Reset(Availability{Baseline: baseline, Lag: 400 * time.Millisecond,
-		Leader: Allowance{Usual: time.Second, Reserve: 2 * time.Second},
-		Answer: Allowance{Usual: 100 * time.Millisecond, Reserve: 1900 * time.Millisecond},
-		Except: func(input any) bool { return input == "reconfigure" }})
+		Leader:   Allowance{Usual: time.Second, Reserve: 2 * time.Second},
+		Answer:   Allowance{Usual: 100 * time.Millisecond, Reserve: 1900 * time.Millisecond},
+		Except:   func(input any) bool { return input == "reconfigure" },
+		Disrupts: func(input any) bool { return input == "transfer" }})
 	for _, a := range v.servers {
 		a.up, a.reign, a.leads = true, 1, a.id == sim.Server(1)
 	}
@@ -81,6 +82,9 @@ func (v *serving) play(step string) {
 		client(sim.Effect{Kind: sim.EffectReturn, Outcome: sim.OK})
 	case "timeout":
 		client(sim.Effect{Kind: sim.EffectReturn, Outcome: sim.Unknown})
+	case "provoke":
+		v.service.NoteProvocation()
+		v.show(0, sim.Faulted)
 	case "late":
 		v.timeliness.Timely, v.timeliness.Lossless = v.now, v.now
 	case "loss":
@@ -101,6 +105,10 @@ func (v *serving) playServer(word string, a *actor) {
 	case "crash":
 		a.up, a.leads = false, false
 		v.show(a.id, sim.Crashed)
+		return
+	case "restart":
+		a.up = true
+		v.show(a.id, sim.Start)
 		return
 	case "cut":
 		v.cut[[2]sim.NodeID{sim.Client(1), a.id}] = true
@@ -160,8 +168,22 @@ func TestServiceObligations(t *testing.T) {
 		{"leader", "crash 1, 2.5s, elect 2, 5s, crash 2, 1.4s, elect 3", "2 met, 0 waived, 0 missed", ""},
 		{"leader", "crash 1, 2.5s, elect 2, 5s, crash 2, 1.6s, elect 3", "service-leader: 1 met, 0 waived, 1 missed",
 			"1 met, 0 waived, 1 missed"},
+		// An action suspends the deadline until it returns, and for 3 s at most.
+		{"leader", "call transfer, resign 1, 2s, answer, 2.5s, elect 2", met, ""},
+		{"leader", "call transfer, resign 1, 1s, answer, 3.1s, elect 2", "service-leader: " + missed, missed},
+		{"leader", "call transfer, resign 1, 5.9s, elect 2", met, ""},
+		{"leader", "call transfer, resign 1, 6.5s, elect 2", "service-leader: " + missed, missed},
 
 		{"steady", "5s", met, ""},
+		{"steady", "call transfer, 1s, resign 1", met, ""},
+		{"steady", "call transfer, answer, 4s, resign 1", "service-steady: 1 met, 0 waived, 1 missed",
+			"1 met, 0 waived, 1 missed"},
+		{"steady", "provoke, 0.1s, resign 1", waived("fault"), ""},
+		{"steady", "provoke, 4s, resign 1", "service-steady: " + missed, missed},
+		// A server that returns may depose the leader only if it may have missed the end of an action.
+		{"steady", "provoke, crash 5, 9s, restart 5, 0.1s, resign 1", "1 met, 1 waived (fault 1), 0 missed", ""},
+		{"steady", "provoke, 9s, crash 5, 9s, restart 5, 0.1s, resign 1", "1 met, 1 waived (fault 1), 0 missed",
+			"1 met, 0 waived, 1 missed"},
 		{"steady", "resign 1", "service-steady: " + missed, missed},
 		{"steady", "late, resign 1", waived("late message"), ""},
 		{"steady", "crash 5, 0.5s, resign 1", "1 met, 1 waived (fault 1), 0 missed", ""},
@@ -173,6 +195,10 @@ func TestServiceObligations(t *testing.T) {
 		{"answer", "call, 0.5s, timeout", waived("unknown outcome"), ""},
 		{"answer", "call, 1.5s, timeout", waived("unknown outcome"), missed},
 		{"answer", "call reconfigure, 5s", waived("excepted"), ""},
+		{"answer", "call transfer, 5s", waived("operator's action"), ""},
+		{"answer", "call transfer, answer, call, 2.1s, answer",
+			"service-answer: 0 met, 1 waived (operator's action 1), 1 missed",
+			"0 met, 1 waived (operator's action 1), 1 missed"},
 		{"answer", "cut 3, call, 5s", waived("fault"), ""},
 		{"answer", "call, 1s, crash 1, 2s", waived("fault"), ""},
 		{"answer", "crash 1, call, 2.5s", waived("no steady leader"), ""},

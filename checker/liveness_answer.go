@@ -138,10 +138,11 @@ func (l *Liveness) gaveUp(v liveView, w *waiting) *sim.Violation {
 	if l.mode == estimatedDeadlines && l.begun {
 		l.lookForLeader(v)
 		f.disturbed, f.conclusive = l.changed, l.leads && w.since >= l.changed.Add(f.grace)
+		mayMove := l.ledger.moves || l.actions > 0 || l.membership != nil
 		switch t := l.ledger.trial; {
 		case w.outside || w.wasted > v.Now().Sub(w.since)/wastedDivisor:
 			l.ledger.waive(&w.obligation, waivedOutside)
-		case !f.conclusive && (l.ledger.moves || l.actions > 0 || l.membership != nil), suspectsElection(v.Machine(w.node)):
+		case !f.conclusive && mayMove, suspectsElection(v.Machine(w.node)):
 			l.ledger.waive(&w.obligation, waivedNoLeader)
 		case t != nil && w.since >= t.at.Add(l.bounds.Leader):
 			f.conclusive = true

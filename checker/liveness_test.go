@@ -397,6 +397,25 @@ func TestReignsCountFromTheHeal(t *testing.T) {
 	}
 }
 
+func TestEachActionOfAnOperatorAllowsOneReign(t *testing.T) {
+	for reigns, isAllowed := range map[sim.Reign]bool{7: true, 8: false} {
+		v := newLiving(t)
+		v.l.ledger.disrupts = func(any) bool { return true }
+		for range 2 {
+			v.invoke()
+			v.returns(sim.OK)
+		}
+
+		v.at(1).reign += reigns
+		for range 20 {
+			v.wait(1)
+		}
+		if (v.found == nil) != isAllowed {
+			t.Errorf("%d reigns: %v", reigns, v.found)
+		}
+	}
+}
+
 func TestBoundsFollowFromTheTiming(t *testing.T) {
 	want := Bounds{Leader: 3 * time.Second, Answer: 2400 * time.Millisecond,
 		Converge: 1600 * time.Millisecond, Reigns: 5}

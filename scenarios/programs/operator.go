@@ -47,7 +47,7 @@ type OperatorRequest struct {
 	// The request then counts as a fault that lasts until it ends. Removes and Adds imply it.
 	Disrupts bool
 	// Removes declares that the request takes its server out of the cluster. From then on that server may exit, and
-	// need not answer or catch up; System.Availability is not checked while it is out. Once the faults are over, the
+	// need not answer or catch up; System.Availability counts only on the other servers. Once the faults are over, the
 	// operator stops it. Less than half of the servers are out at any time, so a cluster needs at least three.
 	//
 	// Adds declares that the request brings a removed server back. If that server has JoinArgs, it first starts anew,

@@ -111,6 +111,19 @@ func TestOnlyADeclaredRequestMayStopTheService(t *testing.T) {
 	}
 }
 
+func TestServiceIsOwedAgainOnceARemovalHasEnded(t *testing.T) {
+	c := members()
+	c.Operator["freeze"] = programs.OperatorRequest{Send: "POST /freeze"}
+	y := c.System(t)
+	y.Availability = checker.Availability{Answer: checker.Allowance{Usual: time.Second}}
+	for script, want := range map[string]string{"1s provoke n2 remove": "clean",
+		"1s provoke n2 remove;2s provoke n1 freeze": "service-answer"} {
+		if r := operate(y, script); r.ID() != want || successes(r, "remove") != 1 {
+			t.Errorf("want %s:\n%s", want, r.Story())
+		}
+	}
+}
+
 func TestOnlyARemovedServerMayExitOrBeSilent(t *testing.T) {
 	for _, args := range []string{"", "-exits", "-silent", "-silent -exits"} {
 		for _, isDeclared := range []bool{true, false} {

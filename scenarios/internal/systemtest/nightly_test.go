@@ -6,12 +6,14 @@ import "schism/scenarios"
 
 func init() {
 	*scriptRuns = 5000
+	*procedureCount = 10_000
 	drawnSchedules = 100
 	continuedRuns = 300
 	observedScenarios = scenarios.All
 }
 
 var _ = TestScripts
+var _ = TestCorrectProceduresAreValid
 var _ = TestAContinuedRunIsThatOfItsCase
 var _ = TestDrawnSchedulesAreAccepted
 var _ = TestCorrectServersAreNotBlamedWithoutObservers

@@ -1,17 +1,17 @@
 package systemtest
 
 import (
+	"flag"
 	"fmt"
 	"slices"
 	"strings"
 	"testing"
-	"time"
-
-	"pgregory.net/rapid"
 
 	"schism/checker"
 	"schism/raft/kvapi"
 	"schism/scenarios"
+	"schism/scenarios/internal/hunt/huntreport"
+	"schism/scenarios/steps"
 	"schism/sim"
 	"schism/zab/zkapi"
 )
@@ -42,33 +42,167 @@ func TestReplacementOfADeadServerLeads(t *testing.T) {
 	}
 }
 
-// Each procedure is one that the manual describes, and leaves a healthy cluster, so no check may object.
-func TestCorrectProceduresAreValid(t *testing.T) {
-	for _, name := range []string{"etcd/defaults", "raft/kv/calm", "zookeeper/defaults", "zab/zk/calm"} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			rapid.Check(t, func(t *rapid.T) {
-				servers := rapid.IntRange(3, 5).Draw(t, "servers")
-				book := newRunbook(t, servers, name)
-				for range rapid.IntRange(1, 5).Draw(t, "procedures") {
-					book.drawProcedure()
+// Each script has made correct servers fail in most seeds, or in the given one.
+func TestOperatorsScriptsPass(t *testing.T) {
+	const (
+		forced = "1s call put x 1; 2s crash {n2 n3} forever; 3s crash n1; 4s restart n1 with members=n1; "
+		grown  = "6s replace n2; 7s call member-add node n2; 9s restart n2; 15s call put x 2"
+	)
+	tests := []struct {
+		name, scenario string
+		servers        int
+		settings       []string
+		seed           uint64
+		script         string
+	}{
+		{"a restarted follower is provoked", "raft/kv/calm", 5, nil, 1,
+			"2s crash follower for 1s; 5s provoke follower timeout-now"},
+		{"a provoked follower returns with its term", "raft/kv/calm", 5, nil, 1,
+			"5s provoke follower timeout-now; 5s isolate follower for 5s"},
+		{"a transfer to a server that is down", "etcd/defaults", 3, nil, 1, "5s crash n2; 9s call move-leader node n2"},
+		{"a transfer to an isolated server", "etcd/defaults", 3, nil, 1, "5s isolate n2; 9s call move-leader node n2"},
+		{"a removal during a change of the leader", "etcd/defaults", 5, nil, 1,
+			"3s deafen leader for 10s; 3s call member-remove node n3; 3.5s crash n3 for 6s"},
+		{"a forced cluster grows", "raft/kv/calm", 3, nil, 1, forced + grown},
+		{"a lone leader adds a server that starts late", "raft/kv/calm", 2, nil, 1,
+			"1s call put x 1; 2s call member-remove node n2; 3s crash n2; " + grown},
+		{"the last member restarts", "raft/kv/calm", 2, []string{"config-at-apply=true"}, 1,
+			"1s call put x 1; 2s call member-remove node n2; 4s crash n2 forever; 5s crash n1 for 1s; 9s call put x 2"},
+		{"the probes find the last of five servers", "raft/kv/calm", 5,
+			[]string{"forwarding=true", "no-trailing-log=true", "small-inflight=true"}, 87,
+			"3s call put a 1; 4s crash n1; 5.799s call put b 1; 5.802s crash {n5 n4 n3 n2} forever; 5.802s crash n1; " +
+				"6.802s restart n1 with members=n1; 14.802s call put c 1"},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			book := runbook{name: tt.scenario, servers: tt.servers, settings: tt.settings, isLossy: true}
+			s := book.scenario().WithFaults(tt.script)
+			for seed := tt.seed; seed < tt.seed+3; seed++ {
+				if r := s.Run(seed, scenarios.Options{}); r.Verdict != checker.Valid || hasMissedDeadline(r) {
+					t.Fatalf("seed %d: %v\n%s", seed, r.Obligations, s.Run(seed, scenarios.Options{Story: true}).Story())
 				}
-
-				script := strings.Join(book.lines, "; ")
-				seed := rapid.Uint64Range(1, 1000).Draw(t, "seed")
-				s := scenarios.Must(name).WithServers(servers).WithFaults(script)
-				s.Network.Loss = 0 // a lost request for a vote would let a transfer time out
-				r := s.Run(seed, scenarios.Options{})
-				// After the script, the harness also asks the servers that are gone.
-				hasFailed := func(op sim.Op) bool {
-					return op.Call <= sim.Time(book.end) && (op.Outcome != sim.OK || isError(op))
-				}
-				if r.Verdict != checker.Valid || slices.ContainsFunc(r.History, hasFailed) {
-					t.Fatalf("%s\n%s", script, s.Run(seed, scenarios.Options{Story: true}).Story())
-				}
-			})
+			}
 		})
 	}
+}
+
+// A replacement lacks the entries of its predecessor, so it must not vote for a candidate that still counts on these.
+func TestNewcomerVotesOnlyAfterTheRemovalOfItsPredecessor(t *testing.T) {
+	// For 1.5 s, n3 could win only with the vote of the empty n2.
+	const swap = "; 25s crash {n1 n2 n3}; 26s replace n2; 27s restart {n2 n3}; 28.5s restart n1"
+	tests := []struct{ name, script string }{
+		{"a founder", "3s call member-demote node n3; 5s call member-promote node n3"},
+		{"a server that has been added", "2s call member-remove node n2; 4s crash n2; 5s replace n2; " +
+			"6s call member-add node n2; 7s restart n2"},
+		{"a candidate that has missed the removal",
+			"3s crash n3; 6s call member-remove node n3; 9s call member-remove node n2"},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			s := scenarios.Must("raft/kv/calm").WithServers(3).WithFaults(tt.script + swap)
+			r := s.Run(1, scenarios.Options{Story: true})
+			_, after, _ := strings.Cut(r.Story(), "s  restart {n2 n3}")
+			meanwhile, _, _ := strings.Cut(after, "s  restart n1")
+			if r.Verdict != checker.Valid || meanwhile == "" || strings.Contains(meanwhile, "n3 leads") {
+				t.Error(r.Story())
+			}
+		})
+	}
+}
+
+func TestRolesFollowAChangedMembership(t *testing.T) {
+	const script = "2s call member-remove node n1; 5s call member-remove node n2; 9s crash follower for 1s"
+	checkOnBoth(t, 3, []outcome{{"removed servers", 5, script, scenarios.Clean, `for 1s \(n[345]\)`}})
+}
+
+func hasMissedDeadline(r *scenarios.Report) bool {
+	return slices.ContainsFunc(r.Obligations, func(o checker.Obligations) bool { return o.Missed > 0 })
+}
+
+var (
+	firstProcedure = flag.Int("procedures.first", 1, "the number of the first input of TestCorrectProceduresAreValid")
+	procedureCount = flag.Int("procedures.count", 120, "the number of inputs of TestCorrectProceduresAreValid")
+)
+
+// Each input is a script or a test in steps that a user could write, and it leaves a healthy cluster. So no check may
+// object, no deadline may be missed again and again, and each call succeeds unless a fault is near it. Package steps
+// also requires that a live run equals its replay.
+func TestCorrectProceduresAreValid(t *testing.T) {
+	for n := *firstProcedure; n < *firstProcedure+*procedureCount; n++ {
+		t.Run(fmt.Sprint(n), func(t *testing.T) {
+			t.Parallel()
+			book := runbooks.Example(n)
+			t.Log(book)
+			if book.isInSteps {
+				book.checkSteps(t)
+			} else {
+				book.checkScript(t)
+			}
+		})
+	}
+}
+
+// scenario returns the scenario of the input, without its lines.
+func (b *runbook) scenario() *scenarios.Scenario {
+	s := scenarios.Must(b.name).WithServers(b.servers)
+	for _, setting := range b.settings {
+		name, value, _ := strings.Cut(setting, "=")
+		s = s.WithSetting(name, value)
+	}
+	if !b.isLossy {
+		s.Network.Loss = 0
+	}
+	return s
+}
+
+// checkScript runs the input as a script. If the run misses a deadline, a hunt decides whether that was bad luck.
+func (b *runbook) checkScript(t *testing.T) {
+	s := b.scenario().WithFaults(b.script())
+	r := s.Run(b.seed, scenarios.Options{})
+	if b.mayLoseWrite && r.ID() == "forced-lost-write" {
+		return
+	}
+	hasFailed := func(op sim.Op) bool { return b.mustSucceedAt(op.Call) && (op.Outcome != sim.OK || isError(op)) }
+	if r.Verdict != checker.Valid || slices.ContainsFunc(r.History, hasFailed) {
+		t.Fatalf("%s %s\n%s", r.ID(), r.Reasons(), s.Run(b.seed, scenarios.Options{Story: true}).Story())
+	}
+
+	if !hasMissedDeadline(r) {
+		return
+	}
+	const furtherSeeds = 20
+	var sum huntreport.HuntSummary
+	for seed := b.seed + 1; seed <= b.seed+furtherSeeds; seed++ {
+		sum.Add(huntreport.SummaryOf(s.Run(seed, scenarios.Options{}), seed, nil))
+	}
+	for _, o := range sum.Obligations {
+		if o.Exceeds() {
+			t.Error(o)
+		}
+	}
+}
+
+// checkSteps runs the input as a test in steps. It has just enough seeds to fail if each misses a deadline.
+func (b *runbook) checkSteps(t *testing.T) {
+	steps.Run(t, b.scenario(), func(t *testing.T, c *steps.Cluster) {
+		for _, l := range b.lines {
+			c.Sleep(l.pause)
+			operation, isCall := strings.CutPrefix(l.text, "call ")
+			switch {
+			case l.step != nil:
+				l.step(c)
+			case isCall:
+				c.Go(func() {
+					if _, err := c.Do(operation); err != nil && l.mustSucceed {
+						t.Error(err)
+					}
+				})
+			case canHit(c, l.text):
+				c.Fault("%s", l.text)
+			}
+		}
+	}, scenarios.WithSeeds(scenarios.Seeds{First: b.seed, Last: b.seed + 3}), scenarios.WithShrinking(0),
+		scenarios.WithArtifacts(t.TempDir()))
 }
 
 // isError reports whether a store has answered with an error, which counts as the outcome OK.
@@ -82,172 +216,4 @@ func isError(op sim.Op) bool {
 		return o.Code != zkapi.OK && !isFirstPut
 	}
 	return false
-}
-
-// runbook writes the script of an operator who makes no mistake. Between two procedures, each server is in exactly one
-// of the three lists, there is a voter, and all voters and learners are running.
-type runbook struct {
-	t             *rapid.T
-	isZab, isEtcd bool
-	// minVoters is the number of voters that a change of the membership must leave, even one that adds a learner.
-	minVoters int
-	lines     []string
-	// end is the time of the last line.
-	end time.Duration
-	// gone holds the servers that are down and no members. The last of the voters is the newest.
-	voters, learners, gone []string
-}
-
-func newRunbook(t *rapid.T, servers int, scenario string) *runbook {
-	b := &runbook{t: t, isZab: strings.HasPrefix(scenario, "z"), isEtcd: scenario == "etcd/defaults"}
-	b.minVoters = 1
-	if scenario == "zab/zk/calm" { // it has ZooKeeper's default standaloneEnabled=true
-		b.minVoters = 2
-	}
-
-	b.then(4, "call put x 0")
-	for i := range servers {
-		b.voters = append(b.voters, sim.Server(i+1).String())
-	}
-	return b
-}
-
-// then adds a line that begins the given number of seconds after the one before.
-func (b *runbook) then(seconds int, format string, args ...any) {
-	b.end += time.Duration(seconds) * time.Second
-	b.lines = append(b.lines, b.end.String()+" "+fmt.Sprintf(format, args...))
-}
-
-// take removes a drawn server from a list.
-func (b *runbook) take(list *[]string) string {
-	i := rapid.IntRange(0, len(*list)-1).Draw(b.t, "server")
-	n := (*list)[i]
-	*list = slices.Delete(*list, i, i+1)
-	return n
-}
-
-// drawProcedure adds a procedure that is possible now, an election, and a write.
-func (b *runbook) drawProcedure() {
-	var possible []func()
-	if len(b.voters) >= 3 { // the others are a quorum
-		possible = append(possible, b.replace)
-	}
-	if len(b.voters) > b.minVoters {
-		possible = append(possible, b.remove)
-	}
-	if len(b.voters) >= 2 {
-		possible = append(possible, b.force)
-	}
-	if len(b.gone) > 0 {
-		possible = append(possible, b.addVoter, b.grow)
-	}
-	hasRoom := !b.isEtcd || len(b.learners) == 0 // etcd refuses a second learner
-	if len(b.gone) > 0 && hasRoom && len(b.voters) >= b.minVoters {
-		possible = append(possible, b.addLearner)
-	}
-	if len(b.learners) > 0 {
-		possible = append(possible, b.promote)
-	}
-	possible[rapid.IntRange(0, len(possible)-1).Draw(b.t, "procedure")]()
-
-	if !b.isZab && len(b.voters) > 1 && rapid.Bool().Draw(b.t, "transfer") {
-		b.then(settleSeconds, "call move-leader node %s", b.voters[len(b.voters)-1])
-	} else {
-		b.then(settleSeconds, "crash leader for 5s")
-	}
-	b.then(2*settleSeconds, "call put x %d", len(b.lines))
-}
-
-// settleSeconds is enough for an election with the timeouts of the real servers.
-const settleSeconds = 10
-
-// stop takes a server down, which stays so until it is replaced.
-func (b *runbook) stop(seconds int, n string) {
-	b.then(seconds, "crash %s%s", n, rapid.SampledFrom([]string{" forever", ""}).Draw(b.t, "crash"))
-}
-
-func (b *runbook) remove() {
-	n := b.take(&b.voters)
-	b.then(2, "call member-remove node %s", n)
-	b.then(settleSeconds, "crash %s forever", n)
-	b.gone = append(b.gone, n)
-}
-
-func (b *runbook) replace() {
-	n := b.take(&b.voters)
-	b.stop(2, n)
-	b.then(settleSeconds, "call member-remove node %s", n)
-	b.join(n, false)
-}
-
-func (b *runbook) addVoter() { b.join(b.take(&b.gone), false) }
-
-func (b *runbook) addLearner() { b.join(b.take(&b.gone), true) }
-
-// grow returns to the full size.
-func (b *runbook) grow() {
-	for len(b.gone) > 0 {
-		b.addVoter()
-	}
-}
-
-// join lets an empty server take the name n.
-func (b *runbook) join(n string, isLearner bool) {
-	addition := "member-add node " + n
-	switch {
-	case !isLearner:
-		b.voters = append(b.voters, n)
-	case b.isZab:
-		addition = "reconfig joining " + n + ":observer"
-		b.learners = append(b.learners, n)
-	default:
-		addition += " learner"
-		b.learners = append(b.learners, n)
-	}
-
-	// ZooKeeper adds only a server that is connected, and etcd starts only one that has been added. In the other Raft
-	// scenarios, a new server votes only once a leader has reached it, so a lone leader must not wait for its start.
-	isNeeded := !isLearner && len(b.voters) == 2
-	startsFirst := b.isZab || !b.isEtcd && (isNeeded || rapid.Bool().Draw(b.t, "starts first"))
-
-	b.then(settleSeconds, "replace %s", n)
-	if startsFirst {
-		b.then(1, "restart %s", n)
-		b.then(settleSeconds, "call %s", addition)
-		return
-	}
-	b.then(1, "call %s", addition)
-	b.then(1, "restart %s", n)
-}
-
-func (b *runbook) promote() {
-	n := b.take(&b.learners)
-	// In ZooKeeper, an observer does not count for the quorum of the new ensemble, and a lone voter is none. The
-	// observer must then leave, and join as a voter.
-	if b.isZab && len(b.voters) == 1 {
-		b.then(2, "call member-remove node %s", n)
-		b.stop(settleSeconds, n)
-		b.join(n, false)
-		return
-	}
-
-	if b.isZab {
-		b.then(2, "call reconfig joining %s", n)
-	} else {
-		b.then(2, "call member-promote node %s", n)
-	}
-	b.voters = append(b.voters, n)
-}
-
-// force loses all members but one voter, which has all writes, and restarts that one alone.
-func (b *runbook) force() {
-	survivor := b.take(&b.voters)
-	lost := slices.Concat(b.voters, b.learners)
-	b.then(2, "crash {%s} forever", strings.Join(lost, " "))
-	b.then(1, "crash %s", survivor)
-	b.then(1, "restart %[1]s with members=%[1]s", survivor)
-
-	b.voters = []string{survivor}
-	b.learners = nil
-	b.gone = append(b.gone, lost...)
 }

@@ -55,7 +55,8 @@ func (l listedServer) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
 	own := &l.roster[slotOf(node.ID())]
 
 	// A forced start would discard all entries after a saved commit, which only etcd does.
-	if ev.Kind == sim.Start && node.SavedCommit == nil && node.ApplyConfigAt == raft.AtApply && !hasForcedList(ev.Disk) {
+	lacksCommit := node.ApplyConfigAt == raft.AtApply && node.SavedCommit == nil
+	if ev.Kind == sim.Start && lacksCommit && !hasForcedList(ev.Disk) {
 		saved := own.change
 		node.SavedCommit = &saved.Position
 		node.SavedTerm = saved.serverTerm
