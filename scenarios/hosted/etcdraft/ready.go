@@ -13,6 +13,8 @@ import (
 type write struct {
 	token    sim.Token
 	snapshot snapshot
+	// last is the index up to which the log is durable after that sync.
+	last uint64
 	// With AsyncStorageWrites, replies are the messages to this server that follow the write. Without it, committed are
 	// the committed entries of the Ready that ends with the write.
 	replies   []message
@@ -163,7 +165,11 @@ func (s *Server) saveAsync(l *Letter, out *sim.Effects) {
 // record writes to the disk.
 func (s *Server) record(entries []entry, h hardState, p snapshot, out *sim.Effects) {
 	if !raft.IsEmptySnap(p) {
+		s.noteReplaced(s.storage.state.commit)
 		s.storage.install(checkpointOf(p), s.asked+1, out)
+	}
+	if len(entries) > 0 {
+		s.noteReplaced(recordOf(entries[0]).index - 1)
 	}
 	s.storage.append(entries, out)
 	if !raft.IsEmptyHardState(h) {
@@ -175,6 +181,7 @@ func (s *Server) record(entries []entry, h hardState, p snapshot, out *sim.Effec
 func (s *Server) sync(w write, out *sim.Effects) {
 	s.asked++
 	w.token = s.asked
+	w.last = s.storage.last()
 	s.writes = append(s.writes, w)
 	out.Sync(s.asked)
 }
@@ -185,6 +192,7 @@ func (s *Server) synced(t sim.Token, out *sim.Effects) {
 	for len(s.writes) > 0 && s.writes[0].token <= t {
 		w := s.writes[0]
 		s.writes = slices.Delete(s.writes, 0, 1)
+		s.durable = max(s.durable, w.last)
 		if !raft.IsEmptySnap(w.snapshot) {
 			s.restore(checkpointOf(w.snapshot), out)
 		}

@@ -78,6 +78,8 @@ type Server struct {
 	// asked is the token of the last sync. writes are the writes whose end the library waits for.
 	asked  sim.Token
 	writes []write
+	// durable is the index up to which the log would survive a loss of power.
+	durable uint64
 	// getting is set while a task will ask for a Ready, applying while one will apply committed.
 	getting, applying bool
 	committed         []batch
@@ -202,6 +204,7 @@ func (s *Server) join(now sim.Time) {
 		panic("etcdraft: the options are not valid: " + err.Error())
 	}
 	s.node = s.wrap(node)
+	s.durable = s.storage.last()
 	s.clock.counter, _ = s.node.(tickCounter)
 	s.clock.last = now.Add(-time.Duration(s.cfg.Random.Uint64() % uint64(s.cfg.Tick)))
 	s.lastRead = Read(s.cfg.Random.Uint64()) // the numbers of reads differ from those before a crash
