@@ -171,7 +171,9 @@ func TestOnlyADelayedSyncExcusesAnExit(t *testing.T) {
 		{"the end of a slow sync", "stopwatch", slow, scenarios.Clean},
 		{"a panic", "watchdog-panics", slow, "panic:main.giveUp"},
 		{"a failed change of a file", "fails-if-slow", slow, exit},
-		{"a request during a slow sync", "fails-if-busy", "1500ms stall disk n1;20s recover", exit},
+		{"a request during a long sync", "reads-watch", "1500ms stall disk n1;20s recover", scenarios.Clean},
+		{"a request on a healthy disk", "fails-at-reads", "9s recover", exit},
+		{"a request well after a long sync", "fails-at-reads", slow, exit},
 		{"a lost write", "watchdog-loses", slow, checker.Linearizability},
 		{"no fault", "never-stops-watchdog", "9s recover", exit},
 		{"long after a slow sync", "never-stops-watchdog", "1500ms disk n1 sync 1s for 1s;9s recover", exit},
@@ -183,6 +185,14 @@ func TestOnlyADelayedSyncExcusesAnExit(t *testing.T) {
 				t.Errorf("got %s after %d restarts, want %s: %s", r.ID(), r.Restarts, tt.want, r.Reasons())
 			}
 		})
+	}
+}
+
+func TestRaceEarlyInASlowSyncIsNoWatchdog(t *testing.T) {
+	const ops = "c1 2s n1 write x 1;c2 2200ms n1 read x"
+	r := mustRun(t, handwritten(t, extremeStore("fails-if-busy"), ops, "1500ms stall disk n1;9s recover"))
+	if r.ID() != "exit:main.giveUp" || r.End > sim.Time(2500*time.Millisecond) {
+		t.Errorf("got %s at %v: %s", r.ID(), r.End, r.Reasons())
 	}
 }
 

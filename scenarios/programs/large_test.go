@@ -19,7 +19,11 @@ import (
 // handwritten returns a case without any setting. Semicolons separate the lines of ops and of faults.
 func handwritten(t *testing.T, c programs.Cluster, ops, faults string) *scenarios.Case {
 	t.Helper()
-	s := scenarios.Hosting(scenarios.Scenario{Name: "handwritten", Servers: c.Sizes[0], Clients: 1,
+	clients := 1
+	if strings.Contains(ops, ";c2 ") {
+		clients = 2
+	}
+	s := scenarios.Hosting(scenarios.Scenario{Name: "handwritten", Servers: c.Sizes[0], Clients: clients,
 		Plan: scenarios.Scripted(""), HealAt: time.Second, Settle: 20 * time.Second, Network: scenarios.LAN(),
 		Disk: scenarios.SSD()}, c.System(t))
 	text := fmt.Sprintf("-- case --;schema 2;scenario %s;seed 1;probe true;-- workload --;%s;-- schedule --;%s;",

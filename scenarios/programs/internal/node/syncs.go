@@ -14,14 +14,18 @@ import (
 // measure the sync once it has returned, and a watchdog that has fired may lag on its way to the exit.
 const slowSyncGrace = time.Second
 
+// longSync is the time after which a request, too, may make a server notice a delayed sync.
+const longSync = 500 * time.Millisecond
+
 // syncs holds the state of the syncs of one process. They end in the order of their beginnings.
 type syncs struct {
 	begun, ended sim.Token
 	// since is the time from which the disk has worked on the oldest open sync.
 	since sim.Time
-	// excusedUntil is the end of slowSyncGrace for the last delayed sync, or 0.
-	excusedUntil sim.Time
-	// isTimedStep is set if a timer is due in the current step, or a sync has ended. Only then can a watchdog act.
+	// excusedUntil is the end of slowSyncGrace for the last delayed sync, and longUntil for the last such sync that has
+	// lasted for longSync. Both are 0 if there was none.
+	excusedUntil, longUntil sim.Time
+	// isTimedStep is set if a timer is due in the current step, or a sync has ended.
 	isTimedStep bool
 }
 
@@ -40,6 +44,9 @@ func (p *process) endSync() {
 	if p.hasDelayedSync() {
 		p.syncs.excusedUntil = now.Add(slowSyncGrace)
 	}
+	if p.hasLongSync() {
+		p.syncs.longUntil = now.Add(slowSyncGrace)
+	}
 	p.syncs.ended++
 	p.syncs.since = now
 }
@@ -52,14 +59,24 @@ func (p *process) hasDelayedSync() bool {
 	return isOpen && (disk.HasSlowSync || hasJustEnded)
 }
 
+// hasLongSync reports whether the process has waited for a delayed sync for at least longSync.
+func (p *process) hasLongSync() bool {
+	return p.hasDelayedSync() && p.host.View().Now().Sub(p.syncs.since) >= longSync
+}
+
 // excuseWatchdog is [process.excuse] for the exit r, if a delayed sync can be its reason. The disk has not failed, so
 // the server still owes all its data.
 func (p *process) excuseWatchdog(r wire.Record, id, reason string) bool {
 	isClient := p.id.IsClient() && !p.id.IsDependency()
-	isSlow := p.hasDelayedSync() || p.host.View().Now() < p.syncs.excusedUntil
-	// A slow disk also widens races. These end in a panic, in a failed change of a file, or at a request.
-	hasOtherCause := r.A == wire.Panicked || r.C != 0 || !p.syncs.isTimedStep
-	if isClient || !isSlow || hasOtherCause {
+	now := p.host.View().Now()
+	isDelayed := p.hasDelayedSync() || now < p.syncs.excusedUntil
+	isLong := p.hasLongSync() || now < p.syncs.longUntil
+
+	// A slow disk also widens races. These end in a panic, in a failed change of a file, or at a request that comes
+	// before any watchdog could find the sync too long.
+	hasNoticed := isLong || isDelayed && p.syncs.isTimedStep
+	hasOtherCause := r.A == wire.Panicked || r.C != 0
+	if isClient || !hasNoticed || hasOtherCause {
 		return false
 	}
 
