@@ -22,6 +22,10 @@ const (
 	noticeRemovedAnswers = "a removed member has answered a call; real etcd exits as soon as it learns of its removal"
 )
 
+// noticeOlderEtcd is no difference from the release that the model follows, but many clusters run an older one.
+const noticeOlderEtcd = "a leader has proposed to add a member although a voter has not been connected for the last " +
+	"5 s; etcd 3.7, 3.6.11 and 3.5.30 allow that, but earlier releases refuse it with ErrUnhealthy"
+
 // etcdHealthInterval is the time for which a peer must have been connected before etcd counts it as healthy.
 const etcdHealthInterval = 5 * time.Second
 
@@ -109,8 +113,13 @@ func (d *differences) examineChange(v sim.View, leader *raft.Node, op *kvapi.Op)
 	before, _ := leader.AppliedMembership()
 	after, _ := leader.LastMembership()
 	reached := reachedBy(v, leader)
+	healthy := d.healthyVoters(v, leader)
+	isRefused := etcdRefuses(v, leader, op, healthy)
+	if op.Kind == kvapi.MemberAdd && !isRefused && healthy < before.Voters.Incoming.Len() {
+		d.k.run.Notice(noticeOlderEtcd)
+	}
 	switch {
-	case d.etcdRefuses(v, leader, op):
+	case isRefused:
 		d.notice(noticeRiskyChange)
 	case op.Kind == kvapi.MemberAdd && after.Learners.Len() > max(1, before.Learners.Len()):
 		d.notice(noticeSecondLearner)
@@ -127,12 +136,10 @@ func (d *differences) examineChange(v sim.View, leader *raft.Node, op *kvapi.Op)
 	}
 }
 
-// etcdRefuses reports whether etcd's mayAddMember or mayRemoveMember would refuse a change at this leader.
-func (d *differences) etcdRefuses(v sim.View, leader *raft.Node, op *kvapi.Op) bool {
+// healthyVoters counts the voters that have been connected with a leader for etcdHealthInterval, including itself.
+func (d *differences) healthyVoters(v sim.View, leader *raft.Node) (healthy int) {
 	before, _ := leader.AppliedMembership()
 	voters := before.Voters.Incoming
-
-	healthy := 0
 	for slot, id := range v.Servers() {
 		addedAt := d.members[slot].addedAt
 		isSettled := addedAt == 0 || v.Now().Sub(addedAt) >= etcdHealthInterval
@@ -141,7 +148,14 @@ func (d *differences) etcdRefuses(v sim.View, leader *raft.Node, op *kvapi.Op) b
 			healthy++
 		}
 	}
+	return healthy
+}
 
+// etcdRefuses reports whether etcd's mayAddMember or mayRemoveMember would refuse a change at this leader. healthy is
+// the result of healthyVoters.
+func etcdRefuses(v sim.View, leader *raft.Node, op *kvapi.Op, healthy int) bool {
+	before, _ := leader.AppliedMembership()
+	voters := before.Voters.Incoming
 	switch op.Kind {
 	case kvapi.MemberAdd:
 		return voters.Len() > 1 && healthy <= (voters.Len()+1)/2
