@@ -9,7 +9,8 @@ import (
 // the phase awaiting, and sends the request again over each new stream.
 //
 //  1. A watch exists after its call exactly if that has ended OK. A cancellation ends the watch with any outcome.
-//  2. All watches of a client share one stream, so a call that is pinned to another server moves them all.
+//  2. All watches of a client share one stream, which stays at the server of a pinned watch. A later call moves them
+//     all if it is pinned to another server, or gets no answer at this one. The mark "pinned-watch-moved" records that.
 //
 // A stream keeps the order of its messages, so the echo of a Ping separates earlier responses from later ones.
 
@@ -30,7 +31,11 @@ func (c *Client) await(out *sim.Effects) {
 	c.phase = awaiting
 	c.watchCall = watchCall{}
 	if op.Kind == kvapi.Watch {
-		l.subscriptions = append(l.subscriptions, subscription{op: op, next: op.Revision})
+		s := subscription{op: op, next: op.Revision}
+		if c.isPinned {
+			s.pin = c.cfg.Servers[c.server]
+		}
+		l.subscriptions = append(l.subscriptions, s)
 	}
 
 	if l.state == streaming && (!c.isPinned || l.server == c.server) {
@@ -38,6 +43,9 @@ func (c *Client) await(out *sim.Effects) {
 		return
 	}
 	l.server = c.server
+	if pin := c.WatchPin(); pin != 0 && !c.isPinned {
+		l.server = c.place(pin)
+	}
 	c.redial(out)
 }
 

@@ -153,6 +153,7 @@ func (c *Client) AppendHash(b []byte) []byte {
 	}
 	for _, s := range c.link.subscriptions {
 		b = binary.AppendVarint(binary.AppendUvarint(b, sim.Bit(s.created)), int64(s.next))
+		b = binary.AppendUvarint(b, uint64(s.pin))
 		b = binary.LittleEndian.AppendUint64(b, uint64(s.op.Fold(0)))
 	}
 	return c.player.AppendHash(b, (*kvapi.Op).Fold)

@@ -48,6 +48,8 @@ type subscription struct {
 	// created says that the server of this stream has begun it: only then is it among all the watches of which a
 	// progress notification tells.
 	created bool
+	// pin is the only server that the watch may use, or 0.
+	pin sim.NodeID
 }
 
 // subscribes reports whether an operation is about watches. Its answers come over the stream.
@@ -129,6 +131,10 @@ func (c *Client) opened(ev *sim.Event, out *sim.Effects) {
 	l.state, l.channel, l.awaited = streaming, ev.Chan, false
 	for i := range l.subscriptions {
 		s := &l.subscriptions[i]
+		if s.pin != 0 && s.pin != c.cfg.Servers[l.server] { // a later call has moved the stream
+			s.pin = 0
+			out.Mark("pinned-watch-moved")
+		}
 		op := *s.op
 		op.Revision, s.created = s.next, false
 		c.sendOn(&op, out)
@@ -170,11 +176,16 @@ func (c *Client) linkTimeout(out *sim.Effects) {
 	}
 }
 
-// lost handles that there is no stream any more: the next server is tried after a pause.
+// lost handles that there is no stream any more: the next server is tried after a pause, unless a watch is pinned. An
+// open call decides before the watches do, since it is owed an answer.
 func (c *Client) lost(out *sim.Effects) {
 	l := &c.link
 	l.state, l.channel = resting, 0
-	if c.phase != awaiting || !c.isPinned {
+	switch pin := c.WatchPin(); {
+	case c.phase == awaiting && c.isPinned:
+	case c.phase != awaiting && pin != 0:
+		l.server = c.place(pin)
+	default:
 		l.server = (l.server + 1) % len(c.cfg.Servers)
 	}
 	out.Mark("watch-lost")
@@ -233,6 +244,17 @@ func (c *Client) Subscriptions(f func(op *kvapi.Op, next kvapi.Revision)) {
 		}
 		f(s.op, next)
 	}
+}
+
+// WatchPin returns the server at which a pinned watch keeps the stream of the client, or 0. It is exported for schism's
+// own packages only.
+func (c *Client) WatchPin() sim.NodeID {
+	for _, s := range slices.Backward(c.link.subscriptions) {
+		if s.pin != 0 {
+			return s.pin
+		}
+	}
+	return 0
 }
 
 // clone returns an independent copy that may use the memory of old.

@@ -106,6 +106,10 @@ type Client struct {
 	isPinned bool
 	link     link
 	watches  zkapi.WatchList
+	// pinned holds those of the watches that pinned operations have left at the server pinnedAt. A watch belongs to the
+	// session, and so moves with it. The mark "pinned-watch-moved" records that.
+	pinned   zkapi.WatchList
+	pinnedAt sim.NodeID
 	mail     *Mail
 }
 

@@ -3,19 +3,30 @@ package zkserver
 import (
 	"slices"
 
+	"schism/sim"
 	"schism/zab/zkapi"
 )
 
 // observe notes the watch that op has left, after it ended with the code code.
 func (c *Client) observe(op *zkapi.Op, code zkapi.Code) {
-	w := &c.watches
+	noteWatch(&c.watches, op, code)
+	if c.isPinned {
+		c.pinnedAt = c.Server()
+	}
+	if c.isPinned || op.Kind == zkapi.RemoveWatches {
+		noteWatch(&c.pinned, op, code)
+	}
+}
+
+// noteWatch is observe for one list.
+func noteWatch(w *zkapi.WatchList, op *zkapi.Op, code zkapi.Code) {
 	switch {
 	case op.Kind == zkapi.AddWatch && code == zkapi.OK && op.WatchMode == zkapi.PersistentRecursiveWatch:
 		add(&w.Recursive, op.Path)
 	case op.Kind == zkapi.AddWatch && code == zkapi.OK:
 		add(&w.Persistent, op.Path)
 	case op.Kind == zkapi.RemoveWatches:
-		c.removed(op)
+		dropRemoved(w, op)
 	case !op.Watch:
 	case op.Kind == zkapi.Exists && code == zkapi.NoNode:
 		add(&w.Exist, op.Path)
@@ -27,9 +38,8 @@ func (c *Client) observe(op *zkapi.Op, code zkapi.Code) {
 	}
 }
 
-// removed forgets the watches that a RemoveWatches names.
-func (c *Client) removed(op *zkapi.Op) {
-	w := &c.watches
+// dropRemoved forgets the watches that a RemoveWatches names.
+func dropRemoved(w *zkapi.WatchList, op *zkapi.Op) {
 	for watcher, lists := range [...][]*[]string{
 		zkapi.ChildWatcher: {&w.Child}, zkapi.DataWatcher: {&w.Data, &w.Exist},
 		zkapi.PersistentWatcher: {&w.Persistent}, zkapi.RecursiveWatcher: {&w.Recursive},
@@ -44,26 +54,44 @@ func (c *Client) removed(op *zkapi.Op) {
 
 // fired forgets the one-shot watches that an event was about.
 func (c *Client) fired(m *zkapi.WatchEvent) {
-	w := &c.watches
-	if m.Type != zkapi.NodeChildrenChanged {
-		drop(&w.Data, m.Path)
-		drop(&w.Exist, m.Path)
+	for _, w := range [...]*zkapi.WatchList{&c.watches, &c.pinned} {
+		if m.Type != zkapi.NodeChildrenChanged {
+			drop(&w.Data, m.Path)
+			drop(&w.Exist, m.Path)
+		}
+		if m.Type == zkapi.NodeChildrenChanged || m.Type == zkapi.NodeDeleted {
+			drop(&w.Child, m.Path)
+		}
 	}
-	if m.Type == zkapi.NodeChildrenChanged || m.Type == zkapi.NodeDeleted {
-		drop(&w.Child, m.Path)
+}
+
+// unpinMoved records that the pinned watches have moved, if the session is now at another server.
+func (c *Client) unpinMoved(out *sim.Effects) {
+	if !isEmpty(&c.pinned) && c.pinnedAt != c.Server() {
+		c.pinned = zkapi.WatchList{}
+		out.Mark("pinned-watch-moved")
+	}
+}
+
+func isEmpty(w *zkapi.WatchList) bool {
+	return len(w.Data)+len(w.Exist)+len(w.Child)+len(w.Persistent)+len(w.Recursive) == 0
+}
+
+// cloneWatches returns the paths of w in new lists.
+func cloneWatches(w *zkapi.WatchList) zkapi.WatchList {
+	return zkapi.WatchList{
+		Data: slices.Clone(w.Data), Exist: slices.Clone(w.Exist), Child: slices.Clone(w.Child),
+		Persistent: slices.Clone(w.Persistent), Recursive: slices.Clone(w.Recursive),
 	}
 }
 
 // watchList returns what to bring along to another server, nil if there is nothing.
 func (c *Client) watchList() *zkapi.WatchList {
-	w := &c.watches
-	if len(w.Data)+len(w.Exist)+len(w.Child)+len(w.Persistent)+len(w.Recursive) == 0 {
+	if isEmpty(&c.watches) {
 		return nil
 	}
-	list := zkapi.WatchList{
-		Relative: c.link.seen, Data: slices.Clone(w.Data), Exist: slices.Clone(w.Exist), Child: slices.Clone(w.Child),
-		Persistent: slices.Clone(w.Persistent), Recursive: slices.Clone(w.Recursive),
-	}
+	list := cloneWatches(&c.watches)
+	list.Relative = c.link.seen
 	if c.cfg.Brings != nil {
 		list = c.cfg.Brings(list)
 	}

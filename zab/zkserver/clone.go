@@ -2,7 +2,6 @@ package zkserver
 
 import (
 	"encoding/binary"
-	"slices"
 
 	"schism/sim"
 	"schism/sim/wire"
@@ -184,27 +183,26 @@ func (c *Client) CloneInto(old sim.Machine) sim.Cloner {
 	d.mail = mail
 	d.player = c.player.Clone()
 	// The lists are not copied into those of old: a request on its way may still be made of them.
-	w := &c.watches
-	d.watches = zkapi.WatchList{
-		Data: slices.Clone(w.Data), Exist: slices.Clone(w.Exist), Child: slices.Clone(w.Child),
-		Persistent: slices.Clone(w.Persistent), Recursive: slices.Clone(w.Recursive),
-	}
+	d.watches = cloneWatches(&c.watches)
+	d.pinned = cloneWatches(&c.pinned)
 	return d
 }
 
 // AppendHash implements sim.Cloner.
 func (c *Client) AppendHash(b []byte) []byte {
-	l, w := &c.link, &c.watches
+	l := &c.link
 	b = binary.AppendUvarint(b, uint64(c.next))
 	b = append(b, byte(c.phase), byte(l.state), byte(flag(c.doubtful)), byte(flag(c.isPinned)))
 	for _, x := range [...]uint64{
 		uint64(c.sent), uint64(l.server), uint64(l.failures), uint64(l.dials), uint64(l.channel), uint64(l.xid),
-		uint64(l.session), uint64(l.password), uint64(l.timeout), uint64(l.seen),
+		uint64(l.session), uint64(l.password), uint64(l.timeout), uint64(l.seen), uint64(c.pinnedAt),
 	} {
 		b = binary.AppendUvarint(b, x)
 	}
-	for _, list := range [...][]string{w.Data, w.Exist, w.Child, w.Persistent, w.Recursive} {
-		b = wire.AppendTexts(b, list)
+	for _, w := range [...]*zkapi.WatchList{&c.watches, &c.pinned} {
+		for _, list := range [...][]string{w.Data, w.Exist, w.Child, w.Persistent, w.Recursive} {
+			b = wire.AppendTexts(b, list)
+		}
 	}
 	return c.player.AppendHash(b, (*zkapi.Op).Fold)
 }

@@ -79,6 +79,7 @@ func (c *Client) connected(m *zkapi.ConnectResponse, out *sim.Effects) {
 	l.state, l.failures = ready, 0
 	c.heard(out)
 	c.pingLater(out)
+	c.unpinMoved(out)
 	if list := c.watchList(); list != nil {
 		c.send(zkapi.Op{Kind: zkapi.SetWatches, Watches: list}, out)
 	}
@@ -89,6 +90,7 @@ func (c *Client) connected(m *zkapi.ConnectResponse, out *sim.Effects) {
 func (c *Client) forgetSession() {
 	c.link.session, c.link.password = 0, 0
 	c.watches = zkapi.WatchList{}
+	c.pinned = zkapi.WatchList{}
 }
 
 // heard begins the wait for the server's next sign of life: two thirds of the session's timeout (ClientCnxn).

@@ -7,6 +7,7 @@ import (
 	"schism/checker/kvspec"
 	"schism/raft"
 	"schism/raft/kvapi"
+	"schism/raft/kvserver"
 	"schism/scenarios/internal/builtin/kvcheck"
 	"schism/sim"
 )
@@ -50,13 +51,16 @@ func (j *raftJournal) Observe(v sim.View, s *sim.StepInfo) error {
 // its last write was done.
 func maxSessions(clients int) int { return max(64, 16*clients) }
 
-// owesEvents reports whether a client has not yet received all events of its watches.
-func (j *raftJournal) owesEvents(v sim.View) bool {
+// owesEvents reports whether a client has not yet received all events of its watches. An exempt client is owed none.
+func (j *raftJournal) owesEvents(v sim.View, isExempt func(sim.View, *kvserver.Client) bool) bool {
 	owed := false
 	for _, id := range v.Clients() {
 		c, ok := clientOf(v.Machine(id))
 		if !ok {
 			continue // a resource has no watches
+		}
+		if isExempt(v, c) {
+			continue
 		}
 		// While one of its watches has not begun, a client hears of no progress: it never learns that the others are
 		// beyond a compaction.
@@ -74,13 +78,15 @@ func (j *raftJournal) owesEvents(v sim.View) bool {
 }
 
 // judge returns the reports on leases, according to the committed commands, and on watches if the workload has any.
-func (j *raftJournal) judge(history []sim.Op, drift checker.PPM, watched bool) []checker.Report {
+// waived holds further cancellations of watches.
+func (j *raftJournal) judge(history, waived []sim.Op, drift checker.PPM, watched bool) []checker.Report {
 	if j.ledger.Gap != "" {
 		return []checker.Report{{Check: kvspec.WatchComplete, Reason: j.ledger.Gap, Blocked: -1}}
 	}
 	list := kvspec.JudgeLeases(history, j.log, drift)
 	if watched {
-		reports := kvspec.JudgeWatches(j.log, j.watchCalls(history), j.watchResponses, j.log.Revision())
+		watchCalls := append(j.watchCalls(history), waived...)
+		reports := kvspec.JudgeWatches(j.log, watchCalls, j.watchResponses, j.log.Revision())
 		list = append(list, combined(reports, len(j.watchResponses))...)
 	}
 	return list

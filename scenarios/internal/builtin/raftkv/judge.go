@@ -39,7 +39,7 @@ func (k *RaftKV) judge(all []sim.Op, budget checker.Budget) []checker.Report {
 	}
 	if k.journal != nil && k.isObserved {
 		watched := k.Setup.Workload.Mix.Watch > 0 || k.Setup.judgeEvents != nil || k.needs.Has(calls.Watches)
-		reports = append(reports, k.journal.judge(binding, k.run.Drift, watched)...)
+		reports = append(reports, k.journal.judge(binding, k.waiveLostWatches(v), k.run.Drift, watched)...)
 		reports = append(reports, kvspec.JudgeLeaseEnds(history, k.journal.log, k.calmPeriod(v, live)))
 	} else {
 		reports = append(reports, kvspec.JudgeLeases(binding, nil, k.run.Drift)...)

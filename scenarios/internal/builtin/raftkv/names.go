@@ -6,7 +6,7 @@ var raftMarkNames = []string{
 	"read-by-lease", "snapshot-installed", "snapshot-resumed", "config-proposed", "config-applied",
 	"joint-entered", "joint-left", "learner-promoted", "removed-leader-stepped-down", "member-*", "transfer-begun",
 	"transfer-aborted", "transfer-campaign", "disk-failed", "start-refused", "lease-expired", "lease-checkpoint",
-	"watch-lost", "watch-compacted", "watch-behind", "write-fenced", "write-late",
+	"watch-lost", "watch-compacted", "watch-behind", "write-fenced", "write-late", "pinned-watch-moved",
 }
 
 // raftMessageKinds lists the kinds of all messages, also between clients and servers.

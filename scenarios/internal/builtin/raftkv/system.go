@@ -468,7 +468,7 @@ const leaseWait = 10 * time.Second
 func (k *RaftKV) pending(v sim.View) string {
 	switch {
 	case k.journal == nil:
-	case k.journal.owesEvents(v):
+	case k.journal.owesEvents(v, k.hasLostPin):
 		return "a client has not received all events of its watches"
 	case k.needs.Has(calls.Leases) && v.Now() > k.run.Healed.Add(k.parts.Bounds.Leader+leaseWait):
 	case len(k.journal.log.Leases()) > 0:

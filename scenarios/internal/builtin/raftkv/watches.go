@@ -6,6 +6,7 @@ import (
 
 	"schism/checker/kvspec"
 	"schism/raft/kvapi"
+	"schism/raft/kvserver"
 	"schism/scenarios/internal/cases/recorded"
 	"schism/scenarios/internal/clients/calls"
 	"schism/sim"
@@ -104,4 +105,31 @@ func (j *raftJournal) isCreatedBy(call *sim.Op, seq uint64) bool {
 		isInTime := t.Seq > call.CallSeq && t.Seq <= seq
 		return isInTime && t.Client == call.Client && t.Response.Created && t.Response.WatchID == id
 	})
+}
+
+// hasLostPin reports whether the watches of a client are pinned to a server that is down, or is no member any more.
+func (k *RaftKV) hasLostPin(v sim.View, c *kvserver.Client) bool {
+	pin := c.WatchPin()
+	if pin == 0 {
+		return false
+	}
+	members := k.run.Members()
+	return !v.Up(pin) || !k.run.Returns(pin) || members != nil && members.Members()>>slotOf(pin)&1 == 0
+}
+
+// waiveLostWatches returns a cancellation for each watch that has ended the run without its pinned server. Such a watch
+// is owed no further events, but those that it has got are still judged.
+func (k *RaftKV) waiveLostWatches(v sim.View) (cancels []sim.Op) {
+	for _, id := range v.Clients() {
+		c, ok := clientOf(v.Machine(id))
+		if !ok || !k.hasLostPin(v, c) {
+			continue
+		}
+		k.run.Notice("a watch is pinned to a server that is gone, so it need not get all events")
+		c.Subscriptions(func(op *kvapi.Op, _ kvapi.Revision) {
+			cancel := &kvapi.Op{Kind: kvapi.CancelWatch, WatchID: op.WatchID}
+			cancels = append(cancels, sim.Op{Client: id, Input: cancel, CallSeq: v.Seq()})
+		})
+	}
+	return cancels
 }

@@ -6,7 +6,7 @@ var zabMarkNames = []string{
 	"learner-serves", "snapshot-installed", "sync-Diff", "sync-Trunc", "sync-Snap", "reconfig-proposed",
 	"reconfig-activated", "reconfigured-leader-leaves", "designated-leader", "ensemble-adopted", "start-refused",
 	"session-expired", "session-moved", "session-reopened", "client-ahead", "client-lost-session", "write-fenced",
-	"write-late",
+	"write-late", "pinned-watch-moved",
 }
 
 // zabMessageKinds lists the kinds of all messages, also between clients and servers.
