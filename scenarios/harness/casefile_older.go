@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"schism/nemesis"
 	"schism/scenarios/internal/cases/experiment"
@@ -12,7 +13,7 @@ import (
 	"schism/scenarios/internal/faults/classify"
 )
 
-// This file translates the files of schemas 1 and 2 while they are parsed. No other code knows their settings.
+// This file translates the files of earlier releases while they are parsed. No other code knows their settings.
 //
 // It is not enough to drop the retired lines. A missing line had a meaning too, and some of those meanings are still
 // inputs of a run. For example, a bug that needs random bytes after a power loss would pass without the line
@@ -60,6 +61,7 @@ func (c *Case) translateHead(of *Case) error {
 		f.isHandwritten = !f.isPrinted
 	}
 
+	c.translateEnsemble()
 	if !f.isOlder() && f.isPrinted { // a test may now use a retired name for a setting of its own
 		c.dropSetting(recorded.RulesLevel)
 		return nil
@@ -69,6 +71,28 @@ func (c *Case) translateHead(of *Case) error {
 	}
 	c.dropRetired()
 	return nil
+}
+
+// translateEnsemble renames the setting ensemble of the built-in ZAB, which files of all schemas may have. Its values
+// are now those of the setting members.
+func (c *Case) translateEnsemble() {
+	const former = "ensemble"
+	p := &c.Scenario.System.Protocol
+	if !p.Deployment.IsBuiltIn || p.Reign != "epoch" {
+		return
+	}
+	today := func(value string) string { return strings.Replace(value, "majority", "all", 1) }
+
+	for i, s := range c.Settings {
+		if s.Name == former {
+			c.Settings[i] = Setting{Name: membersSetting, Value: today(s.Value)}
+		}
+	}
+	chosen := c.Scenario.changes.Settings
+	if i := slices.IndexFunc(chosen, func(s experiment.Setting) bool { return s.Name == former }); i >= 0 {
+		others := slices.Delete(slices.Clone(chosen), i, i+1)
+		c.Scenario = c.Scenario.withSettings(others.With(membersSetting, today(chosen[i].Value)))
+	}
 }
 
 // writeOutImplied adds the settings whose absence from an older file means another value than today.

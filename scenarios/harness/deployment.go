@@ -3,6 +3,7 @@ package harness
 import (
 	"time"
 
+	"schism/checker"
 	"schism/nemesis"
 	"schism/scenarios/internal/cases/places"
 	"schism/scenarios/internal/clients/calls"
@@ -57,6 +58,8 @@ type Deployment struct {
 	}
 	// AssumesMajorities is set for a built-in scenario that takes other quorums only together with a user's faults.
 	AssumesMajorities bool
+	// MembershipOf, if not nil, reads a value of the setting members. It returns nil for the default, or for an error.
+	MembershipOf func(value string, servers []sim.NodeID) checker.Membership
 	// PastViolations makes System.Outside mean Options.PastViolations.
 	PastViolations bool
 	// Needs, if not nil, returns the checks that an operation needs besides those of the scenario; see [NeedsOf].

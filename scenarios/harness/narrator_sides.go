@@ -191,8 +191,8 @@ func (c *narrator) describeStrangers(v sim.View, group checker.ServerSet) string
 // commit, since a change that is under way may make them a quorum.
 func (c *narrator) describeMembers(set checker.ServerSet) string {
 	share := c.shareOf(set)
-	if q, isDeclared := c.membership().(checker.Quorums); isDeclared {
-		return share + ", which is " + sides.DescribeQuorums(q, set)
+	if m, isDeclared := c.membership().(checker.Electing); isDeclared {
+		return share + ", which is " + sides.DescribeQuorums(m, set)
 	}
 	if c.sideOf(set.Len(), set) == Majority {
 		return share + ", which is a quorum of the present membership"

@@ -12,6 +12,9 @@ import (
 
 // This file has the parts of a run that follow the member list of a built-in system.
 
+// membersSetting is the name of the setting with that list.
+const membersSetting = "members"
+
 // AimAtVoters makes the roles in faults go by the voters, for a system that has been given its first members.
 func (q requests) AimAtVoters() { q.run.hasMemberList = true }
 
@@ -106,11 +109,10 @@ func (h *host) noticeStrangers(r *Report) {
 // listForSpares returns the value of the setting members that keeps the members of the run among more servers. It
 // returns "" if the scenario does not take that setting.
 func (h *host) listForSpares() string {
-	const name = "members"
 	if h.Run.hasMemberList {
-		return h.Run.Setting(name)
+		return h.Run.Setting(membersSetting)
 	}
-	if offers, _ := h.scenario.sampleOffers(0, nil); offers[name].values == nil {
+	if offers, _ := h.scenario.sampleOffers(0, nil); offers[membersSetting].values == nil {
 		return ""
 	}
 

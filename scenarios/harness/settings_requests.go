@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"errors"
 	"fmt"
 	"time"
 
@@ -37,6 +38,18 @@ func (q requests) Decline(names []string, reason string) {
 	}
 }
 
+// HasChosen reports whether a user has fixed a setting with WithSetting. The draws of a case do not count.
+func (q requests) HasChosen(name string) bool { return q.run.chosen.Has(name) }
+
+// Reject refuses a setting that the scenario would ignore. A saved experiment must still open, so it gets a notice.
+func (q requests) Reject(name, reason string) {
+	text := fmt.Sprintf("setting %s: %s", name, reason)
+	if q.run.isSample || !q.HasChosen(name) { // WithSetting tries its setting in samples
+		Refuse(errors.New(text))
+	}
+	q.run.Notice("the run ignores the " + text)
+}
+
 // AssumesMajorities reports whether the description or the faults of the scenario are only right with majorities.
 func (q requests) AssumesMajorities() bool { return q.run.assumesMajorities }
 
@@ -46,11 +59,16 @@ func (q requests) Switch(name string) (isOn, isGiven bool) { return requested(q.
 // Text returns the value of a setting that the system parses itself. Errors show the example.
 func (q requests) Text(name, usual, example string) string {
 	value, _ := requested(q.run, name, usual)
+	q.AllowText(name, example)
+	return value
+}
+
+// AllowText lets a user give any text for a setting that the run has asked for. Errors show the example.
+func (q requests) AllowText(name, example string) {
 	if o, isListed := q.run.offers[name]; isListed {
 		o.example = example
 		q.run.offers[name] = o
 	}
-	return value
 }
 
 // Timeout returns the value of a setting that must lie between least and most.

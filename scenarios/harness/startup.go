@@ -7,6 +7,7 @@ import (
 
 	"schism/checker"
 	"schism/nemesis"
+	"schism/scenarios/internal/cases/quorums"
 	"schism/scenarios/internal/faults/classify"
 	"schism/scenarios/internal/faults/extreme"
 	"schism/scenarios/internal/faults/timescale"
@@ -46,17 +47,29 @@ func checkQuorums(m checker.Membership, servers int) {
 	}
 }
 
-// sparingQuorums changes a drawn schedule so that both declared quorums recover. A user's own faults stay as they are.
+// sparingQuorums changes a drawn schedule so that the servers which recover can elect and commit. A user's own faults
+// stay as they are.
 func (s *Scenario) sparingQuorums(schedule nemesis.Schedule, servers []sim.NodeID) nemesis.Schedule {
-	q, isDeclared := s.System.Members.(checker.Quorums)
-	if !isDeclared {
-		q = s.changes.Settings.Quorums(len(servers))
-	}
-	if q.Servers == 0 || s.isWritten(schedule) {
+	m := s.declaredMembership(servers)
+	if m == nil || s.isWritten(schedule) {
 		return schedule
 	}
-	election, commit := q.Sizes()
-	return nemesis.Sparing(schedule, servers, max(election, commit))
+	return nemesis.Sparing(schedule, servers, len(servers)-quorums.Tolerated(m, len(servers)))
+}
+
+// declaredMembership returns the membership by which the user has replaced the majority of all servers, or nil.
+func (s *Scenario) declaredMembership(servers []sim.NodeID) checker.Membership {
+	if m, isDeclared := s.System.Members.(checker.Electing); isDeclared {
+		return m
+	}
+	if q := s.changes.Settings.Quorums(len(servers)); q.Servers != 0 {
+		return q
+	}
+	membershipOf := s.System.Protocol.Deployment.MembershipOf
+	if list, isChosen := valueOf(s.chosenSettings(), membersSetting); isChosen && membershipOf != nil {
+		return membershipOf(list, servers)
+	}
+	return nil
 }
 
 // Postpone turns a schedule whose times count from the end of System.Startup into one for a run. It is exported for

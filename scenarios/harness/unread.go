@@ -64,7 +64,7 @@ func (y *System) reads(offers map[string]offer, s Setting) bool {
 	switch {
 	case !isAsked:
 		return false
-	case slices.Contains(o.values, s.Value), constants.IsAmount(s.Value):
+	case slices.Contains(o.values, s.Value), constants.IsAmount(s.Value), o.example != "":
 		return true
 	case y.Protocol.Deployment.Settings[s.Name] != nil:
 		return false // the program gets the value, but may take an unknown one for its default

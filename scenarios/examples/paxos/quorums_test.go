@@ -106,3 +106,39 @@ func TestIsolationsCountOnlyBesideAnElectionQuorum(t *testing.T) {
 		}
 	}
 }
+
+// grid has the rows n1 n2 n3 and n4 n5 n6. A row elects, and a column commits.
+type grid struct{}
+
+func (grid) Members() checker.ServerSet         { return 0b111111 }
+func (grid) Passing() bool                      { return false }
+func (grid) Elects(have checker.ServerSet) bool { return have&0b111 == 0b111 || have>>3&0b111 == 0b111 }
+func (grid) Quorum(have checker.ServerSet) bool { return have&(have>>3)&0b111 != 0 }
+
+// onGrid returns a default scenario that declares a grid. Its servers wait for five of six, which hold a row and a
+// column.
+func onGrid(name string) *scenarios.Scenario {
+	y := withQuorums(checker.Quorums{Servers: 6, Election: 5, Commit: 5})
+	y.Members = grid{}
+	return scenarios.Table(scenarios.Usual("paxos", y)).Must("paxos/" + name)
+}
+
+func TestTimelineTellsWhatASideOfAGridCanDo(t *testing.T) {
+	for split, want := range map[string]string{
+		"n1 n2 n4 n5": "n3 and n6 reach 2 of 6 servers, which is enough for a leader to commit, but not to elect one",
+		"n1 n2 n3":    "n4, n5 and n6 reach 3 of 6 servers, which is enough to elect a leader, but not to commit",
+		"n1 n5":       "n1 and n5 reach 2 of 6 servers, which is not enough to elect a leader or to commit",
+	} {
+		s := onGrid("calm").WithFaults("2s split " + split + " | rest for 1s")
+		if story := s.Run(1, scenarios.Options{Story: true}).Story(); !strings.Contains(story, want) {
+			t.Errorf("want %q:\n%s", want, story)
+		}
+	}
+}
+
+func TestBareQuorumSparesARowOfAGrid(t *testing.T) {
+	schedule := onGrid("bare-quorum").Schedule(1).String()
+	if !regexp.MustCompile(`7.001s crash n\d`).MatchString(schedule) {
+		t.Errorf("want the crash of one server, since two may be in different rows:\n%s", schedule)
+	}
+}

@@ -8,6 +8,7 @@ import (
 
 	"schism/checker"
 	"schism/scenarios"
+	"schism/sim"
 )
 
 // tunedCalm returns the scenario calm of a store such as "raft/kv", with settings such as "tick=2s members=n1".
@@ -151,7 +152,10 @@ func TestShrunkCaseKeepsItsMembers(t *testing.T) {
 
 func TestCoreThatIsNoQuorumOwesNoProgress(t *testing.T) {
 	t.Parallel()
-	r := scenarios.Must("raft/kv/core").WithSetting("members", "n1,n2,n3:learner").Run(100, scenarios.Options{})
+	core := scenarios.Must("raft/kv/core")
+	forMajority := core.Schedule(100) // with the setting, the plan would spare both voters
+	runner := scenarios.NewRunner(core.WithSetting("members", "n1,n2,n3:learner"))
+	r := runner.RunWith(sim.NewSeeded(100), forMajority, scenarios.Options{})
 	if r.Verdict != checker.Unknown || !strings.Contains(r.Story(), "no quorum") {
 		t.Errorf("want no verdict:\n%s", r.Story())
 	}

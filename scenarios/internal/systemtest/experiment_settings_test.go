@@ -41,6 +41,57 @@ func withOwnSettings() *scenarios.Scenario {
 	return &s
 }
 
+func withSplit(name string) *scenarios.Scenario {
+	return scenarios.Must(name).WithFaults("2s split leader+1 | rest for 10s")
+}
+
+func TestSavedExperimentWithAnIgnoredSettingHasANotice(t *testing.T) {
+	t.Parallel()
+	r := runCaseText(t, "-- case --\nschema 3\nscenario raft/kv/canary\nwith-faults 2s crash n1\n"+
+		"with-setting commit-quorum 5\nseed 1\nservers 5\nsetting commit-quorum 5\n"+
+		"-- workload --\nc1 1s put x 1.1\n-- schedule --\n")
+	if !strings.Contains(r.Story(), "the run ignores the setting commit-quorum") {
+		t.Error(r.Story())
+	}
+}
+
+func TestSavedEnsembleBecomesTheMembers(t *testing.T) {
+	t.Parallel()
+	for ensemble, want := range map[string]string{"majority": "all", "weights": "weights"} {
+		r := runCaseText(t, fmt.Sprintf("-- case --\nschema 3\nscenario zab/zk/swarm\nwith-setting ensemble %s\n"+
+			"seed 1\nservers 5\nsetting ensemble %[1]s\n-- workload --\nc1 1s create /x 1\n-- schedule --\n", ensemble))
+		isWanted := func(s scenarios.Setting) bool { return s.Name == "members" && s.Value == want }
+		chosen := harness.ChangesOf(r.Scenario).Settings
+		if !slices.ContainsFunc(r.Settings, isWanted) || r.Unread != nil || !chosen.Has("members") {
+			t.Errorf("%s: the run has %v, and ignores %v; chosen: %v", ensemble, r.Settings, r.Unread, chosen)
+		}
+	}
+}
+
+func TestRandomScenariosRunWithAUsersMembers(t *testing.T) {
+	t.Parallel()
+	const weights = "members=n1:g1:w3,n2:g1:w1,n3:g1:w1,n4:g1:w1,n5:g1:w1"
+	for _, tt := range []struct{ name, settings string }{
+		{"zab/zk/swarm", weights},
+		{"zab/zk/core", weights},
+		{"zab/zk/rare", "members=n1,n2,n3,n4:observer"},
+		{"zab/zk/reconfig", "members=n1,n2,n3,n4"},
+		{"raft/kv/core", "members=n1,n2,n3"},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			runner := harness.NewRunner(tuned(tt.name, 5, tt.settings))
+			_, list, _ := strings.Cut(tt.settings, "=")
+			isListed := func(s scenarios.Setting) bool { return s.Name == "members" && s.Value == list }
+			for seed := uint64(1); seed <= 6; seed++ {
+				r := runner.Run(seed, scenarios.Options{})
+				if r.Verdict != checker.Valid || !slices.ContainsFunc(r.Settings, isListed) {
+					t.Errorf("seed %d: %s %s, with %v", seed, r.ID(), r.Reasons(), r.Settings)
+				}
+			}
+		})
+	}
+}
+
 func TestWrongSettingIsRefused(t *testing.T) {
 	t.Parallel()
 	calm := scenarios.Must("raft/kv/calm")
@@ -57,7 +108,13 @@ func TestWrongSettingIsRefused(t *testing.T) {
 		{calm, "heartbeat=200ms", "want at most a third"},
 		{calm, "snapshot-every=0", "want a number from 1"},
 		{scenarios.Must("etcd/lease-reads"), "lease-reads=false", "always true"},
-		{scenarios.Must("zab/zk/core"), "ensemble=weights", "only a majority recovers"},
+		{scenarios.Must("zab/zk/swarm"), "ensemble=weights", "there is no setting"},
+		{scenarios.Must("zab/zk/swarm"), "members=some", "want members such as n1"},
+		{scenarios.Must("zab/zk/canary"), "members=n1,n2,n3", "the planted bug"},
+		{withSplit("raft/kv/split-brain"), "election-quorum=4 commit-quorum=2", "the planted bug"},
+		{withSplit("raft/kv/canary"), "commit-quorum=5", "the planted bug"},
+		{withSplit("raft/kv/split-brain"), "no-check-quorum=false", "always true"},
+		{scenarios.Must("raft/kv/swarm"), "frequent-snapshots=true snapshot-every=30", "cannot be combined"},
 		{withOwnSettings(), "mode=quick", "want one of fast, safe"},
 		{withOwnSettings(), "mode=1", "want one of fast, safe"},
 		{withOwnSettings(), "wait=5", "want a value such as 1s"},

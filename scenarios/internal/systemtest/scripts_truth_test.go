@@ -246,7 +246,7 @@ func (w *witness) harm(x experiment, r *scenarios.Report) string {
 // memory may be enough until it crashes.
 func leastQuorum(x experiment, r *scenarios.Report) int {
 	hasOtherVotes := slices.ContainsFunc(r.Settings, func(s scenarios.Setting) bool {
-		return s.Name == "ensemble" && s.Value != "majority"
+		return s.Name == "members" && s.Value != "all"
 	})
 	switch {
 	case x.protocol == "machine":

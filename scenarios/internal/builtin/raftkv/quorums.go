@@ -46,12 +46,34 @@ func (k *RaftKV) followQuorums() {
 		return
 	}
 
+	k.rejectIgnoredQuorums()
 	k.quorums = q
 	k.parts.Members = q
 	if gap := tuning.DescribeGap(q); gap != "" {
 		user.Warn("these quorums are unsafe, so a violation need not be a bug; for example, " + gap)
 	}
 }
+
+// rejectIgnoredQuorums rejects the user's quorums if the scenario's planted bug counts the servers by its own rule.
+func (k *RaftKV) rejectIgnoredQuorums() {
+	if k.Setup.Mutate == nil {
+		return
+	}
+	c := k.config(k.run.Servers[0], k.run.Servers)
+	k.Setup.Mutate(&c)
+	if rules := c.Raft.Rules; rules == nil || rules.VoteResult == nil && rules.Committed == nil {
+		return
+	}
+
+	for _, name := range quorums.Settings {
+		if k.run.Setting(name) != "" {
+			harness.RequestsOf(k.run).Reject(name, "the planted bug of this scenario replaces the quorums"+useOthers)
+		}
+	}
+}
+
+// useOthers ends the refusals of the two settings.
+const useOthers = "; use raft/kv/swarm, or raft/kv/calm with your own faults"
 
 // usualQuorum returns the default of one of the two settings.
 func (s *RaftSetup) usualQuorum(name string) string {
@@ -67,14 +89,13 @@ func (s *RaftSetup) usualQuorum(name string) string {
 
 // reasonForMajorities returns the reason why the scenario does not offer the settings, or "".
 func (k *RaftKV) reasonForMajorities() string {
-	const advice = "; use raft/kv/swarm, or raft/kv/calm with your own faults"
 	switch s := k.Setup; {
 	case s.hasEtcdDefaults:
-		return "etcd has only majorities" + advice
+		return "etcd has only majorities" + useOthers
 	case s.members.Ops > 0:
-		return "this scenario changes the membership, which needs majorities" + advice
+		return "this scenario changes the membership, which needs majorities" + useOthers
 	case harness.RequestsOf(k.run).AssumesMajorities():
-		return "this scenario assumes majorities" + advice
+		return "this scenario assumes majorities" + useOthers
 	}
 	return ""
 }

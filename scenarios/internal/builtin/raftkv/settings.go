@@ -29,8 +29,9 @@ func (k *RaftKV) drawSettings() {
 	k.settings.Reset()
 	for i := range tuning.Raft {
 		row := &tuning.Raft[i]
-		if row.IsLimit && harness.Pick(k.run, row.Name, false, others(k.Setup.drawLimits)...) {
-			k.settings.Drawn = append(k.settings.Drawn, row)
+		if row.IsLimit {
+			isOn := harness.Pick(k.run, row.Name, false, others(k.Setup.drawLimits)...)
+			k.settings.AddDrawn(row, isOn, harness.RequestsOf(k.run))
 		}
 	}
 	k.applyConfigAt = raft.AtAppend
@@ -54,9 +55,7 @@ func (k *RaftKV) drawVariants() {
 			if k.hindrance(row.Name) == "" && (row.Name != tuning.UnconfirmedLeases || k.Setup.journal) {
 				others = row.Draws()
 			}
-			if harness.Vary(k.run, row.Name, false, others...) {
-				k.settings.Drawn = append(k.settings.Drawn, row)
-			}
+			k.settings.AddDrawn(row, harness.Vary(k.run, row.Name, false, others...), harness.RequestsOf(k.run))
 		case k.Setup.hasEtcdDefaults:
 			k.offerEtcdDefault(row)
 		case k.Setup.offers(row):
@@ -166,6 +165,15 @@ func (k *RaftKV) followMembers() {
 	harness.RequestsOf(k.run).AimAtVoters()
 }
 
+// membershipOf implements Deployment.MembershipOf.
+func membershipOf(list string, servers []sim.NodeID) checker.Membership {
+	listed, err := tuning.ParseRaftMembers(list, servers)
+	if err != nil {
+		return nil
+	}
+	return checkedMembership(listed)
+}
+
 // checkedMembership returns the voters and learners of m in the form that the checks use.
 func checkedMembership(m raft.Membership) raftMembership {
 	return raftMembership{
@@ -209,8 +217,11 @@ func (k *RaftKV) DescribeTimeouts() string {
 // followRequests checks the configuration that results from the user's settings, and takes the timeouts from it.
 func (k *RaftKV) followRequests() {
 	c := k.config(k.run.Servers[0], k.run.Servers)
-	if err := k.settings.CheckOff(c); err != nil {
-		harness.Refuse(err)
+	user := harness.RequestsOf(k.run)
+	k.settings.RejectIgnored(c, k.Setup.Mutate, user)
+	if user.HasChosen(harness.SnapshotEvery) && user.HasChosen(tuning.FrequentSnapshots) &&
+		c.SnapshotEvery != k.snapshotEvery {
+		user.Reject(harness.SnapshotEvery, "it cannot be combined with "+tuning.FrequentSnapshots)
 	}
 	if c.Raft.Heartbeat*tuning.HeartbeatsPerTimeout > c.Raft.ElectionMin {
 		harness.Refuse(fmt.Errorf("setting heartbeat: want at most a third of the election-timeout of %v, not %v",
@@ -221,7 +232,6 @@ func (k *RaftKV) followRequests() {
 	k.election = max(k.election, c.Raft.ElectionMax)
 	k.heartbeat = max(k.heartbeat, c.Raft.Heartbeat)
 
-	user := harness.RequestsOf(k.run)
 	switch {
 	case !k.settings.Has(tuning.LeaseReads):
 	case !c.Raft.CheckQuorum:

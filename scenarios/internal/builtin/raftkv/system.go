@@ -170,6 +170,7 @@ func NewRaftKV(setup RaftSetup) harness.System {
 		Setup:    func(r *harness.Run) harness.System { return setUpRaft(r, &setup) },
 	}
 	y.Protocol.Deployment.Needs = setup.needs
+	y.Protocol.Deployment.MembershipOf = membershipOf
 	y.Protocol.Deployment.IsStale = splitbrain.IsStale
 	y.Protocol.Deployment.Forced = forcedLists{hasEtcdDefaults: setup.hasEtcdDefaults}
 	if y.Sizes = setup.sizes; setup.varied && y.Sizes == nil {
@@ -355,6 +356,8 @@ func (k *RaftKV) config(id sim.NodeID, servers []sim.NodeID) kvserver.Config {
 	if k.snapshotEvery != k.Setup.SnapshotEvery {
 		c.SnapshotEvery = k.snapshotEvery
 		c.Raft.SnapshotTrailing = min(c.Raft.SnapshotTrailing, k.snapshotEvery/2)
+	} else if harness.RequestsOf(k.run).HasChosen(harness.SnapshotEvery) { // a run may have drawn frequent snapshots
+		c.SnapshotEvery = k.snapshotEvery
 	}
 	if k.Setup.Tune != nil {
 		k.Setup.Tune(&c)

@@ -17,15 +17,24 @@ import (
 // Members is the setting that lists the first members, as "reconfig members" does. All other servers are spares.
 const Members = "members"
 
-// OfferMembers adds the setting Members, if the user has given a list. Its default suits any number of servers, so the
-// shrinker can go back to it.
+// AllMembers is the default of that setting. It suits any number of servers, so the shrinker can go back to it.
+const AllMembers = "all"
+
+// ExampleMembers is the value that errors show.
+const ExampleMembers = "n1,n2,n3"
+
+// OfferMembers adds the setting Members, if the user has given a list.
 func (c *Choice[C]) OfferMembers(user Requests) {
-	const usual = "all"
-	c.members = user.Text(Members, usual, "n1,n2,n3")
-	c.hasMembers = c.members != usual
+	c.SetMembers(user.Text(Members, AllMembers, ExampleMembers))
 }
 
-// HasMembers reports whether OfferMembers has added a list.
+// SetMembers sets the value of the setting Members.
+func (c *Choice[C]) SetMembers(value string) {
+	c.members = value
+	c.hasMembers = value != AllMembers
+}
+
+// HasMembers reports whether the setting Members has another value than its default.
 func (c *Choice[C]) HasMembers() bool { return c.hasMembers }
 
 // FirstMembers reads that list with [ParseMembers] or [ParseRaftMembers].

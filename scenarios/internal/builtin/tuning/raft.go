@@ -12,6 +12,7 @@ import (
 // These are the names of the settings on which clients or checks depend.
 const (
 	SmallQueues       = "small-queues"
+	FrequentSnapshots = "frequent-snapshots"
 	NoPreVote         = "no-pre-vote"
 	NoCheckQuorum     = "no-check-quorum"
 	Forwarding        = "forwarding"
@@ -36,7 +37,7 @@ var Raft = Table[kvserver.Config]{
 	limit("small-inflight", func(c *kvserver.Config) { c.Raft.MaxInflight, c.Raft.MaxInflightBytes = 3, 100 }),
 	limit("small-snapshot-chunks", func(c *kvserver.Config) { c.Raft.SnapshotChunk = 64 }),
 	limit("no-trailing-log", func(c *kvserver.Config) { c.Raft.SnapshotTrailing = 0 }),
-	limit("frequent-snapshots", func(c *kvserver.Config) { c.SnapshotEvery = 5 }),
+	limit(FrequentSnapshots, func(c *kvserver.Config) { c.SnapshotEvery = 5 }),
 	limit(SmallQueues, func(c *kvserver.Config) {
 		c.Raft.MaxUncommitted, c.Raft.MaxUncommittedBytes, c.Raft.MaxReads = SmallUncommitted, 100, 2
 	}),

@@ -5,7 +5,6 @@
 package tuning
 
 import (
-	"fmt"
 	"reflect"
 	"slices"
 	"time"
@@ -55,6 +54,8 @@ type Requests interface {
 	Switch(name string) (isOn, isGiven bool)
 	Timeout(name string, usual, least, most time.Duration) (value time.Duration, isGiven bool)
 	Text(name, usual, example string) string
+	HasChosen(name string) bool
+	Reject(name, reason string)
 	Warn(text string)
 }
 
@@ -62,7 +63,7 @@ type Requests interface {
 type Choice[C any] struct {
 	// Drawn lists the switches that the scenario draws, and that are on.
 	Drawn []*Row[C]
-	// requested lists the other settings that a user has given.
+	// requested lists the settings that a user has given.
 	requested []request[C]
 	// members is the value of the setting Members, if hasMembers is set.
 	members    string
@@ -80,6 +81,17 @@ func (c *Choice[C]) Reset() {
 	c.Drawn = c.Drawn[:0]
 	c.requested = c.requested[:0]
 	c.hasMembers = false
+}
+
+// AddDrawn adds a switch that the scenario draws. If the user has chosen its value, it is a request too, since the
+// scenario's own changes would otherwise override it.
+func (c *Choice[C]) AddDrawn(r *Row[C], isOn bool, user Requests) {
+	if isOn {
+		c.Drawn = append(c.Drawn, r)
+	}
+	if user.HasChosen(r.Name) {
+		c.requested = append(c.requested, request[C]{Row: r, isOff: !isOn})
+	}
 }
 
 // Offer adds the setting of a row, if the user has given it.
@@ -113,7 +125,7 @@ func (c *Choice[C]) Imply(row *Row[C]) {
 	}
 }
 
-// HasRequests reports whether Offer has added a setting.
+// HasRequests reports whether the user has given a setting.
 func (c *Choice[C]) HasRequests() bool { return len(c.requested) > 0 }
 
 // Has reports whether the named switch is on, or the named timeout is given.
@@ -145,8 +157,12 @@ func (c *Choice[C]) ApplyRequested(config *C) {
 	}
 }
 
-// CheckOff returns an error if the user has turned a switch off, and the scenario's own changes turn it on in config.
-func (c *Choice[C]) CheckOff(config C) error {
+// RejectIgnored rejects each switch that the user has turned off, and that the scenario's own changes turn on. config
+// is the intended configuration, and mutate, which may be nil, plants the scenario's bug.
+func (c *Choice[C]) RejectIgnored(config C, mutate func(*C), user Requests) {
+	if mutate != nil {
+		mutate(&config)
+	}
 	for _, r := range c.requested {
 		if !r.isOff {
 			continue
@@ -154,10 +170,9 @@ func (c *Choice[C]) CheckOff(config C) error {
 		turnedOn := config
 		r.TurnOn(&turnedOn)
 		if reflect.DeepEqual(config, turnedOn) {
-			return fmt.Errorf("setting %s: it is always true in this scenario", r.Name)
+			user.Reject(r.Name, "it is always true in this scenario")
 		}
 	}
-	return nil
 }
 
 // Stretch returns the factor for fixed waits that suit a timeout of up to suited. It is 1 within that range.

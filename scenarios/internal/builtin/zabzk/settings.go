@@ -8,8 +8,6 @@ import (
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/builtin/tuning"
 	"schism/scenarios/internal/cases/quorums"
-	"schism/scenarios/internal/clients/calls"
-	"schism/zab"
 )
 
 // drawSettings draws the switches and the ensemble of a varied scenario, and offers all other settings to the user.
@@ -22,9 +20,7 @@ func (k *ZabZK) drawSettings() {
 	for i := range tuning.ZAB {
 		switch row := &tuning.ZAB[i]; {
 		case s.varied && row.OneIn > 0:
-			if harness.Vary(k.run, row.Name, false, row.Draws()...) {
-				k.settings.Drawn = append(k.settings.Drawn, row)
-			}
+			k.settings.AddDrawn(row, harness.Vary(k.run, row.Name, false, row.Draws()...), harness.RequestsOf(k.run))
 		case s.hasZooKeeperDefaults && row.Name == tuning.Tick:
 			k.settings.OfferTimeout(row, zooKeeperTick, harness.RequestsOf(k.run))
 		case mayBreak || !row.Breaks:
@@ -36,32 +32,7 @@ func (k *ZabZK) drawSettings() {
 	k.chooseStandalone()
 	k.initLimit = initLimit.request(k.run)
 	k.syncLimit = syncLimit.request(k.run)
-	if mayBreak {
-		k.settings.OfferMembers(harness.RequestsOf(k.run))
-	}
-
-	k.ensemble = s.ensemble
-	k.parts.Members = nil
-	if k.settings.HasMembers() {
-		k.followMembers()
-	}
-	if s.varied {
-		k.drawEnsemble()
-	}
-	if k.needs.Has(calls.Members) && k.ensemble.Voters == 0 {
-		k.parts.Members = zabMembership{&zab.Ensemble{Voters: 1<<len(k.run.Servers) - 1}}
-	}
-}
-
-// followMembers takes the first ensemble from the setting members.
-func (k *ZabZK) followMembers() {
-	listed, err := tuning.FirstMembers(&k.settings, k.run.Servers, tuning.ParseMembers)
-	if err != nil {
-		harness.Refuse(err)
-	}
-	k.ensemble = listed
-	k.parts.Members = zabMembership{&k.ensemble}
-	harness.RequestsOf(k.run).AimAtVoters()
+	k.drawMembers()
 }
 
 // drawSessionTimeout sets the timeout that the clients ask for. Only a scenario with short sessions draws it.
@@ -86,9 +57,7 @@ func (k *ZabZK) followSettings() {
 	k.tick = k.Setup.tick
 	if k.settings.HasRequests() || k.initLimit > 0 || k.syncLimit > 0 {
 		c := k.config(k.run.Servers[0], k.run.Servers)
-		if err := k.settings.CheckOff(c); err != nil {
-			harness.Refuse(err)
-		}
+		k.settings.RejectIgnored(c, k.Setup.Mutate, harness.RequestsOf(k.run))
 		k.tick = max(k.tick, c.Zab.Tick) // a shorter tick does not shorten the waits of an election
 		k.tick = max(k.tick, initLimit.equivalentTick(k.initLimit, &c.Zab))
 		k.tick = max(k.tick, syncLimit.equivalentTick(k.syncLimit, &c.Zab))
@@ -126,57 +95,4 @@ func (k *ZabZK) DescribeTimeouts() string {
 	ticks := func(n int) time.Duration { return time.Duration(n) * c.Zab.Tick }
 	granted := min(max(k.sessionTimeout, ticks(c.MinTicks)), ticks(c.MaxTicks))
 	return fmt.Sprintf("tick %v, sync limit %v, session timeout %v", c.Zab.Tick, ticks(c.Zab.SyncLimit), granted)
-}
-
-// The names of the ensembles that a run can have.
-const (
-	majority  = "majority"
-	observers = "observers"
-	weights   = "weights"
-	hierarchy = "hierarchy"
-)
-
-// drawEnsemble draws the ensemble of the run.
-func (k *ZabZK) drawEnsemble() {
-	var others []string
-	if !k.Setup.majority {
-		others = []string{majority, observers, weights, hierarchy}
-	}
-	name := harness.Vary(k.run, "ensemble", majority, others...)
-	if k.Setup.majority && name != majority && harness.RequestsOf(k.run).Any() {
-		harness.Refuse(fmt.Errorf("setting ensemble: want %s, since only a majority recovers here", majority))
-	}
-	k.ensemble = ensembleOf(name, len(k.run.Servers))
-	if k.ensemble.Voters != 0 {
-		k.parts.Members = zabMembership{&k.ensemble}
-	}
-}
-
-// ensembleOf returns the ensemble with the given name among n servers:
-//
-//	observers   up to three servers vote, the others observe
-//	weights     the vote of n1 counts twice, and that of the last server not at all
-//	hierarchy   three groups, n1 n4 n7, n2 n5 and n3 n6: a quorum has the majority of two groups
-func ensembleOf(name string, n int) zab.Ensemble {
-	all := zab.Servers(1<<n - 1)
-	switch name {
-	case observers:
-		voters := all & 0b111
-		return zab.Ensemble{Voters: voters, Observers: all &^ voters}
-	case weights:
-		g := zab.Group{Members: all}
-		for i := range n - 1 {
-			g.Weights[i] = 1
-		}
-		g.Weights[0] = 2
-		return zab.Ensemble{Voters: all, Groups: []zab.Group{g}}
-	case hierarchy:
-		groups := make([]zab.Group, min(3, n))
-		for i := range n {
-			g := &groups[i%len(groups)]
-			g.Members, g.Weights[i] = g.Members.With(zab.Slot(i)), 1
-		}
-		return zab.Ensemble{Voters: all, Groups: groups}
-	}
-	return zab.Ensemble{}
 }

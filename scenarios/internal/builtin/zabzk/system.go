@@ -153,6 +153,7 @@ func NewZabZK(setup ZabSetup) harness.System {
 		Setup:    func(r *harness.Run) harness.System { return setUpZab(r, &setup) },
 	}
 	y.Protocol.Deployment.Needs = setup.needs
+	y.Protocol.Deployment.MembershipOf = membershipOf
 	y.Protocol.Deployment.IsStale = splitbrain.IsStale
 	y.Protocol.Deployment.Forced = forcedLists{hasZooKeeperDefaults: setup.hasZooKeeperDefaults}
 	if y.Sizes = setup.sizes; setup.varied && y.Sizes == nil {

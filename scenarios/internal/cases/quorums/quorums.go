@@ -1,5 +1,6 @@
-// Package quorums names and reads the two settings that declare the sizes of quorums. The engine of the teaching page
-// imports it, and must stay small, so it is no part of package experiment.
+// Package quorums names and reads the two settings that declare the sizes of quorums, and counts the failures that
+// any quorums tolerate. The engine of the teaching page imports it, and must stay small, so it is no part of package
+// experiment.
 package quorums
 
 import (

@@ -128,18 +128,27 @@ func needed(m checker.Membership, servers int) (voters checker.ServerSet) {
 	return voters
 }
 
-// DescribeQuorums returns a text such as "enough for a leader to commit (2), but not to elect one (4)".
-func DescribeQuorums(q checker.Quorums, set checker.ServerSet) string {
-	election, commit := q.Sizes()
-	toElect := fmt.Sprintf("to elect a leader (%d)", election)
-	toCommit := fmt.Sprintf("to commit (%d)", commit)
-	switch elects, commits := q.Elects(set), q.Quorum(set); {
+// DescribeQuorums returns a text such as "enough for a leader to commit (2), but not to elect one (4)". It has the
+// numbers only if m states the sizes of its quorums.
+func DescribeQuorums(m checker.Membership, set checker.ServerSet) string {
+	var electionSize, commitSize string
+	if sized, hasSizes := m.(interface{ Sizes() (election, commit int) }); hasSizes {
+		election, commit := sized.Sizes()
+		electionSize = fmt.Sprintf(" (%d)", election)
+		commitSize = fmt.Sprintf(" (%d)", commit)
+	}
+
+	toElect := "to elect a leader" + electionSize
+	toCommit := "to commit" + commitSize
+	switch elects, commits := checker.CanElect(m, set), m.Quorum(set); {
 	case elects && commits:
 		return "enough " + toElect + " and " + toCommit
 	case elects:
 		return "enough " + toElect + ", but not " + toCommit
 	case commits: // these servers are frozen unless they already have a leader
-		return fmt.Sprintf("enough for a leader %s, but not to elect one (%d)", toCommit, election)
+		return "enough for a leader " + toCommit + ", but not to elect one" + electionSize
+	case electionSize == "": // as many other servers might do
+		return "not enough " + toElect + " or " + toCommit
 	}
 	return "too few " + toElect + " or " + toCommit
 }

@@ -6,6 +6,7 @@ import (
 
 	"schism/checker"
 	"schism/nemesis"
+	"schism/scenarios/internal/cases/quorums"
 	"schism/sim"
 )
 
@@ -58,7 +59,7 @@ func (p *planBuilder) blackout(first sim.Trigger, limit time.Duration, leader, f
 }
 
 // bareQuorum draws the faults of another situation, and then lets a minority fail. So each of the other servers must
-// work, and have all that it has promised, without time to catch up. Declared quorums spare the larger of the two.
+// work, and have all that it has promised, without time to catch up. Declared quorums are both spared.
 //
 // Many correct systems wait for all their servers. So the minority stays away to the end of the run only if the system
 // promises to recover without it.
@@ -73,9 +74,8 @@ func (p *planBuilder) bareQuorum() {
 	}
 
 	mayFail := p.minority()
-	if q, isDeclared := p.system.Members.(checker.Quorums); isDeclared {
-		election, commit := q.Sizes()
-		mayFail = len(order) - max(election, commit)
+	if m, isDeclared := p.system.Members.(checker.Electing); isDeclared {
+		mayFail = quorums.Tolerated(m, len(order))
 	}
 	if mayFail <= 0 {
 		return
