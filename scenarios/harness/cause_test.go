@@ -36,6 +36,37 @@ func TestLegendHasOnlyTheNotationOfItsText(t *testing.T) {
 	}
 }
 
+func TestLegendGivesEachWordItsTrueMeaning(t *testing.T) {
+	const held = ": a hold numbers the messages of each kind, here "
+	p := Protocol{Notation: []Notation{{`\bt(\d+)\b`, "term $1"}, {`\\x00`, "the least key"}}}
+	for _, tt := range []struct {
+		text string
+		want []string
+	}{
+		{"hold TCP #1 #3-4 from n1 to n2 and Request #2 from c1 to n2",
+			[]string{`"hold TCP #1"` + held + "TCP, on each link from 1"}},
+		{"hold Ack #1-4\n      #6 from n1 to n2 and Ack #2 #…",
+			[]string{`"hold Ack #1-4"` + held + "Ack, on each link from 1"}},
+		{`drop "pre vote" #2 from n1 to n2`,
+			[]string{`"drop "pre vote" #2"` + held + `"pre vote", on each link from 1`}},
+		{"deliver Request #1 from c1 to n2\nRequest #7 get x",
+			[]string{`"#7": request 7 of its client`, `"deliver Request #1"` + held + "Request, on each link from 1"}},
+		{"still held: Ack #2 from n1 to n2", nil},
+		{`the answer to "get t1": [t1=#4]` + "\nput t1 #4: appends 2\nput x t5", nil},
+		{"put x t5\nRequestVote t2", []string{`"t2": term 2`}},
+		{`get \x00 on`, []string{`"\x00": the least key`}},
+		{"put x probe.1", []string{`"probe.1": the value of a write that schism adds to the workload, to see whether ` +
+			"the servers answer"}},
+		{"raft/kv/split-brain has a split vote", nil},
+	} {
+		t.Run(tt.text, func(t *testing.T) {
+			if got := p.Legend(tt.text); !slices.Equal(got, tt.want) {
+				t.Errorf("the legend is %q, want %q", got, tt.want)
+			}
+		})
+	}
+}
+
 func TestLegendIgnoresTheTextOfPrograms(t *testing.T) {
 	const operation = "\n  t=2s  c1  calls put x 1.2\n"
 	want := []string{`"put x 1.2": writes the value "1.2" to x`}

@@ -3,6 +3,7 @@ package harness
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -10,7 +11,7 @@ import (
 type Notation struct {
 	// Pattern is a regular expression that matches the abbreviation.
 	Pattern string
-	// Meaning describes the first match. $1 and ${1} stand for its first group.
+	// Meaning describes the first match that is no key or value of an operation. $1 and ${1} stand for its first group.
 	Meaning string
 }
 
@@ -45,34 +46,70 @@ func (p *Protocol) Legend(text string) (lines []string) {
 	faults := settingLine.ReplaceAllString(text, "") // a setting may have the name of a fault, as split does
 	faults = foreignText.ReplaceAllString(faults, "")
 	faults = prose.ReplaceAllString(faults, "")
-	return append(legend(commonNotation, faults), legend(p.Notation, text)...)
+
+	data := keysAndValues(text)
+	return slices.Concat(legend(commonNotation, heldNumbers.ReplaceAllString(faults, ""), data),
+		legend(heldNotation, faults, data), legend(p.Notation, text, data))
 }
+
+// A held message has a number as a request has, but with another meaning. heldNumbers matches such numbers, also in a
+// line that is wrapped or cut off.
+var (
+	heldNotation = []Notation{{`\b(?:hold|deliver|drop) ("[^"]*"|\S+) #(\d+)(?:-\d+)?`,
+		"a hold numbers the messages of each kind, here $1, on each link from 1"}}
+	heldNumbers = regexp.MustCompile(`\b(?:hold|deliver|drop|to\s+\w+\s+and)\s+(?:"[^"]*"|\S+)(?:\s+#[\d-]+)+|` +
+		`(?:\s+#[\d-]+)+\s+from\s+\w+\s+to\b`)
+)
+
+// keysAndValues returns the arguments of the operations in text. A user chooses them freely, so "put s1 t5" has neither
+// a session nor a term.
+func keysAndValues(text string) map[string]bool {
+	words := map[string]bool{}
+	for _, m := range usersOperation.FindAllStringSubmatch(text, -1) {
+		for _, word := range m[1:] {
+			words[strings.Trim(word, `":;,)`)] = true
+		}
+	}
+	return words
+}
+
+// usersOperation matches an operation, unless its arguments are schism's own, such as "probe.1" or an escaped key.
+var usersOperation = regexp.MustCompile(
+	`\b(?:put|set|create) ([^\s\\]+) (?:probe\.|([^\s\\]+))|\b(?:get|delete) ([^\s\\]+)`)
 
 var settingLine = regexp.MustCompile(`(?m)^setting .*`)
 
-// prose matches the words of the notation where they have their plain meaning, as in "the write of 1.6", or are the
-// name of an operator's request, as in "provoke n1 split".
+// prose matches the words of the notation where they have their plain meaning, as in "the write of 1.6" or
+// "split-brain", or are the name of an operator's request, as in "provoke n1 split".
 var prose = regexp.MustCompile(`\b(?:put|set|create|write|freeze) (?:of|to|at|in|on|by|for|from|with|is|was)\b|` +
-	`\b(?:provoke \S+|the request|operator's request) "?[\w-]+`)
+	`\bsplit(?:-\w| (?:brain|vote))|\b(?:provoke \S+|the request|operator's request) "?[\w-]+`)
 
 // foreignText matches text that comes from a program, in which words such as "write" and "split" are not schism's
 // notation: a quotation from a log, up to the end of its wrapped line, and an IP address, which begins like a value.
 var foreignText = regexp.MustCompile(
 	`(?m)(?:(?:^|[ ;:] )log(?:\s+->|:)|\blog\s+line:).*(?:\n {5}.*)*|\b\d+(?:\.\d+){3}\b`)
 
-// legend returns a line for each of the given abbreviations that text has.
-func legend(notation []Notation, text string) (lines []string) {
+// legend returns a line for each of the given abbreviations that text has. It passes over the words in data.
+func legend(notation []Notation, text string, data map[string]bool) (lines []string) {
 	for _, n := range notation {
 		pattern, err := regexp.Compile(n.Pattern)
 		if err != nil {
 			lines = append(lines, "Protocol.Notation: "+err.Error())
-		} else if m := pattern.FindStringSubmatchIndex(text); m != nil {
-			lines = append(lines, fmt.Sprintf(`"%s": %s`, strings.TrimSpace(text[m[0]:m[1]]),
-				pattern.ExpandString(nil, n.Meaning, text, m)))
+			continue
+		}
+
+		for _, m := range pattern.FindAllStringSubmatchIndex(text, maxMatches) {
+			if word := strings.TrimSpace(text[m[0]:m[1]]); !data[word] {
+				lines = append(lines, fmt.Sprintf(`"%s": %s`, word, pattern.ExpandString(nil, n.Meaning, text, m)))
+				break
+			}
 		}
 	}
 	return lines
 }
+
+// maxMatches bounds the search for an abbreviation that is no key or value.
+const maxMatches = 100
 
 // Guide returns the lines that follow the events of a report: the legend of text, and the advice of the reference on
 // the violation of advised, which may be nil. It is exported for schism's own packages only.
