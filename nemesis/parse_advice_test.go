@@ -58,7 +58,9 @@ func TestAdviceForFirstGuesses(t *testing.T) {
 
 func TestEachTopicShowsItsExample(t *testing.T) {
 	for i, line := range []string{"every 2s isolate leader", "2s rolling restart", "3s pause random for 1s",
-		"on leader elected crash leader", "2s power loss all", "2s disk full leader", "2s slow disk follower 100ms",
+		"on leader elected crash leader", "2s power loss all", "2s disk full leader",
+		"2s disk n1 read-error 5%", "2s disk n1 read error", "2s disk n1 write-error 100% count 1",
+		"2s links all loss 100% count 1", "2s slow disk follower 100ms",
 		"2s fail fsync n1", "2s drop heartbeats", "2s snapshot leader", "2s clock leader 2x"} {
 		if _, err := fiveNames.ParseSchedule(line); !strings.Contains(fmt.Sprint(err), `"`+topics[i].example+`"`) {
 			t.Errorf("%s: got %v, want %s", line, err, topics[i].example)

@@ -21,6 +21,12 @@ var topics = []topic{
 	{"elected|election", "a fault waits for an election in", "after leader-elected crash leader"},
 	{"power|powerloss|power-loss loss|failure|outage|off|cut|all", "a power loss is", "crash all losing 100%"},
 	{"disk full", "a disk fills up in", "fill disk leader 100 in 1s"},
+	{"disk read-error|read-errors", noReadErrors, "break leader sectors 2"},
+	{"disk read|reads fail|fails|error|errors", noReadErrors, "break leader sectors 2"},
+	{"disk count|once|times", "a fault of a disk has no count, but it can end after a time, as in",
+		"disk leader write-error 100% for 10ms"},
+	{"links count|once|times", "a fault of links has no count, but a rule has one, as in",
+		"rule drop * from leader to all count 1"},
 	{"disk|fsync slow|latency", "a slow disk is", "disk leader sync 100ms"},
 	{"disk|fsync|sync fail|fails|error|errors", "a failing disk is", "disk leader sync-error 100%"},
 	{"heartbeat|heartbeats", "a rule loses all messages, or one kind in the place of *, in",
@@ -28,6 +34,9 @@ var topics = []topic{
 	{"snapshot", "a server takes a snapshot in", "provoke leader snapshot"},
 	{"clock|drift 2x|fast|faster|speed", "a clock runs twice as fast in", "drift leader 100%"},
 }
+
+const noReadErrors = "no fault fails a share of the reads, but sectors can be unreadable until they are written or " +
+	"repaired, as in"
 
 // topicHint returns the advice for the first topic of the line whose example is valid in the run, or "".
 func (p *parser) topicHint() string {
