@@ -28,7 +28,8 @@ var damageFaults = family{"Damaged disks", []form{
 		{"restore n3 disk as of 10s", "if n3 is down, resets its files to what they were 10 s into the run", etcd13509},
 	}},
 	{"lose", (*parser).loseFile, []example{
-		{"lose n3 file raft-*", "if n3 is down, deletes its last file that matches `raft-*`", etcd19601},
+		{"lose n3 file raft-*",
+			"if n3 is down, deletes one file: the last one, in the order of names, that matches `raft-*`", etcd19601},
 		{"lose n3 file raft-* bytes 100",
 			"if n3 is down, removes the final 100 bytes of its last file that matches `raft-*`", etcd11488},
 	}},

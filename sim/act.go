@@ -52,7 +52,7 @@ func (c Control) Record(a Action) []Act {
 // apply lets a happen. Its acts are recorded only if they are needed, since a heal of 10 nodes has 360 of them.
 func (w *World) apply(a Action) {
 	w.acts = w.acts[:0]
-	w.aims = w.aims[:0]
+	w.setAims(nil)
 	w.applying = holder(len(w.result.Applied) + 1)
 	w.hasActed = false
 	w.hasHeld = false

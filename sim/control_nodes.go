@@ -1,6 +1,9 @@
 package sim
 
-import "time"
+import (
+	"strings"
+	"time"
+)
 
 // downForever is the state of a node after CrashForever; see Act.Missed.
 const downForever = "was down forever"
@@ -99,7 +102,7 @@ func (c Control) LoseFile(id NodeID, file string) {
 	if n := c.stopped(id); n != nil && !n.isUp() {
 		files := c.w.files(n)
 		files.LoseFile(file)
-		c.noteMissing(files, file)
+		c.noteFile(id, files, file)
 		n.storage.settled(&n.disk)
 	}
 }
@@ -109,7 +112,7 @@ func (c Control) CutFile(id NodeID, file string, bytes int) {
 	if n := c.stopped(id); n != nil && !n.isUp() {
 		files := c.w.files(n)
 		files.CutFile(file, bytes)
-		c.noteMissing(files, file)
+		c.noteFile(id, files, file)
 		n.storage.settled(&n.disk)
 	}
 }
@@ -178,10 +181,16 @@ func (c Control) damaged(n *process) Volume {
 	return files
 }
 
-// noteMissing records that the latest act has had no effect if it has not found the file that it names.
-func (c Control) noteMissing(files Volume, file string) {
-	if v, ok := files.(interface{ Found() bool }); ok && c.records && file != "" && !v.Found() {
+// noteFile records the file that the latest act has hit on the node id, or that it had no effect for lack of one. file
+// is the name in the fault, which may end with "*", or "" for all files.
+func (c Control) noteFile(id NodeID, files Volume, file string) {
+	v, ok := files.(interface{ Found() string })
+	switch {
+	case !ok || file == "":
+	case v.Found() == "" && c.records:
 		c.w.acts[len(c.w.acts)-1].Missed = "had no file " + file
+	case v.Found() != "" && strings.HasSuffix(file, "*"):
+		c.w.hitFiles = append(c.w.hitFiles, hitFile{id, v.Found()})
 	}
 }
 
@@ -190,7 +199,7 @@ func (c Control) Rot(id NodeID, count int) {
 	if n := c.node(id); n != nil {
 		files := c.damaged(n)
 		files.Rot(count)
-		c.noteMissing(files, c.file)
+		c.noteFile(id, files, c.file)
 	}
 }
 
@@ -199,7 +208,7 @@ func (c Control) BreakSectors(id NodeID, count int) {
 	if n := c.node(id); n != nil {
 		files := c.damaged(n)
 		files.BreakSectors(count)
-		c.noteMissing(files, c.file)
+		c.noteFile(id, files, c.file)
 	}
 }
 
@@ -208,7 +217,7 @@ func (c Control) Misdirect(id NodeID, count int) {
 	if n := c.node(id); n != nil {
 		files := c.damaged(n)
 		files.Misdirect(count)
-		c.noteMissing(files, c.file)
+		c.noteFile(id, files, c.file)
 	}
 }
 

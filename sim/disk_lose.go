@@ -2,28 +2,29 @@ package sim
 
 import "strings"
 
-// loseFile removes the file that name means, for good. What was pending on the disk is durable afterwards.
-func (d *Disk) loseFile(name string) (found bool) {
+// loseFile removes the file that name means, for good. It returns the full name, or "" if there is no such file. What
+// was pending on the disk is durable afterwards.
+func (d *Disk) loseFile(name string) (found string) {
 	d.settleAll()
-	i := d.last(name)
-	if i >= 0 {
+	if i := d.last(name); i >= 0 {
+		found = d.files[i].name
 		d.used -= int64(len(d.files[i].data))
 		d.files[i] = diskFile{}
 	}
-	return i >= 0
+	return found
 }
 
-// cutFile removes the last bytes of the file that name means, for good, up to all of them.
-func (d *Disk) cutFile(name string, bytes int) (found bool) {
+// cutFile is loseFile for the last bytes of the file, up to all of them.
+func (d *Disk) cutFile(name string, bytes int) (found string) {
 	d.settleAll()
-	i := d.last(name)
-	if i >= 0 {
+	if i := d.last(name); i >= 0 {
 		f := &d.files[i]
+		found = f.name
 		bytes = min(max(bytes, 0), len(f.data))
 		d.used -= int64(bytes)
 		f.content, f.own, f.sum = f.content.cut(len(f.data)-bytes), false, 0
 	}
-	return i >= 0
+	return found
 }
 
 // last returns the slot of the file of that name. If name ends with "*", that is the last one, in order of names, that

@@ -3,7 +3,7 @@ package sim
 // Volume is the file system of a node with [External] machines. It takes the place of the node's [Disk] for all faults;
 // its methods are those of [Faults] and [Accidents]. [Effects.Sync] still decides when a sync ends and if it fails.
 // If a volume has the method Undid() bool, the world calls it after LosePower, for Result.LossyOutages. If it has
-// the method Found() bool, the world asks it after a fault that names a file, which has no effect without that file.
+// the method Found() string, the world asks it for the file that a fault with a name has hit, which is "" for none.
 type Volume interface {
 	// Used returns the size of all files. Dirty reports whether a loss of power can undo a change.
 	Used() int64
@@ -68,8 +68,8 @@ type ownDisk struct {
 	file string
 	// undid is set if LosePower has undone a write.
 	undid bool
-	// found is set if the latest fault has found the file that it names.
-	found bool
+	// found is the file that the latest fault with a name has hit, or "".
+	found string
 }
 
 // InFile is for [Control.InFile].
@@ -81,7 +81,7 @@ func (d *ownDisk) exposed() []int {
 		return d.n.disk.sorted()
 	}
 	if i := d.n.disk.last(d.file); i >= 0 {
-		d.found = true
+		d.found = d.n.disk.files[i].name
 		return []int{i}
 	}
 	return nil
@@ -98,7 +98,7 @@ func (d *ownDisk) Undid() bool                    { return d.undid }
 func (d *ownDisk) Wipe()                          { d.n.disk.wipe() }
 func (d *ownDisk) LoseFile(file string)           { d.found = d.n.disk.loseFile(file) }
 func (d *ownDisk) CutFile(file string, bytes int) { d.found = d.n.disk.cutFile(file, bytes) }
-func (d *ownDisk) Found() bool                    { return d.found }
+func (d *ownDisk) Found() string                  { return d.found }
 func (d *ownDisk) Rot(count int)                  { d.n.disk.rot(d.exposed(), count, d.w.chooser, d.n.id) }
 func (d *ownDisk) BreakSectors(count int) {
 	d.n.disk.breakSectors(d.exposed(), count, d.w.chooser, d.n.id)

@@ -171,8 +171,20 @@ func (w *World) keepAims() {
 	}
 }
 
-// Aimed returns the servers that the roles in the latest fault have meant: "n1", "leader n1, follower n2", or "" if it
-// has no role. It is exported for schism's own packages only.
+// setAims forgets the meaning of the previous fault, and gives the roles of the next one.
+func (w *World) setAims(aims []aim) {
+	w.aims = append(w.aims[:0], aims...)
+	w.hitFiles = nil
+}
+
+// hitFile is the meaning of a pattern such as "log-*" on one node.
+type hitFile struct {
+	node NodeID
+	name string
+}
+
+// Aimed returns the meaning of the roles and of the pattern of a file in the latest fault: "n1", "leader n1, follower
+// n2", "log-2 on n1, log-3 on n2", or "" if it has neither. It is exported for schism's own packages only.
 func (v View) Aimed() string {
 	var parts []string
 	for _, a := range v.w.aims {
@@ -184,6 +196,14 @@ func (v View) Aimed() string {
 			words = append(words, n.String())
 		}
 		parts = append(parts, strings.Join(words, " "))
+	}
+
+	for i, f := range v.w.hitFiles {
+		if i > 0 && v.w.hitFiles[i-1].name == f.name {
+			parts[len(parts)-1] += " " + f.node.String()
+		} else {
+			parts = append(parts, f.name+" on "+f.node.String())
+		}
 	}
 	return strings.Join(parts, ", ")
 }

@@ -188,7 +188,7 @@ func (w *World) tellStall(p *pending) {
 		text = fmt.Sprintf("the goroutine of %s continues at %s", s.Node, s.At)
 	}
 	w.acts = append(w.acts[:0], Act{Kind: ActAtOnce, Touch: Touch{From: s.Node}})
-	w.aims = w.aims[:0]
+	w.setAims(nil)
 	w.event = Event{Kind: Faulted}
 	if s.IsOfSlowStart {
 		w.tell(0, slowStartAnnouncement{announcement(text), p.id == stallBegins})

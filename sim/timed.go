@@ -192,7 +192,7 @@ func (w *World) endFault(f *timedFault) {
 	}
 
 	if wasActive && w.result.Stop == 0 {
-		w.aims = append(w.aims[:0], f.aims...)
+		w.setAims(f.aims)
 		w.event = Event{Kind: Faulted}
 		w.tell(0, f.end)
 	}

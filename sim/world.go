@@ -54,6 +54,8 @@ type World struct {
 	acts []Act
 	// aims holds the roles of the current fault, and pastAims those of the earlier ones.
 	aims, pastAims []aim
+	// hitFiles lists the files that a pattern in the current fault has meant.
+	hitFiles []hitFile
 	// applying is the fault that is being applied. hasActed and hasHeld describe the latest one; see holders.go.
 	applying          holder
 	hasActed, hasHeld bool

@@ -22,7 +22,12 @@ func TestScriptsHaveTheirStoriesForEverySeed(t *testing.T) {
 		{"wipe of a running server at 0s", raft, "0s wipe n1", `n1 was running`, `was down`},
 		{"rot of a missing file", raft, "2s rot n1 file rfat-* bits 3", `n1 had no file rfat-\*`, `was down`},
 		{"loss of a missing file", raft, "2s crash n1; 3s lose n1 file rfat-*", `n1 had no file rfat-\*`, `was down`},
-		{"loss of a file", raft, "2s crash n1 forever; 3s lose n1 file raft-* bytes 9", `lose n1 file`, noEffect},
+		{"loss of a file", raft, "2s crash n1 forever; 3s lose n1 file raft-* bytes 9",
+			`lose n1 file raft-\* bytes 9 \(raft-\S+ on n1\)\n`, noEffect},
+		{"loss of one file of each server", zab, "2s crash all; 3s lose all file zab-log*; 3.5s cut n1 -> n2",
+			`lose all file zab-log\* \(zab-log-\d+ on n1 n2 n3\)\n`, `n2 \(zab-log`},
+		{"rot of a file", raft, "2s rot leader file raft-log* bits 1",
+			`bits 1 \(n\d, raft-log-\d+ on n\d\)\n`, noEffect},
 
 		{"watch on ZAB", zab, "1s call create /x 1 by c2; 3s call get /x watch by c1; 5s call set /x 2 by c2",
 			`t=5\.\d+s +c1 is notified by n\d: NodeDataChanged /x`, `c2 is notified`},

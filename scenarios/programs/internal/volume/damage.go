@@ -201,14 +201,14 @@ func (v *Volume) match(files map[string]*fstree.Inode, pattern string) string {
 	prefix, several := strings.CutSuffix(strings.TrimPrefix(pattern, "/"), "*")
 	for _, name := range slices.Backward(slices.Sorted(maps.Keys(files))) {
 		if name == prefix || several && strings.HasPrefix(name, prefix) {
-			v.found = true
+			v.found = name
 			return name
 		}
 	}
-	v.found = false
+	v.found = ""
 	v.lose(damage, pattern, "found no file "+pattern)
 	return ""
 }
 
-// Found reports whether the latest fault that names a file has found it; see [sim.Volume].
-func (v *Volume) Found() bool { return v.found }
+// Found returns the file that the latest fault with a name has hit, or ""; see [sim.Volume].
+func (v *Volume) Found() string { return v.found }

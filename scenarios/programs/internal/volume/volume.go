@@ -82,7 +82,7 @@ type Volume struct {
 	// undid is set if the latest loss of power has had an effect.
 	undid bool
 	// found is the result of Found.
-	found bool
+	found string
 }
 
 type change struct {
