@@ -26,8 +26,8 @@ func (h HoldMessages) Apply(f sim.Faults) {
 	}
 }
 
-// HoldBuilder collects the numbers of a [HoldMessages] while its messages arrive. The zero value is ready for use. It is
-// exported for schism's own packages only.
+// HoldBuilder collects the numbers of a [HoldMessages] while its messages arrive. The zero value is ready for use. It
+// is exported for schism's own packages only.
 type HoldBuilder struct {
 	messages []sim.Numbered
 	// last has the position of the last range of each traffic.

@@ -30,18 +30,61 @@ func checkOverlaps(s Schedule) error {
 		return nil
 	}
 
-	periods := damagePeriods(s)
-	count := 0
-	for i, a := range periods {
+	var d Damage
+	d.add(s)
+	return d.check()
+}
+
+// Damage follows the damage to disks in a schedule that grows. The zero value is ready for use. It is exported for
+// schism's own packages only.
+type Damage struct {
+	// periods lists those that a further line may overlap, and timed counts all lines with a duration.
+	periods []damagePeriod
+	timed   int
+}
+
+// With returns d with further lines, none of which begins before the time now. It returns an error if [Names.Check]
+// would refuse their overlap. Its cost does not grow with the damage that has ended.
+func (d Damage) With(now time.Duration, lines ...Entry) (Damage, error) {
+	d.periods = slices.DeleteFunc(slices.Clone(d.periods), func(p damagePeriod) bool { return p.end <= now })
+	d.add(lines)
+	return d, d.check()
+}
+
+func (d *Damage) add(s Schedule) {
+	for _, e := range s {
+		switch fault := plainFault(e.Do); fault.(type) {
+		case Rot, BreakSectors, Misdirect:
+			length := durationOf(e.Do)
+			members := fault.(damager).damages().members()
+			p := damagePeriod{e, members, e.When.Since + e.When.After, math.MaxInt64, length > 0}
+			if p.isTimed {
+				d.timed++
+			}
+			if p.isTimed && !e.When.Waits() {
+				p.end = p.begin + length
+			}
+			if !slices.ContainsFunc(d.periods, p.isCoveredBy) {
+				d.periods = append(d.periods, p)
+			}
+		case Repair:
+			for i := range d.periods {
+				d.periods[i].endBy(e)
+			}
+		}
+	}
+}
+
+func (d *Damage) check() error {
+	if d.timed > maxTimedDamage {
+		return fmt.Errorf("more than %d lines damage a disk for a duration", maxTimedDamage)
+	}
+
+	for i, a := range d.periods {
 		if !a.isTimed {
 			continue
 		}
-		count++
-		if count > maxTimedDamage {
-			return fmt.Errorf("more than %d lines damage a disk for a duration", maxTimedDamage)
-		}
-
-		for j, b := range periods {
+		for j, b := range d.periods {
 			if i != j && a.begin < b.end && b.begin < a.end && mayShareNode(a.members, b.members) {
 				return fmt.Errorf("%s cannot end alone, since a disk is repaired as a whole and %s may damage the "+
 					"same one; give both a duration and separate times, or use repair instead",
@@ -52,23 +95,10 @@ func checkOverlaps(s Schedule) error {
 	return nil
 }
 
-func damagePeriods(s Schedule) (periods []damagePeriod) {
-	for _, e := range s {
-		switch fault := plainFault(e.Do); fault.(type) {
-		case Rot, BreakSectors, Misdirect:
-			d := durationOf(e.Do)
-			p := damagePeriod{e, fault.(damager).damages().members(), e.When.Since + e.When.After, math.MaxInt64, d > 0}
-			if p.isTimed && !e.When.Waits() {
-				p.end = p.begin + d
-			}
-			periods = append(periods, p)
-		case Repair:
-			for i := range periods {
-				periods[i].endBy(e)
-			}
-		}
-	}
-	return periods
+// isCoveredBy reports whether p only repeats earlier damage that lasts for good, as a second "rot n1 bits 1" does.
+func (p damagePeriod) isCoveredBy(earlier damagePeriod) bool {
+	isOpen := func(p damagePeriod) bool { return !p.isTimed && !p.entry.When.Waits() && p.end == math.MaxInt64 }
+	return isOpen(p) && isOpen(earlier) && earlier.begin <= p.begin && slices.Equal(p.members, earlier.members)
 }
 
 // endBy shortens p if the entry e surely repairs all its disks.

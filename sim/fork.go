@@ -26,7 +26,10 @@ func (w *World) Fork(into *World, chooser Chooser, observers []Observer) *World 
 	into.rules = append(into.rules[:0], w.rules...)
 	into.triggers = append(into.triggers[:0], w.triggers...)
 	into.watches, into.ownMarks = append(into.watches[:0], w.watches...), w.ownMarks
+	into.markWaits = append(into.markWaits[:0], w.markWaits...)
+	into.dormant = slices.Clone(w.dormant)
 	into.pastAims = slices.Clone(w.pastAims)
+	into.lineAims = cloneLists(w.lineAims)
 	into.claims = maps.Clone(w.claims)
 	into.postponed = slices.Clone(w.postponed)
 	into.holdsStarts = w.holdsStarts

@@ -180,6 +180,9 @@ func (v View) HeldCount() int { return len(v.w.holds.messages) }
 // Held returns one of these messages, counted from 0 in the order of their arrival.
 func (v View) Held(i int) HeldMessage { return v.w.holds.messages[i].HeldMessage }
 
+// HasHeld reports whether a message is held on the directed link, which must exist.
+func (v View) HasHeld(from, to NodeID) bool { return v.w.link(from, to).withheld > 0 }
+
 // HeldAhead returns the argument `skip` of [Control.SettleHeld] for one of these messages, which must be held.
 func (v View) HeldAhead(i int) int {
 	h := &v.w.holds

@@ -37,6 +37,28 @@ func (m *numberer) Clone() Cloner { return &numberer{m.id, m.sent, slices.Clone(
 
 func (m *numberer) AppendHash(b []byte) []byte { return append(b, byte(m.sent), byte(len(m.received))) }
 
+// The cost of a message grows with the holds that the world has to ask, and with the lists that it has to search.
+func TestWorldForgetsTheHoldsThatCanStopNothing(t *testing.T) {
+	w := NewWorld(Config{Servers: 2, Chooser: NewSeeded(1), Limit: Time(time.Second),
+		NewServer: func(id NodeID) Machine { return &numberer{id: id} }})
+	serials := Traffic{"Serial", 1, 2}
+	w.Select(0, func(m HeldMessage) bool { return m.Number == 3 })
+	w.applying = 1
+	Control{w: w}.HoldMessages([]Numbered{{serials, 2, 2}, {serials, 1, 2}})
+	for w.View().HeldCount() < 3 && w.StepBefore(Time(time.Second)) {
+	}
+
+	w.EndSelection(0)
+	for _, number := range []int{2, 1, 3} {
+		Control{w: w}.SettleHeld(serials, number, 0, true)
+	}
+	for w.StepBefore(Time(time.Second)) {
+	}
+	if h := &w.holds; len(h.messages) != 3 || h.mayStop() || len(h.named) > 0 || len(h.onLink[Touch{1, 2}]) > 0 {
+		t.Errorf("the world still has %+v", *h)
+	}
+}
+
 func TestHoldStopsItsNumbersAlone(t *testing.T) {
 	w := NewWorld(Config{Servers: 2, Chooser: NewSeeded(1), Limit: Time(time.Second),
 		NewServer: func(id NodeID) Machine { return &numberer{id: id} }})

@@ -22,8 +22,26 @@ func (w *World) Plan(at Time, do Action) bool {
 	if at <= w.now || len(w.instant)+len(w.postponed) > 0 || w.queue.first() <= at {
 		return false
 	}
-	w.triggers = append(w.triggers, trigger{Planned: Planned{When: Trigger{After: at.Sub(0)}, Do: do}})
+	w.triggers = append(w.triggers, trigger{Planned: Planned{When: Trigger{After: at.Sub(0)}, Do: do},
+		line: len(w.triggers)})
 	w.scheduleFault(len(w.triggers)-1, at)
+	return true
+}
+
+// PlanWait is [World.Plan] for a fault that waits, from a time that has not yet come. The run is the same as if
+// Config.Faults had listed it after the other such faults, and before all with a fixed time. It needs Config.AsWritten,
+// and for a state, a fault in Config.Faults that waits for the same one from a later time than 0. PlanWait is exported
+// for schism's own packages only.
+func (w *World) PlanWait(p Planned) bool {
+	if !w.cfg.AsWritten || Time(p.When.Since) <= w.now || p.When.State != "" && w.followerOf(p.When.State, 0) == nil {
+		return false
+	}
+
+	i := len(w.triggers)
+	firstTimed := slices.IndexFunc(w.cfg.Faults, func(p Planned) bool { return !p.When.Waits() })
+	w.triggers = append(w.triggers, trigger{Planned: p, line: firstTimed - 1})
+	place, _ := slices.BinarySearchFunc(w.dormant, i, w.bySince)
+	w.dormant = slices.Insert(w.dormant, place, i)
 	return true
 }
 

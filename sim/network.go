@@ -370,6 +370,11 @@ func (r *Rule) matchesEnd(kind string) bool {
 	return ok && strings.HasSuffix(kind, end)
 }
 
+// forgetRules removes the rules that have ended. It must follow recordFaulty, which keeps the times of their ends.
+func (w *World) forgetRules() {
+	w.rules = slices.DeleteFunc(w.rules, func(r rule) bool { return r.Until <= w.now && !r.inForce(w.now) })
+}
+
 // inForce reports whether the rule has not ended by now.
 func (r *rule) inForce(now Time) bool {
 	return (r.Until == 0 || now < r.Until) && (r.Count == 0 || r.used < r.Count)

@@ -117,10 +117,10 @@ func (c Control) Unaffected(role string, n NodeID) bool {
 		return v.Condition(t.From) != Sound
 	}
 	isStruck := func(a aim) bool {
-		return a.line == line && a.role == role && slices.Contains(a.nodes, n) && slices.ContainsFunc(a.touched, lasts)
+		return a.role == role && slices.Contains(a.nodes, n) && slices.ContainsFunc(a.touched, lasts)
 	}
 	words := strings.Fields(line)
-	isRepeated := slices.ContainsFunc(c.w.pastAims, isStruck) ||
+	isRepeated := slices.ContainsFunc(c.w.lineAims[line], isStruck) ||
 		v.Paused(n) && slices.Contains(words, "pause") || v.isIsolated(n) && slices.Contains(words, "isolate")
 	return !isRepeated
 }
@@ -161,14 +161,23 @@ func (c Control) Preferred(servers []NodeID) []NodeID {
 	return slices.Concat(first, second, last)
 }
 
-// keepAims adds the roles of the fault that was just applied to those that Struck searches.
+// keepAims adds the roles of the fault that was just applied to those that Struck and Unaffected search.
 func (w *World) keepAims() {
 	for _, a := range w.aims {
 		a.touched = slices.DeleteFunc(w.touched(), func(t Touch) bool {
 			return !slices.Contains(a.nodes, t.From) && !slices.Contains(a.nodes, t.To)
 		})
-		w.pastAims = append(w.pastAims, a)
+		if w.lineAims == nil {
+			w.lineAims = map[string][]aim{}
+		}
+		w.pastAims = append(slices.DeleteFunc(w.pastAims, a.hasMeaningOf), a)
+		w.lineAims[a.line] = append(slices.DeleteFunc(w.lineAims[a.line], a.hasMeaningOf), a)
 	}
+}
+
+// hasMeaningOf reports whether two aims differ at most in their lines.
+func (a aim) hasMeaningOf(b aim) bool {
+	return a.role == b.role && slices.Equal(a.nodes, b.nodes) && slices.Equal(a.touched, b.touched)
 }
 
 // setAims forgets the meaning of the previous fault, and gives the roles of the next one.

@@ -1,6 +1,9 @@
 package sim
 
-import "slices"
+import (
+	"cmp"
+	"slices"
+)
 
 // The states of a server that every world knows, for triggers; Config.States knows those of a protocol.
 const (
@@ -20,13 +23,17 @@ type State func(v View, n NodeID) bool
 
 // watch is a trigger that waits for one server to come into a state.
 type watch struct {
+	// trigger is noTrigger in a watch that only keeps `was` up to date, for the dormant triggers of its state.
 	trigger int
 	place   int
+	state   string
 	// in is the state, or nil if the trigger waits for window.
 	in     State
 	window windowSet
 	was    bool
 }
+
+const noTrigger = -1
 
 // state returns the state with that name, nil if nobody knows it.
 func (c *Config) state(name string) State {
@@ -51,14 +58,39 @@ func (c *Config) state(name string) State {
 	return in
 }
 
-// watchFor lets the trigger i wait for its state. A state of the protocol hides a window with the same name.
+// watchFor lets the trigger i wait for its state. A state of the protocol hides a window with the same name. The
+// watches stay in the order of their triggers.
 func (w *World) watchFor(i int, t Trigger) {
 	in := w.cfg.state(t.State)
+	next, _ := slices.BinarySearchFunc(w.watches, i+1, func(s watch, i int) int { return cmp.Compare(s.trigger, i) })
 	for place := range w.cfg.Servers {
 		if t.On == 0 || t.On == OnLeader || t.On == OnFollower || t.On == w.ids[place] {
-			w.watches = append(w.watches, watch{trigger: i, place: place, in: in, window: windowNamed(t.State)})
+			s := watch{trigger: i, place: place, state: t.State, in: in, window: windowNamed(t.State)}
+			if follower := w.followerOf(t.State, place); follower != nil {
+				s.was = follower.was
+			}
+			w.watches = slices.Insert(w.watches, next, s)
+			next++
 		}
 	}
+}
+
+// followState keeps track of a state from the start of the run, so that a trigger can begin to wait for it later. A
+// server that is in the state at that time has not entered it. The name may be "".
+func (w *World) followState(name string) {
+	if name != "" && w.followerOf(name, 0) == nil {
+		w.watchFor(noTrigger, Trigger{State: name})
+	}
+}
+
+// followerOf returns the watch of followState for one server, or nil.
+func (w *World) followerOf(state string, place int) *watch {
+	for i := 0; i < len(w.watches) && w.watches[i].trigger == noTrigger; i++ {
+		if s := &w.watches[i]; s.state == state && s.place == place {
+			return s
+		}
+	}
+	return nil
 }
 
 // lookAtStates lets the faults happen, when they are due, that wait for a state into which n has just come.
@@ -68,19 +100,22 @@ func (w *World) lookAtStates(n *process) {
 
 // lookAt counts a passing for each watch of the server n that has entered its state.
 func (w *World) lookAt(n *process, entered func(*watch) bool) {
+	w.wakeTriggers()
 	place, fired := w.at(n.id), false
 	for i := range w.watches {
 		s := &w.watches[i]
 		if s.place != place {
 			continue
 		}
-		if entered(s) && w.hasRole(n.id, w.triggers[s.trigger].When.On) {
+		if entered(s) && s.trigger != noTrigger && w.hasRole(n.id, w.triggers[s.trigger].When.On) {
 			w.passed(s.trigger)
 			fired = fired || w.triggers[s.trigger].fired()
 		}
 	}
 	if fired {
-		w.watches = slices.DeleteFunc(w.watches, func(s watch) bool { return w.triggers[s.trigger].fired() })
+		w.watches = slices.DeleteFunc(w.watches, func(s watch) bool {
+			return s.trigger != noTrigger && w.triggers[s.trigger].fired()
+		})
 	}
 }
 

@@ -1,8 +1,15 @@
 package sim
 
+import (
+	"cmp"
+	"slices"
+)
+
 // trigger is a planned fault that has not been applied yet.
 type trigger struct {
 	Planned
+	// line orders the faults of one instant under Config.AsWritten. Of two equal lines, the older trigger is first.
+	line int
 	// seen counts the passings of its mark, or how often its state has come.
 	seen int
 	// timed is set once the fault has begun, if it will end by itself.
@@ -16,21 +23,53 @@ func (t *trigger) fired() bool { return t.seen >= max(1, t.When.Nth) }
 func (w *World) planFaults() {
 	w.triggers, w.watches, w.backups = w.triggers[:0], w.watches[:0], nil
 	w.ownMarks, w.serving = ownMarks{}, incarnation{}
+	w.markWaits = w.markWaits[:0]
+	w.dormant = nil
 	w.pastAims = nil
+	w.lineAims = nil
 	w.claims = nil
 	w.begun = nil
 	w.postponed = nil
 	for i, p := range w.cfg.Faults {
 		w.planBackup(p.Do)
-		w.triggers = append(w.triggers, trigger{Planned: p})
+		w.triggers = append(w.triggers, trigger{Planned: p, line: i})
 		switch {
-		case p.When.State != "":
-			w.watchFor(i, p.When)
-		case p.When.Mark == "" && p.When.After <= 0 && w.cfg.NeedsProcess != nil:
+		case p.When.Waits() && p.When.Since > 0 && w.cfg.AsWritten:
+			w.followState(p.When.State)
+			w.dormant = append(w.dormant, i)
+		case p.When.Waits():
+			w.beginWait(i)
+		case p.When.After <= 0 && w.cfg.NeedsProcess != nil:
 			w.postponed = append(w.postponed, uint32(i))
-		case p.When.Mark == "":
+		default:
 			w.scheduleFault(i, Time(0).Add(max(0, p.When.After)))
 		}
+	}
+	slices.SortStableFunc(w.dormant, w.bySince)
+}
+
+func (w *World) bySince(a, b int) int {
+	return cmp.Compare(w.triggers[a].When.Since, w.triggers[b].When.Since)
+}
+
+// wakeTriggers begins the waits of the dormant triggers whose time has come. A long script would otherwise ask all its
+// later lines after each step.
+func (w *World) wakeTriggers() {
+	for len(w.dormant) > 0 && Time(w.triggers[w.dormant[0]].When.Since) <= w.now {
+		w.beginWait(w.dormant[0])
+		w.dormant = w.dormant[1:]
+	}
+}
+
+// beginWait lets the trigger i wait for its state or its mark.
+func (w *World) beginWait(i int) {
+	when := w.triggers[i].When
+	if when.State != "" {
+		w.watchFor(i, when)
+	}
+	if when.Mark != "" {
+		place, _ := slices.BinarySearch(w.markWaits, i)
+		w.markWaits = slices.Insert(w.markWaits, place, i)
 	}
 }
 
@@ -40,10 +79,16 @@ func (w *World) scheduleFault(i int, at Time) {
 
 // markTriggers lets the faults that wait for this passing of the mark happen when they are due.
 func (w *World) markTriggers(name string) {
-	for i := range w.triggers {
-		if w.triggers[i].When.Mark == name && name != "" {
+	w.wakeTriggers()
+	hasFired := false
+	for _, i := range w.markWaits {
+		if w.triggers[i].When.Mark == name {
 			w.passed(i)
+			hasFired = hasFired || w.triggers[i].fired()
 		}
+	}
+	if hasFired {
+		w.markWaits = slices.DeleteFunc(w.markWaits, func(i int) bool { return w.triggers[i].fired() })
 	}
 }
 
@@ -67,6 +112,7 @@ func (w *World) applyFault(i int) {
 		return
 	}
 	w.recordFaulty()
+	w.forgetRules()
 	if f := w.triggers[i].timed; f != nil {
 		w.endFault(f)
 		return

@@ -70,6 +70,22 @@ func TestWindowsOpenAtTheirSteps(t *testing.T) {
 	}
 }
 
+// The server has a pending write from 10 ms to 33 ms, and from 40 ms on. At 15 ms, it does not enter that state.
+func TestTriggerWithSinceWaitsForTheNextEntry(t *testing.T) {
+	write := func(_ *stepper, out *sim.Effects) { out.Append("log", []byte("x")) }
+	sync := func(_ *stepper, out *sim.Effects) { out.Sync(0) }
+	for _, asWritten := range []bool{false, true} {
+		faults := uponEach(sim.StateWritePending)
+		for i := range faults {
+			faults[i].When.Since = ms(15)
+		}
+		r := runStepper(sim.Config{Faults: faults, AsWritten: asWritten}, write, write, sync, write)
+		if len(r.Applied) != 1 || r.Applied[0].At != at(40) {
+			t.Errorf("with AsWritten %t, the faults are %v, want one at 40 ms", asWritten, r.Applied)
+		}
+	}
+}
+
 func TestReplyCountsIfItsChannelIsOpenWhenItLeaves(t *testing.T) {
 	type effect func(*sim.Effects, sim.ChanID)
 	reply := func(out *sim.Effects, c sim.ChanID) { out.SendOn(c, streamed("ok")) }

@@ -28,7 +28,10 @@ type World struct {
 	channels   []channel
 	triggers   []trigger
 	watches    []watch
-	ownMarks   ownMarks
+	// markWaits lists the triggers that wait for a mark, in rising order. dormant lists those that will wait for a mark
+	// or a state, by their Trigger.Since.
+	markWaits, dormant []int
+	ownMarks           ownMarks
 	// serving is the server that has last taken over; see StateTookOver.
 	serving incarnation
 	storage storage
@@ -52,8 +55,10 @@ type World struct {
 	lastSum Digest
 	// acts records the current fault, if a trace or Control.Record needs it.
 	acts []Act
-	// aims holds the roles of the current fault, and pastAims those of the earlier ones.
+	// aims holds the roles of the current fault, and pastAims those of the earlier ones, the latest last. lineAims has
+	// the earlier ones by the texts of their faults. No list has an aim twice.
 	aims, pastAims []aim
+	lineAims       map[string][]aim
 	// hitFiles lists the files that a pattern in the current fault has meant.
 	hitFiles []hitFile
 	// applying is the fault that is being applied. hasActed and hasHeld describe the latest one; see holders.go.

@@ -1,6 +1,9 @@
 package sim
 
-import "slices"
+import (
+	"cmp"
+	"slices"
+)
 
 // This file orders the faults of one instant under Config.AsWritten.
 
@@ -22,13 +25,17 @@ func (w *World) firstWritten(i uint32) uint32 {
 		return p.kind == pendFault
 	})
 	w.lasting = 0
-	if len(w.postponed) == sorted && (sorted == 0 || i < w.postponed[0]) {
+	if len(w.postponed) == sorted && (sorted == 0 || w.byLine(i, w.postponed[0]) < 0) {
 		return i
 	}
 
 	w.postponed = append(w.postponed, i)
-	slices.Sort(w.postponed)
+	slices.SortFunc(w.postponed, w.byLine)
 	return w.takePostponed()
+}
+
+func (w *World) byLine(a, b uint32) int {
+	return cmp.Or(cmp.Compare(w.triggers[a].line, w.triggers[b].line), cmp.Compare(a, b))
 }
 
 // takePostponed removes the first of the postponed faults, and returns it.

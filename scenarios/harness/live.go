@@ -39,6 +39,9 @@ type liveRun struct {
 	pinned *sim.Pinned
 	script experiment.Script
 	size   experiment.Size
+	damage nemesis.Damage
+	// awaited lists the marks and the states for which steps have waited, as triggers without their other fields.
+	awaited []sim.Trigger
 	// planned lists the lines of the script that are from the scenario's plan, with the times of the run.
 	planned nemesis.Schedule
 	// latest has the last event that the observers have seen.
@@ -256,14 +259,8 @@ func (l *liveRun) plan(e nemesis.Entry) error {
 	if l.now.Sub(0)+(experiment.Script{e}).End()+time.Second > experiment.MaxLength {
 		return experiment.ErrTooLong
 	}
-	if err := l.size.Add(experiment.StartingAt(e, l.now.Sub(0)-begin)); err != nil {
+	if err := l.admit(experiment.StartingAt(e, l.now.Sub(0)-begin)); err != nil {
 		return err
-	}
-	if e.Do.Takes()&nemesis.TakesDurable != 0 { // only damage can overlap in a way that a script must not
-		script := append(slices.Clip(l.script), experiment.StartingAt(e, l.now.Sub(0)-begin))
-		if err := l.runner.names(l.open).Check(nemesis.Schedule(script)); err != nil {
-			return err
-		}
 	}
 
 	needsForesight := l.needsForesight(e)
@@ -275,32 +272,71 @@ func (l *liveRun) plan(e nemesis.Entry) error {
 		if err := l.Advance(at, nil); err != nil {
 			return err
 		}
-		if needsForesight || l.runner.world.Plan(at, do) {
+		if needsForesight || e.When.Waits() || l.runner.world.Plan(at, do) {
 			break
 		}
 	}
 
-	l.script = append(l.script, experiment.StartingAt(e, l.now.Sub(0)-begin))
-	if needsForesight {
-		// The system may refuse the line, as Raft with other quorums refuses a change of the membership. The steps so
-		// far must still be judged, so the line leaves the script.
-		if err := refusalOf(func() { l.caseEndingAt(experiment.MaxLength) }); err != nil {
-			l.script = l.script[:len(l.script)-1]
-			return err
-		}
-		return l.repeatPast()
+	line := experiment.StartingAt(e, l.now.Sub(0)-begin)
+	scheduled := l.base.Postpone(nemesis.Schedule{line})
+	if needsForesight || e.When.Waits() && !l.runner.world.PlanWait(scheduled.Planned()[0]) {
+		return l.addWithForesight(line)
 	}
+	l.extendScript(line)
 	r := l.runner // its reruns need the schedule
-	r.origin.schedule = append(r.origin.schedule, l.base.Postpone(nemesis.Schedule(l.script[len(l.script)-1:]))...)
+	r.origin.schedule = append(r.origin.schedule, scheduled...)
 	r.Host.Run.exits.schedule = r.origin.schedule
 	return nil
 }
+
+// admit counts a further line, and returns an error if no case could have it.
+func (l *liveRun) admit(line nemesis.Entry) error {
+	if err := l.size.Add(line); err != nil {
+		return err
+	}
+	if line.Do.Takes()&nemesis.TakesDurable == 0 { // only damage can overlap in a way that a script must not
+		return nil
+	}
+
+	if err := l.runner.names(l.open).Check(nemesis.Schedule{line}); err != nil {
+		return err
+	}
+	_, err := l.damage.With(l.now.Sub(0)-l.base.faultsBegin(), line)
+	return err
+}
+
+// extendScript appends lines that admit or the plan has vouched for.
+func (l *liveRun) extendScript(lines ...nemesis.Entry) {
+	l.script = append(l.script, lines...)
+	l.damage, _ = l.damage.With(l.now.Sub(0)-l.base.faultsBegin(), lines...)
+}
+
+// addWithForesight appends a line to the script, and continues in a world that has had it from its start.
+func (l *liveRun) addWithForesight(line nemesis.Entry) error {
+	script, damage := l.script, l.damage
+	l.extendScript(line)
+
+	// The system may refuse the line, as Raft with other quorums refuses a change of the membership. The steps so far
+	// must still be judged, so the line leaves the script.
+	if err := refusalOf(func() { l.caseEndingAt(experiment.MaxLength) }); err != nil {
+		l.script, l.damage = script, damage
+		return err
+	}
+	if line.When.Waits() {
+		l.awaited = append(l.awaited, subjectOf(line.When))
+	}
+	return l.repeatPast()
+}
+
+func subjectOf(when sim.Trigger) sim.Trigger { return sim.Trigger{Mark: when.Mark, State: when.State} }
 
 // needsForesight reports whether a world must have a line from its start. For example, it can restore a disk only if it
 // has made a backup, and it follows the written values only if some fault aims by them.
 func (l *liveRun) needsForesight(e nemesis.Entry) bool {
 	fault, _ := classify.Fault(e.Do)
-	if _, rewinds := fault.(sim.Rewinder); rewinds || e.When.Waits() {
+	_, rewinds := fault.(sim.Rewinder)
+	isNewWait := e.When.Waits() && !slices.Contains(l.awaited, subjectOf(e.When))
+	if rewinds || isNewWait || e.When.Mark == nemesis.MarkTurn {
 		return true
 	}
 	line := l.runner.forecast(nemesis.Schedule{e})

@@ -14,7 +14,7 @@ type selection struct {
 	since   sim.Time
 	selects func(sim.HeldMessage) bool
 
-	// line is its position in the script, and entry that in the schedule of the present world, or -1 if that is unknown.
+	// line is its position in the script, and entry that in the schedule of the present world, or -1 if unknown.
 	line, entry int
 	numbers     nemesis.HoldBuilder
 	// length is that of the printed line.

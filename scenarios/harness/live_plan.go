@@ -54,7 +54,7 @@ func (l *liveRun) AddPlan(lines experiment.Script) (end time.Duration, err error
 	if err := l.Advance(l.now+1, nil); err != nil {
 		return 0, err
 	}
-	l.script = append(l.script, lines...)
+	l.extendScript(lines...)
 	l.planned = l.base.Postpone(nemesis.Schedule(lines))
 	if err := l.repeatPast(); err != nil {
 		return 0, err

@@ -21,6 +21,8 @@ import (
 // selects has the limits of the function of [Cluster.OnMessage]. It does not see the messages that the network loses,
 // or that an earlier hold has stopped. On a connection, as in ZAB, later messages wait behind a held one.
 //
+// A link counts as faulty, and so excuses deadlines, only while one of its messages is held.
+//
 // The faults "heal" and "recover" end all holds, and deliver their messages. So does the recovery after the
 // last step. A case records the messages by their numbers, so it replays and shrinks without the function.
 func (c *Cluster) Hold(selects func(from, to sim.NodeID, m sim.Message) bool) *Hold {

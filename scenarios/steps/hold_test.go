@@ -252,7 +252,9 @@ func takeDrawnSteps(t *rapid.T, c *steps.Cluster) {
 	faults := []string{"heal", "crash n1 for 100ms", "crash n2 losing 50% for 50ms", "pause n3 for 80ms",
 		"cut n1 -> n2 for 70ms", "isolate follower for 60ms", "reset channels all",
 		"links all duplicate 30% within 20ms for 200ms",
-		"when synced pause n2 for 10ms"} // the last one makes the run repeat its past
+		// The first fault that waits for a state or a mark makes the run repeat its past, and a later one does not.
+		"when synced pause n2 for 10ms", "10ms when synced on n2 pause n3 for 5ms",
+		"when write-pending crash n3 for 9ms", "after leader-elected isolate leader for 30ms"}
 	for i := range rapid.IntRange(5, 30).Draw(t, "steps") {
 		h := rapid.SampledFrom(holds).Draw(t, "hold")
 		held := h.Messages()

@@ -19,21 +19,33 @@ import (
 // Otherwise State ends the test.
 func (c *Cluster) State(server sim.NodeID) State {
 	r := c.run
-	if !r.mayLookAt(server) {
+	replica, isShown := r.replicaOf(server)
+	if !isShown {
 		r.t.Helper()
-		r.refuseLook(server)
-	}
-
-	replica := r.live.Replica(server)
-	if replica == nil && (!r.showsLogs || r.live.View().Up(server)) {
-		r.t.Helper()
-		r.t.Fatalf("%v shows no log: a machine must implement checker.Replica, or its system must set Replica, "+
-			"such as replicated.Log; for a whole program, use Leads", server)
+		r.refuseState(server)
 	}
 	if replica == nil {
 		return State{}
 	}
 	return r.logs[server.Number()-1].stateOf(replica, r.live.LogVersion(server))
+}
+
+// replicaOf returns the log of a server, or nil while it is down. If isShown is false, refuseState ends the test.
+func (r *run) replicaOf(server sim.NodeID) (replica checker.Replica, isShown bool) {
+	if !r.mayLookAt(server) {
+		return nil, false
+	}
+	replica = r.live.Replica(server)
+	return replica, replica != nil || r.showsLogs && !r.live.View().Up(server)
+}
+
+func (r *run) refuseState(server sim.NodeID) {
+	r.t.Helper()
+	if !r.mayLookAt(server) {
+		r.refuseLook(server)
+	}
+	r.t.Fatalf("%v shows no log: a machine must implement checker.Replica, or its system must set Replica, "+
+		"such as replicated.Log; for a whole program, use Leads", server)
 }
 
 // Status returns a server's vote, the leader that it knows, its durable position, its phase, and its view of each
@@ -159,8 +171,20 @@ func (c *Cluster) CatchUp(servers ...sim.NodeID) {
 		c.run.t.Fatal("CatchUp has got no server")
 	}
 
-	last := c.State(c.Leader()).Last
-	isBehind := func(n sim.NodeID) bool { return c.State(n).Applied < last }
+	// State would copy a whole log after each event.
+	position := func(n sim.NodeID, of func(checker.Replica) checker.Position) checker.Position {
+		replica, isShown := c.run.replicaOf(n)
+		if !isShown {
+			c.run.t.Helper()
+			c.run.refuseState(n)
+		}
+		if replica == nil {
+			return 0
+		}
+		return of(replica)
+	}
+	last := position(c.Leader(), checker.Replica.LastPosition)
+	isBehind := func(n sim.NodeID) bool { return position(n, checker.Replica.AppliedPosition) < last }
 	c.until(func() bool { return !slices.ContainsFunc(servers, isBehind) },
 		fmt.Sprintf("not all of %v have applied entry %d", servers, last))
 }

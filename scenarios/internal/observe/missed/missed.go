@@ -18,7 +18,9 @@ import (
 type Tracker struct {
 	// Faults lists the faults of the run, in the order in which they happened.
 	Faults []*Fault
-	// open lists the faults of links that have met no message yet.
+	// byApplied has them by their indexes in sim.Result.Applied. An element may be nil.
+	byApplied []*Fault
+	// open lists the faults of links that have met no message yet, and may still do so.
 	open []*Fault
 	// provoked lists the provocations whose servers have not yet reached their marks.
 	provoked []provocation
@@ -99,6 +101,10 @@ func (m *Tracker) Apply(do sim.Action, c sim.Control, obeyed string) *Fault {
 		}
 	}
 	m.Faults = append(m.Faults, f)
+	if f.applied >= len(m.byApplied) {
+		m.byApplied = append(m.byApplied, make([]*Fault, f.applied+1-len(m.byApplied))...)
+		m.byApplied[f.applied] = f
+	}
 	if len(f.links) > 0 && !f.met {
 		m.open = append(m.open, f)
 	}
@@ -198,14 +204,16 @@ func (m *Tracker) Observe(v sim.View, s *sim.StepInfo) error {
 func (m *Tracker) send(s *sim.StepInfo, to sim.NodeID, msg sim.Message) {
 	m.sent[sim.Touch{From: s.Node, To: to}] = s.At
 	m.open = slices.DeleteFunc(m.open, func(f *Fault) bool {
+		isOver := true
 		f.met = slices.ContainsFunc(f.links, func(l changedLink) bool {
 			lasts := !l.over && (l.Rule.Until == 0 || s.At < l.Rule.Until)
+			isOver = isOver && !lasts
 			if msg == nil { // a connection needs both directions, and rules are about messages
 				return lasts && l.Kind != sim.ActRule && (l.isOn(s.Node, to) || l.isOn(to, s.Node))
 			}
 			return lasts && l.isOn(s.Node, to) && l.Rule.IsAbout(msg)
 		})
-		return f.met
+		return f.met || isOver
 	})
 }
 

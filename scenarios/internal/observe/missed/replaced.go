@@ -40,8 +40,8 @@ func (m *Tracker) noteReplaced(v sim.View) {
 
 // find returns the fault with an index in sim.Result.Applied, or nil.
 func (m *Tracker) find(applied int) *Fault {
-	if i := slices.IndexFunc(m.Faults, func(f *Fault) bool { return f.applied == applied }); i >= 0 {
-		return m.Faults[i]
+	if applied < 0 || applied >= len(m.byApplied) {
+		return nil
 	}
-	return nil
+	return m.byApplied[applied]
 }
