@@ -171,12 +171,22 @@ func (l *Ledger) intolerable(v liveView, quorum ServerSet) (found ServerSet) {
 			continue
 		}
 		links := linksTo(v, n, quorum)
+		links[sim.Broken] = links[sim.Broken] || awaitsHeldMessage(v, n, quorum)
 		if _, leads := replicaOf(v, l.adapt, n).Reign(); (l.misled || leads) &&
 			links[sim.Broken] && (links[sim.Sound] || links[sim.Impaired]) {
 			found |= 1 << i
 		}
 	}
 	return found
+}
+
+// awaitsHeldMessage reports whether a message between n and a server of quorum is held. It may never arrive, and blocks
+// its connection meanwhile, so the link is cut for a part of its traffic.
+func awaitsHeldMessage(v liveView, n sim.NodeID, quorum ServerSet) bool {
+	whole, ok := v.(sim.View)
+	return ok && whole.HeldCount() > 0 && slices.ContainsFunc(quorum.of(v.Servers()), func(member sim.NodeID) bool {
+		return whole.HasHeld(n, member) || whole.HasHeld(member, n)
+	})
 }
 
 // impaired returns the servers outside quorum that run or reach it, but not as configured. Their messages can be late

@@ -135,3 +135,17 @@ func TestHoldIsAPhaseOnlyWhileItHasAMessage(t *testing.T) {
 		t.Errorf("want one phase of the hold, from about 2s to 4s, in %+v", r.JSON().Phases)
 	}
 }
+
+// ZAB elects a server whose votes arrive, and then waits in vain for its other messages. It promises no leader then.
+func TestServerWithHeldMessagesIsPartlyConnected(t *testing.T) {
+	steps.Run(t, zab.WithServers(3), func(_ *testing.T, c *steps.Cluster) {
+		c.Must(c.Put("x", "1"))
+		leader := c.Leader()
+		sent := 0
+		c.Hold(func(from, _ sim.NodeID, _ sim.Message) bool {
+			sent += int(sim.Bit(from == leader))
+			return from == leader && sent%3 == 0
+		})
+		c.Sleep(15 * time.Second)
+	}, firstSeeds(15))
+}
