@@ -222,6 +222,7 @@ func (w *World) dropFlying(from NodeID, dest uint16, i int) {
 	p := &slab[flying[i]]
 	w.drop(p, "queue full")
 	p.kind = pendNothing
+	w.lasting = 0 // it may be due at this instant
 }
 
 // arrive lets the network decide about the datagram p, which is due. It returns true if the datagram has

@@ -316,15 +316,16 @@ func (w *World) gather(slot uint32) {
 	}
 }
 
-// settleInstant drops from the instant what is not due after all, so that no choice is asked about it. The faults at
-// its beginning stay due and are passed over: else n faults at one instant would take time proportional to n².
+// settleInstant drops from the instant what is not due after all, so that no choice is asked about it. The faults and
+// datagrams at its beginning stay due and are passed over: else n of them, as after a heal that ends a hold, would take
+// time proportional to n².
 func (w *World) settleInstant() {
 	kept := w.instant[:w.lasting]
 	for _, slot := range w.instant[w.lasting:] {
 		if !w.settle(slot) {
 			continue
 		}
-		if len(kept) == w.lasting && w.queue.slab[slot].kind == pendFault {
+		if kind := w.queue.slab[slot].kind; len(kept) == w.lasting && (kind == pendFault || kind == pendDatagram) {
 			w.lasting++
 		}
 		kept = append(kept, slot)

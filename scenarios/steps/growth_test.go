@@ -126,6 +126,13 @@ var growths = []growth{
 		}
 		hold.Release()
 	})},
+	{"Hold/heal of all", 2000, inSteps(raft, func(c *steps.Cluster, n int) {
+		hold := c.Hold(toNode(c.Others(c.Leader())[0]))
+		for range n {
+			hold.Next()
+		}
+		c.Fault("heal")
+	})},
 	{"Hold/Stop", 1000, each(func(c *steps.Cluster, _ int) {
 		hold := c.Hold(toNode(1))
 		hold.Next()
