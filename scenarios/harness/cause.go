@@ -62,8 +62,8 @@ func (r *Report) Causes() *Slice {
 // there is none: "An acknowledged write was lost in a power failure". causes may be nil. Then the sentence follows from
 // the ID and the subkind alone, and names no fault. Headline is exported for schism's own packages only.
 func (r *Report) Headline(causes *Slice) string {
-	if r.distance != nil && len(r.Violations) > 0 {
-		return "The " + r.distance.String()
+	if cause := SitesCauseOf(r); cause != "" && len(r.Violations) > 0 {
+		return strings.ToUpper(cause[:1]) + cause[1:]
 	}
 	if causes != nil && causes.Headline != "" {
 		return causes.Headline
@@ -137,10 +137,6 @@ func BriefOf(r *Report, causes *Slice) (b brief.Report) {
 
 // Opening returns the text of [BriefOf]. It is exported for schism's own packages only.
 func (r *Report) Opening(causes *Slice) string { return BriefOf(r, causes).String() }
-
-// BlamesSites reports whether the headline of r names its sites as the cause. It is exported for schism's own packages
-// only.
-func BlamesSites(r *Report) bool { return r.distance != nil }
 
 // ReferenceOf returns the entry of the first violation in r, with the advice for its subkind. It is exported for
 // schism's own packages only.

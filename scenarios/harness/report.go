@@ -149,7 +149,7 @@ type Report struct {
 	renewals []renewal
 	// drawnRules is the warning of [Case.noticeDrawnRules], or "".
 	drawnRules string
-	// distance is nil unless the sites have caused the first violation, or the lack of a verdict.
+	// distance is nil unless the sites have caused the first violation, the lack of a verdict, or a missed deadline.
 	distance *distance
 	// account is the result of AccountOf.
 	account *Account

@@ -109,11 +109,13 @@ func (h *host) timeForSites() time.Duration {
 	return time.Duration(ops) * attemptTrips * h.Run.siteTrip
 }
 
-// distance is the cause of a run that makes no progress because its sites are too far apart.
+// distance is the cause of a run that lacks progress because its sites are too far apart.
 type distance struct {
 	roundTrip time.Duration
 	// timeouts describes those of the servers, or is "" if they are unknown.
 	timeouts string
+	// isOnlySlow is set if the run is valid, but has missed a deadline.
+	isOnlySlow bool
 }
 
 // blameSites sets r.distance if r lacks progress only because of its sites. The verdict stays, since the outage is
@@ -132,7 +134,12 @@ func (r *Report) blameSites(o *Options) {
 	}
 
 	isSites := func(e nemesis.Entry) bool { return sitesOf(nemesis.Schedule{e}) != nil }
-	if nearby := r.rerunWithout(isSites, o); nearby == nil || nearby.Verdict != checker.Valid {
+	nearby := r.rerunWithout(isSites, o)
+	if nearby == nil || nearby.Verdict != checker.Valid {
+		return
+	}
+	isOnlySlow := r.Verdict == checker.Valid
+	if isOnlySlow && nearby.lacksProgress() {
 		return
 	}
 
@@ -144,20 +151,24 @@ func (r *Report) blameSites(o *Options) {
 		}
 	}
 
-	r.distance = &distance{roundTrip, r.timing.Timeouts}
+	r.distance = &distance{roundTrip, r.timing.Timeouts, isOnlySlow}
 	if r.Verdict == checker.Unknown { // such a run has reasons in the place of a headline
 		const name = "sites"
-		reason := Judgement{name, checker.NotTold(name, "the "+r.distance.String())}
+		reason := Judgement{name, checker.NotTold(name, SitesCauseOf(r))}
 		r.Judgements = slices.Insert(r.Judgements, 0, reason)
 	}
 }
 
-// lacksProgress reports whether the first violation of r is one of liveness, or r has no verdict for lack of time.
+// lacksProgress reports whether the first violation of r is one of liveness, r has no verdict for lack of time, or r is
+// valid but has missed a deadline.
 func (r *Report) lacksProgress() bool {
-	if len(r.Violations) == 0 {
-		return r.Verdict == checker.Unknown && r.Stop == sim.StopLimit
+	switch {
+	case len(r.Violations) > 0:
+		return programio.IsAboutProgress(r.Violations[0].ID)
+	case r.Verdict == checker.Unknown:
+		return r.Stop == sim.StopLimit
 	}
-	return programio.IsAboutProgress(r.Violations[0].ID)
+	return slices.ContainsFunc(r.Obligations, func(o checker.Obligations) bool { return o.Missed > 0 })
 }
 
 // rerunWithout repeats the run of r without some lines of its schedule. It returns nil if that run cannot be made.
@@ -177,14 +188,24 @@ func (r *Report) rerunWithout(isOmitted func(nemesis.Entry) bool, o *Options) *R
 	return report
 }
 
-// String returns the sentence with which the report begins, without its first word "the".
-func (d *distance) String() string {
-	timeouts := "servers' timeouts"
+// SitesCauseOf returns a sentence in lower case if the sites have caused the lack of progress in r, and otherwise "".
+// It is exported for schism's own packages only.
+func SitesCauseOf(r *Report) string {
+	d := r.distance
+	if d == nil {
+		return ""
+	}
+
+	timeouts := "the servers' timeouts"
 	if d.timeouts != "" {
 		timeouts += " (" + d.timeouts + ")"
 	}
-	return fmt.Sprintf("%s are probably too short for the round trip of %v between the sites: the run passes without "+
-		"its sites", timeouts, d.roundTrip)
+	result := "passes"
+	if d.isOnlySlow {
+		result = "meets its deadlines"
+	}
+	return fmt.Sprintf("%s are probably too short for the round trip of %v between the sites: the run %s without its "+
+		"sites", timeouts, d.roundTrip, result)
 }
 
 // advice returns the texts that replace the usual causes of the violation, and the place to look at.

@@ -11,6 +11,7 @@ import (
 	"schism/nemesis"
 	"schism/scenarios"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/hunt/huntreport"
 	"schism/scenarios/internal/plans/faultplan"
 	"schism/scenarios/steps"
 	"schism/sim"
@@ -115,6 +116,29 @@ func TestRunWithoutAVerdictBeginsWithTimeoutsThatAreTooShortForTheSites(t *testi
 	}
 }
 
+func TestMissedDeadlinesBeginWithTimeoutsThatAreTooShortForTheSites(t *testing.T) {
+	t.Parallel()
+	s := scenarios.Must("etcd/lease-reads").WithServers(4).WithFaults("0s sites all latency 40ms..50ms")
+	var slow []string
+	for _, o := range huntreport.SummaryOf(s.Run(2, scenarios.Options{}), 2, nil).Obligations {
+		if o.SlowRuns > 0 {
+			slow = append(slow, o.String())
+		}
+	}
+	if len(slow) == 0 || !strings.HasPrefix(slow[0], s.Name+": the servers' timeouts (election timeout 300ms") {
+		t.Errorf("the missed deadlines are %q", slow)
+	}
+}
+
+func TestDrawnSessionsSuitTheSites(t *testing.T) {
+	t.Parallel()
+	r := scenarios.Must("zab/zk/dense").WithFaults("0s sites all latency 80ms..100ms").Run(2, scenarios.Options{})
+	isShortest := func(s scenarios.Setting) bool { return s.String() == "session-timeout 600ms" }
+	if r.Verdict != checker.Valid || !slices.ContainsFunc(r.Settings, isShortest) {
+		t.Errorf("%s, with %v", r.ID(), r.Settings)
+	}
+}
+
 func TestSitesAreNotBlamedForABug(t *testing.T) {
 	t.Parallel()
 	const ms = sim.Time(time.Millisecond)
@@ -139,7 +163,7 @@ func TestSitesAreNotBlamedForABug(t *testing.T) {
 			s.Network = sim.Link{Min: time.Millisecond, Max: time.Millisecond}
 			s.Plan = faultplan.Script(tt.faults) // WithFaults would move the operation
 			r := s.Run(1, scenarios.Options{})
-			if !strings.HasPrefix(r.ID(), "liveness-") || harness.BlamesSites(r) {
+			if !strings.HasPrefix(r.ID(), "liveness-") || harness.SitesCauseOf(r) != "" {
 				t.Errorf("%s: %s; the history is %v", r.ID(), r.Headline(nil), r.History)
 			}
 		})

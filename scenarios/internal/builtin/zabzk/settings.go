@@ -50,6 +50,9 @@ func (k *ZabZK) drawSessionTimeout() {
 	if (k.sessionTimeout < least || k.sessionTimeout > usual) && harness.RequestsOf(k.run).Any() {
 		harness.Refuse(fmt.Errorf("setting %s: want %v to %v, not %v", name, least, usual, k.sessionTimeout))
 	}
+	if !harness.RequestsOf(k.run).HasChosen(name) {
+		k.sessionTimeout, _ = k.run.ClientTimeouts(k.sessionTimeout, 0)
+	}
 }
 
 // followSettings fits the deadlines and the checks of the run to its settings.

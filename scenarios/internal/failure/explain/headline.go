@@ -21,7 +21,7 @@ const maxNamedKinds = 3
 // faults of other runs have no part in the violation.
 func (q *inquiry) headline() string {
 	text := q.report.Headline(nil)
-	if harness.BlamesSites(q.report) {
+	if harness.SitesCauseOf(q.report) != "" {
 		return text
 	}
 	needed := q.neededConditions()

@@ -223,6 +223,8 @@ type ObligationTally struct {
 	SlowRuns int `json:"slow_runs"`
 	// Seed is the seed of the first slow run, which FirstMiss describes.
 	Seed uint64 `json:"seed_text,string"`
+	// Cause names the timeouts that are too short for the sites of that run, or is "".
+	Cause string `json:"cause,omitempty"`
 }
 
 // significance bounds the probability that a system which just keeps its baseline is found to exceed it.
@@ -247,8 +249,12 @@ func (t ObligationTally) String() string {
 	if t.SlowRuns == 0 {
 		return fmt.Sprintf("%s: %s: %v", t.Scenario, t.ID, t.Obligations)
 	}
-	return fmt.Sprintf("%s: %s is missed in %d of %d runs, and the baseline is %v; first with seed %d: %s",
-		t.Scenario, t.ID, t.SlowRuns, t.Runs, t.Baseline, t.Seed, printable.Text(t.FirstMiss))
+	cause := ""
+	if t.Cause != "" {
+		cause = printable.Text(t.Cause) + "; "
+	}
+	return fmt.Sprintf("%s: %s%s is missed in %d of %d runs, and the baseline is %v; first with seed %d: %s",
+		t.Scenario, cause, t.ID, t.SlowRuns, t.Runs, t.Baseline, t.Seed, printable.Text(t.FirstMiss))
 }
 
 // obligationsOf returns the tallies of the valid run r, which has the given seed.
@@ -258,6 +264,7 @@ func obligationsOf(r *harness.Report, seed uint64) []ObligationTally {
 		tallies[i] = ObligationTally{Scenario: r.Scenario.Name, Obligations: o, Runs: 1}
 		if o.Missed > 0 {
 			tallies[i].SlowRuns, tallies[i].Seed = 1, seed
+			tallies[i].Cause = harness.SitesCauseOf(r)
 		}
 	}
 	return tallies
@@ -275,6 +282,7 @@ func addObligations(sums, more []ObligationTally) []ObligationTally {
 		sum.Add(o.Obligations)
 		if o.SlowRuns > 0 && (sum.SlowRuns == 0 || o.Seed < sum.Seed) {
 			sum.Seed, sum.FirstMiss = o.Seed, o.FirstMiss
+			sum.Cause = o.Cause
 		}
 		sum.Runs += o.Runs
 		sum.SlowRuns += o.SlowRuns
