@@ -52,7 +52,7 @@ func statementsOfTutorials(r sourceReader) []statement {
 		states("tour/1-first-split.md", "Go {} or {}.", releases...),
 		states(experimentsPage, "recover {} s after the last fault",
 			r.constant(internalDir+"cases/experiment/script.go", "RecoverAfter")),
-		states(experimentsPage, "at least {} round trips for a server, and {} times that",
+		states("reference/experiments.md", "at least {} round trips for a server, and {} times that",
 			r.constant(harnessDir+"sites.go", "attemptTrips"), r.constant(harnessDir+"sites.go", "operationAttempts")),
 		states("reference/programs.md", "the sync has lasted for {} ms", r.constant(nodeDir+"syncs.go", "longSync")),
 
