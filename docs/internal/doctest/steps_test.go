@@ -88,7 +88,7 @@ func TestTableOfSettingsIsComplete(t *testing.T) {
 	}
 
 	known := map[string]bool{}
-	for _, name := range builtInStores {
+	for _, name := range slices.Concat(builtInStores, []string{"etcd/defaults", "zookeeper/defaults"}) {
 		for _, setting := range settingsOf(scenarios.Must(name)) {
 			known[setting] = true
 		}

@@ -236,7 +236,8 @@ func (b *runbook) disturb(pause time.Duration, text string) {
 func (b *runbook) drawFault(pause time.Duration) {
 	members := slices.Concat(b.voters, b.learners)
 	target := oneOf(b, "leader", "leader", oneOf(b, members...), b.voters[len(b.voters)-1])
-	kinds := []string{"crash " + target, "crash " + target + " losing 100%", "crash " + target + " losing 50% tearing 50%",
+	crash := "crash " + target
+	kinds := []string{crash, crash + " losing 100%", crash + " losing 50% tearing 50%",
 		"crash {" + strings.Join(members, " ") + "} losing 100%", "pause " + target, "isolate " + target,
 		"deafen " + target, "mute " + target, "split leader+1 | rest", "hold " + target + " -> all"}
 	length := oneOf[time.Duration](b, 20, 300, 1000, 3000, 5000) * time.Millisecond

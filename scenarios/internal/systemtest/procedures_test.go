@@ -79,7 +79,7 @@ func TestOperatorsScriptsPass(t *testing.T) {
 			s := book.scenario().WithFaults(tt.script)
 			for seed := tt.seed; seed < tt.seed+3; seed++ {
 				if r := s.Run(seed, scenarios.Options{}); r.Verdict != checker.Valid || hasMissedDeadline(r) {
-					t.Fatalf("seed %d: %v\n%s", seed, r.Obligations, s.Run(seed, scenarios.Options{Story: true}).Story())
+					t.Fatalf("%v\n%s", r.Obligations, s.Run(seed, scenarios.Options{Story: true}).Story())
 				}
 			}
 		})

@@ -13,6 +13,7 @@ import (
 var runsOfSimulators = map[int]string{
 	1: "a43e412c3d9a90b1",
 	2: "29f711b55996411e",
+	3: "29f711b55996411e", // only runs with sites, changed members or late probes differ
 }
 
 func TestRunsChangeOnlyWithTheSimulator(t *testing.T) {

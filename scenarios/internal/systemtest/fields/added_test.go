@@ -164,6 +164,12 @@ func TestOneDeadlineLeavesTheOthers(t *testing.T) {
 	want := s.System.Setup(scenarios.NewRun(s, 1))
 	want.Bounds.Answer = patient
 	want.Availability.Lag = patient
+	if got.Availability.Disrupts == nil {
+		t.Error("the operator's actions are lost")
+	}
+
+	got.Availability.Disrupts = nil // functions are never equal
+	want.Availability.Disrupts = nil
 	if got.Bounds != want.Bounds || !reflect.DeepEqual(got.Availability, want.Availability) {
 		t.Errorf("got %+v and %+v, want %+v and %+v", got.Bounds, got.Availability, want.Bounds, want.Availability)
 	}
