@@ -64,6 +64,11 @@ func TestOperatorsScriptsPass(t *testing.T) {
 		{"a removal during a change of the leader", "etcd/defaults", 5, nil, 1,
 			"3s deafen leader for 10s; 3s call member-remove node n3; 3.5s crash n3 for 6s"},
 		{"a forced cluster grows", "raft/kv/calm", 3, nil, 1, forced + grown},
+		{"a forced server that is terms behind adds a server that starts late", "etcd/defaults", 4,
+			[]string{"members=n1,n2,n3"}, 1,
+			"0s crash n4; 3s crash n1; 6s provoke follower timeout-now; 7s provoke follower timeout-now; " +
+				"13s crash {n2 n3} forever; 14s restart n1 with members=n1; 22s call member-add node n4; " +
+				"28s replace n4; 28s restart n4; 36s call put x 1"},
 		{"a lone leader adds a server that starts late", "raft/kv/calm", 2, nil, 1,
 			"1s call put x 1; 2s call member-remove node n2; 3s crash n2; " + grown},
 		{"the last member restarts", "raft/kv/calm", 2, []string{"config-at-apply=true"}, 1,

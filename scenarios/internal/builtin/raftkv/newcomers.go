@@ -55,8 +55,9 @@ func (l listedServer) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
 	own := &l.roster[slotOf(node.ID())]
 
 	// A forced start would discard all entries after a saved commit, which only etcd does.
+	isForcedStart := ev.Kind == sim.Start && hasForcedList(ev.Disk)
 	lacksCommit := node.ApplyConfigAt == raft.AtApply && node.SavedCommit == nil
-	if ev.Kind == sim.Start && lacksCommit && !hasForcedList(ev.Disk) {
+	if ev.Kind == sim.Start && lacksCommit && !isForcedStart {
 		saved := own.change
 		node.SavedCommit = &saved.Position
 		node.SavedTerm = saved.serverTerm
@@ -69,6 +70,9 @@ func (l listedServer) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
 	}
 
 	l.Server.Step(now, ev, out)
+	if isForcedStart {
+		l.roster.forgetAfter(node.Log().Last())
+	}
 	l.roster.followLeader(node)
 	own.follow(node)
 }
@@ -93,6 +97,16 @@ func (r roster) followLeader(node *raft.Node) {
 	for slot := range r {
 		if !members.All().Has(quorum.Slot(slot)) && isBefore(r[slot].vacancy, commit) {
 			r[slot].vacancy = commit
+		}
+	}
+}
+
+// forgetAfter forgets the vacancies beyond the log of a forced server. Its cluster may never reach their terms, and no
+// newcomer would then vote in it. Its leader records its own vacancies.
+func (r roster) forgetAfter(last raft.Position) {
+	for slot := range r {
+		if isBefore(last, r[slot].vacancy) {
+			r[slot].vacancy = raft.Position{}
 		}
 	}
 }
