@@ -18,7 +18,8 @@ import (
 // One attempt of a client may take attemptTrips round trips between sites: one to connect, one to ask, two for a write
 // through a follower, and two behind an earlier write. An operation may take operationAttempts of these.
 const (
-	attemptTrips      = 6
+	writeTrips        = 2
+	attemptTrips      = 2 + 2*writeTrips
 	operationAttempts = 4
 )
 
@@ -124,7 +125,8 @@ type distance struct {
 // Any change of the latency can hide a bug that depends on timing, so a pass without the sites is not enough. They must
 // also be distant, or stop the system without the help of a fault.
 func (r *Report) blameSites(o *Options) {
-	isReported := !o.NoDigest && !o.NoChecks && !o.Repeats // the shrinker and the searches for causes need only the ID
+	// The shrinker and the searches for causes need only the ID. A hunt also omits most digests, but has an audit.
+	isReported := (!o.NoDigest || o.Audit) && !o.NoChecks && !o.Repeats
 	if !isReported || !r.lacksProgress() {
 		return
 	}
@@ -143,7 +145,12 @@ func (r *Report) blameSites(o *Options) {
 		return
 	}
 
-	isDistant := attemptTrips*roundTrip > defaultPatience*time.Duration(r.Scenario.factor())
+	// Sites slow correct servers down long before they stop them, and a wrong blame hides the usual causes of a bug.
+	trips := time.Duration(attemptTrips)
+	if len(r.Violations) > 0 {
+		trips = writeTrips
+	}
+	isDistant := trips*roundTrip > defaultPatience*time.Duration(r.Scenario.factor())
 	if !isDistant {
 		isFault := func(e nemesis.Entry) bool { return e.Do.Takes() != 0 }
 		if calm := r.rerunWithout(isFault, o); calm == nil || !calm.lacksProgress() {

@@ -116,6 +116,16 @@ func TestRunWithoutAVerdictBeginsWithTimeoutsThatAreTooShortForTheSites(t *testi
 	}
 }
 
+// A hunt makes most of its runs without a digest.
+func TestHuntNamesShortTimeoutsInEachRun(t *testing.T) {
+	t.Parallel()
+	s := scenarios.Must("zab/zk/calm").WithFaults("0s sites all latency 130ms; 2s crash leader for 3s")
+	r := s.Run(2, scenarios.Options{Audit: true, NoDigest: true})
+	if r.Verdict == checker.Valid || harness.SitesCauseOf(r) == "" {
+		t.Errorf("%v: %s", r.Verdict, r.Reasons())
+	}
+}
+
 func TestMissedDeadlinesBeginWithTimeoutsThatAreTooShortForTheSites(t *testing.T) {
 	t.Parallel()
 	s := scenarios.Must("etcd/lease-reads").WithServers(4).WithFaults("0s sites all latency 40ms..50ms")
@@ -149,6 +159,8 @@ func TestSitesAreNotBlamedForABug(t *testing.T) {
 		{"it fails without the sites too", "0s sites * latency 300ms", lagger{to: 9000 * ms}},
 		{"nearby sites only shift a fault", "0s sites * latency 20ms\n990ms pause c1 for 100ms",
 			lagger{from: 1105 * ms, to: 1200 * ms}},
+		{"so do sites across a continent", "0s sites * latency 50ms\n990ms pause c1 for 100ms",
+			lagger{from: 1200 * ms, to: 1300 * ms}},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			s := echoes()
