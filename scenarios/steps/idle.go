@@ -72,12 +72,13 @@ func (f *idleFaults) countOf(s source) *faultCount {
 	return f.calls[s]
 }
 
-// add adds the faults of a run. Unless it is valid, only its hits count.
-func (f *idleFaults) add(r *run, report *harness.Report, isValid bool) {
+// add adds the faults of a run. Unless it is valid, only its hits count. If its seed is repeated, its misses
+// count only for the notices.
+func (f *idleFaults) add(r *run, report *harness.Report, isValid, isRepeated bool) {
 	f.hidesLeaders = !r.showsLeaders
 	for _, effect := range r.live.Effects(report) {
 		count := f.countOf(source{r.sites[effect.Step], effect.Kind})
-		count.Add(experiment.TriesOf(effect, isValid))
+		count.Add(experiment.TriesOf(effect, isValid && !isRepeated))
 		if !isValid {
 			continue
 		}

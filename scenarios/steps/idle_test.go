@@ -162,3 +162,13 @@ func TestDrawnFaultsMayMiss(t *testing.T) {
 	expect(t, output, "100 valid runs")
 	reject(t, output, "no effect")
 }
+
+// A repeated seed has the same leader each time, so its misses say nothing about other seeds.
+func TestCheckCountsTheMissesOfARepeatedSeedOnce(t *testing.T) {
+	steps.Check(t, raft.WithServers(3), func(_ *rapid.T, c *steps.Cluster) {
+		c.Leader()
+		c.Fault("provoke n1 timeout-now")
+		c.Fault("provoke n2 timeout-now")
+		c.Fault("provoke n3 timeout-now")
+	}, firstSeeds(1))
+}

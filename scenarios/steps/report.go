@@ -156,7 +156,7 @@ func (e *session) account(r *run, command string) string {
 	}
 	if report.Violation == nil { // otherwise the run has ended early, and later faults had no chance
 		var idle idleFaults
-		idle.add(r, report, true)
+		idle.add(r, report, true, false)
 		for _, text := range idle.sentences() {
 			lines = append(lines, "notice   "+text)
 		}

@@ -194,11 +194,11 @@ func (e *session) judge(r *run) (hasViolation bool, err error) {
 	case report.Known != nil:
 		e.known++
 		e.sum.Add(huntreport.SummaryOf(report, r.flight.Seed, huntreport.KnownFinding(report)))
-		e.idle.add(r, report, false)
+		e.idle.add(r, report, false, false)
 		e.notice("a run has had the known finding " + report.ID() + ": " + report.Known.Reason)
 	case r.isSkipped:
 		e.skipped++
-		e.idle.add(r, report, false)
+		e.idle.add(r, report, false, false)
 	default:
 		e.addValid(r, c, report)
 	}
@@ -219,16 +219,17 @@ func (e *session) addValid(r *run, c *scenarios.Case, report *scenarios.Report) 
 	}
 	e.valid++
 
-	// The rule for deadlines needs independent runs. Check repeats its seeds if it has few, and one slow seed would
-	// then count as many slow runs.
+	// The rules for deadlines and for idle faults need independent runs. Check repeats its seeds if it has few. One
+	// slow seed would then count as many slow runs, and one in which n2 leads as many ignored provocations of n2.
+	isRepeated := e.timed[r.flight.Seed]
 	sum := huntreport.SummaryOf(report, r.flight.Seed, nil)
-	if e.timed[r.flight.Seed] {
+	if isRepeated {
 		sum.Obligations = nil
 	}
 	e.timed[r.flight.Seed] = true
 	e.sum.Add(sum)
 
-	e.idle.add(r, report, true)
+	e.idle.add(r, report, true, isRepeated)
 	e.plan.add(r)
 	if r.hasGuessedClaim {
 		e.caveat(guessedClaim)
