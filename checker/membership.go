@@ -151,6 +151,7 @@ func (s *SplitBrain) heed(g *ghost, seq uint64, before int) {
 // Suffices reports whether the servers in have are a quorum of the membership in force, and of each one that a running
 // server goes by or has in its log. A membership may have a method Passive() ServerSet, for members that receive only
 // committed entries, such as ZAB's observers. They do not count towards the next membership until it is committed.
+// A replica may have a method AwaitsChange() bool, if it needs the membership before too until it knows of a commit.
 func (s *SplitBrain) Suffices(have ServerSet) bool {
 	if len(s.members) == 0 || !CanProgress(s.settled().is, have) {
 		return false
@@ -224,8 +225,12 @@ func (s *SplitBrain) sufficesFor(g *ghost, have ServerSet) bool {
 	}
 	last, helping := s.asOf(g, g.log.last), have
 	if last.from > g.committed {
-		if before, ok := s.asOf(g, last.from-1).is.(interface{ Passive() ServerSet }); ok {
-			helping &^= before.Passive()
+		before := s.asOf(g, last.from-1).is
+		if r, ok := g.replica.(interface{ AwaitsChange() bool }); ok && r.AwaitsChange() && !before.Quorum(have) {
+			return false
+		}
+		if m, ok := before.(interface{ Passive() ServerSet }); ok {
+			helping &^= m.Passive()
 		}
 	}
 	return last.is.Quorum(helping) && (g.governed == nil || s.asOf(g, g.heeds).is.Quorum(have))

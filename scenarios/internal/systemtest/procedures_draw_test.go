@@ -185,7 +185,11 @@ func (b *runbook) drawSites() {
 		b.then(0, "sites {%s} <-> rest latency %dms", oneOf(b, "n1", "n2", "n1 n2", "n2 n3"), 1+b.below(most))
 	}
 	if b.oneIn(8) {
-		b.then(0, "sites clients <-> all latency %dms", 1+b.below(400))
+		most := 400
+		if b.name == "zab/zk/calm" { // a round trip must fit into a third of its longest session timeout, 2 s
+			most = 300
+		}
+		b.then(0, "sites clients <-> all latency %dms", 1+b.below(most))
 	}
 }
 
@@ -366,7 +370,12 @@ func (b *runbook) stop(pause time.Duration, n string) {
 
 func (b *runbook) remove() {
 	n := b.take(&b.voters)
-	b.insist(idleTime, "member-remove node "+n, nil)
+	if b.isEtcd && len(b.voters) == 1 {
+		// A fault is unsafe here, as in the real etcd: the removed leader exits, and its peer may miss the commit.
+		b.call(idleTime, "member-remove node %s", n)
+	} else {
+		b.insist(idleTime, "member-remove node "+n, nil)
+	}
 	b.then(b.settle, "crash %s forever", n)
 	b.gone = append(b.gone, n)
 }

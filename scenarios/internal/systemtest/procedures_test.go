@@ -73,6 +73,9 @@ func TestOperatorsScriptsPass(t *testing.T) {
 			"1s call put x 1; 2s call member-remove node n2; 3s crash n2; " + grown},
 		{"the last member restarts", "raft/kv/calm", 2, []string{"config-at-apply=true"}, 1,
 			"1s call put x 1; 2s call member-remove node n2; 4s crash n2 forever; 5s crash n1 for 1s; 9s call put x 2"},
+		{"only a leader that is cut off knows that a reconfig is committed", "zab/zk/calm", 4,
+			[]string{"quorum-sync=true"}, 2940,
+			"4s call put x 0; 9s crash n1; 19s call member-remove node n1; 19.013s hold n4 -> all for 5s"},
 		{"the probes find the last of five servers", "raft/kv/calm", 5,
 			[]string{"forwarding=true", "no-trailing-log=true", "small-inflight=true"}, 87,
 			"3s call put a 1; 4s crash n1; 5.799s call put b 1; 5.802s crash {n5 n4 n3 n2} forever; 5.802s crash n1; " +
@@ -160,6 +163,10 @@ func (b *runbook) scenario() *scenarios.Scenario {
 	return s
 }
 
+// sessionMoved is a mark of ZAB. As in ZooKeeper, a late attempt to connect can take a session from the server of its
+// client, whose next write then fails, however long after the fault.
+const sessionMoved = "session-moved"
+
 // checkScript runs the input as a script. If the run misses a deadline, a hunt decides whether that was bad luck.
 func (b *runbook) checkScript(t *testing.T) {
 	s := b.scenario().WithFaults(b.script())
@@ -167,8 +174,14 @@ func (b *runbook) checkScript(t *testing.T) {
 	if b.mayLoseWrite && r.ID() == "forced-lost-write" {
 		return
 	}
-	hasFailed := func(op sim.Op) bool { return b.mustSucceedAt(op.Call) && (op.Outcome != sim.OK || isError(op)) }
-	if r.Verdict != checker.Valid || slices.ContainsFunc(r.History, hasFailed) {
+	for _, op := range r.History {
+		meetsMove := func(m sim.Reached) bool { return m.Mark == sessionMoved && op.Call <= m.At && m.At <= op.Return }
+		hasFailed := op.Outcome != sim.OK || isError(op)
+		if hasFailed && b.mustSucceedAt(op.Call) && !slices.ContainsFunc(r.Reached, meetsMove) {
+			t.Errorf("%v, called at %v, has failed", op.Input, op.Call)
+		}
+	}
+	if r.Verdict != checker.Valid || t.Failed() {
 		t.Fatalf("%s %s\n%s", r.ID(), r.Reasons(), s.Run(b.seed, scenarios.Options{Story: true}).Story())
 	}
 
@@ -198,7 +211,11 @@ func (b *runbook) checkSteps(t *testing.T) {
 				l.step(c)
 			case isCall:
 				c.Go(func() {
-					if _, err := c.Do(operation); err != nil && l.mustSucceed {
+					_, err := c.Do(operation)
+					if err != nil && l.mustSucceed && b.isZab { // see sessionMoved
+						_, err = c.Do(operation)
+					}
+					if err != nil && l.mustSucceed {
 						t.Error(err)
 					}
 				})

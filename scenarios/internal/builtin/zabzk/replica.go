@@ -87,6 +87,9 @@ func (r zabReplica) ChangeAt(p checker.Position, _ checker.Membership) (checker.
 	return zabMembership{t.Ensemble}, true
 }
 
+// AwaitsChange reports whether an election needs a quorum of two ensembles; see [checker.SplitBrain.Suffices].
+func (r zabReplica) AwaitsChange() bool { return r.Zab().Pending() != nil }
+
 // zabMembership is the [checker.Membership] of ZAB. Server n has slot n-1.
 type zabMembership struct{ *zab.Ensemble }
 
