@@ -161,6 +161,7 @@ func (p *process) arrive(ev *sim.Event) {
 		p.noteDelivery(ev.From, s)
 	}
 	if s != nil && len(s.data) > 0 {
+		p.syncs.hasReceived = true
 		p.run.Maintenance.noteArrival(ev.From, p.id)
 		p.receiveRaft(s)
 	}

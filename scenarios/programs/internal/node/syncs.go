@@ -25,6 +25,9 @@ type syncs struct {
 	// excusedUntil is the end of slowSyncGrace for the last delayed sync, and longUntil for the last such sync that has
 	// lasted for longSync. Both are 0 if there was none.
 	excusedUntil, longUntil sim.Time
+	// hasReceived is set once the process has got data from the network. ofStartup counts the syncs begun before that.
+	hasReceived bool
+	ofStartup   sim.Token
 	// isTimedStep is set if a timer is due in the current step, or a sync has ended.
 	isTimedStep bool
 }
@@ -35,6 +38,9 @@ func (p *process) beginSync() {
 		p.syncs.since = p.host.View().Now()
 	}
 	p.syncs.begun++
+	if !p.syncs.hasReceived {
+		p.syncs.ofStartup = p.syncs.begun
+	}
 	p.out.Sync(p.syncs.begun)
 }
 
@@ -59,9 +65,11 @@ func (p *process) hasDelayedSync() bool {
 	return isOpen && (disk.HasSlowSync || hasJustEnded)
 }
 
-// hasLongSync reports whether the process has waited for a delayed sync for at least longSync.
+// hasLongSync reports whether the process has waited for a delayed sync for at least longSync. The syncs of its startup
+// do not count: a server that ends at its first request during these has begun to serve before it was ready.
 func (p *process) hasLongSync() bool {
-	return p.hasDelayedSync() && p.host.View().Now().Sub(p.syncs.since) >= longSync
+	isOfStartup := p.syncs.ended < p.syncs.ofStartup
+	return !isOfStartup && p.hasDelayedSync() && p.host.View().Now().Sub(p.syncs.since) >= longSync
 }
 
 // excuseWatchdog is [process.excuse] for the exit r, if a delayed sync can be its reason. The disk has not failed, so
