@@ -438,3 +438,22 @@ func TestConditionsInScriptsAndSteps(t *testing.T) {
 		c.Want("large", "1.1~300000B")
 	})
 }
+
+func TestCaseDoesNotDependOnUnusedSecrets(t *testing.T) {
+	textWith := func(secret string) string {
+		c := extremeStore("watchdog")
+		c.Server.Env = []string{"PASSWORD=" + secret}
+		c.Server.Files = map[string]string{"key": secret}
+		saved, err := scenarios.CaseOf(withKills(t, c, "calm"), 1)
+		if err == nil {
+			err = saved.Settle()
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		return string(saved.Text())
+	}
+	if first, second := textWith("one"), textWith("two"); first != second {
+		t.Errorf("the cases differ:\n%s\n%s", first, second)
+	}
+}

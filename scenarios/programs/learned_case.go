@@ -2,7 +2,9 @@ package programs
 
 import (
 	"fmt"
+	"maps"
 	"slices"
+	"strings"
 
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/cases/recorded"
@@ -13,32 +15,42 @@ import (
 // This file keeps the replies in a case up to date. They belong to the build and to the test, and not to the run: with
 // the old words for "no value", a regression case would take the sign of its returned bug for an error.
 
-// description returns the value of recorded.Description.
-func (b *blueprint) description() string {
+// description returns the value of recorded.Description. It has only the names of variables, files and headers: their
+// values may be secrets, and a hash would let a reader of the case test guesses. isWhole is false if it lacks a value.
+func (b *blueprint) description() (hash string, isWhole bool) {
 	parts := []any{b.sizes}
+	var names []string
 	for _, p := range b.all {
-		parts = append(parts, p.Args, p.JoinArgs, p.Env, p.Files)
+		parts = append(parts, p.Args, p.JoinArgs)
+		for _, variable := range p.Env {
+			name, _, _ := strings.Cut(variable, "=")
+			names = append(names, name)
+		}
+		names = append(names, slices.Sorted(maps.Keys(p.Files))...)
 	}
 	if t := b.templates(); t != nil {
 		parts = append(parts, t.templates, t.replies.source, t.workload.Model, t.workload.Operations)
 	}
 	if h, isHTTP := b.clients.(*httpClients); isHTTP {
-		parts = append(parts, h.Refused, h.Header)
+		parts = append(parts, h.Refused)
+		names = append(names, slices.Sorted(maps.Keys(h.Header))...)
 	}
-	return sim.Digest(0).MixString(fmt.Sprint(parts, b.settings.own)).String() // maps are printed in sorted order
+
+	text := fmt.Sprint(parts, names, b.settings.own) // maps are printed in sorted order
+	return sim.Digest(0).MixString(text).String(), len(names) == 0
 }
 
 // renewReplies updates the settings for replies in the case of a run, and returns its shapes. It returns "" if the run
-// has no case with shapes. A case of the same build and test needs no calm run.
+// has no case with shapes. A case of the same build and test needs no calm run, if the description shows that.
 func (b *blueprint) renewReplies(r *harness.Run) string {
 	if b.shapes == nil || b.clients == nil {
 		return ""
 	}
 
-	description := b.description()
+	description, isWhole := b.description()
 	isSameTest := false
 	harness.Renew(r, recorded.Description, "", func(saved string, _ bool) string {
-		isSameTest = saved == description
+		isSameTest = isWhole && saved == description
 		return description
 	})
 	harness.Record(r, recorded.Description, description)

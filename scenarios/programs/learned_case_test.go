@@ -59,7 +59,8 @@ func TestCasesFollowTheRepliesOfTheBuild(t *testing.T) {
 			c := &harness.Case{Scenario: s, Servers: 1, Build: tt.build, Expect: harness.Clean,
 				Settings: []harness.Setting{{Name: tt.setting, Value: tt.recorded}}}
 			if !tt.isOtherTest {
-				c.Settings = append(c.Settings, harness.Setting{Name: recorded.Description, Value: b.description()})
+				description, _ := b.description()
+				c.Settings = append(c.Settings, harness.Setting{Name: recorded.Description, Value: description})
 			}
 
 			r, err := c.Run(harness.Options{})
@@ -71,6 +72,33 @@ func TestCasesFollowTheRepliesOfTheBuild(t *testing.T) {
 			}
 			if err := c.Settle(); err != nil || c.Settings[0].Value != tt.want {
 				t.Errorf("it is saved with %v: %v", c.Settings, err)
+			}
+		})
+	}
+}
+
+// Without its values, the description cannot show that a test is the same, so such a test learns its replies again.
+func TestDescriptionLacksValuesThatMayBeSecrets(t *testing.T) {
+	tests := []struct {
+		name string
+		with func(b *blueprint, secret string)
+	}{
+		{"Env", func(b *blueprint, secret string) { b.all[0].Env = []string{"PASSWORD=" + secret} }},
+		{"Files", func(b *blueprint, secret string) { b.all[0].Files = map[string]string{"key": secret} }},
+		{"Header", func(b *blueprint, secret string) {
+			b.clients.(*httpClients).Header = map[string]string{"Authorization": secret}
+		}},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			b := &blueprint{clients: &httpClients{}, all: []*compiled{{}}}
+			b.settings, _ = parseSettings(nil)
+			without, _ := b.description()
+			tt.with(b, "one")
+			first, isWhole := b.description()
+			tt.with(b, "two")
+			if second, _ := b.description(); second != first || first == without || isWhole {
+				t.Errorf("got %s and %s, and %s without a value; whole: %t", first, second, without, isWhole)
 			}
 		})
 	}

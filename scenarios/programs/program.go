@@ -56,8 +56,8 @@ type Program struct {
 	Args []string
 	// JoinArgs follow Args once the server was replaced, by [Replace] or by the fault "replace".
 	JoinArgs []string
-	// Env lists variables as "NAME=value". The program inherits none, but gets HOME, HOSTNAME, USER and TZ. A case
-	// has only a hash of them. Other artifacts have a value only if the program prints, sends or writes it.
+	// Env lists variables as "NAME=value". The program inherits none, but gets HOME, HOSTNAME, USER and TZ. No
+	// artifact has a value, or a hash of it, unless the program prints, sends or writes that value.
 	Env []string
 	// Files maps the paths of the node's initial files to their content. A path that ends with a slash is a directory.
 	// The working directory is the root. Content that is not UTF-8 is no template. As with Env, schism copies the
