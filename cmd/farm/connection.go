@@ -58,7 +58,7 @@ func withOwnToken(url string) nats.Option {
 	if strings.Contains(url, "@") { // the client refuses a handler beside a token in the URL
 		return nats.Token("")
 	}
-	return nats.TokenHandler(func() string { return embedded.OwnToken(url) })
+	return embedded.AsOwner()
 }
 
 // connect connects to the servers of --url.

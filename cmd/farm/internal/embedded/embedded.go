@@ -19,7 +19,7 @@ import (
 type Config struct {
 	// Listen is a host and a port; port 0 is any free one. Store is the directory for the data.
 	Listen, Store string
-	// Token authenticates clients. It may be empty only on loopback, where the server then has that of [OwnToken].
+	// Token authenticates clients. It may be empty only on loopback, where [AsOwner] finds a generated one.
 	Token string
 	// Cert and Key name the files for TLS, if any.
 	Cert, Key string
@@ -59,6 +59,8 @@ type Server struct {
 	Token, TokenFile string
 
 	unlock func()
+	// socket is nil if the Config had a token.
+	socket net.Listener
 }
 
 // Start starts a server that syncs every write, and waits until it accepts connections.
@@ -81,14 +83,25 @@ func Start(ctx context.Context, c Config) (*Server, error) {
 	if s.unlock, err = c.lock(ctx); err != nil {
 		return nil, err
 	}
+	if c.Token == "" {
+		if s.socket, err = listenForOwner(net.JoinHostPort(o.Host, strconv.Itoa(o.Port))); err != nil {
+			s.unlock()
+			return nil, fmt.Errorf("opening a socket for your workers: %w; name a token with --token-file", err)
+		}
+	}
+
 	ctx, fail := context.WithCancelCause(ctx)
 	defer fail(nil)
 	s.SetLogger(logger{c.Log, fail}, false, false)
 	s.Start()
 	for ctx.Err() == nil {
-		if s.ReadyForConnections(100 * time.Millisecond) {
-			return s, nil
+		if !s.ReadyForConnections(100 * time.Millisecond) {
+			continue
 		}
+		if s.socket != nil {
+			go s.serveOwner()
+		}
+		return s, nil
 	}
 	s.Stop()
 	return nil, fmt.Errorf("starting the server: %w", context.Cause(ctx))
@@ -98,6 +111,9 @@ func Start(ctx context.Context, c Config) (*Server, error) {
 func (s *Server) Stop() {
 	s.Shutdown()
 	s.WaitForShutdown()
+	if s.socket != nil {
+		s.socket.Close()
+	}
 	s.unlock()
 }
 

@@ -1,16 +1,20 @@
 package embedded
 
 import (
+	"bufio"
 	"context"
 	"errors"
 	"io"
 	"log"
+	"net"
 	"os"
 	"runtime"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/nats-io/nats-server/v2/server"
+	"github.com/nats-io/nats.go"
 )
 
 // TestOnlyLoopbackNeedsNoTokenFile checks the options, and starts no server.
@@ -51,8 +55,12 @@ func TestGeneratedTokenIsPrivate(t *testing.T) {
 	}
 	defer s.Stop()
 
-	if got := OwnToken(s.ClientURL()); got != s.Token || got == "" {
-		t.Errorf("the owner finds %q, and the server has %q", got, s.Token)
+	for _, url := range []string{s.ClientURL(), strings.Replace(s.ClientURL(), "127.0.0.1", "localhost", 1)} {
+		nc, err := nats.Connect(url, nats.Timeout(time.Minute), AsOwner())
+		if err != nil {
+			t.Errorf("the owner at %s: %v", url, err)
+		}
+		nc.Close()
 	}
 	info, err := os.Stat(s.TokenFile)
 	if err != nil {
@@ -63,26 +71,48 @@ func TestGeneratedTokenIsPrivate(t *testing.T) {
 	}
 }
 
-// TestTokenIsOnlyForItsOwnAddress starts no server, and connects to none.
-func TestTokenIsOnlyForItsOwnAddress(t *testing.T) {
+// The listener stands for a program of another user, which has taken the port of a stopped server.
+func TestAnotherListenerGetsNoToken(t *testing.T) {
 	t.Setenv("XDG_STATE_HOME", t.TempDir())
-	o := &server.Options{Port: server.DEFAULT_PORT}
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer l.Close()
+	o := &server.Options{Port: l.Addr().(*net.TCPAddr).Port}
 	if _, err := addOwnToken(o); err != nil {
 		t.Fatal(err)
 	}
 
-	for _, tt := range []struct{ url, want string }{
-		{"127.0.0.1:4222", o.Authorization},
-		{"localhost", o.Authorization},
-		{"tls://[::1]:4222", o.Authorization},
-		{"127.0.0.1:4223", ""},
-		{"hunt.example:4222", ""},
-		{"nats://127.0.0.1:4222/,nats://hunt.example:4222", ""},
-	} {
-		t.Run(tt.url, func(t *testing.T) {
-			if got := OwnToken(tt.url); got != tt.want {
-				t.Errorf("got %q, want %q", got, tt.want)
-			}
-		})
+	greeting := make(chan string, 1)
+	go func() {
+		defer close(greeting)
+		conn, err := l.Accept()
+		if err != nil {
+			return
+		}
+		defer conn.Close()
+		io.WriteString(conn, `INFO {"auth_required":true,"max_payload":1024}`+"\r\n")
+		line, _ := bufio.NewReader(conn).ReadString('\n')
+		greeting <- line
+	}()
+
+	nc, _ := nats.Connect(l.Addr().String(), nats.Timeout(time.Minute), AsOwner())
+	nc.Close()
+	if got := <-greeting; !strings.HasPrefix(got, "CONNECT") || strings.Contains(got, o.Authorization) {
+		t.Errorf("the listener has got %q", got)
+	}
+}
+
+func TestOnlyALoopbackAddressHasASocket(t *testing.T) {
+	t.Setenv("XDG_STATE_HOME", t.TempDir())
+	seen := map[string]bool{}
+	for address, want := range map[string]bool{"127.0.0.1:4222": true, "127.0.0.2:4222": true, "127.0.0.1:4223": true,
+		"[::1]:4222": true, "192.0.2.1:4222": false, "hunt.example:4222": false} {
+		socket, _, ok := ownFiles(address)
+		if ok != want || ok && seen[socket] {
+			t.Errorf("%s has the socket %q: %t", address, socket, ok)
+		}
+		seen[socket] = true
 	}
 }

@@ -1,12 +1,10 @@
 package embedded
 
 import (
-	"cmp"
 	"crypto/rand"
 	"errors"
 	"io"
 	"net"
-	"net/url"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -19,9 +17,9 @@ import (
 // All users of a computer can reach its loopback addresses. So a server whose owner has chosen no token uses one from a
 // file that only the owner can read.
 //
-// The file belongs to the port, and not to the store: a worker has only the address, and may run in any folder. It also
-// keeps a worker from sending the token of one server to another one. The token never changes, so workers can reconnect
-// after a restart, and a second server that fails to get the port cannot lock them out.
+// The file belongs to the port, and not to the store: a worker has only the address, and may run in any folder. The
+// token never changes, so workers can reconnect after a restart, and a second server that fails to get the port cannot
+// lock them out.
 
 // tokenFile returns the name of the file with the user's token for a port.
 func tokenFile(port int) (string, error) {
@@ -54,30 +52,6 @@ func keepToken(name string) (token string, err error) {
 	token = rand.Text()
 	_, err = io.WriteString(file, token+"\n")
 	return token, err
-}
-
-// OwnToken returns the token that [Start] has generated for the user's server at a URL, or "". Such a URL names one
-// loopback address. A client may start before its server, so it must call OwnToken for each attempt to connect.
-func OwnToken(address string) string {
-	address = strings.TrimSpace(address)
-	if !strings.Contains(address, "://") {
-		address = "nats://" + address
-	}
-	u, err := url.Parse(address)
-	if err != nil || strings.Contains(address, ",") || !isLoopback(u.Hostname()) {
-		return ""
-	}
-
-	port, err := strconv.Atoi(cmp.Or(u.Port(), strconv.Itoa(server.DEFAULT_PORT)))
-	if err != nil {
-		return ""
-	}
-	name, err := tokenFile(port)
-	if err != nil {
-		return ""
-	}
-	data, _ := lockedfile.Read(name) // the server may be one that needs no token
-	return strings.TrimSpace(string(data))
 }
 
 func isLoopback(host string) bool { return host == "localhost" || net.ParseIP(host).IsLoopback() }
