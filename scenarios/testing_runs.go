@@ -13,6 +13,7 @@ import (
 	"schism/scenarios/internal/hunt/drive"
 	"schism/scenarios/internal/hunt/huntreport"
 	"schism/scenarios/internal/hunt/testconfig"
+	"schism/scenarios/internal/process/collector"
 	"schism/scenarios/tool/inflight"
 	"schism/sim/printable"
 )
@@ -35,6 +36,7 @@ func (h *testHunt) runSeeds() {
 		CodeCoverage: h.code != nil, Warnings: &warnings}
 	if h.AllCores {
 		plan.Hunt.Workers = 0
+		defer collector.RelaxAllCores()()
 	}
 	drive.Run(context.Background(), Table{h.s}, plan)
 	h.logWarnings(&warnings)

@@ -64,6 +64,7 @@ func Run(t *testing.T, s *scenarios.Scenario, test func(*testing.T, *Cluster), o
 			seed := e.Seeds.At(i)
 			hasPassed := t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
 				t.Helper()
+				t.Cleanup(collector.Relax()) // the seeds may run in parallel
 				e.runSeed(t, seed, test)
 			})
 			if !hasPassed {

@@ -69,7 +69,7 @@ var (
 )
 
 // RelaxCollector lets a small heap grow far between collections, until end is called.
-func RelaxCollector() (end func()) { return collector.Relax() }
+func RelaxCollector() (end func()) { return collector.RelaxAllCores() }
 
 // NewPlan returns an empty plan for [Drive], in which names refer to the scenarios of t.
 func NewPlan(t scenarios.Table) *drive.Plan {

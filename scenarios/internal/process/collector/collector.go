@@ -14,8 +14,8 @@ import (
 const (
 	// Percent is the setting (GOGC) for a small heap, and defaultPercent that of Go.
 	Percent, defaultPercent = 800, 100
-	// growthPerProcessor is the number of bytes by which the heap may grow between two collections, for each processor.
-	growthPerProcessor = 64 << 20
+	// growthPerRun is the number of bytes by which the heap may grow between two collections, for each run in flight.
+	growthPerRun = 64 << 20
 	// adaptEvery is the time between two looks at the heap.
 	adaptEvery = 50 * time.Millisecond
 )
@@ -23,36 +23,41 @@ const (
 // state is shared by the calls of Relax.
 var state struct {
 	sync.Mutex
-	// users counts the calls that have not ended.
-	users int
+	// runs adds up the runs in flight of the calls that have not ended.
+	runs int
 	// percent is the setting that this package has made last.
 	percent int
-	// period counts the times that users has become 0. A timer of an earlier period does nothing.
+	// period counts the times that runs has become 0. A timer of an earlier period does nothing.
 	period int
 }
 
-// Relax lets a small heap grow far between collections, until end is called. Calls may overlap, as those of parallel
-// tests do.
+// Relax lets a small heap grow far between collections, until end is called. Its caller makes one run at a time. Calls
+// may overlap, as those of parallel tests do.
 //
 // The user's choices come first. Relax changes nothing if GOGC is set, or while the program has made a setting of its
 // own with debug.SetGCPercent. It never changes the memory limit, so the runtime still collects in time for GOMEMLIMIT.
-func Relax() (end func()) {
+func Relax() (end func()) { return relax(1) }
+
+// RelaxAllCores is like [Relax], for a caller that makes a run on each processor.
+func RelaxAllCores() (end func()) { return relax(runtime.GOMAXPROCS(0)) }
+
+func relax(runs int) (end func()) {
 	if os.Getenv("GOGC") != "" {
 		return func() {}
 	}
 
 	state.Lock()
 	defer state.Unlock()
-	state.users++
-	if state.users == 1 {
+	state.runs += runs
+	if state.runs == runs {
 		state.percent = defaultPercent
 		adapt(state.period)
 	}
 	return func() {
 		state.Lock()
 		defer state.Unlock()
-		state.users--
-		if state.users == 0 {
+		state.runs -= runs
+		if state.runs == 0 {
 			state.period++
 			set(defaultPercent)
 		}
@@ -65,7 +70,7 @@ func Relax() (end func()) {
 // A percentage alone multiplies each peak: if a collection finds 100 MB in use while porcupine judges a long history,
 // the next one comes at 900 MB. A fixed limit, on the other hand, would make a large system collect all the time.
 func adapt(period int) {
-	growth := uint64(max(2, runtime.GOMAXPROCS(0))) * growthPerProcessor
+	growth := uint64(max(2, min(state.runs, runtime.GOMAXPROCS(0)))) * growthPerRun
 	set(percentFor(read("/gc/heap/live:bytes"), growth))
 	time.AfterFunc(adaptEvery, func() {
 		state.Lock()

@@ -1,6 +1,7 @@
 package collector
 
 import (
+	"runtime"
 	"runtime/debug"
 	"testing"
 )
@@ -64,4 +65,21 @@ func TestHeapGrowsByBoundedBytes(t *testing.T) {
 			t.Errorf("%d MiB: got %d %%, want %d %%", tt.live, got, tt.want)
 		}
 	}
+}
+
+func TestGrowthFollowsTheRunsAndNotTheProcessors(t *testing.T) {
+	startWith(t, 100, "")
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(32))
+	fixtures := make([]byte, 128<<20)
+	runtime.GC()
+
+	end := Relax()
+	wantPercent(t, "with one run", 100)
+	end()
+	end = RelaxAllCores()
+	wantPercent(t, "with 32 runs", Percent)
+	end()
+
+	runtime.KeepAlive(fixtures)
+	runtime.GC() // the other tests need a small heap
 }
