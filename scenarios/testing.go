@@ -141,13 +141,6 @@ func Hunt(t TB, s *Scenario, options ...Option) {
 func (h *testHunt) hunt(options []Option) {
 	h.t.Helper()
 	s := h.s
-	if check := s.System.Protocol.Deployment.ClockCheck; check != nil {
-		check.Offer(inflight.ErrandInTest(h.t, s.Name))
-	}
-	if inflight.IsOnErrand() { // the process is meant for a later hunt of this test
-		return
-	}
-
 	defer collector.Relax()()
 	h.Seeds = Seeds{First: 1, Last: uint64(pool.ScaledRuns(s, defaultTestSeeds, leastTestSeeds))}
 	h.configure(options)

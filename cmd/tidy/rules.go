@@ -179,6 +179,7 @@ var exceptions = []exception{
 	{"scenarios/replicated/replicated.go", ruleThirdParty, "pgregory.net/rapid", "a generator draws the operations"},
 	{"scenarios/replicated/clock.go", ruleImport, "testing", "CheckClock is a test, and makes no run"},
 	{"scenarios/replicated/clock.go", ruleImport, "testing/synctest", "CheckClock is a test, and makes no run"},
+	{"scenarios/replicated/clock.go", ruleImport, "sync", "parallel tests keep the machines of their bubbles"},
 	{"scenarios/replicated/clock.go", ruleClock, "time.Sleep", "it advances the clock of a bubble"},
 	{internal + "builtin/application/system.go", ruleImport, "sync", "the runs of a system examine its snapshots once"},
 	{internal + "builtin/application/system.go", ruleImport, "sync/atomic", "runs list what a trial has left off"},

@@ -51,11 +51,6 @@ type Deployment struct {
 	IsReplicated bool
 	// DamagedFiles lists the files that scenarios.DamagedFiles was given. A hunt that finds none has no verdict.
 	DamagedFiles []string
-	// ClockCheck is the inflight.Errand with which the Trial of package replicated checks the machine's clock, or nil.
-	// Only the caller of a hunt knows how a second process reaches the system, so it makes the offer.
-	ClockCheck interface {
-		Offer(key string, args []string)
-	}
 	// AssumesMajorities is set for a built-in scenario that takes other quorums only together with a user's faults.
 	AssumesMajorities bool
 	// MembershipOf, if not nil, reads a value of the setting members. It returns nil for the default, or for an error.

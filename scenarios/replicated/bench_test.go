@@ -1,8 +1,10 @@
 package replicated_test
 
 import (
+	"io"
 	"runtime/debug"
 	"testing"
+	"time"
 
 	"schism/checker"
 	"schism/scenarios"
@@ -18,6 +20,20 @@ func BenchmarkEvent(b *testing.B) {
 	for _, a := range correctApps {
 		b.Run("raft/"+a.name, func(b *testing.B) { benchmarkEvent(b, scenarios.Usual("app", a.OnRaft(nil))...) })
 		b.Run("zab/"+a.name, func(b *testing.B) { benchmarkEvent(b, scenarios.Usual("app", a.OnZAB(nil))...) })
+	}
+}
+
+// BenchmarkClockCheck measures the check that precedes the runs of each system.
+func BenchmarkClockCheck(b *testing.B) {
+	for _, a := range []struct {
+		name string
+		app
+	}{{"bank", bank(correct)}, {"ticker", swept(clockApp(never), time.Second)}} {
+		b.Run(a.name, func(b *testing.B) {
+			for b.Loop() {
+				must(scenarios.Table{calm(a.app)}.Try(io.Discard))
+			}
+		})
 	}
 }
 

@@ -1,6 +1,7 @@
 package replicated
 
 import (
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -10,44 +11,75 @@ import (
 )
 
 // CheckClock fails the test if the machine reads the clock, as one does that lets keys expire by time.Now. Its servers
-// would then have different states. A hunt makes this check by itself, unless it lists the check as off.
+// would then have different states. Hunts and tests in steps make this check by themselves, once for each system,
+// unless App.NoClockCheck is set.
 //
 // CheckClock applies several drawn logs twice. The second time, the machine runs in a bubble of [testing/synctest],
-// whose clock begins in the year 2000, and advances by up to two months between entries. CheckClock prints the first
-// difference in a reply or a snapshot. A machine that uses the time only for its own logging passes.
+// whose clock begins in the year 2000, and advances by up to two months between entries. If the machine leaves
+// goroutines running, which may have tickers, the longest leap is 25 hours. CheckClock prints the first difference in a
+// reply or a snapshot. A machine that uses the time only for its own logging passes.
 //
-// Do not call CheckClock for a machine that has a frequent ticker, waits on a channel from outside, or takes timers
-// from a pool. In a bubble, these can hang the test or end its process. A hunt is safe from that, since it uses a
-// second process, but its check then has no result. Nor has it for a machine that panics, or that is not deterministic
-// under one clock, or if the second process fails before the hunt, for example because the first one has its port.
+// A correct machine can hang in a bubble, or end its process: if it takes timers from a pool, waits on a channel from
+// outside, or has a very frequent timer. The test then fails too, and needs App.NoClockCheck.
+//
+// CheckClock also fails for a machine that panics, or that is not deterministic under one clock. A hunt only warns of
+// these, and leaves them to its runs, which give a shrunk case.
 func (a App[I, O]) CheckClock(t *testing.T) {
 	t.Helper()
-	hasComparedSnapshots, err := a.untyped().CompareClocks(bubbleOf(t))
-	if err != nil {
+	clocks, err := compareClocks(a.untyped(), t.Name())
+	switch {
+	case err != nil:
 		t.Error(err)
-	} else if !hasComparedSnapshots {
+	case clocks.Difference != "":
+		t.Error(clocks.Difference)
+	case !clocks.ComparesSnapshots:
 		t.Log("Snapshot returns different bytes for one state, so only the replies were compared")
 	}
-}
-
-// bubbleOf returns a bubble that may leave goroutines behind, since a Machine has no method that would end them.
-func bubbleOf(t *testing.T) application.Bubble {
-	return func(apply func(sleep func(time.Duration))) {
-		hasApplied := false
-		defer func() {
-			if hasApplied {
-				_ = recover()
-			}
-		}()
-		synctest.Test(t, func(*testing.T) {
-			apply(time.Sleep)
-			hasApplied = true
-		})
+	if clocks.HasGoroutines {
+		t.Log("not tested:", application.LongLeapsOff)
 	}
 }
 
-// clockCheck returns the check that a hunt of app makes.
-func clockCheck(app *application.App) *inflight.Errand {
+// bubbleAdvice follows each report on a hang or on the end of the process, from the start of a check on.
+const bubbleAdvice = "the check of the clock runs the machine in a bubble of testing/synctest, which can hang a " +
+	"correct machine or end its process, as with pooled timers; App.NoClockCheck turns that check off"
+
+// compareClocks makes the check for a scenario or a test with the given name. It returns an error if the check does not
+// finish.
+func compareClocks(app *application.App, name string) (application.Clocks, error) {
+	var clocks application.Clocks
+	trial := inflight.Run{Scenario: name, Name: "the check of the clock for " + name}
+	err := inflight.Try(trial, bubbleAdvice, func(pulse func()) { clocks = app.CompareClocks(inBubble, pulse) })
+	if err != nil { // the check may still be running, and write to clocks
+		return application.Clocks{}, err
+	}
+	return clocks, nil
+}
+
+// leftRunning keeps the machines reachable whose goroutines have stayed in a bubble. Some caches stop their goroutine
+// in a finalizer, which runs outside the bubble, and so would end the process.
+var leftRunning sync.Map
+
+// inBubble is an [application.Bubble]. It may leave goroutines behind, since a Machine has no method that ends them.
+func inBubble(apply func(sleep func(time.Duration)) []application.Machine) (hasGoroutines bool) {
+	var machines []application.Machine
+	hasApplied := false
+	defer func() {
+		// Package synctest panics if goroutines remain. It first lets those end that can, so the result does not depend
+		// on their speed.
+		if hasApplied && recover() != nil {
+			hasGoroutines = true
+			leftRunning.Store(&machines, nil)
+		}
+	}()
+
 	// Only a test can start a bubble, but the command has none. Nothing reports to this one.
-	return &inflight.Errand{Do: func() (string, bool) { return app.FindClock(bubbleOf(new(testing.T))) }}
+	synctest.Test(new(testing.T), func(*testing.T) {
+		machines = apply(func(d time.Duration) {
+			time.Sleep(d)
+			synctest.Wait() // a ticker of the same instant must not race with the next entry
+		})
+		hasApplied = true
+	})
+	return false
 }

@@ -3,13 +3,24 @@ package replicated_test
 import (
 	"fmt"
 	"io"
+	"maps"
 	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"strconv"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
+	"pgregory.net/rapid"
+
 	"schism/scenarios"
+	"schism/scenarios/rapidtest"
 	"schism/scenarios/replicated"
+	"schism/scenarios/steps"
 )
 
 // expiring returns a machine whose keys live until now has grown by lifetime. The operation n sets the key n, and -n
@@ -123,37 +134,205 @@ func swept(a replicated.App[int, bool], period time.Duration) replicated.App[int
 	return a
 }
 
+// finalized returns a with a goroutine for each machine, which a finalizer stops, as in some caches.
+func finalized(a replicated.App[int, bool]) replicated.App[int, bool] {
+	type cache struct{ replicated.Machine[int, bool] }
+	newMachine := a.New
+	a.New = func() replicated.Machine[int, bool] {
+		stop := make(chan bool)
+		go func() { <-stop }()
+		c := &cache{newMachine()}
+		runtime.SetFinalizer(c, func(*cache) { stop <- true })
+		return c
+	}
+	return a
+}
+
+// inBubble reports whether the clock is that of a new bubble.
+func inBubble() bool { return time.Now().Year() == 2000 }
+
+// waiting returns a clock that, in a bubble, waits forever on the result of channel.
+func waiting(channel func() chan bool) func() int64 {
+	return func() int64 {
+		if inBubble() {
+			<-channel()
+		}
+		return 0
+	}
+}
+
+// lazy returns a clock that asks a goroutine, which its first call starts.
+func lazy() func() int64 {
+	start := sync.OnceValue(func() chan int64 {
+		times := make(chan int64)
+		go func() {
+			for {
+				times <- 0
+			}
+		}()
+		return times
+	})
+	return func() int64 { return <-start() }
+}
+
+// seats frees a seat after 20 hours. Only the replies show that, and only after a leap of the clock.
+type seats map[int]time.Time
+
+func (s seats) Apply(_ replicated.Request, seat int) bool {
+	isFree := time.Since(s[seat]) > 20*time.Hour
+	s[seat] = time.Now()
+	return isFree
+}
+
+func (s seats) Snapshot() []byte { return fmt.Append(nil, slices.Sorted(maps.Keys(s))) }
+
+func (s seats) Restore(data []byte) {
+	clear(s)
+	for word := range strings.FieldsSeq(strings.Trim(string(data), "[]")) {
+		seat, _ := strconv.Atoi(word)
+		s[seat] = time.Now()
+	}
+}
+
+func clockApp(now func() int64) replicated.App[int, bool] { return expiring(correct, now, 24) }
+
+func hours() int64 { return time.Now().Unix() / (60 * 60) }
+func never() int64 { return 0 }
+
+var oneSeed = scenarios.WithSeeds(scenarios.Seeds{First: 1, Last: 1})
+
+const (
+	clockFound  = "nondeterministic-machine: two copies of the machine differ"
+	clockAdvice = `(?s).*App\.NoClockCheck turns that check off`
+	clockOff    = "a machine that reads the clock"
+)
+
 func TestHuntChecksTheClock(t *testing.T) {
-	hours := func() int64 { return time.Now().Unix() / (60 * 60) }
-	never := func() int64 { return 0 }
-	const off = "a machine that reads the clock"
-	of := func(now func() int64) replicated.App[int, bool] { return expiring(correct, now, 24) }
+	hidden := clockApp(never)
+	hidden.New = func() replicated.Machine[int, bool] { return seats{} }
+	turnedOff := clockApp(pooled())
+	turnedOff.NoClockCheck = true
+	outside := make(chan bool)
+	jittered := func() int64 {
+		if inBubble() {
+			return rand.Int64N(100)
+		}
+		return 0
+	}
+
 	type apps = []replicated.App[int, bool]
 	for _, tt := range []struct {
 		name string
 		// apps has one machine for each hunt of the test. All hunts have the same scenario name.
-		apps         apps
-		fails, isOff bool
+		apps  apps
+		fails bool
+		// want is "" if the check must be complete.
+		want string
+		// hang is the value of SCHISM_HANG.
+		hang string
 	}{
-		{name: "reads it", apps: apps{of(hours)}, fails: true},
-		{name: "ignores it", apps: apps{of(never)}},
-		{name: "the second machine reads it", apps: apps{of(never), of(hours)}, fails: true},
-		{name: "ends its process in a bubble", apps: apps{of(pooled())}, isOff: true},
-		{name: "reads it beside an idle goroutine", apps: apps{swept(of(hours), 0)}, fails: true},
-		{name: "ignores it beside an idle goroutine", apps: apps{swept(of(never), 0)}},
-		{name: "reads it beside a ticker", apps: apps{swept(of(hours), time.Hour)}, fails: true},
+		{name: "reads it", apps: apps{clockApp(hours)}, fails: true, want: clockFound},
+		{name: "ignores it", apps: apps{clockApp(never)}},
+		{name: "the second machine reads it", apps: apps{clockApp(never), clockApp(hours)}, fails: true,
+			want: clockFound},
+		{name: "reads it beside an idle goroutine", apps: apps{swept(clockApp(hours), 0)}, fails: true,
+			want: clockFound},
+		{name: "reads it beside a ticker", apps: apps{swept(hidden, time.Second)}, fails: true, want: clockFound},
+		{name: "ignores it beside a ticker", apps: apps{swept(clockApp(never), time.Second)}, want: "over a day"},
+		{name: "varies only under the other clock", apps: apps{clockApp(jittered)}, fails: true, want: clockFound},
+		{name: "has a finalizer", apps: apps{finalized(clockApp(never))}, want: "over a day"},
+		{name: "starts a global goroutine", apps: apps{clockApp(lazy())}},
+		{name: "ends its process in a bubble", apps: apps{clockApp(pooled())}, fails: true,
+			want: "the check of the clock for app/calm: the process ended" + clockAdvice},
+		{name: "deadlocks in a bubble", apps: apps{clockApp(waiting(func() chan bool { return nil }))}, fails: true,
+			want: "the check of the clock for app/calm has no verdict: deadlock" + clockAdvice},
+		{name: "hangs in a bubble", apps: apps{clockApp(waiting(func() chan bool { return outside }))}, fails: true,
+			want: "the check of the clock for app/calm has no verdict: it made no progress" + clockAdvice,
+			hang: "200ms"},
+		{name: "turned off", apps: apps{turnedOff}, want: clockOff + "..App.NoClockCheck is set"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
+			t.Setenv("SCHISM_HANG", tt.hang)
 			output, fails := inChild(t, func() {
 				for _, app := range tt.apps {
-					table := scenarios.Table(scenarios.Usual("app", app.OnRaft(nil)))
-					scenarios.Hunt(t, table.Must("app/calm"), scenarios.WithSeeds(scenarios.Seeds{First: 1, Last: 1}))
+					scenarios.Hunt(t, calm(app), oneSeed)
+					runtime.GC() // for the finalizers
 				}
 			})
-			isFound := strings.Contains(output, "nondeterministic-machine: two copies of the machine differ")
-			if fails != tt.fails || isFound != tt.fails || strings.Contains(output, off) != tt.isOff {
+			wantMatch(t, output, tt.want)
+			if fails != tt.fails || tt.want == "" && strings.Contains(output, clockOff) {
 				t.Error(output)
 			}
 		})
+	}
+}
+
+func TestEveryKindOfTestChecksTheClock(t *testing.T) {
+	s := calm(clockApp(hours))
+	for _, tt := range []struct {
+		name string
+		test func(*testing.T)
+	}{
+		{"Start", func(t *testing.T) { steps.Start(t, s) }},
+		{"Run", func(t *testing.T) { steps.Run(t, s, func(*testing.T, *steps.Cluster) {}) }},
+		{"Check", func(t *testing.T) { steps.Check(t, s, func(*rapid.T, *steps.Cluster) {}) }},
+		{"rapidtest", func(t *testing.T) { rapidtest.CheckCases(t, s, rapidtest.Case(s)) }},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			t.Setenv("SCHISM_RUNS", "1")
+			t.Setenv("SCHISM_WATCH", "0")
+			if output, fails := inChild(t, func() { tt.test(t) }); !fails || !strings.Contains(output, clockFound) {
+				t.Error(output)
+			}
+		})
+	}
+}
+
+// An object from a bubble may end the process long after the check.
+func TestLaterEndOfTheProcessNamesTheCheck(t *testing.T) {
+	output, _ := inChild(t, func() {
+		var bubbled chan bool
+		isChecked := false
+		s := calm(clockApp(func() int64 {
+			if inBubble() {
+				bubbled = make(chan bool)
+			} else if isChecked {
+				close(bubbled)
+			}
+			return 0
+		}))
+		must(scenarios.Table{s}.Try(io.Discard))
+		isChecked = true
+		scenarios.Hunt(t, s, oneSeed)
+	})
+	wantMatch(t, output, "seed 1: the process ended"+clockAdvice)
+}
+
+func TestCheckWithoutAResultWarns(t *testing.T) {
+	s := calm(anyKey())
+	warnings, err := s.System.Trial(s)
+	must(err)
+	wantMatch(t, warnings, "no result, since the machine is not deterministic")
+	wantMatch(t, s.Run(1, scenarios.Options{}).ChecksOff, "no result, since the machine is not deterministic")
+}
+
+func TestThirtySystemsRunTheSetUpOnce(t *testing.T) {
+	if os.Getenv("SET_UPS") == "" { // the children inherit the name
+		t.Setenv("SET_UPS", filepath.Join(t.TempDir(), "log"))
+	}
+	output, fails := inChild(t, func() {
+		log, err := os.OpenFile(os.Getenv("SET_UPS"), os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
+		must(err)
+		defer log.Close()
+		fmt.Fprint(log, "set-up, ")
+		defer fmt.Fprint(log, "clean-up")
+
+		for range 30 {
+			scenarios.Hunt(t, calm(clockApp(never)).WithServers(1), oneSeed)
+		}
+	})
+	log, err := os.ReadFile(os.Getenv("SET_UPS"))
+	if fails || err != nil || string(log) != "set-up, clean-up" || strings.Contains(output, clockOff) {
+		t.Errorf("the log has %q, %v\n%s", log, err, output)
 	}
 }

@@ -30,10 +30,8 @@
 //
 // # Limits
 //
-// A hunt in a Go test or in the command first makes the check of [App.CheckClock], once for each system. It does so in
-// a second process, which repeats the test or the program up to that hunt, and exits without any cleanup. So a test
-// that prepares files should use t.TempDir. If the machine cannot run in a bubble, or SCHISM_WATCH is 0, the hunt lists
-// the check as off. So do scenarios.HuntAll and a farm, which start no such process.
+// Each hunt and each test in steps begins with the check of [App.CheckClock], which a few correct machines cannot pass.
+// A single run and the replay of a case lack that check.
 //
 // App.Op sees no replies, so a hunt misses a bug behind a token or a version that an earlier reply has returned. Test
 // such operations in steps, as the example of a lock does.
@@ -115,6 +113,9 @@ type App[I, O any] struct {
 	// NoRetries keeps clients from sending a write again that a server may have proposed. The log then has no
 	// copy of a write.
 	NoRetries bool
+	// NoClockCheck turns off the check of [App.CheckClock] in hunts and in steps, for a machine that cannot run in a
+	// bubble of testing/synctest. Results then list that check as off.
+	NoClockCheck bool
 	// ReadOnly, if not nil, reports whether op changes nothing. Reports then distinguish reads from writes, and faults
 	// aim at the writes. Clients retry reads even with NoRetries.
 	ReadOnly func(op I) bool
@@ -161,7 +162,9 @@ func (a App[I, O]) untyped() *application.App {
 	app.Spec = checker.SpecOf[any, any](a.Model)
 	copyOp, copyReply := values.ClonerOf(ops.Type), values.ClonerOf(reflect.TypeFor[O]())
 	app.New = func() application.Machine { return &untypedMachine[I, O]{a.New(), copyOp, copyReply} }
-	app.ClockCheck = clockCheck(app)
+	if !a.NoClockCheck {
+		app.CheckClock = func(scenario string) (application.Clocks, error) { return compareClocks(app, scenario) }
+	}
 	return app
 }
 

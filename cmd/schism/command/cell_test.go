@@ -112,6 +112,12 @@ var cells = func() (table scenarios.Table) {
 				select {}
 			}
 		}
+		if os.Getenv("CELL_EXITS_IN") == "trial" {
+			s.System.Trial = func(s *scenarios.Scenario) ([]string, error) {
+				trial := inflight.Run{Scenario: s.Name, Name: "the trial"}
+				return nil, inflight.Try(trial, "turn the trial off", func(func()) { os.Exit(0) })
+			}
+		}
 		table = append(table, s)
 	}
 	// The harness panics at this plan, without any function of the cell on its stack.

@@ -201,7 +201,10 @@ func (p *program) failureOfRun(r inflight.Run, id, detail string) failure {
 	f.Runs = max(1, r.Runs)
 	f.Subkind = r.Subkind
 	f.Place = r.Place
-	if r.File == "" {
+	if r.IsTrial {
+		f.Command = ""
+		detail = r.Name + ": " + detail
+	} else if r.File == "" {
 		f.Seed = r.Seed
 		f.HasSeed = true
 		f.RunName = r.Name

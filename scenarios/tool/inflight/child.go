@@ -15,12 +15,10 @@ import (
 // roleVariable tells a child its role and the directory of the record, as "role:directory".
 const roleVariable = "SCHISM_INTERNAL_ROLE"
 
-// The roles of a child. A worker makes runs and writes the record; a watcher reads the record of its parent. The
-// third does an [Errand].
+// The roles of a child. A worker makes runs and writes the record; a watcher reads the record of its parent.
 const (
 	worker  = "worker"
 	watcher = "watcher"
-	errand  = "errand"
 )
 
 // interrupted is closed when the parent of a worker asks it to stop. It is nil in other processes.
@@ -33,11 +31,6 @@ func init() {
 		return
 	}
 	os.Unsetenv(roleVariable)
-	if role == errand {
-		errandDir = dir
-		go obey(dir)
-		return
-	}
 	// A terminal sends its signals to parent and child alike. The parent decides what they mean.
 	signals := make(chan os.Signal, 1)
 	signal.Notify(signals, Interrupts...)

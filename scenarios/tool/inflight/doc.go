@@ -12,7 +12,7 @@
 // If several runs were in flight, each is repeated alone in a new process until one ends that, too. A run that is stuck
 // in one event ends the process itself after a limit in real time, and then has no verdict.
 //
-// An [Errand] is other work that may take its process down, and so gets a child of its own.
+// [Try] gives the same protection to a trial, which calls the system under test outside any run.
 //
 // Two environment variables apply:
 //

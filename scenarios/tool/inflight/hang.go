@@ -22,13 +22,22 @@ const defaultHangLimit = 30 * time.Second
 // AbortHangs makes a run that is stuck in one event end the process. It returns an error if SCHISM_HANG is malformed,
 // or a variable that bounds the CPU time of whole programs.
 func AbortHangs() error {
-	text := cmp.Or(os.Getenv("SCHISM_HANG"), defaultHangLimit.String())
-	limit, err := time.ParseDuration(text)
-	if err != nil || limit < 0 {
-		return fmt.Errorf("SCHISM_HANG=%q: want a duration such as 2m, or 0", text)
+	limit, err := hangLimit()
+	if err != nil {
+		return err
 	}
 	stall.Detect(limit, abort)
 	return expense.CheckEnvironment()
+}
+
+// hangLimit returns the value of SCHISM_HANG, or its default.
+func hangLimit() (time.Duration, error) {
+	text := cmp.Or(os.Getenv("SCHISM_HANG"), defaultHangLimit.String())
+	limit, err := time.ParseDuration(text)
+	if err != nil || limit < 0 {
+		return 0, fmt.Errorf("SCHISM_HANG=%q: want a duration such as 2m, or 0", text)
+	}
+	return limit, nil
 }
 
 // abort ends the process, because a run of a scenario is stuck. The oldest run of that scenario in flight gets the

@@ -53,6 +53,9 @@ func (e entry) loss(cause Cause, text string) Loss {
 	if e.Violation != "" {
 		text = fmt.Sprintf("the run fails with %s; while it was shrunk or explained, %s", e.Violation, text)
 	}
+	if e.Advice != "" {
+		text += e.Advice + "\n"
+	}
 	return Loss{e.Run, cause, text}
 }
 
@@ -72,7 +75,7 @@ func unfinished(entries []entry, event string, end time.Time) (all []Loss) {
 // before ctx ends. The function command returns the arguments and the further variables of the process for a run.
 func findCrash(ctx context.Context, entries []entry, command func(Run) (args, env []string)) []Loss {
 	for _, e := range entries {
-		if e.Violation != "" || e.Case != "" { // a seed or a file does not repeat these
+		if e.Violation != "" || e.Case != "" || e.IsTrial { // a seed or a file does not repeat these
 			continue
 		}
 		args, env := command(e.Run)

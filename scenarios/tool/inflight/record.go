@@ -23,6 +23,8 @@ type Run struct {
 	// RapidSeed, if not 0, repeats the run of a test in place of Seed, or together with it if NeedsSeed is set.
 	RapidSeed uint64 `json:",omitempty"`
 	NeedsSeed bool   `json:",omitempty"`
+	// IsTrial is set for the work of [Try], which has a Name and no seed.
+	IsTrial bool `json:",omitempty"`
 	// File names a saved case.
 	File string `json:",omitempty"`
 	// Case is the text of a case that a generator has drawn. A lost one is saved in the directory Artifacts.
@@ -49,7 +51,7 @@ func (r Run) String() string {
 
 // same reports whether r and other are the same run.
 func (r Run) same(other Run) bool {
-	return r.Scenario == other.Scenario && r.Seed == other.Seed && r.File == other.File
+	return r.Scenario == other.Scenario && r.Seed == other.Seed && r.File == other.File && r.IsTrial == other.IsTrial
 }
 
 // entry is the record of a run in flight.
@@ -58,6 +60,8 @@ type entry struct {
 	Start time.Time
 	// Hang describes the stall with which the run has ended the process, "" if it has not.
 	Hang string `json:",omitempty"`
+	// Advice is that of the latest trial of the process, or "".
+	Advice string `json:",omitempty"`
 }
 
 // The files in the directory of a record. Each has lines of JSON.
@@ -81,6 +85,8 @@ var record struct {
 	tallies *tallies
 	// only is the content of onlyFile, nil if there is none.
 	only *Run
+	// advice is the Advice of new entries.
+	advice string
 }
 
 // slot is a file for one run in flight at a time. Its entry is nil while it is free.
@@ -119,7 +125,7 @@ func begin(r Run) *slot {
 	defer record.Unlock()
 	s := freeSlot()
 	if s != nil {
-		s.set(&entry{Run: r, Start: time.Now()})
+		s.set(&entry{Run: r, Start: time.Now(), Advice: record.advice})
 	}
 	return s
 }

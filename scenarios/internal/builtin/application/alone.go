@@ -2,7 +2,6 @@ package application
 
 import (
 	"bytes"
-	"errors"
 	"fmt"
 	"time"
 
@@ -57,114 +56,180 @@ func (a *App) hasVaryingSnapshots() bool {
 
 const day = 24 * time.Hour
 
-// clockTrials describes the logs of CompareClocks. Each waits for its start, and then for its gap before each entry.
+// pace describes the time in a bubble. It advances by start before the first machine exists, by gap before each entry,
+// and once by leap.
+type pace struct{ start, gap, leap time.Duration }
+
+// paces has the pace of each log of CompareClocks.
 //
-// A bubble begins in the year 2000, so the last trial also passes the deadlines that operations may have as dates. All
-// trials together take 71 years, since Go's runtime crashes after some 260 years of simulated time.
-var clockTrials = []struct{ start, gap time.Duration }{
-	{}, {gap: time.Millisecond}, {gap: time.Second}, {gap: time.Minute}, {gap: time.Hour}, {gap: 2 * day},
-	{gap: 40 * day}, {start: 50 * 365 * day, gap: 61 * day},
+// A bubble begins in the year 2000, so a late start passes the deadlines that operations may have as dates. No log
+// takes more than 63 years, since Go's runtime crashes after some 260 years of simulated time.
+var paces = []pace{
+	{}, {gap: time.Millisecond}, {gap: time.Second}, {gap: time.Minute}, {start: lateStart, leap: overADay},
+	{gap: time.Hour}, {gap: 2 * day}, {gap: 40 * day}, {start: lateStart, gap: 61 * day},
 }
 
-// clockEntries is the length of these logs.
-const clockEntries = 75
+const (
+	lateStart = 50 * 365 * day
+	overADay  = day + time.Hour
+	// clockEntries is the length of the logs.
+	clockEntries = 75
+	// leapAfter is the number of entries before a leap. Only one machine exists then, and so only one ticker.
+	leapAfter = restoreEvery / 2
+	// maxGapWithGoroutines is the longest gap for a machine that leaves goroutines running. These may have a ticker,
+	// and one of 1 s costs 0.1 s of real time for each simulated day.
+	maxGapWithGoroutines = time.Minute
+)
 
-// Bubble calls apply under another clock, with a function that advances that clock.
-type Bubble func(apply func(sleep func(time.Duration)))
+// Bubble calls apply under another clock, with a function that advances that clock. It reports whether the machines
+// that apply returns have left goroutines running.
+type Bubble func(apply func(sleep func(time.Duration)) []Machine) (hasGoroutines bool)
 
-// clockDifference is the error for a log whose outcome in a bubble differs from that outside.
-type clockDifference struct {
-	text string
-	// repeats reports whether further copies in a bubble have the outcome of the first one there.
-	repeats func() bool
+// Clocks is the result of CompareClocks.
+type Clocks struct {
+	// Difference describes the first difference between the two copies, or the panic of both, or is "".
+	Difference string
+	// Obstacle, if not "", is the reason why Difference shows nothing about the clock.
+	Obstacle string
+	// HasGoroutines is set if the machine leaves goroutines running, and so got no leap longer than overADay.
+	HasGoroutines bool
+	// ComparesSnapshots is false if only the replies could be compared.
+	ComparesSnapshots bool
 }
 
-// Error implements error.
-func (d *clockDifference) Error() string { return d.text }
+// comparison is a call of CompareClocks.
+type comparison struct {
+	Clocks
+	app      *App
+	inBubble Bubble
+	pulse    func()
+}
 
-// CompareClocks applies each of some logs twice, the second time in a bubble, and returns an error for the first
-// difference. hasComparedSnapshots is false if only the replies could be compared.
-func (a *App) CompareClocks(inBubble Bubble) (hasComparedSnapshots bool, _ error) {
+// CompareClocks applies each of some logs twice, the second time in a bubble, up to the first difference. It calls
+// pulse after each log.
+func (a *App) CompareClocks(inBubble Bubble, pulse func()) Clocks {
 	if a.Flaw != nil {
-		return false, a.Flaw
+		return Clocks{Difference: a.Flaw.Error(), Obstacle: "the operations cannot be drawn"}
 	}
-	applyInBubble := func(log []*call, start, gap time.Duration) (o outcome) {
-		inBubble(func(sleep func(time.Duration)) {
-			sleep(start)
-			o = a.applyAlone(log, func() { sleep(gap) })
-		})
-		return o
+	c := &comparison{app: a, inBubble: inBubble, pulse: pulse}
+	c.ComparesSnapshots = !a.hasVaryingSnapshots()
+
+	// All logs are applied outside first. A global channel or goroutine that the machine makes at its first use would
+	// otherwise belong to a bubble, and could not serve the runs.
+	var logs [][]*call
+	var outside []outcome
+	for i := range paces {
+		logs = append(logs, a.drawLog(uint64(i+1), clockEntries, a.Service.Repeats))
+		outside = append(outside, c.applyOutside(logs[i]))
 	}
+
+	for i, p := range paces {
+		if c.Difference == "" && (!c.HasGoroutines || p.gap <= maxGapWithGoroutines) {
+			c.compare(logs[i], p, outside[i])
+		}
+	}
+
+	// If the machine has put a timer of a bubble into a pool, this ends the process now, and not in some later run.
+	c.applyOutside(logs[0])
+	return c.Clocks
+}
+
+// compare applies log in a bubble, and records a difference from its outcome outside.
+func (c *comparison) compare(log []*call, p pace, outside outcome) {
+	inside := c.applyInBubble(log, p)
+	text := firstDifference(log, outside, inside, c.ComparesSnapshots)
 
 	// A snapshot may begin with the time at which it was taken. That is harmless unless a reply shows it.
-	ages := applyInBubble(a.drawLog(1, 2, false), 0, 2*day).snapshotsAge
-	comparesSnapshots := !ages && !a.hasVaryingSnapshots()
-	for i, trial := range clockTrials {
-		log := a.drawLog(uint64(i+1), clockEntries, a.Service.Repeats)
-		outside := a.applyAlone(log, func() {})
-		inside := applyInBubble(log, trial.start, trial.gap)
-		if text := firstDifference(log, outside, inside, comparesSnapshots); text != "" {
-			repeats := func() bool {
-				const copies = 8
-				for range copies {
-					other := applyInBubble(log, trial.start, trial.gap)
-					if firstDifference(log, inside, other, comparesSnapshots) != "" {
-						return false
-					}
-				}
-				return true
-			}
-			text = fmt.Sprintf("%s\nthe second copy had another clock, with %v between entries, so the machine reads "+
-				"the clock, or is not deterministic for another reason; put the time into the operation", text,
-				trial.gap)
-			return false, &clockDifference{text, repeats}
-		}
-		if outside.panicked != "" { // the rest of the log was not tested
-			return false, fmt.Errorf("the machine panics at %s, under any clock: %s", log[len(outside.replies)].name(),
-				outside.panicked)
-		}
+	if text != "" && c.ComparesSnapshots && c.applyInBubble(log[:2], pace{leap: overADay}).snapshotsAge {
+		c.ComparesSnapshots = false
+		text = firstDifference(log, outside, inside, false)
 	}
-	return comparesSnapshots, nil
+
+	switch {
+	case text != "":
+		c.Difference = fmt.Sprintf("%s\nthe second copy had another clock, with up to %v between entries, so the "+
+			"machine reads the clock, or is not deterministic for another reason; put the time into the operation",
+			text, p.gap+p.leap)
+
+		// A run cannot show a variation that needs the time to pass, so that counts as a use of the clock.
+		if c.varies(log, inside, func() outcome { return c.applyInBubble(log, p) }) &&
+			c.varies(log, outside, func() outcome { return c.applyOutside(log) }) {
+			c.Obstacle = "the machine is not deterministic under one clock"
+		}
+	case outside.panicked != "": // the rest of the log was not tested
+		c.Difference = fmt.Sprintf("the machine panics at %s, under any clock: %s", log[len(outside.replies)].name(),
+			outside.panicked)
+		c.Obstacle = "the machine panics"
+	}
 }
 
-// FindClock is CompareClocks for the trial of a hunt. It returns the text of a difference, or "". It has no result for
-// a machine that panics or varies under one clock, since the hunt reports these with a shrunk case.
-func (a *App) FindClock(inBubble Bubble) (difference string, hasResult bool) {
-	_, err := a.CompareClocks(inBubble)
-	if d, ok := errors.AsType[*clockDifference](err); ok && d.repeats() {
-		return d.text, true
+// varies reports whether one of some further outcomes of log differs from the first.
+func (c *comparison) varies(log []*call, first outcome, next func() outcome) bool {
+	const copies = 8
+	for range copies {
+		if firstDifference(log, first, next(), c.ComparesSnapshots) != "" {
+			return true
+		}
 	}
-	return "", err == nil
+	return false
+}
+
+func (c *comparison) applyOutside(log []*call) outcome {
+	defer c.pulse()
+	o := c.app.applyAlone(log, func(int) {})
+	o.machines = nil // they may be large
+	return o
+}
+
+func (c *comparison) applyInBubble(log []*call, p pace) (o outcome) {
+	hasGoroutines := c.inBubble(func(sleep func(time.Duration)) []Machine {
+		sleep(p.start)
+		o = c.app.applyAlone(log, func(applied int) {
+			sleep(p.gap)
+			if applied == min(leapAfter, len(log)-1) {
+				sleep(p.leap)
+			}
+		})
+		return o.machines
+	})
+	c.HasGoroutines = c.HasGoroutines || hasGoroutines
+	c.pulse()
+	return o
 }
 
 // outcome holds the results of a machine for each entry of a log.
 type outcome struct {
 	replies   []any
 	snapshots [][]byte
+	machines  []Machine
 	// snapshotsAge is set if a snapshot has changed without an entry.
 	snapshotsAge bool
 	// panicked, if not "", describes the panic at the entry after the last reply.
 	panicked string
 }
 
+// restoreEvery is the number of entries after which applyAlone moves to a new machine.
+const restoreEvery = 20
+
 // applyAlone applies a log to a machine, and calls wait before each entry. It moves to a new machine now and then,
 // since Snapshot and Restore may read the clock too.
-func (a *App) applyAlone(log []*call, wait func()) (o outcome) {
+func (a *App) applyAlone(log []*call, wait func(applied int)) (o outcome) {
 	defer func() {
 		if cause := recover(); cause != nil {
 			o.panicked = printable.Line(cause)
 		}
 	}()
 
-	const restoreEvery = 20
 	m := a.New()
+	o.machines = append(o.machines, m)
 	for i, c := range log {
-		wait()
+		wait(i)
 		if i > 0 {
 			later := snapshotOf(m)
 			o.snapshotsAge = o.snapshotsAge || !bytes.Equal(o.snapshots[i-1], later)
 			if i%restoreEvery == 0 {
 				m = a.New()
+				o.machines = append(o.machines, m)
 				m.Restore(later)
 			}
 		}

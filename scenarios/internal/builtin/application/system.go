@@ -6,7 +6,6 @@
 package application
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 	"sync"
@@ -38,14 +37,9 @@ type App struct {
 	Text func(input any) string
 	// Flaw, if not nil, is the reason why no run can draw the operations.
 	Flaw error
-	// ClockCheck calls FindClock in another process.
-	ClockCheck Errand
-}
-
-// Errand is an inflight.Errand, which a system must not import.
-type Errand interface {
-	Offer(key string, args []string)
-	Run() (string, error)
+	// CheckClock calls CompareClocks for a scenario, and returns an error if that does not finish. It is nil if the
+	// user has turned the check off.
+	CheckClock func(scenario string) (Clocks, error)
 }
 
 // protocol holds the parts in which a system on Raft differs from one on ZAB.
@@ -58,8 +52,16 @@ type protocol struct {
 	newTopics func() func(*sim.StepInfo) sim.Topics
 	// hasVaryingSnapshots remembers the result of the method of App with that name.
 	hasVaryingSnapshots func() bool
-	// clockText holds the text for Run.CheckOff on the clock, or "" once a trial has checked that.
-	clockText *atomic.Value
+	clock               *clockTrial
+}
+
+// clockTrial is the check of the clock, which all scenarios of a system share.
+type clockTrial struct {
+	once   sync.Once
+	clocks Clocks
+	err    error
+	// gap holds the text for Run.CheckOff, or "" once the check is complete.
+	gap atomic.Value
 }
 
 // ghost checks the invariants of a protocol. The runs of one worker reuse its memory.
@@ -77,12 +79,14 @@ func (a *App) system(p protocol) harness.System {
 	p.Deployment.Fields = a.Fields
 	p.Deployment.Text = a.Text
 	p.hasVaryingSnapshots = sync.OnceValue(a.hasVaryingSnapshots)
-	p.Deployment.ClockCheck = a.ClockCheck
-	p.clockText = new(atomic.Value)
-	p.clockText.Store(clocksOff)
+	p.clock = new(clockTrial)
+	p.clock.gap.Store(clocksOff)
+	if a.CheckClock == nil {
+		p.clock.gap.Store(clocksTurnedOff)
+	}
 	return harness.Provided(harness.System{
 		TimeScale: 1,
-		Trial:     func(s *harness.Scenario) ([]string, error) { return nil, a.tryClock(s, &p) },
+		Trial:     func(s *harness.Scenario) ([]string, error) { return a.tryClock(s, p.clock) },
 		Protocol:  p.Protocol,
 		Replica: func(m sim.Machine) checker.Replica {
 			r, _ := m.(checker.Replica)
@@ -94,19 +98,31 @@ func (a *App) system(p protocol) harness.System {
 
 // tryClock returns an error if the machine reads the clock. No run can show that, since all its servers apply an entry
 // within milliseconds of real time.
-func (a *App) tryClock(s *harness.Scenario, p *protocol) error {
-	difference, err := a.ClockCheck.Run()
-	isKnown := slices.ContainsFunc(s.Known, func(k harness.KnownFinding) bool { return k.ID == nondeterministic })
-	switch {
-	case errors.Is(err, errors.ErrUnsupported):
-	case err != nil: // a correct machine may hang in a bubble, or end its process
-		p.clockText.Store(clocksUnchecked)
-	case difference == "":
-		p.clockText.Store("")
-	case !isKnown:
-		return fmt.Errorf("%s: %s", nondeterministic, difference)
+//
+// A machine that panics, or that varies under one clock, gets only a warning, since a run shows these bugs with a
+// shrunk case.
+func (a *App) tryClock(s *harness.Scenario, t *clockTrial) (warnings []string, _ error) {
+	if a.CheckClock == nil {
+		return nil, nil
 	}
-	return nil
+	t.once.Do(func() { t.clocks, t.err = a.CheckClock(s.Name) })
+
+	isKnown := slices.ContainsFunc(s.Known, func(k harness.KnownFinding) bool { return k.ID == nondeterministic })
+	switch c := t.clocks; {
+	case t.err != nil:
+		return nil, t.err
+	case c.Obstacle != "":
+		t.gap.Store(clocksUnchecked + c.Obstacle)
+		return []string{"the check of the clock has no result, since " + c.Obstacle}, nil
+	case c.Difference != "" && !isKnown:
+		return nil, fmt.Errorf("%s: %s", nondeterministic, c.Difference)
+	case c.Difference != "":
+	case c.HasGoroutines:
+		t.gap.Store(LongLeapsOff)
+	default:
+		t.gap.Store("")
+	}
+	return nil, nil
 }
 
 // setUp returns the parts of the run r.
@@ -161,14 +177,18 @@ func (a *App) setUp(r *harness.Run, p *protocol) harness.System {
 // The texts of the checks that a run may lack.
 const (
 	clocksOff       = "a machine that reads the clock: call App.CheckClock"
-	clocksUnchecked = "a machine that reads the clock: the check had no result; see the limits of App.CheckClock"
+	clocksTurnedOff = "a machine that reads the clock: App.NoClockCheck is set"
+	clocksUnchecked = "a machine that reads the clock: the check had no result, since "
 	snapshotsOff    = "equal snapshots, so only replies test Restore: encode maps in a fixed order, unlike encoding/gob"
 )
+
+// LongLeapsOff describes the gap of the check of the clock if Clocks.HasGoroutines is set.
+const LongLeapsOff = "a machine that reads the clock for periods of over a day: it starts goroutines"
 
 // setUpChecks prepares the checks of the machine itself.
 func (l *ledger) setUpChecks(p *protocol) {
 	harness.SetAccount(l.run, l.account)
-	if text := p.clockText.Load().(string); text != "" {
+	if text := p.clock.gap.Load().(string); text != "" {
 		l.run.CheckOff(text)
 	}
 	if l.app.Flaw == nil && p.hasVaryingSnapshots() {

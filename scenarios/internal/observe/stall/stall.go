@@ -1,6 +1,6 @@
 // Package stall detects a run that is stuck in one event, such as an endless loop in the Step of a machine. No bound in
 // virtual time or in events can end such a run, so the bound is in real time. It never changes a result: the handler
-// can only end the process.
+// can only abort the work.
 package stall
 
 import (
@@ -38,7 +38,15 @@ type Watch struct {
 // Start starts to watch a run of a scenario. It returns nil if the detection is off.
 func Start(scenario string) *Watch {
 	p := current.Load()
-	if p == nil || p.limit == 0 {
+	if p == nil {
+		return nil
+	}
+	return StartWith(p.limit, func() { p.handle(scenario, p.limit) })
+}
+
+// StartWith is like [Start], but has its own limit and handler in place of those of [Detect].
+func StartWith(limit time.Duration, handle func()) *Watch {
+	if limit == 0 {
 		return nil
 	}
 	w, seen, missed := new(Watch), uint64(0), 0
@@ -52,13 +60,13 @@ func Start(scenario string) *Watch {
 		switch {
 		case timer == nil:
 		case missed == checks:
-			p.handle(scenario, p.limit)
+			handle()
 		default:
-			timer.Reset(p.limit / checks)
+			timer.Reset(limit / checks)
 		}
 	})
 	w.timer.Store(timer)
-	timer.Reset(p.limit / checks)
+	timer.Reset(limit / checks)
 	return w
 }
 

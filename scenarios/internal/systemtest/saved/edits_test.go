@@ -210,7 +210,7 @@ func toThree(p *project) {
 // These are the fields that no row stands for. docs/guides/cases.md lists the unseen ones.
 const (
 	harmlessFields = `Scenario.Doc Scenario.Swarm Scenario.Want Scenario.Weight Scenario.System System.Build
-		System.Trial System.Contents System.Entry System.Timeline`
+		System.Trial System.Contents System.Entry System.Timeline App.NoClockCheck`
 	unseenFields = `App.Model App.NoRetries System.Judge System.Observers System.Conformance System.Replica
 		System.Decisions System.Eventual System.Replies System.Members System.Topics System.Pending System.Bounds
 		System.Availability System.Protocol System.Workload System.Client`
