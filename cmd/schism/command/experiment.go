@@ -17,6 +17,7 @@ import (
 	"schism/scenarios"
 	"schism/scenarios/harness"
 	"schism/scenarios/tool"
+	"schism/scenarios/tool/inflight"
 	"schism/sim/printable"
 )
 
@@ -179,12 +180,8 @@ func withServers(s *scenarios.Scenario, value string) (_ *scenarios.Scenario, er
 
 // withFaults calls WithFaults with the value of the flag, or with the file that it names.
 func (e *experiment) withFaults(s *scenarios.Scenario) (_ *scenarios.Scenario, err error) {
-	if e.text == nil {
-		text, err := readFaults(*e.faults)
-		if err != nil {
-			return nil, err
-		}
-		e.text = &text
+	if err := e.loadFaults(); err != nil {
+		return nil, err
 	}
 
 	defer recoverAsError(&err)
@@ -192,23 +189,42 @@ func (e *experiment) withFaults(s *scenarios.Scenario) (_ *scenarios.Scenario, e
 	return s, harness.ChangesOf(s).Err
 }
 
-// readFaults returns the text for a value of --faults.
-func readFaults(value string) (string, error) {
-	name, isFile := strings.CutPrefix(value, "@")
-	switch {
-	case !isFile && exists(value):
-		return "", fmt.Errorf("to read the faults from a file, write %s", shellWord("@"+value))
-	case !isFile:
-		return value, nil
+// loadFaults sets e.text, if --faults is given. A supervisor must call it before it starts its worker.
+func (e *experiment) loadFaults() error {
+	if e.faults == nil || e.text != nil {
+		return nil
 	}
 
-	f, err := os.Open(name)
-	if err != nil {
-		return "", err
+	text := *e.faults
+	if name, isFile := strings.CutPrefix(text, "@"); isFile {
+		data, err := inflight.ReadOnce(faultsFlag, isReadOnce(name), func() ([]byte, error) { return readFaults(name) })
+		if err != nil {
+			return err
+		}
+		text = string(data)
+	} else if exists(text) {
+		return fmt.Errorf("to read the faults from a file, write %s", shellWord("@"+text))
 	}
-	defer f.Close()
-	text, err := io.ReadAll(io.LimitReader(textfile.NewReader(f), nemesis.MaxScheduleBytes+1))
-	return string(text), err
+	e.text = &text
+	return nil
+}
+
+// readFaults reads a file of faults. The name "-" stands for the standard input.
+func readFaults(name string) (_ []byte, err error) {
+	f := os.Stdin
+	if name != "-" {
+		if f, err = os.Open(name); err != nil {
+			return nil, err
+		}
+		defer f.Close()
+	}
+	return io.ReadAll(io.LimitReader(textfile.NewReader(f), nemesis.MaxScheduleBytes+1))
+}
+
+// isReadOnce reports whether another process cannot read a file again under its name. The standard input may be a
+// regular file, but each process has its own.
+func isReadOnce(name string) bool {
+	return name == "-" || name == "/dev/stdin" || strings.HasPrefix(name, "/dev/fd/") || isStream(name)
 }
 
 // recoverAsError sets err to the reason why a method such as WithFaults has panicked. It must be deferred.
@@ -235,7 +251,7 @@ func (e *experiment) flagsFor(name string) []string {
 
 	flags := harness.ChangesOf(e.changed[i]).Flags()
 	if last := len(flags) - 1; e.faults != nil && strings.HasPrefix(*e.faults, "@") &&
-		len(flags[last]) > maxPrintedFaults && !isStream((*e.faults)[1:]) {
+		len(flags[last]) > maxPrintedFaults && !isReadOnce((*e.faults)[1:]) {
 		flags[last] = *e.faults
 	}
 	return flags

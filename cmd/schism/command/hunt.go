@@ -128,6 +128,9 @@ func (p *program) hunt(c *cobra.Command, chosen []*scenarios.Scenario, o scenari
 	if out.artifacts != "" {
 		ignoreBrokenPipe()
 	}
+	if err := p.experiment.loadFaults(); err != nil {
+		return fmt.Errorf("--%s: %w", faultsFlag, err)
+	}
 	e := p.supervise(c.Context())
 	if e != nil && e.Exited {
 		return exitCode(e.Code)

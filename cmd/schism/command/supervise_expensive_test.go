@@ -37,6 +37,30 @@ func TestTestNamesTheRunThatEndsItsProcess(t *testing.T) {
 	}
 }
 
+func TestTrialThatEndsTheProcessHasNoVerdict(t *testing.T) {
+	t.Parallel()
+	for _, args := range []string{"hunt cell/sound", "ci cell/sound --seeds-per-scenario 1"} {
+		out := expect(t, t.TempDir(), "CELL_EXITS_IN=trial cell "+args, 3, "the trial: the process ended",
+			"turn the trial off")
+		if strings.Contains(out, "seed 0") {
+			t.Errorf("the trial is taken for a seed:\n%s", out)
+		}
+	}
+}
+
+func TestHuntReadsItsFaultsOnce(t *testing.T) {
+	t.Parallel()
+	const faults = "echo '1s isolate n1 for 1s' "
+	const hunt = "cell hunt cell/lose --seeds 1-2 --workers 1 --timeout 1m --faults "
+	for _, line := range []string{
+		faults + "| " + hunt + "@-",
+		faults + "| " + hunt + "@/dev/stdin",
+		faults + ">file; " + hunt + "@/dev/stdin <file",
+	} {
+		expect(t, t.TempDir(), line, 1, "--faults '1s isolate n1 for 1s'")
+	}
+}
+
 func TestHangHasNoVerdict(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()

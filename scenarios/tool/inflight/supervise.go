@@ -2,10 +2,12 @@ package inflight
 
 import (
 	"context"
+	"errors"
 	"os"
 	"os/signal"
 	"time"
 
+	"schism/scenarios/internal/process/handover"
 	"schism/scenarios/internal/process/waiting"
 )
 
@@ -105,6 +107,22 @@ func (c *child) wait(ctx context.Context, grace time.Duration) {
 
 // Supervised reports whether this process is a worker. If so, the channel is closed when the worker is interrupted.
 func Supervised() (<-chan struct{}, bool) { return interrupted, interrupted != nil }
+
+// ReadOnce returns an input of the user's. A supervisor calls read, and its later workers get the result under the same
+// key. If that fails, as on a full disk, a worker calls read too, unless the input is a stream: its own standard input
+// is a pipe from the supervisor, which never ends.
+func ReadOnce(key string, isStream bool, read func() ([]byte, error)) (data []byte, err error) {
+	if handover.Take(key, &data) {
+		return data, nil
+	}
+	if _, supervised := Supervised(); supervised && isStream {
+		return nil, errors.New("the input could not be passed on through the temporary directory; name a regular file")
+	}
+	if data, err = read(); err == nil {
+		handover.Offer(key, data)
+	}
+	return data, err
+}
 
 // Only returns the run that this worker must repeat alone, in place of its usual work; nil if there is none. The
 // process exits once that run has ended.

@@ -1,5 +1,6 @@
 // Package handover passes results from a supervisor to its workers. A worker repeats the start of its supervisor, and
-// would otherwise repeat expensive work, such as the check that a binary is up to date.
+// would otherwise repeat expensive work, such as the check that a binary is up to date. It also could not
+// read a pipe again.
 package handover
 
 import (
