@@ -59,6 +59,7 @@ var observers = []observer{
 			"(*zab/zkserver.Server).Queues", "(*zab/zkserver.Server).Tree", "(*zab.Peer).Phase",
 			"(*zab/ztree.Tree).Len", "(*zab/ztree.Tree).Sessions", "(*zab/ztree.Tree).LastProcessed",
 			"(*zab.Peer).AppliedIndex", "(*zab.Peer).CommittedIndex", "(*zab.Peer).CurrentEpoch",
+			"(*zab.Peer).Pending",
 			"(*zab.Peer).History", "(*zab.Peer).Leader", "(*zab.Peer).Reign", "(*zab.settings).slot",
 			"(*zab.History).At", "(*zab.History).Base", "(*zab.History).Last", "(*zab.History).LastIndex",
 			"(zab.Servers).Has", "(zab.Servers).Len", "(zab.Servers).With",
