@@ -64,6 +64,7 @@ const (
 var (
 	MergeHunts       = huntreport.MergeHunts
 	SkippedCases     = casefiles.ListSkipped
+	OpenRecords      = drive.OpenRecords
 	SaveIndex        = corpus.SaveIndex
 	OnlyWithProperty = corpus.OnlyWithProperty
 )

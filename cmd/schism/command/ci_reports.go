@@ -12,6 +12,7 @@ import (
 	"syscall"
 
 	"schism/scenarios"
+	"schism/scenarios/tool"
 	"schism/scenarios/tool/ending"
 	"schism/scenarios/tool/wholefile"
 )
@@ -94,6 +95,7 @@ func isBelow(file, dir string) bool {
 
 // writeReports prints the result, writes all files, also if one of them fails, and annotates the change.
 func writeReports(files []reportFile, g *guard, stdout io.Writer) error {
+	g.Open = tool.OpenRecords(g.artifacts)
 	if g.hasArtifacts() {
 		if g.died == "" { // a dead worker may have written cases that the result does not name
 			noteOlderCases(&g.Result, g.artifacts)
@@ -111,9 +113,11 @@ func writeReports(files []reportFile, g *guard, stdout io.Writer) error {
 	return errors.Join(errs...)
 }
 
-// hasArtifacts reports whether the run needs a page: it has saved a case, or the page of an earlier run would otherwise
-// show failures that are gone.
-func (g *guard) hasArtifacts() bool { return g.HasPage(g.artifacts) || hasCases(&g.Result) }
+// hasArtifacts reports whether the run needs a page: it has saved a case, a finding is open, or the page of an earlier
+// run would otherwise show failures that are gone.
+func (g *guard) hasArtifacts() bool {
+	return g.HasPage(g.artifacts) || hasCases(&g.Result) || len(g.Open) > 0
+}
 
 // hasCases reports whether a case was saved for a failure of the result.
 func hasCases(result *scenarios.Result) bool {

@@ -143,8 +143,8 @@ type driver struct {
 	earlier []*reported
 	// unchecked has the reason for each case among the artifacts that this hunt leaves out.
 	unchecked []string
-	// provisional lists the records of First and Drafted, which stand until the findings are known.
-	provisional []*reported
+	// provisional maps the cases that this hunt has written to their records, which stand until the findings are known.
+	provisional map[string]*reported
 	// changedRuns counts the saved cases of another simulator whose runs have changed.
 	changedRuns sharedCount
 	// netTimes is HuntOptions.netTimes of the new seeds.
@@ -154,14 +154,17 @@ type driver struct {
 func newDriver(plan *Plan) *driver {
 	t := &triage.Triage{Budget: plan.Triage, Result: plan.Result, Keeper: corpus.NewKeeper(plan.Replay),
 		Watcher: plan.Watcher, Scenario: plan.table.Must, Regressed: make(map[*result.Check]*harness.Case)}
-	return &driver{Plan: plan, triage: t, awaitsFirst: plan.OnFirst != nil, test: newTestFolder(plan.Earlier.Test)}
+	d := &driver{Plan: plan, triage: t, awaitsFirst: plan.OnFirst != nil, test: newTestFolder(plan.Earlier.Test),
+		provisional: make(map[string]*reported)}
+	t.OnSaved = d.recordAtOnce
+	t.OnRemoved = d.forgetProvisional
+	return d
 }
 
 // reportFirst shrinks, saves and prints the first unexpected failure.
 func (d *driver) reportFirst(ctx context.Context, l result.Located) {
 	d.awaitsFirst = false
 	d.triage.First(ctx, l)
-	d.recordAtOnce(l)
 	d.OnFirst(l.FirstReport())
 	l.IsPrinted = true
 	d.Watcher.Changed()
@@ -172,7 +175,6 @@ func (d *driver) draft(ctx context.Context, l result.Located) {
 	d.triage.Draft(ctx, l)
 	if l.Case != "" {
 		d.Drafted = append(d.Drafted, l)
-		d.recordAtOnce(l)
 		d.Watcher.Changed()
 	}
 }

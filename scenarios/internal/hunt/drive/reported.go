@@ -6,6 +6,7 @@ import (
 	"errors"
 	"hash/crc32"
 	"io/fs"
+	"maps"
 	"os"
 	"path"
 	"path/filepath"
@@ -104,7 +105,7 @@ func (d *driver) forget(r *reported) {
 
 // checksumOf returns the checksum of a file, or 0 if it cannot be read.
 func checksumOf(file string) uint32 {
-	data, _ := os.ReadFile(file)
+	data, _ := casefiles.Read(file)
 	return crc32.ChecksumIEEE(data)
 }
 
@@ -201,13 +202,21 @@ func (d *driver) record(scenario string, f *result.Failure, source *reported) *r
 	return r
 }
 
-// recordAtOnce records a failure during the hunt, since the process may be ended before the findings are known.
+// recordAtOnce records a failure together with its case, since the process may be ended before the findings are known.
 func (d *driver) recordAtOnce(l result.Located) {
 	if l.Check.File != "" {
 		return
 	}
 	if r := d.record(l.Check.Scenario, l.Failure, nil); r != nil {
-		d.provisional = append(d.provisional, r)
+		d.provisional[r.file] = r
+	}
+}
+
+// forgetProvisional forgets the record that [driver.recordAtOnce] has made for a file, if there is one.
+func (d *driver) forgetProvisional(file string) {
+	if r := d.provisional[file]; r != nil {
+		delete(d.provisional, file)
+		d.forget(r)
 	}
 }
 
@@ -216,13 +225,29 @@ func (d *driver) recordFindings() {
 	if !d.Earlier.Records {
 		return
 	}
-	for _, r := range d.provisional { // its finding may have a better example now
-		d.forget(r)
-	}
 	findings, _ := d.Result.Findings()
 	for _, f := range findings {
 		if f.Check.File == "" && f.Status == result.Failed {
-			d.record(f.Check.Scenario, f.Failure, nil)
+			if d.record(f.Check.Scenario, f.Failure, nil) != nil {
+				delete(d.provisional, f.Case)
+			}
 		}
 	}
+
+	// The other cases have better examples now. Their records go last, so that a finding has one at every moment.
+	for _, file := range slices.Sorted(maps.Keys(d.provisional)) {
+		d.forgetProvisional(file)
+	}
+}
+
+// OpenRecords returns the findings in a folder of artifacts that no call of ci has found gone, known or excluded.
+func OpenRecords(dir string) (open []result.Record) {
+	files, _ := casefiles.List(dir) // without the folder, nothing was reported
+	for _, file := range files {
+		r := &reported{file: filepath.ToSlash(file)}
+		if r.read() == nil && !r.IsGone {
+			open = append(open, result.Record{File: r.file, Scenario: r.Scenario, ID: r.Kind.ID})
+		}
+	}
+	return open
 }

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 
 	"schism/scenarios/tool/wholefile"
+	"schism/sim/printable"
 )
 
 // SavePage writes the page as index.html into the directory dir, which it makes if need be, and returns its name. It
@@ -53,4 +54,19 @@ func (r *Result) pageFile(dir string) (file string, exists bool, err error) {
 		}
 		file = filepath.Join(dir, fmt.Sprintf("index-%d.html", n))
 	}
+}
+
+// Record is a finding that a call of ci has recorded in a folder of artifacts. File is its case.
+type Record struct{ File, Scenario, ID string }
+
+// openLines returns a remark for the header of the page, and a line for each of r.Open. Several calls may share a
+// folder, and the one that ends last may have passed.
+func (r *Result) openLines() (remarks, lines []string) {
+	if len(r.Open) == 0 {
+		return nil, nil
+	}
+	for _, record := range r.Open {
+		lines = append(lines, fmt.Sprintf("%s: %s in %s", record.File, record.ID, record.Scenario))
+	}
+	return []string{"the calls of ci have left " + printable.Count(len(lines), "open finding") + " in this folder"}, lines
 }

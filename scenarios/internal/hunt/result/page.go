@@ -42,9 +42,11 @@ func (r *Result) Page(dir string) string {
 	findings, rests := r.Findings()
 	verdict := r.VerdictWord()
 	headline := verdict + ": " + strings.Join(r.clauses(nil), "; ")
+	ofFolder, open := r.openLines()
 	body := htmlf("<header class=\"%v\">\n<p>schism · %v</p>\n<h1>%v</h1>\n%v</header>\n<main>\n", verdict, r.Title,
-		capitalized(headline), listElement(slices.Concat(r.Claims, r.remarks())))
+		capitalized(headline), listElement(slices.Concat(ofFolder, r.Claims, r.remarks())))
 	body += section("Findings", r.findingsElement(findings, rests, dir))
+	body += section("Open findings in this folder", listElement(open))
 	if t := r.Guarantees; t != nil {
 		body += section(capitalized(t.Title), t.element())
 	}

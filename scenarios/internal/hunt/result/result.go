@@ -71,6 +71,8 @@ type Result struct {
 	// Commit is the hash of the tested commit, and Shard a part of the work such as "2/4". Plan describes the seeds,
 	// and Again is the command that repeats the hunt. Each may be "".
 	Commit, Shard, Plan, Again string
+	// Open lists the open findings of all calls of ci in the folder of the page. Only the page shows them.
+	Open []Record `json:",omitempty"`
 	// Index is the file of the page, "" if none was written.
 	Index string
 	// Wall is the real time of the runs.

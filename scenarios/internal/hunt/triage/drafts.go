@@ -18,12 +18,34 @@ import (
 // A draft is a case that stands for a failure until its final case is written. A time limit may end the process during
 // the explanation of one long run, which can take minutes, and each finding must have a case by then.
 type draft struct {
-	file string
+	DraftFile
 	// command is the one that the failure had before.
 	command string
+}
+
+// DraftFile is the file of a draft.
+type DraftFile struct {
+	// Name has slashes. It is "" if no draft was written.
+	Name string
 	// isOlder is set if an earlier hunt has left the same file, which must stay.
 	isOlder bool
 }
+
+// WriteDraft writes c into dir, as the draft for the violation id in the named run. It ignores an error, since the
+// write of the final case will report that.
+func WriteDraft(c *harness.Case, dir, run, id string) DraftFile {
+	older, _ := os.ReadDir(dir)
+	file, err := wholefile.Create(dir, run+"-draft-"+wholefile.Stem(id), harness.CaseExtension, c.Text())
+	if err != nil {
+		return DraftFile{}
+	}
+
+	isOlder := slices.ContainsFunc(older, func(e os.DirEntry) bool { return e.Name() == filepath.Base(file) })
+	return DraftFile{Name: filepath.ToSlash(file), isOlder: isOlder}
+}
+
+// Remove removes the file unless an earlier hunt has left it, and reports whether it has done so.
+func (d DraftFile) Remove() bool { return d.Name != "" && !d.isOlder && os.Remove(d.Name) == nil }
 
 // longRun is the real time of a run beyond which a draft is worth a run of its own.
 const longRun = time.Second
@@ -125,21 +147,26 @@ func (t *Triage) writeDraft(l result.Located, c *harness.Case) {
 	}
 
 	MakeDir(t.Dir)
-	older, _ := os.ReadDir(t.Dir)
-	file, err := wholefile.Create(t.Dir, c.RunName()+"-draft-"+wholefile.Stem(l.ID), harness.CaseExtension, c.Text())
-	if err != nil { // the write of the final case will report it
+	d := draft{DraftFile: WriteDraft(c, t.Dir, c.RunName(), l.ID), command: l.Command}
+	if d.Name == "" {
 		return
 	}
 
-	d := draft{file: filepath.ToSlash(file), command: l.Command}
-	d.isOlder = slices.ContainsFunc(older, func(e os.DirEntry) bool { return e.Name() == filepath.Base(file) })
 	if t.drafts == nil {
 		t.drafts = make(map[*result.Failure]draft)
 	}
 	t.drafts[l.Failure] = d
 
-	l.Case = d.file
-	l.Command = t.Keeper.Replay(d.file)
+	l.Case = d.Name
+	l.Command = t.Keeper.Replay(d.Name)
+	t.saved(l)
+}
+
+// saved announces the new case of a failure. OnSaved comes first, since a watcher may make the case known to the user.
+func (t *Triage) saved(l result.Located) {
+	if t.OnSaved != nil {
+		t.OnSaved(l)
+	}
 	t.Watcher.Changed()
 }
 
@@ -151,13 +178,13 @@ func (t *Triage) removeDraft(f *result.Failure) {
 	}
 
 	delete(t.drafts, f)
-	if f.Case == d.file {
+	if f.Case == d.Name {
 		f.Case = ""
 		f.Command = d.command
 		t.Watcher.Changed() // no stored result may name a file that is gone
 	}
-	if !d.isOlder {
-		_ = os.Remove(d.file) // a file that stays does no harm
+	if d.Remove() && t.OnRemoved != nil {
+		t.OnRemoved(d.Name)
 	}
 }
 

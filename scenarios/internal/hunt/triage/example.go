@@ -120,7 +120,7 @@ func (t *Triage) settle(l result.Located) *example {
 			l.Place = e.report.Violations[0].Place
 		}
 		t.Keeper.Describe(l.Failure, e.report, e.cut)
-		l.Case = t.drafts[l.Failure].file
+		l.Case = t.drafts[l.Failure].Name
 	})
 }
 
@@ -212,7 +212,7 @@ func (t *Triage) save(ctx context.Context, l result.Located, e *example, search 
 	}
 
 	o := SaveOptions{Shrink: search, Dir: t.Dir, File: t.File, Name: e.run.RunName(), OptionalTime: t.OptionalTime,
-		Written: t.Watcher.Changed, Cut: e.cut}
+		Written: func() { t.saved(l) }, Cut: e.cut}
 	if l.Check.File != "" {
 		o.Name = l.Check.Name()
 	}
@@ -225,6 +225,7 @@ func (t *Triage) save(ctx context.Context, l result.Located, e *example, search 
 		err := t.Keeper.Save(ctx, l.Failure, e.run, e.report, o)
 		switch _, hasDraft := t.drafts[l.Failure]; {
 		case err == nil:
+			t.saved(l) // the optional runs have added the facts by which failures are grouped
 			t.removeDraft(l.Failure)
 		case hasDraft:
 			l.Text += fmt.Sprintf("only a draft of the case was kept: %v\n", err)

@@ -92,7 +92,7 @@ func (Unwatched) Described(func(int) string, time.Duration) {}
 // Changed implements [Watcher].
 func (Unwatched) Changed() {}
 
-// Triage is the work on the failures of one result. The caller sets all exported fields but the two maps.
+// Triage is the work on the failures of one result. The caller sets the exported fields up to Scenario.
 type Triage struct {
 	Budget
 	Result  *result.Result
@@ -104,6 +104,10 @@ type Triage struct {
 	Regressed map[*result.Check]*harness.Case
 	// RunTimes holds the real times that the failing runs took in their hunt, as far as they are known.
 	RunTimes map[RunKey]time.Duration
+	// OnSaved, if not nil, gets a failure whenever a draft or its final case has been written. A draft precedes the
+	// search, and is removed only after the call for the final case. OnRemoved, if not nil, then gets its name.
+	OnSaved   func(result.Located)
+	OnRemoved func(file string)
 
 	// examples holds the failures that were repeated.
 	examples map[*result.Failure]*example
