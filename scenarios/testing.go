@@ -49,7 +49,8 @@ func WithShrinking(runs int) Option { return func(c *testconfig.Config) { c.Shri
 // from a generator ignore this option.
 func WithAllCores() Option { return func(c *testconfig.Config) { c.AllCores = true } }
 
-// WithArtifacts sets the directory for the cases of failing runs. The default is the directory for temporary files.
+// WithArtifacts sets the directory for the cases of failing runs. The default is t.ArtifactDir under
+// go test -artifacts, and otherwise the directory for temporary files.
 func WithArtifacts(dir string) Option { return func(c *testconfig.Config) { c.Artifacts = dir } }
 
 // testHunt is one call of [Hunt].
@@ -257,8 +258,8 @@ func (h *testHunt) nameRunsIn(r *HuntReport) {
 
 // keep shrinks and saves the case of a failure. So that the message is not lost, shrinking is aborted after a third of
 // the time until the deadline of the test, and by an interrupt. The replay of a seed does not shrink an expensive run
-// again.
-func (h *testHunt) keep(f *corpus.Failure, trial testconfig.Trial) {
+// again. keep calls announce once the failure is on the disk, or before it saves a run that it does not shrink.
+func (h *testHunt) keep(f *corpus.Failure, trial testconfig.Trial, announce func()) {
 	c := h.caseOf(trial)
 	runs := ShrinkBudget(c.Scenario).Runs
 	if h.ShrinkRuns != nil {
@@ -276,9 +277,11 @@ func (h *testHunt) keep(f *corpus.Failure, trial testconfig.Trial) {
 			defer cancel()
 		}
 		inflight.Do(run, func() {
-			if !mayReuse || !corpus.ReuseSaved(f, c, h.artifacts(), Table{c.Scenario}.Find) {
-				corpus.KeepUntil(ctx, f, c, runs, h.artifacts())
+			if mayReuse && corpus.ReuseSaved(f, c, h.artifacts(), Table{c.Scenario}.Find) {
+				announce()
+				return
 			}
+			corpus.KeepUntil(ctx, f, c, corpus.KeepOptions{Runs: runs, Dir: h.artifacts(), OnStart: announce})
 		})
 	})
 	if interrupt != nil {
@@ -288,7 +291,7 @@ func (h *testHunt) keep(f *corpus.Failure, trial testconfig.Trial) {
 }
 
 // artifacts returns the directory for the cases of failures.
-func (h *testHunt) artifacts() string { return cmp.Or(h.Artifacts, os.TempDir()) }
+func (h *testHunt) artifacts() string { return h.ArtifactsOf(h.t) }
 
 // logf logs a message if t has a log.
 func logf(t TB, format string, args ...any) {
@@ -331,7 +334,7 @@ func TellLast(t CleanupTB, options ...Option) func(*Case, *Report) {
 	t.Cleanup(func() {
 		t.Helper()
 		if t.Failed() && last != nil {
-			h.keep(last, testconfig.Trial{Case: lastCase, Drawn: true})
+			h.keep(last, testconfig.Trial{Case: lastCase, Drawn: true}, func() {})
 			t.Logf("\n%s", last)
 		}
 	})

@@ -97,11 +97,10 @@ func (h *testHunt) failure(trial testconfig.Trial, r *Report) string {
 	if h.ShrinkRuns != nil && *h.ShrinkRuns == 0 {
 		next = "saving it"
 	}
-	fmt.Fprintf(os.Stderr, "schism: %s fails%s: %s; %s\n", h.t.Name(), with, r.ID(), next)
 	if err := checkName(h.s.Name); err != nil {
 		corpus.Note(f, "only go test can replay the case", err)
 	}
-	h.keep(f, trial)
+	h.keep(f, trial, func() { fmt.Fprintf(os.Stderr, "schism: %s fails%s: %s; %s\n", f.Test, with, r.ID(), next) })
 	if h.table != nil && h.report != nil { // the example of a slow hunt is a valid run, and so no finding
 		return h.table.addFailure(h.s, f)
 	}
@@ -215,7 +214,7 @@ func (t *tableHunt) conclude(test *testing.T) {
 	res.Title = test.Name()
 	res.HasFailedTest = test.Failed() // as with a mark that no run has reached
 	if len(t.saved) > 0 {
-		if err := corpus.SaveIndex(res, corpus.Absolute(t.hunts[0].artifacts())); err != nil {
+		if err := corpus.SaveIndex(res, corpus.Absolute(t.hunts[0].ArtifactsOf(test))); err != nil {
 			test.Logf("no page was kept: %v", err)
 		}
 		res.Figures = nil // they would separate the reports from the verdict, and the page has them

@@ -89,6 +89,7 @@ func (h *testHunt) search() bool {
 	var warnings strings.Builder
 	h.setupErr = Table{h.s}.Try(&warnings)
 	h.logWarnings(&warnings)
+	h.Artifacts = h.artifacts() // a fuzz target must not call the methods of h.t
 	return h.setupErr != nil || h.Search(h.try)
 }
 

@@ -21,6 +21,8 @@ var operating = []string{
 	"scenarios/internal/process/ownpanic", "scenarios/internal/process/waiting",
 	// This one compares the systems of two tests, and no run reads its result.
 	"scenarios/internal/process/plaindata",
+	// This one decides only whether the go command caches the result of a test.
+	"scenarios/internal/process/testcache",
 	// This one decides only when garbage is collected. A run could notice that only by what is banned below: weak
 	// pointers, finalizers, or the statistics of the runtime.
 	"scenarios/internal/process/collector",

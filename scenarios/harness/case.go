@@ -41,6 +41,7 @@ import (
 //     drawn faults by your own.
 //   - "constant" notes a setting for which the test had only one value, and "open" the settings of the host that the
 //     case leaves to the test.
+//   - "failed-in" names the test whose own assertion has failed in the run.
 //   - "needs unclaimed" keeps a fault that the system did not claim to survive even when the bug was found.
 //
 // A file without the lines "simulator" and "digest" is judged as a new run of its test is: with the test's time scale
@@ -75,6 +76,9 @@ type Case struct {
 
 	// Expect is the ID of the first violation of the run, or [Clean]. It is "" in a case that was never settled.
 	Expect string
+	// FailedIn names the test whose own assertion has failed in this run, or is "". A case lacks the assertions, so its
+	// run then has no verdict unless it has a violation.
+	FailedIn string
 	// Events is the number of events of the run, Digest the digest of all of them. Checkpoints has the digest after
 	// every 1024 events, and Draws the number of random choices.
 	Events      uint64
@@ -350,6 +354,9 @@ func (r *Runner) addCase(report *Report, c *Case, pinned *sim.Pinned) {
 	report.Idle = pinned.Idle()
 	report.Unread = r.unread(c)
 	report.Notices = append(report.Notices, r.Host.Run.unreadNotices(report.Unread)...)
+	if c.FailedIn != "" && report.Verdict == checker.Valid {
+		report.withholdForAssertion(c.FailedIn)
+	}
 	report.of = c
 	report.service = r.Host.y.Service
 	report.constants = r.Host.Run.constants
@@ -440,6 +447,9 @@ func (c *Case) ChangedArguments() string {
 func (c *Case) Drift(r *Report) []string {
 	var drift []string
 	add := func(format string, args ...any) { drift = append(drift, fmt.Sprintf(format, args...)) }
+	if c.Expect == "" && c.FailedIn != "" { // a draft records no run, and cannot be saved with one
+		return nil
+	}
 	if c.Expect == "" {
 		return []string{"it has no expected result yet"}
 	}

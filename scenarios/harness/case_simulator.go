@@ -41,7 +41,7 @@ func Mismatches(c *Case, r *Report) []string {
 // hasResultOf reports whether r has the result that c expects. A known finding does not count against a regression
 // case.
 func hasResultOf(c *Case, r *Report) bool {
-	return r.ID() == c.Expect || c.Regression() && r.Known != nil
+	return r.ID() == c.Expect || c.Regression() && r.Known != nil || r.lacksOnlyAssertions && c.Expect == Clean
 }
 
 // ErrOtherResult is wrapped by the error for a case of another simulator that cannot be refreshed.

@@ -24,7 +24,7 @@ const Simulator = 3
 
 // MaxCaseBytes is the size of the longest case that ParseCase reads, in bytes. A case may hold its faults four times:
 // as a script and as a schedule, for its own run and for the original one.
-const MaxCaseBytes = 256 << 20
+const MaxCaseBytes = casefiles.MaxBytes
 
 // maxPins is the greatest number of pins in a case. maxShownCheckpoints is the greatest number of checkpoints that a
 // case prints.
@@ -47,15 +47,23 @@ const (
 // Text returns the case as a txtar archive with a file for its parameters and its expected result, and files for the
 // workload, the schedule, the pins, the story and the guard. ParseCase reads it back.
 func (c *Case) Text() []byte {
-	a := &txtar.Archive{Comment: []byte(runname.OfCase(c.Scenario.Name) + ": " + cmp.Or(c.Expect, "unsettled") + "\n")}
+	a := &txtar.Archive{Comment: []byte(runname.OfCase(c.Scenario.Name) + ": " + c.title() + "\n")}
 	a.Files = c.inputFiles("", c.head())
 	if c.Story != "" {
-		a.Files = append(a.Files, txtar.File{Name: fileStory, Data: casefiles.Prose(c.Story)})
+		a.Files = append(a.Files, txtar.File{Name: fileStory, Data: casefiles.Prose(unitsInASCII(c.Story))})
 	}
 	if c.Guard != nil {
 		a.Files = append(a.Files, c.guardFiles()...)
 	}
 	return txtar.Format(a)
+}
+
+// title returns the result of the case for its first line.
+func (c *Case) title() string {
+	if c.FailedIn != "" && (c.Expect == Clean || c.Expect == "") {
+		return "a failed assertion"
+	}
+	return cmp.Or(c.Expect, "unsettled")
 }
 
 // checkSize returns an error if ParseCase would refuse the text of c for its size. Scripts and steps are refused before
@@ -92,14 +100,14 @@ func (c *Case) checkSize() error {
 func (c *Case) inputFiles(dir, head string) []txtar.File {
 	files := []txtar.File{
 		{Name: dir + fileCase, Data: []byte(head)},
-		{Name: dir + fileWorkload, Data: []byte(c.Workload.String())},
-		{Name: dir + fileSchedule, Data: []byte(c.Places.Recorded(c.Schedule).String())},
+		{Name: dir + fileWorkload, Data: []byte(workloadInASCII(c.Workload))},
+		{Name: dir + fileSchedule, Data: []byte(scheduleInASCII(c.Places.Recorded(c.Schedule)))},
 	}
 	if statements := c.Places.String(); statements != "" {
 		files = append(files, txtar.File{Name: dir + fileStatements, Data: []byte(statements)})
 	}
 	if len(c.Pins) > 0 {
-		files = append(files, txtar.File{Name: dir + filePins, Data: []byte(pinLines(c.Pins))})
+		files = append(files, txtar.File{Name: dir + filePins, Data: []byte(unitsInASCII(pinLines(c.Pins)))})
 	}
 	if c.Interruptions != nil {
 		lines := strings.Join(c.Interruptions, "\n")
@@ -123,6 +131,7 @@ func (c *Case) TestSnippet(file string) string {
 func (c *Case) head() string {
 	text := fmt.Sprintf("schema %d\nsimulator %d\nscenario %s\n", CaseSchema, c.Simulator, c.Scenario.Name)
 	text += changeLines(c.Scenario.changes) + c.parameters(c.omissible()) + c.scenarioLines()
+	text += c.failedInLine()
 	if c.Guard != nil {
 		text += c.Guard.head()
 	}
@@ -138,8 +147,8 @@ func (c *Case) parameters(omitted []Setting) string {
 	line := func(word, format string, args ...any) { fmt.Fprintf(&b, word+" "+format+"\n", args...) }
 	line("seed", "%d", c.Seed)
 	line("servers", "%d", c.Servers)
-	line("world", "%s", WholeLink(c.Network))
-	line("world", "%s", WholeDisk(c.Disk))
+	line("world", "%s", unitsInASCII(WholeLink(c.Network).String()))
+	line("world", "%s", unitsInASCII(WholeDisk(c.Disk).String()))
 	line("probe", "%v", c.Probe)
 	if c.SnapshotEvery > 0 {
 		line("snapshot-every", "%d", c.SnapshotEvery)
@@ -206,7 +215,7 @@ func ParseCase(data []byte, find func(name string) (*Scenario, error)) (*Case, e
 		return today, err
 	})
 	if err != nil {
-		return nil, err
+		return nil, casefiles.WithEncoding(err, data)
 	}
 	c.followStartup(today.System.Startup)
 	return c, nil
@@ -242,6 +251,7 @@ func parseAsSaved(data []byte, find func(name string) (*Scenario, error)) (*Case
 		}
 	}
 	c.translateRuns()
+	c.translateAssertion()
 	c.Unread = files.names()
 	return c, nil
 }

@@ -181,3 +181,11 @@ func (c *Case) translateRuns() {
 		g.Unclaimed |= takes & AssumptionsOf(c.Scenario)
 	}
 }
+
+// translateAssertion sets FailedIn in a file that has noted its failed assertion only in its story.
+func (c *Case) translateAssertion() {
+	const notice = "notice   the case has the steps, but not the assertions"
+	if c.FailedIn == "" && strings.HasPrefix(c.Story, notice) {
+		c.FailedIn = "its test"
+	}
+}

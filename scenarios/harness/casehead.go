@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -91,6 +92,7 @@ var headWords = map[string]func(c *Case, value string) error{
 	"checkpoint":     headCheckpoint,
 	"draws":          headDraws,
 
+	wordFailedIn:          func(c *Case, value string) error { c.FailedIn = cmp.Or(value, "its test"); return nil },
 	wordStartup:           headStartup,
 	wordAssumes:           headAssumes,
 	wordElections:         headElections,

@@ -124,6 +124,8 @@ type Report struct {
 	// violation has cut them short, or without Options.Story. It is exported for schism's own packages only.
 	SplitBrain string
 
+	// lacksOnlyAssertions is set if the run would be valid without Case.FailedIn.
+	lacksOnlyAssertions bool
 	// phases is nil without Options.Story. showsPhases is set if the story prints them.
 	phases      phases.Table
 	showsPhases bool

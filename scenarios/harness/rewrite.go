@@ -117,13 +117,13 @@ func sameMeaning(file, old, now string) bool {
 	switch strings.TrimPrefix(file, originalDir) {
 	case fileWorkload:
 		w, err := ParseWorkload(old)
-		return err == nil && w.String() == now
+		return err == nil && workloadInASCII(w) == now
 	case fileSchedule:
 		s, err := nemesis.ParseSchedule(old)
-		return err == nil && s.String() == now
+		return err == nil && scheduleInASCII(s) == now
 	case filePins:
 		pins, err := parsePins(old)
-		return err == nil && pinLines(pins) == now
+		return err == nil && unitsInASCII(pinLines(pins)) == now
 	}
 	return old == now
 }

@@ -72,7 +72,7 @@ func ParseWorkload(text string) (Workload, error) {
 		client, operation := cutWord(line)
 		id, ok := sim.ParseNodeID(strings.ToLower(client))
 		if pause, rest := cutWord(operation); rest != "" && isPause(pause) {
-			operation = strings.ToLower(pause) + " " + rest
+			operation = withMicroSign(strings.ToLower(pause)) + " " + rest
 		}
 		count++
 		switch {

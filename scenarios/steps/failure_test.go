@@ -346,7 +346,7 @@ func TestEveryFailureLeavesACase(t *testing.T) {
 
 			c, text := savedCase(t, r.log)
 			const caveat = "not the assertions"
-			hasCaveat := strings.Contains(r.log, caveat) && bytes.Contains(text, []byte(caveat))
+			hasCaveat := strings.Contains(r.log, caveat) && bytes.Contains(text, []byte("\nfailed-in "))
 			if c.Expect != tt.expect || c.Guard != nil || hasCaveat != tt.isAssertion {
 				t.Errorf("the case pretends to another result:\n%s\n%s", r.log, text)
 			}

@@ -12,6 +12,7 @@ import (
 	"schism/scenarios/internal/failure/corpus"
 	"schism/scenarios/internal/hunt/triage"
 	"schism/scenarios/internal/process/checkout"
+	"schism/scenarios/internal/process/testcache"
 	"schism/scenarios/tool/wholefile"
 	"schism/sim/printable"
 )
@@ -28,6 +29,9 @@ func (e *session) keepPassed() {
 		return
 	}
 
+	if err := testcache.Prevent(); err != nil { // a cached result would write no file
+		e.t.Error(err)
+	}
 	for _, line := range e.passedFiles() {
 		e.t.Log(printable.Log(line))
 		if !testing.Verbose() { // the log of a passing test is hidden
@@ -56,18 +60,22 @@ func (e *session) passedFiles() []string {
 	return append(lines, keepFiles(c, filepath.Dir(file), replay)...)
 }
 
-// lacksAssertions is the caveat of the case of a failed assertion, in the log and in the file.
+// lacksAssertions is the caveat of the case of a failed assertion.
 const lacksAssertions = "the case has the steps, but not the assertions, so only the test guards against this failure"
 
 // keepFailedCase writes the case of a run that has failed an assertion or has no verdict, and returns the lines that
 // name it and its commands.
-func keepFailedCase(c *scenarios.Case, folder string, hasFailedAssertion bool) (lines []string) {
+func (e *session) keepFailedCase(c *scenarios.Case, folder string) (lines []string) {
+	failedIn := c.FailedIn
+	c.FailedIn = "" // the expected result is that of schism's own checks
+
 	// A run without a verdict cannot be settled. Its case then expects no result, but can still be traced.
 	if err := c.Settle(); err != nil {
 		c.Events = 0
 	}
-	if hasFailedAssertion {
-		c.Story = "notice   " + lacksAssertions + "\n\n" + c.Story
+	c.FailedIn = failedIn
+	if failedIn != "" {
+		c.Story = "" // it would end with the verdict valid
 		lines = append(lines, "notice   "+lacksAssertions)
 	}
 
@@ -79,12 +87,27 @@ func keepFailedCase(c *scenarios.Case, folder string, hasFailedAssertion bool) (
 	if err != nil {
 		return []string{"no case was kept: " + err.Error()}
 	}
+	e.draft.Remove()
 
 	lines = append(lines, "case     "+file, "trace    schism run "+checkout.ShellWord(file)+" --trace")
 	if fitsStage(c) {
 		lines = append(lines, watchLine(file))
 	}
 	return lines
+}
+
+// draftFailed writes the draft of the first run that has failed an assertion. Rapid shrinks that run, and one of its
+// tries may end the process.
+func (e *session) draftFailed(c *scenarios.Case) {
+	dir, err := corpus.ReportDir(e.ArtifactsOf(e.t))
+	if err != nil || e.draft.Name != "" { // the write of the final case will report an error
+		return
+	}
+
+	draft := *c
+	draft.FailedIn = e.t.Name()
+	triage.MakeDir(dir)
+	e.draft = triage.WriteDraft(&draft, filepath.Join(corpus.Absolute(dir), "failed"), c.RunName(), "assertion")
 }
 
 func fitsStage(c *scenarios.Case) bool {

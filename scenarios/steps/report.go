@@ -1,9 +1,7 @@
 package steps
 
 import (
-	"cmp"
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -162,10 +160,13 @@ func (e *session) account(r *run, command string) string {
 		}
 	}
 
-	folder := cmp.Or(e.Artifacts, os.TempDir())
+	folder := e.ArtifactsOf(e.t)
 	c.Events = report.Events // a long run gets no picture
+	if r.hasFailed {
+		c.FailedIn = e.t.Name()
+	}
 	lines = append(lines, keepFiles(c, folder, command)...)
-	return strings.Join(append(lines, keepFailedCase(c, folder, r.hasFailed)...), "\n")
+	return strings.Join(append(lines, e.keepFailedCase(c, folder)...), "\n")
 }
 
 // keepFiles writes the page of a run and the logs of its programs into a folder, and returns a line for each.

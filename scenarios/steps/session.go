@@ -19,6 +19,7 @@ import (
 	"schism/scenarios/internal/hunt"
 	"schism/scenarios/internal/hunt/huntreport"
 	"schism/scenarios/internal/hunt/testconfig"
+	"schism/scenarios/internal/hunt/triage"
 	"schism/scenarios/internal/observe/programio"
 	"schism/scenarios/tool/inflight"
 	"schism/sim/printable"
@@ -59,6 +60,8 @@ type session struct {
 	report    *scenarios.Report
 	// failed is the run that has failed an assertion or has no verdict, or nil.
 	failed *run
+	// draft stands for that run until its case is written.
+	draft triage.DraftFile
 	// passed is the case of the first valid run, or nil.
 	passed *scenarios.Case
 }
@@ -190,6 +193,9 @@ func (e *session) judge(r *run) (hasViolation bool, err error) {
 
 	switch {
 	case err != nil || r.hasFailed:
+		if r.hasFailed && c != nil {
+			e.draftFailed(c)
+		}
 		e.keepFailed(r)
 	case report.Known != nil:
 		e.known++

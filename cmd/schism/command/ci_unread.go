@@ -68,16 +68,18 @@ func isWithin(path, dir string) bool {
 var ignored = lazyregexp.New(`^[._]|^(vendor|node_modules)$`)
 
 // countCases returns the number of cases of the chosen scenarios in dir. It leaves out the files that save, shrink and
-// failing tests drop outside of a corpus: failures, and cases in the current directory that guard against nothing.
+// failing tests drop outside of a corpus: failures, and those cases in the current directory or among artifacts that
+// guard against nothing.
 func (g *guard) countCases(dir string) (n int) {
 	files, _ := scenarios.CaseFiles(dir)
 	corpus := filepath.Base(dir) == "cases" || slices.Contains(strings.Split(filepath.ToSlash(dir), "/"), "testdata")
+	isDropped := dir == "." || isArtifact(dir) // a test saves its passing run in a subfolder of its artifacts
 	for _, file := range files {
 		c, err := g.table.ReadCase(file)
-		if err != nil || isOfPage(c.Scenario) || !g.selects(c.Scenario.Name) {
+		if err != nil || c.FailedIn != "" || isOfPage(c.Scenario) || !g.selects(c.Scenario.Name) {
 			continue
 		}
-		if corpus || c.Regression() || c.Expect == scenarios.Clean && dir != "." {
+		if corpus || c.Regression() || c.Expect == scenarios.Clean && !isDropped {
 			n++
 		}
 	}

@@ -77,7 +77,7 @@ func (s *suite) readCases() error {
 }
 
 func readCase(file string) (*caseFile, error) {
-	data, err := os.ReadFile(file)
+	data, err := casefiles.Read(file)
 	if err != nil {
 		return nil, err
 	}

@@ -12,17 +12,48 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/rogpeppe/go-internal/txtar"
 
 	"schism/checker/textfile"
+	"schism/scenarios/internal/process/testcache"
 )
 
 // Extension ends the name of a case, in upper or lower case.
 const Extension = ".txtar"
 
+// MaxBytes is the size of the longest case.
+const MaxBytes = 256 << 20
+
+// Read returns the content of a case's file. It does not rely on the file's size, which is 0 for a device or a pipe.
+func Read(name string) ([]byte, error) {
+	if err := testcache.DependOn(name); err != nil {
+		return nil, err
+	}
+	if info, err := os.Stat(name); err == nil && info.Size() > MaxBytes {
+		return nil, fmt.Errorf("%s: %d bytes, more than %d", name, info.Size(), MaxBytes)
+	}
+
+	f, err := os.Open(name)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+
+	data, err := io.ReadAll(io.LimitReader(f, MaxBytes+1))
+	if len(data) > MaxBytes {
+		return nil, fmt.Errorf("%s: more than %d bytes", name, MaxBytes)
+	}
+	return data, err
+}
+
 // List returns the case files in a directory, sorted by name. It does not enter subdirectories.
 func List(dir string) ([]string, error) {
+	if err := testcache.DependOn(dir); err != nil {
+		return nil, err
+	}
+
 	entries, err := os.ReadDir(filepath.Clean(dir))
 	var files []string
 	for _, e := range entries {
@@ -174,6 +205,15 @@ func Prose(text string) []byte {
 
 // Text returns the content of a text file in UTF-8, without a byte-order mark, and with \n at the ends of lines.
 func Text(data []byte) string { return withNewlines(string(textfile.Decode(data))) }
+
+// WithEncoding returns err, the error of parsing data, with a remark on the encoding if that is a likely cause. Such a
+// file is not refused for its encoding alone, since the damage may lie in a comment.
+func WithEncoding(err error, data []byte) error {
+	if text := textfile.Decode(data); utf8.Valid(text) && bytes.IndexByte(text, 0) < 0 {
+		return err
+	}
+	return fmt.Errorf("%w; the encoding of the file is not UTF-8, so save it as UTF-8", err)
+}
 
 // withNewlines returns text with \n at the ends of all lines.
 func withNewlines(text string) string {

@@ -9,7 +9,6 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -68,14 +67,7 @@ func ReadCorpus(dir string, find func(name string) (*harness.Scenario, error)) (
 
 // ReadCase is ReadCase with a function that returns the scenario of a name.
 func ReadCase(name string, find func(name string) (*harness.Scenario, error)) (*harness.Case, error) {
-	f, err := os.Stat(name)
-	if err != nil {
-		return nil, err
-	}
-	if f.Size() > harness.MaxCaseBytes {
-		return nil, fmt.Errorf("%s: %d bytes, more than %d", name, f.Size(), harness.MaxCaseBytes)
-	}
-	data, err := os.ReadFile(name)
+	data, err := casefiles.Read(name)
 	if err != nil {
 		return nil, err
 	}

@@ -15,6 +15,7 @@ import (
 
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/cases/casefiles"
+	"schism/scenarios/internal/failure/caseedit"
 	"schism/scenarios/internal/failure/shrink"
 	"schism/scenarios/internal/hunt/result"
 	"schism/scenarios/internal/hunt/triage"
@@ -184,7 +185,7 @@ func (f *Failure) Keep(runs int, dir string) {
 
 // KeepCase is Keep for a run that was made from the case c.
 func (f *Failure) KeepCase(c *harness.Case, runs int, dir string) {
-	KeepUntil(context.Background(), f, c, runs, dir)
+	KeepUntil(context.Background(), f, c, KeepOptions{Runs: runs, Dir: dir})
 }
 
 // Absolute returns the absolute path of dir if possible, since printed commands must work in every directory.
@@ -195,21 +196,57 @@ func Absolute(dir string) string {
 	return dir
 }
 
+// KeepOptions configures [KeepUntil].
+type KeepOptions struct {
+	// Runs is the greatest number of runs for shrinking, and Dir the directory for the files.
+	Runs int
+	Dir  string
+	// OnStart, if not nil, is called before the shrinking, once the run has its draft.
+	OnStart func()
+}
+
 // KeepUntil is KeepCase whose shrinking ends with ctx. The smallest case until then is saved. If a test cannot write
-// into dir, its case goes to the temporary folder.
-func KeepUntil(ctx context.Context, f *Failure, c *harness.Case, runs int, dir string) {
-	o := SaveOptions{Dir: Absolute(dir)}
+// into its directory, its case goes to the temporary folder. Meanwhile a draft stands for the failure, since a try of
+// the search may end the process.
+func KeepUntil(ctx context.Context, f *Failure, c *harness.Case, keep KeepOptions) {
+	o := SaveOptions{Dir: Absolute(keep.Dir)}
 	if spare := Absolute(os.TempDir()); f.Test != "" && spare != o.Dir {
 		o.spareDir = spare
 	}
-	if runs > 0 {
+
+	var draft triage.DraftFile
+	if runs := keep.Runs; runs > 0 {
+		draft = o.writeDraft(c, f.Report.ID())
 		budget := shrink.Budget(c.Scenario)
 		budget.Events = max(budget.Events, budget.Events/uint64(budget.Runs)*uint64(runs))
 		budget.Runs = runs
 		budget.Progress = shrinkProgress(os.Stderr, c.Name())
 		o.Shrink = &budget
 	}
-	_ = f.Save(ctx, c, o) // the message has the error
+	if keep.OnStart != nil {
+		keep.OnStart()
+	}
+
+	err := f.Save(ctx, c, o) // the message has the error
+	if _, differs := errors.AsType[*harness.Unrepeatable](err); err == nil || differs {
+		draft.Remove()
+	} else if draft.Name != "" {
+		f.trouble = append(f.trouble, "only a draft of the case was kept: "+draft.Name)
+	}
+}
+
+// writeDraft writes the draft of c at the cost of one run, if that run has the violation id again.
+func (o *SaveOptions) writeDraft(c *harness.Case, id string) triage.DraftFile {
+	settled := caseedit.Inputs(c)
+	if harness.SettleByOneRun(settled) != nil || settled.Expect != id {
+		return triage.DraftFile{}
+	}
+
+	draft := triage.WriteDraft(settled, o.Dir, c.RunName(), id)
+	if draft.Name == "" && o.spareDir != "" {
+		return triage.WriteDraft(settled, o.spareDir, c.RunName(), id)
+	}
+	return draft
 }
 
 // ReuseSaved looks in dir for the shrunk case that an earlier test has saved for the run of c, and reports whether

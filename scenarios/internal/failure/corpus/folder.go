@@ -2,7 +2,6 @@ package corpus
 
 import (
 	"errors"
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -40,7 +39,7 @@ func ScenariosOfFile(file string) (names []string) {
 	if name := ScenarioOfFile(file); name != "" {
 		return []string{name}
 	}
-	data, _ := os.ReadFile(file) // a file that cannot be read names no scenario
+	data, _ := casefiles.Read(file) // a file that cannot be read names no scenario
 	for _, m := range scenarioLine.FindAllStringSubmatch(casefiles.Text(data), -1) {
 		names = append(names, m[1])
 	}

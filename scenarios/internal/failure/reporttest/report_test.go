@@ -33,7 +33,7 @@ scenario register/calm
 seed 1
 servers 3
 world links * loss 0% latency 1ms tail 0% to 0s duplicate 0% within 0s reorder 0% within 0s queue 0 spacing 0s
-world disk * sync 100µs read 0s sync-error 0% write-error 0% capacity 0 honest names-honest
+world disk * sync 100us read 0s sync-error 0% write-error 0% capacity 0 honest names-honest
 -- workload --
 ` + workload + "-- schedule --\n" + schedule))
 	if err != nil {

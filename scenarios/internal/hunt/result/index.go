@@ -68,5 +68,6 @@ func (r *Result) openLines() (remarks, lines []string) {
 	for _, record := range r.Open {
 		lines = append(lines, fmt.Sprintf("%s: %s in %s", record.File, record.ID, record.Scenario))
 	}
-	return []string{"the calls of ci have left " + printable.Count(len(lines), "open finding") + " in this folder"}, lines
+	remark := "the calls of ci have left " + printable.Count(len(lines), "open finding") + " in this folder"
+	return []string{remark}, lines
 }

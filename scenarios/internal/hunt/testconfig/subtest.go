@@ -1,6 +1,8 @@
 package testconfig
 
 import (
+	"fmt"
+	"os"
 	"sync"
 	"testing"
 )
@@ -12,9 +14,13 @@ var onlyCases sync.Map
 // parent's own steps run as if the case had passed: rapid, for example, refuses a test that has already failed.
 //
 // The subtest is parallel for that purpose. If a cleanup of its parent then ends the goroutine, as Skip and Fatal do,
-// package testing still exits with 1, but prints the log of the parent only with -v.
+// package testing still exits with 1, but prints the log of the parent only with -v. So the name of the subtest
+// also goes to standard error.
 func FailCase(parent, subtest *testing.T, message string) {
 	subtest.Helper()
+	if !testing.Verbose() {
+		fmt.Fprintf(os.Stderr, "schism: %s fails; if no report follows, run go test -v\n", subtest.Name())
+	}
 	subtest.Parallel()
 	onlyCases.LoadOrStore(parent, !parent.Failed())
 	subtest.Error(message)

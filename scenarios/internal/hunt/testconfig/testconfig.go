@@ -2,6 +2,7 @@
 package testconfig
 
 import (
+	"flag"
 	"fmt"
 	"os"
 	"time"
@@ -22,7 +23,7 @@ type Config struct {
 	CoverProfile string
 	// ShrinkRuns is the number of runs for shrinking a failure; nil is the default budget.
 	ShrinkRuns *int
-	// Artifacts is the directory for the cases of failures.
+	// Artifacts is the directory that the user has named for the cases of failures, or "".
 	Artifacts string
 	// CaseFile, if not "", names a case that is replayed in place of the search.
 	CaseFile string
@@ -58,6 +59,20 @@ type Trial struct {
 	Duplicate bool
 	// RapidSeed is the value of -rapid.seed that repeats a drawn case, or 0.
 	RapidSeed uint64
+}
+
+// ArtifactsOf returns the directory for the cases of the test t. Without the flag -artifacts, t.ArtifactDir is removed
+// after the test, and so would lose them.
+func (c *Config) ArtifactsOf(t any) string {
+	if c.Artifacts != "" {
+		return c.Artifacts
+	}
+
+	test, hasDir := t.(interface{ ArtifactDir() string })
+	if keeps := flag.Lookup("test.artifacts"); hasDir && keeps != nil && keeps.Value.String() == "true" {
+		return test.ArtifactDir()
+	}
+	return os.TempDir()
 }
 
 // ReadEnvironment applies the SCHISM_* variables.
