@@ -17,6 +17,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"schism/checker"
 	"schism/scenarios"
 	"schism/scenarios/rapidtest"
 	"schism/scenarios/replicated"
@@ -314,6 +315,31 @@ func TestCheckWithoutAResultWarns(t *testing.T) {
 	must(err)
 	wantMatch(t, warnings, "no result, since the machine is not deterministic")
 	wantMatch(t, s.Run(1, scenarios.Options{}).ChecksOff, "no result, since the machine is not deterministic")
+}
+
+func TestRunThatMissesTheObstacleHasNoVerdict(t *testing.T) {
+	late := anyKey()
+	late.New = machineOf(correct, func(count *int, key int) int {
+		*count++
+		if *count > 50 {
+			panic("too many entries")
+		}
+		return key
+	})
+	s := calm(late)
+	c, err := scenarios.CaseOf(s, 1)
+	must(err)
+	c.Workload = nil
+
+	for _, want := range []checker.Verdict{checker.Valid, checker.Unknown} { // before and after the check
+		r, err := c.Run(scenarios.Options{})
+		must(err)
+		if r.Verdict != want || want == checker.Unknown && !strings.Contains(r.Reasons(), "App.NoClockCheck") {
+			t.Errorf("got %v, want %v: %s", r.Verdict, want, r.Reasons())
+		}
+		_, err = s.System.Trial(s)
+		must(err)
+	}
 }
 
 func TestThirtySystemsRunTheSetUpOnce(t *testing.T) {

@@ -8,6 +8,7 @@ package application
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -62,6 +63,8 @@ type clockTrial struct {
 	err    error
 	// gap holds the text for Run.CheckOff, or "" once the check is complete.
 	gap atomic.Value
+	// defect is set if a bug of the machine has kept the check from its result.
+	defect atomic.Pointer[Clocks]
 }
 
 // ghost checks the invariants of a protocol. The runs of one worker reuse its memory.
@@ -99,8 +102,8 @@ func (a *App) system(p protocol) harness.System {
 // tryClock returns an error if the machine reads the clock. No run can show that, since all its servers apply an entry
 // within milliseconds of real time.
 //
-// A machine that panics, or that varies under one clock, gets only a warning, since a run shows these bugs with a
-// shrunk case.
+// If the machine panics, or varies under one clock, the runs begin anyway, since they can show these bugs with a shrunk
+// case. But a run that misses the bug has no verdict, unless the scenario has known findings, which may explain it.
 func (a *App) tryClock(s *harness.Scenario, t *clockTrial) (warnings []string, _ error) {
 	if a.CheckClock == nil {
 		return nil, nil
@@ -113,6 +116,9 @@ func (a *App) tryClock(s *harness.Scenario, t *clockTrial) (warnings []string, _
 		return nil, t.err
 	case c.Obstacle != "":
 		t.gap.Store(clocksUnchecked + c.Obstacle)
+		if a.Flaw == nil && len(s.Known) == 0 {
+			t.defect.Store(&c)
+		}
 		return []string{"the check of the clock has no result, since " + c.Obstacle}, nil
 	case c.Difference != "" && !isKnown:
 		return nil, fmt.Errorf("%s: %s", nondeterministic, c.Difference)
@@ -123,6 +129,13 @@ func (a *App) tryClock(s *harness.Scenario, t *clockTrial) (warnings []string, _
 		t.gap.Store("")
 	}
 	return nil, nil
+}
+
+// withoutVerdict returns the report of a check of the clock that has met an obstacle.
+func (c *Clocks) withoutVerdict() checker.Report {
+	difference, _, _ := strings.Cut(c.Difference, "\n")
+	return checker.NotTold("clock", fmt.Sprintf("the check of the clock has no result, since %s (%s); "+
+		"fix that, or set App.NoClockCheck", c.Obstacle, difference))
 }
 
 // setUp returns the parts of the run r.
@@ -153,6 +166,11 @@ func (a *App) setUp(r *harness.Run, p *protocol) harness.System {
 	service := a.Service
 	service.Patience, _ = r.ClientTimeouts(patience, 0)
 	service.Judge = l.judgeHistory
+	if defect := p.clock.defect.Load(); defect != nil {
+		service.Judge = func(history []sim.Op, budget checker.Budget) []checker.Report {
+			return append(l.judgeHistory(history, budget), defect.withoutVerdict())
+		}
+	}
 
 	bounds := checker.Timing{Election: p.election, RoundTrip: r.RoundTrip, Retry: service.Patience}.Bounds()
 	bounds.Baseline = checker.DefaultBaseline
