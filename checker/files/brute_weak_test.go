@@ -89,6 +89,12 @@ func (t *trial) sums(read call) []int {
 }
 
 func (t *trial) setVerdict(level string, reads []call) checker.Verdict {
+	hasCopy := func(c call) bool {
+		return len(slices.Compact(slices.Sorted(slices.Values(c.out.Values)))) < len(c.out.Values)
+	}
+	if level == "set-full" && slices.ContainsFunc(reads, hasCopy) {
+		return checker.Invalid
+	}
 	if len(reads) == 0 || len(t.those("remove", sim.OK, sim.Unknown)) > 0 {
 		return checker.Unknown
 	}

@@ -17,6 +17,7 @@ import (
 	"path"
 
 	"schism/checker"
+	"schism/checker/model"
 	"schism/checker/record"
 )
 
@@ -116,6 +117,8 @@ type job struct {
 	name, source string
 	// fields is Options.Fields, parsed.
 	fields record.Fields
+	// details holds the details of the operations in the file.
+	details model.Details
 	// cause is the first error of Stop, and polls counts the calls of step.
 	cause error
 	polls int
@@ -137,9 +140,6 @@ func (j *job) run(r io.Reader) (*Result, error) {
 		f.setVerdict(checker.Unknown, "the file has no operations")
 	case f.Counts.OK == 0 && !f.is(checker.Invalid):
 		f.setVerdict(checker.Unknown, "no operation succeeded, so nothing was tested")
-	}
-	if !f.is(checker.Invalid) {
-		f.Ignored = nil
 	}
 	return f, nil
 }

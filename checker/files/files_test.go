@@ -53,7 +53,7 @@ type form struct {
 }
 
 func forms(t testing.TB) (all []form) {
-	for _, name := range []string{"forms", "layouts", "public", "workloads"} {
+	for _, name := range []string{"conditions", "forms", "layouts", "public", "workloads"} {
 		archive, err := os.ReadFile("testdata/" + name + ".txtar")
 		if err != nil {
 			t.Fatal(err)
@@ -167,7 +167,7 @@ func ExampleJudge() {
 	//   model counter: 2 ok, 0 failed, 26 unknown, 0 taken as faults, 0 skipped
 }
 
-func TestViolationNamesIgnoredFields(t *testing.T) {
+func TestVerdictNamesIgnoredFields(t *testing.T) {
 	const (
 		write = `{"client":"a","call":1,"return":2,"input":"write x 1","gave_up":true}` + "\n"
 		read  = `{"client":"b","call":3,"return":4,"input":"read x","output":%s}`
@@ -180,7 +180,7 @@ func TestViolationNamesIgnoredFields(t *testing.T) {
 		{"beside the input", "-model kv", write + fmt.Sprintf(read, "null"), "invalid", "gave_up"},
 		{"in structs", "-model kv", inner + fmt.Sprintf(read, "null"), "invalid", "input.lazy, output.queued"},
 		{"in events", "-model list-append", events, "invalid", "node"},
-		{"valid", "-model kv", write + fmt.Sprintf(read, "1"), "valid", ""},
+		{"valid", "-model kv", write + fmt.Sprintf(read, "1"), "valid", "gave_up"},
 		{"ignored on purpose", "-model kv -fields ignore=gave_up", write + fmt.Sprintf(read, "null"), "invalid", ""},
 		{"described", "-model kv -fields outcome=gave_up,outcome.true=unknown",
 			write + fmt.Sprintf(read, "null") + "\n" + `{"client":"b","call":5,"return":6,"input":"write x 2"}`,

@@ -54,6 +54,7 @@ func (o object) judge(j *job, r io.Reader) (*Result, error) {
 		return nil, atLine(j.source, err)
 	}
 	j.Level = cmp.Or(j.Level, checker.Linearizable.String())
+	j.details = h.Details
 	f := j.resultOf(h)
 	d, err := o.decideInOrder(j, h)
 	if err != nil {
@@ -64,18 +65,19 @@ func (o object) judge(j *job, r io.Reader) (*Result, error) {
 			return nil, err
 		}
 	}
-	f.addDecision(h, &d)
+	f.addDecision(h, &d, j.describe)
 	_, isOrdering := checker.OrderingNamed(j.Level)
 	if isOrdering && d.Verdict != checker.Valid && f.Counts.OK > 0 && !j.stopped() {
 		f.Weaker = o.weakerLevel(j, h, m.Levels())
 	}
+	f.withhold(h.Unread.String())
 	f.withhold(j.vacuity(h))
 	allowsStale := j.Level != checker.Linearizable.String()
 	if o.staleness && (allowsStale || d.Verdict != checker.Valid) && !j.stopped() {
-		f.addStaleness(versionsOf(withCertainOrder(h)), allowsStale)
+		f.addStaleness(versionsOf(withCertainOrder(h), h.Details), allowsStale)
 	}
 	if j.Picture {
-		f.picture = f.drawHistory(h, describeRequest)
+		f.picture = f.drawHistory(h, j.describe)
 	}
 	return f, nil
 }
@@ -139,7 +141,7 @@ func (j *job) searchOptions(h *record.History) checker.Options {
 // byModel is the decider that uses the judges of package model.
 func byModel(j *job, h *record.History) (decision, error) {
 	m, _ := model.Find(j.Model)
-	report, err := m.JudgeLevel(h.Ops, j.Initial, j.Level, j.searchOptions(h))
+	report, err := m.WithDetails(j.details).JudgeLevel(h.Ops, j.Initial, j.Level, j.searchOptions(h))
 	switch {
 	case errors.Is(err, direct.ErrOverflow):
 		return decision{}, fmt.Errorf("%s: %w", j.source, err)
@@ -204,12 +206,12 @@ func (j *job) advice(history []sim.Op, key string) string {
 }
 
 // addDecision sets the verdict on the history h.
-func (f *Result) addDecision(h *record.History, d *decision) {
+func (f *Result) addDecision(h *record.History, d *decision, describe func(*sim.Op) string) {
 	f.setVerdict(d.Verdict, d.Reason)
 	f.By = cmp.Or(d.by, d.By.String())
 	f.Agreed = d.Agreed.String()
 	f.Steps = d.Effort.Steps
-	f.addCore(h, &d.Report, describeRequest)
+	f.addCore(h, &d.Report, describe)
 	holds, fails := "valid at the level "+f.Level, "violates the level "+f.Level
 	if f.Level == checker.Linearizable.String() {
 		holds = f.Level
@@ -249,8 +251,8 @@ func (f *Result) explain(d *decision) {
 	}
 }
 
-// describeRequest returns an operation of a model with its reply.
-func describeRequest(op *sim.Op) string {
+// describe returns an operation of a model with its reply.
+func (j *job) describe(op *sim.Op) string {
 	out, _ := op.Output.(*model.Reply)
-	return model.Describe(op.Input.(*model.Request), out)
+	return j.details.Describe(op.Input.(*model.Request), out)
 }

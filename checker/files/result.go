@@ -24,7 +24,7 @@ type Result struct {
 	Counts     Counts `json:"counts"`
 	// Guessed holds the items that were added to the mapping of fields, in the form of Options.Fields.
 	Guessed string `json:"guessed,omitempty"`
-	// Ignored lists the fields that were not understood, if the history is invalid. One of them may excuse it.
+	// Ignored lists the fields that were not understood. One of them may excuse a violation, or hide one.
 	Ignored []string `json:"ignored,omitempty"`
 	// ErrorTexts lists the distinct errors of the operations, with the meanings that they were given.
 	ErrorTexts []record.ErrorText `json:"error_texts,omitempty"`

@@ -21,7 +21,7 @@ type keyHistory struct {
 
 // versionsOf returns the reads and writes of each key, if each value shows by which write it was written. A write
 // counts as later than another one if it was called after the other had returned.
-func versionsOf(h *record.History) (groups [][]checker.VersionedOp) {
+func versionsOf(h *record.History, details model.Details) (groups [][]checker.VersionedOp) {
 	keys, order := make(map[string]*keyHistory), []string{}
 	for i := range h.Ops {
 		op := &h.Ops[i]
@@ -33,7 +33,9 @@ func versionsOf(h *record.History) (groups [][]checker.VersionedOp) {
 		}
 		out, _ := op.Output.(*model.Reply)
 		switch {
-		case op.Outcome == sim.Failed || (in.Do == "cas" || in.Do == "delete") && out != nil && out.No:
+		case op.Outcome == sim.Failed || out != nil && out.No:
+		case details.Of[in].Maybe: // no read can be said to have missed it
+			k.mixed = true
 		case in.Do == "read" && out != nil:
 			k.reads = append(k.reads, i)
 		case in.Do == "write" || in.Do == "cas":

@@ -370,8 +370,8 @@ func TestOwnOrderBindsInOtherJudges(t *testing.T) {
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
 			for reader, want := range []string{"invalid", "valid"} {
-				write := fmt.Sprintf(`{"client":0,"call":2,"return":5,%s}`, test.write)
-				read := fmt.Sprintf(`{"client":%d,"call":5,"return":9,%s}`, reader, test.read)
+				write := fmt.Sprintf(`{"client":"c0","call":2,"return":5,%s}`, test.write)
+				read := fmt.Sprintf(`{"client":"c%d","call":5,"return":9,%s}`, reader, test.read)
 				history := strings.Join([]string{test.before, write, read}, "\n")
 				got, text := outputOf(JudgeReader(strings.NewReader(history), "h", optionsOf(t, test.flags)))
 				if got != want {

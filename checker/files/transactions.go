@@ -82,6 +82,7 @@ func (j *job) judgeTransactions(r io.Reader, objects txn.Object) (*Result, error
 		report.Reason += "; raise --steps, or test with lists and read each of them at the end"
 	}
 	f.setVerdict(report.Verdict, report.Reason)
+	f.withhold(h.Unread.String())
 	f.withhold(vacuityOfTransactions(h, level))
 	f.addAnomalies(h, objects, report.Anomalies)
 	if j.Picture {

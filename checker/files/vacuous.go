@@ -39,6 +39,9 @@ func (j *job) showsState(op *sim.Op) bool {
 		return true
 	}
 	out := op.Output.(*model.Reply)
+	if d := j.details.Of[in]; d.If != "" && !d.Maybe || d.Before != nil || d.After != nil {
+		return true
+	}
 	switch in.Do {
 	case "write", "enqueue":
 		return false

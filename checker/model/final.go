@@ -107,7 +107,7 @@ func (m Model) judgeLocalReads(history []sim.Op, final []bool, initial string, o
 			others = append(others, op)
 		} else if op.Outcome == sim.OK {
 			// Of the reads with one answer, the first to return implies the others, which would only slow a search.
-			answer := Describe(&Request{Do: in.Do, Key: in.Key}, replyOf(&op))
+			answer := Describe(&Request{Do: in.Do, Key: in.Key}, replyOf(&op)) + "\n" + m.details.Of[in].Version
 			calls[op.ReturnSeq] = op.CallSeq
 			op.CallSeq = 0
 			if at, ok := earliest[answer]; !ok {

@@ -49,12 +49,9 @@ func replyOf(op *sim.Op) *Reply {
 // ofRegisters returns the judge of the specifications whose state is one value.
 func ofRegisters(shows func(seen, written string) bool) judge {
 	return func(history []sim.Op, initial string, o checker.Options) (checker.Report, error) {
-		state := literal.State{Default: literal.Value(initial)}
-		if initial != "" && slices.ContainsFunc(history, func(op sim.Op) bool { return requestOf(&op).Key != "" }) {
-			var err error
-			if state, err = literal.ParseState(initial); err != nil {
-				return checker.Report{}, err
-			}
+		state, err := initialValues(history, initial)
+		if err != nil {
+			return checker.Report{}, err
 		}
 		spec := registers(state.Default, shows)
 		if state.Keys != nil {
@@ -62,6 +59,14 @@ func ofRegisters(shows func(seen, written string) bool) judge {
 		}
 		return checker.JudgeWith(spec, history, o), nil
 	}
+}
+
+// initialValues parses the initial values of registers. In a history without keys, the whole text is one value.
+func initialValues(history []sim.Op, initial string) (literal.State, error) {
+	if initial != "" && slices.ContainsFunc(history, func(op sim.Op) bool { return requestOf(&op).Key != "" }) {
+		return literal.ParseState(initial)
+	}
+	return literal.State{Default: literal.Value(initial)}, nil
 }
 
 // startEachKey gives each register of spec its own initial value. Spec.Init has no key, so a placeholder stands for it.

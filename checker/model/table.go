@@ -16,6 +16,8 @@ type Model struct {
 	// Operations lists the values of Request.Do that it has.
 	Operations []string
 	judge      judge
+	// details is set by WithDetails.
+	details Details
 }
 
 // judge judges a history that begins with the state initial, "" for the default.
@@ -38,17 +40,18 @@ func (m Model) with(j judge) Model {
 
 // models is the table of all models.
 var models = []Model{
-	{"register", []string{"read", "write"}, ofRegisters(equal)},
-	{"cas-register", []string{"read", "write", "cas"}, ofRegisters(equal)},
-	{"kv", []string{"read", "write", "cas", "append", "delete"}, ofRegisters(strings.Contains)},
-	{"multi-register", []string{"txn", "read", "write"}, ofMultiRegister},
-	{"mutex", []string{"acquire", "release"}, of(Mutex)},
+	{Name: "register", Operations: []string{"read", "write"}, judge: ofRegisters(equal)},
+	{Name: "cas-register", Operations: []string{"read", "write", "cas"}, judge: ofRegisters(equal)},
+	{Name: "kv", Operations: []string{"read", "write", "cas", "append", "delete"},
+		judge: ofRegisters(strings.Contains)},
+	{Name: "multi-register", Operations: []string{"txn", "read", "write"}, judge: ofMultiRegister},
+	{Name: "mutex", Operations: []string{"acquire", "release"}, judge: of(Mutex)},
 	queueModel.with(of(Queue)),
 	setModel.with(of(Set)),
 	counterModel.with(ofCounter),
 	logModel.with(of(Log)),
 	bankModel.with(ofBank),
-	{"etcd", []string{"etcd"}, of(Etcd)},
+	{Name: "etcd", Operations: []string{"etcd"}, judge: of(Etcd)},
 }
 
 // Names returns the names of all models.

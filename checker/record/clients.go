@@ -22,8 +22,8 @@ func (b *builder) clientOrders() []clientOrder {
 	for i, name := range b.h.Clients {
 		clients[i] = clientOrder{isShared: b.overlapping[name], last: -1, answered: -1}
 	}
-	if len(clients) == 1 && b.mapping.meaning(omitted, "", "client") != "" {
-		clients[0].isShared = true // the file names no clients
+	if len(clients) == 1 && (b.h.Clients[0] == "0" || b.mapping.meaning(omitted, "", "client") != "") {
+		clients[0].isShared = true // the file names no clients; porcupine's optional ClientId is then 0
 	}
 
 	for i := range b.h.Ops {

@@ -17,6 +17,8 @@ type entry struct {
 	process, kind, do, key, value, time *value
 	// The further fields of whole operations.
 	client, clientID, call, ret, seconds, input, op, output, reply, outcome, status, failure *value
+	// index is the number of one of Jepsen's events. The versions are set by a mapping only.
+	index, version, outputVersion *value
 	// note is the text of a note.
 	note *value
 	// others lists the fields that the formats do not have.
@@ -41,6 +43,8 @@ func (e *entry) slot(name string) **value {
 		return &e.value
 	case "time":
 		return &e.time
+	case "index":
+		return &e.index
 	case "client":
 		return &e.client
 	case "clientid", "client_id":
@@ -67,6 +71,10 @@ func (e *entry) slot(name string) **value {
 		return &e.failure
 	case "note":
 		return &e.note
+	case mappedPrefix + inputVersion:
+		return &e.version
+	case mappedPrefix + outputVersion:
+		return &e.outputVersion
 	}
 	return nil
 }
@@ -92,10 +100,10 @@ func (e *entry) parse(v *value, f Fields) error {
 			slot = e.slot(name)
 		}
 		switch {
-		case name == "index": // Jepsen numbers its events
 		case slot == nil:
 			path := v.items[i].text
-			e.others = append(e.others, unknownField{path, &v.items[i+1], strings.Contains(path, ".")})
+			inner := strings.Contains(path, ".")
+			e.others = append(e.others, unknownField{path: path, value: &v.items[i+1], inner: inner})
 		case *slot != nil && slot != &e.failure && (*slot).edn(true) != v.items[i+1].edn(true):
 			return wrong(v.line, "the field %s has two different values; remove one", name)
 		case (*slot).empty():
@@ -117,7 +125,7 @@ func (e *entry) clone() *entry {
 	c := *e
 	for _, field := range []**value{&c.all, &c.process, &c.kind, &c.do, &c.key, &c.value, &c.time, &c.client,
 		&c.clientID, &c.call, &c.ret, &c.seconds, &c.input, &c.op, &c.output, &c.reply, &c.outcome, &c.status,
-		&c.failure, &c.note} {
+		&c.failure, &c.note, &c.index, &c.version, &c.outputVersion} {
 		*field = (*field).clone()
 	}
 	c.others = slices.Clone(e.others)

@@ -15,6 +15,8 @@ type envelope struct {
 	// the operation reveals the state, and showsAbsence if the answer that its key has no value does.
 	do, key                 string
 	mayRefuse, showsAbsence bool
+	// conditional is set for a write that requires a version.
+	conditional bool
 
 	// content is the value of the reply, or nil. absent is set if the struct has no field for it.
 	content *value
@@ -22,6 +24,8 @@ type envelope struct {
 	// status and failure are the fields for a status and for an error, or nil.
 	status, failure *value
 	flags           []replyFlag
+	// labMeaning is the meaning that the lab of MIT 6.5840 gives the error, or meansOK if it gives none.
+	labMeaning meaning
 	// no is set for a refusal in the words of model.Reply, or by a plain output such as "fail". decided is set if the
 	// reply has a field that can refuse.
 	no, decided bool
@@ -74,7 +78,7 @@ func (b *builder) openEnvelope(e *entry, v *value, env *envelope) {
 				env.decided = env.decided || kind.refuses(env.do)
 			}
 			if !isBoolean || kind == noFlag {
-				env.others = append(env.others, unknownField{path, field, true})
+				env.others = append(env.others, unknownField{path: path, value: field, inner: true})
 			}
 		}
 	}

@@ -2,6 +2,7 @@ package record
 
 import (
 	"cmp"
+	"strconv"
 	"strings"
 
 	"schism/checker/internal/literal"
@@ -18,6 +19,8 @@ type event struct {
 	key, value *value
 	// output is the field of JSON Lines with that name, or nil. Unlike value, it never repeats the argument.
 	output *value
+	// version and outputVersion are those of the entry.
+	version, outputVersion *value
 	// at is the time of the event. Its form is "" if it has none.
 	at   moment
 	form clock
@@ -35,7 +38,8 @@ func (b *builder) eventOf(e *entry) (event, error) {
 		return event{}, b.askField(e, "client=NAME", "the process or client of the event")
 	}
 	ev := event{process: strings.TrimSpace(process.String()), kind: e.kind.word(), do: cmp.Or(e.do, e.op).word(),
-		value: cmp.Or(e.value, e.output), output: e.output, line: e.line, legacy: e.legacy}
+		value: cmp.Or(e.value, e.output), output: e.output, line: e.line, legacy: e.legacy,
+		version: e.version.clone(), outputVersion: e.outputVersion.clone()}
 	hasResult := ev.kind != "invoke" && (returnsValue(model.Operation(ev.do)) || isTransaction(e.output))
 	if !e.output.empty() && (e.value.empty() || hasResult) {
 		ev.value = e.output
@@ -51,13 +55,15 @@ func (b *builder) eventOf(e *entry) (event, error) {
 	}
 	if !isNemesis(ev.process) {
 		b.noteIgnored(e.others)
-		b.noteIgnored([]unknownField{{path: "input", value: e.input}, {path: "reply", value: e.reply},
-			{path: "outcome", value: e.outcome}, {path: "status", value: e.status}})
+		if cmp.Or(e.input, e.reply, e.outcome, e.status) != nil {
+			b.noteIgnored([]unknownField{{path: "input", value: e.input}, {path: "reply", value: e.reply},
+				{path: "outcome", value: e.outcome}, {path: "status", value: e.status}})
+		}
 	}
 	if ev.kind != "invoke" && isError(e.failure) && !isNemesis(ev.process) {
 		b.applyError(e, &ev)
 	}
-	return ev, nil
+	return ev, b.clock.count(e)
 }
 
 // applyError gives the event ev of the entry e the meaning of its error. In EDN, the type is the decision of the author
@@ -187,6 +193,27 @@ const maxJitter sim.Time = 1e9
 type eventClock struct {
 	// called and returned are the latest times of the operations that have ended.
 	called, returned stamp
+	// index is the highest :index so far, and indexLine its line, or 0.
+	index, indexLine int
+}
+
+// count checks the :index of an event without a time. In JSON, a field of that name may be a result, such as the place
+// in a log. So it counts only once a call has had one, and the zero value never does.
+func (c *eventClock) count(e *entry) error {
+	if e.time != nil || !e.index.is(kindNumber) {
+		return nil
+	}
+	index, _ := strconv.Atoi(e.index.text)
+	switch {
+	case index <= 0, c.indexLine == 0 && !e.kind.is(kindKeyword) && e.kind.word() != "invoke":
+	case index < c.index:
+		return wrong(e.line, ":index is lower than in line %d, so the lines are not in the order of the events; "+
+			"sort them by :index, or add --fields ignore=index if their order is right", c.indexLine)
+	default:
+		c.index = index
+		c.indexLine = e.line
+	}
+	return nil
 }
 
 // finish checks the time of a return. Whatever the unit, an operation that follows another one in the file must not

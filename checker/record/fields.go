@@ -15,7 +15,7 @@ type Fields struct{ rules []rule }
 
 // rule is one item of a mapping. It has either paths, or a word and its meaning.
 type rule struct {
-	// field is a name in mappable, ignore or omitted.
+	// field is a name in mappable or otherFields.
 	field string
 	// paths has several elements only for a key that consists of several fields.
 	paths []string
@@ -39,23 +39,31 @@ var (
 	arguments = []string{"op", "key", "value", "old", "new", "from", "to", "amount"}
 	mappable  = slices.Concat([]string{"client", "call", "return", "type", "time", "input"}, arguments,
 		[]string{"output", "outcome", "error"})
+	// otherFields lists the further words with which an item can begin.
+	otherFields = []string{inputVersion, outputVersion, replyField, omitted, ignore}
 )
 
 // ParseFields reads a mapping: a list of items with commas between them, such as
 //
 //	key=path,output=reply.data,op=request.kind,op.0=read,op.1=write,ignore=ttl
 //
-// An item has one of four forms:
+// An item has one of these forms:
 //
 //	FIELD=PATH          the field is at this path; of several items for one field, the first with a value applies
 //	FIELD.WORD=MEANING  translates a word in the field op, outcome, output or type
 //	omitted.NAME=VALUE  a line without this field or flag has this value: a number, true, false or null
 //	ignore=PATH         the field at this path does not affect the verdict
+//	reply.OP=MEANING    the value in the reply to write, append or delete is the key's old or new one, or to ignore
 //
 // The fields are client, call, return, type, time, input, op, key, value, old, new, from, to, amount, output, outcome
 // and error. A compare-and-set replaces old by new, or else by value. A path has names of fields and indexes of lists,
 // with dots between them, in any case. A key may join several paths, as in key=table+row. A line that lacks a path is
 // read as it is without the item.
+//
+// The field version is the version that a key must have for a write to succeed, and output-version the one in a reply.
+// A write with an empty version has no condition, and the number 0 in a reply is no version. Without output-version, a
+// read or a return may have its version in the field version. Versions are tokens, as [model.Details] describes them.
+// The item version.kind=lab gives them and the errors the meanings of MIT 6.5840's lab; version.kind=opaque does not.
 //
 // A word of op means an operation, or note for a line that is none. A word of type means note, one of Jepsen's types
 // (invoke, ok, fail, info), or call or return for the two halves of an operation with the fields of JSON Lines.
@@ -100,10 +108,11 @@ func parseRule(item string) (r rule, err error) {
 	switch {
 	case right == "":
 		return r, fmt.Errorf("want FIELD=PATH, such as key=input.path, not %s", printable.Excerpt(item))
-	case r.field != ignore && r.field != omitted && !slices.Contains(mappable, r.field):
-		return r, fmt.Errorf("want one of %s, %s or %s before the =, not %s%s", strings.Join(mappable, ", "), omitted,
-			ignore, printable.Excerpt(r.field), printable.Suggest(r.field, mappable))
-	case translates || r.field == omitted:
+	case !slices.Contains(mappable, r.field) && !slices.Contains(otherFields, r.field):
+		all := slices.Concat(mappable, otherFields)
+		return r, fmt.Errorf("want one of %s before the =, not %s%s", strings.Join(all, ", "),
+			printable.Excerpt(r.field), printable.Suggest(r.field, all))
+	case translates || r.field == omitted || r.field == replyField:
 		r.setWord(wordOf(word))
 		r.meaning = strings.ToLower(right)
 		return r, r.checkMeaning()
@@ -124,6 +133,9 @@ func parseRule(item string) (r rule, err error) {
 // setWord sets the word of r, and the operation that stands before it.
 func (r *rule) setWord(word string) {
 	r.word = word
+	if r.field == replyField {
+		r.word = model.Operation(word)
+	}
 	op, rest, _ := strings.Cut(word, ".")
 	op = model.Operation(op)
 	if isOperation(op) && (r.field == omitted || r.field == "outcome" && (rest == "true" || rest == "false")) {
@@ -134,8 +146,13 @@ func (r *rule) setWord(word string) {
 
 // checkMeaning returns an error unless r translates a word into one that its field can have.
 func (r rule) checkMeaning() error {
-	if r.field == omitted {
+	switch r.field {
+	case omitted:
 		return r.checkOmitted()
+	case inputVersion:
+		return r.checkAmong([]string{"kind"}, []string{"opaque", "lab"})
+	case replyField:
+		return r.checkAmong(repliedWrites, []string{"old", "new", ignore})
 	}
 	_, isOutcome := outcomes[r.meaning]
 	_, isMeaning := meaningNamed(r.meaning)
@@ -156,6 +173,15 @@ func (r rule) checkMeaning() error {
 		return nil
 	}
 	return fmt.Errorf("want %s as the meaning of a word of %s, not %s", want, r.field, printable.Excerpt(r.meaning))
+}
+
+// checkAmong returns an error unless r gives one of the words one of the meanings.
+func (r rule) checkAmong(words, meanings []string) error {
+	if slices.Contains(words, r.word) && slices.Contains(meanings, r.meaning) {
+		return nil
+	}
+	return fmt.Errorf("want %s.%s=%s, not %s", r.field, strings.Join(words, "|"), strings.Join(meanings, "|"),
+		printable.Excerpt(r.subject()+"="+r.meaning))
 }
 
 // The meanings of the words of three fields, as errors list them.

@@ -22,6 +22,8 @@ type mapper struct {
 
 	// moved holds the value of each field in mappable for the current entry. Its line is 0 if the entry has none.
 	moved []value
+	// versions holds the names and values of its versions in turn.
+	versions []value
 	// places lists the places from which values were moved, and arena holds the items of the mapped entry.
 	places []place
 	arena  []value
@@ -99,6 +101,10 @@ func (m *mapper) apply(v *value) {
 		m.moved[outputTarget] = envelope
 	}
 	m.insert(v)
+	if len(m.versions) > 0 {
+		m.extend(v, len(m.versions)/2)
+		v.items = append(v.items, m.versions...)
+	}
 	m.hoist(v)
 	m.compact(v)
 }
@@ -107,10 +113,14 @@ func (m *mapper) apply(v *value) {
 func (m *mapper) collect(v *value) (reply *value) {
 	clear(m.moved)
 	m.places = m.places[:0]
+	m.versions = m.versions[:0]
 	for i := range m.moves {
 		mv := &m.moves[i]
 		got, ok := m.lookUp(v, mv.paths)
 		mv.found = mv.found || ok
+		if ok && isVersionField(mv.field) {
+			m.versions = append(m.versions, value{kind: kindText, text: mappedPrefix + mv.field, line: v.line}, got)
+		}
 		if !ok || mv.target < 0 {
 			continue
 		}

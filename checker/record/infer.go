@@ -30,6 +30,7 @@ func infer(given Fields, b *builder, modelName string) Fields {
 	n.guessOperation()
 	n.guessArguments()
 	n.guessReply()
+	n.guessVersions()
 	n.guessHalves()
 	n.guessOmitted()
 	return n.guessed

@@ -110,11 +110,14 @@ func (j *joiner) join(call half, ret *entry) error {
 	j.merged = value{kind: kindMap, line: c.line, items: j.merged.items[:0]}
 	e := &j.whole
 	*e = entry{all: &j.merged, line: c.line, client: c.clientName(), op: c.op, do: c.do, key: c.key, value: c.value,
-		input: c.input, call: cmp.Or(c.time, numberValue(call.seq, c.line)), others: e.others[:0], untyped: c.untyped}
+		input: c.input, call: cmp.Or(c.time, numberValue(call.seq, c.line)), others: e.others[:0], untyped: c.untyped,
+		version: c.version}
 	j.merged.items = append(j.merged.items, c.all.items...)
 	for _, f := range c.others {
 		// A struct that both halves share has its flags in the call, too, where they mean nothing.
-		if !f.value.is(kindBool) && (ret == nil || ret.all.field(f.path) == nil || !f.value.isZero()) {
+		isFlag := f.value.is(kindBool) && (f.value.isZero() || flagKinds[j.fields.plain(f.path)] != noFlag ||
+			ret != nil && ret.all.field(f.path).word() == "false")
+		if !isFlag && (ret == nil || ret.all.field(f.path) == nil || !f.value.isZero()) {
 			e.others = append(e.others, f)
 		}
 	}
@@ -129,7 +132,12 @@ func (j *joiner) join(call half, ret *entry) error {
 		e.outcome = ret.kind
 	}
 	e.output = j.outputOf(c, ret)
+	e.outputVersion = ret.outputVersion
+	if e.outputVersion == nil && ret.version.String() != c.version.String() {
+		e.outputVersion = ret.version
+	}
 	for _, f := range ret.others {
+		f.inReturn = c.all.field(f.path) == nil || f.value.is(kindBool) || !f.value.isZero()
 		if !slices.ContainsFunc(e.others, func(other unknownField) bool { return other.path == f.path }) {
 			e.others = append(e.others, f)
 		}

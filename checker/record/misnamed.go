@@ -16,6 +16,8 @@ type unknownField struct {
 	value *value
 	// inner is set for a field of the input or the output. Such a field is more likely to matter than one beside them.
 	inner bool
+	// inReturn is set if the call and the return have a line each, and only the latter has the field.
+	inReturn bool
 }
 
 // noteIgnored adds those unknown fields to History.Ignored that have a value. The readers of requests and the joiner
@@ -26,10 +28,17 @@ func (b *builder) noteIgnored(fields []unknownField) {
 			continue
 		}
 		hasName := func(name string) bool { return strings.EqualFold(name, f.path) }
-		if !slices.ContainsFunc(arguments, hasName) && !slices.ContainsFunc(identityFields, hasName) {
+		if !isArgument(f.path) && !slices.ContainsFunc(identityFields, hasName) {
 			b.h.Ignored = append(b.h.Ignored, f.path)
 		}
 	}
+}
+
+// isArgument reports whether a name is that of one of the arguments, in any case.
+func isArgument(name string) bool {
+	return slices.ContainsFunc(arguments, func(argument string) bool {
+		return len(argument) == len(name) && strings.EqualFold(argument, name)
+	})
 }
 
 // trait is a set of the purposes that the name of a field suggests.
@@ -46,6 +55,7 @@ const (
 	likePosition
 	likeError
 	likeCode
+	likeVersion
 )
 
 // traitPatterns has a pattern for the plain names with each trait, in the order of the constants.
@@ -64,6 +74,7 @@ var traitPatterns = []*lazyregexp.Regexp{
 	lazyregexp.New(`token|fenc|^(index|offset|position|pos)$`),
 	lazyregexp.New(`^(err(or)?(msg|message|text|str|string)|exception)$`),
 	lazyregexp.New(`^(code|errno|rc|(status|http|err|error|result|response)(code|status))$`),
+	lazyregexp.New(`version|revision|etag|generation|^(ver|rev|cas|ifmatch|ifseqno)$`),
 }
 
 // plainName returns the last part of a path in lower case and without separators: "timedout" for "output.timed_out".
@@ -90,6 +101,8 @@ type fieldCheck struct {
 	// varying holds the paths of those that have had another value since, and carriers where they occur.
 	varying  map[string]bool
 	carriers map[carrier]bool
+	// inReads holds the paths that some read has with a value.
+	inReads map[string]bool
 	// traits caches the traits of paths.
 	traits map[string]trait
 	// plains caches the plain names of paths, and paths the results of join.
@@ -124,7 +137,8 @@ type suspect struct {
 func newFieldCheck() fieldCheck {
 	return fieldCheck{innocent: make(map[pairing]bool), first: make(map[pairing]string),
 		filled: make(map[string]bool), varying: make(map[string]bool), carriers: make(map[carrier]bool),
-		traits: make(map[string]trait), plains: make(map[string]string), paths: make(map[[2]string]string)}
+		inReads: make(map[string]bool),
+		traits:  make(map[string]trait), plains: make(map[string]string), paths: make(map[[2]string]string)}
 }
 
 // plain returns the plain name of a path.
@@ -152,17 +166,20 @@ func (c *fieldCheck) join(prefix, name string) string {
 }
 
 // is reports whether the name of f has one of the traits.
-func (c *fieldCheck) is(f unknownField, traits trait) bool {
-	all, known := c.traits[f.path]
+func (c *fieldCheck) is(f unknownField, traits trait) bool { return c.traitsOf(f.path)&traits != 0 }
+
+// traitsOf returns the traits of the name of the field with a path.
+func (c *fieldCheck) traitsOf(path string) trait {
+	all, known := c.traits[path]
 	if !known {
 		for i, pattern := range traitPatterns {
-			if pattern.MatchString(plainName(f.path)) {
+			if pattern.MatchString(plainName(path)) {
 				all |= 1 << i
 			}
 		}
-		c.traits[f.path] = all
+		c.traits[path] = all
 	}
-	return all&traits != 0
+	return all
 }
 
 // observe records unknown fields of a line, which has the expected field if present is set. fits reports whether a
@@ -241,17 +258,22 @@ func (c *fieldCheck) questions() (all []*question) {
 				likeliest = s
 			}
 		}
-		all = append(all, likeliest.question(paths))
+		all = append(all, likeliest.question(paths, c.is(unknownField{path: likeliest.path}, likeVersion)))
 		open = slices.DeleteFunc(open, func(s suspect) bool { return slices.Contains(paths, s.path) })
 	}
 	return all
 }
 
-// question returns the question about s. paths lists all suspects for its field in its line.
-func (s suspect) question(paths []string) *question {
+// question returns the question about s. paths lists all suspects for its field in its line. isVersion is set
+// if the name of s suggests a version.
+func (s suspect) question(paths []string, isVersion bool) *question {
 	harmless := itemFor(ignore, s.path)
 	switch s.expected {
 	case condition:
+		if isVersion {
+			return ask(s.line, itemFor(inputVersion, s.path), "the unknown field %s may be the version that the key "+
+				"must have (if it does not affect the operation, use %s)", quote(s.path), harmless)
+		}
 		return ask(s.line, harmless, "no model has a field like %s; ignore it only if it does not affect the operation",
 			quote(s.path))
 	case scope:

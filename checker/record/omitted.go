@@ -6,7 +6,7 @@ import (
 )
 
 // omissible lists the fields, apart from flags, that an item can give a value where a line lacks them.
-var omissible = []string{"client", "call", "op", "key", "value", "old", "new", "output", "outcome"}
+var omissible = []string{"client", "call", "op", "key", "value", "old", "new", "output", "outcome", inputVersion}
 
 // habits records which fields the operations of a file have and lack. Go's omitempty leaves out 0, "" and false, and
 // only the whole file shows that: the field has other values in some lines, and its zero value in none.

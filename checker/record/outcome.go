@@ -219,8 +219,16 @@ func (b *builder) errorMeaning(env *envelope, otherwise meaning, stated bool) me
 	line := env.failure.line
 	general := b.errors.withoutKey(text, env.key)
 	m, translated := b.mapping.outcome(wordOf(text))
+	if !translated && env.labMeaning != meansOK {
+		m = env.labMeaning
+		translated = true
+	}
 	if !translated {
 		m = otherwise
+	}
+	if !translated && env.conditional && !stated && b.errors.class(general) != transient {
+		b.questions.add(ask(line, "outcome."+patternOf(general)+"=MEANING",
+			"the error %s may mean that the write was refused for its version", quote(general)))
 	}
 	if !translated && env.showsAbsence && m != meansMissing {
 		mayRead := returnsValue(env.do) || env.do == ""

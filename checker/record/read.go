@@ -29,6 +29,9 @@ const (
 // the mapping that they used. It then does the same with the whole file, which takes one pass unless a later line shows
 // something new.
 func read[S sink](r io.Reader, given Fields, modelName string, newSink func(*builder) S) (*History, S, error) {
+	if given.hasVersions() && modelName != "" && !isRegisterModel(modelName) {
+		return nil, *new(S), errors.New("--fields: only the models kv, register and cas-register have versions")
+	}
 	source := newRewinder(r)
 	limit := prefixEntries
 	var guessed Fields
@@ -123,7 +126,8 @@ func (p *pass) result(given, guessed Fields) (*History, error) {
 	if err := cmp.Or(p.failure, p.broken, unused, p.questions.err(guessed)); err != nil {
 		return nil, err
 	}
-	p.h.Guessed = guessed
+	p.h.Guessed = guessed.and(p.h.Guessed)
+	p.settleUnread()
 	return p.finish(p.file.skipped)
 }
 

@@ -36,8 +36,8 @@
 //     pair, each pair is a single value.
 //   - The lines of the process :nemesis are faults. So are the lines of other processes that have a name instead of a
 //     number, unless they call operations such as read or write.
-//   - The lines must be in the order of their events. A file is refused if its :time fields contradict that order. A
-//     return may be logged up to a second out of order.
+//   - The lines must be in the order of their events. A file is refused if its :time fields contradict that order,
+//     or its :index fields if it has no times. A return may be logged up to a second out of order.
 //   - An :ok line must have the same key and the same written values as its :invoke line. Where the :invoke line has
 //     nil, the :ok line may fill in a value.
 //
@@ -51,6 +51,7 @@
 //     available if the stored values are themselves objects with such fields.
 //   - A transaction has the list of its steps in "input". Its "output" repeats the list with the results of the reads,
 //     as in [["r", "x", [1, 2]], ["append", "y", 1]].
+//   - A file whose only client is 0 names no clients, like a dump of porcupine's operations without ClientId.
 //   - A line without a client or an operation, such as {"at": 30, "note": "split 2|3"}, describes a fault.
 //
 // To show for how long a stale value had been out of date, a report needs times in a known unit. Jepsen's :time counts
@@ -86,6 +87,10 @@ type History struct {
 	Guessed Fields
 	// Ignored lists the paths of the fields that operations have, and that have no meaning to the reader.
 	Ignored []string
+	// Unread lists the parts of writes that may hide a violation. A history with some is never called valid.
+	Unread Unread
+	// Details holds the versions, and the values in the replies to writes, for [model.Model.WithDetails].
+	Details model.Details
 	// Errors lists the distinct texts of errors in the file, in the order of their first lines.
 	Errors []ErrorText
 

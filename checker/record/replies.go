@@ -47,6 +47,8 @@ func (b *requestBuilder) setOutput(e *entry, op *sim.Op, env *envelope) (err err
 		op.Outcome = outcome
 	case refused && !b.mayRefuse(in):
 		op.Outcome = sim.Failed
+	case refused && env.conditional && v.String() == in.Value: // it repeats the request
+		op.Output = &model.Reply{No: true}
 	case refused:
 		out := &model.Reply{No: true}
 		b.assign(&out.Value, v)
@@ -58,6 +60,7 @@ func (b *requestBuilder) setOutput(e *entry, op *sim.Op, env *envelope) (err err
 	case in.Do == "cas" && env.decided && v.isZero(): // the struct shares its field value with reads
 		op.Output = done
 	default:
+		b.noteWriteReply(in, v)
 		op.Output, err = b.acknowledgement(in, v)
 	}
 	return err
@@ -86,7 +89,7 @@ func (b *requestBuilder) contentOf(e *entry, env *envelope) *value {
 func (b *requestBuilder) openOutput(e *entry, in *model.Request, v *value) *envelope {
 	env := &b.env
 	*env = envelope{do: in.Do, key: in.Key, mayRefuse: b.mayRefuse(in), showsAbsence: b.showsAbsence(in), content: v,
-		flags: env.flags[:0], others: env.others[:0]}
+		conditional: b.isConditional(in), flags: env.flags[:0], others: env.others[:0]}
 	if b.isEnvelope(in, v) {
 		if returnsValue(in.Do) && v.text != mappedEnvelope {
 			b.noteOpened(v, e.line)
@@ -160,7 +163,7 @@ func (b *requestBuilder) mayRefuse(in *model.Request) bool {
 	case "cas", "delete", "remove", "acquire", "release", "transfer":
 		return true
 	}
-	return in.Do == "add" && !b.is("counter")
+	return in.Do == "add" && !b.is("counter") || b.isConditional(in)
 }
 
 // acknowledgement returns the reply with the value v to a change that took place.

@@ -47,12 +47,16 @@ type requestBuilder struct {
 	readArguments map[string]*value
 	// possibleKeys holds the first halves of the pairs that were taken for whole values.
 	possibleKeys map[string]bool
+	// versioned is set if the mapping locates versions.
+	versioned    bool
+	writeReplies []writeReply
 	// env is the reply of the current whole operation.
 	env envelope
 }
 
 func newRequestBuilder(b *builder, m model.Model) *requestBuilder {
-	return &requestBuilder{builder: b, model: m,
+	b.h.Details.Counted = b.mapping.meaning(inputVersion, "", "kind") == "lab"
+	return &requestBuilder{builder: b, model: m, versioned: b.mapping.hasVersions(),
 		reads: make(map[string]*model.Request), writtenMaps: make(map[string]bool), opened: make(map[string]int),
 		readArguments: make(map[string]*value), possibleKeys: make(map[string]bool)}
 }
@@ -95,6 +99,7 @@ func (b *requestBuilder) complete() error {
 		}
 	})
 	b.resolvePlaceholders()
+	b.resolveWriteReplies()
 	if !b.refusalsHaveValues {
 		for _, out := range b.zeroRefusals {
 			out.Value = ""
@@ -233,7 +238,7 @@ func (b *requestBuilder) admit(in *model.Request, client string, line int) (*mod
 	}
 	switch in.Do {
 	case "read":
-		if in.Server != "" {
+		if in.Server != "" || b.versioned {
 			break
 		}
 		b.reads[in.Key] = cmp.Or(b.reads[in.Key], in)

@@ -35,6 +35,10 @@ func (b *requestBuilder) event(e *event) error {
 		op.Output = done
 	case op.Outcome == sim.OK:
 		op.Output, err = b.completion(in, e, b.h.Lines[at])
+		if e.outputVersion == nil && e.version != nil && e.version.String() != b.h.Details.Of[in].If {
+			e.outputVersion = e.version
+		}
+		b.setVersion(in, op.Output.(*model.Reply), e.outputVersion)
 	}
 	return err
 }
@@ -59,6 +63,7 @@ func (b *requestBuilder) invoke(e *event) error {
 		in, err = b.admit(in, e.process, e.line)
 	}
 	if err == nil {
+		b.setCondition(in, e.version, e.line)
 		err = b.call(e, in, "an operation")
 	}
 	return err
@@ -83,6 +88,7 @@ func (b *requestBuilder) completion(in *model.Request, e *event, called int) (*m
 		case b.is("counter", "log", "mutex") && content.is(kindNumber): // a sum, an index or a token
 			return b.acknowledgement(in, content)
 		}
+		b.noteWriteReply(in, cmp.Or(content.field(contentFields...), content))
 	}
 	if _, refused := openAnswer(in, v); refused && in.Do != "cas" && model.SignatureOf(in.Do).MayDecline {
 		return nil, contradiction(e.line, in.Do, v)
@@ -116,27 +122,35 @@ func (b *requestBuilder) completion(in *model.Request, e *event, called int) (*m
 			return nil, differs(e.line, "value", called)
 		}
 	case "write", "enqueue", "add", "remove", "append":
-		_, isAnswer := answers[v.word()]
-		switch {
-		case v.empty() || isAnswer || v.String() == in.Value || in.Do == "append" && v == e.output:
-		case in.Do == "add" && !b.is("set"):
-			// Jepsen's checker takes a number here for the amount, whereas other tools give the new sum.
-			if number, err := numberOf(v); err == nil && number != cmp.Or(in.Value, "1") {
-				return nil, differs(e.line, "amount", called)
-			}
-		case in.Do == "append":
-			if b.name(v) != in.Value {
-				return nil, differs(e.line, "value", called)
-			}
-		case in.Value == "":
-			in.Value = b.name(v)
-		case b.values.owner(in.Value).kind == v.kind && b.name(v) != in.Value:
-			return nil, differs(e.line, "value", called)
-		case slices.ContainsFunc(v.items, func(item value) bool { return item.String() == in.Value }):
-			b.extended = append(b.extended, extendedWrite{v.String(), called, e.line})
-		}
+		return done, b.checkRepeated(in, e, v, called)
 	}
 	return done, nil
+}
+
+// checkRepeated compares v, the value in the completion e, with the argument of the request in from the line called.
+func (b *requestBuilder) checkRepeated(in *model.Request, e *event, v *value, called int) error {
+	_, isAnswer := answers[v.word()]
+	switch {
+	case v.empty() || isAnswer || v.String() == in.Value || in.Do == "append" && v == e.output:
+	case in.Do == "add" && !b.is("set"):
+		// Jepsen's checker takes a number here for the amount, whereas other tools give the new sum.
+		if number, err := numberOf(v); err == nil && number != cmp.Or(in.Value, "1") {
+			return differs(e.line, "amount", called)
+		}
+	case in.Do == "append":
+		if b.name(v) != in.Value {
+			return differs(e.line, "value", called)
+		}
+	case in.Value == "":
+		in.Value = b.name(v)
+	case b.values.owner(in.Value).kind == v.kind && b.name(v) != in.Value:
+		return differs(e.line, "value", called)
+	case slices.ContainsFunc(v.items, func(item value) bool { return item.String() == in.Value }):
+		b.extended = append(b.extended, extendedWrite{v.String(), called, e.line})
+	case e.output.empty():
+		b.noteWriteReply(in, v)
+	}
+	return nil
 }
 
 // contradiction returns the error of a completion whose type is ok, but whose value v is a refusal.

@@ -28,18 +28,26 @@ func (b *requestBuilder) operation(e *entry) error {
 		return b.etcdOperation(e, in)
 	}
 	b.observeInput(e, in)
+	b.setCondition(in, e.version, e.line)
 	output := outputOf(e)
 	if output.empty() && e.value != nil && (returnsValue(in.Do) || in.Do == "txn") {
 		output = e.value
 	}
 	b.habits.readsInValue = b.habits.readsInValue || returnsValue(in.Do) && !e.value.isZero()
 	env := b.openOutput(e, in, output)
+	b.applyLabError(in, env)
 	op, err := b.appendTimed(e, in, env)
 	if err != nil || op.Outcome != sim.OK {
 		return err
 	}
 	b.observeOutput(e, in, output, env)
-	return b.setOutput(e, op, env)
+	err = b.setOutput(e, op, env)
+	if out, _ := op.Output.(*model.Reply); env.meaning != meansMissing {
+		b.setVersion(in, out, b.versionOf(e, in))
+	} else if env.conditional {
+		b.detail(in, func(d *model.Detail) { d.Missing = true })
+	}
+	return err
 }
 
 // askAboutRest raises the further questions about a whole operation whose input has raised one, so that the user can

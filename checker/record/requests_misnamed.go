@@ -15,11 +15,11 @@ func (b *builder) inputFields(e *entry) (fields []unknownField) {
 		name := b.fields.plain(e.input.items[i].text)
 		if !slices.Contains(arguments, name) && !slices.Contains([]string{"f", "do", "type"}, name) {
 			path := b.fields.join(b.inputPrefixOf(e), e.input.items[i].text)
-			fields = append(fields, unknownField{path, &e.input.items[i+1], true})
+			fields = append(fields, unknownField{path: path, value: &e.input.items[i+1], inner: true})
 		}
 	}
 	for _, f := range e.others {
-		if !slices.Contains(arguments, strings.ToLower(f.path)) {
+		if !isArgument(f.path) {
 			fields = append(fields, f)
 		}
 	}
@@ -37,10 +37,17 @@ func (b *builder) inputPrefixOf(e *entry) string {
 // observeInput looks for unknown fields that change the meaning of in, the request of the whole operation e.
 func (b *requestBuilder) observeInput(e *entry, in *model.Request) {
 	fields := b.inputFields(e)
-	b.noteIgnored(slices.DeleteFunc(slices.Clone(fields), func(f unknownField) bool { return !f.inner }))
+	for i := range fields {
+		if fields[i].inner {
+			b.noteIgnored(fields[i : i+1])
+		}
+	}
+	b.observeSpare(e, in.Do)
 	if len(fields) == 0 {
 		return
 	}
+	isWrite := func(a model.Access) bool { return a.Write }
+	b.observeUnread(e, in.Do, !returnsValue(in.Do) && in.Do != "txn" || slices.ContainsFunc(in.Txn, isWrite), fields)
 	if in.Do == "txn" {
 		b.fields.observeKey(e.line, e.others, in.Do, in.Key != "", false)
 		return
@@ -51,12 +58,22 @@ func (b *requestBuilder) observeInput(e *entry, in *model.Request) {
 	} else {
 		b.fields.observeKey(e.line, fields, in.Do, in.Key != "", b.is("kv"))
 	}
-	b.fields.observe(e.line, fields, condition, false, func(f unknownField) bool {
-		if (in.Do == "" || in.Do == "cas" && in.Value == "") && rank("old", b.fields.plain(f.path)) >= 0 {
-			return false // it may become the old value, once the mapping is complete
+	b.observeCondition(e.line, in.Do, in.Value != "", fields)
+}
+
+// observeCondition looks for unknown fields whose names suggest a limit on the operation do.
+func (b *requestBuilder) observeCondition(line int, do string, hasValue bool, fields []unknownField) {
+	for i, f := range fields {
+		if !b.fields.is(f, likeCondition) {
+			continue
 		}
-		return !returnsValue(in.Do) && b.fields.is(f, likeCondition) && isError(f.value) // neither empty nor 0
-	})
+		b.fields.observe(line, fields[i:i+1], condition, false, func(f unknownField) bool {
+			if (do == "" || do == "cas" && !hasValue) && rank("old", b.fields.plain(f.path)) >= 0 {
+				return false // it may become the old value, once the mapping is complete
+			}
+			return !returnsValue(do) && isError(f.value) // neither empty nor 0
+		})
+	}
 }
 
 // observeAmount looks for the amount of an addition that has none, which counts as 1. After the name "inc", only a
@@ -127,6 +144,16 @@ func (b *requestBuilder) observeEvent(e *entry, ev *event) {
 	}
 	if len(e.others) == 0 {
 		return
+	}
+	switch {
+	case ev.kind != "invoke":
+	case ev.isTransaction:
+		b.observeUnread(e, do, hasWrites(ev.value), e.others)
+	case returnsValue(do):
+		b.observeUnread(e, do, false, e.others)
+	case isOperation(do):
+		b.observeUnread(e, do, true, e.others)
+		b.observeCondition(e.line, do, !ev.value.empty(), e.others)
 	}
 	read := ev.kind == "ok" && returnsValue(do) && !ev.missing
 	b.fields.observe(e.line, e.others, "value", e.value != nil || e.output != nil, func(f unknownField) bool {

@@ -26,9 +26,10 @@ type Transactions struct {
 	Untimed bool
 	// Skipped is like History.Skipped.
 	Skipped int
-	// Guessed, Ignored and Errors are like the fields of History.
+	// Guessed, Ignored, Unread and Errors are like the fields of History.
 	Guessed Fields
 	Ignored []string
+	Unread  Unread
 	Errors  []ErrorText
 }
 
@@ -49,7 +50,7 @@ func (f Fields) ReadTransactions(r io.Reader, objects txn.Object) (*Transactions
 	}
 	t := &Transactions{Txns: make([]txn.Txn, len(h.Ops)), Lines: h.Lines, Clients: h.Clients, Faults: h.Faults,
 		Callers: h.Callers, Untimed: b.untimed, Skipped: h.Skipped, Guessed: h.Guessed,
-		Ignored: h.Ignored, Errors: h.Errors}
+		Ignored: h.Ignored, Unread: h.Unread, Errors: h.Errors}
 	for i := range h.Ops {
 		op := &h.Ops[i]
 		t.Txns[i] = txn.Txn{Process: op.Process, CallSeq: op.CallSeq, ReturnSeq: op.ReturnSeq, Outcome: op.Outcome,
@@ -88,6 +89,10 @@ type transactionBuilder struct {
 // add implements sink.
 func (b *transactionBuilder) add(e *entry) error {
 	b.observeGroup(e)
+	if (len(e.others) > 0 || e.input.is(kindMap)) && (!e.isEvent() || e.kind.word() == "invoke") {
+		accesses := cmp.Or(e.input.field("value"), e.input, e.value)
+		b.observeUnread(e, "transaction", hasWrites(accesses), b.inputFields(e))
+	}
 	if !e.isEvent() {
 		return b.operation(e)
 	}

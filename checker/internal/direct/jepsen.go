@@ -20,8 +20,20 @@ func SetFinalRead(p *part) finding {
 }
 
 // SetFull is jepsen.checker/set-full: reads may be stale, but the read that is called last shows all elements that were
-// acknowledged or read before its call.
-func SetFull(p *part) finding { return retains(p, filter(p.ops, (*op).isRead)) }
+// acknowledged or read before its call. No read shows an element twice.
+func SetFull(p *part) finding {
+	reads := filter(p.ops, (*op).isRead)
+	lastReader := make(map[string]*op)
+	for _, o := range reads {
+		for _, value := range o.out.Values {
+			if lastReader[value] == o {
+				return shownTwice(o, value)
+			}
+			lastReader[value] = o
+		}
+	}
+	return retains(p, reads)
+}
 
 // retains checks that reads show only added elements, and that the last of them has lost none.
 func retains(p *part, reads []*op) finding {

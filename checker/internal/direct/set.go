@@ -84,6 +84,11 @@ func (all *memberships) confirm(m *membership, o *op) {
 	}
 }
 
+// shownTwice returns the violation of a read of a set that has a copy of an element.
+func shownTwice(read *op, value string) finding {
+	return violation([]*op{read}, "it shows %.40s twice", value).of(subkind.Duplicate)
+}
+
 // read checks a read that has just returned.
 func (all *memberships) read(o *op) finding {
 	for _, value := range o.out.Values {
@@ -91,7 +96,7 @@ func (all *memberships) read(o *op) finding {
 		case m == nil || m.adds == 0 && m.lastAdd == 0:
 			return violation([]*op{o}, "it shows %.40s, which no operation had added", value).of(subkind.Unwritten)
 		case m.reader == o:
-			return violation([]*op{o}, "it shows %.40s twice", value).of(subkind.Duplicate)
+			return shownTwice(o, value)
 		case m.absent != nil && m.absent.ret < o.call:
 			return violation([]*op{o, m.absent}, "it shows %.40s, which was removed before it was called", value)
 		default:

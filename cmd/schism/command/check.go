@@ -44,6 +44,9 @@ func (p *program) newCheck() *cobra.Command {
 			"arrow at the wrong one.\n\n" +
 			"Check reads JSON Lines, CSV, porcupine's test files, and the output of Jepsen, Maelstrom and\n" +
 			"etcd's robustness tests. The name - stands for standard input.\n\n" +
+			"For writes that require a version of their key, name that field with --fields version=NAME. If\n" +
+			"the input of a write has a field that check has not read, the history is not called valid until\n" +
+			"--fields maps the field, or has ignore=NAME.\n\n" +
 			"The models, and their levels with the default first:\n" + modelHelp() + "\n" +
 			"If a file has only the results of transactions, and not their calls, the default level is\n" +
 			txn.SessionSerializable.Name + ".\n\n" +
