@@ -329,7 +329,7 @@ func TestRunThatMissesTheObstacleHasNoVerdict(t *testing.T) {
 	s := calm(late)
 	c, err := scenarios.CaseOf(s, 1)
 	must(err)
-	c.Workload = nil
+	c.Workload = c.Workload[:1]
 
 	for _, want := range []checker.Verdict{checker.Valid, checker.Unknown} { // before and after the check
 		r, err := c.Run(scenarios.Options{})
