@@ -50,6 +50,26 @@ func TestCaseSpellsMicrosecondsInASCII(t *testing.T) {
 	}
 }
 
+func TestStaleCaseNamesItsEncoding(t *testing.T) {
+	c := calmCase()
+	c.Workload = scenarios.Workload{{`1s put k "café"`}}
+	if err := c.Settle(); err != nil {
+		t.Fatal(err)
+	}
+
+	saved, err := builtIn.ParseCase(bytes.ReplaceAll(c.Text(), []byte("é"), []byte("\xe9")))
+	if err != nil {
+		t.Fatal(err)
+	}
+	r, err := saved.Run(scenarios.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if drift := saved.Drift(r); len(drift) == 0 || !strings.Contains(drift[0], "not UTF-8") {
+		t.Errorf("got %q, want the encoding first", drift)
+	}
+}
+
 func TestOlderCaseOfAFailedAssertionHasNoVerdict(t *testing.T) {
 	c := calmCase()
 	c.Story = "notice   the case has the steps, but not the assertions, so only the test guards against this failure\n"

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"schism/checker"
 	"schism/nemesis"
@@ -467,6 +468,9 @@ func (c *Case) Drift(r *Report) []string {
 	}
 	if r.Digest == c.Digest {
 		return drift
+	}
+	if !utf8.ValidString(c.workloadText) { // a quoted value accepts any byte, so the parser has not objected
+		drift = slices.Insert(drift, 0, "the encoding of its workload is not UTF-8, which may have changed a value")
 	}
 	if c.startupNote != "" {
 		drift = append(drift, c.startupNote)
