@@ -19,7 +19,7 @@ var onlyCases sync.Map
 func FailCase(parent, subtest *testing.T, message string) {
 	subtest.Helper()
 	if !testing.Verbose() {
-		fmt.Fprintf(os.Stderr, "schism: %s fails; if no report follows, run go test -v\n", subtest.Name())
+		fmt.Fprintf(os.Stderr, "schism: %s fails; if no report follows, add -v\n", subtest.Name())
 	}
 	subtest.Parallel()
 	onlyCases.LoadOrStore(parent, !parent.Failed())
