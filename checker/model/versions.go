@@ -14,7 +14,8 @@ import (
 // the values in the replies to writes. See [Model.WithDetails].
 //
 // Versions are opaque tokens. A write may give its key any token, but until the key is deleted, one token never stands
-// for two values. So a hash of the value is a version, too.
+// for two values. So a hash of the value is a version, too. A put cannot revive a deleted key with the token of one of
+// its values, unless a read without a value shows that token.
 type Details struct {
 	// Of maps the input of an operation to its detail. An operation with a detail must not share its input.
 	Of map[*Request]Detail
@@ -115,6 +116,8 @@ type versioned struct {
 	// started is false while the key has its initial value, which Spec.Init cannot know.
 	started bool
 	value   string
+	// isAbsent is set if the key does not exist, as opposed to having the empty value.
+	isAbsent bool
 	// version is "" until an operation shows it. Until then, excluded holds the versions that refusals rule out.
 	version  string
 	excluded textSet
@@ -195,6 +198,10 @@ func (r versionRules) step(before versioned, in *detailedRequest, out *Reply) (n
 	}
 
 	matched, matches := r.show(s, in.Key, in.If)
+	// A delete of a missing key changes nothing, and some stores acknowledge it under any condition.
+	if s.isAbsent && in.Do != "delete" && !r.counted && r.tokens[keyVersion{in.Key, in.If}].needsValue() {
+		matches = false
+	}
 	if !matches || in.Do == "cas" && s.value != in.Old {
 		return before, out == nil || in.Maybe
 	}
@@ -210,7 +217,7 @@ func (r versionRules) step(before versioned, in *detailedRequest, out *Reply) (n
 
 // created returns the state of a key that has no past.
 func (r versionRules) created(value string) versioned {
-	s := versioned{started: true, value: value}
+	s := versioned{started: true, value: value, isAbsent: value == ""}
 	if r.counted && value == "" {
 		s.version = "0"
 	}
@@ -287,7 +294,12 @@ type token struct {
 	// isShown is set if a reply shows the version with a value. isAmbiguous is set if it may have another value, too.
 	isShown, isAmbiguous bool
 	value                string
+	// isShownEmpty is set if a reply shows the version without a value.
+	isShownEmpty bool
 }
+
+// needsValue reports whether the replies show the version only while its key has a value.
+func (t token) needsValue() bool { return t.isShown && !t.isShownEmpty }
 
 // isContested reports whether only the order of the operations decides for which value the token stands.
 func (t token) isContested() bool { return t.uses > 1 && (t.isAmbiguous || !t.isShown) }
@@ -310,6 +322,7 @@ func tokensOf(history []sim.Op) map[keyVersion]token {
 		if showsValue {
 			t.isAmbiguous = t.isAmbiguous || deleted[key] || t.isShown && t.value != value
 			t.isShown = true
+			t.isShownEmpty = t.isShownEmpty || value == ""
 			t.value = value
 		}
 		tokens[keyVersion{key, version}] = t

@@ -119,7 +119,7 @@ func (m *mapper) collect(v *value) (reply *value) {
 		got, ok := m.lookUp(v, mv.paths)
 		mv.found = mv.found || ok
 		if ok && isVersionField(mv.field) {
-			m.versions = append(m.versions, value{kind: kindText, text: mappedPrefix + mv.field, line: v.line}, got)
+			m.addVersion(mappedPrefix+mv.field, got, v.line)
 		}
 		if !ok || mv.target < 0 {
 			continue
@@ -140,6 +140,20 @@ func (m *mapper) collect(v *value) (reply *value) {
 		return nil
 	}
 	return reply
+}
+
+// addVersion adds the version v under a name. Of several versions with one name, the first that is not zero applies.
+func (m *mapper) addVersion(name string, v value, line int) {
+	for i := 0; i < len(m.versions); i += 2 {
+		if m.versions[i].text != name {
+			continue
+		}
+		if before := &m.versions[i+1]; before.isZero() && !v.empty() {
+			*before = v
+		}
+		return
+	}
+	m.versions = append(m.versions, value{kind: kindText, text: name, line: line}, v)
 }
 
 // replyWithoutValue returns the struct in which a rule has looked for the output of the entry v in vain, or nil. Go

@@ -21,6 +21,8 @@ type unreadPart struct {
 	path, reply string
 	// mayBeVersion is set if the model could take the field for a version.
 	mayBeVersion bool
+	// mayBeInReply is set if the field looks like a version, and its flat line has both the call and the reply.
+	mayBeInReply bool
 	// isBeside is set if the field only shares a flat line with the arguments, and its name suggests no version.
 	isBeside bool
 	// keep is the item that lets other operations still read the field if it is ignored, or "".
@@ -41,7 +43,11 @@ func (all Unread) String() string {
 				"new value, use reply.%[2]s=old or reply.%[2]s=new)", quote(u.reply), u.do)
 			item = replyField + "." + u.do + "=" + ignore
 		} else if u.mayBeVersion {
-			problem += fmt.Sprintf(" (if the key must have that version, use %s)", itemFor(inputVersion, u.path))
+			use := itemFor(inputVersion, u.path)
+			if u.mayBeInReply {
+				use += "; if the reply has it, " + itemFor(outputVersion, u.path)
+			}
+			problem += fmt.Sprintf(" (if the key must have that version, use %s)", use)
 		}
 		problems = append(problems, fmt.Sprintf("line %d: %s", u.line, problem))
 		items = append(items, item)
@@ -73,6 +79,7 @@ func (b *builder) observeUnread(e *entry, do string, writes bool, fields []unkno
 			b.fields.inReads[f.path] = true
 		case flagKinds[b.fields.plain(f.path)] == noFlag:
 			part.isBeside = !isVersion
+			part.mayBeInReply = isVersion && !e.isEvent()
 			b.addUnread(part)
 		}
 	}
