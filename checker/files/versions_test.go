@@ -165,3 +165,24 @@ func TestVersionsAgreeWithTheLab(t *testing.T) {
 	}
 	t.Logf("invalid histories: %v", caught)
 }
+
+// A delete without a reply may precede any later put, and each such order leaves the key another set of past versions.
+func TestLostDeletesNeedNoLongSearch(t *testing.T) {
+	var file bytes.Buffer
+	now := 0
+	add := func(client int, fields string) {
+		now += 2
+		fmt.Fprintf(&file, `{"client": %d, "call": %d, "return": %d, "key": "x", %s}`+"\n", client, now, now+1, fields)
+	}
+	add(1, `"op": "delete", "outcome": "unknown"`)
+	for version := 1; version <= 600; version += 2 {
+		add(2, fmt.Sprintf(`"op": "put", "value": "v%d", "etag": %[1]d`, version))
+		add(2, fmt.Sprintf(`"op": "put", "value": "v%d", "etag": %[1]d, "if": %d`, version+1, version))
+	}
+	add(2, `"op": "get", "output": null`)
+
+	o := Options{Model: "kv", Fields: "version=if,output-version=etag", Steps: 50_000}
+	if verdict, text := outputOf(JudgeReader(&file, "h", o)); verdict != "valid" {
+		t.Errorf("got %s, want valid: %s", verdict, text)
+	}
+}

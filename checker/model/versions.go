@@ -101,10 +101,18 @@ func (d Details) judge(history []sim.Op, initial string, o checker.Options) (che
 		ops[i].Input = &detailedRequest{Request: *in, Detail: d.Of[in]}
 		originals[ops[i].Input] = in
 	}
-	rules := versionRules{counted: d.Counted, first: first, tokens: tokensOf(ops)}
+	rules := versionRules{counted: d.Counted, first: first, tokens: tokensOf(ops, nil)}
 	// The ordering osc finds the reads by ReadOnly, so they must leave the state alone.
 	rules.readsBind = o.Ordering.String() != "osc" && (!d.Counted || initial != "")
 	report := checker.JudgeWith(rules.spec(), ops, o)
+
+	// Some stores number the versions of a recreated key from the start. To allow that, a state must remember all its
+	// tokens, which makes a long history slow. So only a history that needs it gets that second search.
+	if deleted := deletedKeys(ops); report.Verdict != checker.Valid && len(deleted) > 0 && !d.Counted {
+		rules.tokens = tokensOf(ops, deleted)
+		report = checker.JudgeWith(rules.spec(), ops, o)
+	}
+
 	for i := range report.Core {
 		report.Core[i].Input = originals[report.Core[i].Input]
 	}
@@ -304,14 +312,20 @@ func (t token) needsValue() bool { return t.isShown && !t.isShownEmpty }
 // isContested reports whether only the order of the operations decides for which value the token stands.
 func (t token) isContested() bool { return t.uses > 1 && (t.isAmbiguous || !t.isShown) }
 
-// tokensOf returns the evidence on each version in a history of detailed requests.
-func tokensOf(history []sim.Op) map[keyVersion]token {
-	deleted := make(map[string]bool) // some stores number the versions of a recreated key from the start
+// deletedKeys returns the keys that a history of detailed requests may delete.
+func deletedKeys(history []sim.Op) map[string]bool {
+	deleted := make(map[string]bool)
 	for i := range history {
 		if in := history[i].Input.(*detailedRequest); in.Do == "delete" {
 			deleted[in.Key] = true
 		}
 	}
+	return deleted
+}
+
+// tokensOf returns the evidence on each version in a history of detailed requests. The keys in reused may have a token
+// again, with a value that no reply shows.
+func tokensOf(history []sim.Op, reused map[string]bool) map[keyVersion]token {
 	tokens := make(map[keyVersion]token)
 	use := func(key, version, value string, showsValue bool) {
 		if version == "" {
@@ -320,7 +334,7 @@ func tokensOf(history []sim.Op) map[keyVersion]token {
 		t := tokens[keyVersion{key, version}]
 		t.uses++
 		if showsValue {
-			t.isAmbiguous = t.isAmbiguous || deleted[key] || t.isShown && t.value != value
+			t.isAmbiguous = t.isAmbiguous || reused[key] || t.isShown && t.value != value
 			t.isShown = true
 			t.isShownEmpty = t.isShownEmpty || value == ""
 			t.value = value
