@@ -20,7 +20,8 @@ import (
 // reply or a snapshot. A machine that uses the time only for its own logging passes.
 //
 // A correct machine can hang in a bubble, or end its process: if it takes timers from a pool, waits on a channel from
-// outside, or has a very frequent timer. The test then fails too, and needs App.NoClockCheck.
+// outside, has a very frequent ticker, renews a time.AfterFunc, or is stopped by a cleanup of the test. The test then
+// fails too, and needs App.NoClockCheck.
 //
 // CheckClock also fails for a machine that panics, or that is not deterministic under one clock. A hunt only warns of
 // these, and leaves them to its runs, which give a shrunk case.

@@ -309,6 +309,36 @@ func TestLaterEndOfTheProcessNamesTheCheck(t *testing.T) {
 	wantMatch(t, output, "seed 1: the process ended"+clockAdvice)
 }
 
+// A test that closes its machines in a cleanup ends its process while no run is in flight.
+func TestEndOfTheProcessAfterTheRunsNamesTheCheck(t *testing.T) {
+	for _, tt := range []struct {
+		name       string
+		cleanUp    func(stop chan bool)
+		namesCheck bool
+	}{
+		{"closes a channel", func(stop chan bool) { close(stop) }, true},
+		{"panics", func(chan bool) { panic("unrelated") }, false},
+		{"does nothing", func(chan bool) {}, false},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			output, _ := inChild(t, func() {
+				app := clockApp(never)
+				newMachine := app.New
+				app.New = func() replicated.Machine[int, bool] {
+					if stop := make(chan bool); inBubble() {
+						t.Cleanup(func() { tt.cleanUp(stop) })
+					}
+					return newMachine()
+				}
+				scenarios.Hunt(t, calm(app), oneSeed)
+			})
+			if strings.Contains(output, "App.NoClockCheck turns that check off") != tt.namesCheck {
+				t.Error(output)
+			}
+		})
+	}
+}
+
 func TestCheckWithoutAResultWarns(t *testing.T) {
 	s := calm(anyKey())
 	warnings, err := s.System.Trial(s)

@@ -72,6 +72,10 @@ const (
 	talliesFile = "tallies"
 	// onlyFile holds the run that the process repeats alone.
 	onlyFile = "only"
+	// adviceFile holds the advice of the trials of a test.
+	adviceFile = "advice"
+	// crashFile gets Go's output for a crash after such a trial, and so is no JSON.
+	crashFile = "crash"
 )
 
 // record is the record of this process. It is written without buffers, so it is complete whenever the process dies.

@@ -1,7 +1,11 @@
 package inflight
 
 import (
+	"bytes"
 	"fmt"
+	"os"
+	"path/filepath"
+	"runtime/debug"
 
 	"schism/scenarios/internal/observe/stall"
 	"schism/sim/printable"
@@ -10,15 +14,18 @@ import (
 // Try calls work, which r names, on a goroutine of its own. It returns an error if work panics, ends that goroutine, or
 // does not call pulse within the limit of SCHISM_HANG. In the last case, the goroutine stays behind.
 //
-// The error ends with advice. So does the report on the end of the process, also if that comes in a later run: work may
-// have left an object behind whose next use is fatal.
+// The error ends with advice. So does the report on the end of the process, also if that comes later: work may have
+// left an object behind whose next use is fatal.
 func Try(r Run, advice string, work func(pulse func())) error {
 	limit, err := hangLimit()
 	if err != nil {
 		return err
 	}
-	startWatcher()
+	c := startWatcher()
 	record.Lock()
+	if c != nil && record.advice != advice {
+		recordCrashes(c.dir, advice)
+	}
 	record.advice = advice
 	record.Unlock()
 
@@ -46,4 +53,30 @@ func Try(r Run, advice string, work func(pulse func())) error {
 		}
 	})
 	return err
+}
+
+// recordCrashes lets the watcher with the record in dir give advice after a crash outside any run, as in a cleanup of
+// the test. The watcher cannot see the exit code, so it needs Go's copy of the traceback to tell a crash from an exit.
+func recordCrashes(dir, advice string) {
+	f, err := os.Create(filepath.Join(dir, crashFile))
+	if err != nil {
+		return
+	}
+	defer f.Close()
+
+	// Without these two, a crash still fails the test.
+	_ = appendLine(dir, adviceFile, advice)
+	_ = debug.SetCrashOutput(f, debug.CrashOptions{})
+}
+
+// adviceAfterCrash returns the advice of the latest trial in the record in dir if a fatal error has ended the process,
+// and otherwise "". Go does not copy the message of such an error, so the traceback comes first, whereas the output for
+// a panic or a signal begins with its cause.
+func adviceAfterCrash(dir string) string {
+	crash, _ := os.ReadFile(filepath.Join(dir, crashFile)) // without a trial, there is none
+	advice := readLines[string](dir, adviceFile)
+	if len(advice) == 0 || !bytes.HasPrefix(bytes.TrimSpace(crash), []byte("goroutine ")) {
+		return ""
+	}
+	return advice[len(advice)-1]
 }

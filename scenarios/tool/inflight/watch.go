@@ -56,6 +56,7 @@ const (
 func watch(dir string, signals <-chan os.Signal) {
 	_, _ = io.Copy(io.Discard, os.Stdin)
 	entries := readEntries(dir)
+	advice := adviceAfterCrash(dir)
 	end := time.Now()
 	os.RemoveAll(dir)
 	lost := hangsOf(entries)
@@ -75,6 +76,10 @@ func watch(dir string, signals <-chan os.Signal) {
 	}
 	for _, l := range lost {
 		l.print()
+	}
+	if len(lost) == 0 && advice != "" {
+		text := "\nschism: a fatal error has ended the process outside any run\n" + advice + "\n"
+		fmt.Fprint(os.Stderr, printable.Log(text))
 	}
 }
 
