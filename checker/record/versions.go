@@ -6,6 +6,7 @@ import (
 
 	"schism/checker/internal/literal"
 	"schism/checker/model"
+	"schism/sim/lazyregexp"
 )
 
 // The fields of a mapping for the version that a write requires, and for the version in a reply. No format has them
@@ -85,10 +86,13 @@ func (b *requestBuilder) setCondition(in *model.Request, v *value, line int) {
 	}
 }
 
+// roundedNumber matches a number with an exponent. Many languages have a decimal comma, which makes it a text.
+var roundedNumber = lazyregexp.New(`^-?[0-9]+([.,][0-9]+)?[eE]\+[0-9]+$`)
+
 // versionText returns the text of the version v. It refuses a number such as 1.7E+15, in which a spreadsheet has merged
 // different versions.
 func (b *requestBuilder) versionText(v *value) string {
-	if v.is(kindNumber) && strings.Contains(strings.ToLower(v.text), "e+") {
+	if strings.Contains(v.text, "+") && roundedNumber.MatchString(v.text) {
 		b.report(wrong(v.line, "the version %s may have been rounded by a spreadsheet; want all its digits", v.text))
 	}
 	return v.String()
