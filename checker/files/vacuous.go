@@ -39,7 +39,7 @@ func (j *job) showsState(op *sim.Op) bool {
 		return true
 	}
 	out := op.Output.(*model.Reply)
-	if d := j.details.Of[in]; d.If != "" && !d.Maybe || d.Before != nil || d.After != nil {
+	if d := j.details.Of[in]; d.IsConditional() && !d.Maybe || d.Before != nil || d.After != nil {
 		return true
 	}
 	switch in.Do {

@@ -28,6 +28,8 @@ type Detail struct {
 	// If is the version that the key must have for the write to succeed, or "". A write that is refused has found
 	// another version.
 	If string
+	// IfMissing and IfExists take the place of If for a write that asks only whether the key exists.
+	IfMissing, IfExists bool
 	// Version is the version of the key after the operation, or "" if the reply has none.
 	Version string
 	// Before and After, if not nil, are the values of the key before and after the write, as its reply shows them.
@@ -36,6 +38,17 @@ type Detail struct {
 	Missing bool
 	// Maybe is set if the write was either done or refused before its return, and the reply does not show which.
 	Maybe bool
+}
+
+// IsConditional reports whether the write has a condition.
+func (d Detail) IsConditional() bool { return d.If != "" || d.IfMissing || d.IfExists }
+
+// admits reports whether the existence of a key meets the condition.
+func (d Detail) admits(s versioned) bool {
+	if s.isAbsent {
+		return !d.IfExists
+	}
+	return !d.IfMissing
 }
 
 // WithDetails returns m, which must be "register", "cas-register" or "kv", for a history that has details.
@@ -67,8 +80,13 @@ type detailedRequest struct {
 func describeDetailed(in *detailedRequest, out *Reply) string {
 	request := in.Request.String()
 	reply := strings.TrimPrefix(Describe(&in.Request, out), request)
-	if in.If != "" {
+	switch {
+	case in.If != "":
 		request += " if version " + word(in.If)
+	case in.IfMissing:
+		request += " if missing"
+	case in.IfExists:
+		request += " if it exists"
 	}
 	switch {
 	case out == nil:
@@ -210,7 +228,7 @@ func (r versionRules) step(before versioned, in *detailedRequest, out *Reply) (n
 	if s.isAbsent && in.Do != "delete" && !r.counted && r.tokens[keyVersion{in.Key, in.If}].needsValue() {
 		matches = false
 	}
-	if !matches || in.Do == "cas" && s.value != in.Old {
+	if !matches || !in.admits(s) || in.Do == "cas" && s.value != in.Old {
 		return before, out == nil || in.Maybe
 	}
 	next = r.written(matched, in)
@@ -255,7 +273,7 @@ func (r versionRules) refuse(s versioned, in *detailedRequest, out *Reply) (next
 		return s, s.version == "0" && in.If != "0"
 	case in.Missing:
 		return s, s.value == ""
-	case in.Do == "cas" && s.value != in.Old, in.Do == "delete" && s.value == "":
+	case in.Do == "cas" && s.value != in.Old, in.Do == "delete" && s.value == "", !in.admits(s):
 		return s, true
 	case in.If == "" || s.version == in.If:
 		return s, false

@@ -64,6 +64,7 @@ var (
 // A write with an empty version has no condition, and the number 0 in a reply is no version. Without output-version, a
 // read or a return may have its version in the field version. Versions are tokens, as [model.Details] describes them.
 // The item version.kind=lab gives them and the errors the meanings of MIT 6.5840's lab; version.kind=opaque does not.
+// Otherwise the conditions 0, -1 and * need a meaning, as in version.0=missing: none, missing, exists or token.
 //
 // A word of op means an operation, or note for a line that is none. A word of type means note, one of Jepsen's types
 // (invoke, ok, fail, info), or call or return for the two halves of an operation with the fields of JSON Lines.
@@ -150,7 +151,10 @@ func (r rule) checkMeaning() error {
 	case omitted:
 		return r.checkOmitted()
 	case inputVersion:
-		return r.checkAmong([]string{"kind"}, []string{"opaque", "lab"})
+		if r.word == "kind" {
+			return r.checkAmong([]string{"kind"}, []string{"opaque", "lab"})
+		}
+		return r.checkAmong(specialVersions, conditionMeanings)
 	case replyField:
 		return r.checkAmong(repliedWrites, []string{"old", "new", ignore})
 	}

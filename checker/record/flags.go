@@ -196,6 +196,8 @@ func (b *builder) addOmittedFlags(env *envelope, line int) {
 		switch {
 		case !ok || r.word == "output" && !env.content.empty():
 			continue
+		case r.word == "output" && env.do == "write" && b.mapping.hasVersions() && !env.conditional:
+			continue // that result says whether a condition has held, and this write has none
 		case r.word == "outcome":
 			f = b.outcomeFlag(set)
 		case r.word == "output":

@@ -1,6 +1,7 @@
 package record
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -81,9 +82,44 @@ func (b *requestBuilder) setCondition(in *model.Request, v *value, line int) {
 	if v == nil {
 		v = b.omittedValue(in.Do, inputVersion, line)
 	}
-	if !v.empty() {
-		b.detail(in, func(d *model.Detail) { d.If = b.versionText(v) })
+	if v.empty() {
+		return
 	}
+
+	meaning := b.conditionMeaning(v, line)
+	if meaning == "none" {
+		return
+	}
+	b.detail(in, func(d *model.Detail) {
+		d.IfMissing = meaning == "missing"
+		d.IfExists = meaning == "exists"
+		if meaning == "token" {
+			d.If = b.versionText(v)
+		}
+	})
+}
+
+// specialVersions lists the conditions whose meaning differs between stores. For example, 0 asks for a missing key in
+// etcd, is the first version in ZooKeeper, and is no condition in a Go struct that leaves the field unset.
+var specialVersions = []string{"0", "-1", "*"}
+
+// conditionMeanings lists the meanings that a mapping can give these.
+var conditionMeanings = []string{"none", "missing", "exists", "token"}
+
+// conditionMeaning returns an element of conditionMeanings for the version v of a write. It asks instead of guessing,
+// since each wrong guess gives a wrong verdict.
+func (b *requestBuilder) conditionMeaning(v *value, line int) string {
+	word := v.String()
+	if b.h.Details.Counted || !slices.Contains(specialVersions, word) {
+		return "token"
+	}
+
+	meaning := b.mapping.meaning(inputVersion, "", word)
+	if meaning == "" && b.mapping.meaning(inputVersion, "", "kind") != "opaque" {
+		b.report(ask(line, inputVersion+"."+word+"=MEANING", "the version %s of a write may mean no condition (none), "+
+			"that the key must not exist (missing), that it must (exists), or an ordinary version (token)", word))
+	}
+	return cmp.Or(meaning, "token")
 }
 
 // roundedNumber matches a number with an exponent. Many languages have a decimal comma, which makes it a text.
@@ -100,7 +136,7 @@ func (b *requestBuilder) versionText(v *value) string {
 
 // isConditional reports whether the write in requires a version.
 func (b *requestBuilder) isConditional(in *model.Request) bool {
-	return b.versioned && b.h.Details.Of[in].If != ""
+	return b.versioned && b.h.Details.Of[in].IsConditional()
 }
 
 // detail changes the detail of the operation with the input in.
