@@ -28,7 +28,8 @@ type archive map[string]archivedFile
 // caseFiles lists the names of all files that Case.Text writes.
 var caseFiles = []string{fileCase, fileWorkload, fileSchedule, filePins, fileStory, fileFailure,
 	originalDir + fileCase, originalDir + fileWorkload, originalDir + fileSchedule, originalDir + filePins,
-	fileInterruptions, originalDir + fileInterruptions, fileStatements, originalDir + fileStatements}
+	fileInterruptions, originalDir + fileInterruptions, fileStatements, originalDir + fileStatements,
+	fileWaits, originalDir + fileWaits}
 
 // take removes a file and returns it. A missing file is empty.
 func (a archive) take(name string) archivedFile {

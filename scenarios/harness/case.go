@@ -11,6 +11,7 @@ import (
 	"schism/checker"
 	"schism/nemesis"
 	"schism/scenarios/internal/cases/constants"
+	"schism/scenarios/internal/cases/experiment"
 	"schism/scenarios/internal/cases/places"
 	"schism/scenarios/internal/cases/recorded"
 	"schism/scenarios/internal/faults/classify"
@@ -31,6 +32,8 @@ import (
 //   - "statements" has the function, the statement and the caller of each line at which a fault stalls a goroutine. To
 //     drop the need for such a fault, delete its line there, and lower the number in the line "needs faults".
 //   - "interruptions" has the points at which the goroutines of a whole program are switched or delayed.
+//   - "waits" has the times at which the waits of a test in steps have ended, such as "3.1s answer 2 ok" for the
+//     second call. Only the variants of the case use them. If you add or delete a call, adjust these numbers.
 //   - "failure/story" is the timeline of the failing run of a regression case.
 //
 // These lines of the section "case" need a word of explanation:
@@ -103,6 +106,8 @@ type Case struct {
 	Needed  *Slice
 	// Places holds the statements at which the stalls of Schedule aim. It is exported for schism's own packages only.
 	Places places.Set `json:"-"`
+	// Waits lists those of the test in steps that has made the run. It is exported for schism's own packages only.
+	Waits experiment.Waits `json:"-"`
 
 	// workloadText is the source of Workload in a parsed case, for the line numbers of errors.
 	workloadText string

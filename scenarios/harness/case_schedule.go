@@ -75,6 +75,7 @@ func (c *Case) replaceSchedule(schedule nemesis.Schedule) {
 	isAdded := func(e nemesis.Entry) bool { return !saved[e.String()] }
 	formerEnd := LastInstant(c.Schedule)
 	c.Schedule = schedule
+	c.Waits = nil
 	if c.Scenario.Whole { // such a run ends at a fixed time, and no recovery is owed
 		return
 	}

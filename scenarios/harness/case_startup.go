@@ -122,13 +122,14 @@ func (c *Case) formerStartup() time.Duration {
 	return first.Truncate(time.Second)
 }
 
-// moveTimes applies move to the times of the faults and the pins of c. One that holds from the start stays there.
+// moveTimes applies move to the times of the faults, waits and pins of c. One that holds from the start stays there.
 func (c *Case) moveTimes(move func(time.Duration) time.Duration) {
 	moveEntry := func(e nemesis.Entry) nemesis.Entry { return movedEntry(e, move) }
 	for i, e := range c.Schedule {
 		c.Schedule[i] = moveEntry(e)
 	}
 	c.Places = c.Places.Moved(moveEntry)
+	c.Waits = c.Waits.Moved(move)
 	for i, pin := range c.Pins {
 		if pin.Since > 0 {
 			c.Pins[i].Since = sim.Time(move(pin.Since.Sub(0)))

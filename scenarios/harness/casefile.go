@@ -9,6 +9,7 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/internal/cases/casefiles"
+	"schism/scenarios/internal/cases/experiment"
 	"schism/scenarios/internal/cases/runname"
 	"schism/scenarios/internal/faults/classify"
 	"schism/sim"
@@ -40,6 +41,7 @@ const (
 	fileSchedule = "schedule"
 	filePins     = "pins"
 	fileStory    = "story"
+	fileWaits    = "waits"
 
 	fileInterruptions = "interruptions"
 )
@@ -102,6 +104,9 @@ func (c *Case) inputFiles(dir, head string) []txtar.File {
 		{Name: dir + fileCase, Data: []byte(head)},
 		{Name: dir + fileWorkload, Data: []byte(workloadInASCII(c.Workload))},
 		{Name: dir + fileSchedule, Data: []byte(scheduleInASCII(c.Places.Recorded(c.Schedule)))},
+	}
+	if len(c.Waits) > 0 {
+		files = append(files, txtar.File{Name: dir + fileWaits, Data: []byte(c.Waits.String())})
 	}
 	if statements := c.Places.String(); statements != "" {
 		files = append(files, txtar.File{Name: dir + fileStatements, Data: []byte(statements)})
@@ -302,6 +307,9 @@ func (c *Case) parseInputs(files archive, of *Case, find func(name string) (*Sce
 	}
 	for len(c.Workload) < c.Scenario.Clients && classify.HasCalls(c.Schedule) { // these clients are not idle
 		c.Workload = append(c.Workload, nil)
+	}
+	if c.Waits, err = experiment.ParseWaits(files.take(dir + fileWaits).inPlace()); err != nil {
+		return fmt.Errorf("case: %w", err)
 	}
 	if files.hasAny(dir + fileStatements) {
 		if err := c.parseStatements(files.take(dir + fileStatements).inPlace()); err != nil {

@@ -28,6 +28,8 @@ type liveRun struct {
 	base *Scenario
 	seed uint64
 	open *Case
+	// model, if not nil, is a case from which the run takes everything but its schedule. It replaces the seed.
+	model *Case
 	// hasProbes is Case.Probe. Clients without a desk would plan their probes by the time of the heal.
 	hasProbes bool
 	// siteTrip is the value of recorded.SiteTrip, or 0.
@@ -42,6 +44,9 @@ type liveRun struct {
 	damage nemesis.Damage
 	// awaited lists the marks and the states for which steps have waited, as triggers without their other fields.
 	awaited []sim.Trigger
+	// waits lists those of the test. The first olderWaits of them ended before the script had linesAtWait lines.
+	waits                   experiment.Waits
+	olderWaits, linesAtWait int
 	// planned lists the lines of the script that are from the scenario's plan, with the times of the run.
 	planned nemesis.Schedule
 	// latest has the last event that the observers have seen.
@@ -87,15 +92,22 @@ func (l *liveRun) caseEndingAfter(end time.Duration) *Case {
 // caseEndingAt returns the script as a case with the line "end" at the given time. Its scenario has only that line,
 // since the head of even a shrunk case would otherwise repeat all steps of the test.
 func (l *liveRun) caseEndingAt(at time.Duration) *Case {
-	end, _ := nemesis.ParseFault("end")
-	last := nemesis.Entry{When: sim.Trigger{After: at}, Do: end}
+	last := endAt(at)
 	s := l.base.withScript(experiment.Script{last})
-	planned := s.Plan
+	schedule := append(slices.Clip(l.script), last).Schedule()
+	if l.model != nil {
+		c := *l.model
+		c.Scenario = s.atScale(l.base.factor())
+		c.Schedule = s.Postpone(schedule)
+		return &c
+	}
 
-	s.Plan = nemesis.Script(append(slices.Clip(l.script), last).Schedule())
+	planned := s.Plan
+	s.Plan = nemesis.Script(schedule)
 	c := DrawCase(s, l.seed, sim.NewSeeded(l.seed))
 	c.Scenario.Plan = planned
 	c.Probe = l.hasProbes
+	c.Waits = l.waits
 	if l.siteTrip > 0 {
 		c.recordOnce(recorded.SiteTrip, l.siteTrip.String())
 	}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"schism/nemesis"
+	"schism/scenarios/internal/cases/experiment"
 	"schism/scenarios/internal/clients/calls"
 	"schism/scenarios/internal/faults/classify"
 	"schism/sim"
@@ -18,10 +19,6 @@ import (
 // ErrUnknown is in the error of an operation whose outcome is unknown, as after a timeout. Such a write may still take
 // effect, even much later.
 var ErrUnknown = errors.New("the outcome is unknown")
-
-// patience bounds the wait for a leader, a free client or an answer. Clients give up long before, unless a fault has
-// stopped them.
-const patience = 30 * time.Second
 
 // Cluster is a running system. Use it from the test, its cleanups, and the subtests and goroutines for which it waits.
 // A step panics if another goroutine is in a step; see [Cluster.Go] for overlapping operations.
@@ -243,6 +240,16 @@ func (c *Cluster) Leader() sim.NodeID {
 		return c.run.leaderInCondition()
 	}
 
+	c.run.t.Helper()
+	leader := c.awaitLeader()
+	if leader != 0 {
+		c.run.live.NoteWait(experiment.Wait{For: experiment.Leader, Servers: []sim.NodeID{leader}})
+	}
+	return leader
+}
+
+// awaitLeader is the step of Leader. It records no wait, since the test does not see the result.
+func (c *Cluster) awaitLeader() sim.NodeID {
 	c.run.t.Helper()
 	if !c.run.showsLeaders {
 		c.run.t.Fatal(noLeaders)

@@ -85,7 +85,7 @@ func (h *Hold) Next() *Held {
 		if !h.isActive() {
 			r.t.Fatalf("the hold at %v has no further message, and Stop, Release, heal or recover has ended it", h.site)
 		}
-		h.c.until(func() bool { return hasNext() || !h.isActive() },
+		h.c.until(func() bool { return hasNext() || !h.isActive() }, forCondition,
 			fmt.Sprintf("the hold at %v has stopped no further message", h.site))
 	}
 	m := h.unseen[0]

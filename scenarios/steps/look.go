@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"schism/checker"
+	"schism/scenarios/internal/cases/experiment"
 	"schism/sim"
 	"schism/sim/printable"
 )
@@ -160,11 +161,12 @@ const noLeaders = "the servers do not show their leader: a machine must implemen
 // the faults of the case may come at the wrong moment, so keep the Go test as well.
 func (c *Cluster) Until(holds func() bool) {
 	c.run.t.Helper()
-	c.until(holds, "the condition has not held")
+	c.until(holds, forCondition, "the condition has not held")
 }
 
 // CatchUp waits for a leader, and then until the given servers have applied as many entries as its log has. It needs
-// [Cluster.State], and ends the test if either wait takes more than 30 s.
+// [Cluster.State], and ends the test if either wait takes more than 30 s. Unlike [Cluster.Until], it is repeated by the
+// variants of a saved case, as are [Cluster.Leader] and the wait for an answer.
 func (c *Cluster) CatchUp(servers ...sim.NodeID) {
 	c.run.t.Helper()
 	if len(servers) == 0 {
@@ -183,14 +185,18 @@ func (c *Cluster) CatchUp(servers ...sim.NodeID) {
 		}
 		return of(replica)
 	}
-	last := position(c.Leader(), checker.Replica.LastPosition)
+	last := position(c.awaitLeader(), checker.Replica.LastPosition)
 	isBehind := func(n sim.NodeID) bool { return position(n, checker.Replica.AppliedPosition) < last }
 	c.until(func() bool { return !slices.ContainsFunc(servers, isBehind) },
+		experiment.Wait{For: experiment.CatchUp, Servers: slices.Clone(servers)},
 		fmt.Sprintf("not all of %v have applied entry %d", servers, last))
 }
 
-// until is Until with the words for its failure.
-func (c *Cluster) until(holds func() bool, failure string) {
+// forCondition is the record of a wait that no case can repeat.
+var forCondition = experiment.Wait{For: experiment.Condition}
+
+// until is Until with the record of the wait for the case, and the words for its failure.
+func (c *Cluster) until(holds func() bool, record experiment.Wait, failure string) {
 	r := c.run
 	r.t.Helper()
 	defer r.enter()()
@@ -215,6 +221,7 @@ func (c *Cluster) until(holds func() bool, failure string) {
 		r.failedWait.from, r.failedWait.to = begin, r.live.Now()
 		r.t.Fatalf("%s within %v%s%s%s", failure, r.patience(), hint, r.describeServers(), r.describeHeld())
 	}
+	r.live.NoteWait(record)
 	r.sleep(1) // the rest of the instant
 }
 

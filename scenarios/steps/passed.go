@@ -24,6 +24,10 @@ const maxServersOnStage = 9
 // test with a fixed seed would then leave a file in each job of a CI.
 func (e *session) keepPassed() {
 	e.t.Helper()
+	if e.OnPassed != nil {
+		e.OnPassed(e.passed)
+	}
+
 	namesOneSeed := os.Getenv("SCHISM_SEED") != "" && e.Seeds.Count() == 1
 	if !namesOneSeed || os.Getenv("SCHISM_ARTIFACTS") == "" {
 		return

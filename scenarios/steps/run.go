@@ -33,6 +33,7 @@ type live interface {
 	OnMessage(func(from, to sim.NodeID, m sim.Message))
 	Hold(selects func(sim.HeldMessage) bool) (stop func(), isActive func() bool, err error)
 	Hurry()
+	NoteWait(experiment.Wait)
 	Parse(text string) (nemesis.Entry, error)
 	Add(nemesis.Entry) error
 	Steps() int
@@ -119,16 +120,16 @@ func (r *run) startUp(s *harness.Scenario, isCold bool) {
 
 	if isCold {
 		r.live.Hurry() // the first faults must precede the first messages
-	} else {
-		r.awaitLeader(r.live.Stretched(firstElection))
+	} else if r.awaitLeader(r.live.Stretched(firstElection)) != 0 {
+		r.live.NoteWait(experiment.Wait{For: experiment.Leader})
 	}
 }
 
 // firstElection bounds the wait for the first leader. Some systems have none, or elect one only for a request.
 const firstElection = 5 * time.Second
 
-// patience returns the constant of that name, fitted to the timeouts of the run.
-func (r *run) patience() time.Duration { return r.live.Stretched(patience) }
+// patience returns the limit of a wait, fitted to the timeouts of the run.
+func (r *run) patience() time.Duration { return r.live.Stretched(experiment.Patience) }
 
 // after returns the time that is d from now.
 func (r *run) after(d time.Duration) sim.Time { return r.live.Now().Add(min(d, experiment.MaxLength)) }
@@ -196,7 +197,12 @@ func (r *run) call(text string, client sim.NodeID) *calls.Order {
 	}
 	answers := topic{"answer", r.live.Board().Orders[i].Client}
 	r.await(condition{deadline: r.after(r.patience()), isMet: hasEnded, topic: answers, rank: i})
-	return r.live.Board().Orders[i]
+
+	o := r.live.Board().Orders[i]
+	if hasEnded() {
+		r.live.NoteWait(experiment.Wait{For: experiment.Answer, Call: i + 1, IsOK: o.IsOK()})
+	}
+	return o
 }
 
 // simulate calls a function that advances the world, and ends the steps if the run cannot continue.

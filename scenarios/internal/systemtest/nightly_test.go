@@ -7,6 +7,7 @@ import "schism/scenarios"
 func init() {
 	*scriptRuns = 5000
 	*procedureCount = 10_000
+	*savedProcedures = 200
 	drawnSchedules = 100
 	continuedRuns = 300
 	observedScenarios = scenarios.All
@@ -14,6 +15,7 @@ func init() {
 
 var _ = TestScripts
 var _ = TestCorrectProceduresAreValid
+var _ = TestSavedProceduresPass
 var _ = TestAContinuedRunIsThatOfItsCase
 var _ = TestDrawnSchedulesAreAccepted
 var _ = TestCorrectServersAreNotBlamedWithoutObservers

@@ -142,7 +142,7 @@ func TestCorrectProceduresAreValid(t *testing.T) {
 			book := runbooks.Example(n)
 			t.Log(book)
 			if book.isInSteps {
-				book.checkSteps(t)
+				book.runSteps(t, 4) // just enough seeds to fail if each misses a deadline
 			} else {
 				book.checkScript(t)
 			}
@@ -200,8 +200,10 @@ func (b *runbook) checkScript(t *testing.T) {
 	}
 }
 
-// checkSteps runs the input as a test in steps. It has just enough seeds to fail if each misses a deadline.
-func (b *runbook) checkSteps(t *testing.T) {
+// runSteps runs the input as a test in steps, with the given number of seeds.
+func (b *runbook) runSteps(t *testing.T, seeds uint64, options ...scenarios.Option) {
+	options = append(options, scenarios.WithSeeds(scenarios.Seeds{First: b.seed, Last: b.seed + seeds - 1}),
+		scenarios.WithShrinking(0), scenarios.WithArtifacts(t.TempDir()))
 	steps.Run(t, b.scenario(), func(t *testing.T, c *steps.Cluster) {
 		for _, l := range b.lines {
 			c.Sleep(l.pause)
@@ -223,8 +225,7 @@ func (b *runbook) checkSteps(t *testing.T) {
 				c.Fault("%s", l.text)
 			}
 		}
-	}, scenarios.WithSeeds(scenarios.Seeds{First: b.seed, Last: b.seed + 3}), scenarios.WithShrinking(0),
-		scenarios.WithArtifacts(t.TempDir()))
+	}, options...)
 }
 
 // isError reports whether a store has answered with an error, which counts as the outcome OK.

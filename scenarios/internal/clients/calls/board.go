@@ -56,6 +56,9 @@ type Order struct {
 	failures int
 }
 
+// IsOK reports whether the order has ended with an answer that is no error.
+func (o *Order) IsOK() bool { return o.HasEnded && o.Outcome == sim.OK && o.Err == nil }
+
 // Kind implements [sim.Message].
 func (o *Order) Kind() string { return "Call" }
 

@@ -12,13 +12,14 @@ import (
 	"schism/sim"
 )
 
-// Inputs returns an independent copy of the parts of c that determine its run. The copy has no expected result and no
-// guard.
+// Inputs returns an independent copy of the parts of c that determine its run and its variants. The copy has no
+// expected result and no guard.
 func Inputs(c *harness.Case) *harness.Case {
 	return &harness.Case{
 		Scenario: c.Scenario, Seed: c.Seed, Servers: c.Servers, Network: c.Network, Disk: c.Disk, Probe: c.Probe,
 		SnapshotEvery: c.SnapshotEvery, Settings: slices.Clone(c.Settings), Workload: c.Workload.Clone(),
 		Schedule: slices.Clone(c.Schedule), Pins: slices.Clone(c.Pins), Interruptions: slices.Clone(c.Interruptions),
+		Waits: c.Waits,
 	}
 }
 

@@ -20,7 +20,7 @@ func Instants(c *harness.Case) (all []time.Duration) {
 }
 
 // WithInstants returns the Inputs of c after applying move to each time that counts from the start of the run: those of
-// the faults and the pins, and the earliest time of each operation. move must keep their order.
+// the faults, the waits and the pins, and the earliest time of each operation. move must keep their order.
 //
 // A fault or a pin that holds from the start stays there, and so does the delay of a fault that waits for an event.
 func WithInstants(c *harness.Case, move func(time.Duration) time.Duration) *harness.Case {
@@ -41,6 +41,7 @@ func WithInstants(c *harness.Case, move func(time.Duration) time.Duration) *harn
 			e.When.After = moveLater(e.When.After)
 		}
 	}
+	c.Waits = c.Waits.Moved(moveLater)
 	for i, pin := range c.Pins {
 		c.Pins[i].Since = sim.Time(moveLater(pin.Since.Sub(0)))
 	}

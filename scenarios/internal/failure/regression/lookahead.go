@@ -19,10 +19,11 @@ type lookahead struct {
 	ready []guess
 }
 
-// guess is a case with its report, which is nil if the case could not be run.
+// guess is a case with its report, which is nil if the case could not be run. The report is that of awaited, which is
+// the case after its waits.
 type guess struct {
-	run    *harness.Case
-	report *harness.Report
+	run, awaited *harness.Case
+	report       *harness.Report
 }
 
 func newLookahead(o harness.Options, workers func() int) *lookahead {
@@ -32,9 +33,10 @@ func newLookahead(o harness.Options, workers func() int) *lookahead {
 	return &lookahead{options: o, workers: workers, crew: pool.New(1)}
 }
 
-// run returns the report of c, which is valid until the next call. It may call following with 1, 2 and so on, below
-// left, for the cases that will probably come next. following returns nil if there are no more.
-func (l *lookahead) run(c *harness.Case, left int, following func(i int) *harness.Case) (*harness.Report, error) {
+// run returns [harness.Awaited] of c and its report, which is valid until the next call. It may call following with 1,
+// 2 and so on, below left, for the cases that will probably come next. following returns nil if there are no more.
+func (l *lookahead) run(c *harness.Case, left int, following func(i int) *harness.Case) (
+	*harness.Case, *harness.Report, error) {
 	if len(l.ready) == 0 || !bytes.Equal(l.ready[0].run.Text(), c.Text()) {
 		l.ready = []guess{{run: c}}
 		for i := range min(left, l.workers()) - 1 {
@@ -45,12 +47,24 @@ func (l *lookahead) run(c *harness.Case, left int, following func(i int) *harnes
 		l.runGuesses()
 	}
 
-	report := l.ready[0].report
+	g := l.ready[0]
 	l.ready = l.ready[1:]
-	if report == nil { // an error or a panic must reach the caller
-		return l.crew.Runner(0, c).RunCase(c, l.options)
+	if g.report != nil {
+		return g.awaited, g.report, nil
 	}
-	return report, nil
+
+	// An error or a panic must reach the caller.
+	awaited := harness.Awaited(c)
+	report, err := l.crewFor(c, awaited).Runner(0, awaited).RunCase(awaited, l.options)
+	return awaited, report, err
+}
+
+// crewFor returns a pool whose runners fit awaited. If a wait of c has ended late, the scenario is longer.
+func (l *lookahead) crewFor(c, awaited *harness.Case) *pool.Pool {
+	if awaited.Scenario != c.Scenario {
+		return pool.New(l.crew.Workers())
+	}
+	return l.crew
 }
 
 // runGuesses sets the reports of l.ready, unless there is only one case.
@@ -63,6 +77,9 @@ func (l *lookahead) runGuesses() {
 	}
 	// A runner reuses the memory of its last run, so each guess has its own.
 	l.crew.All(context.Background(), len(l.ready), func(_, i int) {
-		l.ready[i].report = l.crew.Run(i, l.ready[i].run, l.options)
+		defer func() { _ = recover() }() // the guess keeps no report, so run repeats the panic if it needs this case
+		g := &l.ready[i]
+		g.awaited = harness.Awaited(g.run)
+		g.report = l.crewFor(g.run, g.awaited).Run(i, g.awaited, l.options)
 	})
 }

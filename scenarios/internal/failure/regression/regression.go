@@ -1,6 +1,12 @@
 // Package regression runs regression cases. After a change of the code, the saved run alone rarely reaches its bug any
 // more. So the case is run together with a fixed list of variants of it, and of the run from which it was shrunk.
 //
+// # Waits, and faults that are safe only after them
+//
+// The case of a test in steps records its waits, and each variant repeats them; see [harness.Awaited]. Without such a
+// record, a variant may move a fault that the system does not tolerate to a moment at which it is unsafe. Only the
+// guarded violation counts in that variant. A shrunk run has no waits, but its original run keeps them.
+//
 // # Variants that move with the elections
 //
 // If the elections of a run no longer come at their saved times, further variants keep the seed, and move the faults,
@@ -153,12 +159,13 @@ func (r *Result) runOriginal(ctx context.Context, c *harness.Case) error {
 		return nil
 	}
 
-	report, err := original.Run(harness.Options{NoDigest: true})
+	awaited := harness.Awaited(original) // the fix may have changed the time that a wait takes
+	report, err := awaited.Run(harness.Options{NoDigest: true})
 	if err != nil {
 		return err
 	}
 	r.isAtOriginal = true
-	isJudged := r.judge(original, report)
+	isJudged := r.judge(awaited, report)
 
 	if !bytes.Equal(redrawn(original).Text(), redrawn(c).Text()) {
 		_, err = r.runVariants(ctx, original, report, isJudged)
@@ -277,14 +284,16 @@ func (s *series) runUntried(ctx context.Context) (runs int) {
 func (s *series) run(next func(n uint64, ts targets) *harness.Case, n uint64, left int) bool {
 	v := next(n, s.targets)
 	guessed := s.targets.clone()
-	report, err := s.runs.run(v, left, func(i int) *harness.Case { return next(n+uint64(i), guessed) })
+	v, report, err := s.runs.run(v, left, func(i int) *harness.Case { return next(n+uint64(i), guessed) })
 
 	var isJudged bool
 	switch {
 	case err != nil:
 		return false // the seed decides which clients play recipes, and this one does not fit the workload
-	case s.isUnclaimed(report):
-		s.unclaimed++
+	case s.isUnclaimed(v, report):
+		if s.isFormer {
+			s.unclaimed++
+		}
 		return true
 	case s.isReplaced(report):
 		return false

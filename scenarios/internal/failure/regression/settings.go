@@ -66,17 +66,22 @@ func (r *Result) runOtherValues(ctx context.Context, c *harness.Case, stalls tar
 	}
 }
 
-// isUnclaimed reports whether a run with former values is not valid, but lacks the guarded violation. The test claims
-// nothing for these values any more, so such a run neither fails the case nor vouches for it.
+// isUnclaimed reports whether the variant v lies outside the claim of its test, and is not valid, but lacks the guarded
+// violation. Such a run neither fails the case nor vouches for it.
+//
+// A test claims nothing for its former values. Nor does it for a fault such as a forced member list, unless the variant
+// has repeated the waits that make this fault safe. A known finding in such a variant may still hide the bug.
 //
 // The part of an ID after its colon does not count, since "panic:store.load" changes with the name of that function.
-func (s *series) isUnclaimed(report *harness.Report) bool {
+func (s *series) isUnclaimed(v *harness.Case, report *harness.Report) bool {
 	guarded, _, _ := strings.Cut(s.guarded, ":")
-	isGuarded := func(v *sim.Violation) bool {
-		kind, _, _ := strings.Cut(v.ID, ":")
+	isGuarded := func(found *sim.Violation) bool {
+		kind, _, _ := strings.Cut(found.ID, ":")
 		return kind == guarded
 	}
-	return s.isFormer && report.Verdict != checker.Valid && !slices.ContainsFunc(report.Violations, isGuarded)
+	mayBeUnsafe := harness.HasUnclaimedFault(v) && !v.Waits.AreRepeatable() && report.Known == nil
+	failsOtherwise := report.Verdict != checker.Valid && !slices.ContainsFunc(report.Violations, isGuarded)
+	return (s.isFormer || mayBeUnsafe) && failsOtherwise
 }
 
 // ValuesOfFailure returns values for the settings that the saved failure c lacks, or nil. With these, c has its saved

@@ -44,8 +44,8 @@ func (s *series) sweep(ctx context.Context) (runs int, err error) {
 				v.Schedule[t.Index] = places.WithStall(v.Schedule[t.Index], forms[n+i])
 				return v
 			}
-			v := moved(0)
-			if report, err := s.runs.run(v, len(forms)-n, moved); err == nil && !s.isReplaced(report) {
+			v, report, err := s.runs.run(moved(0), len(forms)-n, moved)
+			if err == nil && !s.isUnclaimed(v, report) && !s.isReplaced(report) {
 				s.judge(v, report)
 				s.noteHiddenBug(report)
 				runs++

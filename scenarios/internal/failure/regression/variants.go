@@ -116,6 +116,7 @@ func retime(c *harness.Case, below func(limit int) int) {
 	for i := range c.Schedule {
 		c.Schedule[i].When.After = moved(max(0, c.Schedule[i].When.After))
 	}
+	c.Waits = c.Waits.Moved(moved)
 	for _, lines := range c.Workload {
 		at := time.Duration(0)
 		for i, line := range lines {
@@ -137,11 +138,15 @@ func drawPercent(below func(limit int) int) time.Duration {
 	return time.Duration(75 + below(66))
 }
 
-// instants returns 0, the times of all faults, and the earliest time of each operation, sorted and without repetitions.
+// instants returns 0, the times of all faults and waits, and the earliest time of each operation, sorted and without
+// repetitions.
 func instants(c *harness.Case) []time.Duration {
 	all := []time.Duration{0}
 	for _, e := range c.Schedule {
 		all = append(all, max(0, e.When.After))
+	}
+	for _, w := range c.Waits {
+		all = append(all, w.At)
 	}
 	for _, lines := range c.Workload {
 		at := time.Duration(0)

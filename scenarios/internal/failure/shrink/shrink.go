@@ -226,6 +226,9 @@ func (s *Shrinking) finish(want string) error {
 		return fmt.Errorf("%s: the smaller case fails only without a recovery", s.Best.Name())
 	}
 	small = s.repaired(small)
+	if small.Schedule.String() == s.original.Schedule.String() {
+		small.Waits = s.original.Waits
+	}
 	small.Guard = &harness.Guard{Violation: want, Original: s.unshrunk(), Aborted: s.Result.Aborted,
 		OriginalElections: s.unshrunkElections()}
 	if s.Result.Aborted {
@@ -463,6 +466,7 @@ type Shrinking struct {
 // one.
 func (s *Shrinking) Begin(c *harness.Case) error {
 	first := *c
+	first.Waits = nil // a smaller run has other times and calls, and may fail just because it does not wait
 	s.original = c
 	s.faultless = make(map[int]string)
 	s.Best = &first

@@ -33,6 +33,8 @@ type Config struct {
 	HasOneScenario bool
 	// SkipsCases leaves out the regression cases, in a test of schism that replays them elsewhere.
 	SkipsCases bool
+	// OnPassed, if not nil, gets the case of the first valid run of a test in steps. It is for the tests of schism.
+	OnPassed func(*harness.Case)
 	// NamesCases is set if the cases that the test passes to TellLast have the names of their runs already.
 	NamesCases bool
 	// StartsCold is set if a test in steps begins before the servers have formed a cluster.

@@ -1,0 +1,236 @@
+package systemtest
+
+import (
+	"flag"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"schism/nemesis"
+	"schism/scenarios"
+	"schism/scenarios/harness"
+	"schism/scenarios/internal/cases/experiment"
+	"schism/scenarios/internal/failure/regression"
+	"schism/scenarios/internal/hunt/testconfig"
+	"schism/scenarios/steps"
+	"schism/sim"
+)
+
+var savedProcedures = flag.Int("procedures.saved", 3, "the number of inputs of TestSavedProceduresPass")
+
+// The inputs are those of TestCorrectProceduresAreValid. No bug is back, so no variant may fail.
+func TestSavedProceduresPass(t *testing.T) {
+	for n, left := *firstProcedure, *savedProcedures; left > 0; n++ {
+		book := runbooks.Example(n)
+		if book.mayLoseWrite { // such a procedure is not correct
+			continue
+		}
+		left--
+
+		t.Run(fmt.Sprint(n), func(t *testing.T) {
+			t.Parallel()
+			t.Log(book)
+			var c *scenarios.Case
+			if book.isInSteps {
+				book.runSteps(t, 1, keepingCase(&c))
+			} else {
+				c = scenarios.DrawCase(book.scenario().WithFaults(book.script()), book.seed, sim.NewSeeded(book.seed))
+			}
+			wantPassingVariants(t, guarding(t, c, "linearizability"))
+		})
+	}
+}
+
+// keepingCase lets a test in steps store the case of its first valid run in c.
+func keepingCase(c **scenarios.Case) scenarios.Option {
+	return func(config *testconfig.Config) { config.OnPassed = func(passed *harness.Case) { *c = passed } }
+}
+
+// guarding returns the passing run c as a regression case for a violation, as it is read from its file.
+func guarding(t *testing.T, c *scenarios.Case, violation string) *scenarios.Case {
+	t.Helper()
+	c.Guard = &harness.Guard{Violation: violation}
+	if err := harness.SettleByOneRun(c); err != nil || !c.Regression() {
+		t.Fatalf("the run has the result %s, %v", c.Expect, err)
+	}
+	return must(scenarios.ParseCase(c.Text()))
+}
+
+func variantsOf(t *testing.T, c *scenarios.Case) *regression.Result {
+	t.Helper()
+	own := must(c.Run(scenarios.Options{Story: true}))
+	if drift := c.Drift(own); drift != nil {
+		t.Fatalf("the case does not repeat its run: %q", drift)
+	}
+	return must(regression.Run(t.Context(), c, own, regression.Options{}))
+}
+
+func wantPassingVariants(t *testing.T, c *scenarios.Case) {
+	t.Helper()
+	if failed := variantsOf(t, c).Failed; failed != nil {
+		t.Errorf("%s\n%s", failed.Text(), must(failed.Run(scenarios.Options{Story: true})).Story())
+	}
+}
+
+// caseOfSteps returns the case of a passing test in steps.
+func caseOfSteps(t *testing.T, s *scenarios.Scenario, test func(*steps.Cluster)) (c *scenarios.Case) {
+	t.Helper()
+	steps.Run(t, s, func(_ *testing.T, cluster *steps.Cluster) { test(cluster) }, keepingCase(&c),
+		scenarios.WithSeeds(scenarios.Seeds{First: 1, Last: 1}))
+	return c
+}
+
+// forceAfterWrites forces a member list on a survivor once it has applied every write.
+func forceAfterWrites(c *steps.Cluster) {
+	c.Sleep(3 * time.Second)
+	c.Must(c.Put("x", "1"))
+	survivor := c.Others(c.Leader())[0]
+	c.CatchUp(survivor)
+	c.Fault("crash %v forever", c.Others(survivor))
+	c.Fault("crash %v", survivor)
+	c.Fault("restart %v with members=%v", survivor, survivor)
+	c.Want("x", "1")
+}
+
+// forceOnTheLeader is safe without CatchUp, but only for the server that leads.
+func forceOnTheLeader(c *steps.Cluster) {
+	c.Sleep(3 * time.Second)
+	leader := c.Leader()
+	c.Fault("isolate %v", c.Others(leader)[0])
+	c.Must(c.Put("x", "1"))
+	c.Fault("crash %v forever", c.Others(leader))
+	c.Fault("crash %v", leader)
+	c.Fault("restart %v with members=%v", leader, leader)
+	c.Fault("heal")
+	c.Want("x", "1")
+}
+
+// loseLogAfterSnapshot deletes the logs once a snapshot covers them.
+func loseLogAfterSnapshot(c *steps.Cluster) {
+	c.Sleep(time.Second)
+	c.Must(c.Put("x", "1"))
+	c.CatchUp(c.Servers()...)
+	c.Fault("provoke all snapshot")
+	c.Sleep(time.Second)
+	c.Fault("crash all")
+	c.Fault("lose all file zab-log*")
+	c.Fault("lose all file zab-log*")
+	c.Fault("restart all")
+	c.Want("x", "1")
+}
+
+// Each procedure is safe only after its waits. Its case guards against the very violation that a fault before them
+// causes, so only the waits can let it pass.
+func TestVariantsRepeatTheWaitsOfTheirTest(t *testing.T) {
+	etcd := scenarios.Must("etcd/defaults").WithServers(3)
+	zab := scenarios.Must("zab/zk/calm").WithServers(3).WithSetting("no-trailing-log", "true")
+	tests := []struct {
+		name      string
+		scenario  *scenarios.Scenario
+		test      func(*steps.Cluster)
+		violation string
+	}{
+		{"a forced list after a catch-up", etcd, forceAfterWrites, "forced-lost-write"},
+		{"a forced list on the leader", etcd, forceOnTheLeader, "forced-lost-write"},
+		{"a lost log after a snapshot", zab, loseLogAfterSnapshot, "zab-ack-durable"},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			t.Parallel()
+			c := guarding(t, caseOfSteps(t, tt.scenario, tt.test), tt.violation)
+			wantPassingVariants(t, c)
+
+			// This is a case of an earlier release.
+			c.Waits = nil
+			if r := variantsOf(t, c); r.Violating == nil || !regression.HasViolation(r.Violating, tt.violation) {
+				t.Errorf("without its waits, no variant has the guarded %s", tt.violation)
+			}
+			c.Guard.Violation = "livelock"
+			wantPassingVariants(t, c)
+		})
+	}
+}
+
+func TestVariantsWithWaitsCountEveryViolationUnlessOneIsACondition(t *testing.T) {
+	c := guarding(t, caseOfSteps(t, scenarios.Must("etcd/defaults").WithServers(3), forceAfterWrites), "livelock")
+	isNeeded := func(w experiment.Wait) bool { return w.For == experiment.CatchUp }
+	c.Waits = slices.DeleteFunc(c.Waits, isNeeded)
+	if variantsOf(t, c).Violating == nil {
+		t.Error("the procedure lacks its CatchUp, but no variant loses the write")
+	}
+
+	c.Waits = append(c.Waits, experiment.Wait{At: c.Waits[len(c.Waits)-1].At, For: experiment.Condition})
+	wantPassingVariants(t, c)
+}
+
+func TestWaitsPostponeOnlyTheLinesThatWouldOvertakeThem(t *testing.T) {
+	c := caseOfSteps(t, scenarios.Must("raft/kv/calm").WithServers(3), func(c *steps.Cluster) {
+		c.Must(c.Put("x", "1"))
+		for range 3 {
+			c.Leader()
+		}
+		c.Fault("1ms after leader-elected crash leader for 1s")
+		c.Fault("crash leader for 1s")
+		c.CatchUp(c.Servers()...)
+		c.Until(func() bool { return true })
+		c.Want("x", "1")
+	})
+	var subjects []string
+	for _, w := range c.Waits {
+		subjects = append(subjects, string(w.For))
+	}
+	if got, want := strings.Join(subjects, " "), "leader answer leader catch-up condition answer"; got != want {
+		t.Errorf("got the waits %q, want %q", got, want)
+	}
+	if same := harness.Awaited(c); string(same.Text()) != string(c.Text()) {
+		t.Errorf("the waits have changed their own run:\n%s\nto\n%s", c.Text(), same.Text())
+	}
+
+	c.Network.Min += 20 * time.Millisecond
+	c.Network.Max += 20 * time.Millisecond
+	slow := harness.Awaited(c)
+	put := must(slow.Run(scenarios.Options{})).History[0]
+	isCrash := func(e nemesis.Entry) bool { return e.Do.String() == "crash leader for 1s" }
+	crash := slices.IndexFunc(slow.Schedule, isCrash)
+	if gap := slow.Schedule[crash].When.After - put.Return.Sub(0); gap <= 0 || gap > 3*time.Millisecond {
+		t.Errorf("the crash comes %v after the answer:\n%s", gap, slow.Text())
+	}
+	guarding(t, slow, "linearizability") // its heal has moved too
+}
+
+func TestOnlyTheOriginalRunOfAShrunkCaseKeepsItsWaits(t *testing.T) {
+	c := caseOfSteps(t, scenarios.Must("etcd/defaults").WithServers(3), forceAfterWrites)
+	safe := guarding(t, c, "forced-lost-write")
+	c = variantsWithoutWaits(t, safe)
+	c.Waits = safe.Waits
+	shrunk := must(scenarios.Shrink(t.Context(), c, scenarios.ShrinkOptions{Runs: 30, Workers: 1})).Case
+	shrunk = must(scenarios.ParseCase(shrunk.Text()))
+	if shrunk.Waits != nil || shrunk.Guard.Original.Waits.String() != safe.Waits.String() {
+		t.Errorf("got %s", shrunk.Text())
+	}
+}
+
+// The fix of a bug may change the time that a wait takes, so even the original run itself repeats its waits.
+func TestOriginalRunRepeatsItsWaits(t *testing.T) {
+	s := scenarios.Must("etcd/defaults").WithServers(3)
+	original := guarding(t, caseOfSteps(t, s, forceAfterWrites), "forced-lost-write")
+	original.Seed = variantsWithoutWaits(t, original).Seed
+
+	c := guarding(t, caseOfSteps(t, s, func(c *steps.Cluster) { c.Fault("crash n1") }), "forced-lost-write")
+	c.Guard.Original = original
+	wantPassingVariants(t, must(scenarios.ParseCase(c.Text())))
+}
+
+// variantsWithoutWaits returns the first variant that fails if c lacks its waits.
+func variantsWithoutWaits(t *testing.T, c *scenarios.Case) *scenarios.Case {
+	t.Helper()
+	older := *c
+	older.Waits = nil
+	failed := variantsOf(t, &older).Failed
+	if failed == nil {
+		t.Fatal("no variant fails")
+	}
+	return failed
+}
