@@ -154,3 +154,7 @@ func TestWalkFindsTheBugOfTheClusterTutorial(t *testing.T) {
 func TestEveryFaultIsAStepOfAProgram(t *testing.T) {
 	checkEveryFault(t, calmOf(t, "raft", raftProgram()), "provoke leader sigterm", "stall goroutine n1 draw 3 for 1s")
 }
+
+func TestWaitsOfAProgramHoldWithOtherSeeds(t *testing.T) {
+	checkWaitsWithOtherSeeds(t, calmOf(t, "raft", raftProgram()).WithFaults("1s crash leader for 2s"))
+}
