@@ -33,10 +33,6 @@ type Config struct {
 	ElectionQuorum, CommitQuorum int
 	// ApplyConfigAt says when a change of the membership takes effect, the same at every node.
 	ApplyConfigAt ConfigTime
-	// TermWithCommit has no effect.
-	//
-	// Deprecated: A node always adopts the term of a candidate from which it learns of a commit.
-	TermWithCommit bool
 	// ElectionMin and ElectionMax bound the time without a leader after which a node campaigns. A
 	// follower that heard from a leader within ElectionMin helps nobody to replace it.
 	ElectionMin, ElectionMax time.Duration

@@ -15,8 +15,6 @@ import (
 // to one call of Setup. The results of the functions must depend on their arguments alone, not on the time, global
 // random numbers or the order of a map.
 type System struct {
-	// Deprecated: Edition has no effect, since all tests have the same defaults.
-	Edition int
 	// Server returns the machine of the server id. It is called each time the server starts; the Start event brings the
 	// contents of its disk. servers lists all servers, id included, and must not be changed. If the machine implements
 	// [sim.Leader], faults can aim at the leader, and the story shows when it changes.

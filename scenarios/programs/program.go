@@ -85,14 +85,6 @@ type Program struct {
 	// A crash or a restart can hide that a server was hanging. So if a process seems to hang, schism repeats the run
 	// without ending that process, and sends it a write and a read. If it does not answer, that is hang:silent.
 	MayHalt bool
-	// NeverHalts has no effect.
-	//
-	// Deprecated: It is the default. Remove the field.
-	NeverHalts bool
-	// MayHaltWithLock has the effect of MayHalt.
-	//
-	// Deprecated: Use MayHalt.
-	MayHaltWithLock bool
 	// AllowUnsupported makes a system call that is not simulated fail with ENOSYS. By default it is a violation.
 	AllowUnsupported bool
 	// AllowHandlerPanics accepts the panics that net/http recovers in a handler. By default they are violations, unless
@@ -148,7 +140,6 @@ func compile(p Program, sample scope) (*compiled, error) {
 			p.StopsWithin)
 	}
 	patterns, logErr := p.Log.compile()
-	p.MayHalt = p.MayHalt || p.MayHaltWithLock
 	p.JoinArgs = slices.Clone(p.JoinArgs)
 	p.Args = slices.Clone(p.Args)
 	p.Env = slices.Clone(p.Env)

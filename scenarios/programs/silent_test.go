@@ -39,7 +39,6 @@ func silentLine(t *testing.T, mark string) string {
 
 func TestProcessIsJudgedBeforeSchismEndsIt(t *testing.T) {
 	permits := func(p *programs.Program) { p.MayHalt = true }
-	permitsLock := func(p *programs.Program) { p.MayHaltWithLock = true }
 	for _, tt := range []struct {
 		conduct, faults string
 		change          func(*programs.Program)
@@ -67,8 +66,8 @@ func TestProcessIsJudgedBeforeSchismEndsIt(t *testing.T) {
 		{"leaks-if-slow", slowWrite + "; 80s provoke n1 sigterm", nil, true, "lock", ""},
 
 		{"leaks", failedWrite, permits, false, "lock", "neither answered nor refused"},
-		{"leaks", failedWrite, permitsLock, false, "lock", "Program.MayHalt lets it halt"},
-		{"sends", failedWrite, permitsLock, false, "send", "Program.MayHalt lets it halt"},
+		{"leaks", failedWrite, permits, false, "lock", "Program.MayHalt lets it halt"},
+		{"sends", failedWrite, permits, false, "send", "Program.MayHalt lets it halt"},
 		{"halts", failedWrite, permits, false, "halt", "Program.MayHalt lets it halt"},
 		{"sends", failedWrite, nil, true, "send", "set Program.MayHalt;"},
 		{"halts", failedWrite, nil, true, "halt", "set Program.MayHalt;"},

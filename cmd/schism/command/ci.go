@@ -102,8 +102,6 @@ func (o *ciOptions) addFlags(c *cobra.Command) {
 	f.DurationVar(&o.shrink, "shrink-time", defaultShrinkTime, "end the search for a smaller case after this real time")
 	f.BoolVar(&o.details, "details", false, statisticsUsage)
 	f.BoolVar(&o.strict, "strict", false, strictUsage)
-	addDeprecated(c, "require-cases")
-	addDeprecated(c, "require-marks")
 	f.IntVar(&o.workers, "workers", 0, "the number of runs at once; 0 is one for each processor")
 	f.StringVar(&o.artifacts, "artifacts", defaultArtifacts, "the `directory` for the cases of failures")
 	f.StringVar(&o.junit, "junit", "", "write a JUnit report to this `file`")

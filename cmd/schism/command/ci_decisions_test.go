@@ -349,18 +349,3 @@ func TestFatalSearchAdvisesAHuntWithoutShrinking(t *testing.T) {
 		})
 	}
 }
-
-func TestDeprecatedFlagsLeaveTheOutputAlone(t *testing.T) {
-	t.Chdir(t.TempDir())
-	outcome := "valid"
-	for line, want := range map[string]string{
-		"hunt a --seeds 1 --json --require-marks":                     "{",
-		"ci a --seeds-per-scenario 1 --require-marks --require-cases": "commit ",
-	} {
-		var out strings.Builder
-		code := Run(scenarios.Table{dictated("a", &outcome)}, strings.Fields(line), &out, io.Discard)
-		if code != 0 || !strings.HasPrefix(out.String(), want) {
-			t.Errorf("%s: the exit code is %d; want 0, and %q at the start of\n%s", line, code, want, &out)
-		}
-	}
-}

@@ -106,16 +106,8 @@ func (o *huntOutput) checkShrinkTime() error {
 
 const statisticsUsage = "also print statistics, such as those on restarts, and further checks to turn on"
 
-// addDeprecated adds a flag that asks for the default, and that scripts may still pass. It is only hidden, since cobra
-// would print its message on a deprecated flag into the standard output, which may be JSON.
-func addDeprecated(c *cobra.Command, name string) {
-	c.Flags().Bool(name, false, "deprecated: this is the default")
-	c.Flags().Lookup(name).Hidden = true
-}
-
 // addFlags adds the flags that hunt and merge have in common.
 func (o *huntOutput) addFlags(c *cobra.Command) {
-	addDeprecated(c, "require-marks")
 	c.Flags().BoolVar(&o.asJSON, "json", false, "print the result as a JSON object")
 	c.Flags().BoolVar(&o.details, "details", false, statisticsUsage)
 	c.Flags().StringVar(&o.artifacts, "artifacts", "",

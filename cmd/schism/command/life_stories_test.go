@@ -82,7 +82,7 @@ const storyFlags = " --corpus DIR/cases --artifacts DIR/out --seeds-per-scenario
 func TestCIAccountsForEveryCase(t *testing.T) {
 	s := newStory(t, machineStore, 0, "")
 	const ci = "ci store/calm" + storyFlags
-	s.expect("", ci+" --require-cases", 0, "^corpus  1 case, 1 passed") // the flag has no effect
+	s.expect("", ci, 0, "^corpus  1 case, 1 passed")
 	s.expect("unsynced", ci, 1, "1 saved case has regressed")
 	s.expect("renamed", ci, 3, `1 saved case is weakened.*: unknown\n\z`)
 	s.expect("", ci+" --shard 2/2", 0, "1 saved case of other shards", "1 saved case is skipped")

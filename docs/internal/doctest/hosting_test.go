@@ -36,9 +36,7 @@ func TestHostingListsEachPartOfASystem(t *testing.T) {
 		}
 	}
 	for _, f := range reflect.VisibleFields(reflect.TypeFor[scenarios.System]()) {
-		if f.Name != "Edition" { // it is deprecated
-			fields = append(fields, f.Name)
-		}
+		fields = append(fields, f.Name)
 	}
 	slices.Sort(listed)
 	slices.Sort(fields)

@@ -29,7 +29,6 @@ var neverDrawn = []exception{
 	{`kvserver.Config Raft.Learners`, "learners join by MemberAdd; the tests of package raft start with some"},
 	{`kvserver.Config Raft.SavedTerm`, "it is state that etcd/defaults restores with SavedCommit, and no setting"},
 	{`kvserver.Config Raft.(Election|Commit)Quorum`, "users declare them; see TestExactlyTheSafeQuorumsPass"},
-	{`kvserver.Config Raft.TermWithCommit`, "it has no effect"},
 }
 
 // enums are the types whose named values must all occur.

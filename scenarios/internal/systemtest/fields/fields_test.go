@@ -234,8 +234,7 @@ func (r row) check(t *testing.T, c *cell, kind kinds) {
 
 func TestEveryFieldHasARow(t *testing.T) {
 	for _, f := range reflect.VisibleFields(reflect.TypeFor[scenarios.System]()) {
-		needsRow := f.IsExported() && f.Name != "Edition" // that one is deprecated
-		if needsRow && !slices.ContainsFunc(rows, func(r row) bool { return r.field == f.Name }) {
+		if f.IsExported() && !slices.ContainsFunc(rows, func(r row) bool { return r.field == f.Name }) {
 			t.Errorf("System.%s has no row", f.Name)
 		}
 	}

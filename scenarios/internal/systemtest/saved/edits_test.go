@@ -116,7 +116,7 @@ var edits = []edit{
 			p.scenario.Settle = 20 * time.Second
 			p.scenario.Whole = true
 		}},
-	{name: "longer timeouts", origin: "stale read", fields: "System.TimeScale System.Edition System.Cost",
+	{name: "longer timeouts", origin: "stale read", fields: "System.TimeScale System.Cost",
 		change: func(p *project) {
 			p.retry += 20 * time.Millisecond
 			p.system.TimeScale = 2
