@@ -5,6 +5,8 @@
 //	cost account FOLDER  print the CPU time of each stage of a run, and its slowest tests
 //	cost weigh FILE      compare the size of the compiled code with the limits in FILE
 //	cost record FILE     write the current size of each package into FILE, and keep its limits
+//	cost lines FILE      compare the lines of Go below the current folder with the ceilings in FILE
+//	cost fit FILE        set each ceiling in FILE to the current lines of its area
 package main
 
 import (
@@ -22,9 +24,11 @@ func run(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 		"account": func(folder string) error { return printAccount(stdout, os.DirFS(folder)) },
 		"weigh":   func(file string) error { return weigh(stdout, file) },
 		"record":  record,
+		"lines":   func(file string) error { return checkLines(stdout, os.DirFS("."), file) },
+		"fit":     func(file string) error { return recordLines(os.DirFS("."), file) },
 	}
 	if len(args) != 2 || subcommands[args[0]] == nil {
-		fmt.Fprintln(stderr, "usage: cost tests FILE | account FOLDER | weigh FILE | record FILE")
+		fmt.Fprintln(stderr, "usage: cost tests FILE | account FOLDER | weigh FILE | record FILE | lines FILE | fit FILE")
 		return 2
 	}
 
