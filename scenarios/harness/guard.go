@@ -28,7 +28,8 @@ type Guard struct {
 	// A case file does not store it. It is exported for schism's own packages only.
 	MayRun func() bool `json:"-"`
 	// Marks lists the marks that the runs of the case must reach, and Faults is the number of its faults that must have
-	// an effect. A regression case that falls short of either is weakened.
+	// an effect. A regression case that falls short of either is weakened. A symptom, such as two-leaders, is no need
+	// unless a fault of the case waits for it.
 	Marks  []string
 	Faults int
 	// Unclaimed holds the assumptions of the system that the failing run has violated, as a test's own script may. A
@@ -68,7 +69,7 @@ func (c *Case) updateGuard(before *Case) {
 		g.Checks = c.Settled.Checklist.Needs(c.Expect, c.Settled.Violation == nil)
 	}
 	if fails || g.Marks == nil && g.Faults == 0 {
-		g.Marks = c.Settled.marksBeforeViolation()
+		g.Marks = c.neededMarks(c.Settled.marksBeforeViolation())
 		g.Faults = len(c.Settled.EffectiveFaults())
 		g.Unclaimed = c.unclaimed()
 		g.Elections = ElectionsOf(c.Settled)

@@ -117,6 +117,7 @@ func (c *Case) parseGuardFiles(files archive) error {
 	if g.Violation == "" {
 		return errors.New(`case: a line with "needs" requires one with "guards"`)
 	}
+	g.Marks = c.neededMarks(g.Marks) // earlier releases have stored symptoms too
 	if g.Story = files.take(fileFailure).text; g.Story == "" && c.Expect == g.Violation {
 		g.Story = c.Story
 	}

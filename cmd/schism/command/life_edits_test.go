@@ -44,3 +44,20 @@ func TestNewArgumentsDoNotUndoAConfirmedFix(t *testing.T) {
 		s.expect("verbose", ci, 0, `no\s+longer\s+fails`)
 	}
 }
+
+func TestCaseNeedsItsSnapshotButNoSymptom(t *testing.T) {
+	setUpLives(t)
+	s := &story{T: t, store: machineStore, dir: t.TempDir()}
+	s.expect("forgets wavers", "save store/faulty -o DIR/bug.txtar", 0, "linearizability$")
+	s.expect("wavers", "save DIR/bug.txtar -o DIR/cases/", 0, "guards against linearizability$")
+	s.expect("", "replay DIR/cases", 0, "passed")
+
+	// An earlier release has stored its symptoms.
+	s.edit("cases/bug.txtar", "^guards .*", "$0\nneeds mark noncommittal-answer")
+	s.expect("", "replay DIR/cases", 0, "passed")
+	s.expect("forgets", "replay DIR/cases", 1, "is back")
+	s.expect("forgets no-snapshots", "replay DIR/cases", 3, "weakened: it never reaches the mark snapshot-installed")
+
+	s.edit("cases/bug.txtar", "^-- schedule --$", "$0\n0s after noncommittal-answer heal")
+	s.expect("", "replay DIR/cases", 3, "weakened: it never reaches the mark noncommittal-answer")
+}

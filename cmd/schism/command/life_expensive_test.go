@@ -16,5 +16,6 @@ func TestLivesOfCasesOfMachines(t *testing.T) {
 		return
 	}
 	checkLives(t, machineLives, machineStore).require(t, "present: fails", "present: untested", "fixed: passes",
-		"beside a known bug: passes", "beside a known bug: untested", "in a subfolder", "a name was taken", "damaged")
+		"beside a known bug: passes", "beside a known bug: untested", "in a subfolder", "a name was taken", "damaged",
+		"a snapshot has vanished")
 }

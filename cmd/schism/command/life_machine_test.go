@@ -22,16 +22,19 @@ const lifeLength = 3 * time.Second
 var machineStore = bugStore{
 	bugs: []lifeBug{
 		{"unsynced", "linearizability", "1s crash n1 losing 100%; 1100ms restart n1", "renamed modeless may-lose"},
-		{"forgets", "linearizability", "1500ms provoke n1 forgets", "convergent"},
+		{"forgets", "linearizability", "1500ms provoke n1 forgets", "convergent no-snapshots"},
 		{"panics", "panic:command_test.(*cabinet).Step", "2s provoke n1 panics", "known-panics"},
 		{"miscounts", "wrong-count", "500ms provoke n1 miscounts", "unobserved"},
 	},
-	edits:     []string{"renamed", "modeless", "unobserved", "may-lose", "convergent"},
-	styles:    []string{unstated, "only-fast", "moved-panic", "more-clients"},
+	edits:     []string{"renamed", "modeless", "unobserved", "may-lose", "convergent", noSnapshots},
+	styles:    []string{unstated, "only-fast", "moved-panic", "more-clients", "wavers"},
 	hasGuards: true,
 	servers:   "2",
 	system:    cabinetSystem,
 }
+
+// noSnapshots is the edit after which the store no longer installs the snapshot in which the bug forgets strikes.
+const noSnapshots = "no-snapshots"
 
 // unstated is the word for a test that has Workload.Promises only if it allows a loss, as one that init has written.
 const unstated = "unstated"
@@ -97,6 +100,9 @@ func (c *cabinet) Step(_ sim.Time, ev sim.Event, out *sim.Effects) {
 	case sim.Start:
 		data, _ := ev.Disk.ReadFile("data")
 		json.Unmarshal(data, &c.values)
+		if c.revision["wavers"] { // a symptom on which no bug depends
+			out.Mark(harness.MarkTwoLeaders)
+		}
 	case sim.Timeout:
 		if c.striking == "panics" && c.revision["moved-panic"] {
 			c.giveUp()
@@ -109,6 +115,12 @@ func (c *cabinet) Step(_ sim.Time, ev sim.Event, out *sim.Effects) {
 
 	switch m := ev.Msg.(type) {
 	case signal:
+		if m == "forgets" && c.revision[noSnapshots] {
+			return
+		}
+		if m == "forgets" {
+			out.Mark("snapshot-installed")
+		}
 		if c.revision[string(m)] {
 			c.strike(string(m), out)
 		}

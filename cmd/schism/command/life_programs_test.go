@@ -100,6 +100,21 @@ func TestCaseNeedsItsBound(t *testing.T) {
 	s.expect("", "replay DIR/cases", 0, "passed")
 }
 
+// The answer 202 leaves the outcome of a write open. The bug does not depend on that.
+func TestCaseOutlivesAnOpenOutcome(t *testing.T) {
+	setUpLives(t)
+	s := &story{T: t, store: programStore(t), dir: t.TempDir()}
+	faults := "500ms call put later 5; " + s.store.bugs[1].faults + "; 3s recover"
+	if err := os.WriteFile(s.dir+"/faults", []byte(faults), 0o666); err != nil {
+		t.Fatal(err)
+	}
+
+	s.expect("hangs accepts", "save store/calm --faults @DIR/faults -o DIR/bug.txtar", 0, "hang:shutdown$")
+	s.expect("accepts", "save DIR/bug.txtar -o DIR/cases/", 0, "guards against hang:shutdown$")
+	s.expect("", "replay DIR/cases", 0, "passed")
+	s.expect("hangs", "replay DIR/cases", 1, "is back")
+}
+
 func TestOnlyANeededStallCanMiss(t *testing.T) {
 	var stalls string
 	for draw := range 40 {

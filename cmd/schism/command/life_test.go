@@ -112,6 +112,8 @@ type savedCase struct {
 	hasDroppedSetting bool
 	// isOld is set if the case does not note its constants, and so cannot miss them.
 	isOld bool
+	// needsSnapshot is set for a regression case whose first save has still seen snapshots.
+	needsSnapshot bool
 }
 
 // life is one draw of the property.
@@ -319,6 +321,9 @@ func (l *life) fixAndKeep(c *savedCase) {
 
 	kept := *c
 	kept.file = m[1]
+	if !slices.Contains(l.kept, c) {
+		kept.needsSnapshot = !l.now[noSnapshots]
+	}
 	kept.hasDroppedSetting = c.hasDroppedSetting || strings.Contains(text, "drops a need: the test no longer")
 	l.kept = slices.DeleteFunc(l.kept, func(other *savedCase) bool { return other.file == kept.file })
 	l.kept = append(l.kept, &kept)

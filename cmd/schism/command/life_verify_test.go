@@ -48,9 +48,17 @@ func (l *life) verify() {
 	}
 }
 
+// hasBugOf reports whether the store has a bug of c. Until the first save, removing the snapshots is one way to fix the
+// bug that needs them. Afterwards, it hides that bug.
+func (l *life) hasBugOf(c *savedCase) bool {
+	return slices.ContainsFunc(c.bugs, func(name string) bool {
+		return l.now[name] && (name != "forgets" || !l.now[noSnapshots] || c.needsSnapshot)
+	})
+}
+
 // judge compares the outcome of a case with the truth.
 func (l *life) judge(c *savedCase, got caseOutcome) {
-	isPresent := slices.ContainsFunc(c.bugs, func(name string) bool { return l.now[name] })
+	isPresent := l.hasBugOf(c)
 	hasBug := slices.ContainsFunc(l.bugs, func(b lifeBug) bool { return l.now[b.name] })
 	hasNewBug := slices.ContainsFunc(l.bugs, func(b lifeBug) bool { return l.now[b.name] && !l.now["known-"+b.name] })
 	isEdited := slices.ContainsFunc(l.edits, func(edit string) bool { return l.now[edit] != c.found[edit] })
@@ -76,6 +84,9 @@ func (l *life) judge(c *savedCase, got caseOutcome) {
 		l.Fatalf("a case is weakened without a reason")
 	}
 	l.seen[fmt.Sprint(situation, ": ", got)]++
+	if isPresent && l.now[noSnapshots] && slices.Equal(c.bugs, []string{"forgets"}) {
+		l.seen["a snapshot has vanished"]++
+	}
 }
 
 // outcomeOfLine returns the outcome that replay has printed last for a file, or "" if it has printed none.
@@ -101,7 +112,7 @@ func outcomeOfLine(text, file string) caseOutcome {
 
 func (l *life) conclusion(c *savedCase) caseOutcome {
 	_, text := l.schism("replay", oneOf(l.chance, "argument", c.file, filepath.Dir(c.file)))
-	isPresent := slices.ContainsFunc(c.bugs, func(name string) bool { return l.now[name] })
+	isPresent := l.hasBugOf(c)
 	if isPresent && strings.Contains(text, "the saved failure is gone") {
 		l.Fatalf("an unfixed bug is said to be gone")
 	}
