@@ -148,8 +148,9 @@ func saveAgain(t TB, k *CorpusCase) error {
 		return err
 	}
 	review := k.Review()
+	var dropped harness.DroppedChecks
 	if id := os.Getenv("SCHISM_GUARDS"); id != "" && isRequested(k) {
-		if err := harness.SetGuard(k.Case, id); err != nil {
+		if dropped, err = harness.SetGuard(k.Case, id); err != nil {
 			return fmt.Errorf("SCHISM_GUARDS: %w", err)
 		}
 		review.MayChange = true
@@ -167,7 +168,7 @@ func saveAgain(t TB, k *CorpusCase) error {
 	if guarded && !k.Case.Regression() {
 		return fmt.Errorf("%s is not saved: the regression case fails with %s", k.File, k.Case.Expect)
 	}
-	for _, need := range review.Dropped {
+	for _, need := range append(dropped.Sentences(k.Case), review.Dropped...) {
 		logf(t, "%s drops a need: %s", k.File, need)
 	}
 	if review.Doubt != "" {

@@ -78,14 +78,3 @@ func Refresh(c *Case) error {
 	*c = fresh
 	return nil
 }
-
-// SetGuard makes c guard against the violation with the given ID.
-func SetGuard(c *Case, id string) error {
-	if c.Guard != nil {
-		c.Guard = new(*c.Guard)
-		if c.Guard.Violation != id {
-			c.Guard.Checks = nil // they have found the other violation
-		}
-	}
-	return headGuards(c, id)
-}

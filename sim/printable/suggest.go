@@ -46,6 +46,20 @@ func Nearest(given string, known []string) (near []string, further int) {
 	return near, 0
 }
 
+// Misspelled returns the known name that has the fewest typing errors against the given one, or "" if none is near. It
+// is stricter than [Suggest], for names that may be right although they are unknown: it allows one error in each four
+// letters, and at most four. Upper and lower case do not matter.
+func Misspelled(given string, known []string) (meant string) {
+	least := 5
+	for _, name := range known {
+		typos, _ := distance([]rune(strings.ToLower(given)), []rune(strings.ToLower(name)))
+		if typos < least && typos <= (len(name)+1)/4 {
+			least, meant = typos, name
+		}
+	}
+	return meant
+}
+
 // cost returns how far name is from the given one, and whether that is near: up to one typing error in each three
 // letters. It is less if name as a whole is near than if only its beginning is.
 func cost(given, name string) (c int, near bool) {

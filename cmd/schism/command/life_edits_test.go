@@ -61,3 +61,22 @@ func TestCaseNeedsItsSnapshotButNoSymptom(t *testing.T) {
 	s.edit("cases/bug.txtar", "^-- schedule --$", "$0\n0s after noncommittal-answer heal")
 	s.expect("", "replay DIR/cases", 3, "weakened: it never reaches the mark noncommittal-answer")
 }
+
+func TestSaveRefusesAMisspelledGuardAndListsDroppedNeeds(t *testing.T) {
+	s := newStory(t, machineStore, 1, "")
+	const save = "save DIR/cases/bug.txtar -o DIR/cases/bug.txtar --guards "
+	before := s.read("cases/bug.txtar")
+	s.expect("", save+"linearisability", 2, `did you mean linearizability\?`)
+	if s.read("cases/bug.txtar") != before {
+		t.Error("the refused save has changed the case")
+	}
+
+	s.expect("", save+"linearizability", 0, `\A\S+: clean;`)
+	s.expect("", save+"wrong-counts", 0, "drops a need: the check Workload.Level=linearizable, which")
+
+	// The test's own ID resembles the one in the file, and so counts only if the run has it.
+	s.edit("cases/bug.txtar", "^-- schedule --$", "$0\n500ms provoke n1 miscounts")
+	const other = "save DIR/cases/bug.txtar -o DIR/other.txtar --guards wrong-count"
+	s.expect("", other, 2, `did you mean wrong-counts\?`)
+	s.expect("miscounts", other, 0, "other.txtar: wrong-count$")
+}

@@ -138,8 +138,11 @@ func (p *program) saveCase(c *cobra.Command, kept *scenarios.Case, arg string, o
 		return err
 	}
 	hasGuards := c.Flags().Changed("guards")
-	if hasGuards && harness.SetGuard(kept, o.guards) != nil {
-		return fmt.Errorf("--guards: want the ID of a violation, not %s", printable.Excerpt(o.guards))
+	var dropped harness.DroppedChecks
+	if hasGuards {
+		if dropped, err = harness.SetGuard(kept, o.guards); err != nil {
+			return fmt.Errorf("--guards: %w", err)
+		}
 	}
 
 	guarded := kept.Regression()
@@ -172,7 +175,7 @@ func (p *program) saveCase(c *cobra.Command, kept *scenarios.Case, arg string, o
 		return err
 	}
 
-	for _, need := range review.Dropped {
+	for _, need := range append(dropped.Sentences(kept), review.Dropped...) {
 		p.warn(c, file, "drops a need: "+need)
 	}
 	switch {

@@ -145,7 +145,7 @@ func (v *Review) concludeFromVariants(ctx context.Context, r *CaseResult) error 
 
 // guardOwnFailure gives a saved failure the guard that its variants need. A case of schema 1 has none.
 func guardOwnFailure(c *harness.Case) {
-	_ = harness.SetGuard(c, c.Expect) // the parser has accepted that ID
+	_, _ = harness.SetGuard(c, c.Expect) // the parser has accepted that ID
 }
 
 // doubtsAbout returns the reasons why the runs of the case r.Run may have passed with its bug. isBlind is set if the
