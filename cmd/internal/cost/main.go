@@ -28,7 +28,7 @@ func run(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 		"fit":     func(file string) error { return recordLines(os.DirFS("."), file) },
 	}
 	if len(args) != 2 || subcommands[args[0]] == nil {
-		fmt.Fprintln(stderr, "usage: cost tests FILE | account FOLDER | weigh FILE | record FILE | lines FILE | fit FILE")
+		fmt.Fprintln(stderr, "usage: cost tests|weigh|record|lines|fit FILE, or cost account FOLDER")
 		return 2
 	}
 
