@@ -11,7 +11,7 @@ import (
 	"schism/nemesis"
 	"schism/scenarios"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/cases/experiment"
+	waits "schism/scenarios/internal/cases/experiment"
 	"schism/scenarios/internal/failure/regression"
 	"schism/scenarios/internal/hunt/testconfig"
 	"schism/scenarios/steps"
@@ -155,13 +155,13 @@ func TestVariantsRepeatTheWaitsOfTheirTest(t *testing.T) {
 
 func TestVariantsWithWaitsCountEveryViolationUnlessOneIsACondition(t *testing.T) {
 	c := guarding(t, caseOfSteps(t, scenarios.Must("etcd/defaults").WithServers(3), forceAfterWrites), "livelock")
-	isNeeded := func(w experiment.Wait) bool { return w.For == experiment.CatchUp }
+	isNeeded := func(w waits.Wait) bool { return w.For == waits.CatchUp }
 	c.Waits = slices.DeleteFunc(c.Waits, isNeeded)
 	if variantsOf(t, c).Violating == nil {
 		t.Error("the procedure lacks its CatchUp, but no variant loses the write")
 	}
 
-	c.Waits = append(c.Waits, experiment.Wait{At: c.Waits[len(c.Waits)-1].At, For: experiment.Condition})
+	c.Waits = append(c.Waits, waits.Wait{At: c.Waits[len(c.Waits)-1].At, For: waits.Condition})
 	wantPassingVariants(t, c)
 }
 
