@@ -73,6 +73,9 @@ type Report struct {
 	// returned before it has an explanation, and with it there is none. It is -1 if Core is empty, or if
 	// no single operation is to blame, as under sequential consistency.
 	Blocked int
+	// Answer describes the blocked operation with its reply and its client, or is "". It is exported for schism's own
+	// packages only.
+	Answer string `json:"-"`
 	// Order holds indexes into Core: a linearization that would be legal without the reply of the blocked operation. It
 	// is empty if there is none, or if the check does not search for one.
 	Order []int

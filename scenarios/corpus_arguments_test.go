@@ -28,9 +28,9 @@ func TestReplayNamesChangedArguments(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		got, err := testFailure(t, (&CorpusCase{File: "a.txtar", Case: c}), false, "save")
-		if err != nil || !strings.Contains(got, tt.want) || strings.Contains(got, tt.unwanted) {
-			t.Errorf("want %q without %q, and no error %v:\n%s", tt.want, tt.unwanted, err, got)
+		got := (&caseTest{t: t}).replay(&CorpusCase{File: "a.txtar", Case: c})
+		if !strings.Contains(got, tt.want) || strings.Contains(got, tt.unwanted) {
+			t.Errorf("want %q without %q:\n%s", tt.want, tt.unwanted, got)
 		}
 	}
 }

@@ -32,7 +32,7 @@ func testCorpus(t *testing.T, fewVariants bool) {
 			}
 			passed := r.Status == scenarios.CasePassed || fewVariants && r.Status == scenarios.CaseWeakened
 			if !passed && (r.Status != scenarios.CaseReproduced || k.Open()) {
-				t.Errorf("%s: %s\n%s", k.File, r.Summary(k.Case), r.Report.Story())
+				t.Errorf("%s: %s\n%s", k.File, r.Summary(), r.Report.Story())
 			}
 		})
 	}

@@ -183,5 +183,5 @@ const (
 //
 // This command shows its fields and methods:
 //
-//	go doc schism/scenarios/internal/failure/corpus.CaseResult
-type CaseResult = corpus.CaseResult
+//	go doc schism/scenarios/internal/failure/corpus.Conclusion
+type CaseResult = corpus.Conclusion

@@ -21,7 +21,6 @@ import (
 	"schism/scenarios/internal/process/collector"
 	"schism/scenarios/tool/inflight"
 	"schism/sim"
-	"schism/sim/printable"
 )
 
 // TB has the methods of a test that [Hunt] needs. *testing.T has them.
@@ -146,7 +145,7 @@ func (h *testHunt) hunt(options []Option) {
 	h.Seeds = Seeds{First: 1, Last: uint64(pool.ScaledRuns(s, defaultTestSeeds, leastTestSeeds))}
 	h.configure(options)
 	if h.CaseFile != "" {
-		h.replayRequested(Table{s})
+		h.cases().replayRequested(h.CaseFile, Table{s})
 		return
 	}
 	h.guardCases(s)
@@ -218,6 +217,19 @@ func (h *testHunt) configure(options []Option) {
 	}
 	h.testName = h.t.Name()
 	h.test = watchTest(h.t, h.Package)
+}
+
+// cases returns the test of h for its saved cases. A test in steps has no scenario in h.
+func (h *testHunt) cases() *caseTest {
+	return &caseTest{t: h.t, flight: h.test, drawsFaults: h.s != nil}
+}
+
+// guardCases checks the cases in [CasesDir] that belong to the given scenarios.
+func (h *testHunt) guardCases(table ...*Scenario) {
+	h.t.Helper()
+	if !h.SkipsCases {
+		h.hasFailedCase = h.cases().guard(table)
+	}
 }
 
 // caseOf returns the run of a trial as a case.
@@ -293,14 +305,6 @@ func (h *testHunt) keep(f *corpus.Failure, trial testconfig.Trial, announce func
 // artifacts returns the directory for the cases of failures.
 func (h *testHunt) artifacts() string { return h.ArtifactsOf(h.t) }
 
-// logf logs a message if t has a log.
-func logf(t TB, format string, args ...any) {
-	t.Helper()
-	if t, ok := t.(interface{ Logf(string, ...any) }); ok {
-		t.Logf("%s", printable.Log(fmt.Sprintf(format, args...)))
-	}
-}
-
 // CleanupTB has the methods of a test that [TellLast] needs. *testing.T has them.
 type CleanupTB interface {
 	TB
@@ -323,10 +327,14 @@ func TellLast(t CleanupTB, options ...Option) func(*Case, *Report) {
 	h := &testHunt{t: t}
 	h.Package = testconfig.CallingPackage()
 	h.configure(options)
-	if h.CaseFile != "" {
-		h.replayInPlaceOfDraws()
-	} else {
-		h.guardCases(h.Table...)
+	table := Table(h.Table)
+	if h.CaseFile == "" {
+		h.guardCases(table...)
+	} else if !h.HasOneScenario {
+		table = slices.Concat(table, All)
+	}
+	if test, canSkip := t.(skipper); h.CaseFile != "" && h.cases().replayRequested(h.CaseFile, table) && canSkip {
+		test.Skipf("%s has passed; with SCHISM_CASE no other cases are drawn", h.CaseFile)
 	}
 
 	var last *corpus.Failure

@@ -9,6 +9,7 @@ import (
 	"schism/checker"
 	"schism/nemesis"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/failure/corpus"
 	"schism/scenarios/internal/process/plaindata"
 	"schism/sim"
 )
@@ -82,12 +83,11 @@ func TestOnlySystemsOfEqualPlainDataShareTheResultOfACase(t *testing.T) {
 		{"a plan", planned(), false},
 		{"a like plan", planned(), false},
 	} {
-		c, _, err := caseFor(file, tt.s)
+		k, err := corpus.ReadFor(file, tt.s)
 		if err != nil {
 			t.Fatalf("%s: %v", tt.name, err)
 		}
-		test := named{t, tt.name}
-		got := (&testHunt{t: test}).guardOnce(test, &CorpusCase{File: file, Case: c})
+		got := (&caseTest{t: named{t, tt.name}}).guardOnce(&k.CorpusCase)
 		if isShared := got.test != tt.name; isShared != tt.isShared {
 			t.Errorf("%s: got the result of %q", tt.name, got.test)
 		}

@@ -191,8 +191,8 @@ func judgeOps(check direct.Check, history []sim.Op, ops []direct.Op, level strin
 		if op.Outcome == sim.OK {
 			out = replyOf(op)
 		}
-		r.Reason = fmt.Sprintf("%s by %s violates the level %s: %s", Describe(requestOf(op), out), op.Client, level,
-			r.Cause)
+		r.Answer = Describe(requestOf(op), out) + " by " + op.Client.String()
+		r.Reason = fmt.Sprintf("%s violates the level %s: %s", r.Answer, level, r.Cause)
 	}
 	return r, rest
 }

@@ -83,6 +83,9 @@ type Case struct {
 	// FailedIn names the test whose own assertion has failed in this run, or is "". A case lacks the assertions, so its
 	// run then has no verdict unless it has a violation.
 	FailedIn string
+	// WrongAnswer is the operation that the judge has rejected, with its reply, or "". It tells two failures with one
+	// violation apart, and is exported for schism's own packages only.
+	WrongAnswer string
 	// Events is the number of events of the run, Digest the digest of all of them. Checkpoints has the digest after
 	// every 1024 events, and Draws the number of random choices.
 	Events      uint64
@@ -241,6 +244,7 @@ func (c *Case) settleWith(explain func(*Report) (explanation, error)) error {
 	c.fields = r.operationFields()
 	c.startupNote = ""
 	c.Expect = r.ID()
+	c.WrongAnswer = WrongAnswerOf(r)
 	c.Events = r.Events
 	c.Digest = r.Digest
 	c.Draws = r.Draws

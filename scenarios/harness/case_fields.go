@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"schism/scenarios/internal/cases/doubt"
 	"schism/scenarios/internal/cases/fields"
-	"schism/sim/printable"
 )
 
 // This file compares the fields of the operations of a case with those of today's test; see package fields.
@@ -27,19 +27,17 @@ func (r *Report) operationFields() []string {
 	return nil
 }
 
-// GainedFields returns a sentence on the fields which the operations of c have gained since it was saved, and which its
-// stored ones do not name, or "". It ends with the edit that names them. own is the report of the run of c.
-// GainedFields is exported for schism's own packages only.
-func GainedFields(c *Case, own *Report) string {
+// GainedFields returns a doubt if the operations of c have gained fields since it was saved, and its stored ones do not
+// name them. own is the report of the run of c. GainedFields is exported for schism's own packages only.
+func GainedFields(c *Case, own *Report) []doubt.Doubt {
 	now := own.operationFields()
 	gained := slices.DeleteFunc(fields.Gained(c.fields, now), func(path string) bool {
 		isNamedIn := func(run *Case) bool { return fields.IsNamed(path, now, fmt.Sprint(run.Workload, run.Schedule)) }
 		return isNamedIn(c) && (c.Guard == nil || c.Guard.Original == nil || isNamedIn(c.Guard.Original))
 	})
 	if len(gained) == 0 {
-		return ""
+		return nil
 	}
-	return fmt.Sprintf(`its operations have gained the %s %s; write "%s:VALUE" into the stored ones, also in the `+
-		`original run, or add the path to the line "fields" if their text cannot name it`,
-		printable.Plural(len(gained), "field", "fields"), strings.Join(gained, " "), fields.Name(gained[0]))
+	return []doubt.Doubt{{Kind: doubt.GainedFields, Subject: strings.Join(gained, " "), Count: len(gained),
+		Detail: fields.Name(gained[0])}}
 }

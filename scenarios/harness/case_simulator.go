@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"schism/scenarios/internal/cases/constants"
+	"schism/scenarios/internal/cases/doubt"
 )
 
 // This file compares a run with a case that another simulator has saved. Such a case promises its inputs and its
@@ -14,17 +15,17 @@ import (
 // IsOfOtherSimulator reports whether c records a run that another simulator has made. A handwritten case records none.
 func IsOfOtherSimulator(c *Case) bool { return c.Digest != 0 && c.Simulator != Simulator }
 
-// SimulatorRemark returns a sentence if r differs from the run that another simulator has saved in c, and otherwise "".
-// The tested code may have changed too, so the sentence names no certain cause.
-func SimulatorRemark(c *Case, r *Report) string {
+// SimulatorDoubt returns a doubt if r differs from the run that another simulator has saved in c. The tested code may
+// have changed too, so that is no certain cause.
+func SimulatorDoubt(c *Case, r *Report) []doubt.Doubt {
 	if !IsOfOtherSimulator(c) || len(c.Drift(r)) == 0 {
-		return ""
+		return nil
 	}
 	release := "an earlier"
 	if c.Simulator > Simulator {
 		release = "a later"
 	}
-	return "it was saved by " + release + " schism, which may be why its run differs"
+	return []doubt.Doubt{{Kind: doubt.OtherSimulator, Subject: release}}
 }
 
 // Mismatches returns those differences of [Case.Drift] that count against c. Across simulators, only the result does.

@@ -13,6 +13,7 @@ import (
 	"schism/scenarios/internal/cases/runname"
 	"schism/scenarios/internal/faults/classify"
 	"schism/sim"
+	"schism/sim/printable"
 )
 
 // CaseSchema is the version of the text format of cases. Files of earlier schemas are translated while they are parsed,
@@ -166,11 +167,30 @@ func (c *Case) parameters(omitted []Setting) string {
 	return b.String()
 }
 
+// wordWrongAnswer is the keyword of Case.WrongAnswer.
+const wordWrongAnswer = "wrong-answer"
+
+// WrongAnswerOf returns Case.WrongAnswer for the run r. It is exported for schism's own packages only.
+func WrongAnswerOf(r *Report) string {
+	const maxBytes = 200
+	if len(r.Violations) == 0 {
+		return ""
+	}
+	answer := strings.Join(strings.Fields(printable.Text(r.Judged().Answer)), " ")
+	if len(answer) > maxBytes { // a list grows at its end, which therefore stays
+		answer = strings.ToValidUTF8(answer[:maxBytes/2]+"..."+answer[len(answer)-maxBytes/2:], "")
+	}
+	return answer
+}
+
 // expectation returns the lines of the head with the expected result.
 func (c *Case) expectation() string {
 	var b strings.Builder
 	line := func(word, format string, args ...any) { fmt.Fprintf(&b, word+" "+format+"\n", args...) }
 	line("expect", "%s", c.Expect)
+	if c.WrongAnswer != "" && c.Expect != Clean {
+		line(wordWrongAnswer, "%s", c.WrongAnswer)
+	}
 	if build := strings.Join(strings.Fields(c.Build), " "); build != "" {
 		line("build", "%s", build)
 	}

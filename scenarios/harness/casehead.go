@@ -93,6 +93,7 @@ var headWords = map[string]func(c *Case, value string) error{
 	"draws":          headDraws,
 
 	wordFailedIn:          func(c *Case, value string) error { c.FailedIn = cmp.Or(value, "its test"); return nil },
+	wordWrongAnswer:       func(c *Case, value string) error { c.WrongAnswer = value; return nil },
 	wordStartup:           headStartup,
 	wordAssumes:           headAssumes,
 	wordElections:         headElections,

@@ -16,7 +16,7 @@ import (
 //
 // The IDs of a user's own checks cannot be listed. So SetGuard accepts an unknown ID, unless it resembles a known one.
 // Even then, it accepts an ID with which the run of c fails today.
-func SetGuard(c *Case, id string) (dropped DroppedChecks, _ error) {
+func SetGuard(c *Case, id string) (dropped []checklist.Check, _ error) {
 	known := idsOf(c)
 	if !isID(id) || strings.EqualFold(id, Clean) || strings.EqualFold(id, UnknownID) && !slices.Contains(known, id) {
 		return nil, fmt.Errorf("want the ID of a violation, not %s", printable.Excerpt(id))
@@ -37,19 +37,6 @@ func SetGuard(c *Case, id string) (dropped DroppedChecks, _ error) {
 	g.Violation = id
 	c.Guard = &g
 	return dropped, nil
-}
-
-// DroppedChecks is the result of [SetGuard]. It is exported for schism's own packages only.
-type DroppedChecks []checklist.Check
-
-// Sentences describes those checks that the saved case c still lacks. The new violation may need one of them too.
-func (d DroppedChecks) Sentences(c *Case) (lines []string) {
-	for _, check := range d {
-		if !slices.Contains(c.Guard.Checks, check) {
-			lines = append(lines, fmt.Sprintf("the check %s, which has found the former violation", check))
-		}
-	}
-	return lines
 }
 
 // idsOf returns the IDs that c or its scenario name, and then those of schism's checks, apart from their families.

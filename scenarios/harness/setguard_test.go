@@ -53,8 +53,4 @@ func TestSetGuardReturnsTheChecksThatItDrops(t *testing.T) {
 			rigWant(t, "result", fmt.Sprint(dropped, err, ", and needs ", c.Guard.Checks), tt.want)
 		})
 	}
-
-	regained := &Case{Guard: &Guard{Checks: checks[:1]}}
-	rigWant(t, "listed", fmt.Sprint(DroppedChecks(checks).Sentences(regained)),
-		"[the check second, which has found the former violation]")
 }

@@ -222,7 +222,7 @@ func TestExitThatIsExcusedOnlyInTheOriginalRunWeakensItsCase(t *testing.T) {
 		t.Fatal(err)
 	}
 	if result.Status != scenarios.CaseWeakened {
-		t.Error(result.Summary(c))
+		t.Error(result.Summary())
 	}
 }
 
@@ -246,8 +246,8 @@ func TestExcusedExitWeakensTheCaseThatGuardsAgainstIt(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if result.Status != scenarios.CaseWeakened || !strings.Contains(result.Summary(c), tt.name+" excuses") {
-				t.Error(result.Summary(c))
+			if result.Status != scenarios.CaseWeakened || !strings.Contains(result.Summary(), tt.name+" excuses") {
+				t.Error(result.Summary())
 			}
 		})
 	}

@@ -194,9 +194,8 @@ func TestSavedRuleIsJudgedByItself(t *testing.T) {
 				wantText(t, sentence, kept)
 				isAnnounced = len(must(os.ReadDir(review.Triage.Dir))) == 0
 			}
-			must(review.Check(t.Context()))
 
-			wantText(t, review.Conclusion, tt.want...)
+			wantText(t, must(review.Check(t.Context())).Summary(), tt.want...)
 			if isAnnounced != tt.isAnnounced {
 				t.Errorf("the rule was announced before any triage: %t", isAnnounced)
 			}

@@ -194,7 +194,7 @@ func TestCaseGainsTheRulesOfItsTest(t *testing.T) {
 	before.lacksRules = true
 	old := must(scenarios.CaseOf(before.scenario(withRestart), 1))
 	r := must(savedFor(harmful, old).Check(t.Context(), true))
-	wantText(t, r.Summary(old), "its result is raft:one-vote, not linearizability")
+	wantText(t, r.Summary(), "raft:one-vote instead of linearizability")
 	if now := must(scenarios.CaseOf(harmful.scenario(withRestart), 1)); now.Digest != old.Digest {
 		t.Error("the rules have changed the run")
 	}
@@ -224,7 +224,7 @@ func TestBrokenRuleIsShrunkExplainedAndGuarded(t *testing.T) {
 		"it needs the rule raft:one-vote":   {isFickle: true, workload: mayLose("kv")},
 	} {
 		saved := savedFor(o, fixed.Case)
-		wantText(t, must(saved.Check(t.Context(), false)).Summary(saved.Case), want)
+		wantText(t, must(saved.Check(t.Context(), false)).Summary(), want)
 	}
 }
 
@@ -243,7 +243,6 @@ func TestRuleThatEveryRunBreaksHidesNoFix(t *testing.T) {
 		review := (&scenarios.CorpusCase{Case: must(scenarios.Table{s}.ParseCase(lost.Text()))}).Review()
 		review.Concludes = true
 		review.Triage.Dir = t.TempDir()
-		must(review.Check(t.Context()))
-		wantText(t, review.Conclusion, c.want)
+		wantText(t, must(review.Check(t.Context())).Summary(), c.want)
 	}
 }

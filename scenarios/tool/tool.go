@@ -41,6 +41,8 @@ type (
 	ResultStatus = result.Status
 	// Failure is the report of a failing run, with the command that repeats the run.
 	Failure = corpus.Failure
+	// CaseStyle prints the conclusion on a saved case.
+	CaseStyle = corpus.Style
 	// SkippedCase is a case that a folder's list leaves out.
 	SkippedCase = casefiles.Skipped
 	// SurveySubject is a system whose guarantees can be measured.

@@ -124,8 +124,8 @@ func (p *program) explain(c *cobra.Command, kept *scenarios.Case, remark string,
 	if err := printPart(report.WayPast(nil)); err != nil {
 		return err
 	}
-	if remark := harness.SimulatorRemark(kept, report); remark != "" {
-		fmt.Fprintf(c.ErrOrStderr(), "%s: this case is explained as it is now: %s\n", p.name, remark)
+	if doubts := harness.SimulatorDoubt(kept, report); doubts != nil {
+		fmt.Fprintf(c.ErrOrStderr(), "%s: this case is explained as it is now: %s\n", p.name, doubts[0])
 	} else if mismatches := kept.Drift(report); len(mismatches) > 0 {
 		fmt.Fprintf(c.ErrOrStderr(), "%s: this case is stale: %s; it is explained as it is now\n", p.name,
 			mismatches[0])

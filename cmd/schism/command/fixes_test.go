@@ -4,6 +4,7 @@ package command_test
 
 import (
 	"fmt"
+	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -70,6 +71,42 @@ func TestReplayTellsHalfFixesFromOtherBugs(t *testing.T) {
 		} else if strings.Contains(last, "another bug") {
 			t.Errorf("with %q, the further failure has no case: %s", tt.words, last)
 		}
+	}
+}
+
+// The story is for people, and any release may reword it.
+func TestStoryOfACaseDecidesNothing(t *testing.T) {
+	s := newLoop(t)
+	file := filepath.Join(s.dir, lostCase)
+	saved, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	story := regexp.MustCompile(`(?s)-- story --\n.*?(\n-- |\z)`)
+	changed := regexp.MustCompile(`(?m)^digest .*`).ReplaceAllString(string(saved), "digest 0000000000000001")
+	reworded := story.ReplaceAllStringFunc(changed, strings.NewReplacer(" -> ", " returns ", " by c", " by c1").Replace)
+	deleted := story.ReplaceAllString(changed, "$1")
+	if reworded == changed || deleted == changed {
+		t.Fatalf("the case has no story:\n%s", saved)
+	}
+
+	for _, text := range []string{changed, reworded, deleted} {
+		if err := os.WriteFile(file, []byte(text), 0o666); err != nil {
+			t.Fatal(err)
+		}
+		s.expect("unsynced", "replay DIR/"+lostCase, 4, `still fails: linearizability, in a run that differs .*one\n\z`)
+		s.expect("garbles", "replay DIR/"+lostCase, 4, "fails differently: linearizability at read .* instead of read ")
+	}
+}
+
+func TestSaveFailsWithARegressionCaseThatReplayRejects(t *testing.T) {
+	s := newLoop(t)
+	for _, tt := range []struct {
+		words string
+		code  int
+	}{{"", 0}, {"often-panics", 1}, {"syncs-at-first", 1}, {"unsynced may-lose", 3}} {
+		s.expect(tt.words, "save DIR/"+lostCase+" -o DIR/kept.txtar", tt.code, "as a regression case")
+		s.expect(tt.words, "replay DIR/kept.txtar", tt.code)
 	}
 }
 

@@ -13,7 +13,7 @@ func TestSaveKeepsAFailingRegressionCase(t *testing.T) {
 	s := newStory(t, machineStore, 1, "")
 	for _, arguments := range []string{"DIR/cases -o DIR/cases/", "DIR/cases/bug.txtar -o DIR/cases/bug.txtar",
 		"DIR/bug.txtar -o DIR/cases/"} {
-		s.expect("forgets", "save "+arguments, 0, "is not saved, and stays a regression case")
+		s.expect("forgets", "save "+arguments, 1, "is not saved, and stays a regression case")
 		s.expect("forgets", "replay DIR/cases", 1, "is back")
 	}
 	s.expect("forgets", "save DIR/cases/bug.txtar -o DIR/copy.txtar", 0, "now expects linearizability")

@@ -71,7 +71,7 @@ func (l *life) outcomeInGuard(c *savedCase) caseOutcome {
 		l.Fatalf("a passing test warns of its case")
 	case strings.Contains(text, "alone.txtar: no verdict"):
 		return caseHasNoVerdict
-	case strings.Contains(text, "is not checked: weakened") && !strings.Contains(text, "VIOLATION"):
+	case strings.Contains(text, ": weakened") && !strings.Contains(text, "VIOLATION"):
 		return caseIsUntested
 	case err != nil:
 		return caseFails
@@ -81,15 +81,22 @@ func (l *life) outcomeInGuard(c *savedCase) caseOutcome {
 
 // outcomeOfSave saves a case again, outside the corpus.
 func (l *life) outcomeOfSave(c *savedCase) caseOutcome {
-	_, text := l.schism("save", c.file, "-o", filepath.Join(l.dir, "again.txtar"))
+	again := filepath.Join(l.dir, "again.txtar")
+	code, text := l.schism("save", c.file, "-o", again)
+	if code == 0 && strings.Contains(text, "as a regression case") {
+		if replayed, _ := l.schism("replay", again); replayed != 0 {
+			l.Fatalf("save succeeds with a regression case that replay rejects")
+		}
+	}
+
 	switch {
 	case strings.Contains(text, "no verdict"):
 		return caseHasNoVerdict
 	case strings.Contains(text, weakenedSave):
 		return caseIsUntested
-	case !savedFile.MatchString(text), strings.Contains(text, "a variant fails"):
+	case !savedFile.MatchString(text), code == 1:
 		return caseFails
-	case strings.Contains(text, "is weakened"), strings.Contains(text, "drops a need: the test no longer"):
+	case strings.Contains(text, "weakened: "), strings.Contains(text, "drops a need: the test no longer"):
 		return caseIsUntested
 	}
 	return casePasses

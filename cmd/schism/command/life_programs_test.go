@@ -90,7 +90,7 @@ func TestCaseNeedsItsBound(t *testing.T) {
 	s := newStory(t, programStore(t), 1, "")
 	const needs = "it needs the check Program.StopsWithin, which "
 	s.expect("hangs unbounded", "replay DIR/bug.txtar", 4, "no verdict: .*"+needs+"none")
-	s.expect("hangs unbounded", "save DIR/bug.txtar -o DIR/blind.txtar", 0, "weakened: "+needs+"none")
+	s.expect("hangs unbounded", "save DIR/bug.txtar -o DIR/blind.txtar", 3, "weakened: "+needs+"none")
 	s.expect("hangs patient", "replay DIR/cases", 3, "weakened: "+needs+"now allows 2m0s instead of 3s")
 	s.expect("hangs", "hunt store/calm --seeds 1", 0, "^  Program.StopsWithin: no server")
 

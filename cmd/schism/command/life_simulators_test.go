@@ -55,10 +55,10 @@ func TestPassingCaseOfAnotherSimulatorIsJudgedByItsVerdict(t *testing.T) {
 
 	s.expect("", "save store/calm -o DIR/calm.txtar", 0, "clean")
 	s.edit("calm.txtar", "^digest .*", "digest 0123456789abcdef")
-	s.expect("", "replay DIR/calm.txtar", 4, "is stale")
+	s.expect("", "replay DIR/calm.txtar", 4, ": stale: ")
 	later := restamp(harness.Simulator + 1)
 	s.edit("calm.txtar", later.pattern, later.replacement)
-	s.expect("", "replay DIR/calm.txtar --strict", 0, "passed; it was saved by a later schism")
+	s.expect("", "replay DIR/calm.txtar --strict", 0, "passed: it was saved by a later schism")
 	s.expect("", "run DIR/calm.txtar", 0, "it was saved by a later schism")
 }
 
@@ -70,9 +70,9 @@ func TestFailureOfAnotherSimulatorIsNeverFixed(t *testing.T) {
 	s.expect("forgets", "explain DIR/bug.txtar --prefixes 2 --runs 2", 1, ofEarlierSchism)
 	s.expect("forgets", ci, 1, "still fails: linearizability")
 
-	s.expect("", "replay DIR/bug.txtar", 3, notReproduced+".* --guards linearizability$")
+	s.expect("", "replay DIR/bug.txtar", 3, notReproduced, "^save .* --guards linearizability$")
 	s.expect("", "run DIR/bug.txtar", 3, "no verdict: its run lacks linearizability")
-	s.expect("", ci, 3, notReproduced)
+	s.expect("", ci, 3, "no verdict: bug\n *not reproduced since schism changed")
 
 	s.edit("bug.txtar", "^expect .*", "expect other")
 	s.expect("forgets", "replay DIR/bug.txtar", 1, "fails differently: linearizability instead of other; ")
@@ -100,7 +100,8 @@ func TestSaveOnlyRefreshesACaseOfAnotherSimulator(t *testing.T) {
 	for name, words := range map[string]string{"bug.txtar": "unsynced", "cases/bug.txtar": ""} {
 		s.edit(name, "^assumes .*", "# no run has that mark\nneeds mark unreached")
 		before := lasting.FindAllString(s.read(name), -1)
-		s.expect(words, "save DIR/"+name+" -o DIR/fresh.txtar", 0, "fresh.txtar: ")
+		code := map[string]int{"cases/bug.txtar": 3}[name] // that mark weakens the regression case
+		s.expect(words, "save DIR/"+name+" -o DIR/fresh.txtar", code, "fresh.txtar: ")
 		fresh := s.read("fresh.txtar")
 		after := lasting.FindAllString(fresh, -1)
 		slices.Sort(before)

@@ -251,7 +251,7 @@ func TestWiderSettingBlindsNoCase(t *testing.T) {
 	s.expect("unsynced wider", "replay DIR/bug.txtar", 1, "exactly as saved")
 	s.expect("unsynced wider", "replay DIR/cases", 1, "is back")
 	s.expect("wider", "replay DIR/cases --strict", 0, "passed")
-	s.expect("unsynced modeless", "replay DIR/bug.txtar", 4, `excluded: .*"mode fast"; if that change is your fix`)
+	s.expect("unsynced modeless", "replay DIR/bug.txtar", 4, `excluded: .*"mode fast"`, "if that change is your fix")
 	s.expect("unsynced modeless", "replay DIR/cases", 3, `weakened: .*"mode fast"`)
 	s.expect("unsynced modeless may-lose", "replay DIR/bug.txtar", 4, "no verdict: .*the level linearizable")
 

@@ -315,7 +315,7 @@ func (l *life) fixAndKeep(c *savedCase) {
 		return
 	}
 	m := savedFile.FindStringSubmatch(text)
-	if m == nil || strings.Contains(text, "the fix may be incomplete") {
+	if m == nil || strings.Contains(text, "does not pass: violation") {
 		l.Fatalf("a known finding has failed the case of a fixed bug")
 	}
 

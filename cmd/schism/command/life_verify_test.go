@@ -146,7 +146,7 @@ func (l *life) outcomeInTest(c *savedCase) caseOutcome {
 	switch {
 	case strings.Contains(test.failures, c.file+": no verdict"):
 		return caseHasNoVerdict
-	case strings.Contains(test.failures, "is not checked: weakened"):
+	case strings.Contains(test.failures, ": weakened"):
 		return caseIsUntested
 	case test.failures != "":
 		return caseFails

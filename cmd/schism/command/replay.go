@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -146,13 +147,6 @@ func (p *program) replayRun(c *cobra.Command, scenario string, seed uint64, dige
 	return verdictCode(report.Verdict)
 }
 
-// stale reports that the run of a case has changed, and returns the exit code.
-func (p *program) stale(c *cobra.Command, file, mismatch string) error {
-	fmt.Fprintf(c.ErrOrStderr(), "%s: %s is stale: %s; if this change is intended, run %s\n", p.name, file, mismatch,
-		p.again("save", file, "-o", file))
-	return exitStale
-}
-
 // runCase makes the one run of the case in a file, and prints it in the form d.
 func (p *program) runCase(c *cobra.Command, file string, d display) error {
 	kept, err := p.readCase(c, file)
@@ -178,7 +172,8 @@ func (p *program) runCase(c *cobra.Command, file string, d display) error {
 	if err != nil {
 		return err
 	}
-	if remark := harness.SimulatorRemark(kept, report); remark != "" && !d.past {
+	if doubts := harness.SimulatorDoubt(kept, report); doubts != nil && !d.past {
+		remark := doubts[0].String()
 		if report.Verdict == checker.Valid && kept.Expect != scenarios.Clean {
 			p.warn(c, file, "no verdict: its run lacks "+kept.Expect+"; "+remark+"; to try its variants, run "+
 				p.again("replay", file))
@@ -193,7 +188,9 @@ func (p *program) runCase(c *cobra.Command, file string, d display) error {
 		return verdictCode(report.Verdict)
 	}
 	if !d.json {
-		printForPeople(c.OutOrStdout(), mismatchLines(mismatches))
+		printForPeople(c.OutOrStdout(), "mismatch "+strings.Join(mismatches, "\nmismatch ")+"\n")
 	}
-	return p.stale(c, file, mismatches[0])
+	fmt.Fprintf(c.ErrOrStderr(), "%s: %s is stale: %s; if this change is intended, run %s\n", p.name, file,
+		mismatches[0], p.again("save", file, "-o", file))
+	return exitStale
 }

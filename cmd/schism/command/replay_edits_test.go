@@ -111,7 +111,7 @@ func TestReplayLeadsFromAFailureToARegressionCase(t *testing.T) {
 	// Here the statement still exists, but no run reaches it.
 	s.edit(fix, sourceEdit{rename, "if name != `` {\nos.Rename(`draft`, name)\nflush(`.`)\nreturn\n}\n" + rename})
 	s.expect(replay, 4, lastLine("crash.txtar: missed its fault: .*the stall in put at `must.os.Rename"))
-	s.expect("installed save crash.txtar -o missed.txtar", 0, lastLine("missed.txtar: clean; .*weakened: the stall"))
+	s.expect("installed save crash.txtar -o missed.txtar", 3, "missed.txtar: clean; ", "weakened: the stall")
 	s.expect("installed replay missed.txtar", 3, lastLine("missed.txtar: weakened: the stall in put"))
 
 	// The right fix also replaces the statement, which returns with the bug.

@@ -14,6 +14,7 @@ import (
 	"schism/checker/reference"
 	"schism/scenarios"
 	"schism/scenarios/harness"
+	"schism/scenarios/tool"
 	"schism/sim/printable"
 )
 
@@ -37,12 +38,13 @@ func (p *program) newSave() *cobra.Command {
 			"a regression case from a run that never failed, name a violation with --guards.\n\n" +
 			"Save replaces a file if --output names that file. In a directory, it replaces only an earlier\n" +
 			"copy of the same case, and otherwise adds a number to the name. It creates the directory of\n" +
-			"a file, and one whose name ends in a slash. It leaves a regression case that fails as it is,\n" +
-			"and warns. It refuses a weakened one, and names the edit that ends the weakness.\n\n" +
+			"a file, and one whose name ends in a slash. It leaves a regression case that fails as it is.\n" +
+			"It refuses a weakened one, and names the edit that ends the weakness.\n\n" +
 			"If another release of schism has saved the case, save only refreshes its run, and keeps what it\n" +
 			"expects, guards and needs. If its result has changed, save needs --guards.\n\n" +
 			"Exit code: 0 each run has a verdict, even if it fails, 2 a run has no verdict, or a case would\n" +
-			"lose its point, 3 a case of another release is not saved.",
+			"lose its point, 3 a case of another release is not saved. A regression case that does not pass\n" +
+			"has the exit code of replay, 1 or 3.",
 		Example: p.example("save raft/kv/canary --seed 1", "save my.txtar -o my.txtar", "save cases -o cases"),
 		Args:    takesSome,
 		RunE: func(c *cobra.Command, args []string) error {
@@ -137,24 +139,22 @@ func (p *program) saveCase(c *cobra.Command, kept *scenarios.Case, arg string, o
 	if err != nil {
 		return err
 	}
-	hasGuards := c.Flags().Changed("guards")
-	var dropped harness.DroppedChecks
-	if hasGuards {
-		if dropped, err = harness.SetGuard(kept, o.guards); err != nil {
+	review := (&scenarios.CorpusCase{File: arg, Case: kept}).Review()
+	if c.Flags().Changed("guards") {
+		if err := review.SetGuard(o.guards); err != nil {
 			return fmt.Errorf("--guards: %w", err)
 		}
 	}
 
 	guarded := kept.Regression()
-	review := (&scenarios.CorpusCase{File: arg, Case: kept}).Review()
-	review.MayChange = hasGuards
 	review.Workers = func() int { return workersOf(o.workers) }
 	progress, end := p.report(c.ErrOrStderr(), "save", 0)
 	review.Progress = func(runs int) { progress.set(runs, -1, "") }
 	result, err := review.Accept(c.Context())
 	end()
+	style := tool.CaseStyle{Save: p.again("save", arg, "-o", o.output), IsBrief: true}
 	if errors.Is(err, harness.ErrOtherResult) {
-		p.warn(c, arg, "is not saved, since "+err.Error()+adviceOnGuards(kept, result))
+		p.warn(c, arg, style.NotSaved(result, err))
 		return exitUnknown
 	}
 	if err != nil {
@@ -168,62 +168,42 @@ func (p *program) saveCase(c *cobra.Command, kept *scenarios.Case, arg string, o
 	if namesCase(arg) && p.wouldDropGuard(target, kept) {
 		p.warn(c, target.name, "is not saved, and stays a regression case: its run fails with "+kept.Expect+"; see "+
 			p.again("replay", target.name))
-		return nil
+		return exitViolation
 	}
 	file, err := target.write(kept.Rewrite(old))
 	if err != nil {
 		return err
 	}
 
-	for _, need := range append(dropped.Sentences(kept), review.Dropped...) {
-		p.warn(c, file, "drops a need: "+need)
+	for _, line := range style.Warnings(result) {
+		p.warn(c, file, line)
 	}
-	switch {
-	case review.Other != "":
-		p.warn(c, file, "records another failure, and is no regression case: "+review.Other)
-	case guarded && !kept.Regression():
+	if guarded && !kept.Regression() {
 		p.warn(c, file, "the regression case fails, and now expects "+kept.Expect)
-	case result.Status == scenarios.CaseRegressed:
-		p.warn(c, file, fmt.Sprintf("its own run is clean, but a variant fails with %s; the fix may be incomplete, "+
-			"or this may be another bug: see %s", result.Report.ID(), p.again("replay", file)))
-	case !review.IsAsSaved() && (result.Status != scenarios.CaseWeakened || file == "-"):
-		p.warn(c, file, result.Summary(kept))
-	case review.Remark() != "":
-		p.warn(c, file, review.Remark())
-	case review.Doubt != "":
-		p.warn(c, file, review.Doubt)
 	}
-	return printSaved(c.OutOrStdout(), file, kept, result)
+	if err := printSaved(c.OutOrStdout(), file, kept); err != nil || !kept.Regression() {
+		return err
+	}
+
+	// The file stays even if replay rejects it: the bug in its variants may be another one.
+	code := exitCode(result.Effects().Replay.ExitCode())
+	if code != exitValid {
+		p.warn(c, file, "is saved, but does not pass: "+result.Summary()+"; see "+p.again("replay", file))
+		return code
+	}
+	return nil
 }
 
 // printSaved prints the expected result of a case that was saved in a file.
-func printSaved(w io.Writer, file string, kept *scenarios.Case, result *scenarios.CaseResult) (err error) {
+func printSaved(w io.Writer, file string, kept *scenarios.Case) (err error) {
 	expected := kept.Expect
 	if kept.Regression() {
 		expected += "; as a regression case, it guards against " + kept.Guard.Violation
-	}
-	if result.Status == scenarios.CaseWeakened {
-		expected += ", but is weakened: " + result.Weaknesses[0]
 	}
 	if file != "-" {
 		_, err = fmt.Fprintf(w, "%s: %s\n", file, expected)
 	}
 	return err
-}
-
-// adviceOnGuards returns the clause with the flag that lets save change a case of another simulator, or "" if the
-// case guards against a bug that its runs now show.
-func adviceOnGuards(kept *scenarios.Case, result *scenarios.CaseResult) string {
-	id := result.Report.ID()
-	switch {
-	case id == harness.UnknownID, kept.Regression() && result.Status == scenarios.CaseRegressed:
-		return ""
-	case kept.Regression():
-		id = kept.Guard.Violation
-	case id == scenarios.Clean:
-		id = kept.Expect
-	}
-	return "; to record the result of its own run, save this file alone with --guards " + printable.ShellWord(id)
 }
 
 // wouldDropGuard reports whether kept fails, and would replace its own regression case. The case would lose its

@@ -93,7 +93,7 @@ func TestAliasesLeadToTheirFields(t *testing.T) {
 			continue
 		}
 		pkg, name, _ := strings.Cut(target, ".")
-		dirs := captures(`//\tgo doc schism/(\S+/`+pkg+`)\.`+name+`\ntype `+name+` =`, source)
+		dirs := captures(`//\tgo doc schism/(\S+/`+pkg+`)\.`+name+`\ntype \w+ = `+target, source)
 		if len(dirs) != 1 {
 			t.Errorf("the comment of %s does not end with go doc for %s", name, target)
 		} else if _, err := os.Stat("../" + dirs[0]); err != nil {

@@ -40,7 +40,7 @@ func outcomeRows(t *testing.T) (rows [][]string) {
 // The columns of outcomeRows that these tests read.
 const (
 	wordsColumn = 1
-	codeColumn  = 2
+	codeColumn  = 5
 )
 
 // resultRows maps each word of the page to its first row. For the outcome of a case, that has the exit code of ci.
@@ -63,10 +63,10 @@ func resultRows(t *testing.T) map[string]resultRow {
 	return rows
 }
 
-// The conclusions of replay about a fix are spelled here.
+// The conclusions on a case are spelled here.
 const (
-	conclusionFile    = internalDir + "failure/corpus/corpus_conclusion.go"
-	conclusionPattern = `\.Conclusion = (?:fmt.Sprintf\()?(".*?")`
+	conclusionFile    = internalDir + "failure/corpus/corpus_print.go"
+	conclusionPattern = `return ("[a-z ]+"), `
 )
 
 // wordSources lists the places in which the source spells the words of a result. The group of each pattern has string
@@ -78,10 +78,8 @@ var wordSources = []struct{ file, pattern string }{
 	{internalDir + "hunt/result/findings.go", `(?s) label\(\) string \{(.*?)\n\}`},
 	{"scenarios/internal/hunt/huntreport/result.go", `\.Label = (.*)`},
 	{"scenarios/internal/hunt/huntreport/report.go", `label :?= (.*)`},
-	{"scenarios/internal/failure/corpus/corpus.go", `return ("[a-z ]+: ")`},
 	{conclusionFile, conclusionPattern},
 	{harnessDir + "divergence.go", `("[A-Z ]+:.*?")`},
-	{commandDir + "replay_case.go", `summary = (".*?")`},
 	{gotestDir + "outcome.go", `(?s)status\) String\(\) string \{(.*?)\n\}`},
 	{gotestDir + "evidence.go", `("[a-z ]+: %s.*?")`},
 	{gotestDir + "evidence.go", `add\(\w+, ".*case", (".*")`},
@@ -150,8 +148,10 @@ func TestHelpOfReplayListsEachConclusion(t *testing.T) {
 	t.Chdir(manualDir)
 	var help strings.Builder
 	command.Run(scenarios.All, []string{"help", "replay"}, &help, io.Discard)
-	for _, literal := range captures(conclusionPattern, read(t, "../"+conclusionFile)) {
-		if word, _, _ := strings.Cut(literal[1:], ":"); !strings.Contains(help.String(), word) {
+	for _, cells := range outcomeRows(t) {
+		words := captures("`(.+?)`", cells[wordsColumn])
+		isListed := func(word string) bool { return strings.Contains(help.String(), word) }
+		if word := cells[wordsColumn]; words != nil && cells[0] != "fine" && !slices.ContainsFunc(words, isListed) {
 			t.Errorf("the help lacks %q", word)
 		}
 	}

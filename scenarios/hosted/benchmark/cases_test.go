@@ -50,9 +50,9 @@ func prove(t *testing.T, planted target, control scenarios.Table) {
 		t.Fatal(err)
 	}
 	if result.Status != scenarios.CaseRegressed {
-		t.Fatal("with the mistake: ", result.Summary(c))
+		t.Fatal("with the mistake: ", result.Summary())
 	}
-	t.Log(result.Summary(c))
+	t.Log(result.Summary())
 	twin := *result.Run
 	twin.Scenario = control.Must(c.Scenario.Name)
 	report, err := twin.Run(scenarios.Options{Story: true})
@@ -77,7 +77,7 @@ func mustPass(t *testing.T, file string, control scenarios.Table) {
 		t.Fatal(err)
 	}
 	if result.Status != scenarios.CasePassed {
-		t.Error("without the mistake: ", result.Summary(c))
+		t.Error("without the mistake: ", result.Summary())
 	}
 }
 

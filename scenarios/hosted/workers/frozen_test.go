@@ -33,9 +33,9 @@ func proveGuard(t *testing.T, name string, planted, fixed scenarios.Table) {
 	}
 
 	if c, r := check(planted); r.Status != scenarios.CaseRegressed || r.Report.ID() != c.Guard.Violation {
-		t.Error("with the bug: ", r.Summary(c))
+		t.Error("with the bug: ", r.Summary())
 	}
 	if c, r := check(fixed); r.Status != scenarios.CasePassed {
-		t.Error("without the bug: ", r.Summary(c))
+		t.Error("without the bug: ", r.Summary())
 	}
 }

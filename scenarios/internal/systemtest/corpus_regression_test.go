@@ -60,7 +60,7 @@ func failureAndRegression(t *testing.T) (failure, regression []byte) {
 	failure = must(scenarios.Shrink(t.Context(), large, scenarios.ShrinkOptions{})).Case.Text()
 	k := scenarios.CorpusCase{Case: must(fixed.table().ParseCase(failure))}
 	if r := must(k.Accept(t.Context())); r.Status != scenarios.CasePassed {
-		t.Fatalf("after the fix: %s\n%s", r.Summary(k.Case), failure)
+		t.Fatalf("after the fix: %s\n%s", r.Summary(), failure)
 	}
 	return failure, k.Case.Rewrite(failure)
 }
@@ -104,7 +104,7 @@ func TestResultsOfRegressionCases(t *testing.T) {
 		edited := strings.Replace(string(text), test.old, test.new, 1)
 		k := scenarios.CorpusCase{Case: must(test.code.table().ParseCase([]byte(edited)))}
 		r, strict := must(k.Check(t.Context(), false)), must(k.Check(t.Context(), true))
-		said := fmt.Sprint(r.Summary(k.Case), r.Weaknesses, r.Mismatches)
+		said := fmt.Sprint(r.Summary(), r.Doubts, r.Mismatches)
 		if r.Status != test.plain || strict.Status != test.strict || !strings.Contains(said, test.says) {
 			t.Errorf("%+v: %s, strictly %s: %s", test, r.Status, strict.Status, said)
 		}
@@ -176,7 +176,7 @@ func TestCasesInTests(t *testing.T) {
 	expect("the window is open", func(s *spy) { scenarios.Hunt(s, broken.table()[0]) })
 	expect("the window is open", func(s *spy) { scenarios.TellLast(s, scenarios.WithScenarios(broken.table()...)) })
 	t.Setenv("SCHISM_STRICT", "1")
-	expect("is stale", func(s *spy) { slower.Replay(s, dir) })
+	expect(": stale: ", func(s *spy) { slower.Replay(s, dir) })
 }
 
 // TestOldShrunkCasesBecomeRegressionCases runs the released failures of the canaries, which end without a recovery,
@@ -191,14 +191,16 @@ func TestOldShrunkCasesBecomeRegressionCases(t *testing.T) {
 			t.Errorf("a failure of another simulator has been taken for fixed: %v", err)
 		}
 		review := k.Review()
-		review.MayChange = true
+		if err := review.SetGuard(before.Expect); err != nil {
+			t.Fatal(err)
+		}
 		r := must(review.Accept(t.Context()))
 		if r.Status != scenarios.CasePassed || k.Case.Guard.Story != before.Story {
-			t.Errorf("%s\n%s", r.Summary(k.Case), k.Case.Text())
+			t.Errorf("%s\n%s", r.Summary(), k.Case.Text())
 		}
 		k.Case.Scenario = before.Scenario
-		if r := must(k.Check(t.Context(), false)); r.Summary(k.Case) != "regression: "+before.Expect+" is back" {
-			t.Error(r.Summary(k.Case))
+		if r := must(k.Check(t.Context(), false)); r.Summary() != "regression: "+before.Expect+" is back" {
+			t.Error(r.Summary())
 		}
 	}
 }

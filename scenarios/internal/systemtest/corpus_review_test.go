@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"schism/scenarios"
+	"schism/scenarios/internal/failure/corpus"
 )
 
 func TestReviewSaysWhetherAFixHasWorked(t *testing.T) {
@@ -37,9 +38,9 @@ func TestReviewSaysWhetherAFixHasWorked(t *testing.T) {
 			review := (&scenarios.CorpusCase{Case: c}).Review()
 			review.Concludes = true
 			review.Triage.Dir = t.TempDir()
-			must(review.Check(t.Context()))
-			if !strings.HasPrefix(review.Conclusion, tt.want) || review.IsFixed != (tt.name == "the fix") {
-				t.Errorf("got %q (fixed: %v), want %q", review.Conclusion, review.IsFixed, tt.want)
+			r := must(review.Check(t.Context()))
+			if !strings.HasPrefix(r.Summary(), tt.want) || (r.Outcome == corpus.Gone) != (tt.name == "the fix") {
+				t.Errorf("got %q with the outcome %v, want %q", r.Summary(), r.Outcome, tt.want)
 			}
 			if !slices.Equal(c.Text(), before) {
 				t.Errorf("the case has changed:\n%s", c.Text())
@@ -64,8 +65,8 @@ func TestAcceptNamesTheNeedsThatItDrops(t *testing.T) {
 			c := must(release{false, time.Second, "renamed"}.table().ParseCase([]byte(text)))
 			review := (&scenarios.CorpusCase{Case: c}).Review()
 			r := must(review.Accept(t.Context()))
-			if r.Status != tt.status || len(review.Dropped) != tt.dropped {
-				t.Errorf("%s; dropped: %q", r.Summary(c), review.Dropped)
+			if r.Status != tt.status || len(r.Dropped) != tt.dropped {
+				t.Errorf("%s; dropped: %q", r.Summary(), r.Dropped)
 			}
 		})
 	}

@@ -202,7 +202,7 @@ func TestHuntTellsHowARegisterLosesWrites(t *testing.T) {
 			t.Errorf("the replay of the case does not say %s:\n%s", want, said)
 		}
 	}
-	if said := hunted(t, registers(false)); !strings.Contains(said, "is stale:\n  its result is clean") {
+	if said := hunted(t, registers(false)); !strings.Contains(said, "mismatch its result is clean") {
 		t.Errorf("the case of a bug that is fixed is not stale: %s", said)
 	}
 	if err := os.WriteFile(files[0], []byte("-- case --\n"), 0o644); err != nil {

@@ -308,10 +308,11 @@ func TestCaseThatWaitsForFewCopiesTestsTheFix(t *testing.T) {
 	}
 
 	review := with("", failure.Text()).Review()
-	if _, err := review.Accept(t.Context()); err != nil {
+	r, err := review.Accept(t.Context())
+	if err != nil {
 		t.Fatal(err)
 	}
-	if got := fmt.Sprint(review.Dropped); got != "[it never reaches the mark few-copies]" {
+	if got := fmt.Sprint(r.Dropped); got != "[it never reaches the mark few-copies]" {
 		t.Errorf("the fix drops the needs %s, want only that of the mark", got)
 	}
 }

@@ -58,7 +58,7 @@ var features = []feature{
 		run(t, 0, "save", g.sound, "-o", "my.txtar")
 		run(t, 0, "replay", "my.txtar")
 		edit(t, "my.txtar", `(?m)^c2 .* n\d `, "# c2 waits\nc2 2s n1 ")
-		shows(t, run(t, 4, "replay", "my.txtar"), `my.txtar is stale: its digest is`)
+		shows(t, run(t, 4, "replay", "my.txtar"), `my.txtar: stale: its digest is`)
 		run(t, 0, "save", "my.txtar", "-o", "my.txtar")
 		run(t, 0, "replay", "my.txtar")
 		shows(t, read(t, "my.txtar"), `(?m)^# c2 waits\nc2 2s n1 `)

@@ -36,7 +36,7 @@ func TestShrunkCasesPassOnceFixed(t *testing.T) {
 				t.Fatalf("%v\n%s%s", err, k.Case.Schedule, k.Case.Workload)
 			}
 			if r.Status != scenarios.CasePassed {
-				t.Errorf("%s: %v\n%.1500s", r.Summary(k.Case), r.Report.Violations, r.Run.Text())
+				t.Errorf("%s: %v\n%.1500s", r.Summary(), r.Report.Violations, r.Run.Text())
 			}
 		})
 	}

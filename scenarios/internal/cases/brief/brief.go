@@ -129,11 +129,6 @@ func Wrap(text string, width, indent int) string {
 	return b.String()
 }
 
-// Unwrap joins the broken lines in the text of a report. A word that was broken gets a space at that place.
-func Unwrap(text string) string {
-	return strings.ReplaceAll(text, "\n"+strings.Repeat(" ", stepIndent), " ")
-}
-
 // breakAt returns the best place in the second half of a line at which to break it.
 func breakAt(line string) int {
 	for _, separator := range []string{"; ", ": ", " -> ", ", ", " "} {

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"schism/checker"
+	"schism/scenarios/internal/cases/doubt"
 	"schism/scenarios/internal/clients/promise"
 )
 
@@ -68,23 +69,28 @@ func (l Log) Refine(id string, needs []Check) []Check {
 	return needs
 }
 
-// Lacks returns a sentence for each of the needs that the runs of l have not met. id is the violation of the case.
-func (l Log) Lacks(id string, needs []Check) (lines []string) {
+// Lacks returns a doubt for each of the needs that the runs of l have not met. id is the violation of the case.
+func (l Log) Lacks(id string, needs []Check) (doubts []doubt.Doubt) {
 	for _, w := range l.waivers {
 		if w.id == id || strings.HasSuffix(w.id, ":") && strings.HasPrefix(id, w.id) {
-			return []string{fmt.Sprintf("%s excuses %s in its runs", w.field, id)}
+			return []doubt.Doubt{{Kind: doubt.Excused, Subject: w.field, Detail: id}}
 		}
 	}
 
+	implied := l.impliedBy(id)
+	kind := doubt.LostCheck
+	if slices.ContainsFunc(implied, func(need Check) bool { return !l.meets(need) }) {
+		kind = doubt.ImpliedCheck
+	}
 	if len(needs) == 0 {
-		needs = l.impliedBy(id)
+		needs = implied
 	}
 	for _, need := range needs {
 		if !l.meets(need) {
-			lines = append(lines, fmt.Sprintf("it needs %s, %s", describe(need.Name), l.shortfall(need)))
+			doubts = append(doubts, doubt.Doubt{Kind: kind, Subject: describe(need.Name), Detail: l.shortfall(need)})
 		}
 	}
-	return lines
+	return doubts
 }
 
 // impliedBy returns the needs of a case that records none, as older cases do. Their tolerances are not known.

@@ -2,12 +2,11 @@ package corpus
 
 import (
 	"context"
-	"fmt"
 	"slices"
-	"strings"
 
 	"schism/checker"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/cases/doubt"
 	"schism/scenarios/internal/failure/regression"
 	"schism/scenarios/internal/failure/unclaimed"
 	"schism/sim/printable"
@@ -15,131 +14,131 @@ import (
 
 // This file holds a regression case to the claim of the system that runs it, which need not be the one that saved it.
 
-// SetShared records that the system has the case only because it shares the name of its scenario. Like a known finding,
-// the planted bug of a mutant then does not fail the case, but may weaken it. A user who replays a case with a mutant
-// on purpose wants to see that the case catches its bug.
-func SetShared(v *Review) { v.isShared = true }
-
-// addRegressionRuns is addVariants for a regression case.
-func (v *Review) addRegressionRuns(ctx context.Context, r *CaseResult) (*regression.Result, error) {
+// addRegressionRuns adds the variants of a regression case to r, the result of its own run.
+func (v *Review) addRegressionRuns(ctx context.Context, r *Conclusion) error {
 	c := r.Run
-	if !v.isShared || !c.Scenario.Mutant() {
-		return v.addVariants(ctx, r, regression.Options{})
-	}
-
-	r.excusesPlanted = true
+	r.excusesPlanted = v.IsShared && c.Scenario.Mutant()
 	hidesGuarded := false
 	isPlanted := func(_ *harness.Case, report *harness.Report, isOriginal bool) bool {
-		isFound := c.Scenario.Found(report)
+		isFound := r.excusesPlanted && c.Scenario.Found(report)
 		hidesGuarded = hidesGuarded || isFound && !isOriginal && regression.HasViolation(report, c.Guard.Violation)
 		return isFound
 	}
-	runs, err := v.addVariants(ctx, r, regression.Options{IsOtherBug: isPlanted})
-	if err != nil || runs.Failed != nil || runs.Others == 0 {
-		return runs, err
+	if err := v.runVariants(ctx, r, c, r.Report, isPlanted); err != nil {
+		return err
 	}
 
-	r.caveats = append(r.caveats, printable.Count(runs.Others, "further run")+" had a violation in Scenario.Finds")
-	if hidesGuarded {
-		r.Weaknesses = slices.Insert(r.Weaknesses, 0,
-			"Scenario.Finds hides "+c.Guard.Violation+" in its runs, and that may be its own bug; give the mutant's "+
-				"scenarios a separate name")
+	runs := r.variants
+	switch {
+	case runs.Failed == c:
+		return nil
+	case runs.Failed != nil:
+		return v.showVariant(r, runs.Failed)
 	}
-	return runs, nil
+	if runs.Others > 0 {
+		r.Caveats = append(r.Caveats, doubt.Doubt{Kind: doubt.PlantedRuns, Count: runs.Others})
+	}
+	if hidesGuarded {
+		r.Doubts = []doubt.Doubt{{Kind: doubt.HiddenByPlanted, Subject: c.Guard.Violation}}
+	}
+	r.Doubts = append(r.Doubts, runs.Weaknesses(c)...)
+	return nil
 }
 
 // runWithinClaim makes the runs of the reviewed case. A regression case runs with all its faults first, since it has
 // passed if it survives these. Otherwise it runs again without the unclaimed ones, and only those runs can fail it.
-func (v *Review) runWithinClaim(ctx context.Context) (*CaseResult, *regression.Result, error) {
+func (v *Review) runWithinClaim(ctx context.Context) (*Conclusion, error) {
 	saved := v.saved.Case
-	whole, fitted := saved, saved
-	var removed []string
-	if saved.Regression() {
-		whole = unclaimed.FitOriginal(saved)
-		fitted, removed = unclaimed.Fit(saved)
+	if !saved.Regression() {
+		return v.runOnce(ctx)
 	}
 
-	r, runs, err := v.run(ctx, whole)
-	if removed != nil && (err != nil || r.verdict(saved) != checker.Valid) {
-		r, runs, err = v.run(ctx, fitted)
-		if err == nil {
-			r.noteUnclaimed(saved, fitted, removed)
+	whole := unclaimed.FitOriginal(saved)
+	fitted, removed := unclaimed.Fit(saved)
+	r, err := v.run(ctx, whole)
+	if removed != nil && (err != nil || r.verdict() != checker.Valid) {
+		if r, err = v.run(ctx, fitted); err == nil {
+			r.noteUnclaimed(fitted, removed)
 		}
 	} else if err == nil && r.Run == whole { // a copy differs only in its original run
 		r.Run = saved
 	}
-	return r, runs, err
+	return r, err
 }
 
-// noteUnclaimed records that the case c has not passed as saved, and that r is the result of fitted, which lacks the
+// runOnce is runWithinClaim for any other case. A passing one keeps its unclaimed faults only in the system that has
+// saved it, and without them it shows nothing.
+func (v *Review) runOnce(ctx context.Context) (*Conclusion, error) {
+	c := v.saved.Case
+	if !v.IsShared || c.Expect != harness.Clean {
+		return v.run(ctx, c)
+	}
+	fitted, removed := unclaimed.Fit(c)
+	if removed == nil || repeats(c) {
+		return v.run(ctx, c)
+	}
+
+	r, err := v.run(ctx, fitted)
+	if err == nil && r.verdict() == checker.Valid {
+		r.Mismatches = nil
+		r.Doubts = []doubt.Doubt{{Kind: doubt.UnclaimedRun, Subject: removed[0]}}
+	}
+	return r, err
+}
+
+// repeats reports whether c has its saved run, or its saved result if another simulator has made that run.
+func repeats(c *harness.Case) bool {
+	r, err := c.Run(harness.Options{})
+	return err == nil && (r.Digest == c.Digest || harness.IsOfOtherSimulator(c) && r.ID() == c.Expect)
+}
+
+// noteUnclaimed records that the case has not passed as saved, and that r is the result of fitted, which lacks the
 // faults with the given names.
-func (r *CaseResult) noteUnclaimed(c, fitted *harness.Case, removed []string) {
+func (r *Conclusion) noteUnclaimed(fitted *harness.Case, removed []string) {
+	c := r.Case
 	r.fitted = fitted
 	r.Mismatches = nil // it was not meant to be the saved run
-	r.simulatorRemark = ""
+	r.dropSimulatorDoubt()
 
 	size := ""
 	if last := len(removed) - 1; last > 0 && unclaimed.IsTooLarge(c) {
 		size = " and " + removed[last]
 		removed = removed[:last]
 	}
-	faults := removed[0]
+	r.lostFaults = removed[0]
 	if len(removed) > 1 {
-		faults += " and " + printable.Count(len(removed)-1, "other fault")
+		r.lostFaults += " and " + printable.Count(len(removed)-1, "other fault")
 	}
-	faults += size
-	r.lostFaults = faults
+	r.lostFaults += size
 
-	if r.verdict(c) != checker.Valid || !unclaimed.HasLeftClaim(c) {
-		r.caveats = append(r.caveats, "it ran without "+faults+", which the system does not claim to survive")
+	if r.verdict() != checker.Valid || !unclaimed.HasLeftClaim(c) {
+		r.Caveats = append(r.Caveats, doubt.Doubt{Kind: doubt.RanWithout, Subject: r.lostFaults})
 		return
 	}
-	r.Weaknesses = slices.Insert(r.Weaknesses, 0, "it passes only without "+faults+
-		", which the system does not claim to survive; "+adviceOnClaim(c))
-}
-
-// SaveSmaller is the advice for a case with more servers than its test lists. It is a command, since an edit would have
-// to change every fault that names one of these servers.
-const SaveSmaller = `run "schism save FILE -o FILE" with --guards`
-
-// adviceOnClaim returns the remedies for the case c, which needs a fault or a size that has left the claim.
-func adviceOnClaim(c *harness.Case) string {
-	var steps []string
-	switch left := unclaimed.LeftClaim(c); {
-	case left == 0:
-	case c.Guard.Assumed != nil:
-		steps = append(steps, fmt.Sprintf(`change its line "assumes" to "assumes %v"`, *c.Guard.Assumed|left))
-	default: // beside "assumes", a missing line "startup" would mean 0, and move the faults
-		steps = append(steps, fmt.Sprintf(`add the lines "assumes %v" and "startup %v" to the case`, left,
-			c.Scenario.System.Startup))
-	}
-	if unclaimed.IsTooLarge(c) {
-		steps = append(steps, SaveSmaller+" "+printable.ShellWord(c.Guard.Violation))
-	}
-	return "if this is another mode of the system, give its scenarios a separate name, and if the claim is gone for " +
-		"good, " + strings.Join(steps, ", and then ")
+	left := doubt.Doubt{Kind: doubt.LeftClaim, Subject: r.lostFaults, Detail: editsOfClaim(c)}
+	r.Doubts = slices.Insert(r.Doubts, 0, left)
 }
 
 // settleWithinClaim settles the reviewed case. One that passes only without its unclaimed faults gets the result of
 // that run, and so records today's claim. Its file keeps the faults, for a system that claims them.
-func (v *Review) settleWithinClaim(ctx context.Context) error {
+func (v *Review) settleWithinClaim(ctx context.Context) (dropped []doubt.Doubt, _ error) {
 	c := v.saved.Case
 	if _, removed := unclaimed.Fit(c); removed == nil || !c.Regression() {
-		return c.Settle()
+		return nil, c.Settle()
 	}
-	r, _, err := v.runWithinClaim(ctx)
+	r, err := v.runWithinClaim(ctx)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	if r.fitted == nil || r.verdict(c) != checker.Valid {
-		return c.Settle()
+	if r.fitted == nil || r.verdict() != checker.Valid {
+		return nil, c.Settle()
 	}
 
 	if err := r.fitted.Settle(); err != nil {
-		return err
+		return nil, err
 	}
 	if unclaimed.IsTooLarge(c) {
-		v.Dropped = append(v.Dropped, "the system no longer claims to survive "+r.lostFaults)
+		dropped = []doubt.Doubt{{Kind: doubt.LostClaim, Subject: r.lostFaults}}
 	}
 	saved := unclaimed.FitSize(c) // a file cannot record that it may lose servers
 	*c = *r.fitted
@@ -149,8 +148,5 @@ func (v *Review) settleWithinClaim(ctx context.Context) error {
 	c.Places = saved.Places
 	c.Guard = saved.Guard
 	c.Guard.Assumed = r.fitted.Guard.Assumed
-	return nil
+	return dropped, nil
 }
-
-// IsOfVariant reports whether r, the result of the case c, rests on another run than the case's own.
-func IsOfVariant(r *CaseResult, c *harness.Case) bool { return r.Run != c && r.Run != r.fitted }

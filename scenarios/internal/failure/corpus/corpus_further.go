@@ -28,20 +28,28 @@ type ResultFailure = result.Failure
 type FurtherFailure struct {
 	*ResultFailure
 	contrast result.Contrast
-	// where names the run, and difference describes its violation unless that is the saved one.
-	where, difference string
-	// isOfOwnRun is set if the run is that of the saved case itself.
-	isOfOwnRun bool
+	// place is that of the run, and difference compares its failure with the saved one.
+	place      place
+	difference difference
 }
+
+// isOfOwnRun reports whether the run is that of the saved case itself.
+func (f *FurtherFailure) isOfOwnRun() bool { return f.place < variantRun }
 
 // IsAlike reports whether f looks like the saved failure.
 func IsAlike(f *FurtherFailure) bool { return f.contrast.Likeness == result.Alike }
 
-// Keep shrinks and saves the run c of the reviewed case, which has failed with the report r.
-func (v *Review) Keep(ctx context.Context, c *harness.Case, r *harness.Report) *result.Failure {
-	f := failureOfRun(c, r)
-	v.triage(ctx, c, f)
-	return f
+// Keep returns the further failures of r. If r shows another run than the case's own, and that has a violation, Keep
+// first shrinks and saves it.
+func (v *Review) Keep(ctx context.Context, r *Conclusion) (failures []*result.Failure) {
+	if r.Run != r.Case && len(r.Report.Violations) > 0 {
+		failures = []*result.Failure{failureOfRun(r.Run, r.Report)}
+		v.triage(ctx, r.Run, failures[0])
+	}
+	for _, f := range r.Further {
+		failures = append(failures, f.ResultFailure)
+	}
+	return failures
 }
 
 // failureOfRun returns the failure of r, the run of c, before its triage.
@@ -72,8 +80,8 @@ type failureSorter struct {
 	review *Review
 	ctx    context.Context
 	saved  *harness.Case
-	// suspect is the failure that may have the cause of the saved one, or nil. It ends the runs.
-	suspect *FurtherFailure
+	// into gets the further failures, and the suspect, which ends the runs.
+	into *Conclusion
 	// postponed lists the failures that wait for their triage until all runs are over.
 	postponed []postponedFailure
 }
@@ -105,7 +113,7 @@ func (s *failureSorter) isOtherBug(c *harness.Case, r *harness.Report, isOrigina
 
 	isHidden := s.followsOtherViolation(r, isOriginal)
 	explains := func(f *FurtherFailure) bool { return f.contrast.Likeness <= tolerated && s.belongsTo(f, c, r) }
-	if !isHidden && slices.ContainsFunc(s.review.Further, explains) {
+	if !isHidden && slices.ContainsFunc(s.into.Further, explains) {
 		return true
 	}
 
@@ -114,20 +122,20 @@ func (s *failureSorter) isOtherBug(c *harness.Case, r *harness.Report, isOrigina
 	switch {
 	case isHidden:
 		f.contrast = result.Contrast{Likeness: result.Alike}
-		f.difference = ""
+		f.difference = difference{}
 	case isExcusable && !isOriginal && !s.belongsTo(f, c, r):
 		// Shrinking keeps only the violation, so it can slip from the saved bug to one that is easier to reach.
 		s.add(f)
 		s.review.Triage.Shrinks = 0
 		f = s.keep(c, r, isOriginal)
-	case f.isOfOwnRun && result.IsSameSymptom(s.saved.Expect, r.ID()):
-	case isExcusable && len(s.review.Further) < triage.MaxFindings:
+	case f.isOfOwnRun() && result.IsSameSymptom(s.saved.Expect, r.ID()):
+	case isExcusable && len(s.into.Further) < triage.MaxFindings:
 		s.add(f)
 		return true
 	}
 
-	s.suspect = f
-	s.review.Further = append(s.review.Further, f)
+	s.into.suspect = f
+	s.into.Further = append(s.into.Further, f)
 	return false
 }
 
@@ -140,10 +148,14 @@ func (s *failureSorter) keep(c *harness.Case, r *harness.Report, isOriginal bool
 
 // newFurther returns the failure of r, the run of c, before its triage.
 func (s *failureSorter) newFurther(c *harness.Case, r *harness.Report, isOriginal bool) *FurtherFailure {
-	f := &FurtherFailure{ResultFailure: failureOfRun(c, r), where: s.placeOf(c, r, isOriginal),
-		isOfOwnRun: c == s.saved}
-	if f.isOfOwnRun || r.ID() != s.saved.Expect {
-		f.difference = difference(s.saved, r)
+	f := &FurtherFailure{ResultFailure: failureOfRun(c, r), place: variantRun}
+	if c == s.saved {
+		f.place = placeOfOwnRun(c, r)
+	} else if isOriginal {
+		f.place = originalRun
+	}
+	if f.isOfOwnRun() || r.ID() != s.saved.Expect {
+		f.difference = differenceOf(s.saved, r)
 	}
 	return f
 }
@@ -173,8 +185,8 @@ func (s *failureSorter) examinePostponed() {
 // add lists f as a further failure, unless it repeats one.
 func (s *failureSorter) add(f *FurtherFailure) {
 	isRepeated := func(other *FurtherFailure) bool { return other.Kind == f.Kind && other.contrast == f.contrast }
-	if !slices.ContainsFunc(s.review.Further, isRepeated) {
-		s.review.Further = append(s.review.Further, f)
+	if !slices.ContainsFunc(s.into.Further, isRepeated) {
+		s.into.Further = append(s.into.Further, f)
 	}
 }
 
@@ -214,17 +226,6 @@ func (s *failureSorter) belongsTo(f *FurtherFailure, c *harness.Case, r *harness
 		return fails
 	}
 	return !fails
-}
-
-// placeOf names r, the run of c, in a conclusion.
-func (s *failureSorter) placeOf(c *harness.Case, r *harness.Report, isOriginal bool) string {
-	switch {
-	case c == s.saved:
-		return placeOfOwnRun(c, r)
-	case isOriginal:
-		return "in the original run or a variant of it"
-	}
-	return "in a variant of the case"
 }
 
 // savedNeeds returns the needs of a saved failure, as far as its file shows them. Older files do not record whether

@@ -39,8 +39,8 @@ func TestLargeCaseIsNotGoneBesideAFailureWithTheSameFaults(t *testing.T) {
 		{2, result.SameFaults, true, false},
 	} {
 		c := &harness.Case{Schedule: slices.Repeat(fault, tt.faults), Guard: &harness.Guard{Aborted: tt.isAborted}}
-		if got := chanceSuffix(c); (got != "") != (tt.isAborted && tt.faults == 15) {
-			t.Errorf("%+v: the caveat is %q", tt, got)
+		if got := mayPassByChance(c); got != (tt.isAborted && tt.faults == 15) {
+			t.Errorf("%+v: may pass by chance: %t", tt, got)
 		}
 		further := []*FurtherFailure{{contrast: result.Contrast{Likeness: tt.likeness}}}
 		if got := mayShowOnlyFurther(c, further); got != tt.want {

@@ -11,13 +11,19 @@ import (
 func TestHushedRunDoesNotOverruleAPlainFailure(t *testing.T) {
 	var outcome string
 	s := toys.Dictated("a", &outcome)
-	hushed := &corpus.CaseResult{Status: corpus.CaseStale, Report: toys.SavedAs(t, s, &outcome, "other").Settled}
+	other := toys.SavedAs(t, s, &outcome, "other").Settled
 	review := (&corpus.CorpusCase{Case: toys.SavedAs(t, s, &outcome, "bug")}).Review()
 	review.Concludes = true
 	review.Triage.Dir = t.TempDir()
+	hushed, err := review.Begin(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	hushed.Report = other
+	hushed.Mismatches = hushed.Case.Drift(other)
 
 	r, err := corpus.ConcludePlainly(review, t.Context(), hushed)
-	if err != nil || r == hushed || !strings.HasPrefix(review.Conclusion, "still fails: bug") {
-		t.Errorf("the conclusion is %q, with the error %v", review.Conclusion, err)
+	if err != nil || r == hushed || !strings.HasPrefix(r.Summary(), "still fails: bug") {
+		t.Errorf("the conclusion is %q, with the error %v", r.Summary(), err)
 	}
 }

@@ -1,16 +1,17 @@
 package corpus
 
 import (
+	"bytes"
+	"fmt"
 	"os"
 	"regexp"
 	"slices"
-	"strconv"
 	"testing"
 )
 
 func TestUncheckedCaseDoesNotPass(t *testing.T) {
-	if e := new(Review).Effects(); e != (Effects{}) || e.Replay.ExitCode() != 3 {
-		t.Errorf("a review without a check has the effects %+v", e)
+	if e := new(Conclusion).Effects(); e != (Effects{}) || e.Replay.ExitCode() != 3 {
+		t.Errorf("a conclusion without a check has the effects %+v", e)
 	}
 }
 
@@ -33,15 +34,21 @@ func TestManualHasTheExitCodes(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	words := map[Outcome]string{NoVerdict: "no verdict", Unusable: "an error", Passed: "passed", Weakened: "weakened",
-		Regressed: "regression", Stale: "stale", Open: "open", Differs: "fails differently", Gone: "no longer fails",
-		Excluded: "excluded"}
+	words := []string{NoVerdict: "no verdict", Unusable: "an error", Passed: "passed", Weakened: "weakened",
+		Regressed: "regression", Stale: "stale", Open: "open", Differs: "fails differently", Known: "known",
+		Planted: "planted", Gone: "no longer fails", Excluded: "excluded"}
 
 	for outcome, word := range words {
-		row := regexp.MustCompile(`(?m)^\| (?:fine|failed|not checked) \|[^|]*` + word + `[^|]*\| (\d)`)
-		m := row.FindSubmatch(page)
-		if want := strconv.Itoa(EffectsOf(outcome).Corpus.ExitCode()); m == nil || string(m[1]) != want {
-			t.Errorf("want a row for %q with the exit code %s", word, want)
+		e := EffectsOf(Outcome(outcome))
+		inTest := "fails"
+		if e.Guard == Pass {
+			inTest = "passes"
+		}
+		want := fmt.Sprintf("| %d | %d | %d | %s |", e.Replay.ExitCode(), e.Corpus.ExitCode(),
+			e.Earlier.ExitCode(), inTest)
+		row := regexp.MustCompile(`(?m)^\| (?:fine|failed|not checked) \|[^|]*` + word + `.*`).Find(page)
+		if !bytes.HasSuffix(row, []byte(want)) {
+			t.Errorf("want a row for %q that ends with %s", word, want)
 		}
 	}
 }

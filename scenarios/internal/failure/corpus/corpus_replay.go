@@ -60,21 +60,24 @@ func isNewViolation(r *harness.Report) bool {
 	return r != nil && r.Verdict == checker.Invalid && r.Known == nil
 }
 
-// retell replaces r.Report by the story of r.Run, a variant of the case that is not valid. violating is the report of
-// its first run if that had a violation, which counts for a regression case even if it does not repeat.
-func (v *Review) retell(r *CaseResult, violating *harness.Report) (err error) {
-	r.Report, err = r.Run.Run(v.options())
-	if err != nil || isNewViolation(r.Report) {
+// showVariant makes r show the story of a variant that is not valid. A violation counts for a regression case even if
+// it does not repeat.
+func (v *Review) showVariant(r *Conclusion, variant *harness.Case) (err error) {
+	report, err := variant.Run(v.options())
+	if err != nil {
 		return err
 	}
+	r.Run = variant
+	r.Report = report
+	r.place = variantRun
 
-	keepsViolation := violating != nil && v.saved.Case.Regression()
-	if !keepsViolation && r.Report.Verdict != checker.Valid {
+	keepsViolation := r.variants.Violating != nil && r.Case.Regression()
+	if isNewViolation(report) || !keepsViolation && report.Verdict != checker.Valid {
 		return nil
 	}
-	divergence, failed := harness.Diverge(r.Run, v.options())
+	divergence, failed := harness.Diverge(variant, v.options())
 	if keepsViolation {
-		r.Report = cmp.Or(failed, violating)
+		r.Report = cmp.Or(failed, r.variants.Violating)
 	}
-	return &harness.Unrepeatable{Run: r.Run.Name(), Text: divergence}
+	return &harness.Unrepeatable{Run: variant.Name(), Text: divergence}
 }

@@ -4,67 +4,48 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/cases/doubt"
 	"schism/scenarios/internal/failure/regression"
-	"schism/sim/printable"
 )
 
 // This file handles the cases that another simulator has saved. If such a run changes, the cause may lie in schism and
 // not in the tested code. So a saved failure that vanishes is never fixed, and a save never changes what a case tests
 // unless the user asks for that.
 
-// SimulatorRemarkOf returns the result of [harness.SimulatorRemark] for the case's own run.
-func SimulatorRemarkOf(r *CaseResult) string { return r.simulatorRemark }
-
-// concludeAcrossSimulators is conclude for a failure whose own run has changed. r is the result for a copy of the case.
-// It updates own, since the status of such a case rests on its variants too.
-func (v *Review) concludeAcrossSimulators(ctx context.Context, own, r *CaseResult) error {
-	c := r.Run
-	runs, err := v.searchVariants(ctx, r)
-	if err != nil {
+// concludeAcrossSimulators is conclude for a failure whose own run has changed. c is a copy of the case, and own the
+// report of its run.
+func (v *Review) concludeAcrossSimulators(ctx context.Context, r *Conclusion, c *harness.Case,
+	own *harness.Report) error {
+	r.Report = own
+	r.hasLostRun = false
+	if err := v.searchVariants(ctx, r, c); err != nil {
 		return err
 	}
-	own.Report = r.Report
-	own.Runs = max(1, r.Runs)
-	own.Status = CaseUnknown
-	v.hasLostRun = false
-	where := ""
-	if r.Run != c {
-		own.Run = r.Run
-		where = ", in a variant of the case"
-	}
+	r.Runs = max(1, r.Runs)
 
 	switch {
 	case regression.HasViolation(r.Report, c.Expect):
-		v.Outcome = v.outcomeOfSavedViolation(r.Report)
-		v.Conclusion = fmt.Sprintf("still fails: %s%s; %s", c.Expect, where, own.simulatorRemark)
+		r.setOutcome(v.outcomeOfSavedViolation(r.Report))
 	case isNewViolation(r.Report):
-		own.Status = CaseStale
-		v.Outcome = Differs
-		v.Conclusion = fmt.Sprintf("fails differently: %s%s; %s", difference(c, r.Report), where, own.simulatorRemark)
-	case runs.Failed != nil && !runs.IsKnown():
-		v.Conclusion = fmt.Sprintf("no verdict: %s%s; %s", r.Report.Reasons(), where, own.simulatorRemark)
+		r.difference = differenceOf(c, r.Report)
+		r.setOutcome(Differs)
+	case r.variants.Failed != nil && !r.variants.IsKnown():
+		r.setOutcome(NoVerdict)
 	default:
-		r.Run = c
-		r.simulatorRemark = own.simulatorRemark
-		v.concludeFromNeeds(r, runs)
+		v.concludeFromNeeds(r, c, r.Report)
 	}
-
-	if v.stillFails() {
-		own.Status = CaseReproduced
-	}
-	own.conclusion = v.Conclusion
 	return nil
 }
 
-// searchVariants looks for the saved violation among the variants of r.Run, unless its own run has it. It replaces the
-// run of r by the first one with that violation, or else with another one, or else without a verdict.
-func (v *Review) searchVariants(ctx context.Context, r *CaseResult) (*regression.Result, error) {
-	c := r.Run
+// searchVariants looks for the saved violation among the variants of c, unless its own run has it. It makes r show the
+// first run with that violation, or else with another one, or else without a verdict.
+func (v *Review) searchVariants(ctx context.Context, r *Conclusion, c *harness.Case) error {
 	if regression.HasViolation(r.Report, c.Expect) {
-		return nil, nil
+		return nil
 	}
 	guardOwnFailure(c)
 
@@ -76,16 +57,22 @@ func (v *Review) searchVariants(ctx context.Context, r *CaseResult) (*regression
 		other = cmp.Or(other, run)
 		return true
 	}
-	runs, err := v.addVariants(ctx, r, regression.Options{IsOtherBug: isOtherBug})
-	if err != nil || other == nil || runs.Violating != nil {
-		return runs, err
+	if err := v.runVariants(ctx, r, c, r.Report, isOtherBug); err != nil {
+		return err
 	}
-	r.Run = other
-	return runs, v.retell(r, nil)
+
+	shown := cmp.Or(other, r.variants.Failed)
+	if r.variants.Violating != nil {
+		shown = r.variants.Failed
+	}
+	if shown == nil || shown == c {
+		return nil
+	}
+	return v.showVariant(r, shown)
 }
 
 // refresh is Accept for a case of another simulator.
-func (v *Review) refresh(ctx context.Context) (*CaseResult, error) {
+func (v *Review) refresh(ctx context.Context) (*Conclusion, error) {
 	c := v.saved.Case
 	v.isPlain = true // as the run that is recorded
 	r, err := v.Check(ctx)
@@ -93,30 +80,32 @@ func (v *Review) refresh(ctx context.Context) (*CaseResult, error) {
 		return nil, err
 	}
 
-	isAsExpected := r.Status == CasePassed || r.Status == CaseWeakened || r.Status == CaseReproduced
+	isAsExpected := r.Outcome == Passed || r.Outcome == Weakened || r.stillFails()
 	if !isAsExpected || len(r.Mismatches) > 0 || r.fitted != nil {
-		return r, fmt.Errorf("%w: %s", harness.ErrOtherResult, r.Summary(c))
+		return r, fmt.Errorf("%w: %s", harness.ErrOtherResult, r.Summary())
 	}
 	if err := harness.Refresh(c); err != nil {
 		return r, err
 	}
 
-	if c.Regression() && r.simulatorRemark != "" && harness.HasWrittenFaults(c) {
-		v.Doubt = doubtOfRoles(c)
+	if c.Regression() && r.isOfOtherSimulator() && harness.HasWrittenFaults(c) {
+		r.Caveats = append(r.Caveats, doubtOfRoles(c)...)
 	}
-	r.simulatorRemark = ""
-	r.conclusion = ""
+	r.dropSimulatorDoubt()
 	return r, nil
 }
 
-// doubtOfRoles returns a warning if the schedule of c names a follower, or else "". The case does not record which
-// server that was, nor the reply to a call, so none of its needs would show a difference.
-func doubtOfRoles(c *harness.Case) string {
+func (r *Conclusion) dropSimulatorDoubt() {
+	r.Caveats = slices.DeleteFunc(r.Caveats, func(d doubt.Doubt) bool { return d.Kind == doubt.OtherSimulator })
+}
+
+// doubtOfRoles returns a doubt if the schedule of c names a follower. The case does not record which server that was,
+// nor the reply to a call, so none of its needs would show a difference.
+func doubtOfRoles(c *harness.Case) []doubt.Doubt {
 	for _, e := range c.Schedule {
 		if strings.Contains(e.Do.String(), "follower") {
-			return fmt.Sprintf("its run has changed, so %s may now meet another server or end otherwise; undo the "+
-				"fix to see whether the case still fails", printable.Excerpt(e.String()))
+			return []doubt.Doubt{{Kind: doubt.Roles, Subject: e.String()}}
 		}
 	}
-	return ""
+	return nil
 }

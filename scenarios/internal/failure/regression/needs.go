@@ -1,86 +1,37 @@
 package regression
 
 import (
-	"fmt"
 	"slices"
-	"strconv"
-	"strings"
 
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/cases/constants"
+	"schism/scenarios/internal/cases/doubt"
 	"schism/sim"
-	"schism/sim/printable"
 )
 
 // maxListed is the number of faults without an effect that Weaknesses lists.
 const maxListed = 5
 
-// DeleteConstants returns the edit after which a regression case no longer asks for the given former constants.
-func DeleteConstants(former ...constants.Constant) string {
-	var lines []string
-	for _, c := range former {
-		lines = append(lines, strconv.Quote("constant "+c.String()))
-	}
-	return fmt.Sprintf("delete the %s %s from the case", printable.Plural(len(lines), "line", "lines"),
-		strings.Join(lines, " and "))
-}
-
 // Blindness returns the reasons why the runs of c could pass even with its bug, whatever its faults have hit: the test
 // has lost a setting or a check, its operations have a new field, or known findings hide the runs.
-func (r *Result) Blindness(c *harness.Case) []string {
-	if r.hasTooFewRuns(c) {
-		return r.obstacles(c)
-	}
-	return append(r.obstacles(c), r.checks.Lacks(c.Guard.Violation, c.Guard.Checks)...)
-}
+func (r *Result) Blindness(c *harness.Case) []doubt.Doubt {
+	doubts := slices.Concat(UnreadSettings(r.unread), LostConstants(r.lost), r.gained)
 
-// obstacles returns the first lines of Blindness, which concern no line "needs" of c.
-func (r *Result) obstacles(c *harness.Case) (lines []string) {
-	for _, s := range r.unread {
-		line := LostSetting(s)
-		if c.Regression() { // save keeps this need, since the setting may only have a new name
-			line += `; if the bug does not need it, delete that line "setting" from the case`
-		}
-		lines = append(lines, line)
-	}
-	for _, s := range r.lost {
-		lines = append(lines, LostSetting(harness.Setting{Name: s.Name, Value: s.Value})+
-			"; if the bug does not need it, "+DeleteConstants(s))
-	}
-	if r.gained != "" {
-		lines = append(lines, r.gained)
-	}
-
-	id := c.Guard.Violation
+	few := doubt.Doubt{Kind: doubt.FewJudged, Count: r.judged, Total: r.judged + r.unjudged}
 	switch {
 	case r.IsKnown():
-		lines = append(lines, fmt.Sprintf("a known finding hides %s in its runs, and that may be its own bug", id))
-	case r.hasTooFewRuns(c) && r.Others > 0:
-		lines = append(lines, fmt.Sprintf("other failures leave only %d of its %s judged", r.judged,
-			printable.Count(r.judged+r.unjudged, "run")))
+		doubts = append(doubts, doubt.Doubt{Kind: doubt.HiddenByKnown, Subject: c.Guard.Violation})
 	case r.hasTooFewRuns(c):
-		lines = append(lines, fmt.Sprintf("the known finding %s leaves only %d of its %s judged", r.hidden[0].ID,
-			r.judged, printable.Count(r.judged+r.unjudged, "run")))
+		if r.Others == 0 {
+			few.Subject = r.hidden[0].ID
+		}
+		doubts = append(doubts, few)
 	}
-	return lines
-}
 
-// AddAdvice completes the result of Weaknesses for the regression case c with the edits that end them. The lines on
-// settings and fields have theirs already, and the unmet needs share one.
-func (r *Result) AddAdvice(c *harness.Case, weaknesses []string) {
-	firstNeed := len(r.obstacles(c))
-	if r.IsKnown() || r.hasTooFewRuns(c) {
-		weaknesses[firstNeed-1] += "; fix that bug, or narrow its entry in Known or Finds"
+	if r.hasTooFewRuns(c) {
+		return doubts
 	}
-	switch {
-	case firstNeed == len(weaknesses):
-	case len(r.checks.Lacks(c.Guard.Violation, nil)) > 0 && len(r.Blindness(c)) > firstNeed:
-		// The violation itself implies this need, so it would outlast its line.
-		weaknesses[firstNeed] += "; restore that check in the test, or delete the case"
-	default:
-		weaknesses[firstNeed] += `; if the case still fails with its fix undone, delete or lower its line "needs", ` +
-			"and otherwise replace the case"
-	}
+	return append(doubts, r.checks.Lacks(c.Guard.Violation, c.Guard.Checks)...)
 }
 
 // IsKnown reports whether a known finding has matched the guarded violation in the saved run or a variant.
@@ -88,9 +39,20 @@ func (r *Result) IsKnown() bool {
 	return slices.ContainsFunc(r.hidden, func(v *sim.Violation) bool { return v.ID == r.guarded })
 }
 
-// LostSetting returns the sentence for an element of Report.Unread.
-func LostSetting(s harness.Setting) string {
-	return "the test no longer has its setting " + printable.Excerpt(s.String())
+// UnreadSettings returns a doubt for each element of Report.Unread.
+func UnreadSettings(unread []harness.Setting) (doubts []doubt.Doubt) {
+	for _, s := range unread {
+		doubts = append(doubts, doubt.Doubt{Kind: doubt.UnreadSetting, Subject: s.String()})
+	}
+	return doubts
+}
+
+// LostConstants returns a doubt for each of the constants that a case notes, and that its test no longer has.
+func LostConstants(lost []constants.Constant) (doubts []doubt.Doubt) {
+	for _, c := range lost {
+		doubts = append(doubts, doubt.Doubt{Kind: doubt.LostConstant, Subject: c.String()})
+	}
+	return doubts
 }
 
 // hasTooFewRuns reports whether other failures have left less than half of the variants of c judged. The other needs
@@ -99,22 +61,22 @@ func (r *Result) hasTooFewRuns(c *harness.Case) bool {
 	return r.unjudged > 0 && r.judged < variants(c)/2
 }
 
-// Caveats returns the parts that the runs of c have not tested, although they do not weaken it, as clauses.
-func (r *Result) Caveats(c *harness.Case) (clauses []string) {
+// Caveats returns the parts that the runs of c have not tested, although they do not weaken it.
+func (r *Result) Caveats(c *harness.Case) (caveats []doubt.Doubt) {
 	if r.Known > 0 {
-		clauses = append(clauses, printable.Count(r.Known, "further run")+" had a known finding")
+		caveats = append(caveats, doubt.Doubt{Kind: doubt.KnownRuns, Count: r.Known})
 	}
 	if n := len(r.missed) - len(r.neededMisses(c)); n > 0 {
-		clauses = append(clauses, printable.Count(n, "stall")+" that the failure may not need no longer happened")
+		caveats = append(caveats, doubt.Doubt{Kind: doubt.TentativeStalls, Count: n})
 	}
 	if r.unclaimed > 0 {
-		clauses = append(clauses, fmt.Sprintf("%s with the former setting %s had another violation or no verdict",
-			printable.Count(r.unclaimed, "further run"), printable.Excerpt(r.former[0].String())))
+		caveats = append(caveats, doubt.Doubt{Kind: doubt.FormerRuns, Count: r.unclaimed,
+			Subject: r.former[0].String()})
 	}
 	if r.lacksCombinations {
-		clauses = append(clauses, "of the settings that the case lacks, it had each value, but not each combination")
+		caveats = append(caveats, doubt.Doubt{Kind: doubt.Combinations})
 	}
-	return clauses
+	return caveats
 }
 
 // neededMisses returns the stalls that have missed, without the tentative ones. These count too if no fault of c has
@@ -124,43 +86,44 @@ func (r *Result) neededMisses(c *harness.Case) targets {
 	return slices.DeleteFunc(slices.Clone(r.missed), func(t *target) bool { return t.IsTentative && hasOtherFaults })
 }
 
-// Weaknesses returns the needs of c that none of its runs has met, one sentence for each. Those of Blindness come
-// first, and then the stalls that have missed their statements.
-func (r *Result) Weaknesses(c *harness.Case) []string {
-	lines := r.Blindness(c)
+// Weaknesses returns the needs of c that none of its runs has met. Those of Blindness come first, and then the stalls
+// that have missed their statements.
+func (r *Result) Weaknesses(c *harness.Case) []doubt.Doubt {
+	doubts := r.Blindness(c)
 	if r.hasTooFewRuns(c) {
-		return lines
+		return doubts
 	}
 
 	for _, n := range r.neededMisses(c) {
-		if !slices.Contains(lines, n.Missed()) {
-			lines = append(lines, n.Missed())
+		if d := (doubt.Doubt{Kind: doubt.MissedStall, Subject: n.Missed()}); !slices.Contains(doubts, d) {
+			doubts = append(doubts, d)
 		}
 	}
 	for _, e := range c.Places.Orphans(c.Schedule) {
-		lines = append(lines, fmt.Sprintf("it needs the fault %q, which its schedule lacks", e.String()))
+		doubts = append(doubts, doubt.Doubt{Kind: doubt.OrphanFault, Subject: e.String()})
 	}
 
 	idle := r.idleFaults(c)
 	unexplained := slices.DeleteFunc(slices.Clone(idle), r.hasMissed)
 	if explained := len(idle) - len(unexplained); len(r.faults)+explained < c.Guard.Faults {
-		lines = append(lines, fmt.Sprintf("it needs %s with an effect, and has %d",
-			printable.Count(c.Guard.Faults, "fault"), len(r.faults)))
-		for _, i := range unexplained[:min(len(unexplained), maxListed)] {
-			lines = append(lines, neverHits(c, i))
-		}
+		doubts = append(doubts, r.fewFaults(c, unexplained[:min(len(unexplained), maxListed)])...)
 	}
 
 	for _, mark := range c.Guard.Marks {
 		if !r.marks[mark] {
-			lines = append(lines, "it never reaches the mark "+mark)
+			doubts = append(doubts, doubt.Doubt{Kind: doubt.LostMark, Subject: mark})
 		}
 	}
-	return lines
+	return doubts
 }
 
-func neverHits(c *harness.Case, fault int) string {
-	return fmt.Sprintf("the fault %q never hits its target", c.Schedule[fault].String())
+// fewFaults returns the doubts of a case with too few effective faults. idle holds the indices of those to name.
+func (r *Result) fewFaults(c *harness.Case, idle []int) []doubt.Doubt {
+	doubts := []doubt.Doubt{{Kind: doubt.FewFaults, Count: len(r.faults), Total: c.Guard.Faults}}
+	for _, i := range idle {
+		doubts = append(doubts, doubt.Doubt{Kind: doubt.IdleFault, Subject: c.Schedule[i].String()})
+	}
+	return doubts
 }
 
 // idleFaults returns the indices of the faults of c that had no effect in any run.
@@ -186,21 +149,21 @@ func (r *Result) WithLevel(c *harness.Case) *harness.Guard {
 	return &g
 }
 
-// Attainable returns the guard of c without the needs that no run has met, and a sentence for each need that it has
-// dropped. Right after a fix, these are consequences of the bug, such as a second leader.
+// Attainable returns the guard of c without the needs that no run has met, and those needs. Right after a fix, they are
+// consequences of the bug.
 //
 // A stall at a line is different. If it no longer happens, the runs have not tested the fix at that line, so its need
 // stays. The same holds for a check, and for the last effective fault of a case.
-func (r *Result) Attainable(c *harness.Case) (_ *harness.Guard, dropped []string) {
+func (r *Result) Attainable(c *harness.Case) (_ *harness.Guard, dropped []doubt.Doubt) {
 	g := *c.Guard
 	g.Checks = r.checks.Refine(g.Violation, g.Checks)
 	g.Marks = nil
 	for _, mark := range c.Guard.Marks {
 		switch {
 		case !r.marks[mark] && !r.hiddenMarks[mark]:
-			dropped = append(dropped, "it never reaches the mark "+mark)
+			dropped = append(dropped, doubt.Doubt{Kind: doubt.LostMark, Subject: mark})
 		case isMarkOfKnownBug(c, mark):
-			dropped = append(dropped, "the mark "+mark+" belongs to a known finding")
+			dropped = append(dropped, doubt.Doubt{Kind: doubt.KnownMark, Subject: mark})
 		default:
 			g.Marks = append(g.Marks, mark)
 		}
@@ -216,11 +179,7 @@ func (r *Result) Attainable(c *harness.Case) (_ *harness.Guard, dropped []string
 	})
 	g.Faults = min(g.Faults, max(1, len(r.faults)+len(idle)-len(others)))
 	if g.Faults < c.Guard.Faults {
-		dropped = append(dropped, fmt.Sprintf("it needed %s with an effect, and has %d",
-			printable.Count(c.Guard.Faults, "fault"), len(r.faults)))
-		for _, i := range others {
-			dropped = append(dropped, neverHits(c, i))
-		}
+		dropped = append(dropped, r.fewFaults(c, others)...)
 	}
 	return &g, dropped
 }
@@ -234,8 +193,8 @@ func isMarkOfKnownBug(c *harness.Case, mark string) bool {
 }
 
 // DropLostSettings removes the settings from c that the test no longer reads at all, since a fix can remove an option.
-// It returns a sentence for each. own is the report of the run of c, which stays the same without them.
-func (r *Result) DropLostSettings(c *harness.Case, own *harness.Report) (dropped []string) {
+// It returns these settings. own is the report of the run of c, which stays the same without them.
+func (r *Result) DropLostSettings(c *harness.Case, own *harness.Report) (dropped []harness.Setting) {
 	r.unread = nil
 	for _, lost := range own.Unread {
 		isLost := func(s harness.Setting) bool { return s.Name == lost.Name }
@@ -248,7 +207,7 @@ func (r *Result) DropLostSettings(c *harness.Case, own *harness.Report) (dropped
 		if lost.Name == harness.SnapshotEvery {
 			c.SnapshotEvery = 0
 		}
-		dropped = append(dropped, LostSetting(lost))
+		dropped = append(dropped, lost)
 	}
 	return dropped
 }

@@ -40,6 +40,7 @@ import (
 	"schism/nemesis"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/cases/constants"
+	"schism/scenarios/internal/cases/doubt"
 	"schism/scenarios/internal/clients/checklist"
 	"schism/scenarios/internal/failure/caseedit"
 	"schism/scenarios/internal/observe/raftrules"
@@ -89,7 +90,7 @@ type Result struct {
 	checks checklist.Log
 	unread []harness.Setting
 	// gained is the result of [harness.GainedFields].
-	gained string
+	gained []doubt.Doubt
 	// unjudged counts those of these runs that have a known finding, and judged the others. hidden lists the violations
 	// that the known findings have matched, and hiddenMarks the marks of their runs.
 	judged, unjudged int

@@ -1,15 +1,14 @@
 package regression
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/cases/doubt"
 	"schism/scenarios/internal/clients/checklist"
 	"schism/scenarios/internal/observe/raftrules"
 	"schism/sim"
-	"schism/sim/printable"
 )
 
 // This file judges the runs of a case that guards against a broken rule of Raft. A rule is direct evidence: a run that
@@ -41,12 +40,10 @@ func (r *Result) noteCleared(report *harness.Report) {
 	}
 }
 
-// Unchecked returns the reason why too few runs of c have checked the rule that it guards against to show a fix. It
-// returns "" if enough have, or if c guards against another violation.
-func (r *Result) Unchecked(c *harness.Case) string {
+// Unchecked returns a doubt if too few runs of c have checked the rule that it guards against to show a fix.
+func (r *Result) Unchecked(c *harness.Case) []doubt.Doubt {
 	if !raftrules.IsRule(r.guarded) || r.Cleared >= variants(c)/2 {
-		return ""
+		return nil
 	}
-	return fmt.Sprintf("%s was on throughout only %d of its %s", r.guarded, r.Cleared,
-		printable.Count(r.judged+r.unjudged, "run"))
+	return []doubt.Doubt{{Kind: doubt.RuleOff, Subject: r.guarded, Count: r.Cleared, Total: r.judged + r.unjudged}}
 }

@@ -1,7 +1,6 @@
 package drive
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -9,8 +8,8 @@ import (
 	"sync"
 	"time"
 
-	"schism/checker"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/cases/doubt"
 	"schism/scenarios/internal/failure/corpus"
 	"schism/scenarios/internal/failure/pool"
 	"schism/scenarios/internal/hunt/huntreport"
@@ -99,19 +98,13 @@ func (d *driver) replay(ctx context.Context, c *result.Check, workers func() int
 	c.IsUnfinished = false
 	c.Runs = 1
 	defer func() { c.Spent = time.Since(start) }()
-	again := d.Command("replay", c.File)
-	if d.Strict {
-		again += " --strict"
-	}
 	kept, err := d.table.ReadCase(c.File)
 	if err != nil {
-		c.Fail(d.failureOfError("unreadable", err, again))
+		c.Fail(d.failureOfError("unreadable", err, c.File))
 		return nil
 	}
-	review := (&corpus.CorpusCase{File: c.File, Case: kept}).Review()
-	review.Workers = workers
 	run := inflight.Run{Scenario: c.Scenario, File: c.File}
-	inflight.Do(run, func() { regressed = d.compare(ctx, c, review, again) })
+	inflight.Do(run, func() { regressed = d.compare(ctx, c, kept, workers) })
 	if c.Status() > result.Unfinished {
 		run.Violation = c.Failures[0].ID
 		run.Detail = strings.Join(c.Failures[0].Account.Violations, "\nVIOLATION ")
@@ -122,14 +115,38 @@ func (d *driver) replay(ctx context.Context, c *result.Check, workers func() int
 	return regressed
 }
 
-// statusOf holds the status of a check for each effect.
-var statusOf = [...]result.Status{corpus.Undecided: result.Unknown, corpus.Pass: result.Passed,
-	corpus.Fail: result.Failed, corpus.Refuse: result.Unknown, corpus.Outdated: result.Stale}
+// statusOf returns the status of a case whose outcome has the effect e.
+func statusOf(o corpus.Outcome, e corpus.Effect) result.Status {
+	switch {
+	case e == corpus.Pass:
+		return result.Passed
+	case e == corpus.Outdated:
+		return result.Stale
+	case o == corpus.Open, o == corpus.Known:
+		return result.Open
+	case e == corpus.Fail:
+		return result.Failed
+	case o == corpus.Weakened:
+		return result.Weakened
+	}
+	return result.Unknown
+}
 
-// failureOfError returns the failure of a case that cannot be replayed because of an error.
-func (d *driver) failureOfError(id string, err error, command string) result.Failure {
+// styleOf returns the style for a case of the corpus.
+func (d *driver) styleOf(file string) corpus.Style {
+	s := corpus.Style{Replay: d.Command("replay", file), Save: d.Command("save", file, "-o", file), IsBrief: true,
+		ShowsMismatches: true}
+	if d.Strict {
+		s.Replay += " --strict"
+	}
+	return s
+}
+
+// failureOfError returns the failure of the case in a file that cannot be replayed because of an error.
+func (d *driver) failureOfError(id string, err error, file string) result.Failure {
 	headline, rest, _ := strings.Cut(strings.TrimSuffix(err.Error(), "\n")+"\n", "\n")
-	f := huntreport.NewProblem(statusOf[corpus.EffectsOf(corpus.Unusable).Corpus], id, headline, command)
+	status := statusOf(corpus.Unusable, corpus.EffectsOf(corpus.Unusable).Corpus)
+	f := huntreport.NewProblem(status, id, headline, d.styleOf(file).Replay)
 	f.Text = rest
 	if _, differs := errors.AsType[*harness.Unrepeatable](err); differs {
 		f.Status = result.Stale
@@ -137,10 +154,11 @@ func (d *driver) failureOfError(id string, err error, command string) result.Fai
 	return f
 }
 
-// compare checks a saved case, and records the result in c. The command again repeats the check. It returns the run
-// that has an unexpected violation, or nil.
-func (d *driver) compare(ctx context.Context, c *result.Check, review *corpus.Review, again string) *harness.Case {
-	kept := corpus.ReviewedCase(review).Case
+// compare checks a saved case, and records the result in c. It returns the run that has an unexpected violation, or
+// nil.
+func (d *driver) compare(ctx context.Context, c *result.Check, kept *harness.Case, workers func() int) *harness.Case {
+	review := (&corpus.CorpusCase{File: c.File, Case: kept}).Review()
+	review.Workers = workers
 	review.Strict = d.Strict
 	r, err := review.Check(ctx)
 	if err != nil && ctx.Err() != nil {
@@ -148,72 +166,56 @@ func (d *driver) compare(ctx context.Context, c *result.Check, review *corpus.Re
 		return nil
 	}
 	if err != nil {
-		c.Fail(d.failureOfError("unplayable", err, again))
+		c.Fail(d.failureOfError("unplayable", err, c.File))
 		return nil
 	}
+
 	c.Runs = r.Runs
-	if corpus.SimulatorRemarkOf(r) != "" {
-		d.changedRuns.add()
-	}
-	status := statusOf[review.Effects().Corpus]
-	if review.Outcome == corpus.Weakened {
-		status = result.Weakened
-	}
-	if status == result.Passed {
-		c.Caveat = strings.Join(corpus.CaveatsOf(r), "; ")
-		return nil
-	}
-
-	f := huntreport.NewProblem(status, status.String(), "", again)
-	f.Seed = r.Run.Seed
-	f.HasSeed = true
-	var regressed *harness.Case
-	switch {
-	case r.Status == corpus.CaseReproduced: // the case has this failure already, so it needs no triage
-		f.Status = result.Open
-		f.ID = kept.Expect
-	case status == result.Failed:
-		f.Kind = corpus.KindOf(r.Report.Violations[0])
-		f.IsOfVariant = corpus.IsOfVariant(r, kept)
-		regressed = r.Run
-	}
-	d.describeCase(&f, review, r)
-	c.Fail(f)
-	return regressed
-}
-
-// describeCase sets the texts of the failure of a saved case, whose status is set.
-func (d *driver) describeCase(f *result.Failure, review *corpus.Review, r *corpus.CaseResult) {
-	k := corpus.ReviewedCase(review)
-	save := d.Command("save", k.File, "-o", k.File)
-	switch {
-	case len(r.Weaknesses) > 0:
-		f.Headline = strings.Join(r.Weaknesses, "; ")
-		return
-	case review.Conclusion != "" && r.Report.Verdict == checker.Valid:
-		f.Headline = review.WithAdvice(save)
-		return
-	case review.Conclusion != "":
-		f.Text = review.Conclusion + "\n"
-	case k.Open() && r.Report.Verdict == checker.Valid && k.Case.ChangedArguments() == "":
-		f.Title = "its saved run now passes"
-		f.Headline = "to see whether the bug is fixed, run " + d.Command("replay", k.File)
-		return
-	case k.Case.Regression() && f.Status != result.Stale:
-		f.Text = r.Summary(k.Case) + "\n"
-	case f.Status == result.Open:
-		f.Text = "still fails as saved: not fixed\n"
-	case f.Status == result.Failed: // beside a violation, the other differences do not matter
-		f.Text = "the case expects " + cmp.Or(k.Case.Expect, "no result yet") + "\n"
-	default:
-		for _, mismatch := range r.Mismatches {
-			f.Text += "mismatch " + mismatch + "\n"
+	var caveats []string
+	for _, caveat := range r.Caveats {
+		if caveat.Kind == doubt.OtherSimulator { // after an upgrade, that is true of every case
+			d.changedRuns.add()
+		} else {
+			caveats = append(caveats, caveat.String())
 		}
 	}
-	if f.Status == result.Stale {
-		f.Title = "its run has changed"
-		f.Headline = "if this change is intended, run " + save
-		return
+	status := statusOf(r.Outcome, r.Effects().Corpus)
+	if status == result.Passed {
+		c.Caveat = strings.Join(caveats, "; ")
+		return nil
 	}
-	(&corpus.Failure{Report: r.Report}).Describe(f)
+
+	c.Fail(d.failureOfCase(r, status))
+	if status == result.Failed { // an open case has its failure already, so it needs no triage
+		return r.Run
+	}
+	return nil
+}
+
+// failureOfCase returns the failure of a saved case that has not passed.
+func (d *driver) failureOfCase(r *corpus.Conclusion, status result.Status) result.Failure {
+	style := d.styleOf(r.File)
+	f := huntreport.NewProblem(status, status.String(), "", style.Replay)
+	f.Seed = r.Run.Seed
+	f.HasSeed = true
+	switch status {
+	case result.Open:
+		f.ID = r.Case.Expect
+	case result.Failed:
+		f.Kind = corpus.KindOf(r.Report.Violations[0])
+		f.IsOfVariant = corpus.IsOfVariant(r)
+	}
+
+	if corpus.RestsOnRun(r) {
+		f.Text = r.Summary() + "\n"
+		(&corpus.Failure{Report: r.Report}).Describe(&f)
+		return f
+	}
+
+	_, f.Headline = style.Line(r) // the heading has the word
+	f.Text = style.Notes(r)
+	if status == result.Stale {
+		f.Title = "its run has changed"
+	}
+	return f
 }

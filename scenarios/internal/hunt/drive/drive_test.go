@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/failure/corpus"
 	"schism/scenarios/internal/faults/classify"
 	"schism/scenarios/internal/hunt/huntreport"
 	"schism/scenarios/internal/hunt/result"
@@ -51,15 +50,15 @@ func TestStatusOfASavedCase(t *testing.T) {
 		{saved: "valid", now: "valid", hasChanged: true, want: result.Stale, text: "its run has changed"},
 		{saved: "valid", now: "bug", want: result.Failed, text: "the case expects"},
 		{saved: "valid", now: "unknown", want: result.Unknown},
-		{saved: "bug", now: "bug", want: result.Open, text: "not fixed"},
+		{saved: "bug", now: "bug", want: result.Open, text: "still fails"},
 		{saved: "bug", now: "bug", finds: "bug", want: result.Passed},
 		{saved: "bug", now: "bug", hasChanged: true, want: result.Stale, text: "its run has changed"},
 		{saved: "bug", now: "other", want: result.Failed},
-		{saved: "bug", now: "valid", want: result.Stale, text: "its saved run now passes"},
+		{saved: "bug", now: "valid", want: result.Stale, text: "to see whether the bug is fixed"},
 		{saved: "bug", now: "valid", finds: "bug", want: result.Stale, text: "its run has changed"},
 		{saved: "bug valid", now: "valid", want: result.Passed},
 		{saved: "bug valid", now: "bug", want: result.Failed, text: "regression"},
-		{saved: "bug valid", now: "valid", hasChanged: true, want: result.Stale, text: "mismatch"},
+		{saved: "bug valid", now: "valid", hasChanged: true, want: result.Stale, text: "its digest is"},
 	} {
 		var outcome string
 		s := toys.Dictated("a", &outcome)
@@ -71,9 +70,10 @@ func TestStatusOfASavedCase(t *testing.T) {
 		outcome = test.now
 		d := driverFor(t, s)
 		d.Strict = true
+		d.Command = func(subcommand string, _ ...string) string { return subcommand }
 		c := &result.Check{File: "a.txtar", Scenario: s.Name}
 		d.Result.Checks = append(d.Result.Checks, c)
-		d.compare(t.Context(), c, (&corpus.CorpusCase{File: c.File, Case: kept}).Review(), "again")
+		d.compare(t.Context(), c, kept, nil)
 		if text := d.Result.Text(); c.Status() != test.want || !strings.Contains(text, test.text) {
 			t.Errorf("%+v: got %v:\n%s", test, c.Status(), text)
 		}
@@ -95,7 +95,7 @@ func TestInterruptLeavesOnlyUncheckedCasesUnfinished(t *testing.T) {
 		{t.Context(), unplayable, result.Unknown},
 	} {
 		c := new(result.Check)
-		driverFor(t, s).compare(test.ctx, c, (&corpus.CorpusCase{Case: test.kept}).Review(), "")
+		driverFor(t, s).compare(test.ctx, c, test.kept, nil)
 		if c.Status() != test.want {
 			t.Errorf("got %v, want %v", c.Status(), test.want)
 		}
@@ -187,12 +187,12 @@ func TestCIKeepsCasesOfBugsOpen(t *testing.T) {
 		c := &result.Check{File: "canary.txtar", Scenario: test.scenario.Name}
 		d := driverFor(t, test.scenario)
 		d.Result.Checks = []*result.Check{c}
-		d.compare(t.Context(), c, (&corpus.CorpusCase{File: c.File, Case: kept}).Review(), "again")
+		d.compare(t.Context(), c, kept, nil)
 		d.triage.Run(t.Context())
 		if c.Status() != test.result || d.Result.ExitCode() != test.exit {
 			t.Errorf("%v with exit code %d, want %v with %d", c.Status(), d.Result.ExitCode(), test.result, test.exit)
 		}
-		if test.result == result.Open && !strings.Contains(d.Result.Text(), "\n    still fails as saved: not fixed\n") {
+		if test.result == result.Open && !strings.Contains(d.Result.Text(), ", exactly as saved\n") {
 			t.Errorf("got\n%s", d.Result.Text())
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"schism/checker"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/cases/brief"
+	"schism/scenarios/internal/cases/doubt"
 	"schism/scenarios/internal/failure/corpus"
 	"schism/scenarios/internal/failure/pool"
 	"schism/scenarios/internal/hunt/huntreport"
@@ -45,8 +46,8 @@ type earlierPlan struct {
 type earlierCase struct {
 	*reported
 	review *corpus.Review
-	// own is the result of the case's own run, or nil.
-	own *corpus.CaseResult
+	// result is nil before the case's own run.
+	result *corpus.Conclusion
 }
 
 // concludeEarlier concludes on the earlier failures of the chosen scenarios.
@@ -115,16 +116,15 @@ func (d *driver) openEarlier(r *reported) *earlierCase {
 		return nil
 	}
 
-	doubt := ""
-	if d.test.mayBeOfAnother(r) {
-		doubt = "it does not fail in this test, but may belong to another one; if it is this test's, run " +
-			d.Replay(r.file)
-	}
 	e := &earlierCase{reported: r, review: (&corpus.CorpusCase{File: r.file, Case: c}).Review()}
-	corpus.SetEarlier(e.review, d.fitToTest(c, r), doubt)
-	if r.WasFixed {
-		corpus.SetFixed(e.review)
+	earlier := &corpus.Earlier{WasFixed: r.WasFixed}
+	if d.test.mayBeOfAnother(r) {
+		earlier.Doubts = []doubt.Doubt{{Kind: doubt.OtherTest}}
 	}
+	for _, input := range d.fitToTest(c, r) {
+		earlier.Doubts = append(earlier.Doubts, doubt.Doubt{Kind: doubt.ExcludedInput, Subject: input})
+	}
+	e.review.Earlier = earlier
 	e.review.Concludes = true
 	e.review.Workers = pool.New(d.Triage.Workers).Workers
 	e.review.Replay = d.Replay
@@ -152,13 +152,13 @@ func (d *driver) watched(ctx context.Context, e *earlierCase, work func() error)
 // runEarlier makes the own run of an earlier failure, and reports whether that has ended the work on it.
 func (d *driver) runEarlier(ctx context.Context, e *earlierCase) (isDone bool) {
 	err := d.watched(ctx, e, func() (err error) {
-		e.own, _, err = corpus.RunCase(ctx, e.review)
+		e.result, err = e.review.Begin(ctx)
 		return err
 	})
 	switch {
 	case err != nil:
 		d.account(e.reported, corpus.NoVerdict, d.unfinished(ctx, e, err), nil)
-	case e.own.Status == corpus.CaseStale || corpus.LacksWrites(e.own.Report):
+	case e.result.Status == corpus.CaseStale || corpus.LacksWrites(e.result.Report):
 		return false
 	default:
 		d.finishEarlier(ctx, e)
@@ -168,10 +168,9 @@ func (d *driver) runEarlier(ctx context.Context, e *earlierCase) (isDone bool) {
 
 // finishEarlier concludes on a failure that has had its own run.
 func (d *driver) finishEarlier(ctx context.Context, e *earlierCase) {
-	v := e.review
 	err := d.watched(ctx, e, func() error {
-		own, err := corpus.ConcludeFrom(ctx, v, e.own)
-		e.own = cmp.Or(own, e.own)
+		r, err := e.review.Conclude(ctx, e.result)
+		e.result = cmp.Or(r, e.result)
 		return err
 	})
 	violations := d.violationsOf(e, err)
@@ -180,19 +179,18 @@ func (d *driver) finishEarlier(ctx context.Context, e *earlierCase) {
 		return
 	}
 
-	text := v.WithAdvice(d.Command("save", e.file, "-o", path.Clean(d.Earlier.Corpus)+"/"))
-	if known := e.own.Report.Known; v.Outcome == corpus.Known && known != nil {
-		text = "is a known finding now: " + known.Reason
-	}
-	d.account(e.reported, v.Outcome, cmp.Or(text, e.own.Summary(corpus.ReviewedCase(v).Case)), violations)
+	r := e.result
+	save := d.Command("save", e.file, "-o", path.Clean(d.Earlier.Corpus)+"/")
+	word, reason := corpus.Style{Replay: d.Replay(e.file), Save: save}.Line(r)
+	d.account(e.reported, r.Outcome, word+": "+reason, violations)
 
-	if e.own.Status == corpus.CaseReproduced && corpus.SimulatorRemarkOf(e.own) == "" {
+	if r.Status == corpus.CaseReproduced && !doubt.Has(r.Caveats, doubt.OtherSimulator) {
 		d.test.adopt(e.reported)
 	}
-	e.IsGone = v.Effects().Earlier == corpus.Pass
-	e.isOpen = v.Effects().Earlier == corpus.Fail
-	isSeenAgain := e.isOpen || v.Outcome == corpus.Known
-	e.WasFixed = v.IsGone || e.WasFixed && !isSeenAgain
+	e.IsGone = r.Effects().Earlier == corpus.Pass
+	e.isOpen = r.Effects().Earlier == corpus.Fail
+	isSeenAgain := e.isOpen || r.Outcome == corpus.Known
+	e.WasFixed = r.Outcome == corpus.Gone || e.WasFixed && !isSeenAgain
 	d.store(e.reported)
 }
 
@@ -200,7 +198,7 @@ func (d *driver) finishEarlier(ctx context.Context, e *earlierCase) {
 func (d *driver) account(r *reported, o corpus.Outcome, text string, violations []*result.Failure) {
 	check := &result.Check{File: r.file, Scenario: r.Scenario, IsEarlier: true, Runs: 1, Failures: violations}
 	file := printable.ShellWord(r.file)
-	switch status := statusOf[corpus.EffectsOf(o).Earlier]; {
+	switch status := statusOf(o, corpus.EffectsOf(o).Earlier); {
 	case status == result.Passed:
 	case violations != nil:
 		text += "; if your test no longer asks for such a run, delete " + file
@@ -220,12 +218,11 @@ func (d *driver) account(r *reported, o corpus.Outcome, text string, violations 
 
 // violationsOf returns the violations in the runs of an earlier failure, which have ended with err.
 func (d *driver) violationsOf(e *earlierCase, err error) []*result.Failure {
-	v := e.review
 	check := &result.Check{Scenario: e.Scenario}
-	r := e.own.Report
+	r := e.result.Report
 	// A hushed write may be the fix, so such a run counts only once the plain build has failed too.
-	isReal := err == nil && v.Effects().Earlier == corpus.Fail || err != nil && !corpus.LacksWrites(r)
-	if r.Verdict == checker.Invalid && r.Known == nil && len(v.Further) == 0 && isReal {
+	isReal := err == nil && e.result.Effects().Earlier == corpus.Fail || err != nil && !corpus.LacksWrites(r)
+	if r.Verdict == checker.Invalid && r.Known == nil && len(e.result.Further) == 0 && isReal {
 		f := result.Failure{Status: result.Open, Kind: corpus.KindOf(r.Violations[0]), HasSeed: true}
 		f.Seed = r.Seed
 		f.Account = harness.BriefOf(r, nil) // the earlier call has printed the steps
@@ -233,7 +230,7 @@ func (d *driver) violationsOf(e *earlierCase, err error) []*result.Failure {
 		f.Command = d.Replay(e.file)
 		check.Fail(f)
 	}
-	for _, further := range v.Further {
+	for _, further := range e.result.Further {
 		d.addFurther(check, further, e.reported)
 	}
 	return check.Failures

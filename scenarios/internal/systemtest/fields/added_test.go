@@ -96,7 +96,7 @@ func TestRegressionCaseKeepsItsAddedCheck(t *testing.T) {
 
 	judge = func([]sim.Op, checker.Budget) []checker.Report { return []checker.Report{checker.Passed("mine", 1)} }
 	result, err := (&scenarios.CorpusCase{Case: c}).Accept(t.Context())
-	if err != nil || !c.Regression() || len(result.Weaknesses) > 0 {
+	if err != nil || !c.Regression() || len(result.Doubts) > 0 {
 		t.Fatalf("after the fix: %v, %+v", err, result)
 	}
 

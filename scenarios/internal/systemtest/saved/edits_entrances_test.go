@@ -169,7 +169,7 @@ func TestStrictInsistsOnTheRunOnlyInReplay(t *testing.T) {
 	p.system.Startup += time.Second
 	results := tryEntrances(t, p.hosted(), file)
 	results[0].expect(t, false, "^$")
-	results[1].expect(t, true, "(?s)is stale.*moved with System.Startup")
+	results[1].expect(t, true, "stale: .*moved with System.Startup")
 }
 
 func TestViolationCountsWithoutARepetition(t *testing.T) {
@@ -313,9 +313,9 @@ func TestNoCasePassesUnchecked(t *testing.T) {
 		{name: "an unknown scenario in a subfolder", file: "a/kept.txtar", pattern: "(?m)^scenario .*",
 			replacement: unknown},
 		{name: "weakened", file: "kept.txtar", pattern: "(?m)^guards .*", replacement: "$0\nneeds mark gone",
-			inHunt: `not checked: weakened: .* gone; .*its line "needs"`, inReplay: "not checked: weakened"},
+			inHunt: `: weakened: .* gone; .*its line "needs"`, inReplay: ": weakened"},
 		{name: "not saved again", file: "kept.txtar", pattern: "expect clean", replacement: "expect linearizability",
-			inHunt: "(?s)no longer fails.*SCHISM_SAVE=1", inReplay: "(?s)no longer fails.*SCHISM_SAVE=1"},
+			inHunt: "(?s)SCHISM_SAVE=1.*no longer fails", inReplay: "(?s)SCHISM_SAVE=1.*no longer fails"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			text := savedCase(t, "loss")

@@ -423,10 +423,10 @@ func tryEntrances(t *testing.T, s *scenarios.Scenario, file string) []result {
 	if c, err := (scenarios.Table{s}).ReadCase(file); err == nil {
 		review := (&scenarios.CorpusCase{File: file, Case: c}).Review()
 		r, err := review.Check(t.Context())
-		ci.fails = review.Effects().Corpus != corpus.Pass
+		ci.fails = err != nil || r.Effects().Corpus != corpus.Pass
 		ci.text = fmt.Sprint(err)
 		if err == nil {
-			ci.text = r.Summary(c)
+			ci.text = r.Summary()
 		}
 	}
 	return []result{hunt(t, s), replay, ci}

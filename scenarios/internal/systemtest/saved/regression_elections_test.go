@@ -10,6 +10,7 @@ import (
 
 	"schism/scenarios"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/failure/corpus"
 )
 
 const (
@@ -113,9 +114,9 @@ func TestRefreshDoubtsAFaultAtAFollower(t *testing.T) {
 		c.Simulator--
 		c.Digest++
 		review := (&scenarios.CorpusCase{Case: c}).Review()
-		must(review.Accept(t.Context()))
-		if strings.Contains(review.Doubt, "may now meet another server") != hasDoubt {
-			t.Errorf("%s: got the doubt %q", script, review.Doubt)
+		warnings := corpus.Style{}.Warnings(must(review.Accept(t.Context())))
+		if strings.Contains(strings.Join(warnings, " "), "may now meet another server") != hasDoubt {
+			t.Errorf("%s: got the warnings %q", script, warnings)
 		}
 	}
 }

@@ -79,9 +79,8 @@ func TestLostConstantExcludesOnlyAnEarlierFailureOfAnotherSimulator(t *testing.T
 	safe.replay(t, c.Text(), "no verdict: not reproduced")
 
 	review := (&scenarios.CorpusCase{Case: must(safe.table().ParseCase(c.Text()))}).Review()
-	corpus.SetEarlier(review, nil, "")
-	must(review.Check(t.Context()))
-	if review.Outcome != corpus.Excluded {
-		t.Errorf("the earlier failure has the conclusion %q", review.Conclusion)
+	review.Earlier = new(corpus.Earlier)
+	if r := must(review.Check(t.Context())); r.Outcome != corpus.Excluded {
+		t.Errorf("the earlier failure has the conclusion %q", r.Summary())
 	}
 }

@@ -119,11 +119,7 @@ func (v release) replay(t *testing.T, text []byte, want string) *scenarios.CaseR
 	review.Triage.Shrinks = 0
 	r := must(review.Check(t.Context()))
 
-	got := review.Conclusion
-	if got == "" {
-		got = r.Summary(k.Case)
-	}
-	if !strings.Contains(got, want) {
+	if got := r.Summary(); !strings.Contains(got, want) {
 		t.Errorf("%+v: want %q, got %q", v, want, got)
 	}
 	return r

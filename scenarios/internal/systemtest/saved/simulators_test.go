@@ -38,7 +38,7 @@ func TestVanishedFailureOfAnotherSimulatorIsSavedOnlyOnRequest(t *testing.T) {
 	table := scenarios.Table{origins["loss"].project(false).hosted()}
 	replay := func() result { return observe(t, "Replay", func(tb scenarios.TB) { table.Replay(tb, file) }) }
 
-	replay().expect(t, true, "(?s)not reproduced since schism changed.*SCHISM_GUARDS=linearizability SCHISM_SAVE=1 ")
+	replay().expect(t, true, "(?s)SCHISM_GUARDS=linearizability SCHISM_SAVE=1 .*not reproduced since schism changed")
 	t.Setenv("SCHISM_SAVE", "1")
 	t.Setenv("SCHISM_GUARDS", "linearizability")
 	replay().expect(t, true, "is not saved")
@@ -67,7 +67,7 @@ func TestPlantedBugOfAnotherSimulatorPassesCI(t *testing.T) {
 	}
 	review := k.Review()
 	r, err := review.Check(t.Context())
-	if err != nil || r.Status != scenarios.CaseReproduced || review.Effects().Corpus.ExitCode() != 0 {
-		t.Errorf("got %+v and the error %v", review, err)
+	if err != nil || r.Status != scenarios.CaseReproduced || r.Effects().Corpus.ExitCode() != 0 {
+		t.Errorf("got %+v and the error %v", r, err)
 	}
 }

@@ -24,7 +24,7 @@ func main() {
 	debug.SetGCPercent(tool.HuntGCPercent)
 	if len(os.Args) == 2 {
 		saved := scenarios.CorpusCase{File: os.Args[1], Case: must(scenarios.ReadCase(os.Args[1]))}
-		fmt.Println(must(saved.Check(context.Background(), false)).Summary(saved.Case))
+		fmt.Println(must(saved.Check(context.Background(), false)).Summary())
 		return
 	}
 
