@@ -223,6 +223,30 @@ func TestOriginalRunRepeatsItsWaits(t *testing.T) {
 	wantPassingVariants(t, must(scenarios.ParseCase(c.Text())))
 }
 
+// Another seed stands for a change of the code, after which a fault at its saved time overtakes a wait.
+func TestChangedOwnRunRepeatsItsWaits(t *testing.T) {
+	s := scenarios.Must("etcd/defaults").WithServers(3)
+	saved := guarding(t, caseOfSteps(t, s, forceAfterWrites), "forced-lost-write")
+
+	// save refuses a case whose run has another leader, and so ends before its forced list.
+	isTried := map[bool]bool{}
+	for c := *saved; len(isTried) < 2; c.Seed++ {
+		isKept := len(harness.Awaited(&c).Waits) > 0
+		if isTried[isKept] || must(c.Run(scenarios.Options{})).ID() != "forced-lost-write" {
+			continue
+		}
+		isTried[isKept] = true
+
+		k := &scenarios.CorpusCase{Case: new(c)}
+		if r := must(k.Check(t.Context(), false)); r.Status != scenarios.CasePassed {
+			t.Errorf("replay with the seed %d: %s", c.Seed, r.Summary())
+		}
+		if r, err := k.Accept(t.Context()); (err == nil) != isKept || isKept && r.Status != scenarios.CasePassed {
+			t.Errorf("save with the seed %d: %v\n%s", c.Seed, err, k.Case.Text())
+		}
+	}
+}
+
 // variantsWithoutWaits returns the first variant that fails if c lacks its waits.
 func variantsWithoutWaits(t *testing.T, c *scenarios.Case) *scenarios.Case {
 	t.Helper()

@@ -30,6 +30,7 @@ const (
 	RuleOff                          // Count of Total runs have checked the rule Subject
 	LeftClaim                        // Subject names the faults, and Detail the edits that accept their loss
 	UnclaimedRun                     // Subject names a fault of a case that is no regression case
+	OtherWait                        // a recorded wait ends differently in the case's own run
 	NotReproduced                    // another simulator has saved the failure
 
 	// Another failure hides the bug.

@@ -23,6 +23,7 @@ var sentences = [...]string{
 	LeftClaim:        "it passes only without {subject}, which the system does not claim to survive",
 	UnclaimedRun: "it does not repeat its saved run, and passes without {subject}, which this system does not " +
 		"claim to survive",
+	OtherWait:        "a wait of its test now ends differently in its own run",
 	NotReproduced:    "not reproduced since schism changed; that does not show a fix",
 	HiddenByKnown:    "a known finding hides {subject} in its runs, and that may be its own bug",
 	HiddenByPlanted:  "Scenario.Finds hides {subject} in its runs, and that may be its own bug",
@@ -78,6 +79,8 @@ func (d Doubt) Edit() string {
 	case LeftClaim:
 		return "if this is another mode of the system, give its scenarios a separate name, and if the claim is gone " +
 			"for good, " + d.Detail
+	case OtherWait:
+		return "leave the case as it is, or save a new run of that test"
 	case UnclaimedRun:
 		return "give this system a name of its own, or delete that fault from the case"
 	case HiddenByKnown, FewJudged:

@@ -30,6 +30,9 @@ func (v *Review) Accept(ctx context.Context) (*Conclusion, error) {
 		return nil, err
 	}
 
+	if awaited := harness.Awaited(c); c.Guard != nil && len(awaited.Waits) > 0 { // see Review.run
+		*c = *awaited
+	}
 	failed := ExpectsViolation(c)
 	lost, gained := v.prepareSettings()
 	if failed {
@@ -97,6 +100,10 @@ func (v *Review) checkPoint(ctx context.Context) error {
 	// The runs may need the former value of a constant.
 	if reasons := slices.Concat(r.Doubts, r.lostConstants); len(reasons) > 0 {
 		return v.refusal(reasons[0])
+	}
+	// A new record of such a run would either lack its later faults, or have them where they are unsafe.
+	if !r.isUnexpected() && len(harness.Awaited(c).Waits) < len(c.Waits) {
+		return v.refusal(doubt.Doubt{Kind: doubt.OtherWait})
 	}
 	return nil
 }

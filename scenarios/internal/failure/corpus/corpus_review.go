@@ -124,6 +124,16 @@ func (v *Review) run(ctx context.Context, c *harness.Case) (*Conclusion, error) 
 		return nil, err
 	}
 
+	// After a change of the code, a fault at its saved time may overtake the wait that makes it safe.
+	own := c
+	if err == nil && c.Guard != nil && len(c.Waits) > 0 && report.Digest != c.Digest {
+		own = harness.Awaited(c)
+		if report, err = own.Run(v.options()); err != nil {
+			return nil, fmt.Errorf("%s: %w", v.saved.File, err)
+		}
+		mismatches = harness.Mismatches(c, report)
+	}
+
 	r := &Conclusion{File: v.saved.File, Case: v.saved.Case, Run: c, Report: report, Runs: 1, Mismatches: mismatches,
 		Caveats: harness.SimulatorDoubt(c, report), place: placeOfOwnRun(c, report), variants: new(regression.Result),
 		isEarlier: v.Earlier != nil, lostConstants: regression.LostConstants(harness.ConstantsOf(report).Lost())}
@@ -136,6 +146,9 @@ func (v *Review) run(ctx context.Context, c *harness.Case) (*Conclusion, error) 
 		}
 	}
 
+	if r.isUnexpected() && !IsOfVariant(r) {
+		r.Run = own
+	}
 	if unrepeatable != nil {
 		if r.verdict() != checker.Invalid {
 			return nil, unrepeatable
