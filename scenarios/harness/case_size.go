@@ -5,34 +5,20 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/rogpeppe/go-internal/txtar"
-
 	"schism/checker"
-	"schism/scenarios/internal/cases/casefiles"
 )
 
 // This file lets a regression case keep more servers than its test now lists. A test often drops its largest size only
 // to save time, and the case then still guards its bug.
 
-// savedSizes returns the numbers of servers in the text of a regression case, and nil for any other text.
-func savedSizes(data []byte) (sizes []int) {
-	a, err := casefiles.Parse(data, respellMarker)
-	if err != nil { // the parser of the case reports it
-		return nil
-	}
-	lines := func(name string) map[string][]string {
-		if i := slices.IndexFunc(a.Files, func(f txtar.File) bool { return f.Name == name }); i >= 0 {
-			return byWord(string(a.Files[i].Data))
-		}
-		return nil
-	}
-
-	head := lines(fileCase)
+// savedSizes returns the numbers of servers in the files of a regression case, and nil for any other case.
+func savedSizes(files archive) (sizes []int) {
+	head := byWord(files[fileCase].text)
 	expectsClean := func(line string) bool { return slices.Contains(strings.Fields(line), Clean) }
 	if head["guards"] == nil || !slices.ContainsFunc(head["expect"], expectsClean) {
 		return nil
 	}
-	original := lines(originalDir + fileCase)
+	original := byWord(files[originalDir+fileCase].text)
 	for _, line := range slices.Concat(head["servers"], head[wordWithServers], original["servers"]) {
 		for word := range strings.FieldsSeq(strings.ReplaceAll(line, ",", " ")) {
 			if n, err := strconv.Atoi(word); err == nil && n >= 1 && n <= checker.MaxServers {

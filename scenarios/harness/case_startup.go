@@ -65,10 +65,6 @@ func (c *Case) followStartup(now time.Duration) {
 	if former == now {
 		return
 	}
-	runs := []*Case{c}
-	if c.Guard != nil && c.Guard.Original != nil {
-		runs = append(runs, c.Guard.Original)
-	}
 
 	// A fault that aims at the forming cluster stays where it is. Any later one must keep its place in the workload.
 	hasFaults := c.statesStartup && c.Scenario.DuringStartup
@@ -78,9 +74,9 @@ func (c *Case) followStartup(now time.Duration) {
 		}
 		return at + now - former
 	}
-	for _, run := range runs {
+	for _, run := range RunsOf(c) {
 		run.Scenario = run.Scenario.withStartup(now, hasFaults)
-		run.moveTimes(move)
+		MoveTimes(run, move)
 	}
 	if g := c.Guard; g != nil {
 		g.Elections = movedElections(g.Elections, move)
@@ -101,13 +97,11 @@ func (c *Case) formerStartup() time.Duration {
 
 	// An older file moves only if one of its lines no longer fits.
 	first := s.faultsBegin()
-	schedule := c.Schedule
-	if c.Guard != nil && c.Guard.Original != nil {
-		schedule = slices.Concat(schedule, c.Guard.Original.Schedule)
-	}
-	for _, e := range schedule {
-		if !e.When.Waits() {
-			first = min(first, max(0, e.When.After))
+	for _, run := range RunsOf(c) {
+		for _, e := range run.Schedule {
+			if !e.When.Waits() {
+				first = min(first, max(0, e.When.After))
+			}
 		}
 	}
 
@@ -122,8 +116,9 @@ func (c *Case) formerStartup() time.Duration {
 	return first.Truncate(time.Second)
 }
 
-// moveTimes applies move to the times of the faults, waits and pins of c. One that holds from the start stays there.
-func (c *Case) moveTimes(move func(time.Duration) time.Duration) {
+// MoveTimes applies move to the times of the faults, waits and pins of c. One that holds from the start stays there.
+// It is exported for schism's own packages only.
+func MoveTimes(c *Case, move func(time.Duration) time.Duration) {
 	moveEntry := func(e nemesis.Entry) nemesis.Entry { return movedEntry(e, move) }
 	for i, e := range c.Schedule {
 		c.Schedule[i] = moveEntry(e)

@@ -259,12 +259,13 @@ func parseAsSaved(data []byte, find func(name string) (*Scenario, error)) (*Case
 	if err := files.checkNames(); err != nil {
 		return nil, err
 	}
+	sizes := savedSizes(files)
 	findForCase := func(name string) (*Scenario, error) {
 		s, err := find(name)
 		if err != nil {
 			return nil, err
 		}
-		return s.withFormerSizes(savedSizes(data)), nil
+		return s.withFormerSizes(sizes), nil
 	}
 	if err := c.parseInputs(files, nil, findForCase); err != nil {
 		return nil, err
@@ -337,7 +338,10 @@ func (c *Case) parseInputs(files archive, of *Case, find func(name string) (*Sce
 		}
 	}
 	if files.hasAny(dir + fileInterruptions) {
-		c.Interruptions = contentLines(files.take(dir + fileInterruptions).text)
+		c.Interruptions = []string{} // with nil, the seed would draw them
+		for _, line := range casefiles.Lines(files.take(dir + fileInterruptions).text) {
+			c.Interruptions = append(c.Interruptions, line)
+		}
 	}
 	if c.Pins, err = parsePins(files.take(dir + filePins).inPlace()); err != nil || dir != "" {
 		return err
@@ -349,28 +353,10 @@ func (c *Case) parseInputs(files archive, of *Case, find func(name string) (*Sce
 	return nil
 }
 
-// contentLines returns the lines of text that are neither empty nor comments. The result is not nil.
-func contentLines(text string) []string {
-	lines := []string{}
-	for line := range strings.Lines(text) {
-		line = strings.TrimSpace(line)
-		if line != "" && line[0] != '#' {
-			lines = append(lines, line)
-		}
-	}
-	return lines
-}
-
 // parsePins reads one pin from each line.
 func parsePins(text string) ([]sim.Pin, error) {
 	var pins []sim.Pin
-	number := 0
-	for line := range strings.Lines(text) {
-		number++
-		line = strings.TrimSpace(line)
-		if line == "" || line[0] == '#' {
-			continue
-		}
+	for number, line := range casefiles.Lines(text) {
 		p, err := sim.ParsePin(line)
 		if err != nil {
 			return nil, fmt.Errorf("case: line %d: %w", number, err)

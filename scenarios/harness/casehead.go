@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"schism/nemesis"
+	"schism/scenarios/internal/cases/casefiles"
 	"schism/sim"
 	"schism/sim/printable"
 )
@@ -21,13 +22,7 @@ var (
 // parseHead reads the text that Case.head writes, or, if find is nil, that of Case.parameters.
 func (c *Case) parseHead(text string, find func(name string) (*Scenario, error)) error {
 	seen := map[string]bool{"schema": find == nil, "scenario": find == nil}
-	number := 0
-	for line := range strings.Lines(text) {
-		number++
-		line = strings.TrimSpace(line)
-		if line == "" || line[0] == '#' {
-			continue
-		}
+	for number, line := range casefiles.Lines(text) {
 		word, value := cutWord(line)
 		word = strings.ToLower(word)
 		read, known := headWords[word]

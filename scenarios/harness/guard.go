@@ -49,6 +49,14 @@ type Guard struct {
 // Regression reports whether c is a regression case: it was saved for a failure, and now expects a clean run.
 func (c *Case) Regression() bool { return c.Guard != nil && c.Expect == Clean }
 
+// RunsOf returns c, and then its original run if it has one. It is exported for schism's own packages only.
+func RunsOf(c *Case) []*Case {
+	if c.Guard == nil || c.Guard.Original == nil {
+		return []*Case{c}
+	}
+	return []*Case{c, c.Guard.Original}
+}
+
 // updateGuard sets the guard of a case that was just settled. before is the case as it was until then.
 func (c *Case) updateGuard(before *Case) {
 	var g Guard

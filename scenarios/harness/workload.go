@@ -8,6 +8,7 @@ import (
 	"time"
 	"unicode"
 
+	"schism/scenarios/internal/cases/casefiles"
 	"schism/sim"
 	"schism/sim/printable"
 	"schism/sim/recipe"
@@ -62,13 +63,8 @@ func (w Workload) Clone() Workload {
 // A line has the client, the pause and the operation: "c1 20ms put x 1".
 func ParseWorkload(text string) (Workload, error) {
 	var w Workload
-	number, count := 0, 0
-	for line := range strings.Lines(text) {
-		number++
-		line = strings.TrimSpace(line)
-		if line == "" || line[0] == '#' {
-			continue
-		}
+	count := 0
+	for number, line := range casefiles.Lines(text) {
 		client, operation := cutWord(line)
 		id, ok := sim.ParseNodeID(strings.ToLower(client))
 		if pause, rest := cutWord(operation); rest != "" && isPause(pause) {

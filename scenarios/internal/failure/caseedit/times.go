@@ -5,8 +5,6 @@ import (
 	"time"
 
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/faults/classify"
-	"schism/sim"
 )
 
 // Instants returns the times that [WithInstants] changes, sorted and without repetitions.
@@ -25,26 +23,12 @@ func Instants(c *harness.Case) (all []time.Duration) {
 // A fault or a pin that holds from the start stays there, and so does the delay of a fault that waits for an event.
 func WithInstants(c *harness.Case, move func(time.Duration) time.Duration) *harness.Case {
 	c = Inputs(c)
-	moveLater := func(at time.Duration) time.Duration {
+	harness.MoveTimes(c, func(at time.Duration) time.Duration {
 		if at <= 0 {
 			return at
 		}
 		return move(at)
-	}
-
-	for i := range c.Schedule {
-		e := &c.Schedule[i]
-		e.Do = classify.WithInstants(e.Do, moveLater)
-		if e.When.Waits() {
-			e.When.Since = moveLater(e.When.Since)
-		} else {
-			e.When.After = moveLater(e.When.After)
-		}
-	}
-	c.Waits = c.Waits.Moved(moveLater)
-	for i, pin := range c.Pins {
-		c.Pins[i].Since = sim.Time(moveLater(pin.Since.Sub(0)))
-	}
+	})
 
 	for _, lines := range c.Workload {
 		at := c.Scenario.System.Startup

@@ -24,28 +24,20 @@ func Resize(c *harness.Case, servers int) (excluded string) {
 
 // IsTooLarge reports whether a run of c has more servers than its test now lists.
 func IsTooLarge(c *harness.Case) bool {
-	hasOriginal := c.Guard != nil && c.Guard.Original != nil
-	return harness.ListedServers(c) < c.Servers || hasOriginal && IsTooLarge(c.Guard.Original)
+	isTooLarge := func(run *harness.Case) bool { return harness.ListedServers(run) < run.Servers }
+	return slices.ContainsFunc(harness.RunsOf(c), isTooLarge)
 }
 
 // FitSize returns a copy of the regression case c that has no more servers than its test now lists.
 func FitSize(c *harness.Case) *harness.Case {
-	fitted := *c
-	fitted.Guard = new(*c.Guard)
-	if c.Guard.Original != nil {
-		fitted.Guard.Original = new(*c.Guard.Original)
-	}
-	if resizeRuns(&fitted) != nil { // these needs describe the run with all its servers
-		fitted.Guard.Faults = 0
-		fitted.Guard.Marks = nil
-	}
-	return &fitted
+	fitted, _ := fit(c, 0)
+	return fitted
 }
 
 // resizeRuns is FitSize in place. It returns a name for the size that c has lost, or nil.
 func resizeRuns(c *harness.Case) (removed []string) {
-	for _, run := range []*harness.Case{c.Guard.Original, c} {
-		if run != nil && harness.ListedServers(run) < run.Servers {
+	for _, run := range slices.Backward(harness.RunsOf(c)) {
+		if harness.ListedServers(run) < run.Servers {
 			removed = []string{Resize(run, harness.ListedServers(run))}
 		}
 	}

@@ -19,6 +19,11 @@ func Fit(c *harness.Case) (fitted *harness.Case, removed []string) {
 	if beyond == 0 && !IsTooLarge(c) {
 		return c, nil
 	}
+	return fit(c, beyond)
+}
+
+// fit is Fit for the given assumptions, and always returns a copy.
+func fit(c *harness.Case, beyond nemesis.Takes) (fitted *harness.Case, removed []string) {
 	fitted, removed = without(c, beyond)
 	if c.Guard == nil {
 		return fitted, removed
@@ -73,12 +78,12 @@ const samples = 64
 // stay. A script is no such evidence, since a parsed case has the script of the test that has saved it.
 func beyondClaim(c *harness.Case) nemesis.Takes {
 	s := c.Scenario
-	takes := harness.TakesOf(c)
-	if g := c.Guard; g != nil {
-		if g.Original != nil {
-			takes |= harness.TakesOf(g.Original)
-		}
-		takes &^= g.Unclaimed
+	var takes nemesis.Takes
+	for _, run := range harness.RunsOf(c) {
+		takes |= harness.TakesOf(run)
+	}
+	if c.Guard != nil {
+		takes &^= c.Guard.Unclaimed
 	}
 
 	beyond := takes & harness.AssumptionsOf(s)

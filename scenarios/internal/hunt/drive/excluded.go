@@ -56,10 +56,6 @@ func (d *driver) fitToTest(c *harness.Case, r *reported) (excluded []string) {
 	}
 	drawn, isKnown := d.drawnRun(c, r)
 	t := &todaysTest{Scenario: s, sizes: d.sizesOf(s), drawn: drawn, former: r.offers}
-	cases := []*harness.Case{c}
-	if original := originalOf(c); original != c {
-		cases = append(cases, original)
-	}
 
 	// Only an upgrade changes a built-in scenario, apart from the user's script.
 	fitters := []fitter{t.faultFitter(r.Assumes)}
@@ -72,7 +68,7 @@ func (d *driver) fitToTest(c *harness.Case, r *reported) (excluded []string) {
 	}
 	for _, fit := range fitters {
 		excluded = append(excluded, fit(c)...)
-		for _, original := range cases[1:] {
+		for _, original := range harness.RunsOf(c)[1:] {
 			fit(original)
 		}
 	}
@@ -82,10 +78,8 @@ func (d *driver) fitToTest(c *harness.Case, r *reported) (excluded []string) {
 
 // originalOf returns the run from which a case was shrunk, or else the case.
 func originalOf(c *harness.Case) *harness.Case {
-	if c.Guard != nil && c.Guard.Original != nil {
-		return c.Guard.Original
-	}
-	return c
+	runs := harness.RunsOf(c)
+	return runs[len(runs)-1]
 }
 
 // drawnRun returns a copy of the run that the test has drawn for c, the case of r. isKnown is false if it is lost.
