@@ -338,19 +338,17 @@ func TellLast(t CleanupTB, options ...Option) func(*Case, *Report) {
 	}
 
 	var last *corpus.Failure
-	var lastCase *Case
 	t.Cleanup(func() {
 		t.Helper()
 		if t.Failed() && last != nil {
-			h.keep(last, testconfig.Trial{Case: lastCase, Drawn: true}, func() {})
+			h.keep(last, testconfig.Trial{Case: last.Origin.First, Drawn: true}, func() {})
 			t.Logf("\n%s", last)
 		}
 	})
 	return func(c *Case, r *Report) {
 		_, missing := Table(h.Table).Find(c.Scenario.Name) // an experiment has a copy of its scenario
-		last = &corpus.Failure{Report: r, Package: h.Package, Test: t.Name()}
-		lastCase = c
-		corpus.SetOrigin(last, corpus.Origin{First: c, NoReplay: missing != nil})
+		origin := corpus.Origin{First: c, NoReplay: missing != nil}
+		last = &corpus.Failure{Report: r, Package: h.Package, Test: t.Name(), Origin: origin}
 	}
 }
 

@@ -83,13 +83,11 @@ func (h *testHunt) conclude() {
 
 // failure shrinks and saves the failing run of a trial, and returns the message about it.
 func (h *testHunt) failure(trial testconfig.Trial, r *Report) string {
-	f := &corpus.Failure{Report: r, Package: h.Package, Test: h.t.Name()}
-	from := corpus.Origin{First: trial.Case}
+	f := &corpus.Failure{Report: r, Package: h.Package, Test: h.t.Name(), Origin: corpus.Origin{First: trial.Case}}
 	with := h.nameOf(h.s, trial).With()
 	if !trial.Drawn {
-		from.Seed = fmt.Sprint(trial.Seed)
+		f.Origin.Seed = fmt.Sprint(trial.Seed)
 	}
-	corpus.SetOrigin(f, from)
 	if r.Verdict != checker.Invalid {
 		return f.String()
 	}

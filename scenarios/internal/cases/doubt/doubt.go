@@ -2,7 +2,10 @@
 // reason return a [Doubt], and package corpus decides by its kind. Only text.go has sentences.
 package doubt
 
-import "slices"
+import (
+	"fmt"
+	"slices"
+)
 
 // Doubt is one reason. The comment of each kind names the other fields that it uses.
 type Doubt struct {
@@ -69,6 +72,14 @@ const (
 
 // IsMiss reports whether the runs have missed a fault or a situation, although the test could still see the bug.
 func (k Kind) IsMiss() bool { return MissedStall <= k && k <= LostMark }
+
+// Each returns a doubt of the given kind for each of the subjects.
+func Each[T fmt.Stringer](kind Kind, subjects []T) (doubts []Doubt) {
+	for _, s := range subjects {
+		doubts = append(doubts, Doubt{Kind: kind, Subject: s.String()})
+	}
+	return doubts
+}
 
 // Has reports whether one of the doubts has the given kind.
 func Has(doubts []Doubt, kind Kind) bool {

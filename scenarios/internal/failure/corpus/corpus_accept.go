@@ -65,7 +65,7 @@ func (v *Review) Accept(ctx context.Context) (*Conclusion, error) {
 	case failed:
 		guard, unmet := runs.Attainable(c)
 		c.Guard = guard
-		r.Dropped = slices.Concat(r.Dropped, unmet, regression.UnreadSettings(runs.DropLostSettings(c, r.Report)))
+		r.Dropped = slices.Concat(r.Dropped, unmet, doubt.Each(doubt.UnreadSetting, runs.DropLostSettings(c, r.Report)))
 		r.Doubts = runs.Weaknesses(c)
 		v.decide(r)
 	case c.Guard.Checks == nil:
@@ -127,7 +127,7 @@ func (v *Review) prepareSettings() (lost, gained []doubt.Doubt) {
 	if own.Digest != c.Digest {
 		completeSettings(c, own)
 	}
-	return regression.LostConstants(harness.ConstantsOf(own).Lost()), harness.GainedFields(c, own)
+	return lostConstants(own), harness.GainedFields(c, own)
 }
 
 // isOtherKnownBug reports whether r, a run of c, has only known findings, and not the violation that c expects.

@@ -34,7 +34,7 @@ import (
 // conclude makes the same runs as Accept, on a copy of the case.
 func (v *Review) conclude(ctx context.Context, r *Conclusion) (err error) {
 	if r.stillFails() && len(r.Mismatches) == 0 && !r.isOfOtherSimulator() {
-		r.Caveats = regression.UnreadSettings(r.Report.Unread)
+		r.Caveats = doubt.Each(doubt.UnreadSetting, r.Report.Unread)
 		return nil
 	}
 	r.difference = difference{}

@@ -21,12 +21,10 @@ import (
 // MaxFurther is the number of such failures that one check shrinks.
 const MaxFurther = 4
 
-// ResultFailure gives the embedded field of [FurtherFailure] its released name.
-type ResultFailure = result.Failure
-
 // FurtherFailure is a failing run of a saved case, after its triage.
 type FurtherFailure struct {
-	*ResultFailure
+	*result.Failure
+	run      *harness.Case
 	contrast result.Contrast
 	// place is that of the run, and difference compares its failure with the saved one.
 	place      place
@@ -47,7 +45,7 @@ func (v *Review) Keep(ctx context.Context, r *Conclusion) (failures []*result.Fa
 		v.triage(ctx, r.Run, failures[0])
 	}
 	for _, f := range r.Further {
-		failures = append(failures, f.ResultFailure)
+		failures = append(failures, f.Failure)
 	}
 	return failures
 }
@@ -83,13 +81,7 @@ type failureSorter struct {
 	// into gets the further failures, and the suspect, which ends the runs.
 	into *Conclusion
 	// postponed lists the failures that wait for their triage until all runs are over.
-	postponed []postponedFailure
-}
-
-// postponedFailure is a further failure before its triage, with its run.
-type postponedFailure struct {
-	*FurtherFailure
-	run *harness.Case
+	postponed []*FurtherFailure
 }
 
 // isOtherBug is that of [regression.Options].
@@ -117,7 +109,7 @@ func (s *failureSorter) isOtherBug(c *harness.Case, r *harness.Report, isOrigina
 		return true
 	}
 
-	f := s.keep(c, r, isOriginal)
+	f := s.examine(s.newFurther(c, r, isOriginal))
 	isExcusable := f.contrast.Likeness <= tolerated
 	switch {
 	case isHidden:
@@ -127,7 +119,7 @@ func (s *failureSorter) isOtherBug(c *harness.Case, r *harness.Report, isOrigina
 		// Shrinking keeps only the violation, so it can slip from the saved bug to one that is easier to reach.
 		s.add(f)
 		s.review.Triage.Shrinks = 0
-		f = s.keep(c, r, isOriginal)
+		f = s.examine(s.newFurther(c, r, isOriginal))
 	case f.isOfOwnRun() && result.IsSameSymptom(s.saved.Expect, r.ID()):
 	case isExcusable && len(s.into.Further) < triage.MaxFindings:
 		s.add(f)
@@ -139,16 +131,9 @@ func (s *failureSorter) isOtherBug(c *harness.Case, r *harness.Report, isOrigina
 	return false
 }
 
-// keep sends r, the run of c, through the triage, and compares the result with the saved failure.
-func (s *failureSorter) keep(c *harness.Case, r *harness.Report, isOriginal bool) *FurtherFailure {
-	f := s.newFurther(c, r, isOriginal)
-	s.examine(f, c)
-	return f
-}
-
 // newFurther returns the failure of r, the run of c, before its triage.
 func (s *failureSorter) newFurther(c *harness.Case, r *harness.Report, isOriginal bool) *FurtherFailure {
-	f := &FurtherFailure{ResultFailure: failureOfRun(c, r), place: variantRun}
+	f := &FurtherFailure{Failure: failureOfRun(c, r), run: c, place: variantRun}
 	if c == s.saved {
 		f.place = placeOfOwnRun(c, r)
 	} else if isOriginal {
@@ -160,25 +145,25 @@ func (s *failureSorter) newFurther(c *harness.Case, r *harness.Report, isOrigina
 	return f
 }
 
-// examine sends f, the failure of the run c, through the triage, and compares the result with the saved failure.
-func (s *failureSorter) examine(f *FurtherFailure, c *harness.Case) {
-	s.review.triage(s.ctx, c, f.ResultFailure)
-	f.contrast = result.ContrastOf(s.saved.Expect, savedNeeds(s.saved), f.ResultFailure)
+// examine sends f through the triage, compares the result with the saved failure, and returns f.
+func (s *failureSorter) examine(f *FurtherFailure) *FurtherFailure {
+	s.review.triage(s.ctx, f.run, f.Failure)
+	f.contrast = result.ContrastOf(s.saved.Expect, savedNeeds(s.saved), f.Failure)
+	return f
 }
 
 // postpone leaves the triage of r, the run of c, to examinePostponed. Of the runs with one symptom it keeps the first.
 func (s *failureSorter) postpone(c *harness.Case, r *harness.Report, isOriginal bool) {
-	isRepeated := func(p postponedFailure) bool { return result.IsSameSymptom(p.ID, r.ID()) }
+	isRepeated := func(p *FurtherFailure) bool { return result.IsSameSymptom(p.ID, r.ID()) }
 	if !slices.ContainsFunc(s.postponed, isRepeated) && len(s.postponed) < triage.MaxFindings {
-		s.postponed = append(s.postponed, postponedFailure{s.newFurther(c, r, isOriginal), c})
+		s.postponed = append(s.postponed, s.newFurther(c, r, isOriginal))
 	}
 }
 
 // examinePostponed makes further failures of the postponed ones. After an interrupt, it saves them without a search.
 func (s *failureSorter) examinePostponed() {
 	for _, p := range s.postponed {
-		s.examine(p.FurtherFailure, p.run)
-		s.add(p.FurtherFailure)
+		s.add(s.examine(p))
 	}
 }
 

@@ -136,7 +136,7 @@ func (v *Review) run(ctx context.Context, c *harness.Case) (*Conclusion, error) 
 
 	r := &Conclusion{File: v.saved.File, Case: v.saved.Case, Run: c, Report: report, Runs: 1, Mismatches: mismatches,
 		Caveats: harness.SimulatorDoubt(c, report), place: placeOfOwnRun(c, report), variants: new(regression.Result),
-		isEarlier: v.Earlier != nil, lostConstants: regression.LostConstants(harness.ConstantsOf(report).Lost())}
+		isEarlier: v.Earlier != nil, lostConstants: lostConstants(report)}
 	if c.Regression() {
 		err = v.addRegressionRuns(ctx, r)
 		if variant, isOfVariant := errors.AsType[*harness.Unrepeatable](err); isOfVariant {
@@ -157,6 +157,11 @@ func (v *Review) run(ctx context.Context, c *harness.Case) (*Conclusion, error) 
 		r.Caveats = append(r.Caveats, doubt.Doubt{Kind: doubt.NotDeterministic})
 	}
 	return r, nil
+}
+
+// lostConstants returns a doubt for each constant that the case of the run r notes, and that its test no longer has.
+func lostConstants(r *harness.Report) []doubt.Doubt {
+	return doubt.Each(doubt.LostConstant, harness.ConstantsOf(r).Lost())
 }
 
 // completeSettings gives a saved failure the values of its missing settings with which it still fails, and reports

@@ -44,15 +44,17 @@ type Failure struct {
 	// Test is the name of the test that has failed, and Package the import path of its package. If Package is "", the
 	// command runs the test of the built-in scenarios.
 	Test, Package string
-	// origin is zero outside of tests.
-	origin Origin
+	// Origin is zero outside of tests.
+	Origin Origin
 	// kept is the case in File.
 	kept *harness.Case
 	// cut is the result of [shrink.Cut] for the run, or nil.
 	cut *shrink.Shrunk
-	// replay is SaveOptions.Replay.
+	// replay, if not nil, returns the command that replays the case in a file. The default is a command for go test.
 	replay func(file string) string
-	// mayRun reports whether there is time for an optional run; see SaveOptions.OptionalTime. It is nil before Save.
+	// spareDir, if not "", gets the case if it cannot be written into its directory.
+	spareDir string
+	// mayRun reports whether there is time for an optional run. It is nil before Save.
 	mayRun func() bool
 	// isReused is set if an earlier test has shrunk the run, and saved File.
 	isReused bool
@@ -71,9 +73,6 @@ type Origin struct {
 	// NoReplay is set if the test cannot replay a case file.
 	NoReplay bool
 }
-
-// SetOrigin records the origin of the run of f.
-func SetOrigin(f *Failure, o Origin) { f.origin = o }
 
 // String returns the text that a failing test prints: the headline, the violation, the numbered steps and one command.
 func (f *Failure) String() string { return printable.Log(f.account(f.explained()).String()) }
@@ -222,7 +221,7 @@ func (f *Failure) replayCase() string {
 		return f.replay(f.File)
 	case f.Test == "" && f.Report.Command != "":
 		return f.Report.Command + " replay " + checkout.ShellWord(f.File)
-	case (f.origin.NoReplay || f.Package == "") && !f.listed():
+	case (f.Origin.NoReplay || f.Package == "") && !f.listed():
 		return ""
 	}
 	return "SCHISM_CASE=" + checkout.ShellWord(f.File) + " " + f.goTest()
@@ -231,8 +230,8 @@ func (f *Failure) replayCase() string {
 // replaySeed returns the command that repeats the run from its seed, "" if there is none.
 func (f *Failure) replaySeed() string {
 	switch r := f.Report; {
-	case f.origin.Seed != "":
-		return "SCHISM_SEED=" + f.origin.Seed + " " + f.goTest()
+	case f.Origin.Seed != "":
+		return "SCHISM_SEED=" + f.Origin.Seed + " " + f.goTest()
 	case !r.Seeded:
 		return r.Replay
 	case f.Test == "" && r.Command != "":
@@ -246,15 +245,15 @@ func (f *Failure) replaySeed() string {
 
 // listed reports whether the scenario is in the built-in table.
 func (f *Failure) listed() bool {
-	if f.origin.First != nil {
-		return f.origin.First.Scenario.InTable() // that of the run is a copy
+	if f.Origin.First != nil {
+		return f.Origin.First.Scenario.InTable() // that of the run is a copy
 	}
 	return f.Report.Scenario.InTable()
 }
 
 // goTest returns the command that runs the test which can repeat the failure.
 func (f *Failure) goTest() string {
-	if f.Package == "" || f.origin.NoReplay && f.listed() {
+	if f.Package == "" || f.Origin.NoReplay && f.listed() {
 		return inflight.GoTest("schism/scenarios", "TestScenarios/"+f.Report.Scenario.Name)
 	}
 	return inflight.GoTest(f.Package, f.Test)

@@ -27,42 +27,22 @@ import (
 	"schism/sim"
 )
 
-// SaveOptions configures [Failure.Save].
-type SaveOptions struct {
-	// Shrink is the budget for shrinking the run; nil leaves the run as it is.
-	Shrink *shrink.ShrinkOptions
-	// Dir is the directory for the files. Name begins their names, and the violation follows; the default is the
-	// scenario and the seed. File, if not "", is the whole name of the case instead, and replaces such a file.
-	Dir, Name, File string
-	// Replay, if not nil, returns the command that replays the case in a file. The report and the page show it. The
-	// default is a command for go test.
-	Replay func(file string) string
-	// OptionalTime bounds the real time in which optional runs begin after the case was written; 0 is no bound. These
-	// runs look for a similar run that passes, and for the facts by which failures are grouped. Written, if not nil, is
-	// called before them, and may describe the failure. Both are exported for schism's own packages only.
-	OptionalTime time.Duration
-	Written      func()
-
-	// spareDir, if not "", gets the case if it cannot be written into Dir.
-	spareDir string
-}
-
 // Save shrinks the failing run, which was made from the case c, and writes its case, its page and its logs. Tests and
 // all subcommands get their files this way.
 //
 // A step that fails does not prevent the others: a run that cannot be shrunk is saved as it is. All errors become part
 // of the message, beside the failure itself. Save returns one only if no case was written; it is a
 // [*harness.Unrepeatable] if the system is not deterministic.
-func (f *Failure) Save(ctx context.Context, c *harness.Case, o SaveOptions) error {
-	f.replay = o.Replay
+func (f *Failure) Save(ctx context.Context, c *harness.Case, o triage.SaveOptions) error {
+	f.cut = o.Cut
 	name := cmp.Or(o.Name, c.RunName()) // shrinking may change the seed
 	c, err := f.smallest(ctx, c, o.Shrink)
 	if err == nil {
 		f.kept = c
-		f.File, err = o.write(c, name)
-		if err != nil && o.spareDir != "" {
+		f.File, err = writeCase(c, name, o)
+		if err != nil && f.spareDir != "" {
 			Note(f, "the case is in the temporary folder", err)
-			f.File, err = KeepFailure(c, o.spareDir, name)
+			f.File, err = KeepFailure(c, f.spareDir, name)
 		}
 	}
 	if err != nil {
@@ -96,16 +76,15 @@ func (failureKeeper) Describe(in *result.Failure, r *harness.Report, cut *shrink
 
 func (k failureKeeper) Save(ctx context.Context, in *result.Failure, c *harness.Case, r *harness.Report,
 	o triage.SaveOptions) error {
-	f := &Failure{Report: r, cut: o.Cut, isRepeated: true}
-	options := SaveOptions{Shrink: o.Shrink, Dir: o.Dir, Name: cmp.Or(k.name, o.Name), File: o.File,
-		OptionalTime: o.OptionalTime}
-	options.Replay = k.Replay
-	options.Written = func() {
+	f := &Failure{Report: r, replay: k.Replay, isRepeated: true}
+	written := o.Written
+	o.Name = cmp.Or(k.name, o.Name)
+	o.Written = func() {
 		f.Describe(in)
-		o.Written()
+		written()
 	}
 
-	if err := f.Save(ctx, c, options); err != nil {
+	if err := f.Save(ctx, c, o); err != nil {
 		return err
 	}
 	f.Describe(in)
@@ -161,8 +140,8 @@ func (f *Failure) smallest(ctx context.Context, c *harness.Case, budget *shrink.
 	return c, triage.Settle(c, f.Report.ID())
 }
 
-// write writes the file of a case, and returns its name.
-func (o *SaveOptions) write(c *harness.Case, name string) (string, error) {
+// writeCase writes the file of a case, and returns its name.
+func writeCase(c *harness.Case, name string, o triage.SaveOptions) (string, error) {
 	if o.File == "" {
 		return KeepFailure(c, o.Dir, name)
 	}
@@ -180,11 +159,7 @@ func Note(f *Failure, consequence string, err error) {
 // Keep shrinks the failing run, with the given number of runs at most, and saves the result in a new file in the
 // directory dir. If that fails, the error becomes part of the message, beside the failure itself.
 func (f *Failure) Keep(runs int, dir string) {
-	f.KeepCase(harness.DrawCase(f.Report.Scenario, f.Report.Seed, sim.NewSeeded(f.Report.Seed)), runs, dir)
-}
-
-// KeepCase is Keep for a run that was made from the case c.
-func (f *Failure) KeepCase(c *harness.Case, runs int, dir string) {
+	c := harness.DrawCase(f.Report.Scenario, f.Report.Seed, sim.NewSeeded(f.Report.Seed))
 	KeepUntil(context.Background(), f, c, KeepOptions{Runs: runs, Dir: dir})
 }
 
@@ -205,18 +180,18 @@ type KeepOptions struct {
 	OnStart func()
 }
 
-// KeepUntil is KeepCase whose shrinking ends with ctx. The smallest case until then is saved. If a test cannot write
-// into its directory, its case goes to the temporary folder. Meanwhile a draft stands for the failure, since a try of
-// the search may end the process.
+// KeepUntil is Keep for a run that was made from the case c. Its shrinking ends with ctx, and the smallest case until
+// then is saved. If a test cannot write into its directory, its case goes to the temporary folder. Meanwhile a draft
+// stands for the failure, since a try of the search may end the process.
 func KeepUntil(ctx context.Context, f *Failure, c *harness.Case, keep KeepOptions) {
-	o := SaveOptions{Dir: Absolute(keep.Dir)}
+	o := triage.SaveOptions{Dir: Absolute(keep.Dir)}
 	if spare := Absolute(os.TempDir()); f.Test != "" && spare != o.Dir {
-		o.spareDir = spare
+		f.spareDir = spare
 	}
 
 	var draft triage.DraftFile
 	if runs := keep.Runs; runs > 0 {
-		draft = o.writeDraft(c, f.Report.ID())
+		draft = f.writeDraft(c, o.Dir)
 		budget := shrink.Budget(c.Scenario)
 		budget.Events = max(budget.Events, budget.Events/uint64(budget.Runs)*uint64(runs))
 		budget.Runs = runs
@@ -235,16 +210,17 @@ func KeepUntil(ctx context.Context, f *Failure, c *harness.Case, keep KeepOption
 	}
 }
 
-// writeDraft writes the draft of c at the cost of one run, if that run has the violation id again.
-func (o *SaveOptions) writeDraft(c *harness.Case, id string) triage.DraftFile {
+// writeDraft writes the draft of c at the cost of one run, if that run has the violation of f again.
+func (f *Failure) writeDraft(c *harness.Case, dir string) triage.DraftFile {
+	id := f.Report.ID()
 	settled := caseedit.Inputs(c)
 	if harness.SettleByOneRun(settled) != nil || settled.Expect != id {
 		return triage.DraftFile{}
 	}
 
-	draft := triage.WriteDraft(settled, o.Dir, c.RunName(), id)
-	if draft.Name == "" && o.spareDir != "" {
-		return triage.WriteDraft(settled, o.spareDir, c.RunName(), id)
+	draft := triage.WriteDraft(settled, dir, c.RunName(), id)
+	if draft.Name == "" && f.spareDir != "" {
+		return triage.WriteDraft(settled, f.spareDir, c.RunName(), id)
 	}
 	return draft
 }

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/cases/constants"
 	"schism/scenarios/internal/cases/doubt"
 	"schism/sim"
 )
@@ -15,7 +14,7 @@ const maxListed = 5
 // Blindness returns the reasons why the runs of c could pass even with its bug, whatever its faults have hit: the test
 // has lost a setting or a check, its operations have a new field, or known findings hide the runs.
 func (r *Result) Blindness(c *harness.Case) []doubt.Doubt {
-	doubts := slices.Concat(UnreadSettings(r.unread), LostConstants(r.lost), r.gained)
+	doubts := slices.Concat(doubt.Each(doubt.UnreadSetting, r.unread), doubt.Each(doubt.LostConstant, r.lost), r.gained)
 
 	few := doubt.Doubt{Kind: doubt.FewJudged, Count: r.judged, Total: r.judged + r.unjudged}
 	switch {
@@ -37,22 +36,6 @@ func (r *Result) Blindness(c *harness.Case) []doubt.Doubt {
 // IsKnown reports whether a known finding has matched the guarded violation in the saved run or a variant.
 func (r *Result) IsKnown() bool {
 	return slices.ContainsFunc(r.hidden, func(v *sim.Violation) bool { return v.ID == r.guarded })
-}
-
-// UnreadSettings returns a doubt for each element of Report.Unread.
-func UnreadSettings(unread []harness.Setting) (doubts []doubt.Doubt) {
-	for _, s := range unread {
-		doubts = append(doubts, doubt.Doubt{Kind: doubt.UnreadSetting, Subject: s.String()})
-	}
-	return doubts
-}
-
-// LostConstants returns a doubt for each of the constants that a case notes, and that its test no longer has.
-func LostConstants(lost []constants.Constant) (doubts []doubt.Doubt) {
-	for _, c := range lost {
-		doubts = append(doubts, doubt.Doubt{Kind: doubt.LostConstant, Subject: c.String()})
-	}
-	return doubts
 }
 
 // hasTooFewRuns reports whether other failures have left less than half of the variants of c judged. The other needs
@@ -99,9 +82,7 @@ func (r *Result) Weaknesses(c *harness.Case) []doubt.Doubt {
 			doubts = append(doubts, d)
 		}
 	}
-	for _, e := range c.Places.Orphans(c.Schedule) {
-		doubts = append(doubts, doubt.Doubt{Kind: doubt.OrphanFault, Subject: e.String()})
-	}
+	doubts = append(doubts, doubt.Each(doubt.OrphanFault, c.Places.Orphans(c.Schedule))...)
 
 	idle := r.idleFaults(c)
 	unexplained := slices.DeleteFunc(slices.Clone(idle), r.hasMissed)

@@ -239,12 +239,12 @@ func (d *driver) violationsOf(e *earlierCase, err error) []*result.Failure {
 // addFurther adds a further failure to the check of the earlier one in whose runs it was met.
 func (d *driver) addFurther(check *result.Check, further *corpus.FurtherFailure, earlier *reported) {
 	if !corpus.IsAlike(further) {
-		if r := d.record(check.Scenario, further.ResultFailure, earlier); r != nil {
+		if r := d.record(check.Scenario, further.Failure, earlier); r != nil {
 			d.earlier = append(d.earlier, r)
 		}
 	}
 
-	f := *further.ResultFailure
+	f := *further.Failure
 	f.Status = result.Open
 	f.Label = "VIOLATION"
 	f.Text += "this is " + corpus.LabelOf(further) + "\n"

@@ -51,13 +51,18 @@ type Keeper interface {
 	Save(ctx context.Context, f *result.Failure, c *harness.Case, r *harness.Report, o SaveOptions) error
 }
 
-// SaveOptions holds the fields of corpus.SaveOptions that the triage decides. The failure has its case and its
-// report when Written is called.
+// SaveOptions configures the saving of a failure.
 type SaveOptions struct {
-	Shrink          *shrink.ShrinkOptions
+	// Shrink is the budget for shrinking the run; nil leaves the run as it is.
+	Shrink *shrink.ShrinkOptions
+	// Dir is the directory for the files. Name begins their names, and the violation follows; the default is the
+	// scenario and the seed. File, if not "", is the whole name of the case instead, and replaces such a file.
 	Dir, Name, File string
-	OptionalTime    time.Duration
-	Written         func()
+	// OptionalTime bounds the real time in which optional runs begin after the case was written; 0 is no bound. These
+	// runs look for a similar run that passes, and for the facts by which failures are grouped. Written is called
+	// before them, once the failure has its case and its report.
+	OptionalTime time.Duration
+	Written      func()
 	// Cut is the result of [shrink.Cut] for the run, or nil. Its case takes the place of the whole one.
 	Cut *shrink.Shrunk
 }

@@ -7,6 +7,7 @@ import (
 
 	"schism/scenarios"
 	"schism/scenarios/internal/failure/corpus"
+	"schism/scenarios/internal/hunt/triage"
 )
 
 // countedCanary returns a scenario with faults whose first seed fails, and the number of its runs so far.
@@ -30,7 +31,7 @@ func TestOptionalRunsOfAFailureObeyTheirBounds(t *testing.T) {
 		}
 		*runs = 0
 		f := corpus.Failure{Report: c.Settled}
-		err = f.Save(ctx, c, corpus.SaveOptions{Dir: t.TempDir(), OptionalTime: optional,
+		err = f.Save(ctx, c, triage.SaveOptions{Dir: t.TempDir(), OptionalTime: optional,
 			Shrink: &scenarios.ShrinkOptions{Time: time.Nanosecond, Workers: 1}})
 		var described scenarios.ResultFailure
 		f.Describe(&described)
