@@ -198,8 +198,9 @@ func (l *earlierLife) step() {
 		l.file = renamed
 	case "save":
 		l.now[l.bug.name] = false
-		code, _ := l.schism(l.orders, l.now, "save", l.file, "-o", l.path(l.orders+"/testdata/cases/lost-write.txtar"))
-		l.isSaved = l.isSaved || code == 0
+		saved := l.path(l.orders + "/testdata/cases/lost-write.txtar")
+		code, text := l.schism(l.orders, l.now, "save", l.file, "-o", saved)
+		l.isSaved = l.isSaved || code == 0 || strings.Contains(text, "is saved, but does not pass")
 	case "users":
 		l.verifyUsers()
 	case "move":
