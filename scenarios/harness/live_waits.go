@@ -36,22 +36,21 @@ func (l *liveRun) NoteWait(w experiment.Wait) {
 // A wait may also end differently than it did in the test: a call fails, another server leads, or the time runs out.
 // The test would then have taken other steps. Those of the case are still a fair input, unless one is a fault that the
 // system does not tolerate: it is safe to replace a server only if its removal has succeeded. So such a script ends at
-// that wait, and the result has no waits. It has none either if a violation comes before the last one.
+// that wait, and the result has no waits. If a violation ends the run before a wait, the result has the earlier ones.
 //
 // Awaited is exported for schism's own packages only.
 func Awaited(c *Case) *Case {
 	if len(c.Waits) == 0 {
 		return c
 	}
-	p := &pacer{of: c, lines: slices.Clone(c.Schedule), waits: slices.Clone(c.Waits)}
+	p := &pacer{of: c, lines: slices.Clone(c.Schedule)}
 	for i := range c.Schedule {
 		p.pending = append(p.pending, i)
 	}
 	byTime := func(a, b int) int { return cmp.Compare(startOf(p.lines[a]), startOf(p.lines[b])) }
 	slices.SortStableFunc(p.pending, byTime)
 
-	isKept := p.follow()
-	endsEarly := !isKept && p.awaitsUnclaimed()
+	endsEarly := !p.follow() && p.awaitsUnclaimed()
 	for _, i := range p.pending {
 		e := movedEntry(p.lines[i], p.move)
 		if _, recovers := e.Do.(nemesis.Recover); endsEarly && !recovers {
@@ -64,7 +63,7 @@ func Awaited(c *Case) *Case {
 	v.Schedule = p.lines
 	v.Scenario = p.scenario()
 	v.Waits = nil
-	if isKept {
+	if !endsEarly {
 		v.Waits = p.waits
 	}
 	return &v
@@ -74,8 +73,8 @@ func Awaited(c *Case) *Case {
 type pacer struct {
 	of   *Case
 	live *liveRun
-	// lines and waits are those of the case, and get their new times as they happen. pending lists the positions of
-	// the lines that have not, in the order of their times.
+	// lines are those of the case, and get their new times as they happen. pending lists the positions of those that
+	// have not, in the order of their times. waits lists those that have ended, with their new times.
 	lines   nemesis.Schedule
 	waits   experiment.Waits
 	pending []int
@@ -108,16 +107,18 @@ func (p *pacer) follow() (isKept bool) {
 		return false
 	}
 
-	for i, w := range p.of.Waits {
+	for _, w := range p.of.Waits {
 		if !p.addLinesBefore(w.At) {
 			return false
 		}
 		due := p.move(w.At)
 		isAlike, err := p.live.repeatWait(w, sim.Time(due))
-		p.waits[i].At = p.live.now.Sub(0)
-		if p.waits[i].At > due {
-			p.delays = append(p.delays, delay{since: w.At, total: p.waits[i].At - w.At})
+		now := p.live.now.Sub(0)
+		if now > due {
+			p.delays = append(p.delays, delay{since: w.At, total: now - w.At})
 		}
+		w.At = now
+		p.waits = append(p.waits, w)
 		if err != nil || !isAlike && p.awaitsUnclaimed() {
 			return false
 		}

@@ -20,6 +20,7 @@ import (
 // Otherwise State ends the test.
 func (c *Cluster) State(server sim.NodeID) State {
 	r := c.run
+	r.noteLook()
 	replica, isShown := r.replicaOf(server)
 	if !isShown {
 		r.t.Helper()
@@ -56,6 +57,7 @@ func (r *run) refuseState(server sim.NodeID) {
 // Otherwise Status ends the test.
 func (c *Cluster) Status(server sim.NodeID) checker.Status {
 	r := c.run
+	r.noteLook()
 	if !r.mayLookAt(server) {
 		r.t.Helper()
 		r.refuseLook(server)
@@ -79,6 +81,7 @@ func (c *Cluster) Status(server sim.NodeID) checker.Status {
 // test gets a notice. If the server has not even been able to hear a successor, Leads ends the test.
 func (c *Cluster) Leads(server sim.NodeID) bool {
 	r := c.run
+	r.noteLook()
 	if !r.mayLookAt(server) {
 		r.t.Helper()
 		r.refuseLook(server)
@@ -194,6 +197,14 @@ func (c *Cluster) CatchUp(servers ...sim.NodeID) {
 
 // forCondition is the record of a wait that no case can repeat.
 var forCondition = experiment.Wait{For: experiment.Condition}
+
+// noteLook records a look at a server as a condition, since the test may choose its next steps by it. For example, it
+// may force a member list on the server with the longest log, which is another one in a variant.
+func (r *run) noteLook() {
+	if r.looking == notLooking && !r.isClosed {
+		r.live.NoteWait(forCondition)
+	}
+}
 
 // until is Until with the record of the wait for the case, and the words for its failure.
 func (c *Cluster) until(holds func() bool, record experiment.Wait, failure string) {

@@ -3,6 +3,7 @@ package systemtest
 import (
 	"flag"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -163,6 +164,48 @@ func TestVariantsWithWaitsCountEveryViolationUnlessOneIsACondition(t *testing.T)
 
 	c.Waits = append(c.Waits, waits.Wait{At: c.Waits[len(c.Waits)-1].At, For: waits.Condition})
 	wantPassingVariants(t, c)
+}
+
+// The violation ends the run during the wait for the last answer. The faults before it have still had their waits.
+func TestViolationDuringAWaitCounts(t *testing.T) {
+	zab := scenarios.Must("zab/zk/calm").WithServers(3).WithSetting("no-trailing-log", "true")
+	c := guarding(t, caseOfSteps(t, zab, loseLogAfterSnapshot), "livelock")
+	c.Waits = slices.DeleteFunc(c.Waits, func(w waits.Wait) bool { return w.For == waits.CatchUp })
+	if variantsOf(t, c).Violating == nil {
+		t.Error("the procedure lacks its CatchUp, but no variant fails")
+	}
+}
+
+// A test may choose a server or a moment by what it sees, and no variant can repeat that.
+func TestLookAtAServerIsACondition(t *testing.T) {
+	test := func(c *steps.Cluster) {
+		c.Sleep(3 * time.Second)
+		c.Must(c.Put("x", "1"))
+		servers := c.Servers()
+		survivor := servers[slices.IndexFunc(servers, c.Leads)]
+		c.Fault("crash %v forever", c.Others(survivor))
+		c.Fault("crash %v", survivor)
+		c.Fault("restart %v with members=%v", survivor, survivor)
+		c.Want("x", "1")
+	}
+	s := scenarios.Must("etcd/defaults").WithServers(5)
+	wantPassingVariants(t, guarding(t, caseOfSteps(t, s, test), "livelock"))
+}
+
+func TestConclusionCountsTheVariantsThatLackTheirFault(t *testing.T) {
+	saved := guarding(t, caseOfSteps(t, scenarios.Must("etcd/defaults").WithServers(3), forceAfterWrites), "livelock")
+	tests := []struct{ name, old, new, want string }{
+		{"another leader", "", "", `^passed: .*; \d+ runs stopped early, since a wait ended differently$`},
+		{"a lost call", "answer 1 ok", "answer 9 ok", `^weakened: none of its variants .*"waits"`},
+		{"no waits", saved.Waits.String(), "", `^passed: .*; \d+ further runs with a fault outside the claim`},
+	}
+	for _, tt := range tests {
+		c := must(scenarios.ParseCase([]byte(strings.Replace(string(saved.Text()), tt.old, tt.new, 1))))
+		got := must((&scenarios.CorpusCase{Case: c}).Review().Check(t.Context())).Summary()
+		if !regexp.MustCompile(tt.want).MatchString(got) {
+			t.Errorf("%s: got %q, want %s", tt.name, got, tt.want)
+		}
+	}
 }
 
 func TestWaitsPostponeOnlyTheLinesThatWouldOvertakeThem(t *testing.T) {

@@ -41,6 +41,7 @@ const (
 	HiddenByKnown   // Subject is the violation
 	HiddenByPlanted // Subject is the violation
 	FewJudged       // Count of Total runs were judged; Subject is the known finding, if it is one
+	NoWholeVariant  // each variant has ended at a wait, or has failed outside the claim
 	OwnRunHidden
 	NotShrunk
 
@@ -60,6 +61,8 @@ const (
 	KnownRuns   // Count runs
 	PlantedRuns
 	FormerRuns      // Count runs with the former setting Subject
+	UnsafeRuns      // Count runs
+	StoppedRuns     // Count runs
 	TentativeStalls // Count stalls
 	Combinations
 	RanWithout // Subject names the faults

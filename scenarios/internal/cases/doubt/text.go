@@ -28,6 +28,7 @@ var sentences = [...]string{
 	HiddenByKnown:    "a known finding hides {subject} in its runs, and that may be its own bug",
 	HiddenByPlanted:  "Scenario.Finds hides {subject} in its runs, and that may be its own bug",
 	FewJudged:        "the known finding {subject} leaves only {count} of its {total} run{total s} judged",
+	NoWholeVariant:   "none of its variants is valid with all its faults",
 	OwnRunHidden:     "another failure hides the result of its own run",
 	NotShrunk:        "it was not shrunk to the end, and another failure may have the same cause",
 	MissedStall:      "{subject}",
@@ -41,6 +42,8 @@ var sentences = [...]string{
 	KnownRuns:        "{count} further run{s} had a known finding",
 	PlantedRuns:      "{count} further run{s} had a violation in Scenario.Finds",
 	FormerRuns:       "{count} further run{s} with the former setting {quoted} had another violation or no verdict",
+	UnsafeRuns:       "{count} further run{s} with a fault outside the claim had another violation or no verdict",
+	StoppedRuns:      "{count} run{s} stopped early, since a wait ended differently",
 	TentativeStalls:  "{count} stall{s} that the failure may not need no longer happened",
 	Combinations:     "of the settings that the case lacks, it had each value, but not each combination",
 	RanWithout:       "it ran without {subject}, which the system does not claim to survive",
@@ -85,6 +88,8 @@ func (d Doubt) Edit() string {
 		return "give this system a name of its own, or delete that fault from the case"
 	case HiddenByKnown, FewJudged:
 		return "fix that bug, or narrow its entry in Known or Finds"
+	case NoWholeVariant:
+		return `correct its section "waits" if you have edited the case, and otherwise replace the case`
 	case HiddenByPlanted:
 		return "give the mutant's scenarios a separate name"
 	}

@@ -12,7 +12,7 @@ import (
 const maxListed = 5
 
 // Blindness returns the reasons why the runs of c could pass even with its bug, whatever its faults have hit: the test
-// has lost a setting or a check, its operations have a new field, or known findings hide the runs.
+// has lost a setting or a check, its operations have a new field, or failures or waits end the runs early.
 func (r *Result) Blindness(c *harness.Case) []doubt.Doubt {
 	doubts := slices.Concat(doubt.Each(doubt.UnreadSetting, r.unread), doubt.Each(doubt.LostConstant, r.lost), r.gained)
 
@@ -25,6 +25,9 @@ func (r *Result) Blindness(c *harness.Case) []doubt.Doubt {
 			few.Subject = r.hidden[0].ID
 		}
 		doubts = append(doubts, few)
+	case !r.hasWholeVariant && r.unsafe+r.stopped > 0 && !harness.Awaited(c).Waits.AreRepeatable():
+		// If the case itself repeats its waits, its variants have only been unlucky, as with other leaders.
+		doubts = append(doubts, doubt.Doubt{Kind: doubt.NoWholeVariant})
 	}
 
 	if r.hasTooFewRuns(c) {
@@ -55,6 +58,12 @@ func (r *Result) Caveats(c *harness.Case) (caveats []doubt.Doubt) {
 	if r.unclaimed > 0 {
 		caveats = append(caveats, doubt.Doubt{Kind: doubt.FormerRuns, Count: r.unclaimed,
 			Subject: r.former[0].String()})
+	}
+	if r.unsafe > 0 {
+		caveats = append(caveats, doubt.Doubt{Kind: doubt.UnsafeRuns, Count: r.unsafe})
+	}
+	if r.stopped > 0 {
+		caveats = append(caveats, doubt.Doubt{Kind: doubt.StoppedRuns, Count: r.stopped})
 	}
 	if r.lacksCombinations {
 		caveats = append(caveats, doubt.Doubt{Kind: doubt.Combinations})

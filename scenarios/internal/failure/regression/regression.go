@@ -108,6 +108,11 @@ type Result struct {
 	// ones, and no run can have the lost ones. unclaimed counts those runs that have failed in another way.
 	former, lost []constants.Constant
 	unclaimed    int
+	// unsafe counts the variants that have failed in another way with a fault that the system does not tolerate, and
+	// stopped those whose script has ended at a wait, before such a fault. hasWholeVariant is set once a variant of the
+	// saved run has been judged with all its lines.
+	unsafe, stopped int
+	hasWholeVariant bool
 
 	options Options
 	// guard is that of the case, and guarded its violation.
@@ -181,7 +186,7 @@ type series struct {
 	runs    *lookahead
 	targets targets
 	// spare is the number of variants without a verdict that may still be replaced, and spareKnown that of variants
-	// with a known finding or another bug.
+	// that a known finding, another bug or a wait has ended.
 	spare, spareKnown int
 	// isFormer is set if the runs have the values Result.former.
 	isFormer bool
@@ -291,10 +296,11 @@ func (s *series) run(next func(n uint64, ts targets) *harness.Case, n uint64, le
 	switch {
 	case err != nil:
 		return false // the seed decides which clients play recipes, and this one does not fit the workload
+	case s.isUnclaimed(v, report) && s.isFormer:
+		s.unclaimed++
+		return true
 	case s.isUnclaimed(v, report):
-		if s.isFormer {
-			s.unclaimed++
-		}
+		s.unsafe++
 		return true
 	case s.isReplaced(report):
 		return false
@@ -303,7 +309,10 @@ func (s *series) run(next func(n uint64, ts targets) *harness.Case, n uint64, le
 	default:
 		isJudged = s.add(v, report)
 	}
-	if isJudged { // any other run may have ended before its stalls could do harm
+	if isJudged && len(v.Waits) == 0 && len(s.of.Waits) > 0 { // see harness.Awaited
+		s.stopped++
+	} else if isJudged { // any other run may have ended before its stalls could do harm
+		s.hasWholeVariant = s.hasWholeVariant || !s.isAtOriginal
 		s.targets.record(v, report)
 		return true
 	}

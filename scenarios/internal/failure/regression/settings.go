@@ -69,8 +69,8 @@ func (r *Result) runOtherValues(ctx context.Context, c *harness.Case, stalls tar
 // isUnclaimed reports whether the variant v lies outside the claim of its test, and is not valid, but lacks the guarded
 // violation. Such a run neither fails the case nor vouches for it.
 //
-// A test claims nothing for its former values. Nor does it for a fault such as a forced member list, unless the variant
-// has repeated the waits that make this fault safe. A known finding in such a variant may still hide the bug.
+// A test claims nothing for its former values. Nor does it for a fault such as a forced member list, unless the case
+// has the waits that make this fault safe. A known finding in such a variant may still hide the bug.
 //
 // The part of an ID after its colon does not count, since "panic:store.load" changes with the name of that function.
 func (s *series) isUnclaimed(v *harness.Case, report *harness.Report) bool {
@@ -79,7 +79,7 @@ func (s *series) isUnclaimed(v *harness.Case, report *harness.Report) bool {
 		kind, _, _ := strings.Cut(found.ID, ":")
 		return kind == guarded
 	}
-	mayBeUnsafe := harness.HasUnclaimedFault(v) && !v.Waits.AreRepeatable() && report.Known == nil
+	mayBeUnsafe := harness.HasUnclaimedFault(v) && !s.of.Waits.AreRepeatable() && report.Known == nil
 	failsOtherwise := report.Verdict != checker.Valid && !slices.ContainsFunc(report.Violations, isGuarded)
 	return (s.isFormer || mayBeUnsafe) && failsOtherwise
 }
