@@ -106,8 +106,9 @@ func TestSaveFailsWithARegressionCaseThatReplayRejects(t *testing.T) {
 		code  int
 	}{{"", 0}, {"often-panics", 1}, {"syncs-at-first", 1}, {"unsynced may-lose", 3}} {
 		s.expect(tt.words, "save DIR/"+lostCase+" -o DIR/kept.txtar", tt.code, "as a regression case")
-		s.expect(tt.words, "replay DIR/kept.txtar", tt.code)
+		s.expect(tt.words, "replay DIR/kept.txtar", tt.code, `kept.txtar: `)
 	}
+	s.expect("often-panics", "save DIR/"+lostCase+" -o -", 1, `does not pass: .*another bug\n`) // no file to replay
 }
 
 func TestReplayConfirmsAFixIfTheOriginalNeedsOtherFaults(t *testing.T) {

@@ -187,11 +187,15 @@ func (p *program) saveCase(c *cobra.Command, kept *scenarios.Case, arg string, o
 
 	// The file stays even if replay rejects it: the bug in its variants may be another one.
 	code := exitCode(result.Effects().Replay.ExitCode())
-	if code != exitValid {
-		p.warn(c, file, "is saved, but does not pass: "+result.Summary()+"; see "+p.again("replay", file))
-		return code
+	if code == exitValid {
+		return nil
 	}
-	return nil
+	text := "is saved, but does not pass: " + result.Summary()
+	if file != "-" {
+		text += "; see " + p.again("replay", file)
+	}
+	p.warn(c, file, text)
+	return code
 }
 
 // printSaved prints the expected result of a case that was saved in a file.
