@@ -117,11 +117,11 @@ func (p *pacer) follow() (isKept bool) {
 		if now > due {
 			p.delays = append(p.delays, delay{since: w.At, total: now - w.At})
 		}
-		w.At = now
-		p.waits = append(p.waits, w)
 		if err != nil || !isAlike && p.awaitsUnclaimed() {
 			return false
 		}
+		w.At = now
+		p.waits = append(p.waits, w)
 	}
 	return true
 }

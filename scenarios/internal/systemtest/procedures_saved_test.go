@@ -171,8 +171,20 @@ func TestViolationDuringAWaitCounts(t *testing.T) {
 	zab := scenarios.Must("zab/zk/calm").WithServers(3).WithSetting("no-trailing-log", "true")
 	c := guarding(t, caseOfSteps(t, zab, loseLogAfterSnapshot), "livelock")
 	c.Waits = slices.DeleteFunc(c.Waits, func(w waits.Wait) bool { return w.For == waits.CatchUp })
-	if variantsOf(t, c).Violating == nil {
-		t.Error("the procedure lacks its CatchUp, but no variant fails")
+	failed := variantsOf(t, c).Failed
+	if failed == nil {
+		t.Fatal("the procedure lacks its CatchUp, but no variant fails")
+	}
+
+	// The save of such a run keeps the waits that its violation has cut off.
+	c.Seed = failed.Seed
+	c.Schedule = failed.Schedule
+	c.Scenario = failed.Scenario
+	c.Waits = append(failed.Waits, waits.Wait{At: time.Minute, For: waits.Leader})
+	want := c.Waits.String()
+	must((&scenarios.CorpusCase{Case: c}).Accept(t.Context()))
+	if c.Waits.String() != want || c.Expect == harness.Clean {
+		t.Errorf("want a failure with the waits\n%sgot %s", want, c.Text())
 	}
 }
 

@@ -30,7 +30,7 @@ func (v *Review) Accept(ctx context.Context) (*Conclusion, error) {
 		return nil, err
 	}
 
-	if awaited := harness.Awaited(c); c.Guard != nil && len(awaited.Waits) > 0 { // see Review.run
+	if awaited := harness.Awaited(c); c.Guard != nil && len(awaited.Waits) == len(c.Waits) { // see Review.run
 		*c = *awaited
 	}
 	failed := ExpectsViolation(c)
