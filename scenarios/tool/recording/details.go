@@ -8,10 +8,9 @@ import (
 	"strings"
 	"time"
 
-	"schism/checker"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/faults/classify"
 	"schism/scenarios/internal/observe/lease"
+	"schism/scenarios/internal/observe/record"
 	"schism/sim"
 	"schism/sim/printable"
 )
@@ -59,86 +58,58 @@ type LogLine struct {
 // maxLogLines is the number of log lines that a recording keeps.
 const maxLogLines = 20_000
 
-// detailer is a tracer that adds the details to the work of a recorder.
-type detailer struct {
-	*recorder
-	runner *harness.Runner
-	// open maps a node to the index of its current gap.
-	open map[sim.NodeID]int
-	// crashed lists the indexes of the gaps that the latest events have opened, if all of these were crashes.
-	crashed []int
-}
-
-// Trace implements [sim.Tracer].
-func (d *detailer) Trace(t *sim.Record) {
-	d.recorder.Trace(t)
-	f := &d.film
-	if t.Lost != "" {
-		f.Lost[len(f.Lost)-1].After = t.Seq
-		return
-	}
-	t.Notes(func(reason, decision string) {
-		f.Decisions = append(f.Decisions, Decision{t.Seq, d.word(reason + " -> " + decision)})
-	})
-	for _, e := range f.Entries[len(f.Labels):] {
-		name := ""
-		text := e.Text
-		if t.Machine != nil && classify.IsServer(t.Node) {
-			name, text = d.runner.Host.Entry(t.Machine, checker.Position(e.Position))
-		}
-		f.Labels = append(f.Labels, [2]string{printable.Text(name), printable.Text(text)})
-	}
-	switch t.Event.Kind {
-	case sim.Crashed:
-		d.setGap(t.Node, "down", t.Seq)
-		d.crashed = append(d.crashed, d.open[t.Node])
-		return
-	case sim.Faulted:
-		d.alignCrashes(t)
-		for _, touch := range t.Touched {
-			switch n := touch.From; {
-			case !d.hasView():
-			case d.view.Paused(n):
-				d.setGap(n, "paused", t.Seq)
-			case d.view.Up(n):
-				d.setGap(n, "", t.Seq)
+// addGaps adds the periods in which nodes are down or paused.
+func (r *recorder) addGaps() {
+	f := &r.film
+	open := map[sim.NodeID]int{} // the index of a node's current gap
+	set := func(n sim.NodeID, kind string, event uint64) {
+		if i, isOpen := open[n]; isOpen {
+			if f.Gaps[i].Kind == kind {
+				return
 			}
+			f.Gaps[i].To = event
+			delete(open, n)
 		}
-	default:
-		d.setGap(t.Node, "", t.Seq)
+		if kind != "" {
+			open[n] = len(f.Gaps)
+			f.Gaps = append(f.Gaps, Gap{Node: r.number(n), Kind: kind, From: event})
+		}
 	}
-	d.crashed = nil
-}
 
-// alignCrashes lets the gaps of the nodes that a fault has crashed begin with that fault. The world counts the crashes
-// first, so a diagram would show the nodes as down before the fault.
-func (d *detailer) alignCrashes(fault *sim.Record) {
-	for _, i := range d.crashed {
-		gap := &d.film.Gaps[i]
-		if slices.ContainsFunc(fault.Touched, func(t sim.Touch) bool { return d.number(t.From) == gap.Node }) {
-			gap.From = fault.Seq
+	for _, e := range r.Events[1:] {
+		switch e.Kind {
+		case sim.Crashed:
+			set(e.Node, "down", r.faultOfCrash(e))
+		case sim.Faulted:
+			now := r.SituationAt(e.Seq)
+			for _, n := range e.Hit {
+				if slices.Contains(now.Paused, n) {
+					set(n, "paused", e.Seq)
+				} else if now.Seq != 0 && !slices.Contains(now.Down, n) {
+					set(n, "", e.Seq)
+				}
+			}
+		default:
+			set(e.Node, "", e.Seq)
 		}
-	}
-}
-
-// setGap records that the node n is in a gap of the given kind from an event on, or in none if kind is "".
-func (d *detailer) setGap(n sim.NodeID, kind string, event uint64) {
-	f := &d.film
-	if i, open := d.open[n]; open {
-		if f.Gaps[i].Kind == kind {
-			return
-		}
-		f.Gaps[i].To = event
-		delete(d.open, n)
-	}
-	if kind != "" {
-		d.open[n], f.Gaps = len(f.Gaps), append(f.Gaps, Gap{Node: d.number(n), Kind: kind, From: event})
 	}
 }
 
-// finish adds the details that come from the report of the run.
-func (d *detailer) finish(report *harness.Report) {
-	f := &d.film
+// faultOfCrash returns the fault that has caused a crash, or else the crash. The world counts the crashes first, so a
+// diagram would show the nodes as down before their fault.
+func (r *recorder) faultOfCrash(crash *record.Event) uint64 {
+	later := r.Events[crash.Seq:]
+	i := slices.IndexFunc(later, func(e *record.Event) bool { return e.Kind != sim.Crashed })
+	if i >= 0 && slices.Contains(later[i].Hit, crash.Node) {
+		return later[i].Seq
+	}
+	return crash.Seq
+}
+
+// addDetails adds the details, once the run has its report.
+func (r *recorder) addDetails(report *harness.Report) {
+	r.addGaps()
+	f := &r.film
 	faults := slices.Clone(report.Applied)
 	for _, e := range report.Schedule {
 		seq := uint64(0)
@@ -158,18 +129,18 @@ func (d *detailer) finish(report *harness.Report) {
 	}
 	f.Logs = logLines(report)
 	if m := harness.LeaseOf(report); m != nil {
-		d.addTenures(m)
+		r.addTenures(m)
 	}
 }
 
-func (d *detailer) addTenures(m *lease.Monitor) {
-	f := &d.film
+func (r *recorder) addTenures(m *lease.Monitor) {
+	f := &r.film
 	for _, t := range m.Tenures {
-		f.Tenures = append(f.Tenures, Gap{Node: d.number(t.Node), Kind: "holder", From: t.Seq, To: t.Last().Seq})
+		f.Tenures = append(f.Tenures, Gap{Node: r.number(t.Node), Kind: "holder", From: t.Seq, To: t.Last().Seq})
 	}
 	for i, t := range m.Overlapping {
 		other := m.Overlapping[1-i]
-		f.Tenures = append(f.Tenures, Gap{Node: d.number(t.Node), Kind: "two holders",
+		f.Tenures = append(f.Tenures, Gap{Node: r.number(t.Node), Kind: "two holders",
 			From: max(t.Actions[0].Seq, other.Actions[0].Seq), To: min(t.Last().Seq, other.Last().Seq)})
 	}
 }

@@ -44,7 +44,7 @@ func Report(c *harness.Case, o harness.Options) (*Recording, error) {
 		c = harness.Continuing(c)
 	}
 	o.Attachments = true
-	recorder, err := record(c, o)
+	recorder, err := run(c, o)
 	if err != nil {
 		return nil, err
 	}

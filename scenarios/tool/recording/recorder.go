@@ -10,7 +10,7 @@ import (
 	"schism/scenarios/internal/failure/explain"
 	"schism/scenarios/internal/faults/classify"
 	"schism/scenarios/internal/observe/fates"
-	"schism/scenarios/internal/observe/programio"
+	"schism/scenarios/internal/observe/record"
 	"schism/sim"
 	"schism/sim/printable"
 )
@@ -18,18 +18,19 @@ import (
 // Of runs a case and returns the recording of the run. It returns an error if the case cannot be run. Story, Trace and
 // Watch of o are set here.
 func Of(c *harness.Case, o harness.Options) (*Recording, error) {
-	r, err := record(c, o)
+	r, err := run(c, o)
 	if err != nil {
 		return nil, err
 	}
 	return &r.film, nil
 }
 
-// record runs a case, and returns the finished recorder.
-func record(c *harness.Case, o harness.Options) (*recorder, error) {
+// run runs a case, and returns the finished recorder.
+func run(c *harness.Case, o harness.Options) (*recorder, error) {
 	runner := c.Runner()
-	r := &recorder{servers: c.Servers, words: map[string]int{}, entries: map[*fates.Entry]int{},
-		states: c.Scenario.System.Protocol.States, replica: runner.Host.Replica, scenario: c.Scenario}
+	r := &recorder{Record: record.New(nil), servers: c.Servers, words: map[string]int{},
+		entries: map[*fates.Entry]int{}, states: c.Scenario.System.Protocol.States, replica: runner.Host.Replica,
+		scenario: c.Scenario}
 	r.film = Recording{Format: Format, Scenario: c.Scenario.Name, Name: c.Name(), Seed: fmt.Sprint(c.Seed),
 		Reign: c.Scenario.System.Protocol.Reign, Servers: c.Servers, Nodes: []string{""},
 		States: make([][]State, c.Servers), Checks: []Check{}, Found: []Violation{}, Entries: []Entry{},
@@ -51,10 +52,10 @@ func record(c *harness.Case, o harness.Options) (*recorder, error) {
 	r.logs = make([]fates.Server, c.Servers)
 	r.tracker.LogOf = func(m sim.Machine) fates.Log { return r.replica(m) }
 	r.tracker.TextOf = func(input any) string { return explain.InputText(r.scenario, input) }
-	details := &detailer{recorder: r, runner: runner, open: map[sim.NodeID]int{}}
+	r.entry = runner.Host.Entry
 	o.Story = true
 	o.EveryOperation = true
-	o.Trace = details
+	o.Trace = r
 	o.Watch = r
 	report, err := runner.RunCase(c, o)
 	if err != nil {
@@ -63,18 +64,20 @@ func record(c *harness.Case, o harness.Options) (*recorder, error) {
 
 	r.film.PastViolations = o.PastViolations
 	r.film.Doc = report.Scenario.Doc
+	r.encode()
 	r.conclude(c, report)
-	details.finish(report)
+	r.addDetails(report)
 	return r, nil
 }
 
-// recorder is a tracer and an observer, which fills a recording.
+// recorder encodes the record of a run as a recording. It follows the logs by itself, since a page shows each entry on
+// each server, also while that is down.
 type recorder struct {
+	*record.Record
 	film     Recording
 	scenario *harness.Scenario
 	servers  int
 	clients  int
-	view     sim.View
 	words    map[string]int
 	tracker  fates.Tracker
 	// entries holds the indexes in Recording.Entries, and logs the log of each server at its last State.
@@ -82,54 +85,70 @@ type recorder struct {
 	logs    []fates.Server
 	states  []harness.State
 	replica func(sim.Machine) checker.Replica
+	entry   func(sim.Machine, checker.Position) (name, text string)
 }
-
-// Observe implements [sim.Observer].
-func (r *recorder) Observe(v sim.View, _ *sim.StepInfo) error {
-	r.view = v
-	return nil
-}
-
-// hasView reports whether r has observed the run. If the first event is a violation, it never does: the world traces
-// that event, and the run ends. The recording then has the event, and the nodes in their initial states.
-func (r *recorder) hasView() bool { return r.view != sim.View{} }
 
 // Trace implements [sim.Tracer].
+//
+// If the first event is a violation, the world is never observed. The recording then has that event, and the servers in
+// their initial states.
 func (r *recorder) Trace(t *sim.Record) {
-	if t.Lost != "" {
-		r.film.Lost = append(r.film.Lost, Loss{At: t.At, From: r.number(t.From), To: r.number(t.To), Cause: t.SentBy,
-			What: r.word(programio.Text(t.Msg)), Why: r.word(t.Lost)})
-		return
-	}
-	e := &r.film.Events
-	kind := t.Event.Kind.String()
-	what := ""
-	switch {
-	case t.Action != nil:
-		what = t.Action.String()
-	case t.Event.Msg != nil:
-		what = programio.Text(t.Event.Msg)
-	default:
-		what = strings.TrimPrefix(strings.TrimPrefix(t.Event.String(), kind), " ")
-	}
-	e.At, e.Node = append(e.At, t.At), append(e.Node, r.number(t.Node))
-	e.Kind, e.What = append(e.Kind, r.word(kind)), append(e.What, r.word(what))
-	e.From = append(e.From, r.number(t.Event.From))
-	e.Cause = append(e.Cause, t.SentBy)
-	if !r.hasView() {
+	r.Record.Trace(t)
+	if t.Lost != "" || r.View == nil {
 		return
 	}
 
-	r.tracker.Step(r.view, t.StepInfo)
-	switch {
-	case t.Action != nil:
-		r.cuts(t)
-	case classify.IsServer(t.Node):
-		r.server(t.Node, t.Seq)
-		return
-	}
+	r.tracker.Step(*r.View, t.StepInfo)
 	for i := range r.servers { // a fault can stop or pause any of them
-		r.server(sim.Server(i+1), t.Seq)
+		if id := sim.Server(i + 1); id == t.Node || !classify.IsServer(t.Node) {
+			r.server(id, t.Seq)
+		}
+	}
+	for _, e := range r.film.Entries[len(r.film.Labels):] {
+		name, text := "", e.Text
+		if t.Machine != nil && classify.IsServer(t.Node) {
+			name, text = r.entry(t.Machine, checker.Position(e.Position))
+		}
+		r.film.Labels = append(r.film.Labels, [2]string{printable.Text(name), printable.Text(text)})
+	}
+}
+
+// encode adds the events, the lost messages and the cuts of the record.
+func (r *recorder) encode() {
+	f := &r.film
+	all := &f.Events
+	for _, e := range r.Events[1:] {
+		kind, what := e.Kind.String(), e.Text
+		if e.Action == nil && e.Kind != sim.Receive {
+			what = strings.TrimPrefix(strings.TrimPrefix(what, kind), " ")
+		}
+		all.At = append(all.At, e.At)
+		all.Node = append(all.Node, r.number(e.Node))
+		all.Kind = append(all.Kind, r.word(kind))
+		all.What = append(all.What, r.word(what))
+		all.From = append(all.From, r.number(e.From))
+		all.Cause = append(all.Cause, e.SentBy)
+		for _, n := range e.Notes {
+			f.Decisions = append(f.Decisions, Decision{e.Seq, r.word(n.Reason + " -> " + n.Decision)})
+		}
+	}
+
+	for _, l := range r.Losses {
+		f.Lost = append(f.Lost, Loss{At: l.At, From: r.number(l.From), To: r.number(l.To), Cause: l.SentBy,
+			After: l.After, What: r.word(l.Text), Why: r.word(l.Why)})
+	}
+
+	var before []sim.Touch
+	for _, now := range r.Situations {
+		if slices.Equal(now.Cut, before) {
+			continue
+		}
+		cuts := Cuts{Event: now.Seq, At: r.Events[now.Seq].At, Links: [][2]int{}}
+		for _, link := range now.Cut {
+			cuts.Links = append(cuts.Links, [2]int{r.number(link.From), r.number(link.To)})
+		}
+		f.Cuts = append(f.Cuts, cuts)
+		before = now.Cut
 	}
 }
 
@@ -155,35 +174,15 @@ func (r *recorder) word(text string) int {
 	return i
 }
 
-// cuts records which links are cut after a fault, if that has changed.
-func (r *recorder) cuts(t *sim.Record) {
-	now := Cuts{Event: t.Seq, At: t.At, Links: [][2]int{}}
-	nodes := slices.Concat(r.view.Servers(), r.view.Clients(), r.view.Dependencies())
-	for _, from := range nodes {
-		for _, to := range nodes {
-			if from != to && r.view.IsCut(from, to) {
-				now.Links = append(now.Links, [2]int{r.number(from), r.number(to)})
-			}
-		}
-	}
-	var before [][2]int
-	if n := len(r.film.Cuts); n > 0 {
-		before = r.film.Cuts[n-1].Links
-	}
-	if !slices.Equal(before, now.Links) {
-		r.film.Cuts = append(r.film.Cuts, now)
-	}
-}
-
 // server records the state of a server if the event has changed it.
 func (r *recorder) server(id sim.NodeID, event uint64) {
 	place := id.Number() - 1
 	all := r.film.States[place]
 	before := &all[len(all)-1]
-	now := State{Event: event, Up: r.view.Up(id), Paused: r.view.Paused(id), Reign: before.Reign}
+	now := State{Event: event, Up: r.View.Up(id), Paused: r.View.Paused(id), Reign: before.Reign}
 	kept := r.log(id, &now)
 	if now.Up {
-		r.look(r.view.Machine(id), &now)
+		r.look(r.View.Machine(id), &now)
 	} else {
 		now.Committed = min(before.Committed, kept)
 		now.Applied = min(before.Applied, kept)
@@ -282,8 +281,3 @@ func (r *recorder) moments(report *harness.Report) []Moment {
 	}
 	return moments
 }
-
-var (
-	_ sim.Tracer   = (*recorder)(nil)
-	_ sim.Observer = (*recorder)(nil)
-)

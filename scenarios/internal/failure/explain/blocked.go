@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/observe/record"
 	"schism/sim"
 )
 
@@ -18,11 +19,11 @@ func (q *inquiry) blockedStep() *event {
 		return nil
 	}
 
-	e := q.lastStepOf(b.Server, func(e *event) bool { return e.at <= b.Since })
+	e := q.lastStepOf(b.Server, func(e *event) bool { return e.At <= b.Since })
 	if e == nil {
 		return nil
 	}
-	e.input = cmp.Or(e.input, silentInputs[e.kind])
+	e.input = cmp.Or(e.input, silentInputs[e.Kind])
 	if e.isRestart() {
 		e.input = "" // its outcomes say that it starts again
 	}
@@ -36,27 +37,27 @@ func (q *inquiry) causeOfBlockage(last *event) []harness.CauseStep {
 	if q.isShrunk() {
 		needed = q.faultsByWeight(nil)
 	}
-	turn := q.lastStepOf(last.Node, func(e *event) bool { return e.seq < last.seq && e.outcomes&didTurn != 0 })
-	isOtherStart := func(e *event) bool { return e.kind == sim.Start && e.Node != last.Node }
+	turn := q.lastStepOf(last.Node, func(e *event) bool { return e.Seq < last.Seq && e.outcomes&didTurn != 0 })
+	isOtherStart := func(e *event) bool { return e.Kind == sim.Start && e.Node != last.Node }
 	required := slices.DeleteFunc(slices.Clone(q.required), isOtherStart)
 
 	events := slices.Concat([]*event{last}, q.activeFaults(last), q.leadUp(last), []*event{turn}, required, needed)
 	c := &choice{inquiry: q}
-	c.addEvents(slices.DeleteFunc(events, func(e *event) bool { return e == nil || e.seq > last.seq }))
+	c.addEvents(slices.DeleteFunc(events, func(e *event) bool { return e == nil || e.Seq > last.Seq }))
 	return c.finish()
 }
 
 // activeFaults returns the latest faults that keep a peer from the server of the step e. A call to that peer may be the
 // one that does not return.
 func (q *inquiry) activeFaults(e *event) (faults []*event) {
-	isInTheWay := func(o *outage) bool {
-		isActive := o.ended == 0 || o.ended > e.seq
-		return isActive && (o.place.To == 0 || o.place.To == e.Node || o.place.From == e.Node)
+	isInTheWay := func(o *record.Outage) bool {
+		isActive := o.Ended == 0 || o.Ended > e.Seq
+		return isActive && (o.Place.To == 0 || o.Place.To == e.Node || o.Place.From == e.Node)
 	}
-	now := q.faults.situationAt(e.seq)
-	for _, f := range slices.Backward(q.faultsUpTo(e.seq)) {
-		isPausedBy := func(n sim.NodeID) bool { return now.since[sim.Touch{From: n}] == f.seq }
-		if slices.ContainsFunc(q.faults.byFault[f.seq], isInTheWay) || slices.ContainsFunc(now.paused, isPausedBy) {
+	now := q.SituationAt(e.Seq)
+	for _, f := range slices.Backward(q.faultsUpTo(e.Seq)) {
+		isPausedBy := func(n sim.NodeID) bool { return now.Since[sim.Touch{From: n}] == f.Seq }
+		if slices.ContainsFunc(q.Outages[f.Seq], isInTheWay) || slices.ContainsFunc(now.Paused, isPausedBy) {
 			faults = append(faults, f)
 		}
 	}
@@ -66,10 +67,10 @@ func (q *inquiry) activeFaults(e *event) (faults []*event) {
 // leadUp returns the steps of a server just before its step last: the beginning of that task, and the latest ones with
 // a message or an outcome. The other goroutine of a deadlock has usually begun in one of them.
 func (q *inquiry) leadUp(last *event) (steps []*event) {
-	if last.program != nil && last.program.head != last.seq {
+	if last.program != nil && last.program.head != last.Seq {
 		steps = append(steps, q.Happening(last.program.head))
 	}
-	for e := last; e.kind != sim.Start && e.Before != 0 && len(steps) < maxCause; {
+	for e := last; e.Kind != sim.Start && e.Before != 0 && len(steps) < maxCause; {
 		e = q.Happening(e.Before)
 		isTelling := e.outcomeText() != "" || q.receivesMessage(e) && !e.isHeartbeat()
 		if isTelling && !slices.Contains(steps, e) {

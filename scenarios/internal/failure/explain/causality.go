@@ -7,14 +7,13 @@ import (
 	"schism/checker"
 	"schism/nemesis"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/observe/record"
 	"schism/sim"
 )
 
-// event is one event of a run, a step of a node or a fault, as a [causalTrace] records it.
+// event is an event of the record, with the words and the marks that an explanation gives it.
 type event struct {
-	seq  uint64
-	at   sim.Time
-	Node sim.NodeID
+	*record.Event
 	rank rank
 	// input describes the message that the node received, "RequestVote t2 last 1^1", or the channel that was opened or
 	// closed, or the write that failed. It is empty if the outcomes include it.
@@ -23,11 +22,8 @@ type event struct {
 	message string
 	// content is the whole text of the message of a machine, which message may have cut.
 	content string
-	kind    sim.EventKind
-	// from is the node that sent the input; 0 if no node did, as for a timer.
-	from sim.NodeID
-	// Said lists the outcomes in words: "its log is up to date -> grant". Outcomes that appended, committed, learned
-	// and violation hold are not among them. For a fault it starts with the text of the fault.
+	// Said lists the outcomes in words: "its log is up to date -> grant". Those of its log and its violation are not
+	// among them. For a fault it starts with the text of the fault.
 	Said []string
 	// outcomes is the set of the kinds of these outcomes.
 	outcomes outcomeSet
@@ -40,15 +36,12 @@ type event struct {
 	remarks []string
 	// details are further remarks, which do not count when the steps compete for room; see complete.go.
 	details []string
-	// exit is the reason with which the step has ended its process, and diskError the error that its disk has returned.
-	exit, diskError string
+	// diskError is the error that its disk has returned.
+	diskError string
 	// finally lists the outcomes that are shown only for the violating step and its context.
 	finally []string
 	// pinned is set for evidence, which is always shown. breaks is set for a fault that does not only undo others.
 	pinned, breaks bool
-	// action is the fault, if the event is one. hit lists the nodes that it has hit, apart from their links.
-	action sim.Action
-	hit    []sim.NodeID
 	// undone lists the effects of a power failure before a start, and lost holds the data of the undone writes.
 	undone []string
 	lost   [][]byte
@@ -56,25 +49,15 @@ type event struct {
 	losses []string
 	// forgotten lists the fields of a machine that a restart has changed.
 	forgotten []string
-	// sends is the number of messages that the step has sent.
-	sends int
-	// wrote reports whether the node wrote to its disk.
-	wrote bool
-	// disk describes these writes. waits is set if a reply to a client waits until they are durable.
+	// disk describes the writes to files. waits is set if a reply to a client waits until they are durable.
 	disk  string
 	waits bool
 	// sendsSafely is set if a message of the step to a server waits until these writes are durable.
 	sendsSafely bool
-	// hasTimer is set if a timer of a machine is running after the step.
-	hasTimer bool
 	// program is set for the step of a whole program.
 	program *programStep
-	// isAnswer reports whether the input answers a message that the node itself had sent.
-	isAnswer bool
-	// leads reports whether the node is a server that leads after the step. asks is the number of other servers to
-	// which the step sends a message; see countAsked.
-	leads bool
-	asks  int
+	// asks is the number of other servers to which the step sends a message; see countAsked.
+	asks int
 	// toPeer describes the first request that the step of a server sends to another one, or is ""; see requestIn.
 	toPeer string
 	// ofRead reports whether the event belongs to a client with a read in progress, or receives from such a client.
@@ -84,10 +67,7 @@ type event struct {
 	// serves reports whether the server sent the answer to an operation that the violation is about, or the message
 	// that led to it, and so on. It is also set for a last reply before a restart. Such a step is never pruned.
 	serves bool
-	// appended are the entries that the server appended, committed those that it was the first server to commit, and
-	// learned those that it learned to be committed after another server had committed them.
-	appended, committed, learned span
-	// newEntries and committedEntries show the operations in appended and committed: " (put x 1)".
+	// newEntries and committedEntries show the operations in Appended and Committed: " (put x 1)".
 	newEntries, committedEntries string
 	// holders are the other running servers that had the committed entries at that time.
 	holders []sim.NodeID
@@ -97,33 +77,15 @@ type event struct {
 	violation string
 	// target is " (n1)" for a fault that hit only n1 and whose own text does not name it.
 	target string
-
-	// The causes, by event number, 0 for none: Before is the previous event of the node, SentBy the event that sent the
-	// input, and Faults are the faults that hit the node or its links since the event Before.
-	Before, SentBy uint64
-	Faults         []uint64
 }
 
-// causalTrace is a [sim.Tracer] that records the outcomes and the causes of each event. Event A is a cause of event B
-//
-//   - if both are events of the same node and A comes first: timers, tasks, syncs and calls thus come before the events
-//     that they lead to;
-//   - if A sent the message that B receives, or opened or closed the channel whose opening or closing B reports;
-//   - if A is a fault that hit the node of B, or a link to it, and comes first: a message that does not arrive leaves
-//     no other trace. A fault that stops or slows a node is a cause for every other node too, since they notice its
-//     silence.
-//
-// If a message leaves only once the disk has synced, its sender is the step that asked for the sync.
+// causalTrace is a [sim.Tracer] that fills a record, and words each event while its machine can still be read.
 type causalTrace struct {
+	*record.Record
 	Words words
-	// Events holds the event with number n at index n. Numbers start at 1.
-	Events []event
-	// last is the number of each node's last event.
-	last map[sim.NodeID]uint64
-	// pendingFaults lists for each node the faults that will be causes of its next event.
-	pendingFaults map[sim.NodeID][]uint64
-	faults        faultLog
-	programs      programLog
+	// Events holds the event with number n at index n, as in the record.
+	Events   []event
+	programs programLog
 	// chanceLosses holds a pin for each message or segment that the loss rate of its link has dropped.
 	chanceLosses []sim.Pin
 	// requests lists the operator's requests that were sent, in order.
@@ -133,10 +95,6 @@ type causalTrace struct {
 	unsynced map[sim.NodeID][]machineWrite
 	// undoing caches the result of undoingStarts.
 	undoing []*event
-	// timers lists the running timers of each machine.
-	timers map[sim.NodeID][]sim.TimerID
-	// view is the world of the run, nil unless the trace also observes it.
-	view *sim.View
 	// hasLogs is set once the log of a server could be read.
 	hasLogs bool
 	// isForced is set once a member list has been forced.
@@ -159,10 +117,6 @@ type causalTrace struct {
 	// results, by the event of the return.
 	openCalls map[sim.NodeID]operation
 	returns   map[uint64]operation
-	// highestCommit is the highest position that any server has committed. FurthestAt is the event that committed it
-	// first.
-	highestCommit checker.Position
-	FurthestAt    uint64
 }
 
 // operation is the text of an operation, with the event of its call.
@@ -176,44 +130,24 @@ type operation struct {
 // newCausalTrace returns an empty trace.
 func newCausalTrace(w words) *causalTrace {
 	return &causalTrace{
-		Words: w, Events: make([]event, 1), last: map[sim.NodeID]uint64{}, pendingFaults: map[sim.NodeID][]uint64{},
-		faults: faultLog{outages: map[sim.Touch]*outage{}, byFault: map[uint64][]*outage{},
-			lastDropped: map[string]loss{}},
+		Record: record.New(w.replica), Words: w, Events: []event{{Event: new(record.Event)}},
 		entries: map[entryKey]string{}, decided: map[checker.Position]string{}, voters: map[ballot][]sim.NodeID{},
 		marks: map[string]int{}, arrived: map[arrival]bool{}, unsynced: map[sim.NodeID][]machineWrite{},
 		states: map[sim.NodeID]*serverState{}, openCalls: map[sim.NodeID]operation{}, returns: map[uint64]operation{},
-		timers: map[sim.NodeID][]sim.TimerID{},
 	}
-}
-
-// Observe implements [sim.Observer].
-func (t *causalTrace) Observe(v sim.View, _ *sim.StepInfo) error {
-	if t.view == nil {
-		t.view = new(v)
-	}
-	return nil
 }
 
 // Trace implements [sim.Tracer].
 func (t *causalTrace) Trace(r *sim.Record) {
+	t.Record.Trace(r)
 	if r.Lost != "" {
-		t.faults.addLoss(r)
 		return
 	}
-	e := event{seq: r.Seq, at: r.At, Node: r.Node, SentBy: r.SentBy}
-	if r.Action != nil {
-		t.traceFault(&e, r)
+
+	e := event{Event: t.Record.Events[len(t.Events)]}
+	if e.Action != nil {
+		t.describeFault(&e, r.When)
 	} else {
-		e.kind = r.Event.Kind
-		e.from = r.Event.From
-		e.Before = t.last[r.Node]
-		e.Faults = t.pendingFaults[r.Node]
-		t.last[r.Node] = r.Seq
-		t.pendingFaults[r.Node] = nil
-		if sent := t.Happening(r.SentBy); sent != nil {
-			e.isAnswer = sent.from == r.Node && !sent.isAnswer
-		}
-		t.faults.addStep(r)
 		t.describe(&e, r)
 		t.followRequests(&e, r)
 	}
@@ -225,40 +159,19 @@ func (t *causalTrace) Trace(r *sim.Record) {
 	t.Events = append(t.Events, e)
 }
 
-// traceFault records which nodes and links a fault hit. A fault that stops or slows a node becomes a cause of the next
-// event of every node, since all of them notice the silence.
-func (t *causalTrace) traceFault(e *event, r *sim.Record) {
+// describeFault words a fault, whose trigger is when.
+func (t *causalTrace) describeFault(e *event, when sim.Trigger) {
 	e.rank = RankPlot
-	e.action = r.Action
-	t.noteForced(r.Action)
-	e.Said = []string{nemesis.Happened(r.When, r.Action)}
-	broken := brokenBy(r.Action)
-	e.breaks = broken != 0
-	if t.view != nil {
-		t.faults.addFault(*t.view, r)
+	e.Said = []string{nemesis.Happened(when, e.Action)}
+	e.breaks = record.BrokenBy(e.Action) != 0
+	t.noteForced(e.Action)
+	if len(e.Hit) != 1 || strings.Contains(e.Text, e.Hit[0].String()) {
+		return
 	}
-	var nodes []sim.NodeID
-	for _, touch := range r.Touched {
-		switch {
-		case touch.To != 0:
-			t.addPendingFault(touch.To, r.Seq)
-			continue
-		case broken&(nemesis.TakesProcesses|nemesis.TakesSpeed) != 0:
-			for n := range t.last { // order: each node has its own list
-				t.addPendingFault(n, r.Seq)
-			}
-		}
-		t.addPendingFault(touch.From, r.Seq)
-		if !slices.Contains(nodes, touch.From) {
-			nodes = append(nodes, touch.From)
-		}
-	}
-	e.hit = nodes
-	if text := r.Action.String(); len(nodes) == 1 && !strings.Contains(text, nodes[0].String()) {
-		e.target = " (" + nodes[0].String() + ")"
-		if t.isNoKnownLeader(nodes[0]) && slices.Contains(strings.Fields(text), "leader") {
-			e.target = " (" + nodes[0].String() + ", which is not known to lead)"
-		}
+
+	e.target = " (" + e.Hit[0].String() + ")"
+	if t.isNoKnownLeader(e.Hit[0]) && slices.Contains(strings.Fields(e.Text), "leader") {
+		e.target = " (" + e.Hit[0].String() + ", which is not known to lead)"
 	}
 }
 
@@ -266,14 +179,7 @@ func (t *causalTrace) traceFault(e *event, r *sim.Record) {
 // without Log.Leads reports no role, so it may well be the leader.
 func (t *causalTrace) isNoKnownLeader(n sim.NodeID) bool {
 	s := t.states[n]
-	return s != nil && s.hasRole && !s.Leads
-}
-
-// addPendingFault makes a fault a cause of the next event of node n.
-func (t *causalTrace) addPendingFault(n sim.NodeID, fault uint64) {
-	if !slices.Contains(t.pendingFaults[n], fault) {
-		t.pendingFaults[n] = append(t.pendingFaults[n], fault)
-	}
+	return s != nil && s.HasRole && !s.Leads
 }
 
 // withCauses returns, by event number, whether an event is one of the roots, a cause of one, a cause of such a cause,
@@ -324,7 +230,7 @@ func (t *causalTrace) Roots(r *harness.Report) map[uint64]rank {
 	}
 	if v := r.Violation; v != nil {
 		for _, n := range namedNodes(v.Detail) {
-			roots[t.last[n]] = rankNone
+			roots[t.Last[n]] = rankNone
 		}
 		roots[t.FurthestAt] = RankTurn
 		roots[v.Seq] = RankPlot
@@ -332,7 +238,7 @@ func (t *causalTrace) Roots(r *harness.Report) map[uint64]rank {
 	}
 	judged := r.Judged()
 	if len(judged.Core) == 0 || judged.Seen == sim.StillOpen {
-		for _, seq := range t.last { // order: a set
+		for _, seq := range t.Last { // order: a set
 			roots[seq] = rankNone
 		}
 	}
@@ -344,7 +250,7 @@ func (t *causalTrace) Roots(r *harness.Report) map[uint64]rank {
 	}
 	if e := t.Happening(judged.Seen); e != nil {
 		t.raiseSimilar(e)
-		roots[e.seq] = RankPlot
+		roots[e.Seq] = RankPlot
 	}
 	return roots
 }
@@ -359,7 +265,7 @@ func (t *causalTrace) showServers(roots map[uint64]rank) {
 			continue
 		}
 		answer := t.answerOf(e)
-		if answer == nil || e.kind == sim.Closed {
+		if answer == nil || e.Kind == sim.Closed {
 			continue
 		}
 		answer.rank = max(answer.rank, rankStep)
@@ -376,7 +282,7 @@ func (t *causalTrace) showServers(roots map[uint64]rank) {
 // kind: for a WatchResponse, all earlier ones that the client received.
 func (t *causalTrace) raiseSimilar(e *event) {
 	kind, _, _ := strings.Cut(e.input, " ")
-	for seq := e.seq; seq > 0; seq = t.Events[seq].Before {
+	for seq := e.Seq; seq > 0; seq = t.Events[seq].Before {
 		if earlier := &t.Events[seq]; strings.HasPrefix(earlier.input, kind+" ") {
 			earlier.rank = max(earlier.rank, rankStep)
 		}

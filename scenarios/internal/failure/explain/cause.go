@@ -35,22 +35,22 @@ func (q *inquiry) addBest(lines []sliceLine, accept func(sliceLine) bool) {
 func (q *inquiry) sentence(c clue) harness.CauseStep {
 	e := c.event
 	text := ""
-	led, committed := q.lastChange(reignLed, e.seq, e.Node), q.lastChange(entryCommitted, e.seq, e.Node)
+	led, committed := q.lastChange(reignLed, e.Seq, e.Node), q.lastChange(entryCommitted, e.Seq, e.Node)
 	switch answer := q.answerOf(e); {
 	case e.program != nil && !e.Node.IsClient() && e.outcomeText() != "":
 		text = plainly(lineOf(*e))
 	case c.text != "":
 		text = e.Node.String() + " " + c.text
-	case answer != nil && e.outcomes&didReturn != 0 && e.kind == sim.Receive:
+	case answer != nil && e.outcomes&didReturn != 0 && e.Kind == sim.Receive:
 		e, text = answer, q.describeAnswer(answer, e)
-	case led.seq == e.seq:
+	case led.seq == e.Seq:
 		text = e.Node.String() + " " + led.text
-	case committed.seq == e.seq && len(e.Said) == 0:
+	case committed.seq == e.Seq && len(e.Said) == 0:
 		text = strings.Join(append([]string{e.Node.String() + " " + committed.text}, e.finally...), "; ")
 	default:
 		text = plainly(lineOf(q.withInput(*e)))
 	}
-	if committed.seq == e.seq && q.isUnsyncedCommit(e) {
+	if committed.seq == e.Seq && q.isUnsyncedCommit(e) {
 		text += "; a copy in a log counts only once it is synced"
 	}
 	for _, lost := range e.losses {
@@ -60,14 +60,14 @@ func (q *inquiry) sentence(c clue) harness.CauseStep {
 	}
 	for _, h := range q.hops {
 		if e == h.step() {
-			text += q.standing(h.reply, q.followed, h.request.seq-1)
+			text += q.standing(h.reply, q.followed, h.request.Seq-1)
 		}
 	}
-	if end := q.Happening(q.faults.endOf(e.seq)); end != nil && end.at > e.at {
-		text += fmt.Sprintf("; this lasts until %s", end.at)
+	if end := q.Happening(q.EndOf(e.Seq)); end != nil && end.At > e.At {
+		text += fmt.Sprintf("; this lasts until %s", end.At)
 	}
 	text = strings.Join(append([]string{text}, e.remarks...), "; ") + e.describeForgotten()
-	return harness.CauseStep{Seq: e.seq, At: e.at, Text: text, Fault: e.breaks}
+	return harness.CauseStep{Seq: e.Seq, At: e.At, Text: text, Fault: e.breaks}
 }
 
 // isUnsyncedCommit reports whether the step e breaks an invariant by a commit that the logs of a majority have, but not
@@ -75,7 +75,7 @@ func (q *inquiry) sentence(c clue) harness.CauseStep {
 func (q *inquiry) isUnsyncedCommit(e *event) bool {
 	v := q.violation
 	isAboutDisks := strings.HasSuffix(v.ID, "-commit-quorum") && strings.Contains(v.Detail, " disk")
-	return e.seq == v.Seq && isAboutDisks && 2*(len(e.holders)+1) > len(q.states)
+	return e.Seq == v.Seq && isAboutDisks && 2*(len(e.holders)+1) > len(q.states)
 }
 
 // withInput returns e with an input that names its kind, if it is the step of a machine without a message. The kind
@@ -86,7 +86,7 @@ func (t *causalTrace) withInput(e event) event {
 	case e.isRestart():
 		e.input = startsAgain
 	default:
-		e.input = silentInputs[e.kind]
+		e.input = silentInputs[e.Kind]
 	}
 	return e
 }
@@ -108,14 +108,14 @@ func lineOf(e event) harness.SliceLine {
 	e.merged = nil
 	l := newLine([]*event{&e}).SliceLine
 	if e.input == connectionRefused {
-		l.What = l.What + " by " + e.from.String()
+		l.What = l.What + " by " + e.From.String()
 		l.From = nil
-	} else if e.kind == sim.Opened || e.kind == sim.Closed { // no message was received
-		l.What = l.What + " with " + e.from.String()
+	} else if e.Kind == sim.Opened || e.Kind == sim.Closed { // no message was received
+		l.What = l.What + " with " + e.From.String()
 		l.From = nil
 	}
 	if l.What+l.Text == "" {
-		l.What = e.kind.String()
+		l.What = e.Kind.String()
 	}
 	return l
 }
@@ -123,7 +123,7 @@ func lineOf(e event) harness.SliceLine {
 // describeAnswer describes the step answer, whose message ends an operation at the event returned: the result, how far
 // the server was behind, the servers that can have influenced it, and the last decision on the way.
 func (q *inquiry) describeAnswer(answer, returned *event) string {
-	op := q.returns[returned.seq]
+	op := q.returns[returned.Seq]
 	text := fmt.Sprintf("%s answers %s: %s", answer.Node, returned.Node, op.text)
 	if answer.waits {
 		text += ", once its write is durable"
@@ -139,7 +139,7 @@ func (q *inquiry) describeAnswer(answer, returned *event) string {
 		}
 	}
 	text += q.standing(answer, op.call, since)
-	for e := answer; e != nil && e.seq > op.call && !e.Node.IsClient(); e = q.Happening(e.SentBy) {
+	for e := answer; e != nil && e.Seq > op.call && !e.Node.IsClient(); e = q.Happening(e.SentBy) {
 		if e.decision != "" {
 			return fmt.Sprintf("%s (%s: %s)", text, e.Node, e.decision)
 		}
@@ -150,7 +150,7 @@ func (q *inquiry) describeAnswer(answer, returned *event) string {
 // standing returns remarks on the server of the step answer: how far it is behind the commits before the event call,
 // and which servers it has heard from after the event since, if they are no majority.
 func (q *inquiry) standing(answer *event, call, since uint64) (text string) {
-	applied := q.lastChange(entryApplied, answer.seq, answer.Node)
+	applied := q.lastChange(entryApplied, answer.Seq, answer.Node)
 	committed := q.lastChange(entryCommitted, call, 0)
 	if answer.program != nil && committed.seq != 0 && applied.seq < q.startBefore(answer) {
 		text += fmt.Sprintf("; it has not been seen to apply an entry since it started, but %d is committed",
@@ -172,10 +172,10 @@ func (q *inquiry) standing(answer *event, call, since uint64) (text string) {
 
 // startBefore returns the event at which the node of e has last started.
 func (t *causalTrace) startBefore(e *event) uint64 {
-	for e.kind != sim.Start && e.Before != 0 {
+	for e.Kind != sim.Start && e.Before != 0 {
 		e = t.Happening(e.Before)
 	}
-	return e.seq
+	return e.Seq
 }
 
 // influences returns the servers with a step after the event since that is e or one of its causes.
@@ -188,8 +188,8 @@ func (t *causalTrace) influences(e *event, since uint64) (servers []sim.NodeID) 
 
 // causesSince returns the steps of servers after the event since that are e or one of its causes, the last first.
 func (t *causalTrace) causesSince(e *event, since uint64) (steps []*event) {
-	causes := map[uint64]bool{e.seq: true}
-	for seq := e.seq; seq > since; seq-- {
+	causes := map[uint64]bool{e.Seq: true}
+	for seq := e.Seq; seq > since; seq-- {
 		if c := &t.Events[seq]; causes[seq] && c.Node != 0 && !c.Node.IsClient() {
 			causes[c.Before] = true
 			causes[c.SentBy] = true
@@ -205,17 +205,17 @@ func (q *inquiry) circumstances(e *event) (text string) {
 	if e.Node == 0 {
 		return ""
 	}
-	now := q.faults.situationAt(e.seq)
+	now := q.SituationAt(e.Seq)
 	var unheard []sim.NodeID
-	for _, link := range now.cut {
-		if link.To == e.Node && !e.Node.IsClient() {
+	for _, link := range now.Unheard(e.Node) {
+		if !e.Node.IsClient() {
 			unheard = append(unheard, link.From)
 		}
 	}
 	if unheard != nil {
 		text = fmt.Sprintf("; %s is cut off from %s", e.Node, harness.Names(unheard))
 	}
-	for _, n := range now.paused {
+	for _, n := range now.Paused {
 		if slices.Contains(q.subjects, n) {
 			text += fmt.Sprintf("; %s is paused", n)
 		}

@@ -32,10 +32,10 @@ func (q *inquiry) ceased() (steps []harness.CauseStep) {
 	if end == nil {
 		return nil
 	}
-	quiet := end.at.Sub(q.Events[q.faults.situationAt(end.seq).seq].at) / 2
+	quiet := end.At.Sub(q.Events[q.SituationAt(end.Seq).Seq].At) / 2
 	server := q.suspect()
 	seen := map[stream]bool{}
-	elected := q.lastChange(reignLed, end.seq, 0).seq
+	elected := q.lastChange(reignLed, end.Seq, 0).seq
 	var kinds []string // that need no further step
 	if won := q.Happening(elected); won != nil {
 		kinds = append(kinds, won.kindOfMessage())
@@ -43,23 +43,23 @@ func (q *inquiry) ceased() (steps []harness.CauseStep) {
 			kinds = append(kinds, vote.kindOfMessage())
 		}
 	}
-	for seq := end.seq; seq > elected && len(steps) < maxCeased; seq-- {
+	for seq := end.Seq; seq > elected && len(steps) < maxCeased; seq-- {
 		e := &q.Events[seq]
-		if !q.isBetweenServers(e) || e.isHeartbeat() || server != 0 && e.Node != server && e.from != server {
+		if !q.isBetweenServers(e) || e.isHeartbeat() || server != 0 && e.Node != server && e.From != server {
 			continue
 		}
 		kind := e.kindOfMessage()
-		s := stream{e.from, e.Node, kind}
+		s := stream{e.From, e.Node, kind}
 		if seen[s] {
 			continue
 		}
 		seen[s] = true
-		if end.at.Sub(e.at) <= quiet || slices.Contains(kinds, kind) || q.mayRecur(e) {
+		if end.At.Sub(e.At) <= quiet || slices.Contains(kinds, kind) || q.mayRecur(e) {
 			continue
 		}
 		kinds = append(kinds, kind)
-		text := fmt.Sprintf("%s; after this, %s gets no %s from %s", plainly(lineOf(*e)), e.Node, kind, e.from)
-		steps = append(steps, harness.CauseStep{Seq: e.seq, At: e.at, Text: text})
+		text := fmt.Sprintf("%s; after this, %s gets no %s from %s", plainly(lineOf(*e)), e.Node, kind, e.From)
+		steps = append(steps, harness.CauseStep{Seq: e.Seq, At: e.At, Text: text})
 	}
 	return steps
 }
@@ -67,9 +67,9 @@ func (q *inquiry) ceased() (steps []harness.CauseStep) {
 // mayRecur reports whether the server of e may later get the same kind of message from the same peer.
 func (t *causalTrace) mayRecur(e *event) bool {
 	last := t.lastStepOf(e.Node, func(other *event) bool {
-		return other.from == e.from && other.mayReceive(e.kindOfMessage())
+		return other.From == e.From && other.mayReceive(e.kindOfMessage())
 	})
-	return last != nil && last.seq > e.seq
+	return last != nil && last.Seq > e.Seq
 }
 
 // mayReceive reports whether the input of e may have a message of the given kind. The segment of a program can have
@@ -94,7 +94,7 @@ func (e *event) kindOfMessage() string {
 
 // isBetweenServers reports whether e is the arrival of a message with a known kind from one server at another.
 func (t *causalTrace) isBetweenServers(e *event) bool {
-	if e.kind != sim.Receive || e.message == "" || e.from == e.Node || e.Node.IsClient() || e.from.IsClient() {
+	if e.Kind != sim.Receive || e.message == "" || e.From == e.Node || e.Node.IsClient() || e.From.IsClient() {
 		return false
 	}
 	if e.program == nil {

@@ -15,8 +15,9 @@ func TestAStallShowsTheMessagesThatHaveCeased(t *testing.T) {
 	trace := newCausalTrace(words{})
 	receive := func(to, from sim.NodeID, message string) {
 		seq := uint64(len(trace.Events))
-		trace.Events = append(trace.Events, event{seq: seq, at: sim.Time(seq) * sim.Time(time.Second), Node: to,
-			from: from, kind: sim.Receive, input: message, message: message})
+		trace.Events = append(trace.Events, event{Event: &fact{Seq: seq, At: sim.Time(seq) * sim.Time(time.Second),
+			Node: to, From: from, Kind: sim.Receive},
+			input: message, message: message})
 	}
 	receive(n2, n1, "Vote 1")
 	receive(n1, n2, "Voted 1")

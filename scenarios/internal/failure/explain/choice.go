@@ -123,7 +123,7 @@ func (q *inquiry) tellingRepeats(loop []harness.SliceLine) (steps []harness.Caus
 		})
 		if e.program != nil && e.isReply() { // the line of a program's request shows the reply too
 			isShown = isShown || slices.ContainsFunc(loop, func(other harness.SliceLine) bool {
-				return slices.Equal(other.Nodes, []sim.NodeID{e.from}) && slices.Equal(other.From, []sim.NodeID{e.Node})
+				return slices.Equal(other.Nodes, []sim.NodeID{e.From}) && slices.Equal(other.From, []sim.NodeID{e.Node})
 			})
 		}
 		if len(steps) < maxCause-1 && !isShown && (q.violation.ID == harness.Livelock || !q.isRoutine(e)) {
@@ -168,15 +168,15 @@ func (q *inquiry) openingClues(given []*event, taken int) (clues []*event) {
 func (q *inquiry) faultsByWeight(work []*event) []*event {
 	servers := q.serversAtFault()
 	weight := func(e *event) int {
-		i := slices.IndexFunc(q.requests, func(r *request) bool { return r.fault == e.seq })
+		i := slices.IndexFunc(q.requests, func(r *request) bool { return r.fault == e.Seq })
 		switch {
-		case e.seq > q.violation.Seq:
+		case e.Seq > q.violation.Seq:
 			return 0
 		case i >= 0 && slices.ContainsFunc(work, q.requests[i].includes):
 			return 0
 		case i >= 0:
 			return 3
-		case slices.ContainsFunc(e.hit, func(n sim.NodeID) bool { return slices.Contains(servers, n) }):
+		case slices.ContainsFunc(e.Hit, func(n sim.NodeID) bool { return slices.Contains(servers, n) }):
 			return 2
 		}
 		return 1
@@ -207,8 +207,8 @@ func (q *inquiry) serversAtFault() []sim.NodeID {
 func (q *inquiry) lastRestarts() (starts []*event) {
 	const maxRestarts = 2
 	for _, n := range q.serversAtFault() {
-		e := q.Happening(q.last[n])
-		for e != nil && (e.kind != sim.Start || e.seq > q.violation.Seq) {
+		e := q.Happening(q.Last[n])
+		for e != nil && (e.Kind != sim.Start || e.Seq > q.violation.Seq) {
 			e = q.Happening(e.Before)
 		}
 		if e != nil && e.isRestart() && len(starts) < maxRestarts && !slices.Contains(starts, e) {

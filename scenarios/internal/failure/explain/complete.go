@@ -11,6 +11,7 @@ import (
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/faults/extreme"
 	"schism/scenarios/internal/observe/programio"
+	"schism/scenarios/internal/observe/record"
 	"schism/sim"
 )
 
@@ -43,8 +44,8 @@ func (q *inquiry) complete(steps []harness.CauseStep) []harness.CauseStep {
 		case stalled == nil:
 		case extreme.Of(q.scheduled(e)) == extreme.SlowStart:
 			add(q.describeSlowStart(e, stalled))
-		case stalled[0].at > e.at:
-			add(fmt.Sprintf("this strikes at %s", stalled[0].at))
+		case stalled[0].At > e.At:
+			add(fmt.Sprintf("this strikes at %s", stalled[0].At))
 		}
 		for _, text := range e.details {
 			add(text)
@@ -59,7 +60,7 @@ func (q *inquiry) complete(steps []harness.CauseStep) []harness.CauseStep {
 // isEndShown reports whether start is the restart of a machine whose crash is one of the steps. A machine crashes
 // between two events, so there is nothing to add, unless its disk had failed.
 func (q *inquiry) isEndShown(start *event, steps []harness.CauseStep) bool {
-	crash := q.faults.crashBefore(start.Node, start.seq)
+	crash := q.CrashBefore(start.Node, start.Seq)
 	return start.program == nil && crash > start.Before && q.lastDiskError(q.Happening(start.Before)) == nil &&
 		slices.ContainsFunc(steps, func(s harness.CauseStep) bool { return s.Seq == crash })
 }
@@ -68,7 +69,7 @@ func (q *inquiry) isEndShown(start *event, steps []harness.CauseStep) bool {
 func (t *causalTrace) describeEnd(start *event) string {
 	end := t.Happening(start.Before)
 	last := t.Happening(end.Before)
-	if end.kind != sim.Crashed || last == nil {
+	if end.Kind != sim.Crashed || last == nil {
 		return ""
 	}
 	var condition programio.Condition
@@ -79,14 +80,14 @@ func (t *causalTrace) describeEnd(start *event) string {
 	outage := t.outageBefore(start)
 	text := "the last process of " + start.Node.String()
 	switch {
-	case last.exit != "":
-		reason, _, _ := strings.Cut(last.exit, "\n")
-		text += fmt.Sprintf(" ended at %s (%s)", end.at, Shortened(reason, maxSliceText))
-	case outage != nil && outage.at == end.at:
-		text += fmt.Sprintf(" lost power at %s", end.at)
+	case last.Exit != "":
+		reason, _, _ := strings.Cut(last.Exit, "\n")
+		text += fmt.Sprintf(" ended at %s (%s)", end.At, Shortened(reason, maxSliceText))
+	case outage != nil && outage.At == end.At:
+		text += fmt.Sprintf(" lost power at %s", end.At)
 		outage = nil
 	default:
-		text += fmt.Sprintf(" was killed at %s", end.at)
+		text += fmt.Sprintf(" was killed at %s", end.At)
 	}
 
 	if condition.EndedIn != "" {
@@ -96,7 +97,7 @@ func (t *causalTrace) describeEnd(start *event) string {
 	}
 	text += afterDiskError(t.lastDiskError(last))
 	if outage != nil {
-		text += fmt.Sprintf(", and the power failed at %s", outage.at)
+		text += fmt.Sprintf(", and the power failed at %s", outage.At)
 	}
 	return text
 }
@@ -106,9 +107,9 @@ func (t *causalTrace) outageBefore(start *event) *event {
 	const powerLoss = nemesis.TakesProcesses | nemesis.TakesUnsynced
 	for _, seq := range start.Faults {
 		fault := &t.Events[seq]
-		broken := brokenBy(fault.action)
+		broken := record.BrokenBy(fault.Action)
 		isDeclared := broken != ^nemesis.Takes(0)
-		if isDeclared && broken&powerLoss == powerLoss && slices.Contains(fault.hit, start.Node) {
+		if isDeclared && broken&powerLoss == powerLoss && slices.Contains(fault.Hit, start.Node) {
 			return fault
 		}
 	}
@@ -118,7 +119,7 @@ func (t *causalTrace) outageBefore(start *event) *event {
 // lastDiskError returns the last step up to e at which the same process has got a disk error, or nil.
 func (t *causalTrace) lastDiskError(e *event) *event {
 	for ; e != nil && e.diskError == ""; e = t.Happening(e.Before) {
-		if e.kind == sim.Start {
+		if e.Kind == sim.Start {
 			return nil
 		}
 	}
@@ -134,12 +135,12 @@ func afterDiskError(e *event) string {
 	if e == nil {
 		return ""
 	}
-	return fmt.Sprintf(", after a disk error at %s (%s)", e.at, e.diskError)
+	return fmt.Sprintf(", after a disk error at %s (%s)", e.At, e.diskError)
 }
 
 // stalledBy returns the steps after which a goroutine is stalled by the given event, if that is a fault.
 func (q *inquiry) stalledBy(fault *event) (steps []*event) {
-	if fault.action == nil {
+	if fault.Action == nil {
 		return nil
 	}
 	isOfFault := func(s programio.Stall) bool { return q.isStallOf(fault, s) }
@@ -153,7 +154,7 @@ func (q *inquiry) stalledBy(fault *event) (steps []*event) {
 
 // isStallOf reports whether the given event is the fault that has caused a stall.
 func (q *inquiry) isStallOf(fault *event, s programio.Stall) bool {
-	return s.Fault < len(q.report.Applied) && q.report.Applied[s.Fault].Seq == fault.seq
+	return s.Fault < len(q.report.Applied) && q.report.Applied[s.Fault].Seq == fault.Seq
 }
 
 // wrongReturn returns the event at which a client has got the answer that the check rejects, or nil.
@@ -183,7 +184,7 @@ const maxExchanges = 3
 func (t *causalTrace) describeExchanges(returned *event) string {
 	var texts []string
 	unanswered := ""
-	for seq := t.returns[returned.seq].call + 1; seq <= returned.seq; seq++ {
+	for seq := t.returns[returned.Seq].call + 1; seq <= returned.Seq; seq++ {
 		e := &t.Events[seq]
 		if e.program == nil || e.program.segment == nil {
 			continue
@@ -192,16 +193,16 @@ func (t *causalTrace) describeExchanges(returned *event) string {
 		isReadable := len(s.Messages()) > 0 || len(s.Bytes()) > 0 && !programio.IsBinary(s.Bytes())
 		switch {
 		case !isReadable:
-		case e.from == returned.Node:
+		case e.From == returned.Node:
 			unanswered = s.String()
 		case e.Node != returned.Node:
 		case len(s.Messages()) > 0:
 			for _, m := range s.Messages() {
-				texts = appendReply(texts, e.from, unanswered, m)
+				texts = appendReply(texts, e.From, unanswered, m)
 				unanswered = ""
 			}
 		case len(t.programs.received) == 0: // otherwise the bytes are a part of a message that is decoded later
-			texts = appendReply(texts, e.from, unanswered, &programio.Message{Fields: s.String()})
+			texts = appendReply(texts, e.From, unanswered, &programio.Message{Fields: s.String()})
 			unanswered = ""
 		}
 	}
@@ -236,23 +237,23 @@ func appendReply(texts []string, server sim.NodeID, request string, m *programio
 // copies.
 func (t *causalTrace) addRepliesWithoutCopy(e *event, v *value, writes []*fileWrite) {
 	for _, n := range slices.Sorted(maps.Keys(t.states)) {
-		isCopy := func(w *fileWrite) bool { return w.node == n && w.seq <= e.seq }
+		isCopy := func(w *fileWrite) bool { return w.node == n && w.seq <= e.Seq }
 		if n == e.Node || slices.ContainsFunc(writes, isCopy) {
 			continue
 		}
-		last := t.Happening(t.last[n])
-		for last != nil && last.seq > e.seq {
+		last := t.Happening(t.Last[n])
+		for last != nil && last.Seq > e.Seq {
 			last = t.Happening(last.Before)
 		}
 
 		text := ""
 		for _, arrival := range t.arrivals(v, last) {
 			switch p := arrival.program; {
-			case p == nil || arrival.from.IsClient() || arrival.isReply():
-			case len(p.replies) > 0 && p.replied <= e.seq:
+			case p == nil || arrival.From.IsClient() || arrival.isReply():
+			case len(p.replies) > 0 && p.replied <= e.Seq:
 				replied := t.Happening(p.replied)
 				text = fmt.Sprintf("%s got %s and replied %s at %s before it was seen to write it%s", n, v,
-					p.replies[0], replied.at, afterDiskError(t.lastDiskError(replied)))
+					p.replies[0], replied.At, afterDiskError(t.lastDiskError(replied)))
 			case text == "" && t.lastDiskError(last) != nil:
 				text = fmt.Sprintf("%s got %s and has not been seen to write it%s", n, v,
 					afterDiskError(t.lastDiskError(last)))
@@ -268,11 +269,11 @@ func (t *causalTrace) addRepliesWithoutCopy(e *event, v *value, writes []*fileWr
 // It adds the last reply of each peer in that time.
 func (t *causalTrace) addLastReplies(e *event, since uint64) {
 	var peers []sim.NodeID
-	for step := e; step != nil && step.program != nil && step.seq > since; step = t.Happening(step.Before) {
-		isNew := !step.from.IsClient() && !slices.Contains(peers, step.from)
+	for step := e; step != nil && step.program != nil && step.Seq > since; step = t.Happening(step.Before) {
+		isNew := !step.From.IsClient() && !slices.Contains(peers, step.From)
 		if isNew && step.program.segment != nil && step.isReply() && t.receivesMessage(step) {
-			peers = append(peers, step.from)
-			e.details = append(e.details, fmt.Sprintf("the last reply of %s was %s", step.from, step.program.segment))
+			peers = append(peers, step.From)
+			e.details = append(e.details, fmt.Sprintf("the last reply of %s was %s", step.From, step.program.segment))
 		}
 	}
 }

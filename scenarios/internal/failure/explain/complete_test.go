@@ -17,8 +17,9 @@ func inquiryOf(steps ...event) *inquiry {
 	for i, e := range steps {
 		e.Node = sim.Server(1)
 		e.Before = uint64(i)
-		e.seq = uint64(i + 1)
-		e.at = sim.Time(i) * sim.Time(time.Second)
+		e.Event = new(*e.Event)
+		e.Seq = uint64(i + 1)
+		e.At = sim.Time(i) * sim.Time(time.Second)
 		trace.Events = append(trace.Events, e)
 	}
 	return &inquiry{causalTrace: trace, report: &harness.Report{Result: new(sim.Result)},
@@ -26,13 +27,13 @@ func inquiryOf(steps ...event) *inquiry {
 }
 
 func TestABrokenRuleShowsTheMishapsBeforeItsMessages(t *testing.T) {
-	q := inquiryOf(event{kind: sim.Start},
-		event{kind: sim.SyncFailed, diskError: "fsync wal: EIO", exit: "panic: no disk",
+	q := inquiryOf(event{Event: &fact{Kind: sim.Start}},
+		event{Event: &fact{Kind: sim.SyncFailed, Exit: "panic: no disk"}, diskError: "fsync wal: EIO",
 			program: &programStep{condition: programio.Condition{EndedIn: "main.save (main.go:7)"}}},
-		event{kind: sim.Crashed},
-		event{kind: sim.Start, undone: []string{"undid a write to wal"}},
-		event{kind: sim.Receive, diskError: "write vote: ENOSPC"},
-		event{kind: sim.Receive})
+		event{Event: &fact{Kind: sim.Crashed}},
+		event{Event: &fact{Kind: sim.Start}, undone: []string{"undid a write to wal"}},
+		event{Event: &fact{Kind: sim.Receive}, diskError: "write vote: ENOSPC"},
+		event{Event: &fact{Kind: sim.Receive}})
 	steps := q.causeOfRule(&raftrules.Alarm{Server: sim.Server(1),
 		Messages: []*raftrules.Message{{Sent: raftrules.Moment{Seq: 6}}}})
 	const restart = "n1 restarts; the last process of n1 ended at 2.000000s (panic: no disk), in main.save " +

@@ -38,7 +38,7 @@ func (q *inquiry) findConflict() *conflict {
 	}
 	c := &conflict{inquiry: q, read: judged.Core[judged.Blocked]}
 	returned := q.Happening(c.read.ReturnSeq)
-	if returned == nil || returned.kind != sim.Receive || q.answerOf(returned) == nil {
+	if returned == nil || returned.Kind != sim.Receive || q.answerOf(returned) == nil {
 		return nil
 	}
 	c.answer = q.answerOf(returned)
@@ -131,14 +131,14 @@ func (c *conflict) concerns(e *event) bool {
 			since = min(since, v.write.CallSeq)
 		}
 	}
-	return e.seq >= since &&
-		slices.ContainsFunc(c.consulted, func(last *event) bool { return last.Node == e.Node && e.seq <= last.seq })
+	return e.Seq >= since &&
+		slices.ContainsFunc(c.consulted, func(last *event) bool { return last.Node == e.Node && e.Seq <= last.Seq })
 }
 
 // isReply reports whether the input of e answers a request of its node.
 func (e *event) isReply() bool {
 	if e.program == nil || e.program.segment == nil || len(e.program.segment.Messages()) == 0 {
-		return e.isAnswer
+		return e.IsAnswer
 	}
 	return e.program.segment.Messages()[0].Request != nil
 }
@@ -146,17 +146,17 @@ func (e *event) isReply() bool {
 // receives reports whether the input of e has the value v, which may be nil.
 func (e *event) receives(v *value) bool {
 	switch {
-	case v == nil || e.seq < v.write.CallSeq:
+	case v == nil || e.Seq < v.write.CallSeq:
 		return false
 	case e.program != nil:
 		return e.program.receives(v)
 	}
-	return e.kind == sim.Receive && v.isIn([]byte(e.content))
+	return e.Kind == sim.Receive && v.isIn([]byte(e.content))
 }
 
 // arrivals returns the steps up to last at which the server of last has received v, in order.
 func (t *causalTrace) arrivals(v *value, last *event) (steps []*event) {
-	for e := last; e != nil && v != nil && e.seq >= v.write.CallSeq; e = t.Happening(e.Before) {
+	for e := last; e != nil && v != nil && e.Seq >= v.write.CallSeq; e = t.Happening(e.Before) {
 		if e.receives(v) {
 			steps = append(steps, e)
 		}
@@ -168,7 +168,7 @@ func (t *causalTrace) arrivals(v *value, last *event) (steps []*event) {
 // writesUpTo returns the writes in which the server of last has put v into a file, up to that step. v may be nil.
 func (t *causalTrace) writesUpTo(v *value, last *event) (writes []*fileWrite) {
 	for _, w := range t.writes {
-		if v != nil && w.node == last.Node && w.seq <= last.seq && v.isWrittenBy(w) {
+		if v != nil && w.node == last.Node && w.seq <= last.Seq && v.isWrittenBy(w) {
 			writes = append(writes, w)
 		}
 	}
@@ -181,7 +181,7 @@ func (t *causalTrace) taskOf(e *event) *event {
 		return t.Happening(e.program.head)
 	}
 	task := e
-	for e.kind == sim.Synced && task != nil && (task == e || !task.wrote) {
+	for e.Kind == sim.Synced && task != nil && (task == e || !task.Wrote) {
 		task = t.Happening(task.Before)
 	}
 	return cmp.Or(task, e)
@@ -190,7 +190,7 @@ func (t *causalTrace) taskOf(e *event) *event {
 // triggers returns e, the step that has sent its input, and so on, as far as these are steps of servers after the event
 // since.
 func (t *causalTrace) triggers(e *event, since uint64) (steps []*event) {
-	for ; e != nil && e.seq > since && t.isServerStep(e); e = t.Happening(e.SentBy) {
+	for ; e != nil && e.Seq > since && t.isServerStep(e); e = t.Happening(e.SentBy) {
 		e = t.taskOf(e)
 		steps = append(steps, e)
 	}

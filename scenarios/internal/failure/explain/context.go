@@ -16,14 +16,14 @@ const maxContext = 4
 func (q *inquiry) showContext(roots map[uint64]rank) {
 	end := uint64(len(q.Events))
 	if last := q.Happening(q.violation.Seq); last != nil && !isAbsence(q.report) {
-		end = last.seq
+		end = last.Seq
 		if answer := q.answerOf(last); answer != nil {
 			last = answer
 		}
 		kind, _, _ := strings.Cut(last.input, " ")
-		q.showMessages(roots, last.seq, func(e *event) bool {
-			return e.seq == last.SentBy ||
-				last.isAnswer && e.Node == last.Node && !e.from.IsClient() && strings.HasPrefix(e.input, kind+" ")
+		q.showMessages(roots, last.Seq, func(e *event) bool {
+			return e.Seq == last.SentBy ||
+				last.IsAnswer && e.Node == last.Node && !e.From.IsClient() && strings.HasPrefix(e.input, kind+" ")
 		})
 	}
 	if led := q.lastChange(reignLed, end, 0); led.seq != 0 && q.lastChange(reignLed, led.seq-1, 0).seq != 0 {
@@ -36,7 +36,7 @@ func (q *inquiry) showContext(roots map[uint64]rank) {
 	q.showMessages(roots, end, func(e *event) bool {
 		return e.Node.IsClient() && slices.Contains(q.subjects, e.Node) && (q.report.Violation != nil ||
 			isAbsence(q.report)) ||
-			e.from.IsClient() && slices.Contains(q.subjects, e.from) && isAbsence(q.report)
+			e.From.IsClient() && slices.Contains(q.subjects, e.From) && isAbsence(q.report)
 	})
 }
 
@@ -52,10 +52,10 @@ func (q *inquiry) showDuplicates(roots map[uint64]rank) {
 			continue
 		}
 		shown := 0
-		for e := q.answerOf(returned); e != nil && e.seq > op.CallSeq; e = q.Happening(e.Before) {
-			if e.duplicate && e.isAnswer && shown < maxDuplicates {
+		for e := q.answerOf(returned); e != nil && e.Seq > op.CallSeq; e = q.Happening(e.Before) {
+			if e.duplicate && e.IsAnswer && shown < maxDuplicates {
 				e.rank = max(e.rank, rankDecision)
-				roots[e.seq] = max(roots[e.seq], rankDecision)
+				roots[e.Seq] = max(roots[e.Seq], rankDecision)
 				shown++
 			}
 		}
@@ -95,14 +95,14 @@ func (q *inquiry) showDisk(roots map[uint64]rank, end uint64) {
 		e.finally = slices.Insert(e.finally, 0, text)
 		e.rank = max(e.rank, rankDecision)
 		e.serves = true
-		roots[e.seq] = max(roots[e.seq], rankDecision)
+		roots[e.Seq] = max(roots[e.Seq], rankDecision)
 	}
 	if c := q.lastChange(entryCompacted, end, server); c.seq != 0 {
 		show(q.Happening(c.seq), c.text)
 	}
 	writes := 0
-	for e := q.Happening(q.last[server]); e != nil && aboutDisk(q.violation); e = q.Happening(e.Before) {
-		if e.seq <= end && e.disk != "" && writes < maxContext-1 && !slices.Contains(e.Said, e.disk) {
+	for e := q.Happening(q.Last[server]); e != nil && aboutDisk(q.violation); e = q.Happening(e.Before) {
+		if e.Seq <= end && e.disk != "" && writes < maxContext-1 && !slices.Contains(e.Said, e.disk) {
 			show(e, e.disk)
 			writes++
 		}
@@ -120,10 +120,10 @@ func (q *inquiry) showMessages(roots map[uint64]rank, end uint64, accept func(*e
 	seen := map[string]bool{}
 	for seq := end - 1; seq > 0 && len(seen) < maxContext && end-seq < loopWindow; seq-- {
 		e := &q.Events[seq]
-		if e.kind != sim.Receive || e.input == "" || !accept(e) {
+		if e.Kind != sim.Receive || e.input == "" || !accept(e) {
 			continue
 		}
-		shape := e.Node.String() + e.from.String() + strings.Map(dropDigit, e.input)
+		shape := e.Node.String() + e.From.String() + strings.Map(dropDigit, e.input)
 		if !seen[shape] && e.rank == rankNone {
 			e.rank = rankDecision
 			roots[seq] = rankDecision

@@ -29,14 +29,14 @@ func (t *trail) remarkOnCopies(value *value, facts []*event) {
 		switch {
 		case len(t.states) == 1:
 			// The line of a program's answer already has this remark.
-			if w := writes[0]; e.program == nil && t.mentions(e, value) && w.seq <= e.seq && t.isUndone(w) {
+			if w := writes[0]; e.program == nil && t.mentions(e, value) && w.seq <= e.Seq && t.isUndone(w) {
 				e.remark("its write of %s to %s is not synced", value, w.Name)
 			}
-		case len(t.damage.steps) > 0 && fact.seq == t.end: // the damage says more about the wrong answer
-		case t.mentions(e, value) && (fact.seq != t.end || t.report.Violation != nil):
-			e.remark("%s", t.describeCopies(value, writes, e.seq))
+		case len(t.damage.steps) > 0 && fact.Seq == t.end: // the damage says more about the wrong answer
+		case t.mentions(e, value) && (fact.Seq != t.end || t.report.Violation != nil):
+			e.remark("%s", t.describeCopies(value, writes, e.Seq))
 			t.addRepliesWithoutCopy(e, value, writes)
-		case e != fact && t.isServerStep(e) && writes[0].seq < e.seq && fact.seq == t.end && len(t.hops) == 0 &&
+		case e != fact && t.isServerStep(e) && writes[0].seq < e.Seq && fact.Seq == t.end && len(t.hops) == 0 &&
 			!t.mentions(e, value):
 			e.remark("%s", t.describeOwnCopy(value, writes, e))
 		}
@@ -85,8 +85,8 @@ func (t *trail) describeCopies(value *value, writes []*fileWrite, seq uint64) st
 // describeOwnCopy describes the first of the writes that the server of the step e has made before it.
 func (t *trail) describeOwnCopy(value *value, writes []*fileWrite, e *event) string {
 	for _, w := range writes {
-		if w.node == e.Node && w.seq <= e.seq {
-			return fmt.Sprintf("%s first wrote %s to %s at %s", e.Node, value, shortPath(w.Name), t.Events[w.seq].at)
+		if w.node == e.Node && w.seq <= e.Seq {
+			return fmt.Sprintf("%s first wrote %s to %s at %s", e.Node, value, shortPath(w.Name), t.Events[w.seq].At)
 		}
 	}
 	return fmt.Sprintf("%s has not been seen to write %s to a file", e.Node, value)
@@ -99,7 +99,7 @@ func (t *trail) mentions(e *event, value *value) bool {
 	}
 	text := e.outcomeText()
 	for seq, op := range t.returns { // order: at most one operation has this answer
-		if t.Events[seq].SentBy == e.seq {
+		if t.Events[seq].SentBy == e.Seq {
 			text += " " + op.text
 		}
 	}

@@ -69,12 +69,12 @@ func (q *inquiry) findSecondCopy() (d damage) {
 	var stores []*event
 	for _, w := range q.writesOf(v) {
 		e := q.Happening(w.head)
-		if e == nil || e.seq > q.violation.Seq || !e.receives(v) || slices.Contains(stores, e) {
+		if e == nil || e.Seq > q.violation.Seq || !e.receives(v) || slices.Contains(stores, e) {
 			continue
 		}
 		for _, first := range stores {
-			if first.Node == e.Node && first.seq < e.seq && first.kindOfMessage() == e.kindOfMessage() {
-				e.remark("so %s receives and writes %s again, as it did at %s", e.Node, v, first.at)
+			if first.Node == e.Node && first.Seq < e.Seq && first.kindOfMessage() == e.kindOfMessage() {
+				e.remark("so %s receives and writes %s again, as it did at %s", e.Node, v, first.At)
 				d.steps = []*event{e, first}
 				return d
 			}
@@ -95,7 +95,7 @@ func (c *conflict) addOverwrite(d *damage, last *event) bool {
 	d.servers = append(d.servers, last.Node)
 	d.isOverwritten = o.isCertain
 	d.isErased = c.older == nil
-	if o.step.kind == sim.Start {
+	if o.step.Kind == sim.Start {
 		d.steps = append(d.steps, c.lastFileWith(last))
 		d.support = append(d.support, o.stored)
 	} else if origin := c.repetitionBehind(o.step); origin != nil {
@@ -115,7 +115,7 @@ func (c *conflict) isUndoneAt(last *event) bool {
 		return false
 	}
 	start := c.undoneAt(writes[len(writes)-1], c.newer)
-	return start != nil && start.seq <= last.seq
+	return start != nil && start.Seq <= last.Seq
 }
 
 // serversBehind returns the servers whose messages have led to the step e, the first sender first.
@@ -135,7 +135,7 @@ func (c *conflict) addRestart(d *damage, last *event) bool {
 		had = append(had, c.Happening(writes[0].head))
 	}
 	start := c.startBefore(last)
-	isLater := func(e *event) bool { return e.seq >= start }
+	isLater := func(e *event) bool { return e.Seq >= start }
 	if c.hasLogs || len(had) == 0 || slices.ContainsFunc(had, isLater) || c.holdsNewer(last) {
 		return false
 	}
@@ -155,7 +155,7 @@ func (c *conflict) lastFileWith(last *event) *event {
 	var erasing *fileWrite
 	for _, w := range c.writes {
 		switch {
-		case c.newer == nil || w.node != last.Node || w.seq > last.seq:
+		case c.newer == nil || w.node != last.Node || w.seq > last.Seq:
 		case c.newer.isWrittenBy(w):
 			files[w.Name] = true
 		case w.clears && files[w.Name]:

@@ -8,9 +8,9 @@ import (
 
 	"schism/checker"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/observe/changes"
 	"schism/scenarios/internal/observe/copies"
 	"schism/scenarios/internal/observe/programio"
+	"schism/scenarios/internal/observe/record"
 	"schism/sim"
 	"schism/sim/printable"
 )
@@ -92,17 +92,10 @@ type words struct {
 	deployment harness.Deployment
 }
 
-// serverState is the state of a server after its last event.
+// serverState is the state of a server after its last event, with the parts that only an explanation needs.
 type serverState struct {
-	// hasRole is set if the server reports whether it leads.
-	hasRole bool
-	changes.Role
-	log    changes.Log
-	starts int
-	down   bool
-	// reign is the current one, whether the server leads it or not.
-	reign                     sim.Reign
-	first, committed, applied checker.Position
+	*record.Server
+	first, applied checker.Position
 	// items is its state according to [harness.Eventual], sorted.
 	items []string
 	vote  ballot
@@ -133,7 +126,6 @@ func (t *causalTrace) describe(e *event, r *sim.Record) {
 		t.recordProgram(e, r)
 	} else {
 		t.recordDisk(e, r)
-		t.recordTimers(e, r)
 	}
 	e.ofRead = t.isReading(r.Node) || t.isReading(r.Event.From)
 	if r.Node.IsClient() {
@@ -146,44 +138,38 @@ func (t *causalTrace) describe(e *event, r *sim.Record) {
 	}
 	// Decisions about a client's request matter only while its operation is in progress.
 	// The record of a program's exit repeats the notes of its last step.
-	if (decided == didDecide || t.openCalls[client].call != 0) && (!t.programs.any || e.kind != sim.Crashed) {
-		r.Notes(func(reason, decision string) {
-			if external && e.takesNote(reason, decision) {
-				return
+	if (decided == didDecide || t.openCalls[client].call != 0) && (!t.programs.any || e.Kind != sim.Crashed) {
+		for _, n := range e.Notes {
+			if external && e.takesNote(n.Reason, n.Decision) {
+				continue
 			}
-			add(decided, "%s -> %s", reason, decision)
-			e.reasons = e.reasons + reason + "\n"
-			e.decision = Shortened(reason+" -> "+decision, maxSliceText)
-		})
+			add(decided, "%s -> %s", n.Reason, n.Decision)
+			e.reasons = e.reasons + n.Reason + "\n"
+			e.decision = Shortened(n.Reason+" -> "+n.Decision, maxSliceText)
+		}
 	}
 	if !r.Node.IsClient() {
 		t.describeServer(e, r, add)
-		e.leads = t.states[r.Node].Leads
 		e.asks = t.countAsked(r)
 		t.recordRequestToPeer(e, r)
 	}
 	if r.Violation != nil && !isStall(r.Violation.ID) {
 		t.describeViolation(e, r)
 	}
-	if e.wrote = writesToDisk(r.Effects); e.wrote {
+	if e.Wrote {
 		e.disk = describeFiles(r.Effects)
 		e.waits = slices.ContainsFunc(r.Effects, func(f sim.Effect) bool {
 			return f.Kind == sim.EffectSendSafe && f.To.IsClient()
 		})
 	}
-	if e.wrote || e.outcomes&^(didRedirect|didDecide|didCall|didReturn) != 0 {
+	if e.Wrote || e.outcomes&^(didRedirect|didDecide|didCall|didReturn) != 0 {
 		e.reasons = ""
-	}
-	for i := range r.Effects {
-		if r.Effects[i].Msg != nil {
-			e.sends++
-		}
 	}
 	e.input = describeInput(r)
 	if !external { // a program's messages bound their own texts
 		e.content = e.input
 		e.input = Shortened(e.input, maxSliceText)
-	} else if e.kind == sim.Opened || e.kind == sim.Closed {
+	} else if e.Kind == sim.Opened || e.Kind == sim.Closed {
 		t.programs.describeConnection(e, r.Event.Chan)
 	}
 	e.message = e.input
@@ -204,17 +190,6 @@ func (t *causalTrace) Restarts(e *event) bool {
 	return slices.ContainsFunc(e.Faults, func(f uint64) bool {
 		return strings.HasPrefix(t.Events[f].Said[0], "restart")
 	})
-}
-
-// writesToDisk reports whether a step changes a file.
-func writesToDisk(effects []sim.Effect) bool {
-	for i := range effects {
-		switch effects[i].Kind {
-		case sim.EffectAppend, sim.EffectReplace, sim.EffectTruncate, sim.EffectRemove, sim.EffectChange:
-			return true
-		}
-	}
-	return false
 }
 
 // describeInput describes the message that the node received, the channel that was opened or closed, or the write that
@@ -296,20 +271,16 @@ const startsAgain, stops = "starts again", "stops: "
 func (t *causalTrace) describeServer(e *event, r *sim.Record, add addFunc) {
 	s := t.states[r.Node]
 	if s == nil {
-		s = &serverState{}
+		s = &serverState{Server: t.Servers[r.Node]}
 		t.states[r.Node] = s
 	}
 	switch r.Event.Kind {
 	case sim.Crashed:
-		s.committed, s.down = 0, true // leads stays until the next start, for the text of the fault
 		return
 	case sim.Start:
-		s.down = false
-		s.Leads = false
 		s.decisions = 0
 		s.hash = 0
-		s.starts++
-		if s.starts > 1 && (e.program != nil || !t.Restarts(e)) {
+		if e.StartsAgain && (e.program != nil || !t.Restarts(e)) {
 			add(didTurn, startsAgain)
 		}
 		if e.program == nil && e.undone != nil { // the list of a program is complete only after its task
@@ -319,21 +290,19 @@ func (t *causalTrace) describeServer(e *event, r *sim.Record, add addFunc) {
 		add(didTurn, "gets a disk error")
 		e.diskError = cmp.Or(e.diskError, r.Event.String())
 	}
-	for i := range r.Effects {
-		switch f := &r.Effects[i]; f.Kind {
-		case sim.EffectMark:
-			t.describeMark(f.Name, add)
-		case sim.EffectExit:
-			add(didTurn, "%s%s", stops, f.Name)
-			e.exit = cmp.Or(f.Name, "an exit")
-		}
+	for _, mark := range e.Marks {
+		t.describeMark(mark, add)
+	}
+	if e.Exit != "" {
+		add(didTurn, "%s%s", stops, e.Exit)
 	}
 	vote := s.vote
 	if r.Machine != nil && !r.RefusesStart() {
 		t.describeState(s, e, r, add)
 	}
 	promises := e.outcomes&didAppend != 0 || s.vote != vote
-	if promises && (!s.Leads || e.from.IsClient()) && repliesEarly(r) { // a leader may replicate while it syncs
+	mustWait := !s.Leads || e.From.IsClient() // a leader may replicate while it syncs
+	if promises && mustWait && e.Wrote && repliesEarly(r) {
 		add(didDecide, "replies before its write is synced")
 	}
 }
@@ -357,11 +326,11 @@ func (t *causalTrace) describeMark(name string, add addFunc) {
 
 // describeState adds the changes of a running server's role and log.
 func (t *causalTrace) describeState(s *serverState, e *event, r *sim.Record, add addFunc) {
-	leader, _ := r.Machine.(sim.Leader)
+	var leader any = r.Machine
 	replica := t.Words.replica(r.Machine)
 	if replica != nil {
-		t.hasLogs = true
 		leader = replica
+		t.hasLogs = true
 		t.traceList(s, r.Machine)
 		t.traceVote(s, replica, e)
 	}
@@ -369,20 +338,17 @@ func (t *causalTrace) describeState(s *serverState, e *event, r *sim.Record, add
 		s.role = shown.Role()
 		s.status = shown.Status()
 	}
-	if leader != nil {
-		s.hasRole = true
-		t.describeLeadership(s, leader, e, add)
-	}
+	t.describeLeadership(s, leader, e, add)
 	switch {
 	case replica != nil:
-		t.describeLog(s, replica, e, add)
+		t.describeLog(e, add)
 		t.describeEntries(s, r.Machine, e)
-		t.describeCommit(s, replica, e)
+		t.describeCommit(s, e)
 		t.traceApplied(s, replica, e)
-		if e.kind == sim.Start && s.starts > 1 {
-			add(didTurn, "recovers %s %d and a log up to %d", t.Words.reign, s.reign, s.log.Last())
+		if e.StartsAgain {
+			add(didTurn, "recovers %s %d and a log up to %d", t.Words.reign, s.Reign, s.Log.Last())
 		}
-	case e.program == nil && writesToDisk(r.Effects): // its log cannot be read, so only its writes can be shown
+	case e.program == nil && e.Wrote: // its log cannot be read, so only its writes can be shown
 		add(didAppend, "%s", cmp.Or(describeFiles(r.Effects), "writes"))
 	}
 	if state := t.Words.system.Eventual.State; state != nil {
@@ -396,70 +362,65 @@ func (t *causalTrace) describeState(s *serverState, e *event, r *sim.Record, add
 // describeEntries records the operations of the entries that the server has appended. They are shown if they are new,
 // and do not come from a client's message.
 func (t *causalTrace) describeEntries(s *serverState, m sim.Machine, e *event) {
-	if e.appended.to == 0 {
+	if e.Appended.To == 0 {
 		return
 	}
+	e.addOutcome(didAppend)
 	fresh := false
-	for p := e.appended.from; p <= e.appended.to; p++ {
-		if key := (entryKey{p, s.log.At(p).Reign}); t.entries[key] == "" {
+	for p := e.Appended.From; p <= e.Appended.To; p++ {
+		if key := (entryKey{p, s.Log.At(p).Reign}); t.entries[key] == "" {
 			_, text := t.Words.entry(m, p)
 			t.entries[key] = Shortened(text, maxSliceText)
 			fresh = fresh || text != ""
 		}
 	}
-	if fresh && !e.from.IsClient() {
-		e.newEntries = t.contents(s, e.appended)
+	if fresh && !e.From.IsClient() {
+		e.newEntries = t.contents(s, e.Appended)
 	}
-	t.addChange(e, entryAppended, e.appended, "")
+	t.addChange(e, entryAppended, e.Appended, "")
 }
 
 // describeLeadership adds an outcome if the server began or ceased to lead.
-func (t *causalTrace) describeLeadership(s *serverState, leader sim.Leader, e *event, add addFunc) {
-	if began, ceased := s.Update(leader); began {
+func (t *causalTrace) describeLeadership(s *serverState, leader any, e *event, add addFunc) {
+	switch p, mayHide := leader.(interface{ HidesStepDown() bool }); {
+	case e.Began:
 		add(didTurn, "leads %s %d", t.Words.reign, s.Led)
 		t.traceElection(e, s.Led)
-	} else if p, ok := leader.(interface{ HidesStepDown() bool }); ceased && ok && p.HidesStepDown() {
+	case e.Ceased && mayHide && p.HidesStepDown():
 		add(didTurn, "is assumed to have stopped leading %s %d", t.Words.reign, s.Led)
-	} else if ceased {
+	case e.Ceased:
 		add(didTurn, "no longer leads %s %d", t.Words.reign, s.Led)
 	}
-	s.reign, _ = leader.Reign()
 }
 
-// describeLog adds the entries that the server lost or appended.
-func (t *causalTrace) describeLog(s *serverState, replica checker.Replica, e *event, add addFunc) {
-	removed, appended := s.log.Update(replica)
-	if len(removed) > 0 {
-		add(didTurn, "loses %s%s", spanOf(removed), t.contentsOf(removed))
-		t.addChange(e, entryRemoved, spanOf(removed), "")
-	}
-	if len(appended) > 0 {
-		e.addOutcome(didAppend)
-		e.appended = spanOf(appended)
+// describeLog adds the entries that the server has lost.
+func (t *causalTrace) describeLog(e *event, add addFunc) {
+	if len(e.Removed) > 0 {
+		add(didTurn, "loses %s%s", record.SpanOf(e.Removed), t.contentsOf(e.Removed))
+		t.addChange(e, entryRemoved, record.SpanOf(e.Removed), "")
 	}
 }
 
 // describeCommit adds the entries that the server committed first, or learned to be committed.
-func (t *causalTrace) describeCommit(s *serverState, replica checker.Replica, e *event) {
-	c := replica.CommittedPosition()
-	switch {
-	case c > t.highestCommit:
-		e.addOutcome(didCommit)
-		e.committed, e.holders = span{t.highestCommit + 1, c}, t.holders(s, c, e.Node)
-		t.highestCommit, t.FurthestAt, e.committedEntries = c, e.seq, t.contents(s, e.committed)
-		t.addChange(e, entryCommitted, e.committed, fmt.Sprintf("commits entry %s%s, in the log of %s", e.committed,
-			e.committedEntries, t.countFor(e.Node, t.holders(s, c, 0))))
-	case c > s.committed:
+func (t *causalTrace) describeCommit(s *serverState, e *event) {
+	if e.Learned.To != 0 {
 		e.addOutcome(didLearn)
-		e.learned = span{s.committed + 1, c}
 	}
-	s.committed = c
+	if e.Committed.To == 0 {
+		return
+	}
+
+	e.addOutcome(didCommit)
+	e.holders = t.holders(s, e.Committed.To, e.Node)
+	e.committedEntries = t.contents(s, e.Committed)
+	t.addChange(e, entryCommitted, e.Committed, fmt.Sprintf("commits entry %s%s, in the log of %s", e.Committed,
+		e.committedEntries, t.countFor(e.Node, t.holders(s, e.Committed.To, 0))))
 }
 
 // holders returns the running servers, without except, whose entry at position p is the same as in the log of s.
 func (t *causalTrace) holders(s *serverState, p checker.Position, except sim.NodeID) (all []sim.NodeID) {
 	for id, other := range t.states { // order: sorted below
-		if id != except && !other.down && s.lists(id) && other.has(p, s) {
+		if id != except && !other.IsDown && s.lists(id) && other.has(p, s) {
 			all = append(all, id)
 		}
 	}
@@ -469,23 +430,7 @@ func (t *causalTrace) holders(s *serverState, p checker.Position, except sim.Nod
 
 // has reports whether both servers have an entry at position p, and the same one.
 func (s *serverState) has(p checker.Position, other *serverState) bool {
-	return p <= min(s.log.Last(), other.log.Last()) && s.log.At(p).Reign == other.log.At(p).Reign
-}
-
-// span is a range of log positions, including both ends. It is empty if to is 0.
-type span struct{ from, to checker.Position }
-
-// spanOf returns the positions of consecutive entries, of which there must be one.
-func spanOf(entries []changes.Entry) span {
-	return span{entries[0].Position, entries[len(entries)-1].Position}
-}
-
-// String returns "3" or "3…5".
-func (s span) String() string {
-	if s.from >= s.to {
-		return fmt.Sprint(s.to)
-	}
-	return fmt.Sprintf("%d…%d", s.from, s.to)
+	return p <= min(s.Log.Last(), other.Log.Last()) && s.Log.At(p).Reign == other.Log.At(p).Reign
 }
 
 // InputText is [OperationText] for an operation of the scenario s, which may have its own notation.

@@ -6,6 +6,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"schism/checker"
+	"schism/scenarios/internal/observe/record"
 	"schism/sim"
 )
 
@@ -24,8 +25,8 @@ func (l logOf) EntryAt(p checker.Position) (sim.Reign, sim.Digest, bool) {
 func TestHoldersAreRunningServersWithTheSameEntry(t *testing.T) {
 	trace := newCausalTrace(words{})
 	server := func(down bool, reigns ...sim.Reign) *serverState {
-		s := &serverState{down: down}
-		s.log.Update(logOf{reigns: reigns})
+		s := &serverState{Server: &record.Server{IsDown: down}}
+		s.Log.Update(logOf{reigns: reigns})
 		return s
 	}
 	leader := server(false, 1, 1, 2)

@@ -88,7 +88,7 @@ func (t *causalTrace) takerOf(op *sim.Op) *event {
 	for seq := min(op.ReturnSeq, uint64(len(t.Events)-1)); seq > op.CallSeq; seq-- {
 		e := &t.Events[seq]
 		sent := t.Happening(e.SentBy)
-		if e.from == op.Client && t.isServerStep(e) && t.receivesMessage(e) && sent != nil && sent.seq >= op.CallSeq {
+		if e.From == op.Client && t.isServerStep(e) && t.receivesMessage(e) && sent != nil && sent.Seq >= op.CallSeq {
 			return e
 		}
 	}
@@ -114,9 +114,9 @@ func mostTelling(updates []*keyUpdate, reads []sim.Op) []*keyUpdate {
 // An update without a value of its own can only be guessed: its message has the key, and no value of another update.
 func (q *inquiry) arrivalOf(u *keyUpdate, n sim.NodeID, all []*keyUpdate) *event {
 	key := regexp.MustCompile(`\b` + regexp.QuoteMeta(u.Key) + `\b`)
-	for seq := u.taken.seq + 1; seq < min(q.violation.Seq, uint64(len(q.Events))); seq++ {
+	for seq := u.taken.Seq + 1; seq < min(q.violation.Seq, uint64(len(q.Events))); seq++ {
 		e := &q.Events[seq]
-		if e.Node != n || e.kind != sim.Receive || e.from.IsClient() {
+		if e.Node != n || e.Kind != sim.Receive || e.From.IsClient() {
 			continue
 		}
 		isOfOther := func(other *keyUpdate) bool { return e.receives(other.value) }

@@ -39,13 +39,13 @@ func (q *inquiry) showDivergence(c *harness.Case) {
 	key, differ := firstDifference(probe.states[other.seq], probe.states[v.Seq])
 	for i := range q.clues {
 		c := &q.clues[i]
-		state, probed := probe.states[c.seq]
+		state, probed := probe.states[c.Seq]
 		if !probed {
 			continue
 		}
-		c.text = q.lastChange(entryApplied, c.seq, c.Node).text
+		c.text = q.lastChange(entryApplied, c.Seq, c.Node).text
 		switch value, has := state[key]; {
-		case !differ && c.seq == v.Seq:
+		case !differ && c.Seq == v.Seq:
 			c.text += "; System.Contents shows no difference at this position"
 		case !differ:
 		case has:

@@ -36,7 +36,7 @@ func (t *trail) erasures(values []*value) (steps []*event) {
 func (t *trail) deletionOf(w *fileWrite, v *value) *deletion {
 	end := t.end
 	if start := t.undoneAt(w, v); start != nil {
-		end = min(end, start.seq-1)
+		end = min(end, start.Seq-1)
 	}
 	for i := range t.programs.deletions {
 		if d := &t.programs.deletions[i]; d.seq <= end && d.destroys(w, v) {

@@ -173,7 +173,7 @@ func (q *inquiry) addChanges() {
 		q.addTurn(server)
 		q.addTurn(other.node)
 	}
-	if len(q.clues) > 0 && q.clues[0].Node != 0 && q.clues[0].kind == sim.Start {
+	if len(q.clues) > 0 && q.clues[0].Node != 0 && q.clues[0].Kind == sim.Start {
 		q.addFaults()
 	}
 	q.addCited(sim.FactEntry, entryCommitted, 0)
@@ -194,20 +194,18 @@ func (q *inquiry) addChanges() {
 func (q *inquiry) addFaults() {
 	for _, c := range q.clues[:min(len(q.clues), maxCause)] {
 		e := cmp.Or(q.answerOf(c.event), c.event)
-		now := q.faults.situationAt(e.seq)
-		for _, link := range now.cut {
-			if link.To == e.Node {
-				q.add(now.since[link], "")
-			}
+		now := q.SituationAt(e.Seq)
+		for _, link := range now.Unheard(e.Node) {
+			q.add(now.Since[link], "")
 		}
 		for _, n := range q.subjects {
-			q.add(now.since[sim.Touch{From: n}], "")
+			q.add(now.Since[sim.Touch{From: n}], "")
 		}
-		if e.Node != 0 && e.kind == sim.Start {
+		if e.Node != 0 && e.Kind == sim.Start {
 			for _, fault := range q.faultsBefore(e) {
-				q.add(fault.seq, "")
+				q.add(fault.Seq, "")
 			}
-			q.add(q.faults.crashBefore(e.Node, e.seq), "")
+			q.add(q.CrashBefore(e.Node, e.Seq), "")
 		}
 	}
 }
@@ -248,12 +246,12 @@ func (q *inquiry) addCited(fact sim.FactKind, kind changeKind, node sim.NodeID) 
 // addTurn adds the last turning point of a server before the violation, such as a restart. The first election of a run
 // explains nothing.
 func (q *inquiry) addTurn(server sim.NodeID) {
-	for e := q.Happening(q.last[server]); e != nil; e = q.Happening(e.Before) {
-		if e.seq >= q.violation.Seq || e.outcomes&didTurn == 0 {
+	for e := q.Happening(q.Last[server]); e != nil; e = q.Happening(e.Before) {
+		if e.Seq >= q.violation.Seq || e.outcomes&didTurn == 0 {
 			continue
 		}
-		if q.lastChange(reignLed, e.seq, 0).seq != e.seq || q.lastChange(reignLed, e.seq-1, 0).seq != 0 {
-			q.add(e.seq, "")
+		if q.lastChange(reignLed, e.Seq, 0).seq != e.Seq || q.lastChange(reignLed, e.Seq-1, 0).seq != 0 {
+			q.add(e.Seq, "")
 		}
 		return
 	}
@@ -291,7 +289,7 @@ func (q *inquiry) pin(roots map[uint64]rank) {
 		clues = append(clues, clue{event: e})
 	}
 	for _, c := range clues {
-		roots[c.seq] = RankPlot
+		roots[c.Seq] = RankPlot
 		c.pinned = true
 		c.rank = RankPlot
 		if c.outcomeText() == "" && c.text != "" {

@@ -154,7 +154,7 @@ func (q *inquiry) describeSlowStart(fault *event, steps []*event) string {
 	var lines []string
 	for _, step := range slices.Backward(steps) {
 		for _, s := range step.program.condition.Stalls {
-			if step.seq <= q.violation.Seq && q.isStallOf(fault, s) && !slices.Contains(lines, s.At) {
+			if step.Seq <= q.violation.Seq && q.isStallOf(fault, s) && !slices.Contains(lines, s.At) {
 				lines = append(lines, s.At)
 			}
 		}

@@ -8,6 +8,7 @@ import (
 	"schism/checker"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/observe/changes"
+	"schism/scenarios/internal/observe/record"
 	"schism/sim"
 	"schism/sim/printable"
 )
@@ -39,8 +40,8 @@ type change struct {
 }
 
 // addChange records a change of the entries in s.
-func (t *causalTrace) addChange(e *event, kind changeKind, s span, text string) {
-	t.changes = append(t.changes, change{kind, e.seq, e.Node, uint64(s.from), uint64(s.to), text})
+func (t *causalTrace) addChange(e *event, kind changeKind, s record.Span, text string) {
+	t.changes = append(t.changes, change{kind, e.Seq, e.Node, uint64(s.From), uint64(s.To), text})
 }
 
 // changesOf returns the changes of one kind to the given position or reign, the latest first. If node is not 0, it
@@ -75,8 +76,8 @@ type entryKey struct {
 const maxEntries = 3
 
 // contents returns the operations of the given entries of a server, such as " (put x 1)", or "" if none is known.
-func (t *causalTrace) contents(s *serverState, entries span) string {
-	return t.contentsOf(s.log.Between(entries.from, entries.to))
+func (t *causalTrace) contents(s *serverState, entries record.Span) string {
+	return t.contentsOf(s.Log.Between(entries.From, entries.To))
 }
 
 func (t *causalTrace) contentsOf(entries []changes.Entry) string {
@@ -107,14 +108,14 @@ func (t *causalTrace) traceVote(s *serverState, replica checker.Replica, e *even
 		return
 	}
 	s.vote = now
-	if t.voters[now] = union(t.voters[now], []sim.NodeID{e.Node}); e.kind == sim.Start {
+	if t.voters[now] = union(t.voters[now], []sim.NodeID{e.Node}); e.Kind == sim.Start {
 		return
 	}
 	text := fmt.Sprintf("is in %s %d", t.Words.reign, now.reign)
 	if now.candidate != 0 {
 		text = fmt.Sprintf("votes for %s in %s %d", now.candidate, t.Words.reign, now.reign)
 	}
-	t.changes = append(t.changes, change{reignVoted, e.seq, e.Node, uint64(now.reign), uint64(now.reign), text})
+	t.changes = append(t.changes, change{reignVoted, e.Seq, e.Node, uint64(now.reign), uint64(now.reign), text})
 }
 
 // ballot is a reign with the candidate that a server has voted for in it, or 0.
@@ -131,7 +132,7 @@ func (t *causalTrace) traceElection(e *event, reign sim.Reign) {
 	} else if members := t.voters[ballot{reign, 0}]; members != nil {
 		text += ", entered by " + t.countFor(e.Node, t.withLeader(e.Node, members))
 	}
-	t.changes = append(t.changes, change{reignLed, e.seq, e.Node, uint64(reign), uint64(reign), text})
+	t.changes = append(t.changes, change{reignLed, e.Seq, e.Node, uint64(reign), uint64(reign), text})
 }
 
 // describeVotes describes the votes with which a server has begun to lead in the event e. It counts only those that can
@@ -158,11 +159,11 @@ func (t *causalTrace) describeVotes(e *event, reign sim.Reign, voters []sim.Node
 // cast in the event vote. That is any message which the voter has sent since, except for its answer to another request
 // of the candidate, such as a delayed PreVote.
 func (t *causalTrace) hasArrived(vote, e *event) bool {
-	for ; e.seq > vote.seq; e = &t.Events[e.Before] {
-		if e.from != vote.Node || e.SentBy < vote.seq {
+	for ; e.Seq > vote.Seq; e = &t.Events[e.Before] {
+		if e.From != vote.Node || e.SentBy < vote.Seq {
 			continue
 		}
-		if sent := &t.Events[e.SentBy]; sent.from != e.Node || sent.message == vote.message {
+		if sent := &t.Events[e.SentBy]; sent.From != e.Node || sent.message == vote.message {
 			return true
 		}
 	}
@@ -171,16 +172,17 @@ func (t *causalTrace) hasArrived(vote, e *event) bool {
 
 // traceApplied records the entries that a server has compacted, applied, or restored from a snapshot.
 func (t *causalTrace) traceApplied(s *serverState, replica checker.Replica, e *event) {
-	if first := replica.FirstPosition(); first > max(s.first, 1) && e.kind != sim.Start {
-		t.addChange(e, entryCompacted, span{s.first, first - 1},
+	if first := replica.FirstPosition(); first > max(s.first, 1) && e.Kind != sim.Start {
+		t.addChange(e, entryCompacted, record.Span{From: s.first, To: first - 1},
 			fmt.Sprintf("now has a snapshot in place of its log up to %d", first-1))
 	}
 	s.first = replica.FirstPosition()
-	now := span{s.applied + 1, replica.AppliedPosition()}
-	switch s.applied = now.to; {
-	case e.kind == sim.Start || now.to >= now.from && e.appended.to >= now.to && replica.FirstPosition() > now.to:
-		t.addChange(e, entryApplied, span{now.to, now.to}, fmt.Sprintf("has the state after entry %d", now.to))
-	case now.to >= now.from:
+	now := record.Span{From: s.applied + 1, To: replica.AppliedPosition()}
+	switch s.applied = now.To; {
+	case e.Kind == sim.Start || now.To >= now.From && e.Appended.To >= now.To && replica.FirstPosition() > now.To:
+		t.addChange(e, entryApplied, record.Span{From: now.To, To: now.To}, fmt.Sprintf("has the state after entry %d",
+			now.To))
+	case now.To >= now.From:
 		t.addChange(e, entryApplied, now, "applies "+now.String()+t.contents(s, now))
 	}
 }
@@ -200,7 +202,7 @@ func (t *causalTrace) describeDecisions(s *serverState, all []checker.Decision, 
 	}
 	s.decisions = len(all)
 	for i, d := range fresh {
-		at, value := span{d.Position, d.Position}, Shortened(d.Value, maxSliceText)
+		at, value := record.Span{From: d.Position, To: d.Position}, Shortened(d.Value, maxSliceText)
 		if strings.HasPrefix(value, "(") && strings.Index(value, ")") == len(value)-1 {
 			value = value[1 : len(value)-1]
 		}

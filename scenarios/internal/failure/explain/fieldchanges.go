@@ -29,16 +29,16 @@ type changeProbe struct {
 // lastingChanges returns the changes of fields up to the step end, by event number, or nil if they cannot be read. It
 // leaves out the fields that still change long after the last update and the last fault, such as a count of heartbeats.
 func (q *inquiry) lastingChanges(end *event) map[uint64][]fieldChange {
-	busy := q.Events[q.faults.situationAt(end.seq).seq].at
+	busy := q.Events[q.SituationAt(end.Seq).Seq].At
 	for _, op := range q.report.History {
 		if !isRead(copies.Parse(op.Input)) {
 			busy = max(busy, op.Call)
 		}
 	}
-	p := &changeProbe{quiet: busy.Add(end.at.Sub(busy) / 2), restless: map[string]bool{},
+	p := &changeProbe{quiet: busy.Add(end.At.Sub(busy) / 2), restless: map[string]bool{},
 		texts: map[sim.NodeID]map[string]string{}, changes: map[uint64][]fieldChange{}}
 	isSameRun := q.visitMachines(func(e *event, m sim.Machine) {
-		if q.isServerStep(e) && e.seq <= end.seq && !p.isIncomplete {
+		if q.isServerStep(e) && e.Seq <= end.Seq && !p.isIncomplete {
 			p.visit(e, m)
 		}
 	})
@@ -57,8 +57,8 @@ func (p *changeProbe) visit(e *event, m sim.Machine) {
 	for _, f := range p.read(m) {
 		texts[f.path] = f.text
 		if before := p.texts[e.Node][f.path]; before != f.text {
-			p.changes[e.seq] = append(p.changes[e.seq], fieldChange{f, before})
-			p.restless[f.path] = p.restless[f.path] || e.at > p.quiet
+			p.changes[e.Seq] = append(p.changes[e.Seq], fieldChange{f, before})
+			p.restless[f.path] = p.restless[f.path] || e.At > p.quiet
 		}
 	}
 	p.texts[e.Node] = texts

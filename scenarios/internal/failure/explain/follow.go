@@ -95,7 +95,7 @@ func (q *inquiry) followMachines() {
 	outages, losses := t.outages(values)
 	q.required = outages[:min(losses, maxLosses)]
 	for _, e := range q.required {
-		q.add(e.seq, "")
+		q.add(e.Seq, "")
 	}
 	if q.hasLogs {
 		return
@@ -112,7 +112,7 @@ func (q *inquiry) newTrail() *trail {
 	if q.report.Violation == nil && !isAbsence(q.report) {
 		t.end = 0
 		for _, c := range q.clues {
-			t.end = max(t.end, c.seq)
+			t.end = max(t.end, c.Seq)
 		}
 	}
 	return t
@@ -153,9 +153,9 @@ func (t *trail) contradicted() uint64 {
 func (t *trail) facts() (facts, others []*event) {
 	for _, c := range t.clues {
 		cited := slices.ContainsFunc(t.violation.Evidence[:], func(f sim.Fact) bool {
-			return f.Kind == sim.FactStep && f.Number == c.seq
+			return f.Kind == sim.FactStep && f.Number == c.Seq
 		})
-		if cited || c.text != "" || c.seq == t.violation.Seq || c.outcomes&(didCall|didReturn) != 0 {
+		if cited || c.text != "" || c.Seq == t.violation.Seq || c.outcomes&(didCall|didReturn) != 0 {
 			facts = append(facts, c.event)
 		} else {
 			others = append(others, c.event)
@@ -184,7 +184,7 @@ func (t *causalTrace) isServerStep(e *event) bool {
 // as after a lag or a sync, the last message before it counts.
 func (t *trail) asked(e *event) *event {
 	const lookBack = 100 * time.Millisecond
-	for at := e.at; e != nil && e.program != nil && at.Sub(e.at) <= lookBack; e = t.Happening(e.Before) {
+	for at := e.At; e != nil && e.program != nil && at.Sub(e.At) <= lookBack; e = t.Happening(e.Before) {
 		if e.Node.IsClient() || e.program.segment == nil || !t.receivesMessage(e) {
 			continue
 		}
@@ -219,7 +219,7 @@ func (t *trail) elections() (all [][]*event) {
 		if vote != nil {
 			request := vote.program.segment.String()
 			steps = append(steps, t.latest(len(t.states), func(e *event) bool {
-				return e != vote && e.from == led.Node && e.program.segment != nil &&
+				return e != vote && e.From == led.Node && e.program.segment != nil &&
 					e.program.segment.String() == request
 			})...)
 		}
@@ -240,17 +240,17 @@ func (t *trail) way(value *value, facts []*event) (steps []*event) {
 		}
 		arrives := e.program.receives(value)
 		writes := e.program.writes(value)
-		if arrives && e.from.IsClient() && !writes {
+		if arrives && e.From.IsClient() && !writes {
 			offered = e
 			arrives = false
 		}
-		if offered != nil && e.Node == offered.Node && e.from != 0 && !e.from.IsClient() &&
+		if offered != nil && e.Node == offered.Node && e.From != 0 && !e.From.IsClient() &&
 			offered.program.replied != 0 && offered.program.replied < seq {
 			offered = nil // the server has turned the client away, and gets the value from its leader
 		}
 		if offered != nil && received[offered.Node] == 0 &&
-			(arrives && e.from == offered.Node || writes && e.Node == offered.Node) {
-			received[offered.Node] = offered.seq
+			(arrives && e.From == offered.Node || writes && e.Node == offered.Node) {
+			received[offered.Node] = offered.Seq
 			steps = append(steps, offered)
 		}
 		if arrives && received[e.Node] == 0 || writes && wrote[e.Node] == 0 {
@@ -266,7 +266,7 @@ func (t *trail) way(value *value, facts []*event) (steps []*event) {
 	}
 	// If no server has the value in a file, the files may have it in another encoding. A refusal needs no write.
 	for _, e := range steps {
-		if p := e.program; len(wrote) > 0 && p.replied != 0 && p.receives(value) && !e.from.IsClient() &&
+		if p := e.program; len(wrote) > 0 && p.replied != 0 && p.receives(value) && !e.From.IsClient() &&
 			(wrote[e.Node] == 0 || wrote[e.Node] > p.replied) && !strings.Contains(p.replies[0], "=false") {
 			e.addOutcome(didDecide)
 			e.Said = append(e.Said, "it replies before it is seen to write "+value.String()+" to a file")
@@ -301,17 +301,17 @@ func (p *programStep) writes(value *value) bool {
 func (t *trail) restarts(steps []*event) (starts []*event) {
 	const maxRestarts = 3
 	for _, e := range steps {
-		if e = cmp.Or(t.answerOf(e), e); e.kind == sim.Start {
+		if e = cmp.Or(t.answerOf(e), e); e.Kind == sim.Start {
 			continue
 		}
-		later := t.latest(len(t.Events), func(s *event) bool { return s.kind == sim.Start && s.Node == e.Node })
-		later = slices.DeleteFunc(later, func(s *event) bool { return s.seq < e.seq })
+		later := t.latest(len(t.Events), func(s *event) bool { return s.Kind == sim.Start && s.Node == e.Node })
+		later = slices.DeleteFunc(later, func(s *event) bool { return s.Seq < e.Seq })
 		if len(later) == 0 || len(starts) == maxRestarts {
 			continue
 		}
 		next := later[len(later)-1]
 		if !slices.ContainsFunc(starts, func(s *event) bool {
-			return s == next || s.at == next.at && len(next.undone) == 0
+			return s == next || s.At == next.At && len(next.undone) == 0
 		}) {
 			starts = append(starts, next)
 		}
@@ -322,11 +322,11 @@ func (t *trail) restarts(steps []*event) (starts []*event) {
 // remarkOnRestarts adds to each start among the steps the other servers that start at the same instant.
 func (t *trail) remarkOnRestarts() {
 	for _, e := range t.steps {
-		if e.kind != sim.Start || e.Before == 0 || e.program == nil {
+		if e.Kind != sim.Start || e.Before == 0 || e.program == nil {
 			continue
 		}
 		var others []sim.NodeID
-		starts := func(other *event) bool { return other.kind == sim.Start && other.at == e.at }
+		starts := func(other *event) bool { return other.Kind == sim.Start && other.At == e.At }
 		for _, other := range t.latest(len(t.states), starts) {
 			if !slices.Contains(t.steps[:min(len(t.steps), t.opening)], other) {
 				others = append(others, other.Node)
@@ -346,12 +346,12 @@ func (t *trail) lastStored(vote *event) *event {
 	if vote == nil || vote.program.segment == nil {
 		return nil
 	}
-	if own, other := t.highestApplied(vote.Node, vote.seq), t.highestApplied(vote.from, vote.seq); own > other {
-		vote.remark("by now %s has applied up to %d, and %s up to %d", vote.Node, own, vote.from, other)
+	if own, other := t.highestApplied(vote.Node, vote.Seq), t.highestApplied(vote.From, vote.Seq); own > other {
+		vote.remark("by now %s has applied up to %d, and %s up to %d", vote.Node, own, vote.From, other)
 	}
 	for e := t.Happening(vote.Before); e != nil; e = t.Happening(e.Before) {
 		if p := e.program; p != nil && p.segment != nil && len(p.ops) > 0 && len(p.replies) > 0 &&
-			!e.from.IsClient() && programio.Kind(p.segment) != programio.Kind(vote.program.segment) {
+			!e.From.IsClient() && programio.Kind(p.segment) != programio.Kind(vote.program.segment) {
 			return e
 		}
 	}
@@ -383,12 +383,12 @@ func (t *trail) interruptions(facts []*event) []*event {
 	case len(facts) == 0:
 		return nil
 	default:
-		since, until = t.firstCallOr(facts[0].at.Add(-raceLookBack)), sim.Never
+		since, until = t.firstCallOr(facts[0].At.Add(-raceLookBack)), sim.Never
 	}
 
 	mayMatter := func(e *event) bool {
 		isElsewhere := t.blocked != nil && e.Node != t.blocked.Server || t.isInOtherProcess(e)
-		return len(e.program.lags) > 0 && since <= e.at && e.at <= until && !isElsewhere
+		return len(e.program.lags) > 0 && since <= e.At && e.At <= until && !isElsewhere
 	}
 	for _, e := range t.latest(maxLags, mayMatter) {
 		e.addOutcome(didDecide)
@@ -422,9 +422,9 @@ func (t *trail) hasTellingNote(e *event) bool {
 		return false
 	}
 
-	isRecent := e.at >= t.firstCallOr(t.violation.At.Add(-lookBack))
+	isRecent := e.At >= t.firstCallOr(t.violation.At.Add(-lookBack))
 	if t.endsInWaiting() {
-		isRecent = e.at.Sub(t.haltedAt()).Abs() <= lookBack
+		isRecent = e.At.Sub(t.haltedAt()).Abs() <= lookBack
 	}
 	isElsewhere := t.isOutage() && strings.Contains(t.violation.ID, ":") && e.Node != t.violation.Node
 	isOtherNote := func(text string) bool { return !strings.HasPrefix(text, "connection with ") }

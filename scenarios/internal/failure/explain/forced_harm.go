@@ -26,11 +26,9 @@ func (q *inquiry) causeOfForcedHarm(fault uint64, returns []uint64) []harness.Ca
 	// A partition shows why a write has not reached the other servers.
 	for _, seq := range returns {
 		answer := cmp.Or(q.answerOf(q.Happening(seq)), q.Happening(seq))
-		now := q.faults.situationAt(answer.seq)
-		for _, link := range now.cut {
-			if link.To == answer.Node {
-				steps = append(steps, q.Happening(now.since[link]))
-			}
+		now := q.SituationAt(answer.Seq)
+		for _, link := range now.Unheard(answer.Node) {
+			steps = append(steps, q.Happening(now.Since[link]))
 		}
 	}
 

@@ -22,30 +22,30 @@ func (q *inquiry) newRestartProbe() *restartProbe {
 	p := &restartProbe{next: map[uint64]uint64{}, before: map[uint64][]field{}}
 	for _, start := range q.newTrail().latest(maxRestarts, (*event).isRestart) {
 		last := q.Happening(start.Before)
-		if last.kind == sim.Crashed {
+		if last.Kind == sim.Crashed {
 			last = q.Happening(last.Before)
 		}
 		if last != nil {
-			p.next[last.seq] = start.seq
+			p.next[last.Seq] = start.Seq
 		}
 	}
 	return p
 }
 
 // isRestart reports whether e is a start of a node that has run before.
-func (e *event) isRestart() bool { return e.kind == sim.Start && e.Before != 0 }
+func (e *event) isRestart() bool { return e.Kind == sim.Start && e.Before != 0 }
 
 // visit reads the machine m after its step e, if that step begins or ends an incarnation.
 func (p *restartProbe) visit(e *event, m sim.Machine) {
-	start := p.next[e.seq]
-	if start == 0 && p.before[e.seq] == nil {
+	start := p.next[e.Seq]
+	if start == 0 && p.before[e.Seq] == nil {
 		return
 	}
 	fields, isWhole := fieldsOf(m)
 	if !isWhole {
 		return
 	}
-	e.forgotten = forgotten(p.before[e.seq], fields)
+	e.forgotten = forgotten(p.before[e.Seq], fields)
 	if start != 0 {
 		p.before[start] = fields
 	}

@@ -40,7 +40,7 @@ func (q *inquiry) addHops() {
 	}
 	op := judged.Core[judged.Blocked]
 	returned := q.Happening(op.ReturnSeq)
-	if returned == nil || returned.kind != sim.Receive {
+	if returned == nil || returned.Kind != sim.Receive {
 		return
 	}
 	q.followed = op.CallSeq
@@ -57,10 +57,10 @@ func (q *inquiry) addHops() {
 		}
 		q.hops = append(q.hops, h)
 		q.subjects = append(q.subjects, h.reply.Node)
-		q.add(h.step().seq, "")
+		q.add(h.step().Seq, "")
 		caller = answer.Node
 		answer = h.reply
-		since = h.request.seq
+		since = h.request.Seq
 	}
 }
 
@@ -78,7 +78,7 @@ func (t *causalTrace) hopBefore(answer *event, caller sim.NodeID, since uint64, 
 		return hop{}, false
 	}
 	forward := t.Happening(request.SentBy)
-	return hop{forward: forward, answer: answer, request: request, reply: reply}, forward.asks <= 1 && !forward.leads
+	return hop{forward: forward, answer: answer, request: request, reply: reply}, forward.asks <= 1 && !forward.Leads
 }
 
 // pairedRequest returns the steps of another server that received a request of a program and replied to it. The program
@@ -88,8 +88,8 @@ func (t *causalTrace) hopBefore(answer *event, caller sim.NodeID, since uint64, 
 // A request that was sent later must name the key. It may otherwise belong to a background task, such as the poll of a
 // replica, which has only overlapped with the operation.
 func (t *causalTrace) pairedRequest(answer *event, since uint64, key string) (request, reply *event) {
-	for e := answer; e != nil && e.program != nil && e.seq > since; e = t.Happening(e.Before) {
-		if e.program.segment == nil || e.from.IsClient() {
+	for e := answer; e != nil && e.program != nil && e.Seq > since; e = t.Happening(e.Before) {
+		if e.program.segment == nil || e.From.IsClient() {
 			continue
 		}
 		for _, m := range e.program.segment.Messages() {
@@ -128,15 +128,15 @@ func (t *causalTrace) unpairedRequest(answer *event, caller sim.NodeID, since ui
 	for got != nil && got.program != nil && !t.receivesMessage(got) {
 		got = t.Happening(got.Before) // a program may have lagged since
 	}
-	if got == nil || got.kind != sim.Receive || got.from.IsClient() || got.from == got.Node {
+	if got == nil || got.Kind != sim.Receive || got.From.IsClient() || got.From == got.Node {
 		return nil, nil
 	}
 	reply = t.Happening(got.SentBy)
-	for e := reply; e != nil && e.seq > since; e = t.Happening(e.Before) {
-		if e.from != answer.Node || e.SentBy < since || !t.receivesMessage(e) {
+	for e := reply; e != nil && e.Seq > since; e = t.Happening(e.Before) {
+		if e.From != answer.Node || e.SentBy < since || !t.receivesMessage(e) {
 			continue
 		}
-		if forward := t.Happening(e.SentBy); forward.from == caller {
+		if forward := t.Happening(e.SentBy); forward.From == caller {
 			return e, reply
 		}
 	}

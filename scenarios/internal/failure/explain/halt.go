@@ -24,16 +24,16 @@ func (q *inquiry) showHalt(roots map[uint64]rank) {
 		}
 	}
 	faults := q.faultsUpTo(sim.StillOpen)
-	next := slices.IndexFunc(faults, func(e *event) bool { return e.at >= q.halt.At })
+	next := slices.IndexFunc(faults, func(e *event) bool { return e.At >= q.halt.At })
 	if next < 0 {
 		next = len(faults)
 	}
 	for i, e := range faults {
-		end := q.faults.endOf(e.seq)
+		end := q.EndOf(e.Seq)
 		isNear := next-faultsBeforeHalt <= i && i < next+faultsAfterHalt
-		isActive := end == 0 && len(q.faults.byFault[e.seq]) > 0
+		isActive := end == 0 && len(q.Outages[e.Seq]) > 0
 		if isNear || isActive {
-			show(e.seq)
+			show(e.Seq)
 			show(end)
 		}
 	}
@@ -62,7 +62,7 @@ func (q *inquiry) lastProgress() *event {
 		return q.lastAcknowledgement()
 	}
 	for _, w := range slices.Backward(q.writes) {
-		if w.node == q.halt.Server && q.Events[w.seq].at == q.halt.At {
+		if w.node == q.halt.Server && q.Events[w.seq].At == q.halt.At {
 			e := q.Happening(w.head)
 			e.remark("after this, %s is not seen to keep up with the new values", e.Node)
 			return e
@@ -110,7 +110,7 @@ func (q *inquiry) healthyUntil() sim.Time {
 
 	until := q.progressUntil()
 	if i := slices.IndexFunc(q.Events, func(e event) bool { return e.breaks }); i >= 0 {
-		return min(until, q.Events[i].at)
+		return min(until, q.Events[i].At)
 	}
 	return until
 }

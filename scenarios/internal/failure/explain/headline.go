@@ -9,6 +9,7 @@ import (
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/faults/classify"
 	"schism/scenarios/internal/faults/extreme"
+	"schism/scenarios/internal/observe/record"
 	"schism/sim"
 	"schism/sim/printable"
 )
@@ -70,7 +71,7 @@ func (q *inquiry) circumstancesOfViolation(needed map[extreme.Condition]bool) st
 		case q.isLeftOfSlowStart(stall.Stall):
 			kind = nameStallOfStart(stall.Stall)
 		case last == nil, stall.Stall.Starting > 0:
-		case last.exit == "":
+		case last.Exit == "":
 			continue // another fault has ended the process, and is named itself
 		case stall.Stall.Crash:
 			kind = aCrash
@@ -96,7 +97,7 @@ func (q *inquiry) circumstancesOfViolation(needed map[extreme.Condition]bool) st
 	}
 	var clauses []string
 	i := slices.Index(kinds, aPartition)
-	isCut := i >= 0 && len(q.faults.situationAt(q.violation.Seq).cut) > 0
+	isCut := i >= 0 && len(q.SituationAt(q.violation.Seq).Cut) > 0
 	if isCut {
 		kinds = slices.Delete(kinds, i, i+1)
 	}
@@ -118,7 +119,7 @@ func (q *inquiry) endInStall(fault *event) *event {
 	steps := q.stalledBy(fault)
 	for i := range q.Events {
 		e := &q.Events[i]
-		if e.kind == sim.Crashed && e.seq <= q.violation.Seq && slices.Contains(steps, q.Happening(e.Before)) {
+		if e.Kind == sim.Crashed && e.Seq <= q.violation.Seq && slices.Contains(steps, q.Happening(e.Before)) {
 			return q.Happening(e.Before)
 		}
 	}
@@ -129,13 +130,13 @@ func (q *inquiry) endInStall(fault *event) *event {
 // through a wrapper, so they are compared by their texts.
 func (q *inquiry) scheduled(e *event) sim.Action {
 	for _, entry := range q.report.Schedule {
-		if entry.Do.String() != e.action.String() {
+		if entry.Do.String() != e.Action.String() {
 			continue
 		}
 		fault, _ := classify.Fault(entry.Do)
 		return fault
 	}
-	return e.action
+	return e.Action
 }
 
 const aCrash, aPartition, aLossOfMessages = "a crash", "a partition", "a loss of messages"
@@ -146,7 +147,7 @@ func kindOfFault(fault sim.Action) string {
 		return "a restart with a forced member list"
 	}
 
-	broken := brokenBy(fault)
+	broken := record.BrokenBy(fault)
 	switch f := fault.(type) {
 	case nemesis.Pause:
 		return "a pause"

@@ -9,6 +9,7 @@ import (
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/observe/copies"
 	"schism/scenarios/internal/observe/programio"
+	"schism/scenarios/internal/observe/record"
 	"schism/sim"
 )
 
@@ -18,11 +19,12 @@ func stalledInquiry(events ...event) *inquiry {
 	q := &inquiry{causalTrace: newCausalTrace(words{}), violation: v,
 		report: &harness.Report{Result: &sim.Result{Violation: v}}}
 	for _, e := range events {
-		e.seq = uint64(len(q.Events))
-		e.at = sim.Time(e.seq) * sim.Time(time.Second)
+		e.Event = new(*e.Event)
+		e.Seq = uint64(len(q.Events))
+		e.At = sim.Time(e.Seq) * sim.Time(time.Second)
 		q.Events = append(q.Events, e)
 		if e.breaks {
-			q.report.Applied = append(q.report.Applied, sim.AppliedFault{Seq: e.seq})
+			q.report.Applied = append(q.report.Applied, sim.AppliedFault{Seq: e.Seq})
 		}
 	}
 	return q
@@ -33,7 +35,7 @@ func wantPinned(t *testing.T, q *inquiry, want ...uint64) {
 	var got []uint64
 	for _, e := range q.Events {
 		if e.pinned {
-			got = append(got, e.seq)
+			got = append(got, e.Seq)
 		}
 	}
 	if !slices.Equal(got, want) {
@@ -42,20 +44,21 @@ func wantPinned(t *testing.T, q *inquiry, want ...uint64) {
 }
 
 func TestFaultsAroundTheHaltAreShown(t *testing.T) {
-	q := stalledInquiry(slices.Repeat([]event{{breaks: true, rank: RankPlot}}, 20)...)
+	q := stalledInquiry(slices.Repeat([]event{{Event: &fact{}, breaks: true, rank: RankPlot}}, 20)...)
 	q.halt = &harness.Halt{At: sim.Time(5500 * time.Millisecond)}
-	q.faults.byFault[6] = []*outage{{ended: 12}}
-	q.faults.byFault[14] = []*outage{{ended: 15}}
-	q.faults.byFault[19] = []*outage{{}}
+	q.Outages[6] = []*record.Outage{{Ended: 12}}
+	q.Outages[14] = []*record.Outage{{Ended: 15}}
+	q.Outages[19] = []*record.Outage{{}}
 	q.showHalt(map[uint64]rank{})
 	wantPinned(t, q, 4, 5, 6, 7, 8, 9, 12, 19)
 }
 
 func TestStartOfAProgramIsShownWithItsCrash(t *testing.T) {
 	n1 := sim.Server(1)
-	q := stalledInquiry(event{breaks: true}, event{Node: n1, kind: sim.Start, program: new(programStep)})
-	q.faults.situations = []situation{{seq: 1}}
-	q.faults.byFault[1] = []*outage{{place: sim.Touch{From: n1}}}
+	q := stalledInquiry(event{Event: &fact{}, breaks: true}, event{Event: &fact{Node: n1, Kind: sim.Start},
+		program: new(programStep)})
+	q.Situations = []record.Situation{{Seq: 1}}
+	q.Outages[1] = []*record.Outage{{Place: sim.Touch{From: n1}}}
 	var lines []sliceLine
 	for seq := uint64(1); seq <= 2*MaxSliceLines; seq++ {
 		lines = append(lines, sliceLine{SliceLine: harness.SliceLine{Seq: seq, Steps: []uint64{seq}}, pinned: seq == 2})
@@ -67,10 +70,11 @@ func TestStartOfAProgramIsShownWithItsCrash(t *testing.T) {
 
 func TestRareRefusalsAreShown(t *testing.T) {
 	logs := func(line string) event {
-		return event{Node: sim.Server(1), program: &programStep{printed: []string{line}}}
+		return event{Event: &fact{Node: sim.Server(1)}, program: &programStep{printed: []string{line}}}
 	}
 	replies := func(to sim.NodeID) event {
-		return event{Node: sim.Server(1), from: to, program: &programStep{replies: []string{"409 Conflict"}}}
+		return event{Event: &fact{Node: sim.Server(1), From: to},
+			program: &programStep{replies: []string{"409 Conflict"}}}
 	}
 	q := stalledInquiry(slices.Concat(
 		[]event{logs("listening"), logs("dial n2: connection refused"), replies(sim.Client(1)), replies(sim.Server(2))},
@@ -100,7 +104,7 @@ func TestErasureOfAValueIsNamed(t *testing.T) {
 		{ops{remove, resize(1, 0), write}, ""},
 		{ops{write, resize(1, 0), write}, ""},
 	} {
-		q := stalledInquiry(event{Node: sim.Server(1), program: &programStep{head: 1}})
+		q := stalledInquiry(event{Event: &fact{Node: sim.Server(1)}, program: &programStep{head: 1}})
 		q.programs = programLog{written: map[string]bool{}, dirty: map[sim.NodeID][]*fileWrite{}}
 		e := &q.Events[1]
 		for _, op := range tt.ops {
@@ -125,7 +129,7 @@ func (rawSegment) Messages() []*programio.Message { return nil }
 func TestOnlyBinaryMessagesNeedADecoder(t *testing.T) {
 	for data, want := range map[string]bool{"\x00\x07\x01": true, "VOTE 3\n": false, "\x17\x03\x03\x00\x20": false} {
 		step := &programStep{segment: rawSegment{data: data}}
-		q := stalledInquiry(event{Node: sim.Server(1), from: sim.Server(2), program: step})
+		q := stalledInquiry(event{Event: &fact{Node: sim.Server(1), From: sim.Server(2)}, program: step})
 		if got := q.isMostlyUndecoded(); got != want {
 			t.Errorf("%q: got %v", data, got)
 		}
@@ -136,12 +140,10 @@ func TestOnlyAServerWithARoleIsNotKnownToLead(t *testing.T) {
 	n1 := sim.Server(1)
 	for hasRole, want := range map[bool]string{false: " (n1)", true: " (n1, which is not known to lead)"} {
 		trace := newCausalTrace(words{})
-		trace.states[n1] = &serverState{hasRole: hasRole}
-		r := &sim.Record{StepInfo: new(sim.StepInfo)}
-		r.Action = nemesis.Crash{Target: nemesis.Leader}
-		r.Touched = []sim.Touch{{From: n1}}
-		var e event
-		trace.traceFault(&e, r)
+		trace.states[n1] = &serverState{Server: &record.Server{HasRole: hasRole}}
+		crash := nemesis.Crash{Target: nemesis.Leader}
+		e := event{Event: &fact{Action: crash, Text: crash.String(), Hit: []sim.NodeID{n1}}}
+		trace.describeFault(&e, sim.Trigger{})
 		if e.target != want {
 			t.Errorf("got %q, want %q", e.target, want)
 		}

@@ -64,13 +64,13 @@ func linesOf(events []*event) []sliceLine {
 // lines would otherwise mislead: if a later line already shows a fault, an event of the same node, or the event that
 // sent the input of e. Faults and events of clients never share a line.
 func (t *lineBuilder) place(e *event) {
-	key := lineKey{sentBy: e.SentBy, from: e.from, input: e.input, text: e.outcomeText()}
+	key := lineKey{sentBy: e.SentBy, from: e.From, input: e.input, text: e.outcomeText()}
 	switch {
-	case e.outcomes == didDecide && e.reasons != "" && e.from != 0 && e.rank < RankTurn:
+	case e.outcomes == didDecide && e.reasons != "" && e.From != 0 && e.rank < RankTurn:
 		key.sentBy = 0
 		key.turns = t.turns
 	case e.SentBy == 0:
-		key.at = e.at
+		key.at = e.At
 	}
 	if e.rank >= RankTurn {
 		t.turns++
@@ -87,7 +87,7 @@ func (t *lineBuilder) place(e *event) {
 	}
 	t.lines[i] = append(t.lines[i], e)
 	t.lastOfNode[e.Node] = i
-	t.byEvent[e.seq] = i
+	t.byEvent[e.Seq] = i
 }
 
 // continuesWith reports whether next can be appended to the text of l, because the same node went on without a further
@@ -95,26 +95,26 @@ func (t *lineBuilder) place(e *event) {
 // disk.
 func (l *sliceLine) continuesWith(next *sliceLine) bool {
 	return len(l.Nodes) == 1 && slices.Equal(l.Nodes, next.Nodes) && next.From == nil && next.What == "" &&
-		(l.At == next.At || next.first.outcomes == didCommit && next.first.committed.to <= l.first.appended.to)
+		(l.At == next.At || next.first.outcomes == didCommit && next.first.Committed.To <= l.first.Appended.To)
 }
 
 // newLine returns the line for events with the same key.
 func newLine(events []*event) sliceLine {
 	first := events[0]
 	l := sliceLine{first: first, SliceLine: harness.SliceLine{
-		Seq: first.seq, At: first.at, Since: first.at, What: first.input, Text: first.outcomeText(),
+		Seq: first.Seq, At: first.At, Since: first.At, What: first.input, Text: first.outcomeText(),
 	}}
 	for _, e := range slices.Concat(events, first.merged) {
 		l.rank = max(l.rank, e.rank)
 		l.pinned = l.pinned || e.pinned
-		l.Steps = append(l.Steps, e.seq)
-		l.Since = min(l.Since, e.at)
-		l.Until = max(l.Until, e.at)
+		l.Steps = append(l.Steps, e.Seq)
+		l.Since = min(l.Since, e.At)
+		l.Until = max(l.Until, e.At)
 		if e.Node != 0 {
 			l.Nodes = append(l.Nodes, e.Node)
 		}
-		if e.from != 0 {
-			l.From = append(l.From, e.from)
+		if e.From != 0 {
+			l.From = append(l.From, e.From)
 		}
 	}
 	l.Nodes = union(l.Nodes, nil)
@@ -125,19 +125,19 @@ func newLine(events []*event) sliceLine {
 // outcomeText returns the outcomes of the event: "leads term 1; appends 1".
 func (e *event) outcomeText() string {
 	said := slices.Clone(e.Said)
-	if e.appended.to > 0 {
-		said = append(said, "appends "+e.appended.String()+e.newEntries)
+	if e.Appended.To > 0 {
+		said = append(said, "appends "+e.Appended.String()+e.newEntries)
 	}
-	switch text := e.committed.String() + e.committedEntries; {
-	case e.committed.to == 0:
+	switch text := e.Committed.String() + e.committedEntries; {
+	case e.Committed.To == 0:
 	case len(e.holders) > 0:
 		said = append(said, fmt.Sprintf("commits %s with %s", text, harness.Names(e.holders)))
 	default:
 		said = append(said, "commits "+text)
 	}
-	switch text := e.learned.String(); {
-	case e.learned.to == 0:
-	case e.learned.from == e.learned.to:
+	switch text := e.Learned.String(); {
+	case e.Learned.To == 0:
+	case e.Learned.From == e.Learned.To:
 		said = append(said, fmt.Sprintf("learns that %s is committed", text))
 	default:
 		said = append(said, fmt.Sprintf("learns that %s are committed", text))

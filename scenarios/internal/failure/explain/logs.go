@@ -80,7 +80,7 @@ func (t *trail) loggedTakeover(since uint64) []*event {
 	}
 	won := all[0]
 	for _, e := range all {
-		if e.seq > since {
+		if e.Seq > since {
 			won = e
 		}
 	}
@@ -114,7 +114,7 @@ func (q *inquiry) showLogs(roots map[uint64]rank) {
 		e.quote(line.text)
 		e.addOutcome(didDecide)
 		e.pinned = true
-		roots[e.seq] = max(roots[e.seq], rankDecision)
+		roots[e.Seq] = max(roots[e.Seq], rankDecision)
 	}
 }
 
@@ -131,15 +131,15 @@ func (q *inquiry) complaint() []*event {
 	isDone := map[sim.NodeID]bool{}
 	for i := range slices.Backward(q.Events) {
 		e := &q.Events[i]
-		if e.program == nil || e.Node.IsClient() || isDone[e.Node] || e.seq > q.violation.Seq {
+		if e.program == nil || e.Node.IsClient() || isDone[e.Node] || e.Seq > q.violation.Seq {
 			continue
 		}
 		if slices.ContainsFunc(e.Said, isLog) {
 			candidates[e.Node] = e
 		}
-		isDone[e.Node] = e.kind == sim.Start
-		if c := candidates[e.Node]; e.kind == sim.Start && e.Before != 0 && c != nil {
-			if first == nil || c.seq < first[0].seq {
+		isDone[e.Node] = e.Kind == sim.Start
+		if c := candidates[e.Node]; e.Kind == sim.Start && e.Before != 0 && c != nil {
+			if first == nil || c.Seq < first[0].Seq {
 				first = []*event{c}
 			}
 		}
@@ -152,12 +152,12 @@ func (q *inquiry) quotes() (all []quote) {
 	var landmarks []sim.Time
 	end := uint64(0)
 	for _, c := range q.clues {
-		landmarks = append(landmarks, c.at)
-		end = max(end, c.seq)
+		landmarks = append(landmarks, c.At)
+		end = max(end, c.Seq)
 	}
 	if isAbsence(q.report) {
 		end = uint64(len(q.Events) - 1)
-		landmarks = append(landmarks, q.Events[end].at)
+		landmarks = append(landmarks, q.Events[end].At)
 	}
 	if q.halt != nil {
 		landmarks = append(landmarks, q.halt.At)
@@ -170,7 +170,7 @@ func (q *inquiry) quotes() (all []quote) {
 		}
 		distance := time.Duration(sim.Never)
 		for _, t := range landmarks {
-			distance = min(distance, e.at.Sub(t).Abs())
+			distance = min(distance, e.At.Sub(t).Abs())
 		}
 		for _, text := range e.program.printed {
 			if weight := weightOf(text, values); weight > 0 {

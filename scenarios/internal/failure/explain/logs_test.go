@@ -8,6 +8,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"schism/scenarios/internal/observe/record"
 	"schism/sim"
 )
 
@@ -29,10 +30,10 @@ func TestLinesAboutTakeovers(t *testing.T) {
 }
 
 func TestRoutineLinesDoNotCrowdOutARareOne(t *testing.T) {
-	rare := quote{new(event), "discards its log", weightRecovery, time.Minute}
+	rare := quote{&event{Event: new(fact)}, "discards its log", weightRecovery, time.Minute}
 	all := []quote{rare}
 	for term := range 3 * maxQuoted {
-		all = append(all, quote{new(event), fmt.Sprint("election for term ", term), weightRole, 0})
+		all = append(all, quote{&event{Event: new(fact)}, fmt.Sprint("election for term ", term), weightRole, 0})
 	}
 	chosen := chooseQuotes(all)
 	if len(chosen) != 1+maxQuotedAlike || chosen[0] != rare {
@@ -52,7 +53,8 @@ func TestFrequentShortReadsAreNotShown(t *testing.T) {
 	for reads, want := range map[int]bool{maxUneven: true, maxUneven + 1: false} {
 		trace := newCausalTrace(words{})
 		for range reads {
-			trace.Events = append(trace.Events, event{program: &programStep{uneven: []string{"short read"}}})
+			trace.Events = append(trace.Events, event{Event: &fact{},
+				program: &programStep{uneven: []string{"short read"}}})
 		}
 		trace.showUnevenReads()
 		if got := slices.Contains(trace.Events[1].Said, "short read"); got != want {
@@ -64,12 +66,13 @@ func TestFrequentShortReadsAreNotShown(t *testing.T) {
 func TestUnsyncedCopiesAreNamedIfTheyAreLost(t *testing.T) {
 	trace := newCausalTrace(words{})
 	for n := range 3 {
-		trace.states[sim.Server(n+1)] = new(serverState)
+		trace.states[sim.Server(n+1)] = &serverState{Server: new(record.Server)}
 	}
 	writes := []*fileWrite{{node: sim.Server(1), seq: 2}, {node: sim.Server(2), seq: 3},
 		{node: sim.Server(1), seq: 4, synced: 6}}
 	writes[0].Name = "log"
-	trace.Events = append(trace.Events, event{seq: 7, Node: sim.Server(1), undone: []string{"undid a write to log"}})
+	trace.Events = append(trace.Events, event{Event: &fact{Seq: 7, Node: sim.Server(1)},
+		undone: []string{"undid a write to log"}})
 	for seq, want := range map[uint64]string{
 		1: `no server has been seen to write "1.1" to a file yet`,
 		5: `by now "1.1" has been written to files of n1 n2, 2 of 3 servers, but not synced on n1`,
@@ -87,8 +90,9 @@ func TestComplaintIsTheFirstSinceTheLastRestart(t *testing.T) {
 	add := func(n sim.NodeID, kind sim.EventKind, said ...string) {
 		seq := uint64(len(trace.Events))
 		trace.Events = append(trace.Events,
-			event{seq: seq, Node: n, kind: kind, Said: said, Before: trace.last[n], program: new(programStep)})
-		trace.last[n] = seq
+			event{Event: &fact{Seq: seq, Node: n, Kind: kind, Before: trace.Last[n]}, Said: said,
+				program: new(programStep)})
+		trace.Last[n] = seq
 	}
 	add(1, sim.Start, "log -> error: no peers yet")
 	add(2, sim.Start)
@@ -100,7 +104,7 @@ func TestComplaintIsTheFirstSinceTheLastRestart(t *testing.T) {
 		q := &inquiry{causalTrace: trace, violation: &sim.Violation{Seq: violation}}
 		var got uint64
 		for _, e := range q.complaint() {
-			got = e.seq
+			got = e.Seq
 		}
 		if got != want {
 			t.Errorf("violation at step %d: got step %d, want %d", violation, got, want)

@@ -57,14 +57,14 @@ func (q *inquiry) repetitions() (all []*repetition) {
 		shape      string
 	}
 	end := min(q.violation.Seq, uint64(len(q.Events)))
-	start := max(q.faults.situationAt(end).seq, end-min(end, loopWindow))
+	start := max(q.SituationAt(end).Seq, end-min(end, loopWindow))
 	byKey := map[key]*repetition{}
 	for seq := start + 1; seq < end; seq++ {
 		e := &q.Events[seq]
 		if e.input == "" && e.rank == rankNone && q.violation.ID != harness.Livelock {
 			continue
 		}
-		k := key{e.Node, e.from, e.kind.String() + strings.Map(dropDigit, e.input+":"+e.outcomeText())}
+		k := key{e.Node, e.From, e.Kind.String() + strings.Map(dropDigit, e.input+":"+e.outcomeText())}
 		if byKey[k] == nil {
 			byKey[k] = &repetition{shape: k.shape}
 			all = append(all, byKey[k])
@@ -72,7 +72,7 @@ func (q *inquiry) repetitions() (all []*repetition) {
 		byKey[k].events = append(byKey[k].events, e)
 	}
 	return slices.DeleteFunc(all, func(r *repetition) bool {
-		return len(r.events) < minRepeats || r.events[len(r.events)-1].seq < (start+end)/2
+		return len(r.events) < minRepeats || r.events[len(r.events)-1].Seq < (start+end)/2
 	})
 }
 
@@ -86,7 +86,7 @@ func (q *inquiry) weight(r *repetition) int {
 	if e.outcomes&(didDecide|didTurn) != 0 {
 		weight += 2 * loopWindow
 	}
-	if slices.Contains(q.subjects, e.Node) || slices.Contains(q.subjects, e.from) {
+	if slices.Contains(q.subjects, e.Node) || slices.Contains(q.subjects, e.From) {
 		weight += loopWindow
 	}
 	return weight
@@ -96,7 +96,7 @@ func (q *inquiry) weight(r *repetition) int {
 func (r *repetition) line() harness.SliceLine {
 	last := r.events[len(r.events)-1]
 	l := lineOf(*last)
-	l.Times, l.Since = len(r.events), r.events[0].at
+	l.Times, l.Since = len(r.events), r.events[0].At
 	l.Varied = slices.ContainsFunc(r.events, func(e *event) bool {
 		return e.input != last.input || e.outcomeText() != l.Text
 	})

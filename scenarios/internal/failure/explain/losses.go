@@ -7,22 +7,15 @@ import (
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/failure/caseedit"
 	"schism/scenarios/internal/failure/pool"
+	"schism/scenarios/internal/observe/record"
 	"schism/sim"
 )
 
-// loss is a message that has not arrived.
-type loss struct {
-	sentBy   uint64
-	from, to sim.NodeID
-	at       sim.Time
-	// kind is the name of the message, and content its text or its bytes.
-	kind, content string
-	// isByChance is set if the loss rate of the link has dropped the message.
-	isByChance bool
-}
+// loss gives a lost message its words.
+type loss record.Loss
 
 // text returns the outcome of the step that has sent the message.
-func (l loss) text() string { return fmt.Sprintf("its %s to %s is lost", l.kind, l.to) }
+func (l loss) text() string { return fmt.Sprintf("its %s to %s is lost", l.Kind, l.To) }
 
 // addLoss adds a loss to the outcomes of the step that has sent the message, unless it is among them.
 func (e *event) addLoss(l loss) {
@@ -41,7 +34,7 @@ const byChance = " by chance, and the failure needs that"
 
 // showLoss returns the step that has sent a lost message, or nil. Its numbered step then has the given text.
 func (t *causalTrace) showLoss(l loss, text string) *event {
-	e := t.Happening(l.sentBy)
+	e := t.Happening(l.SentBy)
 	if e != nil {
 		e.addLoss(l)
 		e.Said[slices.IndexFunc(e.Said, l.isIn)] = text
@@ -109,16 +102,16 @@ func (q *inquiry) failsWith(losses []sim.Pin) bool {
 // showChanceLoss returns the step that shows the loss of a pin, with a remark, or nil. A connection sends a lost
 // segment again, so there the loss shows as a late arrival.
 func (q *inquiry) showChanceLoss(pin sim.Pin) *event {
-	for _, l := range q.faults.lost {
-		if l.isByChance && l.from == pin.From && l.to == pin.To && l.at == pin.Since {
-			return q.showLoss(l, l.text()+byChance)
+	for _, l := range q.Losses {
+		if l.IsByChance() && l.From == pin.From && l.To == pin.To && l.At == pin.Since {
+			return q.showLoss(loss(l), loss(l).text()+byChance)
 		}
 	}
 	for i := range q.Events {
 		e := &q.Events[i]
 		sent := q.Happening(e.SentBy)
-		if sent != nil && e.Node == pin.To && sent.Node == pin.From && sent.at == pin.Since &&
-			e.at.Sub(sent.at) >= sim.RetransmitDelay {
+		if sent != nil && e.Node == pin.To && sent.Node == pin.From && sent.At == pin.Since &&
+			e.At.Sub(sent.At) >= sim.RetransmitDelay {
 			e.remark("it is late because a packet is lost" + byChance)
 			return e
 		}

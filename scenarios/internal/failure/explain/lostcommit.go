@@ -21,7 +21,7 @@ func (q *inquiry) lostCommit() []*event {
 			q.lastChange(reignLed, c.seq, 0).node == c.node
 	})
 	for _, c := range slices.Backward(q.changes[:max(0, reuse)]) {
-		if start := q.Happening(c.seq); c.kind == entryRemoved && start.kind == sim.Start && q.isOfCommitted(c) {
+		if start := q.Happening(c.seq); c.kind == entryRemoved && start.Kind == sim.Start && q.isOfCommitted(c) {
 			return append([]*event{start}, q.faultsBefore(start)...)
 		}
 	}

@@ -24,7 +24,7 @@ type arrival struct {
 // describeArrival returns a remark on a message that has arrived before, or was long in flight, or else "".
 func (t *causalTrace) describeArrival(e *event, ev *sim.Event) string {
 	sent := t.Happening(e.SentBy)
-	if sent == nil || e.kind != sim.Receive || e.input == "" {
+	if sent == nil || e.Kind != sim.Receive || e.input == "" {
 		return ""
 	}
 	var remarks []string
@@ -36,7 +36,7 @@ func (t *causalTrace) describeArrival(e *event, ev *sim.Event) string {
 			remarks = append(remarks, "a duplicate")
 		}
 	}
-	if age := e.at.Sub(sent.at); age >= oldMessage {
+	if age := e.At.Sub(sent.At); age >= oldMessage {
 		remarks = append(remarks, fmt.Sprintf("sent %v earlier", age.Round(time.Millisecond)))
 	}
 	if remarks == nil {
@@ -45,19 +45,18 @@ func (t *causalTrace) describeArrival(e *event, ev *sim.Event) string {
 	return " (" + strings.Join(remarks, ", ") + ")"
 }
 
-// repliesEarly reports whether a step starts a sync of its writes, and answers its sender without waiting for it.
+// repliesEarly reports whether a step starts a sync, and answers its sender without waiting for it.
 func repliesEarly(r *sim.Record) bool {
 	syncs := slices.ContainsFunc(r.Effects, func(f sim.Effect) bool { return f.Kind == sim.EffectSync })
-	return syncs && writesToDisk(r.Effects) &&
-		slices.ContainsFunc(r.Effects, func(f sim.Effect) bool {
-			return f.Kind == sim.EffectSend && f.To == r.Event.From
-		})
+	return syncs && slices.ContainsFunc(r.Effects, func(f sim.Effect) bool {
+		return f.Kind == sim.EffectSend && f.To == r.Event.From
+	})
 }
 
 // receiverOf returns the node to which an effect of the step r sends its message.
 func (t *causalTrace) receiverOf(r *sim.Record, f sim.Effect) sim.NodeID {
-	if f.Kind == sim.EffectSendOn && t.view != nil {
-		return t.view.OtherEnd(r.Node, f.Chan)
+	if f.Kind == sim.EffectSendOn && t.View != nil {
+		return t.View.OtherEnd(r.Node, f.Chan)
 	}
 	return f.To
 }
@@ -68,10 +67,10 @@ const maxSends = 3
 // describeViolation adds the outcomes that matter only for the violating step: the entries that it applies, and the
 // messages that it sends.
 func (t *causalTrace) describeViolation(e *event, r *sim.Record) {
-	if c := t.lastChange(entryApplied, e.seq, e.Node); c.seq == e.seq && c.to > 0 && !slices.Contains(e.Said, c.text) {
+	if c := t.lastChange(entryApplied, e.Seq, e.Node); c.seq == e.Seq && c.to > 0 && !slices.Contains(e.Said, c.text) {
 		e.finally = append(e.finally, c.text)
 	}
-	if t.view != nil && aboutDisk(r.Violation) && t.view.Written(r.Node) > t.view.Durable(r.Node) {
+	if t.View != nil && aboutDisk(r.Violation) && t.View.Written(r.Node) > t.View.Durable(r.Node) {
 		e.finally = append(e.finally, "has earlier writes that are not durable")
 	}
 	var texts []string
@@ -100,7 +99,7 @@ func (t *causalTrace) isMostlyUndecoded() bool {
 	undecoded, all := 0, 0
 	for i := range t.Events {
 		e := &t.Events[i]
-		if e.program == nil || e.program.segment == nil || e.Node.IsClient() || e.from.IsClient() {
+		if e.program == nil || e.program.segment == nil || e.Node.IsClient() || e.From.IsClient() {
 			continue
 		}
 		if s := e.program.segment; len(s.Bytes()) > 0 {

@@ -22,12 +22,12 @@ func (c *conflict) addMissedUpdate(d *damage, hasShortRound bool) {
 // whether there is one.
 func (c *conflict) addUnusedReply(d *damage) bool {
 	for _, e := range c.arrivals(c.newer, c.answer) {
-		if e.seq < c.requestOfRead() || !e.isReply() || c.Happening(e.SentBy).SentBy < c.requestOfRead() {
+		if e.Seq < c.requestOfRead() || !e.isReply() || c.Happening(e.SentBy).SentBy < c.requestOfRead() {
 			continue
 		}
 		e.remark("so it has %s before it answers %s", c.newer, c.read.Client)
 		d.steps = append(d.steps, e)
-		for _, step := range c.triggers(c.answer, e.seq) {
+		for _, step := range c.triggers(c.answer, e.Seq) {
 			if step.Node == e.Node && step.kindOfMessage() == e.kindOfMessage() {
 				d.steps = append(d.steps, step)
 			}
@@ -43,13 +43,13 @@ func (c *conflict) addRefusal(d *damage) bool {
 	last := c.consulted[0]
 	arrivals := slices.DeleteFunc(c.arrivals(c.newer, last), func(e *event) bool { return !c.mayStore(e) })
 	// A server that has stored the value, and then answers from the replies of others, has not refused it.
-	isOutvoted := c.isFromReplies() && last.seq == c.answer.seq && c.holdsNewer(last)
+	isOutvoted := c.isFromReplies() && last.Seq == c.answer.Seq && c.holdsNewer(last)
 	if len(arrivals) == 0 || isOutvoted {
 		return false
 	}
-	e := arrivals[max(0, slices.IndexFunc(arrivals, func(e *event) bool { return e.wrote }))]
+	e := arrivals[max(0, slices.IndexFunc(arrivals, func(e *event) bool { return e.Wrote }))]
 	source, path := c.sourceOfOlder(last)
-	if source != nil && source.seq < e.seq && path != "" {
+	if source != nil && source.Seq < e.Seq && path != "" {
 		e.remark("%s stays %s", path, c.older)
 	}
 	d.steps = append(d.steps, e)
@@ -60,12 +60,12 @@ func (c *conflict) addRefusal(d *damage) bool {
 }
 
 // mayStore reports whether the server of e, which receives the newer value, is meant to store it in that step.
-func (c *conflict) mayStore(e *event) bool { return !e.isReply() && (e.wrote || !c.passesOn(e)) }
+func (c *conflict) mayStore(e *event) bool { return !e.isReply() && (e.Wrote || !c.passesOn(e)) }
 
 // passesOn reports whether the step e sends the newer value to a server.
 func (c *conflict) passesOn(e *event) bool {
-	for i := e.seq + 1; i <= c.answer.seq; i++ {
-		if next := &c.Events[i]; next.SentBy == e.seq && !next.Node.IsClient() && !next.isReply() &&
+	for i := e.Seq + 1; i <= c.answer.Seq; i++ {
+		if next := &c.Events[i]; next.SentBy == e.Seq && !next.Node.IsClient() && !next.isReply() &&
 			next.receives(c.newer) {
 			return true
 		}
@@ -84,7 +84,7 @@ func (c *conflict) sourceOfOlder(last *event) (step *event, path string) {
 		return c.Happening(writes[0].head), ""
 	}
 	for _, e := range slices.Backward(c.arrivals(c.older, last)) {
-		if e.seq < c.requestOfRead() {
+		if e.Seq < c.requestOfRead() {
 			return e, ""
 		}
 	}
@@ -102,7 +102,7 @@ func (c *conflict) addAbsence(d *damage) {
 	d.servers = append(d.servers, last.Node)
 	news, lost := c.newsFor(last.Node)
 	switch {
-	case news != nil && news.seq <= last.seq:
+	case news != nil && news.Seq <= last.Seq:
 		d.steps = append(d.steps, news)
 	case lost != nil:
 		d.steps = append(d.steps, c.showLoss(*lost, lost.text()))
@@ -113,7 +113,7 @@ func (c *conflict) addAbsence(d *damage) {
 	source, path := c.sourceOfOlder(last)
 	if source == nil {
 		d.support = append(d.support, c.earlierAnswer())
-	} else if source.seq < c.requestOfRead() {
+	} else if source.Seq < c.requestOfRead() {
 		if path != "" {
 			source.remark("this sets %s to %s", path, c.older)
 		}
@@ -127,7 +127,7 @@ func (c *conflict) earlierAnswer() (last *event) {
 	for _, op := range c.report.History {
 		returned := c.Happening(op.ReturnSeq)
 		if op.ReturnSeq < c.read.CallSeq && c.returns[op.ReturnSeq].text == c.returns[c.read.ReturnSeq].text &&
-			returned.from == c.answer.Node {
+			returned.From == c.answer.Node {
 			last = returned
 		}
 	}
@@ -147,19 +147,19 @@ func (c *conflict) newsFor(n sim.NodeID) (news *event, lost *loss) {
 	isOfUpdate := func(sentBy uint64) bool {
 		e := c.Happening(sentBy)
 		return e != nil && c.isServerStep(e) && e.Node != n &&
-			(hasStored[c.taskOf(e).seq] || len(hasStored) == 0 && e.receives(c.newer))
+			(hasStored[c.taskOf(e).Seq] || len(hasStored) == 0 && e.receives(c.newer))
 	}
 	for i := c.newer.write.CallSeq; i < uint64(len(c.Events)) && news == nil; i++ {
 		e := &c.Events[i]
-		if e.Node == n && !e.from.IsClient() && c.receivesMessage(e) && !e.isReply() &&
+		if e.Node == n && !e.From.IsClient() && c.receivesMessage(e) && !e.isReply() &&
 			(e.receives(c.newer) || isOfUpdate(e.SentBy)) {
 			news = e
 		}
 	}
-	for i, l := range c.faults.lost {
-		if l.to == n && l.sentBy >= c.newer.write.CallSeq && l.sentBy < c.answer.seq &&
-			(c.newer.isIn([]byte(l.content)) || isOfUpdate(l.sentBy)) {
-			return news, &c.faults.lost[i]
+	for i, l := range c.Losses {
+		if l.To == n && l.SentBy >= c.newer.write.CallSeq && l.SentBy < c.answer.Seq &&
+			(c.newer.isIn([]byte(l.Content)) || isOfUpdate(l.SentBy)) {
+			return news, (*loss)(&c.Losses[i])
 		}
 	}
 	return news, nil

@@ -162,7 +162,7 @@ func (s *noReturnSearch) prefix(events uint64) Prefix {
 			scheduled[i] = s.continueAfter(events, false, worker, i)
 		}
 	})
-	return Prefix{Events: events, At: s.trace.Events[events].at, Calm: shareOf(calm), Scheduled: shareOf(scheduled)}
+	return Prefix{Events: events, At: s.trace.Events[events].At, Calm: shareOf(calm), Scheduled: shareOf(scheduled)}
 }
 
 // doomedPrefix returns the prefix with the given number of events if nearly all its calm continuations fail, and
@@ -182,7 +182,7 @@ func (s *noReturnSearch) doomedPrefix(events uint64) *Prefix {
 			return nil
 		}
 	}
-	return &Prefix{Events: events, At: s.trace.Events[events].at, Calm: shareOf(calm)}
+	return &Prefix{Events: events, At: s.trace.Events[events].At, Calm: shareOf(calm)}
 }
 
 // spareContinued is the number of events that a continuation may have beyond twice those of the case.

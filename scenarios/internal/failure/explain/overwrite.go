@@ -28,7 +28,7 @@ func (c *conflict) findOverwrite(last *event) *overwrite {
 	inMemory := c.overwriteInMemory(last)
 	inFiles := c.overwriteInFiles(last)
 	switch {
-	case inMemory != nil && (inFiles == nil || inMemory.step.kind != sim.Start):
+	case inMemory != nil && (inFiles == nil || inMemory.step.Kind != sim.Start):
 		return inMemory
 	case inFiles != nil:
 		return inFiles
@@ -48,11 +48,11 @@ func (c *conflict) overwriteInMemory(last *event) *overwrite {
 	}
 	for _, path := range c.lastMemory(last).older {
 		i := sinceWhen(all, hasOlderAt(path))
-		o := &overwrite{step: all[i].step, stored: c.storedIn(all[:i], path), isCertain: all[i].step.kind != sim.Start,
+		o := &overwrite{step: all[i].step, stored: c.storedIn(all[:i], path), isCertain: all[i].step.Kind != sim.Start,
 			remark: fmt.Sprintf("this sets %s back to %s", path, c.older)}
 		hadOlder := slices.ContainsFunc(all[:i], hasOlderAt(path))
 		switch {
-		case c.newer == nil && hadOlder && o.step.seq > c.update.CallSeq:
+		case c.newer == nil && hadOlder && o.step.Seq > c.update.CallSeq:
 			return o
 		case o.stored == nil || slices.Contains(all[i].newer, path):
 		case slices.Contains(all[i-1].newer, path):
@@ -92,10 +92,10 @@ func (c *conflict) erasureInMemory(all []memory) (last *overwrite) {
 		step := all[i].step
 		isKeptElsewhere := len(all[i].newer) > 0 || len(final.newer) > 0
 		isTemporary := c.endsUpdate(step) || isKeptElsewhere && !strings.Contains(path, key)
-		if isTemporary || last != nil && last.step.seq >= step.seq {
+		if isTemporary || last != nil && last.step.Seq >= step.Seq {
 			continue
 		}
-		last = &overwrite{step: step, stored: stored, remark: "this clears " + path, isCertain: step.kind != sim.Start}
+		last = &overwrite{step: step, stored: stored, remark: "this clears " + path, isCertain: step.Kind != sim.Start}
 		if slices.Contains(all[i-1].newer, path) {
 			last.remark = fmt.Sprintf("this removes %s from %s", c.newer, path)
 		}
@@ -107,7 +107,7 @@ func (c *conflict) erasureInMemory(all []memory) (last *overwrite) {
 // during the read does not count, since it probably collects the replies for that read.
 func (c *conflict) storedIn(all []memory, path string) *event {
 	for _, m := range all {
-		if m.step.seq < c.read.CallSeq && slices.Contains(m.newer, path) {
+		if m.step.Seq < c.read.CallSeq && slices.Contains(m.newer, path) {
 			return m.step
 		}
 	}
@@ -225,7 +225,7 @@ func (c *conflict) overwriteByMessage(last *event) *overwrite {
 		return nil
 	}
 	stored, step := ofNewer[len(ofNewer)-1], ofOlder[len(ofOlder)-1]
-	if step.seq <= stored.seq || c.startBefore(last) > stored.seq {
+	if step.Seq <= stored.Seq || c.startBefore(last) > stored.Seq {
 		return nil
 	}
 	return &overwrite{step: step, stored: stored, isCertain: true,
@@ -252,8 +252,8 @@ func (c *conflict) repetitionBehind(e *event) *event {
 	if origin == nil {
 		return nil
 	}
-	text := fmt.Sprintf("%s already got %s at %s", origin.Node, c.older, first.at)
-	if sender := c.Happening(origin.SentBy); sender != nil && sender.kind == sim.Timeout && !origin.duplicate {
+	text := fmt.Sprintf("%s already got %s at %s", origin.Node, c.older, first.At)
+	if sender := c.Happening(origin.SentBy); sender != nil && sender.Kind == sim.Timeout && !origin.duplicate {
 		text += fmt.Sprintf(", and %s has sent it again on a timer", sender.Node)
 	}
 	origin.remark("%s", text)

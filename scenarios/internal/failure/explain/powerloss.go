@@ -8,6 +8,7 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/internal/observe/programio"
+	"schism/scenarios/internal/observe/record"
 	"schism/sim"
 	"schism/sim/printable"
 )
@@ -22,25 +23,25 @@ type machineWrite struct {
 // recordDisk records the writes of a machine's step. At a start, it finds the writes that a power failure has undone.
 // A program reports these by itself; see recordProgram.
 func (t *causalTrace) recordDisk(e *event, r *sim.Record) {
-	if t.view == nil || e.kind == sim.Crashed {
+	if t.View == nil || e.Kind == sim.Crashed {
 		return
 	}
 	pending := t.unsynced[e.Node]
-	if e.kind == sim.Start && t.followsPowerLoss(e) {
+	if e.Kind == sim.Start && t.followsPowerLoss(e) {
 		e.findUndone(pending, r.Event.Disk)
 	}
 	// The writes of an earlier incarnation are not followed further, so a report must not call them unsynced.
-	for len(pending) > 0 && (e.kind == sim.Start || pending[0].number <= t.view.Durable(e.Node)) {
-		pending[0].synced = e.seq
+	for len(pending) > 0 && (e.Kind == sim.Start || pending[0].number <= t.View.Durable(e.Node)) {
+		pending[0].synced = e.Seq
 		pending = pending[1:]
 	}
-	number := t.view.Written(e.Node)
+	number := t.View.Written(e.Node)
 	for _, f := range r.Effects {
 		switch f.Kind {
 		case sim.EffectAppend, sim.EffectReplace, sim.EffectTruncate, sim.EffectRemove:
 			number++
 			change := programio.FileChange{Op: programio.Write, Name: f.Name, Data: bytes.Clone(f.Data)}
-			w := &fileWrite{FileChange: change, node: e.Node, head: e.seq, seq: e.seq, number: len(t.writes) + 1,
+			w := &fileWrite{FileChange: change, node: e.Node, head: e.Seq, seq: e.Seq, number: len(t.writes) + 1,
 				clears: f.Kind == sim.EffectReplace || f.Kind == sim.EffectRemove ||
 					f.Kind == sim.EffectTruncate && f.Min == 0}
 			t.writes = append(t.writes, w)
@@ -57,8 +58,8 @@ func (t *causalTrace) recordDisk(e *event, r *sim.Record) {
 func (t *causalTrace) followsPowerLoss(e *event) bool {
 	var broken nemesis.Takes
 	for _, seq := range e.Faults {
-		if fault := &t.Events[seq]; slices.Contains(fault.hit, e.Node) {
-			broken |= brokenBy(fault.action)
+		if fault := &t.Events[seq]; slices.Contains(fault.Hit, e.Node) {
+			broken |= record.BrokenBy(fault.Action)
 		}
 	}
 	return broken&nemesis.TakesUnsynced != 0 && broken&nemesis.TakesDurable == 0
@@ -95,7 +96,7 @@ func (t *causalTrace) trackName(e *event, op programio.FileChange) {
 		switch {
 		case w.node != e.Node || w.replaced != 0:
 		case cmp.Or(w.renamedTo, w.Name) == cmp.Or(op.To, op.Name):
-			w.replaced = e.seq
+			w.replaced = e.Seq
 		case op.Op == programio.Rename && w.Name == op.Name && w.renamedTo == "":
 			w.renamedTo = op.To
 		}
@@ -106,7 +107,7 @@ func (t *causalTrace) trackName(e *event, op programio.FileChange) {
 // mentions a missing sync only then. Otherwise the reader would add that sync, and the run would still fail.
 func (t *causalTrace) isUndone(w *fileWrite) bool {
 	return slices.ContainsFunc(t.undoingStarts(), func(start *event) bool {
-		return start.seq > w.seq && !w.isSyncedAt(start.seq-1) && start.findsUndone(w)
+		return start.Seq > w.seq && !w.isSyncedAt(start.Seq-1) && start.findsUndone(w)
 	})
 }
 

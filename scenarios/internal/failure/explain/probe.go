@@ -25,7 +25,7 @@ type machineTracer struct {
 // Trace implements [sim.Tracer].
 func (t machineTracer) Trace(r *sim.Record) {
 	isStep := r.Lost == "" && r.Action == nil && r.Machine != nil
-	if e := t.of.Happening(r.Seq); isStep && e != nil && e.Node == r.Node && e.kind != sim.Crashed {
+	if e := t.of.Happening(r.Seq); isStep && e != nil && e.Node == r.Node && e.Kind != sim.Crashed {
 		t.visit(e, r.Machine)
 	}
 }

@@ -110,7 +110,7 @@ const connectionRefused = "connection refused"
 // closed before it was open, the attempt to connect has failed, and no request was sent.
 func (l *programLog) describeConnection(e *event, channel sim.ChanID) {
 	switch end := (connectionEnd{e.Node, channel}); {
-	case e.kind == sim.Opened:
+	case e.Kind == sim.Opened:
 		e.input = "connection opened"
 		l.opened[end] = true
 	case l.opened[end]:
@@ -145,13 +145,13 @@ func (t *causalTrace) recordProgram(e *event, r *sim.Record) {
 			received: map[*programio.Message]uint64{}, written: map[string]bool{},
 			lagging: map[sim.NodeID]laggingTask{}, opened: map[connectionEnd]bool{}}
 	}
-	e.program = &programStep{head: e.seq}
+	e.program = &programStep{head: e.Seq}
 	if p, ok := r.Machine.(programio.Program); ok {
 		e.program.printed = p.TakeLog()
 		e.program.condition = p.TakeCondition()
 		e.diskError = e.program.condition.DiskError
 	}
-	switch e.kind {
+	switch e.Kind {
 	case sim.Start:
 		l.syncs[e.Node] = nil
 		l.dirty[e.Node] = nil
@@ -162,14 +162,14 @@ func (t *causalTrace) recordProgram(e *event, r *sim.Record) {
 		l.endSync(e)
 	case sim.Timeout:
 		const slack = 100 * time.Microsecond // of a program's timers
-		if task := l.lagging[e.Node]; task.head != 0 && len(e.Faults) == 0 && e.at.Sub(task.until).Abs() <= slack {
+		if task := l.lagging[e.Node]; task.head != 0 && len(e.Faults) == 0 && e.At.Sub(task.until).Abs() <= slack {
 			e.program.head = task.head
 			l.lagging[e.Node] = laggingTask{}
 		}
 	case sim.Receive:
 		e.program.segment, _ = r.Event.Msg.(programio.Segment)
 		for _, m := range programio.MessagesIn(r.Event.Msg) {
-			l.received[m] = e.seq
+			l.received[m] = e.Seq
 		}
 	}
 	task := e.program.head
@@ -184,7 +184,7 @@ func (t *causalTrace) recordProgram(e *event, r *sim.Record) {
 		for _, m := range programio.MessagesIn(f.Msg) {
 			if asked := l.received[m.Request]; asked != 0 && t.eventOr(e, asked).program.replied == 0 {
 				p := t.eventOr(e, asked).program
-				p.replied = e.seq
+				p.replied = e.Seq
 				p.opsBefore = len(p.ops)
 				p.late = task != asked
 			}
@@ -198,7 +198,7 @@ func (t *causalTrace) recordProgram(e *event, r *sim.Record) {
 	r.Notes(func(_, decision string) {
 		text, lags := strings.CutPrefix(decision, "lags ")
 		if d, err := time.ParseDuration(text); lags && err == nil && len(t.eventOr(e, e.program.head).program.ops) > 0 {
-			l.lagging[e.Node] = laggingTask{e.program.head, e.at.Add(d)}
+			l.lagging[e.Node] = laggingTask{e.program.head, e.At.Add(d)}
 		}
 	})
 }
@@ -215,10 +215,10 @@ func (t *causalTrace) nextTask(e *event, r *sim.Record) uint64 {
 	}
 	head := e.program.head
 	next := head
-	for w := t.Happening(e.Before); answered[head] && w != nil && w.seq > head; w = t.Happening(w.Before) {
-		if p := w.program; p != nil && p.segment != nil && p.replied == 0 && !answered[w.seq] &&
+	for w := t.Happening(e.Before); answered[head] && w != nil && w.Seq > head; w = t.Happening(w.Before) {
+		if p := w.program; p != nil && p.segment != nil && p.replied == 0 && !answered[w.Seq] &&
 			len(p.segment.Messages()) > 0 && p.segment.Messages()[0].Request == nil {
-			next = w.seq
+			next = w.Seq
 		}
 	}
 	return next
@@ -226,7 +226,7 @@ func (t *causalTrace) nextTask(e *event, r *sim.Record) uint64 {
 
 // eventOr returns the event seq, which may be e, the one that is not yet among the events.
 func (t *causalTrace) eventOr(e *event, seq uint64) *event {
-	if seq == e.seq {
+	if seq == e.Seq {
 		return e
 	}
 	return &t.Events[seq]
@@ -240,12 +240,12 @@ func (l *programLog) endSync(e *event) {
 	}
 	s := l.syncs[e.Node][0]
 	l.syncs[e.Node] = l.syncs[e.Node][1:]
-	if e.kind == sim.SyncFailed {
+	if e.Kind == sim.SyncFailed {
 		return
 	}
 	l.dirty[e.Node] = slices.DeleteFunc(l.dirty[e.Node], func(w *fileWrite) bool {
 		if w.Inode == s.inode && w.number <= s.writes {
-			w.synced = e.seq
+			w.synced = e.Seq
 		}
 		return w.synced != 0
 	})
@@ -262,7 +262,7 @@ func (t *causalTrace) change(e *event, head *programStep, op fileOp) {
 	t.trackName(e, op.FileChange)
 	switch op.Op {
 	case programio.Write:
-		w := &fileWrite{FileChange: op.FileChange, node: e.Node, head: head.head, seq: e.seq, number: len(t.writes) + 1}
+		w := &fileWrite{FileChange: op.FileChange, node: e.Node, head: head.head, seq: e.Seq, number: len(t.writes) + 1}
 		t.writes = append(t.writes, w)
 		l.dirty[e.Node] = append(l.dirty[e.Node], w)
 	case programio.StartSync:
@@ -270,7 +270,7 @@ func (t *causalTrace) change(e *event, head *programStep, op fileOp) {
 	}
 	if op.Op == programio.Remove || op.Resizes {
 		l.deletions = append(l.deletions,
-			deletion{FileChange: op.FileChange, node: e.Node, head: head.head, seq: e.seq, number: len(t.writes)})
+			deletion{FileChange: op.FileChange, node: e.Node, head: head.head, seq: e.Seq, number: len(t.writes)})
 	}
 }
 
@@ -283,11 +283,11 @@ func (t *causalTrace) recordReply(e *event, m *programio.Message) {
 	request := t.eventOr(e, asked)
 	p := request.program
 	text := cmp.Or(m.Fields, "an empty reply")
-	if delay := e.at.Sub(request.at); delay >= oldMessage {
+	if delay := e.At.Sub(request.At); delay >= oldMessage {
 		text += fmt.Sprintf(" (%v later)", delay.Round(time.Millisecond))
 	}
 	p.replies = append(p.replies, text)
-	if request.from.IsClient() {
+	if request.From.IsClient() {
 		e.program.answers = asked
 	}
 	for _, w := range t.programs.dirty[e.Node] {
@@ -301,7 +301,7 @@ func (t *causalTrace) recordReply(e *event, m *programio.Message) {
 func (t *causalTrace) repliesTo(e *event, m sim.Message) bool {
 	all := programio.MessagesIn(m)
 	return len(all) > 0 &&
-		!slices.ContainsFunc(all, func(m *programio.Message) bool { return t.programs.received[m.Request] != e.seq })
+		!slices.ContainsFunc(all, func(m *programio.Message) bool { return t.programs.received[m.Request] != e.Seq })
 }
 
 // maxReplies is the number of replies on one line.
@@ -311,7 +311,7 @@ const maxReplies = 3
 func (t *causalTrace) describePrograms() {
 	for i := range t.Events {
 		e := &t.Events[i]
-		if p := e.program; p != nil && p.head != e.seq { // the head comes first, so its reads are complete only now
+		if p := e.program; p != nil && p.head != e.Seq { // the head comes first, so its reads are complete only now
 			head := t.Events[p.head].program
 			head.reads = append(head.reads, p.reads...)
 			p.reads = nil

@@ -42,7 +42,7 @@ func TestFileOperationsAreFoldedIntoWhatTheyAchieve(t *testing.T) {
 func TestOnlyTheLastLagsAreShown(t *testing.T) {
 	trace := newCausalTrace(words{})
 	for seq := range uint64(40) {
-		e := event{seq: seq + 1, at: sim.Time(seq) * sim.Time(time.Millisecond), Node: sim.Server(1),
+		e := event{Event: &fact{Seq: seq + 1, At: sim.Time(seq) * sim.Time(time.Millisecond), Node: sim.Server(1)},
 			program: &programStep{}}
 		if !e.takesNote("a goroutine at a.go:1", "lags 1ms") || e.takesNote("fsync", "input/output error") {
 			t.Fatal("a lag must be kept apart, and an error must not")
@@ -60,7 +60,8 @@ func TestPowerLossOfTheServerThatExitsComesFirst(t *testing.T) {
 	trace := newCausalTrace(words{})
 	const servers = maxOutages + 2
 	for i := range servers {
-		trace.Events = append(trace.Events, event{seq: uint64(i + 1), Node: sim.Server(i + 1), kind: sim.Start,
+		trace.Events = append(trace.Events, event{Event: &fact{Seq: uint64(i + 1), Node: sim.Server(i + 1),
+			Kind: sim.Start},
 			program: &programStep{}, undone: []string{"tore the write"}})
 	}
 	q := &inquiry{causalTrace: trace, violation: &sim.Violation{Node: sim.Server(1)}}

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"schism/checker"
+	"schism/scenarios/internal/observe/record"
 	"schism/sim"
 )
 
@@ -80,7 +81,7 @@ func (t *pruner) implied(e *event) bool {
 	case e.rank > rankDecision || e.serves || e.pinned:
 	case e.reasons != "" && (slices.Contains(later.reasons, e.reasons) || e.Node.IsClient() && later.reasons != nil):
 		return true
-	case e.outcomes == didRedirect && !e.Node.IsClient() && t.laterOf(e.from).any,
+	case e.outcomes == didRedirect && !e.Node.IsClient() && t.laterOf(e.From).any,
 		e.outcomes == didLearn && later.learnsCommit, t.appendCovered(e), t.mergeIntoNext(e):
 		return true
 	case t.decisionCovered(e):
@@ -99,9 +100,9 @@ func (t *pruner) implied(e *event) bool {
 	if e.outcomes&didTurn != 0 {
 		later.held, later.committed = 0, 0
 	}
-	later.committed = max(later.committed, e.committed.to)
+	later.committed = max(later.committed, e.Committed.To)
 	for _, n := range e.holders {
-		t.laterOf(n).held = max(t.laterOf(n).held, e.committed.to)
+		t.laterOf(n).held = max(t.laterOf(n).held, e.Committed.To)
 	}
 	t.recordDelivery(e)
 	return false
@@ -120,18 +121,18 @@ func (later *laterEvents) addDecision(e *event) {
 // appendCovered reports whether the node only appended entries, and a selected commit shows that it had them.
 func (t *pruner) appendCovered(e *event) bool {
 	later := t.laterOf(e.Node)
-	if e.outcomes&^didLearn != didAppend || e.appended.to == 0 {
+	if e.outcomes&^didLearn != didAppend || e.Appended.To == 0 {
 		return false
 	}
-	return e.appended.to <= later.held || e.from == 0 && e.appended.to <= later.committed
+	return e.Appended.To <= later.held || e.From == 0 && e.Appended.To <= later.committed
 }
 
 // decisionCovered reports whether the node only decided to send a message whose arrival is shown.
 func (t *pruner) decisionCovered(e *event) bool {
-	if e.outcomes != didDecide && e.outcomes != didRedirect || e.from == 0 {
+	if e.outcomes != didDecide && e.outcomes != didRedirect || e.From == 0 {
 		return false
 	}
-	arrived, reason := t.deliveries[e.seq], strings.TrimSpace(e.reasons)
+	arrived, reason := t.deliveries[e.Seq], strings.TrimSpace(e.reasons)
 	return arrived.question || reason != "" && strings.Contains(arrived.answer, reason)
 }
 
@@ -143,13 +144,13 @@ func (t *pruner) recordDelivery(e *event) {
 	if sent == nil || e.input == sent.input && e.reasons == sent.reasons {
 		return
 	}
-	a := t.deliveries[sent.seq]
-	if e.isAnswer {
+	a := t.deliveries[sent.Seq]
+	if e.IsAnswer {
 		a.answer = e.input
 	} else {
 		a.question = true
 	}
-	t.deliveries[sent.seq] = a
+	t.deliveries[sent.Seq] = a
 }
 
 // laterOf returns the summary of the later events of node n.
@@ -170,14 +171,16 @@ func (t *pruner) mergeIntoNext(e *event) bool {
 	switch {
 	case e.Node != next.Node || e.outcomes != next.outcomes || next.pinned:
 		return false
-	case e.outcomes == didCommit && e.committed.to+1 == next.committed.from &&
+	case e.outcomes == didCommit && e.Committed.To+1 == next.Committed.From &&
 		e.committedEntries+next.committedEntries == "":
-		next.committed.from = e.committed.from
-		next.merged = append(next.merged, &event{seq: e.seq, at: e.at, Node: e.Node})
+		next.Event = new(*next.Event) // the record stays as it is
+		next.Committed.From = e.Committed.From
+		next.merged = append(next.merged, &event{Event: &record.Event{Seq: e.Seq, At: e.At, Node: e.Node}})
 		return true
 	case e.outcomes == didAppend && e.input != "" && e.input == next.input && next.newEntries == "" &&
-		e.appended.to+1 == next.appended.from:
-		next.appended.from = e.appended.from
+		e.Appended.To+1 == next.Appended.From:
+		next.Event = new(*next.Event)
+		next.Appended.From = e.Appended.From
 		next.merged = append(next.merged, e)
 		return true
 	}
@@ -189,10 +192,10 @@ func (t *pruner) mergeIntoNext(e *event) bool {
 func withoutRepeatedContents(events []*event) []*event {
 	appended := map[checker.Position]sim.NodeID{}
 	for _, e := range events {
-		if e.newEntries != "" || e.from.IsClient() {
-			appended[e.appended.to] = e.Node
+		if e.newEntries != "" || e.From.IsClient() {
+			appended[e.Appended.To] = e.Node
 		}
-		if !e.pinned && appended[e.committed.to] == e.Node {
+		if !e.pinned && appended[e.Committed.To] == e.Node {
 			e.committedEntries = ""
 		}
 	}

@@ -37,8 +37,8 @@ func (q *inquiry) findRaces() []race {
 	if !q.observe(&seen) || len(seen.Interruptions) == 0 {
 		return nil
 	}
-	since := q.Happening(seen.Interruptions[0].Seq).at.Add(-raceLookBack)
-	from := slices.IndexFunc(q.Events, func(e event) bool { return e.at >= since })
+	since := q.Happening(seen.Interruptions[0].Seq).At.Add(-raceLookBack)
+	from := slices.IndexFunc(q.Events, func(e event) bool { return e.At >= since })
 	detailed := programio.Observation{From: uint64(from), To: math.MaxUint64, MaxPoints: maxRacePoints}
 	if q.observe(&detailed) {
 		seen = detailed
@@ -212,7 +212,7 @@ func (q *inquiry) showRaces() (opening []*event) {
 	races := q.findRaces()
 	for _, r := range races {
 		e := q.Happening(r.Seq)
-		if len(races) > maxRacing && q.endsInWaiting() && e.at > q.haltedAt() {
+		if len(races) > maxRacing && q.endsInWaiting() && e.At > q.haltedAt() {
 			continue // it has only changed the timing of the wait
 		}
 		if len(races) > maxRacing && q.isInOtherProcess(e) {
@@ -246,7 +246,7 @@ func (q *inquiry) showRaces() (opening []*event) {
 func (q *inquiry) remarkOnOverlap(e *event, resumed uint64) {
 	var open []string
 	for _, op := range q.report.History {
-		if op.CallSeq <= max(resumed, e.seq) && op.ReturnSeq > e.seq {
+		if op.CallSeq <= max(resumed, e.Seq) && op.ReturnSeq > e.Seq {
 			input := InputText(q.report.Scenario, op.Input)
 			open = append(open, fmt.Sprint(op.Client, " ", Shortened(input, MaxSliceCall)))
 		}

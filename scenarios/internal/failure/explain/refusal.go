@@ -33,7 +33,7 @@ func (q *inquiry) showRefusals(roots map[uint64]rank) {
 		}
 		e.addOutcome(didDecide)
 		e.pinned = true
-		roots[e.seq] = max(roots[e.seq], rankDecision)
+		roots[e.Seq] = max(roots[e.Seq], rankDecision)
 	}
 }
 
@@ -48,7 +48,7 @@ type refusal struct {
 func (q *inquiry) refusals() (all []refusal) {
 	for i := range q.Events {
 		e := &q.Events[i]
-		if e.program == nil || e.Node.IsClient() || e.seq > q.violation.Seq && !isAbsence(q.report) {
+		if e.program == nil || e.Node.IsClient() || e.Seq > q.violation.Seq && !isAbsence(q.report) {
 			continue
 		}
 		for _, line := range e.program.printed {
@@ -56,7 +56,7 @@ func (q *inquiry) refusals() (all []refusal) {
 				all = append(all, refusal{e, line})
 			}
 		}
-		if !e.from.IsClient() && slices.ContainsFunc(e.program.replies, errorStatus.MatchString) {
+		if !e.From.IsClient() && slices.ContainsFunc(e.program.replies, errorStatus.MatchString) {
 			all = append(all, refusal{e, e.message})
 		}
 	}

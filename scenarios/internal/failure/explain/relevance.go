@@ -146,8 +146,8 @@ func (t *causalTrace) thinWithCrashes(lines []sliceLine) (kept []sliceLine, left
 	for _, l := range chosen {
 		isShown[l.Seq] = true
 		for _, seq := range l.Steps {
-			if e := t.Happening(seq); e != nil && e.program != nil && e.kind == sim.Start {
-				isShown[t.faults.crashBefore(e.Node, seq)] = true
+			if e := t.Happening(seq); e != nil && e.program != nil && e.Kind == sim.Start {
+				isShown[t.CrashBefore(e.Node, seq)] = true
 			}
 		}
 	}

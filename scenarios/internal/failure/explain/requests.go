@@ -20,7 +20,7 @@ type request struct {
 }
 
 // includes reports whether a server has received data of r in the step e.
-func (r *request) includes(e *event) bool { return slices.Contains(r.receipts, e.seq) }
+func (r *request) includes(e *event) bool { return slices.Contains(r.receipts, e.Seq) }
 
 // followRequests adds the step e to the request to which it belongs, if there is one.
 func (t *causalTrace) followRequests(e *event, r *sim.Record) {
@@ -34,13 +34,13 @@ func (t *causalTrace) followRequests(e *event, r *sim.Record) {
 		case r.Node == open.sender:
 			r.Notes(func(reason, decision string) {
 				if reason == open.order.String() {
-					open.end = e.seq
+					open.end = e.Seq
 					e.addOutcome(didReturn)
 					e.Said = append(e.Said, Shortened(reason+" "+decision, maxSliceText))
 				}
 			})
-		case e.from == open.sender && e.kind == sim.Receive:
-			open.receipts = append(open.receipts, e.seq)
+		case e.From == open.sender && e.Kind == sim.Receive:
+			open.receipts = append(open.receipts, e.Seq)
 		}
 	}
 }
@@ -48,8 +48,8 @@ func (t *causalTrace) followRequests(e *event, r *sim.Record) {
 // lastProvocationOf returns the last fault that has given an order to a sender.
 func (t *causalTrace) lastProvocationOf(sender sim.NodeID) uint64 {
 	for seq := len(t.Events) - 1; seq > 0; seq-- {
-		if e := &t.Events[seq]; e.breaks && len(e.hit) == 2 && e.hit[1] == sender {
-			return e.seq
+		if e := &t.Events[seq]; e.breaks && len(e.Hit) == 2 && e.Hit[1] == sender {
+			return e.Seq
 		}
 	}
 	return 0

@@ -23,9 +23,9 @@ func (t *causalTrace) showLastReplies(in []bool) {
 	for seq := range in {
 		switch e := &t.Events[seq]; {
 		case !in[seq]:
-		case e.kind == sim.Start && e.Before != 0 && !e.Node.IsClient():
+		case e.Kind == sim.Start && e.Before != 0 && !e.Node.IsClient():
 			restarts = append(restarts, e)
-		case e.isAnswer && t.receivesMessage(e) && arrivals[e.SentBy] == nil:
+		case e.IsAnswer && t.receivesMessage(e) && arrivals[e.SentBy] == nil:
 			arrivals[e.SentBy] = e
 		}
 	}
@@ -35,7 +35,7 @@ func (t *causalTrace) showLastReplies(in []bool) {
 	}
 	for _, start := range restarts {
 		for _, e := range t.lastReplies(start, arrivals, min(maxRepliesOfRestart, maxLastReplies/len(restarts))) {
-			e.describeReply(arrivals[e.seq])
+			e.describeReply(arrivals[e.Seq])
 			e.rank = max(e.rank, rankDecision)
 			e.serves = true
 			e.pinned = e.pinned || few
@@ -50,14 +50,14 @@ func (t *causalTrace) lastReplies(start *event, arrivals map[uint64]*event, limi
 	for e := t.Happening(start.Before); e != nil && len(steps) < limit; e = t.Happening(e.Before) {
 		var reply string
 		switch {
-		case e.kind == sim.Start:
+		case e.Kind == sim.Start:
 			return steps
-		case e.from == e.Node || !t.receivesMessage(e):
+		case e.From == e.Node || !t.receivesMessage(e):
 			continue
 		case e.showsReplies():
 			reply = e.program.replies[0]
-		case arrivals[e.seq] != nil:
-			reply = arrivals[e.seq].message
+		case arrivals[e.Seq] != nil:
+			reply = arrivals[e.Seq].message
 		default:
 			continue
 		}
@@ -87,7 +87,7 @@ func (e *event) describeReply(arrival *event) {
 	if !slices.Contains(e.Said, text) {
 		e.finally = append(e.finally, text)
 	}
-	if !e.wrote {
+	if !e.Wrote {
 		e.finally = append(e.finally, "writes nothing")
 	}
 }
@@ -99,7 +99,7 @@ func answers(n sim.NodeID) string { return "answers " + n.String() }
 // carry flow control and parts of messages. If no message of the run could be decoded, all bytes count.
 func (t *causalTrace) receivesMessage(e *event) bool {
 	if e.program == nil || e.program.segment == nil {
-		return e.kind == sim.Receive
+		return e.Kind == sim.Receive
 	}
 	s := e.program.segment
 	return len(s.Messages()) > 0 || len(t.programs.received) == 0 && len(s.Bytes()) > 0

@@ -36,10 +36,10 @@ func (c *conflict) shortRounds() (steps []*event) {
 // withFirstTries extends the triggers of the answer to op if they begin with a timer. The timer has probably repeated a
 // request, so they continue with the last message that has made the same server ask others.
 func (t *causalTrace) withFirstTries(steps []*event, op sim.Op) []*event {
-	if len(steps) == 0 || steps[len(steps)-1].kind != sim.Timeout {
+	if len(steps) == 0 || steps[len(steps)-1].Kind != sim.Timeout {
 		return steps
 	}
-	for e := steps[len(steps)-1]; e != nil && e.seq > op.CallSeq; e = t.Happening(e.Before) {
+	for e := steps[len(steps)-1]; e != nil && e.Seq > op.CallSeq; e = t.Happening(e.Before) {
 		if e.isReply() && e.asks > 1 {
 			return append(steps, t.triggers(e, op.CallSeq)...)
 		}
@@ -56,16 +56,16 @@ func (t *causalTrace) remarkOnRound(e *event, op sim.Op, needed sim.NodeID) bool
 		return false
 	}
 	var senders, stale, possible []sim.NodeID
-	for other := e; other != nil && other.seq > op.CallSeq; other = t.Happening(other.Before) {
-		if other.from.IsClient() || !other.mayReceive(e.kindOfMessage()) {
+	for other := e; other != nil && other.Seq > op.CallSeq; other = t.Happening(other.Before) {
+		if other.From.IsClient() || !other.mayReceive(e.kindOfMessage()) {
 			continue
 		}
 		if other.kindOfMessage() != e.kindOfMessage() {
-			possible = append(possible, other.from)
-		} else if asked := t.requestOf(other); asked != nil && asked.seq < op.CallSeq {
-			stale = append(stale, other.from)
+			possible = append(possible, other.From)
+		} else if asked := t.requestOf(other); asked != nil && asked.Seq < op.CallSeq {
+			stale = append(stale, other.From)
 		} else {
-			senders = append(senders, other.from)
+			senders = append(senders, other.From)
 		}
 	}
 	heard := union(senders, []sim.NodeID{e.Node})
@@ -94,7 +94,7 @@ func (t *causalTrace) remarkOnRound(e *event, op sim.Op, needed sim.NodeID) bool
 
 // requestOf returns the step of the server of e that has sent the request to which e receives a reply, or nil.
 func (t *causalTrace) requestOf(e *event) *event {
-	if !e.isReply() || e.from.IsClient() || !t.receivesMessage(e) || e.SentBy == 0 {
+	if !e.isReply() || e.From.IsClient() || !t.receivesMessage(e) || e.SentBy == 0 {
 		return nil
 	}
 	if request := t.Happening(t.taskOf(t.Happening(e.SentBy)).SentBy); request != nil && request.Node == e.Node {

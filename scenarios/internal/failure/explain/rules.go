@@ -44,7 +44,7 @@ func (q *inquiry) causeOfRule(a *raftrules.Alarm) []harness.CauseStep {
 	for _, step := range q.mishaps(a) {
 		c.add(step)
 	}
-	c.addEvents(slices.DeleteFunc(others, func(e *event) bool { return e.seq > q.violation.Seq }))
+	c.addEvents(slices.DeleteFunc(others, func(e *event) bool { return e.Seq > q.violation.Seq }))
 	return c.finish()
 }
 
@@ -54,13 +54,13 @@ func (q *inquiry) mishaps(a *raftrules.Alarm) (steps []harness.CauseStep) {
 	const maxRestarts = 3
 	last := q.Happening(a.Messages[len(a.Messages)-1].Sent.Seq)
 	if e := q.lastDiskError(last); e != nil {
-		steps = append(steps, harness.CauseStep{Seq: e.seq, At: e.at, Text: describeDiskError(e)})
+		steps = append(steps, harness.CauseStep{Seq: e.Seq, At: e.At, Text: describeDiskError(e)})
 	}
 
 	restarts := min(max(1, len(a.Restarts)), maxRestarts)
 	for e := last; e != nil && restarts > 0; e = q.Happening(e.Before) {
 		if e.isRestart() {
-			steps = append(steps, harness.CauseStep{Seq: e.seq, At: e.at, Text: e.Node.String() + " restarts"})
+			steps = append(steps, harness.CauseStep{Seq: e.Seq, At: e.At, Text: e.Node.String() + " restarts"})
 			restarts--
 		}
 	}

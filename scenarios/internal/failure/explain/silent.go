@@ -9,6 +9,7 @@ import (
 
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/observe/programio"
+	"schism/scenarios/internal/observe/record"
 	"schism/sim"
 )
 
@@ -61,7 +62,7 @@ func isUndecoded(s programio.Segment) bool { return len(s.Bytes()) > 0 && len(s.
 
 // hasEffect reports whether the step of a server changes its files, its log or its role, or sends a peer a request.
 func (e *event) hasEffect() bool {
-	return e.kind == sim.Start || e.wrote || e.toPeer != "" || e.outcomes&(didLearn|didAppend|didCommit|didTurn) != 0
+	return e.Kind == sim.Start || e.Wrote || e.toPeer != "" || e.outcomes&(didLearn|didAppend|didCommit|didTurn) != 0
 }
 
 // lastActivities returns the last activity of each server that could work at the end of a stall. A server is silent if
@@ -74,20 +75,20 @@ func (q *inquiry) lastActivities() (silent, busy []*event) {
 		return nil, nil
 	}
 
-	now := q.faults.situationAt(end.seq)
-	since := max(q.Events[now.seq].at, q.haltedAt())
-	middle := since.Add(end.at.Sub(since) / 2)
+	now := q.SituationAt(end.Seq)
+	since := max(q.Events[now.Seq].At, q.haltedAt())
+	middle := since.Add(end.At.Sub(since) / 2)
 	lines := map[*event]string{}
 	for _, n := range slices.Sorted(maps.Keys(q.states)) {
-		last := q.lastStepOf(n, func(e *event) bool { return e.seq <= end.seq })
-		if last == nil || last.kind == sim.Crashed || q.isHeldBack(n, now) {
+		last := q.lastStepOf(n, func(e *event) bool { return e.Seq <= end.Seq })
+		if last == nil || last.Kind == sim.Crashed || q.isHeldBack(n, now) {
 			continue
 		}
 		// A server that has never asked its peers may be passive by design, and says less than a complaint.
 		if q.hasComplaint && q.lastStepOf(n, func(e *event) bool { return e.toPeer != "" }) == nil {
 			continue
 		}
-		if e, line := q.lastActivity(last, middle); e != nil && e.at < middle {
+		if e, line := q.lastActivity(last, middle); e != nil && e.At < middle {
 			silent = append(silent, e)
 			lines[e] = line
 		} else if e != nil && e.program != nil { // the repeated steps of a machine show its decisions already
@@ -100,9 +101,9 @@ func (q *inquiry) lastActivities() (silent, busy []*event) {
 	if q.hasBusyLeader(silent, now) {
 		silent = slices.DeleteFunc(silent, func(e *event) bool { return e.Node != suspect })
 	}
-	isExpected := func(e *event) bool { return e.Node == suspect || e.leads }
+	isExpected := func(e *event) bool { return e.Node == suspect || e.Leads }
 	slices.SortFunc(silent, func(a, b *event) int {
-		return cmp.Or(cmp.Compare(sim.Bit(isExpected(b)), sim.Bit(isExpected(a))), cmp.Compare(a.seq, b.seq))
+		return cmp.Or(cmp.Compare(sim.Bit(isExpected(b)), sim.Bit(isExpected(a))), cmp.Compare(a.Seq, b.Seq))
 	})
 	for i, e := range silent {
 		silent[i] = q.showSilence(e, lines[e])
@@ -118,7 +119,7 @@ func (q *inquiry) isWaitingInVain() bool {
 
 // lastStepOf returns the last accepted event of the node n, or nil.
 func (t *causalTrace) lastStepOf(n sim.NodeID, accept func(*event) bool) *event {
-	e := t.Happening(t.last[n])
+	e := t.Happening(t.Last[n])
 	for e != nil && !accept(e) {
 		e = t.Happening(e.Before)
 	}
@@ -126,20 +127,20 @@ func (t *causalTrace) lastStepOf(n sim.NodeID, accept func(*event) bool) *event 
 }
 
 // isHeldBack reports whether a fault explains the silence of the server n: it is paused, or can hear no peer.
-func (t *causalTrace) isHeldBack(n sim.NodeID, now situation) bool {
+func (t *causalTrace) isHeldBack(n sim.NodeID, now record.Situation) bool {
 	for peer := range t.states { // order: any peer will do
-		if peer != n && !slices.Contains(now.cut, sim.Touch{From: peer, To: n}) {
-			return slices.Contains(now.paused, n)
+		if peer != n && !slices.Contains(now.Cut, sim.Touch{From: peer, To: n}) {
+			return slices.Contains(now.Paused, n)
 		}
 	}
 	return true
 }
 
 // hasBusyLeader reports whether a server leads, can work, and has none of the given steps.
-func (t *causalTrace) hasBusyLeader(silent []*event, now situation) bool {
+func (t *causalTrace) hasBusyLeader(silent []*event, now record.Situation) bool {
 	for n, s := range t.states { // order: any leader will do
 		isSilent := slices.ContainsFunc(silent, func(e *event) bool { return e.Node == n })
-		if s.Leads && !s.down && !isSilent && !t.isHeldBack(n, now) {
+		if s.Leads && !s.IsDown && !isSilent && !t.isHeldBack(n, now) {
 			return true
 		}
 	}
@@ -152,11 +153,11 @@ func (t *causalTrace) hasBusyLeader(silent []*event, now situation) bool {
 func (t *causalTrace) lastActivity(e *event, middle sim.Time) (*event, string) {
 	isRoutine := map[string]bool{}
 	for ; e != nil; e = t.Happening(e.Before) {
-		if e.program != nil && !e.from.IsClient() {
+		if e.program != nil && !e.From.IsClient() {
 			for _, line := range slices.Backward(e.program.printed) {
 				shape := strings.Map(dropDigit, line)
 				isRoutineError := errorWords.MatchString(line) && routineWords.MatchString(line)
-				if e.at >= middle || isRoutineError {
+				if e.At >= middle || isRoutineError {
 					isRoutine[shape] = true
 				} else if !isRoutine[shape] {
 					return e, line

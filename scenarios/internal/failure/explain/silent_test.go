@@ -6,9 +6,9 @@ import (
 	"testing"
 	"time"
 
-	"schism/nemesis"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/observe/programio"
+	"schism/scenarios/internal/observe/record"
 	"schism/sim"
 )
 
@@ -20,8 +20,8 @@ func newScript() script {
 	s := script{newCausalTrace(words{system: new(harness.System)})}
 	s.programs = programLog{any: true}
 	for n := 1; n <= 3; n++ {
-		s.states[sim.Server(n)] = new(serverState)
-		s.step(0, n, event{kind: sim.Start})
+		s.states[sim.Server(n)] = &serverState{Server: new(record.Server)}
+		s.step(0, n, event{Event: &fact{Kind: sim.Start}})
 	}
 	return s
 }
@@ -30,13 +30,14 @@ func atSecond(second int) sim.Time { return sim.Time(second) * sim.Time(time.Sec
 
 // step appends a step of a server, which logs the given lines.
 func (s script) step(second, server int, e event, lines ...string) *programStep {
-	e.seq = uint64(len(s.Events))
-	e.at = atSecond(second)
+	e.Event = new(*e.Event)
+	e.Seq = uint64(len(s.Events))
+	e.At = atSecond(second)
 	e.Node = sim.Server(server)
-	e.Before = s.last[e.Node]
+	e.Before = s.Last[e.Node]
 	e.message = e.input
-	e.program = &programStep{head: e.seq, printed: lines}
-	s.last[e.Node] = e.seq
+	e.program = &programStep{head: e.Seq, printed: lines}
+	s.Last[e.Node] = e.Seq
 	s.Events = append(s.Events, e)
 	return e.program
 }
@@ -45,8 +46,8 @@ func (s script) step(second, server int, e event, lines ...string) *programStep 
 func (s script) check(t *testing.T, id string, b *programio.Hang, want, unwanted []string) {
 	t.Helper()
 	last := s.Events[len(s.Events)-1]
-	v := &sim.Violation{ID: id, Seq: last.seq, At: last.at, Node: last.Node}
-	v.Evidence[0] = sim.Fact{Kind: sim.FactStep, Number: last.seq}
+	v := &sim.Violation{ID: id, Seq: last.Seq, At: last.At, Node: last.Node}
+	v.Evidence[0] = sim.Fact{Kind: sim.FactStep, Number: last.Seq}
 	r := &harness.Report{Result: &sim.Result{Violation: v}, Violations: []*sim.Violation{v}}
 	q := s.newInquiry(nil, r)
 	q.blocked = b
@@ -72,13 +73,15 @@ func (s script) check(t *testing.T, id string, b *programio.Hang, want, unwanted
 // missingVote returns a run in which n3 catches up and then never votes, while the others repeat their votes.
 func missingVote() script {
 	s := newScript()
-	s.step(1, 3, event{kind: sim.Receive, from: sim.Server(2), input: "Block 6"})
-	s.step(2, 3, event{kind: sim.Timeout}).lags = []string{"a goroutine at early.go:1 -> lags 1ms"}
-	s.step(2, 3, event{kind: sim.Receive, from: sim.Server(1), input: "Block 7"}, "caught up to 7")
+	s.step(1, 3, event{Event: &fact{Kind: sim.Receive, From: sim.Server(2)}, input: "Block 6"})
+	s.step(2, 3, event{Event: &fact{Kind: sim.Timeout}}).lags = []string{"a goroutine at early.go:1 -> lags 1ms"}
+	s.step(2, 3, event{Event: &fact{Kind: sim.Receive, From: sim.Server(1)}, input: "Block 7"}, "caught up to 7")
 	for second := 3; second < 60; second++ {
-		s.step(second, 3, event{kind: sim.Receive, from: sim.Server(1), input: "Vote 8"}, fmt.Sprint("up for ", second))
-		s.step(second, 1, event{kind: sim.Timeout, toPeer: "Vote 8"}).lags = []string{"late.go:1 -> lags 2ms"}
-		s.step(second, 2, event{kind: sim.Timeout, toPeer: "Vote 8"})
+		s.step(second, 3, event{Event: &fact{Kind: sim.Receive, From: sim.Server(1)}, input: "Vote 8"},
+			fmt.Sprint("up for ", second))
+		s.step(second, 1, event{Event: &fact{Kind: sim.Timeout},
+			toPeer: "Vote 8"}).lags = []string{"late.go:1 -> lags 2ms"}
+		s.step(second, 2, event{Event: &fact{Kind: sim.Timeout}, toPeer: "Vote 8"})
 	}
 	return s
 }
@@ -96,11 +99,11 @@ func TestAServerWithAnEffectOrAReasonIsNotSilent(t *testing.T) {
 		name string
 		edit func(script)
 	}{
-		{"votes", func(s script) { s.step(60, 3, event{toPeer: "Vote 8"}) }},
-		{"writes", func(s script) { s.step(60, 3, event{wrote: true}) }},
-		{"down", func(s script) { s.step(60, 3, event{kind: sim.Crashed}) }},
-		{"paused", func(s script) { s.faults.situations = []situation{{paused: []sim.NodeID{n3}}} }},
-		{"isolated", func(s script) { s.faults.situations = []situation{{cut: cut}} }},
+		{"votes", func(s script) { s.step(60, 3, event{Event: &fact{}, toPeer: "Vote 8"}) }},
+		{"writes", func(s script) { s.step(60, 3, event{Event: &fact{Wrote: true}}) }},
+		{"down", func(s script) { s.step(60, 3, event{Event: &fact{Kind: sim.Crashed}}) }},
+		{"paused", func(s script) { s.Situations = []record.Situation{{Paused: []sim.NodeID{n3}}} }},
+		{"isolated", func(s script) { s.Situations = []record.Situation{{Cut: cut}} }},
 		{"follows", func(s script) { s.states[n1].Leads = true }},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
@@ -149,7 +152,8 @@ func TestTheStepsEndWhereAGoroutineIsBlocked(t *testing.T) {
 func TestAnExitShowsOnlyNotesThatMayMatter(t *testing.T) {
 	s := newScript()
 	note := func(second, server int, text string) {
-		s.step(second, server, event{kind: sim.Closed, outcomes: didDecide, Said: []string{text}})
+		s.step(second, server, event{Event: &fact{Kind: sim.Closed}, outcomes: didDecide,
+			Said: []string{text}})
 	}
 	note(3, 1, "log -> the index is stale")
 	note(4, 1, "connection with c1 -> reset")
@@ -157,33 +161,7 @@ func TestAnExitShowsOnlyNotesThatMayMatter(t *testing.T) {
 	note(8, 2, "log -> compacted")
 	note(31, 2, "connection with c3 -> reset")
 	note(31, 1, "connection with n3 -> reset")
-	s.step(31, 1, event{kind: sim.Timeout, outcomes: didTurn, Said: []string{stops + "exit status 1"}})
+	s.step(31, 1, event{Event: &fact{Kind: sim.Timeout}, outcomes: didTurn,
+		Said: []string{stops + "exit status 1"}})
 	s.check(t, "exit:main.run", nil, []string{"stale", "n3 -> reset"}, []string{"c1", "c2", "c3", "compacted"})
-}
-
-// wrappedFault hides the type of a fault, as the harness does.
-type wrappedFault struct{ nemesis.Fault }
-
-func TestOnlyACrashExplainsWhyAServerIsDown(t *testing.T) {
-	n1 := sim.Touch{From: sim.Server(1)}
-	for _, tt := range []struct {
-		fault string
-		want  bool
-	}{
-		{"stall goroutine n1 starting 4s at 25% for 160ms", false},
-		{"stall goroutine n1 at a.go:1 across restarts for 1ms then crash", false},
-		{"disk n1 write-error 100%", false},
-		{"crash n1", true},
-	} {
-		t.Run(tt.fault, func(t *testing.T) {
-			f, err := nemesis.ParseFault(tt.fault)
-			if err != nil {
-				t.Fatal(err)
-			}
-			r := &sim.Record{StepInfo: &sim.StepInfo{Action: wrappedFault{f}}}
-			if got := new(faultLog).mayBegin(r, n1); got != tt.want {
-				t.Errorf("got %v, want %v", got, tt.want)
-			}
-		})
-	}
 }

@@ -56,7 +56,7 @@ func (q *inquiry) slice() *harness.Slice {
 	for seq := range in {
 		if in[seq] {
 			s.Past++
-			if e := &t.Events[seq]; e.rank > rankNone || e.wrote {
+			if e := &t.Events[seq]; e.rank > rankNone || e.Wrote {
 				kept = append(kept, e)
 			}
 		}
@@ -149,7 +149,7 @@ func foldCommits(lines []sliceLine) (folded []sliceLine) {
 func joinTimeouts(lines []sliceLine) (joined []sliceLine) {
 	isTimeout := func(l *sliceLine) bool {
 		e := l.first
-		isDecision := e.kind == sim.Timeout && e.outcomes == didDecide && !e.Node.IsClient()
+		isDecision := e.Kind == sim.Timeout && e.outcomes == didDecide && !e.Node.IsClient()
 		return isDecision && l.rank < RankTurn && !l.pinned && l.Times <= 1
 	}
 	for _, l := range lines {

@@ -10,6 +10,7 @@ import (
 
 	"schism/checker"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/observe/record"
 	"schism/sim"
 )
 
@@ -121,16 +122,19 @@ func nodes(numbers ...int) (all []sim.NodeID) {
 
 func TestLongSlicesPutSimilarStepsOnOneLine(t *testing.T) {
 	commit := func(p checker.Position) event {
-		return event{Node: 1, kind: sim.Synced, outcomes: didCommit, committed: span{p, p}}
+		return event{Event: &fact{Node: 1, Kind: sim.Synced, Change: record.Change{Committed: record.Span{From: p,
+			To: p}}},
+			outcomes: didCommit}
 	}
 	timeout := func(n sim.NodeID, decision string) event {
-		return event{Node: n, kind: sim.Timeout, outcomes: didDecide, rank: rankDecision, Said: []string{decision}}
+		return event{Event: &fact{Node: n, Kind: sim.Timeout}, outcomes: didDecide, rank: rankDecision,
+			Said: []string{decision}}
 	}
 	evidence := func(e event) event {
 		e.pinned = true
 		return e
 	}
-	fault := event{rank: RankPlot, Said: []string{"crash n5"}}
+	fault := event{Event: &fact{}, rank: RankPlot, Said: []string{"crash n5"}}
 
 	for _, test := range []struct {
 		name   string
@@ -156,7 +160,8 @@ func TestLongSlicesPutSimilarStepsOnOneLine(t *testing.T) {
 		t.Run(test.name, func(t *testing.T) {
 			var lines []sliceLine
 			for i, e := range test.events {
-				e.at = sim.Time(time.Duration(i+1) * time.Second)
+				e.Event = new(*e.Event)
+				e.At = sim.Time(time.Duration(i+1) * time.Second)
 				lines = append(lines, newLine([]*event{&e}))
 			}
 			lines = foldRepeats(lines, func(l sliceLine) bool { return l.rank == rankDecision })

@@ -21,7 +21,7 @@ func (q *inquiry) wholeLines(in []bool) []sliceLine {
 	}
 	sends := map[uint64]bool{}
 	for seq := range in {
-		if e := &q.Events[seq]; in[seq] && e.kind == sim.Receive {
+		if e := &q.Events[seq]; in[seq] && e.Kind == sim.Receive {
 			sends[e.SentBy] = true
 		}
 	}
@@ -35,11 +35,11 @@ func (q *inquiry) wholeLines(in []bool) []sliceLine {
 		case e.rank > rankNone:
 		case e.program != nil && !q.receivesMessage(&e):
 			continue
-		case (e.kind == sim.Opened || e.kind == sim.Closed) && (e.Node.IsClient() || !sends[e.seq]):
+		case (e.Kind == sim.Opened || e.Kind == sim.Closed) && (e.Node.IsClient() || !sends[e.Seq]):
 			continue
 		case e.input != "":
-		case sends[e.seq] && silentInputs[e.kind] != "":
-			e.input = silentInputs[e.kind]
+		case sends[e.Seq] && silentInputs[e.Kind] != "":
+			e.input = silentInputs[e.Kind]
 		default:
 			continue
 		}
@@ -64,7 +64,7 @@ func isPolling(l sliceLine) bool {
 	case e.Node.IsClient():
 		return e.ofRead || e.outcomes&(didCall|didReturn) == 0
 	}
-	return e.ofRead && !e.wrote && e.outcomes&^(didRedirect|didDecide) == 0
+	return e.ofRead && !e.Wrote && e.outcomes&^(didRedirect|didDecide) == 0
 }
 
 // silentInputs describes the inputs that are worth a line only if the step leads to something.

@@ -10,13 +10,14 @@ import (
 
 func TestRetriesAndRepeatedReadsAreFolded(t *testing.T) {
 	c1, c2, n1 := sim.Client(1), sim.Client(2), sim.Server(1)
-	refused := func(n sim.NodeID) event { return event{Node: n, input: connectionRefused} }
+	refused := func(n sim.NodeID) event { return event{Event: &fact{Node: n}, input: connectionRefused} }
 	write := func(value string) event {
-		return event{Node: c1, Said: []string{"calls put x " + value}, outcomes: didCall}
+		return event{Event: &fact{Node: c1}, Said: []string{"calls put x " + value}, outcomes: didCall}
 	}
-	request := event{Node: n1, from: c2, input: "GET /x", ofRead: true}
-	answer := event{Node: c2, from: n1, Said: []string{"read x -> 1.1"}, outcomes: didReturn, ofRead: true}
-	repair := event{Node: n1, from: c2, input: "GET /x", ofRead: true, wrote: true}
+	request := event{Event: &fact{Node: n1, From: c2}, input: "GET /x", ofRead: true}
+	answer := event{Event: &fact{Node: c2, From: n1}, Said: []string{"read x -> 1.1"},
+		outcomes: didReturn, ofRead: true}
+	repair := event{Event: &fact{Node: n1, From: c2, Wrote: true}, input: "GET /x", ofRead: true}
 	blocked := answer
 	blocked.rank = RankPlot
 	for want, events := range map[string][]event{
@@ -28,7 +29,8 @@ func TestRetriesAndRepeatedReadsAreFolded(t *testing.T) {
 	} {
 		var lines []sliceLine
 		for i, e := range events {
-			e.at = sim.Time(i)
+			e.Event = new(*e.Event)
+			e.At = sim.Time(i)
 			lines = append(lines, newLine([]*event{&e}))
 		}
 		var got []string

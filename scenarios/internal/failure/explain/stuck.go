@@ -61,12 +61,12 @@ func (q *inquiry) complaints() (steps []*event) {
 func (q *inquiry) lastErrorLine(server sim.NodeID) *event {
 	isDone := map[sim.NodeID]bool{}
 	since := q.healthyUntil()
-	for seq := min(q.violation.Seq, uint64(len(q.Events)-1)); seq > 0 && q.Events[seq].at >= since; seq-- {
+	for seq := min(q.violation.Seq, uint64(len(q.Events)-1)); seq > 0 && q.Events[seq].At >= since; seq-- {
 		e := &q.Events[seq]
 		if e.program == nil || e.Node.IsClient() || isDone[e.Node] || server != 0 && e.Node != server {
 			continue
 		}
-		isDone[e.Node] = e.kind == sim.Start
+		isDone[e.Node] = e.Kind == sim.Start
 		for _, line := range slices.Backward(e.program.printed) {
 			if isErrorLine(line) && !strings.Contains(q.violation.Detail, line) {
 				e.quote(line)
@@ -88,7 +88,7 @@ func isErrorLine(line string) bool {
 func (q *inquiry) lastErrorReply() *event {
 	end := min(q.violation.Seq, uint64(len(q.Events)-1))
 	client := q.stuckClient()
-	since := q.faults.situationAt(end).seq
+	since := q.SituationAt(end).Seq
 	for _, op := range q.report.History {
 		if op.Client == client && op.CallSeq < end {
 			since = max(since, op.CallSeq)
@@ -96,7 +96,7 @@ func (q *inquiry) lastErrorReply() *event {
 	}
 	for seq := end; seq > since; seq-- {
 		e := &q.Events[seq]
-		if e.program != nil && e.from.IsClient() && (client == 0 || e.from == client) &&
+		if e.program != nil && e.From.IsClient() && (client == 0 || e.From == client) &&
 			slices.ContainsFunc(e.program.replies, errorReply.MatchString) {
 			return e
 		}
@@ -120,25 +120,25 @@ func (q *inquiry) deadEnd() *event {
 	if client == 0 {
 		return nil
 	}
-	isRequest := func(e *event) bool { return e.from == client && q.receivesMessage(e) }
+	isRequest := func(e *event) bool { return e.From == client && q.receivesMessage(e) }
 	requests := q.newTrail().latest(1, isRequest)
 	if len(requests) == 0 {
 		return nil
 	}
 	last := requests[0]
-	depths := map[uint64]int{last.seq: 1}
-	for seq := last.seq + 1; seq < min(q.violation.Seq, uint64(len(q.Events))); seq++ {
+	depths := map[uint64]int{last.Seq: 1}
+	for seq := last.Seq + 1; seq < min(q.violation.Seq, uint64(len(q.Events))); seq++ {
 		e := &q.Events[seq]
 		depth := depths[e.SentBy]
 		if depth == 0 || depth == maxDepth || !q.isServerStep(e) || !q.receivesMessage(e) || e.isHeartbeat() {
 			continue
 		}
 		depths[seq] = depth + 1
-		if depth+1 > depths[last.seq] {
+		if depth+1 > depths[last.Seq] {
 			last = e
 		}
 	}
-	if last.program == nil && last.sends == 0 {
+	if last.program == nil && last.Sends == 0 {
 		last.remark("it sends nothing")
 	} else if last.program != nil && last.program.replied == 0 && !last.isReply() && len(q.programs.received) > 0 {
 		last.remark("it is not seen to reply")
@@ -167,8 +167,8 @@ func (e *event) isHeartbeat() bool {
 // or closing of a connection, the waiting of a client, or a step without an outcome that was also common while the
 // system still made progress.
 func (q *inquiry) isRoutine(e *event) bool {
-	isIdle := e.kind != sim.Receive && e.outcomes == 0
-	isWaiting := e.Node.IsClient() && (e.kind != sim.Receive || q.hasComplaint)
+	isIdle := e.Kind != sim.Receive && e.outcomes == 0
+	isWaiting := e.Node.IsClient() && (e.Kind != sim.Receive || q.hasComplaint)
 	if e.isHeartbeat() || isIdle || isWaiting {
 		return true
 	}
@@ -179,10 +179,10 @@ func (q *inquiry) isRoutine(e *event) bool {
 	times := 0
 	for i := range q.Events {
 		other := &q.Events[i]
-		if other.at >= q.halt.At {
+		if other.At >= q.halt.At {
 			break
 		}
-		if other.kind == sim.Receive && strings.Map(dropDigit, other.input) == shape {
+		if other.Kind == sim.Receive && strings.Map(dropDigit, other.input) == shape {
 			times++
 		}
 	}

@@ -27,7 +27,7 @@ func (q *inquiry) fateOf(v *value) (losers, keepers []sim.NodeID) {
 
 	for _, n := range union(writers, nil) {
 		isLoss := func(start *event) bool {
-			return start.Node == n && lastWrites[n] < start.seq && start.seq <= q.violation.Seq && q.losesAt(start, v)
+			return start.Node == n && lastWrites[n] < start.Seq && start.Seq <= q.violation.Seq && q.losesAt(start, v)
 		}
 		if slices.ContainsFunc(q.undoingStarts(), isLoss) {
 			losers = append(losers, n)
@@ -42,11 +42,11 @@ func (q *inquiry) fateOf(v *value) (losers, keepers []sim.NodeID) {
 func (t *causalTrace) losesAt(start *event, v *value) bool {
 	isLost := false
 	for _, w := range t.writesUpTo(v, start) {
-		if w.seq == start.seq { // the new process has made it
+		if w.seq == start.Seq { // the new process has made it
 			continue
 		}
 		undone := t.undoneAt(w, v)
-		isGone := undone != nil && undone.seq <= start.seq || t.isDiscarded(w, v, start)
+		isGone := undone != nil && undone.Seq <= start.Seq || t.isDiscarded(w, v, start)
 		if !isGone {
 			return false
 		}
@@ -64,10 +64,10 @@ func (t *causalTrace) undoneAt(w *fileWrite, v *value) *event {
 	}
 	removesFile := func(effect string) bool { return effect == placing || strings.HasPrefix(effect, placing+" (and ") }
 	for _, start := range t.undoingStarts() {
-		if start.Node != w.node || start.seq <= w.seq {
+		if start.Node != w.node || start.Seq <= w.seq {
 			continue
 		}
-		isInPlace := w.replaced == 0 || w.replaced > start.seq
+		isInPlace := w.replaced == 0 || w.replaced > start.Seq
 		if t.isAmongLost(w, v, start) || isInPlace && slices.ContainsFunc(start.undone, removesFile) {
 			return start
 		}
@@ -88,13 +88,13 @@ func (t *causalTrace) isAmongLost(w *fileWrite, v *value, start *event) bool {
 		return false
 	}
 
-	isSynced := w.isSyncedAt(start.seq - 1)
+	isSynced := w.isSyncedAt(start.Seq - 1)
 	likelier := 0
 	for _, other := range t.writes {
-		if other.node != w.node || other.seq >= start.seq || !bytes.Equal(other.Data, w.Data) {
+		if other.node != w.node || other.seq >= start.Seq || !bytes.Equal(other.Data, w.Data) {
 			continue
 		}
-		isAlike := other.isSyncedAt(start.seq-1) == isSynced
+		isAlike := other.isSyncedAt(start.Seq-1) == isSynced
 		if isAlike && other.number > w.number || !isAlike && isSynced {
 			likelier++
 		}
@@ -108,7 +108,7 @@ func (t *causalTrace) isDiscarded(w *fileWrite, v *value, start *event) bool {
 	if !t.programs.any {
 		return slices.ContainsFunc(t.writes, func(later *fileWrite) bool {
 			isOfFile := later.node == w.node && later.Name == w.Name
-			return isOfFile && later.clears && later.number > w.number && later.isSyncedAt(start.seq-1) &&
+			return isOfFile && later.clears && later.number > w.number && later.isSyncedAt(start.Seq-1) &&
 				!t.isUndone(later)
 		})
 	}
@@ -118,11 +118,11 @@ func (t *causalTrace) isDiscarded(w *fileWrite, v *value, start *event) bool {
 		return !isOfData && namesFile(effect, cmp.Or(w.renamedTo, w.Name))
 	}
 	for _, e := range t.undoingStarts() {
-		if e.Node == w.node && w.seq < e.seq && e.seq <= start.seq && slices.ContainsFunc(e.undone, restoresFile) {
+		if e.Node == w.node && w.seq < e.Seq && e.Seq <= start.Seq && slices.ContainsFunc(e.undone, restoresFile) {
 			return false
 		}
 	}
-	isReplaced := w.replaced != 0 && w.replaced < start.seq
-	destroys := func(d deletion) bool { return d.seq < start.seq && d.destroys(w, v) }
+	isReplaced := w.replaced != 0 && w.replaced < start.Seq
+	destroys := func(d deletion) bool { return d.seq < start.Seq && d.destroys(w, v) }
 	return isReplaced || slices.ContainsFunc(t.programs.deletions, destroys)
 }

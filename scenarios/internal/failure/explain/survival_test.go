@@ -15,12 +15,12 @@ import (
 func diskStory(changes string) *causalTrace {
 	trace := newCausalTrace(words{})
 	trace.programs = programLog{any: true, dirty: map[sim.NodeID][]*fileWrite{}, written: map[string]bool{}}
-	start := event{Node: sim.Server(1), kind: sim.Start, Said: []string{programio.PowerLoss},
-		program: new(programStep)}
+	start := event{Event: &fact{Node: sim.Server(1), Kind: sim.Start},
+		Said: []string{programio.PowerLoss}, program: new(programStep)}
 	for change := range strings.SplitSeq(changes, "; ") {
 		change, isUndone := strings.CutPrefix(change, "!")
 		args := strings.Fields(change)
-		e := event{seq: uint64(len(trace.Events)), Node: sim.Server(1)}
+		e := event{Event: &fact{Seq: uint64(len(trace.Events)), Node: sim.Server(1)}}
 		op := programio.FileChange{Op: programio.Write, Name: args[1], Inode: int64(args[1][0])}
 		var effect string
 		switch args[0] {
@@ -41,7 +41,7 @@ func diskStory(changes string) *causalTrace {
 			op.Op = programio.EndSync
 			for _, w := range trace.writes {
 				if w.Name == op.Name && w.synced == 0 {
-					w.synced = e.seq
+					w.synced = e.Seq
 				}
 			}
 		}
@@ -53,7 +53,7 @@ func diskStory(changes string) *causalTrace {
 			start.lost = append(start.lost, op.Data)
 		}
 	}
-	start.seq = uint64(len(trace.Events))
+	start.Seq = uint64(len(trace.Events))
 	trace.Events = append(trace.Events, start)
 	return trace
 }
@@ -84,9 +84,9 @@ func TestServerLosesItsCopyOnlyIfNoWriteSurvives(t *testing.T) {
 			trace := diskStory(tt.changes)
 			start := &trace.Events[len(trace.Events)-1]
 			v := &value{text: "1.1", write: new(sim.Op), pattern: copies.NewPattern("1.1")}
-			q := &inquiry{causalTrace: trace, violation: &sim.Violation{Seq: start.seq}}
+			q := &inquiry{causalTrace: trace, violation: &sim.Violation{Seq: start.Seq}}
 
-			(&trail{inquiry: q, end: start.seq}).outages([]*value{v})
+			(&trail{inquiry: q, end: start.Seq}).outages([]*value{v})
 			if got := strings.Contains(start.Said[0], `loses its copy of "1.1"`); got != tt.isLost {
 				t.Errorf("the step is %q", start.Said[0])
 			}

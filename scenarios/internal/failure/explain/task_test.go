@@ -55,7 +55,7 @@ func TestWritesOfAWaitingRequestMakeNoReplyEarly(t *testing.T) {
 	trace, first, second := newCausalTrace(words{}), new(programio.Message), new(programio.Message)
 	step := func(ev sim.Event, effects ...sim.Effect) {
 		seq := uint64(len(trace.Events))
-		e := event{seq: seq, Node: sim.Server(1), kind: ev.Kind, Before: seq - 1}
+		e := event{Event: &fact{Seq: seq, Node: sim.Server(1), Kind: ev.Kind, Before: seq - 1}}
 		trace.recordProgram(&e, &sim.Record{StepInfo: &sim.StepInfo{Event: &ev, Effects: effects}})
 		trace.Events = append(trace.Events, e)
 	}
@@ -68,17 +68,18 @@ func TestWritesOfAWaitingRequestMakeNoReplyEarly(t *testing.T) {
 	step(sim.Event{Kind: sim.Receive, Msg: fakeSegment{message: second}})
 	step(sim.Event{Kind: sim.Synced}, end, write, reply(first), start)
 	step(sim.Event{Kind: sim.Synced}, end, reply(second))
-	trace.Events = append(trace.Events, event{seq: 5, Node: sim.Server(1), undone: []string{"undid a write to db"}})
+	trace.Events = append(trace.Events, event{Event: &fact{Seq: 5, Node: sim.Server(1)},
+		undone: []string{"undid a write to db"}})
 	trace.describePrograms()
 	for _, e := range trace.Events[1:3] {
 		if diff := cmp.Diff([]string{"writes and syncs db", "replies OK"}, e.Said); diff != "" {
-			t.Errorf("request %d:\n%s", e.seq, diff)
+			t.Errorf("request %d:\n%s", e.Seq, diff)
 		}
 	}
 }
 
 func TestAHashOfTheStateIsNoDecision(t *testing.T) {
-	trace, e := newCausalTrace(words{}), &event{seq: 1, program: new(programStep)}
+	trace, e := newCausalTrace(words{}), &event{Event: &fact{Seq: 1}, program: new(programStep)}
 	decisions := []checker.Decision{{Kind: checker.Applied, Position: 1, Value: "a"},
 		{Kind: checker.Hashed, Position: 1, State: 7}}
 	trace.describeDecisions(&serverState{hash: 7}, decisions, e, func(_ outcomeSet, _ string, args ...any) {

@@ -47,7 +47,7 @@ func (t *trail) tornBefore(w *fileWrite) *fileWrite {
 			continue
 		}
 		start := t.nextStart(last)
-		isLastOfProcess := start != nil && start.seq <= next.seq
+		isLastOfProcess := start != nil && start.Seq <= next.seq
 		if isLastOfProcess && (start.findsUndone(last) || inTask[last.head] < inTask[w.head]) {
 			return last
 		}
@@ -58,7 +58,7 @@ func (t *trail) tornBefore(w *fileWrite) *fileWrite {
 // nextStart returns the first start of the server of w after that write, or nil if none precedes the violation.
 func (t *trail) nextStart(w *fileWrite) *event {
 	for seq := w.seq + 1; seq <= min(t.end, uint64(len(t.Events)-1)); seq++ {
-		if e := &t.Events[seq]; e.Node == w.node && e.kind == sim.Start {
+		if e := &t.Events[seq]; e.Node == w.node && e.Kind == sim.Start {
 			return e
 		}
 	}

@@ -26,13 +26,13 @@ func (q *inquiry) unanswered() (steps []harness.CauseStep) {
 	}
 	for _, peer := range slices.Sorted(maps.Keys(q.states)) {
 		asked := q.askedInVain(stuck, peer)
-		if len(asked) == 0 || len(steps) == maxUnanswered || q.violation.At.Sub(asked[0].at) < answerTime {
+		if len(asked) == 0 || len(steps) == maxUnanswered || q.violation.At.Sub(asked[0].At) < answerTime {
 			continue
 		}
 		last := asked[len(asked)-1]
 		text := fmt.Sprintf("%s; since %s, %s has got %s from %s, and %s none from %s", plainly(lineOf(*last)),
-			asked[0].at, peer, printable.Count(len(asked), "message"), stuck, stuck, peer)
-		steps = append(steps, harness.CauseStep{Seq: last.seq, At: last.at, Text: text})
+			asked[0].At, peer, printable.Count(len(asked), "message"), stuck, stuck, peer)
+		steps = append(steps, harness.CauseStep{Seq: last.Seq, At: last.At, Text: text})
 	}
 	return steps
 }
@@ -54,14 +54,14 @@ func (q *inquiry) stuckState() []harness.CauseStep {
 	} else if leader != n {
 		text += fmt.Sprintf(", and takes %s for the leader", leader)
 	}
-	last := q.Happening(q.last[n])
-	return []harness.CauseStep{{Seq: last.seq, At: last.at, Text: text}}
+	last := q.Happening(q.Last[n])
+	return []harness.CauseStep{{Seq: last.Seq, At: last.At, Text: text}}
 }
 
 // stuckServer returns the running server that a stall is about, or 0.
 func (q *inquiry) stuckServer() sim.NodeID {
 	isAboutOne := q.violation.ID == "service-lag" || q.violation.ID == "liveness-converge"
-	if n := q.suspect(); isAboutOne && q.states[n] != nil && !q.states[n].down {
+	if n := q.suspect(); isAboutOne && q.states[n] != nil && !q.states[n].IsDown {
 		return n
 	}
 	return 0
@@ -72,10 +72,10 @@ func (q *inquiry) stuckServer() sim.NodeID {
 func (q *inquiry) askedInVain(n, peer sim.NodeID) (steps []*event) {
 	for seq := min(q.violation.Seq, uint64(len(q.Events)-1)); seq > 0 && n != peer; seq-- {
 		e := &q.Events[seq]
-		if e.Node == n && (e.kind == sim.Start || e.kind == sim.Receive && e.from == peer) {
+		if e.Node == n && (e.Kind == sim.Start || e.Kind == sim.Receive && e.From == peer) {
 			break
 		}
-		if e.Node == peer && e.kind == sim.Receive && e.from == n {
+		if e.Node == peer && e.Kind == sim.Receive && e.From == n {
 			steps = append(steps, e)
 		}
 	}

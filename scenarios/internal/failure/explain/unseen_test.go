@@ -37,10 +37,10 @@ func TestAMessageThatMayHaveArrivedIsNotCalledMissing(t *testing.T) {
 		{"behind another message", "Status + Append", batch{methods: []string{"Status", "Append"}}, false},
 		{"undecoded", "1 byte", opaqueSegment{}, false},
 	} {
-		other := event{kind: sim.Receive, from: sim.Server(3), input: tt.text}
+		other := event{Event: &fact{Kind: sim.Receive, From: sim.Server(3)}, input: tt.text}
 		t.Run("ceased/"+tt.name, func(t *testing.T) {
 			s := newScript()
-			first := event{kind: sim.Receive, from: sim.Server(3), input: "Append"}
+			first := event{Event: &fact{Kind: sim.Receive, From: sim.Server(3)}, input: "Append"}
 			s.step(1, 1, first).segment = batch{methods: []string{"Append"}}
 			s.step(60, 1, other).segment = tt.segment
 			if steps := s.inquire("liveness-write").ceased(); (len(steps) > 0) != tt.isMissing {
@@ -49,10 +49,11 @@ func TestAMessageThatMayHaveArrivedIsNotCalledMissing(t *testing.T) {
 		})
 		t.Run("round/"+tt.name, func(t *testing.T) {
 			s := newScript()
-			asked := s.step(1, 1, event{asks: 2}).head
-			replied := s.step(1, 2, event{SentBy: asked}).head
+			asked := s.step(1, 1, event{Event: &fact{}, asks: 2}).head
+			replied := s.step(1, 2, event{Event: &fact{SentBy: asked}}).head
 			s.step(1, 1, other).segment = tt.segment
-			last := s.step(1, 1, event{kind: sim.Receive, from: sim.Server(2), input: "Append reply", SentBy: replied})
+			last := s.step(1, 1, event{Event: &fact{Kind: sim.Receive, From: sim.Server(2), SentBy: replied},
+				input: "Append reply"})
 			last.segment = fakeSegment{message: &programio.Message{Request: &programio.Message{Method: "Append"}}}
 			if e := s.Happening(last.head); s.remarkOnRound(e, sim.Op{}, sim.Server(3)) != tt.isMissing {
 				t.Errorf("got %v", e.remarks)
@@ -75,7 +76,7 @@ func TestAStallQuotesNoErrorOfAHealthyCluster(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			s := newScript()
 			for second := range 60 {
-				step := s.step(second, 1, event{breaks: second == tt.fault})
+				step := s.step(second, 1, event{Event: &fact{}, breaks: second == tt.fault})
 				if second == tt.line {
 					step.printed = []string{"err: the log is closed"}
 				}
@@ -93,9 +94,10 @@ func TestAFailureOfOneProcessShowsOnlyItsOwnLags(t *testing.T) {
 	for _, id := range []string{"panic:main.run", "data-race:main.run"} {
 		t.Run(id, func(t *testing.T) {
 			s := newScript()
-			s.step(5, 1, event{kind: sim.Timeout}).lags = []string{"own.go:1 -> lags 1ms"}
-			s.step(5, 2, event{kind: sim.Timeout}).lags = []string{"other.go:1 -> lags 2ms"}
-			s.step(5, 1, event{kind: sim.Timeout, outcomes: didTurn, Said: []string{stops + "exit status 2"}})
+			s.step(5, 1, event{Event: &fact{Kind: sim.Timeout}}).lags = []string{"own.go:1 -> lags 1ms"}
+			s.step(5, 2, event{Event: &fact{Kind: sim.Timeout}}).lags = []string{"other.go:1 -> lags 2ms"}
+			s.step(5, 1, event{Event: &fact{Kind: sim.Timeout}, outcomes: didTurn,
+				Said: []string{stops + "exit status 2"}})
 			s.check(t, id, nil, []string{"own.go"}, []string{"other.go"})
 		})
 	}

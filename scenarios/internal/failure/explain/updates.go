@@ -32,7 +32,7 @@ func (q *inquiry) followUpdates() (d damage) {
 		}
 		answer := q.answerOf(returned)
 		d.servers = append(d.servers, answer.Node)
-		if end == nil || answer.seq > end.seq {
+		if end == nil || answer.Seq > end.Seq {
 			end = answer
 		}
 	}
@@ -42,13 +42,13 @@ func (q *inquiry) followUpdates() (d damage) {
 	readers := slices.Clone(d.servers)
 	changes := q.lastingChanges(end)
 	isUpdate := func(e *event) bool {
-		return e != nil && e.from.IsClient() && !e.ofRead && (e.wrote || len(changes[e.seq]) > 0)
+		return e != nil && e.From.IsClient() && !e.ofRead && (e.Wrote || len(changes[e.Seq]) > 0)
 	}
-	for seq := end.seq - 1; seq > 0; seq-- {
+	for seq := end.Seq - 1; seq > 0; seq-- {
 		e := &q.Events[seq]
 		isNews := q.isBetweenServers(e) && slices.Contains(readers, e.Node)
 		switch {
-		case !q.isServerStep(e) || e.kind != sim.Receive:
+		case !q.isServerStep(e) || e.Kind != sim.Receive:
 		case isUpdate(e) || isNews && len(changes[seq]) > 0:
 			e.remarkOnChanges(changes[seq])
 			if len(d.steps) < maxAccidents && q.showAccidents(e, readers) {
@@ -79,7 +79,7 @@ func (q *inquiry) sortByNearness(steps, accidents []*event) {
 	distance := func(e *event) time.Duration {
 		least := time.Duration(math.MaxInt64)
 		for _, anchor := range anchors {
-			least = min(least, e.at.Sub(anchor.at).Abs())
+			least = min(least, e.At.Sub(anchor.At).Abs())
 		}
 		return least
 	}
@@ -89,7 +89,7 @@ func (q *inquiry) sortByNearness(steps, accidents []*event) {
 // showAccidents adds remarks on what has gone wrong with the messages of the step e, and reports whether anything has.
 // readers lists the servers of the final reads.
 func (q *inquiry) showAccidents(e *event, readers []sim.NodeID) (found bool) {
-	if !e.from.IsClient() {
+	if !e.From.IsClient() {
 		overtaken := q.overtakenBy(e)
 		if overtaken != nil {
 			e.remark("it overtakes %s", overtaken.message)
@@ -100,9 +100,9 @@ func (q *inquiry) showAccidents(e *event, readers []sim.NodeID) (found bool) {
 		e.remark("it sends %s to %s before its write to %s is synced", arrival.kindOfMessage(), arrival.Node, w.Name)
 		found = true
 	}
-	for _, l := range q.faults.lost {
-		if l.sentBy == e.seq && slices.Contains(readers, l.to) {
-			q.showLoss(l, l.text())
+	for _, l := range q.Losses {
+		if l.SentBy == e.Seq && slices.Contains(readers, l.To) {
+			q.showLoss(loss(l), loss(l).text())
 			found = true
 		}
 	}
@@ -112,9 +112,9 @@ func (q *inquiry) showAccidents(e *event, readers []sim.NodeID) (found bool) {
 // overtakenBy returns the first arrival after e of a message of the same kind, on the same link, from an earlier step.
 // The result may be nil.
 func (t *causalTrace) overtakenBy(e *event) *event {
-	for seq := e.seq + 1; seq < uint64(len(t.Events)); seq++ {
+	for seq := e.Seq + 1; seq < uint64(len(t.Events)); seq++ {
 		later := &t.Events[seq]
-		if later.kind == sim.Receive && later.Node == e.Node && later.from == e.from && later.SentBy < e.SentBy &&
+		if later.Kind == sim.Receive && later.Node == e.Node && later.From == e.From && later.SentBy < e.SentBy &&
 			!later.duplicate && later.kindOfMessage() == e.kindOfMessage() {
 			return later
 		}
@@ -127,14 +127,14 @@ func (t *causalTrace) overtakenBy(e *event) *event {
 func (t *causalTrace) earlyMessage(e *event) (*event, *fileWrite) {
 	i := slices.IndexFunc(t.writes, func(w *fileWrite) bool {
 		start := t.Happening(w.synced) // a start ends the wait for a sync
-		return w.seq == e.seq && start != nil &&
+		return w.seq == e.Seq && start != nil &&
 			slices.ContainsFunc(start.lost, func(data []byte) bool { return bytes.Equal(data, w.Data) })
 	})
 	if i < 0 || e.sendsSafely {
 		return nil, nil
 	}
-	for seq := e.seq + 1; seq < uint64(len(t.Events)); seq++ {
-		if arrival := &t.Events[seq]; arrival.SentBy == e.seq && t.isBetweenServers(arrival) {
+	for seq := e.Seq + 1; seq < uint64(len(t.Events)); seq++ {
+		if arrival := &t.Events[seq]; arrival.SentBy == e.Seq && t.isBetweenServers(arrival) {
 			return arrival, t.writes[i]
 		}
 	}
