@@ -43,22 +43,6 @@ func Find(id string) (Entry, bool) {
 	return Entry{}, false
 }
 
-// For returns e, the entry of the violation id, with the advice for a subkind.
-func (e Entry) For(id, subkind string) Entry {
-	switch {
-	case subkind != "diverged" || e.ID != "level:":
-	case id == "level:local-reads": // its updates have one order, so nothing is merged
-		e.Causes = "servers that commit different entries at one position; an entry that is skipped, or applied " +
-			"twice; a snapshot that lacks a part of the state"
-		e.Look = "the changes of leader and the restarts around the last updates of the key"
-	default:
-		e.Causes = "a merge that depends on the order of arrival; an update or a delete that is dropped, or never " +
-			"sent again; two updates of one key that race within a server"
-		e.Look = "the order in which the two servers got the last updates of the key"
-	}
-	return e
-}
-
 // IDs returns the IDs of all entries.
 func IDs() (all []string) {
 	for _, g := range Table {

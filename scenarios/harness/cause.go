@@ -138,25 +138,12 @@ func BriefOf(r *Report, causes *Slice) (b brief.Report) {
 // Opening returns the text of [BriefOf]. It is exported for schism's own packages only.
 func (r *Report) Opening(causes *Slice) string { return BriefOf(r, causes).String() }
 
-// ReferenceOf returns the entry of the first violation in r, with the advice for its subkind. It is exported for
-// schism's own packages only.
+// ReferenceOf returns the entry of the first violation in r. It is exported for schism's own packages only.
 func ReferenceOf(r *Report) (reference.Entry, bool) {
 	if len(r.Violations) == 0 {
 		return reference.Entry{}, false
 	}
-	v, y := r.Violations[0], &r.Scenario.System
-	e, found := y.Protocol.Reference(v.ID)
-	e = e.For(v.ID, v.Subkind)
-	if r.distance != nil {
-		e.Causes, e.Look = r.distance.advice()
-	}
-
-	// The final reads come long after the step that made two logs differ, and Raft's rules would name that step.
-	hasDivergedLogs := v.ID == "level:local-reads" && v.Subkind == "diverged"
-	if hasDivergedLogs && y.isWholeProgram() && !y.Protocol.Deployment.FromFlags && r.raft == nil {
-		e.Look += "; if the servers use Raft, add Raft: &programs.Raft{} to the Cluster, to check its rules"
-	}
-	return e, found
+	return r.Scenario.System.Protocol.Reference(r.Violations[0].ID)
 }
 
 // Reference returns the entry of a violation ID in the terms of the protocol. It is exported for schism's own packages
@@ -165,12 +152,11 @@ func (p *Protocol) Reference(id string) (reference.Entry, bool) {
 	e, found := reference.Find(id)
 	if p.Deployment.FromFlags && e.ID == "exit:" { // such a test has none of the rule's exceptions
 		e.Rule = "A node must not exit."
-		e.Causes = "calling log.Fatal on an error or a timeout; a message for which the node has no handler"
 	} else if p.Lease == 0 && e.ID == "exit:" { // the rest of the rule is about workers with a lease
 		e.Rule = "A program must not exit, except after SIGTERM or a disk error. To allow other exits, set " +
 			"Log.Exits or Program.MayExit."
 	}
-	e.Rule, e.Causes, e.Look = p.inOwnTerms(e.Rule), p.inOwnTerms(e.Causes), p.inOwnTerms(e.Look)
+	e.Rule = p.inOwnTerms(e.Rule)
 	return e, found
 }
 

@@ -202,31 +202,3 @@ func TestTheRuleOnExitsMentionsLeasesOnlyToWorkers(t *testing.T) {
 		}
 	}
 }
-
-func TestDivergedServersGetTheirOwnAdvice(t *testing.T) {
-	const merge, logs, rules = "a merge that depends", "commit different entries", "Raft: &programs.Raft{}"
-	for _, test := range []struct {
-		name, id, subkind string
-		isProgram         bool
-		raft              *raftReport
-		want              []string
-	}{
-		{"gossip", "level:eventual", "diverged", true, nil, []string{merge}},
-		{"a loss", "level:eventual", "lost", true, nil, nil},
-		{"a program", "level:local-reads", "diverged", true, nil, []string{logs, rules}},
-		{"a program with the rules", "level:local-reads", "diverged", true, new(raftReport), []string{logs}},
-		{"a machine", "level:local-reads", "diverged", false, nil, []string{logs}},
-	} {
-		t.Run(test.name, func(t *testing.T) {
-			r := &Report{Scenario: new(Scenario), raft: test.raft,
-				Violations: []*sim.Violation{{ID: test.id, Subkind: test.subkind}}}
-			r.Scenario.System.Protocol.Goroutines = test.isProgram
-			e, _ := ReferenceOf(r)
-			for _, text := range []string{merge, logs, rules} {
-				if strings.Contains(e.Advice(), text) != slices.Contains(test.want, text) {
-					t.Errorf("got %q, want only %q", e.Advice(), test.want)
-				}
-			}
-		})
-	}
-}

@@ -111,18 +111,11 @@ func legend(notation []Notation, text string, data map[string]bool) (lines []str
 // maxMatches bounds the search for an abbreviation that is no key or value.
 const maxMatches = 100
 
-// Guide returns the lines that follow the events of a report: the legend of text, and the advice of the reference on
-// the violation of advised, which may be nil. It is exported for schism's own packages only.
-func (p *Protocol) Guide(text string, advised *Report) string {
-	var b strings.Builder
-	if lines := p.Legend(text); lines != nil {
-		b.WriteString("notation " + strings.Join(lines, "\n         ") + "\n")
+// Guide returns the legend of a text as whole lines, or "". It is exported for schism's own packages only.
+func (p *Protocol) Guide(text string) string {
+	lines := p.Legend(text)
+	if lines == nil {
+		return ""
 	}
-	if advised == nil {
-		return b.String()
-	}
-	if entry, found := ReferenceOf(advised); found {
-		b.WriteString(entry.Advice())
-	}
-	return b.String()
+	return "notation " + strings.Join(lines, "\n         ") + "\n"
 }

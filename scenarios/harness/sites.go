@@ -214,9 +214,3 @@ func SitesCauseOf(r *Report) string {
 	return fmt.Sprintf("%s are probably too short for the round trip of %v between the sites: the run %s without its "+
 		"sites", timeouts, d.roundTrip, result)
 }
-
-// advice returns the texts that replace the usual causes of the violation, and the place to look at.
-func (d *distance) advice() (causes, look string) {
-	return fmt.Sprintf("a timeout that does not allow for several round trips of %v", d.roundTrip),
-		"the servers' timeouts; lengthen them, or move the sites closer"
-}

@@ -148,15 +148,11 @@ func (r *Report) guide(text string, parts storyParts) string {
 		return parts.after
 	}
 
-	p := &r.Scenario.System.Protocol
-	legend := parts.causes.Wrap(p.Guide(text, nil))
+	legend := parts.causes.Wrap(r.Scenario.System.Protocol.Guide(text))
 	if legend != "" && parts.after != "" {
 		legend += "\n"
 	}
-	if parts.causes != nil && parts.causes.Overwritten || HangOf(r) != nil || r.account != nil {
-		return legend + parts.after // the steps show the cause, and the usual ones, such as a stale read, would mislead
-	}
-	return legend + parts.after + parts.causes.Wrap(p.Guide("", r))
+	return legend + parts.after
 }
 
 // writeResults writes the outcomes of the operations, and the results of the checks. A short story has fewer of both.

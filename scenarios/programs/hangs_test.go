@@ -96,11 +96,6 @@ func TestKnownFindingNamesOneHang(t *testing.T) {
 	contains(t, r.WayPast(nil), `Source: "main.go: terms <- 1 // line: full"`, `hides every other hang at that line`)
 	contains(t, withMarks(t, r.Headline(nil)), `, with a hang at <full>$`)
 
-	var story strings.Builder
-	if err := r.WriteStory(&story); err != nil || strings.Contains(story.String(), "usually  ") {
-		t.Errorf("got %v, and the usual causes in\n%s", err, &story)
-	}
-
 	for _, id := range []string{r.ID(), "service-lag", "linearizability"} {
 		known := scenarios.KnownFinding{ID: id, Source: r.Violations[0].Source, Reason: "full"}
 		for _, bug := range []string{"full", "call", "stubborn"} {

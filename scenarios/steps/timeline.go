@@ -43,7 +43,7 @@ func timeline(r *run, report *scenarios.Report) (lines []string) {
 	if omitted := len(moments) - shown; omitted > 0 {
 		lines = slices.Insert(lines, 0, "  … "+printable.Count(omitted, "earlier moment")+" left out …")
 	}
-	if notation := report.Scenario.System.Protocol.Guide(answers, nil); notation != "" {
+	if notation := report.Scenario.System.Protocol.Guide(answers); notation != "" {
 		lines = append(lines, strings.TrimSuffix(notation, "\n"))
 	}
 	return lines

@@ -68,7 +68,7 @@ func (i *Incident) Story() string {
 	default:
 		b.WriteString("Available and safe: " + keptPromises + ".\n")
 	}
-	b.WriteString("\n" + r.Scenario.System.Protocol.Guide(b.String()[prose:], nil))
+	b.WriteString("\n" + r.Scenario.System.Protocol.Guide(b.String()[prose:]))
 	return printable.Text(b.String())
 }
 

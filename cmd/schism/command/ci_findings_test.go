@@ -69,7 +69,7 @@ func TestCIShowsEachOfThreeBugs(t *testing.T) {
 			entry, _, _ = strings.Cut(entry, "\n\n")
 		}
 		_, report, _ := strings.Cut(strings.ReplaceAll(entry, "\n    ", "\n"), "\n")
-		report = regexp.MustCompile(`(?s)\n(calls|usually|setting|shrunk|picture) .*`).ReplaceAllString(report, "")
+		report = regexp.MustCompile(`(?s)\n(calls|setting|shrunk|picture) .*`).ReplaceAllString(report, "")
 		mustMatch(t, report, `^VIOLATION `, `^  1\. at `)
 		words := strings.Fields(regexp.QuoteMeta(report)) // only ci breaks long lines
 		expect(t, dir, printedLine(t, entry, "replay"), 1, strings.Join(words, `\s+`))

@@ -105,12 +105,8 @@ func (p *program) explain(c *cobra.Command, kept *scenarios.Case, remark string,
 	slice.Passing = nil // the full search follows
 	slice = slice.Within(columns(out))
 	text := fmt.Sprintf("%s\nWhat led to it\n%s", report.Opening(slice), slice)
-	advised := report
-	if slice.Overwritten || harness.HangOf(report) != nil {
-		advised = nil // the steps show the cause, and the usual ones would mislead
-	}
 	printForPeople(out, fmt.Sprintf("%s%s\n%s\n", kept.Name(), remark,
-		printable.Text(text+slice.Wrap(kept.Scenario.System.Protocol.Guide(text, advised)))))
+		printable.Text(text+slice.Wrap(kept.Scenario.System.Protocol.Guide(text)))))
 	printPart := func(text string) error {
 		if err := printForPeople(out, text); err != nil {
 			return afterVerdict(exitViolation, err)

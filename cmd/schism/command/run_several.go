@@ -78,7 +78,7 @@ func outline(r *scenarios.Report, d display) string {
 			answers += event.Text + "\n"
 		}
 	}
-	b.WriteString(r.Scenario.System.Protocol.Guide(answers, nil))
+	b.WriteString(r.Scenario.System.Protocol.Guide(answers))
 	// A short timeline has too few operations for a figure about the protocol.
 	if r.Scenario.System.Timeline == nil {
 		b.WriteString(harness.ServiceLines(r, 15))

@@ -99,10 +99,8 @@ func TestReportBeginsWithTimeoutsThatAreTooShortForTheSites(t *testing.T) {
 		t.Run(tt.scenario+"/"+tt.faults, func(t *testing.T) {
 			r := scenarios.Must(tt.scenario).WithFaults(tt.faults).Run(1, scenarios.Options{})
 			headline, _, _ := strings.Cut(r.Opening(r.Causes()), "\n")
-			entry, _ := harness.ReferenceOf(r)
-			if r.Verdict != checker.Invalid || !strings.Contains(headline, tt.want) ||
-				!strings.Contains(entry.Causes, "round trips") {
-				t.Errorf("%v: %s; usually %s", r.Verdict, headline, entry.Causes)
+			if r.Verdict != checker.Invalid || !strings.Contains(headline, tt.want) {
+				t.Errorf("%v: %s", r.Verdict, headline)
 			}
 		})
 	}

@@ -121,10 +121,6 @@ func (r *recorder) addDetails(report *harness.Report) {
 		f.Applied = append(f.Applied, seq)
 	}
 	if entry, found := harness.ReferenceOf(report); found {
-		if hang := harness.HangOf(report); hang != nil {
-			entry.Causes = "a goroutine that is blocked, or has not released a lock"
-			entry.Look = hang.Place
-		}
 		f.Rule = &entry
 	}
 	f.Logs = logLines(report)

@@ -95,10 +95,6 @@ func (r *Recording) Explain(needed *harness.Slice) {
 		text := printable.Text(step.Text)
 		r.Cause = append(r.Cause, Cause{Event: step.Seq, At: step.At, Text: text, Fault: step.Fault})
 	}
-	if needed.Overwritten && r.Rule != nil {
-		r.Rule.Causes = "a request that is applied twice; an update that arrives late; a wrong comparison of versions"
-		r.Rule.Look = "the step that brings the older state back"
-	}
 	r.setPassing(needed.Passing)
 	r.Needed, r.Loop, r.Summary = causesOf(needed.Lines), causesOf(needed.Loop), needed.Summary()
 }

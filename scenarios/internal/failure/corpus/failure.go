@@ -87,7 +87,7 @@ func (f *Failure) account(told *harness.Report, causes *harness.Slice) brief.Rep
 	case checker.Unknown:
 		b.Headline = "The run has no verdict: " + told.Reasons()
 	}
-	b.Notes = clues(told, causes, b) + b.Notes
+	b.Notes = tinyCalls(told, b) + b.Notes
 	if f.isOnlyCut() {
 		b.Notes += causes.Wrap(f.cutNote())
 	} else if harness.BrokenRuleOf(told) != nil && !IsRefuted(told) && f.Report != nil && IsRefuted(f.Report) {
@@ -113,9 +113,8 @@ func (f *Failure) account(told *harness.Report, causes *harness.Slice) brief.Rep
 // maxTinyOps is the number of operations up to which a report lists them.
 const maxTinyOps = 4
 
-// clues returns the lines that follow the steps of b, the report of r: the operations of a tiny run, unless the steps
-// show them all, and the usual causes of the violation.
-func clues(r *harness.Report, causes *harness.Slice, b brief.Report) (text string) {
+// tinyCalls returns a line with the operations of a tiny run r, unless the steps of its report b show them all.
+func tinyCalls(r *harness.Report, b brief.Report) (text string) {
 	if calls := attempts.Calls(r.History); len(calls) <= maxTinyOps && b.Violations != nil {
 		var ops []string
 		areShown := true
@@ -128,13 +127,7 @@ func clues(r *harness.Report, causes *harness.Slice, b brief.Report) (text strin
 			text = "calls    " + strings.Join(ops, "; ") + "\n"
 		}
 	}
-
-	// The report shows the cause of an overwritten value, a wrong log or a hang, and the usual ones would mislead.
-	showsCause := causes != nil && (causes.Overwritten || harness.AccountOf(r) != nil) || harness.HangOf(r) != nil
-	if entry, found := harness.ReferenceOf(r); found && !showsCause {
-		text += "usually  " + entry.Causes + "\n"
-	}
-	return brief.Wrap(text, min(cmp.Or(b.Width, brief.IndentedWidth), brief.IndentedWidth), len("usually  "))
+	return brief.Wrap(text, min(cmp.Or(b.Width, brief.IndentedWidth), brief.IndentedWidth), len("calls    "))
 }
 
 // columns returns the width that the variable COLUMNS leaves for the message, or else that of a test or of the

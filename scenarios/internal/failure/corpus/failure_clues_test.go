@@ -18,11 +18,10 @@ func TestReportHasCluesInPlaceOfAGenericHeadline(t *testing.T) {
 		causes       harness.Slice
 		want, reject string
 	}{
-		{"tiny", "double-vote", 1, harness.Slice{}, `^A server(?s:.*)\ncalls    c1 ` + call + `\nusually  \w`, "look"},
-		{"large", "double-vote", 5, harness.Slice{}, "usually", call},
+		{"tiny", "double-vote", 1, harness.Slice{}, `^A server(?s:.*)\ncalls    c1 ` + call + `\n`, "usually"},
+		{"large", "double-vote", 5, harness.Slice{}, "rule:", call},
 		{"shown", "double-vote", 1, harness.Slice{Cause: []harness.CauseStep{{Text: call}}}, call, "calls"},
-		{"overwritten", "linearizability", 0, harness.Slice{Overwritten: true}, "rule:", "usually"},
-		{"generic", "mine", 0, harness.Slice{}, "^VIOLATION mine", "usually"},
+		{"generic", "mine", 0, harness.Slice{}, "^VIOLATION mine", "rule:"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			r := &harness.Report{Scenario: new(harness.Scenario), Result: new(sim.Result), Verdict: checker.Invalid}

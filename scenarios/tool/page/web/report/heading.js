@@ -41,9 +41,8 @@ const definition = (term, ...description) => [make('dt', {}, term), make('dd', {
 
 /** Writes the sections below the story. */
 export function drawAppendix() {
-  const { rule, again, digest, found, commands = [], analyses = [], legend = [] } = view.run.recording;
+  const { again, digest, found, commands = [], analyses = [], legend = [] } = view.run.recording;
   fillSection('next', [
-    ...(rule ? [...definition('Usual causes', rule.causes), ...definition('Look at', rule.look)] : []),
     ...[...(again ? [[`Repeat the run (digest ${digest})`, again]] : []), ...commands].flatMap(([title, command]) =>
       definition(title, make('code', {}, command)),
     ),

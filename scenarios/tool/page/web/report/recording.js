@@ -50,7 +50,7 @@ export const FORMAT = 1;
  * @property {{at: number, source: string, text: string}[]} [logs]
  * @property {number[]} [applied]
  * @property {string[]} [legend]
- * @property {{rule: string, causes: string, look: string}} [rule]
+ * @property {{rule: string}} [rule]
  * @property {string} [headline]
  * @property {Line[]} [cause]
  * @property {Line[]} [loop]
