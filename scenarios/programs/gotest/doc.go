@@ -10,8 +10,8 @@
 // modified on 2 January 1980, and has the permissions 644, or 755 if it is a directory or executable.
 //
 // The simulated date is the day after the last commit, or 2027-01-15 if there is no commit. With half of the seeds, the
-// clock starts just before the end of a minute or a day. If a failure depends on the starting time, the report's line
-// "needs" gives that time.
+// clock starts just before the end of a minute or a day. The report's line "needs" gives the starting time if the run
+// does not fail at ordinary times of day, and still fails when its start moves by microseconds and by whole days.
 //
 // Code in the standard library is never delayed, even when the tested package is part of that library.
 //

@@ -82,7 +82,7 @@ func (s *suite) config(o *options, seed uint64, day time.Time, flags ...string) 
 	// TestMain may look for goroutines that are still running, as goleak does. It would miss them if they always had
 	// the time to end.
 	tests := &wire.TestSettings{Youth: int64(shortYouth), HurriesMain: seed%2 == 1, PointTime: int64(o.pointTime)}
-	start := day.Add(node.DrawTimeOfDay(seed, time.Millisecond, 100*time.Millisecond, 3*time.Second))
+	start := day.Add(node.DrawTimeOfDay(seed, time.Millisecond, 100*time.Millisecond, widestMargin))
 	c := solo.Config{Binary: s.binary, Args: append(args, o.own...), Env: env, Disk: s.disk, Mounts: s.mounts,
 		Dir: s.dir(), Start: start, Tests: tests, Programs: s.program, Timeout: o.timeout, CPUTime: s.cpuTime}
 	c.Seed, c.Settings = draw(seed, o.delay)

@@ -43,5 +43,6 @@ func TestOutputLosesOnlyItsColoursAndOddSpaces(t *testing.T) {
 func TestLeaksNoneSilencesTheWarningsOfLeaks(t *testing.T) {
 	step := &fakeStep{method: "Load", check: leaks, errors: [slots]string{"stuck"}}
 	p := newFakePackage(t, t.TempDir(), &fakeTest{name: "TestA", steps: []*fakeStep{step}})
+	p.mustCall(t, checker.Invalid, "", `leak +a goroutine stays blocked .*; -leaks none ignores that$`)
 	p.mustCall(t, checker.Valid, "-leaks none", `\Aok .* of virtual time\n\z`)
 }

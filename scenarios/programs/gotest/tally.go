@@ -88,6 +88,8 @@ type failure struct {
 	shrunk *shrinker
 	// mayShrink is not set if the test has had too many failing subtests before.
 	mayShrink bool
+	// hasOrdinaryStart is set if that is true of the run of one of them.
+	hasOrdinaryStart bool
 	// differs is set if the example has not failed in the same way in a fresh process.
 	differs bool
 }
@@ -247,6 +249,7 @@ func addFailure(all []*failure, f *finding, seeds int) []*failure {
 		i = len(all)
 		all = append(all, &failure{example: f, status: f.status})
 	}
+	all[i].hasOrdinaryStart = all[i].hasOrdinaryStart || f.run.hasOrdinaryStart()
 	sum := all[i]
 	if sum.seeds == 0 && seeds > 0 || f.compare(sum.example) < 0 {
 		sum.example = f
