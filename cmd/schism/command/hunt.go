@@ -38,11 +38,8 @@ func (p *program) newHunt() *cobra.Command {
 			"hunt raft/... --seeds 1-1000000 --time 10m --json"),
 		Args: takesPatterns,
 		RunE: func(c *cobra.Command, args []string) error {
-			chosen, several, err := p.chooseForHunt(args...)
-			if err != nil {
-				return err
-			}
-			o.ExpectMutants = several
+			// The flags come first, since a scenario that is not built in starts the build of the user's test.
+			var err error
 			o.ShareTime = o.Time > 0
 			if o.Seeds, err = scenarios.ParseSeeds(seeds); err != nil {
 				return err
@@ -59,6 +56,12 @@ func (p *program) newHunt() *cobra.Command {
 				}
 			}
 			out.countLike = strings.Trim(seeds, "0123456789") == "" && o.Seeds.First > 1 && o.Seeds.First <= maxCount
+
+			chosen, several, err := p.chooseForHunt(args...)
+			if err != nil {
+				return err
+			}
+			o.ExpectMutants = several
 			return p.hunt(c, chosen, o, out)
 		},
 	}

@@ -127,3 +127,12 @@ func TestTablesFollowOnlyAResultThatWasWritten(t *testing.T) {
 		t.Errorf("without flags: %v:\n%s", err, &out)
 	}
 }
+
+func TestHuntRefusesItsFlagsBeforeItLooksForAScenario(t *testing.T) {
+	root := (&program{name: "schism"}).newRoot()
+	root.SetArgs(strings.Fields("hunt server/calm --shrink-time 1s"))
+	// The error for an unknown scenario would start the build of the user's test.
+	if err := root.Execute(); err == nil || !strings.Contains(err.Error(), "needs --artifacts") {
+		t.Errorf("got %v", err)
+	}
+}
