@@ -31,6 +31,10 @@ func (e *examination) checkClaim(text string, o outcome) {
 	hasValidRun := slices.ContainsFunc(e.runs, func(f *facts) bool { return statusOf(f.report) == "valid" })
 	clauses := claimClause.FindAllStringSubmatch(text, -1)
 	switch {
+	case clauses == nil && strings.Contains(text, ", but none of its runs could have shown a lost update"):
+		if harshest == services.NoFaults && !hasExit {
+			e.Fatalf("the sentence leaves out the runs without faults:\n%s", o.text)
+		}
 	case clauses == nil && (hasValidRun || o.code == 0 && !strings.Contains(text, "no run has checked the claim")):
 		e.Fatalf("the sentence names no claim:\n%s", o.text)
 	case o.code == 0 && harshest < services.Crashes && !crashCaveat.MatchString(text):

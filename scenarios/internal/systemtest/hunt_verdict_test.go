@@ -98,8 +98,9 @@ func TestVerdictNamesCrashesAndPowerLossesBesideHarsherFaults(t *testing.T) {
 				}}
 			s := scenarios.Hosting(scenarios.Scenario{Name: "s/mixed", Servers: 3, Clients: 2, HealAt: 3 * time.Second,
 				Plan: scenarios.Scripted(tt.faults + "\n3s recover")}, y)
+			// Some run must read an update from before its last crash, or else the verdict names no fault.
 			r := scenarios.HuntAll(t.Context(), []*scenarios.Scenario{s},
-				scenarios.HuntOptions{Seeds: scenarios.Seeds{First: 1, Last: 1}})
+				scenarios.HuntOptions{Seeds: scenarios.Seeds{First: 1, Last: 5}})
 			if text := r.Result(huntreport.ResultOptions{}).Sentence(); !strings.Contains(text, tt.want) {
 				t.Errorf("got %q", text)
 			}
@@ -128,5 +129,31 @@ func TestFaultThatNeverHappensSelectsNoPromise(t *testing.T) {
 				t.Errorf("%s: got %q, want %q", fault, text, want)
 			}
 		}
+	}
+}
+
+func TestVerdictNamesNoFaultUnderWhichNoLossCouldHaveShown(t *testing.T) {
+	for _, tt := range []struct {
+		name, want string
+		mayLose    time.Duration
+	}{
+		{"a loss would show", "linearizable under crashes", 0},
+		{"each loss is excused", ", but none of its runs could have shown a lost update; writes lost in ", time.Minute},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			promises := []services.Promise{{UpTo: services.Pauses}, {UpTo: services.DiskErrors, MayLose: tt.mayLose}}
+			y := scenarios.System{Service: services.Workload{Promises: promises}.Service(),
+				Setup: func(*scenarios.Run) scenarios.System {
+					m := sharedMemory{}
+					return scenarios.System{Server: func(sim.NodeID, []sim.NodeID) sim.Machine { return m }}
+				}}
+			s := scenarios.Hosting(scenarios.Scenario{Name: "s/crash", Servers: 1, Clients: 2, HealAt: 3 * time.Second,
+				Plan: scenarios.Scripted("1s crash n1\n2s recover")}, y)
+			r := scenarios.HuntAll(t.Context(), []*scenarios.Scenario{s},
+				scenarios.HuntOptions{Seeds: scenarios.Seeds{First: 1, Last: 3}})
+			if text := r.Result(huntreport.ResultOptions{}).Sentence(); !strings.Contains(text, tt.want) {
+				t.Errorf("got %q, want %q", text, tt.want)
+			}
+		})
 	}
 }

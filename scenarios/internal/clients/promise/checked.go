@@ -21,6 +21,8 @@ type Check struct {
 	Struck nemesis.Takes `json:"struck,omitempty"`
 	// HasGracefulStop is set if a program has restarted gracefully in one of these runs.
 	HasGracefulStop bool `json:"graceful_stop,omitempty"`
+	// IsBlind is set if none of these runs would have shown a lost update. A verdict does not name their faults.
+	IsBlind bool `json:"blind,omitempty"`
 }
 
 // Add returns the union of both lists. It may change c, and keeps no reference to other.
@@ -29,11 +31,14 @@ func (c Checked) Add(other Checked) Checked {
 		i, found := slices.BinarySearchFunc(c, check, func(a, b Check) int {
 			return cmp.Or(cmp.Compare(a.Class, b.Class), cmp.Compare(a.Claim, b.Claim))
 		})
-		if found {
+		switch {
+		case !found:
+			c = slices.Insert(c, i, check)
+		case c[i].IsBlind == check.IsBlind:
 			c[i].Struck |= check.Struck
 			c[i].HasGracefulStop = c[i].HasGracefulStop || check.HasGracefulStop
-		} else {
-			c = slices.Insert(c, i, check)
+		case c[i].IsBlind: // the faults of blind runs must not count for the others
+			c[i] = check
 		}
 	}
 	return c
@@ -41,13 +46,15 @@ func (c Checked) Add(other Checked) Checked {
 
 // Has reports whether a claim has been checked under a class of faults.
 func (c Checked) Has(class Class) bool {
-	return slices.ContainsFunc(c, func(check Check) bool { return check.Class == class })
+	return slices.ContainsFunc(c, func(check Check) bool { return check.Class == class && !check.IsBlind })
 }
 
-// Struck returns the assumptions that the faults of all judged runs have violated.
+// Struck returns the assumptions that the faults of all judged runs have violated, unless these were blind.
 func (c Checked) Struck() (all nemesis.Takes) {
 	for _, check := range c {
-		all |= check.Struck
+		if !check.IsBlind {
+			all |= check.Struck
+		}
 	}
 	return all
 }
@@ -73,9 +80,12 @@ func (c Checked) Clauses() (clauses []string) {
 		return []string{"no run has checked " + c[0].Claim}
 	}
 	for _, claim := range claims {
-		if len(faults[claim]) == 0 {
+		switch {
+		case !slices.ContainsFunc(c, func(k Check) bool { return k.Claim == claim && k.Class != 0 && !k.IsBlind }):
+			clauses = append(clauses, "checked "+claim+", but none of its runs could have shown a lost update")
+		case len(faults[claim]) == 0:
 			clauses = append(clauses, "checked "+claim+" without faults")
-		} else {
+		default:
 			clauses = append(clauses, "checked "+claim+" under "+listFaults(faults[claim]))
 		}
 	}
@@ -89,7 +99,7 @@ func (c Check) faults() []string {
 	hasPause := c.Struck&Network.Above()&^Pauses.Above()&^nemesis.TakesCause != 0
 	lacksCrash := c.Class == Crashes && c.Struck&nemesis.TakesProcesses == 0
 	switch {
-	case c.Class == NoFaults:
+	case c.Class == NoFaults, c.IsBlind:
 		return nil
 	case c.HasGracefulStop && c.Class == Pauses && hasPause:
 		return []string{faultsOf(Pauses), graceful}

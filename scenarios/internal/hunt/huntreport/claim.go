@@ -20,8 +20,9 @@ import (
 // mean the same for a linearizable store under all faults as for a test that allows every loss, or injects no fault.
 
 // checkedBy returns the claim that has judged the run r. It returns nil for a built-in system, whose claim no user has
-// stated, and for one whose answers nothing judges. The runner of r must not have made another run since.
-func checkedBy(r *harness.Report) promise.Checked {
+// stated, and for one whose answers nothing judges. losses is the result of [plantLoss], or nil. The runner of r must
+// not have made another run since.
+func checkedBy(r *harness.Report, losses promise.Tally) promise.Checked {
 	if usual.IsBuiltIn(r.Scenario) || (r.NotJudged && harness.LeaseOf(r) == nil) {
 		return nil
 	}
@@ -49,6 +50,9 @@ func checkedBy(r *harness.Report) promise.Checked {
 		check.Claim = claimOfWorkload(run, check.Class)
 	}
 	checked := promise.Checked{check}.Add(milderChecks(run, check, faults))
+	for i := range checked {
+		checked[i].IsBlind = check.Class > promise.NoFaults && slices.ContainsFunc(losses, hasMissedLoss)
+	}
 	if m := harness.LeaseOf(r); m != nil {
 		check.Claim = claimOfLease(m.Rules)
 		if r.Scenario.System.Protocol.Deployment.NoClients {
@@ -58,6 +62,9 @@ func checkedBy(r *harness.Report) promise.Checked {
 	}
 	return checked
 }
+
+// hasMissedLoss reports whether the claim forbids some loss of an update, but no run of c would have shown one.
+func hasMissedLoss(c promise.ClassTally) bool { return c.Shown+c.Unchecked+c.Untested == 0 }
 
 // milderChecks returns a check for each fault that has struck in a run beside its harshest ones, and has the same
 // claim. A run with a power loss and a disk error has checked the claim under both. run is nil without a built-in

@@ -104,7 +104,6 @@ func SummaryOf(r *harness.Report, seed uint64, finding *Finding) *HuntSummary {
 	}
 	s.Written = writtenTallyOf(r, finding == nil)
 	s.Raft = raftTallyOf(r)
-	s.Checked = checkedBy(r)
 	if !harness.ChangesOf(r.Scenario).IsZero() {
 		s.WriteGaps = harness.GapsOf(r, seed)
 	}
@@ -112,6 +111,7 @@ func SummaryOf(r *harness.Report, seed uint64, finding *Finding) *HuntSummary {
 		s.Losses = plantLoss(r)
 		s.Excuses.Add(r.Excuses)
 	}
+	s.Checked = checkedBy(r, s.Losses)
 	for _, gap := range r.Gaps {
 		s.Elections.add(gap)
 	}
