@@ -115,7 +115,7 @@ func Longest(history []sim.Op, isWrite func(input any) bool, end sim.Time, pause
 
 // WithoutStart returns the next longest gap if longest ends with the first success of the history, and else longest.
 // With long timeouts, the first election would otherwise hide the outage that a fault has caused.
-func WithoutStart(longest Gap, history []sim.Op, isWrite func(input any) bool, end sim.Time) Gap {
+func WithoutStart(longest Gap, history []sim.Op, isWrite func(input any) bool, end sim.Time, pause time.Duration) Gap {
 	start := sim.Time(longest.To)
 	var later []sim.Op
 	for _, op := range history {
@@ -128,7 +128,7 @@ func WithoutStart(longest Gap, history []sim.Op, isWrite func(input any) bool, e
 		}
 	}
 
-	next := Longest(later, isWrite, end, Pause)
+	next := Longest(later, isWrite, end, pause)
 	if longest.IsFinal || next == (Gap{}) {
 		return longest
 	}

@@ -77,10 +77,20 @@ func TestWithoutStart(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			history := historyOf(t, tt.history)
 			longest := Longest(history, isWrite, sim.MaxTime, Pause)
-			if got := WithoutStart(longest, history, isWrite, sim.MaxTime).String(); got != tt.want {
+			if got := WithoutStart(longest, history, isWrite, sim.MaxTime, Pause).String(); got != tt.want {
 				t.Errorf("got %q, want %q", got, tt.want)
 			}
 		})
+	}
+}
+
+func TestWithoutStartCountsIdleTimeAsLongestDoes(t *testing.T) {
+	isWrite := func(any) bool { return true }
+	const later = "put 20 21 failed; put 24 25 failed; put 28 29 ok"
+	history := historyOf(t, "put 0 20 ok; "+later)
+	got := WithoutStart(Longest(history, isWrite, sim.MaxTime, 4*Pause), history, isWrite, sim.MaxTime, 4*Pause)
+	if want := Longest(historyOf(t, later), isWrite, sim.MaxTime, 4*Pause); got.Length != want.Length {
+		t.Errorf("got %v, want %v", got, want)
 	}
 }
 
