@@ -13,6 +13,9 @@ import (
 type Entry struct {
 	// ID stands for a family of IDs if it ends with a colon, such as "panic:".
 	ID string `json:"id"`
+	// Headline says what has happened; see [Headline]. That of a family is a format, whose argument is the part of
+	// the ID after the colon. It is "" if a check of a built-in protocol covers several rules.
+	Headline string `json:"-"`
 	// Rule is the guarantee that the violation breaks, as a sentence. It says "must" or "may", since a plain statement
 	// would read like a description of the bug.
 	Rule string `json:"rule"`

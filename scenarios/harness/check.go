@@ -25,6 +25,22 @@ type check interface {
 	judge(f finished) []Judgement
 	// declare enters the names by which hunts and cases know the check. r has its verdict.
 	declare(log *checklist.Log, r *Report)
+	// examines returns the parts of the run whose safety the check has examined.
+	examines(r *Report) subject
+}
+
+// subject names the parts of a run that a check of safety examines. A service gets no verdict if no check has any.
+type subject struct{ answers, states bool }
+
+// examined returns the parts of the run r that any check has examined. Properties and Raft's rules have no row.
+func (h *host) examined(r *Report) subject {
+	all := subject{answers: len(h.scenario.properties) > 0, states: RaftResultOf(r) != nil}
+	for _, c := range h.checks {
+		s := c.examines(r)
+		all.answers = all.answers || s.answers
+		all.states = all.states || s.states
+	}
+	return all
 }
 
 // checkRow describes one kind of check.
@@ -70,6 +86,7 @@ func (checkBase) pending(sim.View) string         { return "" }
 func (checkBase) measure(*Report)                 {}
 func (checkBase) judge(finished) []Judgement      { return nil }
 func (checkBase) declare(*checklist.Log, *Report) {}
+func (checkBase) examines(*Report) subject        { return subject{} }
 
 // finished is a run that no violation has ended.
 type finished struct {

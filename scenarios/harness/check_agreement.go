@@ -35,6 +35,8 @@ func (c *agreementCheck) judge(f finished) []Judgement {
 	return judgements(r)
 }
 
+func (*agreementCheck) examines(*Report) subject { return subject{states: true} }
+
 func (c *agreementCheck) declare(log *checklist.Log, _ *Report) {
 	log.Declare(checklist.Decisions, 0)
 	log.DeclareIf(!c.host.y.Decisions.Partial, checklist.AllDecisions)

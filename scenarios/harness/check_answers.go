@@ -21,6 +21,10 @@ func (c *answersCheck) judge(f finished) []Judgement {
 	return judgements(c.host.stage.withOutage(reports, f.result.History, c.host.clients.isWrite)...)
 }
 
+func (c *answersCheck) examines(*Report) subject {
+	return subject{answers: c.host.clients.hasJudge()}
+}
+
 func (c *answersCheck) declare(log *checklist.Log, r *Report) {
 	if h := c.host; h.clients.hasJudge() {
 		log.Declare(checklist.ServiceJudge, 0)

@@ -62,6 +62,10 @@ func (c *convergenceCheck) judge(f finished) []Judgement {
 	return judgements(reports...)
 }
 
+func (c *convergenceCheck) examines(*Report) subject {
+	return subject{states: c.host.y.Eventual.State != nil}
+}
+
 func (c *convergenceCheck) declare(log *checklist.Log, _ *Report) {
 	log.DeclareIf(c.host.y.Eventual.State != nil, checklist.EventualState)
 }

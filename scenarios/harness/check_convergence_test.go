@@ -2,6 +2,7 @@ package harness
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -136,7 +137,12 @@ func TestOnlyRunningMembersAreCompared(t *testing.T) {
 }
 
 func TestAnyJudgeOfAnswersCounts(t *testing.T) {
-	rigWant(t, "no judge", divergedHost().judgesAnswers(), false)
+	judgesAnswers := func(h *host) bool {
+		h.checks = slices.DeleteFunc([]check{startAnswers(h, nil), startOwnJudge(h, nil), startSessions(h, nil)},
+			func(c check) bool { return c == nil })
+		return h.examined(new(Report)).answers
+	}
+	rigWant(t, "no judge", judgesAnswers(divergedHost()), false)
 	for name, add := range map[string]func(h *host){
 		"the service": func(h *host) { h.clients = kvHost(0).clients },
 		"the system":  func(h *host) { h.y.Judge = KV(1).Judge },
@@ -145,7 +151,7 @@ func TestAnyJudgeOfAnswersCounts(t *testing.T) {
 	} {
 		h := divergedHost()
 		add(h)
-		rigWant(t, name, h.judgesAnswers(), true)
+		rigWant(t, name, judgesAnswers(h), true)
 	}
 }
 

@@ -98,6 +98,8 @@ func (c *sessionsCheck) judge(f finished) []Judgement {
 	return judgements(newEventualJudge(c.host, f.result.History).sessions()...)
 }
 
+func (*sessionsCheck) examines(*Report) subject { return subject{answers: true} }
+
 func (c *sessionsCheck) declare(log *checklist.Log, _ *Report) {
 	log.DeclareIf(c.host.y.Eventual.ReadYourWrites != 0, checklist.ReadYourWrites)
 	log.DeclareIf(c.host.y.Eventual.MonotonicReads != 0, checklist.MonotonicReads)

@@ -43,6 +43,8 @@ func (c *leaseCheck) judge(f finished) []Judgement {
 	return judgements(c.monitor.Reports(f.view, !c.host.y.SafetyOnly)...)
 }
 
+func (*leaseCheck) examines(*Report) subject { return subject{states: true} }
+
 func (c *leaseCheck) declare(log *checklist.Log, _ *Report) {
 	if m := c.monitor; c.isWatching {
 		log.DeclareIf(m.Acts != nil, checklist.LeaseActs)

@@ -13,6 +13,11 @@ type overlapCheck struct {
 	monitor overlap.Monitor
 }
 
+const overlapWitness = "second leader"
+
+var overlapName = checklist.Define(checklist.Row{Name: "Cluster.LeaderOverlap", Reports: overlap.ID, IsSole: true,
+	Witness: overlapWitness, IsWitnessOptional: true, Idle: "no run has had a second leader"})
+
 func startOverlap(h *host, o *Options) check {
 	if !h.system.isWholeProgram() || o.Outside {
 		return nil
@@ -42,11 +47,15 @@ func (c *overlapCheck) judge(f finished) []Judgement {
 		Reason: "two servers claim to lead, and nothing will ever happen that could change that"})
 }
 
+func (c *overlapCheck) examines(r *Report) subject {
+	return subject{states: c.monitor.Bound > 0 && !r.Leaderless}
+}
+
 func (c *overlapCheck) declare(log *checklist.Log, r *Report) {
 	if c.monitor.Bound > 0 {
-		log.Declare(checklist.LeaderOverlap, c.monitor.Bound)
+		log.Declare(overlapName, c.monitor.Bound)
 	}
 	if r.Leaders > 1 || r.LeaderOverlap > 0 {
-		log.Witness(checklist.LeaderOverlap)
+		log.Witness(overlapWitness)
 	}
 }

@@ -19,6 +19,8 @@ func startOwnObservers(h *host, o *Options) check {
 
 func (c *ownObservers) observers() []sim.Observer { return c.host.y.Observers() }
 
+func (*ownObservers) examines(*Report) subject { return subject{states: true} }
+
 func (*ownObservers) declare(log *checklist.Log, _ *Report) { log.Declare(checklist.Observers, 0) }
 
 // conformanceCheck runs System.Conformance, and the rules on quorums that a system can break without any harm.
@@ -44,6 +46,10 @@ func (c *conformanceCheck) observers() (all []sim.Observer) {
 		all = append(all, h.split.Conformance())
 	}
 	return all
+}
+
+func (c *conformanceCheck) examines(*Report) subject {
+	return subject{states: c.host.y.Conformance != nil}
 }
 
 func (c *conformanceCheck) declare(log *checklist.Log, _ *Report) {
@@ -73,6 +79,8 @@ func (c *ownJudge) judge(f finished) []Judgement {
 	}
 	return judgements(c.host.y.Judge(f.history, f.budget)...)
 }
+
+func (c *ownJudge) examines(*Report) subject { return subject{answers: c.host.y.Judge != nil} }
 
 func (c *ownJudge) declare(log *checklist.Log, _ *Report) {
 	log.DeclareIf(c.host.y.Judge != nil, checklist.Judge)

@@ -38,6 +38,10 @@ func startSplitBrain(h *host, o *Options) check {
 
 func (c *splitBrainCheck) observers() []sim.Observer { return []sim.Observer{c.host.split} }
 
+func (c *splitBrainCheck) examines(r *Report) subject {
+	return subject{states: c.host.Run.showsLog || c.host.y.Replica != nil || !r.Leaderless}
+}
+
 func (c *splitBrainCheck) declare(log *checklist.Log, _ *Report) {
 	hasReplicas := c.host.y.Replica != nil || c.host.Run.hasReplicas
 	log.DeclareIf(hasReplicas, checklist.Replica)

@@ -245,3 +245,10 @@ func TestCaseIsWeakenedIfItsCheckIsOff(t *testing.T) {
 		})
 	}
 }
+
+func TestCheckThatIsOffExaminesNothing(t *testing.T) {
+	s := busyRig()
+	s.System.Observers = rigObservers("own")
+	rigWant(t, "with an observer, nothing checks", ChecksNoSafety(s.Run(1, Options{})), false)
+	rigWant(t, "under Outside, nothing checks", ChecksNoSafety(s.Run(1, Options{Outside: true})), true)
+}

@@ -55,20 +55,6 @@ func (r *Run) addDoubts(violations []*sim.Violation) {
 	}
 }
 
-// judgesAnswers reports whether any judge receives the answers of the system.
-func (h *host) judgesAnswers() bool {
-	return h.clients.hasJudge() || h.y.Judge != nil || h.y.Eventual.hasSessions() || len(h.scenario.properties) > 0
-}
-
-// checksStates reports whether any check of safety looks into the servers of the run with the report r.
-func (h *host) checksStates(r *Report) bool {
-	y := &h.y
-	hasOwnChecks := y.Observers != nil || y.Conformance != nil
-	hasViews := h.Run.showsLog || y.Replica != nil || y.Decisions.Of != nil || y.Eventual.State != nil
-	hasRules := !r.Leaderless || h.Run.lease != nil || RaftResultOf(r) != nil
-	return hasOwnChecks || hasViews || hasRules
-}
-
 // ChecksNoSafety reports whether the service of the seeded run r has no judge, and its system no other check of safety.
 // Any answer then passes. A run of a case is exempt, since a test in steps asserts its own results. ChecksNoSafety is
 // exported for schism's own packages only.

@@ -14,7 +14,7 @@ import (
 
 // Check is a check with its tolerance.
 type Check struct {
-	// Name is one of the constants of this package, a result of [Level], or the ID in a judge's report.
+	// Name is one of the constants of this package, a result of [Define] or [Level], or the ID in a judge's report.
 	Name string
 	// Allows is the delay or the loss that the check tolerates, such as the value of Program.StopsWithin. A check with
 	// a greater tolerance may miss the same bug.
@@ -59,13 +59,13 @@ type use struct {
 
 // Declare records that the test has a check. A check that applies to every run is exercised at once.
 func (l *Log) Declare(name string, allows time.Duration) {
-	l.add(use{Check: Check{name, allows}, isExercised: rowOf(name).witness == ""})
+	l.add(use{Check: Check{name, allows}, isExercised: rowOf(name).Witness == ""})
 }
 
 // DeclareDefault is Declare for a check that the test has without asking for it. A case can need such a check, but a
 // hunt that does not exercise it has no gap to report.
 func (l *Log) DeclareDefault(name string, allows time.Duration) {
-	l.add(use{Check: Check{name, allows}, isExercised: rowOf(name).witness == "", isDefault: true})
+	l.add(use{Check: Check{name, allows}, isExercised: rowOf(name).Witness == "", isDefault: true})
 }
 
 // DeclareIf declares a check without a tolerance if isOn is set.
@@ -88,7 +88,7 @@ func (l *Log) add(u use) {
 func (l *Log) DropPartsOfMissing() {
 	declared := slices.Clone(l.uses)
 	l.uses = slices.DeleteFunc(l.uses, func(u use) bool {
-		whole := rowOf(u.Name).partOf
+		whole := rowOf(u.Name).PartOf
 		return whole != "" && !slices.ContainsFunc(declared, func(other use) bool { return other.Name == whole })
 	})
 }
@@ -97,7 +97,7 @@ func (l *Log) DropPartsOfMissing() {
 // wait for that event.
 func (l *Log) Witness(event string) {
 	for i := range l.uses {
-		if u := &l.uses[i]; !u.isExercised && rowOf(u.Name).witness == event {
+		if u := &l.uses[i]; !u.isExercised && rowOf(u.Name).Witness == event {
 			u.isExercised = true
 		}
 	}
@@ -139,7 +139,7 @@ func (l *Log) AddWaivers(other Log) {
 // that gap.
 func (l Log) Tally(note func(line string, isExercised bool)) {
 	for _, u := range l.uses {
-		if idle := rowOf(u.Name).idle; idle != "" && !u.isDefault {
+		if idle := rowOf(u.Name).Idle; idle != "" && !u.isDefault {
 			note(u.Name+": "+idle, u.isExercised)
 		}
 	}

@@ -12,6 +12,10 @@ import (
 	"schism/checker/reference"
 )
 
+// overlapName stands for a check that package harness defines.
+var overlapName = Define(Row{Name: "overlap", Reports: "leader-overlap", IsSole: true, Witness: "overlap",
+	IsWitnessOptional: true})
+
 // logOf returns a log with the given checks, and with the events that begin with "!".
 func logOf(text string) (l Log) {
 	for item := range strings.SplitSeq(text, ", ") {
@@ -26,22 +30,22 @@ func logOf(text string) (l Log) {
 
 func TestEveryCheckIsNeededByItsViolations(t *testing.T) {
 	for _, r := range table {
-		for id := range strings.FieldsSeq(r.reports) {
+		for id := range strings.FieldsSeq(r.Reports) {
 			if !slices.Contains(reference.IDs(), id) {
-				t.Errorf("%s reports the unknown violation %s", r.name, id)
+				t.Errorf("%s reports the unknown violation %s", r.Name, id)
 			}
-			failing := logOf(r.name)
+			failing := logOf(r.Name)
 			failing.EndedBy(id)
 			needs := failing.Needs(id, false)
 
-			if lacks := logOf(r.name+", !"+r.witness).Lacks(id, needs); lacks != nil {
-				t.Errorf("%s is exercised, but %s", r.name, lacks)
+			if lacks := logOf(r.Name+", !"+r.Witness).Lacks(id, needs); lacks != nil {
+				t.Errorf("%s is exercised, but %s", r.Name, lacks)
 			}
 			if logOf(Judge).Lacks(id, needs) == nil {
-				t.Errorf("a case of %s passes without %s", id, r.name)
+				t.Errorf("a case of %s passes without %s", id, r.Name)
 			}
-			if isIdle := logOf(r.name).Lacks(id, needs) != nil; isIdle != (r.witness != "" && !r.isWitnessOptional) {
-				t.Errorf("%s without its witness %q is idle: %v", r.name, r.witness, isIdle)
+			if isIdle := logOf(r.Name).Lacks(id, needs) != nil; isIdle != (r.Witness != "" && !r.IsWitnessOptional) {
+				t.Errorf("%s without its witness %q is idle: %v", r.Name, r.Witness, isIdle)
 			}
 		}
 	}
@@ -82,7 +86,7 @@ func TestOlderCaseNeedsOnlyTheSoleSourceOfItsViolation(t *testing.T) {
 		isMet    bool
 	}{
 		{"leader-overlap", Recovery, false},
-		{"leader-overlap", LeaderOverlap + " 1h, !" + LeaderOverlap, true},
+		{"leader-overlap", overlapName + " 1h, !" + overlapName, true},
 		{"two-holders", Observers, true},
 		{"linearizability", Level("eventual"), false},
 		{"linearizability", Level("linearizable") + " 2s", true},
@@ -109,7 +113,7 @@ func TestStrongestLevelMeetsTheNeedForAnyOther(t *testing.T) {
 
 func TestParseReadsString(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		want := Check{rapid.SampledFrom(table).Draw(t, "row").name, time.Duration(rapid.Int64Min(0).Draw(t, "allows"))}
+		want := Check{rapid.SampledFrom(table).Draw(t, "row").Name, time.Duration(rapid.Int64Min(0).Draw(t, "allows"))}
 		if got, ok := Parse(want.String()); !ok || got != want {
 			t.Errorf("got %v, want %v", got, want)
 		}

@@ -100,8 +100,8 @@ func (l Log) impliedBy(id string) (needs []Check) {
 		return nil
 	}
 	for _, r := range table {
-		if r.isSole && r.canReport(id) {
-			needs = append(needs, Check{r.name, math.MaxInt64})
+		if r.IsSole && r.canReport(id) {
+			needs = append(needs, Check{r.Name, math.MaxInt64})
 		}
 	}
 	if id == checker.Linearizability && l.exercised(isLevel) != nil {
@@ -113,7 +113,7 @@ func (l Log) impliedBy(id string) (needs []Check) {
 func (l Log) meets(need Check) bool {
 	return slices.ContainsFunc(l.uses, func(u use) bool {
 		isStrictEnough := u.Name == need.Name || isLevel(need.Name) && isStrongestLevel(u.Name)
-		return isStrictEnough && u.Allows <= need.Allows && (u.isExercised || rowOf(u.Name).isWitnessOptional)
+		return isStrictEnough && u.Allows <= need.Allows && (u.isExercised || rowOf(u.Name).IsWitnessOptional)
 	})
 }
 
@@ -132,8 +132,8 @@ func (l Log) shortfall(need Check) string {
 		return "under which a crash may now lose more"
 	case l.uses[i].Allows > need.Allows:
 		return fmt.Sprintf("which now allows %v instead of %v", l.uses[i].Allows, need.Allows)
-	case rowOf(need.Name).idle != "":
-		return "but " + rowOf(need.Name).idle
+	case rowOf(need.Name).Idle != "":
+		return "but " + rowOf(need.Name).Idle
 	}
 	return "whose pattern has matched no line"
 }
@@ -146,7 +146,7 @@ func describe(name string) string {
 	if field, ok := strings.CutPrefix(name, addedPrefix); ok {
 		return "the " + field + " that its test has added"
 	}
-	if noun := rowOf(name).noun; noun != "" {
+	if noun := rowOf(name).Noun; noun != "" {
 		return noun
 	}
 	return "the check " + name
