@@ -97,7 +97,7 @@ func TestTimeScaleLetsIsolationsOutlastTheTimeout(t *testing.T) {
 		{0, 3 * s, "time scale 2: ", "6 of 6"},
 		{0, 7 * s, "time scale 4: ", "5 of 5"}, // one fault precedes the first election
 		{0, 12 * s, "time scale 8: ", "6 of 6"},
-		{0, 0, "time scale 1: there is no failover: no write succeeded within 40s after the loss of n1", "0 of 6"},
+		{0, 0, "time scale 1: there is no failover: no write succeeded within 40s after n1 was cut off", "0 of 6"},
 		{1, 7 * s, "time scale 1: System.TimeScale is set", "0 of 4"},
 		{4, 7 * s, "time scale 4: System.TimeScale is set", "5 of 5"},
 	} {
@@ -152,7 +152,7 @@ func TestSlowFailoverDoesNotHideAMissingOne(t *testing.T) {
 
 	report := scenarios.HuntAll(t.Context(), scenarios.Table{standbyScenario(y, "calm")},
 		scenarios.HuntOptions{Seeds: scenarios.Seeds{First: 1, Last: 1}, Workers: 1})
-	if text := strings.Join(report.Covered(), "\n"); !strings.Contains(text, "within 40s after the loss of n3") {
+	if text := strings.Join(report.Covered(), "\n"); !strings.Contains(text, "within 40s after n3 was cut off") {
 		t.Error(text)
 	}
 }
@@ -265,23 +265,50 @@ func TestSplitCutsOffAMinority(t *testing.T) {
 	}
 }
 
-func TestHuntWarnsAtOnceOfAMissingFailover(t *testing.T) {
-	for i, tt := range []struct {
-		timeout   time.Duration
-		mayBeDown int
-		want      bool
-	}{{0, 1, true}, {0, 0, false}, {time.Second, 1, false}} {
-		y := standbys(tt.timeout, nil)
-		y.Availability.MayBeDown = tt.mayBeDown
-		name := fmt.Sprint("s", i, time.Now().UnixNano()) // a process prints each warning only once
-		var warnings strings.Builder
-		o := scenarios.HuntOptions{Seeds: scenarios.Seeds{First: 1, Last: 2}, Workers: 1, Warnings: &warnings}
-		o.Progress = func(int, int, *scenarios.HuntReport) {
-			if count := strings.Count(warnings.String(), "there is no failover"); count != int(sim.Bit(tt.want)) {
-				t.Errorf("%+v: %q", tt, &warnings)
+// eager is a standby that takes over at its start.
+type eager struct{ *standby }
+
+func (e eager) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
+	if ev.Kind == sim.Start {
+		ev.Kind = sim.Timeout
+	}
+	e.standby.Step(now, ev, out)
+}
+
+func TestMissingFailoverFailsTheFirstRun(t *testing.T) {
+	for _, tt := range []struct {
+		name       string
+		timeout    time.Duration
+		mayBeDown  int
+		safetyOnly bool
+		bounds     checker.Bounds
+		want       string
+		hasFaults  bool
+	}{
+		{name: "a promise", mayBeDown: 1, want: "liveness-write", hasFaults: true},
+		{name: "no promise", want: scenarios.Clean},
+		{name: "safety only", mayBeDown: 1, safetyOnly: true, want: scenarios.Clean},
+		{name: "a failover", timeout: time.Second, mayBeDown: 1, want: scenarios.Clean},
+		{name: "a failover within the system's own deadlines", timeout: 45 * time.Second, mayBeDown: 1,
+			bounds: checker.Bounds{Leader: 5 * time.Minute, Answer: time.Minute},
+			want:   scenarios.Clean, hasFaults: true},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			y := standbys(tt.timeout, nil)
+			server := y.Server
+			y.Server = func(id sim.NodeID, servers []sim.NodeID) sim.Machine {
+				if id == sim.Server(1) {
+					return eager{server(id, servers).(*standby)}
+				}
+				return server(id, servers)
 			}
-		}
-		calm := scenarios.Table(scenarios.Usual(name, y)).Must(name + "/calm")
-		scenarios.HuntAll(t.Context(), scenarios.Table{calm}, o)
+			y.Availability.MayBeDown = tt.mayBeDown
+			y.SafetyOnly = tt.safetyOnly
+			y.Bounds = tt.bounds
+			r := standbyScenario(y, "calm").Run(1, scenarios.Options{})
+			if r.ID() != tt.want || (len(r.Applied) > 0) != tt.hasFaults {
+				t.Errorf("got %s %s with the faults %v", r.ID(), r.Reasons(), r.Applied)
+			}
+		})
 	}
 }

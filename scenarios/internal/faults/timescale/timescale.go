@@ -14,6 +14,7 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/internal/faults/classify"
+	"schism/sim"
 )
 
 // factors lists the possible scales. They are far apart, so that a small change of a system seldom changes its scale.
@@ -27,8 +28,8 @@ type Scale struct {
 	Factor int
 	// Reason says how the factor was found. It is "" if the system has nothing that could be measured.
 	Reason string
-	// LacksFailover is set if no write has succeeded after the loss of a server. Reason then has the details.
-	LacksFailover bool
+	// Irreplaceable is a server after whose loss no write has succeeded, or 0. Reason then has the details.
+	Irreplaceable sim.NodeID
 	// SparesFaults is set if a user's script fixes the times of the faults.
 	SparesFaults bool
 	// Err is set if the measurement was aborted. Factor is then 1, and no run of a seed has a verdict.

@@ -60,8 +60,7 @@ type HuntOptions struct {
 	// NoRepeat treats the first run of each scenario like any other, of which one in 50 is repeated. It is for small
 	// parts of a larger hunt.
 	NoRepeat bool
-	// Warnings, if not nil, gets the warnings of the trial runs; see [schism/scenarios.Table.Try]. After the first run
-	// of a system, it also gets a warning if that system lacks the failover that it promises.
+	// Warnings, if not nil, gets the warnings of the trial runs; see [schism/scenarios.Table.Try].
 	Warnings io.Writer
 
 	// ofCommit is not zero if Seeds are that part of the seeds of a commit; see [HuntOptions.reseed].
@@ -452,7 +451,6 @@ type huntTotals struct {
 // decide reduces a run to the parts that are counted, and returns its effect on the hunt.
 func (t *huntTotals) decide(result *hunt.Result[*scenarioRun]) hunt.Decision {
 	r := result.Value.report
-	warnOnce(t.o.Warnings, usual.FailoverWarning(r.Scenario))
 	t.hasAborted = t.hasAborted || isAborted(r)
 	run := result.Value
 	run.hits = t.kinds.Pack(r.Hits)

@@ -72,7 +72,7 @@ var (
 // For returns the templates of the situations that can arise in the system y.
 func For(y *harness.System) (templates []faultplan.Template) {
 	all := situations
-	if promises(y) && !y.SafetyOnly {
+	if OwesFailover(y) {
 		all = append(slices.Clip(all), failover)
 	}
 	all = append(slices.Clip(all), lifeEvents(y)...)

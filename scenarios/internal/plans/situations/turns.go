@@ -15,6 +15,18 @@ func promises(y *harness.System) bool {
 	return y.Availability.MayBeDown > 0 || y.Availability.BareQuorum
 }
 
+// OwesFailover reports whether a run of the system fails if it accepts no write without one server.
+func OwesFailover(y *harness.System) bool { return promises(y) && !y.SafetyOnly }
+
+// EachLoss returns a turn for each server, beginning with the server first.
+func EachLoss(y *harness.System, c sim.Chooser, servers []sim.NodeID, first sim.NodeID) nemesis.Schedule {
+	p := newPlanBuilder(c, y, servers, 0)
+	for i := 0; i < len(servers) && p.mayBeDown() > 0; i++ {
+		p.turn(i+1, nodes(servers[(first.Number()-1+i)%len(servers)]), false)
+	}
+	return p.Schedule
+}
+
 // EndInTurns makes the runs of a template end with turns; see [nemesis.MarkTurn]. Under the promise to survive a
 // minority, two turns make each server part of a bare quorum. Without it, half of the runs of a program whose log does
 // not show its state have one turn, so that a second leader is read.

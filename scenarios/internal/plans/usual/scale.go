@@ -3,7 +3,6 @@ package usual
 import (
 	"errors"
 	"fmt"
-	"path"
 	"slices"
 	"strconv"
 	"strings"
@@ -15,6 +14,7 @@ import (
 	"schism/scenarios/internal/faults/timescale"
 	"schism/scenarios/internal/plans/calibrate"
 	"schism/scenarios/internal/plans/faultplan"
+	"schism/scenarios/internal/plans/situations"
 	"schism/sim"
 )
 
@@ -45,19 +45,24 @@ func ScaleTextOf(r *harness.Report) string {
 // NoFailover is a part of each line on a time scale that could not be fitted to the system.
 const NoFailover = "no failover"
 
-// errNoFailover is the result of a measurement in which the cluster has not recovered from the loss of a server.
-var errNoFailover = errors.New("there is " + NoFailover)
+// noFailover is the result of a measurement in which the cluster has not recovered from the loss of a server.
+type noFailover struct{ lost sim.NodeID }
 
-// FailoverWarning returns a warning if the system of s promises to work without a server, and the measurement of its
-// time scale has shown that it does not. Otherwise it returns "". Most runs of such a system wait out a deadline.
-func FailoverWarning(s *harness.Scenario) string {
-	scale := harness.ToolsOf(s).Scale
-	if scale == nil || s.System.SafetyOnly || s.System.Availability.MayBeDown == 0 || s.Mutant() ||
-		!scale().LacksFailover {
-		return ""
+func (e noFailover) Error() string {
+	return fmt.Sprintf("there is %s: no write succeeded within %v after %v was cut off and had crashed", NoFailover,
+		longestFailover, e.lost)
+}
+
+// calmPlan returns the plan of calm for a system that owes a failover. It has no faults, unless the measurement has
+// found no failover: then its runs end with the loss of each server in turn. The measurement knows no deadlines of the
+// system, so it cannot be the finding itself. The turns do, and give the first run of the table an ordinary violation.
+func calmPlan(y harness.System, scale func() timescale.Scale) nemesis.Plan {
+	return func(c sim.Chooser, servers, clients []sim.NodeID) nemesis.Schedule {
+		if len(clients) == 0 || scale().Irreplaceable == 0 { // only a client can take turns
+			return nil
+		}
+		return situations.EachLoss(&y, c, servers, scale().Irreplaceable)
 	}
-	return fmt.Sprintf("In %s, %s.\nAvailability.MayBeDown promises a failover, so many runs may be slow, and fail "+
-		"with a violation of liveness.", path.Dir(s.Name), scale().Reason)
 }
 
 // In the runs that measure a failover, the first client works from the start. The others begin one after the other when
@@ -95,7 +100,9 @@ func measureScale(y harness.System) (scale timescale.Scale) {
 			return timescale.Scale{Factor: 1, Err: err}
 		}
 		if err != nil && seed == 1 {
-			return timescale.Scale{Factor: 1, Reason: err.Error(), LacksFailover: errors.Is(err, errNoFailover)}
+			var missing noFailover
+			errors.As(err, &missing)
+			return timescale.Scale{Factor: 1, Reason: err.Error(), Irreplaceable: missing.lost}
 		}
 		if err == nil {
 			failovers = append(failovers, failover)
@@ -169,8 +176,7 @@ func measureFailover(s *harness.Scenario, seed uint64) (longest time.Duration, _
 			return 0, err
 		}
 		if served == 0 {
-			return 0, fmt.Errorf("%w: no write succeeded within %v after the loss of %v", errNoFailover,
-				longestFailover, lost)
+			return 0, noFailover{sim.Server(i)}
 		}
 		longest = max(longest, served-loss)
 	}

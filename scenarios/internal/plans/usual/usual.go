@@ -53,6 +53,9 @@ func scenariosOf(name string, y harness.System) []*harness.Scenario {
 	for _, s := range all {
 		addRequests(s)
 		tools := harness.ToolsOf(s)
+		if path.Base(s.Name) == faultplan.Calm.Name && situations.OwesFailover(&y) {
+			s.Plan = calmPlan(y, scale)
+		}
 		tools.Scale = scale
 		tools.IsDefault = true
 		// A run of every-line must repeat the run that has listed its lines.
