@@ -129,6 +129,8 @@ type Ledger struct {
 	// Agreement, if not nil, shows the progress of servers without a [Replica]. Keep resets it. It is for schism's own
 	// packages only.
 	Agreement *Agreement
+	// Slow is the server that was still catching up in the rerun behind the run's violation, or 0.
+	Slow sim.NodeID
 
 	promises []*promise
 	adapt    Adapter

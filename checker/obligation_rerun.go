@@ -85,6 +85,9 @@ func (l *Ledger) confirm(v liveView, o *obligation, seq uint64, describe func() 
 	found := l.violation(v, o, describe()+"; "+clause)
 	found.Detail += lines
 	found.Subkind = Stuck
+	if t.end.slow != nil {
+		l.Slow = t.end.slow.server
+	}
 	return found
 }
 

@@ -29,6 +29,7 @@ func AnswerBoundOf(r *Run) time.Duration { return r.stage.answer }
 // silence describes a suspect that has not responded in its rerun.
 type silence struct {
 	hangs []programio.Hang
+	waits []programio.Wait
 	// from and to are the times of the examination.
 	from, to sim.Time
 	// isAlone is set if nothing outside the process can explain it: the rerun has had its whole time, and all other
@@ -56,7 +57,10 @@ func (r *Runner) judgeSuspect(report *Report) {
 	isEndless := slices.ContainsFunc(found.hangs, func(h programio.Hang) bool { return h.IsEndless })
 	mustRespond := !s.HadDiskError || !s.MayHalt
 	isUnexcused := found.isAlone && !found.hasDiskErrors
-	isUnusual := func(h programio.Hang) bool { return h.Evidence >= programio.UnusualRequest }
+	isUnusual := func(w programio.Wait) bool { return w.IsUnusual }
+	if first.Place == "" {
+		text += programio.DescribeWaits(found.waits, programio.MaxPlaces)
+	}
 	advice := ""
 	switch {
 	case isEndless && mustRespond:
@@ -67,12 +71,12 @@ func (r *Runner) judgeSuspect(report *Report) {
 		advice = "if it halts on purpose after a disk error, set Program.MayHalt; " +
 			"if it only needs more time, raise System.Bounds"
 	case isUnexcused && first.Place != "":
-	case isUnexcused && len(r.Host.Run.Servers) == 1 && slices.ContainsFunc(found.hangs, isUnusual):
+	case isUnexcused && len(r.Host.Run.Servers) == 1 && slices.ContainsFunc(found.waits, isUnusual):
 		// No other server can be the reason for the wait, and healthy runs do not have it, unlike that of a client
 		// for a lock.
 		advice = "if it only needs more time, raise System.Bounds"
 	default:
-		report.Notices = append(report.Notices, noticeOfSilence(s, found.hangs, first))
+		report.Notices = append(report.Notices, noticeOfSilence(s, found, first.Place))
 		return
 	}
 
@@ -94,13 +98,16 @@ func (r *Runner) judgeSuspect(report *Report) {
 
 // noticeOfSilence returns the notice for a silence that may be a halt on purpose. It has no time and no server, so that
 // a hunt can count the runs with one line.
-func noticeOfSilence(s programio.Suspect, hangs []programio.Hang, first programio.Hang) string {
-	if first.Place == "" && len(hangs) > 0 {
-		first = slices.MaxFunc(hangs, func(a, b programio.Hang) int { return int(a.Evidence - b.Evidence) })
+func noticeOfSilence(s programio.Suspect, found *silence, place string) string {
+	if place == "" && len(found.waits) > 0 {
+		place = programio.SortWaits(found.waits)[0].Place
+	}
+	if place == "" && len(found.hangs) > 0 {
+		place = found.hangs[0].Place
 	}
 	text := s.Name + programio.Silent
-	if first.Place != "" {
-		text += ", and waited at " + first.Place
+	if place != "" {
+		text += ", and waited at " + place
 	}
 	if s.HadDiskError && s.MayHalt {
 		return text + "; Program.MayHalt lets it halt after a disk error"
@@ -122,6 +129,7 @@ func (r *Runner) examine(s programio.Suspect) (found *silence, abort *sim.Violat
 		process.Spare()
 		life := v.Incarnation(s.Server)
 		from := v.Now()
+		process.MeasureWaits(from, from.Add(horizon))
 		hasResponded := false
 		if !beginExamination(w, s.Server, func() { hasResponded = true }) {
 			return
@@ -143,8 +151,9 @@ func (r *Runner) examine(s programio.Suspect) (found *silence, abort *sim.Violat
 			return !v.Up(n) || n != s.Server && isProgram && other.HasDiskError()
 		}
 		nodes := slices.Concat(v.Servers(), v.Dependencies())
-		found = &silence{hangs: process.Hangs(), from: from, to: from.Add(horizon), hasDiskErrors: v.HasDiskError(),
-			isAlone: result.Stop != sim.StopEvents && !slices.ContainsFunc(nodes, mayHaveHalted)}
+		found = &silence{waits: process.Waits(), hangs: process.Hangs(), from: from, to: from.Add(horizon),
+			hasDiskErrors: v.HasDiskError(),
+			isAlone:       result.Stop != sim.StopEvents && !slices.ContainsFunc(nodes, mayHaveHalted)}
 		if result.Stop != sim.StopQuiet {
 			found.to = v.Now()
 		}

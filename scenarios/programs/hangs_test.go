@@ -22,10 +22,10 @@ func hanging(bug string) programs.Cluster {
 	return c
 }
 
-// withMarks replaces the places of testdata/hangs in a text by the marks of their lines, as in "<order>".
+// withMarks replaces the places of testdata/hangs and quorum in a text by the marks of their lines, as in "<order>".
 func withMarks(t *testing.T, text string) string {
-	for _, file := range []string{"main.go", "primary/primary.go"} {
-		for i, line := range strings.Split(readFile(t, "testdata/hangs/"+file), "\n") {
+	for _, file := range []string{"hangs/main.go", "hangs/primary/primary.go", "quorum/quorum.go"} {
+		for i, line := range strings.Split(readFile(t, "testdata/"+file), "\n") {
 			if _, mark, found := strings.Cut(line, "// line: "); found {
 				place := regexp.MustCompile(fmt.Sprintf(`%s:%d\b`, path.Base(file), i+1))
 				text = place.ReplaceAllString(text, "<"+mark+">")
@@ -57,7 +57,7 @@ func TestReportNamesTheRootOfAHang(t *testing.T) {
 		{"exit", "", `without faults:\n +no goroutine runs main.loop, which every server had at <exit>$`},
 		{"cond", "", `without faults:\n +a goroutine waits in sync.\(\*Cond\).Wait at <cond>\n +in main.loop$`},
 		{"backoff", "", `a goroutine waits in time.Sleep at <backoff>`},
-		{"campaign", "", `a goroutine waits again and again to receive at <campaign>`},
+		{"campaign", "", `a goroutine waits to receive at <campaign>`},
 		{"stubborn", "", ``},
 		{"late-tokens", "", ``},
 		{"late-handover", "", ``},

@@ -18,7 +18,7 @@ import (
 var harmlessLine = regexp.MustCompile(`<idle>|<noise>`)
 
 func TestStallIsComparedWithAHealthyRun(t *testing.T) {
-	const retries = `unlike in a run without faults:\n.* again and again .*\n +in primary.isConfirmed`
+	const retries = `for \d\d+% of the time .* in a run without faults:\n.* in a select .*\n +in primary.isConfirmed`
 	for _, tt := range []struct{ bug, want string }{
 		{"later-write", `(?s)with a hang at <relock>.*this is a deadlock`},
 		{"join", `(?s)WaitGroup\).Wait at <join>.* in primary.resync.*io.Copy at <join>.* in primary.serve$`},
@@ -26,7 +26,7 @@ func TestStallIsComparedWithAHealthyRun(t *testing.T) {
 		{"label", retries},
 	} {
 		t.Run(tt.bug, func(t *testing.T) {
-			r := isolatedBackup(t, tt.bug).Run(1, scenarios.Options{Hasty: true})
+			r := isolatedBackup(t, tt.bug).Run(1, scenarios.Options{Hasty: true, Story: true})
 			if len(r.Violations) == 0 {
 				t.Fatalf("the run is %v", r.Verdict)
 			}
@@ -48,20 +48,20 @@ func TestFailingTrialNamesTheWaitingLines(t *testing.T) {
 	c := primary("tickets")
 	c.Formation = &programs.Formation{Ready: "GET /admin/ready"}
 	_, err = try(t, c)
-	contains(t, withMarks(t, fmt.Sprint(err)), `the goroutines of n1`, `chan send.*\n.*dispatch .*<tickets>`,
-		`chan send.*\n.*ready.func1 .*<tickets>`)
+	contains(t, withMarks(t, fmt.Sprint(err)), `to send at <tickets>\n +in primary.dispatch`,
+		`to send at <tickets>\n +in primary.ready.func1`)
 
 	c = primary("tickets")
 	c.Server.Args = []string{"backup"}
 	_, err = try(t, c)
-	contains(t, withMarks(t, fmt.Sprint(err)), `not the leader`, `chan send.*\n.*dispatch .*<tickets>`)
+	contains(t, withMarks(t, fmt.Sprint(err)), `not the leader`, `to send at <tickets>\n +in primary.dispatch`)
 }
 
 // An earlier release has taken the idle loop for the hang, and has suggested this finding.
 func TestKnownFindingOutlivesThePlaceOfItsHang(t *testing.T) {
 	known := scenarios.KnownFinding{ID: "service-lag", Source: "primary.go: <-versions // line: idle", Reason: "old"}
 	for _, bug := range []string{"idle", "label"} {
-		r := withKnown(isolatedBackup(t, bug), known).Run(1, scenarios.Options{Hasty: true})
+		r := withKnown(isolatedBackup(t, bug), known).Run(1, scenarios.Options{Hasty: true, Story: true})
 		if (r.Known != nil) != (bug == "idle") {
 			t.Errorf("the bug %s has the finding %v", bug, r.Known)
 		}
@@ -74,7 +74,7 @@ func TestUpgradedServerIsComparedWithItsOwnRelease(t *testing.T) {
 	c.Upgrade = &next
 	s := usual(t, c, "calm")
 	s.Plan = scenarios.Scripted("1ms provoke n1 upgrade")
-	text := withMarks(t, fmt.Sprint(s.Run(1, scenarios.Options{Hasty: true}).Violations))
+	text := withMarks(t, fmt.Sprint(s.Run(1, scenarios.Options{Hasty: true, Story: true}).Violations))
 	contains(t, text, `Wait at <cond>`)
 	if harmlessLine.MatchString(text) {
 		t.Errorf("a wrong line is named in\n%s", text)
@@ -93,7 +93,7 @@ func TestHealthyRunHasTheSettingsOfTheStall(t *testing.T) {
 				run.Settings[i].Value = bug
 			}
 		}
-		r, err := run.Run(scenarios.Options{Hasty: true})
+		r, err := run.Run(scenarios.Options{Hasty: true, Story: true})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"schism/checker"
 	"schism/checker/model"
@@ -24,8 +25,11 @@ import (
 type trial struct {
 	*blueprint
 	*node.Survey
+	of      *harness.Case
 	report  *harness.Report
 	servers []sim.NodeID
+	// hasGivenUp is set if the run was ended because the clients had reached no server.
+	hasGivenUp bool
 	// serving caches the results of serves.
 	serving map[sim.NodeID]bool
 }
@@ -70,7 +74,7 @@ func (b *blueprint) try(s *harness.Scenario) (warnings []string, err error) {
 	}
 	defer func() { warnings, err = t.withRefusals(warnings, err) }()
 	if problem := t.leaseProblem(); problem != "" {
-		return nil, trialError([]string{problem})
+		return nil, t.refuse(problem)
 	}
 	if problem := t.foreignPortProblem(); problem != "" {
 		return nil, trialError([]string{problem})
@@ -83,14 +87,12 @@ func (b *blueprint) try(s *harness.Scenario) (warnings []string, err error) {
 	if len(problems) > 0 {
 		whole := t.withAllChecks(c)
 		if whole.fails() {
-			problems = slices.Concat(t.withViolation(t.isolationProblems(), problems), whole.hangs(t),
-				t.offsetAdvice(*c))
-			return nil, trialError(append(whole.raftAlarm(), problems...))
+			return nil, t.refuse(slices.Concat(whole.raftAlarm(), t.withViolation(problems), whole.laterHang(t))...)
 		}
 		// The final reads may have shown values that the few other reads have missed, as where gossip is slow.
 		problems = whole.problems()
 		if whole.hasMistake() {
-			return nil, trialError(whole.afterViolation(problems...))
+			return nil, whole.refuse(whole.afterViolation(problems...)...)
 		}
 	}
 	if problem := cmp.Or(t.localReadProblem(), t.raftProblem()); problem != "" {
@@ -107,10 +109,10 @@ func (b *blueprint) try(s *harness.Scenario) (warnings []string, err error) {
 	mayBeDown := s.System.Availability.MayBeDown
 	switch problem, replicas := t.replicationProblem(mayBeDown); {
 	case problem != "" && replicas <= mayBeDown:
-		return nil, trialError(append(t.afterViolation(problem), t.hangs(t)...))
+		return nil, t.refuse(t.afterViolation(problem)...)
 	case problem != "" && !b.mayNotReplicate:
-		return nil, trialError(t.afterViolation(problem,
-			"If that is intended, as for a witness or a shard without replicas, set Cluster.MayNotReplicate."))
+		return nil, t.refuse(t.afterViolation(problem,
+			"If that is intended, as for a witness or a shard without replicas, set Cluster.MayNotReplicate.")...)
 	default:
 		return append(problems, t.staleReads()...), nil
 	}
@@ -214,7 +216,8 @@ func (b *blueprint) survey(c harness.Case) (*trial, error) {
 
 // observe runs a case with the options o, and collects the facts of a trial.
 func (b *blueprint) observe(c *harness.Case, o harness.Options) (*trial, error) {
-	t := &trial{blueprint: b, Survey: node.NewSurvey()}
+	t := &trial{blueprint: b, Survey: node.NewSurvey(), of: c}
+	t.Patience = timeOfStart(&c.Scenario.System)
 	o.Watch = t.Survey
 	o.Attachments = true
 	report, err := calibrate.Run(c, o)
@@ -224,8 +227,19 @@ func (b *blueprint) observe(c *harness.Case, o harness.Options) (*trial, error) 
 	for i := range c.Servers {
 		t.servers = append(t.servers, sim.Server(i+1))
 	}
+	if v := report.Violation; v != nil && v.ID == node.Unreached { // it is no finding; see reachProblem
+		t.hasGivenUp = true
+		report.Violation = nil
+		report.Violations = nil
+	}
 	t.report = report
 	return t, nil
+}
+
+// timeOfStart returns the time for which the clients of a trial try to reach some server. They begin after the
+// formation, if there is one.
+func timeOfStart(y *harness.System) time.Duration {
+	return max(defaultWithin*time.Duration(max(1, y.TimeScale)), y.Bounds.Leader)
 }
 
 func nodeList(ids []sim.NodeID) string { return strings.Trim(fmt.Sprint(ids), "[]") }

@@ -2,7 +2,6 @@ package programs
 
 import (
 	"fmt"
-	"maps"
 	"regexp"
 	"slices"
 	"strconv"
@@ -14,7 +13,7 @@ import (
 	"schism/sim"
 )
 
-// This file finds the paths and patterns that a trial run suggests. Users paste them unread, and a wrong one either
+// This file finds values in replies, and the patterns that a trial run suggests. A pattern that matches too much
 // blames a correct server or blinds the test. So each is first tried on all replies that the run has recorded.
 
 // isHTTPSuccess reports whether an attempt has a reply in HTTP whose body the clients have tried to read.
@@ -55,65 +54,13 @@ func (t *trial) lacks(a node.Attempt, output []string) string {
 	return ""
 }
 
-// readAdvice returns the request with which the clients find the values in the reply to the read a, on a new line.
-func (t *trial) readAdvice(a node.Attempt) string {
-	h := t.clients.(*httpClients)
-	r := requestOf(a.Op, "")
-	shape := request.ShapeOf(h.workload.Model, r)
-	sent, _, _ := strings.Cut(h.templates["read"], pathArrow)
-	_, body, _ := strings.Cut(a.Reply, " ")
-	for _, path := range request.Suggest(shape, r, body, markedValue) {
-		template := strings.TrimSuffix(sent+pathArrow+path, pathArrow)
-		if !t.readsAll(template) {
-			continue
-		}
-		intro := "This request reads all replies of the trial run:"
-		if h.Value != nil && shape == request.Single {
-			intro = "Correct HTTP.Value, or remove it. Without it, this request reads all replies of the trial run:"
-		}
-		return "\n" + intro + "\n    " + t.field("read", template)
+// readAdvice returns the request whose path does not lead to the values in a reply, on a new line.
+func (t *trial) readAdvice() string {
+	text := "\nName the place of the value after -> in this request, as in `-> data.value` or `-> items.*.id`:"
+	if t.clients.(*httpClients).Value != nil {
+		text = "\nCorrect HTTP.Value, or the path after -> in this request:"
 	}
-	const none = "\nThe trial run has found no path that reads all its replies. Name a regular expression, "
-	if shape == request.Single {
-		return none + "or set HTTP.Value."
-	}
-	return none + "or use programs.Client."
-}
-
-// readsAll reports whether clients with the given template for reads would have found the values in each recorded
-// reply, each of them once, and nothing else. A reply without any value may get an unknown outcome, for which the next
-// trial run has advice.
-func (t *trial) readsAll(template string) bool {
-	h := *t.clients.(*httpClients)
-	h.Value = nil
-	h.templates = maps.Clone(h.templates)
-	h.templates["read"] = template
-	for _, a := range t.Attempts {
-		if isUpdate(a) || !t.isHTTPSuccess(a) || len(t.valuesIn(a)) == 0 {
-			continue
-		}
-		statusText, body, _ := strings.Cut(a.Reply, " ")
-		status, _ := strconv.Atoi(statusText)
-		out, outcome, err := h.result(h.exchange(a.Op, status, []byte(body)))
-		values := valuesOf(outputOf(nil, a.Op, out))
-		if err != nil || outcome != sim.OK || t.lacks(a, values) != "" || !areWritten(values) {
-			return false
-		}
-	}
-	return true
-}
-
-// probeValue matches a value that the harness writes by itself, and which therefore has no marker.
-var probeValue = regexp.MustCompile(`^(0|probe)\.\d+(_|~\d+B)?$`)
-
-// areWritten reports whether all values are written ones, and none occurs twice.
-func areWritten(values []string) bool {
-	for i, value := range values {
-		if !isMarkedValue(value) && !probeValue.MatchString(value) || slices.Contains(values[:i], value) {
-			return false
-		}
-	}
-	return true
+	return text + "\n    " + t.field("read", t.templates().templates["read"])
 }
 
 // varying matches the parts of a reply that may differ between servers and keys.

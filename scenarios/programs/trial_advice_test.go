@@ -55,7 +55,7 @@ func each(head, item, sep, tail string) func([]string) string {
 	}
 }
 
-func TestSuggestedPathReadsAllRecordedReplies(t *testing.T) {
+func TestWrongPathIsRefusedWithTheReply(t *testing.T) {
 	for _, tt := range []struct {
 		model, wrong, want string
 		reply              func([]string) string
@@ -72,20 +72,13 @@ func TestSuggestedPathReadsAllRecordedReplies(t *testing.T) {
 		{"kv", "", "now", each(`{"now":"V","older":[`, `"V"`, ",", "]}")},
 	} {
 		problems := fmt.Sprint(recordedTrial(t, tt.model, tt.wrong, tt.reply).clientProblems())
-		if !strings.Contains(problems, goString("GET /{key} -> "+tt.want)) {
-			t.Errorf("want the path %s in: %s", tt.want, problems)
+		if !strings.Contains(problems, "read x at n1 -> 200 ") ||
+			!strings.Contains(problems, goString("GET /{key}"+tt.wrong)) {
+			t.Errorf("want the reply and the request in: %s", problems)
 		}
 		if problems := recordedTrial(t, tt.model, pathArrow+tt.want, tt.reply).clientProblems(); len(problems) > 0 {
 			t.Errorf("with the path %s: %s", tt.want, problems)
 		}
-	}
-}
-
-func TestNoPathIsSuggestedIfNoneReadsAllReplies(t *testing.T) {
-	twice := each("", "V=V took 0.5s", ";", "")
-	if problems := fmt.Sprint(recordedTrial(t, "set", "", twice).clientProblems()); strings.Contains(problems, "GET") ||
-		!strings.Contains(problems, "no path") {
-		t.Error(problems)
 	}
 }
 
@@ -188,18 +181,12 @@ func TestPromisesDoNotChangeTheOperationsOfASurvey(t *testing.T) {
 	}
 }
 
-func TestAdviceNamesTheLoopback(t *testing.T) {
-	for reply, want := range map[string]bool{
-		"dial tcp 127.0.0.1:7002: connect: connection refused": true,
-		"dial tcp [::1]:7002: connect: connection refused":     true,
-		"dial tcp 127.0.1.2:7002: connect: connection refused": false,
+func TestOnlyLocalhostIsASignOfTheLoopback(t *testing.T) {
+	for address, want := range map[string]bool{
+		"127.0.0.1:7002": true, "[::1]:7002": true, "127.0.1.2:7002": false, "n2:7002": false,
 	} {
-		tr := recordedTrial(t, "kv", "", func([]string) string { return reply })
-		tr.servers = append(tr.servers, sim.Server(2))
-		for _, advice := range []string{tr.formationAdvice(), strings.Join(tr.isolationProblems(), "")} {
-			if strings.Contains(advice, loopbackCause) != want {
-				t.Errorf("%s: %s", reply, advice)
-			}
+		if port, ok := localhostPort(address); ok != want || ok && port != 7002 {
+			t.Errorf("%s: got %d, %v", address, port, ok)
 		}
 	}
 }

@@ -7,12 +7,13 @@ import (
 	"schism/scenarios/harness"
 )
 
-// offsetAdvice repeats the case c of a failed trial with wall clocks that are further apart, and returns advice if that
-// helps. Candidates that seed their timeouts from one millisecond split the vote in every term, for example.
-func (t *trial) offsetAdvice(c harness.Case) []string {
+// offsetAdvice repeats a failed trial with wall clocks that are further apart, and returns advice if that helps.
+// Candidates that seed their timeouts from one millisecond split the vote in every term, for example.
+func (t *trial) offsetAdvice() string {
+	c := *t.of
 	i := slices.IndexFunc(c.Settings, func(s harness.Setting) bool { return s.Name == offsetsSetting })
-	if i < 0 || len(t.servers) < 2 || t.lease != nil {
-		return nil
+	if i < 0 || len(t.servers) < 2 || t.lease != nil || t.hasGivenUp || len(t.problems()) == 0 {
+		return ""
 	}
 	c.Settings = slices.Clone(c.Settings)
 	for _, offsets := range []struct{ value, distance string }{{"spread", "1.1 ms"}, {"seconds", "a second"}} {
@@ -25,7 +26,7 @@ func (t *trial) offsetAdvice(c harness.Case) []string {
 		var result string
 		switch {
 		case err != nil:
-			return nil
+			return ""
 		case !other.fails() && len(other.problems()) == 0:
 			result = "The same run passes"
 		case len(t.acknowledged()) == 0 && len(other.acknowledged()) > 0: // the test may have a second mistake
@@ -33,11 +34,11 @@ func (t *trial) offsetAdvice(c harness.Case) []string {
 		default:
 			continue
 		}
-		return []string{result + " if the wall clocks of the servers are " + offsets.distance + " apart. They start " +
+		return result + " if the wall clocks of the servers are " + offsets.distance + " apart. They start " +
 			"at one instant, so if they seed identities or timeouts from the time, set:\n" +
-			`    Settings: map[string][]string{"clock.offsets": {"` + offsets.value + `"}},`}
+			`    Settings: map[string][]string{"clock.offsets": {"` + offsets.value + `"}},`
 	}
-	return nil
+	return ""
 }
 
 // refusesAgain reports whether all updates of t have failed, and those at the start of c fail too. Clients that are

@@ -34,8 +34,7 @@ func (t *trial) leaseProblem() string {
 	}
 	if pattern, field := m.Unmatched(); pattern != nil {
 		return fmt.Sprintf("No line has matched Lease.%s, `%s`, by %v. If such lines are rarer than that, raise "+
-			"Lease.Takeover. The programs have logged:%s%s", field, pattern, t.report.End, t.logs(nodes...),
-			t.lookupAdvice())
+			"Lease.Takeover. The programs have logged:%s", field, pattern, t.report.End, t.logs(nodes...))
 	}
 	switch {
 	case m.CanOverlap() || m.Accepted != nil || m.Done != nil:
@@ -121,9 +120,10 @@ func (t *trial) monitor() *lease.Monitor { return harness.LeaseOf(t.report) }
 
 // exitAdvice returns the advice for a worker that has exited without a fault, or "". Workers that start at once often
 // race to create their lock, and the losers exit.
-func (t *trial) exitAdvice(v *sim.Violation) string {
-	if t.lease == nil || v.Node.IsDependency() || !strings.HasPrefix(v.ID, "exit:") {
+func (t *trial) exitAdvice() string {
+	v := t.report.Violation
+	if t.lease == nil || t.startProblem() == "" || v.Node.IsDependency() || !strings.HasPrefix(v.ID, "exit:") {
 		return ""
 	}
-	return "\nIf it may exit before it has held the lease, as after a race with another server, set Program.MayExit."
+	return "If the server may exit before it has held the lease, as after a race with another one, set Program.MayExit."
 }

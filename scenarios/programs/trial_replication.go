@@ -3,7 +3,6 @@ package programs
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"schism/checker/model"
 	"schism/scenarios/programs/internal/node"
@@ -109,10 +108,6 @@ func (t *trial) offers() map[offer]bool {
 
 // formationAdvice returns the likely remedies for servers that have not formed a cluster.
 func (t *trial) formationAdvice() (advice string) {
-	if lookups := t.lookupAdvice(); lookups != "" {
-		return strings.TrimPrefix(lookups, "\n")
-	}
-	advice = t.localhostAdvice()
 	if _, isRedis := t.clients.(*redisClients); isRedis && (t.formation == nil || t.formation.Ready == "") {
 		advice += "Formation.Join goes to n1. If each replica must itself get a command, set:\n" +
 			"    Formation: &programs.Formation{Ready: \"{others:SLAVEOF n1 PORT}\"},\n"

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"schism/scenarios/internal/observe/programio"
 	"schism/scenarios/programs/internal/node"
 	"schism/sim"
 )
@@ -20,28 +21,35 @@ func (t *trial) startProblem() string {
 	case v.ID == node.NotReady && v.Node.IsDependency():
 		return v.Detail
 	case v.ID == node.NotReady:
-		return v.Detail + "\nCheck Cluster.Formation. The servers have logged:" + t.logs(t.servers...) +
-			t.lookupAdvice() + t.loopbackAtStart()
+		return v.Detail + "\nCheck Cluster.Formation. The servers have logged:" + t.logs(t.servers...)
 	case (ok == 0 || v.At < sim.Time(time.Second)) && (!v.Node.IsClient() || v.Node.IsDependency()) &&
 		(strings.HasPrefix(v.ID, "exit:") || strings.HasPrefix(v.ID, "panic:") && len(t.Attempts) == 0):
-		return t.describeViolation(v) + t.loopbackAtStart() +
-			"\nIf it lacks flags, variables or files, give them in Program.Args, Env and Files." + t.lookupAdvice() +
-			t.exitAdvice(v)
+		return t.describeViolation(v) +
+			"\nIf it lacks flags, variables or files, give them in Program.Args, Env and Files."
 	}
 	return ""
 }
 
-// withViolation puts the violation that has ended the run before its likely causes and its problems, unless
-// startProblem describes it. If no server has ever replied, the violation replaces the problems: a server that has hung
-// at its start listens on no port, and advice about ports would mislead.
-func (t *trial) withViolation(causes, problems []string) []string {
+// withViolation puts the violation that has ended the run before its problems, unless startProblem describes it. If
+// no server has ever replied, the violation replaces the problems, which are only its consequences.
+func (t *trial) withViolation(problems []string) []string {
 	if t.report.Violation == nil || t.startProblem() != "" {
-		return slices.Concat(causes, problems)
+		return problems
 	}
 	if !slices.ContainsFunc(t.Attempts, func(a node.Attempt) bool { return a.Reply != "" || a.Outcome == sim.OK }) {
 		problems = nil
 	}
-	return t.afterViolation(slices.Concat(causes, problems)...)
+	return t.afterViolation(problems...)
+}
+
+// laterHang describes the hang of a run with all checks, unless that is the trial shown, which has its own.
+func (t *trial) laterHang(shown *trial) []string {
+	for _, v := range t.report.Violations {
+		if t != shown && v.Place != "" && programio.MayComeFromHang(v.ID, v.Subkind) {
+			return []string{t.describeViolation(v)}
+		}
+	}
+	return nil
 }
 
 // afterViolation returns the problems of the run, after the violation that has ended it, if there is one. For example,
@@ -116,41 +124,4 @@ func outputLines(log string) (lines []string) {
 		}
 	}
 	return lines
-}
-
-// output returns the logs and the replies of all servers.
-func (t *trial) output() string {
-	var text strings.Builder
-	for _, id := range t.servers {
-		if log := t.report.Attachments[id.String()+".log"]; log != nil {
-			text.WriteString(log.String())
-		}
-	}
-	for _, a := range t.Attempts {
-		text.WriteString("\n" + a.Reply)
-	}
-	return text.String()
-}
-
-// failedLookup matches the error of Go's resolver. Its group is the name of the host.
-var failedLookup = regexp.MustCompile(`\blookup ([\w.-]+)(?: on \S+)?: (?:no such host|dial|read|write|i/o|server)`)
-
-// lookupAdvice names the hosts that the servers have failed to resolve, on a new line. It returns "" if there are none.
-func (t *trial) lookupAdvice() string {
-	const maxHosts = 5
-	var hosts []string
-	for _, m := range failedLookup.FindAllStringSubmatch(t.output(), -1) {
-		if len(hosts) < maxHosts && !slices.Contains(hosts, m[1]) {
-			hosts = append(hosts, m[1])
-		}
-	}
-	if hosts == nil {
-		return ""
-	}
-	if len(t.dependencies) > 0 {
-		return "\nThe servers cannot resolve " + strings.Join(hosts, ", ") + ". Give them the Host of a dependency, " +
-			"such as " + t.dependencies[0].Host + ", or change that field."
-	}
-	return "\nThe servers cannot resolve " + strings.Join(hosts, ", ") + ". There is no DNS, and the nodes are named " +
-		"n1, n2 and so on.\nUse these names in Program.Args, or add the others to a file /etc/hosts in Program.Files."
 }

@@ -53,14 +53,14 @@ func TestTrialNamesTheFieldToSet(t *testing.T) {
 		"log line: flag provided but not defined: -id": withArgs("-id"),
 		"Port: 8081,":                withArgs("-listen", ":8081"),
 		`"{ip}:8080"`:                withArgs("-listen", "localhost:8080"),
-		"TLS: true,":                 withArgs("-cert", "{tls-cert}", "-key", "{tls-key}"),
+		"to an HTTPS server":         withArgs("-cert", "{tls-cert}", "-key", "{tls-key}"),
 		`Put: "PUT /{key} {value}",`: func(_ *cluster, h *http) { h.Put = "PUT /{key} {value}" },
 		`Get: "POST /r/{key}",`:      func(_ *cluster, h *http) { h.Get = "POST /r/{key}" },
 		"Refused: `^500 not the leader`": func(c *cluster, h *http) {
 			*c = strict(*c)
 			h.Refused = nil
 		},
-		"key={key} -> result.value\",": func(_ *cluster, h *http) { h.Get = "POST /read key={key}" },
+		`Get: "POST /read key={key}",`: func(_ *cluster, h *http) { h.Get = "POST /read key={key}" },
 		"Refused: `^200 not the leader`": func(c *cluster, h *http) {
 			*c = strict(*c)
 			h.Put = "POST /write?quiet key={key}&value={value}"
@@ -102,7 +102,7 @@ func TestTrialNamesTheFieldToSet(t *testing.T) {
 		"They listen on localhost, port 7000": func(c *cluster, _ *http) {
 			c.Server.Args = []string{"-peers=localhost:7000"}
 		},
-		"The servers have exchanged no data": func(c *cluster, h *http) {
+		"Not all servers have exchanged data": func(c *cluster, h *http) {
 			c.Server.Args = []string{"-peers=localhost:7000"}
 			h.Replies.Unknown = `^2`
 		},
@@ -121,7 +121,7 @@ func TestTrialNamesTheFieldToSet(t *testing.T) {
 func TestTrialShowsTheEndOfALongLineAndNamesUnresolvedHosts(t *testing.T) {
 	_, err := try(t, registers(withArgs("-database", "db.svc")))
 	contains(t, fmt.Sprint(err), `request=(read|write) context=c+ \.\.\. c+ error="lookup db.svc`,
-		`cannot resolve db.svc\.`)
+		`db.svc \(no such host\)`, `There is no DNS`)
 	if strings.Contains(fmt.Sprint(err), "Formation") {
 		t.Errorf("the advice is for another cause: %v", err)
 	}
@@ -130,7 +130,7 @@ func TestTrialShowsTheEndOfALongLineAndNamesUnresolvedHosts(t *testing.T) {
 // At the level convergent, replicas that all seem to be empty agree, so a hunt would pass.
 func TestReadsThatReadNothingAreAnError(t *testing.T) {
 	for _, tt := range []struct{ model, read, want string }{
-		{"set", "POST /read -> values", `"read": "POST /read -> result.values",`},
+		{"set", "POST /read -> values", `"read": "POST /read -> values",`},
 		{"set", "POST /read/all", "No read has returned a value"},
 		{"counter", "POST /read -> value", "No read has returned a value"},
 		{"counter", requests["counter"]["read"], ""},

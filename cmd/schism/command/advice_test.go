@@ -42,7 +42,6 @@ var adviceKinds = map[string]string{
 	"ValueSize":                     "it only makes the values longer",
 	"clock.offsets":                 "this setting moves the wall clocks apart, and leaves out no fault",
 	"Raft":                          "it adds checks, and excuses no other violation",
-	"TLS":                           "it only changes how the clients connect",
 	"Files":                         "it gives the servers a file",
 	"LoopbackPorts":                 "its connections cross the simulated network, and meet all faults",
 }

@@ -118,7 +118,7 @@ func TestWrongNodesFail(t *testing.T) {
 		{"echo-no-receiver" + echoFlags, "maelstrom-message", `n0 .* the dest "n7"`},
 		{"no-newline" + echoFlags, "maelstrom-setup", `n0 has not answered .*"node_id":"n0".* without a newline`},
 		{"echo-silent" + echoFlags, "maelstrom-answer", `of the type echo has succeeded.* no reply came within 5s`},
-		{"echo-waits" + echoFlags, "maelstrom-answer", `unlike in an idle run .* in main.echoWaits`},
+		{"echo-waits" + echoFlags, "maelstrom-answer", `0% in an idle run .* in main.echoWaits`},
 		{"echo-extra-field" + echoFlags, "maelstrom-answer", `n0 replied: {.*"mood":"good".* the field "mood"`},
 		{"echo-no-reference" + echoFlags, "maelstrom-answer", `n0 sent a message whose in_reply_to is not \d+: {`},
 		{"echo-wrong" + echoFlags, "maelstrom-echo", `n0 replied: {"echo":"hello"`},

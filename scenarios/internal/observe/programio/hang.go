@@ -13,7 +13,7 @@ import (
 // HangFinder is a program that can tell where it hangs. It must take no step after the call.
 type HangFinder interface{ Hangs() []Hang }
 
-// Hang describes a goroutine of a server that waits or is missing, or a cycle of blocked ones.
+// Hang describes a goroutine of a server that waits, or a cycle of blocked ones.
 type Hang struct {
 	Server   sim.NodeID
 	Since    sim.Time
@@ -22,15 +22,13 @@ type Hang struct {
 	FeltSince sim.Time
 	// IsEndless is set for a deadlock, and for a lock whose holder has returned.
 	IsEndless bool
-	// HasTimer is set if the goroutine also waits for a timer.
-	HasTimer bool
 	// Place and Source are for [sim.Violation], which gets them only if the evidence gives a place.
 	Place, Source string
 	// Aliases holds the texts by which a known finding may name the hang, and Weight is its evidence for that purpose.
 	// A healthy run never takes either away.
 	Aliases []string
 	Weight  Evidence
-	// Remark qualifies the lines, as in "unlike in a run without faults". It may be "".
+	// Remark qualifies the lines, and is [Harmless] or "".
 	Remark string
 	Lines  []string
 }
@@ -43,13 +41,8 @@ const (
 	// NoEvidence is that of a wait that healthy servers have too, or may have. No report shows it.
 	NoEvidence Evidence = iota
 
-	// These are only facts, since an unusual wait may be a consequence of the stall, or of a fault.
+	// MayBeHarmless is that of a wait that a correct server could have.
 	MayBeHarmless
-	UnusualRequest
-	UnusualJob
-	UnusualLoop
-	BlockedLoop
-	MissingLoop
 
 	// These give the violation a place.
 	BlockedAlone
@@ -64,7 +57,7 @@ func (e Evidence) GivesPlace() bool { return e >= BlockedAlone }
 // call of its last successful write. A healthy run is short, and shows neither a large bucket of tokens that is full,
 // nor the goroutines that timeouts leave behind.
 func DiscountHangs(hangs []Hang, servers int, lastWrite sim.Time) {
-	isEarly := func(h Hang) bool { return lastWrite.Sub(h.FeltSince) > time.Second && h.Evidence != MissingLoop }
+	isEarly := func(h Hang) bool { return lastWrite.Sub(h.FeltSince) > time.Second }
 	early := map[string]int{}
 	earlyAliases := map[string]int{}
 	for _, h := range hangs {
@@ -78,8 +71,7 @@ func DiscountHangs(hangs []Hang, servers int, lastWrite sim.Time) {
 
 	for i, h := range hangs {
 		// A cluster can work without the loops of a minority, until it loses another server.
-		isOutlasted := early[h.Place] > servers/2 || isEarly(h) && h.Evidence <= UnusualJob
-		if isOutlasted && !h.IsEndless && h.Evidence != HoldsUpRequests {
+		if early[h.Place] > servers/2 && !h.IsEndless && h.Evidence != HoldsUpRequests {
 			hangs[i].Evidence = min(h.Evidence, MayBeHarmless)
 			hangs[i].Remark = Harmless
 		}
@@ -92,11 +84,11 @@ func DiscountHangs(hangs []Hang, servers int, lastWrite sim.Time) {
 // Harmless is the remark on a wait that a correct server could have.
 const Harmless = "which may be harmless"
 
-// maxHangs is the number of waits that a violation describes.
-const maxHangs = 3
+// MaxPlaces is the number of hangs that a violation describes, and that of its waits.
+const MaxPlaces = 3
 
 // DescribeHangs returns lines for the detail of a violation, each after a newline, and the hang that gives it its
-// place, or the zero Hang. That is the oldest one with the best evidence. One missing loop follows the waits.
+// place, or the zero Hang. That is the oldest one with the best evidence.
 func DescribeHangs(hangs []Hang) (text string, first Hang) {
 	sorted := slices.SortedStableFunc(slices.Values(hangs), func(a, b Hang) int {
 		return cmp.Or(cmp.Compare(b.Evidence, a.Evidence), cmp.Compare(a.Since, b.Since))
@@ -104,34 +96,16 @@ func DescribeHangs(hangs []Hang) (text string, first Hang) {
 	least := MayBeHarmless
 	if len(sorted) > 0 && sorted[0].Evidence.GivesPlace() {
 		first = sorted[0]
-		least = UnusualJob // requests wait behind every hang
+		least = BlockedAlone
 	}
 
-	var waits, missing []Hang
-	for _, h := range sorted {
-		switch {
-		case h.Evidence < least:
-		case h.Evidence != MissingLoop:
-			waits = append(waits, h)
-		case h.Place != first.Place:
-			missing = append(missing, h)
-		}
-	}
-	return describePlaces(waits, maxHangs) + describePlaces(missing, 1), first
-}
-
-// describePlaces describes the first n places of the hangs, each with all servers that have it.
-func describePlaces(rest []Hang, n int) (text string) {
-	for shown := 0; shown < n && len(rest) > 0; shown++ {
+	rest := slices.DeleteFunc(sorted, func(h Hang) bool { return h.Evidence < least })
+	for shown := 0; shown < MaxPlaces && len(rest) > 0; shown++ {
 		example := rest[0]
 		isAlike := func(h Hang) bool { return h.Place == example.Place }
 		var heading []string
 		for _, h := range rest {
-			switch {
-			case !isAlike(h):
-			case h.Evidence == MissingLoop:
-				heading = append(heading, h.Server.String())
-			default:
+			if isAlike(h) {
 				heading = append(heading, fmt.Sprintf("%s since %s", h.Server, h.Since))
 			}
 		}
@@ -143,7 +117,7 @@ func describePlaces(rest []Hang, n int) (text string) {
 		text += "\n    on " + strings.Join(heading, ", ") + ":"
 		text += strings.ReplaceAll("\n"+strings.Join(example.Lines, "\n"), "\n", "\n      ")
 	}
-	return text
+	return text, first
 }
 
 // AliasesOf returns the texts by which a known finding may name the hangs of a run, of which first gives the place. A

@@ -14,12 +14,18 @@ func hangAt(place string, e Evidence, since time.Duration) Hang {
 		FeltSince: sim.Time(since), Aliases: []string{place}, Lines: []string{"<" + place + ">"}}
 }
 
-func TestReportHasThreeWaitsAndOneMissingLoop(t *testing.T) {
-	hangs := []Hang{hangAt("leak", UnusualJob, 0), hangAt("request", UnusualRequest, time.Minute),
-		hangAt("job", UnusualJob, time.Minute), hangAt("loop", BlockedLoop, 0), hangAt("idle", NoEvidence, 0),
-		hangAt("gone", MissingLoop, 0), hangAt("lost", MissingLoop, 0)}
-	DiscountHangs(hangs, 3, sim.Time(time.Minute))
-	text, first := DescribeHangs(hangs)
+func TestReportHasTheLinesThatHaveGrownMostByRole(t *testing.T) {
+	var waits []Wait
+	add := func(server int, place string, role Role, share, usual int) {
+		waits = append(waits, Wait{Server: sim.Server(server), Place: place, Role: role, Share: share,
+			UsualShare: usual, Baseline: WorkingBaseline, Lines: []string{"<" + place + ">"}})
+	}
+	add(1, "request", Request, 100, 0)
+	add(1, "job", Job, 100, 0)
+	add(1, "busier", OwnLoop, 100, 70)
+	add(1, "send", OwnLoop, 40, 0)
+	add(2, "send", OwnLoop, 50, 0)
+	text := DescribeWaits(waits, MaxPlaces)
 
 	got := ""
 	for _, word := range strings.Fields(text) {
@@ -27,8 +33,16 @@ func TestReportHasThreeWaitsAndOneMissingLoop(t *testing.T) {
 			got += word
 		}
 	}
-	if got != "<loop><job><request><gone>" || first.Place != "" {
-		t.Errorf("got the place %q and%s", first.Place, text)
+	if got != "<send><busier><job>" || !strings.Contains(text, "on n2 for 50%, n1 for 40% of the time") {
+		t.Error(text)
+	}
+}
+
+func TestWritesOutlastALeakButNoLoop(t *testing.T) {
+	const minute = sim.Time(time.Minute)
+	leak, loop, recent := Wait{Role: Job}, Wait{Role: OwnLoop}, Wait{Role: Job, Latest: minute}
+	if !leak.IsOutlasted(minute) || loop.IsOutlasted(minute) || recent.IsOutlasted(minute) {
+		t.Error(leak.IsOutlasted(minute), loop.IsOutlasted(minute), recent.IsOutlasted(minute))
 	}
 }
 

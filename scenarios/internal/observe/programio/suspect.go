@@ -43,6 +43,7 @@ const (
 // Examined is a process in the rerun that examines it.
 type Examined interface {
 	HangFinder
+	WaitMeter
 	// Spare keeps schism from ending the process.
 	Spare()
 	// HasDiskError reports whether a call of the process has returned a disk fault.

@@ -97,13 +97,9 @@ func (p *process) stateOf(all wire.Goroutines) *stacks.Server {
 func (p *process) hangsIn(state *stacks.Server, healthy *stacks.Healthy) (hangs []programio.Hang) {
 	linesOf := p.program.Binary.SourceLines
 	for _, r := range state.Roots(healthy) {
-		if r.Evidence == programio.MissingLoop && p.terminating { // a shutdown ends the loops
-			continue
-		}
-
 		h := programio.Hang{Server: p.id, Since: p.clocks.timeOf(r.Since), FeltSince: p.clocks.timeOf(r.FeltSince),
 			Evidence: r.Evidence, Weight: r.Weight, IsEndless: r.IsEndless, Place: r.At.Place(), Remark: r.Remark,
-			HasTimer: r.HasTimer, Lines: r.Lines}
+			Lines: r.Lines}
 		if r.Weight.GivesPlace() {
 			h.Source = sourceOfHang(r.At, linesOf)
 			for _, f := range r.Aliases {

@@ -126,6 +126,8 @@ type connections struct {
 	listening map[uint16]bool
 	byNumber  map[int64]*connection
 	byChannel map[sim.ChanID]*connection
+	// failures holds the destinations whose last dial or look-up has failed.
+	failures map[destination]programio.Outcome
 	// nextCheck is the setting of timerNetwork, or 0 if it is not set.
 	nextCheck sim.Time
 }
@@ -134,13 +136,15 @@ type connection struct {
 	number  int64
 	channel sim.ChanID
 	peer    sim.NodeID
-	open    bool
+	// dialed is zero for a connection that the process has accepted.
+	dialed destination
+	open   bool
 	silence
 }
 
 func newConnections() connections {
 	return connections{listening: map[uint16]bool{}, byNumber: map[int64]*connection{},
-		byChannel: map[sim.ChanID]*connection{}}
+		byChannel: map[sim.ChanID]*connection{}, failures: map[destination]programio.Outcome{}}
 }
 
 // Listens implements [sim.External].
@@ -162,6 +166,7 @@ func (p *process) arrive(ev *sim.Event) {
 	}
 	if s != nil && len(s.data) > 0 {
 		p.syncs.hasReceived = true
+		p.meter.noteData(ev.From)
 		p.run.Maintenance.noteArrival(ev.From, p.id)
 		p.receiveRaft(s)
 	}
@@ -180,6 +185,7 @@ func (p *process) arrive(ev *sim.Event) {
 		p.receive(c, s)
 	case ev.Kind == sim.Opened:
 		c.open = true
+		delete(p.failures, c.dialed)
 		p.hear(c)
 		p.in.Add(wire.Record{Op: wire.Connected, A: c.number})
 	case ev.Kind == sim.Closed:
@@ -187,7 +193,9 @@ func (p *process) arrive(ev *sim.Event) {
 		if !c.open || p.wasReset(ev.Chan) {
 			op = wire.Reset
 		}
-		if c.open && op == wire.Reset {
+		if !c.open {
+			p.noteFailure(c.dialed, programio.Refused)
+		} else if op == wire.Reset {
 			p.out.Decide("connection with "+ev.From.String(), "reset")
 		}
 		p.in.Add(wire.Record{Op: op, A: c.number})
@@ -217,12 +225,17 @@ func (p *process) transmit(r wire.Record) {
 	case r.Op == wire.Listen:
 		p.listening[uint16(r.A)] = r.B != 0
 	case r.Op == wire.Datagram:
+		p.meter.noteContact(destinationOf(route))
 		p.out.Send(nodeOf(route.To), p.datagram(r))
 	case r.Op == wire.Refused:
 		p.out.Send(nodeOf(route.From), &segment{op: r.Op, route: route})
 	case r.Op == wire.Dial:
+		to := destinationOf(route)
+		p.meter.noteContact(to)
 		if channel := p.dial(route); channel != 0 {
-			p.add(&connection{number: r.A, channel: channel, peer: nodeOf(route.To)})
+			p.add(&connection{number: r.A, channel: channel, peer: to.node, dialed: to})
+		} else {
+			p.noteFailure(to, programio.NoSuchNode)
 		}
 	case c != nil:
 		p.transmitOn(c, r)
@@ -244,6 +257,7 @@ func (p *process) transmitOn(c *connection, r wire.Record) {
 		own.unread = r.B != 0
 	case wire.Bytes:
 		p.markRequest(c.peer)
+		p.meter.noteContact(c.dialed)
 		p.write(c.channel, bytes.Clone(r.Data))
 		p.awaitAcknowledgment(c)
 	case wire.Fin:

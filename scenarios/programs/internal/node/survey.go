@@ -3,7 +3,9 @@ package node
 import (
 	"maps"
 	"slices"
+	"time"
 
+	"schism/scenarios/internal/faults/classify"
 	"schism/scenarios/internal/observe/copies"
 	"schism/scenarios/programs/internal/guest/wire"
 	"schism/sim"
@@ -13,6 +15,8 @@ import (
 type Survey struct {
 	// Attempts lists the attempts of clients that had a result, in order.
 	Attempts []Attempt
+	// Patience, if not 0, ends the run with [Unreached] if the clients have reached no server for that long.
+	Patience time.Duration
 
 	// ports holds the ports of all listeners. The value is set if other nodes can connect.
 	ports map[uint16]bool
@@ -22,11 +26,16 @@ type Survey struct {
 	held map[sim.NodeID][]byte
 	// lastHeard holds the last time at which one server has received data from another.
 	lastHeard map[[2]sim.NodeID]sim.Time
-	// unanswered maps the connections on which a client has sent the last data to their servers.
-	unanswered map[sim.ChanID]sim.NodeID
-	// ends holds the processes that were running at the end.
-	ends map[sim.NodeID]processEnd
-	run  *Run
+	// peerPorts holds the ports on which a server has accepted a connection from another one.
+	peerPorts map[uint16]bool
+	// processes holds the last process of each node, and ends those that were running at the end.
+	processes map[sim.NodeID]*process
+	ends      map[sim.NodeID]processEnd
+	run       *Run
+	// servedAt is the end of the last successful attempt.
+	servedAt sim.Time
+	// isReached is set once a client has reached a server or a dependency, after the first call of an operation.
+	isReached bool
 }
 
 type listener struct {
@@ -59,12 +68,14 @@ const maxHeld = 64 << 20
 func NewSurvey() *Survey {
 	return &Survey{ports: map[uint16]bool{}, listeners: map[listener]bool{}, held: map[sim.NodeID][]byte{},
 		lastHeard: map[[2]sim.NodeID]sim.Time{}, ends: map[sim.NodeID]processEnd{},
-		unanswered: map[sim.ChanID]sim.NodeID{}}
+		processes: map[sim.NodeID]*process{}, peerPorts: map[uint16]bool{}}
 }
 
 // Observe implements [sim.Observer].
-func (s *Survey) Observe(_ sim.View, st *sim.StepInfo) error {
-	s.trackRequests(st)
+func (s *Survey) Observe(v sim.View, st *sim.StepInfo) error {
+	if err := s.awaitContact(v, st); err != nil {
+		return err
+	}
 	p := processOf(st.Machine)
 	if p == nil {
 		return nil
@@ -76,6 +87,14 @@ func (s *Survey) Observe(_ sim.View, st *sim.StepInfo) error {
 			p.run.Lease.MakeTrial()
 		}
 	}
+	if p.run == s.run && classify.IsServer(p.id) {
+		s.processes[p.id] = p
+		s.measure(p, st.At)
+	}
+	if c := p.run.channels[st.Event.Chan]; c != nil && st.Event.Kind == sim.Opened && classify.IsServer(p.id) &&
+		classify.IsServer(st.Event.From) {
+		s.peerPorts[c.route.To.Port()] = true
+	}
 	for port, reachable := range p.listening { // order: fills a map
 		s.ports[port] = s.ports[port] || reachable
 		s.listeners[listener{p.id, port}] = true
@@ -86,6 +105,37 @@ func (s *Survey) Observe(_ sim.View, st *sim.StepInfo) error {
 		s.keep(st.Node, m.data)
 	}
 	return nil
+}
+
+// Unreached is the ID of the violation with which a survey ends a run; see Survey.Patience.
+const Unreached = "unreached"
+
+// awaitContact returns the violation [Unreached] once it is due.
+func (s *Survey) awaitContact(v sim.View, st *sim.StepInfo) error {
+	if s.isReached || len(v.History()) == 0 {
+		return nil
+	}
+	isOfClient := func(id sim.NodeID) bool { return id.IsClient() && !id.IsDependency() }
+	_, isData := st.Event.Msg.(*segment)
+	s.isReached = isOfClient(st.Event.From) && !isOfClient(st.Node) && (isData || st.Event.Kind == sim.Opened)
+	if !s.isReached && s.Patience > 0 && st.At.Sub(v.History()[0].Call) > s.Patience {
+		return sim.Violatef(Unreached, "no client has reached any server")
+	}
+	return nil
+}
+
+// IsForPeers reports whether a server has accepted a connection from another one on a port.
+func (s *Survey) IsForPeers(port int) bool { return s.peerPorts[uint16(port)] }
+
+// add records an attempt. s may be nil.
+func (s *Survey) add(a Attempt) {
+	if s == nil {
+		return
+	}
+	s.Attempts = append(s.Attempts, a)
+	if a.Outcome == sim.OK {
+		s.servedAt = a.Ended
+	}
 }
 
 // keep records data that a server holds. s may be nil.

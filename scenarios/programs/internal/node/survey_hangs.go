@@ -1,10 +1,8 @@
 package node
 
 import (
-	"maps"
 	"slices"
 
-	"schism/scenarios/internal/faults/classify"
 	"schism/scenarios/internal/observe/programio"
 	"schism/scenarios/programs/internal/guest/wire"
 	"schism/scenarios/programs/internal/stacks"
@@ -24,46 +22,36 @@ func (s *Survey) keepGoroutines(p *process, all wire.Goroutines) {
 	}
 }
 
-// trackRequests updates s.unanswered.
-func (s *Survey) trackRequests(st *sim.StepInfo) {
-	m, ok := st.Event.Msg.(*segment)
-	if !ok || m.op != wire.Bytes {
-		return
-	}
-	if from := st.Event.From; from.IsClient() && !from.IsDependency() && classify.IsServer(st.Node) {
-		s.unanswered[st.Event.Chan] = st.Node
-	} else {
-		delete(s.unanswered, st.Event.Chan)
+// measure keeps the waits of p measured since the last success of a client. A cluster that serves so gets few samples.
+func (s *Survey) measure(p *process, now sim.Time) {
+	if !p.run.Repeats() && (p.meter == nil || p.meter.from < s.servedAt) {
+		p.startMeter(now, sampleInterval)
 	}
 }
 
-// OwesReply reports whether a client has sent data to a server, and has then received none on that connection.
-func (s *Survey) OwesReply(id sim.NodeID) bool {
-	return slices.Contains(slices.Sorted(maps.Values(s.unanswered)), id)
-}
-
-// Hangs returns the hangs of the servers at the end of the run. Those in compared are compared with healthy servers,
-// which may take further runs.
-func (s *Survey) Hangs(servers, compared []sim.NodeID) (hangs []programio.Hang) {
+// Stall returns the hangs of the servers at the end of the run, and their waits since the last success of a client. It
+// compares neither with healthy servers, and so makes no further run.
+func (s *Survey) Stall(servers []sim.NodeID) (hangs []programio.Hang, waits []programio.Wait) {
 	for _, id := range servers {
 		end, found := s.ends[id]
 		if !found {
 			continue
 		}
-		var healthy *stacks.Healthy
-		if slices.Contains(compared, id) {
-			healthy = end.healthy()
+		hangs = append(hangs, end.hangsIn(end.state, nil)...)
+		if end.meter != nil {
+			waits = append(waits, end.waitsBeyond(nil)...)
 		}
-		hangs = append(hangs, end.hangsIn(end.state, healthy)...)
 	}
-	return hangs
+	return hangs, waits
 }
 
-// Goroutines returns the grouped stacks of a server at the end of the run, each line after a newline, or "".
-func (s *Survey) Goroutines(id sim.NodeID) string {
-	end, found := s.ends[id]
-	if !found {
-		return ""
+// Failures returns the dials and look-ups of a server's last process that have failed, and not succeeded since.
+func (s *Survey) Failures(id sim.NodeID) (failures []programio.Contact) {
+	if p := s.processes[id]; p != nil {
+		for d, outcome := range p.failures { // order: sorted below
+			failures = append(failures, programio.Contact{Address: d.String(), Outcome: outcome})
+		}
 	}
-	return groupGoroutines(end.state.Stacks).describe(end.program.Binary.SourceLines)
+	slices.SortFunc(failures, compareContacts)
+	return failures
 }

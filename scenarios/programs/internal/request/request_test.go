@@ -4,8 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/url"
-	"regexp"
-	"slices"
 	"strings"
 	"testing"
 
@@ -24,10 +22,10 @@ func TestFill(t *testing.T) {
 	}
 }
 
-func TestSuggestedPathReadsTheValue(t *testing.T) {
+func TestPathReadsTheValue(t *testing.T) {
 	r := model.Request{Do: "read", Key: "x"}
 	for _, tt := range []struct {
-		body, want string
+		body, path string
 		shape      Shape
 	}{
 		{`"1.2"`, ".", Single},
@@ -38,13 +36,9 @@ func TestSuggestedPathReadsTheValue(t *testing.T) {
 		{`{"text": "1.2"}`, "*.text", List},
 		{`{"streams": [{"lines": [[17, "1.2"]]}]}`, "streams.*.lines.*.1", List},
 	} {
-		paths := Suggest(tt.shape, r, tt.body, regexp.MustCompile(`1\.2`))
-		i := slices.IndexFunc(paths, func(path string) bool {
-			out, err := FromBody(tt.shape, r, []byte(tt.body), path)
-			return err == nil && out.Value+strings.Join(out.Values, " ") == "1.2"
-		})
-		if i < 0 || paths[i] != tt.want {
-			t.Errorf("%s: path %d of %q reads the value; want %q", tt.body, i, paths, tt.want)
+		out, err := FromBody(tt.shape, r, []byte(tt.body), tt.path)
+		if err != nil || out.Value+strings.Join(out.Values, " ") != "1.2" {
+			t.Errorf("%s -> %s: got %+v, %v", tt.body, tt.path, out, err)
 		}
 	}
 }

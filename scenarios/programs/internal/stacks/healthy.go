@@ -13,8 +13,11 @@ type Healthy struct {
 	// isProven is set if the servers have worked to the end. Otherwise they were mostly idle, and one of their waits
 	// may be a hang that no request has revealed.
 	isProven bool
-	// waits holds the signatures of the normal waits, and lines holds their innermost calls.
-	waits, lines map[string]bool
+	// waits holds the signatures of the normal waits, and lines holds their lines.
+	waits map[string]bool
+	lines map[Frame]bool
+	// shares holds the greatest percentage of the time that a server has spent at each line.
+	shares map[Frame]int
 	// starters holds the functions through which several jobs are started, such as a wrapper of WaitGroup.Go.
 	starters map[string]bool
 	// loops holds the jobs that some server has at the end. common has an example of each that all servers have.
@@ -33,28 +36,28 @@ type Samples struct {
 	age int64
 	// seen counts the samples that have a signature.
 	seen map[string]int
-	// examples has a goroutine for each signature, and isLong holds those at which one has stayed.
-	examples map[string]*waiter
-	isLong   map[string]bool
-	last     []*waiter
+	// isLong holds the signatures at which a goroutine has long waited.
+	isLong map[string]bool
+	lines  map[Frame]*lineWaits
+	last   []*waiter
 }
 
 // Add records a state that the process has had at n of those times.
 func (s *Samples) Add(state *Server, n int) {
 	if s.seen == nil {
 		s.seen = map[string]int{}
-		s.examples = map[string]*waiter{}
 		s.isLong = map[string]bool{}
+		s.lines = map[Frame]*lineWaits{}
 	}
 	s.count += n
 	s.age = state.Now - state.BornAt
 	s.last = newSearch(state, nil).own
+	s.addLines(n)
 
 	isCounted := map[string]bool{}
 	for _, w := range s.last {
 		key := w.signature()
-		s.examples[key] = w
-		s.isLong[key] = s.isLong[key] || w.stays(state.Now)
+		s.isLong[key] = s.isLong[key] || w.waits() && w.wait.IsLong
 		if !isCounted[key] {
 			isCounted[key] = true
 			s.seen[key] += n
@@ -70,14 +73,15 @@ func (s *Samples) isNormal(signature string) bool {
 
 // NewHealthy returns the description of the servers of one run. isProven is set if they have worked to its end.
 func NewHealthy(servers []*Samples, isProven bool) *Healthy {
-	h := &Healthy{isProven: isProven, waits: map[string]bool{}, lines: map[string]bool{}, starters: map[string]bool{},
-		loops: map[string]bool{}, senders: map[string]bool{}}
+	h := &Healthy{isProven: isProven, waits: map[string]bool{}, lines: map[Frame]bool{}, shares: map[Frame]int{},
+		starters: map[string]bool{}, loops: map[string]bool{}, senders: map[string]bool{}}
 	for _, s := range servers {
-		for key, w := range s.examples { // order: fills maps
-			if s.isNormal(key) {
-				h.waits[key] = true
-				h.lines[w.line()] = true
-			}
+		for key := range s.seen { // order: fills a map
+			h.waits[key] = h.waits[key] || s.isNormal(key)
+		}
+		for line, l := range s.lines { // order: fills maps
+			h.lines[line] = h.lines[line] || l.isLong || 4*l.count > s.count
+			h.shares[line] = max(h.shares[line], s.percent(l))
 		}
 		h.addStarters(s.last)
 		h.age = max(h.age, s.age)
@@ -151,15 +155,10 @@ func (h *Healthy) hasWait(w *waiter) bool {
 // provesIdle reports whether servers are known to work despite the wait of w.
 func (h *Healthy) provesIdle(w *waiter) bool { return h.hasWait(w) && h.isProven }
 
-// line identifies the kind and the innermost line of the wait of w, which must have calls.
-func (w *waiter) line() string {
-	return fmt.Sprint(w.State, " ", w.calls[0].File, ":", w.calls[0].Line)
-}
-
-// signature is line with the calling functions. It leaves out their lines, since a server may enter the same loop from
-// another line after a restart.
+// signature identifies the kind and the innermost line of the wait of w, and the calling functions. It leaves out their
+// lines, since a server may enter the same loop from another line after a restart. w must have calls.
 func (w *waiter) signature() string {
-	parts := []string{w.line()}
+	parts := []string{fmt.Sprint(w.State, " ", w.calls[0].File, ":", w.calls[0].Line)}
 	for _, f := range w.calls[1:] {
 		parts = append(parts, functionOf(f))
 	}

@@ -38,17 +38,29 @@ func healthyWith(all ...*Goroutine) *Healthy {
 	return NewHealthy([]*Samples{samplesWith(all...)}, true)
 }
 
-// shownLines returns the lines of the roots that a report may show. That of a missing loop is negative.
-func shownLines(s *Server, h *Healthy) string {
-	var lines []int
-	for _, r := range s.Roots(h) {
-		if r.Evidence == programio.MissingLoop {
-			lines = append(lines, -r.At.Line)
-		} else if r.Evidence != programio.NoEvidence {
-			lines = append(lines, r.At.Line)
-		}
+// shownLines returns the lines of the waits that a report may show, in their order. That of an ended loop is negative.
+func shownLines(s *Samples, h *Healthy) string {
+	var waits []programio.Wait
+	for _, share := range s.Grown(h) {
+		waits = append(waits, share.Wait)
 	}
-	return strings.Trim(fmt.Sprint(lines), "[]")
+	var lines []string
+	for _, w := range programio.SortWaits(waits) {
+		_, line, _ := strings.Cut(w.Place, ":")
+		if w.Role == programio.EndedLoop {
+			line = "-" + line
+		}
+		lines = append(lines, line)
+	}
+	return strings.Join(lines, " ")
+}
+
+// inLibrary moves the n innermost calls of g to a library.
+func inLibrary(g *Goroutine, n int) *Goroutine {
+	for i := range n {
+		g.Frames[i].File = "lib@v1/b.go"
+	}
+	return g
 }
 
 func TestComparisonWithHealthyServers(t *testing.T) {
@@ -57,7 +69,8 @@ func TestComparisonWithHealthyServers(t *testing.T) {
 	lead := idleAt(30, "m.lead")
 	request := idleAt(2, "m.serve")
 	request.Creator = Frame{"net/http.(*Server).Serve", "std/server.go", 1}
-	healthy := NewHealthy([]*Samples{samplesWith(apply, tick, lead), samplesWith(apply, tick)}, true)
+	run := inLibrary(idleAt(40, "lib.run"), 1)
+	healthy := NewHealthy([]*Samples{samplesWith(apply, tick, lead, run), samplesWith(apply, tick, run)}, true)
 
 	for _, tt := range []struct {
 		name string
@@ -70,31 +83,50 @@ func TestComparisonWithHealthyServers(t *testing.T) {
 		{"a missing loop behind a wrapper", []*Goroutine{apply}, "-20"},
 		{"a loop comes before a job and a request",
 			[]*Goroutine{request, idleAt(3, "m.dial"), apply, idleAt(21, "m.tick", "m.spawn.func1")}, "21 3 2"},
-		{"a usual line comes last", []*Goroutine{apply, tick, idleAt(30, "m.lead", "m.again"), request}, "2 30"},
+		{"a usual line", []*Goroutine{apply, tick, idleAt(30, "m.lead", "m.again"), request}, "2"},
+		{"a missing loop before a request", []*Goroutine{apply, request}, "-20 2"},
+		{"no missing loop beside a cause", []*Goroutine{apply, idleAt(mainGoroutine, "m.main")}, "1"},
+		{"a call into a library", []*Goroutine{apply, tick, inLibrary(idleAt(7, "lib.Call", "m.lead"), 1)}, "99"},
+		{"a job of a library", []*Goroutine{apply, tick, inLibrary(idleAt(7, "lib.redial"), 1)}, ""},
+		{"a loop of a library", []*Goroutine{apply, tick, inLibrary(idleAt(7, "lib.run"), 1)}, "7"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			if got := shownLines(waitingServer(tt.all...), healthy); got != tt.want {
+			if got := shownLines(samplesWith(tt.all...), healthy); got != tt.want {
 				t.Errorf("got %q, want %q", got, tt.want)
 			}
 		})
 	}
 }
 
-func TestCallInFlightIsNeitherNormalNorUnusual(t *testing.T) {
-	call := idleAt(5, "m.call")
-	inFlight := serverOf(format(call), wire.Waiter{Goroutine: 5, StaysSince: 9 * wire.LongWait})
-	samples := samplesWith()
-	samples.Add(inFlight, 1)
-	healthy := NewHealthy([]*Samples{samples}, true)
-	short := shownLines(inFlight, healthy)
-	long := shownLines(waitingServer(call), healthy)
-	if short != "" || long != "5" {
-		t.Errorf("got %q for a short wait, and %q for a long one", short, long)
+func TestShortWaitsAddUp(t *testing.T) {
+	inFlight := serverOf(format(idleAt(5, "m.call")), wire.Waiter{Goroutine: 5})
+	calling := func(n int) *Samples {
+		s := samplesWith()
+		s.Add(inFlight, n)
+		return s
 	}
-
-	samples.Add(inFlight, 10)
-	if got := shownLines(waitingServer(call), NewHealthy([]*Samples{samples}, true)); got != "" {
-		t.Errorf("got %q for a line with frequent short waits", got)
+	for _, tt := range []struct {
+		name           string
+		usual, stalled int
+		// want holds the share, the usual share, and whether the line is unusual.
+		want string
+	}{
+		{"a call in flight", 0, 1, ""},
+		{"a call that has become slow", 1, 10, "50 9 true"},
+		{"a call that is always slow", 10, 12, ""},
+		{"a call that has become slower", 10, 90, "90 50 false"},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			got := ""
+			for _, s := range calling(tt.stalled).Grown(NewHealthy([]*Samples{calling(tt.usual)}, true)) {
+				if s.Role != programio.EndedLoop {
+					got += fmt.Sprint(s.Share, s.UsualShare, s.IsUnusual)
+				}
+			}
+			if got != tt.want {
+				t.Errorf("got %q, want %q", got, tt.want)
+			}
+		})
 	}
 }
 
@@ -118,23 +150,19 @@ func TestLoneSenderIsAHangOnlyIfTheHealthyRunRulesOutIdleness(t *testing.T) {
 		name    string
 		healthy *Goroutine
 		since   int64
-		// remark is "" for a hang, and "-" for a wait that is not shown.
-		remark string
+		isHang  bool
 	}{
-		{"a loop that normally receives", idleAt(4, "m.feed"), 0, ""},
-		{"a generator at another line", sender(4), 0, "unlike in a run without faults"},
-		{"a bucket that fills slowly", idleAt(4, "m.feed"), 9 * wire.LongWait,
-			"unlike in a shorter run without faults"},
-		{"a leak", sender(5), 0, "-"},
+		{"a loop that normally receives", idleAt(4, "m.feed"), 0, true},
+		{"a generator at another line", sender(4), 0, false},
+		{"a bucket that fills slowly", idleAt(4, "m.feed"), 9 * wire.LongWait, false},
+		{"a leak", sender(5), 0, false},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			s := waitingServer(sender(5))
 			s.Waiters[0].Since = tt.since
 			r := s.Roots(healthyWith(tt.healthy))[0]
 
-			isHang := tt.remark == ""
-			if r.Evidence.GivesPlace() != isHang || (r.Aliases != nil) != isHang ||
-				r.Remark != strings.Trim(tt.remark, "-") {
+			if r.Evidence.GivesPlace() != tt.isHang || (r.Aliases != nil) != tt.isHang {
 				t.Errorf("got %+v", r)
 			}
 		})

@@ -21,17 +21,17 @@ type Server struct {
 	IsStandard func(file string) bool
 }
 
-// Root is a goroutine that holds others up, a cycle of such goroutines, or a difference from the healthy servers.
+// Root is a goroutine that holds others up, or a cycle of such goroutines.
 type Root struct {
 	// At is the line that identifies the root. It does not depend on the goroutines that wait behind it.
 	At Frame
 	// The other fields are as in [programio.Hang].
-	Aliases             []Frame
-	Since, FeltSince    int64
-	Evidence, Weight    programio.Evidence
-	IsEndless, HasTimer bool
-	Remark              string
-	Lines               []string
+	Aliases          []Frame
+	Since, FeltSince int64
+	Evidence, Weight programio.Evidence
+	IsEndless        bool
+	Remark           string
+	Lines            []string
 }
 
 // search holds the waits of a server.
@@ -43,12 +43,9 @@ type search struct {
 	// own lists the goroutines that are in the program's code, the oldest first.
 	own   []*waiter
 	graph Graph
-	// isCovered holds the goroutines that are part of a root which a report may show, or that wait behind one.
-	isCovered map[*waiter]bool
 }
 
-// Roots returns the roots of the long waits in s, and its differences from the healthy servers, one for each line.
-// healthy is nil if there is no healthy run.
+// Roots returns the roots of the long waits in s, one for each line. healthy is nil if there is no healthy run.
 func (s *Server) Roots(healthy *Healthy) (roots []Root) {
 	q := newSearch(s, healthy)
 	var all []Root
@@ -59,9 +56,6 @@ func (s *Server) Roots(healthy *Healthy) (roots []Root) {
 		if r := q.rootOf(w); r.Lines != nil {
 			all = append(all, r)
 		}
-	}
-	if healthy != nil {
-		all = slices.Concat(all, q.unusualWaits(), q.missingLoops())
 	}
 
 	// Of two descriptions of one root, the longer one also has the lock that a blocked sender holds.
@@ -85,10 +79,6 @@ func (r *Root) absorb(other Root) {
 	if other.Evidence.GivesPlace() {
 		r.FeltSince = max(r.FeltSince, other.FeltSince)
 	}
-	if other.Weight == programio.MayBeHarmless && r.Weight == programio.NoEvidence && other.Remark != "" {
-		r.Lines = other.Lines // they also show the lock that the unusual wait holds
-		r.Remark = other.Remark
-	}
 	r.Weight = max(r.Weight, other.Weight)
 	for _, f := range other.Aliases {
 		if !slices.Contains(r.Aliases, f) {
@@ -98,8 +88,7 @@ func (r *Root) absorb(other Root) {
 }
 
 func newSearch(s *Server, healthy *Healthy) *search {
-	q := &search{Server: s, healthy: healthy, waiters: map[int64]*waiter{}, graph: Graph{},
-		isCovered: map[*waiter]bool{}}
+	q := &search{Server: s, healthy: healthy, waiters: map[int64]*waiter{}, graph: Graph{}}
 	for _, g := range Parse(s.Stacks) {
 		w := newWaiter(g, s.IsStandard)
 		q.waiters[g.Number] = w
@@ -177,15 +166,6 @@ func (q *search) rootOf(w *waiter) Root {
 		r.Evidence = programio.MayBeHarmless
 	}
 	q.weigh(&r, w, links)
-
-	if r.Evidence != programio.NoEvidence || r.Lines == nil {
-		q.isCovered[w] = true
-	}
-	if r.Evidence.GivesPlace() {
-		for _, l := range links {
-			q.isCovered[l.to] = true
-		}
-	}
 	return r
 }
 
@@ -213,7 +193,7 @@ func (q *search) weigh(r *Root, w *waiter, links []link) {
 	}
 }
 
-// isSignOfHang reports whether a report may show the root r because of w. If not, w can still be an unusual wait.
+// isSignOfHang reports whether a report may show the root r because of w.
 func (q *search) isSignOfHang(r *Root, w *waiter, links []link) bool {
 	switch {
 	case links == nil && w.isHandler():
@@ -233,7 +213,8 @@ func (q *search) isSignOfHang(r *Root, w *waiter, links []link) bool {
 // IDs may have moved to another line, and a bucket of tokens may take longer to fill than that run has lasted.
 func (q *search) mayBeIdleSender(w *waiter) bool {
 	job, _ := q.healthy.jobOf(w)
-	return w.sendsOnChannel() && (q.healthy.senders[job] || q.isBeyondHealthyRun(w.wait.Since))
+	isBeyondHealthyRun := w.wait.Since-q.BornAt+wire.LongWait > q.healthy.age
+	return w.sendsOnChannel() && (q.healthy.senders[job] || isBeyondHealthyRun)
 }
 
 // rootOfCycle returns the root for goroutines that wait for each other. If the cycle lies wholly in the standard

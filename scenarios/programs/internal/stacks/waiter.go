@@ -66,14 +66,8 @@ func (w *waiter) isBlocked() bool {
 	return w.wait.IsLong && !w.wait.HasTimer && w.calls != nil && !w.IsSuspended() && !w.IsDelayed()
 }
 
-// stays reports whether w has long waited at its line, at once or in many rounds. A handler that is in a short wait
-// may have served many requests at that line.
-func (w *waiter) stays(now int64) bool {
-	if w.wait.Goroutine == 0 || w.calls == nil || w.IsSuspended() || w.IsDelayed() {
-		return false
-	}
-	return w.wait.IsLong || now-w.wait.StaysSince > wire.LongWait && (w.wait.HasTimer || !w.isHandler())
-}
+// waits reports whether w waits for a reason of its own, and not because the simulation holds it up.
+func (w *waiter) waits() bool { return w.wait.Goroutine != 0 && !w.IsSuspended() && !w.IsDelayed() }
 
 func (w *waiter) isInKernel() bool { return strings.HasPrefix(w.State, "IO wait") }
 
@@ -92,7 +86,7 @@ func (w *waiter) String() string {
 
 	verb := "waits in " + cmp.Or(w.callee, "a "+w.State)
 	switch {
-	case w.IsSuspended() || w.IsDelayed() || w.wait.Goroutine == 0:
+	case !w.waits():
 		verb = "is running"
 	case w.callee != "":
 	case w.sendsOnChannel():

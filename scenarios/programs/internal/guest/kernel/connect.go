@@ -97,6 +97,7 @@ func (k *Kernel) connect(d *descriptor, to address) errno {
 	}
 	from, err := k.source(s, to)
 	if err != 0 {
+		k.reportDial(s, to, err)
 		return err
 	}
 	if s.isIP() && slices.ContainsFunc(k.bound, func(other *socket) bool { return other.joins(from, to) }) {
@@ -113,6 +114,7 @@ func (k *Kernel) connect(d *descriptor, to address) errno {
 		k.send(s, wire.Record{Op: wire.Dial}.Along(k.route(from, target)))
 		k.reportTimeouts(s)
 	} else if s.peer, err = k.incoming(from, to); err == 0 {
+		k.reportDial(s, to, 0)
 		s.peer.peer = s
 		if !s.isIP() {
 			s.remote = s.peer.local
@@ -127,6 +129,7 @@ func (k *Kernel) connect(d *descriptor, to address) errno {
 		return err
 	} else {
 		k.noteRefusal(to, err)
+		k.reportDial(s, to, err)
 		k.disconnect(s, err)
 	}
 	if s.isIP() && d.flags&syscall.O_NONBLOCK != 0 {
@@ -136,6 +139,25 @@ func (k *Kernel) connect(d *descriptor, to address) errno {
 		k.waitForSocket(s, writing)
 	}
 	return s.takeError()
+}
+
+// reportDial reports the result of a dial that the world does not see.
+func (k *Kernel) reportDial(s *socket, to address, err errno) {
+	if s.isIP() {
+		k.reportContact(wire.Record{Op: wire.Dialed, A: int64(err), S: to.String()})
+	}
+}
+
+// reportLookup reports the name of a host that the resolver has not found.
+func (k *Kernel) reportLookup(name string) {
+	k.reportContact(wire.Record{Op: wire.Unresolved, S: name})
+}
+
+// reportContact sends a record that only the report on a stuck server needs.
+func (k *Kernel) reportContact(r wire.Record) {
+	if !k.isSolo && !k.isChild {
+		k.out.Add(r)
+	}
 }
 
 // joins reports whether s is a TCP connection between the given addresses, or dials one.

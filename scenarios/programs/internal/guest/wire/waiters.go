@@ -35,10 +35,8 @@ type Waiter struct {
 	// is set in a server or a child process if that was more than LongWait ago.
 	Since          int64
 	IsLate, IsLong bool
-	// StaysSince is the time since which a goroutine of a server has mostly waited at this place.
 	// HasTimer is set in a server if it sleeps, or if one of its channels is that of a running timer.
-	StaysSince int64
-	HasTimer   bool
+	HasTimer bool
 	// Holders lists the holders of its mutex, the oldest first. In a server, Receivers lists the goroutines that have
 	// served the channels to which it wants to send.
 	Holders, Receivers []Holder
@@ -77,7 +75,7 @@ func (w Waiter) Record() Record {
 	}
 	flags := pack(w.ForLock, w.Leaked, w.Settled, w.IsLate, w.IsLong, w.HasTimer)
 	return Record{Op: Blocked, A: w.Goroutine, B: int64(w.Test), C: flags,
-		Data: append(appendNumbers(nil, w.Since, w.StaysSince), nested...)}
+		Data: append(appendNumbers(nil, w.Since), nested...)}
 }
 
 func (h Holder) record(isReceiver bool) Record {
@@ -90,7 +88,7 @@ func (h Holder) record(isReceiver bool) Record {
 func WaiterOf(r Record) Waiter {
 	w := Waiter{Goroutine: r.A, Test: int(r.B)}
 	unpack(r.C, &w.ForLock, &w.Leaked, &w.Settled, &w.IsLate, &w.IsLong, &w.HasTimer)
-	for nested := range Frame(cutNumbers(r.Data, &w.Since, &w.StaysSince)).Records() {
+	for nested := range Frame(cutNumbers(r.Data, &w.Since)).Records() {
 		h := Holder{Goroutine: nested.A, Call: Caller{Function: nested.S, Line: int(nested.C)}}
 		h.Call.File = string(cutNumbers(nested.Data, &h.Since))
 		var isReceiver bool
