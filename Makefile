@@ -13,7 +13,7 @@ CORE = $$(go list -tags expensive ./... | grep -v /cmd/)
 # The folders with fuzz targets, in all modules.
 FUZZED = $$(grep -rl --include '*_test.go' --exclude-dir testdata '^func Fuzz' ./* | sed 's|/[^/]*$$||' | sort -u)
 
-.PHONY: help build pgo dist run test test-all differential race lint bench bench-nats fuzz hunt etcd hosted workers platforms margins shrink shrink-machines shrink-programs survival survival-machines survival-programs weights mistakes pairs zoo ci container-test browser-test screenshots oracle record
+.PHONY: help build pgo dist run test test-all differential race lint bench bench-nats fuzz hunt etcd hosted workers platforms margins shrink shrink-machines shrink-programs explain survival survival-machines survival-programs weights mistakes pairs zoo ci container-test browser-test screenshots oracle record
 
 help: ## list the targets
 	@sed -n 's/^\([a-z-]*\): ## /\1	/p' Makefile | while IFS='	' read -r name what; do \
@@ -120,6 +120,14 @@ shrink-programs:
 ifeq ($(shell uname),Linux)
 	GOWORK=off go test -C scenarios/hosted/benchmark -tags expensive -run TestFailuresOfProgramsShrink \
 		-timeout 1h -schism.shrink -schism.without "$(WITHOUT)"
+endif
+
+explain: ## print the reports of planted bugs that change without some guesses (WITHOUT="hops")
+	go test -C scenarios/internal/builtin/zoo -run TestReportsOfMutantsWithoutGuesses -timeout 1h \
+		-schism.explain -schism.without "$(WITHOUT)"
+ifeq ($(shell uname),Linux)
+	GOWORK=off go test -C scenarios/hosted/benchmark -tags expensive -run TestReportsOfProgramsWithoutGuesses \
+		-timeout 1h -schism.explain -schism.without "$(WITHOUT)"
 endif
 
 survival: ## measure how many cases survive harmless changes of machines, and edits of whole programs (SEED=1)

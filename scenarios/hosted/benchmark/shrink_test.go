@@ -15,7 +15,7 @@ import (
 
 var (
 	flagShrink  = flag.Bool("schism.shrink", false, "shrink failures of whole programs, which takes minutes")
-	flagWithout = flag.String("schism.without", "", "leave out these steps of the shrinker, separated by spaces")
+	flagWithout = flag.String("schism.without", "", "leave out these steps of the shrinker, or these guesses")
 )
 
 // programFailure is the first run of a scenario in which a mistake causes a violation, in the setup init. violation is

@@ -14,7 +14,7 @@ import (
 
 var (
 	flagShrink  = flag.Bool("schism.shrink", false, "shrink the failures of all mutants, which takes minutes")
-	flagWithout = flag.String("schism.without", "", "leave out these steps of the shrinker, separated by spaces")
+	flagWithout = flag.String("schism.without", "", "leave out these steps of the shrinker, or these guesses")
 	flagFrugal  = flag.Bool("schism.frugal", false, "shrink with the search for expensive runs")
 	flagSample  = flag.Int("schism.sample", 0, "shrink only every n-th mutant, within the default budget of a test")
 )

@@ -18,19 +18,6 @@ func (q *inquiry) clueOf(e *event) clue {
 	return clue{event: e}
 }
 
-// addBest adds the most relevant of the accepted lines to the clues.
-func (q *inquiry) addBest(lines []sliceLine, accept func(sliceLine) bool) {
-	var best sliceLine
-	for _, l := range lines {
-		if (!l.pinned || l.Nodes == nil) && !q.has(l.first) && accept(l) && l.score >= best.score &&
-			l.first.outcomes != didCall &&
-			l.first.merged == nil {
-			best = l
-		}
-	}
-	q.add(best.Seq, "")
-}
-
 // sentence describes a clue. The return of an operation is described by the step that answered it.
 func (q *inquiry) sentence(c clue) harness.CauseStep {
 	e := c.event
@@ -165,7 +152,6 @@ func (q *inquiry) standing(answer *event, call, since uint64) (text string) {
 	}
 	if heard := q.influences(answer, since); quorums && 2*len(heard) <= len(q.states) {
 		text += "; this involved only " + q.countBy(nil, heard)
-		q.addLastReplies(answer, since)
 	}
 	return text
 }

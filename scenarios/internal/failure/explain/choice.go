@@ -18,19 +18,16 @@ const maxSteps, maxStepLines, stepWidth = 8, 13, 100
 // firstFaults is the number of faults that rank above the other clues.
 const firstClues, firstFaults = 2, 2
 
-// cause returns the numbered steps with which a report opens, in order. lines are those of the slice, and loop holds
-// the steps that repeat in a stall.
+// cause returns the numbered steps with which a report opens, in order.
 //
 // The steps compete for the room in this order:
 //
-//  1. the state and the unanswered messages of a stuck server, the first silent server of a stall, and the two facts
-//     that contradict each other;
+//  1. the state of a stuck server, the first silent server of a stall, and the two facts that contradict each other;
 //  2. the damage, the servers' complaints, the lost messages that the failure needs, and the other required steps;
 //  3. in a shrunk run, the operator's requests, the faults that matter most, and the restarts of the servers at fault;
-//  4. in a stall, a second silent server, the steps that repeat, and the messages that have ceased unless a server
-//     says what is wrong;
+//  4. in a stall, a second silent server, and the steps that repeat;
 //  5. the other clues, the other faults of a shrunk run, and the last activities of the other servers.
-func (q *inquiry) cause(lines []sliceLine, loop []harness.SliceLine) []harness.CauseStep {
+func (q *inquiry) cause() []harness.CauseStep {
 	if alarm := harness.BrokenRuleOf(q.report); alarm != nil {
 		return q.causeOfRule(alarm)
 	}
@@ -47,14 +44,11 @@ func (q *inquiry) cause(lines []sliceLine, loop []harness.SliceLine) []harness.C
 		faults = q.faultsByWeight(requests)
 	}
 	required := slices.Concat(q.damage.steps, q.required, requests)
-	repeats := q.tellingRepeats(loop)
-	if len(q.damage.events()) == 0 {
-		q.addFillers(lines, slices.Concat(required, faults))
-	}
+	repeats := q.tellingRepeats(q.repeating)
 	silent := q.silent[:min(len(q.silent), firstSilent)]
 	clues := q.openingClues(slices.Concat(q.required, faults), len(repeats)+len(silent))
 	c := &choice{inquiry: q}
-	for _, step := range append(q.stuckState(), q.unanswered()...) {
+	for _, step := range q.stuckState() {
 		c.add(step)
 	}
 	c.addEvents(silent[:min(len(silent), 1)])
@@ -62,13 +56,10 @@ func (q *inquiry) cause(lines []sliceLine, loop []harness.SliceLine) []harness.C
 	c.addEvents(required)
 	c.addEvents(faults[:min(len(faults), firstFaults)])
 	if q.isShrunk() || len(q.damage.steps) > 0 {
-		c.addEvents(slices.Concat(q.complaint(), q.lastRestarts()))
+		c.addEvents(q.lastRestarts())
 	}
 	c.addEvents(q.damage.support)
 	c.addEvents(silent)
-	if !q.hasComplaint {
-		repeats = append(repeats, q.ceased()...)
-	}
 	for _, step := range repeats {
 		c.add(step)
 	}
@@ -131,19 +122,6 @@ func (q *inquiry) tellingRepeats(loop []harness.SliceLine) (steps []harness.Caus
 		}
 	}
 	return steps
-}
-
-// addFillers adds clues in case the check has named too few: the event that is closest in subject, the most relevant
-// fault that is not among the given events, and recurring turning points.
-func (q *inquiry) addFillers(lines []sliceLine, given []*event) {
-	q.addBest(lines, func(l sliceLine) bool { return l.related && l.Nodes != nil })
-	q.addBest(lines, func(l sliceLine) bool {
-		return l.first.breaks && !slices.Contains(given, l.first) ||
-			l.first.outcomes&didLose != 0 && !q.isShrunk() // neededLosses has found those of a shrunk run
-	})
-	for range maxCause - 1 {
-		q.addBest(lines, func(l sliceLine) bool { return l.rank == RankTurn && l.Times > 1 })
-	}
 }
 
 // openingClues returns the most important clues that are not among the given events. taken is the number of their

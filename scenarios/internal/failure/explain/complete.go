@@ -264,16 +264,3 @@ func (t *causalTrace) addRepliesWithoutCopy(e *event, v *value, writes []*fileWr
 		}
 	}
 }
-
-// addLastReplies completes the step e of a program, which counts the servers that were involved after the event since.
-// It adds the last reply of each peer in that time.
-func (t *causalTrace) addLastReplies(e *event, since uint64) {
-	var peers []sim.NodeID
-	for step := e; step != nil && step.program != nil && step.Seq > since; step = t.Happening(step.Before) {
-		isNew := !step.From.IsClient() && !slices.Contains(peers, step.From)
-		if isNew && step.program.segment != nil && step.isReply() && t.receivesMessage(step) {
-			peers = append(peers, step.From)
-			e.details = append(e.details, fmt.Sprintf("the last reply of %s was %s", step.From, step.program.segment))
-		}
-	}
-}

@@ -30,7 +30,6 @@ func (q *inquiry) showContext(roots map[uint64]rank) {
 		roots[led.seq] = RankTurn // the last change of leader is never routine
 		q.Events[led.seq].pinned = true
 	}
-	q.showDuplicates(roots)
 	q.showSmallRun(roots, end)
 	q.showDisk(roots, end)
 	q.showMessages(roots, end, func(e *event) bool {
@@ -38,28 +37,6 @@ func (q *inquiry) showContext(roots map[uint64]rank) {
 			isAbsence(q.report)) ||
 			e.From.IsClient() && slices.Contains(q.subjects, e.From) && isAbsence(q.report)
 	})
-}
-
-// maxDuplicates is the number of duplicates that are shown for one operation: two make a majority of five.
-const maxDuplicates = 2
-
-// showDuplicates adds, for each of the operations that contradict each other, the last duplicates of answers that its
-// server has received since the call. A server that counts one twice has a false majority, and leaves no other trace.
-func (q *inquiry) showDuplicates(roots map[uint64]rank) {
-	for _, op := range q.report.Judged().Core {
-		returned := q.Happening(op.ReturnSeq)
-		if returned == nil {
-			continue
-		}
-		shown := 0
-		for e := q.answerOf(returned); e != nil && e.Seq > op.CallSeq; e = q.Happening(e.Before) {
-			if e.duplicate && e.IsAnswer && shown < maxDuplicates {
-				e.rank = max(e.rank, rankDecision)
-				roots[e.Seq] = max(roots[e.Seq], rankDecision)
-				shown++
-			}
-		}
-	}
 }
 
 // smallRun is the number of faults, and of operations, up to which a slice shows all.

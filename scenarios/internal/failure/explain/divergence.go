@@ -22,12 +22,13 @@ func (p *stateProbe) Trace(r *sim.Record) {
 	}
 }
 
-// showDivergence adds the first difference to the clues of two states that should be equal. It runs c once more, since
-// the step that made the earlier state is known only now.
-func (q *inquiry) showDivergence(c *harness.Case) {
+// showDivergence adds the first difference to the clues of two states that should be equal. It runs the case again,
+// since the step that made the earlier state is known only now.
+func (q *inquiry) showDivergence() {
+	c := q.of
 	other := q.sameApplied()
 	v := q.violation
-	if other.seq == 0 || q.Words.system.Contents == nil {
+	if c == nil || other.seq == 0 || q.Words.system.Contents == nil {
 		return
 	}
 	runner := c.Runner()

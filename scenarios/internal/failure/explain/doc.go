@@ -1,14 +1,14 @@
 // Package explain shows why a case fails: [Explain] returns the events that led to the violation, [NearestPassing] the
 // smallest change with which the case passes, and [NoReturn] the event after which the violation was inevitable.
 //
-// A report opens with a few numbered steps, which choice.go ranks. They come from these files:
+// A report opens with a few numbered steps, which choice.go ranks. The failed check names some, and the guesses in
+// guesses.go find the others:
 //
 //   - damage.go follows an update that an answer has missed, through messages, files and the fields of machines. The
 //     update was overwritten (overwrite.go), lost in a restart, or has not been used (missed.go).
 //   - updates.go follows all updates of a shrunk run if no value identifies one, as with a counter.
-//   - diverged.go finds the steps at which two servers that differ in the end got the last updates of the key.
 //   - stuck.go finds the last complaint of a server that does not work.
-//   - unanswered.go shows the role of a stuck machine, and its messages to which peers have not replied.
+//   - refusal.go finds the last write that a leader has accepted before it refused one.
 //   - silent.go finds the last activity of a server that does nothing during a stall.
 //   - blocked.go leads up to the step at which a goroutine began to wait for ever.
 //   - rules.go shows the messages that break one of Raft's rules.

@@ -30,6 +30,8 @@ type inquiry struct {
 	of        *harness.Case
 	report    *harness.Report
 	violation *sim.Violation
+	// guesses lists those that the inquiry makes.
+	guesses []guess
 	// subjects are the nodes that the violation is about, the most important first.
 	subjects []sim.NodeID
 	// clues is ordered by importance.
@@ -57,6 +59,8 @@ type inquiry struct {
 	blockage *event
 	// silent and busy hold the last activities of the servers in a stall without a blockage.
 	silent, busy []*event
+	// repeating holds the steps that recur at the end of a stall.
+	repeating []harness.SliceLine
 	// written holds the values that the operations write. It is nil until valuesIn needs it.
 	written []*value
 }
@@ -71,7 +75,7 @@ func (t *causalTrace) investigate(c *harness.Case, r *harness.Report) *inquiry {
 // newInquiry returns an inquiry without clues.
 func (t *causalTrace) newInquiry(c *harness.Case, r *harness.Report) *inquiry {
 	v := r.Violations[0]
-	return &inquiry{causalTrace: t, of: c, report: r, violation: v, opening: maxCause,
+	return &inquiry{causalTrace: t, of: c, report: r, violation: v, opening: maxCause, guesses: guesses,
 		subjects: namedNodes(v.Detail), halt: harness.HaltOf(r), blocked: harness.HangOf(r)}
 }
 
@@ -93,27 +97,13 @@ func (q *inquiry) findClues() {
 	}
 	q.addSteps()
 	q.addOperations()
-	q.addHops()
-	q.addChanges()
 	if t.programs.any {
 		t.describePrograms()
 	}
-	q.damage = q.findDamage()
-	if !q.damage.hasUpdates {
-		q.damage.support = append(q.lastUpdates(), q.damage.support...)
-	}
-	if t.programs.any {
-		q.follow()
-	} else {
-		q.followMachines()
-	}
-	var losses []*event
-	losses, q.needsLoss = q.neededLosses()
-	q.required = withoutNil(slices.Concat(q.complaints(), losses, []*event{q.largeWrite()}, q.required, q.lostCommit()))
-
-	q.blockage = q.blockedStep()
-	if q.blockage == nil {
-		q.silent, q.busy = q.lastActivities()
+	for _, g := range q.guesses {
+		if g.find != nil {
+			g.find(q)
+		}
 	}
 }
 

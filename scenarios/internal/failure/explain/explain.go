@@ -10,19 +10,7 @@ import (
 
 // Explain runs the case and returns the slice of its first violation, that is, the events that led to it. For a
 // shrunk case it makes a few more runs, to find one that passes.
-func Explain(c *harness.Case) (*harness.Report, *harness.Slice, error) {
-	r, trace, err := Follow(c)
-	if err != nil {
-		return nil, nil, err
-	}
-	q := trace.investigate(c, r)
-	q.showDivergence(c)
-	slice := q.slice()
-	if q.isShrunk() {
-		slice.Passing = Passing(c, r)
-	}
-	return r, slice, nil
-}
+func Explain(c *harness.Case) (*harness.Report, *harness.Slice, error) { return Without(c) }
 
 // Follow runs the case and returns the report and the causal trace of the run. It fails if the run has no verdict or no
 // violation.

@@ -80,3 +80,13 @@ func (t *causalTrace) describeFaults(r *harness.Report) {
 		}
 	}
 }
+
+// faultsBefore returns the faults that have hit a server by its name since its step before start, the latest first.
+func (t *causalTrace) faultsBefore(start *event) (faults []*event) {
+	for _, seq := range slices.Backward(start.Faults) {
+		if f := &t.Events[seq]; f.breaks && slices.Contains(namedNodes(f.Said[0]+f.target), start.Node) {
+			faults = append(faults, f)
+		}
+	}
+	return faults
+}

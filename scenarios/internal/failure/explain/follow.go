@@ -6,10 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"schism/scenarios/harness"
 	"schism/scenarios/internal/observe/programio"
 	"schism/sim"
-	"schism/sim/printable"
 )
 
 // The bounds of follow.
@@ -46,7 +44,6 @@ func (q *inquiry) follow() {
 	for _, steps := range elections {
 		if steps[1] == elections[0][1] || slices.Contains(facts, steps[1]) {
 			t.take(steps[:2]...)
-			t.take(t.lastStored(steps[0]))
 		}
 	}
 	t.take(t.loggedTakeover(t.contradicted())...)
@@ -70,12 +67,11 @@ func (q *inquiry) follow() {
 	}
 	t.take(t.restarts(slices.Concat(t.steps, ways))...)
 	t.take(ways...)
-	if len(t.steps) <= maxCause { // the trail is thin, so the leader and the last notes fill it
+	if len(t.steps) <= maxCause { // the trail is thin, so the leader and the lags fill it
 		t.take(t.Happening(t.lastChange(reignLed, t.end, 0).seq))
-		t.take(t.latest(maxCause, t.hasTellingNote)...)
+		t.take(t.lagged[:min(len(t.lagged), maxCause)]...)
 	}
 	q.opening = min(maxSteps, max(maxCause, len(t.steps)))
-	t.remarkOnRestarts()
 	t.take(slices.Concat(elections...)...)
 	t.take(outages...)
 	t.take(others...)
@@ -124,6 +120,8 @@ type trail struct {
 	// end is the last event that can matter.
 	end   uint64
 	steps []*event
+	// lagged lists the steps whose lags are shown, the last first.
+	lagged []*event
 }
 
 // take appends the events that are not nil, and not yet among the steps.
@@ -297,7 +295,7 @@ func (p *programStep) writes(value *value) bool {
 }
 
 // restarts returns the next start of the server after each of the given steps. There it has lost all that was only in
-// its memory. Of starts at one instant without a loss on disk it returns one; see remarkOnRestarts.
+// its memory. Of starts at one instant without a loss on disk it returns one.
 func (t *trail) restarts(steps []*event) (starts []*event) {
 	const maxRestarts = 3
 	for _, e := range steps {
@@ -317,55 +315,6 @@ func (t *trail) restarts(steps []*event) (starts []*event) {
 		}
 	}
 	return starts
-}
-
-// remarkOnRestarts adds to each start among the steps the other servers that start at the same instant.
-func (t *trail) remarkOnRestarts() {
-	for _, e := range t.steps {
-		if e.Kind != sim.Start || e.Before == 0 || e.program == nil {
-			continue
-		}
-		var others []sim.NodeID
-		starts := func(other *event) bool { return other.Kind == sim.Start && other.At == e.At }
-		for _, other := range t.latest(len(t.states), starts) {
-			if !slices.Contains(t.steps[:min(len(t.steps), t.opening)], other) {
-				others = append(others, other.Node)
-			}
-		}
-		if others != nil {
-			e.remark("%s %s again at the same time", harness.Names(union(others, nil)),
-				printable.Plural(len(others), "starts", "start"))
-		}
-	}
-}
-
-// lastStored returns the last step before a vote at which the voter has stored a request of another kind from a server,
-// such as entries. It shows how far the voter's own log reaches. lastStored also notes on the vote how far the voter
-// and the candidate have applied, if the voter is ahead. vote may be nil.
-func (t *trail) lastStored(vote *event) *event {
-	if vote == nil || vote.program.segment == nil {
-		return nil
-	}
-	if own, other := t.highestApplied(vote.Node, vote.Seq), t.highestApplied(vote.From, vote.Seq); own > other {
-		vote.remark("by now %s has applied up to %d, and %s up to %d", vote.Node, own, vote.From, other)
-	}
-	for e := t.Happening(vote.Before); e != nil; e = t.Happening(e.Before) {
-		if p := e.program; p != nil && p.segment != nil && len(p.ops) > 0 && len(p.replies) > 0 &&
-			!e.From.IsClient() && programio.Kind(p.segment) != programio.Kind(vote.program.segment) {
-			return e
-		}
-	}
-	return nil
-}
-
-// highestApplied returns the highest position that a server has applied up to the event seq, in any incarnation.
-func (t *trail) highestApplied(n sim.NodeID, seq uint64) (position uint64) {
-	for _, c := range t.changes {
-		if c.kind == entryApplied && c.node == n && c.seq <= seq {
-			position = max(position, c.to)
-		}
-	}
-	return position
 }
 
 // interruptions shows the interruptions of goroutines that the case lists, and returns the steps of those that race. If
@@ -390,7 +339,8 @@ func (t *trail) interruptions(facts []*event) []*event {
 		isElsewhere := t.blocked != nil && e.Node != t.blocked.Server || t.isInOtherProcess(e)
 		return len(e.program.lags) > 0 && since <= e.At && e.At <= until && !isElsewhere
 	}
-	for _, e := range t.latest(maxLags, mayMatter) {
+	t.lagged = t.latest(maxLags, mayMatter)
+	for _, e := range t.lagged {
 		e.addOutcome(didDecide)
 		e.Said = append(e.Said, e.program.lags...)
 	}
@@ -411,25 +361,4 @@ func (t *trail) firstCallOr(since sim.Time) sim.Time {
 		since = min(since, op.Call)
 	}
 	return since
-}
-
-// hasTellingNote reports whether the step e has a note that may fill a thin trail. Most crashes and timeouts end some
-// connections, so such a note counts only if it is recent. For the end of a process it must also be on that server,
-// and any other note must be one of the two.
-func (t *trail) hasTellingNote(e *event) bool {
-	const lookBack = time.Second
-	if e.outcomes&didDecide == 0 {
-		return false
-	}
-
-	isRecent := e.At >= t.firstCallOr(t.violation.At.Add(-lookBack))
-	if t.endsInWaiting() {
-		isRecent = e.At.Sub(t.haltedAt()).Abs() <= lookBack
-	}
-	isElsewhere := t.isOutage() && strings.Contains(t.violation.ID, ":") && e.Node != t.violation.Node
-	isOtherNote := func(text string) bool { return !strings.HasPrefix(text, "connection with ") }
-	if slices.ContainsFunc(e.Said, isOtherNote) {
-		return isRecent || !isElsewhere
-	}
-	return isRecent && !isElsewhere
 }

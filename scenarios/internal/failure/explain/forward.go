@@ -168,7 +168,7 @@ func (t *causalTrace) mayHoldRequest(s programio.Segment) bool {
 }
 
 // showHops makes the steps of the hops part of the slice, from the arrival of the client's request on.
-func (q *inquiry) showHops() {
+func (q *inquiry) showHops(map[uint64]rank) {
 	for _, h := range q.hops {
 		if e := h.step(); !e.showsReplies() && e.outcomeText() == "" {
 			e.Said = append(e.Said, answers(h.answer.Node))

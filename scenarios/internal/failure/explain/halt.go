@@ -7,38 +7,6 @@ import (
 	"schism/sim"
 )
 
-// The numbers of faults before and after a halt that a slice always shows. More of them follow it, since the last
-// progress usually precedes the fault that ends all progress.
-const faultsBeforeHalt, faultsAfterHalt = 2, 4
-
-// showHalt makes the faults around the halt part of the slice, each with the event that ends it. It also adds the
-// faults that are still active at the violation, such as the isolation in which a write fails.
-func (q *inquiry) showHalt(roots map[uint64]rank) {
-	if q.halt == nil {
-		return
-	}
-	show := func(seq uint64) {
-		if e := q.Happening(seq); e != nil && e.rank > rankNone {
-			e.pinned = true
-			roots[seq] = RankPlot
-		}
-	}
-	faults := q.faultsUpTo(sim.StillOpen)
-	next := slices.IndexFunc(faults, func(e *event) bool { return e.At >= q.halt.At })
-	if next < 0 {
-		next = len(faults)
-	}
-	for i, e := range faults {
-		end := q.EndOf(e.Seq)
-		isNear := next-faultsBeforeHalt <= i && i < next+faultsAfterHalt
-		isActive := end == 0 && len(q.Outages[e.Seq]) > 0
-		if isNear || isActive {
-			show(e.Seq)
-			show(end)
-		}
-	}
-}
-
 // haltedAt returns the time at which a goroutine was blocked, or else that of the halt, or else 0.
 func (q *inquiry) haltedAt() sim.Time {
 	switch {

@@ -43,16 +43,6 @@ func wantPinned(t *testing.T, q *inquiry, want ...uint64) {
 	}
 }
 
-func TestFaultsAroundTheHaltAreShown(t *testing.T) {
-	q := stalledInquiry(slices.Repeat([]event{{Event: &fact{}, breaks: true, rank: RankPlot}}, 20)...)
-	q.halt = &harness.Halt{At: sim.Time(5500 * time.Millisecond)}
-	q.Outages[6] = []*record.Outage{{Ended: 12}}
-	q.Outages[14] = []*record.Outage{{Ended: 15}}
-	q.Outages[19] = []*record.Outage{{}}
-	q.showHalt(map[uint64]rank{})
-	wantPinned(t, q, 4, 5, 6, 7, 8, 9, 12, 19)
-}
-
 func TestStartOfAProgramIsShownWithItsCrash(t *testing.T) {
 	n1 := sim.Server(1)
 	q := stalledInquiry(event{Event: &fact{}, breaks: true}, event{Event: &fact{Node: n1, Kind: sim.Start},
@@ -65,24 +55,6 @@ func TestStartOfAProgramIsShownWithItsCrash(t *testing.T) {
 	}
 	if kept, _ := q.thinWithCrashes(lines); kept[0].Seq != 1 || len(kept) != MaxSliceLines+1 {
 		t.Errorf("%d lines, beginning with event %d", len(kept), kept[0].Seq)
-	}
-}
-
-func TestRareRefusalsAreShown(t *testing.T) {
-	logs := func(line string) event {
-		return event{Event: &fact{Node: sim.Server(1)}, program: &programStep{printed: []string{line}}}
-	}
-	replies := func(to sim.NodeID) event {
-		return event{Event: &fact{Node: sim.Server(1), From: to},
-			program: &programStep{replies: []string{"409 Conflict"}}}
-	}
-	q := stalledInquiry(slices.Concat(
-		[]event{logs("listening"), logs("dial n2: connection refused"), replies(sim.Client(1)), replies(sim.Server(2))},
-		slices.Repeat([]event{logs("entries rejected"), logs("join request refused")}, rareRefusal+1))...)
-	q.showRefusals(map[uint64]rank{})
-	wantPinned(t, q, 4, 6)
-	if got := q.Events[6].outcomeText(); got != "log -> join request refused" {
-		t.Errorf("the line is %q", got)
 	}
 }
 

@@ -121,32 +121,6 @@ func (q *inquiry) showLogs(roots map[uint64]rank) {
 // logPrefix begins the outcome for a line of a log.
 const logPrefix = programio.Log + " -> "
 
-// complaint returns the first step before the violation in which a program has printed a line for Log.Show since its
-// last restart, or nil. A line such as "snapshot corrupt" often names the cause, long before anything else shows it.
-func (q *inquiry) complaint() []*event {
-	isLog := func(text string) bool { return strings.HasPrefix(text, logPrefix) }
-	var first []*event
-	// candidates holds, for each node, the earliest such step among those that the loop has passed.
-	candidates := map[sim.NodeID]*event{}
-	isDone := map[sim.NodeID]bool{}
-	for i := range slices.Backward(q.Events) {
-		e := &q.Events[i]
-		if e.program == nil || e.Node.IsClient() || isDone[e.Node] || e.Seq > q.violation.Seq {
-			continue
-		}
-		if slices.ContainsFunc(e.Said, isLog) {
-			candidates[e.Node] = e
-		}
-		isDone[e.Node] = e.Kind == sim.Start
-		if c := candidates[e.Node]; e.Kind == sim.Start && e.Before != 0 && c != nil {
-			if first == nil || c.Seq < first[0].Seq {
-				first = []*event{c}
-			}
-		}
-	}
-	return first
-}
-
 // quotes returns the lines before the violation that may be worth showing, in order.
 func (q *inquiry) quotes() (all []quote) {
 	var landmarks []sim.Time

@@ -84,30 +84,3 @@ func TestUnsyncedCopiesAreNamedIfTheyAreLost(t *testing.T) {
 		}
 	}
 }
-
-func TestComplaintIsTheFirstSinceTheLastRestart(t *testing.T) {
-	trace := newCausalTrace(words{})
-	add := func(n sim.NodeID, kind sim.EventKind, said ...string) {
-		seq := uint64(len(trace.Events))
-		trace.Events = append(trace.Events,
-			event{Event: &fact{Seq: seq, Node: n, Kind: kind, Before: trace.Last[n]}, Said: said,
-				program: new(programStep)})
-		trace.Last[n] = seq
-	}
-	add(1, sim.Start, "log -> error: no peers yet")
-	add(2, sim.Start)
-	add(2, sim.Start, "log -> error: cured by the next restart")
-	add(2, sim.Start, startsAgain)
-	add(2, sim.Timeout, "log -> snapshot corrupt")
-	add(2, sim.Timeout, "log -> error: a consequence")
-	for violation, want := range map[uint64]uint64{6: 5, 4: 0, 3: 3} {
-		q := &inquiry{causalTrace: trace, violation: &sim.Violation{Seq: violation}}
-		var got uint64
-		for _, e := range q.complaint() {
-			got = e.Seq
-		}
-		if got != want {
-			t.Errorf("violation at step %d: got step %d, want %d", violation, got, want)
-		}
-	}
-}

@@ -112,3 +112,38 @@ func (t *causalTrace) isMostlyUndecoded() bool {
 	// A known format has undecoded segments too: the first parts of split writes, and the preambles of connections.
 	return 4*undecoded > 3*all
 }
+
+// mayReceive reports whether the input of e may have a message of the given kind. The segment of a program can have
+// it behind another message, or in bytes that no decoder has recognized.
+func (e *event) mayReceive(kind string) bool {
+	if e.kindOfMessage() == kind {
+		return true
+	}
+	if e.program == nil || e.program.segment == nil {
+		return false
+	}
+
+	hasKind := func(m *programio.Message) bool { return strings.HasPrefix(m.String()+" ", kind+" ") }
+	return isUndecoded(e.program.segment) || slices.ContainsFunc(e.program.segment.Messages(), hasKind)
+}
+
+// kindOfMessage returns the first word of the message that e receives, or "".
+func (e *event) kindOfMessage() string {
+	kind, _, _ := strings.Cut(e.message, " ")
+	return kind
+}
+
+// isBetweenServers reports whether e is the arrival of a message with a known kind from one server at another.
+func (t *causalTrace) isBetweenServers(e *event) bool {
+	if e.Kind != sim.Receive || e.message == "" || e.From == e.Node || e.Node.IsClient() || e.From.IsClient() {
+		return false
+	}
+	if e.program == nil {
+		return true
+	}
+	if e.program.segment == nil {
+		return false
+	}
+	messages := e.program.segment.Messages()
+	return len(messages) == 1 && messages[0].Method != ""
+}

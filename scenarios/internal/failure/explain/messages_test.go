@@ -30,11 +30,11 @@ func TestADuplicateAnswerIsShown(t *testing.T) {
 		return seq
 	}
 	var ops []sim.Op
-	for i, grant := range []word{"Grant", "Accept"} { // other rules show the answers of the last operation
+	for i, grant := range []word{"Accept", "Grant"} {
 		call := step(c1, 0, "", sim.Effect{Kind: sim.EffectInvoke, Value: "take"})
 		asks := step(n1, call, "Request")
 		votes := step(n2, asks, "Claim")
-		for range 2 - i {
+		for range 1 + i {
 			step(n1, votes, grant)
 		}
 		answers := step(n1, step(n3, asks, "Claim"), grant)

@@ -10,13 +10,13 @@ import (
 // The bounds of showLastReplies: the number of restarts, of replies before each of them, and of replies in all.
 const maxLastRestarts, maxRepliesOfRestart, maxLastReplies = 5, 3, 9
 
-// showLastReplies adds the last replies of each server that then stopped and started again. in lists the causes of the
-// violation, by event number.
+// showLastReplies adds the last replies of each server that then stopped and started again.
 //
 // Such a reply is often a promise that the server has to keep after a restart, such as a vote. If the server forgets to
 // store it, the faulty step changes nothing that can be observed, so no other rule would show it. In a run with many
 // restarts, only the last ones count, and their replies compete with the other lines.
-func (t *causalTrace) showLastReplies(in []bool) {
+func (t *causalTrace) showLastReplies(roots map[uint64]rank) {
+	in := t.withCauses(roots)
 	var restarts []*event
 	// arrivals maps a step to the step at which its reply has arrived. A reply that is no cause has done no harm.
 	arrivals := map[uint64]*event{}

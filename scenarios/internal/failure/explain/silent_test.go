@@ -54,7 +54,7 @@ func (s script) check(t *testing.T, id string, b *programio.Hang, want, unwanted
 	q.findClues()
 
 	got := ""
-	for _, step := range q.cause(nil, q.loop()) {
+	for _, step := range q.cause() {
 		got += step.Text + "\n"
 	}
 	got += "end"
@@ -147,21 +147,4 @@ func TestTheStepsEndWhereAGoroutineIsBlocked(t *testing.T) {
 	missingVote().check(t, "liveness-write", b,
 		[]string{"Block 6", "early.go", "Block 7; from 2.000000s on, n3 has the hang at store.go:12\nend"},
 		[]string{"Vote", "silent", "late.go"})
-}
-
-func TestAnExitShowsOnlyNotesThatMayMatter(t *testing.T) {
-	s := newScript()
-	note := func(second, server int, text string) {
-		s.step(second, server, event{Event: &fact{Kind: sim.Closed}, outcomes: didDecide,
-			Said: []string{text}})
-	}
-	note(3, 1, "log -> the index is stale")
-	note(4, 1, "connection with c1 -> reset")
-	note(7, 2, "connection with c2 -> reset")
-	note(8, 2, "log -> compacted")
-	note(31, 2, "connection with c3 -> reset")
-	note(31, 1, "connection with n3 -> reset")
-	s.step(31, 1, event{Event: &fact{Kind: sim.Timeout}, outcomes: didTurn,
-		Said: []string{stops + "exit status 1"}})
-	s.check(t, "exit:main.run", nil, []string{"stale", "n3 -> reset"}, []string{"c1", "c2", "c3", "compacted"})
 }

@@ -27,7 +27,6 @@ type sliceLine struct {
 // ranks and texts of the recorded events.
 func (q *inquiry) slice() *harness.Slice {
 	t, r := q.causalTrace, q.report
-	loop := q.loop()
 	t.describeFaults(r)
 	roots := t.Roots(r)
 	q.pin(roots)
@@ -37,14 +36,12 @@ func (q *inquiry) slice() *harness.Slice {
 		}
 	}
 	t.showServers(roots)
-	q.showHops()
-	q.showContext(roots)
-	q.showHalt(roots)
-	q.showLogs(roots)
-	q.showRefusals(roots)
-	q.showRequests(roots)
+	for _, g := range q.guesses {
+		if g.show != nil {
+			g.show(q, roots)
+		}
+	}
 	in := t.withCauses(roots)
-	t.showLastReplies(in)
 	whole := q.wholeLines(in) // before pruning, which changes the events
 	s := &harness.Slice{Headline: q.headline(), Events: len(t.Events) - 1,
 		Overwritten: q.damage.isOverwritten, NeedsLoss: q.needsLoss}
@@ -76,12 +73,12 @@ func (q *inquiry) slice() *harness.Slice {
 	}
 	lines, left := t.thinWithCrashes(lines)
 	s.Left += left
-	s.Cause = q.withAccount(q.cause(lines, loop))
+	s.Cause = q.withAccount(q.cause())
 	if whole != nil {
 		lines = whole
 		s.Left = 0
 	}
-	lines, s.Loop = showOnce(lines, loop)
+	lines, s.Loop = showOnce(lines, q.repeating)
 	for _, l := range lines {
 		if l.Words() != "" { // the step at which a client finds that it has waited too long does nothing
 			s.Lines = append(s.Lines, l.SliceLine)

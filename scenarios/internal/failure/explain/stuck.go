@@ -1,10 +1,12 @@
 package explain
 
 import (
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
 
+	"schism/scenarios/harness"
 	"schism/sim"
 )
 
@@ -13,6 +15,9 @@ var (
 	errorWords = regexp.MustCompile(`(?i)\b(err(or)?|fatal|panic|fail(s|ed|ure)?|corrupt(ed|ion)?|invalid|` +
 		`cannot|can't|could not|couldn't|unable to|unexpected|mismatch|refus(es|ed|ing)|reject(s|ed|ing)|denied|` +
 		`not ready|no such)\b`)
+	// routineWords matches the failures that follow from any crash, partition or election.
+	routineWords = regexp.MustCompile(`(?i)connection (refused|reset)|broken pipe|time(d )?out|deadline|\bEOF\b|` +
+		`unreachable|no route|vote|heartbeat|contact`)
 	// noError matches the fields with which a line says that there was no error.
 	noError = regexp.MustCompile(`(?i)\berr(or)?"?[=:] ?"?(<nil>|nil|null|none|"|$)`)
 	// errorReply matches the fields of a reply that reports an error, in HTTP, Redis or JSON.
@@ -187,4 +192,58 @@ func (q *inquiry) isRoutine(e *event) bool {
 		}
 	}
 	return times >= minRepeats
+}
+
+// stuckState returns a step with the state in which a stuck server ends, if its machine shows one.
+func (q *inquiry) stuckState() []harness.CauseStep {
+	n := q.stuckServer()
+	if n == 0 || q.states[n].role == "" {
+		return nil
+	}
+
+	s := q.states[n]
+	text := fmt.Sprintf("%s ends with the role %q", n, s.role)
+	if s.status.Phase != "" {
+		text += fmt.Sprintf(" in the phase %q", s.status.Phase)
+	}
+	if leader := s.status.Leader; leader == 0 {
+		text += ", and knows no leader"
+	} else if leader != n {
+		text += fmt.Sprintf(", and takes %s for the leader", leader)
+	}
+	last := q.Happening(q.Last[n])
+	return []harness.CauseStep{{Seq: last.Seq, At: last.At, Text: text}}
+}
+
+// stuckServer returns the running server that a stall is about, or 0.
+func (q *inquiry) stuckServer() sim.NodeID {
+	isAboutOne := q.violation.ID == "service-lag" || q.violation.ID == "liveness-converge"
+	if n := q.suspect(); isAboutOne && q.states[n] != nil && !q.states[n].IsDown {
+		return n
+	}
+	return 0
+}
+
+// lastTimer returns the step since which the server of deadEnd has had no timer, with a remark. After that step the
+// server acts only on messages, so it retries nothing. The result is nil if deadEnd is nil, if the server has a timer
+// at the end of the run, or if its last incarnation has never had one.
+func (t *causalTrace) lastTimer(deadEnd *event) *event {
+	if deadEnd == nil {
+		return nil
+	}
+	e := t.Happening(t.Last[deadEnd.Node])
+	for e != nil && !e.HasTimer && e.Kind != sim.Start && e.Kind != sim.Crashed {
+		before := t.Happening(e.Before)
+		if before == nil || !before.HasTimer {
+			e = before
+			continue
+		}
+		if e.Kind == sim.Timeout {
+			e.remark("from here on, %s has no timer running", e.Node)
+		} else {
+			e.remark("it stops a timer, and from here on, %s has no timer running", e.Node)
+		}
+		return e
+	}
+	return nil
 }

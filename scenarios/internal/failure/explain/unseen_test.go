@@ -38,15 +38,6 @@ func TestAMessageThatMayHaveArrivedIsNotCalledMissing(t *testing.T) {
 		{"undecoded", "1 byte", opaqueSegment{}, false},
 	} {
 		other := event{Event: &fact{Kind: sim.Receive, From: sim.Server(3)}, input: tt.text}
-		t.Run("ceased/"+tt.name, func(t *testing.T) {
-			s := newScript()
-			first := event{Event: &fact{Kind: sim.Receive, From: sim.Server(3)}, input: "Append"}
-			s.step(1, 1, first).segment = batch{methods: []string{"Append"}}
-			s.step(60, 1, other).segment = tt.segment
-			if steps := s.inquire("liveness-write").ceased(); (len(steps) > 0) != tt.isMissing {
-				t.Errorf("got %v", steps)
-			}
-		})
 		t.Run("round/"+tt.name, func(t *testing.T) {
 			s := newScript()
 			asked := s.step(1, 1, event{Event: &fact{}, asks: 2}).head
