@@ -20,7 +20,8 @@ func (g *Ghost) electors(leader sim.NodeID, t Term) (set quorum.Members) {
 	return set
 }
 
-// hasSizes reports whether the run declares the size of a quorum.
+// hasSizes reports whether the run declares the size of a quorum. It does not call Joint.IsSized, since an observer
+// would then agree with every mistake in that function.
 func (g *Ghost) hasSizes() bool {
 	voters := g.configs[0].Voters
 	return voters.Election != 0 || voters.Commit != 0

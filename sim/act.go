@@ -16,6 +16,8 @@ type Act struct {
 	Rule Rule
 	// Missed is the state in which the node or link was, if the act has no effect in it: "was down".
 	Missed string
+	// Lacked is the state that the act would have ended, if it has missed for the lack of that: "cut".
+	Lacked string
 	// Fault is the index of the fault in Result.Applied.
 	Fault int
 }
@@ -70,6 +72,7 @@ func (c Control) record(a Act) {
 	}
 	if c.undoes != "" && a.Missed == "" && a.From != 0 && !c.canUndo(a.Touch) {
 		a.Missed = "was not " + c.undoes
+		a.Lacked = c.undoes
 	}
 	if c.timed != nil {
 		a.Rule.Until = c.timed.until

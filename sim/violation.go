@@ -34,6 +34,8 @@ type Violation struct {
 	// places apart. One space stands for each run of white space. The ID of a hang names no function, so its Source
 	// begins with the name of the file: "store.go: wg.Wait()".
 	Source string `json:"-"`
+	// OtherSource is the Source of the other access of a data race, or "".
+	OtherSource string `json:"-"`
 }
 
 // Violatef returns a violation with the given ID; the world fills in node, time and event number. It cites

@@ -7,6 +7,7 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/internal/cases/experiment"
+	"schism/scenarios/internal/cases/remark"
 	"schism/scenarios/internal/observe/copies"
 	"schism/sim"
 )
@@ -45,7 +46,7 @@ func (h *host) aimWrittenRoles(config *sim.Config, schedule nemesis.Schedule) {
 			return lastResort(v)
 		}
 		if infers {
-			h.Run.Notice(experiment.UnknownLeader)
+			Notify(&h.Run, remark.UnknownLeader, experiment.UnknownLeader)
 		}
 		return 0
 	}
@@ -58,7 +59,7 @@ func (r *Run) likelyLeader(v sim.View) sim.NodeID {
 	}
 	leader := r.stage.finder.Leader(v)
 	if leader != 0 {
-		r.Notice(cmp.Or(r.drawsLeaders, experiment.InferredLeader))
+		Notify(r, remark.GuessedLeader, cmp.Or(r.drawsLeaders, experiment.InferredLeader))
 	}
 	return leader
 }

@@ -4,11 +4,12 @@ import (
 	"slices"
 
 	"schism/checker"
+	"schism/scenarios/internal/cases/remark"
 	"schism/scenarios/internal/clients/checklist"
 	"schism/sim"
 )
 
-const availabilityOff = "service during faults: set System.Availability"
+var availabilityOff = remark.Offer("service during faults", "set System.Availability")
 
 // availabilityCheck requires a leader and answers during faults, by the deadlines of System.Availability.
 type availabilityCheck struct{ checkBase }

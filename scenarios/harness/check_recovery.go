@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"schism/checker"
+	"schism/scenarios/internal/cases/remark"
 	"schism/scenarios/internal/clients/checklist"
 	"schism/sim"
 )
@@ -12,7 +13,7 @@ import (
 // liveAgain is the name of the judgement on liveness.
 const liveAgain = "live again"
 
-const recoveryOff = "recovery after the last fault: unset System.SafetyOnly"
+var recoveryOff = remark.Remark{Subject: "recovery after the last fault", Remedy: "unset System.SafetyOnly"}
 
 // recoveryCheck requires that the system is live again after the last fault. A cluster that never writes again fails,
 // whatever excuses its single writes.

@@ -6,16 +6,17 @@ import (
 	"strings"
 
 	"schism/checker"
+	"schism/scenarios/internal/cases/remark"
 	"schism/scenarios/internal/clients/checklist"
 	"schism/sim"
 	"schism/sim/printable"
 )
 
-// The texts of the checks that depend on the views of the servers.
-const (
-	leadersOff   = "one leader at a time, and faults aimed at it: implement sim.Leader"
-	viewsOff     = "equal replicas: set System.Replica, Decisions or Eventual"
-	positionsOff = "the positions of answers in the log: set System.Replica or Decisions"
+// The checks that depend on the views of the servers.
+var (
+	leadersOff   = remark.Offer("one leader at a time, and faults aimed at it", "implement sim.Leader")
+	viewsOff     = remark.Offer("equal replicas", "set System.Replica, Decisions or Eventual")
+	positionsOff = remark.Offer("the positions of answers in the log", "set System.Replica or Decisions")
 )
 
 // splitBrainCheck requires one leader for each reign, and a quorum for each commit, as far as the servers show their
@@ -57,11 +58,11 @@ func (h *host) newServer(id sim.NodeID) sim.Machine {
 	switch m.(type) {
 	case checker.Replica:
 		h.Run.showsLog = h.Run.showsLog || h.y.Replica == nil
-		h.Run.CheckOn(leadersOff)
-		h.Run.CheckOn(viewsOff)
+		TurnOn(&h.Run, leadersOff)
+		TurnOn(&h.Run, viewsOff)
 		h.Run.hasReplicas = true
 	case sim.Leader:
-		h.Run.CheckOn(leadersOff)
+		TurnOn(&h.Run, leadersOff)
 		h.Run.hasLeaders = true
 	}
 	return m
@@ -87,7 +88,7 @@ func (h *host) replicaReply(input, output any) (checker.Reply, bool) {
 	case hasDecisions && (h.y.Replica == nil || !h.Run.showsLog):
 		reply.Position = 0
 	case ok && reply.Position > 0 && !h.Run.showsLog: // the checks would take a log that they cannot see for empty
-		h.Run.CheckOff(positionsOff)
+		TurnOff(&h.Run, positionsOff)
 		return checker.Reply{}, false
 	}
 	return reply, ok

@@ -5,11 +5,12 @@ import (
 
 	"schism/checker"
 	"schism/nemesis"
+	"schism/scenarios/internal/cases/remark"
 	"schism/scenarios/internal/clients/checklist"
 	"schism/sim"
 )
 
-const failoverOff = "writes while a server is down: set System.Availability.MayBeDown"
+var failoverOff = remark.Offer("writes while a server is down", "set System.Availability.MayBeDown")
 
 // turnsCheck requires writes while servers are down in turn. The default client takes the turns; see client_turns.go.
 type turnsCheck struct{ checkBase }

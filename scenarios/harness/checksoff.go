@@ -3,32 +3,67 @@ package harness
 import (
 	"slices"
 
+	"schism/scenarios/internal/cases/remark"
 	"schism/sim"
 )
 
 // CheckOff records that a check is off in this run. The text names the check and the one field that turns it on:
 // "equal entries on all servers: set Log.Applied". The summary of a hunt lists the texts that every run of a system has
-// recorded, so a text must not contain details of one run. If the remedy begins with "set", "implement" or "give", the
-// check belongs to a claim that the test has not made, and a pass lists it only among its details.
-func (r *Run) CheckOff(text string) {
-	if !slices.Contains(r.checksOff, text) {
-		r.checksOff = append(r.checksOff, text)
-	}
-}
+// recorded, so a text must not contain details of one run.
+func (r *Run) CheckOff(text string) { TurnOff(r, remark.Plain(text)) }
 
 // CheckOn takes back a text of [Run.CheckOff]. Use the two for a check that is off until the run shows that it can
 // apply. One run that takes the text back removes it from the summary.
-func (r *Run) CheckOn(text string) {
-	r.checksOff = slices.DeleteFunc(r.checksOff, func(off string) bool { return off == text })
+func (r *Run) CheckOn(text string) { TurnOn(r, remark.Plain(text)) }
+
+// TurnOff is [Run.CheckOff] for a check with a kind. It is exported for schism's own packages only, like all functions
+// on remarks.
+func TurnOff(r *Run, check remark.Remark) {
+	if !slices.Contains(r.checksOff, check) {
+		r.checksOff = append(r.checksOff, check)
+	}
+}
+
+// TurnOn takes back a check of [TurnOff].
+func TurnOn(r *Run, check remark.Remark) {
+	r.checksOff = slices.DeleteFunc(r.checksOff, func(off remark.Remark) bool { return off == check })
+}
+
+// ChecksOffIn returns r.ChecksOff as values.
+func ChecksOffIn(r *Report) []remark.Remark { return r.checksOff }
+
+// Notify is [Run.Notice] for a notice with a kind.
+func Notify(r *Run, kind remark.Kind, text string) {
+	if notice := (remark.Remark{Kind: kind, Subject: text}); !slices.Contains(r.notices, notice) {
+		r.notices = append(r.notices, notice)
+	}
+}
+
+// AddNotice adds a notice to the report of a run that has ended.
+func AddNotice(r *Report, kind remark.Kind, text string) {
+	r.Notices = append(r.Notices, text)
+	r.remarks = append(slices.Clip(r.remarks), remark.Remark{Kind: kind, Subject: text})
+}
+
+// NoticesIn returns r.Notices as values.
+func NoticesIn(r *Report) (all []remark.Remark) {
+	for _, text := range r.Notices {
+		notice := remark.Remark{Subject: text}
+		if i := slices.IndexFunc(r.remarks, func(n remark.Remark) bool { return n.Subject == text }); i >= 0 {
+			notice = r.remarks[i]
+		}
+		all = append(all, notice)
+	}
+	return all
 }
 
 // insideOff names the checks that Outside turns off.
 const insideOff = "the invariants of the servers, such as one leader and a quorum for each commit: unset Outside"
 
 // offer records that a check is off, with the part of the System that turns it on, unless its user cannot set parts.
-func (h *host) offer(text string) {
+func (h *host) offer(check remark.Remark) {
 	if d := &h.y.Protocol.Deployment; !d.FromFlags && !d.IsBuiltIn {
-		h.Run.CheckOff(text)
+		TurnOff(&h.Run, check)
 	}
 }
 

@@ -3,10 +3,10 @@ package harness
 import (
 	"errors"
 	"fmt"
-	"slices"
 
 	"schism/checker"
 	"schism/nemesis"
+	"schism/scenarios/internal/cases/remark"
 	"schism/scenarios/internal/faults/classify"
 	"schism/scenarios/internal/observe/forced"
 	"schism/scenarios/internal/observe/writegap"
@@ -17,16 +17,16 @@ import (
 // This file connects a run whose schedule has "restart ... with members=" with package forced.
 
 // forcedOff names the checks that end with the first forced restart.
-const forcedOff = "after a forced restart: the invariants of the servers, such as one leader and a quorum for each " +
-	"commit, and the checks of service during faults, member lists, watches, the final log, and the " +
-	"ends of leases and sessions"
+var forcedOff = remark.Remark{Kind: remark.Forced, Subject: "after a forced restart",
+	Remedy: "the invariants of the servers, such as one leader and a quorum for each commit, and the checks of " +
+		"service during faults, member lists, watches, the final log, and the ends of leases and sessions"}
 
 // outsiderOff names the check that ends once a server refuses its leader.
 const outsiderOff = "after a server has stayed outside its leader's epoch: service during faults"
 
 // IsForced reports whether a member list has been forced in the run r, so that its observers have missed the later
 // events. It is exported for schism's own packages only.
-func IsForced(r *Run) bool { return slices.Contains(r.checksOff, forcedOff) }
+func IsForced(r *Run) bool { return remark.Has(r.checksOff, remark.Forced) }
 
 // checkForced returns an error if a run of s with count servers cannot have a list that a schedule forces.
 func (s *Scenario) checkForced(schedule nemesis.Schedule, count int) error {
@@ -110,7 +110,7 @@ func (h *host) takeForced(config *sim.Config) {
 			return operate(v, n, what)
 		}
 		if order.Forces != nil {
-			h.Run.CheckOff(forcedOff)
+			TurnOff(&h.Run, forcedOff)
 		}
 		return order, isList
 	}

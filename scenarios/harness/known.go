@@ -123,7 +123,7 @@ func (k *KnownFinding) hasIDOf(v *sim.Violation) bool {
 func (k *KnownFinding) hasSourceOf(v *sim.Violation, r *Report) bool {
 	isHang := programio.MayComeFromHang(v.ID, v.Subkind) || programio.IsBlockage(v.ID)
 	return k.Source == "" || k.Source == v.Source || isHang && slices.Contains(r.hangAliases, k.Source) ||
-		strings.Contains(v.Detail+"\n", programio.OtherAccess+k.Source+"\n")
+		k.Source == v.OtherSource
 }
 
 // findingFor returns the first element of Scenario.Known that matches a violation of the run, or nil.
@@ -166,8 +166,14 @@ func (r *Report) isSecondOpinion(v *sim.Violation, known []*sim.Violation) bool 
 // or the settings that leave out what it needs, as Go code. original is the run from which r was shrunk, or nil. The
 // result is "" without a new violation, and for mutants and built-in systems.
 func (r *Report) WayPast(original *Report) string {
+	first, others := WaysPast(r, original)
+	return first + others
+}
+
+// WaysPast is [Report.WayPast] with the first way apart. It is exported for schism's own packages only.
+func WaysPast(r, original *Report) (first, others string) {
 	if !r.needsWayPast() {
-		return ""
+		return "", ""
 	}
 	return r.Scenario.tools.WayPast(r, cmp.Or(original, r), r.shrunkGuard())
 }

@@ -85,11 +85,11 @@ func TestOnlyNewViolationOfAUsersSystemHasAWayPast(t *testing.T) {
 	} {
 		for i, change := range changes {
 			r := &Report{Scenario: &Scenario{}, Violations: []*sim.Violation{{ID: "a"}}}
-			r.Scenario.tools.WayPast = func(_, _ *Report, shrunk *Guard) string {
+			r.Scenario.tools.WayPast = func(_, _ *Report, shrunk *Guard) (_, _ string) {
 				if shrunk != nil {
-					return "shrunk"
+					return "shrunk", ""
 				}
-				return "original"
+				return "orig", "inal"
 			}
 			change(r)
 			if got := r.WayPast(nil); got != want {

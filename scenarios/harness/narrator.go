@@ -213,7 +213,7 @@ func (c *narrator) noteFault(v sim.View, s *sim.StepInfo) {
 	before := c.split
 	if c.split = c.sides(v); c.split != before &&
 		!strings.HasSuffix(s.Action.String(), strings.TrimPrefix(c.split, ":")) {
-		c.note(s, MomentFault, "%s%s%s", nemesis.Happened(s.When, s.Action), inOrderOfSizes(s.Action, c.split), guess)
+		c.note(s, MomentFault, "%s%s%s", nemesis.Happened(s.When, s.Action), c.sides(v, sizesOf(s.Action)...), guess)
 	} else if servers := v.Aimed(); servers != "" {
 		c.note(s, MomentFault, "%s (%s)%s", nemesis.Happened(s.When, s.Action), servers, guess)
 	} else if !expired(s.Action, s.At) {

@@ -88,8 +88,8 @@ func (c *narrator) noteExit(s *sim.StepInfo, reason string) {
 
 // sides returns how the network separates the servers, such as ": {n1 n2} | {n3}". If the links are cut so that there
 // are no groups, it lists the servers that each server hears. It returns "" if all hear each other, or if no story is
-// recorded.
-func (c *narrator) sides(v sim.View) string {
+// recorded. The groups come in the order of sizes, if they have those.
+func (c *narrator) sides(v sim.View, sizes ...string) string {
 	if !c.telling || !c.cuts {
 		return ""
 	}
@@ -113,6 +113,9 @@ func (c *narrator) sides(v sim.View) string {
 				groups = false
 			}
 		}
+	}
+	if groups {
+		kinds = inOrderOfSizes(kinds, sizes)
 	}
 	var parts []string
 	for _, set := range kinds {
@@ -159,25 +162,27 @@ func heardBy(servers []sim.NodeID, who, set checker.ServerSet) string {
 	return fmt.Sprintf("%s %s %s", inSet(servers, who), verb, inSet(servers, others))
 }
 
-// inOrderOfSizes orders a result of [narrator.sides] as a fault such as "split 2|3" lists its sizes. It leaves the
-// sides of any other fault as they are.
-func inOrderOfSizes(a sim.Action, sides string) string {
+// sizesOf returns the sides of a fault such as "split 2|3" as they are written, or nil for any other fault.
+func sizesOf(a sim.Action) []string {
 	fault, _ := classify.Fault(unwrapFault(a))
 	if _, isSplit := fault.(nemesis.Split); !isSplit {
-		return sides
+		return nil
 	}
+	return strings.Split(strings.TrimPrefix(fault.String(), "split "), "|")
+}
 
-	var ordered []string
-	left := strings.Split(strings.TrimPrefix(sides, ": "), " | ")
-	for size := range strings.SplitSeq(strings.TrimPrefix(fault.String(), "split "), "|") {
-		i := slices.IndexFunc(left, func(side string) bool { return strconv.Itoa(len(strings.Fields(side))) == size })
+// inOrderOfSizes returns the groups in the order of sizes, or as they are if one of the sizes fits none.
+func inOrderOfSizes(groups []checker.ServerSet, sizes []string) (ordered []checker.ServerSet) {
+	left := slices.Clone(groups)
+	for _, size := range sizes {
+		i := slices.IndexFunc(left, func(side checker.ServerSet) bool { return strconv.Itoa(side.Len()) == size })
 		if i < 0 {
-			return sides
+			return groups
 		}
 		ordered = append(ordered, left[i])
 		left = slices.Delete(left, i, i+1)
 	}
-	return ": " + strings.Join(append(ordered, left...), " | ")
+	return append(ordered, left...)
 }
 
 // shownStalls is the number of stalls of slow starts that a timeline shows. A run can have hundreds.

@@ -9,6 +9,7 @@ import (
 	"schism/checker"
 	"schism/nemesis"
 	"schism/scenarios/internal/cases/recorded"
+	"schism/scenarios/internal/cases/remark"
 	"schism/scenarios/internal/clients/attempts"
 	"schism/scenarios/internal/clients/promise"
 	"schism/scenarios/internal/faults/classify"
@@ -137,7 +138,7 @@ func (h *host) addPromises(r *Report) {
 func (r *ReadyRun) IsJudged() bool { return r.report.Violation == nil && len(r.report.Judgements) > 0 }
 
 // SystemNotices returns the texts of [Run.Notice], without the notices about known findings that Report.Notices adds.
-func (r *ReadyRun) SystemNotices() []string { return r.host.Run.notices }
+func (r *ReadyRun) SystemNotices() []string { return remark.Texts(r.host.Run.notices) }
 
 // History returns the operations that the judge of the service has got, or nil if the run was not judged.
 func (r *ReadyRun) History() []sim.Op {

@@ -8,6 +8,7 @@ import (
 	"schism/checker"
 	"schism/nemesis"
 	"schism/scenarios/internal/cases/constants"
+	"schism/scenarios/internal/cases/remark"
 	"schism/scenarios/internal/clients/attempts"
 	"schism/scenarios/internal/clients/calls"
 	"schism/scenarios/internal/clients/checklist"
@@ -175,6 +176,8 @@ type Report struct {
 	model string
 	// ready is nil unless the service of the run is a ready workload.
 	ready *ReadyRun
+	// remarks holds the kinds of Notices, and checksOff is ChecksOff as values.
+	remarks, checksOff []remark.Remark
 	// drawsLeaders is set by Run.DrawLeaders.
 	drawsLeaders bool
 	// sometimes is the result of SometimesOf.

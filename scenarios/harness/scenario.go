@@ -92,7 +92,7 @@ type Scenario struct {
 type Tools struct {
 	Explain func(c *Case) (*Report, *Slice, error)
 	Failure func(r *Report) string
-	WayPast func(r, original *Report, shrunk *Guard) string
+	WayPast func(r, original *Report, shrunk *Guard) (first, others string)
 	// Servers, if not nil, returns the number of servers for the runs of s, at most s.Servers. It returns 0 if the
 	// run that determines this number was aborted.
 	Servers func(s *Scenario) int

@@ -6,6 +6,7 @@ import (
 
 	"schism/checker"
 	"schism/nemesis"
+	"schism/scenarios/internal/cases/remark"
 	"schism/scenarios/internal/observe/expense"
 	"schism/scenarios/internal/observe/programio"
 	"schism/sim"
@@ -76,7 +77,7 @@ func (r *Runner) judgeSuspect(report *Report) {
 		// for a lock.
 		advice = "if it only needs more time, raise System.Bounds"
 	default:
-		report.Notices = append(report.Notices, noticeOfSilence(s, found, first.Place))
+		AddNotice(report, remark.Silence, noticeOfSilence(s, found, first.Place))
 		return
 	}
 

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/cases/remark"
 	"schism/scenarios/internal/clients/checklist"
 	"schism/scenarios/programs/internal/node"
 )
@@ -26,24 +27,26 @@ func (b *blueprint) listChecksOff(r *harness.Run) {
 	detectsRaces := slices.Contains(b.settings.host[raceSetting], raceOn) || r.Setting(raceSetting) == raceOn
 	for _, check := range []struct {
 		isOff bool
-		text  string
+		remark.Remark
 	}{
-		{mayHaveLeader && b.leaders == node.NoLeaders, "one leader for each term: set Log.Leads and Log.Follows"},
-		{isCluster && b.leaders == node.LeadersWithoutTerms, "one leader for each term: give Log.Leads a group"},
-		{mayHaveLeader && !applied, "equal entries on all servers: set Log.Applied"},
+		{mayHaveLeader && b.leaders == node.NoLeaders,
+			remark.Offer("one leader for each term", "set Log.Leads and Log.Follows")},
+		{isCluster && b.leaders == node.LeadersWithoutTerms,
+			remark.Offer("one leader for each term", "give Log.Leads a group")},
+		{mayHaveLeader && !applied, remark.Offer("equal entries on all servers", "set Log.Applied")},
 		{isCluster && b.localRead == nil && !has(func(p *node.Patterns) bool { return p.State != nil }),
-			"equal states on all servers: set Cluster.LocalRead or Log.State"},
+			remark.Offer("equal states on all servers", "set Cluster.LocalRead or Log.State")},
 		{applied && !has(func(p *node.Patterns) bool { return p.NoOp != nil || p.Restored != nil }),
-			"no skipped or missing entry: set Log.NoOp or Log.Restored"},
+			remark.Offer("no skipped or missing entry", "set Log.NoOp or Log.Restored")},
 		{slices.ContainsFunc(b.all, func(p *compiled) bool { return p.MayHalt }),
-			"silence after a disk error: unset Program.MayHalt"},
+			remark.Plain("silence after a disk error: unset Program.MayHalt")},
 		{slices.ContainsFunc(b.all, func(p *compiled) bool { return p.MayIgnoreSIGTERM }),
-			"an exit after SIGTERM: unset Program.MayIgnoreSIGTERM"},
-		{isCluster && b.mayNotReplicate, "replication to all servers: unset Cluster.MayNotReplicate"},
-		{!detectsRaces, `data races: set Settings["go.race"]`},
+			remark.Plain("an exit after SIGTERM: unset Program.MayIgnoreSIGTERM")},
+		{isCluster && b.mayNotReplicate, remark.Plain("replication to all servers: unset Cluster.MayNotReplicate")},
+		{!detectsRaces, remark.Offer("data races", `set Settings["go.race"]`)},
 	} {
 		if check.isOff {
-			r.CheckOff(check.text)
+			harness.TurnOff(r, check.Remark)
 		}
 	}
 }

@@ -154,7 +154,7 @@ func reportOfShrunk(t *testing.T, c *scenarios.Case, failed *scenarios.Report) s
 		t.Fatal(err)
 	}
 	return fmt.Sprintln(r.Headline(explanation), small.Case.Schedule, explanation,
-		harness.ToolsOf(c.Scenario).WayPast(r, failed, small.Case.Guard))
+		fmt.Sprint(harness.ToolsOf(c.Scenario).WayPast(r, failed, small.Case.Guard)))
 }
 
 func TestOnlyADelayedSyncExcusesAnExit(t *testing.T) {

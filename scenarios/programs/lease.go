@@ -9,6 +9,7 @@ import (
 
 	"schism/checker"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/cases/remark"
 	"schism/scenarios/internal/observe/lease"
 	"schism/scenarios/programs/internal/node"
 )
@@ -158,18 +159,18 @@ func (b *blueprint) watchLease(r *node.Run) {
 	r.Lease = lease.New(&rules, r.Healed)
 	harness.WatchLease(r.Run, r.Lease)
 	if b.lease.Acts == nil {
-		r.CheckOff("one holder at a time: set Lease.Holds and Lease.Acts")
+		harness.TurnOff(r.Run, remark.Offer("one holder at a time", "set Lease.Holds and Lease.Acts"))
 	} else {
-		r.CheckOff(lease.OverlapOff)
-		r.CheckOff(lease.HandoverOff)
+		harness.TurnOff(r.Run, lease.OverlapOff)
+		harness.TurnOff(r.Run, lease.HandoverOff)
 	}
 	if b.lease.Accepted == nil {
-		r.CheckOff("fencing, which also holds during pauses: set Lease.Accepted")
+		harness.TurnOff(r.Run, remark.Offer("fencing, which also holds during pauses", "set Lease.Accepted"))
 	}
 	if b.lease.Done == nil {
-		r.CheckOff("each item once: set Lease.Done")
+		harness.TurnOff(r.Run, remark.Offer("each item once", "set Lease.Done"))
 	}
 	if b.lease.Takeover == 0 {
-		r.CheckOff("a holder acts after the last fault: set Lease.Takeover")
+		harness.TurnOff(r.Run, remark.Offer("a holder acts after the last fault", "set Lease.Takeover"))
 	}
 }

@@ -77,7 +77,9 @@ func (t *trial) takeoverProblem(c harness.Case) string {
 	if err != nil || crashed.report.Violation != nil { // the hunt will show the violation
 		return ""
 	}
-	t.report.Notices = append(t.report.Notices, crashed.report.Notices...) // a takeover may need further commands
+	for _, notice := range harness.NoticesIn(crashed.report) { // a takeover may need further commands
+		harness.AddNotice(t.report, notice.Kind, notice.Subject)
+	}
 	// With several locks, the other servers may be busy with those that they have. So any action counts.
 	next, ok := crashed.monitor().ActionAfter(sim.Time(crash))
 	opening := fmt.Sprintf("In a trial run, the holder %s has crashed, and ", action.Node)

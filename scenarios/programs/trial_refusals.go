@@ -5,7 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"schism/scenarios/programs/internal/node"
+	"schism/scenarios/harness"
+	"schism/scenarios/internal/cases/remark"
 )
 
 // maxRefusals is the number of refused requests that a trial run lists.
@@ -14,9 +15,9 @@ const maxRefusals = 8
 // withRefusals adds the requests that a stand-in has refused to the error of a trial, or else to its warnings.
 func (t *trial) withRefusals(warnings []string, err error) ([]string, error) {
 	var refusals []string
-	for _, text := range t.report.Notices {
-		if strings.HasPrefix(text, node.RefusalNotice) && !slices.Contains(refusals, text) {
-			refusals = append(refusals, text)
+	for _, notice := range harness.NoticesIn(t.report) {
+		if notice.Kind == remark.Refusal && !slices.Contains(refusals, notice.Subject) {
+			refusals = append(refusals, notice.Subject)
 		}
 	}
 	if len(refusals) == 0 {

@@ -134,9 +134,9 @@ func TestSurveyPinsNoWindowForLossOfSavedUpdates(t *testing.T) {
 func TestReadOfRefusedUpdatePointsToTheRefusal(t *testing.T) {
 	y := system(services.Workload{}, variant{wipes: true})
 	r := run(t, scripted(t, y, "5s crash n1\n6s recover", "1s n1 write x 1.1", "1s n1 read x"))
-	wantText(t, waypast.Text(r, r, nil), "Workload.Promises")
+	wantText(t, fmt.Sprint(waypast.Text(r, r, nil)), "Workload.Promises")
 	r.History[0].Outcome = sim.Failed // as the client of a whole program records a refusal
-	wantText(t, waypast.Text(r, r, nil), "Replies.Refused")
+	wantText(t, fmt.Sprint(waypast.Text(r, r, nil)), "Replies.Refused")
 }
 
 func TestSurveyWithoutCrashesPassesOnlyRecoveredPanics(t *testing.T) {

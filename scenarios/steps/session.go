@@ -13,14 +13,12 @@ import (
 	"schism/checker"
 	"schism/scenarios"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/cases/experiment"
+	"schism/scenarios/internal/cases/remark"
 	"schism/scenarios/internal/cases/runname"
-	"schism/scenarios/internal/clients/calls"
 	"schism/scenarios/internal/hunt"
 	"schism/scenarios/internal/hunt/huntreport"
 	"schism/scenarios/internal/hunt/testconfig"
 	"schism/scenarios/internal/hunt/triage"
-	"schism/scenarios/internal/observe/programio"
 	"schism/scenarios/tool/inflight"
 	"schism/sim/printable"
 )
@@ -243,12 +241,12 @@ func (e *session) addValid(r *run, c *scenarios.Case, report *scenarios.Report) 
 	if report.NotJudged {
 		e.notice("the system has no judge, so only the test has checked the answers")
 	}
-	for _, text := range report.Notices {
-		switch {
-		case strings.Contains(text, calls.MayHideLoss):
+	for _, notice := range harness.NoticesIn(report) {
+		switch text := notice.Subject; {
+		case notice.Kind == remark.MayHideLoss:
 			e.caveat(text)
-		case text == experiment.UnknownLeader: // e.idle names the fault
-		case text != programio.DrawnLeader && text != experiment.InferredLeader:
+		case notice.Kind == remark.UnknownLeader: // e.idle names the fault
+		case notice.Kind != remark.GuessedLeader:
 			e.notice(text)
 		case len(e.idle.guesses()) == 0: // only a trigger has had the role, so no other notice names the guess
 			e.caveat(text)

@@ -2,7 +2,6 @@ package lesson
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"schism/scenarios/tool/lesson/internal/cluster"
@@ -134,7 +133,7 @@ func votesLost(f *film.Film) result {
 	const ballot = 100 * time.Millisecond // longer than a request and its answer, shorter than an election timeout
 	last := hint("Click a follower, and press “Force timeout”.")
 	for _, b := range beats(f, film.KindCampaign) {
-		if !strings.Contains(b.Text, "is forced") {
+		if !b.IsForced {
 			continue
 		}
 		lost, end := 0, min(f.End, b.At.Add(ballot))

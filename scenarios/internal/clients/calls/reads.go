@@ -11,9 +11,6 @@ import (
 // that the script does not read itself. They come after the heal and the last call, and before any desk closes, since
 // the probes that follow may overwrite the keys.
 
-// MayHideLoss is a part of each notice about keys that these reads have not checked.
-const MayHideLoss = "so a lost write can pass"
-
 // Read is a request that reads one key.
 type Read struct {
 	Operation

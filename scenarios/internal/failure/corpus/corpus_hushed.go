@@ -2,14 +2,13 @@ package corpus
 
 import (
 	"context"
-	"slices"
 
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/observe/programio"
+	"schism/scenarios/internal/cases/remark"
 )
 
 // LacksWrites reports whether a run has hushed a write to a file, which may be the fix of its failure.
-func LacksWrites(r *harness.Report) bool { return slices.Contains(r.Notices, programio.HushedWrite) }
+func LacksWrites(r *harness.Report) bool { return remark.Has(harness.NoticesIn(r), remark.HushedWrite) }
 
 // concludePlainly concludes from the plain build, since the run of the result hushed lacks writes. If the failure is
 // still there, it returns hushed, whose new log lines the user has come to read.

@@ -268,7 +268,8 @@ func (f *Failure) Describe(in *result.Failure) {
 	}
 
 	in.Report = printable.Log(account.String())
-	in.WayPast = printable.Log(told.WayPast(f.Report))
+	first, _ := harness.WaysPast(told, f.Report)
+	in.WayPast = printable.Log(first)
 }
 
 // SaveIndex implements [schism/scenarios.SaveIndex].

@@ -19,9 +19,9 @@ import (
 )
 
 // Text returns the lines for the failing run r. If r is the result of shrinking, shrunk is the guard of its case, and
-// original is the run from which it was shrunk. Otherwise shrunk is nil, and original is r. Text returns "" if there is
-// no way past the violation.
-func Text(r, original *harness.Report, shrunk *harness.Guard) string {
+// original is the run from which it was shrunk. Otherwise shrunk is nil, and original is r. The first way past the
+// violation is apart from the others, since a summary shows only that one. Both are "" if there is no way.
+func Text(r, original *harness.Report, shrunk *harness.Guard) (first, others string) {
 	var needs needs
 	if shrunk != nil {
 		needs = needsOf(r, original, shrunk.Aborted)
@@ -30,7 +30,7 @@ func Text(r, original *harness.Report, shrunk *harness.Guard) string {
 	var ways []way
 	switch {
 	case findings == nil, r.Scenario.System.Protocol.Deployment.FromFlags:
-		return ""
+		return "", ""
 	case harness.BrokenRuleOf(r) != nil:
 		ways = append([]way{listingOfRules(findings, shrunk)}, avoiding(r, needs)...)
 	case slices.ContainsFunc(findings, isWrongAnswer):
@@ -52,14 +52,15 @@ func Text(r, original *harness.Report, shrunk *harness.Guard) string {
 		ways = append(ways, way{"if the system need not recover, turn off that check and the final reads:",
 			"  " + promise.SafetyOnlyLine})
 	}
-	var lines []string
+	const margin = "\n         "
 	for i, w := range ways {
-		if i > 0 {
-			w[0] = "or " + w[0]
+		if i == 0 {
+			first = "past it  " + strings.Join(w, margin) + "\n"
+		} else {
+			others += margin[1:] + "or " + strings.Join(w, margin) + "\n"
 		}
-		lines = append(lines, w...)
 	}
-	return "past it  " + strings.Join(lines, "\n         ") + "\n"
+	return first, others
 }
 
 // A way is one way past a violation. Its first line is a sentence, which "or" may precede.

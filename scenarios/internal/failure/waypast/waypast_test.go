@@ -56,7 +56,7 @@ func TestEveryAssumptionIsRankedAndSpelledAsItsConstant(t *testing.T) {
 func TestEachViolationOfTheOriginalRunGetsAFinding(t *testing.T) {
 	r := &harness.Report{Scenario: new(harness.Scenario),
 		Violations: []*sim.Violation{{ID: "liveness-leader", Subkind: "stuck"}, {ID: "convergence"}}}
-	text := Text(r, r, nil)
+	text := textOf(r, r, nil)
 	for _, want := range []string{`ID: "liveness-leader", Subkind: "stuck", Reason`, `ID: "convergence", Reason`,
 		"hides every other liveness-leader of this subkind; the report of the shrunk run"} {
 		if !strings.Contains(text, want) {
@@ -68,7 +68,7 @@ func TestEachViolationOfTheOriginalRunGetsAFinding(t *testing.T) {
 func TestSafetyOnlyIsOfferedOnlyForRecovery(t *testing.T) {
 	for id, want := range map[string]bool{"liveness-answer": true, "service-answer": false, "linearizability": false} {
 		r := &harness.Report{Scenario: new(harness.Scenario), Violations: []*sim.Violation{{ID: id}}}
-		if text := Text(r, r, nil); strings.Contains(text, "SafetyOnly") != want {
+		if text := textOf(r, r, nil); strings.Contains(text, "SafetyOnly") != want {
 			t.Errorf("%s:\n%s", id, text)
 		}
 	}
@@ -85,7 +85,7 @@ func TestFindingRequiresAllFaultsOnlyIfTheyAreFew(t *testing.T) {
 		if r.Schedule, err = nemesis.ParseSchedule(schedule); err != nil {
 			t.Fatal(err)
 		}
-		if text := Text(r, r, new(harness.Guard)); !strings.Contains(text, want) {
+		if text := textOf(r, r, new(harness.Guard)); !strings.Contains(text, want) {
 			t.Errorf("want %q in\n%s", want, text)
 		}
 	}
@@ -124,7 +124,7 @@ func TestWayPastClaimsOnlyWhatShrinkingHasShown(t *testing.T) {
 		{"liveness-write", one, false, []string{"system.Availability.MayBeDown = 0"}, []string{"Assumes"}},
 	} {
 		r := shrunkReport(t, tt.id, tt.schedule)
-		text := Text(r, r, &harness.Guard{Aborted: tt.isAborted})
+		text := textOf(r, r, &harness.Guard{Aborted: tt.isAborted})
 		for _, want := range tt.want {
 			if !strings.Contains(text, want) {
 				t.Errorf("want %q in\n%s", want, text)
@@ -149,7 +149,7 @@ func TestRestartAfterDiskErrorOffersToLeaveOutAllRestarts(t *testing.T) {
 	r := shrunkReport(t, "agreement", "0s disk all write-error 50%\n")
 	for restarts, want := range []bool{false, true} {
 		r.Restarts = restarts
-		if text := Text(r, r, new(harness.Guard)); strings.Contains(text, "|= nemesis.TakesProcesses") != want {
+		if text := textOf(r, r, new(harness.Guard)); strings.Contains(text, "|= nemesis.TakesProcesses") != want {
 			t.Errorf("%d restarts:\n%s", restarts, text)
 		}
 	}
@@ -160,11 +160,11 @@ func TestMoreTimeIsOfferedForDivergence(t *testing.T) {
 		r := shrunkReport(t, "level:eventual", "")
 		r.Violations[0].Subkind = subkind
 		r.Scenario.System.Protocol.Goroutines = false
-		if text := Text(r, r, nil); strings.Contains(text, "Bounds.Converge = ") != want {
+		if text := textOf(r, r, nil); strings.Contains(text, "Bounds.Converge = ") != want {
 			t.Errorf("%q:\n%s", subkind, text)
 		}
 		r.Scenario.System.Protocol.Goroutines = true
-		if text := Text(r, r, nil); strings.Contains(text, "Bounds.Converge = ") {
+		if text := textOf(r, r, nil); strings.Contains(text, "Bounds.Converge = ") {
 			t.Errorf("%q, after the longest wait:\n%s", subkind, text)
 		}
 	}
@@ -174,7 +174,7 @@ func TestWrongAnswerGetsNoKnownFinding(t *testing.T) {
 	for _, id := range []string{"linearizability", "sequential", "level:eventual"} {
 		r := shrunkReport(t, "agreement", "1s crash n1\n")
 		r.Violations = append(r.Violations, &sim.Violation{ID: id})
-		if text := Text(r, r, new(harness.Guard)); strings.Contains(text, "KnownFinding") ||
+		if text := textOf(r, r, new(harness.Guard)); strings.Contains(text, "KnownFinding") ||
 			!strings.Contains(text, "survey") {
 			t.Errorf("%s:\n%s", id, text)
 		}
@@ -183,9 +183,9 @@ func TestWrongAnswerGetsNoKnownFinding(t *testing.T) {
 
 func TestPanicGetsAssumptionBeforeKnownFinding(t *testing.T) {
 	r := shrunkReport(t, "panic:main.open", "1s crash n1 losing 100%\n")
-	before, _, found := strings.Cut(Text(r, r, new(harness.Guard)), "or to hunt on until the bug is fixed")
+	before, _, found := strings.Cut(textOf(r, r, new(harness.Guard)), "or to hunt on until the bug is fixed")
 	if !found || !strings.Contains(before, "system.Assumes |= nemesis.TakesUnsynced") {
-		t.Error(Text(r, r, new(harness.Guard)))
+		t.Error(textOf(r, r, new(harness.Guard)))
 	}
 }
 
@@ -193,7 +193,7 @@ func TestFindingTakesNoFaultsFromAnotherViolation(t *testing.T) {
 	original := shrunkReport(t, "agreement", "1s crash n1\n")
 	shrunk := shrunkReport(t, "agreement", "1s crash n1\n")
 	shrunk.Violations[0].Subkind = "other"
-	if text := Text(shrunk, original, new(harness.Guard)); strings.Contains(text, "Takes: ") {
+	if text := textOf(shrunk, original, new(harness.Guard)); strings.Contains(text, "Takes: ") {
 		t.Error(text)
 	}
 }
@@ -207,4 +207,9 @@ func TestSettingsLeftAreThoseOfTheOriginalThatABugMayNeed(t *testing.T) {
 	if got := SettingsLeft(shrunk, original); len(got) != 1 || got[0] != needed {
 		t.Errorf("got %v", got)
 	}
+}
+
+func textOf(r, original *harness.Report, shrunk *harness.Guard) string {
+	first, others := Text(r, original, shrunk)
+	return first + others
 }

@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"schism/nemesis"
@@ -30,6 +29,8 @@ type Scale struct {
 	Reason string
 	// Irreplaceable is a server after whose loss no write has succeeded, or 0. Reason then has the details.
 	Irreplaceable sim.NodeID
+	// IsUnmeasured is set if the measurement has seen no failover. Factor is then 1.
+	IsUnmeasured bool
 	// SparesFaults is set if a user's script fixes the times of the faults.
 	SparesFaults bool
 	// Err is set if the measurement was aborted. Factor is then 1, and no run of a seed has a verdict.
@@ -50,12 +51,10 @@ func (s Scale) String() string {
 		s.Reason)
 }
 
-// Clauses returns the clause for the sentence of a verdict, given a result of [Scale.String]. It returns none at the
-// scale 1. A bug can slow down a failover, and so stretch the very deadlines that would have shown it.
-func Clauses(line string) []string {
-	number, _, _ := strings.Cut(strings.TrimPrefix(line, "time scale "), ":")
-	factor, err := Parse(number)
-	if err != nil || factor == 1 {
+// Clauses returns the clause for the sentence of a verdict, or none for a factor below 2. A bug can slow down a
+// failover, and so stretch the very deadlines that would have shown it.
+func Clauses(factor int) []string {
+	if factor <= 1 {
 		return nil
 	}
 	return []string{fmt.Sprintf("at time scale %d, default deadlines were %[1]d times as long", factor)}

@@ -4,27 +4,25 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
-	"strings"
 
 	"schism/nemesis"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/observe/programio"
+	"schism/scenarios/internal/cases/remark"
 )
 
 // This file decides whether a piece of advice applies to a system, and whether its test has already followed it.
 
 // applicableNotices returns the notices of runs of s, without the advice that its user has no reason to follow.
-func applicableNotices(s *harness.Scenario, notices []string) []string {
-	assumed := s.System.Assumes | harness.WorkloadOf(&s.System).Assumes()
-	return slices.DeleteFunc(slices.Clone(notices), func(text string) bool {
-		switch {
-		case strings.HasSuffix(text, programio.ReliesOnJournal):
-			return assumed&nemesis.TakesUnsynced != 0
-		case text == programio.DrawnLeader: // in an experiment, the user may have aimed at the leader
-			return isEventual(s) && harness.ChangesOf(s).Script == nil
+func applicableNotices(s *harness.Scenario, notices []remark.Remark) []string {
+	return remark.Texts(slices.DeleteFunc(slices.Clone(notices), func(notice remark.Remark) bool {
+		switch notice.Kind {
+		case remark.ReliesOnJournal:
+			return (s.System.Assumes|harness.WorkloadOf(&s.System).Assumes())&nemesis.TakesUnsynced != 0
+		case remark.GuessedLeader: // in an experiment, the user may have aimed at the leader
+			return s.System.Protocol.Goroutines && isEventual(s) && harness.ChangesOf(s).Script == nil
 		}
 		return false
-	})
+	}))
 }
 
 // isEventual reports whether s claims so little that its system needs no leader.

@@ -6,9 +6,9 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/cases/remark"
 	"schism/scenarios/internal/clients/maintenance"
 	"schism/scenarios/internal/clients/promise"
-	"schism/scenarios/internal/observe/programio"
 )
 
 func TestAdviceAppearsOnlyIfItApplies(t *testing.T) {
@@ -17,8 +17,9 @@ func TestAdviceAppearsOnlyIfItApplies(t *testing.T) {
 			y.Protocol.Deployment.Workload = &promise.Workload{Promises: []promise.Promise{p}}
 		}
 	}
-	sum := HuntSummary{Runs: 1, Operations: Operations{UpdatesSucceeded: 50}, Activity: Activity{Isolations: 4},
-		Notices: []string{programio.DrawnLeader, "store" + programio.ReliesOnJournal}}
+	sum := HuntSummary{Runs: 1, Operations: Operations{UpdatesSucceeded: 50}, Activity: Activity{Isolations: 4}}
+	notices := []remark.Remark{{Kind: remark.GuessedLeader, Subject: "a leader"},
+		{Kind: remark.ReliesOnJournal, Subject: "set strict-sync"}}
 	for _, tt := range []struct {
 		name, needless string
 		change         func(*harness.System)
@@ -37,6 +38,7 @@ func TestAdviceAppearsOnlyIfItApplies(t *testing.T) {
 			s.System.Protocol.Goroutines = true
 			s.System.Protocol.Deployment.HasSnapshots = true
 			tt.change(&s.System)
+			sum.Notices = applicableNotices(&s, notices)
 			text := reportOn(s, sum, MergeOptions{}).Result(ResultOptions{}).ShortText()
 			for _, topic := range []string{"snapshot", "strict-sync", "leader"} {
 				if strings.Contains(text, topic) == (topic == tt.needless) {

@@ -8,6 +8,7 @@ import (
 	"schism/checker"
 	"schism/nemesis"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/cases/remark"
 	"schism/scenarios/internal/clients/promise"
 	"schism/scenarios/internal/failure/corpus"
 	"schism/scenarios/internal/faults/classify"
@@ -178,7 +179,7 @@ func (r *HuntReport) claims() (clauses []string) {
 	var texts []string
 	names := map[string][]string{}
 	for _, s := range systems {
-		scale := timescale.Clauses(s.sum.TimeScale)
+		scale := timescale.Clauses(s.sum.scale().Factor)
 		text := strings.Join(slices.Concat(s.sum.Checked.Clauses(), scale, s.leaseCaveats(), s.caveats()), "; ")
 		if names[text] == nil && text != "" {
 			texts = append(texts, text)
@@ -197,7 +198,7 @@ func (r *HuntReport) claims() (clauses []string) {
 // leaseCaveats qualifies the claim that one holder acts at a time, if no run could have refuted it. That is so, for
 // example, if each holder has acted for a shorter time than two may overlap.
 func (s *systemRuns) leaseCaveats() []string {
-	isOff := slices.Contains(s.sum.ChecksOff, lease.OverlapOff) || slices.Contains(s.sum.ChecksOff, lease.HandoverOff)
+	isOff := remark.Has(s.sum.off(), remark.NoOverlap) || remark.Has(s.sum.off(), remark.NoHandover)
 	if !isOff || len(s.sum.Checked) == 0 || slices.ContainsFunc(s.tallies, (*Tally).hasFound) {
 		return nil
 	}

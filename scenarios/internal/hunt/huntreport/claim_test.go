@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/cases/remark"
 	"schism/scenarios/internal/clients/promise"
 	"schism/scenarios/internal/observe/lease"
 )
@@ -28,10 +29,10 @@ func TestClaimOfWorkersNamesTheirRules(t *testing.T) {
 
 func TestVerdictSaysIfNoRunCouldHaveShownTwoHolders(t *testing.T) {
 	checked := promise.Checked{{Claim: "the claim that one holder acts at a time", Class: promise.Network}}
-	for off, want := range map[string]bool{lease.OverlapOff: true, lease.HandoverOff: true, "each item once": false} {
+	for off, want := range map[remark.Remark]bool{lease.OverlapOff: true, lease.HandoverOff: true, {}: false} {
 		r := HuntReport{
 			Tallies:   []Tally{{Scenario: &harness.Scenario{Name: "workers/calm"}, Runs: 1}},
-			Summaries: []HuntSummary{{Runs: 1, Events: 1, Checked: checked, ChecksOff: []string{off}}},
+			Summaries: []HuntSummary{{Runs: 1, Events: 1, Checked: checked, Off: []remark.Remark{off}}},
 		}
 		if text := strings.Join(r.claims(), "; "); strings.Contains(text, "could have shown two holders") != want {
 			t.Errorf("with %q off, got %q", off, text)

@@ -216,7 +216,7 @@ func (s *systemRuns) lossNotices() (notices []string) {
 	classes := map[string][]string{}
 	for _, c := range s.sum.Losses {
 		reason := lossReason(c)
-		if c.Hidden > 0 && c.Shown == 0 && !strings.HasSuffix(reason, knownHides) {
+		if c.Hidden > 0 && c.Shown == 0 && reason != rarely+knownHides {
 			// The other runs have other reasons, but the user must learn what the finding has done.
 			reason = strings.TrimPrefix(reason+"; in some runs, a known finding hides a lost update", "; ")
 		}
@@ -234,11 +234,10 @@ func (s *systemRuns) lossNotices() (notices []string) {
 	return notices
 }
 
-const knownHides = "a known finding hides it"
+const rarely, knownHides = "most runs would not have shown a lost update, since ", "a known finding hides it"
 
 // lossReason returns the main reason why the runs of c would rarely have shown a loss, or "" if they would.
 func lossReason(c promise.ClassTally) string {
-	const rarely = "most runs would not have shown a lost update, since "
 	tested := c.Runs - c.Untested
 	unexposed := tested - c.Shown - c.Excused - c.Unchecked - c.Accepted - c.Undecided - c.Hidden - c.Unjudged
 	switch most := max(unexposed, c.Accepted, c.Undecided, c.Hidden, c.Unjudged); {

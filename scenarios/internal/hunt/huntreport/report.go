@@ -374,7 +374,7 @@ func (r *HuntReport) conclude(s *harness.Scenario, sum *HuntSummary, o MergeOpti
 			r.Unreached = append(r.Unreached, s.Name+": "+m)
 		}
 	}
-	r.Notices = addNotices(r.Notices, applicableNotices(s, sum.Notices))
+	r.Notices = addNotices(r.Notices, sum.Notices)
 	for _, faults := range sum.Faults.neverFired() {
 		r.NeverFired = append(r.NeverFired, s.Name+": "+faults)
 	}

@@ -36,6 +36,9 @@ func (r *HuntReport) Result(o ResultOptions) *result.Result {
 	res := &result.Result{End: r.End, Wall: r.Wall, KnownRuns: r.Known, Notices: slices.Clone(r.Notices),
 		Figures: figures.all, Statistics: figures.statistics, NotTested: r.notTested(&o), Claims: r.claims(),
 		Charts: r.distributions(), OwesRuns: r.owesRuns()}
+	if len(r.ChecksOff) > 0 { // a caller may have removed them
+		res.ChecksOff = checksOff(r.systems())
+	}
 	res.Include(r.plantedLosses())
 	for i := range r.Tallies {
 		t := &r.Tallies[i]
@@ -208,9 +211,6 @@ func (r *HuntReport) notTested(o *ResultOptions) []string {
 			lines = append(lines, fmt.Sprintf("not found yet: the known bug of %s (%s; a rare bug takes up to %d)",
 				t.Scenario.Name, printable.Count(t.Runs, "seed"), MutantRuns))
 		}
-	}
-	for _, text := range r.ChecksOff {
-		lines = append(lines, result.CheckOff+text)
 	}
 	lines = append(lines, r.unexercised()...)
 	lines = append(lines, r.bySystem(func(sum *HuntSummary) []string { return sum.Excuses.Lines() })...)

@@ -3,15 +3,14 @@ package huntreport
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"time"
 
 	"schism/checker"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/cases/remark"
 	"schism/scenarios/internal/clients/promise"
 	"schism/scenarios/internal/faults/sweep"
 	"schism/scenarios/internal/hunt/result"
-	"schism/scenarios/internal/observe/programio"
 	"schism/scenarios/internal/observe/writegap"
 	"schism/scenarios/internal/plans/usual"
 	"schism/sim"
@@ -52,6 +51,8 @@ type HuntSummary struct {
 	Silent int `json:"silent,omitempty"`
 	// ChecksOff lists the texts of Run.CheckOff that all runs have recorded.
 	ChecksOff []string `json:"checks_off,omitempty"`
+	// Off is opaque. It holds ChecksOff as values, except in the results of earlier releases.
+	Off []remark.Remark `json:"off,omitempty"`
 	// EndedEarly counts the runs that a known finding has ended before they could be judged.
 	EndedEarly int `json:"ended_early,omitempty"`
 	// Unchecked counts the successful operations of the runs without any check of safety.
@@ -66,6 +67,8 @@ type HuntSummary struct {
 	Checked promise.Checked `json:"checked,omitempty"`
 	// TimeScale is the line on the time scale of the system, or "" if it has none; see System.TimeScale.
 	TimeScale string `json:"time_scale,omitempty"`
+	// Scale is opaque. It holds the facts of that line, except in the results of earlier releases.
+	Scale scaleFacts `json:"scale,omitzero"`
 	// Lines is opaque. It records the lines that change files, and those at which the scenario every-line has crashed.
 	Lines sweep.Tally `json:"file_lines,omitzero"`
 	// Faults is opaque. HuntReport.NeverFired follows from it.
@@ -76,6 +79,12 @@ type HuntSummary struct {
 	Spread result.Spread `json:"spread,omitzero"`
 	// WriteGaps is opaque. It holds the distribution of Report.WriteGap if the scenario is a user's own experiment.
 	WriteGaps writegap.Tally `json:"write_gaps,omitzero"`
+}
+
+// scaleFacts holds the parts of a [timescale.Scale] by which a hunt decides. It is zero if the system has none.
+type scaleFacts struct {
+	Factor       int  `json:"factor"`
+	IsUnmeasured bool `json:"unmeasured,omitempty"`
 }
 
 // FindingGroup counts the runs that have the same violation, or no verdict.
@@ -89,14 +98,19 @@ type FindingGroup struct {
 // SummaryOf returns the summary of one run, which the given seed repeats. Its finding is nil if the run is valid.
 // The runner of r must not have made another run since.
 func SummaryOf(r *harness.Report, seed uint64, finding *Finding) *HuntSummary {
+	notices := harness.NoticesIn(r)
 	s := &HuntSummary{Scenario: r.Scenario.Name, Runs: 1, FirstSeed: seed, Events: r.Events, Virtual: r.Virtual,
 		Operations: operationsOf(r), Activity: activityOf(r, seed), Audits: r.Audits, Faults: firingOf(r),
-		Lines: usual.LinesOf(r), Notices: addNotices(nil, r.Notices), ChecksOff: r.ChecksOff,
-		TimeScale: usual.ScaleTextOf(r)}
+		Lines: usual.LinesOf(r), Notices: addNotices(nil, applicableNotices(r.Scenario, notices)),
+		ChecksOff: r.ChecksOff, Off: harness.ChecksOffIn(r), TimeScale: usual.ScaleTextOf(r)}
+	if s.TimeScale != "" {
+		scale := harness.ToolsOf(r.Scenario).Scale()
+		s.Scale = scaleFacts{scale.Factor, scale.IsUnmeasured}
+	}
 	if finding != nil && finding.Known && len(r.Judgements) == 0 {
 		s.EndedEarly = 1
 	}
-	if slices.ContainsFunc(r.Notices, func(text string) bool { return strings.Contains(text, programio.Silent) }) {
+	if remark.Has(notices, remark.Silence) {
 		s.Silent = 1
 	}
 	if harness.ChecksNoSafety(r) {
@@ -141,9 +155,14 @@ func (s *HuntSummary) Add(other *HuntSummary) {
 	switch {
 	case other.Events == 0: // the process of the run has died, so its checks are not known
 	case s.Events == 0:
+		s.Off = slices.Clone(other.off())
 		s.ChecksOff = slices.Clone(other.ChecksOff)
 	default:
-		s.ChecksOff = common(s.ChecksOff, other.ChecksOff)
+		s.Off = slices.DeleteFunc(s.off(), func(check remark.Remark) bool { return !other.isOff(check) })
+		if len(s.Off) < len(s.ChecksOff) {
+			s.Off = append([]remark.Remark(nil), s.Off...) // nil if it is empty, as after JSON
+			s.ChecksOff = remark.Texts(s.Off)
+		}
 	}
 	s.Runs += other.Runs
 	s.EndedEarly += other.EndedEarly
@@ -165,7 +184,10 @@ func (s *HuntSummary) Add(other *HuntSummary) {
 	s.Written = s.Written.add(other.Written)
 	s.Lines.Add(other.Lines)
 	s.WriteGaps.Add(other.WriteGaps)
-	s.TimeScale = max(s.TimeScale, other.TimeScale) // they are equal, unless one has no runs
+	if other.TimeScale > s.TimeScale { // they are equal, unless one has no runs
+		s.TimeScale = other.TimeScale
+		s.Scale = other.scale()
+	}
 	s.Notices = addNotices(s.Notices, other.Notices)
 	s.Silent += other.Silent
 	s.Sometimes = s.Sometimes.add(other.Sometimes)
@@ -225,13 +247,10 @@ func (s *HuntSummary) spread() result.Spread {
 	return result.SpreadOf(s.FirstSeed, outcome)
 }
 
-// common removes the texts from a that b lacks, and returns the result.
-func common(a, b []string) []string {
-	a = slices.DeleteFunc(a, func(text string) bool { return !slices.Contains(b, text) })
-	if len(a) == 0 {
-		return nil
-	}
-	return a
+// isOff reports whether s has a check, whatever its kind: that of an earlier release is only read from its words.
+func (s *HuntSummary) isOff(check remark.Remark) bool {
+	isSame := func(c remark.Remark) bool { return c.Subject == check.Subject && c.Remedy == check.Remedy }
+	return slices.ContainsFunc(s.off(), isSame)
 }
 
 // silentLines returns the line on s.Silent, or nil.

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/cases/remark"
 	"schism/scenarios/internal/clients/promise"
 	"schism/scenarios/internal/plans/usual"
 	"schism/sim/printable"
@@ -143,7 +144,7 @@ func ConcludeSystems(r *HuntReport) (sentences []string) {
 			}
 		}
 	}
-	r.ChecksOff = checksOff(systems)
+	r.ChecksOff = remark.Texts(checksOff(systems))
 	r.Notices = addNotices(r.Notices, weakSpots(systems))
 	return sentences
 }
@@ -212,23 +213,23 @@ func (s *systemRuns) hidesAllAnswers(id string) bool {
 	return true
 }
 
-// checksOff returns HuntReport.ChecksOff.
-func checksOff(systems []*systemRuns) (texts []string) {
+// checksOff returns HuntReport.ChecksOff as values.
+func checksOff(systems []*systemRuns) (all []remark.Remark) {
 	for _, s := range systems {
 		// A user cannot change a built-in system, but can turn off its invariants.
 		if first := s.tallies[0].Scenario; usual.IsBuiltIn(first) && !first.System.Outside {
 			continue
 		}
-		for _, text := range s.sum.ChecksOff {
-			hasCheck := func(other *systemRuns) bool { return !slices.Contains(other.sum.ChecksOff, text) }
-			if slices.ContainsFunc(systems, hasCheck) {
-				texts = append(texts, s.name+": "+text)
-			} else if !slices.Contains(texts, text) {
-				texts = append(texts, text)
+		for _, check := range s.checksOff() {
+			if slices.ContainsFunc(systems, func(other *systemRuns) bool { return !other.sum.isOff(check) }) {
+				check.Subject = s.name + ": " + check.Subject
+			}
+			if !slices.Contains(all, check) {
+				all = append(all, check)
 			}
 		}
 	}
-	return texts
+	return all
 }
 
 // checksOffLines returns r.ChecksOff under a heading, or nil if it is empty.

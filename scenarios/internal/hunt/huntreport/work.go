@@ -3,10 +3,8 @@ package huntreport
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"schism/checker"
-	"schism/scenarios/internal/plans/usual"
 	"schism/sim/printable"
 )
 
@@ -98,7 +96,7 @@ func (r *HuntReport) addWork(l *figureList) {
 		if mayElect && 2*a.IsolationsWithElection < a.Isolations { // the faults may be too short
 			return []string{sum.TimeScale, a.isolations()}
 		}
-		if strings.Contains(sum.TimeScale, usual.NoFailover) { // isolations are counted only if the leader is known
+		if sum.scale().IsUnmeasured { // isolations are counted only if the leader is known
 			return []string{sum.TimeScale}
 		}
 		return nil

@@ -9,7 +9,6 @@ import (
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/clients/promise"
 	"schism/scenarios/internal/hunt/result"
-	"schism/scenarios/internal/plans/usual"
 )
 
 func TestShortResultKeepsTheFiguresThatLimitAPass(t *testing.T) {
@@ -33,7 +32,8 @@ func TestShortResultKeepsTheFiguresThatLimitAPass(t *testing.T) {
 		{"1 of 4 long isolations", HuntSummary{Activity: Activity{Isolations: 4, IsolationsWithElection: 1}}, true},
 		{"time scale 1", HuntSummary{TimeScale: "time scale 1: measured"}, false},
 		{"time scale 4", HuntSummary{TimeScale: "time scale 4: measured"}, true},
-		{"no failover", HuntSummary{TimeScale: "time scale 1: there is " + usual.NoFailover}, true},
+		{"reworded", HuntSummary{TimeScale: "time scale 1: reworded", Scale: scaleFacts{1, true}}, true},
+		{"no failover", HuntSummary{TimeScale: "time scale 1: there is no failover"}, true},
 		{"no failover was measured", HuntSummary{TimeScale: "time scale 1: no failover was measured"}, true},
 		{"1 of 5 with crashes", losses(1, 4), false},
 		{"0 of 5 with crashes", losses(0, 5), true},

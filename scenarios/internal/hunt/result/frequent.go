@@ -1,9 +1,6 @@
 package result
 
-import (
-	"slices"
-	"strings"
-)
+import "slices"
 
 // This file is about the findings that end so many runs that they may hide others.
 
@@ -31,14 +28,7 @@ func (f *Finding) firstWayPast() string {
 	if !f.isFrequent {
 		return ""
 	}
-	var b strings.Builder
-	for line := range strings.Lines(f.WayPast) {
-		if strings.HasPrefix(strings.TrimSpace(line), "or ") {
-			break
-		}
-		b.WriteString(line)
-	}
-	return b.String()
+	return f.WayPast
 }
 
 // isBehind reports whether the hunt has found the shrunk failure l by leaving out a fault that the shrunk failure other

@@ -13,6 +13,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"schism/scenarios/internal/cases/brief"
+	"schism/scenarios/internal/cases/remark"
 	"schism/scenarios/tool/ending"
 )
 
@@ -201,20 +202,22 @@ func TestOnlyACommandThatRepeatsTheFailureIsCalledReplay(t *testing.T) {
 }
 
 func TestChecksThatAreOffTakeOneLine(t *testing.T) {
-	off := []string{CheckOff + "leaders: set A", CheckOff + "store: replicas: set B", CheckOff + "mine"}
-	passing := &Result{Checks: []*Check{scenario("store/calm", nil)}, NotTested: off}
+	off := []remark.Remark{remark.Offer("leaders", "set A"), remark.Offer("store: replicas", "set B"),
+		remark.Plain("mine")}
+	passing := &Result{Checks: []*Check{scenario("store/calm", nil)}, ChecksOff: off}
 	if got := passing.Text(); !strings.Contains(got, "checks off: leaders (set A); store: replicas (set B); mine\n") {
 		t.Errorf("the details are %q", got)
 	}
 
-	passing.NotTested = append(slices.Clone(off), CheckOff+"recovery: unset C", CheckOff+"entries: correct D")
-	const asked = "checks off: mine; recovery (unset C); entries (correct D)\n"
+	passing.ChecksOff = append(slices.Clone(off), remark.Plain("recovery: unset C"), remark.Plain("entries: set D"))
+	const asked = "checks off: mine; recovery (unset C); entries (set D)\n"
 	if got := passing.Gaps(); got != asked || !strings.Contains(passing.ShortText(), asked) {
 		t.Errorf("got %q and %q, want %q", got, passing.ShortText(), asked)
 	}
 
 	r := failing()
-	r.NotTested = append(off, "never fired: crash n1")
+	r.ChecksOff = off
+	r.NotTested = []string{"never fired: crash n1"}
 	want := "not tested:\n  never fired: crash n1\nchecks off: leaders (set A); store: replicas (set B); mine\n"
 	if got := r.Gaps(); got != want {
 		t.Errorf("got %q, want %q", got, want)

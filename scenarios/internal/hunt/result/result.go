@@ -17,12 +17,12 @@ import (
 	"cmp"
 	"fmt"
 	"path"
-	"slices"
 	"strings"
 	"time"
 
 	"schism/checker"
 	"schism/scenarios/internal/cases/brief"
+	"schism/scenarios/internal/cases/remark"
 	"schism/scenarios/tool/ending"
 	"schism/sim/printable"
 )
@@ -61,6 +61,8 @@ type Result struct {
 	Notices []string
 	// NotTested lists the gaps of the hunt, each as its kind and a text: "never fired: store/aimed: crash n1".
 	NotTested []string
+	// ChecksOff lists the checks that were off in all runs of a system.
+	ChecksOff []remark.Remark `json:",omitempty"`
 	// Figures describes the work of the hunt: "52 restarts, 27 power losses that undid changes".
 	Figures []string
 	// Charts holds the distributions of an experiment.
@@ -88,6 +90,7 @@ func (r *Result) Include(part *Result) {
 	r.KnownRuns += part.KnownRuns
 	r.Notices = append(r.Notices, part.Notices...)
 	r.NotTested = append(r.NotTested, part.NotTested...)
+	r.ChecksOff = append(r.ChecksOff, part.ChecksOff...)
 	r.Figures = append(r.Figures, part.Figures...)
 	r.Charts = append(r.Charts, part.Charts...)
 	r.Statistics = append(r.Statistics, part.Statistics...)
@@ -101,8 +104,14 @@ func (r *Result) remarks() []string {
 	return r.Remarks
 }
 
-// notTested returns r.NotTested, after the gaps of the corpus.
-func (r *Result) notTested() []string { return slices.Concat(r.gapsOfCases(), r.NotTested) }
+// notTested returns r.NotTested, after the gaps of the corpus and the checks that are off.
+func (r *Result) notTested() []string {
+	gaps := r.gapsOfCases()
+	for _, check := range r.ChecksOff {
+		gaps = append(gaps, "check off: "+check.String())
+	}
+	return append(gaps, r.NotTested...)
+}
 
 // Table is a small table of text. Each of its rows has as many cells as the header.
 type Table struct {
@@ -286,7 +295,7 @@ type Story struct {
 	// Report is the text of Account. The failures that earlier releases have stored lack Account. They have a long
 	// text in Report, and its beginning in Brief, which is otherwise "".
 	Report, Brief string
-	// WayPast names the ways to continue the hunt.
+	// WayPast names the first way to continue the hunt.
 	WayPast string
 	// Case and Page are the files of the case and of its report, with slashes. Each may be "".
 	Case, Page string

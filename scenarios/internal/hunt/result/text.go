@@ -8,7 +8,7 @@ import (
 	"text/tabwriter"
 
 	"schism/scenarios/internal/cases/brief"
-	"schism/sim/lazyregexp"
+	"schism/scenarios/internal/cases/remark"
 )
 
 // maxListed is the number of findings that text lists one by one. A user's own check may have very many IDs.
@@ -33,7 +33,7 @@ func (r *Result) ShortText() string {
 		return slices.Contains(r.Statistics, line)
 	})
 	short.Charts = slices.DeleteFunc(slices.Clone(r.Charts), func(c Chart) bool { return c.IsDetail })
-	short.NotTested = r.withoutUnclaimed()
+	short.ChecksOff = r.withoutUnclaimed()
 	return short.Text()
 }
 
@@ -110,45 +110,33 @@ func (r *Result) Notes() string {
 	return r.Guarantees.text() + lines("", r.Known) + lines("notice: ", r.Notices)
 }
 
-// CheckOff begins each element of Result.NotTested that is a check which is off. The name of the check follows, and
-// then a colon and the way to turn it on.
-const CheckOff = "check off: "
-
 // Gaps returns the lines on what was not tested. The checks that are off share one line, which says how to turn them
 // on. After a pass, it leaves out the checks of claims that the test has not made.
 func (r *Result) Gaps() string {
 	short := *r
-	short.NotTested = r.withoutUnclaimed()
+	short.ChecksOff = r.withoutUnclaimed()
 	return short.allGaps()
 }
 
-// unclaimedCheck matches a check that waits for a further claim, as in "equal replicas: set System.Replica". A check
-// that the test has asked for, or has opted out of, has another remedy, such as "correct" or "unset".
-var unclaimedCheck = lazyregexp.New("^" + CheckOff + ".*: (set|implement|give) [^:]*$")
-
-// withoutUnclaimed returns r.NotTested without the unclaimed checks. They stay beside a finding, since one of them may
+// withoutUnclaimed returns r.ChecksOff without the unclaimed checks. They stay beside a finding, since one of them may
 // show its cause.
-func (r *Result) withoutUnclaimed() []string {
+func (r *Result) withoutUnclaimed() []remark.Remark {
 	if findings, _ := r.Findings(); len(findings) > 0 {
-		return r.NotTested
+		return r.ChecksOff
 	}
-	return slices.DeleteFunc(slices.Clone(r.NotTested), unclaimedCheck.MatchString)
+	isUnclaimed := func(check remark.Remark) bool { return check.Kind == remark.Unclaimed }
+	return slices.DeleteFunc(slices.Clone(r.ChecksOff), isUnclaimed)
 }
 
 // allGaps is Gaps with all checks that are off.
 func (r *Result) allGaps() string {
-	var gaps, off []string
-	for _, gap := range r.notTested() {
-		check, isOff := strings.CutPrefix(gap, CheckOff)
-		colon := strings.LastIndex(check, ": ") // the name of a system and a colon may precede that of the check
-		switch {
-		case !isOff:
-			gaps = append(gaps, gap)
-		case colon < 0:
-			off = append(off, check)
-		default:
-			off = append(off, check[:colon]+" ("+check[colon+len(": "):]+")")
+	gaps := slices.Concat(r.gapsOfCases(), r.NotTested)
+	var off []string
+	for _, check := range r.ChecksOff {
+		if check.Remedy != "" {
+			check.Subject += " (" + check.Remedy + ")"
 		}
+		off = append(off, check.Subject)
 	}
 	text := ""
 	if len(gaps) > 0 {

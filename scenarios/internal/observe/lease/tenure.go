@@ -7,6 +7,7 @@ import (
 	"sort"
 
 	"schism/checker"
+	"schism/scenarios/internal/cases/remark"
 	"schism/sim"
 )
 
@@ -151,10 +152,12 @@ func (m *Monitor) ActionAfter(since sim.Time) (first Line, ok bool) {
 	return first, ok
 }
 
-// The texts for the summary of a hunt in which the check for two holders could not have failed.
-const (
-	OverlapOff  = "one holder at a time: lower Lease.Overlap, since no holder has acted for that long"
-	HandoverOff = "one holder at a time: no run has had a second holder; check Sizes and Lease.Duration"
+// The remarks for the summary of a hunt in which the check for two holders could not have failed.
+var (
+	OverlapOff = remark.Remark{Kind: remark.NoOverlap, Subject: "one holder at a time",
+		Remedy: "lower Lease.Overlap, since no holder has acted for that long"}
+	HandoverOff = remark.Remark{Kind: remark.NoHandover, Subject: "one holder at a time",
+		Remedy: "no run has had a second holder; check Sizes and Lease.Duration"}
 )
 
 // CanOverlap reports whether any tenure has acted for longer than the tolerated overlap. If none does, the check for

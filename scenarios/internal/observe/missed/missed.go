@@ -119,7 +119,7 @@ func (f *Fault) AwaitsMessages() bool { return len(f.links) > 0 || f.holds }
 func (f *Fault) miss(a sim.Act) {
 	reason := a.Missed
 	if a.To != 0 {
-		reason = "none of its links was " + strings.TrimPrefix(reason, "was not ")
+		reason = "none of its links was " + a.Lacked
 	} else if a.From != 0 {
 		reason = a.From.String() + " " + reason
 	}

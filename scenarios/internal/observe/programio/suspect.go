@@ -5,7 +5,7 @@ import "schism/sim"
 // SilentID is the ID of the violation of a process that hung when schism ended it.
 const SilentID = "hang:silent"
 
-// Silent is a part of the notice on a process whose silence may be a halt on purpose. Hunts count those runs by it.
+// Silent is a part of the notice on a process whose silence may be a halt on purpose.
 const Silent = " neither answered nor refused nor exited until schism ended it"
 
 // IsBlockage reports whether id is that of a hang in which goroutines wait, and do not compute.

@@ -42,14 +42,11 @@ func ScaleTextOf(r *harness.Report) string {
 	return scale.String()
 }
 
-// NoFailover is a part of each line on a time scale that could not be fitted to the system.
-const NoFailover = "no failover"
-
 // noFailover is the result of a measurement in which the cluster has not recovered from the loss of a server.
 type noFailover struct{ lost sim.NodeID }
 
 func (e noFailover) Error() string {
-	return fmt.Sprintf("there is %s: no write succeeded within %v after %v was cut off and had crashed", NoFailover,
+	return fmt.Sprintf("there is no failover: no write succeeded within %v after %v was cut off and had crashed",
 		longestFailover, e.lost)
 }
 
@@ -102,7 +99,7 @@ func measureScale(y harness.System) (scale timescale.Scale) {
 		if err != nil && seed == 1 {
 			var missing noFailover
 			errors.As(err, &missing)
-			return timescale.Scale{Factor: 1, Reason: err.Error(), Irreplaceable: missing.lost}
+			return timescale.Scale{Factor: 1, Reason: err.Error(), Irreplaceable: missing.lost, IsUnmeasured: true}
 		}
 		if err == nil {
 			failovers = append(failovers, failover)
@@ -161,7 +158,7 @@ func measureFailover(s *harness.Scenario, seed uint64) (longest time.Duration, _
 		}
 	}
 	if first == 0 {
-		return 0, errors.New(NoFailover + " was measured, since no write succeeded in a run without faults")
+		return 0, errors.New("no failover was measured, since no write succeeded in a run without faults")
 	}
 	loss := first.Truncate(time.Millisecond) + steadyTime
 	c.Workload = failoverWorkload(drawn, loss-begin+oldAnswers)

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"time"
 
+	"schism/scenarios/harness"
+	"schism/scenarios/internal/cases/remark"
 	"schism/sim"
 )
 
@@ -31,15 +33,13 @@ func (p *process) dependency() *Dependency {
 	return &p.run.Dependencies[p.id.Number()-1]
 }
 
-// RefusalNotice begins the notice of a request that a stand-in does not support.
-const RefusalNotice = "the stand-in for "
-
 // watchRefusals turns a line such as "unsupported CONFIG SET" of a stand-in into a notice. A library may ignore the
 // error and then wait for ever, so that the user would look for a mistake in the wrong place.
 func (p *process) watchRefusals(line string) {
 	request, isRefusal := strings.CutPrefix(line, "unsupported ")
 	if d := p.dependency(); isRefusal && d != nil && d.StandsInFor != "" {
-		p.run.Notice(RefusalNotice + d.StandsInFor + " does not support " + readable(request))
+		harness.Notify(p.run.Run, remark.Refusal,
+			"the stand-in for "+d.StandsInFor+" does not support "+readable(request))
 	}
 }
 

@@ -4,7 +4,8 @@ import (
 	"bytes"
 	"strings"
 
-	"schism/scenarios/internal/observe/programio"
+	"schism/scenarios/harness"
+	"schism/scenarios/internal/cases/remark"
 )
 
 // hush returns p with the binary for this run.
@@ -24,7 +25,8 @@ const newLog = "new log"
 // outputHushed handles bytes from a hushed statement.
 func (p *process) outputHushed(b []byte, isForFile bool) {
 	if isForFile {
-		p.run.Notice(programio.HushedWrite)
+		harness.Notify(p.run.Run, remark.HushedWrite,
+			"a new log statement writes to a file; in this run, its output goes to the timeline instead")
 	}
 	for part := range bytes.Lines(b) {
 		p.partialHushed = append(p.partialHushed, part...)

@@ -3,6 +3,7 @@ package node
 import (
 	"slices"
 
+	"schism/scenarios/harness"
 	"schism/scenarios/internal/observe/lease"
 	"schism/scenarios/programs/internal/decode"
 	"schism/scenarios/programs/internal/guest/wire"
@@ -26,7 +27,7 @@ func (p *process) watchLease(line string) {
 	case m.Holds != nil && slices.Contains(marks, lease.MarkHolds):
 		p.narrate("takes the lease", readable(line))
 		if m.HasChangedHands() {
-			p.run.CheckOn(lease.HandoverOff)
+			harness.TurnOn(p.run.Run, lease.HandoverOff)
 		}
 	case m.Acts != nil && slices.Contains(marks, lease.MarkActs):
 		p.out.Decide("acts", readable(line))
@@ -34,7 +35,7 @@ func (p *process) watchLease(line string) {
 		p.out.Decide("log", readable(line))
 	}
 	if len(marks) > 0 && m.CanOverlap() {
-		p.run.CheckOn(lease.OverlapOff)
+		harness.TurnOn(p.run.Run, lease.OverlapOff)
 	}
 	if violation != nil {
 		p.host.Fail(violation)

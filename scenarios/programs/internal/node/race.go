@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"schism/scenarios/internal/observe/programio"
 	"schism/scenarios/programs/internal/guest/wire"
 	"schism/scenarios/programs/internal/stacks"
 	"schism/sim"
@@ -72,8 +71,9 @@ func identifyRace(v *sim.Violation, a, b access, linesOf func(file string) []str
 	v.ID = "data-race:" + writer.culprit()
 	v.Place = writer.line().Place()
 	v.Source = sourceAt(writer.line(), linesOf)
-	if source := sourceAt(other.line(), linesOf); source != "" {
-		v.Detail += programio.OtherAccess + source
+	v.OtherSource = sourceAt(other.line(), linesOf)
+	if v.OtherSource != "" {
+		v.Detail += "\n  the write races with: " + v.OtherSource
 	}
 
 	if name := writer.variable(linesOf); name != "" {

@@ -7,8 +7,8 @@ import (
 
 	"schism/checker"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/cases/remark"
 	"schism/scenarios/internal/observe/overlap"
-	"schism/scenarios/internal/observe/programio"
 )
 
 // logField is a field of programs.Log whose pattern does harm if it does not fit the program's output.
@@ -37,9 +37,11 @@ var logFields = []logField{
 	{"Members", func(p *Patterns) *regexp.Regexp { return p.Members }, "equal memberships on all servers", nil},
 }
 
-// off returns the text for the summary of a hunt in which the field has never matched.
-func (f logField) off() string {
-	return f.check + ": correct Log." + f.name + programio.Unmatched
+// off returns the remark for the summary of a hunt in which the field has never matched.
+func (f logField) off() remark.Remark {
+	field := "Log." + f.name
+	return remark.Remark{Kind: remark.Unmatched, Subject: f.check, Field: field,
+		Remedy: "correct " + field + ", which has matched no line"}
 }
 
 // Expect records the patterns of a program. Until one has matched a line, its check counts as off, and the violations
@@ -53,7 +55,7 @@ func (r *Run) Expect(p *Patterns) {
 		}
 		r.unmatched = append(r.unmatched, f)
 		if f.check != "" {
-			r.CheckOff(f.off())
+			harness.TurnOff(r.Run, f.off())
 		}
 	}
 }
@@ -63,7 +65,7 @@ func (r *Run) noteMatches(p *Patterns, line string) {
 	r.unmatched = slices.DeleteFunc(r.unmatched, func(f logField) bool {
 		matches := match(f.pattern(p), line) != nil
 		if matches {
-			r.CheckOn(f.off())
+			harness.TurnOn(r.Run, f.off())
 			harness.ChecklistOf(r.Run).Witness("Log." + f.name)
 		}
 		return matches

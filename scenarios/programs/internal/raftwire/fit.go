@@ -126,7 +126,14 @@ func (r *Reader) Seen() (lines []string) {
 }
 
 // Misfits describes each name that does not fit the messages, in a clause. The run must have replicated some entries.
-func (r *Reader) Misfits() (all []string) {
+func (r *Reader) Misfits() []string { return r.misfitsExcept() }
+
+// FitsApartFromLastLog reports whether all misfits are about the fields that describe a candidate's log.
+func (r *Reader) FitsApartFromLastLog() bool {
+	return r.misfitsExcept(lastLogIndex, lastLogTerm) == nil
+}
+
+func (r *Reader) misfitsExcept(skipped ...name) (all []string) {
 	if !r.SeesRaft() {
 		all = append(all, "no request was read as AppendEntries with a term")
 	}
@@ -138,6 +145,7 @@ func (r *Reader) Misfits() (all []string) {
 		u := r.usages[n]
 		given := r.names.given[n]
 		switch {
+		case slices.Contains(skipped, n):
 		case u.suspect != "":
 			all = append(all, fmt.Sprintf(`the flag %s may mark a pre-vote; give it as the name for %s, `+
 				`or give "" if it does not`, u.suspect, n))

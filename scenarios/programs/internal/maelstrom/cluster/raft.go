@@ -126,7 +126,7 @@ func (r *run) judgeNames(history []sim.Op) []checker.Report {
 	if seen := reader.Seen(); len(seen) > 0 {
 		text += "; the nodes have sent " + strings.Join(seen, ", ")
 	}
-	if slices.ContainsFunc(misfits, func(misfit string) bool { return !strings.Contains(misfit, "for lastLog") }) {
+	if !reader.FitsApartFromLastLog() {
 		return []checker.Report{checker.NotTold("--raft", text)}
 	}
 	r.host.Notice("--raft: " + text)

@@ -2,7 +2,6 @@ package film
 
 import (
 	"slices"
-	"strings"
 
 	"schism/nemesis"
 	"schism/scenarios/internal/faults/classify"
@@ -56,14 +55,13 @@ func (r *recorder) harmDisks(t *sim.Record, fault nemesis.Fault) {
 
 // setHarm records harm to the disk of server i, and corrects the sentence on its crash if that has happened already.
 func (r *recorder) setHarm(i int, h harm) {
-	former := r.harms[i]
-	r.harms[i] = max(former, h)
+	r.harms[i] = max(r.harms[i], h)
 	for k, b := range slices.Backward(r.Beats) {
 		if b.Kind != KindFault || b.Who != i {
 			continue
 		}
-		if rest, isOnCrash := strings.CutSuffix(b.Text, afterCrash[former]); isOnCrash && former < damaged {
-			r.Beats[k].Text = rest + afterCrash[r.harms[i]]
+		if b.isCrash {
+			r.Beats[k].Text = Names(i) + " crashes." + afterCrash[r.harms[i]]
 		}
 		return
 	}

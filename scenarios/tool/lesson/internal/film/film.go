@@ -341,6 +341,9 @@ type Beat struct {
 	// Who is the server or the client that the sentence is about, and Entry the entry of a commit or a drop.
 	Who   int    `json:"-"`
 	Entry *Entry `json:"-"`
+	// IsForced is set for a campaign whose timeout the user has forced, and isCrash for the crash of a server.
+	IsForced bool `json:"-"`
+	isCrash  bool
 }
 
 // Kind is the kind of a beat.

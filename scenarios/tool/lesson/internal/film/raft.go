@@ -173,9 +173,11 @@ func (r *recorder) raftElection(i int, t *sim.Record, before Server, s *Server) 
 		s.Votes = []int{i}
 	case s.Role == Candidate && s.Reign > before.Reign:
 		s.Votes = []int{i}
-		r.say(KindCampaign, i, "%s. It becomes a candidate in term %d and asks for votes.", cause, s.Reign)
+		b := r.say(KindCampaign, i, "%s. It becomes a candidate in term %d and asks for votes.", cause, s.Reign)
+		b.IsForced = forced
 	case s.Role == PreCandidate && (before.Role != PreCandidate || forced):
-		r.say(KindCampaign, i, "%s. Before it starts a new term, it asks whether it could win (pre-vote).", cause)
+		b := r.say(KindCampaign, i, "%s. Before it starts a new term, it asks whether it could win (pre-vote).", cause)
+		b.IsForced = forced
 	}
 	if s.Role != Candidate && s.Role != Leader {
 		s.Votes = nil

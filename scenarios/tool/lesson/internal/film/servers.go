@@ -104,7 +104,9 @@ func (r *recorder) narrateProcess(i int, before, s Server) {
 	default:
 		return
 	}
-	r.say(KindFault, i, "%s %s%s", Names(i), verb, more).Mark = Names(i) + " " + verb
+	b := r.say(KindFault, i, "%s %s%s", Names(i), verb, more)
+	b.Mark = Names(i) + " " + verb
+	b.isCrash = before.Up() && s.Role == Crashed
 }
 
 // describeRestart returns the end of the sentence on a restart of server i.
