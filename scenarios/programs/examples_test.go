@@ -123,13 +123,13 @@ func TestBugsAreFoundShrunkAndExplained(t *testing.T) {
 		{"counter", "short-read", "calm", `"add 25\\n" \(first \d of 7 bytes\): short read`},
 		// The gap of the bug begins after an Unlock and ends at a Lock, so a delay at either end shows it.
 		{"counter", "lost-update", "calm", `is (delayed for \S+|interrupted) ` +
-			`(at sync.Mutex.Lock|after sync.Mutex.Unlock) \(main.go:\d+\); ` +
+			`(at sync.Mutex.Lock|after sync.Mutex.Unlock) \(main.go:\d+ from main.go:\d+\); ` +
 			`(meanwhile|while goroutine \d+ waits,) .*these operations overlap.*needed`},
-		{"planted", "sync-map", "calm", `passes sync.Map.Load \(main.go:\d+\), and is interrupted at sync.Map.Store ` +
-			`\(main.go:\d+\);.* (meanwhile|waits,) goroutine \d+[^;]* sync.Map.Store.*needed`},
+		{"planted", "sync-map", "calm", `passes sync.Map.Load \(main.go:[^)]+\), and is interrupted at ` +
+			`sync.Map.Store \(main.go:[^)]+\);.* (meanwhile|waits,) goroutine \d+[^;]* sync.Map.Store.*needed`},
 		{"planted", "directory-order", "dense", `starts again; reads data/\d+, then data/\d+.*needed`},
-		{"planted", "no-sync", "crash-storm", `before its write to wal is synced.*undid the write of [^;]*; ` +
-			`this loses its copy of \S+.*needed.*writes wal; replies 200 OK before`},
+		{"planted", "no-sync", "crash-storm", `before its write to wal is synced.*undid the write of .*; ` +
+			`it has lost its copy of \S+.*needed.*writes wal; replies 200 OK before`},
 		// The story must show that the voter is ahead: it has applied more, or it has stored an entry before its vote.
 		{"raft", "any-log-wins", "isolate-leader", `(` + vote + `; by now n\d has applied up to |` +
 			`AppendEntries [^:]*Entries=[^:]*: durably writes state.*` + vote + `).*leads term.*needed`},

@@ -7,6 +7,7 @@ import (
 	"schism/checker"
 	"schism/nemesis"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/observe/programio"
 	"schism/scenarios/internal/observe/record"
 	"schism/sim"
 )
@@ -42,9 +43,8 @@ type event struct {
 	finally []string
 	// pinned is set for evidence, which is always shown. breaks is set for a fault that does not only undo others.
 	pinned, breaks bool
-	// undone lists the effects of a power failure before a start, and lost holds the data of the undone writes.
-	undone []string
-	lost   [][]byte
+	// undone lists the effects of a power failure before a start.
+	undone []programio.Loss
 	// losses lists those of Said that are about a lost message, and belong into a numbered step.
 	losses []string
 	// forgotten lists the fields of a machine that a restart has changed.
@@ -90,11 +90,7 @@ type causalTrace struct {
 	chanceLosses []sim.Pin
 	// requests lists the operator's requests that were sent, in order.
 	requests []*request
-	// writes lists all writes to files, and unsynced those of each machine that may not be durable.
-	writes   []*fileWrite
-	unsynced map[sim.NodeID][]machineWrite
-	// undoing caches the result of undoingStarts.
-	undoing []*event
+	diskLog
 	// hasLogs is set once the log of a server could be read.
 	hasLogs bool
 	// isForced is set once a member list has been forced.
@@ -132,7 +128,7 @@ func newCausalTrace(w words) *causalTrace {
 	return &causalTrace{
 		Record: record.New(w.replica), Words: w, Events: []event{{Event: new(record.Event)}},
 		entries: map[entryKey]string{}, decided: map[checker.Position]string{}, voters: map[ballot][]sim.NodeID{},
-		marks: map[string]int{}, arrived: map[arrival]bool{}, unsynced: map[sim.NodeID][]machineWrite{},
+		marks: map[string]int{}, arrived: map[arrival]bool{}, diskLog: newDiskLog(),
 		states: map[sim.NodeID]*serverState{}, openCalls: map[sim.NodeID]operation{}, returns: map[uint64]operation{},
 	}
 }

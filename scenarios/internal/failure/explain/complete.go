@@ -35,7 +35,7 @@ func (q *inquiry) complete(steps []harness.CauseStep) []harness.CauseStep {
 			add(q.describeEnd(e))
 		}
 		if len(e.undone) > 0 && !strings.Contains(step.Text, programio.PowerLoss) {
-			add(programio.PowerLoss + " " + joinUndone(e.undone))
+			add(describeUndone(e.undone))
 		}
 		if e.diskError != "" && harness.BrokenRuleOf(q.report) != nil { // its evidence shows only messages
 			add(describeDiskError(e))

@@ -1,7 +1,6 @@
 package explain
 
 import (
-	"strings"
 	"testing"
 	"time"
 
@@ -31,7 +30,7 @@ func TestABrokenRuleShowsTheMishapsBeforeItsMessages(t *testing.T) {
 		event{Event: &fact{Kind: sim.SyncFailed, Exit: "panic: no disk"}, diskError: "fsync wal: EIO",
 			program: &programStep{condition: programio.Condition{EndedIn: "main.save (main.go:7)"}}},
 		event{Event: &fact{Kind: sim.Crashed}},
-		event{Event: &fact{Kind: sim.Start}, undone: []string{"undid a write to wal"}},
+		event{Event: &fact{Kind: sim.Start}, undone: undoneWrite("wal")},
 		event{Event: &fact{Kind: sim.Receive}, diskError: "write vote: ENOSPC"},
 		event{Event: &fact{Kind: sim.Receive}})
 	steps := q.causeOfRule(&raftrules.Alarm{Server: sim.Server(1),
@@ -45,12 +44,15 @@ func TestABrokenRuleShowsTheMishapsBeforeItsMessages(t *testing.T) {
 
 func TestARewrittenLogDoesNotBringTheOlderValueBack(t *testing.T) {
 	var writes []*fileWrite
-	for head := range uint64(3) {
-		writes = append(writes, &fileWrite{FileChange: programio.FileChange{Name: "log"}, head: head})
+	for i, log := range []string{"1.1", "1.1 2.1", "1.1", "1.1 2.1", "1.1 2.1 1.1"} {
+		change := programio.FileChange{Data: []byte(log)}
+		writes = append(writes, &fileWrite{FileChange: change, head: uint64(i), number: i})
 	}
 	c := &conflict{older: &value{text: "1.1"}, newer: &value{text: "2.1"}}
-	got := c.describeWrite(writes[2], writes, writes[1:2])
-	if !strings.HasSuffix(got, `log still has the older "1.1", but "2.1" is not seen in it`) {
-		t.Errorf("got %q", got)
+	if w := c.returningWrite(writes[:3], writes[1:2]); w != nil {
+		t.Errorf("the log %q counts, which only lacks the newer value", w.Data)
+	}
+	if w := c.returningWrite(writes, []*fileWrite{writes[1], writes[3], writes[4]}); w != writes[4] {
+		t.Errorf("got %v, want the log with a second copy of the older value", w)
 	}
 }

@@ -14,8 +14,7 @@ func (e *event) remark(format string, args ...any) {
 	e.remarks = append(e.remarks, fmt.Sprintf(format, args...))
 }
 
-// remarkOnCopies notes on the facts which servers had written a value to a file. Where a server answers without the
-// value, the remark is about that server alone: it may never have had the value, or have had it and lost it.
+// remarkOnCopies notes on the facts which servers had written a value to a file.
 func (t *trail) remarkOnCopies(value *value, facts []*event) {
 	writes := t.writesOf(value)
 	if t.damage.isOverwritten {
@@ -36,9 +35,6 @@ func (t *trail) remarkOnCopies(value *value, facts []*event) {
 		case t.mentions(e, value) && (fact.Seq != t.end || t.report.Violation != nil):
 			e.remark("%s", t.describeCopies(value, writes, e.Seq))
 			t.addRepliesWithoutCopy(e, value, writes)
-		case e != fact && t.isServerStep(e) && writes[0].seq < e.Seq && fact.Seq == t.end && len(t.hops) == 0 &&
-			!t.mentions(e, value):
-			e.remark("%s", t.describeOwnCopy(value, writes, e))
 		}
 	}
 }
@@ -52,9 +48,6 @@ func (t *causalTrace) writesOf(v *value) (writes []*fileWrite) {
 	}
 	return writes
 }
-
-// isSyncedAt reports whether a sync has covered w by the event seq.
-func (w *fileWrite) isSyncedAt(seq uint64) bool { return w.synced != 0 && w.synced <= seq }
 
 // describeCopies names the servers that have made one of the writes by the event seq, and those that have synced none
 // and will lose one.
@@ -80,16 +73,6 @@ func (t *trail) describeCopies(value *value, writes []*fileWrite, seq uint64) st
 		text += ", but not synced on " + harness.Names(unsynced)
 	}
 	return text
-}
-
-// describeOwnCopy describes the first of the writes that the server of the step e has made before it.
-func (t *trail) describeOwnCopy(value *value, writes []*fileWrite, e *event) string {
-	for _, w := range writes {
-		if w.node == e.Node && w.seq <= e.Seq {
-			return fmt.Sprintf("%s first wrote %s to %s at %s", e.Node, value, shortPath(w.Name), t.Events[w.seq].At)
-		}
-	}
-	return fmt.Sprintf("%s has not been seen to write %s to a file", e.Node, value)
 }
 
 // mentions reports whether the server of the step e applies the value, or answers its write.

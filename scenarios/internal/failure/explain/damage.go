@@ -12,6 +12,10 @@ type damage struct {
 	steps, support []*event
 	// servers lists the servers whose last restart may matter, the most likely first.
 	servers []sim.NodeID
+	// writers lists those of steps that have left the files on which a start fails.
+	writers []*event
+	// missed is the value of the update, or nil.
+	missed *value
 	// isOverwritten is set if a running server has replaced the update by an older state.
 	isOverwritten bool
 	// isErased is set if that state has no value at all.
@@ -21,23 +25,27 @@ type damage struct {
 }
 
 // findDamage returns the damage behind the violation. It is empty unless the violation is an answer that has missed an
-// update or shows one twice, or final reads that differ.
+// update or shows one twice, final reads that differ, or a start that fails.
 //
-// On the servers from which the answer came, the update was overwritten, or lost in a restart, or received and not
-// used, or it has not arrived in time. The first of these that the run shows counts. In the last two cases the servers
-// may be right, and the mistake lies in the replies that were counted.
+// On the servers from which the answer came, the update was overwritten, or lost, or received and not used, or it
+// has not arrived in time. The first of these that the run shows counts. In the last two cases the servers may be
+// right, and the mistake lies in the replies that were counted.
 func (q *inquiry) findDamage() (d damage) {
 	c := q.findConflict()
 	q.probeMemory(c)
 	if c == nil && q.violation.Subkind == duplicatedUpdate && len(q.values()) > 0 {
 		return q.findSecondCopy()
 	}
+	if writers := q.writersBeforeFailedStart(); writers != nil {
+		return damage{steps: writers, writers: writers, servers: []sim.NodeID{q.violation.Node}}
+	}
 	if c == nil {
 		return q.followUpdates()
 	}
+	d.missed = c.newer
 	isLost := false
 	for _, last := range c.consulted {
-		if c.addOverwrite(&d, last) || c.addRestart(&d, last) {
+		if c.addOverwrite(&d, last) || c.addFate(&d, last) {
 			isLost = true
 			break
 		}
@@ -87,7 +95,7 @@ func (q *inquiry) findSecondCopy() (d damage) {
 // addOverwrite adds the overwrite on the server of last, and reports whether there is one.
 func (c *conflict) addOverwrite(d *damage, last *event) bool {
 	o := c.findOverwrite(last)
-	if o == nil || !o.isCertain && (c.hasLogs || c.isUndoneAt(last)) {
+	if o == nil || !o.isCertain && (c.hasLogs || c.fateAt(c.newer, last).isUndone()) {
 		return false
 	}
 	o.step.remark("%s", o.remark)
@@ -96,7 +104,7 @@ func (c *conflict) addOverwrite(d *damage, last *event) bool {
 	d.isOverwritten = o.isCertain
 	d.isErased = c.older == nil
 	if o.step.Kind == sim.Start {
-		d.steps = append(d.steps, c.lastFileWith(last))
+		d.steps = append(d.steps, c.Happening(c.fateAt(c.newer, last).lostAt()))
 		d.support = append(d.support, o.stored)
 	} else if origin := c.repetitionBehind(o.step); origin != nil {
 		d.steps = append(d.steps, origin)
@@ -108,16 +116,6 @@ func (c *conflict) addOverwrite(d *damage, last *event) bool {
 	return true
 }
 
-// isUndoneAt reports whether a power failure has undone the last write of the newer value on the server of last.
-func (c *conflict) isUndoneAt(last *event) bool {
-	writes := c.writesUpTo(c.newer, last)
-	if len(writes) == 0 {
-		return false
-	}
-	start := c.undoneAt(writes[len(writes)-1], c.newer)
-	return start != nil && start.Seq <= last.Seq
-}
-
 // serversBehind returns the servers whose messages have led to the step e, the first sender first.
 func (c *conflict) serversBehind(e *event) (servers []sim.NodeID) {
 	for _, step := range slices.Backward(c.triggers(e, 0)) {
@@ -126,49 +124,26 @@ func (c *conflict) serversBehind(e *event) (servers []sim.NodeID) {
 	return servers
 }
 
-// addRestart reports whether the server of last has restarted since it got the newer value. It then adds the step at
-// which the server has written the value to a file, or should have.
-func (c *conflict) addRestart(d *damage, last *event) bool {
-	had := c.arrivals(c.newer, last)
-	writes := c.writesUpTo(c.newer, last)
-	if len(writes) > 0 {
-		had = append(had, c.Happening(writes[0].head))
-	}
-	start := c.startBefore(last)
-	isLater := func(e *event) bool { return e.Seq >= start }
-	if c.hasLogs || len(had) == 0 || slices.ContainsFunc(had, isLater) || c.holdsNewer(last) {
+// addFate reports whether the server of last has lost its copy of the newer value, or has restarted since it got that
+// value. It then adds the loss, and the step at which the server has written the value to a file, or should have.
+func (c *conflict) addFate(d *damage, last *event) bool {
+	f := c.fateAt(c.newer, last)
+	isLost := f.loss != nil && !c.followsElection(f)
+	if c.hasLogs || !isLost && !f.hasRestarted || c.holdsNewer(last) {
 		return false
 	}
-	stored := had[len(had)-1]
-	if i := slices.IndexFunc(had, c.mayStore); i >= 0 && len(writes) == 0 {
-		stored = had[i]
-	}
 	d.servers = append(d.servers, last.Node)
-	d.steps = append(d.steps, c.lastFileWith(last), stored)
+	if isLost && f.loss.Op != opStart { // the start is a step anyway
+		d.steps = append(d.steps, c.Happening(f.loss.seq))
+	}
+	if f.first != nil {
+		d.steps = append(d.steps, c.Happening(f.first.head))
+	} else if i := slices.IndexFunc(f.arrivals, c.mayStore); i >= 0 {
+		d.steps = append(d.steps, f.arrivals[i])
+	} else if len(f.arrivals) > 0 {
+		d.steps = append(d.steps, f.arrivals[len(f.arrivals)-1])
+	}
 	return true
-}
-
-// lastFileWith returns the step at which the machine of last has replaced or removed its last file with the newer
-// value, with a remark. It returns nil if a file may still have the value.
-func (c *conflict) lastFileWith(last *event) *event {
-	files := map[string]bool{}
-	var erasing *fileWrite
-	for _, w := range c.writes {
-		switch {
-		case c.newer == nil || w.node != last.Node || w.seq > last.Seq:
-		case c.newer.isWrittenBy(w):
-			files[w.Name] = true
-		case w.clears && files[w.Name]:
-			delete(files, w.Name)
-			erasing = w
-		}
-	}
-	if erasing == nil || len(files) > 0 {
-		return nil
-	}
-	e := c.Happening(erasing.head)
-	e.remark("this removes %s from %s", c.newer, erasing.Name)
-	return e
 }
 
 // events returns all steps of d.

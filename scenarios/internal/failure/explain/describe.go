@@ -284,7 +284,7 @@ func (t *causalTrace) describeServer(e *event, r *sim.Record, add addFunc) {
 			add(didTurn, startsAgain)
 		}
 		if e.program == nil && e.undone != nil { // the list of a program is complete only after its task
-			add(didTurn, "%s %s", programio.PowerLoss, joinUndone(e.undone))
+			add(didTurn, "%s", describeUndone(e.undone))
 		}
 	case sim.SyncFailed, sim.WriteFailed:
 		add(didTurn, "gets a disk error")
@@ -292,6 +292,9 @@ func (t *causalTrace) describeServer(e *event, r *sim.Record, add addFunc) {
 	}
 	for _, mark := range e.Marks {
 		t.describeMark(mark, add)
+	}
+	if e.program != nil {
+		e.program.saidBeforeExit = len(e.Said)
 	}
 	if e.Exit != "" {
 		add(didTurn, "%s%s", stops, e.Exit)

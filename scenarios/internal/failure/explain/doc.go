@@ -5,7 +5,8 @@
 // guesses.go find the others:
 //
 //   - damage.go follows an update that an answer has missed, through messages, files and the fields of machines. The
-//     update was overwritten (overwrite.go), lost in a restart, or has not been used (missed.go).
+//     update was overwritten (overwrite.go), lost (fate.go), or has not been used (missed.go).
+//   - badstart.go finds the steps that have written the files on which a restart fails.
 //   - updates.go follows all updates of a shrunk run if no value identifies one, as with a counter.
 //   - stuck.go finds the last complaint of a server that does not work.
 //   - refusal.go finds the last write that a leader has accepted before it refused one.
@@ -20,8 +21,8 @@
 //
 //   - An older value replaced it: the write that brought that value back, and the second message if a server got the
 //     value twice.
-//   - A restart lost it: the step that stored the update or should have stored it, and the restart. If a program had
-//     synced the value, also an earlier write to that file which a crash seems to have torn.
+//   - The server lost it: the step that stored the update or should have stored it, and the step after which no file
+//     holds it. The wrong answer names the last station of the value on each server.
 //   - A server received it, and kept the older value: the arrivals of both, whose versions the reader can compare.
 //   - It did not arrive in time: the lost or late message, and the step at which the server got the older value.
 //   - Too few servers had it, or were asked for it: the replies that a server took as sufficient, including repeated

@@ -38,11 +38,12 @@ type fileOp struct {
 }
 
 // The kinds of folded operations: a sync from its start to its end, writes with such a sync, and the replacement of a
-// file by a synced one, with a sync of its directory.
+// file by a synced one, with a sync of its directory. opStart is the start of a process, which finds its files.
 const (
 	opSync programio.FileOp = programio.EndSync + 1 + iota
 	opSave
 	opReplace
+	opStart
 )
 
 var verbs = map[programio.FileOp]string{programio.Create: "creates", programio.Write: "writes",

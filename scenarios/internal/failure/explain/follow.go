@@ -16,7 +16,7 @@ const (
 	maxTrail = 24
 	// maxOutages and maxLags are the numbers of the latest losses of power and lags that are shown.
 	maxOutages, maxLags = 6, 4
-	// maxLosses is the number of starts after the loss of a value that are always numbered.
+	// maxLosses is the number of losses of a value that are always numbered, at starts and at other steps.
 	maxLosses = 2
 )
 
@@ -26,18 +26,16 @@ const (
 func (q *inquiry) follow() {
 	t := q.newTrail()
 	facts, others := t.facts()
-	outages, losses := t.outages(q.values())
+	starts, turningPoints := t.showFates()
+	outages, losses := t.outages(starts)
 	races := t.interruptions(facts)
-	turningPoints := t.erasures(q.values())
-	if len(turningPoints) == 0 {
-		turningPoints = t.tornRecord(q.values())
-	}
 	if e := q.lastProgress(); e != nil {
 		turningPoints = append(turningPoints, e)
 	}
 	q.required = slices.Concat(outages[:min(losses, maxLosses)], races, turningPoints)
 	t.take(facts...)
 	t.take(turningPoints...)
+	t.take(q.damage.writers...)
 	t.take(outages[:min(max(1, losses), len(outages))]...)
 	t.take(races...)
 	elections := t.elections()
@@ -67,6 +65,7 @@ func (q *inquiry) follow() {
 	}
 	t.take(t.restarts(slices.Concat(t.steps, ways))...)
 	t.take(ways...)
+	t.take(t.consequences...)
 	if len(t.steps) <= maxCause { // the trail is thin, so the leader and the lags fill it
 		t.take(t.Happening(t.lastChange(reignLed, t.end, 0).seq))
 		t.take(t.lagged[:min(len(t.lagged), maxCause)]...)
@@ -82,14 +81,14 @@ func (q *inquiry) follow() {
 	q.clues = clues
 }
 
-// followMachines adds the parts of the trail that the clues of machines lack: the starts after a power failure that has
-// undone a conflicting value, and the servers that had such a value in their files. If the logs can be read, the
-// holders of a commit say that already.
+// followMachines adds the parts of the trail that the clues of machines lack: the steps at which servers have lost a
+// conflicting value, and the servers that had such a value in their files. If the logs can be read, the holders of a
+// commit say that already.
 func (q *inquiry) followMachines() {
 	t := q.newTrail()
-	values := q.values()
-	outages, losses := t.outages(values)
-	q.required = outages[:min(losses, maxLosses)]
+	starts, others := t.showFates()
+	outages, losses := t.outages(starts)
+	q.required = slices.Concat(outages[:min(losses, maxLosses)], others)
 	for _, e := range q.required {
 		q.add(e.Seq, "")
 	}
@@ -97,7 +96,7 @@ func (q *inquiry) followMachines() {
 		return
 	}
 	facts, _ := t.facts()
-	for _, value := range values {
+	for _, value := range q.values() {
 		t.remarkOnCopies(value, facts)
 	}
 }
@@ -122,6 +121,8 @@ type trail struct {
 	steps []*event
 	// lagged lists the steps whose lags are shown, the last first.
 	lagged []*event
+	// consequences lists the losses of values that follow from an election.
+	consequences []*event
 }
 
 // take appends the events that are not nil, and not yet among the steps.
@@ -337,12 +338,14 @@ func (t *trail) interruptions(facts []*event) []*event {
 
 	mayMatter := func(e *event) bool {
 		isElsewhere := t.blocked != nil && e.Node != t.blocked.Server || t.isInOtherProcess(e)
-		return len(e.program.lags) > 0 && since <= e.At && e.At <= until && !isElsewhere
+		return len(e.program.condition.Lags) > 0 && since <= e.At && e.At <= until && !isElsewhere
 	}
 	t.lagged = t.latest(maxLags, mayMatter)
 	for _, e := range t.lagged {
 		e.addOutcome(didDecide)
-		e.Said = append(e.Said, e.program.lags...)
+		for _, lag := range e.program.condition.Lags {
+			e.Said = append(e.Said, lag.Reason+" -> "+lag.Decision)
+		}
 	}
 	return nil
 }
@@ -350,9 +353,14 @@ func (t *trail) interruptions(facts []*event) []*event {
 // isInOtherProcess reports whether the violation has happened within one process, as a panic or a data race does, and e
 // is a step of another node.
 func (q *inquiry) isInOtherProcess(e *event) bool {
-	family, _, _ := strings.Cut(q.violation.ID, ":")
-	isLocal := slices.Contains([]string{"data-race", "exit", "fatal", "panic"}, family)
+	isLocal := q.endsProcess() || strings.HasPrefix(q.violation.ID, "data-race")
 	return isLocal && q.violation.Node != 0 && e.Node != q.violation.Node
+}
+
+// endsProcess reports whether the violation is the end of a process.
+func (q *inquiry) endsProcess() bool {
+	family, _, _ := strings.Cut(q.violation.ID, ":")
+	return slices.Contains([]string{"exit", "fatal", "panic"}, family)
 }
 
 // firstCallOr returns the earliest of the given time and the calls of the contradicting operations.

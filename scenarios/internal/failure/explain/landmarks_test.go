@@ -7,7 +7,6 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/observe/copies"
 	"schism/scenarios/internal/observe/programio"
 	"schism/scenarios/internal/observe/record"
 	"schism/sim"
@@ -55,37 +54,6 @@ func TestStartOfAProgramIsShownWithItsCrash(t *testing.T) {
 	}
 	if kept, _ := q.thinWithCrashes(lines); kept[0].Seq != 1 || len(kept) != MaxSliceLines+1 {
 		t.Errorf("%d lines, beginning with event %d", len(kept), kept[0].Seq)
-	}
-}
-
-func TestErasureOfAValueIsNamed(t *testing.T) {
-	write := programio.FileChange{Op: programio.Write, Name: "db", Inode: 1, Offset: 10, Data: []byte("x=1.25 y=2")}
-	resize := func(inode, size int64) programio.FileChange {
-		return programio.FileChange{Op: programio.Write, Name: "db", Inode: inode, Offset: size, Resizes: true}
-	}
-	remove := programio.FileChange{Op: programio.Remove, Name: "db"}
-	type ops = []programio.FileChange
-	for i, tt := range []struct {
-		ops  ops
-		want string
-	}{
-		{ops{write, resize(1, 0)}, `the truncation of db to 0 bytes loses the copy of "1.25" in it`},
-		{ops{write, remove}, `the removal of db loses the copy of "1.25" in it`},
-		{ops{write, resize(1, 17)}, ""},
-		{ops{write, resize(2, 0)}, ""},
-		{ops{remove, resize(1, 0), write}, ""},
-		{ops{write, resize(1, 0), write}, ""},
-	} {
-		q := stalledInquiry(event{Event: &fact{Node: sim.Server(1)}, program: &programStep{head: 1}})
-		q.programs = programLog{written: map[string]bool{}, dirty: map[sim.NodeID][]*fileWrite{}}
-		e := &q.Events[1]
-		for _, op := range tt.ops {
-			q.change(e, e.program, fileOp{FileChange: op})
-		}
-		q.newTrail().erasures([]*value{{text: "1.25", write: new(sim.Op), pattern: copies.NewPattern("1.25")}})
-		if got := e.outcomeText(); got != tt.want {
-			t.Errorf("row %d: got %q, want %q", i, got, tt.want)
-		}
 	}
 }
 

@@ -71,8 +71,7 @@ func TestUnsyncedCopiesAreNamedIfTheyAreLost(t *testing.T) {
 	writes := []*fileWrite{{node: sim.Server(1), seq: 2}, {node: sim.Server(2), seq: 3},
 		{node: sim.Server(1), seq: 4, synced: 6}}
 	writes[0].Name = "log"
-	trace.Events = append(trace.Events, event{Event: &fact{Seq: 7, Node: sim.Server(1)},
-		undone: []string{"undid a write to log"}})
+	trace.addStart(&event{Event: &fact{Seq: 7, Node: sim.Server(1)}, undone: undoneWrite("log")}, nil)
 	for seq, want := range map[uint64]string{
 		1: `no server has been seen to write "1.1" to a file yet`,
 		5: `by now "1.1" has been written to files of n1 n2, 2 of 3 servers, but not synced on n1`,

@@ -2,7 +2,6 @@ package explain
 
 import (
 	"bytes"
-	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -143,53 +142,35 @@ func (c *conflict) overwriteInFiles(last *event) *overwrite {
 	}
 	o := &overwrite{step: c.Happening(w.head)}
 	o.isCertain = o.step.receives(c.older)
-	o.remark = c.describeWrite(w, ofOlder, ofNewer)
+	o.remark = fmt.Sprintf("this writes the older %s to %s", c.older, shortPath(c.finalName(w)))
+	if w != ofOlder[0] {
+		o.remark += " again"
+	}
 	if c.newer != nil {
+		o.remark += ", after " + c.newer.String()
 		o.stored = c.Happening(ofNewer[0].head)
 	}
 	return o
-}
-
-// describeWrite describes w, the result of returningWrite. A server that rewrites its whole log writes the older value
-// each time. That value has then never been gone, and the news is that the newer one is missing.
-func (c *conflict) describeWrite(w *fileWrite, ofOlder, ofNewer []*fileWrite) string {
-	file := shortPath(cmp.Or(w.renamedTo, w.Name))
-	isWithUpdate := func(other *fileWrite) bool {
-		if c.newer == nil {
-			return other != ofOlder[0] && other.seq >= c.update.CallSeq && other.seq < c.update.ReturnSeq
-		}
-		return other.head == ofNewer[len(ofNewer)-1].head && other.head != w.head
-	}
-	if slices.ContainsFunc(ofOlder, isWithUpdate) && !slices.Contains(ofNewer, w) {
-		text := fmt.Sprintf("this write to %s still has the older %s", file, c.older)
-		if c.newer != nil {
-			text += fmt.Sprintf(", but %s is not seen in it", c.newer)
-		}
-		return text
-	}
-
-	text := fmt.Sprintf("this writes the older %s to %s", c.older, file)
-	if w != ofOlder[0] {
-		text += " again"
-	}
-	if c.newer != nil {
-		text += ", after " + c.newer.String()
-	}
-	return text
 }
 
 // returningWrite returns the write of the older value that has undone the update, or nil. Its arguments are the writes
 // of one server with each value.
 //
 // A log keeps both values, so their order counts: the result is the first write of the older value after the last one
-// of the newer value. But if a server writes all of its log or state each time, many writes have both. Such a write
-// counts if it has more copies of the older value than the previous one, and these follow or replace the newer value.
+// of the newer value. But if a server writes all of its log or state each time, the older value has never been gone.
+// Such a write counts only if it has more copies of the older value than the previous one, and these follow or replace
+// the newer value. If it merely lacks the newer value, that is a loss, which fate.go finds.
 func (c *conflict) returningWrite(ofOlder, ofNewer []*fileWrite) *fileWrite {
+	var kept *fileWrite // a write of the older value in the same task as the last one of the newer value
 	for _, w := range ofOlder {
-		followsDeletion := c.newer == nil && w.seq >= c.update.ReturnSeq
-		followsNewer := len(ofNewer) > 0 && w.number > ofNewer[len(ofNewer)-1].number
-		if followsDeletion || followsNewer {
+		switch last := len(ofNewer) - 1; {
+		case c.newer == nil && w.seq >= c.update.ReturnSeq:
 			return w
+		case last < 0:
+		case w.number > ofNewer[last].number && (kept == nil || kept.head == w.head):
+			return w
+		case w.head == ofNewer[last].head:
+			kept = w
 		}
 	}
 	for i := len(ofNewer) - 1; i > 0; i-- {

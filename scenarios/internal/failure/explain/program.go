@@ -44,8 +44,8 @@ type programStep struct {
 	reads []string
 	// printed holds the lines of the program's log, and uneven the notes about a short or a merged read.
 	printed, uneven []string
-	// lags holds the delays of goroutines that began in this step.
-	lags []string
+	// saidBeforeExit is the number of the outcomes in Said that precede the exit, if the step has one.
+	saidBeforeExit int
 	// condition is that of the process after the step.
 	condition programio.Condition
 }
@@ -64,8 +64,6 @@ type programLog struct {
 	received map[*programio.Message]uint64
 	// written holds the paths that have been changed or renamed to.
 	written map[string]bool
-	// deletions lists the operations that may have destroyed written data, in order.
-	deletions []deletion
 	// opened holds the ends of connections that have been open.
 	opened map[connectionEnd]bool
 }
@@ -89,21 +87,6 @@ type laggingTask struct {
 	until sim.Time
 }
 
-// fileWrite is a write by the task head.
-type fileWrite struct {
-	programio.FileChange
-	node sim.NodeID
-	// seq is the step of the write. synced is the step at which a sync has covered it, or 0.
-	head, seq, synced uint64
-	number            int
-	// clears is set if a machine replaces or removes all of the file.
-	clears bool
-	// renamedTo is the name that the next rename has given to the file, or "". replaced is the step at which another
-	// file has taken its name, or 0.
-	renamedTo string
-	replaced  uint64
-}
-
 const connectionRefused = "connection refused"
 
 // describeConnection sets the input of e, the event Opened or Closed of a program or its client. If a connection is
@@ -120,17 +103,13 @@ func (l *programLog) describeConnection(e *event, channel sim.ChanID) {
 	}
 }
 
-// takesNote keeps a note of a program that is not shown as a decision, and reports whether it has.
+// takesNote reports whether a note of a program is not shown as a decision. The step keeps its facts in another form.
 func (e *event) takesNote(reason, decision string) bool {
+	isLag := func(l programio.Lag) bool { return l.Reason == reason && l.Decision == decision }
 	switch p := e.program; {
-	case reason == programio.Reads:
-		p.reads = append(p.reads, decision)
-	case reason == programio.PowerLoss:
-		e.undone = append(e.undone, decision)
+	case reason == programio.Reads, reason == programio.PowerLoss, slices.ContainsFunc(p.condition.Lags, isLag):
 	case reason == programio.ShortRead, reason == programio.MergedRead:
 		p.uneven = append(p.uneven, reason+" -> "+decision)
-	case strings.HasPrefix(decision, "lags "):
-		p.lags = append(p.lags, reason+" -> "+decision)
 	default:
 		return false
 	}
@@ -148,16 +127,12 @@ func (t *causalTrace) recordProgram(e *event, r *sim.Record) {
 	e.program = &programStep{head: e.Seq}
 	if p, ok := r.Machine.(programio.Program); ok {
 		e.program.printed = p.TakeLog()
-		e.program.condition = p.TakeCondition()
-		e.diskError = e.program.condition.DiskError
+		t.recordCondition(e, p.TakeCondition())
 	}
 	switch e.Kind {
 	case sim.Start:
 		l.syncs[e.Node] = nil
 		l.dirty[e.Node] = nil
-		if p, ok := r.Machine.(programio.Program); ok {
-			e.lost = p.LostWrites()
-		}
 	case sim.Synced, sim.SyncFailed:
 		l.endSync(e)
 	case sim.Timeout:
@@ -195,12 +170,24 @@ func (t *causalTrace) recordProgram(e *event, r *sim.Record) {
 			t.recordReply(e, m)
 		}
 	}
-	r.Notes(func(_, decision string) {
-		text, lags := strings.CutPrefix(decision, "lags ")
-		if d, err := time.ParseDuration(text); lags && err == nil && len(t.eventOr(e, e.program.head).program.ops) > 0 {
-			l.lagging[e.Node] = laggingTask{e.program.head, e.At.Add(d)}
-		}
-	})
+	if lags := e.program.condition.Lags; len(lags) > 0 && len(t.eventOr(e, e.program.head).program.ops) > 0 {
+		l.lagging[e.Node] = laggingTask{e.program.head, e.At.Add(lags[len(lags)-1].Duration)}
+	}
+}
+
+// recordCondition records the condition of a program after the step e.
+func (t *causalTrace) recordCondition(e *event, c programio.Condition) {
+	if c.HasStarted {
+		e.undone = c.Undone
+		t.addStart(e, t.sharePages(c.Files))
+	}
+	for _, read := range c.Reads {
+		t.addAccess(e, e.Seq, read)
+		e.program.reads = append(e.program.reads, read.Name)
+	}
+	c.Files = nil
+	e.program.condition = c
+	e.diskError = c.DiskError
 }
 
 // nextTask returns the head of the task that gets the new file operations of the step e. If e answers the request of
@@ -259,18 +246,13 @@ func (t *causalTrace) change(e *event, head *programStep, op fileOp) {
 	l := &t.programs
 	head.ops = append(head.ops, op)
 	l.written[cmp.Or(op.To, op.Name)] = true
-	t.trackName(e, op.FileChange)
 	switch op.Op {
 	case programio.Write:
-		w := &fileWrite{FileChange: op.FileChange, node: e.Node, head: head.head, seq: e.Seq, number: len(t.writes) + 1}
-		t.writes = append(t.writes, w)
-		l.dirty[e.Node] = append(l.dirty[e.Node], w)
+		l.dirty[e.Node] = append(l.dirty[e.Node], t.addAccess(e, head.head, op.FileChange))
+	case programio.Create, programio.Rename, programio.Remove:
+		t.addAccess(e, head.head, op.FileChange)
 	case programio.StartSync:
-		l.syncs[e.Node] = append(l.syncs[e.Node], pendingSync{head.head, op.Inode, len(t.writes)})
-	}
-	if op.Op == programio.Remove || op.Resizes {
-		l.deletions = append(l.deletions,
-			deletion{FileChange: op.FileChange, node: e.Node, head: head.head, seq: e.Seq, number: len(t.writes)})
+		l.syncs[e.Node] = append(l.syncs[e.Node], pendingSync{head.head, op.Inode, len(t.accesses)})
 	}
 }
 
@@ -319,9 +301,8 @@ func (t *causalTrace) describePrograms() {
 	}
 	for i := range t.Events {
 		if e := &t.Events[i]; e.program != nil {
-			last := slices.IndexFunc(e.Said, func(text string) bool { return strings.HasPrefix(text, stops) })
 			var exit []string
-			if last >= 0 {
+			if last := e.program.saidBeforeExit; e.Exit != "" && !e.Node.IsClient() && last < len(e.Said) {
 				e.Said, exit = slices.Clip(e.Said[:last]), e.Said[last:]
 			}
 			e.Said = withoutEchoes(e.Said, exit)
@@ -367,7 +348,7 @@ func (t *causalTrace) describeRecovery(e *event) {
 	}
 	first := []string{startsAgain}
 	if len(e.undone) > 0 {
-		first = append(first, programio.PowerLoss+" "+joinUndone(e.undone))
+		first = append(first, describeUndone(e.undone))
 	}
 	reads := slices.Compact(slices.DeleteFunc(p.reads, func(name string) bool { return !t.programs.written[name] }))
 	if excess := len(reads) - maxReads; excess > 1 {

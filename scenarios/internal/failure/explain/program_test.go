@@ -39,11 +39,16 @@ func TestFileOperationsAreFoldedIntoWhatTheyAchieve(t *testing.T) {
 	}
 }
 
+// lagOf returns the condition after a step in which a goroutine has begun to lag.
+func lagOf(goroutine string) programio.Condition {
+	return programio.Condition{Lags: []programio.Lag{{Reason: goroutine, Decision: "lags 1ms"}}}
+}
+
 func TestOnlyTheLastLagsAreShown(t *testing.T) {
 	trace := newCausalTrace(words{})
 	for seq := range uint64(40) {
 		e := event{Event: &fact{Seq: seq + 1, At: sim.Time(seq) * sim.Time(time.Millisecond), Node: sim.Server(1)},
-			program: &programStep{}}
+			program: &programStep{condition: lagOf("a goroutine at a.go:1")}}
 		if !e.takesNote("a goroutine at a.go:1", "lags 1ms") || e.takesNote("fsync", "input/output error") {
 			t.Fatal("a lag must be kept apart, and an error must not")
 		}
@@ -62,7 +67,7 @@ func TestPowerLossOfTheServerThatExitsComesFirst(t *testing.T) {
 	for i := range servers {
 		trace.Events = append(trace.Events, event{Event: &fact{Seq: uint64(i + 1), Node: sim.Server(i + 1),
 			Kind: sim.Start},
-			program: &programStep{}, undone: []string{"tore the write"}})
+			program: &programStep{}, undone: undoneWrite("wal")})
 	}
 	q := &inquiry{causalTrace: trace, violation: &sim.Violation{Node: sim.Server(1)}}
 	starts, losses := (&trail{inquiry: q, end: servers}).outages(nil)

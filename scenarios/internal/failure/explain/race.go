@@ -89,7 +89,7 @@ func (r *race) describe() (texts []string, resumed uint64) {
 		own = append(own, p.Place)
 	}
 	where := "at " + callAt(at)
-	if strings.Contains(where, "Unlock") { // the scheduling point follows the call, so the lock is free
+	if strings.HasSuffix(at.Call, "Unlock") { // the scheduling point follows the call, so the lock is free
 		where = "after " + callAt(at)
 	}
 	text += r.verb(where)
@@ -181,7 +181,7 @@ func (r *race) describeRivals(points []programio.Point, own []string) string {
 	for _, p := range first {
 		who := fmt.Sprint("goroutine ", p.Goroutine)
 		if b := r.before(p); shares(b) && b.Place != own[0] {
-			who += ", which has passed " + b.Place + " too,"
+			who += ", which has passed " + placeOf(b) + " too,"
 		}
 		texts = append(texts, who+" reaches "+strings.Join(calls[p.Goroutine], ", then "))
 	}
@@ -193,13 +193,21 @@ var statements = map[string]string{"runtime.closechan": "close", "runtime.chanse
 	"runtime.chanrecv1": "a receive", "runtime.chanrecv2": "a receive", "runtime.selectgo": "select",
 	"runtime.selectnbsend": "select", "runtime.selectnbrecv": "select"}
 
-// callAt returns "sync.Mutex.Lock (store.go:31)".
+// callAt returns "sync.Mutex.Lock (store.go:31 from main.go:12)".
 func callAt(p programio.Point) string {
 	name, known := statements[p.Call]
 	if !known {
 		name = strings.NewReplacer("(*", "", ")", "", "[...]", "").Replace(p.Call[strings.LastIndex(p.Call, "/")+1:])
 	}
-	return fmt.Sprintf("%s (%s)", name, p.Place)
+	return fmt.Sprintf("%s (%s)", name, placeOf(p))
+}
+
+// placeOf returns the place of p with its caller. If a helper takes a lock, the mistake is often in that caller.
+func placeOf(p programio.Point) string {
+	if p.From == "" {
+		return p.Place
+	}
+	return p.Place + " from " + p.From
 }
 
 // maxRacing is the greatest number of interruptions in a cluster that count as a race. A race shrinks to one or two,

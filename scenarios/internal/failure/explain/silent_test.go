@@ -74,13 +74,13 @@ func (s script) check(t *testing.T, id string, b *programio.Hang, want, unwanted
 func missingVote() script {
 	s := newScript()
 	s.step(1, 3, event{Event: &fact{Kind: sim.Receive, From: sim.Server(2)}, input: "Block 6"})
-	s.step(2, 3, event{Event: &fact{Kind: sim.Timeout}}).lags = []string{"a goroutine at early.go:1 -> lags 1ms"}
+	s.step(2, 3, event{Event: &fact{Kind: sim.Timeout}}).condition = lagOf("a goroutine at early.go:1")
 	s.step(2, 3, event{Event: &fact{Kind: sim.Receive, From: sim.Server(1)}, input: "Block 7"}, "caught up to 7")
 	for second := 3; second < 60; second++ {
 		s.step(second, 3, event{Event: &fact{Kind: sim.Receive, From: sim.Server(1)}, input: "Vote 8"},
 			fmt.Sprint("up for ", second))
 		s.step(second, 1, event{Event: &fact{Kind: sim.Timeout},
-			toPeer: "Vote 8"}).lags = []string{"late.go:1 -> lags 2ms"}
+			toPeer: "Vote 8"}).condition = lagOf("late.go:1")
 		s.step(second, 2, event{Event: &fact{Kind: sim.Timeout}, toPeer: "Vote 8"})
 	}
 	return s

@@ -68,8 +68,7 @@ func TestWritesOfAWaitingRequestMakeNoReplyEarly(t *testing.T) {
 	step(sim.Event{Kind: sim.Receive, Msg: fakeSegment{message: second}})
 	step(sim.Event{Kind: sim.Synced}, end, write, reply(first), start)
 	step(sim.Event{Kind: sim.Synced}, end, reply(second))
-	trace.Events = append(trace.Events, event{Event: &fact{Seq: 5, Node: sim.Server(1)},
-		undone: []string{"undid a write to db"}})
+	trace.addStart(&event{Event: &fact{Seq: 5, Node: sim.Server(1)}, undone: undoneWrite("db")}, nil)
 	trace.describePrograms()
 	for _, e := range trace.Events[1:3] {
 		if diff := cmp.Diff([]string{"writes and syncs db", "replies OK"}, e.Said); diff != "" {

@@ -85,8 +85,8 @@ func TestAFailureOfOneProcessShowsOnlyItsOwnLags(t *testing.T) {
 	for _, id := range []string{"panic:main.run", "data-race:main.run"} {
 		t.Run(id, func(t *testing.T) {
 			s := newScript()
-			s.step(5, 1, event{Event: &fact{Kind: sim.Timeout}}).lags = []string{"own.go:1 -> lags 1ms"}
-			s.step(5, 2, event{Event: &fact{Kind: sim.Timeout}}).lags = []string{"other.go:1 -> lags 2ms"}
+			s.step(5, 1, event{Event: &fact{Kind: sim.Timeout}}).condition = lagOf("own.go:1")
+			s.step(5, 2, event{Event: &fact{Kind: sim.Timeout}}).condition = lagOf("other.go:1")
 			s.step(5, 1, event{Event: &fact{Kind: sim.Timeout}, outcomes: didTurn,
 				Said: []string{stops + "exit status 2"}})
 			s.check(t, id, nil, []string{"own.go"}, []string{"other.go"})

@@ -1,7 +1,6 @@
 package explain
 
 import (
-	"bytes"
 	"cmp"
 	"math"
 	"slices"
@@ -127,8 +126,7 @@ func (t *causalTrace) overtakenBy(e *event) *event {
 func (t *causalTrace) earlyMessage(e *event) (*event, *fileWrite) {
 	i := slices.IndexFunc(t.writes, func(w *fileWrite) bool {
 		start := t.Happening(w.synced) // a start ends the wait for a sync
-		return w.seq == e.Seq && start != nil &&
-			slices.ContainsFunc(start.lost, func(data []byte) bool { return bytes.Equal(data, w.Data) })
+		return w.seq == e.Seq && start != nil && slices.ContainsFunc(start.undoneChanges(), w.includes)
 	})
 	if i < 0 || e.sendsSafely {
 		return nil, nil

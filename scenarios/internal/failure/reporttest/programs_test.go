@@ -82,6 +82,34 @@ func TestTheCrashThatHasTornARecordIsAStep(t *testing.T) {
 		"n1 crashes before this write to records is synced", "n1 answers c2: put x 2.1", "n1 answers c2: get x")
 }
 
+func TestOppositeBugsOfDurabilityGetDifferentReports(t *testing.T) {
+	const (
+		put    = "c1 1s n1 put x 1.1\n"
+		get    = "c1 3s n1 get x\n"
+		crash  = "2s crash n1\n3s recover\n"
+		tear   = "500ms stall goroutine n1 at records.go:15 pass 1 for 1ms then crash\n6s crash n1\n7s recover\n"
+		stayed = " after the restart, "
+	)
+	for _, tt := range []struct {
+		mode, workload, schedule string
+		want                     []string
+	}{
+		{"memory", put + get, crash,
+			[]string{`the fate of "1.1": n1 received it, but no write of it to a file is seen`}},
+		{"log", put + get, crash, []string{"n1 still had it in log" + stayed + "but no read of that file is seen"}},
+		{"records", put + "c2 4s n1 put x 2.1\nc2 4s n1 get x\n", tear, []string{
+			"n1 still had it in records" + stayed + "and read that file in main.readRecords (records.go:22)",
+			"from main.main"}},
+		{"file", put + "c1 3s n1 put y 1.2\n" + get, crash, []string{"PUT /kv/y?v=1.2",
+			"the rename of values.new to values in main.apply (main.go:", "from main.put (main.go:",
+			`loses its copy of "1.1"`, "but lost it at 4.0"}},
+	} {
+		t.Run(tt.mode, func(t *testing.T) {
+			wantInOrder(t, stepsOfProgram(t, tt.mode, tt.workload, tt.schedule), tt.want...)
+		})
+	}
+}
+
 // Of three crashes at lines, only the last one does damage.
 func TestARestartSaysWhereTheProcessCrashed(t *testing.T) {
 	const (

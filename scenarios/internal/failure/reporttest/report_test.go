@@ -176,7 +176,7 @@ func TestAMachineIsToldWhatThePowerFailureUndid(t *testing.T) {
 	wantInOrder(t, reportOn(t, asShrunk(caseOf(t, newHasty, writeThenRead, powerFailure))),
 		"An acknowledged write was lost in a power failure\nVIOLATION linearizability: ",
 		`n1 answers c1: write x 1.1 -> ok`, `written to files of n1, 1 of 3 servers, but not synced on n1`,
-		"fault: crash n1 losing 100%", `the power loss undid a write to value; this loses its copy of "1.1"`,
+		"fault: crash n1 losing 100%", `the power loss undid a write to value; it has lost its copy of "1.1"`,
 		"n1 answers c1: read x -> nothing")
 }
 

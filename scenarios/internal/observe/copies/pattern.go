@@ -54,16 +54,24 @@ func (p Pattern) OccursIn(data []byte) bool {
 // contain this one, since binary data does not show where a value ends: 1.2 is not in "\x041.25\x00" if a client has
 // written 1.25.
 func (p Pattern) StandsIn(data []byte, longer []Pattern) bool {
-	for from, to := range p.matches(data) {
-		hides := func(other Pattern) bool { return other.covers(data, from, to) }
-		isPlain := bytes.Equal(data[from:to], p[0].bytes) // in an encoding, digits are ordinary neighbours
-		if isPlain && (isInLongerNumber(data, from, to) || isVersion(data, from)) ||
-			slices.ContainsFunc(longer, hides) {
-			continue
-		}
+	for range p.Places(data, longer) {
 		return true
 	}
 	return false
+}
+
+// Places yields the start and the end of each match that [Pattern.StandsIn] accepts.
+func (p Pattern) Places(data []byte, longer []Pattern) iter.Seq2[int, int] {
+	return func(yield func(from, to int) bool) {
+		for from, to := range p.matches(data) {
+			hides := func(other Pattern) bool { return other.covers(data, from, to) }
+			isPlain := bytes.Equal(data[from:to], p[0].bytes) // in an encoding, digits are ordinary neighbours
+			isChance := isPlain && (isInLongerNumber(data, from, to) || isVersion(data, from))
+			if !isChance && !slices.ContainsFunc(longer, hides) && !yield(from, to) {
+				return
+			}
+		}
+	}
 }
 
 // isVersion reports whether the number at data[from:] is one of the versions in an HTTP message, such as "HTTP/1.1".

@@ -14,8 +14,11 @@ import (
 
 // evidence holds the parts of a process that only shrinking and explanations use.
 type evidence struct {
-	lostWrites  [][]byte
 	observation *programio.Observation
+	// caller is that of the next operation on a file, if the observation asks for it.
+	caller string
+	// latest holds the fields of the condition that are about the latest step.
+	latest programio.Condition
 	// printed holds the lines for TakeLog.
 	printed []string
 	// diskError and lastStack are for TakeCondition. lastStack is that of the goroutine that has ended the process.
@@ -25,16 +28,61 @@ type evidence struct {
 
 // TakeCondition implements [programio.Program].
 func (p *process) TakeCondition() programio.Condition {
-	c := programio.Condition{DiskError: p.diskError, Stalls: slices.Clone(p.stalled)}
+	c := p.latest
+	c.DiskError = p.diskError
+	c.Stalls = slices.Clone(p.stalled)
+	p.latest = programio.Condition{}
 	p.diskError = ""
+	if c.HasStarted {
+		c.Files = p.volume.Files()
+	}
 	if p.lastStack != nil {
 		c.EndedIn = p.lastStack.brief(p.program.Binary.SourceLines)
 	}
 	return c
 }
 
-// LostWrites implements [programio.Program].
-func (e *evidence) LostWrites() [][]byte { return e.lostWrites }
+// noteLosses reports the effects of faults on the disk to the process that starts.
+func (p *process) noteLosses() {
+	p.latest.HasStarted = true
+	for _, l := range p.volume.Losses {
+		effect := l.Effect()
+		p.narrate(l.Cause, effect)
+		if l.Cause == programio.PowerLoss {
+			p.latest.Undone = append(p.latest.Undone, programio.Loss{Effect: effect, Changes: l.Changes})
+		}
+	}
+	p.volume.Losses = nil
+}
+
+// noted handles a Note record, whose A is the duration of a lag, or 0.
+func (p *process) noted(r wire.Record) {
+	decision := string(r.Data)
+	p.out.Decide(r.S, decision)
+	if r.A != 0 && p.out.Tracing() {
+		lag := programio.Lag{Reason: r.S, Decision: decision, Duration: time.Duration(r.A)}
+		p.latest.Lags = append(p.latest.Lags, lag)
+	}
+}
+
+// noteRead handles a FirstRead record.
+func (p *process) noteRead(r wire.Record) {
+	p.out.Decide(programio.Reads, r.S)
+	read := programio.FileChange{Op: programio.Read, Name: r.S, Inode: r.A}
+	p.noteCall(read)
+	if p.out.Tracing() {
+		p.latest.Reads = append(p.latest.Reads, read)
+	}
+}
+
+// noteCall adds an operation on a file to the observation, if the kernel has reported its caller.
+func (p *process) noteCall(c programio.FileChange) {
+	if p.caller != "" {
+		call := programio.FileCall{FileChange: c, Seq: p.host.View().Seq(), Caller: p.caller}
+		p.observation.Calls = append(p.observation.Calls, call)
+		p.caller = ""
+	}
+}
 
 // maxPrinted bounds the lines that TakeLog returns. Most tracers never call it.
 const maxPrinted = 200
@@ -96,18 +144,33 @@ func (p *process) incarnation() int { return int(p.host.View().Incarnation(p.id)
 // askForPoints adds the record Observe to the frame, if this step is observed.
 func (p *process) askForPoints() {
 	o := p.observation
-	if o == nil || len(o.Points) >= o.MaxPoints {
+	if o == nil {
 		return
 	}
-	if seq := p.host.View().Seq(); o.From <= seq && seq <= o.To {
+	switch seq := p.host.View().Seq(); {
+	case slices.Contains(o.CallsIn, seq):
+		p.in.Add(wire.Record{Op: wire.Observe, C: 1})
+	case o.From <= seq && seq <= o.To && len(o.Points) < o.MaxPoints:
 		p.in.Add(wire.Record{Op: wire.Observe, A: int64(o.MaxPoints - len(o.Points))})
 	}
 }
 
 // observed handles an Observed record.
-func (p *process) observed(point wire.Point) {
-	p.observation.Points = append(p.observation.Points, programio.Point{Seq: p.host.View().Seq(), Node: p.id,
-		Goroutine: point.Goroutine, Place: point.Place, Call: point.Call})
+func (p *process) observed(r wire.Record) {
+	if r.C == 0 {
+		point := wire.PointOf(r)
+		p.observation.Points = append(p.observation.Points, programio.Point{Seq: p.host.View().Seq(), Node: p.id,
+			Goroutine: point.Goroutine, Place: point.Place, Call: point.Call, From: point.From})
+		return
+	}
+
+	var s stack
+	for call := range wire.Frame(r.Data).Records() {
+		s = append(s, frame{Function: string(call.Data), File: call.S, Line: int(call.A)})
+	}
+	linesOf := p.program.Binary.SourceLines
+	s = s[max(0, s.ownFrame(linesOf)):]
+	p.caller = s[:min(2, len(s))].brief(linesOf)
 }
 
 // changing handles a Changing record.

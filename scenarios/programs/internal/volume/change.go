@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"schism/scenarios/internal/observe/programio"
+	"schism/scenarios/programs/internal/guest/fstree"
 	"schism/scenarios/programs/internal/guest/wire"
 	"schism/sim"
 )
@@ -67,12 +68,38 @@ func (c *Change) File() programio.FileChange {
 		f.Op, f.Data = programio.Write, r.Data
 		f.Offset = r.B
 		f.Resizes = r.Op == wire.Resize
+		if r.Op == wire.Punch {
+			f.Zeros = r.C - r.B
+		}
 	case wire.Sync:
 		f.Op = programio.StartSync
 	case wire.Synced:
 		f.Op = programio.EndSync
 	}
 	return f
+}
+
+// Files returns the regular files that a new process would find, as in [programio.Condition].
+func (v *Volume) Files() (files []programio.FileChange) {
+	tree := fstree.New()
+	v.image(tree.Apply)
+	var visit func(dir *fstree.Inode)
+	visit = func(dir *fstree.Inode) {
+		for _, name := range dir.Names() {
+			n := dir.Entries[name]
+			if !n.Is(fstree.Regular) {
+				visit(n)
+				continue
+			}
+			files = append(files, programio.FileChange{Op: programio.Create, Name: dir.Join(name), Inode: n.Number})
+			for at, page := range n.Extents() {
+				write := programio.FileChange{Op: programio.Write, Inode: n.Number, Offset: at, Data: page}
+				files = append(files, write)
+			}
+		}
+	}
+	visit(tree.Inodes[fstree.Root])
+	return files
 }
 
 // noun names a pending change.

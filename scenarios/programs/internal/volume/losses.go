@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"schism/scenarios/internal/observe/programio"
 	"schism/scenarios/programs/internal/guest/wire"
 	"schism/sim/printable"
 )
@@ -14,8 +15,8 @@ import (
 type Loss struct {
 	// Cause is a subject for [Loss.Effect]: "the power loss".
 	Cause string
-	// Data holds the bytes of the writes that were undone as a whole.
-	Data [][]byte
+	// Changes lists the changes that were undone or torn.
+	Changes []programio.FileChange
 	// first describes the first effect, and further counts the others. file is "" in the loss that counts the effects
 	// for which there was no room.
 	file, first string
@@ -33,12 +34,8 @@ func (l *Loss) Effect() string {
 	return l.first
 }
 
-// keep adds the data of an undone change, if that is a write.
-func (l *Loss) keep(r wire.Record) {
-	if r.Op == wire.Write {
-		l.Data = append(l.Data, r.Data)
-	}
-}
+// keep adds a change that was undone or torn.
+func (l *Loss) keep(r wire.Record) { l.Changes = append(l.Changes, (&Change{Record: r}).File()) }
 
 // maxLosses bounds Volume.Losses. Further effects are counted.
 const maxLosses = 64

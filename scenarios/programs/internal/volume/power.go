@@ -158,7 +158,7 @@ func (o *outage) write(r wire.Record) {
 	if lost == len(r.Data) {
 		o.lose(powerLoss, r.S, "undid "+noun(r)).keep(r)
 	} else if lost > 0 {
-		o.lose(powerLoss, r.S, fmt.Sprintf("tore %s, losing %d", noun(r), lost))
+		o.lose(powerLoss, r.S, fmt.Sprintf("tore %s, losing %d", noun(r), lost)).keep(r)
 	}
 	o.zeroFill(r)
 }

@@ -49,6 +49,7 @@ func (k *Kernel) change(r wire.Record) {
 	}
 	k.tree.Apply(r)
 	k.mirror(r)
+	k.reportFileCall()
 	k.out.Add(r)
 }
 

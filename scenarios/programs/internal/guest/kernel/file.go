@@ -143,7 +143,8 @@ func (f *file) readAt(k *Kernel, b []byte, offset *int64) (int, errno) {
 	}
 	if n > 0 && !f.wasRead && !k.isSolo && f.inode.Number < firstPseudo {
 		f.wasRead = true
-		k.out.Add(wire.Record{Op: wire.FirstRead, S: f.inode.Path()})
+		k.reportFileCall()
+		k.out.Add(wire.Record{Op: wire.FirstRead, A: f.inode.Number, S: f.inode.Path()})
 	}
 	*offset += int64(n)
 	return n, 0

@@ -14,6 +14,8 @@ type observation struct {
 	on bool
 	// wantsStacks selects reportCallers in place of reportPoint.
 	wantsStacks bool
+	// wantsFileCalls enables reportFileCall.
+	wantsFileCalls bool
 	// points is the number of scheduling points that may still be reported.
 	points int64
 	// reported is the number of bytes in the records of this step that only report points and interruptions.
@@ -41,17 +43,42 @@ func (k *Kernel) reportPoint() {
 	point := wire.Point{Goroutine: int64(k.runtime.Current().Number)}
 	callers := make([]uintptr, 32)
 	frames := runtime.CallersFrames(callers[:runtime.Callers(0, callers)])
+	for more := true; more && point.From == ""; {
+		var f runtime.Frame
+		f, more = frames.Next()
+		switch {
+		case isProgram(f) && point.Place == "":
+			point.Place = lineOf(f)
+		case isProgram(f):
+			point.From = lineOf(f)
+		case point.Place == "":
+			point.Call = f.Function
+		}
+	}
+	if point.Place != "" {
+		k.observation.points--
+		k.addSilently(point.Record())
+	}
+}
+
+// reportFileCall reports the frames of the program that lead to an operation on a file, if the world has asked for
+// that. The Data of each frame is its function.
+func (k *Kernel) reportFileCall() {
+	if !k.observation.wantsFileCalls {
+		return
+	}
+
+	var stack wire.Frame
+	callers := make([]uintptr, 64)
+	frames := runtime.CallersFrames(callers[:runtime.Callers(0, callers)])
 	for more := true; more; {
 		var f runtime.Frame
 		f, more = frames.Next()
 		if isProgram(f) {
-			point.Place = lineOf(f)
-			k.observation.points--
-			k.addSilently(point.Record())
-			return
+			stack.Add(wire.Record{S: f.File, A: int64(f.Line), Data: []byte(f.Function)})
 		}
-		point.Call = f.Function
 	}
+	k.addSilently(wire.Record{Op: wire.Observed, C: 1, Data: stack})
 }
 
 // reportCallers reports the lines of the program on the stack, and the first lines of their functions. A debugger can

@@ -1,5 +1,7 @@
 package wire
 
+import "strings"
+
 // SchedulingRules is the content of a Scheduling record.
 type SchedulingRules struct {
 	Mode Mode
@@ -55,17 +57,21 @@ func InterruptOf(r Record) Interrupt {
 // Point is the content of an Observed record: a scheduling point that a goroutine has reached.
 type Point struct {
 	Goroutine int64
-	// Place is the innermost line outside the standard library, and Call the function that it calls. Both may be "".
-	Place, Call string
+	// Place is the innermost line outside the standard library, and Call the function that it calls. From is the next
+	// such line on the stack. Each may be "".
+	Place, Call, From string
 }
 
 // Record returns p as a record.
 func (p Point) Record() Record {
-	return Record{Op: Observed, A: p.Goroutine, S: p.Place, Data: []byte(p.Call)}
+	return Record{Op: Observed, A: p.Goroutine, S: p.Place, Data: []byte(p.Call + "\n" + p.From)}
 }
 
 // PointOf returns the content of an Observed record.
-func PointOf(r Record) Point { return Point{Goroutine: r.A, Place: r.S, Call: string(r.Data)} }
+func PointOf(r Record) Point {
+	call, from, _ := strings.Cut(string(r.Data), "\n")
+	return Point{Goroutine: r.A, Place: r.S, Call: call, From: from}
+}
 
 // SelectPlace is the content of a Select record.
 type SelectPlace struct {
