@@ -37,7 +37,7 @@ func proveGuard(t *testing.T, name string, planted, fixed scenarios.Table) {
 	if c, r := check(planted); r.Status != scenarios.CaseRegressed || r.Report.ID() != c.Guard.Violation {
 		t.Error("with the bug: ", r.Summary())
 	}
-	if c, r := check(fixed); r.Status != scenarios.CasePassed {
+	if _, r := check(fixed); r.Status != scenarios.CasePassed {
 		t.Error("without the bug: ", r.Summary())
 	}
 }
