@@ -16,7 +16,7 @@ import (
 var raisers = []string{"Violatef", "fail", "Passed", "terms", "Exclusion"}
 
 // titles are the names of reports that get another ID if they are invalid, or never are.
-var titles = []string{"all done", "liveness", "service", "queue", "reference-tree", "aborted"}
+var titles = []string{"all done", "liveness", "service", "queue", "reference-tree", "aborted", "unreached"}
 
 // source collects the IDs in Go files.
 type source struct {

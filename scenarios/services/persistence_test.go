@@ -68,12 +68,14 @@ func TestServerThatConvergesLateIsSlow(t *testing.T) {
 func TestLastingFailureIsProvedOnce(t *testing.T) {
 	for _, tt := range []struct {
 		level, want string
-		isLost      func(id sim.NodeID, m sim.Message) bool
+		// forWaits is the number of reruns that prove nothing, and only measure where the servers wait.
+		forWaits int
+		isLost   func(id sim.NodeID, m sim.Message) bool
 	}{
-		{"eventual", "level:eventual", func(id sim.NodeID, m sim.Message) bool {
+		{"eventual", "level:eventual", 0, func(id sim.NodeID, m sim.Message) bool {
 			return id == sim.Server(3) && m.Kind() == "Log"
 		}},
-		{"linearizable", "liveness-answer", func(sim.NodeID, sim.Message) bool { return true }},
+		{"linearizable", "liveness-answer", 1, func(sim.NodeID, sim.Message) bool { return true }},
 	} {
 		t.Run(tt.want, func(t *testing.T) {
 			starts := 0
@@ -91,7 +93,7 @@ func TestLastingFailureIsProvedOnce(t *testing.T) {
 			run := func(seed uint64) (_ *scenarios.Report, reruns int) {
 				starts = 0
 				r := s.Run(seed, scenarios.Options{})
-				return r, starts/r.Scenario.Servers - 1
+				return r, starts/r.Scenario.Servers - 1 - tt.forWaits
 			}
 
 			first, reruns := run(1)
@@ -99,7 +101,7 @@ func TestLastingFailureIsProvedOnce(t *testing.T) {
 				t.Fatalf("%v after %v and %d reruns", first.Violations, first.Virtual, reruns)
 			}
 			again, reruns := run(1)
-			if reruns > 0 || again.Digest != first.Digest || *again.Violations[0] != *first.Violations[0] {
+			if reruns != 0 || again.Digest != first.Digest || *again.Violations[0] != *first.Violations[0] {
 				t.Errorf("the repetition has %d reruns, and the violations %v", reruns, again.Violations)
 			}
 			if _, reruns := run(2); reruns == 0 {

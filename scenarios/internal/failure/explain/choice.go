@@ -22,7 +22,8 @@ const firstClues, firstFaults = 2, 2
 //
 // The steps compete for the room in this order:
 //
-//  1. the state of a stuck server, the first silent server of a stall, and the two facts that contradict each other;
+//  1. the state and the unanswered messages of a stuck server, the first silent server of a stall, and the two facts
+//     that contradict each other;
 //  2. the damage, the servers' complaints, the lost messages that the failure needs, and the other required steps;
 //  3. in a shrunk run, the operator's requests, the faults that matter most, and the restarts of the servers at fault;
 //  4. in a stall, a second silent server, and the steps that repeat;
@@ -48,7 +49,7 @@ func (q *inquiry) cause() []harness.CauseStep {
 	silent := q.silent[:min(len(q.silent), firstSilent)]
 	clues := q.openingClues(slices.Concat(q.required, faults), len(repeats)+len(silent))
 	c := &choice{inquiry: q}
-	for _, step := range q.stuckState() {
+	for _, step := range append(q.stuckState(), q.inVain...) {
 		c.add(step)
 	}
 	c.addEvents(silent[:min(len(silent), 1)])

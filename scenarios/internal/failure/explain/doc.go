@@ -8,6 +8,8 @@
 //     update was overwritten (overwrite.go), lost (fate.go), or has not been used (missed.go).
 //   - badstart.go finds the steps that have written the files on which a restart fails.
 //   - updates.go follows all updates of a shrunk run if no value identifies one, as with a counter.
+//   - diverged.go finds the steps at which two servers that differ in the end got the last updates of the key.
+//   - unanswered.go finds the messages of a stuck machine to which peers have not replied.
 //   - stuck.go finds the last complaint of a server that does not work.
 //   - refusal.go finds the last write that a leader has accepted before it refused one.
 //   - silent.go finds the last activity of a server that does nothing during a stall.

@@ -59,6 +59,8 @@ type inquiry struct {
 	blockage *event
 	// silent and busy hold the last activities of the servers in a stall without a blockage.
 	silent, busy []*event
+	// inVain holds the messages of a stuck machine to which peers have not replied.
+	inVain []harness.CauseStep
 	// repeating holds the steps that recur at the end of a stall.
 	repeating []harness.SliceLine
 	// written holds the values that the operations write. It is nil until valuesIn needs it.
