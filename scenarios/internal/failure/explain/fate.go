@@ -1,6 +1,7 @@
 package explain
 
 import (
+	"bytes"
 	"maps"
 	"slices"
 	"strings"
@@ -148,8 +149,10 @@ type valueDisk struct {
 
 // valueFile is a file of a valueDisk.
 type valueFile struct {
-	// copies holds the first and the end offset of each copy of the value.
-	copies [][2]int64
+	copies []valueCopy
+	// isChance holds the offsets at which the file had the bytes of the value before its operation was called, as in
+	// "format 1.1". A start still finds them there, but they are no copy.
+	isChance map[int64]bool
 	// size is only kept for the appends of machines.
 	size int64
 	// drafts lists the names from which the file was renamed. If a power failure undoes such a rename, the data is
@@ -159,9 +162,22 @@ type valueFile struct {
 	latest, unfinished *fileWrite
 }
 
+// valueCopy is the value, in any encoding, at an offset of a file.
+type valueCopy struct {
+	at   int64
+	data []byte
+}
+
+// isKeptBy reports whether a write of data at an offset leaves c as it is, and does not hold all of it. A program that
+// rewrites a file page by page does that to a copy that spans two pages.
+func (c valueCopy) isKeptBy(at int64, data []byte) bool {
+	from, to := max(at, c.at), min(at+int64(len(data)), c.at+int64(len(c.data)))
+	return from >= to || to-from < int64(len(c.data)) && bytes.Equal(data[from-at:to-at], c.data[from-c.at:to-c.at])
+}
+
 func (d *valueDisk) file(inode int64) *valueFile {
 	if d.files[inode] == nil {
-		d.files[inode] = new(valueFile)
+		d.files[inode] = &valueFile{isChance: map[int64]bool{}}
 	}
 	return d.files[inode]
 }
@@ -228,8 +244,9 @@ func (d *valueDisk) write(w *fileWrite) bool {
 	}
 	f.size = at + int64(len(w.Data))
 	isOpenEnded := w.Resizes || w.kind == sim.EffectReplace || w.kind == sim.EffectAppend
-	f.copies = slices.DeleteFunc(f.copies, func(c [2]int64) bool {
-		return at < c[1] && (isOpenEnded || max(at, c[0]) < f.size+w.Zeros)
+	f.copies = slices.DeleteFunc(f.copies, func(c valueCopy) bool {
+		isCut := at < c.at+int64(len(c.data)) && (isOpenEnded || max(at, c.at) < at+w.Zeros)
+		return isCut || !c.isKeptBy(at, w.Data)
 	})
 	if f.unfinished != nil && at <= f.unfinished.Offset {
 		f.unfinished = nil
@@ -237,15 +254,18 @@ func (d *valueDisk) write(w *fileWrite) bool {
 	if len(w.Data) > 0 {
 		f.latest = w
 	}
-	return d.addCopies(f, w.seq, at, w.Data)
+	return d.addCopies(f, w, at, w.Data)
 }
 
-// addCopies adds the copies in data, which f has at an offset since the event seq, and reports whether there are any.
-func (d *valueDisk) addCopies(f *valueFile, seq uint64, at int64, data []byte) bool {
+// addCopies adds the copies in data, which w has written or found at an offset, and reports whether there are any.
+func (d *valueDisk) addCopies(f *valueFile, w *fileWrite, at int64, data []byte) bool {
 	before := len(f.copies)
-	if v := d.value; seq >= v.write.CallSeq { // see isWrittenBy
-		for from, to := range v.pattern.Places(data, v.longer) {
-			f.copies = append(f.copies, [2]int64{at + int64(from), at + int64(to)})
+	v := d.value
+	for from, to := range v.pattern.Places(data, v.longer) {
+		place := at + int64(from)
+		f.isChance[place] = w.seq < v.write.CallSeq || w.Op == opStart && f.isChance[place]
+		if !f.isChance[place] {
+			f.copies = append(f.copies, valueCopy{place, bytes.Clone(data[from:to])})
 		}
 	}
 	return len(f.copies) > before
@@ -271,7 +291,7 @@ func (d *valueDisk) restart(start *fileWrite) {
 		f.size = c.Offset + int64(len(c.Data))
 		run = append(run, c.Data...)
 		if rest := start.files[i+1:]; len(rest) == 0 || rest[0].Op == programio.Create || rest[0].Offset != f.size {
-			d.addCopies(f, start.seq, f.size-int64(len(run)), run)
+			d.addCopies(f, start, f.size-int64(len(run)), run)
 			run = run[:0]
 		}
 	}

@@ -140,6 +140,8 @@ func TestTheStepAfterWhichNoFileHoldsAValueIsNamed(t *testing.T) {
 		{"a second write", "write db 1.1; truncate db 0; write db 1.1", ""},
 		{"an overwrite", "write db x=1.1,y; write db 2 4", "the write to db" + loses},
 		{"an overwrite next to the value", "write db x=1.1,y; write db z= 0; write db ;z 5", ""},
+		{"the same bytes in two writes", "write db x=1.1,y; write db x=1 0; write db .1,z 3", ""},
+		{"other bytes in two writes", "write db x=1.1,y; write db x=1 0; write db .2,z 3", "the write to db" + loses},
 		{"a rename over it", "write db 1.1; write new y; rename new db", "the rename of new to db" + loses},
 		{"a renamed directory", "write a/db 1.1; rename a b; remove b/db", "the removal of b/db" + loses},
 		{"a torn record", "write log hea; start; write log :1.1; sync log; start",
@@ -184,6 +186,27 @@ func TestTheLastStationOfAValueIsNamed(t *testing.T) {
 			got := (&trail{inquiry: q}).describeStations(v, q.fatesOf(v, q.violation.Seq), nil)
 			if want := []string{`the fate of "1.1": n1 ` + tt.want}; !slices.Equal(got, want) {
 				t.Errorf("got %q, want %q", got, want)
+			}
+		})
+	}
+}
+
+func TestBytesThatPrecedeTheCallOfAValueAreNoCopy(t *testing.T) {
+	for _, tt := range []struct {
+		operations string
+		isLost     bool
+	}{
+		{"write version 1.1; !write log 1.1; start; read version", true},
+		{"write log v:1.1,; !write log x=1.1; start; read log", true},
+		{"write log 1.1; write log 1.1 0; start", false},
+	} {
+		t.Run(tt.operations, func(t *testing.T) {
+			s := diskStory(tt.operations)
+			q, v := s.inquire("linearizability"), valueOf("1.1")
+			v.write.CallSeq = s.writes[1].seq
+			f := q.fatesOf(v, q.violation.Seq)[0]
+			if f.isUndone() != tt.isLost || (f.station == written) != tt.isLost {
+				t.Errorf("got the station %d in %s, and the loss %v", f.station, f.file, f.loss)
 			}
 		})
 	}
