@@ -36,14 +36,14 @@ func (v *value) isWrittenBy(w *fileWrite) bool { return w.seq >= v.write.CallSeq
 
 // writtenValues returns the values that identify an operation of the history, in the order of the calls. A unique value
 // belongs to the first operation that has it; a later one, such as a compare-and-set, only refers to it. Any other
-// value counts if it has a digit and three characters, and no other operation has it.
+// value counts if it has a digit and two characters, and no other operation has it.
 func writtenValues(history []sim.Op) (all []*value) {
 	uses := map[string]int{}
 	isUnique := map[string]bool{}
 	for i := range history {
 		op := copies.Parse(history[i].Input)
 		texts := op.Unique
-		if texts == nil && len(op.Value) >= 3 && strings.Map(dropDigit, op.Value) != op.Value {
+		if texts == nil && len(op.Value) >= 2 && strings.Map(dropDigit, op.Value) != op.Value {
 			texts = []string{op.Value}
 		}
 		for _, text := range texts {

@@ -41,10 +41,10 @@ func TestValueIsFollowedFromItsCallOn(t *testing.T) {
 func TestValuesIdentifyOneOperation(t *testing.T) {
 	var history []sim.Op
 	for _, input := range []string{"write x 1.1", "cas x 1.1 1.2", "txn write x 2.1 write y 2.2", "put x v17",
-		"put x 100", "put y 100", "put x 7", "put x abc", "get x"} {
+		"put x 100", "put y 100", "put x 7", "put x 22", "put x abc", "get x"} {
 		history = append(history, sim.Op{Input: input})
 	}
-	if got, want := fmt.Sprint(writtenValues(history)), `["1.1" "1.2" "2.1" "2.2" "v17"]`; got != want {
+	if got, want := fmt.Sprint(writtenValues(history)), `["1.1" "1.2" "2.1" "2.2" "v17" "22"]`; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }
