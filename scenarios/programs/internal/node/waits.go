@@ -192,6 +192,9 @@ func (p *process) contactsAt(beginnings map[int64]int) (contacts []programio.Con
 		step := m.steps[next-1]
 		for _, d := range step.contacts {
 			outcome, hasFailed := p.failures[d]
+			if !hasFailed && d.text != "" { // a local port has opened since, and the world does not see its data
+				continue
+			}
 			if !hasFailed && m.heardAt[d.node] <= step.clock {
 				outcome = programio.Unheard
 			}
