@@ -309,6 +309,9 @@ func TestMissingFailoverFailsTheFirstRun(t *testing.T) {
 			if r.ID() != tt.want || (len(r.Applied) > 0) != tt.hasFaults {
 				t.Errorf("got %s %s with the faults %v", r.ID(), r.Reasons(), r.Applied)
 			}
+			if doc := r.Scenario.Doc; tt.hasFaults && !strings.Contains(doc, "in turn") {
+				t.Errorf("a run with faults has the title %q", doc)
+			}
 		})
 	}
 }

@@ -55,6 +55,7 @@ func scenariosOf(name string, y harness.System) []*harness.Scenario {
 		tools := harness.ToolsOf(s)
 		if path.Base(s.Name) == faultplan.Calm.Name && situations.OwesFailover(&y) {
 			s.Plan = calmPlan(y, scale)
+			s.Doc = "No faults, unless the promised failover is missing: then each server is lost in turn"
 		}
 		tools.Scale = scale
 		tools.IsDefault = true
