@@ -118,7 +118,7 @@ func (t *trail) describeStations(v *value, fates []*fate, in callers) []string {
 	for _, f := range fates {
 		text := t.describeStation(f, in[f.by])
 		if f.loss != nil {
-			text += fmt.Sprintf(", but lost it at %s", t.Events[f.loss.seq].At)
+			text += fmt.Sprintf(", but lost its last known copy at %s", t.Events[f.loss.seq].At)
 		}
 		if servers[text] == nil {
 			texts = append(texts, text)

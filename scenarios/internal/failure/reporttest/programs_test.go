@@ -102,7 +102,7 @@ func TestOppositeBugsOfDurabilityGetDifferentReports(t *testing.T) {
 			"from main.main"}},
 		{"file", put + "c1 3s n1 put y 1.2\n" + get, crash, []string{"PUT /kv/y?v=1.2",
 			"the rename of values.new to values in main.apply (main.go:", "from main.put (main.go:",
-			`loses its copy of "1.1"`, "but lost it at 4.0"}},
+			`loses its copy of "1.1"`, "but lost its last known copy at 4.0"}},
 	} {
 		t.Run(tt.mode, func(t *testing.T) {
 			wantInOrder(t, stepsOfProgram(t, tt.mode, tt.workload, tt.schedule), tt.want...)
