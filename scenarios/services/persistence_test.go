@@ -68,14 +68,12 @@ func TestServerThatConvergesLateIsSlow(t *testing.T) {
 func TestLastingFailureIsProvedOnce(t *testing.T) {
 	for _, tt := range []struct {
 		level, want string
-		// forWaits is the number of reruns that prove nothing, and only measure where the servers wait.
-		forWaits int
-		isLost   func(id sim.NodeID, m sim.Message) bool
+		isLost      func(id sim.NodeID, m sim.Message) bool
 	}{
-		{"eventual", "level:eventual", 0, func(id sim.NodeID, m sim.Message) bool {
+		{"eventual", "level:eventual", func(id sim.NodeID, m sim.Message) bool {
 			return id == sim.Server(3) && m.Kind() == "Log"
 		}},
-		{"linearizable", "liveness-answer", 1, func(sim.NodeID, sim.Message) bool { return true }},
+		{"linearizable", "liveness-answer", func(sim.NodeID, sim.Message) bool { return true }},
 	} {
 		t.Run(tt.want, func(t *testing.T) {
 			starts := 0
@@ -93,7 +91,7 @@ func TestLastingFailureIsProvedOnce(t *testing.T) {
 			run := func(seed uint64) (_ *scenarios.Report, reruns int) {
 				starts = 0
 				r := s.Run(seed, scenarios.Options{})
-				return r, starts/r.Scenario.Servers - 1 - tt.forWaits
+				return r, starts/r.Scenario.Servers - 2 // one more rerun proves nothing, but measures the waits
 			}
 
 			first, reruns := run(1)
