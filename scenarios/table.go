@@ -72,7 +72,7 @@ const maxNamed = 8
 func (t Table) Find(name string) (*Scenario, error) {
 	var names []string
 	for _, s := range t {
-		if s.Name == name {
+		if harness.KeyOf(s) == name {
 			return s, nil
 		}
 		names = append(names, s.Name)

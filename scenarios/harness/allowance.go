@@ -57,7 +57,7 @@ func (r *Runner) run(o Options) (result *sim.Result, cut []Judgement) {
 	var watch *stall.Watch
 	between := uint64(stall.Events)
 	if !r.Scenario.System.isWholeProgram() { // programs have a check of their own, and may be compiled in a step
-		watch = stall.Start(r.Scenario.Name)
+		watch = stall.Start(KeyOf(r.Scenario))
 		defer watch.Stop()
 	} else {
 		r.meter = r.newMeter()

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"schism/checker"
@@ -87,6 +88,39 @@ func (s *Scenario) WithServers(n int, others ...int) *Scenario {
 // ChangesOf returns the arguments of WithServers, WithFaults and WithSetting that have made s. It is exported for
 // schism's own packages only.
 func ChangesOf(s *Scenario) experiment.Changes { return s.changes }
+
+// AsRows returns the different ones among new copies of one scenario, for a hunt that compares them. It gives each a
+// key of its own. AsRows is exported for schism's own packages only.
+func AsRows(copies []*Scenario) (rows []*Scenario) {
+	var all []experiment.Changes
+	for _, s := range copies {
+		if !slices.ContainsFunc(all, func(c experiment.Changes) bool { return slices.Equal(c.Flags(), s.changes.Flags()) }) {
+			rows = append(rows, s)
+			all = append(all, s.changes)
+		}
+	}
+	if len(rows) > 1 {
+		for i, row := range experiment.RowsOf(all) {
+			rows[i].changes.Row = row
+		}
+	}
+	return rows
+}
+
+// KeyOf returns the name by which a hunt knows s: "etcd/defaults [servers=3]" for one of several rows, and otherwise
+// s.Name. It is exported for schism's own packages only.
+func KeyOf(s *Scenario) string {
+	if s.changes.Row == "" {
+		return s.Name
+	}
+	return s.Name + " [" + s.changes.Row + "]"
+}
+
+// NameInKey returns the name of the scenario in a result of [KeyOf]. It is exported for schism's own packages only.
+func NameInKey(key string) string {
+	name, _, _ := strings.Cut(key, " [")
+	return name
+}
 
 // withScript is WithFaults for a script that has been parsed.
 func (s *Scenario) withScript(script experiment.Script) *Scenario {

@@ -184,7 +184,7 @@ func (l *liveRun) Advance(end sim.Time, isDone func() bool) error {
 	r := l.runner
 	var watch *stall.Watch
 	if r.meter == nil {
-		watch = stall.Start(r.Scenario.Name)
+		watch = stall.Start(KeyOf(r.Scenario))
 		defer watch.Stop()
 	}
 

@@ -8,22 +8,26 @@ import (
 	"schism/sim"
 )
 
-// watchPhases passes a step on to the tracker of phases. A hunt needs only the times of an experiment's faults.
+// watchPhases passes a step on to the tracker of phases. A hunt needs only the times of an experiment's faults and
+// leaders.
 func (c *narrator) watchPhases(v sim.View, s *sim.StepInfo) {
 	c.phases.FollowHolds(v, s)
 	if s.Event.Kind == sim.Faulted {
 		c.phases.FollowFaults(v, s, c.telling)
 	}
 
-	switch {
-	case !c.telling:
-	case s.Node.IsClient() && s.Event.Kind != sim.Faulted:
-		c.phases.FollowClient(s)
-	default:
-		c.phases.FollowLinks(v, s.At)
-		hasQuorum := func(leader sim.NodeID) bool { return c.hasQuorum(v, leader) }
-		c.phases.FollowLeader(s.At, slices.ContainsFunc(v.Leaders(), hasQuorum))
+	if s.Node.IsClient() && s.Event.Kind != sim.Faulted {
+		if c.telling {
+			c.phases.FollowClient(s)
+		}
+		return
 	}
+
+	if c.telling {
+		c.phases.FollowLinks(v, s.At)
+	}
+	hasQuorum := func(leader sim.NodeID) bool { return c.hasQuorum(v, leader) }
+	c.phases.FollowLeader(s.At, slices.ContainsFunc(v.Leaders(), hasQuorum))
 }
 
 // hasQuorum reports whether a leader can commit.
@@ -56,12 +60,4 @@ func (c *narrator) allegianceOf(v sim.View, n sim.NodeID) (a sides.Allegiance) {
 		a.Follows = described.Follows()
 	}
 	return a
-}
-
-// isGapOfStart reports whether the longest gap is that of the first election. With long timeouts, it would hide the
-// outage that a later fault has caused.
-func (c *narrator) isGapOfStart(r *Report) bool {
-	_, hasFault := r.firstFault(0)
-	later, _ := r.firstFault(1)
-	return sim.Time(r.WriteGap.From) < c.firstLeaderAt && (!hasFault || sim.Time(r.WriteGap.To) <= later)
 }

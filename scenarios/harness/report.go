@@ -117,9 +117,9 @@ type Report struct {
 	// Updates is the number of operations in History that the service counts as writes, and UpdatesSucceeded the number
 	// of those with the outcome OK.
 	Updates, UpdatesSucceeded int
-	// WriteGap is the longest time without a successful write while clients were trying. In an experiment and with
-	// Options.Story, it leaves out the waits of stranded clients. It has the durations Length,
-	// From and To, and prints as text. It is zero if no client has tried to write. Probes do not count.
+	// WriteGap is the outage: the longest time from the call of a write to the next successful write of any client;
+	// see docs/reference/experiments.md. It has the durations Length, From and To, and prints as text. It is zero if no
+	// client has waited for a write. If the outage has not ended, Length is the greatest duration.
 	WriteGap writegap.Gap
 	// SplitBrain is the story's text on the checks for split-brain. It is "" if they were not made, if another
 	// violation has cut them short, or without Options.Story. It is exported for schism's own packages only.
@@ -132,8 +132,9 @@ type Report struct {
 	showsPhases bool
 	// timing is the result of TimingOf.
 	timing writegap.Timing
-	// latencies holds those of the writes that timing describes.
+	// latencies holds those of the writes that timing describes, and tried also counts the unsuccessful ones.
 	latencies []time.Duration
+	tried     int
 	profile   *cover.Profile
 	lease     *lease.Monitor
 	// raft is nil unless the run has checked Raft's rules.

@@ -10,7 +10,6 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
 	"schism/checker/textfile"
 	"schism/nemesis"
@@ -39,16 +38,26 @@ const experimentHelp = "" +
 
 // experiment holds the values of these flags.
 type experiment struct {
-	// servers, faults and without are nil if their flag is not given.
-	servers, faults, without *string
+	// servers and without are nil if their flag is not given.
+	servers, without *string
+	faults           []*faultsValue
 	// settings holds the values of --set, each as NAME=VALUE.
 	settings []string
+	// isCompared is set for a hunt, which makes a row for each size, each of faults, and each value of a setting.
+	isCompared bool
 	// isPast is the value of --past-violations, except in run and show, which also apply it to a case.
 	isPast bool
-	// text holds the faults once their file has been read. A pipe can be read only once.
-	text *string
 	// changed lists the scenarios to which the flags have been applied.
 	changed scenarios.Table
+}
+
+// faultsValue is a value of --faults.
+type faultsValue struct {
+	given string
+	// text holds the faults once their file has been read. A pipe can be read only once.
+	text *string
+	// normal is their normal form, once a scenario has accepted them.
+	normal string
 }
 
 // takeExperiments lists the subcommands with the flags. These include all that a printed command can name with a seed.
@@ -56,20 +65,23 @@ var takeExperiments = []string{"run", "hunt", "save", "show", "replay", "shrink"
 
 // addExperimentFlags adds the flags to a subcommand.
 func (p *program) addExperimentFlags(c *cobra.Command) {
-	add := func(name, usage string, to **string) {
-		if name != p.flag.name { // the user's program may have its own flag with this name
-			addOnceFlag(c.Flags(), name, usage, to)
+	e := &p.experiment
+	isHunt := c.Name() == "hunt"
+	add := func(name, usage string, set func(string) error) {
+		if name == p.flag.name { // the user's program may have its own flag with this name
+			return
 		}
+		c.Flags().Func(name, usage, func(value string) error {
+			e.isCompared = isHunt
+			return set(value)
+		})
 	}
-	add(serversFlag, "run the scenario with `N` servers", &p.experiment.servers)
-	add(faultsFlag, "replace the scenario's faults by this `text`, or by those in @FILE", &p.experiment.faults)
-	if c.Name() != "hunt" { // the flag repeats one run of ci; a test that claims less states that in System.Assumes
-		add(withoutFlag, "leave these `kinds` of fault out of the run, such as power-losses", &p.experiment.without)
+	add(serversFlag, "run the scenario with `N` servers", setOnce(&e.servers))
+	add(faultsFlag, "replace the scenario's faults by this `text`, or by those in @FILE", e.addFaults)
+	if !isHunt { // the flag repeats one run of ci; a test that claims less states that in System.Assumes
+		add(withoutFlag, "leave these `kinds` of fault out of the run, such as power-losses", setOnce(&e.without))
 	}
-	if p.flag.name != setFlag {
-		c.Flags().Func(setFlag, "choose a setting of the system, as `NAME=VALUE`; may be repeated",
-			p.experiment.addSetting)
-	}
+	add(setFlag, "choose a setting of the system, as `NAME=VALUE`; may be repeated", e.addSetting)
 	if c.Flags().Lookup(pastFlag) == nil {
 		c.Flags().BoolVar(&p.experiment.isPast, pastFlag, false, pastUsage)
 	}
@@ -87,15 +99,28 @@ func (p *program) addExperimentFlags(c *cobra.Command) {
 	}
 }
 
-// addOnceFlag adds a flag that may be given only once. Until then, *to is nil.
-func addOnceFlag(f *pflag.FlagSet, name, usage string, to **string) {
-	f.Func(name, usage, func(value string) error {
+var errGivenTwice = errors.New("the flag is given twice")
+
+// setOnce returns the function of a flag that may be given only once. Until then, *to is nil.
+func setOnce(to **string) func(string) error {
+	return func(value string) error {
 		if *to != nil {
-			return errors.New("the flag is given twice")
+			return errGivenTwice
 		}
 		*to = &value
 		return nil
-	})
+	}
+}
+
+// addFaults records one value of --faults.
+func (e *experiment) addFaults(value string) error {
+	if e.faults != nil && !e.isCompared {
+		return fmt.Errorf("%w; only hunt compares several", errGivenTwice)
+	}
+	if !slices.ContainsFunc(e.faults, func(f *faultsValue) bool { return f.given == value }) {
+		e.faults = append(e.faults, &faultsValue{given: value})
+	}
+	return nil
 }
 
 // isSet reports whether one of the flags is given.
@@ -104,25 +129,30 @@ func (e *experiment) isSet() bool {
 }
 
 // apply returns s with the servers, faults and settings of the flags.
-func (e *experiment) apply(s *scenarios.Scenario) (changed *scenarios.Scenario, err error) {
-	if !e.isSet() {
-		return s, nil
+func (e *experiment) apply(s *scenarios.Scenario) (*scenarios.Scenario, error) {
+	all, err := e.applyToAll(scenarios.Table{s}, []string{s.Name}, io.Discard)
+	if err != nil {
+		return nil, err
 	}
+	return all[0], nil
+}
 
+// applyRow returns a copy of s with the values of r.
+func (e *experiment) applyRow(s *scenarios.Scenario, r row) (changed *scenarios.Scenario, err error) {
 	changed = s
-	if e.servers != nil {
-		if changed, err = withServers(changed, *e.servers); err != nil {
+	if r.servers != nil {
+		if changed, err = withServers(changed, *r.servers); err != nil {
 			return nil, fmt.Errorf("--%s for %s: %w", serversFlag, s.Name, err)
 		}
 	}
-	if e.faults != nil {
-		if changed, err = e.withFaults(changed); err != nil {
+	if r.faults != nil {
+		if changed, err = e.withFaults(changed, r.faults); err != nil {
 			return nil, fmt.Errorf("--%s for %s: %w", faultsFlag, s.Name, err)
 		}
 	} else if err := harness.CheckPlan(changed, "--"+faultsFlag); err != nil {
 		return nil, fmt.Errorf("--%s for %s: %w", serversFlag, s.Name, err)
 	}
-	if changed, err = withSettings(changed, e.settings); err != nil {
+	if changed, err = withSettings(changed, r.settings); err != nil {
 		return nil, fmt.Errorf("--%s for %s: %w", setFlag, s.Name, err)
 	}
 	if e.without != nil {
@@ -133,34 +163,7 @@ func (e *experiment) apply(s *scenarios.Scenario) (changed *scenarios.Scenario, 
 	if e.isPast {
 		changed = harness.PastViolations(changed)
 	}
-	e.changed = append(e.changed, changed)
 	return changed, nil
-}
-
-// applyToAll is apply for the scenarios that patterns have selected. It skips those that cannot run the experiment,
-// with a warning, unless the user has named them or none is left.
-func (e *experiment) applyToAll(chosen scenarios.Table, patterns []string, warn io.Writer) (scenarios.Table, error) {
-	var all scenarios.Table
-	var refusals []error
-	for _, s := range chosen {
-		changed, err := e.apply(s)
-		switch {
-		case err == nil:
-			all = append(all, changed)
-		case slices.Contains(patterns, s.Name):
-			return nil, err
-		default:
-			refusals = append(refusals, err)
-		}
-	}
-
-	if len(all) == 0 && len(refusals) > 0 {
-		return nil, refusals[0]
-	}
-	for _, err := range refusals {
-		fmt.Fprintf(warn, "skipped: %v\n", err)
-	}
-	return all, nil
 }
 
 // withServers calls WithServers with the value of the flag, such as "4" or "3,5".
@@ -178,34 +181,39 @@ func withServers(s *scenarios.Scenario, value string) (_ *scenarios.Scenario, er
 	return s.WithServers(sizes[0], sizes[1:]...), nil
 }
 
-// withFaults calls WithFaults with the value of the flag, or with the file that it names.
-func (e *experiment) withFaults(s *scenarios.Scenario) (_ *scenarios.Scenario, err error) {
+// withFaults calls WithFaults with a value of the flag, or with the file that it names.
+func (e *experiment) withFaults(s *scenarios.Scenario, f *faultsValue) (_ *scenarios.Scenario, err error) {
 	if err := e.loadFaults(); err != nil {
 		return nil, err
 	}
 
 	defer recoverAsError(&err)
-	s = s.WithFaults(*e.text)
-	return s, harness.ChangesOf(s).Err
+	s = s.WithFaults(*f.text)
+	changes := harness.ChangesOf(s)
+	f.normal = changes.Script.String()
+	return s, changes.Err
 }
 
-// loadFaults sets e.text, if --faults is given. A supervisor must call it before it starts its worker.
+// loadFaults sets the text of each value of --faults. A supervisor must call it before it starts its worker.
 func (e *experiment) loadFaults() error {
-	if e.faults == nil || e.text != nil {
-		return nil
-	}
-
-	text := *e.faults
-	if name, isFile := strings.CutPrefix(text, "@"); isFile {
-		data, err := inflight.ReadOnce(faultsFlag, isReadOnce(name), func() ([]byte, error) { return readFaults(name) })
-		if err != nil {
-			return err
+	for i, f := range e.faults {
+		if f.text != nil {
+			continue
 		}
-		text = string(data)
-	} else if exists(text) {
-		return fmt.Errorf("to read the faults from a file, write %s", shellWord("@"+text))
+
+		text := f.given
+		if name, isFile := strings.CutPrefix(text, "@"); isFile {
+			read := func() ([]byte, error) { return readFaults(name) }
+			data, err := inflight.ReadOnce(faultsFlag+strconv.Itoa(i), isReadOnce(name), read)
+			if err != nil {
+				return err
+			}
+			text = string(data)
+		} else if exists(text) {
+			return fmt.Errorf("to read the faults from a file, write %s", shellWord("@"+text))
+		}
+		f.text = &text
 	}
-	e.text = &text
 	return nil
 }
 
@@ -244,17 +252,38 @@ const maxPrintedFaults = 300
 // flagsFor returns the flags that a printed command needs if its first operand is name. They spell out the faults of a
 // short file, so that the command outlasts an edit of that file, and those of a pipe, which can be read only once.
 func (e *experiment) flagsFor(name string) []string {
-	i := slices.IndexFunc(e.changed, func(s *scenarios.Scenario) bool { return s.Name == name })
-	if i < 0 {
+	s := e.applied(name)
+	if s == nil {
 		return nil
 	}
 
-	flags := harness.ChangesOf(e.changed[i]).Flags()
-	if last := len(flags) - 1; e.faults != nil && strings.HasPrefix(*e.faults, "@") &&
-		len(flags[last]) > maxPrintedFaults && !isReadOnce((*e.faults)[1:]) {
-		flags[last] = *e.faults
+	flags := harness.ChangesOf(s).Flags()
+	for _, f := range e.faults {
+		file, isFile := strings.CutPrefix(f.given, "@")
+		if last := len(flags) - 1; isFile && flags[last] == f.normal && len(f.normal) > maxPrintedFaults &&
+			!isReadOnce(file) {
+			flags[last] = f.given
+		}
 	}
 	return flags
+}
+
+// applied returns the changed scenario with a key, or nil.
+func (e *experiment) applied(key string) *scenarios.Scenario {
+	for _, s := range e.changed {
+		if harness.KeyOf(s) == key {
+			return s
+		}
+	}
+	return nil
+}
+
+// nameFor returns the first operand of a printed command, which may be given as the key of a row.
+func (e *experiment) nameFor(operand string) string {
+	if s := e.applied(operand); s != nil {
+		return s.Name
+	}
+	return operand
 }
 
 // commandOf returns the command that shows the run of a finding.
@@ -266,26 +295,33 @@ func (p *program) commandOf(f tool.Finding) string {
 	return p.again(showing(f), args...)
 }
 
-// describe returns the values of the flags in a normal form. The value of a flag that is not given is "".
-func (e *experiment) describe() (servers, faults string) {
-	if e.servers != nil {
-		servers = harness.ChangesOf(e.changed[0]).Sizes.String()
+// describe returns the values of the flags in a normal form. servers is "" if that flag is not given.
+func (e *experiment) describe() (servers string, faults []string) {
+	var sizes []string
+	for _, s := range e.changed {
+		changes := harness.ChangesOf(s)
+		if e.servers != nil {
+			sizes = append(sizes, changes.Sizes.String())
+		}
+		if e.faults != nil {
+			faults = append(faults, changes.Script.String())
+		}
 	}
-	if e.faults != nil {
-		faults = harness.ChangesOf(e.changed[0]).Script.String()
-	}
-	return servers, faults
+	return strings.Join(distinct(sizes), ","), distinct(faults)
 }
 
-// restore sets the flags to the results of describe. It never reads a file.
-func (e *experiment) restore(servers, faults string) {
-	if servers != "" {
-		e.servers = &servers
+// experimentOf returns the flags of the hunt of a shard. They never read a file.
+func experimentOf(s *shardJSON) experiment {
+	e := experiment{settings: s.Settings, isPast: s.IsPast, isCompared: s.IsCompared}
+	if s.Servers != "" {
+		e.servers = &s.Servers
 	}
-	if faults != "" {
-		e.faults = &faults
-		e.text = &faults
+	if s.Faults != "" {
+		for _, text := range append([]string{s.Faults}, s.OtherFaults...) {
+			e.faults = append(e.faults, &faultsValue{text: &text})
+		}
 	}
+	return e
 }
 
 // changedTable returns the table in which the name of a changed scenario means that copy.

@@ -27,6 +27,8 @@ func (p *program) newHunt() *cobra.Command {
 			"You can name several scenarios, or use patterns. The pattern raft/kv/split-* selects the names\n" +
 			"that begin with split- in the group raft/kv. The patterns raft/... and raft/* select everything\n" +
 			"below raft.\n\n" +
+			"To compare deployments, list several sizes in --servers, repeat --faults, or give --set several\n" +
+			"values of one setting. Each combination is a row of the result, and all rows use the same seeds.\n\n" +
 			"Some scenarios contain a planted bug, to show that hunts find it. When you hunt in several\n" +
 			"scenarios, such a bug is expected, and the hunt fails if 200 runs do not find it.\n\n" +
 			timeoutHelp +
@@ -139,7 +141,7 @@ func (p *program) hunt(c *cobra.Command, chosen []*scenarios.Scenario, o scenari
 		return err
 	}
 	if e != nil {
-		return p.endHunt(c, chosen, e, out, shard)
+		return p.endHunt(c, chosen, o.Seeds, e, out, shard)
 	}
 
 	if err := p.checkArtifacts(out.artifacts); err != nil {
@@ -184,6 +186,7 @@ func (p *program) driveHunt(c *cobra.Command, chosen []*scenarios.Scenario, o sc
 	}}
 	plan.OnReport = func() {
 		p.addFigures(plan.Result, plan.Report, "hunt")
+		plan.Result.Experiment = p.huntCommand(o.Seeds.String())
 		out.describeSeeds(plan.Result, plan.Report, &o, shard)
 		if out.asJSON {
 			object = huntObject(plan.Report, plan.Result)

@@ -56,7 +56,7 @@ func huntObject(r *scenarios.HuntReport, result *scenarios.Result) *huntJSON {
 	vacuous := []string{}
 	for _, t := range r.Tallies {
 		if t.Vacuous() {
-			vacuous = append(vacuous, t.Scenario.Name)
+			vacuous = append(vacuous, harness.KeyOf(t.Scenario))
 		}
 	}
 	gaps := map[string]any{}

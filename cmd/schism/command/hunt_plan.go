@@ -37,7 +37,11 @@ func announceHunt(c *cobra.Command, chosen []*scenarios.Scenario, o *scenarios.H
 // writePlan prints the number of runs that a hunt of several scenarios makes at most, and the time that it takes.
 func writePlan(ctx context.Context, w io.Writer, chosen []*scenarios.Scenario, o *scenarios.HuntOptions) error {
 	seeds := o.Seeds.Count()
-	_, err := fmt.Fprintf(w, "plan: %s with %s each, up to %s", printable.Count(len(chosen), "scenario"),
+	noun := "scenario"
+	if slices.ContainsFunc(chosen, func(s *scenarios.Scenario) bool { return harness.KeyOf(s) != s.Name }) {
+		noun = "row"
+	}
+	_, err := fmt.Fprintf(w, "plan: %s with %s each, up to %s", printable.Count(len(chosen), noun),
 		printable.Count(seeds, "seed"), printable.Count(seeds*len(chosen), "run"))
 	if err != nil {
 		return err
@@ -81,7 +85,7 @@ func expectedTime(ctx context.Context, chosen []*scenarios.Scenario, o *scenario
 	made := 0
 	for made < samples && time.Since(start) < sampleTime && ctx.Err() == nil {
 		s, seed := chosen[made*len(chosen)/samples], o.Seeds.First
-		run := inflight.Run{Scenario: s.Name, Seed: seed, Name: harness.NameOfSeed(s, seed)}
+		run := inflight.Run{Scenario: harness.KeyOf(s), Seed: seed, Name: harness.NameOfSeed(s, seed)}
 		inflight.Do(run, func() { s.Run(seed, scenarios.Options{Audit: true}) })
 		made++
 	}

@@ -72,6 +72,10 @@ type shardJSON struct {
 	Faults        string   `json:"faults,omitempty"`
 	Settings      []string `json:"settings,omitempty"`
 	IsPast        bool     `json:"past_violations,omitempty"`
+	// OtherFaults holds the values of --faults after the first. IsCompared is set if each of Servers has a row; in
+	// older shards, each run has drawn one of them.
+	OtherFaults []string `json:"other_faults,omitempty"`
+	IsCompared  bool     `json:"compared,omitempty"`
 
 	// Indexes lists the shards in this result, and Aborted those of them that ended early. Crashed lists the
 	// aborted ones whose process died or hung. A signal has ended the others.
@@ -98,11 +102,17 @@ func (p *program) describeShard(chosen []*scenarios.Scenario, o *scenarios.HuntO
 	build, err := p.build()
 	s := &shardJSON{Build: build, Seeds: o.Seeds.String(), ExpectMutants: o.ExpectMutants, KeepGoing: o.KeepGoing,
 		Of: o.Shard.Of, Indexes: []int{o.Shard.Index}}
-	s.Servers, s.Faults = p.experiment.describe()
+	servers, faults := p.experiment.describe()
+	s.Servers = servers
+	if len(faults) > 0 {
+		s.Faults = faults[0]
+		s.OtherFaults = faults[1:]
+	}
+	s.IsCompared = true
 	s.Settings = p.experiment.settings
 	s.IsPast = p.experiment.isPast
 	for _, c := range chosen {
-		s.Scenarios = append(s.Scenarios, c.Name)
+		s.Scenarios = append(s.Scenarios, harness.KeyOf(c))
 	}
 	return s, err
 }

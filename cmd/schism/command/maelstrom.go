@@ -104,8 +104,7 @@ func newMaelstromCall(f *pflag.FlagSet) *maelstromCall {
 	f.DurationVar(&m.shrinkTime, "shrink-time", 2*time.Minute, "end the search for a smaller case after this real time")
 	f.StringVar(&m.artifacts, "artifacts", "schism-artifacts", "the `directory` for the case of a failure")
 	f.BoolVar(&m.asJSON, "json", false, "print the result as a JSON object")
-	addOnceFlag(f, faultsFlag, "replace the faults of --nemesis by this `text`, or by those in @FILE",
-		&m.experiment.faults)
+	f.Func(faultsFlag, "replace the faults of --nemesis by this `text`, or by those in @FILE", m.experiment.addFaults)
 	f.SetInterspersed(false)
 	return m
 }

@@ -40,14 +40,9 @@ func (m *merger) add(file string, data []byte) error {
 	}
 	if len(m.results) == 0 {
 		m.files = make(map[int]string)
-		m.experiment.restore(r.Shard.Servers, r.Shard.Faults)
-		m.experiment.settings = r.Shard.Settings
-		m.experiment.isPast = r.Shard.IsPast
-		for _, name := range r.Shard.Scenarios {
-			s, err := m.table.Find(name)
-			if err == nil {
-				s, err = m.experiment.apply(s)
-			}
+		m.experiment = experimentOf(r.Shard)
+		for _, key := range r.Shard.Scenarios {
+			s, err := m.experiment.findRow(m.table, key)
 			if err != nil {
 				return fmt.Errorf("merge with the program that ran the hunt: %w", err)
 			}
@@ -113,7 +108,7 @@ func compareShards(x, y *huntJSON) string {
 		return fmt.Sprintf("the number of shards: %d, not %d", a.Of, b.Of)
 	case !slices.Equal(a.Scenarios, b.Scenarios) || a.ExpectMutants != b.ExpectMutants:
 		return "the scenarios"
-	case a.Servers != b.Servers || a.Faults != b.Faults:
+	case a.Servers != b.Servers || a.Faults != b.Faults || !slices.Equal(a.OtherFaults, b.OtherFaults):
 		return "--servers or --faults"
 	case !slices.Equal(a.Settings, b.Settings):
 		return "--set"

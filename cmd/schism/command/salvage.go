@@ -66,8 +66,8 @@ func (g *guard) salvage(e *inflight.Ending, isInterrupted bool) {
 func examinesFailure(l inflight.Loss) bool { return l.Violation != "" }
 
 // endHunt prints the result of a hunt whose worker has died. shard is nil unless the hunt is one.
-func (p *program) endHunt(c *cobra.Command, chosen []*scenarios.Scenario, e *inflight.Ending, out huntOutput,
-	shard *shardJSON) error {
+func (p *program) endHunt(c *cobra.Command, chosen []*scenarios.Scenario, seeds scenarios.Seeds, e *inflight.Ending,
+	out huntOutput, shard *shardJSON) error {
 	plan := tool.NewPlan(p.table)
 	state := workerState{Drafted: &plan.Drafted}
 	if json.Unmarshal(e.State, &state) != nil || !state.HasFresh {
@@ -85,6 +85,7 @@ func (p *program) endHunt(c *cobra.Command, chosen []*scenarios.Scenario, e *inf
 		result.End = ending.Interrupt
 	}
 	addTimeout(c.Context(), result)
+	result.Experiment = p.huntCommand(seeds.String())
 	if out.artifacts != "" {
 		savePage(result, out.artifacts)
 	}
@@ -126,7 +127,7 @@ func exitSummary(e *inflight.Ending) string {
 // since nothing has judged these runs as a whole.
 func unfinishedChecks(all []*scenarios.Scenario) (checks []*checked) {
 	for _, s := range all {
-		checks = append(checks, &checked{Scenario: s.Name, IsUnfinished: true})
+		checks = append(checks, &checked{Scenario: harness.KeyOf(s), IsUnfinished: true})
 	}
 	return checks
 }

@@ -43,7 +43,10 @@ func (p *program) work(interrupted <-chan struct{}, args []string, stdout, stder
 func (p *program) repeatAlone(ctx context.Context, r inflight.Run) {
 	inflight.Do(r, func() {
 		if r.File == "" {
-			s := p.table.Must(r.Scenario)
+			s, err := p.experiment.findRow(p.table, r.Scenario)
+			if err != nil {
+				panic(err) // the worker has run it
+			}
 			if restricted, err := harness.ParseWithout(s, r.Without); err == nil {
 				s = restricted
 			}

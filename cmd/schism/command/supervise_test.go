@@ -82,6 +82,9 @@ func TestHuntReportsTheRunThatEndsItsProcess(t *testing.T) {
 	if strings.Contains(out, "cell/bystander seed") {
 		t.Errorf("a healthy run is blamed:\n%s", out)
 	}
+	// The runs are repeated alone with their own rows.
+	expect(t, dir, "cell hunt cell/bystander cell/culprit --seeds 1 --workers 4 --json --faults '1s pause n1' "+
+		"--faults '2s pause n1'", 1, "^    replay   cell run cell/culprit --seed 1 --faults '[12]s pause n1'$")
 	// This run is made for the estimate of the time.
 	expect(t, dir, "cell hunt cell/fatal cell/sound --seeds 7", 1, "^VIOLATION: cell/fatal seed 7: process-crash$")
 	expect(t, dir, "cell hunt cell/fatal --seeds 7 --json 2>/dev/null", 1,

@@ -15,6 +15,7 @@ import (
 	"text/tabwriter"
 
 	"schism/scenarios"
+	"schism/scenarios/harness"
 	"schism/scenarios/tool"
 	"schism/scenarios/tool/ending"
 )
@@ -58,8 +59,12 @@ func (p *program) huntBoth(ctx context.Context, all []built, args []string, stdo
 		found, first := summary(r.Findings, experimentIn(args))
 		fmt.Fprintf(table, "%s\t%d\t%s\t%s\n", b.release, r.Runs, found, first)
 		if r.First != nil {
-			again = append(again, fmt.Sprintf("    %s %s %s --seed %d%s", b.start, showing(*r.First), r.First.Scenario,
-				r.First.Seed, experimentIn(args)))
+			flags := experimentIn(args)
+			if r.First.Flags != "" {
+				flags = " " + r.First.Flags
+			}
+			again = append(again, fmt.Sprintf("    %s %s %s --seed %d%s", b.start, showing(*r.First),
+				harness.NameInKey(r.First.Scenario), r.First.Seed, flags))
 		}
 	}
 	if err := table.Flush(); err != nil {
@@ -91,13 +96,13 @@ func summary(findings []tool.Finding, flags string) (found, first string) {
 	ids := slices.SortedFunc(maps.Keys(count), func(a, b string) int {
 		return cmp.Or(cmp.Compare(count[b], count[a]), cmp.Compare(a, b))
 	})
-	word := " seed"
-	if flags != "" {
-		word = flags + " --seed"
-	}
 	var counts, seeds []string
 	for _, id := range ids {
 		counts = append(counts, strconv.Itoa(count[id])+" "+id)
+		word := " seed"
+		if flags != "" && by[id].Flags == "" { // the key of a row names its flags
+			word = flags + " --seed"
+		}
 		seeds = append(seeds, fmt.Sprintf("%s%s %d", by[id].Scenario, word, by[id].Seed))
 	}
 	return cmp.Or(strings.Join(counts, ", "), "none"), cmp.Or(strings.Join(seeds, ", "), "-")

@@ -68,3 +68,31 @@ func testAnswersOnAvailability(t *testing.T, seeds int) {
 		})
 	}
 }
+
+func TestComparisonOfSitesIsTrue(t *testing.T) {
+	t.Chdir(manualDir)
+	line := regexp.MustCompile(`(?m)^schism hunt etcd/defaults zookeeper.*`).FindString(read(t, "guides/quorums.md"))
+	var out bytes.Buffer
+	command.Run(scenarios.All, append(shellWords(line)[1:], "--json", "--seeds=1-2", "--artifacts="), &out, t.Output())
+
+	var result struct {
+		Rows map[string]struct {
+			Worst struct {
+				Length time.Duration `json:"length_ns"`
+			}
+		} `json:"write_gaps"`
+	}
+	if err := json.Unmarshal(out.Bytes(), &result); err != nil || len(result.Rows) != 6 {
+		t.Fatalf("%v: %s", err, &out)
+	}
+	waitsForSyncLimit := regexp.MustCompile(`^zookeeper/.*(losing|split)`)
+	for key, row := range result.Rows {
+		least, most := time.Duration(0), 3*time.Second
+		if waitsForSyncLimit.MatchString(key) {
+			least, most = 10*time.Second, 14*time.Second
+		}
+		if row.Worst.Length < least || row.Worst.Length > most {
+			t.Errorf("%s: the worst outage is %v", key, row.Worst.Length)
+		}
+	}
+}

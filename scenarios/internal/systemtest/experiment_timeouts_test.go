@@ -21,7 +21,7 @@ func TestExperimentsWithTimeouts(t *testing.T) {
 		{"zab/zk", "tick=2s", "5s isolate leader; 30s heal", []string{`success: (9|1\d)\.\d+s`}},
 		{"raft/kv", "election-timeout=5s", "2s isolate leader", []string{"notice +a fault came before the first"}},
 		{"raft/kv", "election-timeout=10s heartbeat=1s", "30s crash follower",
-			[]string{`not counting the start, until 1\d\.`, "!notice"}},
+			[]string{`success: \d+ms, from 3\d\.`, "!notice"}},
 	} {
 		t.Run(tt.store+" "+tt.settings, func(t *testing.T) {
 			wantValidStory(t, tunedCalm(tt.store, 3, tt.settings).WithFaults(tt.faults), tt.want...)

@@ -1,19 +1,25 @@
 package systemtest
 
 import (
+	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
+	"pgregory.net/rapid"
+
 	"schism/checker"
+	"schism/raft/kvapi"
 	"schism/scenarios"
+	"schism/scenarios/internal/observe/writegap"
 	"schism/scenarios/steps"
 	"schism/sim"
 )
 
 const threeSites = "0s sites {n1 n2} <-> {n3 n4} latency 1ms..2ms; 0s sites n5 <-> rest latency 15ms..20ms; "
 
-func TestOnlyStrandedWaitsAreNoOutage(t *testing.T) {
+func TestStrandedWaitsAreOnlyReported(t *testing.T) {
 	t.Parallel()
 	for _, tt := range []struct {
 		name, scenario, faults string
@@ -24,6 +30,8 @@ func TestOnlyStrandedWaitsAreNoOutage(t *testing.T) {
 			0, 900 * time.Millisecond, true},
 		{"no side has a quorum", "etcd/defaults", "5s split {n1 n2} | {n3 n4} | n5 for 8s",
 			7 * time.Second, 11 * time.Second, false},
+		{"the clients reach no quorum", "etcd/defaults", "5s split {n1 n2 clients} | rest for 20s",
+			19 * time.Second, 22 * time.Second, false},
 		{"the leader is only slow", "raft/kv/calm", "3s links all latency 130ms for 5s",
 			260 * time.Millisecond, time.Second, false},
 	} {
@@ -44,6 +52,92 @@ func TestOnlyStrandedWaitsAreNoOutage(t *testing.T) {
 				t.Errorf("a client is stranded: %t", hasStranded)
 			}
 		})
+	}
+}
+
+// outageIn applies the manual's definition to a history whose writes are all of the workload.
+func outageIn(writes []sim.Op, firstFault sim.Time, isScript bool) (longest time.Duration) {
+	for _, w := range writes {
+		end := sim.Never
+		if isScript {
+			end = w.Return
+		}
+		for _, other := range writes {
+			if other.Outcome == sim.OK && other.ReturnSeq > w.CallSeq {
+				end = min(end, other.Return)
+			}
+		}
+		longest = max(longest, end.Sub(max(w.Call, firstFault)))
+	}
+	return longest
+}
+
+func TestOutageFollowsFromTheHistory(t *testing.T) {
+	t.Parallel()
+	faults := []string{"crash leader", "crash follower", "isolate leader", "pause leader", "crash majority",
+		"split {n1 n2 clients} | rest", "links all loss 30%", "links all latency 80ms"}
+	rapid.Check(t, func(t *rapid.T) {
+		first := time.Duration(rapid.IntRange(1, 3000).Draw(t, "first")) * time.Millisecond
+		script := fmt.Sprintf("%v crash n1 for 1s", first)
+		for _, fault := range rapid.SliceOfN(rapid.SampledFrom(faults), 0, 2).Draw(t, "faults") {
+			script += fmt.Sprintf("; +500ms %s for %dms", fault, rapid.IntRange(100, 4000).Draw(t, "length"))
+		}
+		calls := rapid.SliceOfN(rapid.IntRange(1, 6000), 0, 2).Draw(t, "calls")
+		for i, at := range calls {
+			script += fmt.Sprintf("; %dms call put x %d", at, i)
+		}
+
+		r := scenarios.Must("raft/kv/calm").WithFaults(script).Run(rapid.Uint64().Draw(t, "seed"), scenarios.Options{})
+		writes := slices.DeleteFunc(slices.Clone(r.History), func(op sim.Op) bool {
+			return !op.Input.(*kvapi.Op).Writes() || strings.Contains(fmt.Sprint(op.Input), "probe")
+		})
+		if want := outageIn(writes, sim.Time(first), len(calls) > 0); r.WriteGap.Length != want {
+			t.Errorf("%s: got %v, want %v", script, r.WriteGap, want)
+		}
+	})
+}
+
+func TestOutagesOfAllSystems(t *testing.T) {
+	t.Parallel()
+	const s = time.Second
+	for _, name := range []string{"raft/kv/calm", "zab/zk/calm", "etcd/defaults", "zookeeper/defaults"} {
+		for _, tt := range []struct {
+			faults      string
+			least, most time.Duration
+		}{
+			{"5s split {n1 n2 clients} | rest for 20s", 19 * s, 21 * s},
+			{"5s crash follower for 5s", 0, s / 2},
+			{"5s isolate follower for 5s", 0, s / 2},
+			{"0s sites clients <-> all latency 140ms", 0, 6 * s / 10},
+			{"2s crash majority forever", writegap.Never, writegap.Never},
+		} {
+			t.Run(name+"/"+tt.faults, func(t *testing.T) {
+				var lengths []time.Duration
+				for seed := uint64(1); seed <= 3; seed++ {
+					r := scenarios.Must(name).WithFaults(tt.faults).Run(seed, scenarios.Options{})
+					lengths = append(lengths, r.WriteGap.Length)
+					if gap := r.WriteGap; tt.faults[0] == '5' && gap.From < 5*s || !gap.ShowsLeaders {
+						t.Errorf("seed %d: %v", seed, gap)
+					}
+				}
+				if slices.Sort(lengths); lengths[1] < tt.least || lengths[1] > tt.most {
+					t.Errorf("the outages are %v, want a median from %v to %v", lengths, tt.least, tt.most)
+				}
+			})
+		}
+	}
+}
+
+func TestOutageHasTheTimeWithoutALeaderBesideIt(t *testing.T) {
+	t.Parallel()
+	for faults, want := range map[string]time.Duration{
+		"4s crash majority for 6s":                       6 * time.Second,
+		"4s rule drop * with entries from * to * for 6s": 0,
+	} {
+		gap := scenarios.Must("etcd/defaults").WithFaults(faults).Run(1, scenarios.Options{}).WriteGap
+		if gap.Length < 5*time.Second || (gap.NoLeader-want).Abs() > 2*time.Second {
+			t.Errorf("%s: %v", faults, gap)
+		}
 	}
 }
 

@@ -118,9 +118,9 @@ func TestFiguresOfAHuntCoverTheFaults(t *testing.T) {
 		t.Error(timing)
 	}
 
-	// All clients are in reads when the leader crashes.
+	// All clients are in reads when the leader crashes, so only the servers' side shows the failover.
 	r := calm.WithSetting("election-timeout", "1s").WithFaults("5s crash leader for 10s").Run(28, scenarios.Options{})
-	if r.WriteGap.Length < 1800*time.Millisecond {
+	if r.WriteGap.NoLeader < time.Second {
 		t.Error(r.WriteGap)
 	}
 }

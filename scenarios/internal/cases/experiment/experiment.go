@@ -28,6 +28,8 @@ type Changes struct {
 	IsPast bool
 	// FormerHealAt is the end of the plan that Script has replaced. The usual workload may last until then.
 	FormerHealAt time.Duration
+	// Row tells the copies of one scenario apart if a hunt compares several; see [RowsOf]. No run depends on it.
+	Row string
 	// Err, if not nil, means that the script names a server that the runs lack. Other Sizes can still correct that.
 	Err error
 }

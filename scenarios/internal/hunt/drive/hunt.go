@@ -220,7 +220,7 @@ type scenarioSubject struct {
 }
 
 // Name implements [hunt.Subject].
-func (s scenarioSubject) Name() string { return s.s.Name }
+func (s scenarioSubject) Name() string { return harness.KeyOf(s.s) }
 
 // Preflight implements [hunt.Subject].
 func (s scenarioSubject) Preflight(context.Context) error {
@@ -238,7 +238,7 @@ func (s scenarioSubject) NewRunner() hunt.Runner[*scenarioRun] {
 	return func(_ context.Context, job hunt.Job) (*scenarioRun, uint64) {
 		isRepetition := last != nil && last.sum.FirstSeed == job.Seed
 		if !isRepetition {
-			omitted = s.o.steering.begin(s.s.Name, job.Seed)
+			omitted = s.o.steering.begin(harness.KeyOf(s.s), job.Seed)
 		}
 		if runners[omitted] == nil {
 			runners[omitted] = harness.NewRunner(harness.Without(s.s, omitted))
@@ -250,7 +250,7 @@ func (s scenarioSubject) NewRunner() hunt.Runner[*scenarioRun] {
 		if s.s.System.Protocol.Goroutines { // a run of machines is short
 			o.Watch = expense.AbortOnInterrupt(s.ctx)
 		}
-		flight := inflight.Run{Scenario: s.s.Name, Seed: job.Seed, Without: omitted.Words()}
+		flight := inflight.Run{Scenario: harness.KeyOf(s.s), Seed: job.Seed, Without: omitted.Words()}
 		flight.Name = huntreport.NameIn(s.s, &huntreport.Finding{Seed: job.Seed, Without: flight.Without})
 		if s.o.test != nil {
 			flight = s.o.test.Flight(job.Seed)
@@ -309,7 +309,7 @@ func isAborted(r *harness.Report) bool {
 
 // FindingOf returns the finding for a run with a violation or without a verdict, nil for a valid run.
 func FindingOf(r *harness.Report, expectMutants bool) *huntreport.Finding {
-	f := &huntreport.Finding{Scenario: r.Scenario.Name, Seed: r.Seed}
+	f := &huntreport.Finding{Scenario: harness.KeyOf(r.Scenario), Seed: r.Seed}
 	switch r.Verdict {
 	case checker.Valid:
 		return nil
@@ -386,7 +386,11 @@ type scenarioRun struct {
 func newScenarioRun(r *harness.Report, f *huntreport.Finding) *scenarioRun {
 	run := &scenarioRun{report: r, finding: f, code: harness.ProfileOf(r)}
 	if f != nil {
-		f.Without = harness.ChangesOf(r.Scenario).Without.Words()
+		changes := harness.ChangesOf(r.Scenario)
+		f.Without = changes.Without.Words()
+		if changes.Row != "" {
+			f.Flags = strings.TrimSpace(changes.CommandSuffix())
+		}
 		run.faults = corpus.FaultsOf(r)
 		if f.ID == r.ID() && !f.Known && !f.Expected {
 			run.violations = harness.BriefOf(r, nil).Violations
@@ -401,7 +405,7 @@ func newScenarioRun(r *harness.Report, f *huntreport.Finding) *scenarioRun {
 func finishRun(result *hunt.Result[*scenarioRun]) {
 	if result.Differs {
 		r := result.Value.report
-		differs := &huntreport.Finding{Scenario: r.Scenario.Name, Seed: r.Seed, ID: harness.NotDeterministic}
+		differs := &huntreport.Finding{Scenario: harness.KeyOf(r.Scenario), Seed: r.Seed, ID: harness.NotDeterministic}
 		result.Value = newScenarioRun(r, differs)
 	}
 	result.Value.record()
@@ -489,7 +493,7 @@ func (t *huntTotals) count(result *hunt.Result[*scenarioRun]) {
 	t.sums[result.Entry].Add(run.sum)
 	t.spent[result.Entry] += result.Spent
 	if t.o.netTimes != nil {
-		t.o.netTimes[t.all[result.Entry].Name] += run.spent
+		t.o.netTimes[harness.KeyOf(t.all[result.Entry])] += run.spent
 	}
 	t.eventsPerRun = append(t.eventsPerRun, float64(run.sum.Events))
 	t.covered.Count(&t.kinds, t.all[result.Entry], run.hits)

@@ -67,7 +67,7 @@ func newSteering(all []*harness.Scenario) *steering {
 		}
 
 		own := &steeredScenario{omitted: map[uint64]classify.Kinds{}}
-		name := s.Name
+		name := harness.KeyOf(s)
 		isSweep := harness.ToolsOf(s).Lines != nil
 		switch {
 		case !harness.MayOmitFaults(s):
@@ -85,7 +85,7 @@ func newSteering(all []*harness.Scenario) *steering {
 		}
 		own.group = st.groups[i]
 		own.group.size++
-		st.scenarios[s.Name] = own
+		st.scenarios[harness.KeyOf(s)] = own
 	}
 	return st
 }

@@ -33,7 +33,7 @@ func (d *driver) runSeeds(ctx context.Context, chosen []*harness.Scenario) {
 		o.onFailure = func(s *harness.Scenario, found huntreport.Sample) {
 			defer d.Watcher.Pausing()()
 			f := huntreport.FailureWithRun(found, s, d.Command)
-			l := result.Located{Check: &result.Check{Scenario: s.Name}, Failure: &f}
+			l := result.Located{Check: &result.Check{Scenario: harness.KeyOf(s)}, Failure: &f}
 			if !d.awaitsFirst {
 				d.draft(ctx, l)
 				return
@@ -106,7 +106,7 @@ func (d *driver) addReport(ctx context.Context, report *huntreport.HuntReport) {
 // huntMutants hunts each pending mutant of the report in the seeds that follow, and returns the reports of these hunts.
 func (d *driver) huntMutants(ctx context.Context, report *huntreport.HuntReport) (further []*huntreport.HuntReport) {
 	for _, t := range report.Tallies {
-		name := t.Scenario.Name
+		name := harness.KeyOf(t.Scenario)
 		if slices.Contains(report.Pending, name) && t.Runs < huntreport.MutantRuns {
 			o := HuntOptions{Seeds: d.Hunt.Seeds.After(t.Runs, huntreport.MutantRuns-t.Runs), Workers: d.Hunt.Workers,
 				KeepGoing: true, ExpectMutants: true}
@@ -124,7 +124,9 @@ func (d *driver) checkOwedRuns(ctx context.Context, c *result.Check, s *harness.
 	isCutOff := (isShort || isPending) && ctx.Err() != nil
 	c.IsUnfinished = c.Runs == 0 || isCutOff
 
-	hunt := func(seeds harness.Seeds) string { return d.Command("hunt", s.Name, "--seeds", seeds.String()) }
+	hunt := func(seeds harness.Seeds) string {
+		return d.Command("hunt", harness.KeyOf(s), "--seeds", seeds.String())
+	}
 	switch {
 	case c.IsUnfinished:
 	case isPending:

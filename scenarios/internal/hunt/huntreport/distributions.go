@@ -1,8 +1,12 @@
 package huntreport
 
 import (
+	"slices"
+
+	"schism/scenarios/harness"
 	"schism/scenarios/internal/hunt/result"
 	"schism/scenarios/internal/observe/writegap"
+	"schism/sim/printable"
 )
 
 // mostCompared is the number of scenarios up to which the outages of an experiment are its answer. A hunt of more, such
@@ -12,25 +16,48 @@ const mostCompared = 3
 // bars is the number of the bars of a histogram.
 const bars = 16
 
-// distributions returns the charts of the outages and of the latencies, if several runs have measured them.
+// comparesRows reports whether the hunt has several rows for one scenario.
+func (r *HuntReport) comparesRows() bool {
+	return slices.ContainsFunc(r.Tallies, func(t Tally) bool { return harness.ChangesOf(t.Scenario).Row != "" })
+}
+
+// chartKinds lists the charts of an experiment. Besides a distribution, a row has the count of what has no length.
+var chartKinds = []struct {
+	title, counted string
+	of             func(*writegap.Tally) (_ writegap.Distribution, count *int)
+}{
+	{"outage of a run", "never ended", func(t *writegap.Tally) (writegap.Distribution, *int) {
+		return t.Outage, new(t.Outage.Counts[writegap.Never])
+	}},
+	{"time without a leader with quorum", "never ended", func(t *writegap.Tally) (writegap.Distribution, *int) {
+		return t.NoLeader, new(t.NoLeader.Counts[writegap.Never])
+	}},
+	{"latency of a successful write", "unsuccessful", func(t *writegap.Tally) (writegap.Distribution, *int) {
+		if t.Tried == 0 {
+			return t.Latency, nil
+		}
+		return t.Latency, new(t.Tried - t.Latency.Counts.Count())
+	}},
+}
+
+// distributions returns the charts of an experiment, if it has several runs or rows.
 func (r *HuntReport) distributions() (charts []result.Chart) {
-	for _, kind := range []struct {
-		title string
-		of    func(*writegap.Tally) writegap.Distribution
-	}{
-		{"outage of a run", func(t *writegap.Tally) writegap.Distribution { return t.Outage }},
-		{"latency of a write", func(t *writegap.Tally) writegap.Distribution { return t.Latency }},
-	} {
-		chart := result.Chart{Title: kind.title, IsDetail: len(r.Summaries) > mostCompared}
+	hasRows := r.comparesRows()
+	for _, kind := range chartKinds {
+		chart := result.Chart{Title: kind.title, Counted: kind.counted,
+			IsDetail: len(r.Summaries) > mostCompared && !hasRows}
 		var counts []writegap.Histogram
 		for i := range r.Summaries {
 			s := &r.Summaries[i]
-			if d := kind.of(&s.WriteGaps); s.WriteGaps.Runs > 1 && d.Counts != nil {
-				chart.Rows = append(chart.Rows, result.ChartRow{Scenario: s.Scenario, Median: d.Median, P90: d.P90,
-					Worst: d.Worst, Seed: d.Seed})
-				chart.End = max(chart.End, d.Worst)
-				counts = append(counts, d.Counts)
+			d, count := kind.of(&s.WriteGaps)
+			if s.WriteGaps.Runs <= 1 && !hasRows || d.Counts == nil && (count == nil || *count == 0) {
+				continue
 			}
+
+			chart.Rows = append(chart.Rows, result.ChartRow{Scenario: s.Scenario, Median: d.Median, P90: d.P90,
+				Worst: d.Worst, Seed: d.Seed, Count: count, IsEmpty: d.Counts == nil})
+			chart.Cover(d.Counts.Longest())
+			counts = append(counts, d.Counts)
 		}
 
 		for i, h := range counts { // all rows share one axis
@@ -41,4 +68,26 @@ func (r *HuntReport) distributions() (charts []result.Chart) {
 		}
 	}
 	return charts
+}
+
+// experiments returns the sizes, the settings and the faults that a user has chosen for each scenario or row.
+func (r *HuntReport) experiments() (all []result.Row) {
+	for _, t := range r.Tallies {
+		changes := harness.ChangesOf(t.Scenario)
+		if changes.IsZero() {
+			continue
+		}
+
+		row := result.Row{Scenario: harness.KeyOf(t.Scenario), Faults: changes.Script.String()}
+		if changes.Sizes != nil {
+			row.Settings = append(row.Settings, changes.Sizes.InWords())
+		} else if changes.Script != nil {
+			row.Settings = append(row.Settings, printable.Count(t.Scenario.Servers, "server"))
+		}
+		for _, s := range changes.Settings {
+			row.Settings = append(row.Settings, s.String())
+		}
+		all = append(all, row)
+	}
+	return all
 }

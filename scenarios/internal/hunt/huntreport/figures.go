@@ -46,7 +46,7 @@ func activityOf(r *harness.Report, seed uint64) Activity {
 	a := Activity{Runs: 1, RunsWithLeader: min(r.Leaders, 1), LeaderChanges: max(r.Leaders-1, 0),
 		Restarts: r.Restarts, LossyOutages: r.LossyOutages,
 		Isolations: r.Isolations, IsolationsWithElection: r.IsolationsWithElection}
-	name := r.Scenario.Name
+	name := harness.KeyOf(r.Scenario)
 	if kinds := harness.ChangesOf(r.Scenario).Without; kinds != 0 { // the seed alone would give another run
 		name += " --without " + kinds.Words()
 	}
@@ -261,7 +261,7 @@ func (t ObligationTally) String() string {
 func obligationsOf(r *harness.Report, seed uint64) []ObligationTally {
 	tallies := make([]ObligationTally, len(r.Obligations))
 	for i, o := range r.Obligations {
-		tallies[i] = ObligationTally{Scenario: r.Scenario.Name, Obligations: o, Runs: 1}
+		tallies[i] = ObligationTally{Scenario: harness.KeyOf(r.Scenario), Obligations: o, Runs: 1}
 		if o.Missed > 0 {
 			tallies[i].SlowRuns, tallies[i].Seed = 1, seed
 			tallies[i].Cause = harness.SitesCauseOf(r)

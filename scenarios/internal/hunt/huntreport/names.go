@@ -14,7 +14,7 @@ func (r *HuntReport) nameOf(f *Finding) string {
 		}
 	}
 	for i := range r.Tallies {
-		if s := r.Tallies[i].Scenario; s.Name == f.Scenario {
+		if s := r.Tallies[i].Scenario; harness.KeyOf(s) == f.Scenario {
 			return NameIn(s, f)
 		}
 	}

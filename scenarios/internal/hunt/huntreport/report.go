@@ -22,7 +22,10 @@ import (
 
 // Finding is the first violation of one run, or the fact that the run has no verdict.
 type Finding struct {
+	// Scenario is the name of the scenario. If the hunt compares several rows of it, the name of the row follows in
+	// brackets, and Flags holds the flags that repeat that row.
 	Scenario string `json:"scenario"`
+	Flags    string `json:"flags,omitempty"`
 	Seed     uint64 `json:"seed"`
 	// Without lists the kinds of fault that ci has left out of the run, as the flag --without takes them.
 	Without string `json:"without,omitempty"`
@@ -225,7 +228,7 @@ func (f Finding) line(name string) string {
 
 // KnownFinding returns the finding of a run whose violations are known.
 func KnownFinding(r *harness.Report) *Finding {
-	return &Finding{Scenario: r.Scenario.Name, Seed: r.Seed, ID: r.ID(), Known: true, Reason: r.Known.Reason,
+	return &Finding{Scenario: harness.KeyOf(r.Scenario), Seed: r.Seed, ID: r.ID(), Known: true, Reason: r.Known.Reason,
 		Place: r.Violations[0].Place}
 }
 
@@ -277,7 +280,7 @@ func (r *HuntReport) With(further []*HuntReport) *HuntReport {
 	for _, h := range hunts {
 		sum.Samples = append(sum.Samples, h.Samples...)
 		for _, t := range h.Tallies {
-			sum.Tallies[place[t.Scenario.Name]].Spent += t.Spent
+			sum.Tallies[place[harness.KeyOf(t.Scenario)]].Spent += t.Spent
 		}
 	}
 	return sum
@@ -287,7 +290,7 @@ func (r *HuntReport) With(further []*HuntReport) *HuntReport {
 func EmptySummaries(all []*harness.Scenario) []HuntSummary {
 	sums := make([]HuntSummary, len(all))
 	for i, s := range all {
-		sums[i].Scenario = s.Name
+		sums[i].Scenario = harness.KeyOf(s)
 	}
 	return sums
 }
@@ -296,7 +299,7 @@ func EmptySummaries(all []*harness.Scenario) []HuntSummary {
 func Places(all []*harness.Scenario) map[string]int {
 	place := make(map[string]int)
 	for i, s := range all {
-		place[s.Name] = i
+		place[harness.KeyOf(s)] = i
 	}
 	return place
 }
@@ -305,7 +308,7 @@ func Places(all []*harness.Scenario) map[string]int {
 func ReportOf(all []*harness.Scenario, sums []HuntSummary, o MergeOptions) *HuntReport {
 	r := &HuntReport{Summaries: sums, Interrupted: o.Interrupted}
 	for i, s := range all {
-		sums[i].Scenario = s.Name // a sum that began as the zero value has no name
+		sums[i].Scenario = harness.KeyOf(s) // a sum that began as the zero value has no name
 		CountSummary(r, &sums[i])
 		r.conclude(s, &sums[i], o)
 	}
@@ -364,18 +367,18 @@ func (r *HuntReport) conclude(s *harness.Scenario, sum *HuntSummary, o MergeOpti
 	case !o.ExpectMutants || !s.Mutant() || t.Mutants > 0:
 	case !harness.ChangesOf(s).IsZero(): // the bug may need the scenario's own servers and faults
 	case t.Runs >= MutantRuns && !o.Interrupted:
-		r.Missed = append(r.Missed, s.Name)
+		r.Missed = append(r.Missed, harness.KeyOf(s))
 	default:
-		r.Pending = append(r.Pending, s.Name)
+		r.Pending = append(r.Pending, harness.KeyOf(s))
 	}
 	endedEarly := o.Interrupted || o.Stopped || t.Mutants > 0
 	for _, m := range s.Want {
 		if !slices.Contains(sum.Reached, m) && (!endedEarly || t.Runs >= enoughRuns) {
-			r.Unreached = append(r.Unreached, s.Name+": "+m)
+			r.Unreached = append(r.Unreached, harness.KeyOf(s)+": "+m)
 		}
 	}
 	r.Notices = addNotices(r.Notices, sum.Notices)
 	for _, faults := range sum.Faults.neverFired() {
-		r.NeverFired = append(r.NeverFired, s.Name+": "+faults)
+		r.NeverFired = append(r.NeverFired, harness.KeyOf(s)+": "+faults)
 	}
 }

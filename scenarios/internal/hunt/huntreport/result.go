@@ -35,14 +35,15 @@ func (r *HuntReport) Result(o ResultOptions) *result.Result {
 	figures := r.figures()
 	res := &result.Result{End: r.End, Wall: r.Wall, KnownRuns: r.Known, Notices: slices.Clone(r.Notices),
 		Figures: figures.all, Statistics: figures.statistics, NotTested: r.notTested(&o), Claims: r.claims(),
-		Charts: r.distributions(), OwesRuns: r.owesRuns()}
+		Charts: r.distributions(), Rows: r.experiments(), OwesRuns: r.owesRuns()}
 	if len(r.ChecksOff) > 0 { // a caller may have removed them
 		res.ChecksOff = checksOff(r.systems())
 	}
 	res.Include(r.plantedLosses())
 	for i := range r.Tallies {
 		t := &r.Tallies[i]
-		c := &result.Check{Scenario: t.Scenario.Name, Runs: t.Runs, Spent: t.Spent, IsUnfinished: t.Runs == 0}
+		c := &result.Check{Scenario: harness.KeyOf(t.Scenario), Runs: t.Runs, Spent: t.Spent,
+			IsUnfinished: t.Runs == 0}
 		if i < len(r.Summaries) {
 			c.Spread = r.Summaries[i].spread()
 			c.Sequels = slices.Clone(r.Summaries[i].Raft.Sequels)
@@ -78,7 +79,7 @@ func (r *HuntReport) addFailingRuns(c *result.Check, s *harness.Scenario, groups
 		f.RunName = r.nameOf(&g.Best)
 		var runs []result.Run
 		for _, sample := range r.Samples {
-			if sample.Scenario == s.Name && KindOfFinding(&sample.Finding) == f.Kind &&
+			if sample.Scenario == harness.KeyOf(s) && KindOfFinding(&sample.Finding) == f.Kind &&
 				(o.ForShrinking || sample.Seed == f.Seed) {
 				runs = append(runs, FailureWithRun(sample, s, o.Command).Run)
 			}
@@ -153,22 +154,23 @@ func (r *HuntReport) addProblems(c *result.Check, t *Tally, o *ResultOptions) {
 		c.Fail(NewProblem(status, id, headline, command))
 		return c.Failures[len(c.Failures)-1]
 	}
-	run := func(seed uint64) string { return o.Command("run", s.Name, "--seed", fmt.Sprint(seed)) }
+	key := harness.KeyOf(s)
+	run := func(seed uint64) string { return o.Command("run", key, "--seed", fmt.Sprint(seed)) }
 	if r.TrialError != nil && t.NoVerdict == r.TrialError.Error() {
 		f := add(result.Failed, result.TrialID, "The trial run has failed", "")
 		f.Text = strings.TrimSuffix(t.NoVerdict, "\n") + "\n"
 		return
 	}
 	for _, slow := range t.Slow() {
-		f := add(result.Failed, "slow: "+slow.ID, strings.TrimPrefix(slow.String(), s.Name+": "), run(slow.Seed))
+		f := add(result.Failed, "slow: "+slow.ID, strings.TrimPrefix(slow.String(), key+": "), run(slow.Seed))
 		f.Label = "SLOW"
 		f.Title = slow.ID
 		f.Runs = slow.SlowRuns
 	}
-	if slices.Contains(r.Missed, s.Name) {
+	if slices.Contains(r.Missed, key) {
 		headline := fmt.Sprintf("%d or more runs did not find the known bug of the scenario: %s", MutantRuns,
 			strings.Join(s.Finds, " or "))
-		hunt := o.Command("hunt", s.Name, "--seeds", t.Seeds.After(0, MutantRuns).String())
+		hunt := o.Command("hunt", key, "--seeds", t.Seeds.After(0, MutantRuns).String())
 		f := add(result.Failed, "mutant missed", headline, hunt)
 		f.Label = "MISSED"
 	}
@@ -180,9 +182,9 @@ func (r *HuntReport) addProblems(c *result.Check, t *Tally, o *ResultOptions) {
 		add(result.Unknown, id, t.NoVerdict, run(t.Seeds.First))
 	}
 	for _, mark := range s.Want {
-		if o.RequireMarks && r.owesMarks(t) && slices.Contains(r.Unreached, s.Name+": "+mark) {
+		if o.RequireMarks && r.owesMarks(t) && slices.Contains(r.Unreached, key+": "+mark) {
 			headline := fmt.Sprintf("%s did not reach the mark %s", printable.Count(t.Runs, "run"), mark)
-			add(result.Unknown, "mark not reached", headline, o.Command("hunt", s.Name, "--seeds", c.Seeds))
+			add(result.Unknown, "mark not reached", headline, o.Command("hunt", key, "--seeds", c.Seeds))
 		}
 	}
 }
@@ -207,9 +209,9 @@ func (r *HuntReport) notTested(o *ResultOptions) []string {
 	lines := r.withoutRuns()
 	endedEarly := r.Interrupted || r.End == ending.Failure
 	for _, t := range r.Tallies {
-		if slices.Contains(r.Pending, t.Scenario.Name) && !endedEarly {
+		if slices.Contains(r.Pending, harness.KeyOf(t.Scenario)) && !endedEarly {
 			lines = append(lines, fmt.Sprintf("not found yet: the known bug of %s (%s; a rare bug takes up to %d)",
-				t.Scenario.Name, printable.Count(t.Runs, "seed"), MutantRuns))
+				harness.KeyOf(t.Scenario), printable.Count(t.Runs, "seed"), MutantRuns))
 		}
 	}
 	lines = append(lines, r.unexercised()...)
@@ -239,7 +241,7 @@ func (r *HuntReport) withoutRuns() []string {
 	var names []string
 	for _, t := range r.Tallies {
 		if t.Runs == 0 {
-			names = append(names, t.Scenario.Name)
+			names = append(names, harness.KeyOf(t.Scenario))
 		}
 	}
 	count := len(names)

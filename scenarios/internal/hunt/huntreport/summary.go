@@ -99,9 +99,9 @@ type FindingGroup struct {
 // The runner of r must not have made another run since.
 func SummaryOf(r *harness.Report, seed uint64, finding *Finding) *HuntSummary {
 	notices := harness.NoticesIn(r)
-	s := &HuntSummary{Scenario: r.Scenario.Name, Runs: 1, FirstSeed: seed, Events: r.Events, Virtual: r.Virtual,
-		Operations: operationsOf(r), Activity: activityOf(r, seed), Audits: r.Audits, Faults: firingOf(r),
-		Lines: usual.LinesOf(r), Notices: addNotices(nil, applicableNotices(r.Scenario, notices)),
+	s := &HuntSummary{Scenario: harness.KeyOf(r.Scenario), Runs: 1, FirstSeed: seed, Events: r.Events,
+		Virtual: r.Virtual, Operations: operationsOf(r), Activity: activityOf(r, seed), Audits: r.Audits,
+		Faults: firingOf(r), Lines: usual.LinesOf(r), Notices: addNotices(nil, applicableNotices(r.Scenario, notices)),
 		ChecksOff: r.ChecksOff, Off: harness.ChecksOffIn(r), TimeScale: usual.ScaleTextOf(r)}
 	if s.TimeScale != "" {
 		scale := harness.ToolsOf(r.Scenario).Scale()

@@ -6,11 +6,15 @@ import (
 	"strings"
 	"text/tabwriter"
 	"time"
+
+	"schism/scenarios/internal/observe/writegap"
 )
 
 // Chart shows the distribution of one duration in several scenarios.
 type Chart struct {
 	Title string
+	// Counted says what ChartRow.Count counts, or is "".
+	Counted string `json:",omitempty"`
 	// End is the end of the axis, which begins at 0.
 	End  time.Duration
 	Rows []ChartRow
@@ -20,43 +24,72 @@ type Chart struct {
 
 // ChartRow is the distribution in one scenario.
 type ChartRow struct {
-	Scenario           string
+	Scenario string
+	// Each of these may be [writegap.Never].
 	Median, P90, Worst time.Duration
 	// Seed is that of the run with Worst.
 	Seed uint64
 	// Bars holds the counts in equal parts of the axis.
 	Bars []int
+	// Count is nil if it is not known.
+	Count *int `json:",omitempty"`
+	// IsEmpty is set if the row has only its Count.
+	IsEmpty bool `json:",omitempty"`
+}
+
+// ticks is the number of the parts of an axis between its labels.
+const ticks = 4
+
+// Cover extends the axis beyond d, so that each of its labels is a round number.
+func (c *Chart) Cover(d time.Duration) {
+	for unit := 100 * time.Microsecond; ; unit *= 10 {
+		for _, step := range []time.Duration{10, 15, 20, 25, 30, 40, 50, 75} {
+			if end := ticks * step * unit; end > d {
+				c.End = max(c.End, end)
+				return
+			}
+		}
+	}
 }
 
 // heights lists the characters of a histogram in text, from an empty bar to the tallest.
 var heights = []rune("·▁▂▃▄▅▆▇█")
 
-// scaled returns the heights of the bars, from 0 to top. Only an empty bar gets 0, since the tail matters most.
-func (r *ChartRow) scaled(top int) (all []int) {
+// scaled returns the heights of the bars, from 0 to top. Only an empty bar gets 0, and any other at least least, since
+// the tail matters most.
+func (r *ChartRow) scaled(least, top int) (all []int) {
 	tallest := max(slices.Max(r.Bars), 1)
 	for _, count := range r.Bars {
-		all = append(all, (count*top+tallest-1)/tallest)
+		all = append(all, max((count*top+tallest-1)/tallest, min(count, 1)*least))
 	}
 	return all
 }
 
-// header returns the titles of the columns.
-func (c *Chart) header() []any {
-	return []any{c.Title, "median", "90 %", "worst", "seed", fmt.Sprintf("0 to %v", threeDigits(c.End))}
+// columns returns the titles of the figures of a row.
+func (c *Chart) columns() []string { return []string{"median", "90 %", "worst", "seed", c.Counted} }
+
+// figures returns a text for each of [Chart.columns], which is "" if the row has no such figure.
+func (r *ChartRow) figures() []string {
+	all := []string{lengthText(r.Median), lengthText(r.P90), lengthText(r.Worst), fmt.Sprint(r.Seed), ""}
+	if r.IsEmpty {
+		clear(all)
+	}
+	if r.Count != nil {
+		all[len(all)-1] = fmt.Sprint(*r.Count)
+	}
+	return all
 }
 
-// cells returns the columns of a row before its histogram.
-func (r *ChartRow) cells() []any {
-	return []any{r.Scenario, threeDigits(r.Median), threeDigits(r.P90), threeDigits(r.Worst), r.Seed}
-}
-
-// threeDigits rounds a duration to three significant digits, which is the precision of the percentiles.
-func threeDigits(d time.Duration) time.Duration {
+// lengthText returns a duration with three significant digits, which is the precision of the percentiles.
+func lengthText(d time.Duration) string {
+	if d == writegap.Never {
+		return "never"
+	}
 	unit := time.Duration(1)
 	for d/unit >= 1000 {
 		unit *= 10
 	}
-	return d.Round(unit)
+	return d.Round(unit).String()
 }
 
 // chartsText returns all charts as one table.
@@ -64,37 +97,63 @@ func (r *Result) chartsText() string {
 	var b strings.Builder
 	w := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
 	for _, c := range r.Charts {
-		fmt.Fprintf(w, "%v\t%v\t%v\t%v\t%v\t%v\n", c.header()...)
+		fmt.Fprintf(w, "%s\t%s\t0 to %s\n", c.Title, strings.Join(c.columns(), "\t"), lengthText(c.End))
 		for _, row := range c.Rows {
 			var bars []rune
-			for _, height := range row.scaled(len(heights) - 1) {
+			for _, height := range row.scaled(1, len(heights)-1) {
 				bars = append(bars, heights[height])
 			}
-			fmt.Fprintf(w, "  %v\t%v\t%v\t%v\t%v\t%v\n", append(row.cells(), string(bars))...)
+			fmt.Fprintf(w, "  %s\t%s\t%s\n", row.Scenario, strings.Join(row.figures(), "\t"), string(bars))
 		}
 	}
 	w.Flush()
 	return b.String()
 }
 
-// element returns the chart as a table with a picture in each row.
-func (c *Chart) element() markup {
-	const top, width = 32, 10 // of a bar, in pixels
-	header := c.header()
-	header[0] = "scenario"
-	table := htmlf("<tr><th>%v</th><th>%v</th><th>%v</th><th>%v</th><th>%v</th><th>%v</th></tr>\n", header...)
+// The parts of the picture of a row, from its top, in pixels: the counts, the bars, and the labels of the axis.
+const countHeight, barHeight, axisHeight = 14, 32, 16
+
+// element returns the rows of the chart. The figures of each stand above its picture, which so has the whole width of a
+// phone.
+func (c *Chart) element() (all markup) {
 	for _, row := range c.Rows {
-		var bars markup
-		part := c.End / time.Duration(len(row.Bars))
-		for i, height := range row.scaled(top) {
-			from := time.Duration(i) * part
-			bars += htmlf(`<rect x="%v" y="%v" width="%v" height="%v"><title>%v from %v to %v</title></rect>`, i*width,
-				top-height, width-1, height, row.Bars[i], threeDigits(from), threeDigits(from+part))
+		var figures markup
+		for i, text := range row.figures() {
+			if text != "" {
+				figures += htmlf("<span>%v %v</span> ", c.columns()[i], text)
+			}
 		}
-		picture := htmlf(`<svg class="histogram" role="img" aria-label="histogram of %v" `+
-			`width="%v" height="%v">%v</svg>`, row.Scenario, len(row.Bars)*width, top, bars)
-		table += htmlf("<tr><td>%v</td><td>%v</td><td>%v</td><td>%v</td><td>%v</td><td>%v</td></tr>\n",
-			append(row.cells(), picture)...)
+		all += htmlf("<div class=\"distribution\"><b>%v</b>\n<p>%v</p>\n"+
+			`<svg class="histogram" role="img" aria-label="histogram of %v" height="%v">%v%v</svg></div>`+"\n",
+			row.Scenario, figures, row.Scenario, countHeight+barHeight+axisHeight, c.axis(), row.bars())
 	}
-	return htmlf("<div class=\"table\" tabindex=\"0\"><table>\n%v</table></div>\n", table)
+	return all
+}
+
+// axis returns the lines and the labels of the axis. Positions are in percent of the width.
+func (c *Chart) axis() markup {
+	const base = countHeight + barHeight
+	axis := htmlf(`<line x1="0" x2="100%%" y1="%v" y2="%[1]v"/>`, base)
+	for i, anchor := range [ticks + 1]string{"start", "middle", "middle", "middle", "end"} {
+		axis += htmlf(`<line x1="%v%%" x2="%[1]v%%" y1="%v" y2="%v"/>`+
+			`<text class="tick" x="%[1]v%%" y="%[4]v" text-anchor="%v">%v</text>`,
+			100*i/ticks, countHeight, base+3, base+axisHeight-2, anchor, lengthText(c.End/ticks*time.Duration(i)))
+	}
+	return axis
+}
+
+// bars returns the bars of the row, each below its count.
+func (r *ChartRow) bars() (all markup) {
+	const leastHeight, mostShown = 4, 999 // a longer count would cover its neighbours on a phone
+	width := 100 / float64(len(r.Bars))
+	for i, height := range r.scaled(leastHeight, barHeight) {
+		left := float64(i) * width
+		top := countHeight + barHeight - height
+		all += htmlf(`<rect x="%v%%" y="%v" width="%v%%" height="%v"><title>%v</title></rect>`, left+width/20, top,
+			width*9/10, height, r.Bars[i])
+		if count := r.Bars[i]; count > 0 && count <= mostShown {
+			all += htmlf(`<text x="%v%%" y="%v" text-anchor="middle">%v</text>`, left+width/2, top-3, count)
+		}
+	}
+	return all
 }

@@ -1,6 +1,7 @@
 package result
 
 import (
+	"cmp"
 	"crypto/sha256"
 	_ "embed"
 	"encoding/base64"
@@ -45,6 +46,7 @@ func (r *Result) Page(dir string) string {
 	ofFolder, open := r.openLines()
 	body := htmlf("<header class=\"%v\">\n<p>schism · %v</p>\n<h1>%v</h1>\n%v</header>\n<main>\n", verdict, r.Title,
 		capitalized(headline), listElement(slices.Concat(ofFolder, r.Claims, r.remarks())))
+	body += section("Experiment", preElement(r.Experiment))
 	body += section("Findings", r.findingsElement(findings, rests, dir))
 	body += section("Open findings in this folder", listElement(open))
 	if t := r.Guarantees; t != nil {
@@ -53,6 +55,7 @@ func (r *Result) Page(dir string) string {
 	for _, chart := range r.Charts {
 		body += section(capitalized(chart.Title), chart.element())
 	}
+	body += section("Settings and faults", rowsElement(r.Rows))
 	body += section("Scenarios and seeds", gridOf(r, findings).element())
 	body += section("Known findings", listElement(r.Known))
 	body += section("Notices", listElement(r.Notices))
@@ -63,10 +66,15 @@ func (r *Result) Page(dir string) string {
 	return string(r.pageStart() + htmlf(pageFrame, allowed, r.Title, verdict, markup(pageStyle), body))
 }
 
-// pageStart returns the first lines of the page, by which a later hunt with the same title recognizes it.
+// pageStart returns the first lines of the page, by which a later hunt with the same title recognizes it. Each
+// experiment has a title of its own.
 func (r *Result) pageStart() markup {
+	title := r.Title
+	if r.Experiment != "" {
+		title += fmt.Sprintf(" %.8x", sha256.Sum256([]byte(r.Experiment)))
+	}
 	return htmlf("<!doctype html>\n<html lang=\"en\">\n<meta charset=\"utf-8\">\n"+
-		"<meta name=\"generator\" content=\"schism: %v\">\n", r.Title)
+		"<meta name=\"generator\" content=\"schism: %v\">\n", title)
 }
 
 const pageFrame = `<meta name="viewport" content="width=device-width, initial-scale=1">
@@ -113,6 +121,19 @@ func preElement(text string) markup {
 		return ""
 	}
 	return htmlf("<pre>%v</pre>\n", text)
+}
+
+// rowsElement returns the settings and the faults of each row, or "" if there are no rows.
+func rowsElement(rows []Row) (list markup) {
+	if len(rows) == 0 {
+		return ""
+	}
+	for _, row := range rows {
+		faults := cmp.Or(row.Faults, "those that the scenario draws")
+		list += htmlf("<dt>%v</dt>\n<dd>%v</dd>\n<dd>faults: %v</dd>\n", row.Scenario, strings.Join(row.Settings, ", "),
+			faults)
+	}
+	return "<dl>\n" + list + "</dl>\n"
 }
 
 // maxOnPage is the number of findings that the page describes.

@@ -67,6 +67,10 @@ type Result struct {
 	Figures []string
 	// Charts holds the distributions of an experiment.
 	Charts []Chart `json:",omitempty"`
+	// Rows describes each scenario that a user has changed, and Experiment is the command that has changed them, or "".
+	// Only the page shows them.
+	Rows       []Row  `json:",omitempty"`
+	Experiment string `json:",omitempty"`
 	// Statistics repeats those Figures that ShortText leaves out. None of them may limit the meaning of a pass.
 	Statistics []string `json:",omitempty"`
 
@@ -93,6 +97,7 @@ func (r *Result) Include(part *Result) {
 	r.ChecksOff = append(r.ChecksOff, part.ChecksOff...)
 	r.Figures = append(r.Figures, part.Figures...)
 	r.Charts = append(r.Charts, part.Charts...)
+	r.Rows = append(r.Rows, part.Rows...)
 	r.Statistics = append(r.Statistics, part.Statistics...)
 }
 
@@ -111,6 +116,12 @@ func (r *Result) notTested() []string {
 		gaps = append(gaps, "check off: "+check.String())
 	}
 	return append(gaps, r.NotTested...)
+}
+
+// Row is a scenario with the user's own sizes, settings or faults. Faults is "" if it keeps its plan.
+type Row struct {
+	Scenario, Faults string
+	Settings         []string
 }
 
 // Table is a small table of text. Each of its rows has as many cells as the header.

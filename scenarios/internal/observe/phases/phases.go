@@ -241,6 +241,17 @@ func (t *Tracker) Table(writes []sim.Op, end sim.Time, showsLeaders bool) Table 
 	return table
 }
 
+// LongestWithoutLeader returns the longest part of a period in which the cluster had no leader with a quorum, and
+// whether it has one in the end.
+func (t *Tracker) LongestWithoutLeader(from, to sim.Time) (longest time.Duration, hasLeader bool) {
+	for vacancy := range slices.Chunk(slices.Concat([]sim.Time{0}, t.turns, []sim.Time{to}), 2) {
+		if len(vacancy) == 2 {
+			longest = max(longest, vacancy[1].Sub(max(from, vacancy[0])))
+		}
+	}
+	return longest, len(t.turns)%2 == 1
+}
+
 // withoutLeader returns the part of a period in which the cluster had no leader with a quorum.
 func (t *Tracker) withoutLeader(from, to sim.Time) time.Duration {
 	rest := to.Sub(from)

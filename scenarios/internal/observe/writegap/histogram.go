@@ -14,8 +14,13 @@ type Histogram map[time.Duration]int
 // precision keeps a percentile within 1 % of the exact one, since it is the middle of a range of 1/64.
 const precision = 7
 
-// widthAt returns the width of the range that holds d.
-func widthAt(d time.Duration) time.Duration { return 1 << max(bits.Len64(uint64(d))-precision, 0) }
+// widthAt returns the width of the range that holds d. [Never] has a range of its own.
+func widthAt(d time.Duration) time.Duration {
+	if d == Never {
+		return 1
+	}
+	return 1 << max(bits.Len64(uint64(d))-precision, 0)
+}
 
 // HistogramOf returns the histogram of durations that are not negative, or nil if there are none.
 func HistogramOf(durations ...time.Duration) (h Histogram) {
@@ -55,11 +60,24 @@ func (h Histogram) Percentile(percent int) time.Duration {
 	return 0
 }
 
-// Bars returns the counts in n equal ranges from 0 to end. The last one also has all longer durations.
+// Bars returns the counts in n equal ranges from 0 to end. The last one also has all longer durations, except
+// [Never].
 func (h Histogram) Bars(n int, end time.Duration) []int {
 	bars := make([]int, n)
 	for _, d := range slices.Sorted(maps.Keys(h)) {
-		bars[min(max(int(d*time.Duration(n)/max(end, 1)), 0), n-1)] += h[d]
+		if d != Never {
+			bars[min(max(int(d*time.Duration(n)/max(end, 1)), 0), n-1)] += h[d]
+		}
 	}
 	return bars
+}
+
+// Longest returns the beginning of the last range with a count, except for [Never].
+func (h Histogram) Longest() (longest time.Duration) {
+	for _, d := range slices.Sorted(maps.Keys(h)) {
+		if d != Never {
+			longest = d
+		}
+	}
+	return longest
 }

@@ -9,7 +9,7 @@ import (
 
 // Tally holds the distributions of several runs. Its size does not grow with their number.
 type Tally struct {
-	// Runs counts the runs in which a client has tried to write.
+	// Runs counts the runs that have a gap.
 	Runs int `json:"runs"`
 	// Least is the length of the longest gap in the best run.
 	Least time.Duration `json:"least_ns"`
@@ -22,6 +22,12 @@ type Tally struct {
 	// cover all runs, since older shards lack them.
 	Outage  Distribution `json:"outage,omitzero"`
 	Latency Distribution `json:"latency,omitzero"`
+	// NoLeader has the Gap.NoLeader of each run that shows its leaders.
+	NoLeader Distribution `json:"no_leader,omitzero"`
+	// Tried counts the writes among which Latency has the successful ones. It is 0 in older shards.
+	Tried int `json:"tried,omitempty"`
+	// Bounded counts the runs with a Gap.WorkloadEnd.
+	Bounded int `json:"upper_bounds,omitempty"`
 }
 
 // Distribution describes durations from several runs.
@@ -56,13 +62,21 @@ func (d *Distribution) add(other Distribution) {
 	d.P90 = min(d.Counts.Percentile(90), d.Worst)
 }
 
-// TallyOf returns the tally of one run, with the latencies of its writes.
-func TallyOf(seed uint64, g Gap, timing Timing, latencies []time.Duration) Tally {
+// TallyOf returns the tally of one run. Of the tried writes, the successful ones have the given latencies.
+func TallyOf(seed uint64, g Gap, timing Timing, tried int, latencies []time.Duration) Tally {
 	if g == (Gap{}) {
 		return Tally{}
 	}
-	return Tally{Runs: 1, Least: g.Length, Worst: g, Seed: seed, Timing: timing,
+
+	t := Tally{Runs: 1, Least: g.Length, Worst: g, Seed: seed, Timing: timing, Tried: tried,
 		Outage: distributionOf(seed, g.Length), Latency: distributionOf(seed, latencies...)}
+	if g.WorkloadEnd > 0 {
+		t.Bounded = 1
+	}
+	if g.ShowsLeaders {
+		t.NoLeader = distributionOf(seed, g.NoLeader)
+	}
+	return t
 }
 
 // Add adds other runs to t. Their order has no effect on the result.
@@ -82,6 +96,9 @@ func (t *Tally) Add(other Tally) {
 	t.Runs += other.Runs
 	t.Outage.add(other.Outage)
 	t.Latency.add(other.Latency)
+	t.NoLeader.add(other.NoLeader)
+	t.Tried += other.Tried
+	t.Bounded += other.Bounded
 	if t.Outage.Counts.Count() != t.Runs {
 		t.Outage = Distribution{}
 		t.Latency = Distribution{}
@@ -91,7 +108,10 @@ func (t *Tally) Add(other Tally) {
 // String describes the worst run and the best one.
 func (t Tally) String() string {
 	text := fmt.Sprintf("%v (seed %d)", t.Worst, t.Seed)
-	if t.Runs > 1 {
+	switch {
+	case t.Runs > 1 && t.Least == Never:
+		text += fmt.Sprintf("; it ended in none of %d runs", t.Runs)
+	case t.Runs > 1:
 		text += fmt.Sprintf("; %v in the best of %d runs", rounded(t.Least), t.Runs)
 	}
 	return text

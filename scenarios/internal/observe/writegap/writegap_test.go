@@ -22,33 +22,79 @@ func historyOf(t *testing.T, text string) (history []sim.Op) {
 		if _, err := fmt.Sscan(line, &input, &call, &end, &outcome); err != nil {
 			t.Fatal(err)
 		}
-		history = append(history, sim.Op{Input: input, Call: sim.Time(call * 1e9), Return: sim.Time(end * 1e9),
-			Outcome: outcomes[outcome]})
+		op := sim.Op{Input: input, Call: sim.Time(call * 1e9), Return: sim.Time(end * 1e9), Outcome: outcomes[outcome]}
+		op.CallSeq = uint64(op.Call)
+		op.ReturnSeq = uint64(op.Return)
+		if outcome == "open" {
+			op.Outcome = sim.Unknown
+			op.Return = sim.Never
+			op.ReturnSeq = sim.StillOpen
+		}
+		history = append(history, op)
 	}
 	return history
 }
 
 func TestLongest(t *testing.T) {
-	for _, tt := range []struct{ name, history, want string }{
-		{"no write", "get 1 9 unknown", Gap{}.String()},
-		{"idle between successes", "put 1 1.5 ok; put 30 30.25 ok", "500ms, from 1s to 1.5s"},
-		{"idle after a failure", "put 1 4 unknown; get 9 9.125 ok; put 30 31 ok",
-			"4s, from 1s to 31s except for 26s in which no client tried"},
-		{"slow read", "get 1 1.5 ok; put 1.5 1.75 ok", "750ms, from 1s to 1.75s"},
-		{"quick refusals", "put 1 1 failed; put 2 2 failed; put 3 3 failed", "2s, from 1s to 3s; none succeeded later"},
-		{"others succeed", "put 1 9 unknown; put 2 7 ok; put 2 3 ok", "4s, from 3s to 7s"},
-		{"stuck in a read", "put 1 4 unknown; get 4 7 unknown; put 7 8 ok", "7s, from 1s to 8s"},
-		{"only reads around", "get 0 3 unknown; put 3 4 failed; get 9 20 unknown",
-			"15s, from 0s to 20s except for 5s in which no client tried; none succeeded later"},
-		{"all wait for reads", "put 1 1.25 ok; get 2 5 ok; put 5 5.5 ok", "3.5s, from 2s to 5.5s"},
-		{"another client writes at once", "get 1 3 failed; put 1.125 4 ok", "2.875s, from 1.125s to 4s"},
-		{"others are served", "get 1 4 failed; get 2 2 ok; get 3.5 3.5 ok; put 4 4 ok", "1.5s, from 2s to 3.5s"},
-		{"open at the end", "put 1 2 ok; put 50 999 unknown", "10s, from 50s to 1m0s; none succeeded later"},
+	const s = sim.Time(time.Second)
+	for _, tt := range []struct {
+		name, history string
+		run           Run
+		want          string
+	}{
+		{"no write", "probe 1 9 ok", Run{}, Gap{}.String()},
+		{"idle between successes", "put 1 1.5 ok; put 30 30.25 ok", Run{}, "500ms, from 1s to 1.5s"},
+		{"idle after a failure", "put 1 4 unknown; put 30 31 ok", Run{}, "30s, from 1s to 31s"},
+		{"others succeed", "put 1 9 unknown; put 2 7 ok; put 2 3 ok", Run{}, "2s, from 1s to 3s"},
+		{"the next call in the event of a success", "put 1 2 ok; put 2 5 ok", Run{}, "3s, from 2s to 5s"},
+		{"quick refusals", "put 1 1 failed; put 2 2 failed; probe 3 3 failed", Run{},
+			"never ended, from 1s to the end of the run at 1m0s"},
+		{"open at the end", "put 1 30 ok; put 59 0 open", Run{}, "never ended, from 59s to the end of the run at 1m0s"},
+		{"open at a violation", "put 1 30 ok; put 59 0 open", Run{IsCutShort: true}, "29s, from 1s to 30s"},
+		{"long open at a violation", "put 1 2 ok; put 50 0 open", Run{IsCutShort: true},
+			"never ended, from 50s to the end of the run at 1m0s"},
+		{"a slow start", "put 0 6 ok; put 10 11 ok", Run{FirstFault: 8 * s}, "1s, from 10s to 11s"},
+		{"a fault during the start", "put 0 6 ok; put 10 11 ok", Run{FirstFault: 2 * s}, "4s, from 2s to 6s"},
+		{"all before the fault", "put 0 6 ok", Run{FirstFault: 8 * s}, Gap{}.String()},
+		{"no fault", "put 0 6 ok; put 5 7 ok; put 8 8.5 ok", Run{FirstFault: sim.Never}, "500ms, from 8s to 8.5s"},
+		{"no fault and no success", "put 1 0 open", Run{FirstFault: sim.Never},
+			"never ended, from 1s to the end of the run at 1m0s"},
+		{"a probe begins none", "put 1 2 ok; probe 3 9 failed; probe 9 20 ok", Run{}, "1s, from 1s to 2s"},
+		{"a probe ends one", "put 1 0 open; probe 9 20 ok", Run{}, "19s, from 1s to 20s"},
+		{"the workload ends first", "put 1 2 failed; probe 9 20 ok", Run{},
+			"at most 19s, from 1s to 20s; the workload stopped writing at 2s"},
+		{"nobody tries again", "put 1 2 failed", Run{},
+			"never ended, from 1s to the end of the run at 1m0s; the workload stopped writing at 2s"},
+		{"a script", "put 1 4 unknown; put 30 31 ok; probe 40 41 ok", Run{IsScript: true}, "3s, from 1s to 4s"},
+		{"a script without a success", "put 1 4 unknown", Run{IsScript: true},
+			"3s, from 1s to 4s; none succeeded later"},
 	} {
-		isWrite := func(input any) bool { return input == "put" }
-		if got := Longest(historyOf(t, tt.history), isWrite, sim.Time(time.Minute), Pause); got.String() != tt.want {
-			t.Errorf("%s: got %v, want %s", tt.name, got, tt.want)
-		}
+		t.Run(tt.name, func(t *testing.T) {
+			run := tt.run
+			run.End = 60 * s
+			for _, op := range historyOf(t, tt.history) {
+				if op.Input == "probe" {
+					run.Probes = append(run.Probes, op)
+				} else {
+					run.Writes = append(run.Writes, op)
+				}
+			}
+			if got := run.Longest(); got.String() != tt.want {
+				t.Errorf("got %v, want %s", got, tt.want)
+			}
+		})
+	}
+}
+
+func TestOutagesThatNeverEndRankAboveAllOthers(t *testing.T) {
+	var sum Tally
+	for seed, length := range []time.Duration{time.Second, Never, time.Hour, Never, 2 * time.Second} {
+		sum.Add(TallyOf(uint64(seed), Gap{Length: length}, Timing{}, 0, nil))
+	}
+	d := sum.Outage
+	if d.Median.Round(time.Hour) != time.Hour || d.P90 != Never || d.Worst != Never || d.Seed != 1 ||
+		d.Counts[Never] != 2 || !slices.Equal(d.Counts.Bars(2, time.Hour), []int{2, 1}) {
+		t.Errorf("%+v", d)
 	}
 }
 
@@ -58,39 +104,11 @@ func TestTallyIgnoresTheOrderOfRuns(t *testing.T) {
 		var sum Tally
 		for i := range lengths {
 			seed := (first + i) % len(lengths)
-			sum.Add(TallyOf(uint64(seed), Gap{Length: lengths[seed], To: lengths[seed]}, Timing{}, nil))
+			sum.Add(TallyOf(uint64(seed), Gap{Length: lengths[seed], To: lengths[seed]}, Timing{}, 0, nil))
 		}
 		if want := "3s, from 0s to 3s (seed 1); 1s in the best of 3 runs"; sum.String() != want {
 			t.Errorf("from seed %d on: got %v, want %s", first, sum, want)
 		}
-	}
-}
-
-func TestWithoutStart(t *testing.T) {
-	isWrite := func(input any) bool { return input == "put" }
-	for _, tt := range []struct{ name, history, want string }{
-		{"slow start", "put 0 6 ok; put 5 7 ok", "1s, from 6s to 7s; not counting the start, until 6s"},
-		{"later outage", "put 0 1 ok; put 2 9 ok; put 10 11 ok", "7s, from 2s to 9s"},
-		{"one write", "put 0 6 ok", "6s, from 0s to 6s"},
-		{"no success", "put 0 6 unknown", "6s, from 0s to 6s; none succeeded later"},
-	} {
-		t.Run(tt.name, func(t *testing.T) {
-			history := historyOf(t, tt.history)
-			longest := Longest(history, isWrite, sim.MaxTime, Pause)
-			if got := WithoutStart(longest, history, isWrite, sim.MaxTime, Pause).String(); got != tt.want {
-				t.Errorf("got %q, want %q", got, tt.want)
-			}
-		})
-	}
-}
-
-func TestWithoutStartCountsIdleTimeAsLongestDoes(t *testing.T) {
-	isWrite := func(any) bool { return true }
-	const later = "put 20 21 failed; put 24 25 failed; put 28 29 ok"
-	history := historyOf(t, "put 0 20 ok; "+later)
-	got := WithoutStart(Longest(history, isWrite, sim.MaxTime, 4*Pause), history, isWrite, sim.MaxTime, 4*Pause)
-	if want := Longest(historyOf(t, later), isWrite, sim.MaxTime, 4*Pause); got.Length != want.Length {
-		t.Errorf("got %v, want %v", got, want)
 	}
 }
 
@@ -108,7 +126,7 @@ func TestPercentilesAreWithinOnePercent(t *testing.T) {
 		var lengths []time.Duration
 		for seed, n := range rapid.SliceOfN(rapid.Int64Range(1, int64(time.Hour)), 1, 200).Draw(t, "lengths") {
 			lengths = append(lengths, time.Duration(n))
-			sum.Add(TallyOf(uint64(seed), Gap{Length: time.Duration(n)}, Timing{}, nil))
+			sum.Add(TallyOf(uint64(seed), Gap{Length: time.Duration(n)}, Timing{}, 0, nil))
 		}
 
 		slices.Sort(lengths)
@@ -135,7 +153,7 @@ func TestHistogramDoesNotGrowWithItsCounts(t *testing.T) {
 
 func TestOlderShardLeavesNoPercentiles(t *testing.T) {
 	older := Tally{Runs: 2, Least: time.Second, Worst: Gap{Length: 3 * time.Second}, Seed: 7}
-	newer := TallyOf(1, Gap{Length: 2 * time.Second}, Timing{}, []time.Duration{time.Millisecond})
+	newer := TallyOf(1, Gap{Length: 2 * time.Second}, Timing{}, 0, []time.Duration{time.Millisecond})
 	for _, order := range [][]Tally{{older, newer, newer}, {newer, older, newer}, {newer, newer, older}} {
 		var sum Tally
 		for _, part := range order {

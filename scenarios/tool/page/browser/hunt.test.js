@@ -85,21 +85,25 @@ test('a cell of the grid has one colour, which is neutral unless a run was shrun
   assert.deepEqual(await cell('store/blackout', '12-13'), [neutral]);
 });
 
-test('the histograms of an experiment share an axis, and show a single run in the tail', async () => {
+test('the histograms of an experiment share an axis, and show a single run in the tail, also on a phone', async () => {
   const page = await open({ url: GOLDEN });
+  await page.setViewportSize(SCREENS.phone);
+  const histogramOf = (scenario) => page.getByRole('img', { name: `histogram of ${scenario}` });
   const barsOf = (scenario) =>
-    page
-      .getByRole('img', { name: `histogram of ${scenario}` })
+    histogramOf(scenario)
       .locator('rect')
       .evaluateAll((all) => all.map((bar) => bar.getBoundingClientRect().toJSON()));
   const split = await barsOf('store/split');
   const calm = await barsOf('store/calm');
   const heights = split.map((bar) => Math.round(bar.height));
-  assert.deepEqual(heights, [0, 9, 32, 1]);
+  assert.deepEqual(heights, [0, 9, 32, 4]);
   assert.equal(calm[0].height, split[2].height);
   assert.equal(calm[3].left, split[3].left);
-  const row = page.locator('tr', { has: page.getByRole('img', { name: 'histogram of store/split' }) });
-  assert.match(await row.innerText(), /store\/split\s+1\.23s\s+1\.8s\s+2s\s+7/);
+  assert.ok(split[3].right <= SCREENS.phone.width);
+  const labels = await histogramOf('store/split').locator('text').allTextContents();
+  assert.deepEqual(labels, ['0s', '500ms', '1s', '1.5s', '2s', '10', '39', '1']);
+  const row = page.locator('.distribution', { has: histogramOf('store/split') });
+  assert.match(await row.innerText(), /store\/split\s+median 1\.23s 90 % 1\.8s worst never seed 7 never ended 2/);
 });
 
 test('a finding links to its report after the artifacts have moved', async () => {
