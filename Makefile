@@ -58,19 +58,14 @@ bench-nats: ## measure the overhead and the capacity of a hunt on NATS (four min
 	GOWORK=off go test -C cmd/farm -run '^$$' -bench . -benchtime 1x
 
 # Inputs of cases have thousands of bytes: to minimize each for a minute, as go test does, leaves no time to fuzz.
-# Up to Go 1.26, go test may fail with "context deadline exceeded" when the time is over, although it found nothing. It
-# names the file of an input that does fail.
 fuzz: ## run every fuzz target for a time (FUZZTIME=20s) or a number of inputs (FUZZTIME=300000x)
-	@set -e; log=$$(mktemp); trap 'rm -f "$$log"' EXIT; export GOWORK=off; \
+	@set -e; export GOWORK=off; \
 	for package in $(or $(PACKAGES),$(FUZZED)); do \
 		listed=$$(go test -C $$package -tags expensive -list '^Fuzz'); \
 		for target in $$(echo "$$listed" | grep '^Fuzz' || true); do \
 			echo "$$package $$target"; \
-			{ go test -C $$package -tags expensive -run '^$$' -fuzz "^$$target\$$" -fuzztime $(FUZZTIME) \
-				-fuzzminimizetime 10x 2>&1 || \
-				echo "$$target: go test failed"; } | tee "$$log"; \
-			if grep -q "^$$target: go test failed" "$$log" && \
-				{ grep -q 'Failing input' "$$log" || ! grep -q 'context deadline exceeded' "$$log"; }; then exit 1; fi; \
+			go test -C $$package -tags expensive -run '^$$' -fuzz "^$$target\$$" -fuzztime $(FUZZTIME) \
+				-fuzzminimizetime 10x; \
 		done; \
 	done
 
@@ -92,10 +87,9 @@ ifeq ($(origin SCENARIO) $(origin SEEDS) $(shell uname),file file Linux)
 	cd scenarios/hosted/trackrecord && GOWORK=off go run . $(RECORD)
 endif
 
-platforms: ## test whole programs with Go 1.27, and for arm64 under qemu-aarch64
+platforms: ## test whole programs for arm64 under qemu-aarch64
 	@set -e; dir=$$(mktemp -d); trap 'rm -rf "$$dir"' EXIT; cd scenarios/programs; \
 		go test -tags expensive -c -o "$$dir/test"; \
-		GOTOOLCHAIN=go1.27.3 "$$dir/test" -test.run 'Probes|Programs|Failures|Real|Replays|RunsRepeat/(kv|raft)'; \
 		GOARCH=arm64 SCHISM_EMULATOR=qemu-aarch64 "$$dir/test" -schism.runs 2 \
 			-test.run 'Probes|Programs|Violations/(panic|nil|exit|unlock|inotify)|Real|RunsRepeat/(kv|raft)'
 

@@ -147,7 +147,7 @@ func TestRulesBite(t *testing.T) {
 
 // check compares the findings with the expected ones.
 func (b *bite) check(t *testing.T) {
-	b.files["go.mod"] = &fstest.MapFile{Data: []byte("module schism\n\ngo 1.26\n")}
+	b.files["go.mod"] = &fstest.MapFile{Data: []byte("module schism\n\ngo 1.27\n")}
 	m, err := loadModule(b.files, known)
 	if err != nil {
 		t.Fatal(err)

@@ -19,7 +19,7 @@
 //	}
 //
 // Each program is built with a deterministic scheduler and a simulated kernel, so a run depends only on its seed and on
-// the build. This needs linux/amd64 or linux/arm64, Go 1.26 or 1.27, and programs without cgo. The package keeps
+// the build. This needs linux/amd64 or linux/arm64, Go 1.27, and programs without cgo. The package keeps
 // programs from real files and sockets to guard against accidents; it is no sandbox for hostile code.
 //
 // docs/start/your-cluster.md is a tutorial, docs/reference/programs.md the reference, and docs/reference/host.md

@@ -51,7 +51,7 @@ const drawnStalls = `0s stall goroutine n1 draw 1 across restarts for 50ms
 // layoutSystem builds a server from the given files.
 func layoutSystem(t *testing.T, files map[string]string) scenarios.System {
 	dir := t.TempDir()
-	writeFile(t, filepath.Join(dir, "go.mod"), "module layout\n\ngo 1.26\n")
+	writeFile(t, filepath.Join(dir, "go.mod"), "module layout\n\ngo 1.27\n")
 	for name, text := range files {
 		writeFile(t, filepath.Join(dir, name), text)
 	}

@@ -20,7 +20,7 @@ func editedStore(t *testing.T, edit string) *scenarios.Scenario {
 	text := strings.ReplaceAll(readFile(t, "testdata/newlogs/main.go"), "// +"+edit+" ", "")
 	text = regexp.MustCompile(`\t// \+.*\n`).ReplaceAllString(text, "")
 	dir := t.TempDir()
-	for name, text := range map[string]string{"go.mod": "module store\n\ngo 1.26\n", "main.go": text} {
+	for name, text := range map[string]string{"go.mod": "module store\n\ngo 1.27\n", "main.go": text} {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o666); err != nil {
 			t.Fatal(err)
 		}

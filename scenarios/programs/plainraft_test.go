@@ -40,7 +40,7 @@ func editedPlainRaft(t *testing.T, file, right, wrong string) programs.Cluster {
 	if err := os.CopyFS(dir, os.DirFS(c.Server.Package)); err != nil {
 		t.Fatal(err)
 	}
-	writeFile(t, filepath.Join(dir, "go.mod"), "module cluster\n\ngo 1.26\n")
+	writeFile(t, filepath.Join(dir, "go.mod"), "module cluster\n\ngo 1.27\n")
 
 	source := readFile(t, filepath.Join(dir, file))
 	if n := strings.Count(source, right); n != 1 {

@@ -400,7 +400,7 @@ func TestBuildErrorsNameTheCause(t *testing.T) {
 		"package library":                                        "want a main package",
 	} {
 		dir := t.TempDir()
-		writeFile(t, dir+"/go.mod", "module mine\ngo 1.26\n")
+		writeFile(t, dir+"/go.mod", "module mine\ngo 1.27\n")
 		writeFile(t, dir+"/main.go", source)
 		_, err := pair(programs.Program{Package: ".", Dir: dir}).Build()
 		contains(t, err, want)

@@ -46,7 +46,7 @@ func newHabitServer(t *testing.T) habitServer {
 	if err := os.CopyFS(dir, os.DirFS("examples/plainraft")); err != nil {
 		t.Fatal(err)
 	}
-	writeFile(t, filepath.Join(dir, "go.mod"), "module habits\n\ngo 1.26\n")
+	writeFile(t, filepath.Join(dir, "go.mod"), "module habits\n\ngo 1.27\n")
 	for _, name := range []string{"habits.go", "peer.go"} {
 		writeFile(t, filepath.Join(dir, name), readFile(t, "testdata/habits/"+name+".txt"))
 	}

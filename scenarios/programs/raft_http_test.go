@@ -17,7 +17,7 @@ import (
 // httpRaft is raft with the rules, and with HTTP and JSON between the servers.
 func httpRaft(t *testing.T, bug string) programs.Cluster {
 	dir := t.TempDir()
-	writeFile(t, filepath.Join(dir, "go.mod"), "module httpraft\n\ngo 1.26\n")
+	writeFile(t, filepath.Join(dir, "go.mod"), "module httpraft\n\ngo 1.27\n")
 	writeFile(t, filepath.Join(dir, "peer.go"), readFile(t, "testdata/httpraft/peer.go.txt"))
 	edit := strings.NewReplacer(`"net/rpc"`, "", "check(rpc.Register(r))", "", "rpc.Accept(l)", "servePeers(l, r)")
 	for _, name := range []string{"main.go", "raft.go", "state.go"} {

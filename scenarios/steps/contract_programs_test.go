@@ -49,7 +49,7 @@ func raftWithHabits(t *testing.T) string {
 		t.Fatal(err)
 	}
 	for _, edit := range []struct{ file, old, new string }{
-		{"go.mod", "", "module cluster\n\ngo 1.26\n"},
+		{"go.mod", "", "module cluster\n\ngo 1.27\n"},
 		{"habits.go", "", habits},
 		{"store.go", `http.Error(w, "not the leader", http.StatusServiceUnavailable)`, "r.refuse(w, request)"},
 		{"raft.go", "electionTimeout + rand.N(electionTimeout)", "*timeout + rand.N(*timeout)"},

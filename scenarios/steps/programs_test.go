@@ -139,7 +139,7 @@ func TestWalkFindsTheBugOfTheClusterTutorial(t *testing.T) {
 		source, _ := os.ReadFile("server/replication.go")
 		source = bytes.Replace(source, []byte(">= r.majority()"), []byte(">= 2"), 1)
 		os.WriteFile("server/replication.go", source, 0o666)
-		os.WriteFile("server/go.mod", []byte("module cluster\n\ngo 1.26\n"), 0o666)
+		os.WriteFile("server/go.mod", []byte("module cluster\n\ngo 1.27\n"), 0o666)
 
 		cluster := raftProgram()
 		cluster.Server.Dir = "server"

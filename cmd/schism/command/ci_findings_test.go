@@ -38,8 +38,8 @@ func TestCIShowsEachOfThreeBugs(t *testing.T) {
 		t.Fatal(err)
 	}
 	for name, text := range map[string]string{
-		"go.mod":      "module register\n\ngo 1.26.0\n",
-		"go.work":     fmt.Sprintf("go 1.26.0\n\nuse .\nuse %q\n", root),
+		"go.mod":      "module register\n\ngo 1.27.0\n",
+		"go.work":     fmt.Sprintf("go 1.27.0\n\nuse .\nuse %q\n", root),
 		"register.go": strings.Replace(registerWithThreeBugs(t), "\npackage register", "\npackage main", 1),
 		"main.go": "package main\n\nimport \"schism/cmd/schism/command\"\n\n" +
 			"func main() { command.Main(Table...) }\n",

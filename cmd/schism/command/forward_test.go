@@ -26,8 +26,8 @@ func newProject(t *testing.T) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	writeIn(t, top, "the sim/go.mod", "module example.com/notes\n\ngo 1.26.0\n")
-	writeIn(t, top, "the sim/go.work", fmt.Sprintf("go 1.26.0\n\nuse .\nuse %q\n", root))
+	writeIn(t, top, "the sim/go.mod", "module example.com/notes\n\ngo 1.27.0\n")
+	writeIn(t, top, "the sim/go.work", fmt.Sprintf("go 1.27.0\n\nuse .\nuse %q\n", root))
 	t.Setenv("GOWORK", "")
 	t.Setenv("SCHISM_CACHE", t.TempDir())
 	expect(t, top, "mkdir docs && git init -q", 0)

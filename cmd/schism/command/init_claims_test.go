@@ -95,8 +95,8 @@ func TestStarterClaimsWork(t *testing.T) {
 		t.Fatal(err)
 	}
 	m := &starterModule{T: t, dir: t.TempDir(), root: root}
-	m.write("go.mod", "module copies\n\ngo 1.26.0\n")
-	m.write("go.work", fmt.Sprintf("go 1.26.0\n\nuse .\nuse %q\n", root))
+	m.write("go.mod", "module copies\n\ngo 1.27.0\n")
+	m.write("go.work", fmt.Sprintf("go 1.27.0\n\nuse .\nuse %q\n", root))
 	t.Setenv("GOWORK", filepath.Join(m.dir, "go.work"))
 	t.Setenv("SCHISM_ARTIFACTS", t.TempDir())
 	var hunts []func()

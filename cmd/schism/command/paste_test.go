@@ -26,8 +26,8 @@ func TestPrintedCommandsWork(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	write("go.mod", "module example.com/notes\n\ngo 1.26.0\n")
-	write("go.work", fmt.Sprintf("go 1.26.0\n\nuse .\nuse %q\n", root))
+	write("go.mod", "module example.com/notes\n\ngo 1.27.0\n")
+	write("go.work", fmt.Sprintf("go 1.27.0\n\nuse .\nuse %q\n", root))
 	t.Setenv("GOWORK", filepath.Join(dir, "go.work"))
 	t.Setenv("FLAW", "lose")
 

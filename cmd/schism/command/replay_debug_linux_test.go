@@ -34,7 +34,7 @@ func newDebuggedProject(t *testing.T) string {
 	const head = "-- case --\nschema 2\nscenario store/dense\nseed 1\nprobe false\n"
 	writeIn(t, top, "lost.txtar", head+"-- workload --\nc1 100ms n1 read x\n"+
 		"c1 100ms n1 write x 1.2\nc2 3s n1 read x\n-- schedule --\n1s crash n1\n2s recover\n")
-	writeIn(t, top, "go.work", fmt.Sprintf("go 1.26.0\n\nuse .\nuse %q\n", root))
+	writeIn(t, top, "go.work", fmt.Sprintf("go 1.27.0\n\nuse .\nuse %q\n", root))
 	t.Setenv("GOWORK", "")
 	t.Setenv("TMPDIR", t.TempDir())
 	t.Setenv("TERM", "dumb")

@@ -15,7 +15,7 @@ const examplesFolder = "scenarios/programs/examples"
 
 // addModule makes a module of an example, whose flag -bug then also selects the mistakes that edits plant.
 func addModule(files sources) error {
-	files["go.mod"] = "module example\n\ngo 1.26.0\n"
+	files["go.mod"] = "module example\n\ngo 1.27.0\n"
 	files["planted.go"] = "package main\n\nfunc planted(mistake string) bool { return *bug == mistake }\n"
 	return nil
 }

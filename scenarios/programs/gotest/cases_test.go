@@ -77,7 +77,7 @@ func savedFiles(prefix string) []string {
 }
 
 func TestBothLivesOfACase(t *testing.T) {
-	enterModule(t, map[string]string{"go.mod": "module m\n\ngo 1.26\n", "m.go": counterCode, "m_test.go": counterTests})
+	enterModule(t, map[string]string{"go.mod": "module m\n\ngo 1.27\n", "m.go": counterCode, "m_test.go": counterTests})
 	const hunt, few = "-plain=false -seeds 1-60 ", "-plain=false -seeds 1-2 "
 	run(t, checker.Invalid, few)
 	if _, err := os.Stat("testdata"); err == nil {
@@ -138,7 +138,7 @@ func TestRegressionCaseGuardsATestBehindItsTag(t *testing.T) {
 		"func TestA(t *testing.T) { if broken { t.Fail() } }"
 	const saved = "-- case --\nschema 3\ntest TestA\nstate fixed\nsymptom a failure\nseed 1\n" +
 		"flag -tags=slow\nvariants 3"
-	enterModule(t, map[string]string{"go.mod": "module m\n\ngo 1.26\n", "m.go": "package m\n\nvar broken = false\n",
+	enterModule(t, map[string]string{"go.mod": "module m\n\ngo 1.27\n", "m.go": "package m\n\nvar broken = false\n",
 		"m_test.go": test, "testdata/schism/a.txtar": saved})
 	mustMatch(t, run(t, checker.Valid, ""), `\Aok .*\t1 regression case passed; 3 runs`)
 
@@ -183,7 +183,7 @@ func TestRegressionCaseFollowsItsCodeIntoAHelper(t *testing.T) {
 		`symptom a failure in TestSeat at if winners.Load() != 1 { t.Error("two winners") }` + "\n" +
 		"needs delay 31ms pass 1 in take at taken.Store(true)"
 	const args = "-plain=false -seeds 1-2 -delay 0"
-	enterModule(t, map[string]string{"go.mod": "module m\n\ngo 1.26\n", "m_test.go": seatTests,
+	enterModule(t, map[string]string{"go.mod": "module m\n\ngo 1.27\n", "m_test.go": seatTests,
 		"testdata/schism/a.txtar": saved})
 	mustMatch(t, run(t, checker.Valid, args), `1 regression case passed`)
 
@@ -241,7 +241,7 @@ func TestOtherExit(t *testing.T) {
 `
 
 func TestKnownFailureHidesNoOtherMessageOrExit(t *testing.T) {
-	enterModule(t, map[string]string{"go.mod": "module m\n\ngo 1.26\n", "m_test.go": messageTests})
+	enterModule(t, map[string]string{"go.mod": "module m\n\ngo 1.27\n", "m_test.go": messageTests})
 	const args = "-plain=false -seeds 1-2 "
 	mustMatch(t, run(t, checker.Invalid, args+"-save"), `another message at that line: "opened twice"`)
 	edit(t, "m_test.go", "// more", "if err := error(nil); err != nil {\nt.Fatal(err)\n}", "first", "second")
@@ -271,7 +271,7 @@ func TestBubble(t *testing.T) {
 `
 
 func TestCheckInABubbleIsLocatedAtTheCallOfItsHelper(t *testing.T) {
-	enterModule(t, map[string]string{"go.mod": "module m\n\ngo 1.26\n", "m_test.go": bubbleTests})
+	enterModule(t, map[string]string{"go.mod": "module m\n\ngo 1.27\n", "m_test.go": bubbleTests})
 	const args = "-plain=false -seeds 1-2 "
 	run(t, checker.Invalid, args+"-save")
 	mustMatch(t, run(t, checker.Valid, args), `\Aknown: TestBubble has a failure at m_test.go:14 .*\nok `)
@@ -285,7 +285,7 @@ func TestCheckInABubbleIsLocatedAtTheCallOfItsHelper(t *testing.T) {
 }
 
 func TestEditedCheckRenewsItsKnownFailure(t *testing.T) {
-	enterModule(t, map[string]string{"go.mod": "module m\n\ngo 1.26\n",
+	enterModule(t, map[string]string{"go.mod": "module m\n\ngo 1.27\n",
 		"m_test.go": "package m\n\nimport \"testing\"\n\nfunc TestA(t *testing.T) {\n\tt.Error(1)\n}\n"})
 	const args = "-seeds 1-2 -env TOKEN=secret "
 	run(t, checker.Invalid, args+"-save")

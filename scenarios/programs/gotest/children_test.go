@@ -18,7 +18,7 @@ import (
 // childrenModule returns the files of the module whose tests start programs. It has no go.mod in the repository, since
 // CI would then build and test it, and some of its programs and tests are wrong on purpose.
 func childrenModule(t *testing.T) map[string]string {
-	files := map[string]string{"go.mod": "module example.org/children\n\ngo 1.26\n"}
+	files := map[string]string{"go.mod": "module example.org/children\n\ngo 1.27\n"}
 	folder := os.DirFS("testdata/children")
 	must(t, fs.WalkDir(folder, ".", func(name string, e fs.DirEntry, err error) error {
 		if err != nil || e.IsDir() {

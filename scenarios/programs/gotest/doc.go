@@ -82,9 +82,7 @@
 //   - It has passed, and is the first seed or one of the others that a hunt repeats. The second attempt must have the
 //     same output, results, delays and steps. The summary counts these repeats.
 //
-// In a module for a Go before 1.23, a timer that expires before the test waits for it is not noticed as a timeout
-// during a pause. -env GODEBUG=asynctimerchan=0 gives such a module the newer timers, and Go 1.27 has no others. With
-// the older timers, and with time.AfterFunc, a timer of 0 fires once a goroutine blocks or is preempted.
+// With time.AfterFunc, a timer of 0 fires once a goroutine blocks or is preempted.
 //
 // After the tests, their goroutines run on for 5 s, or for 100,000 scheduling points. If the package has a TestMain,
 // that happens only in even seeds, so that a check such as goleak sees in the others what it would see under go test.

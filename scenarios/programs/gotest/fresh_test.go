@@ -35,7 +35,7 @@ func TestPrepared(t *testing.T) {
 }`
 
 func TestEachFailureIsConfirmedInAFreshProcess(t *testing.T) {
-	enterModule(t, map[string]string{"go.mod": "module m\n\ngo 1.26\n", "m_test.go": faultyReuseSource})
+	enterModule(t, map[string]string{"go.mod": "module m\n\ngo 1.27\n", "m_test.go": faultyReuseSource})
 	t.Setenv("SCHISM_REUSE", "")
 	for _, flags := range []string{"", "-shrink 0"} {
 		out := run(t, checker.Invalid, "-plain=false -ldflags=-checklinkname=0 "+flags)

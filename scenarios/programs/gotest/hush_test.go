@@ -50,7 +50,7 @@ func TestCounter(t *testing.T) {
 
 func TestReplayedSeedsSurviveNewLogStatements(t *testing.T) {
 	enterModule(t, map[string]string{
-		"go.mod":    "module m\n\ngo 1.26\n",
+		"go.mod":    "module m\n\ngo 1.27\n",
 		"p_test.go": regexp.MustCompile(`\t+\+.*\n`).ReplaceAllString(lostUpdate, ""),
 	})
 	const flags = "-plain=false -shrink 0 -delay 2s "

@@ -49,7 +49,7 @@ func TestHoldTakesNoVirtualTime(t *testing.T) {
 func TestNewCaseRecordsItsHold(t *testing.T) {
 	source, err := os.ReadFile("testdata/held/held_test.go")
 	must(t, err)
-	enterModule(t, map[string]string{"go.mod": "module m\n\ngo 1.26\n", "held_test.go": string(source)})
+	enterModule(t, map[string]string{"go.mod": "module m\n\ngo 1.27\n", "held_test.go": string(source)})
 	// Without shrinking the case has no needs, so only its hold can lead to the failure.
 	run(t, checker.Invalid, "-delay 0 -run FourthPass -shrink 0 -save")
 	files, _ := filepath.Glob("testdata/schism/*")

@@ -3,11 +3,9 @@
 package gotest
 
 import (
-	"go/version"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"runtime"
 	"testing"
 	"time"
 
@@ -55,7 +53,7 @@ func TestOld(t *testing.T) {
 func TestEarlyBuildsKeepTheOrderAndEndWithTheCommand(t *testing.T) {
 	const header = "package p\n\nimport \"testing\"\n\n"
 	enterModule(t, map[string]string{
-		"go.mod":      "module m\n\ngo 1.26\n",
+		"go.mod":      "module m\n\ngo 1.27\n",
 		"a/a_test.go": header + "func TestA(t *testing.T) { t.Fail() }",
 		"b/b_test.go": header,
 		"c/c.go":      "package c",
@@ -72,7 +70,7 @@ func TestEarlyBuildsKeepTheOrderAndEndWithTheCommand(t *testing.T) {
 
 func TestSettingsAndFilesOfAModule(t *testing.T) {
 	enterModule(t, map[string]string{
-		"go.mod":          "module m\n\ngo 1.26\n",
+		"go.mod":          "module m\n\ngo 1.27\n",
 		"go.env":          "GOFLAGS=-tags=extra '-ldflags=-X m/a.word=linked' -skip=Skipped\n",
 		"scripts/hook.sh": "#!/bin/sh\n",
 		"untested/u.go":   "package untested\n\nfunc Two() int { return 2 }\n",
@@ -122,7 +120,7 @@ func TestAssertionsOfTheAntithesisSDKAndVet(t *testing.T) {
 	must(t, err)
 	const module = "github.com/antithesishq/antithesis-sdk-go"
 	enterModule(t, map[string]string{
-		"go.mod": "module m\n\ngo 1.26.0\n\nrequire " + module + " v0.0.0\n\nreplace " + module + " => " + sdk + "\n",
+		"go.mod": "module m\n\ngo 1.27.0\n\nrequire " + module + " v0.0.0\n\nreplace " + module + " => " + sdk + "\n",
 		"m.go":   "package m\n\nfunc One() int { return 1 }\n",
 		"m_test.go": `package m
 
@@ -211,18 +209,13 @@ func TestTimerFiresOnceItsGoroutineBlocks(t *testing.T) {
 func TestHostAgreesWithGo(t *testing.T) {
 	enterModule(t, map[string]string{"go.mod": "module m\n\ngo 1.22\n", "m_test.go": hostTests})
 	const args = "-plain=false -date 2020-01-10 -delay 0 "
-	mustMatch(t, run(t, checker.Valid, args+"-skip Forgotten|FreeSlot"),
-		`\Aok .*\t4 passed;.*-v lists \d warnings?\n\z`)
+	mustMatch(t, run(t, checker.Valid, args+"-skip Forgotten"),
+		`\Aok .*\t5 passed;.*-v lists \d warnings?\n\z`)
 	mustMatch(t, run(t, checker.Invalid, args+"-run Forgotten"), `seeds +20 of 20 failed`)
-	if version.Compare(runtime.Version(), "go1.27") >= 0 { // it has the newer timers in every module
-		return
-	}
-	mustMatch(t, run(t, checker.Invalid, args+"-run FreeSlot -seeds 1-100"), `seeds +\d\d? of 100 failed`,
-		`needs .* is preempted by a timer`)
 }
 
 func TestDamagedCacheHealsItself(t *testing.T) {
-	enterModule(t, map[string]string{"go.mod": "module m\n\ngo 1.26\n",
+	enterModule(t, map[string]string{"go.mod": "module m\n\ngo 1.27\n",
 		"m_test.go": "package m\n\nimport \"testing\"\n\nfunc TestA(t *testing.T) {}\n"})
 	cache := t.TempDir()
 	t.Setenv("SCHISM_CACHE", cache)
@@ -259,7 +252,7 @@ func TestOther(t *testing.T) { select {} }
 `
 
 func TestFailuresWithOneCauseHaveOneReport(t *testing.T) {
-	enterModule(t, map[string]string{"go.mod": "module m\n\ngo 1.26\n", "m_test.go": poolTests,
+	enterModule(t, map[string]string{"go.mod": "module m\n\ngo 1.27\n", "m_test.go": poolTests,
 		"m.go": "package m\n\nimport \"sync\"\n\nvar mu sync.Mutex\n\nfunc Acquire() { mu.Lock(); mu.Lock() }\n"})
 	const args = "-plain=false -seeds 1-2 "
 	mustMatch(t, run(t, checker.Invalid, args), `replay .*TestA.*\n--- FAIL: TestOther`, `\t4 failed;`,
@@ -269,7 +262,7 @@ func TestFailuresWithOneCauseHaveOneReport(t *testing.T) {
 }
 
 func TestPackageThatIsNotSimulatedCanBeRecorded(t *testing.T) {
-	enterModule(t, map[string]string{"go.mod": "module m\n\ngo 1.26\n",
+	enterModule(t, map[string]string{"go.mod": "module m\n\ngo 1.27\n",
 		"m_test.go": "package m\n\nimport (\"os/exec\"; \"testing\")\n\n" +
 			"func TestMain(m *testing.M) { exec.Command(\"docker\").Run(); m.Run() }\n\nfunc TestA(t *testing.T) {}\n",
 		"other/o_test.go": "package other\n\nimport \"testing\"\n\nfunc TestA(t *testing.T) {}\n"})

@@ -35,7 +35,7 @@ func runCommand(b *testing.B, line string) {
 	}
 }
 
-const scaleModule = "module scale\n\ngo 1.26\n"
+const scaleModule = "module scale\n\ngo 1.27\n"
 
 // compareSeeds reports the CPU time of one seed of a package, without the build, and that of one plain process with all
 // its tests. data is the content of testdata/data.

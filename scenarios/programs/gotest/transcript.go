@@ -52,7 +52,7 @@ func (e entry) line() string {
 var (
 	framingLine = lazyregexp.New(`^=== (RUN|PAUSE|CONT|NAME|ATTR) +(\S*)`)
 	resultLine  = lazyregexp.New(`^ *--- (PASS|FAIL|SKIP): `)
-	// Since Go 1.27, ^O and ^N enclose errors, and an escape precedes these characters in the test's own output.
+	// ^O and ^N enclose errors, and an escape precedes these characters in the test's own output.
 	unescape = strings.NewReplacer("\x1b\x1b", "\x1b", "\x1b\x16", `\x16`, "\x1b\x0f", "\x0f", "\x1b\x0e", "\x0e",
 		"\x0f", "", "\x0e", "")
 	unframedLine = lazyregexp.New(`([^\n])` + marker)

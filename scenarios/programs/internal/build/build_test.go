@@ -19,13 +19,14 @@ func TestUnsupportedSetupsGetARemedy(t *testing.T) {
 		"not on darwin/arm64. Use a container":       CheckPlatform("darwin", "arm64"),
 		"not on linux/386":                           CheckPlatform("linux", "386"),
 		"not go1.99.0; select one with GOTOOLCHAIN=": checkRelease("go1.99.0"),
-		"not devel": checkRelease("devel go1.26-0123abc"),
+		"need go1.27, not go1.26.8":                  checkRelease("go1.26.8"),
+		"not devel":                                  checkRelease("devel go1.27-0123abc"),
 	} {
 		if !errors.Is(err, errors.ErrUnsupported) || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %s", err, want)
 		}
 	}
-	if err := errors.Join(CheckPlatform("linux", "arm64"), checkRelease("go1.26.3 X:nodwarf5")); err != nil {
+	if err := errors.Join(CheckPlatform("linux", "arm64"), checkRelease("go1.27.3 X:nodwarf5")); err != nil {
 		t.Error(err)
 	}
 }

@@ -101,7 +101,7 @@ const Kind = "Go"
 -- main/go.mod --
 module mine
 
-go 1.26
+go 1.27
 
 require example.com/lib v1.0.0
 -- main/with.go --

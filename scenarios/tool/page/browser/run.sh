@@ -27,8 +27,8 @@ if [ "$1" = which ]; then
 	exit
 fi
 
-command -v npm >/dev/null || missing "Node.js and npm"
-[ -d node_modules ] && [ ! package-lock.json -nt node_modules ] || npm ci --no-audit --no-fund
+command -v npm >/dev/null || missing "Node.js 26 and npm"
+[ -d node_modules ] && [ ! package-lock.json -nt node_modules ] || npm ci --engine-strict --no-audit --no-fund
 if [ "$1" = test ] || [ "$1" = pictures ]; then
 	CHROMIUM=$(find_browser)
 	build=$(mktemp -d)
