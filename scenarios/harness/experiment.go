@@ -94,7 +94,8 @@ func ChangesOf(s *Scenario) experiment.Changes { return s.changes }
 func AsRows(copies []*Scenario) (rows []*Scenario) {
 	var all []experiment.Changes
 	for _, s := range copies {
-		if !slices.ContainsFunc(all, func(c experiment.Changes) bool { return slices.Equal(c.Flags(), s.changes.Flags()) }) {
+		isSame := func(c experiment.Changes) bool { return slices.Equal(c.Flags(), s.changes.Flags()) }
+		if !slices.ContainsFunc(all, isSame) {
 			rows = append(rows, s)
 			all = append(all, s.changes)
 		}

@@ -94,6 +94,8 @@ type huntOutput struct {
 	profile coverProfile
 	// artifacts is the directory for the page of the result, "" if there is none.
 	artifacts string
+	// experiment is the Result.Experiment of that page.
+	experiment string
 	// shrinkTime bounds the search for each smaller case in that directory. With 0, the runs are saved as they are.
 	shrinkTime time.Duration
 }
@@ -136,12 +138,13 @@ func (p *program) hunt(c *cobra.Command, chosen []*scenarios.Scenario, o scenari
 	if err != nil {
 		return err
 	}
+	out.experiment = p.huntCommand(o.Seeds.String())
 	shard, err := p.describeShard(chosen, &o)
 	if err != nil {
 		return err
 	}
 	if e != nil {
-		return p.endHunt(c, chosen, o.Seeds, e, out, shard)
+		return p.endHunt(c, chosen, e, out, shard)
 	}
 
 	if err := p.checkArtifacts(out.artifacts); err != nil {
@@ -186,7 +189,7 @@ func (p *program) driveHunt(c *cobra.Command, chosen []*scenarios.Scenario, o sc
 	}}
 	plan.OnReport = func() {
 		p.addFigures(plan.Result, plan.Report, "hunt")
-		plan.Result.Experiment = p.huntCommand(o.Seeds.String())
+		plan.Result.Experiment = out.experiment
 		out.describeSeeds(plan.Result, plan.Report, &o, shard)
 		if out.asJSON {
 			object = huntObject(plan.Report, plan.Result)

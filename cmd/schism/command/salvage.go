@@ -66,8 +66,8 @@ func (g *guard) salvage(e *inflight.Ending, isInterrupted bool) {
 func examinesFailure(l inflight.Loss) bool { return l.Violation != "" }
 
 // endHunt prints the result of a hunt whose worker has died. shard is nil unless the hunt is one.
-func (p *program) endHunt(c *cobra.Command, chosen []*scenarios.Scenario, seeds scenarios.Seeds, e *inflight.Ending,
-	out huntOutput, shard *shardJSON) error {
+func (p *program) endHunt(c *cobra.Command, chosen []*scenarios.Scenario, e *inflight.Ending, out huntOutput,
+	shard *shardJSON) error {
 	plan := tool.NewPlan(p.table)
 	state := workerState{Drafted: &plan.Drafted}
 	if json.Unmarshal(e.State, &state) != nil || !state.HasFresh {
@@ -85,7 +85,7 @@ func (p *program) endHunt(c *cobra.Command, chosen []*scenarios.Scenario, seeds 
 		result.End = ending.Interrupt
 	}
 	addTimeout(c.Context(), result)
-	result.Experiment = p.huntCommand(seeds.String())
+	result.Experiment = out.experiment
 	if out.artifacts != "" {
 		savePage(result, out.artifacts)
 	}

@@ -45,7 +45,7 @@ func (p *program) repeatAlone(ctx context.Context, r inflight.Run) {
 		if r.File == "" {
 			s, err := p.experiment.findRow(p.table, r.Scenario)
 			if err != nil {
-				panic(err) // the worker has run it
+				panic("schism: a worker has run a scenario that the flags do not make: " + err.Error())
 			}
 			if restricted, err := harness.ParseWithout(s, r.Without); err == nil {
 				s = restricted

@@ -43,7 +43,8 @@ func RowsOf(all []Changes) []string {
 // trimCommonLines removes the lines with which all scripts begin or end, such as those of their sites.
 func trimCommonLines(scripts [][]string) {
 	isCommon := func(line func([]string) string) bool {
-		return !slices.ContainsFunc(scripts, func(s []string) bool { return len(s) == 0 || line(s) != line(scripts[0]) })
+		differs := func(s []string) bool { return len(s) == 0 || line(s) != line(scripts[0]) }
+		return !slices.ContainsFunc(scripts, differs)
 	}
 	for isCommon(func(s []string) string { return s[0] }) {
 		for i, s := range scripts {

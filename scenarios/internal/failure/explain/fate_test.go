@@ -175,7 +175,8 @@ func TestTheLastStationOfAValueIsNamed(t *testing.T) {
 	for _, tt := range []struct{ operations, want string }{
 		{"write log 1.1", "wrote it to log"},
 		{"write log 1.1; sync log", "wrote it to log and synced it"},
-		{"write log 1.1; sync log; remove log", "wrote it to log and synced it, but lost its last known copy at 3.000000s"},
+		{"write log 1.1; sync log; remove log",
+			"wrote it to log and synced it, but lost its last known copy at 3.000000s"},
 		{"write log 1.1; start", restarted + "but no read of that file is seen"},
 		{"write log 1.1; write f y; start; read f", restarted + "but no read of that file is seen"},
 		{"write log 1.1; start; read log", restarted + "and read that file"},
