@@ -3,7 +3,7 @@ package decode
 import (
 	"bytes"
 	"encoding/base64"
-	"encoding/json"
+	"encoding/json/jsontext"
 	"errors"
 	"io"
 	"strings"
@@ -20,8 +20,8 @@ func nextJSON(r *reader) (v value, name string, ok bool) {
 		r.fail(errFormat)
 		return nil, "", false
 	}
-	d := json.NewDecoder(bytes.NewReader(r.data))
-	d.UseNumber()
+	d := jsontext.NewDecoder(bytes.NewBuffer(r.data), jsontext.AllowDuplicateNames(true),
+		jsontext.AllowInvalidUTF8(true))
 	if v = jsonValue(r, d, 0); r.err == nil {
 		r.data = r.data[d.InputOffset():]
 	}
@@ -29,49 +29,48 @@ func nextJSON(r *reader) (v value, name string, ok bool) {
 }
 
 // jsonValue decodes tokens, which keeps the order of fields. r only counts values and holds the error.
-func jsonValue(r *reader, d *json.Decoder, depth int) value {
+func jsonValue(r *reader, d *jsontext.Decoder, depth int) value {
 	if !r.enter(depth) {
 		return nil
 	}
-	token, err := d.Token()
+	switch token := jsonToken(r, d); token.Kind() {
+	case jsontext.KindNumber:
+		return number(shorten(token.String(), maxString))
+	case jsontext.KindString:
+		return unlessBase64(token.String())
+	case jsontext.KindTrue, jsontext.KindFalse:
+		return token.Bool()
+	case jsontext.KindBeginArray:
+		var elements list
+		for r.err == nil && d.PeekKind() != jsontext.KindEndArray {
+			elements = append(elements, jsonValue(r, d, depth+1))
+		}
+		jsonToken(r, d)
+		return elements
+	case jsontext.KindBeginObject:
+		var fields record
+		for r.err == nil && d.PeekKind() != jsontext.KindEndObject {
+			name := jsonToken(r, d).String()
+			fields = append(fields, field{name, jsonValue(r, d, depth+1)})
+		}
+		jsonToken(r, d)
+		return fields
+	}
+	return nil
+}
+
+// jsonToken reads the next token. After an error, it returns the zero token.
+func jsonToken(r *reader, d *jsontext.Decoder) jsontext.Token {
+	if r.err != nil {
+		return jsontext.Token{}
+	}
+	token, err := d.ReadToken()
 	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
 		r.fail(ErrShort)
 	} else if err != nil {
 		r.fail(errFormat)
 	}
-	switch token := token.(type) {
-	case json.Number:
-		return number(shorten(string(token), maxString))
-	case string:
-		return unlessBase64(token)
-	case bool:
-		return token
-	case json.Delim:
-		if token == '[' || token == '{' {
-			return jsonComposite(r, d, token, depth)
-		}
-	}
-	return nil
-}
-
-// jsonComposite decodes an array or an object after its opening bracket.
-func jsonComposite(r *reader, d *json.Decoder, bracket json.Delim, depth int) value {
-	var elements list
-	var fields record
-	for d.More() && r.err == nil {
-		if bracket == '[' {
-			elements = append(elements, jsonValue(r, d, depth+1))
-		} else if name, err := d.Token(); err == nil {
-			key, _ := name.(string)
-			fields = append(fields, field{key, jsonValue(r, d, depth+1)})
-		} else {
-			break
-		}
-	}
-	if jsonValue(r, d, depth); bracket == '[' { // that is the closing bracket, or the error
-		return elements
-	}
-	return fields
+	return token
 }
 
 // unlessBase64 returns the text that s encodes, as encoding/json does with a []byte, or else s itself. A short string
