@@ -47,9 +47,9 @@ func statementsOfTutorials(r sourceReader) []statement {
 	}
 	countedPause := r.constant(gotestDir+"pauses.go", "countedPause").(int64)
 	return []statement{
-		states("start/install.md", "needs Go {} or {}.", releases...),
-		states("../README.md", "Go {} or {}.", releases...),
-		states("tour/1-first-split.md", "Go {} or {}.", releases...),
+		states("start/install.md", "needs Go {}.", releases...),
+		states("../README.md", "Go {}.", releases...),
+		states("tour/1-first-split.md", "Go {}.", releases...),
 		states(experimentsPage, "recover {} s after the last fault",
 			r.constant(internalDir+"cases/experiment/script.go", "RecoverAfter")),
 		states("reference/experiments.md", "at least {} round trips for a server, and {} times that",
