@@ -24,6 +24,8 @@ type Names struct {
 	// Present is the number of servers to which the sizes of a split must add up. 0 means Servers, and a negative
 	// number that it is not known yet. It is exported for schism's own packages only.
 	Present int
+	// TakesRange allows one line whose time is a range. It is exported for schism's own packages only.
+	TakesRange bool
 }
 
 // present returns the number of servers that the run has, or less than 1 if that is not known. n may be nil.

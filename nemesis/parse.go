@@ -92,6 +92,12 @@ func (p *parser) entry(earlier Schedule) (Entry, error) {
 	relative := p.relative()
 	e.When.After = p.instant()
 	switch {
+	case p.peek() == "..":
+		if relative {
+			p.fail("a range counts from the start of the run, as in %q", rangeExample)
+		}
+		p.word("..")
+		p.rangeEnd(&e, earlier)
 	case p.take("after"):
 		e.When.Mark, e.When.Nth = p.mark("mark")
 	case p.take("when"):
@@ -100,7 +106,9 @@ func (p *parser) entry(earlier Schedule) (Entry, error) {
 			e.When.On = p.watched()
 		}
 	case relative && len(earlier) > 0:
-		e.When = p.delayed(earlier[len(earlier)-1].When, e.When.After)
+		last := earlier[len(earlier)-1]
+		last.When.After = max(last.When.After, last.Until)
+		e.When = p.delayed(last.When, e.When.After)
 	}
 	if e.When.Waits() && p.take("since") {
 		p.absolute()
@@ -108,6 +116,7 @@ func (p *parser) entry(earlier Schedule) (Entry, error) {
 	}
 	e.Do = p.fault()
 	p.checkBefore(e)
+	p.checkRange(e)
 	return e, p.end()
 }
 

@@ -140,6 +140,11 @@ func (s SplitRest) Plainer() []Fault {
 
 // split reads the groups of a Split, a SplitRest or a SplitLeader.
 func (p *parser) split() Fault {
+	if strings.EqualFold(p.peek(), "any") {
+		p.word("any")
+		return splitAny{}
+	}
+
 	with, isLeader := strings.CutPrefix(strings.ToLower(p.peek()), "leader")
 	isAlone := with == "" && len(p.words) == 3 && p.words[1].text == "|" && strings.EqualFold(p.words[2].text, "rest")
 	if isLeader && (isAlone || strings.HasPrefix(with, "+")) {

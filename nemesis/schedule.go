@@ -19,6 +19,8 @@ type Entry struct {
 	Do   Fault
 	// IsWritten marks the lines of scenarios.Scripted. It is exported for schism's own packages only.
 	IsWritten bool `json:"-"`
+	// Until, if not 0, is the end of a range that begins at When.After. It is exported for schism's own packages only.
+	Until time.Duration `json:"-"`
 }
 
 // The marks that the default client of a scenario records if a fault waits for them.
@@ -35,6 +37,9 @@ const (
 // String returns "400ms heal", "30ms after leader-elected#2 crash leader", without the number if it is 0, or
 // "0s when write-pending#7 on n3 since 2s crash n3", without the server if it is any and the time if it is 0.
 func (e Entry) String() string {
+	if e.Until > 0 {
+		return e.When.After.String() + ".." + e.Until.String() + " " + e.Do.String()
+	}
 	return e.When.After.String() + condition(e.When) + " " + e.Do.String()
 }
 

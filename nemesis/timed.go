@@ -68,7 +68,7 @@ func (e ending) String() string { return e.of.String() + " ends" }
 // canEnd reports whether the world can undo f after a duration.
 func canEnd(f Fault) bool {
 	switch f := f.(type) {
-	case Split, SplitRest, SplitLeader, Isolate, Deafen, Mute, Bridge, Ring, Cut, Firewall, Hold, SetLinks,
+	case splitAny, Split, SplitRest, SplitLeader, Isolate, Deafen, Mute, Bridge, Ring, Cut, Firewall, Hold, SetLinks,
 		Crash, CrashMidway, Pause, Slow, Drag, SetDisk, StallDisk, FillDisk, Rot, BreakSectors, Misdirect,
 		JumpWall, CoarsenWall, Drift, Freeze:
 		return true

@@ -34,7 +34,8 @@ type TB interface {
 // Option changes a setting of [Hunt].
 type Option func(*testconfig.Config)
 
-// WithSeeds sets the seeds of a hunt. The default is 1 to 100, or fewer if the system has a Cost.
+// WithSeeds sets the seeds of a hunt. The default is 1 to 100, or fewer if the system has a Cost. It is
+// only 1 if the faults have a range.
 func WithSeeds(seeds Seeds) Option {
 	return func(c *testconfig.Config) { c.Seeds, c.SeedsGiven = seeds, true }
 }
@@ -143,6 +144,9 @@ func (h *testHunt) hunt(options []Option) {
 	s := h.s
 	defer collector.Relax()()
 	h.Seeds = Seeds{First: 1, Last: uint64(pool.ScaledRuns(s, defaultTestSeeds, leastTestSeeds))}
+	if harness.IsSwept(s) {
+		h.Seeds.Last = 1
+	}
 	h.configure(options)
 	if h.CaseFile != "" {
 		h.cases().replayRequested(h.CaseFile, Table{s})

@@ -46,8 +46,10 @@ func (h *testHunt) runSeeds() {
 	h.code = plan.Report.Code
 	switch test := plan.Test; {
 	case test.Differing != nil:
+		h.s = harness.WithLine(h.s, test.Differing.Line)
 		h.noteDifference(testconfig.Trial{Seed: test.Differing.Seed})
 	case test.Failed != nil:
+		h.s = harness.WithLine(h.s, harness.ChangesOf(test.Failed.Scenario).Line)
 		h.report = func() string { return h.failure(testconfig.Trial{Seed: test.Failed.Seed}, test.Failed) }
 	case plan.Report.Interrupted:
 		h.noteTimeLimit()

@@ -283,7 +283,7 @@ func (w *World) streamArrives(p *pending) bool {
 	case l.clogged > w.now:
 		w.move(c, end, l.clogged)
 		return false
-	case l.cut || l.held || n.waits():
+	case w.readsCut(l, c.ends[end], n.id, st.items[0].msg) || l.held || n.waits():
 		st.stalled = true
 		return false
 	case c.tcp && c.repeats(&st.items[0], l, n):
@@ -384,7 +384,7 @@ func (w *World) resetArrives(p *pending) bool {
 	n := &w.nodes[p.dest]
 	if l := w.linkAt(w.at(p.from), int(p.dest)); p.kind == pendReset {
 		switch {
-		case l.cut || l.blackhole:
+		case w.readsCut(l, p.from, n.id, nil) || l.blackhole:
 			return false
 		case l.clogged > w.now:
 			w.schedule(l.clogged, p)

@@ -87,6 +87,8 @@ type Config struct {
 	KeepBeyondLimit bool
 	// Trace, if not nil, gets every event, with its effects and notes.
 	Trace Tracer
+	// Moments, if not nil, gets those of the run. It is exported for schism's own packages only.
+	Moments *Moments
 	// Checkpoint keeps the digest after every so many events; 0 is DefaultCheckpoint.
 	Checkpoint int
 	// NoDigest leaves the digest out, which makes a run a little faster.

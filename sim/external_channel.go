@@ -46,9 +46,12 @@ func (h Host) WasReset(id ChanID) bool {
 // node has power, and neither link is cut, held, clogged or a blackhole. Its process may be paused or down.
 func (h Host) Reaches(other NodeID) bool {
 	w := h.w
-	passes := func(l *link) bool { return !l.cut && !l.held && !l.blackhole && l.clogged <= w.now }
+	passes := func(from, to NodeID) bool {
+		l := w.link(from, to)
+		return !w.readsCut(l, from, to, nil) && !l.held && !l.blackhole && l.clogged <= w.now
+	}
 	n := w.node(other)
-	return n != nil && !n.dark && passes(w.link(h.n.id, other)) && passes(w.link(other, h.n.id))
+	return n != nil && !n.dark && passes(h.n.id, other) && passes(other, h.n.id)
 }
 
 // Pending reports whether the next item of an open channel has reached this node too, and waits for its own step.

@@ -231,7 +231,7 @@ func (w *World) arrive(p *pending) bool {
 	l := w.linkAt(w.at(p.from), int(p.dest))
 	l.flying--
 	switch {
-	case l.cut:
+	case w.readsCut(l, p.from, w.ids[p.dest], p.msg):
 		w.drop(p, "cut")
 	case w.stable && p.id&^releasedCopy > lateCopy:
 		w.drop(p, "late duplicate")

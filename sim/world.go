@@ -115,6 +115,7 @@ func (w *World) Reset(c Config) {
 		c.Checkpoint = DefaultCheckpoint
 	}
 	w.cfg = c
+	c.Moments.reset()
 	w.chooser = c.Chooser
 	w.maxEvents = c.MaxEvents
 	if c.MaxEvents == 0 {
@@ -229,6 +230,9 @@ func (w *World) advanceBefore(until uint64, end Time) {
 		}
 		p := w.queue.slab[slot]
 		w.queue.release(slot)
+		if w.cfg.Moments != nil {
+			w.noteDue(&p)
+		}
 		w.handle(&p)
 		if w.result.Events >= w.maxEvents && w.result.Stop == 0 {
 			w.result.Stop = StopEvents

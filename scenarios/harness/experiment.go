@@ -25,6 +25,9 @@ import (
 // the end of System.Startup, and System.TimeScale does not stretch them. Without [Scenario.WithServers], each run has
 // s.Servers servers.
 //
+// One line may have a range of times, as in "2s..2.02s split any". A hunt then sweeps that fault over the range; see
+// docs/reference/experiments.md. A single run of such a copy has no verdict.
+//
 // The copy has no Want and no Swarm, and a hunt need not find its planted bug. It has the name of s; change that to put
 // both into one table.
 //
@@ -33,6 +36,7 @@ import (
 func (s *Scenario) WithFaults(text string) *Scenario {
 	names := (&Case{Scenario: s, Servers: s.Servers}).Names()
 	names.End = 0
+	names.TakesRange = true
 	names.Servers = slices.Min(s.chosenSizes())
 	names.Present = names.Servers
 	script, err := experiment.Parse(text, names)
@@ -128,6 +132,7 @@ func (s *Scenario) withScript(script experiment.Script) *Scenario {
 	c := s.changeable()
 	c.Settle -= c.addedSettle()
 	c.changes.Script = script
+	c.changes.Line = ""
 	c.changes.FormerHealAt = c.unchanged.HealAt
 	c.Settle += c.addedSettle()
 

@@ -13,6 +13,7 @@ import (
 	"schism/scenarios/internal/cases/recorded"
 	"schism/scenarios/internal/clients/calls"
 	"schism/scenarios/internal/faults/classify"
+	"schism/scenarios/internal/faults/ranges"
 	"schism/scenarios/internal/observe/sides"
 	"schism/scenarios/internal/observe/stall"
 	"schism/sim"
@@ -44,6 +45,9 @@ type liveRun struct {
 	damage nemesis.Damage
 	// awaited lists the marks and the states for which steps have waited, as triggers without their other fields.
 	awaited []sim.Trigger
+	// swept has the fault of a sweep, or is nil. It is no step, so the run has it from its start.
+	swept   experiment.Script
+	moments sim.Moments
 	// waits lists those of the test. The first olderWaits of them ended before the script had linesAtWait lines.
 	waits                   experiment.Waits
 	olderWaits, linesAtWait int
@@ -66,17 +70,24 @@ type liveRun struct {
 }
 
 // LiveStarter returns a function that starts a run of s without faults and operations. The caller must close that run.
-// If isBrief is set, the run may end its wait after the recovery early. The runs of a script never do.
+// If isBrief is set, the run may end its wait after the recovery early. The runs of a script never do. of is
+// nil unless the run is that of a sweep.
 //
 // LiveStarter is a method of the host, which may be nil, so that only schism's own packages see it.
-func (*host) LiveStarter(s *Scenario) func(seed uint64, isBrief bool) (*liveRun, error) {
+func (*host) LiveStarter(s *Scenario) func(seed uint64, isBrief bool, of *ranges.Run) (*liveRun, error) {
 	h := s.sampleHost()
 	takesCalls := h.board.TakesCalls()
 	mayBeBrief := takesCalls && h.learnsHealLate() && s.changes.Script == nil
 	siteTrip := s.plannedSiteTrips(&h.Run)
-	return func(seed uint64, isBrief bool) (*liveRun, error) {
+	return func(seed uint64, isBrief bool, of *ranges.Run) (*liveRun, error) {
 		l := &liveRun{base: s, seed: seed, hasProbes: takesCalls, isBrief: isBrief && mayBeBrief}
 		l.siteTrip = siteTrip(seed)
+		l.moments = sim.Moments{From: sim.Never, Until: sim.Never}
+		if of != nil {
+			l.isBrief = false
+			l.swept = experiment.Script{of.Line}
+			l.moments.Until = of.At
+		}
 		if err := l.boot(); err != nil {
 			return nil, err
 		}
@@ -94,7 +105,7 @@ func (l *liveRun) caseEndingAfter(end time.Duration) *Case {
 func (l *liveRun) caseEndingAt(at time.Duration) *Case {
 	last := endAt(at)
 	s := l.base.withScript(experiment.Script{last})
-	schedule := append(slices.Clip(l.script), last).Schedule()
+	schedule := slices.Concat(l.script, l.swept, experiment.Script{last}).Schedule()
 	if l.model != nil {
 		c := *l.model
 		c.Scenario = s.atScale(l.base.factor())
@@ -132,7 +143,7 @@ func (l *liveRun) boot() error {
 		l.lookouts.versions = make([]uint64, len(r.servers))
 	}
 	l.latest = digestProbe{until: math.MaxUint64, next: &l.lookouts}
-	r.start(chooser, l.open.Schedule, &Options{Watch: &l.latest, Coverage: l.isBrief})
+	r.start(chooser, l.open.Schedule, &Options{Watch: &l.latest, Coverage: l.isBrief, Moments: &l.moments})
 	r.origin.options.Watch = nil // a rerun must not move it
 	if r.Scenario.System.isWholeProgram() {
 		r.meter = r.newMeter()
@@ -455,7 +466,7 @@ func (l *liveRun) Effects(r *Report) []experiment.Effect {
 // A brief run has the verdict of its own recovery only if that is valid. Otherwise the full wait decides, so that the
 // seed alone repeats the failure. A violation that only the short wait shows still counts.
 func (l *liveRun) Judge(o Options) (*Case, *Report, error) {
-	end := max(l.now.Sub(0)-l.base.faultsBegin(), l.script.End())
+	end := max(l.now.Sub(0)-l.base.faultsBegin(), l.script.End(), l.swept.End())
 	if !l.isBrief || o.Story || o.Watch != nil {
 		return l.judgeFully(end, o)
 	}

@@ -9,6 +9,8 @@ import (
 // aborted; see package calibrate.
 func (s *Scenario) obstacle() error {
 	switch t := &s.tools; {
+	case IsSwept(s):
+		return errSwept
 	case t.Scale != nil && s.scale == 0 && t.Scale().Err != nil:
 		return fmt.Errorf("the time scale is unknown, since %w", t.Scale().Err)
 	case t.Lines != nil && t.Lines().Err != nil:

@@ -130,6 +130,8 @@ type Report struct {
 	// phases is nil without Options.Story. showsPhases is set if the story prints them.
 	phases      phases.Table
 	showsPhases bool
+	// isWrite reports whether the input of an operation is a write.
+	isWrite func(input any) bool
 	// timing is the result of TimingOf.
 	timing writegap.Timing
 	// latencies holds those of the writes that timing describes, and tried also counts the unsuccessful ones.

@@ -105,7 +105,7 @@ func (p *property) run(t *rapid.T) {
 
 	name := runname.InTest{IsDrawn: true, RapidSeed: rapidcheck.Seed(t), NeedsSeed: !p.drawsSeeds}
 	name.Seed = p.seedOf(t)
-	w := &walk{run: p.newRun(t, name), t: t}
+	w := &walk{run: p.newRun(t, name, nil), t: t}
 	w.endsAtLimit = true
 	t.Cleanup(func() { // it is the first, so the test's own cleanups can still take steps
 		t.Helper()

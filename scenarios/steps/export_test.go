@@ -24,7 +24,7 @@ func (c *Cluster) View() sim.View { return c.run.live.View() }
 func CaseOf(rt *rapid.T, t *testing.T, s *scenarios.Scenario, options []scenarios.Option,
 	test func(*Cluster)) ([]byte, error) {
 	e := newSession(t, s, "", options)
-	r := e.newRun(rt, runname.InTest{Seed: e.Seeds.First})
+	r := e.newRun(rt, runname.InTest{Seed: e.Seeds.First}, nil)
 	r.abandon = func() { rt.Fatal("the steps have a violation") }
 	func() {
 		defer r.close()

@@ -16,6 +16,7 @@ import (
 	"schism/scenarios/internal/cases/experiment"
 	"schism/scenarios/internal/cases/runname"
 	"schism/scenarios/internal/clients/calls"
+	"schism/scenarios/internal/faults/ranges"
 	"schism/scenarios/tool/inflight"
 	"schism/sim"
 	"schism/sim/printable"
@@ -36,6 +37,9 @@ type live interface {
 	NoteWait(experiment.Wait)
 	Parse(text string) (nemesis.Entry, error)
 	Add(nemesis.Entry) error
+	BeginRange(text string) (nemesis.Entry, error)
+	EndRange(line nemesis.Entry, turns []sim.Time) (*ranges.Plan, error)
+	Moments() *sim.Moments
 	Steps() int
 	PlansFaults() bool
 	DrawPlan() (experiment.Script, error)
@@ -55,6 +59,8 @@ type run struct {
 	// flight has the seed, and describes the run to the watcher, which reports a machine that ends the process.
 	flight inflight.Run
 	name   runname.InTest
+	// sweep is nil unless Run has started the run.
+	sweep *sweep
 	// showsLeaders is set if the servers implement sim.Leader, and showsLogs if they have a checker.Replica.
 	showsLeaders, showsLogs bool
 	// logs has an element for each server.
@@ -179,6 +185,9 @@ func (r *run) judge(o harness.Options) (c *harness.Case, report *harness.Report,
 	if err != nil {
 		return nil, nil, err
 	}
+	if r.sweep != nil {
+		r.sweep.report = report
+	}
 	return harness.NameAfterTest(c, r.name), report, nil
 }
 
@@ -217,6 +226,7 @@ func (r *run) simulate(advance func() error) {
 	r.unwatchTasks()
 	inflight.DoForTest(r.flight, func() { err = advance() }, func() bool { return r.isTorn || r.isAsking })
 	r.watchTasks()
+	r.sweep.noteTurn(r.live.Now())
 
 	r.isCut = r.isCut || r.endsAtLimit && errors.Is(err, experiment.ErrTooLong)
 	if _, isViolation := errors.AsType[*sim.Violation](err); isViolation || r.isCut {

@@ -15,6 +15,7 @@ import (
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/cases/remark"
 	"schism/scenarios/internal/cases/runname"
+	"schism/scenarios/internal/faults/ranges"
 	"schism/scenarios/internal/hunt"
 	"schism/scenarios/internal/hunt/huntreport"
 	"schism/scenarios/internal/hunt/testconfig"
@@ -30,7 +31,7 @@ type session struct {
 	scenario *scenarios.Scenario
 	began    time.Time
 	// startLive starts a run of scenario.
-	startLive func(seed uint64, isBrief bool) (live, error)
+	startLive func(seed uint64, isBrief bool, of *ranges.Run) (live, error)
 	// ownSeeds are the seeds without the environment variables.
 	ownSeeds scenarios.Seeds
 	// drawsSeeds is set under Check if no option or variable names the seeds.
@@ -88,6 +89,10 @@ func newSession(t testing.TB, s *scenarios.Scenario, pkg string, options []scena
 		t.Fatal("the options name no seed")
 	}
 
+	if harness.IsSwept(s) {
+		t.Fatal("the faults of the scenario have a range; in steps, use During")
+	}
+
 	if e.CoverProfile != "" {
 		e.caveat("SCHISM_COVERPROFILE covers only hunts, and lacks the runs of this test")
 	}
@@ -107,7 +112,7 @@ func newSession(t testing.TB, s *scenarios.Scenario, pkg string, options []scena
 	}
 
 	start := new(harness.Runner).Host.LiveStarter(e.scenario)
-	e.startLive = func(seed uint64, isBrief bool) (live, error) { return start(seed, isBrief) }
+	e.startLive = func(seed uint64, isBrief bool, of *ranges.Run) (live, error) { return start(seed, isBrief, of) }
 	e.began = time.Now()
 	return e
 }
@@ -140,22 +145,26 @@ func (e *session) waitsFully(seed uint64) bool {
 		hunt.IsOneIn(fullWaitEvery, e.scenario.Name, seed)
 }
 
-// newRun starts a run, of whose name the caller sets only the seeds.
-func (e *session) newRun(t rapid.TB, name runname.InTest) *run {
+// newRun starts a run, of whose name the caller sets only the seeds. s is nil except under Run.
+func (e *session) newRun(t rapid.TB, name runname.InTest, s *sweep) *run {
 	t.Helper()
 	e.mutex.Lock()
 	isBrief := !e.waitsFully(name.Seed)
 	e.unjudged++
 	e.mutex.Unlock()
 
-	live, err := e.startLive(name.Seed, isBrief)
+	var of *ranges.Run
+	if s != nil && s.plan != nil {
+		of = &s.plan.Runs[s.index]
+	}
+	live, err := e.startLive(name.Seed, isBrief, of)
 	if err != nil {
 		t.Fatal(err)
 	}
 
 	name.Test = e.t.Name()
 	name.Scenario = e.scenario.Name
-	r := &run{t: t, name: name, flight: e.flight, live: live, sites: map[int]site{}}
+	r := &run{t: t, name: name, flight: e.flight, live: live, sweep: s, sites: map[int]site{}}
 	r.flight.Seed = name.Seed
 	r.flight.RapidSeed = name.RapidSeed
 	r.flight.NeedsSeed = name.NeedsSeed

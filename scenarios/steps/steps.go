@@ -31,7 +31,7 @@ func Start(t testing.TB, s *scenarios.Scenario, options ...scenarios.Option) *Cl
 		t.Helper()
 		e.conclude(e.commandOfSeed())
 	})
-	return &Cluster{run: e.start(t, e.Seeds.First)}
+	return &Cluster{run: e.start(t, e.Seeds.First, nil)}
 }
 
 // Run calls test with a new cluster for each seed. It ends at the first failure. A subtest with the name of s has a
@@ -50,7 +50,7 @@ func Run(t *testing.T, s *scenarios.Scenario, test func(*testing.T, *Cluster), o
 	t.Helper()
 	pkg := testconfig.CallingPackage()
 	seeds := scenarios.Seeds{First: 1, Last: uint64(pool.ScaledRuns(s, defaultSeeds, leastSeeds))}
-	options = append([]scenarios.Option{scenarios.WithSeeds(seeds)}, options...)
+	options = append([]scenarios.Option{func(c *testconfig.Config) { c.Seeds = seeds }}, options...)
 
 	t.Run(s.Name, func(t *testing.T) {
 		t.Helper()
@@ -92,6 +92,25 @@ const defaultSeeds, leastSeeds = 100, 5
 // runSeed is the subtest of Run for one seed.
 func (e *session) runSeed(t *testing.T, seed uint64, test func(*testing.T, *Cluster)) {
 	t.Helper()
+	base := &sweep{}
+	isSwept, isWhole := false, false
+	t.Cleanup(func() { // it follows the final checks of all runs
+		t.Helper()
+		if isSwept {
+			concludeSweep(t, base, isWhole)
+		}
+	})
+
+	e.runTest(t, seed, base, test)
+	isSwept = base.plan != nil && !t.Failed() && (e.SeedsGiven || seed == e.Seeds.First)
+	if isSwept {
+		isWhole = e.runSweep(t, base.plan, test)
+	}
+}
+
+// runTest calls test with a new cluster.
+func (e *session) runTest(t *testing.T, seed uint64, s *sweep, test func(*testing.T, *Cluster)) {
+	t.Helper()
 	hasReturned := false
 	defer func() {
 		if !hasReturned && !t.Skipped() { // package testing records a panic only after the cleanups
@@ -99,7 +118,7 @@ func (e *session) runSeed(t *testing.T, seed uint64, test func(*testing.T, *Clus
 		}
 	}()
 
-	r := e.start(t, seed)
+	r := e.start(t, seed, s)
 	test(t, &Cluster{run: r})
 	r.awaitTasks()
 	hasReturned = true
@@ -107,9 +126,9 @@ func (e *session) runSeed(t *testing.T, seed uint64, test func(*testing.T, *Clus
 
 // start starts a run that ends with the test t. Its cleanup is registered before the test's own, so these can still
 // take steps.
-func (e *session) start(t testing.TB, seed uint64) *run {
+func (e *session) start(t testing.TB, seed uint64, s *sweep) *run {
 	t.Helper()
-	r := e.newRun(t, runname.InTest{Seed: seed})
+	r := e.newRun(t, runname.InTest{Seed: seed}, s)
 	isAbandoned := false
 	r.abandon = func() {
 		t.Helper()

@@ -4,6 +4,7 @@ package tool
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"path"
@@ -13,6 +14,7 @@ import (
 	"schism/scenarios"
 	"schism/scenarios/internal/cases/casefiles"
 	"schism/scenarios/internal/failure/corpus"
+	"schism/scenarios/internal/faults/ranges"
 	"schism/scenarios/internal/hunt/drive"
 	"schism/scenarios/internal/hunt/huntreport"
 	"schism/scenarios/internal/hunt/result"
@@ -118,4 +120,10 @@ func SubjectOfSurvey(t scenarios.Table, warnings io.Writer) (s *SurveySubject, t
 		return nil, err, nil
 	}
 	return s, nil, nil
+}
+
+// IsTooLong reports whether err is the refusal of a sweep with too many runs.
+func IsTooLong(err error) bool {
+	_, is := errors.AsType[*ranges.TooLong](err)
+	return is
 }

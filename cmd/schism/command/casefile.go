@@ -81,8 +81,14 @@ func (p *program) find(name string) (*scenarios.Scenario, error) {
 	if err != nil {
 		return nil, err
 	}
-	return p.experiment.apply(s)
+	if s, err = p.experiment.apply(s); err == nil && harness.IsSwept(s) {
+		return nil, errSwept
+	}
+	return s, err
 }
+
+var errSwept = errors.New("a line with a range stands for many runs, so only hunt, and run with one scenario, take " +
+	"it; hunt --artifacts writes a page with the command of each run")
 
 // lookUp returns the scenario of the table with the given name. If that is a file, or a pattern, the error explains
 // where these are allowed.

@@ -34,6 +34,7 @@ const experimentHelp = "" +
 	"With --servers and --faults, the scenario runs your own experiment. Its usual workload continues\n" +
 	"through the faults, and all nodes recover 5 s after the last one. A newline or a semicolon ends\n" +
 	"each fault. \"help faults\" lists them all.\n" +
+	"A line such as \"2s..2.02s split any\" tries every split at every instant, and prints their table.\n" +
 	"--set chooses a setting of the system, such as no-pre-vote=true. A wrong name prints the list.\n\n"
 
 // experiment holds the values of these flags.
@@ -249,15 +250,18 @@ func recoverAsError(err *error) {
 // maxPrintedFaults is the length of the longest file of faults that a printed command spells out, in bytes.
 const maxPrintedFaults = 300
 
-// flagsFor returns the flags that a printed command needs if its first operand is name. They spell out the faults of a
+// flagsFor returns the flags that a printed command needs after the given arguments. They spell out the faults of a
 // short file, so that the command outlasts an edit of that file, and those of a pipe, which can be read only once.
-func (e *experiment) flagsFor(name string) []string {
-	s := e.applied(name)
+func (e *experiment) flagsFor(args []string) []string {
+	s := e.applied(args[0])
 	if s == nil {
 		return nil
 	}
 
 	flags := harness.ChangesOf(s).Flags()
+	if harness.IsSwept(s) && slices.Contains(args, "--"+faultsFlag) { // the arguments name one run of the sweep
+		return flags[:len(flags)-2]
+	}
 	for _, f := range e.faults {
 		file, isFile := strings.CutPrefix(f.given, "@")
 		if last := len(flags) - 1; isFile && flags[last] == f.normal && len(f.normal) > maxPrintedFaults &&
@@ -291,6 +295,10 @@ func (p *program) commandOf(f tool.Finding) string {
 	args := []string{f.Scenario, "--seed", fmt.Sprint(f.Seed)}
 	if f.Without != "" {
 		args = append(args, "--"+withoutFlag, f.Without)
+	}
+	if f.Line != "" {
+		script := harness.ChangesOf(p.changedTable().Must(f.Scenario)).Script
+		args = append(args, "--"+faultsFlag, script.WithLine(f.Line))
 	}
 	return p.again(showing(f), args...)
 }

@@ -4,12 +4,14 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"schism/scenarios"
+	"schism/scenarios/harness"
 	"schism/scenarios/tool"
 	"schism/scenarios/tool/ending"
 	"schism/scenarios/tool/inflight"
@@ -138,6 +140,9 @@ func (p *program) hunt(c *cobra.Command, chosen []*scenarios.Scenario, o scenari
 	if err != nil {
 		return err
 	}
+	if !c.Flags().Changed("seeds") && !slices.ContainsFunc(chosen, isUnswept) {
+		o.Seeds.Last = o.Seeds.First
+	}
 	out.experiment = p.huntCommand(o.Seeds.String())
 	shard, err := p.describeShard(chosen, &o)
 	if err != nil {
@@ -160,6 +165,8 @@ func (p *program) hunt(c *cobra.Command, chosen []*scenarios.Scenario, o scenari
 	o.Warnings = c.ErrOrStderr()
 	return p.driveHunt(c, chosen, o, out, shard)
 }
+
+func isUnswept(s *scenarios.Scenario) bool { return !harness.IsSwept(s) }
 
 // driveHunt states the policy of hunt, has the driver carry it out, and prints the result.
 func (p *program) driveHunt(c *cobra.Command, chosen []*scenarios.Scenario, o scenarios.HuntOptions, out huntOutput,
@@ -201,6 +208,9 @@ func (p *program) driveHunt(c *cobra.Command, chosen []*scenarios.Scenario, o sc
 	result := tool.Drive(c.Context(), scenarios.Table(chosen), plan)
 	addTimeout(c.Context(), result)
 	r := plan.Report
+	if tool.IsTooLong(r.TrialError) {
+		return r.TrialError
+	}
 	if r.TrialError != nil {
 		fmt.Fprintf(c.ErrOrStderr(), "%s: %v\n", p.name, r.TrialError)
 		if !out.asJSON && r.Runs == 0 { // a script still gets its object

@@ -25,7 +25,7 @@ func announceHunt(c *cobra.Command, chosen []*scenarios.Scenario, o *scenarios.H
 	}
 
 	switch t := timeoutOf(c.Context()); {
-	case o.ExpectMutants && !asJSON && o.Shard == harness.Shard{}:
+	case o.ExpectMutants && !asJSON && o.Shard == harness.Shard{} && !slices.ContainsFunc(chosen, harness.IsSwept):
 		return writePlan(c.Context(), w, chosen, o)
 	case t.limit > 0:
 		_, err := fmt.Fprintf(w, "plan: seeds %s%s\n", o.Seeds, t.clause())

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"strconv"
 	"sync"
 
@@ -96,7 +97,7 @@ func (p *program) describeShard(chosen []*scenarios.Scenario, o *scenarios.HuntO
 	if o.Shard.Of == 0 {
 		return nil, nil
 	}
-	if o.Seeds.Count() < o.Shard.Of {
+	if o.Seeds.Count() < o.Shard.Of && slices.ContainsFunc(chosen, isUnswept) { // shards divide the runs of a sweep
 		return nil, fmt.Errorf("--seeds %v is too small: each of the %d shards needs a seed", o.Seeds, o.Shard.Of)
 	}
 	build, err := p.build()

@@ -123,7 +123,7 @@ var temporary = lazyregexp.New(`/go-build[0-9]+/b[0-9]+/|/[0-9a-f]{64}-d/[^/]*$`
 func (p *program) again(verb string, args ...string) string {
 	text := p.start + " " + verb
 	if len(args) > 0 {
-		args = slices.Concat([]string{p.experiment.nameFor(args[0])}, args[1:], p.experiment.flagsFor(args[0]))
+		args = slices.Concat([]string{p.experiment.nameFor(args[0])}, args[1:], p.experiment.flagsFor(args))
 	}
 	for _, arg := range args {
 		if arg == "all" && p.all != "" {

@@ -15,6 +15,7 @@ import (
 
 	"schism/checker"
 	"schism/scenarios"
+	"schism/scenarios/harness"
 	"schism/scenarios/tool/wholefile"
 	"schism/sim"
 )
@@ -55,9 +56,15 @@ func (p *program) newRun() *cobra.Command {
 				}
 				return p.runCase(c, args[0], show)
 			}
-			s, err := p.find(args[0])
+			s, err := p.lookUp(args[0])
+			if err == nil {
+				s, err = p.experiment.apply(s)
+			}
 			if err != nil {
 				return err
+			}
+			if harness.IsSwept(s) {
+				return p.runSweep(c, s, seed, show)
 			}
 			report, err := p.show(c, show, func(o scenarios.Options) (*scenarios.Report, error) {
 				r := s.Run(seed, o)

@@ -209,7 +209,9 @@ func (p *program) failureOfRun(r inflight.Run, id, detail string) failure {
 		f.Seed = r.Seed
 		f.HasSeed = true
 		f.RunName = r.Name
-		f.Command = p.commandOf(tool.Finding{ID: id, Scenario: r.Scenario, Seed: r.Seed, Without: r.Without})
+		f.Line = r.Line
+		f.Command = p.commandOf(tool.Finding{ID: id, Scenario: r.Scenario, Seed: r.Seed, Without: r.Without,
+			Line: r.Line})
 	}
 	if slices.Contains([]string{harness.UnknownID, hangID, unfinishedID, ownPanicID}, id) {
 		f.Status = unknown
@@ -230,7 +232,8 @@ func reportOfChecks(chosen []*scenarios.Scenario, checks []*checked, passed []in
 	for _, c := range checks {
 		part := scenarios.HuntSummary{Scenario: c.Scenario, Runs: c.Runs}
 		for _, f := range c.Failures {
-			found := tool.Finding{Scenario: c.Scenario, Seed: f.Seed, ID: f.ID, Subkind: f.Subkind, Place: f.Place}
+			found := tool.Finding{Scenario: c.Scenario, Seed: f.Seed, Line: f.Line, ID: f.ID, Subkind: f.Subkind,
+				Place: f.Place}
 			if f.Status != failed {
 				found.ID = harness.UnknownID
 				found.Reason, _, _ = strings.Cut(f.Text, "\n")

@@ -50,10 +50,19 @@ func (p *program) repeatAlone(ctx context.Context, r inflight.Run) {
 			if restricted, err := harness.ParseWithout(s, r.Without); err == nil {
 				s = restricted
 			}
-			s.Run(r.Seed, scenarios.Options{Audit: true})
+			runOnce(harness.WithLine(s, r.Line), r.Seed)
 		} else if c, err := p.table.ReadCase(r.File); err == nil {
 			_, _ = (&scenarios.CorpusCase{File: r.File, Case: c}).Check(ctx, false)
 		}
 	})
 	inflight.Exit(int(exitValid))
+}
+
+// runOnce makes the run of a seed as a hunt would, or the base run of its sweep, and drops the result.
+func runOnce(s *scenarios.Scenario, seed uint64) {
+	if harness.IsSwept(s) {
+		_, _ = harness.PlanSweep(s, seed)
+	} else {
+		s.Run(seed, scenarios.Options{Audit: true})
+	}
 }

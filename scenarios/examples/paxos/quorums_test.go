@@ -142,3 +142,19 @@ func TestBareQuorumSparesARowOfAGrid(t *testing.T) {
 		t.Errorf("want the crash of one server, since two may be in different rows:\n%s", schedule)
 	}
 }
+
+func TestSweepFailsAllUnsafeQuorums(t *testing.T) {
+	const servers = 5
+	const faults = "1s call put x 0; 2s call put x 1 at leader; 2s..2.02s split any; 3.5s call put x 2 at n1; " +
+		"3.6s call put x 3 at n5; 5s heal"
+	for election := 1; election < servers; election++ {
+		for commit := 1; election+commit <= servers; commit++ {
+			y := withQuorums(checker.Quorums{Servers: servers, Election: election, Commit: commit})
+			s := scenarios.Table(scenarios.Usual("paxos", y)).Must("paxos/calm").WithFaults(faults)
+			o := scenarios.HuntOptions{Seeds: scenarios.Seeds{First: 1, Last: 1}, Workers: 1}
+			if r := scenarios.HuntAll(t.Context(), scenarios.Table{s}, o); r.Violations == 0 {
+				t.Errorf("%d elect and %d commit: %d runs have no violation (%v)", election, commit, r.Runs, r.TrialError)
+			}
+		}
+	}
+}

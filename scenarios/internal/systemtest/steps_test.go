@@ -33,7 +33,7 @@ type stepLine struct {
 // judgeSteps does what package steps does for a test that takes the given steps.
 func judgeSteps(s *scenarios.Scenario, seed uint64, isBrief bool, steps []stepLine) (
 	*scenarios.Case, *scenarios.Report, error) {
-	live, err := new(harness.Runner).Host.LiveStarter(s)(seed, isBrief)
+	live, err := new(harness.Runner).Host.LiveStarter(s)(seed, isBrief, nil)
 	if err != nil {
 		return nil, nil, err
 	}

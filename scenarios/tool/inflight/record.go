@@ -18,6 +18,8 @@ type Run struct {
 	Seed     uint64
 	// Without is the value of the flag --without that the seed needs, or "".
 	Without string `json:",omitempty"`
+	// Line is that of a run of a sweep, or "".
+	Line string `json:",omitempty"`
 	// Name, if not "", names the run in place of Scenario and Seed, which may not repeat it.
 	Name string `json:",omitempty"`
 	// RapidSeed, if not 0, repeats the run of a test in place of Seed, or together with it if NeedsSeed is set.
@@ -51,7 +53,8 @@ func (r Run) String() string {
 
 // same reports whether r and other are the same run.
 func (r Run) same(other Run) bool {
-	return r.Scenario == other.Scenario && r.Seed == other.Seed && r.File == other.File && r.IsTrial == other.IsTrial
+	return r.Scenario == other.Scenario && r.Seed == other.Seed && r.Line == other.Line && r.File == other.File &&
+		r.IsTrial == other.IsTrial
 }
 
 // entry is the record of a run in flight.

@@ -57,6 +57,7 @@ func count(r Run, isFailure bool) {
 	key.First.Seed = 0
 	key.First.Name = ""
 	key.First.Without = ""
+	key.First.Line = ""
 	key.First.Detail = ""
 	if line := t.lines[key]; line != nil {
 		line.runs++

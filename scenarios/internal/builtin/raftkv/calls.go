@@ -79,7 +79,11 @@ func (d dialect) ReadsOf(op calls.Operation, request any) (reads []calls.Read, i
 	write := request.(kvapi.Op)
 	if write.Kind == kvapi.Put || write.Kind == kvapi.DeleteRange {
 		get := kvapi.Op{Kind: kvapi.Range, Span: write.Span}
-		reads = append(reads, calls.Read{Operation: calls.Operation{Text: get.String()}, Request: get})
+		read := calls.Read{Operation: calls.Operation{Text: get.String()}, Request: get}
+		if op.Verb != "" {
+			read.Verb = calls.Get
+		}
+		reads = append(reads, read)
 	}
 	for _, part := range slices.Concat(write.Then, write.Else) {
 		more, _ := d.ReadsOf(op, part)

@@ -30,6 +30,8 @@ type Changes struct {
 	FormerHealAt time.Duration
 	// Row tells the copies of one scenario apart if a hunt compares several; see [RowsOf]. No run depends on it.
 	Row string
+	// Line is the line of Script that a sweep has put in place of one with a range, or "".
+	Line string
 	// Err, if not nil, means that the script names a server that the runs lack. Other Sizes can still correct that.
 	Err error
 }

@@ -44,6 +44,16 @@ func ParseLine(text string, names *nemesis.Names) (nemesis.Entry, error) {
 	if !delayedTrigger.MatchString(text) {
 		text = "0s " + text
 	}
+	return parseStep(text, names)
+}
+
+// ParseRange reads the fault of a line with a range. The times of the result mean nothing.
+func ParseRange(text string, names *nemesis.Names) (nemesis.Entry, error) {
+	return parseStep("0s..1ns "+text, names)
+}
+
+// parseStep reads one line. Its errors leave out the time, which the user has not written.
+func parseStep(text string, names *nemesis.Names) (nemesis.Entry, error) {
 	script, err := Parse(text, names)
 	if syntax, ok := errors.AsType[*nemesis.SyntaxError](err); ok {
 		return nemesis.Entry{}, errors.New(timeInExample.ReplaceAllString(syntax.Err.Error(), "(a valid step: "))

@@ -3,6 +3,7 @@ package experiment
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -98,6 +99,34 @@ func (s Script) String() string {
 	return strings.Join(lines, "; ")
 }
 
+// Range returns the line whose time is a range, if there is one.
+func (s Script) Range() (nemesis.Entry, bool) {
+	if i := slices.IndexFunc(s, func(e nemesis.Entry) bool { return e.Until > 0 }); i >= 0 {
+		return s[i], true
+	}
+	return nemesis.Entry{}, false
+}
+
+// WithLine returns the text of s with the given line in place of the one with a range. All runs of a sweep must recover
+// at the same time. So if the time of that line would decide the recovery, the text has a recovery of its own.
+func (s Script) WithLine(line string) string {
+	lines := make([]string, len(s))
+	var end time.Duration
+	for i, e := range s {
+		lines[i] = e.String()
+		if e.Until > 0 {
+			lines[i] = line
+		}
+		if e.Until == 0 || classify.DurationOf(e.Do) > 0 {
+			end = max(end, endOf(e))
+		}
+	}
+	if end < s.End() {
+		lines = append(lines, nemesis.Entry{When: sim.Trigger{After: s.Recovery()}, Do: nemesis.Recover{}}.String())
+	}
+	return strings.Join(lines, "; ")
+}
+
 // End returns the time at which the last fault has happened, and has run out if it does so by itself.
 func (s Script) End() (end time.Duration) {
 	for _, e := range s {
@@ -111,7 +140,7 @@ func endOf(e nemesis.Entry) time.Duration {
 	fault, expiry := classify.WithoutExpiry(e.Do)
 	switch {
 	case !e.When.Waits():
-		return e.When.After + classify.LengthOf(fault)
+		return max(e.When.After, e.Until) + classify.LengthOf(fault)
 	case expiry != sim.Never:
 		return time.Duration(expiry) + classify.LengthOf(fault)
 	}
@@ -138,6 +167,9 @@ func (s Script) Schedule() nemesis.Schedule {
 	at := s.Recovery()
 	var all nemesis.Schedule
 	for _, e := range s {
+		if e.Until > 0 { // see harness.errSwept
+			continue
+		}
 		_, expires := e.Do.(nemesis.Before)
 		if e.When.Waits() && !expires && e.When.Mark != nemesis.MarkTurn {
 			e.Do = nemesis.Before{At: at - classify.DurationOf(e.Do), Do: e.Do}

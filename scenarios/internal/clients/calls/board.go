@@ -50,6 +50,8 @@ type Order struct {
 	isUnderWay     bool
 	// number is the position in Board.Orders, from 1, or 0.
 	number int
+	// at is the time of the call.
+	at sim.Time
 	// isReadBack is set if the order is no call, but reads a key that a call has written.
 	isReadBack bool
 	// failures counts the attempts of such a read that have got no answer.
@@ -188,6 +190,7 @@ func (b *Board) Assign(v sim.View, server sim.NodeID, line string) (_ sim.Order,
 	}
 	b.Orders = append(b.Orders, o)
 	o.number = len(b.Orders)
+	o.at = v.Now()
 	return sim.Order{Client: o.Client, Message: o, IsCall: true}, true
 }
 

@@ -90,6 +90,9 @@ func (b *Board) beginReads(v sim.View) {
 		own, isComplete := d.Dialect.ReadsOf(o.Operation, o.first)
 		b.reading.isPartial = b.reading.isPartial || !isComplete
 		for _, r := range own {
+			if len(own) == 1 && o.isWrite() {
+				r.Key = o.Key
+			}
 			if readers[r.Text] == nil {
 				reads = append(reads, r)
 			}

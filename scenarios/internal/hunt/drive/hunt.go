@@ -15,6 +15,7 @@ import (
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/failure/corpus"
 	"schism/scenarios/internal/faults/classify"
+	"schism/scenarios/internal/faults/ranges"
 	"schism/scenarios/internal/hunt"
 	"schism/scenarios/internal/hunt/huntreport"
 	"schism/scenarios/internal/hunt/result"
@@ -88,16 +89,7 @@ func HuntAll(ctx context.Context, all []*harness.Scenario, o HuntOptions) *huntr
 	}
 	t := &huntTotals{all: all, o: &o, sums: huntreport.EmptySummaries(all), spent: make([]time.Duration, len(all)),
 		covered: harness.NewCoverage(all), sampled: make(map[huntreport.Finding][]result.Faults)}
-	h := hunt.Hunt[*scenarioRun]{Entries: o.entries(ctx, all), Seeds: SeriesOf(o.Seeds), Shard: hunt.Shard(o.Shard),
-		Workers: o.Workers, Time: o.Time, SharesTime: o.ShareTime, Finish: finishRun, Decide: t.decide, Count: t.count}
-	if o.Progress != nil {
-		h.Progress = func(done, all int) { o.Progress(done, all, &t.soFar) }
-	}
-	if o.onFailure != nil {
-		h.Pause = t.pause
-	}
-	h.HasOvertime = o.isOfCI()
-	outcome := h.Run(ctx)
+	outcome := t.run(ctx)
 	isCancelled := errors.Is(ctx.Err(), context.Canceled)
 	if isCancelled && t.hasAborted { // the interrupt has left out part of a run, even if that was the last one
 		outcome.Interrupted = true
@@ -107,6 +99,53 @@ func HuntAll(ctx context.Context, all []*harness.Scenario, o HuntOptions) *huntr
 		r.End = ending.Interrupt
 	}
 	return r
+}
+
+// run makes the runs of the sweeps, and then those of the other scenarios.
+func (t *huntTotals) run(ctx context.Context) hunt.Outcome {
+	outcome := hunt.Outcome{Seeds: make([]hunt.Seeds, len(t.all))}
+	var others []*harness.Scenario
+	var places []int
+	for i, s := range t.all {
+		if harness.IsSwept(s) {
+			t.sweepAll(ctx, i, &outcome)
+		} else {
+			others = append(others, s)
+			places = append(places, i)
+			outcome.Seeds[i] = SeriesOf(t.o.Seeds)
+		}
+	}
+	if others == nil || hasEnded(&outcome) {
+		return outcome
+	}
+
+	last := t.newHunt(t.o.entries(ctx, others), places, &outcome).Run(ctx)
+	addOutcome(&outcome, last)
+	outcome.Err, outcome.Failed = last.Err, places[last.Failed]
+	for i, place := range places {
+		outcome.Seeds[place] = last.Seeds[i]
+	}
+	return outcome
+}
+
+// newHunt returns the hunt for the entries, whose scenarios have the given places in t.all. soFar is the outcome of the
+// earlier ones.
+func (t *huntTotals) newHunt(entries []hunt.Entry[*scenarioRun], places []int,
+	soFar *hunt.Outcome) *hunt.Hunt[*scenarioRun] {
+	o := t.o
+	h := &hunt.Hunt[*scenarioRun]{Entries: entries, Seeds: SeriesOf(o.Seeds), Shard: hunt.Shard(o.Shard),
+		Workers: o.Workers, SharesTime: o.ShareTime, HasOvertime: o.isOfCI(), Finish: finishRun, Decide: t.decide}
+	h.Count = func(r *hunt.Result[*scenarioRun]) { t.count(places[r.Entry], r) }
+	if o.Time > 0 {
+		h.Time = max(1, o.Time-soFar.Wall)
+	}
+	if o.Progress != nil {
+		h.Progress = func(done, all int) { o.Progress(done, all, &t.soFar) }
+	}
+	if o.onFailure != nil {
+		h.Pause = t.pause
+	}
+	return h
 }
 
 // isOfCI reports whether the subcommand ci has chosen the seeds.
@@ -245,11 +284,7 @@ func (s scenarioSubject) NewRunner() hunt.Runner[*scenarioRun] {
 		}
 
 		var r *harness.Report
-		o := harness.Options{Coverage: s.o.Coverage, CodeCoverage: s.o.CodeCoverage, Audit: true,
-			NoDigest: !job.IsRepeated}
-		if s.s.System.Protocol.Goroutines { // a run of machines is short
-			o.Watch = expense.AbortOnInterrupt(s.ctx)
-		}
+		o := s.options(job)
 		flight := inflight.Run{Scenario: harness.KeyOf(s.s), Seed: job.Seed, Without: omitted.Words()}
 		flight.Name = huntreport.NameIn(s.s, &huntreport.Finding{Seed: job.Seed, Without: flight.Without})
 		if s.o.test != nil {
@@ -276,6 +311,15 @@ func (s scenarioSubject) NewRunner() hunt.Runner[*scenarioRun] {
 		}
 		return last, DigestOf(r)
 	}
+}
+
+// options returns those of the run of a job.
+func (s scenarioSubject) options(job hunt.Job) harness.Options {
+	o := harness.Options{Coverage: s.o.Coverage, CodeCoverage: s.o.CodeCoverage, Audit: true, NoDigest: !job.IsRepeated}
+	if s.s.System.Protocol.Goroutines { // a run of machines is short
+		o.Watch = expense.AbortOnInterrupt(s.ctx)
+	}
+	return o
 }
 
 // failsTest reports whether a run ends the hunt of a Go test.
@@ -380,6 +424,8 @@ type scenarioRun struct {
 	isPresumed bool
 	// spent is the real time of the run, without that of its repetition.
 	spent time.Duration
+	// cell is set for a run of a sweep.
+	cell ranges.Result
 }
 
 // newScenarioRun returns the result of the run r, whose finding is f or nil.
@@ -388,7 +434,8 @@ func newScenarioRun(r *harness.Report, f *huntreport.Finding) *scenarioRun {
 	if f != nil {
 		changes := harness.ChangesOf(r.Scenario)
 		f.Without = changes.Without.Words()
-		if changes.Row != "" {
+		f.Line = changes.Line
+		if changes.Row != "" || f.Line != "" {
 			f.Flags = strings.TrimSpace(changes.CommandSuffix())
 		}
 		run.faults = corpus.FaultsOf(r)
@@ -407,6 +454,7 @@ func finishRun(result *hunt.Result[*scenarioRun]) {
 		r := result.Value.report
 		differs := &huntreport.Finding{Scenario: harness.KeyOf(r.Scenario), Seed: r.Seed, ID: harness.NotDeterministic}
 		result.Value = newScenarioRun(r, differs)
+		result.Value.cell.Outcome = ranges.NoVerdict
 	}
 	result.Value.record()
 }
@@ -420,7 +468,7 @@ func (run *scenarioRun) record() {
 		inflight.Passed(inflight.Run{Scenario: f.Scenario, Seed: f.Seed, Violation: f.ID})
 	default:
 		inflight.Found(inflight.Run{Scenario: f.Scenario, Seed: f.Seed, Violation: f.ID, Subkind: f.Subkind,
-			Name: run.name, Without: f.Without, Place: f.Place,
+			Name: run.name, Without: f.Without, Line: f.Line, Place: f.Place,
 			Detail: f.Reason + strings.Join(run.violations, "\nVIOLATION ")})
 	}
 }
@@ -482,7 +530,7 @@ func (t *huntTotals) decide(result *hunt.Result[*scenarioRun]) hunt.Decision {
 	return hunt.EndHunt
 }
 
-func (t *huntTotals) count(result *hunt.Result[*scenarioRun]) {
+func (t *huntTotals) count(index int, result *hunt.Result[*scenarioRun]) {
 	run := result.Value
 	if test := t.o.test; test != nil && result.Differs {
 		test.Differing = run.finding
@@ -490,13 +538,13 @@ func (t *huntTotals) count(result *hunt.Result[*scenarioRun]) {
 	} else if test != nil && run.report != nil {
 		test.Failed = run.report
 	}
-	t.sums[result.Entry].Add(run.sum)
-	t.spent[result.Entry] += result.Spent
+	t.sums[index].Add(run.sum)
+	t.spent[index] += result.Spent
 	if t.o.netTimes != nil {
-		t.o.netTimes[harness.KeyOf(t.all[result.Entry])] += run.spent
+		t.o.netTimes[harness.KeyOf(t.all[index])] += run.spent
 	}
 	t.eventsPerRun = append(t.eventsPerRun, float64(run.sum.Events))
-	t.covered.Count(&t.kinds, t.all[result.Entry], run.hits)
+	t.covered.Count(&t.kinds, t.all[index], run.hits)
 	huntreport.AddProfile(&t.code, run.code)
 	t.o.steering.count(run)
 	if run.finding != nil && !run.isPresumed {
@@ -532,6 +580,8 @@ func (t *huntTotals) addSample(s huntreport.Sample) {
 	}
 	group := s.Finding
 	group.Seed = 0
+	group.Line = ""
+	group.Flags = ""
 	if faults := t.sampled[group]; len(faults) < firstSamples || !slices.Contains(faults, s.Faults) {
 		t.sampled[group] = append(faults, s.Faults)
 		t.samples = append(t.samples, s)
@@ -567,7 +617,8 @@ func (t *huntTotals) report(outcome hunt.Outcome) *huntreport.HuntReport {
 			tally.NoVerdict = outcome.Err.Error()
 		}
 		tally.Spent = t.spent[i]
-		if tally.Runs > 0 && t.o.reseed(t.all[i]) == nil { // otherwise it keeps the smallest range with all its seeds
+		// Otherwise it keeps the smallest range with all its seeds.
+		if tally.Runs > 0 && t.o.reseed(t.all[i]) == nil && !harness.IsSwept(t.all[i]) {
 			tally.Seeds = t.rangeOf(outcome.Seeds[i]).Begin(tally.Runs)
 		}
 	}

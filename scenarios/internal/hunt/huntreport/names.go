@@ -23,6 +23,7 @@ func (r *HuntReport) nameOf(f *Finding) string {
 
 // NameIn returns the name of the run of f, which belongs to s, or "" if its scenario and its seed repeat it.
 func NameIn(s *harness.Scenario, f *Finding) string {
+	s = harness.WithLine(s, f.Line)
 	if f.Without != "" {
 		kinds, _ := classify.ParseKinds(f.Without) // a hunt has written them
 		s = harness.Without(s, kinds)

@@ -29,6 +29,8 @@ type Finding struct {
 	Seed     uint64 `json:"seed"`
 	// Without lists the kinds of fault that ci has left out of the run, as the flag --without takes them.
 	Without string `json:"without,omitempty"`
+	// Line is set for a run of a sweep. It takes the place of the line with the range, as it does in Flags.
+	Line string `json:"line,omitempty"`
 	// ID is the ID of the violation, or "unknown".
 	ID string `json:"id"`
 	// Subkind and Place are those of a new violation; see [sim.Violation]. Known violations have only the Place.

@@ -48,6 +48,7 @@ func (r *HuntReport) Result(o ResultOptions) *result.Result {
 			c.Spread = r.Summaries[i].spread()
 			c.Sequels = slices.Clone(r.Summaries[i].Raft.Sequels)
 			r.addFailingRuns(c, t.Scenario, r.Summaries[i].Groups, &o)
+			r.addSweeps(res, c, i, &o)
 		}
 		if t.Runs > 0 {
 			c.Seeds = t.Seeds.String()
@@ -80,7 +81,7 @@ func (r *HuntReport) addFailingRuns(c *result.Check, s *harness.Scenario, groups
 		var runs []result.Run
 		for _, sample := range r.Samples {
 			if sample.Scenario == harness.KeyOf(s) && KindOfFinding(&sample.Finding) == f.Kind &&
-				(o.ForShrinking || sample.Seed == f.Seed) {
+				(o.ForShrinking || sample.Seed == f.Seed && sample.Line == f.Line) {
 				runs = append(runs, FailureWithRun(sample, s, o.Command).Run)
 			}
 		}
@@ -119,7 +120,7 @@ func FailureOfFinding(f *Finding, s *harness.Scenario, command func(string, ...s
 		subcommand = "diverge"
 	}
 	failure := result.Failure{Status: f.status(), Kind: KindOfFinding(f), Runs: 1, HasSeed: true,
-		Run: result.Run{Seed: f.Seed, Command: command(subcommand, f.Scenario, "--seed", fmt.Sprint(f.Seed))}}
+		Run: result.Run{Seed: f.Seed, Line: f.Line, Command: command(subcommand, f.arguments(s)...)}}
 	failure.RunName = NameIn(s, f)
 	if kinds, err := classify.ParseKinds(f.Without); err == nil {
 		failure.Omitted = result.Faults(kinds)

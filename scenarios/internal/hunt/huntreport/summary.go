@@ -9,6 +9,7 @@ import (
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/cases/remark"
 	"schism/scenarios/internal/clients/promise"
+	"schism/scenarios/internal/faults/ranges"
 	"schism/scenarios/internal/faults/sweep"
 	"schism/scenarios/internal/hunt/result"
 	"schism/scenarios/internal/observe/writegap"
@@ -79,6 +80,8 @@ type HuntSummary struct {
 	Spread result.Spread `json:"spread,omitzero"`
 	// WriteGaps is opaque. It holds the distribution of Report.WriteGap if the scenario is a user's own experiment.
 	WriteGaps writegap.Tally `json:"write_gaps,omitzero"`
+	// Sweeps is opaque. It has a table for each seed if the faults of the scenario have a range.
+	Sweeps []ranges.Table `json:"sweeps,omitempty"`
 }
 
 // scaleFacts holds the parts of a [timescale.Scale] by which a hunt decides. It is zero if the system has none.
@@ -146,6 +149,7 @@ func SummaryOf(r *harness.Report, seed uint64, finding *Finding) *HuntSummary {
 
 // Add adds other runs of the same scenario to s. It keeps no reference to other.
 func (s *HuntSummary) Add(other *HuntSummary) {
+	s.Sweeps = ranges.Merge(s.Sweeps, other.Sweeps)
 	if other.Runs == 0 {
 		return
 	}

@@ -1,8 +1,11 @@
 package result
 
-import "schism/scenarios/internal/faults/classify"
+import (
+	"encoding/json"
 
-import "encoding/json"
+	"schism/scenarios/internal/faults/classify"
+	"schism/scenarios/internal/faults/ranges"
+)
 
 // resultJSON is the JSON form of a result. It leaves out the figures, which the object of hunt --json has as numbers.
 type resultJSON struct {
@@ -11,8 +14,17 @@ type resultJSON struct {
 	Findings   []findingJSON `json:"findings"`
 	NotShrunk  []Rest        `json:"not_shrunk,omitempty"`
 	Guarantees *Table        `json:"guarantees,omitempty"`
+	Sweeps     []sweepJSON   `json:"sweeps,omitempty"`
 	Notices    []string      `json:"notices,omitempty"`
 	NotTested  []string      `json:"not_tested,omitempty"`
+}
+
+// sweepJSON is the JSON form of a sweep.
+type sweepJSON struct {
+	Scenario string `json:"scenario,omitempty"`
+	Claim    string `json:"sentence"`
+	ranges.Counts
+	Table *ranges.Table `json:"table"`
 }
 
 // findingJSON is the JSON form of a finding. Scenario, Seed and the fields after them describe its example.
@@ -43,6 +55,10 @@ func (r *Result) JSON() json.RawMessage {
 	findings, rests := r.Findings()
 	object := resultJSON{Sentence: r.Sentence(), Findings: []findingJSON{}, NotShrunk: rests, Guarantees: r.Guarantees,
 		Notices: r.Notices, NotTested: r.notTested(), Remarks: r.remarks()}
+	for i := range r.Sweeps {
+		s := &r.Sweeps[i]
+		object.Sweeps = append(object.Sweeps, sweepJSON{s.Scenario, s.Table.Claim()[0], s.Table.Counts(), &s.Table})
+	}
 	for _, f := range findings {
 		j := findingJSON{Status: f.Status.String(), Kind: f.Kind, Headline: f.Headline, Runs: runsOf(f.Members),
 			Scenarios: f.scenarios(), Scenario: f.Check.Scenario, Command: f.Command, Case: f.Case, Page: f.Page}

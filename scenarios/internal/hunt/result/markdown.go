@@ -41,7 +41,8 @@ func (r *Result) Markdown(room int) string {
 	notes := take(r.Guarantees.markdown()) + take(bullets("Known findings", r.Known)) +
 		take(bullets("Notices", r.Notices))
 	gaps := take(bullets("Not tested", r.notTested()))
-	work := take(folded("Figures", bullets("", slices.Concat(r.plan(), r.Figures))+codeBlock(r.chartsText()+r.Again)))
+	work := take(folded("Figures", bullets("", slices.Concat(r.plan(), r.Figures))+
+		codeBlock(r.sweepsText()+r.chartsText()+r.Again)))
 	const header = "\n| result | what | runs | seeds | violation |\n|---|---|--:|---|---|\n"
 	rows := fitting(r.rows(), room-len(header)-leastRoom, "| | and %d more | | | |\n")
 	checks := take(folded("Cases and scenarios", header+rows))

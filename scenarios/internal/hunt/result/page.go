@@ -52,6 +52,9 @@ func (r *Result) Page(dir string) string {
 	if t := r.Guarantees; t != nil {
 		body += section(capitalized(t.Title), t.element())
 	}
+	for i := range r.Sweeps {
+		body += section("Sweep", r.Sweeps[i].element(i+1))
+	}
 	for _, chart := range r.Charts {
 		body += section(capitalized(chart.Title), chart.element())
 	}

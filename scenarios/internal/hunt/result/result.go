@@ -67,6 +67,8 @@ type Result struct {
 	Figures []string
 	// Charts holds the distributions of an experiment.
 	Charts []Chart `json:",omitempty"`
+	// Sweeps lists those of the scenarios whose faults have a range.
+	Sweeps []Sweep `json:",omitempty"`
 	// Rows describes each scenario that a user has changed, and Experiment is the command that has changed them, or "".
 	// Only the page shows them.
 	Rows       []Row  `json:",omitempty"`
@@ -97,6 +99,7 @@ func (r *Result) Include(part *Result) {
 	r.ChecksOff = append(r.ChecksOff, part.ChecksOff...)
 	r.Figures = append(r.Figures, part.Figures...)
 	r.Charts = append(r.Charts, part.Charts...)
+	r.Sweeps = append(r.Sweeps, part.Sweeps...)
 	r.Rows = append(r.Rows, part.Rows...)
 	r.Statistics = append(r.Statistics, part.Statistics...)
 }
@@ -243,6 +246,8 @@ type Run struct {
 	Command string
 	// Faults holds the kinds of fault that happened in the run, if they were recorded.
 	Faults Faults
+	// Line is set for a run of a sweep. It takes the place of the line with the range.
+	Line string `json:",omitempty"`
 	// Omitted holds the kinds that the hunt has left out of the run, to look behind a frequent bug.
 	Omitted Faults `json:",omitempty"`
 	// Without is taken out of the run before it is shrunk; see [Order].

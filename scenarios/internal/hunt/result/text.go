@@ -95,7 +95,7 @@ func (r *Result) Work() string { return r.work(r.Again) }
 
 // work is Work with the given command, which may be "".
 func (r *Result) work(again string) string {
-	text := r.chartsText() + lines("", r.Figures)
+	text := r.sweepsText() + r.chartsText() + lines("", r.Figures)
 	if again != "" {
 		text += "again   " + again + "\n"
 	}

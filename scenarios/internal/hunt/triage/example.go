@@ -67,7 +67,7 @@ func compare(c *harness.Case, first, again string) error {
 
 // scenarioOf returns the scenario in which the seed of a failure gives its run.
 func (t *Triage) scenarioOf(l result.Located) *harness.Scenario {
-	return harness.Without(t.Scenario(l.Check.Scenario), classify.Kinds(l.Omitted))
+	return harness.Without(harness.WithLine(t.Scenario(l.Check.Scenario), l.Line), classify.Kinds(l.Omitted))
 }
 
 // caseOf returns the case of the example of a failure.
@@ -91,7 +91,7 @@ func (t *Triage) caseOf(l result.Located) *harness.Case {
 // flightOf returns the run that is in flight during the work on a failure.
 func flightOf(l result.Located) inflight.Run {
 	return inflight.Run{Scenario: l.Check.Scenario, File: l.Check.File, Seed: l.Seed, Violation: l.ID,
-		Without: classify.Kinds(l.Omitted).Words(), Name: l.RunName}
+		Without: classify.Kinds(l.Omitted).Words(), Line: l.Line, Name: l.RunName}
 }
 
 // repeat returns the example of a failure. Unless that is known, it makes the whole run once. That is all that a search

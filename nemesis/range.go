@@ -1,0 +1,235 @@
+package nemesis
+
+import (
+	"fmt"
+	"iter"
+	"slices"
+	"strconv"
+	"strings"
+
+	"schism/sim"
+)
+
+// This file has the line whose time is a range, as in "2s..2.02s split any". No run has such a line. A sweep makes one
+// run for each of its variants, at each instant of the range.
+
+// rangeExample is a valid line with a range.
+const rangeExample = "2s..2.02s split any"
+
+// rangeEnd reads the end of the range of e, after the two dots. earlier holds the entries before e.
+func (p *parser) rangeEnd(e *Entry, earlier Schedule) {
+	p.absolute()
+	e.Until = p.instant()
+	switch {
+	case p.names == nil || !p.names.TakesRange:
+		p.fail("only the faults of run, hunt and WithFaults can have a range; here a line needs one time")
+	case e.Until == e.When.After:
+		p.fail("the range is empty: want an end after the beginning, as in %q", rangeExample)
+	case e.Until < e.When.After:
+		p.fail(`the end comes before the beginning: "%s..%s"`, e.When.After, e.Until)
+	case slices.ContainsFunc(earlier, func(other Entry) bool { return other.Until > 0 }):
+		p.fail("a second range: only one line can have one")
+	}
+}
+
+// checkRange fails if the fault of e needs a range that it lacks, or cannot have the one that it has.
+func (p *parser) checkRange(e Entry) {
+	do := e.Do
+	if t, isTimed := do.(timed); isTimed {
+		do = t.Do
+	}
+	if b, isLimited := do.(Before); isLimited && e.Until == 0 {
+		p.checkRange(Entry{Do: b.Do})
+	}
+
+	switch do.(type) {
+	case splitAny:
+		if e.Until == 0 {
+			p.failAt(p.faultColumn, "split any is many faults, so it needs a range of times, as in %q", rangeExample)
+		}
+	case call, Sites, Before:
+		if e.Until > 0 {
+			p.failAt(p.faultColumn, "only a fault can have a range, and %q cannot", do)
+		}
+	}
+}
+
+// splitAny stands for every division of the servers into two sides.
+type splitAny struct{}
+
+// Apply implements [Fault]. A run has one of the variants instead.
+func (splitAny) Apply(sim.Faults) {}
+func (splitAny) String() string   { return "split any" }
+func (splitAny) Takes() Takes     { return TakesDelivery }
+func (splitAny) Plainer() []Fault { return nil }
+
+// Variant is one of the faults for which a line with a range stands. It is exported for schism's own packages only.
+type Variant struct {
+	// Do has no duration.
+	Do Fault
+	// IsCut is set if Do only cuts links.
+	IsCut bool
+	// HasRole is set if the nodes that Do hits depend on the run. Otherwise Cuts lists the links of a cut, and Nodes
+	// the nodes of another fault; if that is nil, the fault can concern any node.
+	HasRole bool
+	Cuts    Grudge
+	Nodes   []sim.NodeID
+}
+
+// VariantsOf returns the faults that f can be: one for each choice of the servers that the seed would otherwise make,
+// as in "split 2|3" and "crash 1 server". A fault with a role such as "leader" has one variant. The sequence can be
+// very long. VariantsOf is exported for schism's own packages only.
+func VariantsOf(f Fault, servers, clients []sim.NodeID) iter.Seq[Variant] {
+	if t, isTimed := f.(timed); isTimed {
+		f = t.Do
+	}
+	return func(yield func(Variant) bool) {
+		if slices.ContainsFunc(wordsIn(f.String()), isRoleWord) {
+			yield(Variant{Do: f, IsCut: isCut(f), HasRole: true})
+			return
+		}
+
+		isSeen := map[string]bool{} // the sides of 2|2 can be exchanged
+		for _, pattern := range patternsOf(f, len(servers)) {
+			for text := range withServers(pattern, servers) {
+				do, err := ParseFault(text)
+				if err != nil {
+					panic("nemesis: a variant of a valid fault cannot be read: " + err.Error())
+				}
+
+				v, key := variantOf(do, servers, clients)
+				if !isSeen[key] && !yield(v) {
+					return
+				}
+				isSeen[key] = true
+			}
+		}
+	}
+}
+
+// variantOf describes a fault without roles and counts. Faults with the same effect get the same key.
+func variantOf(do Fault, servers, clients []sim.NodeID) (v Variant, key string) {
+	if !isCut(do) {
+		v = Variant{Do: do}
+		if words := wordsIn(do.String()); !slices.ContainsFunc(words, isGroupWord) {
+			v.Nodes = nodesIn(words)
+		}
+		return v, do.String()
+	}
+
+	list := &cutList{servers: servers, clients: clients}
+	do.Apply(list)
+	var links []string
+	for _, l := range list.cuts {
+		links = append(links, fmt.Sprint(l))
+	}
+	slices.Sort(links)
+	return Variant{Do: do, IsCut: true, Cuts: list.cuts}, strings.Join(links, "")
+}
+
+func isCut(f Fault) bool {
+	switch f.(type) {
+	case splitAny, Split, SplitRest, SplitLeader, Isolate, Deafen, Mute, Bridge, Ring, Cut:
+		return true
+	}
+	return false
+}
+
+// cutList is a world that only lists the links which a fault cuts. It serves the faults of isCut without roles.
+type cutList struct {
+	sim.Faults
+	servers, clients []sim.NodeID
+	cuts             Grudge
+}
+
+func (c *cutList) Servers() []sim.NodeID   { return c.servers }
+func (c *cutList) Clients() []sim.NodeID   { return c.clients }
+func (c *cutList) Cut(from, to sim.NodeID) { c.cuts = append(c.cuts, DirectedLink{from, to}) }
+
+// patternsOf returns the texts of f in which each number of servers has its noun: "split {2 servers} | {3 servers}".
+func patternsOf(f Fault, servers int) (patterns []string) {
+	sides := func(groups [][]sim.NodeID) string {
+		var texts []string
+		for _, g := range groups {
+			texts = append(texts, group(g))
+		}
+		return "split " + strings.Join(texts, " | ")
+	}
+
+	switch f := f.(type) {
+	case splitAny:
+		for size := 1; 2*size <= servers; size++ {
+			patterns = append(patterns, fmt.Sprintf("split {%d servers} | {%d servers}", size, servers-size))
+		}
+		return patterns
+	case Split:
+		return []string{sides(f.Groups)}
+	case SplitRest:
+		return []string{sides(f.Groups) + " | rest"}
+	}
+	return []string{f.String()}
+}
+
+// withServers returns the texts in which each count of a pattern is replaced by servers that it names nowhere else.
+func withServers(pattern string, servers []sim.NodeID) iter.Seq[string] {
+	return func(yield func(string) bool) {
+		words := wordsIn(pattern)
+		noun := slices.IndexFunc(words, func(w string) bool { return w == "server" || w == "servers" })
+		if noun < 1 || !isNumber(words[noun-1]) {
+			yield(pattern)
+			return
+		}
+
+		size, _ := strconv.Atoi(words[noun-1])
+		before, after, _ := strings.Cut(pattern, words[noun-1]+" "+words[noun])
+		for chosen := range subsets(without(servers, nodesIn(words)), size) {
+			names := group(chosen)
+			if strings.Count(before, "{") > strings.Count(before, "}") {
+				names = strings.Trim(names, "{}")
+			}
+			for text := range withServers(before+names+after, servers) {
+				if !yield(text) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// subsets returns the subsets of nodes that have a given size, in order.
+func subsets(nodes []sim.NodeID, size int) iter.Seq[[]sim.NodeID] {
+	return func(yield func([]sim.NodeID) bool) {
+		if size == 0 {
+			yield(nil)
+			return
+		}
+		for i := 0; i+size <= len(nodes); i++ {
+			for rest := range subsets(nodes[i+1:], size-1) {
+				if !yield(append([]sim.NodeID{nodes[i]}, rest...)) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// wordsIn returns the words of a printed fault, without its braces.
+func wordsIn(text string) []string {
+	return strings.FieldsFunc(text, func(r rune) bool { return strings.ContainsRune(" {}|+,", r) })
+}
+
+func nodesIn(words []string) (nodes []sim.NodeID) {
+	for _, w := range words {
+		if n, isNode := sim.ParseNodeID(w); isNode {
+			nodes = append(nodes, n)
+		}
+	}
+	return nodes
+}
+
+// isRoleWord reports whether a word names nodes by their state, and isGroupWord whether it names a fixed group.
+func isRoleWord(w string) bool {
+	return slices.Contains([]string{"leader", "leaders", "follower", "followers", "minority", "majority"}, w)
+}
+
+func isGroupWord(w string) bool { return slices.Contains([]string{"all", "clients", "rest", "*"}, w) }

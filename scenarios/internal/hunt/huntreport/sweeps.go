@@ -1,0 +1,58 @@
+package huntreport
+
+import (
+	"fmt"
+
+	"schism/scenarios/harness"
+	"schism/scenarios/internal/faults/ranges"
+	"schism/scenarios/internal/hunt/result"
+)
+
+// addSweeps adds the sweeps of the scenario with an index to the result, and to its check c the first one that is
+// incomplete. It shows the table of the first seed, and that of the first with a violation.
+func (r *HuntReport) addSweeps(res *result.Result, c *result.Check, index int, o *ResultOptions) {
+	s := r.Tallies[index].Scenario
+	hasViolation, isIncomplete := false, false
+	for i, table := range r.Summaries[index].Sweeps {
+		n := table.Counts()
+		sweep := result.Sweep{Table: table}
+		if len(r.Tallies) > 1 {
+			sweep.Scenario = c.Scenario
+		}
+		if i == 0 || n.Violations > 0 && !hasViolation {
+			sweep.Commands = commandsOf(s, &table, o)
+		}
+		res.Sweeps = append(res.Sweeps, sweep)
+		hasViolation = hasViolation || n.Violations > 0
+
+		// A shard has only some of the runs, and the sum of the shards has the verdict.
+		isShare := r.IsShard && !r.Interrupted && n.Strayed == 0
+		if !n.IsComplete && n.Violations == 0 && !isShare && !isIncomplete {
+			isIncomplete = true
+			command := o.Command("run", c.Scenario, "--seed", fmt.Sprint(table.Seed))
+			c.Fail(NewProblem(result.Unknown, "incomplete sweep", table.Shortfall(), command))
+		}
+	}
+}
+
+// commandsOf returns the result.Sweep.Commands for a table of s.
+func commandsOf(s *harness.Scenario, table *ranges.Table, o *ResultOptions) map[string]string {
+	commands := map[string]string{}
+	for _, row := range table.Rows {
+		for _, cell := range row.Cells {
+			f := Finding{Scenario: harness.KeyOf(s), Seed: table.Seed, Line: cell.Line}
+			commands[cell.Line] = o.Command("run", f.arguments(s)...)
+		}
+	}
+	return commands
+}
+
+// arguments returns those of a subcommand that repeats the run of f, which belongs to s. The caller's command adds the
+// flags of s, except for those that the result has.
+func (f *Finding) arguments(s *harness.Scenario) []string {
+	args := []string{f.Scenario, "--seed", fmt.Sprint(f.Seed)}
+	if f.Line != "" {
+		args = append(args, "--faults", harness.ChangesOf(s).Script.WithLine(f.Line))
+	}
+	return args
+}

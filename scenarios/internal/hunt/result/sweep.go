@@ -1,0 +1,76 @@
+package result
+
+import (
+	"strings"
+
+	"schism/scenarios/internal/faults/ranges"
+)
+
+// Sweep is the sweep of one seed.
+type Sweep struct {
+	// Scenario is "" if the hunt has no other.
+	Scenario string
+	Table    ranges.Table
+	// Commands maps the line of each run to the command that repeats it. If it is nil, only the claim is shown.
+	Commands map[string]string `json:",omitempty"`
+}
+
+// claim returns the lines of the claim, after the name of the scenario.
+func (s *Sweep) claim() []string {
+	claim := s.Table.Claim()
+	if s.Scenario != "" {
+		claim[0] = s.Scenario + ": " + claim[0]
+	}
+	return claim
+}
+
+// sweepsText returns the tables and the claims of all sweeps.
+func (r *Result) sweepsText() (text string) {
+	for _, s := range r.Sweeps {
+		if s.Commands != nil {
+			text += s.Table.Text() + "\n"
+		}
+		text += strings.Join(s.claim(), "\n") + "\n"
+	}
+	return text
+}
+
+// element returns the claim and the table of the sweep with the given index. A cell links to the command of its run,
+// which the page shows only while it is the target.
+func (s *Sweep) element(index int) markup {
+	claim := listElement(s.claim())
+	if s.Commands == nil {
+		return claim
+	}
+
+	g := s.Table.Grid()
+	var head, columns markup
+	for i, title := range g.Columns {
+		head += htmlf(`<th scope="col" title="%v">%v</th>`, title, i+1)
+		columns += htmlf("<li>%v</li>\n", title)
+	}
+	var rows, commands strings.Builder
+	ids := map[*ranges.Cell]int{}
+	for _, row := range g.Rows {
+		rows.WriteString(string(htmlf(`<tr><th scope="row">%v</th>`, row.Title)))
+		for _, c := range row.Cells {
+			if c == nil {
+				rows.WriteString("<td></td>")
+				continue
+			}
+			if ids[c] == 0 {
+				ids[c] = len(ids) + 1
+				commands.WriteString(string(htmlf("<pre class=\"run\" id=\"run-%v-%v\">%v</pre>\n", index, ids[c],
+					s.Commands[c.Line])))
+			}
+			rows.WriteString(string(htmlf(`<td><a class="%v" href="#run-%v-%v" title="%v">%v</a></td>`,
+				strings.ReplaceAll(string(c.Outcome), " ", "-"), index, ids[c], c.Line, c.Sign())))
+		}
+		rows.WriteString("</tr>\n")
+	}
+
+	return claim + htmlf("<p>Each cell has %v the moment of its column. Choose one for the command of its run.</p>\n"+
+		"<div class=\"table sweep\" tabindex=\"0\" role=\"group\" aria-label=\"sweep\"><table>\n"+
+		"<tr><th scope=\"col\">fault</th>%v</tr>\n%v</table></div>\n%v%v<ol>\n%v</ol>\n",
+		s.Table.Heading(), head, markup(rows.String()), markup(commands.String()), listElement(g.Legend), columns)
+}

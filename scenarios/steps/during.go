@@ -1,0 +1,137 @@
+package steps
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"schism/checker"
+	"schism/scenarios/harness"
+	"schism/scenarios/internal/faults/ranges"
+	"schism/scenarios/internal/process/collector"
+	"schism/sim"
+	"schism/sim/printable"
+)
+
+// During calls f, and has [Run] repeat the test with the given fault at every instant of that call:
+//
+//	var err error
+//	c.During("split any", func() { err = c.At(c.Leader()).Put("color", "green") })
+//	c.Leader()
+//	c.Fault("heal")
+//	if err == nil {
+//		c.Want("color", "green")
+//	}
+//
+// The test first runs without the fault. Then a subtest such as "run=17" repeats it for each run of the sweep, and the
+// log has the table and the claim; see docs/reference/experiments.md. A duration counts from the time at which f has
+// returned in the first run. Without options or variables that name the seeds, only the first seed is swept.
+//
+// A test can call During once. [Start] and [Check] refuse it.
+func (c *Cluster) During(fault string, f func()) {
+	r := c.run
+	r.t.Helper()
+	r.checkOpen()
+	switch {
+	case r.sweep == nil:
+		r.t.Fatal("During needs Run, which can repeat the test")
+	case r.sweep.hasBegun:
+		r.t.Fatal("a test can call During only once")
+	}
+
+	r.sweep.hasBegun = true
+	line, err := r.live.BeginRange(fault)
+	if err != nil {
+		r.t.Fatalf("During %s: %v", printable.Excerpt(fault), err)
+	}
+	if r.sweep.plan != nil {
+		f()
+		return
+	}
+
+	r.sweep.isListing = true
+	f()
+	r.sweep.isListing = false
+	if r.sweep.plan, err = r.live.EndRange(line, r.sweep.turns); err != nil {
+		r.t.Fatalf("During %s: %v", printable.Excerpt(fault), err)
+	}
+}
+
+// sweep is the part that one run of [Run] has in a sweep.
+type sweep struct {
+	// plan is nil until During has returned in the base run. In any other run, index is that of its element of Runs.
+	plan  *ranges.Plan
+	index int
+	// hasBegun is set by During. turns lists the times at which the test has had the control while isListing was set.
+	hasBegun, isListing bool
+	turns               []sim.Time
+	// report is nil unless the run has been judged.
+	report *harness.Report
+}
+
+// noteTurn records that the test has the control. s may be nil.
+func (s *sweep) noteTurn(now sim.Time) {
+	if s != nil && s.isListing {
+		s.turns = append(s.turns, now)
+	}
+}
+
+// runSweep repeats the test for each run of the plan of a base run, until one fails. It returns false if the flag -run
+// has left some out.
+func (e *session) runSweep(t *testing.T, plan *ranges.Plan, test func(*testing.T, *Cluster)) (isWhole bool) {
+	t.Helper()
+	begun := 0
+	for i := 0; i < len(plan.Runs) && !t.Failed() && !e.isOver(); i++ {
+		t.Run(fmt.Sprint("run=", i+1), func(t *testing.T) {
+			t.Helper()
+			begun++
+			t.Cleanup(collector.Relax())
+			t.Log(plan.Runs[i].Line)
+			own := &sweep{plan: plan, index: i}
+			var r *run
+			t.Cleanup(func() { e.recordRun(r) }) // it follows the final checks
+			e.runTest(t, plan.Table.Seed, own, func(t *testing.T, c *Cluster) {
+				r = c.run
+				test(t, c)
+			})
+		})
+	}
+	return begun == len(plan.Runs) || t.Failed() || e.isOver()
+}
+
+// recordRun adds the result of a run to the table of its sweep. r is nil if its servers have not started.
+func (e *session) recordRun(r *run) {
+	if r == nil {
+		return
+	}
+	s := r.sweep
+	result := ranges.Result{Outcome: ranges.NoVerdict}
+	switch {
+	case r.hasFailed:
+		result.Outcome = ranges.Violation
+	case s.report != nil && !r.isSkipped:
+		result = harness.ResultOfSweep(s.report, s.plan, s.index, r.live.Moments())
+	}
+
+	e.mutex.Lock()
+	defer e.mutex.Unlock()
+	s.plan.Record(s.index, result)
+}
+
+// concludeSweep logs the table and the claim of the sweep of a base run. A sweep that is incomplete fails its test,
+// unless the user has selected some of its runs.
+func concludeSweep(t *testing.T, base *sweep, isWhole bool) {
+	t.Helper()
+	table := &base.plan.Table
+	isBaseValid := base.report != nil && base.report.Verdict == checker.Valid
+	switch {
+	case !isWhole || t.Failed():
+		t.Log(printable.Log(table.Text() + table.Shortfall()))
+	case !table.Counts().IsComplete:
+		t.Error(printable.Log(table.Text() + table.Shortfall()))
+	case !isBaseValid:
+		t.Error("the sweep has no verdict, since its run without the fault is not valid")
+	default:
+		t.Log(printable.Log(table.Text() + strings.Join(table.Claim(), "\n")))
+	}
+}

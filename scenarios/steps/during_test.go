@@ -1,0 +1,89 @@
+package steps_test
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+
+	"schism/scenarios"
+	"schism/scenarios/internal/hunt/testconfig"
+	"schism/scenarios/steps"
+)
+
+func writeDuringASplit(_ *testing.T, c *steps.Cluster) {
+	c.Must(c.Put("color", "blue"))
+	old := c.Leader()
+	var err error
+	c.During("split any", func() { err = c.At(old).Put("color", "green") })
+	c.Leader()
+	c.Fault("heal")
+	if err == nil {
+		c.Want("color", "green")
+	}
+}
+
+var twoSeeds = func(c *testconfig.Config) { c.Seeds = scenarios.Seeds{First: 1, Last: 2} }
+
+func TestDuringSweepsTheFirstSeed(t *testing.T) {
+	child := newChild(t, func() {
+		steps.Run(t, scenarios.Must("raft/kv/calm").WithServers(3), writeDuringASplit, twoSeeds)
+	})
+	run := func(args ...string) string {
+		output, err := child.command(append(args, "-test.v")...).CombinedOutput()
+		if err != nil {
+			t.Fatalf("%v: %s", err, output)
+		}
+		return string(output)
+	}
+
+	output := run()
+	expect(t, output, `every split of 3 servers \(3\), at every instant from .* runs, all valid`,
+		`PASS: .*/seed=1/run=9 `, `PASS: .*/seed=2 `, `split \{n\d\} \| \{n\d n\d\} +(- )+(k )+`)
+	if strings.Contains(output, "seed=2/run") {
+		t.Error("the second seed is swept")
+	}
+	expect(t, run("SCHISM_SEED=2"), `PASS: .*/seed=2/run=9 `, "all valid")
+
+	output = run("-test.run=^" + t.Name() + "$/raft/kv/calm/seed=1$/run=3$")
+	expect(t, output, `no claim .*: 1 of \d+ runs valid`)
+	if strings.Contains(output, "every instant") {
+		t.Errorf("one run has made the claim:\n%s", output)
+	}
+}
+
+func TestDuringFindsUnsafeQuorums(t *testing.T) {
+	output := newChild(t, func() {
+		s := scenarios.Must("raft/kv/calm").WithServers(3).WithSetting("commit-quorum", "1")
+		steps.Run(t, s, writeDuringASplit, scenarios.WithShrinking(0))
+	}).fails()
+	expect(t, output, `FAIL: .*/seed=1/run=\d+ `, `VIOLATION raft-`, `no claim .* 1 with a violation`)
+	if regexp.MustCompile(`seed=2|every instant`).MatchString(output) {
+		t.Error(output)
+	}
+}
+
+func TestDuringRefusesWhatItCannotSweep(t *testing.T) {
+	calm := scenarios.Must("raft/kv/calm").WithServers(3)
+	r := record(t, calm, func(_ testing.TB, c *steps.Cluster) { c.During("split any", func() {}) })
+	expect(t, r.log, "During needs Run")
+
+	put := func(c *steps.Cluster) func() { return func() { c.Put("x", "1") } }
+	for want, test := range map[string]func(*testing.T, *steps.Cluster){
+		"no virtual time": func(_ *testing.T, c *steps.Cluster) { c.During("split any", func() {}) },
+		"want a node":     func(_ *testing.T, c *steps.Cluster) { c.During("crash nobody", put(c)) },
+		"only once": func(_ *testing.T, c *steps.Cluster) {
+			c.During("split any", put(c))
+			c.During("split any", put(c))
+		},
+		"has no verdict|no claim": func(t *testing.T, c *steps.Cluster) {
+			c.During("isolate n1", put(c))
+			if strings.HasSuffix(t.Name(), "run=1") {
+				t.Skip()
+			}
+		},
+	} {
+		t.Run(strings.Fields(want)[0], func(t *testing.T) {
+			expect(t, newChild(t, func() { steps.Run(t, calm, test, twoSeeds) }).fails(), want)
+		})
+	}
+}
