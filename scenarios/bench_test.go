@@ -152,21 +152,6 @@ func benchmarkJudge(b *testing.B, m *measured) {
 	}
 }
 
-// BenchmarkForkWorld forks a world of five servers and five clients in the middle of the standard workload. A fork
-// must take at most 3 µs.
-func BenchmarkForkWorld(b *testing.B) {
-	runner := harness.NewRunner(Must("raft/kv/standard"))
-	c := sim.NewSeeded(0)
-	w := runner.World(c, harness.Options{NoChecks: true})
-	for w.View().Now() < sim.Time(30*time.Second) && w.Step() {
-	}
-	into := &sim.World{}
-	b.ReportAllocs()
-	for b.Loop() {
-		w.Fork(into, c, nil)
-	}
-}
-
 // BenchmarkHuntScaling compares hunts with one worker and with two, which must be at least 1.8 times as fast.
 func BenchmarkHuntScaling(b *testing.B) {
 	defer debug.SetGCPercent(debug.SetGCPercent(collector.Percent))

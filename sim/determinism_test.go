@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
-	"pgregory.net/rapid"
 
 	"schism/sim"
 )
@@ -54,10 +53,6 @@ func (g *gossip) Step(_ sim.Time, ev sim.Event, out *sim.Effects) {
 }
 
 func (g *gossip) next() sim.NodeID { return sim.Server(g.id.Number()%g.peers + 1) }
-
-func (g *gossip) Clone() sim.Cloner { c := *g; return &c }
-
-func (g *gossip) AppendHash(b []byte) []byte { return append(b, byte(g.sum), byte(g.sum>>8)) }
 
 // gossipConfig is a run with faults of all kinds.
 func gossipConfig(seed uint64, unstable func() int) sim.Config {
@@ -187,48 +182,6 @@ func TestReplayOfARecordedRun(t *testing.T) {
 	c.Chooser = strict
 	if sim.Run(c); strict.Err() == nil {
 		t.Error("strict replay of a changed schedule reports nothing")
-	}
-}
-
-func TestForkGoesOnAsTheOriginal(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
-		seed := rapid.Uint64().Draw(t, "seed")
-		steps := rapid.IntRange(0, 3000).Draw(t, "steps")
-		chooser := sim.NewSeeded(seed)
-		c := gossipConfig(seed, nil)
-		c.Chooser = chooser
-		w := sim.NewWorld(c)
-		for range steps {
-			w.Step()
-		}
-		var twin sim.Seeded
-		chooser.CloneInto(&twin)
-		fork := w.Fork(nil, &twin, nil)
-		if diff := cmp.Diff(w.Run(), fork.Run(), cmp.Comparer(sameAction)); diff != "" {
-			t.Fatal(diff)
-		}
-	})
-}
-
-func TestForkHasNoUntil(t *testing.T) {
-	asked := 0
-	c := gossipConfig(1, nil)
-	chooser := sim.NewSeeded(1)
-	c.Chooser = chooser
-	c.Until = func(v sim.View) bool { asked++; return v.Seq() > 500 }
-	w := sim.NewWorld(c)
-	for w.View().Seq() < 100 && w.Step() {
-	}
-	var twin sim.Seeded
-	chooser.CloneInto(&twin)
-	fork := w.Fork(nil, &twin, nil)
-	before := asked
-	r := fork.Run()
-	if asked != before || r.Stop != sim.StopLimit {
-		t.Errorf("the fork asks %d times what the original is to stop at, and stops by %v", asked-before, r.Stop)
-	}
-	if r := w.Run(); r.Stop != sim.StopUntil {
-		t.Errorf("the original stops by %v", r.Stop)
 	}
 }
 

@@ -1,5 +1,7 @@
 package sim
 
+import "slices"
+
 // reset makes d an empty disk of the given profile. It keeps the memory that is d's alone.
 func (d *Disk) reset(p DiskProfile) {
 	d.reclaim()
@@ -22,30 +24,23 @@ func (d *Disk) reclaim() {
 	d.files = d.files[:0]
 }
 
-// cloneInto makes dst an independent copy of d, without copying a byte of the files: both share the arrays, and
-// only d can still extend them in place.
-func (d *Disk) cloneInto(dst *Disk) {
-	dst.reclaim()
-	files := append(dst.files, d.files...)
+// clone returns an independent copy of d, without copying a byte of the files: both share the arrays, and only d can
+// still extend them in place.
+func (d *Disk) clone() Disk {
+	files := slices.Clone(d.files)
 	for i := range files {
-		f := &files[i]
-		f.data, f.own = f.data[:len(f.data):len(f.data)], false
+		files[i].data = slices.Clip(files[i].data)
+		files[i].own = false
 		d.files[i].own = false
 	}
-	old := len(dst.pending)
-	pending := append(dst.pending[:0], d.pending[d.head:]...)
-	if len(pending) < old {
-		clear(pending[len(pending):old])
-	}
-	*dst = Disk{profile: d.profile, files: files, recent: d.recent, pending: pending,
-		seq: d.seq, lost: d.lost, used: d.used, spare: dst.spare}
+	return Disk{profile: d.profile, files: files, recent: d.recent, pending: slices.Clone(d.pending[d.head:]),
+		seq: d.seq, lost: d.lost, used: d.used}
 }
 
 // Cut returns a copy of d in which the file has at most size bytes. It is for tests of machines that repair their disk
 // in a wrong way when they start.
 func (d *Disk) Cut(file string, size int) *Disk {
-	c := new(Disk)
-	d.cloneInto(c)
+	c := CloneDisk(d)
 	if i := c.find(file); i >= 0 && size < len(c.files[i].data) {
 		c.files[i].data, c.files[i].sum = c.files[i].data[:size:size], 0
 	}

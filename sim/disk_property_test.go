@@ -220,10 +220,13 @@ func TestDiskDoesWhatItsModelDoes(t *testing.T) {
 				if len(twins) < 4 {
 					twins = append(twins, &twin{CloneDisk(w.d), w.m.clone()})
 				}
-			case 2: // onto a disk that was used before; what was read from that does not count any more
+			case 2: // with the spare memory of a disk that is reset, whose reads do not count any more
 				over := twins[rapid.IntRange(0, len(twins)-1).Draw(t, "over")]
 				if over != w {
-					w.d.cloneInto(over.d)
+					over.d.reset(DiskProfile{})
+					spare := over.d.spare
+					*over.d = w.d.clone()
+					over.d.spare = spare
 					over.m = w.m.clone()
 					clear(read)
 				}

@@ -43,7 +43,7 @@ func (w *World) backup(at Time) *backup {
 func (w *World) makeBackup(i int) {
 	disks, volumes := make([]Disk, len(w.nodes)), make([]func(), len(w.nodes))
 	for k := range disks {
-		w.nodes[k].disk.cloneInto(&disks[k])
+		disks[k] = w.nodes[k].disk.clone()
 		disks[k].settleAll()
 		volumes[k] = w.files(&w.nodes[k]).Backup()
 	}

@@ -30,11 +30,7 @@ func FailSync(d *Disk) { d.failSync(d.seq) }
 func PowerCut(d *Disk, loss PowerLoss, chooser Chooser) { d.crash(loss, chooser, Server(1)) }
 
 // CloneDisk returns an independent copy of d.
-func CloneDisk(d *Disk) *Disk {
-	c := &Disk{}
-	d.cloneInto(c)
-	return c
-}
+func CloneDisk(d *Disk) *Disk { return new(d.clone()) }
 
 // BreakSector makes one sector of a file unreadable, which the file must have.
 func BreakSector(d *Disk, file string, sector int) {

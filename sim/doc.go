@@ -73,7 +73,7 @@
 //   - [World.View] gives access to the machines, also after the run.
 //   - A client records its operations with [Effects.Invoke] and [Effects.Return]. checker.Judge judges this history
 //     by a checker.Spec of the store, and kvspec.Judge judges that of the etcd-like store.
-//   - A world can be forked if its machines implement [Cloner]. Package simtest tests that they do so correctly.
+//   - Package simtest tests that machines keep the rules that make runs repeatable.
 //   - Package rapidtest draws runs with rapid.
 //
 // # Exhaustive search

@@ -3,8 +3,8 @@ package sim
 import "time"
 
 // External is a machine whose state is outside the world, such as a process of the operating system. It must be as
-// deterministic as any machine. Its world cannot be forked, and must be closed. The package scenarios/programs is built
-// on it; other machines do not need it.
+// deterministic as any machine. Its world must be closed. The package scenarios/programs is built on it; other machines
+// do not need it.
 //
 // A datagram may have a method PortUnreachable() Message. If it arrives at a node that is down but has power, the
 // result of that method, unless it is nil, travels back to the sender.

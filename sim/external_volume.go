@@ -90,7 +90,7 @@ func (d *ownDisk) exposed() []int {
 func (d *ownDisk) Used() int64 { return d.n.disk.used }
 func (d *ownDisk) Dirty() bool { return d.n.disk.pendingWrites() }
 
-// Backup returns nil: the world copies disks as data, so that it can be forked.
+// Backup returns nil: the world copies disks as data.
 func (d *ownDisk) Backup() func() { return nil }
 
 func (d *ownDisk) LosePower(loss PowerLoss)       { d.undid = d.n.disk.crash(loss, d.w.chooser, d.n.id) }

@@ -2,7 +2,6 @@ package sim
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 )
 
@@ -64,7 +63,7 @@ type holds struct {
 type wait struct {
 	holder holder
 	count  int
-	// numbers is sorted by First, and its first element ends after count. Forks share it.
+	// numbers is sorted by First, and its first element ends after count.
 	numbers []Numbered
 }
 
@@ -390,19 +389,4 @@ func (w *World) settleHead(p *pending, drops bool) bool {
 		w.move(c, end, w.now)
 	}
 	return true
-}
-
-// fork copies the holds without their functions, which belong to the test of the original world.
-func (h *holds) fork() holds {
-	return holds{waits: cloneLists(h.waits), latest: h.latest, messages: slices.Clone(h.messages), settled: h.settled,
-		named: cloneLists(h.named), onLink: cloneLists(h.onLink)}
-}
-
-// cloneLists copies a map and its slices.
-func cloneLists[K comparable, E any](lists map[K][]E) map[K][]E {
-	clone := maps.Clone(lists)
-	for key, list := range lists { // order: fills a map
-		clone[key] = slices.Clone(list)
-	}
-	return clone
 }

@@ -33,14 +33,15 @@ func (m *numberer) Step(_ Time, ev Event, out *Effects) {
 	}
 }
 
-func (m *numberer) Clone() Cloner { return &numberer{m.id, m.sent, slices.Clone(m.received)} }
-
-func (m *numberer) AppendHash(b []byte) []byte { return append(b, byte(m.sent), byte(len(m.received))) }
+// newNumberers returns a world of two numberers.
+func newNumberers() *World {
+	return NewWorld(Config{Servers: 2, Chooser: NewSeeded(1), Limit: Time(time.Second),
+		NewServer: func(id NodeID) Machine { return &numberer{id: id} }})
+}
 
 // The cost of a message grows with the holds that the world has to ask, and with the lists that it has to search.
 func TestWorldForgetsTheHoldsThatCanStopNothing(t *testing.T) {
-	w := NewWorld(Config{Servers: 2, Chooser: NewSeeded(1), Limit: Time(time.Second),
-		NewServer: func(id NodeID) Machine { return &numberer{id: id} }})
+	w := newNumberers()
 	serials := Traffic{"Serial", 1, 2}
 	w.Select(0, func(m HeldMessage) bool { return m.Number == 3 })
 	w.applying = 1
@@ -60,8 +61,7 @@ func TestWorldForgetsTheHoldsThatCanStopNothing(t *testing.T) {
 }
 
 func TestHoldStopsItsNumbersAlone(t *testing.T) {
-	w := NewWorld(Config{Servers: 2, Chooser: NewSeeded(1), Limit: Time(time.Second),
-		NewServer: func(id NodeID) Machine { return &numberer{id: id} }})
+	w := newNumberers()
 	serials := Traffic{"Serial", 1, 2}
 	advance := func(w *World, until time.Duration) []int {
 		for w.StepBefore(Time(until)) {
@@ -82,9 +82,6 @@ func TestHoldStopsItsNumbersAlone(t *testing.T) {
 	if v := w.View(); v.LinkCondition(1, 2) != Sound || v.Impaired() != "" {
 		t.Error("a hold without a message should impair nothing")
 	}
-	advance(w, 2500*time.Microsecond)
-	stable := w.Fork(nil, NewSeeded(1), nil)
-	fork := w.Fork(nil, NewSeeded(1), nil)
 	if got := advance(w, 10*time.Millisecond); !slices.Equal(got, []int{1, 4}) {
 		t.Errorf("%v have arrived", got)
 	}
@@ -98,16 +95,24 @@ func TestHoldStopsItsNumbersAlone(t *testing.T) {
 		t.Errorf("%v have arrived, and the impairment is %q", got, w.View().Impaired())
 	}
 
+	heldUntil := func(until time.Duration) *World {
+		w := newNumberers()
+		w.applying = 1
+		Control{w: w}.HoldMessages([]Numbered{{serials, 2, 3}})
+		advance(w, until)
+		return w
+	}
+
 	// A rerun must not depend on the numbers of the future, which a live run does not know.
+	stable := heldUntil(2500 * time.Microsecond)
 	stable.Stabilize()
 	if got := advance(stable, 10*time.Millisecond); !slices.Equal(got, []int{1, 3, 4}) {
 		t.Errorf("after Stabilize, %v have arrived", got)
 	}
 
-	// The fork has its own counts and messages.
-	advance(fork, 10*time.Millisecond)
-	Control{w: fork}.EndHolds()
-	if got := advance(fork, 20*time.Millisecond); len(got) != 4 || got[1] != 4 {
-		t.Errorf("in the fork, %v have arrived", got)
+	ended := heldUntil(10 * time.Millisecond)
+	Control{w: ended}.EndHolds()
+	if got := advance(ended, 20*time.Millisecond); len(got) != 4 || got[1] != 4 {
+		t.Errorf("after EndHolds, %v have arrived", got)
 	}
 }

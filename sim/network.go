@@ -16,8 +16,7 @@ type link struct {
 	blackhole bool
 	// undialable says that no channel can be opened over the link.
 	undialable bool
-	// site, if not nil, replaces the properties of the Config as the configured ones. It never changes, so forks share
-	// it.
+	// site, if not nil, replaces the properties of the Config as the configured ones. It never changes.
 	site *Link
 	// altered is set while Link differs from the configured properties.
 	altered bool

@@ -78,14 +78,6 @@ func (q *queue) reset() {
 	q.soon, q.heap, q.slab, q.free, q.sequence = q.soon[:0], q.heap[:0], q.slab[:0], q.free[:0], 0
 }
 
-func (q *queue) copyInto(dst *queue) {
-	dst.soon = append(dst.soon[:0], q.soon...)
-	dst.heap = append(dst.heap[:0], q.heap...)
-	dst.slab = append(dst.slab[:0], q.slab...)
-	dst.free = append(dst.free[:0], q.free...)
-	dst.sequence = q.sequence
-}
-
 // store puts p into the slab and returns its slot.
 func (q *queue) store(p *pending) uint32 {
 	if n := len(q.free); n > 0 {

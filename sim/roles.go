@@ -40,7 +40,7 @@ func (c Control) Voters() []NodeID {
 	return c.Servers()
 }
 
-// aim is the meaning of a role in one fault. Forks share its slices.
+// aim is the meaning of a role in one fault.
 type aim struct {
 	role  string
 	nodes []NodeID

@@ -36,7 +36,7 @@ const (
 	propertyRule
 )
 
-// timedFault is a fault that has begun, and will end by itself. It does not change afterwards, so forks share it.
+// timedFault is a fault that has begun, and will end by itself. It does not change afterwards.
 type timedFault struct {
 	until Time
 	// end is the action that observers see at that time.
@@ -52,7 +52,7 @@ type wallJump struct {
 	by   time.Duration
 }
 
-// claim is an element of a property's stack. Forks share the stacks, so each change makes a copy.
+// claim is an element of a property's stack.
 type claim struct {
 	by *timedFault
 	// restore is nil if the end of the claim changes nothing, as for a link that was cut already.

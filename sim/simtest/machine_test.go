@@ -25,9 +25,7 @@ func TestEveryFlawIsFound(t *testing.T) {
 		{"changes what it sent", "MessagesStayAsSent", "was changed after it was sent"},
 		{"changes what it received", "MessagesStayAsSent", "changed the Note from n1 that it received"},
 		{"shares a slice with its clone", "StepDependsOnStateAndEvent", "the step of a machine changed its clone"},
-		{"shares a slice with its clone", "ForksGoOnEqually", "the fork"},
 		{"forgets in Clone", "StepDependsOnStateAndEvent", "ask for different effects"},
-		{"forgets in Clone", "ForksGoOnEqually", "the fork"},
 		{"needs what it never synced", "SurvivesCrashes", "everything not synced is lost: panic:"},
 	} {
 		said := failures(func(t simtest.T) { simtest.RunCheck(t, c.checks, gossips(c.flaw)) })
@@ -38,8 +36,8 @@ func TestEveryFlawIsFound(t *testing.T) {
 func TestAFlawDisturbsNoOtherCheck(t *testing.T) {
 	alone := map[string][]string{
 		"acts on tracing":               {"TracingChangesNothing"},
-		"changes what it received":      {"MessagesStayAsSent", "StepDependsOnStateAndEvent", "ForksGoOnEqually"},
-		"shares a slice with its clone": {"StepDependsOnStateAndEvent", "ForksGoOnEqually"},
+		"changes what it received":      {"MessagesStayAsSent", "StepDependsOnStateAndEvent"},
+		"shares a slice with its clone": {"StepDependsOnStateAndEvent"},
 		"needs what it never synced":    {"SurvivesCrashes"},
 	}
 	for flaw, finders := range alone {

@@ -179,30 +179,6 @@ func TestEveryFlawOfCloneIntoIsFound(t *testing.T) {
 	wantFailure(t, said, "thrifty.total) misses CloneInto: bit 0 is flipped")
 }
 
-func TestForksIntoUsedWorldsAreChecked(t *testing.T) {
-	for name, machine := range map[string]func() sim.Machine{
-		"a field":   func() sim.Machine { return &forgetful{*newThrifty("")} },
-		"a slice":   func() sim.Machine { return newThrifty("keeps a slice") },
-		"an entry":  func() sim.Machine { return newThrifty("keeps entries") },
-		"its alias": func() sim.Machine { return newThrifty("shares a slice") },
-	} {
-		said := failures(func(t simtest.T) { simtest.RunCheck(t, "ForksGoOnEqually", thriftyRun(machine)) })
-		if len(said) == 0 {
-			t.Errorf("%s kept by CloneInto: nobody notices", name)
-			continue
-		}
-		wantFailure(t, said, "into a world that other runs have used")
-	}
-}
-
-func TestForksAreCheckedWithoutUntil(t *testing.T) {
-	simtest.RunCheck(t, "ForksGoOnEqually", func(seed uint64) sim.Config {
-		c := gossips("")(seed)
-		c.Until = func(v sim.View) bool { return v.Seq() > 200 }
-		return c
-	})
-}
-
 // masked is a machine whose hash forgets the top bits.
 type masked struct {
 	flags uint8
