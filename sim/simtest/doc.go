@@ -14,8 +14,9 @@
 //		})
 //	}
 //
-// [CheckCloner] changes every field of a machine, one at a time, and wants its hash to notice and its clones not
-// to: exploration is unsound if a field misses the hash. [Harvest] collects the machines that it is given.
+// One of its subtests steps clones, and so needs a [sim.Cloner]. [CheckReruns] takes its place for other machines.
+// [CheckCloner] changes every field of a machine, one at a time, and requires that its hash changes and its clones do
+// not. [Harvest] collects the machines for it.
 //
 // A golden story is a run told in one line for each event, in a file under testdata that is read by people and
 // compared by tests. [Play] tells a run from beginning to end; a [Script] drives a world by hand and puts prose

@@ -152,15 +152,9 @@ func (p *twins) follow(e missedEvent, fail func(string, ...any)) {
 			fail("the last %d steps of a machine changed an earlier clone of it", lag)
 			return
 		}
-		for i := range p.missed {
-			var out sim.Effects
-			m := &p.missed[i]
-			p.late.Step(m.now, m.ev, &out)
-			if effectsSum(out.List()) != m.sum {
-				fail("a clone made %d events earlier, stepped with them, asks for something else at %s",
-					lag, m.ev)
-				return
-			}
+		if m := firstDifference(p.late, p.missed); m != nil {
+			fail("a clone made %d events earlier, stepped with them, asks for something else at %s", lag, m.ev)
+			return
 		}
 		if !p.same(p.late, p.now) || !p.same(p.machine, p.now) {
 			fail("a clone made %d events earlier, stepped with them, is in another state", lag)
@@ -170,6 +164,19 @@ func (p *twins) follow(e missedEvent, fail func(string, ...any)) {
 	if p.late == nil || len(p.missed) == lag {
 		p.late, p.lateHash, p.missed = p.machine.Clone(), append(p.lateHash[:0], p.now...), p.missed[:0]
 	}
+}
+
+// firstDifference steps m with the events, and returns the first at which it asks for other effects, or nil.
+func firstDifference(m sim.Machine, events []missedEvent) *missedEvent {
+	for i := range events {
+		var out sim.Effects
+		e := &events[i]
+		m.Step(e.now, e.ev, &out)
+		if effectsSum(out.List()) != e.sum {
+			return e
+		}
+	}
+	return nil
 }
 
 // effectsSum returns a digest of everything in effects, what they point to included.
