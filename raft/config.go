@@ -139,7 +139,7 @@ func (c *Config) check() {
 	}
 }
 
-// settings is what a node never changes; clones share it.
+// settings is what a node never changes.
 type settings struct {
 	// inOrder is the number of servers at the beginning of Servers that are n1, n2 and so on.
 	inOrder int

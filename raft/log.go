@@ -7,9 +7,9 @@ package raft
 //
 //	 1. entries[i].Index is base.Index+1+i.
 //	 2. Terms never decrease, from base.Term on.
-//	 3. No element of the array under entries is ever changed while somebody else, a message or a
-//	    clone, may read it: appending writes only behind everything that was handed out, and cutting
-//	    the end off leaves a slice without spare room.
+//	 3. No element of the array under entries is ever changed while a message or a caller may read
+//	    it: appending writes only behind everything that was handed out, and cutting the end off
+//	    leaves a slice without spare room.
 type Log struct {
 	base    Position
 	entries []Entry
@@ -103,10 +103,4 @@ func (l *Log) hint(i Index, t Term) Position {
 	}
 	have, _ := l.Term(lo)
 	return Position{have, lo}
-}
-
-// clone returns a log that shares the entries. Appending to it copies them first.
-func (l *Log) clone() Log {
-	n := len(l.entries)
-	return Log{l.base, l.entries[:n:n]}
 }

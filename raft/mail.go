@@ -1,7 +1,7 @@
 package raft
 
 // Mail makes the messages that nodes send, many to one allocation, and the logs that they keep. The nodes of one world
-// may share one; a clone gets one of its own.
+// may share one.
 type Mail struct {
 	requestVote         Slab[RequestVote]
 	requestVoteResponse Slab[RequestVoteResponse]

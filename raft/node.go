@@ -72,6 +72,8 @@ type Node struct {
 	mail      *Mail
 }
 
+var _ sim.Leader = (*Node)(nil)
+
 // New returns the node that c describes. It panics if c is not valid. It does nothing before it is
 // stepped with Start.
 func New(c Config) *Node {

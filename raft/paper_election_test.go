@@ -73,7 +73,7 @@ func TestStaleRequestIsRejected(t *testing.T) {
 	for i := range messagesOf(2) {
 		inRoles(t, func(t *testing.T, s *solo) {
 			m := messagesOf(2)[i]
-			before := string(s.AppendHash(nil))
+			before := fmt.Sprintf("%#v", *s.Node)
 			s.receive(2, m)
 			switch m.(type) {
 			case *raft.RequestVote:
@@ -85,7 +85,7 @@ func TestStaleRequestIsRejected(t *testing.T) {
 			default:
 				s.wantSent()
 			}
-			if string(s.AppendHash(nil)) != before {
+			if fmt.Sprintf("%#v", *s.Node) != before {
 				t.Errorf("%s of an old term changes the state", m.Kind())
 			}
 		})

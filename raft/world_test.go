@@ -83,17 +83,6 @@ func (s *server) apply(out *sim.Effects) {
 	}
 }
 
-func (s *server) Clone() sim.Cloner {
-	c := *s
-	c.Node = s.Node.Clone()
-	return &c
-}
-
-func (s *server) AppendHash(b []byte) []byte {
-	b = binary.LittleEndian.AppendUint64(s.Node.AppendHash(b), uint64(s.state))
-	return binary.LittleEndian.AppendUint64(b, s.count)
-}
-
 // cluster returns the configuration of a world of n such servers.
 func cluster(n int, seed uint64, tune func(*raft.Config, *server)) sim.Config {
 	var voters []sim.NodeID

@@ -15,7 +15,7 @@ type Slab[T any] struct {
 	chunk  int
 }
 
-// Chunks grow from minSlab values, for the sake of short-lived clones, to maxSlab, or to maxKept if they are kept.
+// Chunks grow from minSlab values, for the sake of short-lived machines, to maxSlab, or to maxKept if they are kept.
 const minSlab, maxSlab, maxKept = 4, 32, 256
 
 // Take returns a zero value that nobody else has.

@@ -80,7 +80,7 @@ func (c *Config) check() {
 	}
 }
 
-// settings is what a peer never changes; clones share it.
+// settings is what a peer never changes.
 type settings struct {
 	// inOrder is the number of servers at the beginning of Servers that are n1, n2 and so on.
 	inOrder int

@@ -6,7 +6,7 @@ package zab
 //		 7=1:9 | 8=1:10  9=2:1  10=2:2
 //
 //	 1. Zxids increase; within an epoch they have no gaps.
-//	 2. No element of the array under txns is ever changed while somebody else, a message or a clone, may read it:
+//	 2. No element of the array under txns is ever changed while a message or a caller may read it:
 //	    appending writes only behind everything that was handed out, and cutting the end off leaves a slice without
 //	    spare room.
 type History struct {
@@ -93,9 +93,3 @@ func (h *History) compact(i Index) {
 
 // restart empties the history; the next transaction follows base.
 func (h *History) restart(base Position) { *h = History{base: base} }
-
-// clone returns a history that shares the transactions. Appending to it copies them first.
-func (h *History) clone() History {
-	n := len(h.txns)
-	return History{h.base, h.txns[:n:n]}
-}

@@ -2,7 +2,7 @@ package zab
 
 import "schism/sim"
 
-// mail is the memory of messages that are sent often. It is no part of the state: a clone has one of its own.
+// mail is the memory of messages that are sent often. It is no part of the state.
 type mail struct {
 	forwards  sim.Slab[Forward]
 	proposals sim.Slab[Propose]

@@ -78,6 +78,8 @@ type Forwarded struct {
 	Body sim.Message
 }
 
+var _ sim.Leader = (*Peer)(nil)
+
 // New returns the peer that c describes. It panics if c is not valid. It does nothing before it is stepped with
 // Start.
 func New(c Config) *Peer {

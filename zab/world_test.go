@@ -61,20 +61,6 @@ func (s *server) take(out *sim.Effects) {
 	}
 }
 
-func (s *server) Clone() sim.Cloner {
-	c := *s
-	c.Peer = s.Peer.Clone()
-	return &c
-}
-
-func (s *server) AppendHash(b []byte) []byte {
-	b = s.Peer.AppendHash(b)
-	for _, x := range [...]uint64{uint64(s.state), uint64(s.applied), s.count} {
-		b = binary.LittleEndian.AppendUint64(b, x)
-	}
-	return b
-}
-
 // cluster returns the configuration of a world of n such servers.
 func cluster(n int, seed uint64, tune func(*zab.Config, *server)) sim.Config {
 	var voters []sim.NodeID

@@ -86,7 +86,7 @@ const (
 	timerLink                        // the server of the stream is silent, or the pause is over
 )
 
-// Client plays a list of operations, one after the other. It is a sim.Machine and a sim.Recycler.
+// Client plays a list of operations, one after the other. It is a sim.Machine.
 //
 //  1. Every operation is called once and returns once, the first Think after Start and each other one Think after the
 //     return of the one before.

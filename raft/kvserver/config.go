@@ -44,8 +44,7 @@ type Config struct {
 	MaxLearners int
 	// Options are those of the store: its quota, and the release of etcd that it follows.
 	Options mvcc.Options
-	// Memory is what the server takes from; nil is one of its own. The servers of one world may share one; a clone gets
-	// one of its own.
+	// Memory is what the server takes from; nil is one of its own. The servers of one world may share one.
 	Memory *Memory
 	// Rules are the server's decisions, Store those of its store; nil, or a nil field, is the right one.
 	Rules *Rules
@@ -63,7 +62,7 @@ func DefaultConfig(id sim.NodeID, voters []sim.NodeID) Config {
 	}
 }
 
-// policy is the part of a configuration that a server never changes; clones share it.
+// policy is the part of a configuration that a server never changes.
 type policy struct {
 	snapshotEvery raft.Index
 	applyBatch    int

@@ -1,7 +1,6 @@
 package kvserver
 
 import (
-	"encoding/binary"
 	"time"
 
 	"schism/raft/kvapi"
@@ -159,13 +158,4 @@ func (c *contender) revoke() (Move, bool) {
 		return Move{}, false
 	}
 	return c.ask(revoking, kvapi.Op{Kind: kvapi.LeaseRevoke, Lease: c.lease}), true
-}
-
-// append appends what changes.
-func (c *contender) append(b []byte) []byte {
-	b = append(b, byte(c.step))
-	for _, x := range [...]uint64{uint64(c.moves), uint64(c.leases), uint64(c.lease), uint64(c.create)} {
-		b = binary.AppendUvarint(b, x)
-	}
-	return b
 }

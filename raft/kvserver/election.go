@@ -1,7 +1,6 @@
 package kvserver
 
 import (
-	"encoding/binary"
 	"strconv"
 	"time"
 
@@ -133,15 +132,6 @@ func (e *candidate) Clone() Recipe {
 	return &d
 }
 
-// AppendHash implements Recipe.
-func (e *candidate) AppendHash(b []byte) []byte {
-	b = e.append(b)
-	for _, x := range [...]uint64{uint64(e.round), uint64(e.proclaimed), uint64(e.number)} {
-		b = binary.AppendUvarint(b, x)
-	}
-	return b
-}
-
 // observer is the recipe of who looks who leads (Election.Leader).
 type observer struct {
 	// deposes and pauses never change; clones share them.
@@ -169,9 +159,4 @@ func (o *observer) Next(last Ended) (Move, bool) {
 func (o *observer) Clone() Recipe {
 	d := *o
 	return &d
-}
-
-// AppendHash implements Recipe.
-func (o *observer) AppendHash(b []byte) []byte {
-	return binary.AppendUvarint(b, uint64(o.looks))
 }

@@ -41,13 +41,6 @@ func seconds(s kvapi.Seconds) time.Duration { return time.Duration(s) * time.Sec
 // reset forgets everything.
 func (l *lessor) reset() { *l = lessor{deadlines: l.deadlines[:0]} }
 
-// clone returns an independent copy that may use the memory of old.
-func (l *lessor) clone(old *lessor) lessor {
-	d := *l
-	d.deadlines = append(old.deadlines[:0], l.deadlines...)
-	return d
-}
-
 // find returns where the lease id is, or where it belongs.
 func (l *lessor) find(id kvapi.LeaseID) (int, bool) {
 	return slices.BinarySearchFunc(l.deadlines, id, func(d deadline, id kvapi.LeaseID) int {

@@ -1,7 +1,6 @@
 package kvserver
 
 import (
-	"encoding/binary"
 	"time"
 
 	"schism/raft/kvapi"
@@ -133,13 +132,4 @@ func (l *lock) leave() Move {
 func (l *lock) Clone() Recipe {
 	d := *l
 	return &d
-}
-
-// AppendHash implements Recipe.
-func (l *lock) AppendHash(b []byte) []byte {
-	b = l.append(b)
-	for _, x := range [...]uint64{uint64(l.round), uint64(l.written), l.number} {
-		b = binary.AppendUvarint(b, x)
-	}
-	return b
 }

@@ -9,7 +9,6 @@ import (
 	"schism/raft/kvserver"
 	"schism/sim"
 	"schism/sim/recipe"
-	"schism/sim/simtest"
 )
 
 // playing gives the clients of a world recipes; resource, if not 0, is the one to which the others write.
@@ -129,34 +128,4 @@ func TestAClientThatWasCutOffTakesAnotherLease(t *testing.T) {
 	if len(grants) < 2 {
 		t.Errorf("it has asked for %s only", strings.Join(grants, ", "))
 	}
-}
-
-func TestEveryFieldOfARecipeReachesCloneAndHash(t *testing.T) {
-	events := []uint64{400, 600, 700, 800, 1000, 1500, 2000, 2500, 3000}
-	players := []sim.NodeID{sim.Client(1), sim.Client(2)}
-	shared := []simtest.Excuse{
-		simtest.Ignore("kvserver.ClientConfig", "never changes; clones share it"),
-		simtest.Ignore("kvserver.Client.link", "recipes watch nothing"),
-		simtest.Ignore("sim.Slab", "memory for messages that have not been made yet"),
-		simtest.Shared("recipe.Player.move", "never changed: the next one is another"),
-	}
-	contender := append([]simtest.Excuse{
-		simtest.Ignore("kvserver.contender.prefix", "never changes"),
-		simtest.Ignore("kvserver.contender.client", "never changes"),
-		simtest.Ignore("kvserver.contender.mutex", "never changes"),
-	}, shared...)
-	simtest.CheckCloner(t, simtest.Harvest(contest(1), players, events...), append([]simtest.Excuse{
-		simtest.Ignore("kvserver.lock.work", "never changes; clones share it"),
-		simtest.Ignore("kvserver.lock.rounds", "never changes; clones share it"),
-	}, contender...)...)
-	simtest.CheckCloner(t, simtest.Harvest(contest(1), []sim.NodeID{sim.Client(4)}, events...)) // the resource
-	simtest.CheckCloner(t, simtest.Harvest(campaigns(1), players, events...), append([]simtest.Excuse{
-		simtest.Ignore("kvserver.candidate.work", "never changes; clones share it"),
-		simtest.Ignore("kvserver.candidate.rounds", "never changes; clones share it"),
-	}, contender...)...)
-	observers := []sim.NodeID{sim.Client(3)}
-	simtest.CheckCloner(t, simtest.Harvest(campaigns(1), observers, events...), append([]simtest.Excuse{
-		simtest.Ignore("kvserver.observer.deposes", "never changes"),
-		simtest.Ignore("kvserver.observer.pauses", "never changes; clones share it"),
-	}, shared...)...)
 }

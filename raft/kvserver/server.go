@@ -20,7 +20,7 @@ const (
 )
 
 // Server is one replica of the store: a raft.Node, and above it the store that its log builds. It is a sim.Machine, a
-// sim.Recycler, a sim.Leader and a raft.Host.
+// sim.Leader and a raft.Host.
 //
 //  1. A proposal is answered by the applying of its own entry, the one with the term and index that Raft promised, or
 //     else refused, once: when the server leads that term no more and does not know the entry to be committed, or when

@@ -95,11 +95,6 @@ func (s *Server) once(e *raft.Entry, c *Command, out *sim.Effects) *kvapi.Output
 	return &n.out
 }
 
-// clone returns an independent copy that may use the memory of old. Outputs are never changed.
-func (s *sessions) clone(old sessions) sessions {
-	return sessions{append(old.list[:0], s.list...), s.sum}
-}
-
 // append appends the binary form of the sessions that a snapshot keeps.
 func (s *sessions) append(b []byte, keeps func(kvapi.Session) bool) []byte {
 	n := 0

@@ -256,10 +256,3 @@ func (c *Client) WatchPin() sim.NodeID {
 	}
 	return 0
 }
-
-// clone returns an independent copy that may use the memory of old.
-func (l *link) clone(old *link) link {
-	d := *l
-	d.subscriptions = append(old.subscriptions[:0], l.subscriptions...)
-	return d
-}

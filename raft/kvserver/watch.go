@@ -24,7 +24,7 @@ type stream struct {
 //
 //  1. The client has been told everything that it wants of revisions below next, and nothing of next or later ones.
 type watch struct {
-	// op never changes; clones share it.
+	// op never changes.
 	op   *kvapi.Op
 	next kvapi.Revision
 	// quiet says that nothing was told since timerProgress ran out last.

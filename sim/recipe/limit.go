@@ -1,7 +1,5 @@
 package recipe
 
-import "encoding/binary"
-
 // AtMost returns r as far as its first n moves.
 func AtMost[Op, Out any](r Recipe[Op, Out], n int) Recipe[Op, Out] {
 	return &limited[Op, Out]{r, n}
@@ -24,8 +22,3 @@ func (l *limited[Op, Out]) Next(last Ended[Out]) (Move[Op], bool) {
 
 // Clone implements [Recipe].
 func (l *limited[Op, Out]) Clone() Recipe[Op, Out] { return AtMost(l.recipe.Clone(), l.left) }
-
-// AppendHash implements [Recipe].
-func (l *limited[Op, Out]) AppendHash(b []byte) []byte {
-	return l.recipe.AppendHash(binary.AppendUvarint(b, uint64(l.left)))
-}

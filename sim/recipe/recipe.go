@@ -10,7 +10,6 @@
 package recipe
 
 import (
-	"encoding/binary"
 	"time"
 
 	"schism/sim"
@@ -21,9 +20,8 @@ type Recipe[Op, Out any] interface {
 	// Next returns what the client does next, false if it has come to the end. last says how what it did before
 	// ended; it is zero at the start.
 	Next(last Ended[Out]) (Move[Op], bool)
-	// Clone returns an independent copy, AppendHash appends the whole state, as for a sim.Cloner.
+	// Clone returns an independent copy. Each player gets one, so a recipe can be played more than once.
 	Clone() Recipe[Op, Out]
-	AppendHash(b []byte) []byte
 }
 
 // Move is one step of a recipe: a pause, then an operation of the service or a write to a resource.
@@ -41,8 +39,7 @@ type Ended[Out any] struct {
 	Wrote *Wrote
 }
 
-// Player goes through a recipe. Without one, as its zero value is, it does nothing. A copy must get a recipe of its own
-// by Clone.
+// Player goes through a recipe. Without one, as its zero value is, it does nothing. Copies share the recipe.
 type Player[Op, Out any] struct {
 	recipe Recipe[Op, Out]
 	// move is the open move, or the next one; nil at the start and at the end. It is never changed: the next one is
@@ -105,27 +102,4 @@ func (p *Player[Op, Out]) Write(out *sim.Effects) { out.Send(p.move.Resource, p.
 // Answered reports whether m answers the move.
 func (p *Player[Op, Out]) Answered(m *Wrote) bool {
 	return p.Writes() && p.move.Write.Number == m.Number
-}
-
-// Clone returns an independent copy.
-func (p *Player[Op, Out]) Clone() Player[Op, Out] {
-	c := NewPlayer(p.recipe)
-	c.move = p.move
-	return c
-}
-
-// AppendHash appends the whole state; fold mixes an operation into a digest.
-func (p *Player[Op, Out]) AppendHash(b []byte, fold func(*Op, sim.Digest) sim.Digest) []byte {
-	b = append(b, byte(sim.Bit(p.Plays())<<1|sim.Bit(p.Open())))
-	if m := p.move; m != nil {
-		d := fold(&m.Op, sim.Digest(0).Mix(uint64(m.Think)).Mix(uint64(m.Resource)))
-		if m.Write != nil {
-			d = m.Write.Fold(d)
-		}
-		b = binary.LittleEndian.AppendUint64(b, uint64(d))
-	}
-	if p.Plays() {
-		b = p.recipe.AppendHash(b)
-	}
-	return b
 }

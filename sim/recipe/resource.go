@@ -1,7 +1,6 @@
 package recipe
 
 import (
-	"encoding/binary"
 	"strconv"
 
 	"schism/sim"
@@ -66,18 +65,6 @@ func (r *Resource) Step(_ sim.Time, ev sim.Event, out *sim.Effects) {
 	r.highest = max(r.highest, m.Token)
 	r.writes++
 	out.Send(ev.From, &Wrote{Number: m.Number, Place: r.writes, Accepted: true})
-}
-
-// Clone implements sim.Cloner.
-func (r *Resource) Clone() sim.Cloner {
-	d := *r
-	return &d
-}
-
-// AppendHash implements sim.Cloner.
-func (r *Resource) AppendHash(b []byte) []byte {
-	b = append(b, byte(sim.Bit(r.fenced)))
-	return binary.AppendUvarint(binary.AppendUvarint(b, uint64(r.highest)), r.writes)
 }
 
 // Kind returns "Write".

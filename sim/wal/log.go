@@ -9,7 +9,7 @@ import (
 )
 
 // Log is the writing end of a log. It is plain data: what it does next depends on its fields and its arguments alone.
-// Get one from Open; copy it with Clone only.
+// Get one from Open, and do not use two copies of it.
 type Log struct {
 	// name is the log's name, file that of the segment in use.
 	name, file string
@@ -142,25 +142,4 @@ func (l *Log) RemoveBefore(s SegmentID, out *sim.Effects) {
 			l.recorded = l.id
 		}
 	}
-}
-
-// Clone returns an independent copy.
-func (l *Log) Clone() Log {
-	c := *l
-	c.scratch = scratch{}
-	return c
-}
-
-// AppendHash appends a canonical encoding of the state to b.
-func (l *Log) AppendHash(b []byte) []byte {
-	b = binary.LittleEndian.AppendUint32(b, uint32(len(l.name)))
-	b = append(b, l.name...)
-	for _, id := range [...]SegmentID{l.id, l.prev.id, l.first, l.base, l.recorded} {
-		b = binary.LittleEndian.AppendUint32(b, uint32(id))
-	}
-	for _, v := range [...]uint64{uint64(l.size), uint64(l.sum), uint64(l.prev.size), uint64(l.prev.sum),
-		uint64(l.limit)} {
-		b = binary.LittleEndian.AppendUint64(b, v)
-	}
-	return b
 }

@@ -167,25 +167,3 @@ func TestBlankedRecordsAreSkippedAndNothingElse(t *testing.T) {
 		t.Errorf("repaired %+v, replayed %q, and all records are blanked out", repair, got)
 	}
 }
-
-// A log that is opened, copied and written on goes on in both copies alike.
-func TestClonesOfALogGoOnAlike(t *testing.T) {
-	d := &sim.Disk{}
-	l, _, _ := open(t, d)
-	put(d, &l, "shared")
-	other, copied := sim.CloneDisk(d), l.Clone()
-	if !bytes.Equal(l.AppendHash(nil), copied.AppendHash(nil)) {
-		t.Error("a copy has another hash")
-	}
-	put(d, &l, "one", "two")
-	put(other, &copied, "one")
-	if bytes.Equal(l.AppendHash(nil), copied.AppendHash(nil)) {
-		t.Error("different logs have one hash")
-	}
-	put(other, &copied, "two")
-	a, _ := d.ReadFile(segment(1))
-	b, _ := other.ReadFile(segment(1))
-	if !bytes.Equal(a, b) || !bytes.Equal(l.AppendHash(nil), copied.AppendHash(nil)) {
-		t.Error("the copies went apart")
-	}
-}

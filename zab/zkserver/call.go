@@ -17,7 +17,7 @@ type order interface {
 // handleOrder begins the operation of o.
 func (c *Client) handleOrder(o order, out *sim.Effects) {
 	op, server, isPinned := o.Call()
-	cfg := *c.cfg // clones share the configuration, and the history points into its list
+	cfg := *c.cfg // the history points into the old list
 	cfg.Ops = slices.Concat([]Operation{{In: op}}, cfg.Ops[c.next:])
 	cfg.Pipelines = false // a call waits for its answer
 	c.cfg = &cfg

@@ -55,7 +55,7 @@ func DefaultConfig(id sim.NodeID, voters []sim.NodeID) Config {
 	}
 }
 
-// policy is the part of a configuration that a server never changes; clones share it.
+// policy is the part of a configuration that a server never changes.
 type policy struct {
 	tick           time.Duration
 	snapshotEvery  zab.Index

@@ -1,7 +1,6 @@
 package zkserver
 
 import (
-	"encoding/binary"
 	"slices"
 	"strconv"
 	"strings"
@@ -9,7 +8,6 @@ import (
 
 	"schism/sim"
 	"schism/sim/recipe"
-	"schism/sim/wire"
 	"schism/zab/zkapi"
 )
 
@@ -190,13 +188,4 @@ func numberOf(name string) string { return name[max(0, len(name)-10):] }
 func (l *lock) Clone() Recipe {
 	d := *l
 	return &d
-}
-
-// AppendHash implements Recipe.
-func (l *lock) AppendHash(b []byte) []byte {
-	b = append(b, byte(l.step))
-	for _, x := range [...]uint64{uint64(l.moves), uint64(l.round), uint64(l.token), uint64(l.written), l.number} {
-		b = binary.AppendUvarint(b, x)
-	}
-	return wire.AppendTexts(b, slices.Clip([]string{l.mine}))
 }

@@ -8,16 +8,14 @@ import (
 	"schism/zab/zkapi"
 )
 
-// Mail is the memory of the messages between clients and servers. The machines of one world may share one; a clone
-// gets one of its own. The zero value is ready.
+// Mail is the memory of the messages between clients and servers. The machines of one world may share one. The zero
+// value is ready.
 type Mail struct {
 	requests sim.Slab[zkapi.Request]
 	replies  sim.Slab[zkapi.Reply]
 	pongs    sim.Slab[zkapi.PingReply]
 	// txns holds the last decoded transactions, since the servers of a world apply each at about the same time.
 	txns [4]decodedTxn
-	// private is set if one machine has made it for itself.
-	private bool
 }
 
 // decodedTxn is a transaction with its binary form.
@@ -46,18 +44,10 @@ func (m *Mail) Reset() {
 	m.pongs.Reset()
 }
 
-// orNew returns m, or a private Mail if m is nil.
+// orNew returns m, or a new Mail if m is nil.
 func (m *Mail) orNew() *Mail {
 	if m == nil {
-		return &Mail{private: true}
-	}
-	return m
-}
-
-// forClone returns the Mail of a clone that is made in the memory of a machine with m, which may be nil.
-func (m *Mail) forClone() *Mail {
-	if m == nil || !m.private {
-		return &Mail{private: true}
+		return &Mail{}
 	}
 	return m
 }

@@ -1,7 +1,6 @@
 package zkserver
 
 import (
-	"encoding/binary"
 	"slices"
 	"time"
 
@@ -167,9 +166,4 @@ func (w *MemberWork) change(r *memberRound, now *zkapi.Membership) *zkapi.Change
 func (m *members) Clone() Recipe {
 	d := *m
 	return &d
-}
-
-// AppendHash implements Recipe.
-func (m *members) AppendHash(b []byte) []byte {
-	return binary.AppendUvarint(append(b, byte(flag(m.reading))), uint64(m.next))
 }

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"schism/sim"
-	"schism/sim/simtest"
 	"schism/zab/zkapi"
 	"schism/zab/zkserver"
 )
@@ -75,14 +74,4 @@ func TestAClientChangesTheMembershipInManyWays(t *testing.T) {
 		}
 	}
 	t.Log(done)
-}
-
-func TestEveryFieldOfMembersReachesCloneAndHash(t *testing.T) {
-	simtest.CheckCloner(t, simtest.Harvest(changing(1), []sim.NodeID{sim.Client(1)}, 400, 600, 800, 1200, 2000),
-		simtest.Ignore("zkapi.WatchList.Relative", "set in what is sent only"),
-		simtest.Ignore("zkserver.ClientConfig", "never changes; clones share it"),
-		simtest.Ignore("zkserver.Client.mail", "memory for messages that have not been made yet"),
-		simtest.Ignore("zkserver.members.work", "never changes; clones share it"),
-		simtest.Ignore("zkserver.members.rounds", "never changes; clones share it"),
-		simtest.Shared("recipe.Player.move", "never changed: the next one is another"))
 }

@@ -1,7 +1,6 @@
 package zkserver
 
 import (
-	"encoding/binary"
 	"slices"
 	"strconv"
 	"time"
@@ -93,10 +92,4 @@ func (q *queue) take(items []string) Move {
 func (q *queue) Clone() Recipe {
 	d := *q
 	return &d
-}
-
-// AppendHash implements Recipe.
-func (q *queue) AppendHash(b []byte) []byte {
-	b = append(b, byte(flag(q.made)), byte(flag(q.taking)))
-	return binary.AppendUvarint(b, uint64(q.next))
 }

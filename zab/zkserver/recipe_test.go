@@ -6,7 +6,6 @@ import (
 
 	"schism/sim"
 	"schism/sim/recipe"
-	"schism/sim/simtest"
 	"schism/zab/zkserver"
 )
 
@@ -56,36 +55,4 @@ func TestClientsTakeALockInTurn(t *testing.T) {
 				holder[place-1], before)
 		}
 	}
-}
-
-func TestEveryFieldOfALockReachesCloneAndHash(t *testing.T) {
-	clients := []sim.NodeID{sim.Client(1), sim.Client(2)}
-	events := []uint64{400, 600, 700, 800, 1000, 1500, 2000, 2500}
-	simtest.CheckCloner(t, simtest.Harvest(contest(1), clients, events...),
-		simtest.Ignore("zkapi.WatchList.Relative", "set in what is sent only"),
-		simtest.Ignore("zkserver.ClientConfig", "never changes; clones share it"),
-		simtest.Ignore("zkserver.Client.mail", "memory for messages that have not been made yet"),
-		simtest.Ignore("zkserver.lock.client", "never changes"),
-		simtest.Ignore("zkserver.lock.resource", "never changes"),
-		simtest.Ignore("zkserver.lock.owns", "never changes"),
-		simtest.Ignore("zkserver.lock.rounds", "never changes; clones share it"),
-		simtest.Shared("recipe.Player.move", "never changed: the next one is another"))
-	simtest.CheckCloner(t, simtest.Harvest(contest(1), []sim.NodeID{sim.Client(4)}, events...)) // the resource
-}
-
-func TestEveryFieldOfAQueueReachesCloneAndHash(t *testing.T) {
-	work := zkserver.QueueWork{Items: 20, Looks: 20, ThinkMax: 100 * time.Millisecond}
-	var c sim.Config
-	c = world(1, everything(), 3, tuning{client: func(cc *zkserver.ClientConfig) {
-		cc.Recipe = work.Draw(c.Chooser, cc.ID)
-	}})
-	clients := []sim.NodeID{sim.Client(1), sim.Client(2)}
-	simtest.CheckCloner(t, simtest.Harvest(c, clients, 400, 600, 800, 1000, 1500, 2000),
-		simtest.Ignore("zkapi.WatchList.Relative", "set in what is sent only"),
-		simtest.Ignore("zkserver.ClientConfig", "never changes; clones share it"),
-		simtest.Ignore("zkserver.Client.mail", "memory for messages that have not been made yet"),
-		simtest.Ignore("zkserver.queue.work", "never changes; clones share it"),
-		simtest.Ignore("zkserver.queue.client", "never changes"),
-		simtest.Ignore("zkserver.queue.pauses", "never changes; clones share it"),
-		simtest.Shared("recipe.Player.move", "never changed: the next one is another"))
 }

@@ -28,7 +28,7 @@ const (
 )
 
 // Server is one server of the store: a zab.Peer, and above it the tree that its transactions build and the clients
-// that are connected. It is a sim.Machine, a sim.Recycler, a sim.Leader and a zab.Host.
+// that are connected. It is a sim.Machine, a sim.Leader and a zab.Host.
 //
 //  1. A write is answered when its own transaction is applied, and not before everything that the session had asked
 //     for earlier.

@@ -1,10 +1,8 @@
 package ztree
 
 import (
-	"encoding/binary"
 	"slices"
 
-	"schism/sim/wire"
 	"schism/zab/zkapi"
 )
 
@@ -63,29 +61,4 @@ func (q *preparation) expired() bool {
 	_, known := q.tree.session(id)
 	known = known || slices.ContainsFunc(q.sessions, func(s sessionChange) bool { return s.id == id && !s.closing })
 	return q.rules.Expired(known, q.Closing(id))
-}
-
-// Clone returns an independent copy.
-func (p *Prep) Clone() Prep {
-	return Prep{p.rules, slices.Clone(p.changes), slices.Clone(p.sessions)}
-}
-
-// AppendState appends everything outstanding.
-func (p *Prep) AppendState(b []byte) []byte {
-	b = binary.AppendUvarint(b, uint64(len(p.changes)))
-	for i := range p.changes {
-		c := &p.changes[i]
-		b = wire.AppendText(binary.AppendUvarint(b, uint64(c.zxid)), c.path)
-		b = append(b, flag(c.exists))
-		for _, v := range [...]zkapi.Version{c.version, c.aversion, c.creates, zkapi.Version(c.children)} {
-			b = wire.AppendSigned(b, int64(v))
-		}
-		b = zkapi.AppendACL(binary.AppendUvarint(b, uint64(c.owner)), c.acl)
-	}
-	b = binary.AppendUvarint(b, uint64(len(p.sessions)))
-	for _, s := range p.sessions {
-		b = binary.AppendUvarint(binary.AppendUvarint(b, uint64(s.zxid)), uint64(s.id))
-		b = append(b, flag(s.closing))
-	}
-	return b
 }

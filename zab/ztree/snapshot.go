@@ -78,23 +78,6 @@ func (s *Snapshot) Clone() Snapshot {
 	return c
 }
 
-// AppendState appends everything that the snapshot consists of.
-func (s *Snapshot) AppendState(b []byte) []byte {
-	b = wire.AppendTexts(wire.AppendText(b, string(s.data)), s.path)
-	b = append(b, flag(s.begun), flag(s.done))
-	w := &s.written
-	b = binary.AppendUvarint(binary.AppendUvarint(b, uint64(w.sum)), uint64(w.last))
-	return binary.AppendUvarint(binary.AppendUvarint(b, uint64(w.nodes)), uint64(w.sessions))
-}
-
-// flag returns 1 for true.
-func flag(b bool) byte {
-	if b {
-		return 1
-	}
-	return 0
-}
-
 // tally is what is counted of a tree that is written down.
 type tally struct {
 	sum             Digest

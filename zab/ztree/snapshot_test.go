@@ -244,14 +244,11 @@ func TestSnapshotsCanBeClonedHalfway(t *testing.T) {
 	a.Write(&s.tree, 2)
 	b := a.Clone()
 	for !b.Write(&s.tree, 1) {
-		if bytes.Equal(a.AppendState(nil), b.AppendState(nil)) {
-			t.Error("the state does not tell how far it is")
-		}
 	}
 	if !a.Write(&s.tree, math.MaxInt) || !bytes.Equal(a.Bytes(), want) || !bytes.Equal(b.Bytes(), want) {
 		t.Error("the clones come out differently")
 	}
-	if !bytes.Equal(a.AppendState(nil), b.AppendState(nil)) || !a.Write(&s.tree, 1) {
-		t.Error("the clones are different")
+	if !a.Write(&s.tree, 1) {
+		t.Error("a complete snapshot has more to write")
 	}
 }

@@ -2,11 +2,9 @@ package ztree
 
 import (
 	"cmp"
-	"encoding/binary"
 	"slices"
 	"strings"
 
-	"schism/sim/wire"
 	"schism/zab/zkapi"
 )
 
@@ -24,12 +22,10 @@ type Event struct {
 
 // Watches are the watches of the clients that are connected to a server (WatchManager).
 //
-//  1. list is sorted by path, then watcher, without duplicates, and no kinds are 0.
-//  2. While shared, list lies in memory that a clone reads too, and is copied before it is changed.
+// list is sorted by path, then watcher, without duplicates, and no kinds are 0.
 type Watches struct {
-	rules  *Rules
-	list   []watch
-	shared bool
+	rules *Rules
+	list  []watch
 }
 
 // watch is all that a watcher watches at a path.
@@ -123,7 +119,6 @@ func (w *Watches) Set(t *Tree, l *zkapi.WatchList, who Watcher, events []Event) 
 
 // Remove removes the watches of who.
 func (w *Watches) Remove(who Watcher) {
-	w.own()
 	w.list = slices.DeleteFunc(w.list, func(x watch) bool { return x.watcher == who })
 }
 
@@ -140,7 +135,6 @@ func (w *Watches) Select(op *zkapi.Op, who Watcher) zkapi.Code {
 		return zkapi.NoWatcher
 	}
 	if op.Kind == zkapi.RemoveWatches {
-		w.own()
 		if w.list[i].kinds &^= selected[op.Watcher]; w.list[i].kinds == 0 {
 			w.list = slices.Delete(w.list, i, i+1)
 		}
@@ -223,7 +217,6 @@ func (w *Watches) spend(path string, spent kinds) {
 	if kept {
 		return
 	}
-	w.own()
 	n := from
 	for _, x := range w.list[from:to] {
 		if x.kinds &^= spent; x.kinds != 0 {
@@ -249,34 +242,9 @@ func (w *Watches) find(path string, who Watcher) (int, bool) {
 
 // add adds k to what who watches at path.
 func (w *Watches) add(path string, who Watcher, k kinds) {
-	w.own()
 	i, found := w.find(path, who)
 	if !found {
 		w.list = slices.Insert(w.list, i, watch{path: path, watcher: who})
 	}
 	w.list[i].kinds |= k
-}
-
-// own makes list the set's alone.
-func (w *Watches) own() {
-	if w.shared {
-		w.list, w.shared = slices.Clone(w.list), false
-	}
-}
-
-// Clone returns an independent copy, which shares memory with w until either is changed.
-func (w *Watches) Clone() Watches {
-	w.shared = true
-	return *w
-}
-
-// AppendState appends everything that the set consists of.
-func (w *Watches) AppendState(b []byte) []byte {
-	b = binary.AppendUvarint(b, uint64(len(w.list)))
-	for i := range w.list {
-		x := &w.list[i]
-		b = wire.AppendText(append(b, byte(x.kinds)), x.path)
-		b = binary.AppendUvarint(b, uint64(x.watcher))
-	}
-	return b
 }

@@ -219,26 +219,25 @@ func TestSetWatchesMakesUpForWhatWasMissed(t *testing.T) {
 	}
 }
 
-func TestWatchersCanBeRemovedAndClonesAreIndependent(t *testing.T) {
-	s, w := newStore(t, nil), NewWatches(nil)
+func TestWatchersCanBeRemoved(t *testing.T) {
+	s, a, b := newStore(t, nil), NewWatches(nil), NewWatches(nil)
 	for _, text := range []string{"exists /a watch", "children / watch", "add-watch /b persistent"} {
-		s.observe(&w, 1, text)
-		s.observe(&w, 2, text)
+		for _, w := range []*Watches{&a, &b} {
+			s.observe(w, 1, text)
+			s.observe(w, 2, text)
+		}
 	}
-	before := string(w.AppendState(nil))
-	a, b, c := w.Clone(), w.Clone(), w.Clone()
 	a.Remove(1)
 	if a.Len() != 3 || b.Len() != 6 {
 		t.Errorf("%d and %d are left, want 3 and 6", a.Len(), b.Len())
 	}
-	s.observe(&c, 2, "exists /b watch")
 	events := s.fired(&b, "create /a 1")
 	if got := strings.Join(told(events), ", "); got != "1 NodeCreated /a, 2 NodeCreated /a, 1 NodeChildrenChanged /, "+
 		"2 NodeChildrenChanged /" {
 		t.Errorf("got %s", got)
 	}
-	if b.Len() != 2 || string(w.AppendState(nil)) != before {
-		t.Error("a clone has changed with another")
+	if b.Len() != 2 {
+		t.Errorf("%d are left after the events, want 2", b.Len())
 	}
 	if got := told(a.Trigger(s.zxid, s.changes, nil)); len(got) != 2 {
 		t.Errorf("got %q", got)

@@ -95,11 +95,6 @@ func (j *joiner) Next(last zkserver.Ended) (m zkserver.Move, more bool) {
 // Clone implements [zkserver.Recipe].
 func (j *joiner) Clone() zkserver.Recipe { return new(*j) }
 
-// AppendHash implements [zkserver.Recipe].
-func (j *joiner) AppendHash(b []byte) []byte {
-	return append(b, byte(j.step), j.rounds, byte(sim.Bit(j.permanent)))
-}
-
 // judgeJoins checks groupJoined.
 func judgeJoins(history []sim.Op) checker.Report {
 	r := checker.Passed(groupJoined, len(history))

@@ -152,6 +152,3 @@ func (s script[Op, Out]) Next(last recipe.Ended[Out]) (m recipe.Move[Op], more b
 
 // Clone implements [recipe.Recipe]. The state is in the client.
 func (s script[Op, Out]) Clone() recipe.Recipe[Op, Out] { return s }
-
-// AppendHash implements [recipe.Recipe].
-func (s script[Op, Out]) AppendHash(b []byte) []byte { return b }

@@ -5,8 +5,6 @@ import (
 	"testing"
 	"time"
 
-	"schism/raft"
-	"schism/raft/kvapi"
 	"schism/raft/kvserver"
 	"schism/sim"
 	"schism/sim/simtest"
@@ -49,31 +47,4 @@ func rough(seed uint64) sim.Config {
 
 func TestServerAndClientConform(t *testing.T) { simtest.CheckMachine(t, rough) }
 
-// crop returns machines of the nodes as they are at all sorts of moments of a rough run.
-func crop(nodes []sim.NodeID) []sim.Cloner {
-	busy := simtest.Moments(rough(1), 10, func(s *sim.StepInfo) bool {
-		return s.Event.Kind == sim.Receive && s.Node == sim.Server(5) && len(s.Effects) > 3
-	})
-	moves := simtest.Moments(rough(1), 4, func(s *sim.StepInfo) bool {
-		_, ok := s.Event.Msg.(*raft.TimeoutNow)
-		return ok
-	})
-	saves := simtest.Moments(rough(1), 4, func(s *sim.StepInfo) bool {
-		return slices.ContainsFunc(s.Effects, func(f sim.Effect) bool { return f.Kind == sim.EffectReplace })
-	})
-	streams := simtest.Moments(rough(1), 5, func(s *sim.StepInfo) bool {
-		_, ok := s.Event.Msg.(*kvapi.WatchResponse)
-		return ok
-	})
-	events := append(slices.Concat(busy, moves, saves, streams), 1, 20, 200, 400, 600, 1000, 2000)
-	slices.Sort(events)
-	return simtest.Harvest(rough(1), nodes, slices.Compact(events)...)
-}
-
-func TestEveryFieldOfAClientReachesCloneAndHash(t *testing.T) {
-	simtest.CheckCloner(t, crop([]sim.NodeID{sim.Client(1), sim.Client(2)}),
-		simtest.Ignore("recipe.Player.recipe", "none here; see TestEveryFieldOfARecipeReachesCloneAndHash"),
-		simtest.Ignore("kvserver.ClientConfig", "never changes; clones share it"),
-		simtest.Shared("kvserver.subscription.op", "part of the configuration"),
-		simtest.Ignore("sim.Slab", "memory for messages that have not been made yet"))
-}
+func TestStepsDependOnOwnEventsAlone(t *testing.T) { simtest.CheckReruns(t, rough) }

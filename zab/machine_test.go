@@ -26,3 +26,5 @@ func rough(seed uint64) sim.Config {
 }
 
 func TestPeerConforms(t *testing.T) { simtest.CheckMachine(t, rough) }
+
+func TestStepsDependOnOwnEventsAlone(t *testing.T) { simtest.CheckReruns(t, rough) }

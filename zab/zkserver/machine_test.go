@@ -1,7 +1,6 @@
 package zkserver_test
 
 import (
-	"slices"
 	"testing"
 	"time"
 
@@ -57,47 +56,4 @@ func rough(seed uint64) sim.Config {
 
 func TestServerAndClientConform(t *testing.T) { simtest.CheckMachine(t, rough) }
 
-// crop returns machines of the nodes as they are at all sorts of moments of a rough run.
-func crop(t *testing.T, nodes []sim.NodeID) []sim.Cloner {
-	t.Helper()
-	moments := func(n int, match func(*sim.StepInfo) bool) []uint64 {
-		found := simtest.Moments(rough(1), n, match)
-		if len(found) == 0 {
-			t.Fatal("the run is not rough enough")
-		}
-		return found
-	}
-	events := []uint64{1, 20, 200, 300, 400, 500, 600, 800, 1000, 1500, 2000}
-	events = append(events, moments(2, func(s *sim.StepInfo) bool {
-		return slices.ContainsFunc(s.Effects, func(f sim.Effect) bool { return f.Kind == sim.EffectReplace })
-	})...)
-	events = append(events, moments(6, func(s *sim.StepInfo) bool {
-		return s.Event.Kind == sim.TaskRun && s.Event.Task == zab.MaxTimer+3 // a snapshot is being written
-	})...)
-	events = append(events, moments(4, func(s *sim.StepInfo) bool {
-		m, ok := s.Event.Msg.(*zab.Forward)
-		if !ok {
-			return false
-		}
-		_, ok = m.Body.(*zkserver.LearnerSync)
-		return ok
-	})...)
-	events = append(events, moments(12, func(s *sim.StepInfo) bool {
-		m, ok := s.Event.Msg.(*zab.Forward)
-		if !ok {
-			return false
-		}
-		_, ok = m.Body.(*zkserver.LearnerRequest)
-		return ok
-	})...)
-	slices.Sort(events)
-	return simtest.Harvest(rough(1), nodes, slices.Compact(events)...)
-}
-
-func TestEveryFieldOfAClientReachesCloneAndHash(t *testing.T) {
-	simtest.CheckCloner(t, crop(t, []sim.NodeID{sim.Client(1), sim.Client(2)}),
-		simtest.Ignore("recipe.Player.recipe", "none here; see TestEveryFieldOfALockReachesCloneAndHash"),
-		simtest.Ignore("zkapi.WatchList.Relative", "set in what is sent only"),
-		simtest.Ignore("zkserver.ClientConfig", "never changes; clones share it"),
-		simtest.Ignore("zkserver.Client.mail", "memory for messages that have not been made yet"))
-}
+func TestStepsDependOnOwnEventsAlone(t *testing.T) { simtest.CheckReruns(t, rough) }
