@@ -107,7 +107,7 @@ func (a *application) do(x *zkapi.Delta) {
 // create creates a node. The number of children that the parent has ever had, and its Pzxid, never go back, even
 // if the node is there already or has been deleted since.
 func (a *application) create(x *zkapi.Delta) zkapi.Code {
-	parent := a.own(zkapi.Parent(x.Path))
+	parent := a.find(zkapi.Parent(x.Path))
 	if parent == nil {
 		return zkapi.NoNode
 	}
@@ -133,7 +133,7 @@ func (a *application) create(x *zkapi.Delta) zkapi.Code {
 // delete deletes the node at path, and all below it: if there is anything below it, it was created later and will be
 // again. The Pzxid of the parent never goes back.
 func (a *application) delete(path string) zkapi.Code {
-	parent := a.own(zkapi.Parent(path))
+	parent := a.find(zkapi.Parent(path))
 	if parent == nil {
 		return zkapi.NoNode
 	}
@@ -152,7 +152,7 @@ func (a *application) delete(path string) zkapi.Code {
 
 // setData sets the data of the node at path.
 func (a *application) setData(path string, x *zkapi.Delta) zkapi.Code {
-	n := a.own(path)
+	n := a.find(path)
 	if n == nil {
 		return zkapi.NoNode
 	}
@@ -166,7 +166,7 @@ func (a *application) setData(path string, x *zkapi.Delta) zkapi.Code {
 
 // setACL sets the access list of a node. No watch sees it.
 func (a *application) setACL(x *zkapi.Delta) zkapi.Code {
-	n := a.own(x.Path)
+	n := a.find(x.Path)
 	if n == nil {
 		return zkapi.NoNode
 	}

@@ -55,27 +55,6 @@ func BenchmarkApplyCreateAndDelete(b *testing.B) {
 	}}})
 }
 
-func BenchmarkCloneOfLargeTree(b *testing.B) {
-	s := large(b)
-	b.ReportAllocs()
-	for b.Loop() {
-		_ = s.tree.Clone()
-	}
-}
-
-// BenchmarkForkOfLargeTree clones a tree and changes a node of the clone.
-func BenchmarkForkOfLargeTree(b *testing.B) {
-	s := large(b)
-	txn := &zkapi.Txn{Delta: zkapi.Delta{
-		Kind: zkapi.SetDataTxn, Path: "/parent-50/child-50", Data: "17", Version: 1}}
-	var changes []Change
-	b.ReportAllocs()
-	for b.Loop() {
-		c := s.tree.Clone()
-		_, changes = c.Apply(s.zxid+1, txn, changes[:0])
-	}
-}
-
 func BenchmarkEncodeAndDecodeLargeTree(b *testing.B) {
 	s := large(b)
 	b.ReportAllocs()

@@ -7,19 +7,14 @@ import (
 	"schism/zab/zkapi"
 )
 
-// owner is the mark of a tree on the nodes that no other tree reads. It is compared by its address alone.
-type owner struct{ _ byte }
-
 // node is a znode.
 //
 //  1. children is sorted by name, without duplicates.
 //  2. hash is the digest of everything else but the children; place is that of the names from the root to here.
-//  3. Nothing but a tree whose mark is owner changes the node, or appends to its children. data and acl are
-//     immutable in any case.
+//  3. data and acl are immutable.
 type node struct {
-	owner *owner
-	name  string
-	data  string
+	name string
+	data string
 	// acl is nil where everybody may do everything.
 	acl []zkapi.ACL
 	// stat has no Cversion, DataLength and NumChildren: they follow from the rest.
@@ -81,39 +76,6 @@ func (t *Tree) find(path string) *node {
 	return n
 }
 
-// own returns the node at path for changing, nil if there is none: it and all above it belong to the tree alone.
-func (t *Tree) own(path string) *node {
-	if path == "" || path[0] != '/' {
-		return nil
-	}
-	if t.mark == nil {
-		t.mark = &owner{}
-	}
-	if t.root.owner != t.mark {
-		t.root = t.root.copy(t.mark)
-	}
-	n := t.root
-	for rest := path[1:]; rest != ""; {
-		name, more, _ := strings.Cut(rest, "/")
-		i, ok := n.child(name)
-		if !ok {
-			return nil
-		}
-		if n.children[i].owner != t.mark {
-			n.children[i] = n.children[i].copy(t.mark)
-		}
-		n, rest = n.children[i], more
-	}
-	return n
-}
-
-// copy returns a copy that belongs to the tree with the mark.
-func (n *node) copy(mark *owner) *node {
-	c := *n
-	c.owner, c.children = mark, slices.Clone(n.children)
-	return &c
-}
-
 // renew brings hash and sum up to date after n was changed.
 func (t *Tree) renew(n *node) {
 	t.sum -= n.hash
@@ -121,9 +83,9 @@ func (t *Tree) renew(n *node) {
 	t.sum += n.hash
 }
 
-// insert adds a child to parent, both of which belong to the tree.
+// insert adds a child to parent.
 func (t *Tree) insert(parent, n *node, i int) {
-	n.owner, n.place = t.mark, placeBelow(parent.place, n.name)
+	n.place = placeBelow(parent.place, n.name)
 	n.hash = n.digest()
 	parent.children = slices.Insert(parent.children, i, n)
 	t.count(n, 1)

@@ -179,10 +179,19 @@ func checkCounts(t interface{ Fatalf(string, ...any) }, tree *Tree) {
 	}
 }
 
+// after returns a new tree that has applied txns.
+func after(txns []zkapi.Txn) Tree {
+	tree := New(nil, "")
+	for i := range txns {
+		tree.Apply(zkapi.Zxid(i+1), &txns[i], nil)
+	}
+	return tree
+}
+
 // history draws a list of transactions, with what the tree is after each: trees[i] has applied the first i.
 func history(t *rapid.T, n int) (txns []zkapi.Txn, trees []Tree) {
 	tree, prep := New(nil, ""), NewPrep(nil)
-	trees = append(trees, tree.Clone())
+	trees = append(trees, after(nil))
 	for i := range n {
 		z := zkapi.Zxid(i + 1)
 		r := &Request{Session: zkapi.SessionID(i + 1), Op: &zkapi.Op{Kind: zkapi.CreateSession, Timeout: 1}}
@@ -193,7 +202,7 @@ func history(t *rapid.T, n int) (txns []zkapi.Txn, trees []Tree) {
 		tree.Apply(z, &txn, nil)
 		prep.Applied(z)
 		txns = append(txns, txn)
-		trees = append(trees, tree.Clone())
+		trees = append(trees, after(txns))
 	}
 	return txns, trees
 }
@@ -204,7 +213,7 @@ func TestApplyingAgainDoesNoHarm(t *testing.T) {
 		txns, trees := history(t, 40)
 		from := rapid.IntRange(0, len(txns)).Draw(t, "from")
 		over := rapid.IntRange(from, len(txns)).Draw(t, "over")
-		tree := trees[over].Clone()
+		tree := after(txns[:over])
 		for i, txn := range txns[from:] {
 			tree.Apply(zkapi.Zxid(from+i+1), &txn, nil)
 		}
@@ -238,7 +247,7 @@ func TestFuzzySnapshotsComeOutRight(t *testing.T) {
 
 // same compares whole trees.
 func same(t interface{ Fatalf(string, ...any) }, want, got *Tree) {
-	if want.Digest() != got.Digest() || string(want.AppendState(nil)) != string(got.AppendState(nil)) {
+	if want.Digest() != got.Digest() || string(want.Encode()) != string(got.Encode()) {
 		t.Fatalf("(-want +got):\n%s", cmp.Diff(describe(want), describe(got)))
 	}
 }
@@ -253,31 +262,4 @@ func describe(tree *Tree) map[string]string {
 		lines[s.id.String()] = s.timeout.String()
 	}
 	return lines
-}
-
-// TestClonesAreIndependent: trees that were cloned on the way stay what they were.
-func TestClonesAreIndependent(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
-		txns, trees := history(t, 30)
-		var digests []Digest
-		var states []string
-		for i := range trees {
-			digests = append(digests, trees[i].Digest())
-			states = append(states, string(trees[i].AppendState(nil)))
-		}
-		for range 10 {
-			i := rapid.IntRange(0, len(txns)-1).Draw(t, "tree")
-			clone := trees[i].Clone()
-			for j := i; j < min(i+3, len(txns)); j++ {
-				clone.Apply(zkapi.Zxid(j+1), &txns[j], nil)
-				same(t, &trees[j+1], &clone)
-			}
-		}
-		for i := range trees {
-			checkCounts(t, &trees[i])
-			if trees[i].Digest() != digests[i] || string(trees[i].AppendState(nil)) != states[i] {
-				t.Fatalf("tree %d has changed", i)
-			}
-		}
-	})
 }

@@ -25,7 +25,7 @@ func Decode(data []byte, rules *Rules) (Tree, error) {
 	}
 	body, tail := data[1:len(data)-8], data[len(data)-8:]
 	r := reader{Decoder: zkapi.NewDecoder(body)}
-	r.tree.rules, r.tree.mark = rules.complete(), &owner{}
+	r.tree.rules = rules.complete()
 	r.head()
 	for r.node() {
 	}
@@ -101,7 +101,7 @@ func (r *reader) node() bool {
 
 // content reads what a node consists of.
 func (r *reader) content() *node {
-	n := &node{owner: r.tree.mark, name: r.Text(zkapi.MaxPath), data: r.Text(zkapi.MaxData), acl: r.ACL()}
+	n := &node{name: r.Text(zkapi.MaxPath), data: r.Text(zkapi.MaxData), acl: r.ACL()}
 	s := &n.stat
 	s.Czxid, s.Mzxid, s.Pzxid = zkapi.Zxid(r.Number()), zkapi.Zxid(r.Number()), zkapi.Zxid(r.Number())
 	s.Ctime, s.Mtime = zkapi.Millis(r.long()), zkapi.Millis(r.long())

@@ -132,24 +132,12 @@ func (w *writer) below(n *node, depth int, last []string) bool {
 	return true
 }
 
-// AppendState appends everything that the tree consists of.
-func (t *Tree) AppendState(b []byte) []byte { return append(t.root.appendAll(t.appendHead(b), 0), 0) }
-
 // appendHead appends what is not nodes.
 func (t *Tree) appendHead(b []byte) []byte {
 	b = binary.AppendUvarint(b, uint64(t.last))
 	b = binary.AppendUvarint(b, uint64(len(t.sessions)))
 	for _, n := range t.sessions {
 		b = wire.AppendSigned(binary.AppendUvarint(b, uint64(n.id)), int64(n.timeout))
-	}
-	return b
-}
-
-// appendAll appends n and all below it.
-func (n *node) appendAll(b []byte, depth int) []byte {
-	b = n.append(b, depth)
-	for _, c := range n.children {
-		b = c.appendAll(b, depth+1)
 	}
 	return b
 }

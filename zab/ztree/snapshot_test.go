@@ -145,7 +145,7 @@ func FuzzDecodeForged(f *testing.F) {
 	f.Add(data[1 : len(data)-8])
 	f.Fuzz(func(t *testing.T, body []byte) {
 		r := reader{Decoder: zkapi.NewDecoder(body)}
-		r.tree.rules, r.tree.mark = &right, &owner{}
+		r.tree.rules = &right
 		r.head()
 		for r.node() {
 		}

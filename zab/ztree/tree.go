@@ -14,15 +14,12 @@ import (
 //  1. The root, SystemPath and ConfigPath are always there. Every node but the root has a parent.
 //  2. sum is the sum of the hashes of all nodes and sessions, nodes is the number of nodes, and owned that of those
 //     with an EphemeralOwner.
-//  3. sessions is sorted by id, without duplicates, and its elements are never changed: a change makes a new slice.
-//  4. A node without the tree's mark may be part of another tree, a clone, and is copied before it is changed, and
-//     so is everything above it.
-//  5. last is the highest zxid that was applied as a whole. Nodes may know of later ones only while transactions are
+//  3. sessions is sorted by id, without duplicates.
+//  4. last is the highest zxid that was applied as a whole. Nodes may know of later ones only while transactions are
 //     applied again over a snapshot that was written down while others were applied.
 type Tree struct {
 	rules    *Rules
 	last     zkapi.Zxid
-	mark     *owner
 	root     *node
 	nodes    int
 	owned    int
@@ -39,8 +36,8 @@ type session struct {
 // New returns a tree with nothing but the root, SystemPath and ConfigPath, whose data is config. Where rules has a nil
 // field, or is nil, the right rule holds.
 func New(rules *Rules, config string) Tree {
-	t := Tree{rules: rules.complete(), mark: &owner{}}
-	t.root = &node{owner: t.mark, place: rootPlace}
+	t := Tree{rules: rules.complete()}
+	t.root = &node{place: rootPlace}
 	t.root.hash = t.root.digest()
 	t.count(t.root, 1)
 	system := &node{name: zkapi.Base(zkapi.SystemPath)}
@@ -48,13 +45,6 @@ func New(rules *Rules, config string) Tree {
 	t.insert(system, &node{name: zkapi.Base(zkapi.ConfigPath), data: config, acl: zkapi.ConfigACL(),
 		stat: zkapi.Stat{Version: -1, Aversion: -1}}, 0)
 	return t
-}
-
-// Clone returns an independent copy, which shares memory with t until either is changed. It costs the same however
-// large the tree is.
-func (t *Tree) Clone() Tree {
-	t.mark = nil
-	return *t
 }
 
 // LastProcessed returns the zxid of the last transaction that was applied; Apply sets it.
@@ -90,22 +80,20 @@ func (t *Tree) session(id zkapi.SessionID) (int, bool) {
 // openSession adds a session, or gives the one that is there a new timeout.
 func (t *Tree) openSession(s session) {
 	i, found := t.session(s.id)
-	list := slices.Clip(slices.Clone(t.sessions))
 	if found {
-		t.sum -= list[i].digest()
-		list[i] = s
+		t.sum -= t.sessions[i].digest()
+		t.sessions[i] = s
 	} else {
-		list = slices.Insert(list, i, s)
+		t.sessions = slices.Insert(t.sessions, i, s)
 	}
 	t.sum += s.digest()
-	t.sessions = list
 }
 
 // dropSession removes a session if it is there.
 func (t *Tree) dropSession(id zkapi.SessionID) {
 	if i, found := t.session(id); found {
 		t.sum -= t.sessions[i].digest()
-		t.sessions = slices.Delete(slices.Clone(t.sessions), i, i+1)
+		t.sessions = slices.Delete(t.sessions, i, i+1)
 	}
 }
 

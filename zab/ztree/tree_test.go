@@ -234,7 +234,7 @@ func TestVersionsSkipAny(t *testing.T) {
 		}
 	}
 	s := newStore(t, nil)
-	n := s.tree.own("/")
+	n := s.tree.find("/")
 	n.stat.Version, n.stat.Aversion = -2, -2
 	s.tree.renew(n)
 	data, acl := s.do(1, "set / 1 version -2").Stat, s.do(1, "set-acl / version -2 acl world:anyone:cdrwa").Stat
@@ -303,7 +303,10 @@ func TestDeletingAgainTakesWhatIsBelow(t *testing.T) {
 		txns = append(txns, s.propose(1, text))
 		s.apply()
 	}
-	before := s.tree.Clone()
+	before, err := Decode(s.tree.Encode(), nil)
+	if err != nil {
+		t.Fatal(err)
+	}
 	for i := range txns {
 		s.tree.Apply(zkapi.Zxid(3+i), &txns[i], nil)
 		checkCounts(tester{t}, &s.tree)
@@ -330,13 +333,13 @@ func TestSequentialNamesNeverComeBack(t *testing.T) {
 	create("/p/n-0000000003")
 	s.want(zkapi.NodeExists, "create /p/other 1")
 	create("/p/n-0000000004")
-	n := s.tree.own("/p")
+	n := s.tree.find("/p")
 	n.creates = 1<<31 - 1
 	s.tree.renew(n)
 	create("/p/n-2147483647")
 	create("/p/n--2147483648")
 	create("/p/n--2147483647")
-	n = s.tree.own("/p")
+	n = s.tree.find("/p")
 	n.creates = -1
 	s.tree.renew(n)
 	create("/p/n--000000001")

@@ -8,6 +8,7 @@ import (
 	"schism/zab"
 	"schism/zab/zkapi"
 	"schism/zab/zkserver"
+	"schism/zab/ztree"
 )
 
 // wrapped is the common part of all decorators.
@@ -33,7 +34,11 @@ func (t tailSaver) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
 // saveTail saves the tree as it will be after the last transaction of the log. The snapshot counts as one of the
 // present state, like every snapshot during which transactions are applied.
 func (t tailSaver) saveTail(out *sim.Effects) {
-	peer, tree := t.Zab(), t.Tree().Clone()
+	tree, err := ztree.Decode(t.Tree().Encode(), nil)
+	if err != nil {
+		panic(err)
+	}
+	peer := t.Zab()
 	applied, last := peer.AppliedIndex(), peer.History().LastIndex()
 	for _, logged := range peer.History().Txns(applied, last) {
 		txn, err := zkapi.DecodeTxn(logged.Data)
