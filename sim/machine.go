@@ -14,8 +14,8 @@ type Machine interface {
 	Step(now Time, ev Event, out *Effects)
 }
 
-// A Cloner is a machine whose state can be copied and fingerprinted, for exhaustive search and
-// for checkpoints.
+// A Cloner is a machine whose state can be copied and fingerprinted. The world does not need
+// that; package simtest uses it to check that a step depends on the state alone.
 type Cloner interface {
 	Machine
 	// Clone returns an independent copy; steps of one never show in the other.
@@ -23,15 +23,6 @@ type Cloner interface {
 	// AppendHash appends a canonical encoding of the whole state to b: equal states append
 	// equal bytes, different states different bytes.
 	AppendHash(b []byte) []byte
-}
-
-// A Recycler is a Cloner that can be copied into memory that nobody needs any more, so that forking worlds again
-// and again allocates next to nothing.
-type Recycler interface {
-	Cloner
-	// CloneInto does what Clone does, and may use the memory of old for it: a machine that is never stepped or
-	// looked at again. old may be nil or of another type.
-	CloneInto(old Machine) Cloner
 }
 
 // A Message travels between nodes. It is immutable once sent: sender, network and receivers share

@@ -2,6 +2,7 @@ package simtest_test
 
 import (
 	"bytes"
+	"encoding/binary"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -224,4 +225,22 @@ func TestHarvestFindsMachinesAtMoments(t *testing.T) {
 	if len(crop) < 5 || bytes.Equal(crop[len(crop)-1].AppendHash(nil), crop[len(crop)-3].AppendHash(nil)) {
 		t.Errorf("harvested %d machines: %v", len(crop), crop)
 	}
+}
+
+// masked is a machine whose hash forgets the top bits.
+type masked struct {
+	flags uint8
+	count int64
+}
+
+func (m *masked) Step(sim.Time, sim.Event, *sim.Effects) {}
+func (m *masked) Clone() sim.Cloner                      { c := *m; return &c }
+func (m *masked) AppendHash(b []byte) []byte {
+	return binary.BigEndian.AppendUint64(append(b, m.flags&0x7f), uint64(m.count)<<1)
+}
+
+func TestTheTopBitMustReachTheHash(t *testing.T) {
+	said := failures(func(t simtest.T) { simtest.CheckCloner(t, []sim.Cloner{&masked{}}) })
+	wantFailure(t, said, "masked.flags (simtest_test.masked.flags) misses the hash: bit 7 is flipped")
+	wantFailure(t, said, "masked.count (simtest_test.masked.count) misses the hash: bit 63 is flipped")
 }

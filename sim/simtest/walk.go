@@ -1,7 +1,6 @@
 package simtest
 
 import (
-	"bytes"
 	"cmp"
 	"fmt"
 	"reflect"
@@ -55,39 +54,12 @@ func newWalker(excuses []Excuse) *walker {
 // machine checks m and its clones.
 func (w *walker) machine(m sim.Cloner) {
 	m, v := addressable(m)
-	s, problem := newSubject(m, m.Clone())
+	s, problem := newSubject(m)
 	if problem != "" {
 		w.problem(problem, "%s", problem)
 		return
 	}
-	w.from(s, v)
-}
 
-// recycled checks the clone of m that is made with the memory of a copy of used, if m can make one.
-func (w *walker) recycled(m, used sim.Cloner) {
-	m, v := addressable(m)
-	r, ok := m.(sim.Recycler)
-	if !ok {
-		return
-	}
-	before, usedBefore := m.AppendHash(nil), used.AppendHash(nil)
-	s, problem := newSubject(m, r.CloneInto(used.Clone()))
-	switch {
-	case !bytes.Equal(before, s.hash):
-		problem = fmt.Sprintf("%T: it changes the machine that it clones", m)
-	case !bytes.Equal(usedBefore, used.AppendHash(nil)):
-		problem = fmt.Sprintf("%T: it changes what shares memory with the used machine", m)
-	}
-	if problem != "" {
-		w.problem("CloneInto "+problem, "CloneInto: %s", problem)
-		return
-	}
-	s.recycled = true
-	w.from(s, v)
-}
-
-// from walks the subject, whose value is v, from its root.
-func (w *walker) from(s *subject, v reflect.Value) {
 	_, c := addressable(s.clone)
 	w.subject, w.visited = s, map[visit]bool{}
 	w.walk(v, c, spot{path: typeName(v.Type()), places: []string{typeName(v.Type())}})
