@@ -76,13 +76,6 @@
 //   - Package simtest tests that machines keep the rules that make runs repeatable.
 //   - Package rapidtest draws runs with rapid.
 //
-// # Exhaustive search
-//
-// [Exhaust] is a chooser that enumerates all sequences of choices: the orders of simultaneous events, losses and
-// delays. The number of runs grows exponentially, and equal states are not merged, so keep the world small.
-// [Exhaust.Truncated] reports whether the search has left out choices. The file raft/exhaustive_test.go searches the
-// elections of Raft in this way.
-//
 // # Skipping steps
 //
 // Most steps are heartbeats that change nothing. The world computes the [Topics] of each step, such as a change of
