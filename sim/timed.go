@@ -90,7 +90,7 @@ func (c Control) updateClaims(p Property) {
 		if c.w.claims == nil {
 			c.w.claims = map[Property][]claim{}
 		}
-		c.w.claims[p] = append(slices.Clip(stack), claim{c.timed, c.w.restorer(p), *c.w.holderOf(p)})
+		c.w.claims[p] = append(stack, claim{c.timed, c.w.restorer(p), *c.w.holderOf(p)})
 		c.timed.claimed = append(c.timed.claimed, p)
 	}
 }
@@ -173,7 +173,7 @@ func (w *World) endFault(f *timedFault) {
 
 	wasActive := len(f.jumps) > 0
 	for _, p := range f.claimed {
-		stack := slices.Clone(w.claims[p])
+		stack := w.claims[p]
 		i := slices.IndexFunc(stack, func(other claim) bool { return other.by == f })
 		switch {
 		case i < 0:
