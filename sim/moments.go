@@ -62,13 +62,23 @@ func (w *World) noteDue(p *pending) {
 	m.Digest = m.Digest.Mix(uint64(w.now)).Mix(w.result.Events).Mix(uint64(moment.To)<<8 | uint64(p.kind))
 }
 
-// readsCut reports whether the link l is cut. All code whose result reaches a node must ask in this way, or a sweep
-// would miss its moments. msg is the message that is about to pass the link, or nil.
+// readsCut reports whether the link l is cut. All code whose result reaches a node must ask in this way, or call
+// [View.NoteRead]; otherwise a sweep would miss its moments. msg is the message that is about to pass the link,
+// or nil.
 func (w *World) readsCut(l *link, from, to NodeID, msg Message) bool {
 	if w.cfg.Moments != nil {
 		w.noteRead(from, to, msg)
 	}
 	return l.cut
+}
+
+// NoteRead records that the state of a directed link decides the further course of the run, as when a client chooses
+// its server. [View.IsCut] and the like record nothing, since most of their callers only observe. NoteRead is
+// exported for schism's own packages only.
+func (v View) NoteRead(from, to NodeID) {
+	if v.w.cfg.Moments != nil {
+		v.w.noteRead(from, to, nil)
+	}
 }
 
 func (w *World) noteRead(from, to NodeID, msg Message) {

@@ -20,6 +20,8 @@ func (d *Desk) connect(o *Order) {
 
 	v := d.board.View()
 	for _, n := range slices.Concat([]sim.NodeID{o.Server}, v.Leaders(), v.Servers()) {
+		v.NoteRead(d.id, n)
+		v.NoteRead(n, d.id)
 		if v.Up(n) && !v.Paused(n) && !v.LosesAll(d.id, n) && !v.LosesAll(n, d.id) {
 			o.Server = n
 			return

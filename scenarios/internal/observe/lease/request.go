@@ -37,7 +37,10 @@ func (m *Monitor) IsMarkedRequest(v sim.View, from, to sim.NodeID) bool {
 // overtakes reports whether the predecessor of the new holder h is another worker, and cannot reach a grantor.
 func (m *Monitor) overtakes(v sim.View, h holder) bool {
 	predecessor := m.lastHolder(h.lock).node
-	isOutOfReach := func(g sim.NodeID) bool { return v.LinkCondition(predecessor, g) == sim.Broken }
+	isOutOfReach := func(g sim.NodeID) bool {
+		v.NoteRead(predecessor, g) // a fault may wait for the mark
+		return v.LinkCondition(predecessor, g) == sim.Broken
+	}
 	return predecessor != 0 && predecessor != h.node && slices.ContainsFunc(m.Grantors, isOutOfReach)
 }
 
