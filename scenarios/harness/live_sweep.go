@@ -14,8 +14,8 @@ import (
 // This file lets a test in steps sweep a fault over some of its steps.
 
 // BeginRange begins the range of a sweep, and returns the line for the fault in text. If the run has the fault of a
-// sweep, the range ends with that. Otherwise the run is the base run, and lists its moments until EndRange.
-func (l *liveRun) BeginRange(text string) (nemesis.Entry, error) {
+// sweep, the range ends with that. A base run lists its moments until EndRange.
+func (l *liveRun) BeginRange(text string, isBase bool) (nemesis.Entry, error) {
 	names := l.runner.names(l.open)
 	names.TakesRange = true
 	line, err := experiment.ParseRange(text, names)
@@ -24,7 +24,7 @@ func (l *liveRun) BeginRange(text string) (nemesis.Entry, error) {
 	}
 
 	l.moments.From = l.Now()
-	l.moments.IsListed = l.swept == nil
+	l.moments.IsListed = isBase
 	return line, nil
 }
 

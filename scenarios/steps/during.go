@@ -26,6 +26,7 @@ import (
 // The test first runs without the fault. Then a subtest such as "run=17" repeats it for each run of the sweep, and the
 // log has the table and the claim; see docs/reference/experiments.md. A duration counts from the time at which f has
 // returned in the first run. Without options or variables that name the seeds, only the first seed is swept.
+// If the test skips that seed, it fails.
 //
 // A test can call During once. [Start] and [Check] refuse it.
 func (c *Cluster) During(fault string, f func()) {
@@ -40,11 +41,11 @@ func (c *Cluster) During(fault string, f func()) {
 	}
 
 	r.sweep.hasBegun = true
-	line, err := r.live.BeginRange(fault)
+	line, err := r.live.BeginRange(fault, r.sweep.isBase)
 	if err != nil {
 		r.t.Fatalf("During %s: %v", printable.Excerpt(fault), err)
 	}
-	if r.sweep.plan != nil {
+	if !r.sweep.isBase {
 		f()
 		return
 	}
@@ -59,6 +60,8 @@ func (c *Cluster) During(fault string, f func()) {
 
 // sweep is the part that one run of [Run] has in a sweep.
 type sweep struct {
+	// isBase is set in the first run of a seed that is swept.
+	isBase bool
 	// plan is nil until During has returned in the base run. In any other run, index is that of its element of Runs.
 	plan  *ranges.Plan
 	index int
@@ -73,6 +76,39 @@ type sweep struct {
 func (s *sweep) noteTurn(now sim.Time) {
 	if s != nil && s.isListing {
 		s.turns = append(s.turns, now)
+	}
+}
+
+// sweeps reports whether Run sweeps a seed whose test calls During.
+func (e *session) sweeps(seed uint64) bool { return e.SeedsGiven || seed == e.Seeds.First }
+
+// sweptSeeds records which seeds of Run have reached the end of a test with During.
+type sweptSeeds struct {
+	// hasBase is set once a seed that is to be swept has begun, and hasSweep once the sweep of one has.
+	hasBase, hasSweep bool
+	// other is the lowest of the other seeds, if hasOther is set.
+	other    uint64
+	hasOther bool
+}
+
+// noteSeed records the first run of a seed, at the beginning of its test and after its return.
+func (e *session) noteSeed(seed uint64, s *sweep) {
+	e.mutex.Lock()
+	defer e.mutex.Unlock()
+	w := &e.swept
+	w.hasBase = w.hasBase || s.isBase
+	w.hasSweep = w.hasSweep || s.plan != nil
+	if s.hasBegun && !s.isBase && (!w.hasOther || seed < w.other) {
+		w.other, w.hasOther = seed, true
+	}
+}
+
+// requireSweep fails a test with During that would otherwise pass without any run that has the fault.
+func (e *session) requireSweep() {
+	e.t.Helper()
+	if w := e.swept; w.hasBase && w.hasOther && !w.hasSweep && !e.t.Failed() {
+		e.t.Errorf("nothing was swept, since seed %d was skipped, had a known finding or did not call During; "+
+			"use WithSeeds to name another one, such as %d", e.Seeds.First, w.other)
 	}
 }
 

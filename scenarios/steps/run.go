@@ -37,7 +37,7 @@ type live interface {
 	NoteWait(experiment.Wait)
 	Parse(text string) (nemesis.Entry, error)
 	Add(nemesis.Entry) error
-	BeginRange(text string) (nemesis.Entry, error)
+	BeginRange(text string, isBase bool) (nemesis.Entry, error)
 	EndRange(line nemesis.Entry, turns []sim.Time) (*ranges.Plan, error)
 	Moments() *sim.Moments
 	Steps() int

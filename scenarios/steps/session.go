@@ -52,6 +52,7 @@ type session struct {
 	timed map[uint64]bool
 	idle  idleFaults
 	plan  planUse
+	swept sweptSeeds
 	// caveats show that the test may not do what it says. They precede the notices, which cannot crowd them out.
 	caveats, notices []string
 	// violation is the case of the violation that has ended the session, or nil. report is its report.

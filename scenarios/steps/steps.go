@@ -58,6 +58,7 @@ func Run(t *testing.T, s *scenarios.Scenario, test func(*testing.T, *Cluster), o
 		e := newSession(t, s, pkg, options)
 		t.Cleanup(func() { // it also follows the seeds that run in parallel
 			t.Helper()
+			e.requireSweep()
 			e.conclude(e.commandOfSeed())
 		})
 		for i := 0; e.needsSeed(i) && !e.isOver(); i++ {
@@ -92,7 +93,7 @@ const defaultSeeds, leastSeeds = 100, 5
 // runSeed is the subtest of Run for one seed.
 func (e *session) runSeed(t *testing.T, seed uint64, test func(*testing.T, *Cluster)) {
 	t.Helper()
-	base := &sweep{}
+	base := &sweep{isBase: e.sweeps(seed)}
 	isSwept, isWhole := false, false
 	t.Cleanup(func() { // it follows the final checks of all runs
 		t.Helper()
@@ -101,8 +102,10 @@ func (e *session) runSeed(t *testing.T, seed uint64, test func(*testing.T, *Clus
 		}
 	})
 
+	e.noteSeed(seed, base)
 	e.runTest(t, seed, base, test)
-	isSwept = base.plan != nil && !t.Failed() && (e.SeedsGiven || seed == e.Seeds.First)
+	e.noteSeed(seed, base)
+	isSwept = base.plan != nil && !t.Failed()
 	if isSwept {
 		isWhole = e.runSweep(t, base.plan, test)
 	}
