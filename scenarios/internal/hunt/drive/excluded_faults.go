@@ -6,6 +6,7 @@ import (
 	"schism/nemesis"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/failure/unclaimed"
+	"schism/scenarios/internal/faults/ranges"
 	"schism/sim"
 )
 
@@ -39,6 +40,12 @@ func (t *todaysTest) drawSchedule(seed uint64) (_ nemesis.Schedule, isRandom boo
 
 	chooser := sim.NewPinned(sim.NewSeeded(seed), nil)
 	schedule := t.DrawSchedule(chooser, servers, clients)
+	if line, isSwept := harness.ChangesOf(t.Scenario).Script.Range(); isSwept { // each variant occurs in some run
+		variants, _ := ranges.Variants(line, servers[:t.drawn.Servers], clients) // the hunt reports the error
+		for _, v := range variants {
+			schedule = append(schedule, ranges.LineAt(line, v.Do, line.Until))
+		}
+	}
 	return schedule, harness.Draws(chooser.Asked) != harness.Draws{}
 }
 
