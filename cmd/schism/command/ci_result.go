@@ -60,6 +60,10 @@ func (g *guard) repeatCommand(r *scenarios.HuntReport) string {
 	most := 0
 	least := r.Runs
 	for _, t := range r.Tallies {
+		if harness.IsSwept(t.Scenario) { // all its runs have one seed
+			most = max(most, min(1, t.Runs))
+			continue
+		}
 		most = max(most, t.Runs)
 		least = min(least, t.Runs)
 	}
@@ -68,7 +72,8 @@ func (g *guard) repeatCommand(r *scenarios.HuntReport) string {
 	}
 
 	isUneven := g.seedless && (most > 2*max(1, least) || g.Frequent != nil)
-	if !isUneven && !g.reordersSweep() {
+	// With several seeds, hunt would sweep the range of a scenario for each of them.
+	if !isUneven && !g.reordersSweep() && !slices.ContainsFunc(g.chosen, harness.IsSwept) {
 		flags := []string{"--seeds", g.seeds.Begin(most).String(), "--keep-going"}
 		return g.again("hunt", slices.Concat(g.patterns, flags)...)
 	}
