@@ -41,6 +41,9 @@ const noReadErrors = "no fault fails a share of the reads, but sectors can be un
 // topicHint returns the advice for the first topic of the line whose example is valid in the run, or "".
 func (p *parser) topicHint() string {
 	typed := strings.Fields(strings.ToLower(textFrom(p.line, 1)))
+	if i := slices.Index(typed, "any"); i > 0 && typed[i-1] == "split" { // the notation has that phrase
+		typed = slices.Delete(typed, i, i+1)
+	}
 	isMissing := func(alternatives string) bool {
 		return !slices.ContainsFunc(strings.Split(alternatives, "|"), func(w string) bool {
 			return slices.Contains(typed, w)
