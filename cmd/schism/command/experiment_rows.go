@@ -146,8 +146,9 @@ func (e *experiment) findRow(table scenarios.Table, key string) (*scenarios.Scen
 }
 
 // huntCommand returns the command that repeats the hunt of an experiment, or "" if there is none. It spells out the
-// faults of a file, so that it can be read alone.
-func (p *program) huntCommand(seeds string) string {
+// faults of a file, so that it can be read alone. If sweepsOneSeed is set, it names no seeds, since it would then sweep
+// them all.
+func (p *program) huntCommand(seeds string, sweepsOneSeed bool) string {
 	e := &p.experiment
 	if e.changed == nil {
 		return ""
@@ -157,7 +158,10 @@ func (p *program) huntCommand(seeds string) string {
 	for _, s := range e.changed {
 		args = append(args, s.Name)
 	}
-	args = append(distinct(args), "--seeds", seeds)
+	args = distinct(args)
+	if !sweepsOneSeed {
+		args = append(args, "--seeds", seeds)
+	}
 	servers, faults := e.describe()
 	if servers != "" {
 		args = append(args, "--"+serversFlag, servers)

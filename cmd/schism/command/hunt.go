@@ -140,10 +140,11 @@ func (p *program) hunt(c *cobra.Command, chosen []*scenarios.Scenario, o scenari
 	if err != nil {
 		return err
 	}
-	if !c.Flags().Changed("seeds") && !slices.ContainsFunc(chosen, isUnswept) {
+	o.SweepsOneSeed = !c.Flags().Changed("seeds") && slices.ContainsFunc(chosen, harness.IsSwept)
+	if o.SweepsOneSeed && !slices.ContainsFunc(chosen, isUnswept) {
 		o.Seeds.Last = o.Seeds.First
 	}
-	out.experiment = p.huntCommand(o.Seeds.String())
+	out.experiment = p.huntCommand(o.Seeds.String(), o.SweepsOneSeed)
 	shard, err := p.describeShard(chosen, &o)
 	if err != nil {
 		return err

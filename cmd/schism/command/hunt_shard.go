@@ -73,6 +73,7 @@ type shardJSON struct {
 	Faults        string   `json:"faults,omitempty"`
 	Settings      []string `json:"settings,omitempty"`
 	IsPast        bool     `json:"past_violations,omitempty"`
+	SweepsOneSeed bool     `json:"sweeps_one_seed,omitempty"`
 	// OtherFaults holds the values of --faults after the first. IsCompared is set if each of Servers has a row; in
 	// older shards, each run has drawn one of them.
 	OtherFaults []string `json:"other_faults,omitempty"`
@@ -110,6 +111,7 @@ func (p *program) describeShard(chosen []*scenarios.Scenario, o *scenarios.HuntO
 		s.OtherFaults = faults[1:]
 	}
 	s.IsCompared = true
+	s.SweepsOneSeed = o.SweepsOneSeed
 	s.Settings = p.experiment.settings
 	s.IsPast = p.experiment.isPast
 	for _, c := range chosen {

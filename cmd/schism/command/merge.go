@@ -89,7 +89,7 @@ func (p *program) merge(ctx context.Context, w io.Writer, m *merger, out huntOut
 	result := p.resultOf(r, "merge")
 	result.Plan = fmt.Sprintf("%d of %s, seeds %s", len(shards.Indexes), printable.Count(shards.Of, "shard"),
 		shards.Seeds)
-	result.Experiment = p.huntCommand(shards.Seeds)
+	result.Experiment = p.huntCommand(shards.Seeds, shards.SweepsOneSeed)
 	remark := func(label string, indexes []int) {
 		if len(indexes) > 0 {
 			result.Remarks = append(result.Remarks, label+" shards: "+strings.Trim(fmt.Sprint(indexes), "[]"))

@@ -32,6 +32,8 @@ import (
 type HuntOptions struct {
 	// Seeds are the seeds with which every scenario is run.
 	Seeds harness.Seeds
+	// SweepsOneSeed gives only the first of Seeds to a scenario whose faults have a range.
+	SweepsOneSeed bool
 	// Time bounds the hunt in real time; 0 is no bound. The report has the results up to then.
 	Time time.Duration
 	// Workers is the number of runs at once; 0 is one for each processor.

@@ -21,7 +21,7 @@ import (
 func (t *huntTotals) sweepAll(ctx context.Context, index int, outcome *hunt.Outcome) {
 	s := t.all[index]
 	seeds := SeriesOf(t.o.Seeds)
-	if t.o.isOfCI() { // its seeds have no end
+	if t.o.SweepsOneSeed || t.o.isOfCI() { // the seeds of ci have no end
 		seeds.Count = 1
 	}
 	outcome.Seeds[index] = seeds
