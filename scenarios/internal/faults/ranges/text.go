@@ -54,7 +54,7 @@ func (t *Table) Grid() Grid {
 	for _, s := range signs {
 		hasOutcome := func(c Cell) bool { return c.Outcome == s.outcome }
 		if slices.ContainsFunc(t.Rows, func(row Row) bool { return slices.ContainsFunc(row.Cells, hasOutcome) }) {
-			g.Legend = append(g.Legend, s.legend)
+			g.Legend = append(g.Legend, strings.Split(s.legend, "\n")...)
 		}
 	}
 	return g
@@ -108,7 +108,7 @@ var signs = []struct {
 	{Kept, "k", "k not acknowledged, yet kept"},
 	{Gone, "-", "- not acknowledged, and gone"},
 	{Unread, "u", "u not acknowledged, and no read shows its fate"},
-	{Valid, ".", "a server: it won the last election before the fault ended   . no election succeeded"},
+	{Valid, ".", "a server: it won the last election before the fault ended\n. no election succeeded"},
 	{Violation, "X", "X violation"},
 	{NoVerdict, "?", "? no verdict, or a known finding"},
 	{Strayed, "!", "! differs from the base run before its fault"},
