@@ -210,6 +210,8 @@ var exceptions = []exception{
 	{"scenarios/*", ruleClock, "time.Now", "a hunt measures its own speed"},
 	{"scenarios/internal/hunt/drive/cases.go", ruleClock, "time.Since",
 		"the result has the real time of each saved case"},
+	{"scenarios/internal/hunt/drive/sweep.go", ruleClock, "time.Since",
+		"the base runs of sweeps count towards the time limit of a hunt"},
 	{"scenarios/internal/hunt/drive/hunt.go", ruleClock, "time.Since",
 		"the real time of a failing run shows whether it is too slow to shrink"},
 	{"scenarios/*", ruleClock, "time.Until", "a test may end at some time"},

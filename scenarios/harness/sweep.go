@@ -53,7 +53,8 @@ func PlanSweep(s *Scenario, seed uint64) (*ranges.Plan, error) {
 	}
 
 	begin := nodes.Scenario.faultsBegin()
-	moments := &sim.Moments{From: sim.Time(begin + line.When.After), Until: sim.Time(begin + line.Until), IsListed: true}
+	moments := &sim.Moments{From: sim.Time(begin + line.When.After), Until: sim.Time(begin + line.Until),
+		IsListed: true}
 	last := ranges.LineAt(line, variants[0].Do, line.Until)
 	r := WithLine(s, last.String()).Run(seed, Options{NoDigest: true, Repeats: true, Moments: moments})
 	if r.Verdict == checker.Unknown && r.End < moments.Until {

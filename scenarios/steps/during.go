@@ -17,7 +17,7 @@ import (
 //
 //	var err error
 //	c.During("split any", func() { err = c.At(c.Leader()).Put("color", "green") })
-//	c.Leader()
+//	c.Sleep(2 * time.Second) // the other side can elect a leader
 //	c.Fault("heal")
 //	if err == nil {
 //		c.Want("color", "green")

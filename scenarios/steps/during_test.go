@@ -4,6 +4,7 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"schism/scenarios"
 	"schism/scenarios/internal/hunt/testconfig"
@@ -15,7 +16,7 @@ func writeDuringASplit(_ *testing.T, c *steps.Cluster) {
 	old := c.Leader()
 	var err error
 	c.During("split any", func() { err = c.At(old).Put("color", "green") })
-	c.Leader()
+	c.Sleep(2 * time.Second) // the other side can elect a leader
 	c.Fault("heal")
 	if err == nil {
 		c.Want("color", "green")

@@ -56,28 +56,7 @@ func (p *program) newRun() *cobra.Command {
 				}
 				return p.runCase(c, args[0], show)
 			}
-			s, err := p.lookUp(args[0])
-			if err == nil {
-				s, err = p.experiment.apply(s)
-			}
-			if err != nil {
-				return err
-			}
-			if harness.IsSwept(s) {
-				return p.runSweep(c, s, seed, show)
-			}
-			report, err := p.show(c, show, func(o scenarios.Options) (*scenarios.Report, error) {
-				r := s.Run(seed, o)
-				r.Replay = p.again("run", show.withFlags(s.Name, "--seed", fmt.Sprint(seed))...)
-				if missesBug(r) && !show.json {
-					r.Notices = append(r.Notices, p.adviceOnMissedBug(s, show))
-				}
-				return r, nil
-			})
-			if err != nil {
-				return err
-			}
-			return verdictCode(report.Verdict)
+			return p.runScenario(c, args[0], seed, show)
 		},
 	}
 	c.Flags().Uint64Var(&seed, "seed", 1, "the seed of the run")
@@ -90,6 +69,33 @@ func (p *program) newRun() *cobra.Command {
 	c.Flags().StringVar(&show.historyFile, "history", "",
 		"write the operations of the clients to this `file`, as JSON Lines, which check reads")
 	return c
+}
+
+// runScenario makes and prints the run of a seed, or its sweep.
+func (p *program) runScenario(c *cobra.Command, name string, seed uint64, show display) error {
+	s, err := p.lookUp(name)
+	if err == nil {
+		s, err = p.experiment.apply(s)
+	}
+	if err != nil {
+		return err
+	}
+	if harness.IsSwept(s) {
+		return p.runSweep(c, s, seed, show)
+	}
+
+	report, err := p.show(c, show, func(o scenarios.Options) (*scenarios.Report, error) {
+		r := s.Run(seed, o)
+		r.Replay = p.again("run", show.withFlags(s.Name, "--seed", fmt.Sprint(seed))...)
+		if missesBug(r) && !show.json {
+			r.Notices = append(r.Notices, p.adviceOnMissedBug(s, show))
+		}
+		return r, nil
+	})
+	if err != nil {
+		return err
+	}
+	return verdictCode(report.Verdict)
 }
 
 // display is the form in which a run is printed: as a story, or as JSON, with or without a trace of its events.

@@ -53,8 +53,10 @@ func TestWorkflowRuns(t *testing.T) {
 // "help faults" shows.
 func TestEveryFaultHasALine(t *testing.T) {
 	t.Chdir(manualDir)
-	// Before is in the schedule at the beginning of the page. An ending is an event, which nobody can write.
-	shown := map[string]bool{"Before": true, "ending": true}
+	// Before is in the schedule at the beginning of the page. An ending is an event, which nobody can write. No run
+	// has splitAny itself, so it stands beside the range that it needs.
+	shown := map[string]bool{"Before": true, "ending": true,
+		"splitAny": strings.Contains(read(t, "reference/faults.md"), "`split any`")}
 	for _, e := range nemesis.Examples() {
 		f, err := nemesis.ParseFault(e.Text)
 		if err != nil || f.String() != e.Text {

@@ -153,7 +153,7 @@ func TestSweepFailsAllUnsafeQuorums(t *testing.T) {
 			s := scenarios.Table(scenarios.Usual("paxos", y)).Must("paxos/calm").WithFaults(faults)
 			o := scenarios.HuntOptions{Seeds: scenarios.Seeds{First: 1, Last: 1}, Workers: 1}
 			if r := scenarios.HuntAll(t.Context(), scenarios.Table{s}, o); r.Violations == 0 {
-				t.Errorf("%d elect and %d commit: %d runs have no violation (%v)", election, commit, r.Runs, r.TrialError)
+				t.Errorf("%d elect and %d commit: %d runs pass (%v)", election, commit, r.Runs, r.TrialError)
 			}
 		}
 	}

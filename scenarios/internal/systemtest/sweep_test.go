@@ -127,7 +127,8 @@ func TestFateInTheTableAgreesWithTheLastRead(t *testing.T) {
 					want = ranges.Kept
 				}
 			}
-			if seen[want] = true; cell.Outcome != want {
+			seen[want] = true
+			if cell.Outcome != want {
 				t.Errorf("%s: got %q, want %q", cell.Line, cell.Outcome, want)
 			}
 		}

@@ -68,6 +68,7 @@ type TooLong struct {
 	Fits time.Duration
 }
 
+// Error names the limit, and a remedy.
 func (e *TooLong) Error() string {
 	text := fmt.Sprintf("the sweep of %q needs more than the limit of %d runs", e.Line, MaxRuns)
 	if e.Runs > 0 {
@@ -82,7 +83,8 @@ func (e *TooLong) Error() string {
 // Variants returns those of a line, or an error if there are none or too many.
 func Variants(line nemesis.Entry, servers, clients []sim.NodeID) (all []nemesis.Variant, err error) {
 	for v := range nemesis.VariantsOf(line.Do, servers, clients) {
-		if all = append(all, v); len(all) > MaxRuns {
+		all = append(all, v)
+		if len(all) > MaxRuns {
 			return nil, &TooLong{Line: line}
 		}
 	}
@@ -181,7 +183,8 @@ func NewPlan(b *Base) (*Plan, error) {
 			}
 
 			latest[row] = in.free
-			if tooLong.Runs++; tooLong.Runs <= MaxRuns {
+			tooLong.Runs++
+			if tooLong.Runs <= MaxRuns {
 				p.add(b, row, variants[row].Do, in, !hasColumn)
 				hasColumn = true
 			}

@@ -171,7 +171,8 @@ func (t *Table) add(other *Table) {
 
 	for i, row := range other.Rows {
 		for k, c := range row.Cells {
-			if own := &t.Rows[i].Cells[k]; c.Outcome != NotRun {
+			own := &t.Rows[i].Cells[k]
+			if c.Outcome != NotRun {
 				t.Differs = t.Differs || own.Outcome != NotRun // each run belongs to one shard
 				own.Result = c.Result
 			}

@@ -222,7 +222,8 @@ func (t *Table) Claim() []string {
 	}
 
 	return []string{
-		fmt.Sprintf("%s, %s from %v to %v: %s, all valid", faults, instants, t.From, t.To, printable.Count(n.Runs, "run")),
+		fmt.Sprintf("%s, %s from %v to %v: %s, all valid", faults, instants, t.From, t.To,
+			printable.Count(n.Runs, "run")),
 		fmt.Sprintf("  not varied: the delays, timeouts and ties of seed %d, and the other calls and faults", t.Seed),
 		"  " + limit,
 		"  " + activity}

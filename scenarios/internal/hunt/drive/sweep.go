@@ -107,7 +107,7 @@ func (s sweepSubject) NewRunner() hunt.Runner[*scenarioRun] {
 		run.spent = time.Since(start)
 		run.cell = cell
 
-		// The runs are not independent, so they must not count towards the shares of missed deadlines, or distributions.
+		// The runs are not independent, so they count neither for the shares of missed deadlines nor for outages.
 		run.sum.Obligations = nil
 		run.sum.WriteGaps = writegap.Tally{}
 		return run, DigestOf(r)
