@@ -276,7 +276,8 @@ func TestBugsOfMaintenanceAreFoundShrunkAndExplained(t *testing.T) {
 			}
 			c := scenarios.DrawCase(s, seed, sim.NewSeeded(seed))
 			c.Expect = tt.id
-			shrunk, err := scenarios.Shrink(t.Context(), c, scenarios.ShrinkOptions{Runs: 150})
+			// A run with random disk errors needs several hundred tries, since each removal moves the errors.
+			shrunk, err := scenarios.Shrink(t.Context(), c, scenarios.ShrinkOptions{Runs: 600})
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -59,7 +59,7 @@ func TestOnlyTheBugOfACaseIsBack(t *testing.T) {
 					test.fixed, code, wantCode, want, out, failure)
 			}
 		}
-		check(test.other, 0, "may be another bug", "save", file, "-o", file)
+		check(test.other, 1, "may be another bug", "save", file, "-o", file)
 		check("none", 0, "passed", "replay", file)
 		check(test.fixed, 1, "is back", "replay", file)
 		check(test.other, 1, "may be another bug", "replay", file)

@@ -152,10 +152,17 @@ func (s Style) advice(r *Conclusion) (command, condition string) {
 		return s.saveGuarding(c.Guard.Violation), "if that size is gone for good"
 	case r.Outcome != Stale || first != 0: // a save would not repair a weakened case
 		return "", ""
-	case (&CorpusCase{Case: c}).Open() && r.Report.Verdict == checker.Valid && c.ChangedArguments() == "":
+	case NowPasses(r):
 		return s.Replay, "to see whether the bug is fixed"
 	}
 	return s.Save, "if this change is intended"
+}
+
+// NowPasses reports whether r is that of a saved failure whose run passes, and whose variants have not been tried.
+func NowPasses(r *Conclusion) bool {
+	isOpen := (&CorpusCase{Case: r.Case}).Open()
+	return r.Outcome == Stale && len(r.Doubts) == 0 && isOpen && r.Report.Verdict == checker.Valid &&
+		r.Case.ChangedArguments() == ""
 }
 
 // firstDoubt returns the kind of the doubt that has decided the outcome, or 0.

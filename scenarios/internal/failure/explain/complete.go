@@ -57,12 +57,26 @@ func (q *inquiry) complete(steps []harness.CauseStep) []harness.CauseStep {
 	return steps
 }
 
-// isEndShown reports whether start is the restart of a machine whose crash is one of the steps. A machine crashes
-// between two events, so there is nothing to add, unless its disk had failed.
+// isEndShown reports whether the steps already say all about the end of the process before the restart start. That
+// needs its crash among them, and no failure of its disk. A machine crashes between two events, so there is nothing to
+// add. Nor is there for a program that was idle, if the restart names the power loss.
 func (q *inquiry) isEndShown(start *event, steps []harness.CauseStep) bool {
 	crash := q.CrashBefore(start.Node, start.Seq)
-	return start.program == nil && crash > start.Before && q.lastDiskError(q.Happening(start.Before)) == nil &&
-		slices.ContainsFunc(steps, func(s harness.CauseStep) bool { return s.Seq == crash })
+	end := q.Happening(start.Before)
+	isCrash := func(s harness.CauseStep) bool { return s.Seq == crash }
+	if q.lastDiskError(end) != nil || !slices.ContainsFunc(steps, isCrash) {
+		return false
+	}
+	if start.program == nil {
+		return crash > start.Before
+	}
+
+	last := q.Happening(end.Before)
+	if len(start.undone) == 0 || last == nil || last.program == nil {
+		return false
+	}
+	condition := last.program.condition
+	return last.Exit == "" && condition.EndedIn == "" && len(condition.Stalls) == 0 && q.lastDiskError(last) == nil
 }
 
 // describeEnd describes how and where the process before a restart has ended, or returns "".

@@ -128,7 +128,7 @@ func TestTheStepAfterWhichNoFileHoldsAValueIsNamed(t *testing.T) {
 		{"a file that is written anew", "write f 1.1; sync f; truncate f 0; !write f 1.1,y; start", lost},
 		{"a truncation that is undone", "write f 1.1; sync f; !truncate f 0; !write f 1.1,y; start", ""},
 		{"a rename that is undone", "write new 1.1; sync new; !rename new f; start",
-			`its copy of "1.1" is left only in new`},
+			`"1.1" is left only in new`},
 		{"a draft that is read", "write new 1.1; sync new; !rename new f; start; read new", ""},
 		{"an earlier copy", "write a 1.1; sync a; rename a f; write b 1.1,y; sync b; !rename b f; start", ""},
 		{"a replacement without its data", "write a 1.1; sync a; rename a f; !write b 1.1,y; rename b f; start", lost},

@@ -91,7 +91,7 @@ func (t *trail) showFate(f *fate, v *value, in callers) *event {
 	var text string
 	switch w := f.loss; {
 	case f.leftIn != "":
-		text = fmt.Sprintf("its copy of %s is left only in %s", v, shortPath(f.leftIn))
+		text = fmt.Sprintf("%s is left only in %s", v, shortPath(f.leftIn))
 	case w.Op == opStart:
 		text = fmt.Sprintf("it has lost its copy of %s", v)
 	case w == f.by:

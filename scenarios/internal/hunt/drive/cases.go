@@ -213,6 +213,10 @@ func (d *driver) failureOfCase(r *corpus.Conclusion, status result.Status) resul
 	}
 
 	_, f.Headline = style.Line(r) // the heading has the word
+	if corpus.NowPasses(r) { // after a fix, the other differences mean nothing
+		f.Title = "its saved run now passes"
+		return f
+	}
 	f.Text = style.Notes(r)
 	if status == result.Stale {
 		f.Title = "its run has changed"
