@@ -69,7 +69,7 @@ func (s Style) Line(r *Conclusion) (word, reason string) {
 func (s Style) Notes(r *Conclusion) (text string) {
 	for i, mismatch := range r.Mismatches {
 		isInReason := i == 0 && r.Outcome == Stale && len(r.Doubts) == 0
-		if s.ShowsMismatches && r.hasLostRun && !isInReason {
+		if s.ShowsMismatches && (r.hasLostRun || r.isAligned) && !isInReason {
 			text += "mismatch " + mismatch + "\n"
 		}
 	}
@@ -160,7 +160,7 @@ func (s Style) advice(r *Conclusion) (command, condition string) {
 
 // NowPasses reports whether r is that of a saved failure whose run passes, and whose variants have not been tried.
 func NowPasses(r *Conclusion) bool {
-	isOpen := (&CorpusCase{Case: r.Case}).Open()
+	isOpen := ExpectsViolation(r.Case) && (&CorpusCase{Case: r.Case}).Open()
 	return r.Outcome == Stale && len(r.Doubts) == 0 && isOpen && r.Report.Verdict == checker.Valid &&
 		r.Case.ChangedArguments() == ""
 }
