@@ -5,10 +5,10 @@ go 1.27.0
 require (
 	github.com/google/go-cmp v0.7.0
 	github.com/klauspost/compress v1.21.1
-	github.com/nats-io/jwt/v2 v2.10.0
+	github.com/nats-io/jwt/v2 v2.9.1
 	github.com/nats-io/nats-server/v2 v2.15.4
 	github.com/nats-io/nats.go v1.56.0
-	github.com/nats-io/nkeys v1.0.0
+	github.com/nats-io/nkeys v0.5.1
 	github.com/rogpeppe/go-internal v1.16.0
 	github.com/spf13/cobra v1.10.2
 	golang.org/x/sync v0.25.0

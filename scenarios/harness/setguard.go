@@ -29,6 +29,8 @@ func SetGuard(c *Case, id string) (dropped []checklist.Check, _ error) {
 	var g Guard
 	if c.Guard != nil {
 		g = *c.Guard
+	} else if c.Expect == id { // a failure of schema 1 has no guard yet, and the next save replaces its story
+		g.Story = c.Story
 	}
 	if g.Violation != id {
 		dropped = g.Checks

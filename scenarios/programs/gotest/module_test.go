@@ -209,9 +209,11 @@ func TestTimerFiresOnceItsGoroutineBlocks(t *testing.T) {
 func TestHostAgreesWithGo(t *testing.T) {
 	enterModule(t, map[string]string{"go.mod": "module m\n\ngo 1.22\n", "m_test.go": hostTests})
 	const args = "-plain=false -date 2020-01-10 -delay 0 "
-	mustMatch(t, run(t, checker.Valid, args+"-skip Forgotten"),
-		`\Aok .*\t5 passed;.*-v lists \d warnings?\n\z`)
+	mustMatch(t, run(t, checker.Valid, args+"-skip Forgotten|FreeSlot"),
+		`\Aok .*\t4 passed;.*-v lists \d warnings?\n\z`)
 	mustMatch(t, run(t, checker.Invalid, args+"-run Forgotten"), `seeds +20 of 20 failed`)
+	// A timer of no duration is ready at once, so select may choose it.
+	mustMatch(t, run(t, checker.Invalid, args+"-run FreeSlot -seeds 1-100"), `seeds +\d\d? of 100 failed`)
 }
 
 func TestDamagedCacheHealsItself(t *testing.T) {

@@ -59,7 +59,7 @@ func TestCoverageSurvivesAPanic(t *testing.T) {
 	_, profile, err := instrumented(t, false)("Panics")
 	unreached := profile.Unreached()
 	if run, all := profile.Statements(); err == nil || run != 1 || all != 3 || len(unreached) != 1 ||
-		unreached[0].String() != "instruments/sum.go:6 unused" {
+		unreached[0].String() != "instruments/sum.go:7 unused" {
 		t.Errorf("got %v, %v and\n%s", err, unreached, profile.Text())
 	}
 }
