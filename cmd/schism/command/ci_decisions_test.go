@@ -315,7 +315,7 @@ func TestCIRepeatsUnevenRunsByTheirTime(t *testing.T) {
 			var r scenarios.HuntReport
 			for _, runs := range tt.runs {
 				r.Runs += runs
-				r.Tallies = append(r.Tallies, tool.Tally{Runs: runs})
+				r.Tallies = append(r.Tallies, tool.Tally{Scenario: g.chosen[0], Runs: runs})
 			}
 
 			if got := g.repeatCommand(&r); !strings.HasPrefix(got, tt.want) {

@@ -94,10 +94,13 @@ func TestCaseWithTasksAmongItsOperationsReplays(t *testing.T) {
 	}
 }
 
-// In this case, a heartbeat of term 9 deposes the frozen leader of term 8 just after it has accepted a request. That
-// server then appends the request with term 9, which another server leads, and keeps the entry. This is issue 695.
+// In this case, a heartbeat of term 5 deposes the frozen leader of term 4 just after it has accepted a request. That
+// server then appends the request with term 5, which another server leads, and keeps the entry. This is issue 695.
 //
-// The case is aimed at the bug, so it is no find of a hunt: it holds the heartbeat back until four clients write.
+// The case is aimed at the bug, so it is no find of a hunt. It needs one order of goroutines, which another release of
+// Go may not repeat. To find it again, let a test in steps do this nine times in each run, with a lag of 100ms: freeze
+// the leader, hold the messages to it, and deliver its successor's heartbeat while four clients write to it. That takes
+// about 100 seeds.
 func TestDeposedLeaderAppendsInItsSuccessorsTerm(t *testing.T) {
 	text, err := os.ReadFile("testdata/issue-695.txtar")
 	if err != nil {
@@ -111,7 +114,7 @@ func TestDeposedLeaderAppendsInItsSuccessorsTerm(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if r.ID() != "agreement" {
+	if !slices.ContainsFunc(r.Violations, func(v *sim.Violation) bool { return v.ID == "agreement" }) {
 		t.Errorf("want the violation agreement, not\n%s", r.Story())
 	}
 }

@@ -80,10 +80,10 @@ func TestMinuteOfWorkPassesWithAWarning(t *testing.T) {
 		`^warning: .* in TestPrintsHealthy `, `\t3 passed;`)
 }
 
-// TestReleasedCaseKeepsItsRuns expects the reports that the release 06d9734f prints for the case that it has saved.
-func TestReleasedCaseKeepsItsRuns(t *testing.T) {
+// TestReleasedCaseStillCatchesItsBug runs a case that the release 06d9734f has saved. Its variants fail about half of
+// the time, and plain seeds in less than a tenth. Its own seed passes, since that run came from Go 1.26.
+func TestReleasedCaseStillCatchesItsBug(t *testing.T) {
 	const args = "-plain=false -case testdata/released/testdata/schism/TestLastJob-fe8122.txtar"
-	mustMatch(t, run(t, checker.Invalid, args), `seeds +49 of 100 failed: 1 2 3 9 13 17 18 21 22 24 \.\.\.$`,
-		`; 100 runs and 1 repeat, 483µs of virtual time$`)
-	mustMatch(t, run(t, checker.Invalid, args+" -seed 1"), `shrunk +1 -> 1 delay, 38 -> 0 switches \(5 runs\)$`)
+	mustMatch(t, run(t, checker.Invalid, args), `seeds +48 of 100 failed: 2 3 9 13 17 18 21 22 24 25 \.\.\.$`,
+		`shrunk +1 -> 1 delay `, `needs .* lets all others run first at released_test.go:17$`)
 }
