@@ -1,7 +1,6 @@
 package explain
 
 import (
-	"slices"
 	"testing"
 	"time"
 
@@ -27,19 +26,6 @@ func stalledInquiry(events ...event) *inquiry {
 		}
 	}
 	return q
-}
-
-func wantPinned(t *testing.T, q *inquiry, want ...uint64) {
-	t.Helper()
-	var got []uint64
-	for _, e := range q.Events {
-		if e.pinned {
-			got = append(got, e.Seq)
-		}
-	}
-	if !slices.Equal(got, want) {
-		t.Errorf("the events %v are always shown, want %v", got, want)
-	}
 }
 
 func TestStartOfAProgramIsShownWithItsCrash(t *testing.T) {
