@@ -96,7 +96,7 @@ func try(t *testing.T, line string) {
 		run(t, []string{"sh", "-c", "make -n" + strings.TrimPrefix(line, "make")})
 	case words[1] == "install":
 		run(t, append([]string{"go", "list"}, words[2:]...))
-	case words[1] == "mod" || words[1] == "work": // the command would change the module, so only its existence is checked
+	case words[1] == "mod" || words[1] == "work": // it would change the module, so only its existence is checked
 		run(t, []string{"go", "help", words[1], words[2]})
 	case words[1] == "doc" || words[1] == "env" || words[1] == "run":
 		run(t, words)

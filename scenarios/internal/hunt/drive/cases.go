@@ -213,7 +213,7 @@ func (d *driver) failureOfCase(r *corpus.Conclusion, status result.Status) resul
 	}
 
 	_, f.Headline = style.Line(r) // the heading has the word
-	if corpus.NowPasses(r) { // after a fix, the other differences mean nothing
+	if corpus.NowPasses(r) {      // after a fix, the other differences mean nothing
 		f.Title = "its saved run now passes"
 		return f
 	}
