@@ -171,7 +171,10 @@ func TestHuntsOfBlindAndSoundSetups(t *testing.T) {
 			}
 			r := huntTable(t, scenarios.Table(scenarios.Usual("s", y)).WithKnown(tt.known...), seeds)
 			summary := r.Result(huntreport.ResultOptions{}).Summary()
-			hasNotice := tt.want == valid && strings.Contains(summary, "would not have shown")
+			// Only about half of this server's runs with disk errors read an update after their last crash. A notice on
+			// those alone is therefore right in some samples.
+			hasNotice := tt.want == valid && strings.Contains(summary, "would not have shown") &&
+				!strings.Contains(summary, "was read after it (with disk errors)\n")
 			if r.Verdict() != tt.want || !strings.Contains(summary, tt.text) || tt.text == "" && hasNotice {
 				t.Errorf("want %v and %q, got\n%s", tt.want, tt.text, summary)
 			}

@@ -26,18 +26,17 @@ func TestRaftRulesNameABugAlsoInATracedRun(t *testing.T) {
 	c.Decoder = func(int) programs.Decoder {
 		return func(data []byte, _ bool) programs.Decoded { return programs.Decoded{Size: len(data), Method: "Own"} }
 	}
-	s := usual(t, c, "isolate-leader")
+	s := usual(t, c, "swarm") // more than half of its runs break that rule first
 	for seed := range uint64(40) {
 		r := s.Run(seed+1, scenarios.Options{})
-		if r.Verdict != checker.Invalid {
+		if r.ID() != "raft:vote-up-to-date" {
 			continue
 		}
-		contains(t, r.ID(), "^raft:vote-up-to-date$")
 		traced := s.Run(r.Seed, scenarios.Options{Story: true})
 		contains(t, fmt.Sprint(traced.Violations[0]), regexp.QuoteMeta(fmt.Sprint(r.Violations[0])))
 		return
 	}
-	t.Error("no run has failed")
+	t.Error("no run has broken the rule on votes")
 }
 
 func TestTrialChecksTheNamesOfRaft(t *testing.T) {

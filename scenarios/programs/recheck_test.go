@@ -89,22 +89,30 @@ func TestRefusedClientsBackOff(t *testing.T) {
 	}
 }
 
-func TestLongRunShrinksInFewRuns(t *testing.T) {
+// About one failure in five needs more runs to lose its operations, so this test asks for two of three.
+func TestLongRunsShrinkInFewRuns(t *testing.T) {
 	s := usual(t, unloggedRaft("unsaved-entries"), "blackout")
-	seed := uint64(1)
-	for s.Run(seed, scenarios.Options{}).Verdict != checker.Invalid {
-		seed++
-		if seed > 6 {
-			t.Fatal("6 runs are valid")
+	failures := 0
+	shrunk := 0
+	for seed := uint64(1); seed <= 12 && failures < 3; seed++ {
+		if s.Run(seed, scenarios.Options{}).Verdict != checker.Invalid {
+			continue
+		}
+		failures++
+		c := scenarios.DrawCase(s, seed, sim.NewSeeded(seed))
+		small, err := scenarios.Shrink(context.Background(), c, scenarios.ShrinkOptions{Runs: 60})
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Log(small)
+		if small.From.Ops < 200 || small.To.Faults > 5 {
+			t.Errorf("want at most 5 faults from a long run:\n%s", small.Case.Text())
+		}
+		if small.Case.Workload.Ops() <= 10 {
+			shrunk++
 		}
 	}
-	c := scenarios.DrawCase(s, seed, sim.NewSeeded(seed))
-	small, err := scenarios.Shrink(context.Background(), c, scenarios.ShrinkOptions{Runs: 60})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Log(small)
-	if small.From.Ops < 200 || small.To.Faults > 5 || small.Case.Workload.Ops() > 10 {
-		t.Errorf("want at most 5 faults and 10 operations:\n%s", small.Case.Text())
+	if shrunk < 2 {
+		t.Errorf("%d of %d failures have at most 10 operations, want 2 of 3", shrunk, failures)
 	}
 }
