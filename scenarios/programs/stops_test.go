@@ -43,6 +43,8 @@ func TestRollingRestartJudgesShutdowns(t *testing.T) {
 	window := services.Workload{Promises: []services.Promise{lossyCrashes}}
 	gracefulWindow := services.Workload{Promises: []services.Promise{lossyCrashes}}
 	gracefulWindow.Promises[0].GracefulRestarts = true
+	// The window is longer than a run, so it excuses every loss at a restart.
+	const blind = `^valid .*may lose the last 5m0s\), but none of its runs could have shown a lost update;`
 
 	for _, tt := range []struct {
 		name    string
@@ -60,10 +62,10 @@ func TestRollingRestartJudgesShutdowns(t *testing.T) {
 		{"no handler for a queue", stopper("no-handler", bound, queue), 2, `^invalid .*total-queue`},
 		{"window of a later promise", stopper("no-handler", bound, twoPromises), 2, `^invalid .*linearizability`},
 		{"window of the same promise", stopper("no-handler", bound, gracefulWindow), 2, `^invalid .*linearizability`},
-		{"window alone", stopper("no-handler", bound, window), 2, `^valid .* under [a-z, ]*graceful restarts;`},
+		{"window alone", stopper("no-handler", bound, window), 2, blind},
 		{"slow by default", stopper("slow", 0, store), 2, `^valid .*graceful restarts`},
 		{"deadlock by default", stopper("deadlock", 0, store), 1, `^invalid .*hang:shutdown`},
-		{"killed", killed(stopper("deadlock", 0, twoPromises)), 2, `^valid .* crashes;`},
+		{"killed", killed(stopper("deadlock", 0, twoPromises)), 2, blind},
 		{"killed without a promise", killed(stopper("slow", 0, store)), 1, `^unknown .*set Program.StopsWithin, and`},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
