@@ -104,6 +104,7 @@ func encode(v any) []byte {
 	if err != nil {
 		panic("queue: a message is not plain data: " + err.Error())
 	}
+	//lint:ignore SA1019 Stores hold messages in S2, and so decode must go on reading that format.
 	return s2.Encode(nil, text)
 }
 
