@@ -120,7 +120,8 @@ func TestOutagesOfAllSystems(t *testing.T) {
 						t.Errorf("seed %d: %v", seed, gap)
 					}
 				}
-				if slices.Sort(lengths); lengths[1] < tt.least || lengths[1] > tt.most {
+				slices.Sort(lengths)
+				if lengths[1] < tt.least || lengths[1] > tt.most {
 					t.Errorf("the outages are %v, want a median from %v to %v", lengths, tt.least, tt.most)
 				}
 			})
