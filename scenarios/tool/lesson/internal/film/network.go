@@ -10,6 +10,61 @@ import (
 	"schism/sim"
 )
 
+// Network describes which nodes reach each other.
+type Network struct {
+	// Sides are the connected groups of servers, from left to right.
+	Sides []Side `json:"sides"`
+	// Reach counts for each server the running servers that it reaches in both directions, itself included.
+	Reach []int `json:"reach"`
+	// Leaders lists the leaders that can commit. Only a broken quorum rule allows more than one.
+	Leaders []int `json:"leaders"`
+	// Homes holds the side of each client, None if it reaches no server. A client that reaches several sides is on
+	// that of the server that it has asked last.
+	Homes []int `json:"homes"`
+	// Links lists the impaired links between servers.
+	Links []Link `json:"links"`
+
+	// roaming lists the clients that reach several sides.
+	roaming []int
+}
+
+// Side is a connected group of servers.
+type Side struct {
+	Members []int `json:"members"`
+	// Leader is the running member that claims the highest reign; one that can commit comes first. It is None if the
+	// status is NoLeader.
+	Leader int `json:"leader"`
+	// Reach is that of the leader if the leader decides the status, or else the greatest one. Live is set if that is a
+	// quorum.
+	Reach  int    `json:"reach"`
+	Live   bool   `json:"live"`
+	Status string `json:"status"`
+	// Tally counts the voters within that reach. A quorum is any Need of them, or else Rule describes it.
+	sides.Tally
+	Need int    `json:"need"`
+	Rule string `json:"rule,omitempty"`
+	// Elect is the number of votes for an election if the quorums are declared, and otherwise 0. Need is for a commit.
+	Elect int `json:"elect,omitempty"`
+	// Rivals names the other leaders of the side that can commit by lists of their own, which Tally does not count.
+	Rivals string `json:"rivals,omitempty"`
+}
+
+// The values of Side.Status. A side is NotReady if its leader reaches a quorum that does not accept it. It is Frozen
+// only if it cannot recover while the faults last.
+const (
+	Frozen    = "frozen"
+	NoLeader  = "no leader yet"
+	NotReady  = "not ready yet"
+	CanCommit = "can commit"
+)
+
+// Link is a directed link. Trouble is "cut", or a property such as "latency".
+type Link struct {
+	From    int    `json:"from"`
+	To      int    `json:"to"`
+	Trouble string `json:"trouble"`
+}
+
 // Cut is the trouble of a link that delivers nothing, whichever fault is the cause.
 const Cut = "cut"
 
