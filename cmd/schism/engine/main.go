@@ -10,32 +10,41 @@
 package main
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"syscall/js"
 
 	"schism/scenarios/tool/lesson"
+	"schism/scenarios/tool/smalljson"
 )
 
 func main() {
-	define("schismRun", lesson.Play)
+	define("schismRun", run)
 	select {} // the page calls the functions as long as it is open
 }
 
+// run runs an experiment.
+func run(request []byte) ([]byte, error) {
+	answer, err := lesson.Play(request)
+	if err != nil {
+		return nil, err
+	}
+	return smalljson.Marshal(answer)
+}
+
 // define makes f a global JavaScript function.
-func define(name string, f func(request []byte) (any, error)) {
+func define(name string, f func(request []byte) ([]byte, error)) {
 	js.Global().Set(name, js.FuncOf(func(_ js.Value, args []js.Value) any {
 		text, err := call(f, args)
 		if err != nil {
-			text, _ = json.Marshal(map[string]string{"error": err.Error()})
+			text, _ = smalljson.Marshal(map[string]string{"error": err.Error()})
 		}
 		return string(text)
 	}))
 }
 
-// call returns the result of f as JSON. It returns a panic as an error, so that the page can keep using the engine.
-func call(f func([]byte) (any, error), args []js.Value) (text []byte, err error) {
+// call returns the result of f. It returns a panic as an error, so that the page can keep using the engine.
+func call(f func([]byte) ([]byte, error), args []js.Value) (text []byte, err error) {
 	defer func() {
 		if failure := recover(); failure != nil {
 			err = fmt.Errorf("the engine has failed: %v", failure)
@@ -44,9 +53,5 @@ func call(f func([]byte) (any, error), args []js.Value) (text []byte, err error)
 	if len(args) != 1 || args[0].Type() != js.TypeString {
 		return nil, errors.New("want one argument, a string")
 	}
-	result, err := f([]byte(args[0].String()))
-	if err != nil {
-		return nil, err
-	}
-	return json.Marshal(result)
+	return f([]byte(args[0].String()))
 }

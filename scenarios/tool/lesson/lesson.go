@@ -7,7 +7,6 @@ package lesson
 
 import (
 	"cmp"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -18,6 +17,7 @@ import (
 	"schism/scenarios/internal/faults/classify"
 	"schism/scenarios/tool/lesson/internal/cluster"
 	"schism/scenarios/tool/lesson/internal/film"
+	"schism/scenarios/tool/smalljson"
 	"schism/sim/printable"
 )
 
@@ -62,7 +62,7 @@ const (
 )
 
 // Play answers a request of the page: an experiment as JSON, which may name a challenge or the chapter of an exercise.
-// The result is for encoding/json. It holds the facts and sentences of the run, and the grade.
+// The result is for [smalljson.Marshal]. It holds the facts and sentences of the run, and the grade.
 func Play(request []byte) (any, error) {
 	var x struct {
 		Experiment
@@ -73,7 +73,7 @@ func Play(request []byte) (any, error) {
 		Film  *film.Film `json:"film"`
 		Grade *result    `json:"grade"`
 	}
-	err := json.Unmarshal(request, &x)
+	err := smalljson.Unmarshal(request, &x)
 	if err == nil {
 		answer.Film, err = x.film()
 	}
