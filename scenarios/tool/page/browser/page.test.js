@@ -367,8 +367,8 @@ onPage('the page needs no network', async (page) => {
   );
 });
 
-test('the page has at most 2.5 MB when compressed', (t) => {
+test('the page has at most 2.3 MB when compressed', (t) => {
   const { length } = gzipSync(readFileSync(new URL(pageFile)));
   t.diagnostic(`${length} bytes`);
-  assert.ok(length <= 2.5e6);
+  assert.ok(length <= 2.3e6);
 });
