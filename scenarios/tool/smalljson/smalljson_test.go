@@ -86,7 +86,7 @@ func TestMarshalRefusesUnsupportedValues(t *testing.T) {
 	}
 }
 
-func FuzzUnmarshalAgreesWithEncodingJSON(f *testing.F) {
+func TestUnmarshalAgreesWithEncodingJSON(t *testing.T) {
 	for _, text := range []string{
 		`{"seed":"18446744073709551615","name":"é\ud800","count":-3,"on":true,"work":[["a"],[],null],"Bare":[1,2]}`,
 		`{"next":{"next":null,"part":{"NAME":"a"}},"other":[{"count":"x"}],"Skipped":1,"hidden":1,"-":1}`,
@@ -94,14 +94,19 @@ func FuzzUnmarshalAgreesWithEncodingJSON(f *testing.F) {
 		`{"seed":1}`, `{"seed":"x"}`, `{"seed":"-1"}`, `{"count":"1"}`, `{"count":128}`, `{"count":1.5}`,
 		`{"Bare":[65536]}`, `{"on":1}`, `{"name":1}`, `{"name":true}`, `{"work":{}}`, `{"work":["a"]}`,
 	} {
-		f.Add(text)
+		t.Run(text, func(t *testing.T) {
+			var got, want outer
+			err := smalljson.Unmarshal([]byte(text), &got)
+			wantErr := json.Unmarshal([]byte(text), &want)
+			if (err == nil) != (wantErr == nil) || err == nil && !reflect.DeepEqual(got, want) {
+				t.Errorf("got %+v, %v; want %+v, %v", got, err, want, wantErr)
+			}
+		})
 	}
-	f.Fuzz(func(t *testing.T, text string) {
-		var got, want outer
-		err := smalljson.Unmarshal([]byte(text), &got)
-		wantErr := json.Unmarshal([]byte(text), &want)
-		if (err == nil) != (wantErr == nil) || err == nil && !reflect.DeepEqual(got, want) {
-			t.Errorf("%s: got %+v, %v; want %+v, %v", text, got, err, want, wantErr)
-		}
-	})
+}
+
+func TestUnmarshalRefusesARepeatedName(t *testing.T) {
+	if err := smalljson.Unmarshal([]byte(`{"count":1,"count":2}`), new(outer)); err == nil {
+		t.Error("no error")
+	}
 }

@@ -14,6 +14,8 @@ import (
 
 // Unmarshal reads JSON into the zero value to which pointer points. It supports booleans, integers, strings, structs,
 // pointers and slices, and calls none of their methods. It skips null, and members that have no field.
+//
+// Unlike encoding/json, it refuses an object with a repeated name, which JSON.stringify never writes.
 func Unmarshal(text []byte, pointer any) error {
 	// JavaScript can write half a surrogate pair, which is invalid UTF-8.
 	d := jsontext.NewDecoder(bytes.NewReader(text), jsontext.AllowInvalidUTF8(true))
