@@ -2,9 +2,9 @@ package lesson
 
 import (
 	"fmt"
-	"math/rand/v2"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 )
@@ -14,8 +14,7 @@ type attemptsAt struct {
 	right, misses []string
 }
 
-// attempts has right solutions and near misses for each task. A move is its time in milliseconds, and then the numbers
-// of the servers on the left, a client with its operation, a fault, or the size of a quorum.
+// attempts has right solutions and near misses for each task. See movesOf for their form.
 var attempts = []attemptsAt{
 	{"freeze", []string{"2000 5; 2000 c1 write; 2000 c2 write", "2000 4 5; 3000 c2 write; 4000 c1 delete color",
 		"2000 1 2; 2000 c1 write; 2500 heal; 3000 5; 3000 c3 write; 3000 c2 write"},
@@ -23,7 +22,7 @@ var attempts = []attemptsAt{
 			"2000 5; 2000 c1 write; 3000 heal; 4000 c2 write", "2000 5; 2000 crash n5; 2000 c1 write; 2000 c2 write",
 			"2000 5; 2000 pause n5; 2000 c1 write; 2000 c2 write"}},
 	{"two-leaders", []string{"2000 1 5", "2000 cut n5 <-> {n1 n2 n3 n4}", "2000 1; 2100 heal; 3000 5"},
-		[]string{"2000 crash n5", "2000 1 2", "2000 provoke n1 timeout"}},
+		[]string{"2000 crash n5", "2000 1 2", "2000 provoke n1 timeout", "2000 pause n5"}},
 	{"lose-unsaved", []string{"2000 5; 2000 c1 write; 4000 heal", "2000 2 5; 2000 c1 delete color; 4000 heal",
 		"2000 1; 2500 heal; 3000 5; 3000 c1 write; 5000 heal"},
 		[]string{"2000 5; 2000 c1 write", "2000 5; 2000 c1 write; 2050 heal", "2000 5; 3500 c1 write; 3600 crash n5"}},
@@ -36,7 +35,8 @@ var attempts = []attemptsAt{
 	{"fresh-reads", []string{"2000 1 5; 3000 c2 write; 4000 c1 read", "2000 5; 3000 c2 delete color; 4000 c1 read",
 		"2000 1; 2200 c2 write; 2500 heal; 3000 5; 4000 c2 delete color; 5000 c1 read"},
 		[]string{"2000 1; 2200 c2 write; 3000 c1 read", "2000 5; 3000 c1 read",
-			"2000 5; 3000 c2 write; 3500 crash n5; 4000 c1 read"}},
+			"2000 5; 3000 c2 write; 3500 crash n5; 4000 c1 read",
+			"2000 5; 3000 c2 write; 4000 c1 read; 4000 crash n5"}},
 	{"sync", []string{"2000 LAG; 3000 c1 write; 3100 c2 read; 5000 c2 get color synced",
 		"2000 LAG; 3000 c1 delete color; 3100 c2 read; 3200 c2 get color synced",
 		"2000 c2 get color synced; 2500 LAG; 3000 c1 write; 3100 c2 read; 3150 c2 read; 3200 c2 get color synced"},
@@ -46,10 +46,11 @@ var attempts = []attemptsAt{
 	{"three-by-three", []string{"2000 THIRDS; 2000 c2 write",
 		"2000 split {n1 c1} | {n2 n3 n4 n5} | rest; 3000 c1 write",
 		"2000 1 2 3 4; 2000 c1 write; 3000 THIRDS; 3000 c2 write"},
-		[]string{"2000 THIRDS", "2000 THIRDS; 2000 c1 read", "2000 1 2 3 4; 2000 crash n9; 2000 c1 write"}},
+		[]string{"2000 THIRDS", "2000 THIRDS; 2000 c1 read", "2000 1 2 3 4; 2000 crash n9; 2000 c1 write",
+			"2000 THIRDS; 2000 c1 write; 2000 1 2 3 9"}},
 	{"four", []string{"2000 1 2; 2000 c1 write", "2000 3 4; 3000 c2 delete color", "2000 1; 2500 1 2; 2500 c2 write"},
 		[]string{"2000 split {n1 n2 c1} | {n3 c2} | {n4 c3}; 2000 c1 write", "2000 1; 2000 c1 write",
-			"2000 crash {n1 n2}; 2000 c1 write"}},
+			"2000 crash {n1 n2}; 2000 c1 write", "2000 1; 2000 1 2; 2000 c1 write; 2000 1; 2000 c2 write"}},
 	{"comes-back", []string{"2000 2; 4000 heal", "2000 1 2; 4000 heal", "2000 1; 2010 heal; 3000 3; 5000 heal"},
 		[]string{"2000 links n3 -> n2 duplicate 100% within 50ms; 3000 provoke n1 timeout", "2000 5; 4000 heal",
 			"2000 1; 2010 heal"}},
@@ -107,31 +108,83 @@ var shorthands = strings.NewReplacer("write", "put color red", "read", "get colo
 	"LAG", "links n5 -> n2 latency 400ms", "THIRDS", "split {n1 n2 n3 c1} | {n4 n5 n6 c2} | {n7 n8 n9 c3}",
 	"ELECT4", "election-quorum=4", "COMMIT2", "commit-quorum=2", "DROP", "rule drop RequestVote from n1 to")
 
-var moveForm = regexp.MustCompile(`^(\d+) (?:([\d ]+)$|c(\d) (.*)|(.*))`)
+var moveForm = regexp.MustCompile(`^(\d+) (?:([\d |]+)$|c(\d) beside(.*)|c(\d) (.*)|(.*))`)
 
+// movesOf returns the moves of an attempt. As on the page, each follows the one before by at least a microsecond. A
+// move is its time in milliseconds, and then one of these:
+//
+//	1 5, or 1 5 | 2   the servers of each side, except the last one
+//	c1 beside 2 3     the servers that a client reaches from then on
+//	c1 write          an operation
+//	crash n1          a fault
+//	COMMIT2           the size of a quorum
 func movesOf(text string) (moves []move) {
-	for line := range strings.SplitSeq(shorthands.Replace(text), "; ") {
+	for k, line := range strings.Split(shorthands.Replace(text), "; ") {
 		m := moveForm.FindStringSubmatch(line)
-		var ms int
-		fmt.Sscan(m[1], &ms)
-		switch {
-		case m[2] != "":
-			var left []int
-			for word := range strings.FieldsSeq(m[2]) {
-				left = append(left, int(word[0]-'0'))
+		ms, _ := strconv.Atoi(m[1])
+		at := fmt.Sprintf("%dus ", 1000*ms+k+1)
+		moves = append(moves, move{apply: func(x *Experiment) {
+			var faults []string
+			switch {
+			case m[2] != "":
+				faults = regroup(sidesOf(m[2], x.Servers))
+			case m[3] != "":
+				for n := 1; n <= x.Servers; n++ {
+					verb := map[bool]string{true: "mend", false: "cut"}[strings.Contains(m[4], strconv.Itoa(n))]
+					faults = append(faults, fmt.Sprintf("%s c%s <-> n%d", verb, m[3], n))
+				}
+			case m[5] != "":
+				c := m[5][0] - '1'
+				x.Work[c] = append(slices.Clip(x.Work[c]), "at "+at+m[6])
+			case isQuorumSwitch(m[7]):
+				*x = x.on(m[7])
+			case strings.HasPrefix(m[7], "rule"):
+				faults = []string{m[7] + " count 1"}
+			default:
+				faults = strings.Split(m[7], " and ")
 			}
-			moves = append(moves, split(ms, left...))
-		case m[3] != "":
-			moves = append(moves, ask(ms, int(m[3][0]-'0'), m[4]))
-		case isQuorumSwitch(m[5]):
-			moves = append(moves, move{apply: func(x *Experiment) { *x = x.on(m[5]) }})
-		case strings.HasPrefix(m[5], "rule"):
-			moves = append(moves, fault(ms, m[5]+" count 1"))
-		default:
-			moves = append(moves, fault(ms, m[5]))
-		}
+			for _, f := range faults {
+				x.Schedule += at + f + "\n"
+			}
+			x.Seconds = max(x.Seconds, ms/1000+5)
+		}})
 	}
 	return moves
+}
+
+// sidesOf returns the side of each server in a partition such as "1 5 | 2".
+func sidesOf(text string, servers int) []int {
+	parts := strings.Split(text, "|")
+	sides := slices.Repeat([]int{len(parts)}, servers)
+	for k, part := range parts {
+		for word := range strings.FieldsSeq(part) {
+			sides[word[0]-'1'] = k
+		}
+	}
+	return sides
+}
+
+// regroup returns the faults with which the page brings the servers to their sides. A client without a side of its
+// own is on the left.
+func regroup(sides []int) (faults []string) {
+	groups := make([][]string, slices.Max(sides)+1)
+	for i, k := range sides {
+		groups[k] = append(groups[k], fmt.Sprint("n", i+1))
+	}
+	for c := range 3 {
+		k := c % min(3, len(groups))
+		groups[k] = append(groups[k], fmt.Sprint("c", c+1))
+	}
+
+	var sets []string
+	for _, group := range groups {
+		set := "{" + strings.Join(group, " ") + "}"
+		sets = append(sets, set)
+		if len(group) > 1 {
+			faults = append(faults, "mend "+set+" -> "+set)
+		}
+	}
+	return slices.Insert(faults, 0, "split "+strings.Join(sets, " | "))
 }
 
 func TestTaskIsSolvedExactlyByItsRightAttempts(t *testing.T) {
@@ -145,42 +198,8 @@ func TestTaskIsSolvedExactlyByItsRightAttempts(t *testing.T) {
 				if g := attempt(t, &c, movesOf(text)...); g.Solved != slices.Contains(attempts[i].right, text) {
 					t.Errorf("%s: solved is %t: %s", text, g.Solved, g.Text)
 				}
+				checkGrade(t, &c, text)
 			}
 		})
 	}
 }
-
-// randomMoves returns some uses of the page's controls after the beginning of a task, in the form of attempts.
-func randomMoves(r *rand.Rand, c *Challenge) string {
-	pick := func(all ...string) string { return all[r.IntN(len(all))] }
-	server := func() string { return fmt.Sprint(1 + r.IntN(c.Start.Servers)) }
-	var moves []string
-	for ms := int(c.begin.Milliseconds()); len(moves) < 4; ms += 2 + r.IntN(2)*r.IntN(1500) {
-		moves = append(moves, fmt.Sprint(ms, " ", pick(server(), server()+" "+server(), "heal", "c1 write", "c2 write",
-			pick("c1 read", "c2 read"), pick("crash n", "pause n", "cut all -> n")+server(),
-			pick("c2 lock", "c2 get color synced", "LAG", "provoke n"+server()+" timeout"))))
-	}
-	return strings.Join(moves, "; ")
-}
-
-// With -v, this test prints the random attempts that solve a challenge.
-func TestRandomMovesGetASentence(t *testing.T) {
-	for _, c := range Challenges {
-		r := rand.New(rand.NewPCG(1, 0))
-		for range randomAttempts {
-			text := randomMoves(r, &c)
-			if c.Start.Servers < 5 && strings.Contains(text, "LAG") {
-				continue
-			}
-			g := attempt(t, &c, movesOf(text)...)
-			if g.Solved {
-				t.Logf("%s: %s: %s", c.Name, text, g.Text)
-			}
-			if !strings.HasSuffix(g.Text, ".") && !strings.HasSuffix(g.Text, "?") || strings.Contains(g.Text, "%!") {
-				t.Errorf("%s: %s: %q", c.Name, text, g.Text)
-			}
-		}
-	}
-}
-
-const randomAttempts = 60

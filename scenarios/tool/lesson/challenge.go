@@ -1,9 +1,11 @@
 package lesson
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
+	"schism/scenarios/internal/cases/scheduletext"
 	"schism/scenarios/tool/lesson/internal/film"
 	"schism/sim"
 )
@@ -28,8 +30,11 @@ type Challenge struct {
 	Start    Experiment `json:"start"`
 	Solution Experiment `json:"solution"`
 
-	// goal grades a run. The reader begins at the time begin, and moves lead from Start to Solution.
-	goal  func(f *film.Film) result
+	// goal returns the result of a run that solves or misses the challenge. For any other run it returns nil, and hint
+	// names the next move.
+	goal func(f *film.Film) *result
+	hint func(s situation) string
+	// The reader begins at the time begin, and moves lead from Start to Solution.
 	begin time.Duration
 	moves []move
 	// panel is the view beside the stage; see step.
@@ -51,16 +56,10 @@ type result struct {
 	At sim.Time `json:"at"`
 	// Missed is set if the attempt has ended without reaching the goal. A hint, in contrast, names the next move.
 	Missed bool `json:"missed"`
-	// Later, if not empty, replaces a hint from the time At on.
-	Later string `json:"later"`
-}
-
-// until returns a hint that another one replaces at a time, unless that is film.Never. The page stops playing there.
-func (r result) until(at sim.Time, later string) result {
-	if at != film.Never {
-		r.At, r.Later = at, later
-	}
-	return r
+	// Hints holds the hint for each time from the last move on, unless the run is solved or missed. Text is the first
+	// of them. Later is the second, if there is one, and replaces it at the time At. The page stops playing there.
+	Hints film.Track[string] `json:"hints,omitempty"`
+	Later string             `json:"later"`
 }
 
 // named returns the challenge with the given name in a list, or nil.
@@ -86,10 +85,39 @@ func (c *Challenge) grade(x *Experiment, f *film.Film) result {
 		switches = slices.DeleteFunc(switches, isQuorumSwitch)
 	}
 	if !slices.Equal(switches, slices.Sorted(slices.Values(c.Start.Switches))) {
-		return hint("This task needs its own rules: put the switches back.")
+		return result{Text: "This task needs its own rules: put the switches back."}
 	}
 	if x.Servers != c.Start.Servers {
-		return hint("This task needs %d servers.", c.Start.Servers)
+		return result{Text: fmt.Sprintf("This task needs %d servers.", c.Start.Servers)}
 	}
-	return c.goal(f)
+	return c.judge(f, max(sim.Time(c.begin), lastMove(x, f)))
+}
+
+// judge returns the result of a run, or else its hints from a time on.
+func (c *Challenge) judge(f *film.Film, from sim.Time) (r result) {
+	if decided := c.goal(f); decided != nil {
+		return *decided
+	}
+	for _, s := range situations(f, min(from, f.End), f.End) {
+		if text := c.hint(s); r.Hints == nil || text != r.Hints.At(s.at) {
+			r.Hints = append(r.Hints, film.Change[string]{At: s.at, Is: text})
+		}
+	}
+	r.Text = r.Hints[0].Is
+	if len(r.Hints) > 1 {
+		r.At, r.Later = r.Hints[1].At, r.Hints[1].Is
+	}
+	return r
+}
+
+// lastMove returns the time of the last fault or call in f, the run of x.
+func lastMove(x *Experiment, f *film.Film) (at sim.Time) {
+	schedule, _ := scheduletext.ParseStored(x.Schedule, nil, true, checkFaults) // f has been made from it
+	for _, e := range schedule {
+		at = max(at, sim.Time(e.When.After))
+	}
+	for _, op := range f.Ops {
+		at = max(at, op.Call)
+	}
+	return at
 }

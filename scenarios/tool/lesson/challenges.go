@@ -11,7 +11,7 @@ import (
 // Challenges lists the challenges in their order.
 var Challenges = withSolutions([]Challenge{
 	{
-		Name: "freeze", Title: "Cut off the leader", goal: frozen, Start: blue("raft", 5),
+		Name: "freeze", Title: "Cut off the leader", goal: frozen, hint: hintAtFreeze, Start: blue("raft", 5),
 		Task:     "Partition the servers with the leader on the smaller side, and let a client on each side write.",
 		Question: "Which side can continue?",
 		Answers:  []string{"The side with the leader", "The side with more than half", "Both"}, Right: 1,
@@ -20,7 +20,8 @@ var Challenges = withSolutions([]Challenge{
 		moves: []move{drag(2000, 1, 5), ask(2000, 1, "put color green"), ask(2000, 2, "delete color")},
 	},
 	{
-		Name: "two-leaders", Title: "Two leaders at once", goal: twoLeaders, Start: blue("raft", 5).paper(),
+		Name: "two-leaders", Title: "Two leaders at once", Start: blue("raft", 5).paper(),
+		goal: twoLeaders, hint: hintAtTwoLeaders,
 		Task:     "Make two servers believe at the same time that they lead.",
 		Question: "Is that split-brain?",
 		Answers:  []string{"Yes: both commit", "No: only one can commit new writes"}, Right: 1,
@@ -29,7 +30,8 @@ var Challenges = withSolutions([]Challenge{
 		moves: []move{drag(2000, 5)},
 	},
 	{
-		Name: "lose-unsaved", Title: "Lose an uncommitted write", goal: dropped, Start: blue("raft", 5),
+		Name: "lose-unsaved", Title: "Lose an uncommitted write", Start: blue("raft", 5),
+		goal: dropped, hint: hintAtDrop,
 		Task:     "Make a leader append a write, and then make it vanish from every log.",
 		Question: "Is that a bug?",
 		Answers:  []string{"Yes: the write was in a log", "No: it was never confirmed"}, Right: 1,
@@ -37,7 +39,7 @@ var Challenges = withSolutions([]Challenge{
 		moves: []move{drag(2000, 1, 5), ask(2000, 1, "put color green"), heal(4000)},
 	},
 	{
-		Name: "lose-saved", Title: "Try to lose a committed write", goal: kept, Start: greenOnThree,
+		Name: "lose-saved", Title: "Try to lose a committed write", goal: kept, hint: hintAtKept, Start: greenOnThree,
 		Task:     "n2, n3 and n4 have committed color = green. Choose three servers to continue without it.",
 		Question: "Can you do it?",
 		Answers:  []string{"Yes, with the right three", "No, not with any three"}, Right: 1,
@@ -46,7 +48,7 @@ var Challenges = withSolutions([]Challenge{
 		begin: 4 * time.Second, panel: "overlap", moves: []move{split(4000, 1, 3, 5).byDragging(4000, "left", 3)},
 	},
 	{
-		Name: "old-leader", Title: "A stale read from a leader", goal: staleFromLeader,
+		Name: "old-leader", Title: "A stale read from a leader", goal: staleFromLeader, hint: hintAtRead,
 		Start:    blue("raft", 5).on("unchecked-reads", "no-check-quorum"),
 		Task:     "These leaders answer reads without consulting a quorum. Make a client read a stale value.",
 		Question: "How can a leader miss that it was replaced?",
@@ -55,7 +57,7 @@ var Challenges = withSolutions([]Challenge{
 		moves: readAtOldLeader,
 	},
 	{
-		Name: "fresh-reads", Title: "A read that consults a quorum", goal: freshOrNothing,
+		Name: "fresh-reads", Title: "A read that consults a quorum", goal: freshOrNothing, hint: hintAtRead,
 		Start:    blue("raft", 5).on("no-check-quorum"),
 		Task:     "These leaders consult a quorum before each read. Try to read a stale value from a replaced leader.",
 		Question: "What does the client get?",
@@ -64,7 +66,8 @@ var Challenges = withSolutions([]Challenge{
 		moves: readAtOldLeader,
 	},
 	{
-		Name: "sync", Title: "ZooKeeper: a stale read, and sync", goal: staleThenSynced, Start: blue("zab", 5),
+		Name: "sync", Title: "ZooKeeper: a stale read, and sync", Start: blue("zab", 5),
+		goal: staleThenSynced, hint: hintAtSync,
 		Task:     "Make c2 read a stale value from a server that lags, and then the newest one.",
 		Question: "Is the stale read a bug?",
 		Answers:  []string{"Yes", "No: reads are not promised to be fresh"}, Right: 1,
@@ -73,7 +76,8 @@ var Challenges = withSolutions([]Challenge{
 		moves: laggingRead,
 	},
 	{
-		Name: "three-by-three", Title: "Nine servers, all frozen", goal: allFrozen(maxServers), Start: blue("raft", 9),
+		Name: "three-by-three", Title: "Nine servers, all frozen", Start: blue("raft", 9),
+		goal: allFrozen(maxServers), hint: hintAtParts(maxServers),
 		Task:     "Partition nine servers so that no side can commit, and show it with a write.",
 		Question: "How many parts does that take?",
 		Answers:  []string{"Two", "Three", "Five"}, Right: 1,
@@ -82,7 +86,8 @@ var Challenges = withSolutions([]Challenge{
 			instruction(2000, "choose “three” parts in the headline"), ask(2000, 1, "put color green")},
 	},
 	{
-		Name: "four", Title: "Four servers, all frozen", goal: allFrozen(2), Start: blue("raft", 4),
+		Name: "four", Title: "Four servers, all frozen", Start: blue("raft", 4),
+		goal: allFrozen(2), hint: hintAtParts(2),
 		Task:     "Freeze four servers with a single cut, and show it with a write.",
 		Question: "Could a single cut freeze five?",
 		Answers:  []string{"No", "Yes"}, Right: 0,
@@ -90,7 +95,8 @@ var Challenges = withSolutions([]Challenge{
 		moves: []move{drag(2000, 1, 4), ask(2000, 1, "put color green")},
 	},
 	{
-		Name: "comes-back", Title: "The server that comes back", goal: deposed, Start: blue("raft", 5).paper(),
+		Name: "comes-back", Title: "The server that comes back", Start: blue("raft", 5).paper(),
+		goal: deposed, hint: hintAtReturn,
 		Task:     "These servers have no pre-vote. Make a server that was cut off depose a healthy leader.",
 		Question: "Why would the leader yield?",
 		Answers:  []string{"The other's term is higher", "The other's log is longer"}, Right: 0,
@@ -99,7 +105,8 @@ var Challenges = withSolutions([]Challenge{
 		moves: []move{drag(2000, 1), heal(4000)},
 	},
 	{
-		Name: "deaf", Title: "Cuts in one direction", goal: deaf, Start: blue("raft", 5).on("no-check-quorum"),
+		Name: "deaf", Title: "Cuts in one direction", Start: blue("raft", 5).on("no-check-quorum"),
+		goal: deaf, hint: hintAtDeaf,
 		Task:     "These leaders never step down on their own. Freeze all five by cutting links in one direction.",
 		Question: "Which links do you cut?",
 		Answers:  []string{"Those from the leader", "Those to the leader"}, Right: 1,
@@ -110,7 +117,7 @@ var Challenges = withSolutions([]Challenge{
 	},
 	{
 		Name: "old-terms", Title: "Figure 8: a committed write is lost", Start: figureEight,
-		goal: violates(film.LeaderCompleteness, hintAtFigureEight),
+		goal: violates(film.LeaderCompleteness), hint: hintAtFigureEight,
 		Task: "These leaders wrongly commit entries of earlier terms by counting copies. Let n5 commit green, " +
 			"and then elect a leader without it.",
 		Question: "How could n3 win?",
@@ -120,7 +127,8 @@ var Challenges = withSolutions([]Challenge{
 		begin: figureEightBegins, panel: "logs", moves: []move{split(2513, 1, 5).byDragging(2513, "right", 2, 4)},
 	},
 	{
-		Name: "truncate", Title: "ZooKeeper: a proposal without a quorum", goal: dropped, Start: blue("zab", 5),
+		Name: "truncate", Title: "ZooKeeper: a proposal without a quorum", Start: blue("zab", 5),
+		goal: dropped, hint: hintAtDrop,
 		Task:     "Make a ZAB leader propose a write that reaches no quorum, and let it rejoin under a new leader.",
 		Question: "What happens to the proposal?",
 		Answers:  []string{"The new leader adopts it", "It is removed"}, Right: 1,
@@ -129,7 +137,7 @@ var Challenges = withSolutions([]Challenge{
 		panel: "logs", moves: []move{drag(2000, 1, 5), ask(2000, 1, "put color green"), heal(4000)},
 	},
 	{
-		Name: "lock", Title: "Two clients hold the lock", goal: twoHolders,
+		Name: "lock", Title: "Two clients hold the lock", goal: twoHolders, hint: hintAtLock,
 		Start:    blue("zab", 5).with(ask(1500, 1, "lock")),
 		Task:     "c1 holds the lock as long as its session lives. Give the lock to c2 before c1 hears of losing it.",
 		Question: "What can stop c1 from writing after that?",
@@ -139,7 +147,7 @@ var Challenges = withSolutions([]Challenge{
 	},
 	{
 		Name: "half", Title: "When half is enough", Start: blue("raft", 4).on(halfIsEnough),
-		goal:     violates(film.StateMachineSafety, hintAtHalves),
+		goal: violates(film.StateMachineSafety), hint: hintAtHalves,
 		Task:     "Here two of four servers count as a quorum. Make the committed logs differ.",
 		Question: "Which partition does it?",
 		Answers:  []string{"1 | 3", "2 | 2"}, Right: 1,
@@ -147,7 +155,8 @@ var Challenges = withSolutions([]Challenge{
 		panel: "logs", moves: []move{drag(2000, 1, 4), ask(2000, 1, "put color green")},
 	},
 	{
-		Name: "small-side", Title: "Keep the small side writing", goal: smallSideWrites, Start: blue("raft", 5),
+		Name: "small-side", Title: "Keep the small side writing", Start: blue("raft", 5),
+		goal: smallSideWrites, hint: hintAtSmallSide,
 		Task:     "Choose the two quorums in the servers' rules, and let two of five write without a split-brain.",
 		Question: "If two servers commit, how many must elect?",
 		Answers:  []string{"Three", "Four"}, Right: 1,

@@ -9,13 +9,9 @@ import (
 // attempt grades moves in an exercise, with each of its protocols. It returns the first result that is no solution.
 func attempt(t *testing.T, c *Challenge, moves ...move) (g result) {
 	t.Helper()
-	s := step{Run: c.Start.with(moves...)}
-	films, err := s.films()
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, f := range films {
-		if g = c.grade(&s.Run, f); !g.Solved {
+	x := c.Start.with(moves...)
+	for _, f := range filmsOf(t, x) {
+		if g = c.grade(&x, f); !g.Solved {
 			break
 		}
 	}
@@ -62,8 +58,8 @@ func TestOtherAttemptsAtExercises(t *testing.T) {
 		{"replication", "missed: The others elected", []move{heal(3000)}},
 		{"etcd", "missed: The history was compacted before", []move{ask(2000, 2, "compact 3")}},
 		{"etcd", "hint: Now choose “Compact", []move{ask(2000, 2, "get color rev 2"), ask(2200, 2, "get color")}},
-		{"zookeeper", "missed: c2 first asked after", []move{ask(5000, 2, "lock")}},
-		{"zookeeper", "hint: c1 can keep its session", []move{ask(2500, 2, "lock"), heal(2600)}},
+		{"zookeeper", "missed: c2 was never refused", []move{ask(5000, 2, "lock")}},
+		{"zookeeper", "hint: c1 keeps its session", []move{ask(2500, 2, "lock"), heal(2600)}},
 		{"comparison", "hint: The leader n5 is not", []move{drag(2000, 1), ask(4000, 2, "put color green")}},
 		{"comparison", "hint: c1's side has no quorum", []move{drag(2000, 5), ask(4000, 1, "put color green")}},
 	} {

@@ -2,6 +2,7 @@ package lesson
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -15,17 +16,26 @@ func TestHintDescribesTheAttempt(t *testing.T) {
 		{"freeze", "2000 5; 2000 crash n5; 2000 c1 write", "n5 must keep running"},
 		{"lose-unsaved", "2000 5; 2000 crash n5; 2000 c1 write", "n5 must keep running"},
 		{"lose-unsaved", "2000 5; 2000 c1 write; 3000 crash n5; 4000 heal", "still in the log of n5"},
-		{"fresh-reads", "2000 5; 3000 c2 write; 3500 crash n5; 4000 c1 read", "must still believe that it leads"},
+		{"fresh-reads", "2000 5; 3000 c2 write; 3500 crash n5; 4000 c1 read", "n5 must keep running"},
 		{"three-by-three", "2000 9; 2000 crash {n1 n2 n3 n4}; 2000 c1 write", "The partition alone"},
 		{"old-terms", "2513 2 3", "Before you press Play"},
-		{"old-terms", "3000 2 3", "too early or too late"},
+		{"old-terms", "3000 2 3", "Too late"},
 		{"truncate", "2000 1 2 3 4", "c2 is connected to n2"},
 		{"truncate", "2000 1 2 3 4; 2000 c2 write", "since c2 was connected to n2"},
 		{"truncate", "2000 2 3 4", "c2 is connected to n2. Drag that server to the leader's side, and n1 away"},
 		{"small-side", "0 ELECT4; 0 COMMIT2; 2000 1 5", "Now let the client on the small side write"},
 		{"small-side", "0 ELECT4; 0 COMMIT2; 2000 1 2 3 4", "Drag a second server"},
+		{"lock", "2000 2 3 4 5", "c1 is still on the side of the quorum"},
+		{"lock", "2000 1 2 4 5", "c1 is still on the side of the quorum"},
+		{"split-brain", "3600 crash n1; 3600 1 3 5; 3600 1 3 4 5", "n1 does not run"},
+		{"sync", "2000 links {n1 n3 n4 n5} -> n2 loss 50%", "Delay the messages to n2"},
+		{"sync", "2000 links {n1 n3 n4 n5} -> n2 duplicate 100% within 50ms", "Delay the messages to n2"},
+		{"lose-saved", "4000 heal; 6000 1; 6000 1 3; 6000 1 3 5", "No server lacks the write"},
+		{"two-leaders", "2000 pause n5", "It must keep running"},
 	} {
-		g := attempt(t, named(Challenges, try.challenge), movesOf(try.moves)...)
+		c := named(slices.Concat(Challenges, exercises), try.challenge)
+		checkGrade(t, c, try.moves)
+		g := attempt(t, c, movesOf(try.moves)...)
 		if !strings.Contains(g.Text, try.want) {
 			t.Errorf("%s: %s: got %q, want %q", try.challenge, try.moves, g.Text, try.want)
 		}
@@ -40,7 +50,7 @@ func TestHintMovesOnWithTheRun(t *testing.T) {
 		{"old-leader", "2000 5; 2000 c2 write", "Now let the client on the old leader's side read", "c1 read"},
 		{"fresh-reads", "2000 5; 2000 c2 write", "Now let the client on the old leader's side read", "c1 read"},
 		{"comes-back", "2000 1", "Now heal", "heal"},
-		{"old-terms", "2500 c2 read", "Now give n3", "2 3 4"},
+		{"old-terms", "2500 c2 read", "Green is committed", "2 3 4"},
 		{"lock", "2000 1", "Now let c2 take the lock", "c2 lock"},
 		{"lock", "2000 1; 2500 c2 lock", "Now let c2 take the lock", "c2 lock"},
 	} {

@@ -70,7 +70,7 @@ func checkPlay(t *testing.T, name string, x Experiment) (*film.Film, int) {
 		t.Errorf("play %s (%s %v): false: %s", name, x.Protocol, x.Switches, text)
 	}
 	for _, c := range slices.Concat(Challenges, exercises) {
-		if g := c.goal(f); g.Text == "" || strings.Contains(g.Text, "%!") || g.At > f.End {
+		if g := c.judge(f, f.End); g.Text == "" || strings.Contains(g.Text, "%!") || g.At > f.End {
 			t.Errorf("play %s, challenge %s: %+v", name, c.Name, g)
 		}
 	}

@@ -65,8 +65,11 @@ type Link struct {
 	Trouble string `json:"trouble"`
 }
 
-// Cut is the trouble of a link that delivers nothing, whichever fault is the cause.
-const Cut = "cut"
+// Cut is the trouble of a link that delivers nothing, whichever fault is the cause, and Latency that of a slow link.
+const (
+	Cut     = "cut"
+	Latency = "latency"
+)
 
 // trouble returns the Link.Trouble of a directed link, or "" if it has none.
 func (r *recorder) trouble(from, to sim.NodeID) string {
@@ -78,7 +81,7 @@ func (r *recorder) trouble(from, to sim.NodeID) string {
 	case is == usual:
 		return ""
 	case is.Max > usual.Max:
-		return "latency"
+		return Latency
 	case is.Loss > usual.Loss:
 		return "loss"
 	case is.Duplicate > usual.Duplicate:

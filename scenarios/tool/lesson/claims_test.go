@@ -1,0 +1,537 @@
+package lesson
+
+import (
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"schism/scenarios/tool/lesson/internal/cluster"
+	"schism/scenarios/tool/lesson/internal/film"
+	"schism/sim"
+)
+
+// view is the stage at a time at which the page shows a sentence. It reads the film as the page does, and shares no
+// code with the goals and hints.
+type view struct {
+	*film.Film
+	at sim.Time
+	// words holds the submatches of the sentence.
+	words []string
+}
+
+func (v view) when(at sim.Time) view { return view{v.Film, at, v.words} }
+func (v view) net() film.Network     { return v.Network.At(v.at) }
+func (v view) is(i int) film.Server  { return v.Servers[i].At(v.at) }
+func (v view) runs(i int) bool       { return v.is(i).Up() && !v.is(i).Paused }
+func (v view) stopped(i int) bool    { return !v.runs(i) }
+func (v view) leads(i int) bool      { return v.runs(i) && v.is(i).Role == film.Leader }
+func (v view) side(i int) film.Side  { return v.net().Sides[v.net().SideOf(i)] }
+func (v view) small(i int) bool      { return 2*len(v.side(i).Members) <= len(v.Servers) }
+func (v view) live(i int) bool       { return v.side(i).Live }
+func (v view) commits(i int) bool    { return slices.Contains(v.net().Leaders, i) }
+func (v view) parts() int            { return len(v.net().Sides) }
+func (v view) large(i int) bool      { return len(v.side(i).Members) >= v.side(i).Need }
+
+// with reports whether a client stands on the side of a server.
+func (v view) with(client, i int) bool { return v.net().Homes[client] == v.net().SideOf(i) }
+
+// canAsk reports whether a client stands on a side that is not frozen.
+func (v view) canAsk(client int) bool {
+	return v.some(func(i int) bool { return v.with(client, i) && v.live(i) })
+}
+
+func (v view) hasClient(i int) bool { return slices.Contains(v.net().Homes, v.net().SideOf(i)) }
+
+// hasLed reports whether a server has been a leader up to now.
+func (v view) hasLed(i int) bool {
+	return slices.ContainsFunc(v.Servers[i], func(c film.Change[film.Server]) bool {
+		return c.At <= v.at && c.Is.Role == film.Leader
+	})
+}
+
+func (v view) count(matches func(i int) bool) (n int) {
+	for i := range v.Servers {
+		n += int(sim.Bit(matches(i)))
+	}
+	return n
+}
+
+func (v view) some(matches func(i int) bool) bool { return v.count(matches) > 0 }
+
+// number returns submatch k, and node the index of the server or client with that number.
+func (v view) number(k int) int { n, _ := strconv.Atoi(v.words[k]); return n }
+func (v view) node(k int) int   { return v.number(k) - 1 }
+
+// names reports whether submatch k lists exactly the servers that match.
+func (v view) names(k int, matches func(i int) bool) bool {
+	return !v.some(func(i int) bool { return matches(i) != strings.Contains(v.words[k], fmt.Sprint("n", i+1)) })
+}
+
+// logged reports whether the log of a server has an entry that matches.
+func (v view) logged(i int, matches func(*film.Entry) bool) bool {
+	return slices.ContainsFunc(v.is(i).Log, func(id int) bool { return matches(v.Entries[id]) })
+}
+
+func isGreen(e *film.Entry) bool     { return e.Text == "color = green" }
+func (v view) lacksGreen(i int) bool { return !v.logged(i, isGreen) }
+
+// committed returns the time of the first commit of an entry with a text.
+func (v view) committed(text string) sim.Time {
+	first := film.Never
+	for _, e := range v.Entries {
+		if e.Text == text {
+			first = min(first, e.Committed)
+		}
+	}
+	return first
+}
+
+// told returns the time of the first sentence of the film that has a text, or film.Never.
+func (v view) told(text string) sim.Time {
+	if i := slices.IndexFunc(v.Beats, func(b film.Beat) bool { return strings.Contains(b.Text, text) }); i >= 0 {
+		return v.Beats[i].At
+	}
+	return film.Never
+}
+
+func (v view) expiry() sim.Time { return v.told("The session of c1 has expired") }
+
+func (v view) someOp(matches func(*film.Op) bool) bool { return slices.ContainsFunc(v.Ops, matches) }
+
+// always reports whether a statement holds at each instant of a period.
+func (v view) always(from, to sim.Time, holds func(view) bool) bool {
+	times := []sim.Time{from, to}
+	for _, n := range v.Network {
+		times = append(times, n.At)
+	}
+	for _, s := range slices.Concat(v.Servers...) {
+		times = append(times, s.At)
+	}
+	for _, c := range slices.Concat(v.Connections...) {
+		times = append(times, c.At)
+	}
+	return !slices.ContainsFunc(times, func(at sim.Time) bool { return from <= at && at <= to && !holds(v.when(at)) })
+}
+
+// waited reports whether an operation has had no result up to now, and a statement held in its first half second.
+func (v view) waited(op *film.Op, holds func(view) bool) bool {
+	end := op.Call.Add(500 * time.Millisecond)
+	return end <= v.at && (!op.Succeeded() || op.Return > v.at) && v.always(op.Call, end, holds)
+}
+
+// succeeded reports whether the operation in the submatches k and k+1 has succeeded, and a statement held meanwhile.
+func (v view) succeeded(k int, holds func(view) bool) bool {
+	return v.someOp(func(op *film.Op) bool {
+		return op.Client == v.node(k) && op.Text == v.words[k+1] && op.Succeeded() && op.Return <= v.at &&
+			v.always(op.Call, op.Return, holds)
+	})
+}
+
+// isStranded reports whether a server that has led is on a small side.
+func (v view) isStranded(i int) bool { return v.hasLed(i) && v.small(i) }
+func (v view) hasStranded() bool     { return v.some(v.isStranded) }
+func (v view) allFrozen() bool       { return !v.some(v.live) }
+
+// hasLargeQuorum reports whether a large side has a quorum and a client.
+func (v view) hasLargeQuorum() bool {
+	return v.some(func(i int) bool { return !v.small(i) && v.live(i) && v.hasClient(i) })
+}
+
+// isReplaced reports whether a server believes that it leads, although a later leader has committed a write.
+func (v view) isReplaced(i int) bool {
+	return v.leads(i) && slices.ContainsFunc(v.Entries, func(e *film.Entry) bool {
+		return e.Op != nil && e.Committed <= v.at && e.Reign > v.is(i).Reign
+	})
+}
+
+// hasUndecided reports whether the log of a server has a write that is never committed.
+func (v view) hasUndecided(i int) bool {
+	return v.logged(i, func(e *film.Entry) bool { return e.Op != nil && e.Committed == film.Never })
+}
+
+// hasSuccessor reports whether a leader can commit whose reign is later than that of a write that is never committed.
+func (v view) hasSuccessor() bool {
+	return slices.ContainsFunc(v.Entries, func(e *film.Entry) bool {
+		return e.Op != nil && e.Committed == film.Never &&
+			v.some(func(i int) bool { return v.commits(i) && v.is(i).Reign > e.Reign })
+	})
+}
+
+func (v view) isOutgrown() bool {
+	return v.some(func(i int) bool {
+		return v.commits(i) && v.some(func(j int) bool { return v.runs(j) && v.is(j).Reign > v.is(i).Reign })
+	})
+}
+
+func (v view) isDelayed(i int) bool {
+	return slices.Contains(v.net().Links, film.Link{From: v.side(i).Leader, To: i, Trouble: "latency"})
+}
+
+func (v view) hasOneWayCuts() bool {
+	return !v.some(v.stopped) && !slices.ContainsFunc(v.net().Links, func(l film.Link) bool {
+		return l.Trouble != "cut" || v.net().IsCut(l.To, l.From)
+	})
+}
+
+func (v view) isBroken() bool { return v.Verdict.At(v.at).Broken }
+
+// claims maps the beginning of each sentence of a grade to the statement that must be true while the page shows it.
+// A request for a move claims that the move is possible and still to be made. nil marks the sentences without a claim
+// about the stage.
+var claims = map[string]func(v view) bool{
+	// The solutions.
+	`c(\d) could not (.*), but c(\d) could (.*)\.`: func(v view) bool {
+		return v.succeeded(3, view.hasStranded) && v.someOp(func(op *film.Op) bool {
+			return op.Client == v.node(1) && op.Text == v.words[2] && v.waited(op, func(v view) bool {
+				return v.some(func(i int) bool {
+					return v.isStranded(i) && v.runs(i) && !v.live(i) && v.with(op.Client, i)
+				})
+			})
+		})
+	},
+	`n(\d) was elected in term (\d+) while n(\d) still led term (\d+)`: func(v view) bool {
+		return v.leads(v.node(1)) && v.leads(v.node(3)) && v.number(2) > v.number(4) &&
+			int(v.is(v.node(1)).Reign) == v.number(2) && int(v.is(v.node(3)).Reign) == v.number(4)
+	},
+	`“(.*)” was removed from every log, and was never confirmed to c(\d)`: func(v view) bool {
+		return slices.ContainsFunc(v.Entries, func(e *film.Entry) bool {
+			isHeld := func(i int) bool { return v.logged(i, func(other *film.Entry) bool { return other == e }) }
+			return e.Text == v.words[1] && e.Op.Client == v.node(2) && !e.Op.Succeeded() && !v.some(isHeld)
+		})
+	},
+	`(.*) had missed “color = green”, but the leader of that side, n(\d), has it`: func(v view) bool {
+		side := v.side(v.node(2))
+		isOutside := func(i int) bool {
+			return strings.Contains(v.words[1], fmt.Sprint("n", i+1)) && !slices.Contains(side.Members, i)
+		}
+		return v.commits(v.node(2)) && len(side.Members) == 3 && !v.lacksGreen(v.node(2)) && !v.some(isOutside)
+	},
+	`n(\d) answered that .*, after “(.*)” was committed`: func(v view) bool {
+		return v.isReplaced(v.node(1)) && v.committed(v.words[2]) < v.at
+	},
+	`c(\d)'s read had to wait`: func(v view) bool {
+		return v.someOp(func(op *film.Op) bool {
+			return op.Client == v.node(1) && op.Reads() && v.waited(op, func(v view) bool {
+				return v.some(func(i int) bool { return v.isReplaced(i) && v.with(op.Client, i) && !v.live(i) })
+			})
+		})
+	},
+	`c2 read (.*), and after a sync (.*)\.`: func(v view) bool {
+		return v.told("answers c2: "+v.words[1]) < v.at && v.told("That is stale") < v.at &&
+			v.someOp(func(op *film.Op) bool {
+				return op.Return == v.at && op.Work.Verb == cluster.GetSynced && op.Missed == nil
+			})
+	},
+	`([\d |]+): no side had the quorum of (\d)`: func(v view) bool {
+		var sizes []string
+		for _, side := range v.net().Sides {
+			sizes = append(sizes, fmt.Sprint(len(side.Members)))
+		}
+		isSplit := func(v view) bool { return v.allFrozen() && !v.some(v.large) }
+		return strings.Join(sizes, " | ") == v.words[1] && v.side(0).Need == v.number(2) &&
+			v.someOp(func(op *film.Op) bool { return !op.Reads() && v.waited(op, isSplit) })
+	},
+	`n(\d) led term (\d+) with a quorum, and stepped down for term (\d+) of n(\d)`: func(v view) bool {
+		i, before := v.node(1), v.when(v.at-1)
+		return before.leads(i) && before.live(i) && int(before.is(i).Reign) == v.number(2) && !v.leads(i) &&
+			int(v.is(i).Reign) == v.number(3) && int(v.is(v.node(4)).Reign) >= v.number(3)
+	},
+	`n(\d) heard no quorum for a second|For a second, no server`: func(v view) bool {
+		return v.always(v.at.Add(-time.Second), v.at, func(v view) bool {
+			return v.allFrozen() && v.hasOneWayCuts() && (v.words[1] == "" || v.leads(v.node(1)))
+		})
+	},
+	`.* was committed, but n\d became leader without it|Two different entries|That is a split-brain`: view.isBroken,
+	`c(\d) got the lock with .*, and c(\d) with .*, before`: func(v view) bool {
+		believes := func(client int) bool {
+			return slices.ContainsFunc(v.Holdings, func(h film.Holding) bool {
+				return h.Client == client && h.From <= v.at && v.at < h.Noticed
+			})
+		}
+		return v.node(1) != v.node(2) && believes(v.node(1)) && believes(v.node(2))
+	},
+	`c(\d) could (.*) with two servers, and the others cannot elect`: func(v view) bool {
+		return v.side(0).Elect > 3 && v.succeeded(1, func(v view) bool {
+			return v.some(func(i int) bool { return v.with(v.node(1), i) && v.side(i).Reach == 2 })
+		})
+	},
+	`n(\d) leads the left side, and n1 and n5 have copied the delete`: func(v view) bool {
+		isDelete := func(e *film.Entry) bool { return e.Text == "delete color" }
+		return v.parts() > 1 && v.commits(v.node(1)) && v.net().SideOf(v.node(1)) == 0 &&
+			v.logged(0, isDelete) && v.logged(4, isDelete)
+	},
+	`(.*) have crashed, which leaves no quorum`: func(v view) bool {
+		return v.names(1, func(i int) bool { return !v.is(i).Up() }) && strings.Count(v.words[1], "n") > 3 &&
+			v.allFrozen()
+	},
+	`n(\d) failed, with (\d) of 4 votes`: func(v view) bool {
+		return v.runs(v.node(1)) && v.is(v.node(1)).Role == film.Candidate && v.number(2) >= 3 &&
+			len(v.is(v.node(1)).Votes) <= 5-v.number(2)
+	},
+	`This time n(\d) has committed green`: func(v view) bool {
+		return v.committed("color = green") == v.at && v.leads(v.node(1))
+	},
+	`Revision (\d+) is gone, and the last read found`: func(v view) bool {
+		return v.some(func(i int) bool { return v.Stores[i].At(v.at).Compacted > v.number(1) })
+	},
+	`c(\d) was refused at first, and now has the lock`: func(v view) bool {
+		return v.told("refuses c"+v.words[1]+"'s request to take the lock") < v.at &&
+			v.told("c"+v.words[1]+" gets the lock") <= v.at
+	},
+	`c(\d) could (.*) without the old leader`: func(v view) bool { return v.succeeded(1, view.hasStranded) },
+
+	// The misses.
+	`n1 and n5 have rejoined the others`: func(v view) bool {
+		return v.parts() == 1 || v.net().SideOf(4) > 0 || v.side(4).Status != film.CanCommit
+	},
+	`The cluster froze, but a cut or a pause helped`: func(v view) bool {
+		return v.allFrozen() && v.count(func(i int) bool { return v.is(i).Up() }) >= 3
+	},
+	`n(\d) won`:                          func(v view) bool { return v.leads(v.node(1)) },
+	`n(\d) was stopped by another fault`: func(v view) bool { return !v.leads(v.node(1)) },
+	`The others elected a leader first, so green is overwritten`: func(v view) bool { return v.count(v.lacksGreen) == 5 },
+	`The history was compacted before`:                           func(v view) bool { return v.told("request to compact") <= v.at },
+	`c(\d) was never refused, since c1's session had expired`: func(v view) bool {
+		return v.expiry() <= v.at && v.told("refuses c"+v.words[1]+"'s request to take the lock") > v.at
+	},
+
+	// The hints about the leader and the sides.
+	`The leader n(\d) must keep running`: func(v view) bool { return v.hasLed(v.node(1)) && v.stopped(v.node(1)) },
+	`The last leader has`:                func(v view) bool { return !v.some(v.commits) },
+	`The leader is on the larger side|The leader n\d is not cut off`: func(v view) bool {
+		return v.some(func(i int) bool { return v.leads(i) && !v.small(i) })
+	},
+	`Drag the leader aside`:                   func(v view) bool { return v.parts() == 1 && v.some(v.leads) },
+	`The other servers have no quorum either`: func(v view) bool { return v.allFrozen() },
+	`Drag a client to the side with the quorum`: func(v view) bool {
+		return v.some(func(i int) bool { return v.live(i) && !v.hasClient(i) })
+	},
+	`Drag a client to the leader's side`: func(v view) bool {
+		return v.some(func(i int) bool { return v.hasLed(i) && !v.hasClient(i) })
+	},
+	`Click the client on the smaller side`: func(v view) bool {
+		return v.some(func(i int) bool { return v.isStranded(i) && v.runs(i) && v.hasClient(i) })
+	},
+	`Now let the client on the other side write|No new leader has committed that write`: func(v view) bool {
+		return v.hasStranded() && v.hasLargeQuorum()
+	},
+	`Let the client on the leader's side write|Now let the client on the small side|That write has not committed on`: func(v view) bool {
+		return v.some(func(i int) bool { return v.leads(i) && v.small(i) && v.hasClient(i) })
+	},
+	`The leader has stepped down|The old leader must still believe`: func(v view) bool {
+		return v.some(func(i int) bool { return v.isStranded(i) && !v.leads(i) })
+	},
+	`The leader reaches no other server`: func(v view) bool {
+		return v.some(func(i int) bool { return v.leads(i) && v.net().Reach[i] == 1 })
+	},
+	`A commit (?:still )?needs (\d) copies`: func(v view) bool { return v.side(0).Need == v.number(1) && v.number(1) > 2 },
+	`These quorums allow a split-brain`:     func(v view) bool { return v.side(0).Need+v.side(0).Elect <= 5 },
+	`Drag the leader and one other|Drag one follower aside|Give each side two|Drag servers aside`: func(v view) bool {
+		return v.parts() == 1
+	},
+	`The old leader was down`: func(v view) bool { return v.when(v.End).told("leads term 1") < v.End && v.count(v.leads) < 2 },
+	`No other side can elect`: func(v view) bool {
+		return v.parts() > 1 && !v.some(func(i int) bool { return v.live(i) && !slices.ContainsFunc(v.side(i).Members, v.hasLed) })
+	},
+
+	// The hints about entries.
+	`The write is still in the log of (.*)\. A server`: func(v view) bool {
+		return !v.some(func(i int) bool { return strings.Contains(v.words[1], fmt.Sprint("n", i+1)) && !v.hasUndecided(i) })
+	},
+	`No new leader takes over`:                func(v view) bool { return !v.when(v.End).hasSuccessor() },
+	`The others have a new leader`:            view.hasSuccessor,
+	`Play until the others have a new leader`: func(v view) bool { return v.when(v.End).hasSuccessor() },
+	`No write was left in a log|That write does not stay`: func(v view) bool {
+		end := v.when(v.End)
+		return !end.some(end.hasUndecided)
+	},
+	`The write has not reached the leader, since c(\d) was connected to n(\d)`: func(v view) bool {
+		return v.someOp(func(op *film.Op) bool {
+			isOwn := func(e *film.Entry) bool { return e.Op == op }
+			return op.Client == v.node(1) && v.Connections[op.Client].At(op.Call) == v.node(2) &&
+				!v.some(func(i int) bool { return v.isStranded(i) && v.logged(i, isOwn) })
+		})
+	},
+	`c(\d) is connected to n(\d)`: func(v view) bool {
+		return v.Connections[v.node(1)].At(v.at) == v.node(2) && !v.with(v.node(1), v.node(2))
+	},
+	`No server lacks the write`: func(v view) bool { return !v.some(v.lacksGreen) },
+	`The side of n(\d) has more than three`: func(v view) bool {
+		return v.lacksGreen(v.node(1)) && len(v.side(v.node(1)).Members) > 3
+	},
+	`The side of n(\d) cannot commit`: func(v view) bool { return v.side(v.node(1)).Status != film.CanCommit },
+	`Choose three running servers(.*)`: func(v view) bool {
+		return v.names(1, v.lacksGreen) && !v.some(func(i int) bool { return v.lacksGreen(i) && v.large(i) })
+	},
+	`Green is not committed in this run`: func(v view) bool { return v.committed("color = green") == film.Never },
+	`Step to the commit of green`: func(v view) bool {
+		return v.at < v.committed("color = green") && v.committed("color = green") <= v.End
+	},
+	`Green is committed`: func(v view) bool {
+		isNew := func(e *film.Entry) bool { return e.Reign == 3 }
+		return v.committed("color = green") <= v.at && v.count(func(i int) bool { return !v.logged(i, isNew) }) >= 3
+	},
+	`Too late: three servers have a newer entry`: func(v view) bool {
+		return v.count(func(i int) bool { return v.logged(i, func(e *film.Entry) bool { return e.Reign > 2 }) }) >= 3
+	},
+	`The committed logs still agree`: func(v view) bool { return v.Checks[film.StateMachineSafety].Broken > v.at },
+
+	// The hints about reads.
+	`(?:That read does not count. )?Play until “(.*)” is committed`: func(v view) bool {
+		end := v.when(v.End)
+		return end.some(end.isReplaced) && slices.ContainsFunc(v.Entries, func(e *film.Entry) bool {
+			return e.Text == v.words[1] && v.at < e.Committed && e.Committed <= v.End
+		})
+	},
+	`(?:That read does not count. )?Now let the client on the old leader's side read`: func(v view) bool {
+		return v.some(func(i int) bool { return v.isReplaced(i) && v.hasClient(i) })
+	},
+	`Now let c2 sync and read`: func(v view) bool { return v.told("That is stale") <= v.End },
+	`The sync has no answer|c\d gets no answer`: func(v view) bool {
+		return v.someOp(func(op *film.Op) bool { return op.Outcome != sim.OK })
+	},
+	`c2 has lost its server`: func(v view) bool {
+		server := v.Connections[1].At(v.at)
+		return server == film.None || !v.with(1, server)
+	},
+	`c2's server n(\d) must run, and follow`: func(v view) bool {
+		i := v.node(1)
+		return v.Connections[1].At(v.at) == i && (v.stopped(i) || v.leads(i) || v.side(i).Status != film.CanCommit)
+	},
+	`Delay the messages to n(\d), the server that c2 is connected to`: func(v view) bool {
+		return v.Connections[1].At(v.at) == v.node(1) && !v.isDelayed(v.node(1))
+	},
+	`n(\d) now lags`: func(v view) bool { return v.Connections[1].At(v.at) == v.node(1) && v.isDelayed(v.node(1)) },
+	`That read was fresh`: func(v view) bool {
+		return v.someOp(func(op *film.Op) bool { return op.Client == 1 && op.Reads() && op.Succeeded() && op.Missed == nil })
+	},
+	`Now let c2 read, right after`: func(v view) bool { return v.isDelayed(v.Connections[1].At(v.at)) },
+
+	// The hints about partitions and other faults.
+	`That takes more than one cut`:     func(v view) bool { return v.parts() > 2 },
+	`c(\d) reaches no server`:          func(v view) bool { return v.net().Homes[v.node(1)] == film.None },
+	`Now let a client write`:           view.allFrozen,
+	`The partition alone must`:         func(v view) bool { return v.some(v.stopped) || v.some(v.large) && v.allFrozen() },
+	`One side is still large`:          func(v view) bool { return v.parts() > 1 && v.some(v.live) },
+	`A follower's term has passed`:     view.isOutgrown,
+	`Play until the term of a cut-off`: func(v view) bool { return v.parts() > 1 && v.when(v.End).isOutgrown() },
+	`A leader without a quorum is not`: view.hasStranded,
+	`The cut-off follower must keep running`: func(v view) bool {
+		end := v.when(v.End)
+		return v.parts() > 1 && (v.some(v.stopped) || !end.some(end.commits))
+	},
+	`No cut-off follower has deposed`:  func(v view) bool { return v.parts() == 1 },
+	`This task needs only cuts in one`: func(v view) bool { return !v.hasOneWayCuts() },
+	`Click the leader, and choose`:     func(v view) bool { return len(v.net().Links) == 0 },
+	`The others elect a leader once`:   func(v view) bool { return !v.some(v.commits) },
+	`The leader still hears a quorum`:  func(v view) bool { return v.some(v.commits) },
+	`A single server is no quorum`: func(v view) bool {
+		return v.some(func(i int) bool { return len(v.side(i).Members) == 1 && !v.live(i) })
+	},
+	`A half is frozen`:                func(v view) bool { return v.parts() == 2 && v.count(v.live) < 4 },
+	`Now let the old leader's client`: func(v view) bool { return v.parts() == 2 && v.count(v.live) == 4 },
+	`n(\d) does not run`:              func(v view) bool { return v.stopped(v.node(1)) },
+	`The side of n(\d) has no quorum`: func(v view) bool { return !v.live(v.node(1)) },
+	`A fault of the links keeps`:      func(v view) bool { return len(v.net().Links) > 0 },
+	`This task needs only crashes`: func(v view) bool {
+		return len(v.net().Links) > 0 || v.some(func(i int) bool { return v.is(i).Paused })
+	},
+	`Click a server, and press “Crash”`: func(v view) bool { return !v.some(v.stopped) },
+	`The (\d) servers that still run are a quorum`: func(v view) bool {
+		return v.count(v.runs) == v.number(1) && v.live(0)
+	},
+	`The others elected a leader first\. Try`: func(v view) bool {
+		return v.some(func(i int) bool { return v.commits(i) && v.is(i).Reign > 1 })
+	},
+	`Press “heal”`:                              func(v view) bool { return v.parts() > 1 },
+	`Another fault keeps green`:                 func(v view) bool { return v.some(v.stopped) || len(v.net().Links) > 0 },
+	`c(\d)'s side has no quorum`:                func(v view) bool { return !v.canAsk(v.node(1)) && v.hasLargeQuorum() },
+	`Play until both systems have a new leader`: func(v view) bool { return !v.some(v.commits) && v.some(v.live) },
+	`Now click c(\d), and let it write`:         func(v view) bool { return v.canAsk(v.node(1)) && v.some(v.commits) },
+
+	// The hints about the lock.
+	`No side has a quorum`:                  view.allFrozen,
+	`c1 is still on the side of the quorum`: func(v view) bool { return v.canAsk(0) && v.parts() > 1 },
+	`c1 keeps its session alive`:            func(v view) bool { return v.expiry() == film.Never },
+	`Drag c2 to the side with the quorum`:   func(v view) bool { return !v.canAsk(1) && v.some(v.live) },
+	`Play until c1's session has expired`:   func(v view) bool { return v.at < v.expiry() && v.expiry() <= v.End },
+	`Now let c2 take the lock`:              func(v view) bool { return v.expiry() <= v.at && v.canAsk(1) },
+	`c1 learnt of the expiry first`:         func(v view) bool { return v.told("c1 reconnects and learns") <= v.at },
+	`Click c2, and choose “Take the lock”`:  func(v view) bool { return v.canAsk(1) },
+
+	`The others elect a new leader only if|Click a follower, and press|Click c2, and choose “Read at`: nil,
+	`Now choose “Compact|Now read at revision|Now read the current value`:                             nil,
+}
+
+// claimForms holds the compiled keys of claims.
+var claimForms = func() map[string]*regexp.Regexp {
+	forms := map[string]*regexp.Regexp{}
+	for key := range claims {
+		forms[key] = regexp.MustCompile("^(?:" + key + ")")
+	}
+	return forms
+}()
+
+// checkSentence returns an error unless a sentence has one claim, which is true during a period.
+func checkSentence(f *film.Film, text string, from, to sim.Time) error {
+	if !strings.HasSuffix(text, ".") && !strings.HasSuffix(text, "?") || strings.Contains(text, "%!") {
+		return fmt.Errorf("no sentence: %s", text)
+	}
+	matches := 0
+	for key, form := range claimForms {
+		words := form.FindStringSubmatch(text)
+		if words == nil {
+			continue
+		}
+		matches++
+		if holds := claims[key]; holds != nil && !(view{f, from, words}).always(from, to, holds) {
+			return fmt.Errorf("false between %v and %v: %s", from, to, text)
+		}
+	}
+	if matches != 1 {
+		return fmt.Errorf("%d claims for: %s", matches, text)
+	}
+	return nil
+}
+
+// checkGrade checks each sentence that the page shows from the last move of an attempt on.
+func checkGrade(t *testing.T, c *Challenge, moves string) {
+	t.Helper()
+	x := c.Start.with(movesOf(moves)...)
+	for _, f := range filmsOf(t, x) {
+		g := c.grade(&x, f)
+		var wrong []error
+		if g.Solved || g.Missed {
+			wrong = append(wrong, checkSentence(f, g.Text, g.At, g.At))
+		} else if len(g.Hints) == 0 {
+			wrong = append(wrong, fmt.Errorf("no hints: %s", g.Text))
+		}
+		for i, hint := range g.Hints {
+			until := f.End
+			if i+1 < len(g.Hints) {
+				until = g.Hints[i+1].At - 1
+			}
+			wrong = append(wrong, checkSentence(f, hint.Is, hint.At, until))
+		}
+		if err := errors.Join(wrong...); err != nil {
+			t.Errorf("%s in %s, %q: %v", c.Name, f.Name, moves, err)
+		} else if g.Solved {
+			t.Logf("%s, %q: %s", c.Name, moves, g.Text)
+		}
+	}
+}
+
+// filmsOf runs an experiment with each of its protocols.
+func filmsOf(t *testing.T, x Experiment) []*film.Film {
+	t.Helper()
+	films, err := (&step{Run: x}).films()
+	if err != nil {
+		t.Fatalf("%v: %+v", err, x)
+	}
+	return films
+}

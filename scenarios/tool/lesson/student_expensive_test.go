@@ -1,0 +1,5 @@
+//go:build expensive
+
+package lesson
+
+func init() { randomAttempts = 300 }
