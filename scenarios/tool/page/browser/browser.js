@@ -1,9 +1,10 @@
 // The browser and the page of the tests. Both come from the environment, as `make browser-test` sets it:
-// SCHISM_PAGE is the file of the page, CHROMIUM the browser, which is looked for if it is not set.
+// SCHISM_PAGE is the file of the page, CHROMIUM the browser, which is looked for if it is not set. If FIREFOX names a
+// Firefox, the tests use that instead.
 
 import { existsSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
-import { chromium } from 'playwright-core';
+import { chromium, firefox } from 'playwright-core';
 
 const PLACES = [
   '/usr/bin/chromium-headless-shell',
@@ -24,12 +25,31 @@ export const pageFile = pathToFileURL(process.env.SCHISM_PAGE ?? 'page.html').hr
 /** The wait after which the page counts as hung, in milliseconds. On a busy machine, its start alone can take 40 s. */
 export const PATIENCE = 300_000;
 
+/** The launched browser. @type {?Promise<import('playwright-core').Browser>} */
 let browser = null;
 
 /** Starts the browser, once. */
 async function start() {
-  browser ??= chromium.launch({ executablePath, args: ['--no-sandbox'] });
+  const { FIREFOX } = process.env;
+  browser ??= FIREFOX ? startFirefox(FIREFOX) : chromium.launch({ executablePath, args: ['--no-sandbox'] });
   return browser;
+}
+
+/**
+ * Starts a stock Firefox, which Playwright drives over WebDriver BiDi. Its pages are light, and have reduced motion.
+ * @param {string} path
+ */
+async function startFirefox(path) {
+  const firefoxUserPrefs = { 'ui.prefersReducedMotion': 1, 'ui.systemUsesDarkTheme': 0 };
+  const started = await firefox.launch({ channel: 'moz-firefox', executablePath: path, firefoxUserPrefs });
+
+  // Playwright sets the colour scheme of each profile with a command that Firefox 153 lacks, and has no option to leave
+  // it out. Delete these lines once Debian's Firefox has the command.
+  const session = started._connection.toImpl(started)._browserSession;
+  const send = session.send.bind(session);
+  session.send = async (command, ...rest) =>
+    command === 'emulation.setMediaFeaturesOverride' ? {} : send(command, ...rest);
+  return started;
 }
 
 /** Waits until the page has drawn the changes so far. */
@@ -53,6 +73,7 @@ function freezeFrames() {
  * @returns {Promise<import('playwright-core').Page & {errors: string[]}>} errors has what went wrong in the page
  */
 export async function open({ url = pageFile, width = 1280, height = 800, dark = false, motion = false, script } = {}) {
+  if (process.env.FIREFOX && (dark || motion)) throw new Error('the tests cannot turn on dark or motion in Firefox');
   const context = await (
     await start()
   ).newContext({

@@ -2,10 +2,11 @@
 # Runs a script of package.json, and installs its packages into this folder if they are missing or out of date.
 #
 #   run.sh test      test the pages in a browser
+#   run.sh firefox   test the opening screen and one challenge in Firefox
 #   run.sh pictures  make the pictures of the docs in a browser
 #   run.sh lint      check the format of all JavaScript, lint it, and check the types of the pages
 #   run.sh format    format all JavaScript
-#   run.sh which     print the path of the browser
+#   run.sh which     print the path of the browser; "which firefox" prints that of Firefox
 set -e
 cd "$(dirname "$0")"
 
@@ -22,19 +23,51 @@ find_browser() {
 	missing "Chromium or Chrome, in PATH or as CHROMIUM=FILE"
 }
 
+find_firefox() {
+	for browser in "${FIREFOX:-firefox-esr}" firefox; do
+		command -v "$browser" && return
+	done
+	missing "Firefox, in PATH or as FIREFOX=FILE"
+}
+
+# Builds the command and the page in a temporary folder.
+build_page() {
+	build=$(mktemp -d)
+	trap 'rm -rf "$build"' EXIT
+	(cd ../../../.. && go build -ldflags=-w -o "$build/schism" ./cmd/schism &&
+		"$build/schism" page -o "$build/page.html")
+	export SCHISM="$build/schism" SCHISM_PAGE="$build/page.html"
+}
+
+# test_one FILE NAME runs one test. Node.js alone would also succeed if the test had been renamed, and so did not run.
+test_one() {
+	node --test --test-name-pattern="^$2\$" --test-reporter=spec --test-reporter-destination=stdout \
+		--test-reporter=tap --test-reporter-destination="$build/results" "$1"
+	grep -qx "ok [0-9]* - $2" "$build/results" || missing "the test \"$2\" in $1"
+}
+
 if [ "$1" = which ]; then
-	find_browser
+	"find_${2:-browser}"
 	exit
 fi
 
 command -v npm >/dev/null || missing "Node.js 26 and npm"
 [ -d node_modules ] && [ ! package-lock.json -nt node_modules ] || npm ci --engine-strict --no-audit --no-fund
-if [ "$1" = test ] || [ "$1" = pictures ]; then
+case $1 in
+test | pictures)
 	CHROMIUM=$(find_browser)
-	build=$(mktemp -d)
-	trap 'rm -rf "$build"' EXIT
-	(cd ../../../.. && go build -ldflags=-w -o "$build/schism" ./cmd/schism &&
-		"$build/schism" page -o "$build/page.html")
-	export CHROMIUM SCHISM="$build/schism" SCHISM_PAGE="$build/page.html"
-fi
+	export CHROMIUM
+	unset FIREFOX
+	build_page
+	;;
+firefox)
+	FIREFOX=$(find_firefox)
+	export FIREFOX
+	build_page
+	test_one glance.test.js 'the page opens on the cut, with one button to the lesson'
+	test_one glance.test.js 'controls appear when they are needed'
+	test_one challenges.test.js 'Lose an uncommitted write'
+	exit
+	;;
+esac
 npm run --silent "$1"
