@@ -32,12 +32,17 @@ func run(request []byte) ([]byte, error) {
 	return smalljson.Marshal(answer)
 }
 
+// refusal is the answer of a function that has failed.
+type refusal struct {
+	Error string `json:"error"`
+}
+
 // define makes f a global JavaScript function.
 func define(name string, f func(request []byte) ([]byte, error)) {
 	js.Global().Set(name, js.FuncOf(func(_ js.Value, args []js.Value) any {
 		text, err := call(f, args)
 		if err != nil {
-			text, _ = smalljson.Marshal(map[string]string{"error": err.Error()})
+			text, _ = smalljson.Marshal(refusal{Error: err.Error()})
 		}
 		return string(text)
 	}))

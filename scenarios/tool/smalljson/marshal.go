@@ -5,12 +5,11 @@ import (
 	"encoding/json/jsontext"
 	"math"
 	"reflect"
-	"slices"
 	"strconv"
 )
 
 // Marshal returns v as JSON. It supports booleans, numbers, strings, structs, pointers, interfaces, arrays, slices of
-// all but bytes, maps whose keys are strings, and the method MarshalText on a value. v must not contain a cycle.
+// all but bytes, and the method MarshalText on a value. v must not contain a cycle.
 //
 // Unlike encoding/json, it does not escape <, so its result must not be put into HTML.
 func Marshal(v any) ([]byte, error) {
@@ -33,7 +32,7 @@ type encoder struct {
 func (e *encoder) value(v reflect.Value) {
 	kind := v.Kind()
 	isReference := kind == reflect.Pointer || kind == reflect.Interface
-	canBeNil := isReference || kind == reflect.Slice || kind == reflect.Map
+	canBeNil := isReference || kind == reflect.Slice
 
 	switch {
 	case e.err != nil:
@@ -54,8 +53,6 @@ func (e *encoder) value(v reflect.Value) {
 		e.quote(v.String())
 	case kind == reflect.Array, kind == reflect.Slice && v.Type().Elem().Kind() != reflect.Uint8:
 		e.list(v)
-	case kind == reflect.Map && v.Type().Key().Kind() == reflect.String:
-		e.entries(v)
 	case kind == reflect.Struct:
 		e.object(v)
 	default:
@@ -85,24 +82,6 @@ func (e *encoder) list(v reflect.Value) {
 		e.write(",")
 	}
 	e.close("]")
-}
-
-// entries writes a map, in the order of its keys.
-func (e *encoder) entries(v reflect.Value) {
-	var keys []string
-	values := map[string]reflect.Value{}
-	for entry := v.MapRange(); entry.Next(); {
-		key := entry.Key().String()
-		keys = append(keys, key)
-		values[key] = entry.Value()
-	}
-	slices.Sort(keys)
-
-	e.write("{")
-	for _, key := range keys {
-		e.member(key, values[key])
-	}
-	e.close("}")
 }
 
 func (e *encoder) object(v reflect.Value) {
@@ -151,7 +130,7 @@ func (e *encoder) close(bracket string) {
 // isEmpty reports whether omitempty leaves v out.
 func isEmpty(v reflect.Value) bool {
 	switch v.Kind() {
-	case reflect.Array, reflect.Map, reflect.Slice:
+	case reflect.Array, reflect.Slice:
 		return v.Len() == 0
 	case reflect.Struct:
 		return false

@@ -42,7 +42,6 @@ func TestMarshalAgreesWithEncodingJSON(t *testing.T) {
 		{"struct without members", struct{}{}},
 		{"strings", []string{"", "“é” \"\\\n\x00<", "a\xffb"}},
 		{"numbers", []any{math.MinInt32, 0.1, float32(0.1), [2]uint8{1, 2}, false, nil}},
-		{"maps", []map[string]any{nil, {}, {"c": 1, "a": nil, "d": "", "b": inner{}}}},
 		{"MarshalText", netip.IPv6Loopback()},
 	} {
 		t.Run(test.name, func(t *testing.T) {
@@ -66,7 +65,7 @@ func TestMarshalRefusesUnsupportedValues(t *testing.T) {
 	}{
 		{"bytes", []byte{1}},
 		{"NaN", math.NaN()},
-		{"integer keys", map[int]int{}},
+		{"map", map[string]int{}},
 		{"MarshalJSON", json.RawMessage("1")},
 		{"embedded pointer", struct{ *inner }{}},
 		{"omitzero", struct {
