@@ -6,6 +6,7 @@ import (
 	"context"
 	"crypto/sha256"
 	"fmt"
+	"go/version"
 	"io"
 	"os"
 	"os/exec"
@@ -25,6 +26,8 @@ type source struct {
 	dir string
 	// digest is a digest of all files of the engine, except those of the standard library, and of the version of Go.
 	digest [sha256.Size]byte
+	// experiment is the GOEXPERIMENT of the build.
+	experiment string
 }
 
 // engineFiles makes go list print the files that the engine is built from.
@@ -53,16 +56,22 @@ func findSource(ctx context.Context) (*source, error) {
 			return nil, errNoEngine
 		}
 	}
-	version, err := s.goCommand(ctx, "env", "GOVERSION").Output()
+	release, err := s.goCommand(ctx, "env", "GOVERSION").Output()
 	if err != nil {
 		return nil, errNoEngine
 	}
+	// The new implementation of encoding/json adds 190 KB to the compressed page. A later Go may lack this switch,
+	// and would refuse to build.
+	if version.Lang(strings.TrimSpace(string(release))) == "go1.27" {
+		s.experiment = "nojsonv2"
+	}
+
 	files, err := s.goCommand(ctx, "list", "-deps", "-f", engineFiles, enginePackage).Output()
 	if err != nil {
 		return nil, errNoEngine
 	}
 	sum := sha256.New()
-	sum.Write(version)
+	sum.Write(release)
 	for file := range strings.FieldsFuncSeq(string(files), func(r rune) bool { return r == '\n' }) {
 		data, err := os.ReadFile(file)
 		if err != nil {
@@ -78,7 +87,8 @@ func findSource(ctx context.Context) (*source, error) {
 // goCommand returns a go command for programs that run in a page. It runs in schism's module, so that the module and
 // the workspace around the current directory do not matter.
 func (s *source) goCommand(ctx context.Context, args ...string) *exec.Cmd {
-	return gotool.Go(ctx, s.dir, []string{"GOOS=js", "GOARCH=wasm", "GOFLAGS=", "GOWORK=off"}, args...)
+	env := []string{"GOOS=js", "GOARCH=wasm", "GOFLAGS=", "GOWORK=off", "GOEXPERIMENT=" + s.experiment}
+	return gotool.Go(ctx, s.dir, env, args...)
 }
 
 // support returns the script of the Go toolchain that starts the engine in a browser.

@@ -10,46 +10,32 @@
 package main
 
 import (
+	"encoding/json"
 	"errors"
 	"fmt"
 	"syscall/js"
 
 	"schism/scenarios/tool/lesson"
-	"schism/scenarios/tool/smalljson"
 )
 
 func main() {
-	define("schismRun", run)
+	define("schismRun", lesson.Play)
 	select {} // the page calls the functions as long as it is open
 }
 
-// run runs an experiment.
-func run(request []byte) ([]byte, error) {
-	answer, err := lesson.Play(request)
-	if err != nil {
-		return nil, err
-	}
-	return smalljson.Marshal(answer)
-}
-
-// refusal is the answer of a function that has failed.
-type refusal struct {
-	Error string `json:"error"`
-}
-
 // define makes f a global JavaScript function.
-func define(name string, f func(request []byte) ([]byte, error)) {
+func define(name string, f func(request []byte) (any, error)) {
 	js.Global().Set(name, js.FuncOf(func(_ js.Value, args []js.Value) any {
 		text, err := call(f, args)
 		if err != nil {
-			text, _ = smalljson.Marshal(refusal{Error: err.Error()})
+			text, _ = json.Marshal(map[string]string{"error": err.Error()})
 		}
 		return string(text)
 	}))
 }
 
-// call returns the result of f. It returns a panic as an error, so that the page can keep using the engine.
-func call(f func([]byte) ([]byte, error), args []js.Value) (text []byte, err error) {
+// call returns the result of f as JSON. It returns a panic as an error, so that the page can keep using the engine.
+func call(f func([]byte) (any, error), args []js.Value) (text []byte, err error) {
 	defer func() {
 		if failure := recover(); failure != nil {
 			err = fmt.Errorf("the engine has failed: %v", failure)
@@ -58,5 +44,9 @@ func call(f func([]byte) ([]byte, error), args []js.Value) (text []byte, err err
 	if len(args) != 1 || args[0].Type() != js.TypeString {
 		return nil, errors.New("want one argument, a string")
 	}
-	return f([]byte(args[0].String()))
+	result, err := f([]byte(args[0].String()))
+	if err != nil {
+		return nil, err
+	}
+	return json.Marshal(result)
 }

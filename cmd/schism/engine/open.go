@@ -21,7 +21,7 @@ type opening struct {
 }
 
 // open runs a case.
-func open(text []byte) ([]byte, error) {
+func open(text []byte) (any, error) {
 	var o opening
 	if err := json.Unmarshal(text, &o); err != nil {
 		return nil, err
@@ -36,8 +36,5 @@ func open(text []byte) ([]byte, error) {
 		}
 	}
 	r, err := recording.Report(c, scenarios.Options{Audit: true, PastViolations: o.PastViolations})
-	if err != nil {
-		return nil, err
-	}
-	return json.Marshal(map[string]any{"recording": r})
+	return map[string]any{"recording": r}, err
 }

@@ -52,10 +52,18 @@ export function sizeDefects() {
 export function timelineDefects() {
   const boxes = (selector) =>
     [...document.querySelectorAll(selector)]
-      .map((element) => Object.assign(element.getBoundingClientRect(), { text: element.textContent || 'a bar' }))
+      .map((element) => Object.assign(element.getBoundingClientRect(), { text: element.textContent }))
       .filter((box) => box.width);
   const labels = boxes('#ribbon text');
-  const bars = boxes('#ribbon .op');
+  // Firefox adds twice the width of the stroke to each side of a path's client rectangle, so this measures the path.
+  const bars = [...document.querySelectorAll('#ribbon .op')]
+    .filter((bar) => bar.getBoundingClientRect().width)
+    .map((bar) => {
+      const { x, y, width, height } = bar.getBBox();
+      const start = new DOMPoint(x, y).matrixTransform(bar.getScreenCTM());
+      const end = new DOMPoint(x + width, y + height).matrixTransform(bar.getScreenCTM());
+      return { left: start.x, top: start.y, right: end.x, bottom: end.y, text: 'a bar' };
+    });
   // The box of a text is higher than its letters.
   const meet = (a, b) =>
     a.left < b.right && b.left < a.right && a.top + a.height / 5 < b.bottom && b.top < a.bottom - a.height / 5;
