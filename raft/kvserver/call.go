@@ -28,7 +28,7 @@ func (c *Client) handleOrder(o order, out *sim.Effects) {
 
 	c.isPinned = isPinned
 	if server != 0 {
-		c.server = c.place(server)
+		c.Prefer(server)
 	}
 
 	c.skipsSession = o.SkipsSession()
@@ -41,6 +41,9 @@ func (c *Client) handleOrder(o order, out *sim.Effects) {
 	}
 	c.call(out)
 }
+
+// Prefer makes the client send its next request to one of its servers.
+func (c *Client) Prefer(server sim.NodeID) { c.server = c.place(server) }
 
 // waitsForLeader reports whether the client stays with a server that has refused a call for want of a leader. That
 // stands for etcd, whose server holds the request. The next server might be down, and swallow the only attempt.

@@ -25,11 +25,20 @@ func (c *Client) handleOrder(o order, out *sim.Effects) {
 	c.phase = thinking
 
 	c.isPinned = isPinned
-	if server != 0 && server != c.Server() {
-		c.hangUp(out)
-		c.link.server = slices.Index(cfg.Servers, server)
-		c.link.failures = 0
-		c.dial(out)
+	if server != 0 {
+		c.Prefer(server, out)
 	}
 	c.call(out)
+}
+
+// Prefer moves the session of a started client to one of its servers. If that fails, the client tries the others.
+func (c *Client) Prefer(server sim.NodeID, out *sim.Effects) {
+	if server == c.Server() {
+		return
+	}
+
+	c.hangUp(out)
+	c.link.server = slices.Index(c.cfg.Servers, server)
+	c.link.failures = 0
+	c.dial(out)
 }

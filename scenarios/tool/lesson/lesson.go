@@ -7,6 +7,7 @@ package lesson
 
 import (
 	"cmp"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -17,7 +18,6 @@ import (
 	"schism/scenarios/internal/faults/classify"
 	"schism/scenarios/tool/lesson/internal/cluster"
 	"schism/scenarios/tool/lesson/internal/film"
-	"schism/scenarios/tool/smalljson"
 	"schism/sim/printable"
 )
 
@@ -40,6 +40,7 @@ type Experiment struct {
 	//	get color synced     read the newest value
 	//	watch color
 	//	join                 register under workers/, with a lease or as an ephemeral znode
+	//	at 2s connect n3     from then on, ask n3 first; this line does not wait for the one before
 	//	get color rev 2, swap color blue green, compact 3   (etcd)
 	//	lock, store          create the ephemeral znode /lock; write to a storage with its zxid (ZooKeeper)
 	Work [][]string `json:"work"`
@@ -62,7 +63,7 @@ const (
 )
 
 // Play answers a request of the page: an experiment as JSON, which may name a challenge or the chapter of an exercise.
-// The result is for [smalljson.Marshal]. It holds the facts and sentences of the run, and the grade.
+// The result is for encoding/json. It holds the facts and sentences of the run, and the grade.
 func Play(request []byte) (any, error) {
 	var x struct {
 		Experiment
@@ -73,7 +74,7 @@ func Play(request []byte) (any, error) {
 		Film  *film.Film `json:"film"`
 		Grade *result    `json:"grade"`
 	}
-	err := smalljson.Unmarshal(request, &x)
+	err := json.Unmarshal(request, &x)
 	if err == nil {
 		answer.Film, err = x.film()
 	}
@@ -122,6 +123,9 @@ func (x *Experiment) cluster() (*cluster.Cluster, error) {
 			l, err := cluster.ParseLine(text)
 			if err != nil {
 				return nil, err
+			}
+			if l.Server.Number() > x.Servers {
+				return nil, fmt.Errorf("there is no server %s to connect to", l.Server)
 			}
 			c.Work[i] = append(c.Work[i], l)
 		}

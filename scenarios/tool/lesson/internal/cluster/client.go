@@ -1,6 +1,8 @@
 package cluster
 
 import (
+	"cmp"
+	"slices"
 	"time"
 
 	"schism/raft/kvapi"
@@ -15,6 +17,7 @@ import (
 const (
 	timerStart sim.TimerID = sim.MaxTimers - 1 - iota
 	timerDial
+	timerConnect
 )
 
 // Client plays lines of work through the client of a store. It cannot be cloned.
@@ -28,6 +31,11 @@ type Client struct {
 	id      sim.NodeID
 	inner   sim.Machine
 	lines   []Line
+	// etcd is the wrapped client in Raft, nil in ZAB.
+	etcd *kvserver.Client
+	// choices holds the lines "connect" whose time has not come, and chosen is the server of the last other one, or 0.
+	choices []Line
+	chosen  sim.NodeID
 	// start delays the start of the wrapped client.
 	start time.Duration
 	now   sim.Time
@@ -50,6 +58,8 @@ func (c *Cluster) Client(id sim.NodeID, servers []sim.NodeID, lines []Line) sim.
 		}
 	}
 	m := &Client{cluster: c, id: id, lines: lines}
+	m.choices = slices.DeleteFunc(slices.Clone(lines), func(l Line) bool { return !slices.Contains(servers, l.Server) })
+	slices.SortStableFunc(m.choices, func(a, b Line) int { return cmp.Compare(a.At, b.At) })
 	giveUp := 6 * time.Second
 	if c.Classroom {
 		giveUp, m.start = 2*time.Second, startOf(id, lines)
@@ -67,7 +77,9 @@ func (c *Cluster) Client(id sim.NodeID, servers []sim.NodeID, lines []Line) sim.
 	config := kvserver.DefaultClientConfig(id, servers, nil)
 	config.Recipe, config.Timeout = script[kvapi.Op, kvapi.Output]{m, kvapi.ParseOp}, giveUp
 	config.Sessions = !c.Classroom
-	if m.inner = kvserver.NewClient(config); c.Classroom {
+	m.etcd = kvserver.NewClient(config)
+	m.inner = m.etcd
+	if c.Classroom {
 		m.inner = &dialer{inner: m.inner, token: firstToken}
 	}
 	return m
@@ -90,10 +102,32 @@ func (c *Client) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
 	switch c.now = now; {
 	case ev.Kind == sim.Start && c.start > 0:
 		out.SetTimer(timerStart, c.start, c.start)
-	case ev.Kind == sim.Timeout && ev.Timer == timerStart:
+	case ev.Kind == sim.Start, ev.Kind == sim.Timeout && ev.Timer == timerStart:
 		c.inner.Step(now, sim.Event{Kind: sim.Start, Wall: ev.Wall}, out)
+		c.connect(out)
+	case ev.Kind == sim.Timeout && ev.Timer == timerConnect:
+		c.connect(out)
 	default:
 		c.inner.Step(now, ev, out)
+	}
+}
+
+// connect follows the lines "connect" whose time has come, and waits for the next one. A session of ZooKeeper moves at
+// once, and not with the next request: a server that has since been cut off from its leader could not accept it.
+func (c *Client) connect(out *sim.Effects) {
+	for len(c.choices) > 0 && c.choices[0].At <= c.now {
+		c.chosen = c.choices[0].Server
+		c.choices = c.choices[1:]
+		if c.etcd != nil {
+			c.etcd.Prefer(c.chosen)
+		} else {
+			c.ZooKeeper.Prefer(c.chosen, out)
+		}
+	}
+
+	if len(c.choices) > 0 {
+		wait := c.choices[0].At.Sub(c.now)
+		out.SetTimer(timerConnect, wait, wait)
 	}
 }
 
@@ -105,6 +139,9 @@ func (c *Client) Done() bool { return c.Begun > len(c.lines) || len(c.lines) == 
 
 // next returns the next request and the pause before it, or "" at the end. last is the output of the request before.
 func (c *Client) next(last any, answered bool) (request string, pause time.Duration) {
+	if c.etcd != nil && c.chosen != 0 { // the client would stay with the leader to which it was redirected
+		c.etcd.Prefer(c.chosen)
+	}
 	if out, ok := last.(*zkapi.Output); c.Begun > 0 {
 		switch verb, classroom := c.lines[c.Begun-1].Verb, c.cluster.Classroom; {
 		case classroom && !answered:

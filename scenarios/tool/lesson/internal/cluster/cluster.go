@@ -30,6 +30,8 @@ type Cluster struct {
 	// TuneRaft and TuneZAB change the configuration of each server.
 	TuneRaft func(*kvserver.Config)
 	TuneZAB  func(*zkserver.Config)
+	// Moments, if not nil, gets those of the run.
+	Moments *sim.Moments
 }
 
 // Latency is the longest delay of a message in a classroom run without faults.
@@ -63,6 +65,7 @@ func (c *Cluster) Config() sim.Config {
 		NewServer: func(id sim.NodeID) sim.Machine { return c.server(id, servers) },
 		NewClient: func(id sim.NodeID) sim.Machine { return c.Client(id, servers, work[id.Number()-1]) },
 		Faults:    c.Schedule.Planned(), Limit: sim.Time(c.Length), MaxEvents: 200_000, ExitOnPanic: true,
+		Moments: c.Moments,
 		Provoke: func(v sim.View, n sim.NodeID, what string) (sim.NodeID, sim.Message, bool) {
 			from, m := Expire(n, v.Machine(n))
 			return from, m, what == Timeout && m != nil

@@ -28,6 +28,7 @@ const (
 	Join      Verb = "join"
 	Lock      Verb = "lock"
 	Store     Verb = "store"
+	Connect   Verb = "connect"
 )
 
 // form is the syntax of a verb, and its requests in each store. A store without requests skips the line.
@@ -52,9 +53,10 @@ var forms = []form{
 		[]string{`create /workers ""`, "create /workers/SELF up ephemeral"}},
 	{Lock, "lock", nil, []string{"create /lock 1 ephemeral"}},
 	{Store, "store", nil, []string{string(Store)}},
+	{Connect, "connect SERVER", nil, nil},
 }
 
-// Line is one operation as the page shows it. It takes one or two requests.
+// Line is one operation as the page shows it, which takes one or two requests, or else the choice of a server.
 type Line struct {
 	// At is the earliest time of the line, and Pause the time to wait after the line before it.
 	At              sim.Time
@@ -62,6 +64,7 @@ type Line struct {
 	Verb            Verb
 	Key, Value, Old string
 	Revision        int
+	Server          sim.NodeID
 
 	text string
 	form *form
@@ -105,6 +108,11 @@ func (l *Line) match(words []string) bool {
 		case "REV":
 			l.Revision, _ = strconv.Atoi(word)
 			ok = l.Revision > 0
+		case "SERVER": // no operation precedes such a line, so it needs a time of its own
+			ok = len(word) == 2 && word[0] == 'n' && '1' <= word[1] && word[1] <= '9' && l.At > 0
+			if ok {
+				l.Server = sim.Server(int(word[1] - '0'))
+			}
 		default:
 			ok = word == syntax[i]
 		}
