@@ -11,14 +11,11 @@ import (
 	"schism/sim"
 )
 
-// chapter is a short sequence of steps. One of them asks for a prediction, and the last one sets a task.
+// chapter is a short sequence of steps. Some ask for a prediction, and the last one sets a task.
 type chapter struct {
 	Name  string `json:"name"`
 	Title string `json:"title"`
 	Steps []step `json:"steps"`
-	// Answers are the possible predictions, and Right is the index of the right one.
-	Answers []string `json:"answers"`
-	Right   int      `json:"right"`
 	// Outcome is the answer to the task of the last step. Solution is a run that shows it, and Moves lead to that run.
 	Outcome  string     `json:"outcome"`
 	Solution Experiment `json:"solution"`
@@ -43,12 +40,12 @@ type step struct {
 	ms  int
 	// Focus lists the things that the text is about, which the page highlights; see web/focus.js.
 	Focus string `json:"focus"`
-	// Panel is the view beside the stage: "logs", "data", "sizes", "overlap", "comparison", or none.
+	// Panel is the view beside the stage: "logs", "data", "sizes", "overlap", "splits", "comparison", or none.
 	Panel    string `json:"panel"`
 	Messages bool   `json:"messages"`
-	// Asks marks the step with the prediction, and Reveals the one with its answer.
-	Asks    bool `json:"asks"`
-	Reveals bool `json:"reveals"`
+	// Answers is set if the step asks for a prediction, and Right is the index of the one that the next step shows.
+	Answers []string `json:"answers,omitempty"`
+	Right   int      `json:"right"`
 	// Row is the row of the comparison that the step shows: the topic, etcd, ZooKeeper.
 	Row []string `json:"row"`
 }
@@ -113,8 +110,8 @@ func chapters() (all []chapter, err error) {
 var opening = blue("raft", 5).with(split(2200, 1, 5), ask(2300, 1, "put color green"), ask(3000, 2, "delete color"),
 	heal(6500))
 
-// Catalog returns the content of the page, for encoding/json: the chapters, challenges and switches, and the film of
-// the opening, which the page shows before its engine has started.
+// Catalog returns the content of the page, for encoding/json: the chapters, challenges and switches, the table of
+// splits, and the film of the opening, which the page shows before its engine has started.
 func Catalog() (any, error) {
 	type challenge struct {
 		Challenge
@@ -130,7 +127,11 @@ func Catalog() (any, error) {
 	if err != nil {
 		return nil, err
 	}
+	splits, err := sweepWrite()
+	if err != nil {
+		return nil, err
+	}
 	first, err := opening.film()
 	return map[string]any{"chapters": all, "challenges": challenges, "switches": Switches(), "opening": opening,
-		"film": first}, err
+		"film": first, "splits": splits}, err
 }

@@ -6,19 +6,19 @@ func splitBrainChapter() chapter {
 	safe := opening.with(ask(3800, 2, "get color synced"), ask(4200, 1, "get color synced"))
 	return chapter{
 		Name: "split-brain", Title: "Split-brain",
-		Answers: []string{"Both succeed", "Only the update", "Only the delete"}, Right: 0,
 		Steps: []step{
 			{Run: safe.on(halfIsEnough), ms: 1500,
 				Focus: "n5 c1",
 				Text: "Five servers keep copies of one record, color = blue, to survive crashes. Client c1 " +
 					"wrote it through the *leader* n5, which passed it to its *followers*. Once enough servers " +
 					"have a write, the leader *commits* it: it is final."},
-			{ms: 2200, Asks: true,
+			{ms: 2200,
+				Answers: []string{"Both succeed", "Only the update", "Only the delete"}, Right: 0,
 				Focus: "c1 c2",
 				Text: "A *partition* cuts the network, and each side sees only silence. Suppose that two " +
 					"servers are enough to elect a leader and to commit. c1 will update the record, and c2 will " +
 					"delete it. What happens?"},
-			{ms: 3500, Reveals: true,
+			{ms: 3500,
 				Focus: "n5 n2",
 				Text: "Both succeed. The right side has elected its own leader, as the timeline below shows, " +
 					"and each leader commits without the other. This is *split-brain*: the record is green on the " +
@@ -54,7 +54,7 @@ func splitBrainChapter() chapter {
 
 func quorumChapter() chapter {
 	return chapter{
-		Name: "quorum", Title: "Quorum", Answers: []string{"Yes", "No"}, Right: 1,
+		Name: "quorum", Title: "Quorum",
 		Steps: []step{
 			{Run: blue("raft", 3).with(fault(2000, "crash n1"), ask(2500, 2, "put color green")), ms: 3000,
 				Focus: "n1",
@@ -62,10 +62,10 @@ func quorumChapter() chapter {
 					"Crashed servers still count in N. Of three, two are a quorum, so this cluster commits " +
 					"although n1 has crashed."},
 			{Run: blue("raft", 4).with(fault(2000, "crash {n1 n2}"), ask(2100, 2, "put color green")), ms: 1900,
-				Asks: true,
+				Answers: []string{"Yes", "No"}, Right: 1,
 				Text: "Three servers tolerate one crash. Here are four. Can they still commit after two " +
 					"crashes?"},
-			{ms: 2600, Reveals: true, Panel: "sizes",
+			{ms: 2600, Panel: "sizes",
 				Focus: "n3 n4",
 				Text: "They cannot. A crash looks like a partition: if two were enough, the other two might be " +
 					"committing as well. So four tolerate one failure, as three do. That is why clusters usually " +
@@ -81,6 +81,17 @@ func quorumChapter() chapter {
 					"server whose log is older than its own, so only n3 could become the leader.",
 				Details: "A leader needs the votes of a quorum, here all three servers of this side. n3 will now " +
 					"copy green to the other two."},
+			{Link: "unanswered", Run: splitWrite.with(fault(2015, "split {n5} | {n1 n2 n3 n4}")), ms: 2015,
+				Answers: []string{"Yes", "No"}, Right: 0,
+				Focus: "c1 n5",
+				Text: "c1 has just asked n5 to write green when a partition cuts n5 off. So c1 will never get an " +
+					"answer. Can a write without an answer survive?"},
+			{Link: "splits", ms: 5500, Panel: "splits",
+				Focus: "c1",
+				Text: "It can: the next leader had a copy, and committed it. The table has every split of the " +
+					"five, at every instant of this write. Click a cell to play its run.",
+				Details: "A cut changes nothing until a message meets it, so one run before each arrival stands " +
+					"for all instants. The delays and timeouts are the same in all runs. Each partition heals at 5 s."},
 			{ms: 2000,
 				Text: "Click a server and crash it, then another one. How many crashes does it take to freeze " +
 					"five servers?"},
@@ -94,18 +105,18 @@ func electionChapter() chapter {
 		fault(2150, "crash n5"), fault(2200, "provoke n4 timeout"))
 	c := chapter{
 		Name: "election", Title: "Leader election",
-		Answers: []string{"The lowest number", "The first whose timer runs out", "All at once"}, Right: 1,
 		Steps: []step{
 			{Run: healthy.with(fault(2000, "crash n5")), cue: "n5 leads", ms: 1505,
 				Focus: "n5 message:♥",
 				Text: "In Raft, the leader sends *heartbeats* (♥) to its followers. The ring around a follower " +
 					"is its *election timeout* running down. Each heartbeat restarts it with a random length, here " +
 					"300 to 600 ms."},
-			{ms: 2150, Asks: true,
+			{ms: 2150,
+				Answers: []string{"The lowest number", "The first whose timer runs out", "All at once"}, Right: 1,
 				Focus: "n5",
 				Text: "The leader has crashed, and the heartbeats have stopped. Which follower will try to " +
 					"replace it?"},
-			{cue: "candidate in term 2", ms: 7, Reveals: true,
+			{cue: "candidate in term 2", ms: 7,
 				Focus: "n4 message:?",
 				Text: "The first to time out becomes a *candidate*. It starts a new *term*, a numbered period " +
 					"with at most one leader. It votes for itself, and asks the others for their votes (?). The " +
@@ -183,7 +194,6 @@ func replicationChapter() chapter {
 		ask(3000, 2, "put color red"))
 	c := chapter{
 		Name: "replication", Title: "Replication",
-		Answers: []string{"It is committed late", "It is overwritten", "It replaces red"}, Right: 1,
 		Steps: []step{
 			{Run: slow, cue: "appends “color = blue”", ms: 5, Messages: true,
 				Focus: "n5 log:blue message:+",
@@ -202,11 +212,12 @@ func replicationChapter() chapter {
 					"copy, in order. All apply the same ones: *state machine safety*.",
 				Details: "A leader commits entries of older terms only together with one of its own term. That is " +
 					"why it begins with a no-op."},
-			{Run: diverged.with(heal(4000)), ms: 3500, Asks: true,
+			{Run: diverged.with(heal(4000)), ms: 3500,
+				Answers: []string{"It is committed late", "It is overwritten", "It replaces red"}, Right: 1,
 				Focus: "log:green",
 				Text: "In a partition, n5 has appended green, which only n1 received. A new leader has " +
 					"committed red. What happens to green when the network heals?"},
-			{ms: 4400, Reveals: true,
+			{ms: 4400,
 				Focus: "n1 n5 index:3",
 				Text: "It is overwritten. The logs agreed up to index 2, so n1 and n5 replaced the rest with " +
 					"the new leader's entries. That is safe: green was never committed.",

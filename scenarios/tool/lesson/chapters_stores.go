@@ -3,7 +3,7 @@ package lesson
 // withData shows the data of the store beside each step, except a prediction, whose answer it could show.
 func withData(steps []step) []step {
 	for i := range steps {
-		if !steps[i].Asks {
+		if steps[i].Answers == nil {
 			steps[i].Panel = "data"
 		}
 	}
@@ -13,7 +13,7 @@ func withData(steps []step) []step {
 func etcdChapter() chapter {
 	green := blue("raft", 3).with(ask(1500, 1, "put color green"))
 	return chapter{
-		Name: "etcd", Title: "etcd and MVCC", Answers: []string{"Blue", "Green", "Nothing"}, Right: 0,
+		Name: "etcd", Title: "etcd and MVCC",
 		Steps: withData([]step{
 			{Run: green.with(ask(2000, 1, "delete color"), ask(2500, 2, "get color rev 2"), ask(3000, 1,
 				"put color red"),
@@ -22,11 +22,12 @@ func etcdChapter() chapter {
 				Text: "*etcd* is a key-value store on Raft; Kubernetes keeps its state in it. Each change " +
 					"raises one counter, the *revision*, and adds a version without overwriting the old one: " +
 					"multi-version concurrency control, *MVCC*."},
-			{ms: 2400, Asks: true,
+			{ms: 2400,
+				Answers: []string{"Blue", "Green", "Nothing"}, Right: 0,
 				Focus: "c1 c2",
 				Text: "The empty store was revision 1; only changes count, not log entries. c1 wrote blue, then " +
 					"green, and has now deleted the key. What does c2 get if it reads at revision 2?"},
-			{ms: 2900, Reveals: true,
+			{ms: 2900,
 				Focus: "c2 row:2 row:4",
 				Text: "Blue. The delete has only added a version, a *tombstone*. A read at a revision sees the " +
 					"whole store as it was then. A client can thus read many keys consistently, without blocking " +
@@ -73,7 +74,7 @@ func etcdChapter() chapter {
 
 func zooKeeperChapter() chapter {
 	return chapter{
-		Name: "zookeeper", Title: "ZooKeeper", Answers: []string{"None", "One", "Two"}, Right: 1,
+		Name: "zookeeper", Title: "ZooKeeper",
 		Steps: withData([]step{
 			{Run: blue("zab", 3).with(ask(1300, 1, "join"), ask(1600, 2, "join"), split(2200, 1)), ms: 2000,
 				Focus: "row:/workers/c1 row:/workers/c2",
@@ -85,11 +86,12 @@ func zooKeeperChapter() chapter {
 				Text: "The session timeout, here 2 seconds, has passed since the leader last heard a heartbeat of " +
 					"c1. So it has ended c1's session, and /workers/c1 is gone. /workers lists the clients that " +
 					"are still in contact."},
-			{Run: watchedTwice("zab"), ms: 1900, Asks: true,
+			{Run: watchedTwice("zab"), ms: 1900,
+				Answers: []string{"None", "One", "Two"}, Right: 1,
 				Focus: "c2",
 				Text: "c2 has set a *watch* on /color. Now c1 writes green, and then red. How many " +
 					"notifications does c2 get?"},
-			{ms: 3000, Reveals: true,
+			{ms: 3000,
 				Focus: "c2 events",
 				Text: "One. A standard watch is *one-shot*, and does not carry the value. c2 must read again " +
 					"and set a new watch. It may never see green, because a znode keeps only its latest value."},
@@ -134,13 +136,13 @@ func comparisonChapter() chapter {
 	five := blue("both", 5)
 	return chapter{
 		Name: "comparison", Title: "etcd and ZooKeeper",
-		Answers: []string{"etcd", "ZooKeeper", "Both"}, Right: 1,
 		Steps: []step{
-			{Run: five.with(laggingRead[:3]...), ms: 3190, Asks: true,
+			{Run: five.with(laggingRead[:3]...), ms: 3190,
+				Answers: []string{"etcd", "ZooKeeper", "Both"}, Right: 1,
 				Focus: "n2 c2",
 				Text: "etcd and ZooKeeper get the same faults. Both have committed green, and in both n2 lags. " +
 					"c2 sends a default read to n2. Which may answer blue?"},
-			{ms: 3300, Reveals: true,
+			{ms: 3300,
 				Row: []string{"Default read", "linearizable: the leader consults a quorum",
 					"one server's copy: may be stale"},
 				Focus: "c2",

@@ -139,14 +139,14 @@ const EXERCISES = {
   },
 };
 
-catalog.chapters.forEach(({ name, title, steps, answers, right, outcome }, place) => {
+catalog.chapters.forEach(({ name, title, steps, outcome }, place) => {
   onPage(title, async (page) => {
     const defects = [];
     await press(page, `${place + 1} ${title}`);
     for (const [i, step] of steps.entries()) {
       assert.equal(await text(page, '#say'), step.text.replaceAll('*', ''));
-      if (step.reveals) await shows(page, '#when', /prediction was right/);
-      if (step.asks) {
+      if (steps[i - 1]?.answers) await shows(page, '#when', /prediction was right/);
+      if (step.answers) {
         assert.doesNotMatch(await text(page, '.verdict, #verdict'), /commit|frozen|violated/);
         assert.equal(await page.locator('#stage .live, [data-panel=data]').count(), 0);
       } else if (!step.run.switches.includes('half-is-enough')) await shows(page, '#verdict', /^✓/);
@@ -156,7 +156,7 @@ catalog.chapters.forEach(({ name, title, steps, answers, right, outcome }, place
       defects.push(...(await inspect(page, `${place + 1}-${name}-${String(i + 1).padStart(2, '0')}`)));
       if (step.details) defects.push(...(await readDetails(page, step)));
       else assert.equal(await text(page, '#details'), '');
-      if (step.asks) await press(page, answers[right]);
+      if (step.answers) await press(page, step.answers[step.right]);
       else if (i + 1 < steps.length) await page.keyboard.press(i % 2 ? 'PageDown' : 'ArrowRight');
     }
     await press(page, 'Show the answer');

@@ -4,16 +4,9 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { after, test } from 'node:test';
 import { open, stop } from './browser.js';
-import { catalog, choose, drag, freePlay, onPage, press, seek, shows, text, visit } from './reader.js';
+import { catalog, choose, drag, freePlay, onPage, press, seek, sharedLink, shows, text, visit } from './reader.js';
 
 after(stop);
-
-async function sharedLink(page) {
-  await press(page, 'Share');
-  const link = await page.locator('#link').inputValue();
-  await press(page, 'Close');
-  return link;
-}
 
 for (const { name, link, sides } of JSON.parse(readFileSync(new URL('released-links.json', import.meta.url)))) {
   onPage(`a released link opens: ${name}`, async (page) => {
@@ -66,15 +59,24 @@ onPage('a link can be pasted within a sentence or a command', async (page) => {
   }
 });
 
-onPage('a step shows the number in its link', async (page) => {
-  for (const [step, shown] of [
-    ['5', '5'],
-    ['check', '5b'],
-    ['6', '6'],
-  ]) {
+onPage('a chapter counts all its steps, also one that was inserted', async (page) => {
+  for (const [i, step] of ['5', 'check', '6'].entries()) {
     await visit(page, `#v=2&chapter=replication&step=${step}`);
-    await shows(page, '#when', new RegExp(`^Step ${shown} of 7`));
+    await shows(page, '#when', new RegExp(`^Step ${i + 5} of 8`));
   }
+});
+
+onPage('a link to a step keeps the ticks for logs and messages', async (page) => {
+  const ticks = () => page.locator('#layers input').evaluateAll((all) => all.map(({ checked }) => checked));
+  await visit(page, '#v=2&chapter=election&step=2');
+  await page.locator('#logs').check();
+  await page.locator('#messages').uncheck();
+  const link = await sharedLink(page);
+  await visit(page, '#v=2&chapter=election&step=2');
+  assert.deepEqual(await ticks(), [true, false, false]);
+  await visit(page, new URL(link).hash);
+  assert.deepEqual(await ticks(), [false, true, false]);
+  await shows(page, '#when', /^Step 2 of .*Predict/);
 });
 
 test('a recipient finds the dialog by the buttons that it names', async () => {
@@ -128,22 +130,22 @@ test('the page starts although the storage has a foreign value under its key', a
 });
 
 onPage("Escape, Back and Learn keep the reader's place", async (page) => {
-  await visit(page, '#v=2&chapter=quorum&step=5');
+  await visit(page, '#v=2&chapter=quorum&step=splits');
   await press(page, 'Next');
   await choose(page, 'n1', 'Crash');
   await page.keyboard.press('Escape');
-  await shows(page, '#when', /^Step 6 of 6/);
+  await shows(page, '#when', /^Step 8 of 8/);
   await press(page, 'Next chapter');
   await press(page, 'Help');
-  for (const step of ['Step 6 of 6', 'Step 5 of 6']) {
+  for (const step of ['Step 8 of 8', 'Step 7 of 8']) {
     await page.evaluate(() => history.back());
     await page.locator('#when').getByText(step).waitFor();
-    assert.equal(await page.locator('.server.down').count(), step === 'Step 6 of 6' ? 1 : 0);
+    assert.equal(await page.locator('.server.down').count(), step === 'Step 8 of 8' ? 1 : 0);
   }
   assert.equal(await page.locator('dialog[open]').count(), 0);
   await press(page, 'Free play');
   await press(page, 'Learn');
-  await shows(page, '#when', /^Step 5 of 6/);
+  await shows(page, '#when', /^Step 7 of 8/);
 });
 
 onPage('the next step begins at the top of the page', async (page) => {

@@ -348,12 +348,67 @@ onPage('the menus of a server read as commands', async (page) => {
 
 onPage('the writes that follow a fault are announced, and can be turned off', async (page) => {
   for (const on of [false, true]) {
-    await page.getByLabel(/After each fault, c1 and c2 write/).setChecked(on);
+    await page.getByLabel(/After a fault, idle clients write/).setChecked(on);
+    await seek(page, 1.8);
     await choose(page, 'n3', 'Crash');
     await seek(page, 5);
-    assert.equal(/write color = pink/.test(await text(page, '[data-client="1"]')), on);
+    assert.equal(/write color = red/.test(await text(page, '[data-client="1"]')), on);
     await press(page, 'Undo');
   }
+});
+
+onPage('an automatic write gives way to the reader, who gets a stale read of ZooKeeper', async (page) => {
+  await page.locator('#both').check();
+  await seek(page, 1.8);
+  for (const server of ['n1', 'n3']) await drag(page, server, 'left');
+  await until(page, /etcd ✓ committedZooKeeper ✓ committed/, '[data-client="1"]');
+  await choose(page, 'c1', 'Read color');
+  await until(page, /ZooKeeper → blue, stale/, '[data-client="0"]');
+});
+
+onPage('a client asks the chosen server, and gets no automatic write meanwhile', async (page) => {
+  await page.locator('#zab').check();
+  await seek(page, 1.5);
+  await choose(page, 'c1', 'n4');
+  await shows(page, '#say', /c1 now asks n4 first/);
+  await seek(page, 2);
+  await shows(page, '[data-client="0"]', /connected to n4/);
+  await drag(page, 'n4', 'left');
+  await until(page, /✓ committed/, '[data-client="1"]');
+  await shows(page, '[data-client="0"]', /write color = blue/);
+  await choose(page, 'c1', 'Read color');
+  await shows(page, '#say', /n4 answers c1: color = blue.*That is stale/);
+});
+
+onPage('no automatic write hides the write that has survived a partition', async (page) => {
+  await seek(page, 4.5);
+  await choose(page, 'c2', 'Write color = red');
+  await seek(page, 5);
+  await drag(page, 'n3', 'left');
+  await seek(page, 6.5);
+  await press(page, 'heal');
+  await seek(page, 9);
+  assert.equal((await text(page, '.server')).match(/color = red/g)?.length, 5);
+  await choose(page, 'n3', 'Crash');
+  await until(page, /c1 asks to write/);
+});
+
+onPage('with both protocols, a side and a halt name the one that they concern', async (page) => {
+  await page.locator('#both').check();
+  await setQuorum(page, 'Votes to elect', '4');
+  await setQuorum(page, 'Copies to commit', '2');
+  await seek(page, 4);
+  await sidesAre(page, '2 of 5: can commit only in Raft', '3 of 5: can commit only in ZAB');
+  assert.equal(await page.locator('.area:not(.open)').count(), 0);
+  assert.deepEqual(await inspect(page, 'both-quorums'), []);
+
+  await page.getByText('Rules of the servers').click();
+  await page.getByLabel('No quorum rule').check();
+  await page.getByText('Rules of the servers').click();
+  await seek(page, 6.5);
+  await until(page, /Raft: n1 halts/);
+  await page.evaluate(() => scrollTo(0, 0));
+  assert.deepEqual(await inspect(page, 'both-conflict'), []);
 });
 
 onPage('the page needs no network', async (page) => {

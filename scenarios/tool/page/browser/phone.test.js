@@ -71,6 +71,7 @@ onPage('at 360 pixels, the controls of the hints of the exercises can be tapped'
 onPage('the task of each challenge is on the first screen', async (page) => {
   for (const viewport of [
     { width: 740, height: 360 },
+    { width: 360, height: 640 },
     { width: 390, height: 720 },
   ]) {
     await page.setViewportSize(viewport);

@@ -133,7 +133,7 @@ onPage('the arrow keys turn the steps, also after a click and beyond the last ch
 
 onPage('a skipped prediction gets no feedback on an earlier one', async (page) => {
   const { name, steps } = catalog.chapters[1];
-  await visit(page, `#v=2&chapter=${name}&step=${steps.find(({ asks }) => asks).link}`);
+  await visit(page, `#v=2&chapter=${name}&step=${steps.find(({ answers }) => answers).link}`);
   await page.keyboard.press('1');
   await shows(page, '#when', /prediction|The answer is/);
   await press(page, 'Back');

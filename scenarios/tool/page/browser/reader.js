@@ -46,6 +46,13 @@ export const shows = async (page, selector, pattern) => assert.match(await text(
 
 export const press = (page, name) => page.getByRole('button', { name, exact: true }).first().click();
 
+export async function sharedLink(page) {
+  await press(page, 'Share');
+  const link = await page.locator('#link').inputValue();
+  await press(page, 'Close');
+  return link;
+}
+
 export const nodeOf = (page, name) => page.locator('.server, .client button').filter({ hasText: name }).first();
 
 export const openCard = (page, name) => nodeOf(page, name).click();

@@ -1,43 +1,16 @@
-// Links. One names a step of a chapter, or holds an experiment and an instant. In version 2, the experiment has the
-// classroom settings; version 1 has not. lesson/link.go reads links for the command, and must agree with openLink.
+// The address of the page, and the links that the reader opens. lesson/link.go reads links for the command, and must
+// agree with openLink.
 
+import { challengeNamed } from './challenge.js';
 import { openLinkedStep } from './chapter.js';
 import { dialog, field } from './controls.js';
 import { part } from './dom.js';
-import { isOnStep } from './focus.js';
+import { isSameRun } from './experiment.js';
+import { fragment, identity, linkWith } from './fragment.js';
 import { halt } from './player.js';
-import { branch, changed, isUntouched, openFirstScreen, startOver, view } from './state.js';
+import { summary } from './solved.js';
+import { branch, changed, openFirstScreen, startOver, view } from './state.js';
 import { SECOND } from './words.js';
-
-/** Returns the beginnings of the digests of the runs. */
-const identity = () => view.films.map((film) => film.digest.slice(0, 8)).join('-');
-
-/** Returns the fragment of a link to the current view. */
-function fragment() {
-  if (view.opening && isUntouched()) return '#';
-  if (view.chapter && isOnStep()) return `#v=2&chapter=${view.chapter.name}&step=${view.chapter.steps[view.step].link}`;
-  const x = view.experiment;
-  const fields = new URLSearchParams({
-    v: x.classroom ? '2' : '1',
-    protocol: x.protocol,
-    servers: String(x.servers),
-    seed: x.seed,
-    at: String(view.t / SECOND),
-    seconds: String(x.seconds),
-    schedule: x.schedule,
-    run: identity(),
-  });
-  if (view.chapter) {
-    fields.set('chapter', view.chapter.name);
-    fields.set('step', view.chapter.steps[view.step].link);
-  }
-  if (x.challenge) fields.set('challenge', x.challenge);
-  if (view.panel) fields.set('panel', view.panel);
-  if (view.messages) fields.set('messages', 'on');
-  for (const name of x.switches) fields.append('switch', name);
-  for (const lines of x.work) fields.append('work', lines.join('\n'));
-  return `#${fields}`;
-}
 
 let writing = 0;
 
@@ -51,8 +24,9 @@ let visit = { place: '', hash: '', progress: {} };
 export function writeAddress() {
   const last = visit;
   const place = view.chapter ? view.place : (view.experiment.challenge ?? (view.opening ? 'opening' : 'free play'));
-  const { guess, before, after, opening } = view;
-  visit = { place, hash: fragment(), progress: { guess, before, after, opening } };
+  const { guess, guessed, before, after, opening } = view;
+  const isOwn = !view.experiment.isShared;
+  visit = { place, hash: fragment(), progress: { guess, guessed, before, after, opening, isOwn } };
   clearTimeout(writing);
   if (last.place && last.place !== place && !following) {
     try {
@@ -73,7 +47,9 @@ export function followAddress() {
   following = true;
   for (const sheet of document.querySelectorAll('dialog')) sheet.close(); // it would hide the change
   openLink(location.hash);
-  if (history.state) Object.assign(view, history.state);
+  const { isOwn, ...progress } = history.state ?? {};
+  Object.assign(view, progress);
+  if (isOwn) delete view.experiment.isShared; // a reload, or Back
   changed();
   following = false;
 }
@@ -86,16 +62,28 @@ const shellWord = (word) => `'${word.replaceAll("'", "'\\''")}'`;
 
 /** Offers a link to the current view, and the command that makes its run. */
 export function share() {
-  const link = new URL(fragment(), location.href).href;
+  const link = linkWith(fragment());
   field('link').value = link;
   field('command').value = `schism run ${shellWord(link)}`;
   field('command').onfocus = () => field('command').select();
   part('local').hidden = !/^(|localhost|127\.0\.0\.1|\[::1\])$/.test(location.hostname);
-  part('copied').textContent = 'Copy this link.';
-  dialog('share').showModal();
-  field('link').select();
-  navigator.clipboard?.writeText(link).then(
-    () => (part('copied').textContent = 'The link is copied.'),
+  offerCopy('share', 'link');
+}
+
+/** Offers the list of the solved tasks. */
+export function shareSummary() {
+  field('list').value = summary();
+  offerCopy('solutions', 'list');
+}
+
+/** Opens a dialog, and copies the text of its field. @param {string} id @param {'link'|'list'} name */
+function offerCopy(id, name) {
+  const status = part(`${name}-copied`);
+  status.textContent = `Copy this ${name}.`;
+  dialog(id).showModal();
+  field(name).select();
+  navigator.clipboard?.writeText(field(name).value).then(
+    () => (status.textContent = `The ${name} is copied.`),
     () => {}, // the reader copies the selected text
   );
 }
@@ -145,8 +133,13 @@ function openFields(fields) {
   const unknown = [...fields.keys()].find((name) => !FIELD_NAMES.split(' ').includes(name));
   if (unknown !== undefined) throw new Error(`it has the unknown field “${unknown}”`);
   if (chapter) openLinkedStep(chapter, step);
-  if (chapter && !protocol) return;
+  if (chapter && !protocol) {
+    view.panel = rest.panel ?? view.panel;
+    view.messages = 'messages' in rest ? rest.messages !== 'off' : view.messages;
+    return changed();
+  }
   if (!(Number(at) >= 0) || !/^\d+$/.test(seed)) throw new Error('a part of it is missing');
+  /** @type {import('./experiment.js').Experiment} */
   const experiment = {
     protocol,
     servers: Number(servers),
@@ -158,6 +151,8 @@ function openFields(fields) {
     challenge: rest.challenge,
     classroom: v === '2',
   };
+  const start = chapter ? view.experiment : challengeNamed(rest.challenge ?? '')?.start;
+  if (start && !isSameRun(experiment, start)) experiment.isShared = true;
   const layers = { panel: rest.panel ?? '', messages: 'messages' in rest };
   if (chapter) {
     halt();

@@ -7,12 +7,16 @@ import { unpack } from './film.js';
 
 /**
  * @typedef {{link: string, text: string, details: string, focus: string, run: Experiment, at: number, panel: string,
- *   messages: boolean, asks: boolean, reveals: boolean, row: ?string[]}} Step
- * @typedef {{name: string, title: string, steps: Step[], answers: string[], right: number, outcome: string,
- *   solution: Experiment, moves: string[]}} Chapter
+ *   messages: boolean, answers?: string[], right: number, row: ?string[]}} Step
+ * @typedef {{name: string, title: string, steps: Step[], outcome: string, solution: Experiment,
+ *   moves: string[]}} Chapter
  * @typedef {{name: string, title: string, task: string, question: string, answers: string[], right: number,
  *   par: number, why: string, start: Experiment, solution: Experiment, begin: number, panel: string,
  *   moves: string[]}} Challenge
+ * @typedef {{line: string, outcome: 'acknowledged'|'kept'|'gone'}} SplitCell
+ * @typedef {{sides: number[][], keepsLeader: boolean, cells: SplitCell[]}} SplitRow its servers count from 1
+ * @typedef {{run: Experiment, from: number, columns: {from?: number, to?: number, end?: boolean}[],
+ *   rows: SplitRow[]}} Splits
  * @typedef {{name: string, text: string, breaks: boolean, raft: boolean, zab: boolean}} Switch
  * @typedef {{command: string, heading: string, title: string, settings: string[], notices: string[], summary: string,
  *   verdict: string}} Printout
@@ -20,7 +24,7 @@ import { unpack } from './film.js';
 
 /**
  * @type {{chapters: Chapter[], challenges: Challenge[], switches: Switch[], opening: Experiment, film: Film,
- *   recorded?: Printout}}
+ *   splits: Splits, recorded?: Printout}}
  */
 export const catalog = JSON.parse(part('catalog').textContent);
 

@@ -28,6 +28,8 @@ export function openChapter(name, step) {
   const { run, at, panel, messages } = chapter.steps[step];
   const continues = JSON.stringify(run) === JSON.stringify(view.experiment);
   const begins = view.opening && chapter === catalog.chapters[0] && step === 0;
+  const question = chapter.steps.findLastIndex(({ answers }, i) => answers && i <= step);
+  const isSameQuestion = question < step && view.guessed === question;
   halt();
   startOver(run, begins ? LESSON_START : continues ? Math.min(view.t, at) : at, {
     chapter,
@@ -35,7 +37,7 @@ export function openChapter(name, step) {
     place: `${name} ${step}`,
     panel,
     messages,
-    guess: chapter === view.chapter && step > chapter.steps.findIndex(({ asks }) => asks) ? view.guess : -1,
+    guess: chapter === view.chapter && isSameQuestion ? view.guess : -1,
   });
   glideTo(at);
 }
@@ -52,12 +54,12 @@ export function turnStep(direction) {
   return Boolean(goal);
 }
 
-/** Returns the buttons for a prediction. @param {{answers: string[]}} question */
-export const answerButtons = ({ answers }) => answers.map((answer, i) => button('plain', answer, 'guess', i));
+/** Returns the buttons for a prediction. @param {string[]} answers */
+export const answerButtons = (answers) => answers.map((answer, i) => button('plain', answer, 'guess', i));
 
-/** Returns the result of the reader's prediction. @param {{answers: string[], right: number}} question */
+/** Returns the result of the reader's prediction. @param {{answers?: string[], right: number}} question */
 export function feedback({ answers, right }) {
-  if (view.guess < 0) return '';
+  if (view.guess < 0 || !answers) return '';
   return view.guess === right
     ? 'Your prediction was right.'
     : `The answer is “${answers[right]}”, not “${answers[view.guess]}”.`;
@@ -65,25 +67,15 @@ export function feedback({ answers, right }) {
 
 /** Returns the text of the current step, or a way back to it. @param {Chapter} chapter @returns {Speech} */
 export function stepSpeech(chapter) {
-  const { text, details, run, asks, reveals } = chapter.steps[view.step];
-  const remark = asks ? 'Predict' : reveals ? feedback(chapter) : '';
+  const { text, details, run, answers } = chapter.steps[view.step];
+  const remark = answers ? 'Predict' : view.step > 0 && feedback(chapter.steps[view.step - 1]);
   const fresh = view.step > 0 && JSON.stringify(run) !== JSON.stringify(chapter.steps[view.step - 1].run);
   const basic = isTaught('basic raft') && run.protocol === 'raft' && run.switches.includes('no-pre-vote');
   const title = [fresh && 'New run', remark || (basic && 'Basic Raft')].filter(Boolean).join(' · ');
   // A card stops time, so during a glide it would keep the reader from reaching the step.
   const hasDetails = details !== '' && !player.gliding;
-  if (isOnStep()) return { title, text, hasDetails, more: asks ? answerButtons(chapter) : [] };
+  if (isOnStep()) return { title, text, hasDetails, more: answerButtons(answers ?? []) };
   return { title, more: [button('link', 'Return to the step', 'chapter', `${chapter.name} ${view.step}`)] };
-}
-
-/**
- * Returns the number of the step, which is the one in its link. A step that was inserted after step 5 is "5b".
- * @param {Chapter} chapter
- */
-function stepNumber({ steps }) {
-  const isNumbered = steps.map(({ link }) => /^\d+$/.test(link));
-  const number = isNumbered.slice(0, view.step + 1).filter(Boolean).length;
-  return `Step ${number}${isNumbered[view.step] ? '' : 'b'} of ${isNumbered.filter(Boolean).length}`;
 }
 
 /** Adds the number of the step, and the buttons that turn it. @param {Chapter} chapter @param {Speech} speech */
@@ -92,7 +84,7 @@ export function withSteps(chapter, speech) {
   const next = !isExercise() ? 'Next' : chapter === catalog.chapters.at(-1) ? 'Challenges' : 'Next chapter';
   return {
     ...speech,
-    title: [stepNumber(chapter), speech.title].filter(Boolean).join(' · '),
+    title: [`Step ${view.step + 1} of ${chapter.steps.length}`, speech.title].filter(Boolean).join(' · '),
     buttons: [...(first ? [] : [button('plain', 'Back', 'backward')]), button('plain main', next, 'forward')],
   };
 }

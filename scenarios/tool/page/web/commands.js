@@ -1,9 +1,9 @@
 // The commands of buttons and keys.
 
-import { openPasted, share } from './address.js';
+import { openPasted, share, shareSummary } from './address.js';
 import { closeCard, openCard } from './card.js';
 import { catalog, isRecording } from './catalog.js';
-import { openChallenge, tryQuorum } from './challenge.js';
+import { openChallenge, restartChallenge, tryQuorum } from './challenge.js';
 import { openChapter, turnStep } from './chapter.js';
 import { dialog, field, targetOf } from './controls.js';
 import { keyed, part } from './dom.js';
@@ -13,9 +13,11 @@ import { opsOf } from './film.js';
 import { regroupTo } from './hand.js';
 import { chosenLinkFaults } from './links.js';
 import { goTo, halt, jump, nextEvent, playOn, player, previousEvent, toggle } from './player.js';
+import { playSplit } from './splits.js';
 import { isCut } from './stage.js';
-import { FIRST_TIME, isGuided, isUntouched, view } from './state.js';
+import { FIRST_TIME, isGuided, view } from './state.js';
 import { act, ask, branch, changed, show, startOver, travel } from './state.js';
+import { printSheet } from './teacher.js';
 import { serverName } from './words.js';
 
 /**
@@ -73,7 +75,7 @@ const COMMANDS = {
     focusText();
   },
   forward() {
-    if (view.opening && isUntouched()) COMMANDS.chapter(view.place);
+    if (view.opening) COMMANDS.chapter(view.place);
     else if (!view.chapter) nextEvent();
     else if (!turnStep(1)) COMMANDS.challenge(catalog.challenges[0].name);
   },
@@ -88,6 +90,7 @@ const COMMANDS = {
   guess(answer) {
     if (!keyed(`guess${answer}`)) return;
     view.guess = Number(answer);
+    view.guessed = view.step;
     if (view.chapter) turnStep(1);
     else changed();
     focusText();
@@ -106,10 +109,12 @@ const COMMANDS = {
     focusText();
   },
   three: tryQuorum,
+  split: playSplit,
   again() {
     if (view.chapter) COMMANDS.learn('');
-    else if (view.experiment.challenge) COMMANDS.challenge(view.experiment.challenge);
+    else if (view.experiment.challenge) restartChallenge();
     else branch(firstExperiment(view.experiment, view.experiment.servers), FIRST_TIME);
+    focusText();
   },
   leave() {
     halt();
@@ -120,7 +125,8 @@ const COMMANDS = {
   learn: () => COMMANDS.chapter(view.place),
 
   open: (id) => dialog(id).showModal(),
-  print: () => print(),
+  print: printSheet,
+  summary: shareSummary,
   share,
   follow: () => openPasted(field('link').value),
 };

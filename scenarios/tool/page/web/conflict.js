@@ -58,14 +58,14 @@ export function drawConflict(layout) {
   const widths = versions.map((_, k) => borders[k + 1] - borders[k]);
   const system = view.films.length > 1 ? `${film.name}: ` : '';
   const other = view.films.find((f) => f !== film && current(f.conflict).length);
-  const addition = other ? `. ${other.name} has a conflict too` : '';
+  const addition = other ? make('em', {}, `. ${other.name} has a conflict too`) : '';
   const boxes = versions.map(({ value, servers }, k) => {
     const box = make(
       'p',
       {},
       k ? make('i', { role: 'img', 'aria-label': 'contradicts' }, '≠') : '',
       make('b', {}, isRecording ? `${film.key}: ${value}` : value),
-      make('span', {}, ` ${system}committed on ${servers.map(serverName).join(', ')}${k ? '' : addition}`),
+      make('span', {}, ` ${system}committed on ${servers.map(serverName).join(', ')}`, k ? '' : addition),
     );
     box.style.width = `${widths[k]}px`;
     return box;

@@ -5,10 +5,9 @@
 import { openChapter } from './chapter.js';
 import { button } from './controls.js';
 import { make } from './dom.js';
-import { borrows } from './experiment.js';
 import { isOnStep } from './focus.js';
 import { glideTo } from './player.js';
-import { noteSolved } from './solved.js';
+import { foreignTitle, noteSolved } from './solved.js';
 import { branch, hintNow, isDecided, view } from './state.js';
 
 /** Plays the solution of the open exercise. */
@@ -21,21 +20,21 @@ export function showAnswer() {
 
 /** Returns the result of the reader's attempt, or the task with a hint. @param {Chapter} chapter @returns {Speech} */
 export function exerciseSpeech({ name, steps, solution, outcome }) {
-  const { grade, experiment } = view;
+  const { grade } = view;
   const task = steps[view.step].text;
   const again = button('plain', 'Try again', 'chapter', `${name} ${view.step}`);
   const answer = button('plain', 'Show the answer', 'answer');
-  if (grade?.solved && borrows(experiment, steps[view.step].run, solution)) {
-    return { title: 'The answer', text: `*${grade.text}* ${outcome}`, more: [again] };
-  }
+  const foreign = foreignTitle(steps[view.step].run, solution);
+  if (foreign && grade?.solved) return { title: foreign, text: `*${grade.text}* ${outcome}`, more: [again] };
   if (grade?.solved && isDecided()) {
     noteSolved(`chapter ${name}`);
     return { title: '✓ Solved', text: `*${grade.text}* ${outcome}`, more: [again] };
   }
-  if (grade && isDecided()) return { title: '✕ Not solved', text: grade.text, more: [again, answer] };
+  if (grade && isDecided()) return { title: foreign || '✕ Not solved', text: grade.text, more: [again, answer] };
   if (isOnStep()) return { title: 'Your turn', text: task, more: [answer] };
   // An attempt that is not decided yet gets the same advice, whether it will succeed or not.
   const advice = !grade ? '' : grade.solved || grade.missed ? 'Press Play when you are ready.' : `Hint: ${hintNow()}`;
   for (const element of [again, answer]) element.setAttribute('class', 'link');
-  return { title: 'Your turn', more: [make('p', {}, `${task} `, make('b', {}, advice), ' ', again, ' · ', answer)] };
+  const more = [make('p', {}, `${task} `, make('b', {}, advice), ' ', again, ' · ', answer)];
+  return { title: foreign || 'Your turn', more };
 }

@@ -6,9 +6,12 @@ import { opsOf } from './film.js';
 import { SECOND, range, serverName } from './words.js';
 
 /**
- * See lesson/lesson.go. The protocol may also be "both", and challenge or exercise names the task to grade.
+ * See lesson/lesson.go. The protocol may also be "both", and challenge or exercise names the task to grade. isShared is
+ * set if a link has brought moves towards that task, which then earn no tick. automatic lists the lines of work that
+ * the page has added.
  * @typedef {{protocol: string, servers: number, seed: string, schedule: string, work: string[][], seconds: number,
- *   switches: string[], classroom?: boolean, challenge?: string, exercise?: string}} Experiment
+ *   switches: string[], classroom?: boolean, challenge?: string, exercise?: string, isShared?: boolean,
+ *   automatic?: string[]}} Experiment
  */
 
 const COLORS = ['green', 'red', 'pink', 'gold', 'teal', 'gray', 'lime', 'navy', 'plum', 'cyan'];
@@ -110,7 +113,8 @@ const lengthFor = (x, t) => Math.min(LONGEST_RUN, Math.max(x.seconds, Math.ceil(
 export function withoutLaterWork(x, films, t) {
   const work = x.work.map((lines, c) => {
     const begun = films.flatMap((film) => opsOf(film, c, t)).map((op) => op.line + 1);
-    return lines.slice(0, Math.max(0, ...begun));
+    const isPastChoice = (/** @type {string} */ line) => line.includes(' connect ') && timeIn(line.slice(3)) <= t;
+    return lines.filter((line, i) => i < Math.max(0, ...begun) || isPastChoice(line));
   });
   return { ...x, work };
 }
@@ -142,6 +146,18 @@ export function withOp(x, t, client, op) {
   return { ...x, work, seconds: lengthFor(x, t) };
 }
 
+/**
+ * Returns x with a write of a new value that the reader has not asked for.
+ * @param {Experiment} x
+ * @param {number} t
+ * @param {number} client
+ * @param {string} key
+ */
+export function withAutomaticWrite(x, t, client, key) {
+  const next = withOp(x, t, client, `put ${key} ${freshValue(x)}`);
+  return { ...next, automatic: [...(x.automatic ?? []), ...next.work[client].slice(-1)] };
+}
+
 /** Returns a value that x does not write yet. @param {Experiment} x */
 export function freshValue(x) {
   const lines = x.work.flat();
@@ -160,3 +176,9 @@ const linesOf = (x) => [...x.schedule.split(/[\n;]/), ...x.work.flat()].map((lin
  */
 export const borrows = (x, start, solution) =>
   linesOf(solution).some((line) => !linesOf(start).includes(line) && linesOf(x).includes(line));
+
+/** Reports whether two experiments make the same run, apart from its length. @param {Experiment[]} pair */
+export function isSameRun(...pair) {
+  const [a, b] = pair.map((x) => JSON.stringify([x.protocol, x.servers, x.seed, x.schedule, x.work, x.switches]));
+  return a === b;
+}

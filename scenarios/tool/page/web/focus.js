@@ -18,7 +18,7 @@ export function isOnStep() {
 }
 
 /** Reports whether a chapter asks for a prediction, so that the page must not show which side can commit. */
-export const isPredicting = () => isOnStep() && Boolean(view.chapter?.steps[view.step].asks);
+export const isPredicting = () => isOnStep() && Boolean(view.chapter?.steps[view.step].answers);
 
 /** The time after which a sentence no longer describes the picture. */
 const FADED = 0.5e9;

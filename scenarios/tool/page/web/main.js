@@ -15,7 +15,7 @@ import { writeResult } from './result.js';
 import { drawSettings, useSettings } from './settings.js';
 import { drawStage } from './stage.js';
 import { hooks, view } from './state.js';
-import { writeAnswers } from './teacher.js';
+import { writeSheet } from './teacher.js';
 import { drawText } from './telling.js';
 import { drawTimeline } from './timeline.js';
 
@@ -37,7 +37,7 @@ function draw() {
 async function goLive() {
   const linked = location.hash;
   if (!linked) draw();
-  writeAnswers();
+  writeSheet();
   try {
     hooks.run = (await startEngine()).run;
     if (linked) followAddress();

@@ -6,6 +6,7 @@ import { button, paintValue, table } from './controls.js';
 import { make, part, refill } from './dom.js';
 import { STORES } from './film.js';
 import { markOf } from './focus.js';
+import { splitsTable } from './splits.js';
 import { current, view } from './state.js';
 import { isTaught, plain } from './terms.js';
 import { range, serverName } from './words.js';
@@ -16,6 +17,7 @@ const PANELS = new Map([
   ['data', () => view.films.flatMap(dataOf)],
   ['sizes', quorumSizes],
   ['overlap', overlaps],
+  ['splits', splitsTable],
   ['comparison', comparison],
 ]);
 

@@ -6,8 +6,9 @@ import { button } from './controls.js';
 import { make } from './dom.js';
 import { freshValue, withoutLaterWork } from './experiment.js';
 import { opsOf } from './film.js';
-import { current, labelOf, view } from './state.js';
+import { awaitedLines, current, isAutomatic, isGuided, labelOf, view } from './state.js';
 import { plain } from './terms.js';
+import { range, serverName } from './words.js';
 
 /** Returns the label and the operation of each choice. @param {Film} film */
 function choicesOf({ key, name, stores }) {
@@ -36,13 +37,21 @@ function choicesOf({ key, name, stores }) {
   return [...common, local, ...past, ['Compact the history', `compact ${revision}`]];
 }
 
+/** Returns the choice of a client's server, which only free play has. @param {number} client */
+function serverChoices(client) {
+  if (isGuided() || view.opening) return [];
+  const { servers, protocol } = view.experiment;
+  const buttons = range(servers).map((i) => button('link', serverName(i), 'ask', `${client} connect ${serverName(i)}`));
+  const read = protocol === 'raft' ? 'A serializable read' : 'In ZooKeeper, a read';
+  const advice =
+    `${read} gets the copy of that server. For a stale one, cut the server off together with this client, and read ` +
+    'just after the other side has committed.';
+  return [make('p', { class: 'servers' }, 'Connect it to', ...buttons), make('p', {}, make('small', {}, advice))];
+}
+
 /** While a client waits, another one on its side calls the next operation. @param {Film} film @param {number} client */
 export function clientCard(film, client) {
   const { homes } = current(film.network);
-  const free = [client, ...homes.keys()].find(
-    (c) =>
-      homes[c] === homes[client] && view.films.every((f) => opsOf(f, c, view.t).every((op) => op.return <= view.t)),
-  );
   const past = view.films
     .flatMap((f) => opsOf(f, client, view.t).map((op) => ({ op, label: labelOf(f) })))
     .sort((a, b) => a.op.line - b.op.line)
@@ -53,10 +62,12 @@ export function clientCard(film, client) {
     make('ul', { 'aria-label': 'Its latest operations' }, ...past),
   ];
   if (isRecording) return head;
+  const free = [client, ...homes.keys()].find((c) => homes[c] === homes[client] && awaitedLines(c).every(isAutomatic));
   if (free === undefined) return [...head, make('p', {}, 'It is waiting for an answer. Let time run first.')];
   return [
     ...head,
     free === client ? '' : make('p', {}, `While it waits, ${clientName(free)} can ask:`),
+    awaitedLines(free).length ? make('p', {}, 'Your request takes the place of its automatic write.') : '',
     make(
       'p',
       { class: 'choices' },
@@ -64,5 +75,6 @@ export function clientCard(film, client) {
         .filter(([label]) => plain(label))
         .map(([label, op]) => button('link', label, 'ask', `${free} ${op}`)),
     ),
+    ...serverChoices(free),
   ];
 }

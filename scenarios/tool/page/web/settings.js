@@ -146,5 +146,11 @@ export function useSettings() {
   onChoice('probes', ({ checked }) => (view.probes = checked));
   onChoice('messages', ({ checked }) => (view.messages = checked));
   for (const panel of ['logs', 'data']) onChoice(panel, ({ checked }) => (view.panel = checked ? panel : ''));
+  // After a click, the arrow keys would move time by a millisecond instead of turning the step.
+  part('scrubber').addEventListener('click', () => part('scrubber').blur());
+  part('panel').addEventListener('change', () => {
+    view.majority = Number(field('majority').value);
+    changed();
+  });
   part('scrubber').addEventListener('input', () => goTo(Number(field('scrubber').value) * SECOND));
 }

@@ -2,10 +2,11 @@
 
 /** @import {Chapter} from './catalog.js' */
 /** @import {Experiment} from './experiment.js' */
-/** @import {Beat, Film, Track} from './film.js' */
+/** @import {Beat, Film, Op, Track} from './film.js' */
 import { catalog, isRecording } from './catalog.js';
-import { LONGEST_RUN, freshValue, withFaults, withOp, withoutLaterFaults, withoutLaterWork } from './experiment.js';
-import { STORES, valueAt } from './film.js';
+import { LONGEST_RUN, withAutomaticWrite, withFaults, withOp } from './experiment.js';
+import { withoutLaterFaults, withoutLaterWork } from './experiment.js';
+import { STORES, opsOf, valueAt } from './film.js';
 import { SECOND } from './words.js';
 
 /**
@@ -33,8 +34,12 @@ export const view = {
   card: /** @type {?Card} */ (null),
   /** Whether the reader has moved a server, and needs no hint any more. */
   moved: isRecording,
-  /** Whether two clients write after each fault in free play. */
+  /** Whether two clients may write after a fault in free play. */
   probes: true,
+  /** The client that the reader has used last, -1 for none. */
+  client: -1,
+  /** Which of the splits that leave the leader a quorum the table of splits shows. */
+  majority: 0,
   /** The experiments for undo and redo. */
   before: /** @type {Branch[]} */ ([]),
   after: /** @type {Branch[]} */ ([]),
@@ -44,6 +49,8 @@ export const view = {
   place: isRecording ? '' : `${catalog.chapters[0].name} 0`,
   /** The reader's prediction in a chapter or a challenge, -1 for none. */
   guess: -1,
+  /** The step of the chapter that has asked for it. */
+  guessed: -1,
   grade: /** @type {?Grade} */ (null),
   notice: '',
 };
@@ -105,10 +112,10 @@ function isMajor({ at, kind, mark, stop }) {
   return Boolean(stop || mark) || kind === 'note' || at === 0;
 }
 
-/** Returns the sentences of all films in order. With two films, all but the faults name their system. */
+/** Returns the sentences of all films in order. With two films, each names its system. */
 export function story() {
   return view.films
-    .flatMap((film) => film.beats.map((beat) => ({ ...beat, label: beat.kind === 'fault' ? '' : labelOf(film) })))
+    .flatMap((film) => film.beats.map((beat) => ({ ...beat, label: labelOf(film) })))
     .filter((beat) => view.messages || isMajor(beat))
     .sort((a, b) => a.at - b.at);
 }
@@ -155,6 +162,7 @@ export function startOver(experiment, t, more = {}) {
     opening: false,
     chapter: null,
     guess: -1,
+    client: -1,
     panel: '',
     messages: false,
     before: [],
@@ -191,6 +199,26 @@ function isTooLate() {
 }
 
 /**
+ * Reports whether a client has written since the cluster was last in one piece with a quorum. The next fault or heal
+ * then decides which of those writes survives, and a further write would overwrite the evidence.
+ */
+function hasContestedWrite() {
+  return view.films.some(({ network, ops }) => {
+    const past = network.filter(({ at }) => at <= view.t);
+    const broken = past[past.findLastIndex(({ is }) => is.sides.length === 1 && is.sides[0].live) + 1];
+    const isWrite = (/** @type {Op} */ op) => / (put|delete) /.test(view.experiment.work[op.client][op.line]);
+    return broken && ops.some((op) => isWrite(op) && op.call <= view.t && op.return >= broken.at);
+  });
+}
+
+/** Returns the clients that write after a fault. The opening only asks which side goes on, so both do there. */
+function automaticWriters() {
+  if (view.opening) return [0, 1];
+  if (isGuided() || !view.probes || hasContestedWrite()) return [];
+  return [0, 1].filter((c) => c !== view.client);
+}
+
+/**
  * Replaces the future by faults that happen now. In free play, two clients can then write, to show the effect.
  * @param {string[]} faults
  */
@@ -198,16 +226,34 @@ export function act(faults) {
   if (isTooLate()) return;
   const t = justAfter();
   let x = withFaults(withoutLaterFaults(withoutLaterWork(view.experiment, view.films, view.t), view.t), t, faults);
-  for (const c of isGuided() || !view.probes ? [] : [0, 1]) {
-    x = withOp(x, t + (c + 1) * 0.3e9, c, `put ${view.films[0].key} ${freshValue(x)}`);
-  }
+  // Both come early enough for a stale read: a follower of ZAB serves for only half a second without its leader.
+  for (const c of automaticWriters()) x = withAutomaticWrite(x, t + (c + 1) * 0.1e9, c, view.films[0].key);
   branch(x, t);
 }
 
-/** Replaces the future operations by one that a client calls now. @param {number} client @param {string} op */
+/** Returns the lines of work for whose answers a client waits in some film. @param {number} client */
+export const awaitedLines = (client) =>
+  view.films
+    .flatMap((film) => opsOf(film, client, view.t))
+    .filter((op) => op.return > view.t)
+    .map((op) => view.experiment.work[client][op.line]);
+
+/** Reports whether the page has added a line of work by itself. @param {string} line */
+export const isAutomatic = (line) => Boolean(view.experiment.automatic?.includes(line));
+
+/**
+ * Replaces the future operations by one that a client calls now. An automatic write for which the client waits is taken
+ * out of the run. Giving it up would not do: ZooKeeper answers the requests of a session in order.
+ * @param {number} client
+ * @param {string} op
+ */
 export function ask(client, op) {
   if (isTooLate()) return;
-  branch(withOp(withoutLaterWork(view.experiment, view.films, view.t), justAfter(), client, op), justAfter());
+  const x = withoutLaterWork(view.experiment, view.films, view.t);
+  const inTheWay = awaitedLines(client).filter(isAutomatic);
+  x.work[client] = x.work[client].filter((line) => !inTheWay.includes(line));
+  view.client = client;
+  branch(withOp(x, justAfter(), client, op), justAfter());
 }
 
 /** Undoes or redoes an action. @param {Branch[]} from @param {Branch[]} to */

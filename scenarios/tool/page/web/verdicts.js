@@ -33,7 +33,9 @@ export function sidesNow() {
     }
     const other = current(films[films.length - 1].network).sides[k] ?? side;
     if (other.status === side.status) return side;
-    return { ...side, status: side.live && other.live ? 'a quorum' : `${side.status} in Raft` };
+    if (side.live && other.live) return { ...side, status: 'a quorum' };
+    const [{ status }, name] = side.live ? [side, 'Raft'] : [other, 'ZAB'];
+    return { ...side, live: true, status: `${status === 'can commit' ? status : 'a quorum'} only in ${name}` };
   });
 }
 
