@@ -132,6 +132,8 @@ func TestAPowerLossAtALineIsNoStall(t *testing.T) {
 	wantNone(t, steps, "a stall of a goroutine")
 }
 
+// If the steps show the power loss of an idle process and its damage, the restart does not repeat its time.
+// TestAPowerLossAtALineIsNoStall has a process that was not idle.
 func TestARestartSaysHowTheProcessEnded(t *testing.T) {
 	const workload = "c1 1s n1 put x 1.1\nc1 1.5s n1 put y 1.2\nc1 3s n1 get x\n"
 	for _, tt := range []struct {
@@ -139,7 +141,8 @@ func TestARestartSaysHowTheProcessEnded(t *testing.T) {
 		want  []string
 	}{
 		{"crash n1", []string{"the last process of n1 was killed at 2.0"}},
-		{"crash n1 losing 100%", []string{"the last process of n1 lost power at 2.0"}},
+		{"crash n1 losing 100%", []string{"at 2.000000s fault: crash n1 losing 100%",
+			"starts again; the power loss undid"}},
 		{"disk n1 write-error 100%", []string{"the last process of n1 ended at 2.5", "(exit status 1)",
 			"from main.apply (main.go:", "after a disk error at 2.5", "input/output error"}},
 	} {
