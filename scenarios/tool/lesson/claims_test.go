@@ -67,9 +67,12 @@ func (v view) some(matches func(i int) bool) bool { return v.count(matches) > 0 
 func (v view) number(k int) int { n, _ := strconv.Atoi(v.words[k]); return n }
 func (v view) node(k int) int   { return v.number(k) - 1 }
 
+// isNamed reports whether submatch k lists a server.
+func (v view) isNamed(k, i int) bool { return strings.Contains(v.words[k], fmt.Sprint("n", i+1)) }
+
 // names reports whether submatch k lists exactly the servers that match.
 func (v view) names(k int, matches func(i int) bool) bool {
-	return !v.some(func(i int) bool { return matches(i) != strings.Contains(v.words[k], fmt.Sprint("n", i+1)) })
+	return !v.some(func(i int) bool { return matches(i) != v.isNamed(k, i) })
 }
 
 // logged reports whether the log of a server has an entry that matches.
@@ -99,7 +102,19 @@ func (v view) told(text string) sim.Time {
 	return film.Never
 }
 
-func (v view) expiry() sim.Time { return v.told("The session of c1 has expired") }
+// expiry returns the end of the session with which c1 has last got the lock, or film.Never.
+func (v view) expiry() sim.Time {
+	end := film.Never
+	for _, b := range v.Beats {
+		switch {
+		case strings.HasPrefix(b.Text, "c1 gets the lock") && b.At <= v.at:
+			end = film.Never
+		case strings.HasPrefix(b.Text, "The session of c1 has expired"):
+			end = min(end, b.At)
+		}
+	}
+	return end
+}
 
 func (v view) someOp(matches func(*film.Op) bool) bool { return slices.ContainsFunc(v.Ops, matches) }
 
@@ -136,6 +151,11 @@ func (v view) succeeded(k int, holds func(view) bool) bool {
 func (v view) isStranded(i int) bool { return v.hasLed(i) && v.small(i) }
 func (v view) hasStranded() bool     { return v.some(v.isStranded) }
 func (v view) allFrozen() bool       { return !v.some(v.live) }
+
+// hasSmallLeader reports whether a small side has a leader and a client.
+func (v view) hasSmallLeader() bool {
+	return v.some(func(i int) bool { return v.leads(i) && v.small(i) && v.hasClient(i) })
+}
 
 // hasLargeQuorum reports whether a large side has a quorum and a client.
 func (v view) hasLargeQuorum() bool {
@@ -206,9 +226,7 @@ var claims = map[string]func(v view) bool{
 	},
 	`(.*) had missed “color = green”, but the leader of that side, n(\d), has it`: func(v view) bool {
 		side := v.side(v.node(2))
-		isOutside := func(i int) bool {
-			return strings.Contains(v.words[1], fmt.Sprint("n", i+1)) && !slices.Contains(side.Members, i)
-		}
+		isOutside := func(i int) bool { return v.isNamed(1, i) && !slices.Contains(side.Members, i) }
 		return v.commits(v.node(2)) && len(side.Members) == 3 && !v.lacksGreen(v.node(2)) && !v.some(isOutside)
 	},
 	`n(\d) answered that .*, after “(.*)” was committed`: func(v view) bool {
@@ -286,6 +304,7 @@ var claims = map[string]func(v view) bool{
 	`c(\d) could (.*) without the old leader`: func(v view) bool { return v.succeeded(1, view.hasStranded) },
 
 	// The misses.
+	`No delete is committed`: func(v view) bool { return v.committed("delete color") == film.Never },
 	`n1 and n5 have rejoined the others`: func(v view) bool {
 		return v.parts() == 1 || v.net().SideOf(4) > 0 || v.side(4).Status != film.CanCommit
 	},
@@ -294,8 +313,12 @@ var claims = map[string]func(v view) bool{
 	},
 	`n(\d) won`:                          func(v view) bool { return v.leads(v.node(1)) },
 	`n(\d) was stopped by another fault`: func(v view) bool { return !v.leads(v.node(1)) },
-	`The others elected a leader first, so green is overwritten`: func(v view) bool { return v.count(v.lacksGreen) == 5 },
-	`The history was compacted before`:                           func(v view) bool { return v.told("request to compact") <= v.at },
+	`The others elected a leader first, so green is overwritten`: func(v view) bool {
+		return v.count(v.lacksGreen) == 5
+	},
+	`The history was compacted before`: func(v view) bool {
+		return v.told("request to compact") <= v.at
+	},
 	`c(\d) was never refused, since c1's session had expired`: func(v view) bool {
 		return v.expiry() <= v.at && v.told("refuses c"+v.words[1]+"'s request to take the lock") > v.at
 	},
@@ -320,28 +343,34 @@ var claims = map[string]func(v view) bool{
 	`Now let the client on the other side write|No new leader has committed that write`: func(v view) bool {
 		return v.hasStranded() && v.hasLargeQuorum()
 	},
-	`Let the client on the leader's side write|Now let the client on the small side|That write has not committed on`: func(v view) bool {
-		return v.some(func(i int) bool { return v.leads(i) && v.small(i) && v.hasClient(i) })
-	},
+	`Let the client on the leader's side write`:                            view.hasSmallLeader,
+	`Now let the client on the small side|That write has not committed on`: view.hasSmallLeader,
 	`The leader has stepped down|The old leader must still believe`: func(v view) bool {
 		return v.some(func(i int) bool { return v.isStranded(i) && !v.leads(i) })
 	},
 	`The leader reaches no other server`: func(v view) bool {
 		return v.some(func(i int) bool { return v.leads(i) && v.net().Reach[i] == 1 })
 	},
-	`A commit (?:still )?needs (\d) copies`: func(v view) bool { return v.side(0).Need == v.number(1) && v.number(1) > 2 },
-	`These quorums allow a split-brain`:     func(v view) bool { return v.side(0).Need+v.side(0).Elect <= 5 },
+	`A commit (?:still )?needs (\d) copies`: func(v view) bool {
+		return v.side(0).Need == v.number(1) && v.number(1) > 2
+	},
+	`These quorums allow a split-brain`: func(v view) bool { return v.side(0).Need+v.side(0).Elect <= 5 },
 	`Drag the leader and one other|Drag one follower aside|Give each side two|Drag servers aside`: func(v view) bool {
 		return v.parts() == 1
 	},
-	`The old leader was down`: func(v view) bool { return v.when(v.End).told("leads term 1") < v.End && v.count(v.leads) < 2 },
+	`The old leader was down`: func(v view) bool {
+		isAlone := func(v view) bool { return v.count(v.leads) < 2 }
+		end := v.when(v.End)
+		return end.some(func(i int) bool { return end.hasLed(i) && end.is(i).Reign > 1 }) && v.always(0, v.End, isAlone)
+	},
 	`No other side can elect`: func(v view) bool {
-		return v.parts() > 1 && !v.some(func(i int) bool { return v.live(i) && !slices.ContainsFunc(v.side(i).Members, v.hasLed) })
+		canElect := func(i int) bool { return v.live(i) && !slices.ContainsFunc(v.side(i).Members, v.hasLed) }
+		return v.parts() > 1 && !v.some(canElect)
 	},
 
 	// The hints about entries.
 	`The write is still in the log of (.*)\. A server`: func(v view) bool {
-		return !v.some(func(i int) bool { return strings.Contains(v.words[1], fmt.Sprint("n", i+1)) && !v.hasUndecided(i) })
+		return !v.some(func(i int) bool { return v.isNamed(1, i) && !v.hasUndecided(i) })
 	},
 	`No new leader takes over`:                func(v view) bool { return !v.when(v.End).hasSuccessor() },
 	`The others have a new leader`:            view.hasSuccessor,
@@ -406,17 +435,23 @@ var claims = map[string]func(v view) bool{
 	`Delay the messages to n(\d), the server that c2 is connected to`: func(v view) bool {
 		return v.Connections[1].At(v.at) == v.node(1) && !v.isDelayed(v.node(1))
 	},
-	`n(\d) now lags`: func(v view) bool { return v.Connections[1].At(v.at) == v.node(1) && v.isDelayed(v.node(1)) },
+	`n(\d) now lags`: func(v view) bool {
+		return v.Connections[1].At(v.at) == v.node(1) && v.isDelayed(v.node(1)) && v.canAsk(0)
+	},
 	`That read was fresh`: func(v view) bool {
-		return v.someOp(func(op *film.Op) bool { return op.Client == 1 && op.Reads() && op.Succeeded() && op.Missed == nil })
+		return v.someOp(func(op *film.Op) bool {
+			return op.Client == 1 && op.Reads() && op.Succeeded() && op.Missed == nil
+		})
 	},
 	`Now let c2 read, right after`: func(v view) bool { return v.isDelayed(v.Connections[1].At(v.at)) },
 
 	// The hints about partitions and other faults.
-	`That takes more than one cut`:     func(v view) bool { return v.parts() > 2 },
-	`c(\d) reaches no server`:          func(v view) bool { return v.net().Homes[v.node(1)] == film.None },
-	`Now let a client write`:           view.allFrozen,
-	`The partition alone must`:         func(v view) bool { return v.some(v.stopped) || v.some(v.large) && v.allFrozen() },
+	`That takes more than one cut`: func(v view) bool { return v.parts() > 2 },
+	`c(\d) reaches no server`:      func(v view) bool { return v.net().Homes[v.node(1)] == film.None },
+	`Now let a client write`:       view.allFrozen,
+	`The partition alone must`: func(v view) bool {
+		return v.some(v.stopped) || v.some(v.large) && v.allFrozen()
+	},
 	`One side is still large`:          func(v view) bool { return v.parts() > 1 && v.some(v.live) },
 	`A follower's term has passed`:     view.isOutgrown,
 	`Play until the term of a cut-off`: func(v view) bool { return v.parts() > 1 && v.when(v.End).isOutgrown() },
@@ -448,9 +483,13 @@ var claims = map[string]func(v view) bool{
 	`The others elected a leader first\. Try`: func(v view) bool {
 		return v.some(func(i int) bool { return v.commits(i) && v.is(i).Reign > 1 })
 	},
-	`Press “heal”`:                              func(v view) bool { return v.parts() > 1 },
-	`Another fault keeps green`:                 func(v view) bool { return v.some(v.stopped) || len(v.net().Links) > 0 },
-	`c(\d)'s side has no quorum`:                func(v view) bool { return !v.canAsk(v.node(1)) && v.hasLargeQuorum() },
+	`Press “heal”`: func(v view) bool { return v.parts() > 1 },
+	`Another fault keeps green`: func(v view) bool {
+		return v.some(v.stopped) || len(v.net().Links) > 0
+	},
+	`c(\d)'s side has no quorum`: func(v view) bool {
+		return !v.canAsk(v.node(1)) && v.hasLargeQuorum()
+	},
 	`Play until both systems have a new leader`: func(v view) bool { return !v.some(v.commits) && v.some(v.live) },
 	`Now click c(\d), and let it write`:         func(v view) bool { return v.canAsk(v.node(1)) && v.some(v.commits) },
 

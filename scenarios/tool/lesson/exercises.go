@@ -63,12 +63,14 @@ var exercises = withSolutions([]Challenge{
 	},
 })
 
+// The indexes of the servers on the left in the first exercise.
+const n1, n5 = 0, 4
+
 // quorumMoved: n1 and n5 learn of the committed delete while the network is still partitioned.
 func quorumMoved(f *film.Film) *result {
-	const n1, n5 = 0, 4
 	e := entryOf(f, "")
-	if e == nil || len(f.Servers) <= n5 {
-		return missed(0, "This run has no delete, so it cannot show whether the record comes back.")
+	if e == nil || e.Committed == film.Never || len(f.Servers) <= n5 {
+		return missed(0, "No delete is committed in this run, so it cannot show whether the record comes back.")
 	}
 	s, ok := earliest(f, func(s situation) bool { return min(s.server(n1).Commit, s.server(n5).Commit) >= e.Index })
 	switch {
@@ -82,7 +84,6 @@ func quorumMoved(f *film.Film) *result {
 }
 
 func hintAtDelete(s situation) string {
-	const n1, n5 = 0, 4
 	for _, i := range []int{n5, n1} {
 		switch {
 		case s.server(i).Commit >= entryOf(s.film, "").Index:

@@ -136,7 +136,8 @@ func staleFromLeader(f *film.Film) *result {
 // freshOrNothing: a default read is stuck at a replaced leader, after its successor has changed the record.
 func freshOrNothing(f *film.Film) *result {
 	for _, op := range f.Ops {
-		if op.Work.Verb == cluster.Get && stuck(f, op, func(s situation) bool { return s.overtaken(op.Client) != nil }) {
+		isOvertaken := func(s situation) bool { return s.overtaken(op.Client) != nil }
+		if op.Work.Verb == cluster.Get && stuck(f, op, isOvertaken) {
 			return solved(op.Call.Add(stuckFor), "%s's read had to wait, so it did not miss %s.", op.Name(),
 				situationAt(f, op.Call).overtaken(op.Client))
 		}

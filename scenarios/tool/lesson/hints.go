@@ -234,6 +234,8 @@ func hintAtSync(s situation) string {
 		return fmt.Sprintf("c2's server %s must run, and follow a leader that can commit. Press “Restart”.", name)
 	case !slices.Contains(s.Links, film.Link{From: side.Leader, To: server, Trouble: film.Latency}):
 		return fmt.Sprintf("Delay the messages to %s, the server that c2 is connected to: click it.", name)
+	case write == nil && !s.home(c1).Live:
+		return "c1's side has no quorum, so it cannot write. Press “Restart”, and only delay the messages."
 	case write == nil:
 		return name + " now lags. Let c1 write."
 	case s.lastOp(isFresh) != nil:
@@ -272,12 +274,13 @@ func (s situation) isOutgrown() bool {
 }
 
 func hintAtReturn(s situation) string {
+	leadsFew := func(i int) bool { return s.leads(i) && isOnSmallSide(s.Network, i) }
 	switch {
 	case s.isOutgrown():
 		return "A follower's term has passed the leader's. Now heal."
 	case s.final().isOutgrown():
 		return "Play until the term of a cut-off follower has grown, and then heal."
-	case s.isLeaderCutOff():
+	case s.isLeaderCutOff() || s.servers(leadsFew) != nil:
 		return "A leader without a quorum is not healthy. Heal, and cut off a follower instead."
 	case s.isDivided():
 		return "The cut-off follower must keep running, and the leader must keep its quorum. Press “Restart”."

@@ -30,7 +30,12 @@ func TestHintDescribesTheAttempt(t *testing.T) {
 		{"split-brain", "3600 crash n1; 3600 1 3 5; 3600 1 3 4 5", "n1 does not run"},
 		{"sync", "2000 links {n1 n3 n4 n5} -> n2 loss 50%", "Delay the messages to n2"},
 		{"sync", "2000 links {n1 n3 n4 n5} -> n2 duplicate 100% within 50ms", "Delay the messages to n2"},
+		{"sync", "2000 LAG; 2000 4", "c1's side has no quorum"},
 		{"lose-saved", "4000 heal; 6000 1; 6000 1 3; 6000 1 3 5", "No server lacks the write"},
+		{"split-brain", "3001 1 4 5", "No delete is committed"},
+		{"split-brain", "3001 1 3 5; 3028 c2 delete color; 3600 heal", "n1 and n5 have rejoined"},
+		{"lock", "2000 1; 5000 heal; 6000 c1 lock; 7000 c2 lock", "c1 keeps its session alive"},
+		{"comes-back", "2000 5; 4000 heal; 4000 5", "A leader without a quorum"},
 		{"two-leaders", "2000 pause n5", "It must keep running"},
 	} {
 		c := named(slices.Concat(Challenges, exercises), try.challenge)

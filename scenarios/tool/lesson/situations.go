@@ -198,14 +198,16 @@ func stuck(f *film.Film, op *film.Op, holds condition) bool {
 
 func updates(op *film.Op) bool { return op.Work.Verb == cluster.Put || op.Work.Verb == cluster.Delete }
 
-// entryOf returns the first entry that writes a value, or nil. The value of a delete is "".
-func entryOf(f *film.Film, value string) *film.Entry {
+// entryOf returns an entry that writes a value, or nil. Of several, it returns the one that is committed first. The
+// value of a delete is "".
+func entryOf(f *film.Film, value string) (first *film.Entry) {
 	for _, e := range f.Entries {
-		if e.Op != nil && updates(e.Op) && e.Op.Work.Value == value {
-			return e
+		writes := e.Op != nil && updates(e.Op) && e.Op.Work.Value == value
+		if writes && (first == nil || e.Committed < first.Committed) {
+			first = e
 		}
 	}
-	return nil
+	return first
 }
 
 // beats returns the beats of one kind.
