@@ -26,16 +26,20 @@ export function drawStorage(layout) {
   refill(part('token'), current(view.films[0].token) || 'no token yet');
 }
 
-/** Returns the lock or the lease of a client, with the time that is left of a lease. @param {number} c */
-function holdingOf(c) {
+/**
+ * Returns the lock or the lease of a client, with the time that is left of a lease. A lock takes the line that would
+ * name the client's server, so it names that server itself.
+ * @param {number} c
+ * @param {number} server the server that the client is connected to, or -1
+ */
+function holdingOf(c, server) {
   const { holdings, end } = view.films[0];
   const held = holdings.findLast(({ client, from }) => client === c && from <= view.t);
   if (!held || view.t >= (held.kind === 'lock' ? held.noticed : held.until)) return [];
   if (held.kind === 'lock') {
     const lost = view.t >= held.until;
-    return [
-      make('small', { class: `holding lock ${lost ? 'lost' : ''}` }, lost ? 'believes it holds' : 'holds the lock'),
-    ];
+    const holds = server < 0 ? 'holds the lock' : `holds the lock via ${serverName(server)}`;
+    return [make('small', { class: `holding lock ${lost ? 'lost' : ''}` }, lost ? 'believes it holds' : holds)];
   }
   if (held.until > end) return [];
   const left = held.until - view.t;
@@ -108,7 +112,7 @@ function clientLines(c, cutOff, frozen) {
   // An old result fades. On a frozen side it also needs a word, since "committed" seems to contradict the heading.
   const earlier = frozen && ops.every((op) => !op || view.t >= op.old);
   const request = make('span', {}, earlier ? 'earlier: ' : '', unbroken(latest.text));
-  const holding = holdingOf(c);
+  const holding = holdingOf(c, cutOff ? -1 : server);
   if (ops.length > 1) {
     const results = view.films.map((film, row) => resultOf(ops[row], latest.line, `${systemName(film)} `));
     return [request, ...results, ...holding, ...(cutOff ? [make('small', {}, connection)] : [])];
