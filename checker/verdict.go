@@ -193,7 +193,8 @@ func (r Report) String() string {
 	return b.String()
 }
 
-// Violation returns r as a finding, or nil unless its verdict is Invalid.
+// Violation returns r as a finding, or nil unless its verdict is Invalid. The finding is dated at the last event of its
+// evidence. It has no date if something was missing in the end, since only the end of the run shows that.
 func (r Report) Violation() *sim.Violation {
 	if r.Verdict != Invalid {
 		return nil
@@ -209,8 +210,17 @@ func (r Report) Violation() *sim.Violation {
 		if v.Seq == sim.StillOpen {
 			v.At, v.Seq = op.Call, op.CallSeq
 		}
+
+		// The blocked operation need not return last. Two writes with one revision conflict only at the second answer.
+		for i := range r.Core {
+			if other := &r.Core[i]; other.ReturnSeq != sim.StillOpen && other.ReturnSeq > v.Seq {
+				v.Node, v.At, v.Seq = other.Client, other.Return, other.ReturnSeq
+			}
+		}
 	}
-	if r.Seen != 0 && r.Seen != sim.StillOpen {
+	if r.Seen == sim.StillOpen {
+		v.At, v.Seq = 0, 0
+	} else if r.Seen != 0 {
 		v.At, v.Seq = r.SeenAt, r.Seen
 	}
 	return v

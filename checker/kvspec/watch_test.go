@@ -89,7 +89,7 @@ func TestJudgeWatchesSaysWhereItWasSeen(t *testing.T) {
 				continue
 			case v == nil || r.Seen != want:
 				t.Errorf("%s: seen at %d, want %d: %v", text, r.Seen, want, r)
-			case want == 12 && (v.Seq != 12 || v.At != 200), want == sim.StillOpen && v.Seq != 2:
+			case want == 12 && (v.Seq != 12 || v.At != 200), want == sim.StillOpen && v.Seq != 0:
 				t.Errorf("%s: the violation is at event %d, %v", text, v.Seq, v.At)
 			}
 			want = 0

@@ -174,10 +174,11 @@ func (q *inquiry) isStallOf(fault *event, s programio.Stall) bool {
 // wrongReturn returns the event at which a client has got the answer that the check rejects, or nil.
 func (q *inquiry) wrongReturn() *event {
 	judged := q.report.Judged()
-	candidates := []uint64{judged.Seen, q.violation.Seq}
+	candidates := []uint64{judged.Seen}
 	if judged.Blocked >= 0 && judged.Blocked < len(judged.Core) {
 		candidates = append(candidates, judged.Core[judged.Blocked].ReturnSeq)
 	}
+	candidates = append(candidates, q.violation.Seq)
 	for _, op := range slices.Backward(judged.Core) {
 		candidates = append(candidates, op.ReturnSeq)
 	}
