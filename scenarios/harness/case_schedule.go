@@ -56,14 +56,18 @@ func Reschedule(c *Case, text string) error {
 		return err
 	}
 	c.replaceSchedule(schedule)
+	ExpectAnew(c)
+	return nil
+}
 
+// ExpectAnew makes a case whose inputs have changed expect its new run. It is exported for schism's own packages only.
+func ExpectAnew(c *Case) {
 	// The former failure is no bug that has been fixed, so the case must not guard against it.
 	c.Expect = ""
 	c.Guard = nil
 	if SettleByOneRun(c) != nil { // a run without a verdict can still be shown
 		c.Story = ""
 	}
-	return nil
 }
 
 // replaceSchedule gives c the schedule, and a recovery after its new faults.

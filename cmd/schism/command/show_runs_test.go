@@ -63,7 +63,7 @@ func TestShowHasTheTextsOfRun(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			again, err := kept.Run(scenarios.Options{PastViolations: film.PastViolations})
+			again, err := kept.Run(scenarios.Options{})
 			if err != nil || again.Digest.String() != film.Digest {
 				t.Errorf("the case has another run, or the error %v", err)
 			}

@@ -49,6 +49,12 @@ func Report(c *harness.Case, o harness.Options) (*Recording, error) {
 		return nil, err
 	}
 	r := &recorder.film
+	if o.PastViolations { // the text of a case must repeat its run without any option
+		included := *c
+		included.Scenario = harness.PastViolations(c.Scenario)
+		harness.ExpectAnew(&included)
+		r.Case = string(included.Text())
+	}
 	if err := r.addCauses(c); err != nil {
 		return nil, err
 	}

@@ -62,7 +62,6 @@ func run(c *harness.Case, o harness.Options) (*recorder, error) {
 		return nil, err
 	}
 
-	r.film.PastViolations = o.PastViolations
 	r.film.Doc = report.Scenario.Doc
 	r.encode()
 	r.conclude(c, report)

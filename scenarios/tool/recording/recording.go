@@ -45,8 +45,6 @@ type Recording struct {
 	// Case is the run as a case file, which repeats it. Again is a command that does so, "" if there is none.
 	Case  string `json:"case"`
 	Again string `json:"again"`
-	// PastViolations is set if the case repeats the run only with the option of that name.
-	PastViolations bool `json:"pastViolations,omitempty"`
 	// Overview holds the terminal's heading, settings, notices and summary.
 	Overview brief.Overview `json:"overview"`
 	// Timeline is the terminal's timeline, whereas Moments has every operation. [Report] sets it if Needed is empty.

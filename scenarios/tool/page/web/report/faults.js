@@ -5,7 +5,7 @@ import { drawComparison } from './story.js';
 import { look } from './view.js';
 
 /** @import { Recording } from './recording.js' */
-/** @typedef {(text: string, schedule: string, pastViolations?: boolean) => {recording: Recording}} OpenCase */
+/** @typedef {(text: string, schedule: string) => {recording: Recording}} OpenCase */
 
 /** Lists the faults that happened up to the violation. The others stay in the schedule. @param {Recording} saved */
 function offerFaults({ schedule, applied = [], found }) {
@@ -51,7 +51,7 @@ function runAgain(saved, open) {
   const omitted = [...part('faults').querySelectorAll('input')].filter((box) => !box.checked).map((box) => box.value);
   const kept = saved.schedule.filter((_, i) => !omitted.includes(String(i)));
   const added = /** @type {HTMLInputElement} */ (part('added')).value;
-  const { recording } = open(saved.case, [...kept, added].join('\n').trim(), saved.pastViolations);
+  const { recording } = open(saved.case, [...kept, added].join('\n').trim());
   const same = recording.digest === saved.digest;
   look(same ? saved : recording);
   part('back').hidden = same;

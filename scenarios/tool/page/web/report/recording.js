@@ -30,7 +30,6 @@ export const FORMAT = 1;
  * @property {string[]} schedule
  * @property {string} case
  * @property {string} again
- * @property {boolean} [pastViolations]
  * @property {{heading: string, title: string, settings: string[], notices: string[], summary: string,
  *   verdict: string}} overview
  * @property {Line[]} [timeline]
