@@ -313,6 +313,28 @@ test('the diagram is steered with the keyboard', async () => {
   await shown(page, '#event', 'Start');
 });
 
+test('the keys need no focus on the diagram, but leave fields and scrolling alone', async () => {
+  const page = await report([...CANARY, '--light']);
+  const event = () => Number(new URL(page.url()).hash.slice('#e'.length));
+  const drawing = () => page.locator('#diagram').innerHTML();
+  await page.keyboard.press('v');
+  const violation = event();
+  assert.ok(violation > 0, page.url());
+  await page.getByLabel('all log positions').focus();
+  await page.keyboard.type(',,.');
+  assert.equal(event(), violation - 1);
+  const wide = await drawing();
+  await page.keyboard.press('+');
+  await page.waitForFunction((before) => document.getElementById('diagram').innerHTML !== before, wide);
+
+  const isTaken = (key) =>
+    !document.body.dispatchEvent(new KeyboardEvent('keydown', { key, bubbles: true, cancelable: true }));
+  assert.equal(await page.evaluate(isTaken, 'ArrowLeft'), false);
+  await page.getByLabel('Search').pressSequentially('v,.+');
+  assert.equal(await page.getByLabel('Search').inputValue(), 'v,.+');
+  assert.equal(event(), violation - 1);
+});
+
 /** Writes a case whose clients do the same work many times, without a pause; returns its file. */
 function longCase() {
   const file = save('raft/kv/calm');
@@ -337,7 +359,7 @@ test('a run of 100,000 events opens', async (t) => {
   const frames = await page.evaluate(() => {
     const times = [...'++++++++++'].map((key) => {
       const begun = performance.now();
-      document.getElementById('diagram').dispatchEvent(new KeyboardEvent('keydown', { key }));
+      document.getElementById('diagram').dispatchEvent(new KeyboardEvent('keydown', { key, bubbles: true }));
       return performance.now() - begun;
     });
     return times.sort((a, b) => a - b);

@@ -56,6 +56,16 @@ export function drawSteering() {
   refill(part('kinds'), ...boxes);
 }
 
+/**
+ * Reports whether a key is meant for the diagram. A field keeps its text, and the arrows scroll any other part.
+ * @param {KeyboardEvent} press
+ */
+function isSteering({ key, target, ctrlKey, metaKey, altKey }) {
+  if (ctrlKey || metaKey || altKey || !ACTIONS[key]) return false;
+  if (key.startsWith('Arrow')) return target === part('diagram');
+  return !(target instanceof HTMLInputElement) || target.type === 'checkbox';
+}
+
 /** Connects all controls. */
 export function useSteering() {
   addEventListener('hashchange', followAddress);
@@ -67,8 +77,8 @@ export function useSteering() {
     click.preventDefault();
     select(event);
   });
-  part('diagram').addEventListener('keydown', (press) => {
-    if (press.ctrlKey || press.metaKey || press.altKey || !ACTIONS[press.key]) return;
+  document.addEventListener('keydown', (press) => {
+    if (!isSteering(press)) return;
     press.preventDefault();
     ACTIONS[press.key]();
   });
