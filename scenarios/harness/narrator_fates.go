@@ -97,16 +97,38 @@ func (c *narrator) noteFates(s *sim.StepInfo) {
 		c.noteFate(s, o)
 	}
 	c.ops.affected = c.ops.affected[:0]
+
+	for i := range c.ops.open {
+		c.reserveLoss(s, &c.ops.open[i])
+	}
+}
+
+// reserveLoss updates o.loss after the step s.
+func (c *narrator) reserveLoss(s *sim.StepInfo, o *openOp) {
+	if o.write == nil {
+		return
+	}
+	switch fate := o.write.Fate(); {
+	case fate != fates.Removed && fate != fates.Lost:
+		o.loss = 0
+	case o.loss == 0:
+		o.loss = len(c.moments)
+		c.noteOp(s, o.number, MomentCopies, "")
+	}
 }
 
 // noteFate records the fate of o, unless the timeline has it.
 func (c *narrator) noteFate(s *sim.StepInfo, o *closedOp) {
 	if fate := o.write.Fate(); fate != o.told {
-		if text := o.describe(s); text != "" {
+		switch text := o.describe(s); {
+		case o.loss != 0 && (fate == fates.Removed || fate == fates.Lost): // while its client was still waiting
+			c.moments[o.loss].Text = text
+		case text != "":
 			c.noteOp(s, o.number, MomentCopies, text)
 		}
 		o.told = fate
 	}
+	o.loss = 0
 }
 
 // describe returns the sentence on the new fate of o in the step s, or "".

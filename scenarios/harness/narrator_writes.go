@@ -32,6 +32,9 @@ type openOp struct {
 	holders checker.ServerSet
 	reign   sim.Reign
 	copies  int
+	// loss is the index of an empty moment at the event since which no log has the write any more, or 0. The client
+	// may still send the write again, so that moment gets its text only when the operation ends.
+	loss int
 	// isShown is set if the timeline shows the operation whatever its outcome is.
 	isShown bool
 	// isRetried is set once the client has sent anything after a timeout, so an earlier request may be unanswered.

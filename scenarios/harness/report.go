@@ -147,6 +147,8 @@ type Report struct {
 	kept *sim.Violation
 	// isPast is set if Options.PastViolations has applied to the run, so that a command needs the flag to repeat it.
 	isPast bool
+	// staleReads counts the reads that the timeline marks as stale.
+	staleReads int
 	// passed lists the known exits after which the run has continued.
 	passed []passedExit
 	// rechecked lists the reads that have replaced those of the workload.

@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"schism/checker"
-	"schism/scenarios/internal/faults/classify"
 	"schism/scenarios/internal/observe/scripted"
 	"schism/sim/printable"
 )
@@ -13,23 +12,27 @@ import (
 // This file says which answers a verdict covers. A stale read above the word "valid" would otherwise deny the main
 // difference between ZooKeeper and etcd.
 
-// allowedStaleness returns the sentence on the stale reads in the timeline of a valid script, or "".
-func (r *Report) allowedStaleness() string {
-	p := &r.Scenario.System.Protocol
-	if r.Verdict != checker.Valid || p.Deployment.IsStale == nil || !classify.HasCalls(r.Schedule) {
-		return ""
+// markStaleReads marks the stale reads in the timeline of handwritten operations, and counts them.
+func (r *Report) markStaleReads() {
+	isStale := r.Scenario.System.Protocol.Deployment.IsStale
+	if isStale == nil {
+		return
 	}
-	stale := 0
-	for _, m := range r.Moments {
-		if m.Kind == MomentAnswer && m.Op > 0 && p.Deployment.IsStale(r.History, &r.History[m.Op-1]) {
-			stale++
+	for i := range r.Moments {
+		if m := &r.Moments[i]; m.Kind == MomentAnswer && m.Op > 0 && isStale(r.History, &r.History[m.Op-1]) {
+			m.Text += ", which is stale"
+			r.staleReads++
 		}
 	}
-	if stale == 0 {
+}
+
+// allowedStaleness returns the sentence on the marked reads of a valid run, or "".
+func (r *Report) allowedStaleness() string {
+	if r.Verdict != checker.Valid || r.staleReads == 0 {
 		return ""
 	}
-	return fmt.Sprintf("%s %s stale, which the system's claim allows: %s", printable.Count(stale, "read"),
-		printable.Plural(stale, "was", "were"), scripted.WhyStale(p.Reign == "epoch"))
+	return fmt.Sprintf("%s %s stale, which the system's claim allows: %s", printable.Count(r.staleReads, "read"),
+		printable.Plural(r.staleReads, "was", "were"), scripted.WhyStale(r.Scenario.System.Protocol.Reign == "epoch"))
 }
 
 // resultText returns the verdict of one check with its reason.
