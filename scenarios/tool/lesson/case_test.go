@@ -1,6 +1,7 @@
 package lesson_test
 
 import (
+	"encoding/json"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -9,6 +10,7 @@ import (
 
 	"schism/scenarios"
 	"schism/scenarios/tool/lesson"
+	"schism/scenarios/tool/lesson/internal/film"
 )
 
 // TestSavedCaseHasTheWholeExperiment reads each case with a table that has no scenarios. The plays leave servers down
@@ -149,5 +151,73 @@ func TestRunOfALinkSaysThatOnlyThePageJudgesAReadAfterSync(t *testing.T) {
 		if strings.Contains(r.Story(), "the page also judges whether a read after sync is fresh") != want {
 			t.Errorf("%s has the story:\n%s", work, r.Story())
 		}
+	}
+}
+
+// runOfLink returns the report of the command that the page shares for a link, and the page's last verdict.
+func runOfLink(t *testing.T, link string) (*scenarios.Report, film.Verdict) {
+	t.Helper()
+	all, _, err := lesson.ParseLink("v=2&servers=5&at=0&seconds=5&" + link)
+	if err != nil {
+		t.Fatal(err)
+	}
+	c, err := all[0].Case()
+	if err != nil {
+		t.Fatal(err)
+	}
+	r, err := c.Run(scenarios.Options{Story: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	request, err := json.Marshal(all[0])
+	if err != nil {
+		t.Fatal(err)
+	}
+	played, err := lesson.Play(request)
+	if err != nil {
+		t.Fatal(err)
+	}
+	text, err := json.Marshal(played)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var page struct{ Film *film.Film }
+	if err := json.Unmarshal(text, &page); err != nil {
+		t.Fatal(err)
+	}
+	return r, page.Film.Verdict.At(page.Film.End)
+}
+
+func TestRunOfALinkMarksAStaleRead(t *testing.T) {
+	r, _ := runOfLink(t, "protocol=zab&schedule=2s split {n1 c1} | rest&"+
+		"work=at 1s put color blue%0Aat 1.5s get color%0Aat 2.2s get color&work=at 2s put color green")
+	wantTexts(t, r.Story(), []string{`t=2.2.*"get /color": blue .*, which is stale`, "!t=1.5.*stale",
+		"1 read was stale, which the system's claim allows"})
+}
+
+// TestPagePromisesNoMoreThanItsCommandFinds has runs that break a rule of the protocol, and do no harm.
+func TestPagePromisesNoMoreThanItsCommandFinds(t *testing.T) {
+	const minority = "&schedule=1s crash {n1 n2 n3}&work=at 3s put color green"
+	for _, tt := range []struct {
+		name, link string
+		isValid    bool
+	}{
+		{"all rules", "protocol=raft" + minority, true},
+		{"safe quorums", "protocol=raft&switch=election-quorum=4&switch=commit-quorum=2" + minority, true},
+		{"half on Raft", "protocol=raft&switch=half-is-enough" + minority, false},
+		{"half on ZAB", "protocol=zab&switch=half-is-enough" + minority, false},
+		{"a switch of Raft on ZAB", "protocol=zab&switch=commit-old-terms" + minority, true},
+		{"a lease", "protocol=raft&switch=lease-reads" + minority, true},
+		{"a lease on a slow clock", "protocol=raft&switch=lease-reads&work=at 1s put color green&" +
+			"schedule=2s isolate n5%0A2s drift n5 -90%25", true},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			r, verdict := runOfLink(t, tt.link)
+			isPromised := strings.Contains(verdict.Title, "No guarantee is violated")
+			if verdict.Broken || isPromised != tt.isValid || (r.ID() == scenarios.Clean) != tt.isValid {
+				t.Errorf("the page says %q, and the command has the result %s", verdict.Title, r.ID())
+			}
+		})
 	}
 }

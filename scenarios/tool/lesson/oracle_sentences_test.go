@@ -143,6 +143,23 @@ func (o *oracle) aboutLogs(c claim) bool {
 
 var refusal = regexp.MustCompile(`^(Err|NoNode|NodeExists|Session)|refused`)
 
+var refuser = regexp.MustCompile(`n\d (has refused|refuses)`)
+
+// hasRefused reports whether the last request of a client that has arrived has met the given server, and no leader.
+// hint holds the server to which it has referred the client, if any.
+func (o *oracle) hasRefused(server, client int, hint []int) bool {
+	// The client's next operation may begin in the same instant.
+	end := o.before + uint64(slices.Index(o.Events.Node[o.before:o.after], o.Servers+client)+1)
+	for e := end; e > 0; e-- {
+		isRequest := strings.HasPrefix(o.Words[o.Events.What[e-1]], "Request ")
+		if isRequest && o.Events.From[e-1] == o.Servers+client {
+			s := o.state(server, e)
+			return o.Events.Node[e-1] == server && !s.Leads && s.Follows == append(hint, 0)[0]
+		}
+	}
+	return false
+}
+
 func (o *oracle) aboutClients(c claim) bool {
 	type op = recording.Op
 	switch n := c.n; {
@@ -156,6 +173,13 @@ func (o *oracle) aboutClients(c claim) bool {
 		return n[2] < n[0] && o.servers(func(s int) bool {
 			return !o.cut(o.Servers+c.subject, s) && o.reach(s) > n[2]
 		}) == nil
+	case c.has(" has refused it"):
+		return o.hasRefused(n[0], c.subject, n[1:])
+	case c.has(" has refused the connection"):
+		return o.event(n[0], o.Servers+c.subject, 0, "Opened")
+	case c.has("It reaches "):
+		server := numbers(refuser.FindString(c.beat))[0]
+		return o.reach(server) == n[0] && n[0] < n[2] && n[1] == o.Servers && n[2] == o.quorum
 	case c.has(" confirms "):
 		return o.returned(n[1], func(p op) bool {
 			return p.Server == n[0] && !refusal.MatchString(p.Answer) && c.has(" "+p.Version+")")

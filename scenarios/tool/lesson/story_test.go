@@ -53,7 +53,8 @@ func TestBothViewsAnswerTheQuestionOfAScript(t *testing.T) {
 		terminal, film         texts
 	}{
 		{"stale on ZAB", "zab/zk/calm", staleOnZAB,
-			texts{"1 read was stale, which the system's claim allows: ZooKeeper", "!are linearizable"},
+			texts{"1 read was stale, which the system's claim allows: ZooKeeper", "!are linearizable",
+				`t=2.1.*"get /x": old .*, which is stale`, `!t=1.5.*stale`},
 			texts{"The stale read is allowed: ZooKeeper"}},
 		{"stale on etcd", "etcd/defaults", staleOnEtcd, texts{"linearizability +valid: .*stale reads are exempt"},
 			texts{"The stale read is allowed: a serializable read"}},
@@ -87,10 +88,31 @@ func TestBothViewsAnswerTheQuestionOfAScript(t *testing.T) {
 		{"lease", "etcd/defaults", "3s call lease-grant lease 7 ttl 3; 4s call put lock c1 lease 7; 9s call get lock",
 			texts{"proposes to revoke a lease"}, texts{"has expired"}},
 		{"power loss", "raft/kv/calm", powerLoss, nil,
-			texts{"n1 crashes. It loses power", "!survives", "n1 loses “x = 2”", "!removes"}},
+			texts{"n1 crashes. It loses power", "!survives", "!removes", "n1, n2, n3, n4 and n5 lose “x = 2”",
+				"!(?s)That entry was not.*That entry was not"}},
 		{"power loss without a restart", "raft/kv/calm", "1s call put x 1; 2s isolate n5; 2s disk n5 sync 2s; " +
 			"2.01s call put x 2 at n5 by c1; 2.2s crash n5 losing 100%; 2.3s crash n5 forever; 4s heal; 5s call get x",
-			texts{`"put x 2" has been removed from the log of n5`}, texts{"n5 loses “x = 2”", "!still uncommitted"}},
+			texts{`t=2.200000s +crash n5 losing 100%\n +t=2.200000s +"put x 2" has been removed from the log of n5`,
+				"!(?s)has been removed.*has been removed"}, texts{"n5 loses “x = 2”", "!still uncommitted"}},
+		{"power loss on ZAB", "zab/zk/calm", "1s call put x 1 at n5 by c1; 2s isolate n5; 2s disk n5 sync 2s; " +
+			"2.01s call put x 2 at n5 by c1; 2.2s crash n5 losing 100%; 2.3s crash n5 forever; 4s heal",
+			texts{`t=2.200000s +"set /x 2" has been removed from the log of n5`}, texts{"n5 loses “x = 2”"}},
+		{"a lost write is sent again", "raft/kv/calm", "1s call put x 1 by c1; 2s split n5 | rest; " +
+			"2s disk n5 sync 2s; 2.01s call put x 2 by c1; 2.2s crash n5 losing 100%",
+			texts{`gets the answer to "put x 2"`, "!has been removed"}, nil},
+		{"refused in a minority", "raft/kv/calm", "1s call put x 1; 2s split n1 n2 | rest; 4s call put x 2 at n1",
+			texts{"n1, which reaches 2 of 5 servers, refuses a write of c1: it is not the leader, and knows of none"},
+			texts{"n1 refuses c1's request to write x = 2: it is not the leader, and knows of none. " +
+				"It reaches 2 of 5 servers, and a commit needs 3.", "!may or may not"}},
+		{"refused by a follower", "raft/kv/calm", "1s call put x 1; 2s call put x 2 at n1; 3s call get x at n2", nil,
+			texts{`n1 refuses c1's request to write x = 2: it is not the leader, and refers to n5.\n`,
+				"n2 refuses c1's request to read x"}},
+		{"refused until a timeout", "etcd/defaults", "3s call put x 1; 4s split n1 n2 | rest; 7s call put x 2 at n1",
+			nil, texts{"may or may not take effect. n1 has refused it: it is not the leader"}},
+		{"a lost reply is no refusal", "raft/kv/calm", "1s cut n5 -> c1; 1s call get x by c1", nil,
+			texts{"ends without a result", "!refuse"}},
+		{"no connection", "zab/zk/calm", "1s call put x 1; 2s split n1 n2 | rest; 4s call put x 2 at n1", nil,
+			texts{"no server has accepted it. n1 has refused the connection: .* It reaches 2 of 5 servers"}},
 		{"lying disks", "raft/kv/calm", lyingDisks, texts{`t=3.000000s +"put x 2" was committed, but no log has it`},
 			texts{"no log has it any more"}},
 		{"equal writes", "raft/kv/calm", "1s call put a 1 by c1; 1s call put a 1 by c2; 2s split n5 c1 | rest; " +
@@ -241,4 +263,74 @@ func TestTableAndFilmCountTheSameTimeWithoutALeader(t *testing.T) {
 			t.Errorf("from %v, the film has %v without a leader, and the table %v", p.From, shown, *p.NoLeader)
 		}
 	}
+}
+
+func TestBothViewsMarkAViolationOnceBothAnswersExist(t *testing.T) {
+	s := scenarios.Must("raft/kv/calm").WithSetting("election-quorum", "3").WithSetting("commit-quorum", "2")
+	w := watch(t, s.WithFaults("1s call put x 1; 2s split n5 n1 c1 | n2 n3 n4 c2; 3s call put x 2 by c1; "+
+		"4s call put x 3 by c2"))
+	slow := w.Film.Ops[1]
+	if fast := w.Film.Ops[2]; w.Report.ID() != "revision-order" || slow.Return <= fast.Return {
+		t.Fatalf("the earlier call does not get the later answer:\n%s", w.Report.Story())
+	}
+
+	if v := w.Report.Violations[0]; v.At != slow.Return || v.Node != sim.Client(1) {
+		t.Errorf("the report has the violation at %v of %v, want %v of c1", v.At, v.Node, slow.Return)
+	}
+	if w.Film.Verdict.At(slow.Return-1).Broken || !w.Film.Verdict.At(slow.Return).Broken {
+		t.Errorf("the film has the verdicts %v, want a violation from %v", w.Film.Verdict, slow.Return)
+	}
+}
+
+// TestCaseOfAWhatIfRepeatsItsRun takes the steps of a report's engine, and then those of the subcommand replay.
+func TestCaseOfAWhatIfRepeatsItsRun(t *testing.T) {
+	const leaseRead = "1s call put x old; 2s isolate n1; 2s drift n1 -90%; 3s call put x new; 3.5s call get x at n1"
+	leases := scenarios.Must("raft/kv/calm").WithServers(3).WithSetting("lease-reads", "true").WithFaults(leaseRead)
+	for _, tt := range []struct {
+		name     string
+		scenario *scenarios.Scenario
+		isPast   bool
+		added    string
+	}{
+		{"past a violation", leases, true, "3.2s crash n3"},
+		{"the same faults", leases, true, ""},
+		{"up to a violation", leases, false, "3.2s crash n3"},
+		{"after the end", leases, true, "40s crash n2 for 3s"},
+		{"a drawn workload", scenarios.Must("zab/zk/calm").WithServers(3), true, "1s isolate n1"},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			c, err := scenarios.CaseOf(tt.scenario, 1)
+			if err != nil {
+				t.Fatal(err)
+			}
+			shown, c := reportAndCase(t, c, harness.Options{PastViolations: tt.isPast})
+			if err := harness.Reschedule(c, strings.Join(append(shown.Schedule, tt.added), "\n")); err != nil {
+				t.Fatal(err)
+			}
+			whatIf, saved := reportAndCase(t, c, harness.Options{})
+
+			r, err := saved.Run(harness.Options{})
+			if err != nil {
+				t.Fatal(err)
+			}
+			if r.Digest.String() != whatIf.Digest || saved.Digest != r.Digest || saved.Expect != r.ID() {
+				t.Errorf("the page has the digest %s, and the replay %s with %s:\n%s", whatIf.Digest, r.Digest, r.ID(),
+					whatIf.Case)
+			}
+		})
+	}
+}
+
+// reportAndCase returns the recording of a report, and the case that it includes.
+func reportAndCase(t *testing.T, c *harness.Case, o harness.Options) (*recording.Recording, *harness.Case) {
+	t.Helper()
+	r, err := recording.Report(c, o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	included, err := scenarios.ParseCase([]byte(r.Case))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return r, included
 }

@@ -9,6 +9,7 @@ import (
 	"schism/raft/kvapi"
 	"schism/raft/kvserver"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/observe/scripted"
 	"schism/sim"
 )
 
@@ -51,10 +52,8 @@ func raftWriteResult(m sim.Message) string {
 		return ""
 	case r.Out.Code == kvapi.ErrLeaderChanged:
 		return "it has lost the leadership, so the outcome is unknown"
-	case r.Out.Code == kvapi.ErrNotLeader && r.Leader == 0:
-		return "it is not the leader, and knows of none"
 	case r.Out.Code == kvapi.ErrNotLeader:
-		return fmt.Sprintf("it is not the leader, and refers to %s", r.Leader)
+		return scripted.WhyNotLeader(r.Leader)
 	case r.Out.Code != kvapi.OK:
 		return "the result is " + r.Out.Code.String()
 	case r.Op == kvapi.Txn && !r.Out.Succeeded:

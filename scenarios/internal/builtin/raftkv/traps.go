@@ -98,13 +98,13 @@ func holding(check string) RaftSetup {
 		rival = append(rival, after(trapPause, fmt.Sprintf("txn {create lock = 0} then {put lock c1.%d} else {}", i)))
 	}
 	rival[0].Think = faultplan.CalmMin
-	return RaftSetup{drawOps: scripted(rival, holder), Checks: []func([]sim.Op) checker.Report{
+	return RaftSetup{drawOps: inTurn(rival, holder), Checks: []func([]sim.Op) checker.Report{
 		func(history []sim.Op) checker.Report { return judgeBelief(history, asked.In.Kind) },
 	}}
 }
 
-// scripted returns a function that gives each client a copy of one of the lists, in turn.
-func scripted(lists ...[]kvserver.Operation) func(sim.Chooser, sim.NodeID) []kvserver.Operation {
+// inTurn returns a function that gives each client a copy of one of the lists, in turn.
+func inTurn(lists ...[]kvserver.Operation) func(sim.Chooser, sim.NodeID) []kvserver.Operation {
 	return func(_ sim.Chooser, id sim.NodeID) []kvserver.Operation {
 		return slices.Clone(lists[(id.Number()-1)%len(lists)])
 	}
@@ -145,7 +145,7 @@ func watching(requireLeader bool) RaftSetup {
 		writer = append(writer, after(trapPause, "put config "+strconv.Itoa(i)))
 	}
 	watcher := []kvserver.Operation{after(time.Second, "watch config rev 1 id 1")}
-	return RaftSetup{drawOps: scripted(writer, watcher), journal: true, watchWithoutLeader: !requireLeader,
+	return RaftSetup{drawOps: inTurn(writer, watcher), journal: true, watchWithoutLeader: !requireLeader,
 		judgeEvents: judgePromptness}
 }
 

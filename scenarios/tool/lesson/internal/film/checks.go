@@ -2,13 +2,18 @@ package film
 
 import (
 	"fmt"
+	"reflect"
 	"slices"
 
 	"schism/checker"
+	"schism/raft"
+	"schism/raft/kvserver"
 	"schism/scenarios/internal/builtin/splitbrain"
 	"schism/scenarios/internal/observe/scripted"
 	"schism/scenarios/tool/lesson/internal/cluster"
 	"schism/sim"
+	"schism/zab"
+	"schism/zab/zkserver"
 )
 
 // The indexes of Film.Checks. A verdict names the first broken one.
@@ -124,6 +129,10 @@ func (r *recorder) verdict() Verdict {
 	}
 	const agreed = "No committed entry is lost or contradicted."
 	v := Verdict{Title: "✓ No guarantee is violated.", Text: agreed}
+	if r.isUnsafe {
+		// The harness also checks the rules of the protocol, and rejects a commit without a quorum before any harm.
+		v.Title = "✓ No harm so far, but a safety rule is off."
+	}
 	for _, op := range r.Ops {
 		switch {
 		case op.Return > r.now || !op.Reads():
@@ -134,6 +143,22 @@ func (r *recorder) verdict() Verdict {
 		}
 	}
 	return v
+}
+
+// lacksRule reports whether the servers of a cluster replace a rule of their protocol, or have quorums that need not
+// overlap.
+func lacksRule(c *cluster.Cluster) bool {
+	if c.ZAB {
+		var config zkserver.Config
+		c.TuneZAB(&config)
+		return !reflect.DeepEqual(config.Zab.Rules, &zab.Rules{})
+	}
+
+	var config kvserver.Config
+	c.TuneRaft(&config)
+	election, commit := c.Quorums.Sizes()
+	isDisjoint := c.Quorums.Servers != 0 && election+min(election, commit) <= c.Servers
+	return isDisjoint || config.Rules != nil || !reflect.DeepEqual(config.Raft.Rules, &raft.Rules{})
 }
 
 func (r *recorder) whyStale() string {

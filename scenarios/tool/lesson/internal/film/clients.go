@@ -37,6 +37,9 @@ func (r *recorder) client(t *sim.Record) {
 		case f.Kind == sim.EffectInvoke:
 			r.begin(c, t, f.Value)
 		case f.Kind == sim.EffectReturn:
+			if op := r.openOf(t.Node); op != nil {
+				op.noteLastReply(t.Event.Msg)
+			}
 			r.end(c, f.Outcome, f.Value)
 		}
 	}
@@ -85,6 +88,7 @@ func (r *recorder) begin(c int, t *sim.Record, input any) {
 		r.Ops = append(r.Ops, op)
 	}
 	op.input = input
+	op.rejection = nil
 	op.Return = Never
 	op.Answer = Answer{Outcome: sim.Unknown, Server: None}
 	if w, ok := input.(*recipe.Write); ok {

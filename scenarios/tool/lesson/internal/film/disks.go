@@ -1,6 +1,7 @@
 package film
 
 import (
+	"fmt"
 	"slices"
 
 	"schism/nemesis"
@@ -103,8 +104,24 @@ func (r *recorder) lose(i int, log []int, kept int) {
 			e = e.Op.entries[k]
 			status = "That entry was committed, and no log has it any more."
 		}
-		r.say(KindDrop, i, "%s loses %s. %s", Names(i), e, status).Entry = e
+		b := r.lossOf(e, i)
+		b.losers = append(b.losers, i)
+		slices.Sort(b.losers)
+		b.Text = fmt.Sprintf("%s %s. %s", subject(b.losers, "loses", "lose"), e, status)
 	}
+}
+
+// lossOf returns the one sentence for all disks that lose an entry in the current instant. If there is none yet, it
+// adds an empty one about server i.
+func (r *recorder) lossOf(e *Entry, i int) *Beat {
+	for k := len(r.Beats) - 1; k >= 0 && r.Beats[k].At == r.now; k-- {
+		if b := &r.Beats[k]; b.losers != nil && b.Entry.Op == e.Op {
+			return b
+		}
+	}
+	b := r.say(KindDrop, i, "")
+	b.Entry = e
+	return b
 }
 
 // storeAfter returns the store that server i had when it had applied exactly the given log. If it has applied the last

@@ -9,6 +9,7 @@ import (
 	"reflect"
 	"sort"
 
+	"schism/raft/kvapi"
 	"schism/scenarios/tool/lesson/internal/cluster"
 	"schism/sim"
 )
@@ -211,6 +212,10 @@ type Op struct {
 	entries []*Entry
 	// call is the number of the schedule's line "call", or 0. Such a line may take several requests.
 	call int
+	// request is the number of the latest request that an etcd server has got. rejection is nil unless the last server
+	// that the client has reached has turned it away.
+	request   kvapi.Seq
+	rejection *rejection
 	// previous is the operation of the client before this one, or nil.
 	previous *Op
 	// isOfPage is set for a line of work.
@@ -288,6 +293,8 @@ type Beat struct {
 	// IsForced is set for a campaign whose timeout the user has forced, and isCrash for the crash of a server.
 	IsForced bool `json:"-"`
 	isCrash  bool
+	// losers lists the servers whose disks have lost Entry, if the sentence is about that.
+	losers []int
 }
 
 // Kind is the kind of a beat.

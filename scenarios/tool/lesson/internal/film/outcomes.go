@@ -152,14 +152,9 @@ func (r *recorder) outcome(op *Op, writes bool) (Badge, string) {
 	}
 
 	switch verb := op.Work.Verb; {
-	case op.Outcome != sim.OK && !writes && !op.isOfPage: // such a client may give up at the first refusal
-		return Badge{State: "✕ no result"}, request + " ends without a result."
-	case op.Outcome != sim.OK && !writes:
-		return Badge{State: "✕ timed out"}, request + " gets no result in time."
-	case op.Outcome == sim.Failed:
-		return Badge{State: "✕ failed"}, request + " fails: no server has accepted it."
 	case op.Outcome != sim.OK:
-		return Badge{State: "? unknown"}, request + " ends without a result. It may or may not take effect."
+		state, predicate := op.withoutResult(writes)
+		return r.withRejection(op, request, Badge{State: state}, request+" "+predicate)
 	case op.Refusal != "":
 		text := fmt.Sprintf("%s refuses %s: %s.", server, request, op.Refusal)
 		if verb == cluster.Put && r.cluster.ZAB && op.isOfPage {
@@ -194,6 +189,19 @@ func (r *recorder) outcome(op *Op, writes bool) (Badge, string) {
 		text += fmt.Sprintf(" %s has not rebuilt its copy since its restart; real etcd keeps it on disk.", server)
 	}
 	return Badge{"→ " + value, source}, text
+}
+
+// withoutResult returns the state of an operation that has got no answer, and the end of the sentence on it.
+func (o *Op) withoutResult(writes bool) (state, predicate string) {
+	switch {
+	case !writes && !o.isOfPage: // such a client may give up at the first refusal
+		return "✕ no result", "ends without a result."
+	case !writes:
+		return "✕ timed out", "gets no result in time."
+	case o.Outcome == sim.Failed:
+		return "✕ failed", "fails: no server has accepted it."
+	}
+	return "? unknown", "ends without a result. It may or may not take effect."
 }
 
 // recent is the longest time for which a result is shown as new.

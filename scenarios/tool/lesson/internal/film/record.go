@@ -53,6 +53,8 @@ type recorder struct {
 	lists []memberList
 	// asked holds the server with which each client has dealt last.
 	asked []int
+	// isUnsafe is the result of lacksRule, for a run of the page.
+	isUnsafe bool
 	// watched is nil if the recorder makes the run itself.
 	watched *watchedRun
 	// hasFault is set after the first fault, and ruleEnds holds the sentences on the rules that run out by themselves.
@@ -79,6 +81,7 @@ func Of(c *cluster.Cluster) (*Film, error) {
 		key = "color"
 	}
 	r := newRecorder(c, key)
+	r.isUnsafe = lacksRule(c)
 	r.Chooser = sim.NewSeeded(c.Seed)
 	config := c.Config()
 	config.Chooser, config.Trace = r, r
@@ -101,6 +104,7 @@ func (r *recorder) narrate(digest sim.Digest) {
 	r.Digest = digest.String()
 	r.Beats = append(r.Beats, r.ruleEnds...)
 	r.narrateNetwork()
+	r.narrateChoices()
 
 	// A call precedes its effects, which can happen in the same instant. But it follows the client's last answer.
 	var calls []Beat
@@ -221,9 +225,11 @@ func (r *recorder) server(i int, t *sim.Record) bool {
 			r.raftState(i, m, &s)
 			r.raftElection(i, t, before, &s)
 			r.raftRefusal(t)
+			r.raftRejections(t)
 		case *zkserver.Server:
 			r.zabState(i, m, &s)
 			r.zabElection(i, t, before, &s)
+			r.zabRejections(t)
 		}
 	}
 	if !r.Servers[i].set(r.now, s) {
