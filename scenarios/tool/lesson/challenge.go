@@ -57,9 +57,8 @@ type result struct {
 	// Missed is set if the attempt has ended without reaching the goal. A hint, in contrast, names the next move.
 	Missed bool `json:"missed"`
 	// Hints holds the hint for each time from the last move on, unless the run is solved or missed. Text is the first
-	// of them. Later is the second, if there is one, and replaces it at the time At. The page stops playing there.
+	// of them, and At the time of the second, if there is one. The page stops playing at each.
 	Hints film.Track[string] `json:"hints,omitempty"`
-	Later string             `json:"later"`
 }
 
 // named returns the challenge with the given name in a list, or nil.
@@ -105,7 +104,7 @@ func (c *Challenge) judge(f *film.Film, from sim.Time) (r result) {
 	}
 	r.Text = r.Hints[0].Is
 	if len(r.Hints) > 1 {
-		r.At, r.Later = r.Hints[1].At, r.Hints[1].Is
+		r.At = r.Hints[1].At
 	}
 	return r
 }

@@ -61,8 +61,8 @@ func TestHintMovesOnWithTheRun(t *testing.T) {
 	} {
 		c := named(Challenges, try.challenge)
 		g := attempt(t, c, movesOf(try.moves)...)
-		if !strings.Contains(g.Later, try.want) {
-			t.Errorf("%s: %s: the later hint is %q, want %q", c.Name, try.moves, g.Later, try.want)
+		if len(g.Hints) < 2 || !strings.Contains(g.Hints[1].Is, try.want) {
+			t.Errorf("%s: %s: got the hints %v, want %q as the second", c.Name, try.moves, g.Hints, try.want)
 			continue
 		}
 		moves := fmt.Sprintf("%s; %d %s", try.moves, time.Duration(g.At).Milliseconds()+1, try.next)

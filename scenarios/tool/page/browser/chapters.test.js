@@ -60,7 +60,7 @@ const EXERCISES = {
     await drag(page, 'n1', 'right');
     await hints(page, /The side of n5 has no quorum/);
     await press(page, 'heal');
-    await fails(page, /never had its own quorum/);
+    await fails(page, /without a quorum of the left side/);
     await drag(page, 'n3', 'left');
     await until(page, /n3 leads/);
     await shows(page, '.verdict b', /^3 of 5: can commit \| 2 of 5: frozen$/);
@@ -110,7 +110,7 @@ const EXERCISES = {
   async zookeeper(page) {
     await until(page, /session of c1 has expired/);
     await choose(page, 'c2', 'Take the lock');
-    await fails(page, /first asked after/);
+    await fails(page, /was never refused/);
     await choose(page, 'c2', 'Take the lock');
     await shows(page, '#say', /already exists/);
     await shows(page, '#more', /Hint: Play until/);

@@ -115,6 +115,8 @@ onPage('the hint on etcd names a revision that the card offers', async (page) =>
 onPage('the client of a hint shows its server', async (page) => {
   await press(page, 'ZooKeeper: a proposal without a quorum');
   await shows(page, '[data-client="0"]', /connected to n1/);
+  await press(page, 'Two clients hold the lock');
+  await shows(page, '[data-client="0"]', /holds the lock via n1/);
 });
 
 onPage('the arrow keys turn the steps, also after a click and beyond the last chapter', async (page) => {

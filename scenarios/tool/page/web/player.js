@@ -34,12 +34,15 @@ function animate(advance) {
   });
 }
 
+/** Returns the instants at which time waits for the reader: a task is decided, or gets another hint. */
+const turningPoints = () => view.grade?.hints?.slice(1).map(({ at }) => at) ?? [view.grade?.at ?? 0];
+
 /**
  * Returns the next instant with one of the sentences, a solved challenge, or the end of the run.
  * @param {import('./film.js').Beat[]} beats
  */
 function nextStop(beats) {
-  const stops = [beats.find((beat) => beat.at > view.t)?.at ?? 0, view.grade?.at ?? 0];
+  const stops = [beats.find((beat) => beat.at > view.t)?.at ?? 0, ...turningPoints()];
   return Math.min(view.films[0].end, ...stops.filter((at) => at > view.t));
 }
 
@@ -64,7 +67,7 @@ function play(rest = 0) {
     if (rest > 0 || !passed) return;
     const stop = nextStop(story().filter((beat) => beat.stop || !isRecording));
     const t = calm.matches ? stop : Math.min(stop, view.t + passed * player.speed * pace());
-    if (t === view.films[0].end || t === view.grade?.at) halt();
+    if (t === view.films[0].end || turningPoints().includes(t)) halt();
     seek(t);
     if (t === stop) rest = timeToRead();
   });

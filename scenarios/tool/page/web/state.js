@@ -10,7 +10,7 @@ import { STORES, opsOf, valueAt } from './film.js';
 import { SECOND } from './words.js';
 
 /**
- * @typedef {{solved: boolean, missed: boolean, text: string, at: number, later: string}} Grade
+ * @typedef {{solved: boolean, missed: boolean, text: string, at: number, hints?: Track<string>}} Grade
  * @typedef {{kind: string, row: number, index: number, byKey?: boolean}} Card a server, client or message of one of
  *   the films, or the current step
  * @typedef {{experiment: Experiment, t: number}} Branch
@@ -100,7 +100,7 @@ export const isDecided = () =>
   Boolean(view.grade && (view.grade.solved || view.grade.missed) && view.t >= view.grade.at);
 
 /** Returns the hint for the shown instant. */
-export const hintNow = () => (view.grade?.later && view.t >= view.grade.at ? view.grade.later : view.grade?.text);
+export const hintNow = () => (view.grade?.hints ? current(view.grade.hints) : view.grade?.text);
 
 /**
  * Reports whether a sentence is told while messages are hidden. A recording may have hundreds of random operations,
