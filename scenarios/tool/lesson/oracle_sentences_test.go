@@ -177,9 +177,9 @@ func (o *oracle) aboutClients(c claim) bool {
 		return o.hasRefused(n[0], c.subject, n[1:])
 	case c.has(" has refused the connection"):
 		return o.event(n[0], o.Servers+c.subject, 0, "Opened")
-	case c.has("It reaches "):
+	case c.has(" servers, and a commit needs "):
 		server := numbers(refuser.FindString(c.beat))[0]
-		return o.reach(server) == n[0] && n[0] < n[2] && n[1] == o.Servers && n[2] == o.quorum
+		return n[0] == server && o.reach(server) == n[1] && n[1] < n[3] && n[2] == o.Servers && n[3] == o.quorum
 	case c.has(" confirms "):
 		return o.returned(n[1], func(p op) bool {
 			return p.Server == n[0] && !refusal.MatchString(p.Answer) && c.has(" "+p.Version+")")

@@ -103,7 +103,9 @@ func TestBothViewsAnswerTheQuestionOfAScript(t *testing.T) {
 		{"refused in a minority", "raft/kv/calm", "1s call put x 1; 2s split n1 n2 | rest; 4s call put x 2 at n1",
 			texts{"n1, which reaches 2 of 5 servers, refuses a write of c1: it is not the leader, and knows of none"},
 			texts{"n1 refuses c1's request to write x = 2: it is not the leader, and knows of none. " +
-				"It reaches 2 of 5 servers, and a commit needs 3.", "!may or may not"}},
+				"n1 reaches 2 of 5 servers, and a commit needs 3.", "!may or may not"}},
+		{"referred across a cut", "raft/kv/calm", "1s call put x 1; 2s split n1 n2 | rest; 2s call put x 2 at n1", nil,
+			texts{"and refers to n5. n1 reaches 2 of 5 servers"}},
 		{"refused by a follower", "raft/kv/calm", "1s call put x 1; 2s call put x 2 at n1; 3s call get x at n2", nil,
 			texts{`n1 refuses c1's request to write x = 2: it is not the leader, and refers to n5.\n`,
 				"n2 refuses c1's request to read x"}},
@@ -112,7 +114,7 @@ func TestBothViewsAnswerTheQuestionOfAScript(t *testing.T) {
 		{"a lost reply is no refusal", "raft/kv/calm", "1s cut n5 -> c1; 1s call get x by c1", nil,
 			texts{"ends without a result", "!refuse"}},
 		{"no connection", "zab/zk/calm", "1s call put x 1; 2s split n1 n2 | rest; 4s call put x 2 at n1", nil,
-			texts{"no server has accepted it. n1 has refused the connection: .* It reaches 2 of 5 servers"}},
+			texts{"no server has accepted it. n1 has refused the connection: .* n1 reaches 2 of 5 servers"}},
 		{"lying disks", "raft/kv/calm", lyingDisks, texts{`t=3.000000s +"put x 2" was committed, but no log has it`},
 			texts{"no log has it any more"}},
 		{"equal writes", "raft/kv/calm", "1s call put a 1 by c1; 1s call put a 1 by c2; 2s split n5 c1 | rest; " +

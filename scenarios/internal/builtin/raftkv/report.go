@@ -9,7 +9,7 @@ import (
 	"schism/raft/kvapi"
 	"schism/raft/kvserver"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/observe/scripted"
+	"schism/scenarios/internal/builtin/splitbrain"
 	"schism/sim"
 )
 
@@ -53,7 +53,7 @@ func raftWriteResult(m sim.Message) string {
 	case r.Out.Code == kvapi.ErrLeaderChanged:
 		return "it has lost the leadership, so the outcome is unknown"
 	case r.Out.Code == kvapi.ErrNotLeader:
-		return scripted.WhyNotLeader(r.Leader)
+		return splitbrain.WhyNotLeader(r.Leader)
 	case r.Out.Code != kvapi.OK:
 		return "the result is " + r.Out.Code.String()
 	case r.Op == kvapi.Txn && !r.Out.Succeeded:

@@ -4,8 +4,6 @@
 // The engine of the teaching page imports this package, so it must not import the harness.
 package scripted
 
-import "schism/sim"
-
 // Script decides whether the calls of a schedule have caused an event. Its zero value is ready for use.
 type Script struct{ hasProbed bool }
 
@@ -26,12 +24,4 @@ func WhyStale(isZAB bool) string {
 		return "ZooKeeper answers reads from one server's copy"
 	}
 	return "a serializable read uses one server's copy"
-}
-
-// WhyNotLeader returns the reason why a server of Raft has refused a request. leader is the hint in its reply, or 0.
-func WhyNotLeader(leader sim.NodeID) string {
-	if leader == 0 {
-		return "it is not the leader, and knows of none"
-	}
-	return "it is not the leader, and refers to " + leader.String()
 }

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"schism/raft/kvapi"
-	"schism/scenarios/internal/observe/scripted"
+	"schism/scenarios/internal/builtin/splitbrain"
 	"schism/sim"
 )
 
@@ -50,7 +50,7 @@ func (r *recorder) raftRejections(t *sim.Record) {
 		}
 		reason := "error " + reply.Out.Code.String()
 		if reply.Out.Code == kvapi.ErrNotLeader {
-			reason = scripted.WhyNotLeader(reply.Leader)
+			reason = splitbrain.WhyNotLeader(reply.Leader)
 		}
 		op.rejection = &rejection{server: index(t.Node), object: "it", reason: reason}
 	}
@@ -85,14 +85,15 @@ func (r *recorder) withRejection(op *Op, request string, b Badge, text string) (
 		return b, text
 	}
 
+	server := Names(rejected.server)
 	why := rejected.reason + "."
 	n := r.Network.At(op.Return)
 	side, reach := n.Sides[n.SideOf(rejected.server)], n.Reach[rejected.server]
 	if side.Rule == "" && side.Voters == len(r.Servers) && 0 < reach && reach < side.Need {
-		why += fmt.Sprintf(" It reaches %d of %d servers, and a commit needs %d.", reach, side.Voters, side.Need)
+		why += fmt.Sprintf(" %s reaches %d of %d servers, and a commit needs %d.",
+			server, reach, side.Voters, side.Need)
 	}
 
-	server := Names(rejected.server)
 	if rejected.isFinal {
 		return Badge{"✕ refused", "by " + server}, fmt.Sprintf("%s refuses %s: %s", server, request, why)
 	}
