@@ -15,9 +15,8 @@ func init() { define("schismOpen", open) }
 // opening is the argument of schismOpen: the text of a case file, and the schedule with which the case runs instead of
 // its own, if it is not null.
 type opening struct {
-	Case           string  `json:"case"`
-	Schedule       *string `json:"schedule"`
-	PastViolations bool    `json:"pastViolations"`
+	Case     string  `json:"case"`
+	Schedule *string `json:"schedule"`
 }
 
 // open runs a case.
@@ -35,6 +34,6 @@ func open(text []byte) (any, error) {
 			return nil, err
 		}
 	}
-	r, err := recording.Report(c, scenarios.Options{Audit: true, PastViolations: o.PastViolations})
+	r, err := recording.Report(c, scenarios.Options{Audit: true})
 	return map[string]any{"recording": r}, err
 }

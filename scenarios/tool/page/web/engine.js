@@ -37,7 +37,7 @@ export async function startEngine() {
   go.run(await WebAssembly.instantiate(await program(), go.importObject));
   return {
     run: (/** @type {object} */ experiment) => consult('schismRun', experiment),
-    open: (/** @type {string} */ text, /** @type {?string} */ schedule = null, pastViolations = false) =>
-      consult('schismOpen', { case: text, schedule, pastViolations }),
+    open: (/** @type {string} */ text, /** @type {?string} */ schedule = null) =>
+      consult('schismOpen', { case: text, schedule }),
   };
 }
