@@ -368,10 +368,9 @@ onPage('an automatic write gives way to the reader, who gets a stale read of Zoo
 
 onPage('a client asks the chosen server, and gets no automatic write meanwhile', async (page) => {
   await page.locator('#zab').check();
-  await seek(page, 1.5);
+  await seek(page, 2);
   await choose(page, 'c1', 'n4');
   await shows(page, '#say', /c1 now asks n4 first/);
-  await seek(page, 2);
   await shows(page, '[data-client="0"]', /connected to n4/);
   await drag(page, 'n4', 'left');
   await until(page, /✓ committed/, '[data-client="1"]');

@@ -77,9 +77,16 @@ onPage('the task of each challenge is on the first screen', async (page) => {
     await page.setViewportSize(viewport);
     const isAboveButtons = async () => {
       await page.evaluate(() => scrollTo(0, 0));
-      const [more, bar] = [await page.locator('#more').boundingBox(), await page.locator('#buttons').boundingBox()];
-      return more.y + more.height <= bar.y + 1;
+      const [say, more, bar] = await Promise.all(
+        ['#say', '#more', '#buttons'].map((id) => page.locator(id).boundingBox()),
+      );
+      return say.y + say.height <= more.y + 1 && more.y + more.height <= bar.y + 1;
     };
+    for (const { name, steps } of viewport.height === 640 ? catalog.chapters : []) {
+      await visit(page, `#v=2&chapter=${name}&step=${steps.at(-1).link}`);
+      await drag(page, 'n1', 'right');
+      assert.ok(await isAboveButtons(), `the hint of the exercise on ${name}`);
+    }
     for (const { title, answers, moves } of catalog.challenges) {
       await press(page, title);
       assert.ok(await isAboveButtons(), `the question of “${title}” at ${viewport.width}`);

@@ -16,7 +16,7 @@ import { goTo, halt, jump, nextEvent, playOn, player, previousEvent, toggle } fr
 import { playSplit } from './splits.js';
 import { isCut } from './stage.js';
 import { FIRST_TIME, isGuided, view } from './state.js';
-import { act, ask, branch, changed, show, startOver, travel } from './state.js';
+import { act, ask, branch, changed, seek, show, startOver, travel } from './state.js';
 import { printSheet } from './teacher.js';
 import { serverName } from './words.js';
 
@@ -64,6 +64,8 @@ const COMMANDS = {
     const client = parseInt(argument);
     closeCard();
     ask(client, argument.slice(2));
+    // A session of ZooKeeper needs a moment to move, and a cut that came at once would prevent that.
+    if (argument.includes(' connect ')) seek(view.t + 0.1e9);
     const answered = Math.max(...view.films.map((film) => opsOf(film, client, view.t).at(-1)?.return ?? 0));
     if (isGuided() && !view.messages && answered > view.t && answered < view.t + 0.15e9) goTo(answered);
     else playOn();

@@ -44,8 +44,8 @@ function serverChoices(client) {
   const buttons = range(servers).map((i) => button('link', serverName(i), 'ask', `${client} connect ${serverName(i)}`));
   const read = protocol === 'raft' ? 'A serializable read' : 'In ZooKeeper, a read';
   const advice =
-    `${read} gets the copy of that server. For a stale one, cut the server off together with this client, and read ` +
-    'just after the other side has committed.';
+    `${read} gets the copy of that server. For a stale one, begin with a healthy cluster, and cut off that server ` +
+    'with this client. Step to the commit on the other side, and read at once.';
   return [make('p', { class: 'servers' }, 'Connect it to', ...buttons), make('p', {}, make('small', {}, advice))];
 }
 

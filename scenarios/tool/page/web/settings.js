@@ -8,7 +8,7 @@ import { firstExperiment, halves, thirds } from './experiment.js';
 import { isOnStep } from './focus.js';
 import { regroupTo } from './hand.js';
 import { goTo, halt, player } from './player.js';
-import { FIRST_TIME, branch, changed, isGuided, isUntouched, sideOfEach, view } from './state.js';
+import { FIRST_TIME, branch, changed, isExercise, isGuided, isUntouched, sideOfEach, view } from './state.js';
 import { isTaught } from './terms.js';
 import { COUNT, SECOND, range } from './words.js';
 
@@ -73,6 +73,7 @@ function revealControls() {
   part('leave').hidden = isFreePlay;
   // Time gets its controls once the reader interferes, or with the step on split-brain, which points at the timeline.
   const isStill = view.opening ? isUntouched() : isOnStep() && !isTaught('split-brain');
+  part('page').classList.toggle('exercise', isExercise());
   part('page').classList.toggle('still', isStill && !player.playing);
   for (const [id, term] of Object.entries({ messages: 'heartbeats', logs: 'log', data: 'revision' })) {
     part(id).parentElement?.toggleAttribute('hidden', !isTaught(term));
