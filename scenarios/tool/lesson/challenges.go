@@ -157,10 +157,11 @@ var Challenges = withSolutions([]Challenge{
 	{
 		Name: "small-side", Title: "Keep the small side writing", Start: blue("raft", 5),
 		goal: smallSideWrites, hint: hintAtSmallSide,
-		Task:     "Choose the two quorums in the servers' rules, and let two of five write without a split-brain.",
+		Task:     "Choose the two quorums in the servers' rules, and let a side of two write without a split-brain.",
 		Question: "If two servers commit, how many must elect?",
 		Answers:  []string{"Three", "Four"}, Right: 1,
-		Why:            "Any four include one of any two, so a leader has every commit. But now three cannot elect.",
+		Why: "A leader has every commit if the quorums overlap, as any four and any two do. But now three cannot " +
+			"elect.",
 		hasOpenQuorums: true,
 		moves: []move{setQuorum(2000, "Votes to elect", quorums.Election, 4),
 			setQuorum(2000, "Copies to commit", quorums.Commit, 2), drag(2000, 1, 5),

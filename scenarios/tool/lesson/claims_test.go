@@ -198,6 +198,17 @@ func (v view) hasOneWayCuts() bool {
 	})
 }
 
+// isUndisturbed reports whether all servers run, and no link is impaired.
+func (v view) isUndisturbed() bool { return !v.some(v.stopped) && len(v.net().Links) == 0 }
+
+// hasOnlyPartitions reports whether all servers have run up to now, and links were only impaired during partitions.
+func (v view) hasOnlyPartitions() bool {
+	return v.always(1, v.at, func(v view) bool { return v.isUndisturbed() || v.parts() > 1 && !v.some(v.stopped) }) &&
+		!slices.ContainsFunc(v.Beats, func(b film.Beat) bool { return b.IsForced && b.At <= v.at })
+}
+
+func (v view) isCutBothWays(i, j int) bool { return v.net().IsCut(i, j) && v.net().IsCut(j, i) }
+
 func (v view) isBroken() bool { return v.Verdict.At(v.at).Broken }
 
 // claims maps the beginning of each sentence of a grade to the statement that must be true while the page shows it.
@@ -273,9 +284,9 @@ var claims = map[string]func(v view) bool{
 		}
 		return v.node(1) != v.node(2) && believes(v.node(1)) && believes(v.node(2))
 	},
-	`c(\d) could (.*) with two servers, and the others cannot elect`: func(v view) bool {
+	`c(\d) could (.*) on a side of two, and the others cannot elect`: func(v view) bool {
 		return v.side(0).Elect > 3 && v.succeeded(1, func(v view) bool {
-			return v.some(func(i int) bool { return v.with(v.node(1), i) && v.side(i).Reach == 2 })
+			return !v.some(v.stopped) && v.count(func(i int) bool { return v.with(v.node(1), i) }) == 2
 		})
 	},
 	`n(\d) leads the left side, and n1 and n5 have copied the delete`: func(v view) bool {
@@ -283,13 +294,27 @@ var claims = map[string]func(v view) bool{
 		return v.parts() > 1 && v.commits(v.node(1)) && v.net().SideOf(v.node(1)) == 0 &&
 			v.logged(0, isDelete) && v.logged(4, isDelete)
 	},
+	`The side with the quorum continues.* Only a new write sets color again`: func(v view) bool {
+		return !v.some(func(i int) bool {
+			store, last := v.Stores[i].At(v.at), ""
+			for _, id := range v.is(i).Log[:min(store.Applied, len(v.is(i).Log))] {
+				if e := v.Entries[id]; e.Text == "delete color" {
+					last = "no color"
+				} else if last != "" && strings.HasPrefix(e.Text, "color = ") {
+					last = e.Text
+				}
+			}
+			return last != "" && store.Copy != last && store.Copy != film.NotApplied
+		})
+	},
 	`(.*) have crashed, which leaves no quorum`: func(v view) bool {
 		return v.names(1, func(i int) bool { return !v.is(i).Up() }) && strings.Count(v.words[1], "n") > 3 &&
 			v.allFrozen()
 	},
 	`n(\d) failed, with (\d) of 4 votes`: func(v view) bool {
 		return v.runs(v.node(1)) && v.is(v.node(1)).Role == film.Candidate && v.number(2) >= 3 &&
-			len(v.is(v.node(1)).Votes) <= 5-v.number(2)
+			len(v.is(v.node(1)).Votes) <= 5-v.number(2) &&
+			v.always(v.at.Add(-100*time.Millisecond), v.at, view.isUndisturbed)
 	},
 	`This time n(\d) has committed green`: func(v view) bool {
 		return v.committed("color = green") == v.at && v.leads(v.node(1))
@@ -313,8 +338,11 @@ var claims = map[string]func(v view) bool{
 	},
 	`n(\d) won`:                          func(v view) bool { return v.leads(v.node(1)) },
 	`n(\d) was stopped by another fault`: func(v view) bool { return !v.leads(v.node(1)) },
-	`The others elected a leader first, so green is overwritten`: func(v view) bool {
-		return v.count(v.lacksGreen) == 5
+	`Another fault has disturbed the election`: func(v view) bool {
+		return !v.always(v.at.Add(-100*time.Millisecond), v.at, view.isUndisturbed)
+	},
+	`The others elected a leader first, so green is overwritten.*?(no other fault)?\.$`: func(v view) bool {
+		return v.count(v.lacksGreen) == 5 && v.hasOnlyPartitions() == (v.words[1] == "")
 	},
 	`The history was compacted before`: func(v view) bool {
 		return v.told("request to compact") <= v.at
@@ -391,14 +419,14 @@ var claims = map[string]func(v view) bool{
 	},
 	`No server lacks the write`: func(v view) bool { return !v.some(v.lacksGreen) },
 	`The side of n(\d) has more than three`: func(v view) bool {
-		return v.lacksGreen(v.node(1)) && len(v.side(v.node(1)).Members) > 3
+		return v.lacksGreen(v.node(1)) && len(v.side(v.node(1)).Members) > 3 && !v.some(v.stopped)
 	},
 	`The side of n(\d) cannot commit`: func(v view) bool { return v.side(v.node(1)).Status != film.CanCommit },
 	`Choose three running servers(.*)`: func(v view) bool {
 		return v.names(1, v.lacksGreen) && !v.some(func(i int) bool { return v.lacksGreen(i) && v.large(i) })
 	},
 	`Green is not committed in this run`: func(v view) bool { return v.committed("color = green") == film.Never },
-	`Step to the commit of green`: func(v view) bool {
+	`Step to the commit of green|Green is not committed yet`: func(v view) bool {
 		return v.at < v.committed("color = green") && v.committed("color = green") <= v.End
 	},
 	`Green is committed`: func(v view) bool {
@@ -452,19 +480,29 @@ var claims = map[string]func(v view) bool{
 	`The partition alone must`: func(v view) bool {
 		return v.some(v.stopped) || v.some(v.large) && v.allFrozen()
 	},
-	`One side is still large`:          func(v view) bool { return v.parts() > 1 && v.some(v.live) },
-	`A follower's term has passed`:     view.isOutgrown,
-	`Play until the term of a cut-off`: func(v view) bool { return v.parts() > 1 && v.when(v.End).isOutgrown() },
+	`One side is still large`:      func(v view) bool { return v.parts() > 1 && v.some(v.live) },
+	`A follower's term has passed`: view.isOutgrown,
+	`Play until there is a leader`: func(v view) bool { return !v.some(v.commits) && v.when(v.End).isOutgrown() },
+	`Play until the term of a cut-off`: func(v view) bool {
+		return v.parts() > 1 && v.some(v.commits) && v.when(v.End).isOutgrown()
+	},
 	`A leader without a quorum is not`: view.hasStranded,
 	`The cut-off follower must keep running`: func(v view) bool {
 		end := v.when(v.End)
 		return v.parts() > 1 && (v.some(v.stopped) || !end.some(end.commits))
 	},
-	`No cut-off follower has deposed`:  func(v view) bool { return v.parts() == 1 },
-	`This task needs only cuts in one`: func(v view) bool { return !v.hasOneWayCuts() },
-	`Click the leader, and choose`:     func(v view) bool { return len(v.net().Links) == 0 },
-	`The others elect a leader once`:   func(v view) bool { return !v.some(v.commits) },
-	`The leader still hears a quorum`:  func(v view) bool { return v.some(v.commits) },
+	`No cut-off follower has deposed`: func(v view) bool { return v.parts() == 1 },
+	`Click the leader, and choose`:    func(v view) bool { return len(v.net().Links) == 0 },
+	`The others elect a leader once`:  func(v view) bool { return !v.some(v.commits) },
+	`The leader still hears a quorum`: func(v view) bool { return v.some(v.commits) },
+	`This task needs only cuts in one direction\.`: func(v view) bool {
+		isCutOff := func(i int) bool { return v.some(func(j int) bool { return v.isCutBothWays(i, j) }) }
+		return !v.hasOneWayCuts() && !v.some(v.stopped) && !v.some(isCutOff)
+	},
+	`This task needs only cuts in one direction, but n(\d) and n(\d)`: func(v view) bool {
+		return v.isCutBothWays(v.node(1), v.node(2))
+	},
+	`This task needs no crash or pause, so let (.*) run`: func(v view) bool { return v.names(1, v.stopped) },
 	`A single server is no quorum`: func(v view) bool {
 		return v.some(func(i int) bool { return len(v.side(i).Members) == 1 && !v.live(i) })
 	},
@@ -480,8 +518,9 @@ var claims = map[string]func(v view) bool{
 	`The (\d) servers that still run are a quorum`: func(v view) bool {
 		return v.count(v.runs) == v.number(1) && v.live(0)
 	},
-	`The others elected a leader first\. Try`: func(v view) bool {
-		return v.some(func(i int) bool { return v.commits(i) && v.is(i).Reign > 1 })
+	`The others elected a leader first\. Try.*?(no other fault)?\.$`: func(v view) bool {
+		return v.some(func(i int) bool { return v.commits(i) && v.is(i).Reign > 1 }) &&
+			v.hasOnlyPartitions() == (v.words[1] == "")
 	},
 	`Press “heal”`: func(v view) bool { return v.parts() > 1 },
 	`Another fault keeps green`: func(v view) bool {
@@ -549,6 +588,9 @@ func checkGrade(t *testing.T, c *Challenge, moves string) {
 			wrong = append(wrong, checkSentence(f, g.Text, g.At, g.At))
 		} else if len(g.Hints) == 0 {
 			wrong = append(wrong, fmt.Errorf("no hints: %s", g.Text))
+		}
+		if g.Solved && c.Name == "split-brain" { // this answer describes the rest of the run
+			wrong = append(wrong, checkSentence(f, c.Why, g.At, f.End))
 		}
 		for i, hint := range g.Hints {
 			until := f.End

@@ -17,8 +17,8 @@ var exercises = withSolutions([]Challenge{
 	{
 		Name: "split-brain", goal: quorumMoved, hint: hintAtDelete,
 		Start: blue("raft", 5).with(split(2200, 1, 5), ask(2300, 1, "put color green"), ask(3000, 2, "delete color")),
-		Why: "The side with three servers continues, and the other one freezes. The record does not come back: the " +
-			"delete was committed, so it is final.",
+		Why: "The side with the quorum continues, and the other one freezes. The old record does not come back: " +
+			"a committed delete is final. Only a new write sets color again.",
 		moves: []move{split(3600, 1, 3, 5).byDragging(3600, "left", 3)},
 	},
 	{
@@ -120,7 +120,8 @@ func hintAtCrashes(s situation) string {
 	return fmt.Sprintf("The %d servers that still run are a quorum. Crash another one.", running)
 }
 
-// votesLost: a forced candidate fails, with no more lost votes than that takes.
+// votesLost: a forced candidate fails, with no more lost votes than that takes, and no other fault. A crashed or
+// cut-off voter loses its request too, although the reader has not dropped it.
 func votesLost(f *film.Film) (last *result) {
 	const ballot = 100 * time.Millisecond // longer than a request and its answer, shorter than an election timeout
 	for _, b := range beats(f, film.KindCampaign) {
@@ -142,6 +143,8 @@ func votesLost(f *film.Film) (last *result) {
 
 		name, others := film.Names(b.Who), len(f.Servers)-1
 		switch fatal := len(f.Servers) - end.quorum() + 1; {
+		case end.isRunning(b.Who) && !throughout(f, b.At, end.at, situation.isUndisturbed):
+			last = missed(end.at, "Another fault has disturbed the election of %s. Only drop its requests.", name)
 		case end.leads(b.Who):
 			last = missed(end.at, "%s won, with %d of %d votes from the others lost. Drop more of its requests.", name,
 				lost, others)
@@ -168,17 +171,28 @@ func committedLate(f *film.Film) *result {
 		case b.Kind == film.KindCommit:
 			return solved(b.At, "This time %s has committed green.", film.Names(b.Who))
 		case b.Kind == film.KindDrop && f.Holders(green, b.At) == nil:
-			return missed(b.At, "The others elected a leader first, so green is overwritten again. Heal before you "+
-				"press Play.")
+			return missed(b.At, "The others elected a leader first, so green is overwritten again. %s",
+				adviceOnHeal(situationAt(f, b.At)))
 		}
 	}
 	return nil
 }
 
+// adviceOnHeal returns the advice after the others have elected a leader. It blames a late heal only in a run without
+// other faults: a crash of the leader causes an election even after a heal at once.
+func adviceOnHeal(s situation) string {
+	isForced := func(b film.Beat) bool { return b.IsForced && b.At <= s.at }
+	hasNoOtherFault := func(s situation) bool { return s.isUndisturbed() || s.isDivided() && s.allRun() }
+	if slices.ContainsFunc(s.film.Beats, isForced) || !throughout(s.film, 1, s.at, hasNoOtherFault) {
+		return "Try again: heal, and cause no other fault."
+	}
+	return "Try again, and heal at once."
+}
+
 func hintAtHeal(s situation) string {
 	switch green := entryOf(s.film, "green"); {
 	case green != nil && s.isSuperseded(green):
-		return "The others elected a leader first. Try again, and heal at once."
+		return "The others elected a leader first. " + adviceOnHeal(s)
 	case s.isDivided():
 		return "Press “heal”, at the foot of the cut."
 	}

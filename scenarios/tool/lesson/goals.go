@@ -41,7 +41,8 @@ func frozen(f *film.Film) *result {
 	return nil
 }
 
-// smallSideWrites: two servers commit a write without the others, with quorums under which no run has a split-brain.
+// smallSideWrites: a side of two commits a write while all servers run, with quorums under which no run has a
+// split-brain.
 func smallSideWrites(f *film.Film) *result {
 	for _, c := range f.Checks {
 		if c.Broken != film.Never {
@@ -50,9 +51,12 @@ func smallSideWrites(f *film.Film) *result {
 		}
 	}
 	for _, op := range f.Ops {
-		reachesTwo := func(s situation) bool { return s.home(op.Client).Reach == 2 && hintAtQuorums(s) == "" }
-		if updates(op) && op.Succeeded() && throughout(f, op.Call, op.Return, reachesTwo) {
-			return solved(op.Return, "%s could %s with two servers, and the others cannot elect a rival.", op.Name(),
+		isOnSideOfTwo := func(s situation) bool {
+			side := s.home(op.Client)
+			return len(side.Members) == 2 && side.Reach == 2 && s.allRun() && hintAtQuorums(s) == ""
+		}
+		if updates(op) && op.Succeeded() && throughout(f, op.Call, op.Return, isOnSideOfTwo) {
+			return solved(op.Return, "%s could %s on a side of two, and the others cannot elect a rival.", op.Name(),
 				op.Text)
 		}
 	}

@@ -14,6 +14,14 @@ import (
 // The hints of the challenges. Each names the next move in a situation, in a run that does not reach the goal. A hint
 // that several tasks share returns "" once its step is done.
 
+// hintAtStopped leads to a cluster in which all servers run.
+func hintAtStopped(s situation) string {
+	if stopped := s.servers(func(i int) bool { return !s.isRunning(i) }); stopped != nil {
+		return fmt.Sprintf("This task needs no crash or pause, so let %s run.", film.Names(stopped...))
+	}
+	return ""
+}
+
 // hintAtLeader leads to an old leader that runs on a small side.
 func hintAtLeader(s situation) string {
 	switch leader := s.oldLeader(); {
@@ -78,8 +86,8 @@ func hintAtQuorums(s situation) string {
 }
 
 func hintAtSmallSide(s situation) string {
-	if !s.isDivided() {
-		return cmp.Or(hintAtQuorums(s), "Drag the leader and one other server aside.")
+	if !s.isDivided() || !s.allRun() {
+		return cmp.Or(hintAtQuorums(s), hintAtStopped(s), "Drag the leader and one other server aside.")
 	}
 	switch earlier, leader := cmp.Or(hintAtQuorums(s), hintAtLeader(s), hintAtClient(s)), s.oldLeader(); {
 	case earlier != "":
@@ -167,8 +175,15 @@ func hintAtProposal(s situation) string {
 
 func hintAtKept(s situation) string {
 	green := entryOf(s.film, "green")
-	if green == nil || s.lacking(green) == nil {
+	switch {
+	case green == nil || green.Committed == film.Never:
+		return "Green is not committed in this run. Press “Restart”, and choose three without going back in time."
+	case s.at < green.Committed:
+		return "Green is not committed yet. Press “Restart”, and choose three without going back in time."
+	case s.lacking(green) == nil:
 		return "No server lacks the write any more. Press “Restart”, and choose three before you press Play."
+	case !s.allRun():
+		return hintAtStopped(s)
 	}
 
 	behind := s.lacking(green)
@@ -278,8 +293,10 @@ func hintAtReturn(s situation) string {
 	switch {
 	case s.isOutgrown():
 		return "A follower's term has passed the leader's. Now heal."
+	case s.final().isOutgrown() && len(s.Leaders) == 0:
+		return "Play until there is a leader that can commit."
 	case s.final().isOutgrown():
-		return "Play until the term of a cut-off follower has grown, and then heal."
+		return "Play until the term of a cut-off follower has passed the leader's, and then heal."
 	case s.isLeaderCutOff() || s.servers(leadsFew) != nil:
 		return "A leader without a quorum is not healthy. Heal, and cut off a follower instead."
 	case s.isDivided():
@@ -291,9 +308,13 @@ func hintAtReturn(s situation) string {
 }
 
 func hintAtDeaf(s situation) string {
-	switch {
+	isTwoWay := func(l film.Link) bool { return l.Trouble == film.Cut && s.IsCut(l.To, l.From) }
+	switch twoWay := slices.IndexFunc(s.Links, isTwoWay); {
+	case twoWay >= 0:
+		return fmt.Sprintf("This task needs only cuts in one direction, but %s are cut both ways. Press “Restart”.",
+			film.Names(s.Links[twoWay].From, s.Links[twoWay].To))
 	case !s.isOneWay():
-		return "This task needs only cuts in one direction. Press “Restart”."
+		return cmp.Or(hintAtStopped(s), "This task needs only cuts in one direction. Press “Restart”.")
 	case len(s.Links) == 0:
 		return "Click the leader, and choose which of its messages never arrive."
 	case len(s.Leaders) == 0:

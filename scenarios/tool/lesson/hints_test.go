@@ -37,6 +37,15 @@ func TestHintDescribesTheAttempt(t *testing.T) {
 		{"lock", "2000 1; 5000 heal; 6000 c1 lock; 7000 c2 lock", "c1 keeps its session alive"},
 		{"comes-back", "2000 5; 4000 heal; 4000 5", "A leader without a quorum"},
 		{"two-leaders", "2000 pause n5", "It must keep running"},
+		{"small-side", "0 ELECT4; 0 COMMIT2; 2000 crash {n1 n2 n3}; 2000 c1 write", "let n1, n2 and n3 run"},
+		{"small-side", "0 election-quorum=5; 0 commit-quorum=1; 2000 1 5; 2000 c1 write", "on a side of two"},
+		{"lose-saved", "2500 1 2 5", "Green is not committed"},
+		{"lose-saved", "4000 crash {n2 n3 n4}; 4000 heal", "let n2, n3 and n4 run"},
+		{"deaf", "2000 cut n1 -> {n2 n3 n4 n5}; 2000 cut n2 -> {n1 n3 n4 n5}", "n1 and n2 are cut both ways"},
+		{"deaf", "2000 pause n3", "let n3 run"},
+		{"replication", "2350 heal; 2350 crash {n1 n5}; 4000 c2 read", "cause no other fault"},
+		{"replication", "2350 heal; 2350 crash {n1 n5}; 4000 restart {n1 n5}", "cause no other fault"},
+		{"comes-back", "2000 1; 4000 crash n5", "Play until there is a leader"},
 	} {
 		c := named(slices.Concat(Challenges, exercises), try.challenge)
 		checkGrade(t, c, try.moves)

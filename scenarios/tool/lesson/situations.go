@@ -90,6 +90,9 @@ func (s situation) isRunning(i int) bool { return s.Reach[i] > 0 }
 
 func (s situation) allRun() bool { return !slices.Contains(s.Reach, 0) }
 
+// isUndisturbed reports whether all servers run, and no link is impaired. A single dropped message impairs no link.
+func (s situation) isUndisturbed() bool { return s.allRun() && len(s.Links) == 0 }
+
 // leads reports whether a server runs and believes that it leads, with or without a quorum.
 func (s situation) leads(i int) bool { return s.isRunning(i) && s.server(i).Role == film.Leader }
 

@@ -111,6 +111,9 @@ func randomAttempt(c *Challenge, start *film.Film, seed uint64) string {
 
 	var moves []string
 	ms := int(max(c.begin, time.Duration(lastMove(&c.Start, start))).Milliseconds())
+	if c.begin > 3*time.Second && s.IntN(4) == 0 { // the student goes back, to a time before the prepared write
+		ms -= 1500
+	}
 	for extra := 1 + s.IntN(4); extra > 0 || len(lines) > 0; {
 		var what string
 		if s.IntN(extra+len(lines)) < extra {
