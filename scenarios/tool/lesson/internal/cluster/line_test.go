@@ -12,7 +12,7 @@ import (
 // FuzzParseLine checks that both stores can read the requests of every accepted line.
 func FuzzParseLine(f *testing.F) {
 	for _, value := range []string{"blue", `"`, "};", "\xff", "KEY"} {
-		fill := strings.NewReplacer("KEY", "color", "VALUE", value, "OLD", value, "REV", "3")
+		fill := strings.NewReplacer("KEY", "color", "VALUE", value, "OLD", value, "REV", "3", "SERVER", "n2")
 		for _, form := range forms {
 			text := "at 1s " + fill.Replace(form.syntax)
 			if l, err := ParseLine(text); err != nil || l.Verb != form.verb {
