@@ -118,7 +118,7 @@ func showsUninstalled(r *scenarios.Report, v *sim.Violation) bool {
 	diverged, spreads := map[sim.NodeID]bool{}, false
 	for _, m := range r.Reached {
 		switch {
-		case m.Seq > v.Seq && v.ID != kvspec.SerializableReads: // that check names the earlier of two operations
+		case m.Seq > v.Seq:
 		case m.Mark == markSends:
 			spreads = spreads || diverged[m.Node]
 		case m.Mark == markUninstalled, m.Mark == markInstalls && spreads:

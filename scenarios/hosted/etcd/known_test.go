@@ -80,9 +80,9 @@ func TestKnownFindingsHideOnlyTheirOwnBug(t *testing.T) {
 func TestLostRenameExplainsOnlyLaterViolations(t *testing.T) {
 	n1 := sim.Server(1)
 	r := &scenarios.Report{Result: &sim.Result{Reached: []sim.Reached{{Mark: markUninstalled, Node: n1, Seq: 20}}}}
-	for id, want := range map[string]bool{kvspec.RevisionOrder: false, kvspec.SerializableReads: true} {
-		if v := (&sim.Violation{ID: id, Seq: 10}).Involve(n1); showsUninstalled(r, v) != want {
-			t.Errorf("%s: want %t", id, want)
+	for seq, want := range map[uint64]bool{10: false, 30: true} {
+		if v := (&sim.Violation{ID: kvspec.SerializableReads, Seq: seq}).Involve(n1); showsUninstalled(r, v) != want {
+			t.Errorf("step %d: want %t", seq, want)
 		}
 	}
 }
