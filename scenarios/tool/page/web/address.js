@@ -25,8 +25,12 @@ export function writeAddress() {
   const last = visit;
   const place = view.chapter ? view.place : (view.experiment.challenge ?? (view.opening ? 'opening' : 'free play'));
   const { guess, guessed, before, after, opening } = view;
-  const isOwn = !view.experiment.isShared;
-  visit = { place, hash: fragment(), progress: { guess, guessed, before, after, opening, isOwn } };
+  const { isShared, automatic } = view.experiment;
+  visit = {
+    place,
+    hash: fragment(),
+    progress: { guess, guessed, before, after, opening, origin: { isShared, automatic } },
+  };
   clearTimeout(writing);
   if (last.place && last.place !== place && !following) {
     try {
@@ -47,9 +51,10 @@ export function followAddress() {
   following = true;
   for (const sheet of document.querySelectorAll('dialog')) sheet.close(); // it would hide the change
   openLink(location.hash);
-  const { isOwn, ...progress } = history.state ?? {};
+  const { origin, ...progress } = history.state ?? {};
   Object.assign(view, progress);
-  if (isOwn) delete view.experiment.isShared; // a reload, or Back
+  // After a reload or Back, the reader's moves are still their own. The runs of the catalog must stay as they are.
+  if (location.hash.includes('&schedule=')) Object.assign(view.experiment, origin);
   changed();
   following = false;
 }
