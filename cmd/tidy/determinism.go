@@ -33,7 +33,7 @@ var operating = []string{
 	"scenarios/programs/gotest/...", "scenarios/programs/maelstrom", "scenarios/programs/internal/build",
 	"scenarios/programs/internal/child", "scenarios/programs/internal/guest/boot",
 	"scenarios/programs/internal/guest/kernel", "scenarios/programs/internal/tlsclient",
-	"scenarios/programs/internal/kubernetes", "scenarios/programs/internal/solo",
+	"scenarios/programs/internal/kubernetes", "scenarios/programs/internal/solo", "scenarios/programs/simclient",
 }
 
 // exact lists the directories whose code may not use floating point, since it makes decisions or judges runs.

@@ -98,6 +98,11 @@ var fences = []fence{
 	{around: everything, against: []string{internal + "systemtest/..."}},
 	// The guest is compiled into users' programs.
 	only("scenarios/programs/internal/guest/..."),
+	// So is the main loop of a client, and each package that it imports, directly or not, costs a newcomer seconds.
+	only("scenarios/programs/simclient", "sim", "checker/model", internal+"clients/padding",
+		"scenarios/programs/internal/control", "scenarios/programs/internal/guest/wire"),
+	only("scenarios/programs/internal/control", "sim"),
+	only(internal+"clients/padding", "sim", "checker/model"),
 	// The linter must work while the module does not compile.
 	only("cmd/tidy"),
 }

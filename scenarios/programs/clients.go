@@ -27,7 +27,7 @@ type clients interface {
 	ready() *promise.Workload
 }
 
-// Client returns clients that each run the program p, whose main function calls [Serve]. The service, such as
+// Client returns clients that each run the program p, whose main function calls [simclient.Serve]. The service, such as
 // one of package services, draws their operations and judges the outputs, which must survive encoding as JSON.
 func Client[I, O any](p Program, service harness.ServiceOf[I, O]) Clients {
 	of := func(*harness.Run) harness.ServiceOf[I, O] { return service }

@@ -4,7 +4,7 @@
 //   - [Cluster] describes the system under test, and [Cluster.System] builds it for package scenarios.
 //   - [Program] names the main package of a server, and its arguments. [Log] gives meaning to the lines that it prints.
 //   - [HTTP] and [Redis] are the built-in clients. For another protocol, write a small program around your client
-//     library with [Serve], and pass it to [Client].
+//     library with [simclient.Serve], and pass it to [Client].
 //   - [Formation] starts the servers in order, and [OperatorRequest] asks them for snapshots or membership changes.
 //   - [Dependency] adds a service that the servers use, and [Lease] checks workers that share a lock.
 //

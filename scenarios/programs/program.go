@@ -54,7 +54,7 @@ type Program struct {
 	// Args lists the arguments after the name of the command. Saved cases and their pages contain Args and JoinArgs,
 	// so put secrets in Env or Files.
 	Args []string
-	// JoinArgs follow Args once the server was replaced, by [Replace] or by the fault "replace".
+	// JoinArgs follow Args once the server was replaced, by [simclient.Replace] or by the fault "replace".
 	JoinArgs []string
 	// Env lists variables as "NAME=value". The program inherits none, but gets HOME, HOSTNAME, USER and TZ. No
 	// artifact has a value, or a hash of it, unless the program prints, sends or writes that value.

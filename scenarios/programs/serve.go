@@ -2,141 +2,26 @@ package programs
 
 import (
 	"context"
-	"encoding/json"
-	"errors"
-	"fmt"
-	"log"
-	"os"
 
-	"schism/checker/model"
-	"schism/scenarios/internal/clients/padding"
-	"schism/scenarios/programs/internal/guest/wire"
-	"schism/scenarios/programs/internal/node"
-	"schism/sim"
+	"schism/scenarios/programs/simclient"
 )
 
-// Call is one attempt at an operation, for the function that a client program passes to [Serve].
-type Call struct {
-	// Op is the operation as it stands in a case: "put x 1.2", "get x".
-	Op string
-	// Request is Op in parsed form, for the services of package services and for scenarios.KV, whose "put" is a
-	// "write". Its values have their full size, and Client is set. It is the zero value for other operations, such as
-	// those of a [Formation] and of Cluster.Operator.
-	Request model.Request
-	// Server is the host name of the server to ask, such as "n2". Servers lists all of them.
-	Server  string
-	Servers []string
-}
+// A client program should take these names from the package simclient, with which it compiles much faster.
 
-// ErrRefused is the error for an operation that has surely not taken effect and never will, for example because the
-// server does not lead.
-var ErrRefused = errors.New("refused")
+// Call is [simclient.Call].
+type Call = simclient.Call
 
-// ErrUnreachable is [ErrRefused] for a request that was not sent, for example because the dial failed. Stories do not
-// count it as an answer of the server.
-var ErrUnreachable = fmt.Errorf("no connection: %w", ErrRefused)
+// Redirect is [simclient.Redirect].
+type Redirect = simclient.Redirect
 
-// Redirect is [ErrRefused] with a hint: the host name of the server that gets the operation next. A call
-// that names its server, as with steps.Cluster.At, ends with this error instead.
-type Redirect string
+// These are [simclient.ErrRefused] and [simclient.ErrUnreachable].
+var (
+	ErrRefused     = simclient.ErrRefused
+	ErrUnreachable = simclient.ErrUnreachable
+)
 
-// Error implements error.
-func (r Redirect) Error() string { return "redirected to " + string(r) }
+// Replace is [simclient.Replace].
+func Replace(server string) { simclient.Replace(server) }
 
-// Unwrap returns ErrRefused.
-func (Redirect) Unwrap() error { return ErrRefused }
-
-// Replace acts as an operator who sets a server up anew. At its next event the server is killed; it then starts with
-// its initial files and its JoinArgs. A client program calls it once it has prepared the membership.
-func Replace(server string) {
-	control := openControl()
-	defer control.Close()
-	if err := json.NewEncoder(control).Encode(node.Response{Replace: server}); err != nil {
-		log.Fatal("programs.Replace: ", err)
-	}
-}
-
-// Serve is the main loop of a client program; see [Client]. It does not return.
-//
-//	func main() {
-//		programs.Serve(func(ctx context.Context, call programs.Call) (string, error) {
-//			return mylib.Do(ctx, call.Server+":7000", call.Op)
-//		})
-//	}
-//
-// If do returns an error that wraps [ErrRefused], the next server is asked. After any other error the outcome is
-// unknown. ctx is canceled when the attempt is given up. Each call has its own goroutine, and the next one may begin
-// before a canceled one has returned.
-func Serve[O any](do func(ctx context.Context, call Call) (O, error)) {
-	control := openControl()
-	requests := json.NewDecoder(control)
-	next := func() (r node.Request) {
-		if err := requests.Decode(&r); err != nil {
-			log.Fatal("programs.Serve: ", err)
-		}
-		return r
-	}
-	perform := func(ctx context.Context, r node.Request) {
-		parsed := parseRequest(r)
-		try := func() (O, error) {
-			return do(ctx, Call{Op: r.Op, Request: parsed, Server: r.Server, Servers: r.Servers})
-		}
-		output, err := try()
-		for range node.MaxRedirects {
-			if hint, ok := errors.AsType[Redirect](err); ok && (!r.IsPinned || string(hint) == r.Server) {
-				r.Server = string(hint)
-				output, err = try()
-			}
-		}
-		if err := respond(control, r, output, err); err != nil {
-			log.Fatal("programs.Serve: ", err)
-		}
-	}
-	for r := next(); ; {
-		ctx, cancel := context.WithCancel(context.Background())
-		if r.Number != 0 {
-			go perform(ctx, r)
-		}
-		r = next()
-		cancel()
-	}
-}
-
-// parseRequest returns Call.Request.
-func parseRequest(r node.Request) model.Request {
-	parsed, err := model.ParseRequest(r.Op)
-	if err != nil {
-		return model.Request{}
-	}
-	parsed.Client = os.Getenv("HOSTNAME")
-	return padding.Expand(parsed)
-}
-
-func openControl() *os.File {
-	control, err := os.OpenFile(wire.ControlDevice, os.O_RDWR, 0)
-	if err != nil {
-		log.Fatal("this program is a simulated client; pass it to programs.Client in a test")
-	}
-	return control
-}
-
-func respond(control *os.File, to node.Request, output any, failure error) (err error) {
-	r := node.Response{Number: to.Number, Outcome: sim.OK}
-	if !errors.Is(failure, ErrUnreachable) {
-		r.Server = to.Server
-	}
-	switch {
-	case errors.Is(failure, ErrRefused):
-		r.Outcome, r.Error = sim.Failed, failure.Error()
-	case failure != nil:
-		r.Outcome, r.Error = sim.Unknown, failure.Error()
-	default:
-		if reply, ok := output.(model.Reply); ok {
-			output = padding.Contract(reply)
-		}
-		if r.Output, err = json.Marshal(output); err != nil {
-			return err
-		}
-	}
-	return json.NewEncoder(control).Encode(r)
-}
+// Serve is [simclient.Serve].
+func Serve[O any](do func(ctx context.Context, call Call) (O, error)) { simclient.Serve(do) }

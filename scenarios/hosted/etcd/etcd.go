@@ -4,7 +4,7 @@
 //	table, err := etcd.Config{Clients: programs.Client(programs.Program{Package: "./worker"}, jobs)}.Table()
 //
 // The members listen for clients at n1:2379, n2:2379 and so on, without TLS or authentication. Such an
-// application calls programs.Serve, and needs this module in its workspace; for an unmodified one, use
+// application calls simclient.Serve, and needs this module in its workspace; for an unmodified one, use
 // programs.EtcdDependency.
 package etcd
 

@@ -22,7 +22,7 @@ import (
 	"hosted/etcd/internal/operation"
 
 	"schism/raft/kvapi"
-	"schism/scenarios/programs"
+	"schism/scenarios/programs/simclient"
 	"schism/sim"
 )
 
@@ -61,16 +61,16 @@ type client struct {
 func main() {
 	flag.Parse()
 	c := &client{members: map[string]*clientv3.Client{}}
-	programs.Serve(c.do)
+	simclient.Serve(c.do)
 }
 
-func (c *client) do(ctx context.Context, call programs.Call) (out operation.Output, err error) {
+func (c *client) do(ctx context.Context, call simclient.Call) (out operation.Output, err error) {
 	op, err := operation.Parse(call.Op)
 	switch {
 	case err != nil:
 		log.Fatal(err)
 	case op.On != 0 && op.On.String() != call.Server:
-		return out, programs.Redirect(op.On.String())
+		return out, simclient.Redirect(op.On.String())
 	case op.Task == operation.Replace:
 		go c.replace(call.Server, call.Servers)
 	case op.Task == operation.Watched:
@@ -98,7 +98,7 @@ func (c *client) request(ctx context.Context, name string, op operation.Op) (out
 	}
 	out, err = send(clientv3.WithRequireLeader(ctx), m, op)
 	if reason, ok := errors.AsType[rpctypes.EtcdError](rpctypes.Error(err)); ok && refusals[reason] {
-		return out, fmt.Errorf("%w: %w", programs.ErrRefused, reason)
+		return out, fmt.Errorf("%w: %w", simclient.ErrRefused, reason)
 	} else if code, ok := answers[reason]; ok {
 		out.KV, err = &kvapi.Output{Result: kvapi.Result{Code: code}}, nil
 	}
@@ -140,7 +140,7 @@ func (c *client) connect(ctx context.Context, name string) (*clientv3.Client, er
 	for state := conn.GetState(); state != connectivity.Ready; state = conn.GetState() {
 		conn.ResetConnectBackoff()
 		if conn.Connect(); !conn.WaitForStateChange(ctx, state) {
-			return nil, programs.ErrUnreachable
+			return nil, simclient.ErrUnreachable
 		}
 	}
 	return m, nil

@@ -10,7 +10,7 @@ import (
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
 
-	"schism/scenarios/programs"
+	"schism/scenarios/programs/simclient"
 )
 
 // The time for one attempt at a step of a replacement, and the pause before the next.
@@ -40,7 +40,7 @@ func (c *client) replace(name string, servers []string) {
 		func(ctx context.Context, m *clientv3.Client, old *pb.Member) { m.MemberRemove(ctx, old.ID) })
 	step("added as a learner", (*pb.Member).GetIsLearner,
 		func(ctx context.Context, m *clientv3.Client, _ *pb.Member) { m.MemberAddAsLearner(ctx, peerURLs(name)) })
-	programs.Replace(name)
+	simclient.Replace(name)
 	step("promoted", func(m *pb.Member) bool { return m != nil && !m.IsLearner },
 		func(ctx context.Context, m *clientv3.Client, learner *pb.Member) {
 			m.MemberPromote(ctx, learner.GetID())

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"schism/scenarios/programs"
+	"schism/scenarios/programs/simclient"
 )
 
 // backoff is the pause after an attempt that has found no leader.
@@ -23,9 +23,9 @@ var client = http.Client{Transport: &http.Transport{
 	IdleConnTimeout: 4 * time.Second, DialContext: (&net.Dialer{Timeout: 300 * time.Millisecond}).DialContext,
 }}
 
-func main() { programs.Serve(post) }
+func main() { simclient.Serve(post) }
 
-func post(ctx context.Context, call programs.Call) (json.RawMessage, error) {
+func post(ctx context.Context, call simclient.Call) (json.RawMessage, error) {
 	request, err := http.NewRequestWithContext(ctx, "POST", "http://"+call.Server+":8080", strings.NewReader(call.Op))
 	if err != nil {
 		return nil, err
@@ -33,7 +33,7 @@ func post(ctx context.Context, call programs.Call) (json.RawMessage, error) {
 	response, err := client.Do(request)
 	if failed, ok := errors.AsType[*net.OpError](err); ok && failed.Op == "dial" {
 		time.Sleep(backoff)
-		return nil, programs.ErrUnreachable
+		return nil, simclient.ErrUnreachable
 	} else if err != nil {
 		return nil, err
 	}
@@ -43,10 +43,10 @@ func post(ctx context.Context, call programs.Call) (json.RawMessage, error) {
 	case response.StatusCode == http.StatusOK:
 		return body, err
 	case leader != "":
-		return nil, programs.Redirect(leader)
+		return nil, simclient.Redirect(leader)
 	case response.StatusCode == http.StatusServiceUnavailable:
 		time.Sleep(backoff)
-		return nil, programs.ErrRefused
+		return nil, simclient.ErrRefused
 	}
 	return nil, fmt.Errorf("%s: %s", response.Status, strings.TrimSpace(string(body)))
 }

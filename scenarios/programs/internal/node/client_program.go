@@ -8,31 +8,10 @@ import (
 
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/clients/promise"
+	"schism/scenarios/programs/internal/control"
 	"schism/scenarios/programs/internal/guest/wire"
 	"schism/sim"
 )
-
-// Request is a line of JSON that a client program reads from the control device. It cancels the previous request. One
-// with the number 0 does nothing else.
-type Request struct {
-	Number     sim.Token
-	Server, Op string
-	Servers    []string
-	// IsPinned forbids a redirect to another server.
-	IsPinned bool `json:",omitempty"`
-}
-
-// Response is a line of JSON that a client program writes to the control device.
-type Response struct {
-	Number  sim.Token
-	Outcome sim.Outcome
-	Output  json.RawMessage
-	Error   string
-	// Server is the server that has answered or refused, if any.
-	Server string
-	// Replace names a server to replace. Such a response has no other field.
-	Replace string
-}
 
 // programTransport passes attempts to a program, whose outputs have the type O.
 type programTransport[O any] struct {
@@ -55,7 +34,7 @@ func newProgramTransport[O any](r *Run, id sim.NodeID, p *Program) *programTrans
 func (t *programTransport[O]) step(now sim.Time, ev *sim.Event, out *sim.Effects, next *attempt) (r *result) {
 	t.begin(now, ev, out)
 	if next != nil && next.number != t.open {
-		request := Request{Number: next.number, Server: next.server.String(), Op: fmt.Sprint(next.op),
+		request := control.Request{Number: next.number, Server: next.server.String(), Op: fmt.Sprint(next.op),
 			IsPinned: next.isPinned}
 		for _, id := range t.run.Servers {
 			request.Servers = append(request.Servers, id.String())
@@ -67,7 +46,7 @@ func (t *programTransport[O]) step(now sim.Time, ev *sim.Event, out *sim.Effects
 	}
 	t.exchange()
 	for line := range bytes.Lines(t.control) {
-		var response Response
+		var response control.Response
 		var output O
 		err := json.Unmarshal(line, &response)
 		if err == nil && response.Replace == "" && response.Outcome == sim.OK {

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"schism/scenarios/programs/internal/control"
 	"schism/sim"
 )
 
@@ -16,7 +17,7 @@ func TestRefusedRedirectNamesItsObstacle(t *testing.T) {
 	}{
 		{"http://n2/x", 1, "no server has this address"},
 		{"https://n1/x", 1, "it changes the scheme"},
-		{"http://n1/x", MaxRedirects + 1, "the servers have redirected 5 times before"},
+		{"http://n1/x", control.MaxRedirects + 1, "the servers have redirected 5 times before"},
 	} {
 		c := conversation{url: &url.URL{Scheme: "http"}, redirects: test.redirects}
 		r := c.locate([]sim.NodeID{sim.Server(1)}, test.location)

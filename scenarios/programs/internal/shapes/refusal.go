@@ -106,7 +106,7 @@ func (r *Reader) refusal(a *node.Attempt, in model.Request, shape string) *attem
 func (r *Reader) AskAboutRefusal(request, reply string) string {
 	remedy := "match the reply with Replies.Refused, or else with Replies.Unknown"
 	if r.Model == "" {
-		remedy = "let the client program return programs.ErrRefused for it"
+		remedy = "let the client program return simclient.ErrRefused for it"
 	}
 	return fmt.Sprintf("can %s take effect after the reply %q? If it cannot, the server has a bug: %s", request,
 		Of(reply), remedy)

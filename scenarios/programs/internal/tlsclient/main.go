@@ -1,5 +1,5 @@
 // Command tlsclient is the client program of programs.HTTP with TLS. The world cannot speak TLS itself, since
-// crypto/tls draws random numbers that only a simulated process can repeat. The program does not use programs.Serve,
+// crypto/tls draws random numbers that only a simulated process can repeat. The program does not use simclient.Serve,
 // so that it compiles quickly.
 //
 // The operation of each request is "ADDRESS BYTES": it sends the bytes, and returns all that the server sends back.
@@ -18,7 +18,7 @@ import (
 	"schism/sim"
 )
 
-// request and response are node.Request and node.Response.
+// request and response are control.Request and control.Response.
 type request struct {
 	Number uint64
 	Op     string

@@ -6,14 +6,14 @@ import (
 	"os"
 	"time"
 
-	"schism/scenarios/programs"
+	"schism/scenarios/programs/simclient"
 )
 
 func main() {
-	time.AfterFunc(5*time.Second, func() { programs.Replace(os.Args[1]) })
-	programs.Serve(func(_ context.Context, call programs.Call) (string, error) {
+	time.AfterFunc(5*time.Second, func() { simclient.Replace(os.Args[1]) })
+	simclient.Serve(func(_ context.Context, call simclient.Call) (string, error) {
 		if call.Server != "n2" {
-			return "", programs.Redirect("n2")
+			return "", simclient.Redirect("n2")
 		}
 		return call.Server, nil
 	})

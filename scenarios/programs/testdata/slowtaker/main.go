@@ -12,12 +12,12 @@ import (
 	"time"
 
 	"schism/checker/model"
-	"schism/scenarios/programs"
+	"schism/scenarios/programs/simclient"
 )
 
 func main() {
 	var hasTaken atomic.Bool
-	programs.Serve(func(ctx context.Context, call programs.Call) (model.Reply, error) {
+	simclient.Serve(func(ctx context.Context, call simclient.Call) (model.Reply, error) {
 		if call.Request.Do == "enqueue" {
 			return post(call.Server, "/push/"+call.Request.Value)
 		}

@@ -14,11 +14,11 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 
 	"schism/checker/model"
-	"schism/scenarios/programs"
+	"schism/scenarios/programs/simclient"
 )
 
 func main() {
-	programs.Serve(func(ctx context.Context, call programs.Call) (model.Reply, error) {
+	simclient.Serve(func(ctx context.Context, call simclient.Call) (model.Reply, error) {
 		// A connection of its own keeps gRPC's backoff after an outage from delaying later operations.
 		conn, err := grpc.NewClient("passthrough:///"+call.Server+":2379",
 			grpc.WithTransportCredentials(insecure.NewCredentials()), grpc.WithDisableRetry())
@@ -27,7 +27,7 @@ func main() {
 		}
 		defer conn.Close()
 		if !connects(ctx, conn) {
-			return model.Reply{}, programs.ErrUnreachable
+			return model.Reply{}, simclient.ErrUnreachable
 		}
 		return do(ctx, pb.NewKVClient(conn), call.Request)
 	})
@@ -46,7 +46,7 @@ func connects(ctx context.Context, conn *grpc.ClientConn) bool {
 	return true
 }
 
-// do performs a request. Its errors leave the outcome unknown; wrap programs.ErrRefused for one that proves that the
+// do performs a request. Its errors leave the outcome unknown; wrap simclient.ErrRefused for one that proves that the
 // server has done nothing.
 func do(ctx context.Context, kv pb.KVClient, r model.Request) (out model.Reply, err error) {
 	switch r.Do {

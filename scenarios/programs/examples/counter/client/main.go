@@ -6,14 +6,14 @@ import (
 	"fmt"
 	"net"
 
-	"schism/scenarios/programs"
+	"schism/scenarios/programs/simclient"
 )
 
 func main() {
-	programs.Serve(func(ctx context.Context, call programs.Call) (value int, err error) {
+	simclient.Serve(func(ctx context.Context, call simclient.Call) (value int, err error) {
 		conn, err := new(net.Dialer).DialContext(ctx, "tcp", call.Server+":7000")
 		if err != nil {
-			return 0, fmt.Errorf("%w: %v", programs.ErrUnreachable, err)
+			return 0, fmt.Errorf("%w: %v", simclient.ErrUnreachable, err)
 		}
 		defer conn.Close()
 		defer context.AfterFunc(ctx, func() { conn.Close() })()

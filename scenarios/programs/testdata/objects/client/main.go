@@ -9,12 +9,12 @@ import (
 	"net/url"
 
 	"schism/checker/model"
-	"schism/scenarios/programs"
+	"schism/scenarios/programs/simclient"
 )
 
-func main() { programs.Serve(perform) }
+func main() { simclient.Serve(perform) }
 
-func perform(_ context.Context, call programs.Call) (model.Reply, error) {
+func perform(_ context.Context, call simclient.Call) (model.Reply, error) {
 	in := call.Request
 	form := url.Values{"key": {in.Key}, "value": {in.Value}}
 	response, err := http.PostForm("http://"+call.Server+":8080/"+in.Do, form)
