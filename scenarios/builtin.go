@@ -2,7 +2,6 @@ package scenarios
 
 import (
 	"slices"
-	"sync"
 	"time"
 
 	"schism/nemesis"
@@ -28,6 +27,7 @@ var All = listed(raftkv.RaftKVScenarios, raftkv.EtcdScenarios, raftkv.EtcdRecipe
 // listed returns one table with the scenarios of all lists.
 func listed(lists ...[]*harness.Scenario) []*harness.Scenario {
 	all := slices.Concat(lists...)
+	asListed = make([]Scenario, 0, len(all))
 	for _, s := range all {
 		s.Weight = usual.WeightOf(s)
 		s.Equip(usual.Tools, true)
@@ -42,18 +42,17 @@ func listed(lists ...[]*harness.Scenario) []*harness.Scenario {
 // asListed holds copies of the scenarios in [All], before any test could replace their functions.
 var asListed []Scenario
 
-// declareBuiltIn lets tests share the results of cases on the built-in scenarios. It costs some milliseconds, and so it
-// waits for the first case.
-var declareBuiltIn = sync.OnceFunc(func() {
-	for _, s := range asListed {
-		plaindata.Made(harness.Essence(&s), []any{s.Name})
-	}
-})
+// Tests share the results of cases on the built-in scenarios, and on systems that have borrowed their parts.
+func init() {
+	plaindata.Late(func() {
+		for _, s := range asListed {
+			plaindata.Made(harness.Essence(&s), []any{s.Name})
+		}
+	})
+}
 
 // madeFrom declares that the scenarios of a table have been made from the given inputs alone.
 func madeFrom(table []*Scenario, inputs []any) {
-	declareBuiltIn() // a system may have borrowed their parts
-
 	var essences []Scenario
 	for _, s := range table {
 		essences = append(essences, harness.Essence(s))

@@ -211,7 +211,6 @@ var sharedResults sync.Map
 // guardOnce checks a case, unless another test has done so on a system that is certain to behave alike.
 func (c *caseTest) guardOnce(k *CorpusCase) guarded {
 	c.t.Helper()
-	declareBuiltIn()
 	essence := harness.Essence(k.Case.Scenario)
 	key, isPlain := plaindata.KeyOf([]any{corpus.Absolute(k.File), string(k.Case.Text()), essence})
 	if !isPlain { // the system has a function of the user's

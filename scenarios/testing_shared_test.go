@@ -15,7 +15,6 @@ import (
 )
 
 func TestEachBuiltInScenarioIsPlainData(t *testing.T) {
-	declareBuiltIn()
 	names := map[plaindata.Key]string{}
 	for _, s := range All {
 		key, isPlain := plaindata.KeyOf([]any{harness.Essence(s)})

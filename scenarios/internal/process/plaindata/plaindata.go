@@ -11,6 +11,7 @@ import (
 	"go/token"
 	"io"
 	"reflect"
+	"runtime"
 	"slices"
 	"strings"
 	"sync"
@@ -23,17 +24,45 @@ type Key [sha256.Size]byte
 // schism has not made from plain data.
 func KeyOf(values []any) (Key, bool) {
 	sum := sha256.New()
-	isPlain := true
-	w := walker{text: sum, opaque: func(part reflect.Value) {
-		name, isOwn := origins.Load(part)
-		isPlain = isPlain && isOwn
-		fmt.Fprint(sum, name)
-	}}
-
+	var parts []reflect.Value
+	w := walker{text: sum, opaque: func(part reflect.Value) { parts = append(parts, part) }}
 	for _, v := range values {
 		w.walk(reflect.ValueOf(v))
 	}
-	return Key(sum.Sum(nil)), isPlain
+
+	// Most systems have a function of the user's, and no declaration could make them plain.
+	undeclared := slices.DeleteFunc(slices.Clone(parts), isDeclared)
+	if slices.ContainsFunc(undeclared, isForeign) {
+		return Key{}, false
+	}
+	if len(undeclared) > 0 {
+		declareLate()
+	}
+
+	for _, part := range parts {
+		name, isOwn := origins.Load(part)
+		if !isOwn {
+			return Key{}, false
+		}
+		fmt.Fprint(sum, name)
+	}
+	return Key(sum.Sum(nil)), true
+}
+
+// Late takes a function that calls [Made], and runs it once a key depends on it. So a process that needs no such key
+// does not pay for it. Only one init function may call Late, and the inputs of its calls must have no functions.
+func Late(declare func()) { declareLate = sync.OnceFunc(declare) }
+
+var declareLate = func() {}
+
+func isDeclared(part reflect.Value) bool {
+	_, ok := origins.Load(part)
+	return ok
+}
+
+// isForeign reports whether a part is a function whose code is not schism's.
+func isForeign(part reflect.Value) bool {
+	return part.Kind() == reflect.Func && !strings.HasPrefix(runtime.FuncForPC(part.Pointer()).Name(), "schism/")
 }
 
 // Made declares that schism has made result from the inputs alone. It has no effect unless these are plain data.
@@ -44,7 +73,7 @@ func Made(result any, inputs []any) {
 	}
 
 	count := 0
-	w := walker{text: io.Discard, opaque: func(part reflect.Value) {
+	w := walker{opaque: func(part reflect.Value) {
 		count++
 		origins.LoadOrStore(part, origin{key, count}) // a part that the inputs had keeps its origin
 	}}
@@ -63,23 +92,30 @@ type origin struct {
 
 // walker writes the plain parts of a value to text, and calls opaque for each other part.
 type walker struct {
+	// text is nil if only the opaque parts matter.
 	text   io.Writer
 	opaque func(reflect.Value)
 }
 
+func (w walker) printf(format string, values ...any) {
+	if w.text != nil {
+		fmt.Fprintf(w.text, format, values...)
+	}
+}
+
 func (w walker) walk(v reflect.Value) {
 	if !v.IsValid() || v.IsZero() {
-		fmt.Fprint(w.text, "0;")
+		w.printf("0;")
 		return
 	}
 
-	fmt.Fprintf(w.text, "%v{", v.Type())
-	defer fmt.Fprint(w.text, "}")
+	w.printf("%v{", v.Type())
+	defer w.printf("}")
 	switch kind := v.Kind(); {
 	case isOpaque(v.Type()):
 		w.opaque(reflect.ValueOf(v.Interface()))
 	case kind == reflect.Pointer || kind == reflect.Interface:
-		fmt.Fprint(w.text, v.Elem().Type())
+		w.printf("%v", v.Elem().Type())
 		w.walk(v.Elem())
 	case kind == reflect.Slice || kind == reflect.Array:
 		for _, element := range v.Seq2() {
@@ -90,7 +126,7 @@ func (w walker) walk(v reflect.Value) {
 	case kind == reflect.Struct:
 		w.walkStruct(v)
 	default:
-		fmt.Fprintf(w.text, "%#v", v)
+		w.printf("%#v", v)
 	}
 }
 
@@ -106,7 +142,8 @@ func (w walker) walkMap(v reflect.Value) {
 func (w walker) walkStruct(v reflect.Value) {
 	copied := reflect.New(v.Type()).Elem()
 	copied.Set(v)
-	for _, field := range copied.Fields() {
+	for i := range copied.NumField() { // Fields would also describe each, which takes longer than the walk
+		field := copied.Field(i)
 		w.walk(reflect.NewAt(field.Type(), field.Addr().UnsafePointer()).Elem())
 	}
 }
