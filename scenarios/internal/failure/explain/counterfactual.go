@@ -71,7 +71,8 @@ const maxNeighbours = 2000
 //  7. an operation is left out, but not the pause before it.
 //
 // Changes of the same kind are in the order of the schedule or of the workload. Changes of the workload, 5 to 7, are
-// tried only if no change of the schedule is enough.
+// tried only if no change of a fault is enough. So are those of the lines "call", which are the workload of a script:
+// with 300 calls, they would take 1,500 runs.
 //
 // A run can pass only if the system recovers from all faults. Many failing cases contain no recovery: the run ends with
 // the violation before it, or the violation is that the faults lasted too long. The search therefore adds a recovery,
@@ -93,9 +94,9 @@ func NearestPassing(ctx context.Context, c *harness.Case, o ExplainOptions) (*Ne
 		at: time.Duration(report.Violations[0].At), progress: progress{report: o.Progress}}
 	s.workers.Done = s.add
 	s.addRecovery()
-	s.tryAll(s.scheduleChanges()...)
+	s.tryAll(s.scheduleChanges(false)...)
 	if s.result.Nearest == nil && ctx.Err() == nil {
-		s.tryAll(s.workloadChanges()...)
+		s.tryAll(append(s.scheduleChanges(true), s.workloadChanges()...)...)
 	}
 	s.result.Done = ctx.Err() == nil
 	return &s.result, nil
@@ -193,16 +194,20 @@ func curtail(kinds [][]Change, limit int) (left int) {
 	return left
 }
 
-// scheduleChanges returns the changes of the schedule, by kind.
-func (s *neighbourSearch) scheduleChanges() [][]Change {
+// scheduleChanges returns the changes of either the calls or the faults of the schedule, by kind.
+func (s *neighbourSearch) scheduleChanges(ofCalls bool) [][]Change {
+	noun := "fault"
+	if ofCalls {
+		noun = "line"
+	}
+
 	var steps, tenths, plainer, fewer []Change
 	for i, e := range s.base.Schedule {
 		if e.Do == nemesis.Fault(nemesis.Recover{}) {
 			continue // the recovery at the end is there for the checkers
 		}
-		noun := "fault"
-		if classify.IsCall(e) {
-			noun = "line"
+		if classify.IsCall(e) != ofCalls {
+			continue
 		}
 		change := func(what, predicate string, f func(c *harness.Case)) Change {
 			condition := fmt.Sprintf("the %s %q %s", noun, e, predicate)

@@ -23,7 +23,7 @@ func TestSmallestChangesComeFirst(t *testing.T) {
 		Workload: harness.Workload{{"10ms get x", "0s put x 1"}},
 	}}
 	var got []string
-	for _, change := range slices.Concat(append(s.scheduleChanges(), s.workloadChanges()...)...) {
+	for _, change := range slices.Concat(append(s.scheduleChanges(false), s.workloadChanges()...)...) {
 		got = append(got, change.What)
 	}
 	crash := s.base.Schedule[0].String()
