@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"schism/checker/textfile"
 	"schism/nemesis"
 	"schism/raft"
 	"schism/scenarios/harness"
@@ -62,7 +63,9 @@ func madeFrom(table []*Scenario, inputs []any) {
 
 // ParseCase reads a case of a scenario in [All] from the text that Case.Text writes. The text may be edited by hand.
 // The operations of the workload are read when the case is run, since only the system can parse them.
-func ParseCase(data []byte) (*Case, error) { return harness.ParseCase(data, Table(All).findSaved) }
+func ParseCase(data []byte) (*Case, error) {
+	return harness.ParseCase(textfile.Decode(data), Table(All).findSaved)
+}
 
 // Find returns the scenario in [All] with the given name. The error suggests similar names.
 //

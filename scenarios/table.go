@@ -9,6 +9,7 @@ import (
 	"strings"
 	"unicode"
 
+	"schism/checker/textfile"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/cases/pagename"
 	"schism/scenarios/internal/failure/corpus"
@@ -165,7 +166,9 @@ func (t Table) Comparisons() []Comparison {
 }
 
 // ParseCase reads the text of a case of a scenario of t.
-func (t Table) ParseCase(data []byte) (*Case, error) { return harness.ParseCase(data, t.findOfCase) }
+func (t Table) ParseCase(data []byte) (*Case, error) {
+	return harness.ParseCase(textfile.Decode(data), t.findOfCase)
+}
 
 // ReadCase reads the case in a file. Its scenario must be one of t, a default one that t leaves out, or one of the
 // teaching page.

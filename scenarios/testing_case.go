@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"schism/checker/textfile"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/cases/brief"
 	"schism/scenarios/internal/failure/corpus"
@@ -129,7 +130,7 @@ func (c *caseTest) saveAgain(k *CorpusCase) error {
 	for _, line := range style.Warnings(r) {
 		logf(c.t, "%s: %s", k.File, line)
 	}
-	return wholefile.Replace(k.File, k.Case.Rewrite(old))
+	return wholefile.Replace(k.File, k.Case.Rewrite(textfile.Decode(old)))
 }
 
 // message returns the message about a conclusion with the given effect, and logs the limits of a pass. The lines of

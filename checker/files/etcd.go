@@ -82,7 +82,7 @@ func (j *job) readWatches() (all []record.Watch, err error) {
 		if err != nil {
 			return nil, err
 		}
-		watched, err := record.ReadWatches(&meteredReader{from: file, job: j})
+		watched, err := record.ReadWatches(&fileText{file: &meteredReader{from: file, job: j}})
 		if file.Close(); err != nil {
 			return nil, atLine(name, err)
 		}

@@ -71,7 +71,7 @@ func judgeStore(j *job, r io.Reader) (*Result, error) {
 	if err != nil {
 		return nil, atLine(j.source, err)
 	}
-	h, err := store.Read(bytes.NewReader(text))
+	h, err := store.Read(&fileText{file: bytes.NewReader(text)})
 	if err != nil {
 		return nil, fmt.Errorf("%w%s", atLine(j.source, err), adviceOnOutsideHistory(j.Model, text))
 	}

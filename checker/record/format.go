@@ -1,6 +1,7 @@
 package record
 
 import (
+	"bufio"
 	"bytes"
 	"cmp"
 	"io"
@@ -55,8 +56,8 @@ type file struct {
 
 // readFile reads the file r. The first line that belongs to a format decides the format of the file.
 func (f *file) readFile(r io.Reader) error {
-	text, err := decoded(r)
-	if err != nil {
+	text := bufio.NewReaderSize(r, window)
+	if _, err := text.Peek(1); err != nil && err != io.EOF { // such an error belongs to no line
 		return err
 	}
 	f.from = text

@@ -14,9 +14,9 @@
 // A file is read again from its beginning if a late line changes the mapping. If the reader is no io.Seeker, that is
 // possible within its first 64 MB; beyond, the error names the mapping.
 //
-// Files may be packed by gzip, be in UTF-16 with a byte order mark, and have any line ends or a title before the data.
-// An ambiguous file is refused, with the line, the cause and a remedy. The size of an operation, its nesting and the
-// size of a file are bounded.
+// Files may have any line ends, and a title before the data. Package files undoes gzip, UTF-16 and a byte order mark.
+// An ambiguous file is refused, with the line, the cause and a remedy. The size of an operation and its nesting are
+// bounded.
 //
 // A file may contain comments that begin with ";", "//" or "# ". Its operations may be wrapped in a list, as in
 // {"history": [...]} or (def h [...]). Calls and returns may be on separate lines, and Go's omitempty may have left

@@ -2,12 +2,10 @@ package record
 
 import (
 	"bytes"
-	"compress/gzip"
 	goflag "flag"
 	"fmt"
 	"strings"
 	"testing"
-	"unicode/utf16"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -104,24 +102,8 @@ func TestReadKeepsValuesInLatin1Apart(t *testing.T) {
 	}
 }
 
-// TestReadTakesFilesAsTheyAreSaved reads one history in different encodings.
-func TestReadTakesFilesAsTheyAreSaved(t *testing.T) {
-	wide := func(big bool, text string) (b []byte) {
-		for _, unit := range utf16.Encode([]rune(text)) {
-			if big {
-				unit = unit<<8 | unit>>8
-			}
-			b = append(b, byte(unit), byte(unit>>8))
-		}
-		return b
-	}
-	var packed bytes.Buffer
-	z := gzip.NewWriter(&packed)
-	z.Write([]byte("\ufeff" + edn))
-	z.Close()
+func TestReadTakesAnyLineEnds(t *testing.T) {
 	for name, file := range map[string][]byte{
-		"UTF-8 with a mark": []byte("\ufeff" + edn), "gzip": packed.Bytes(),
-		"UTF-16": wide(false, "\ufeff"+edn), "UTF-16, big-endian": wide(true, "\ufeff"+edn),
 		"CRLF": []byte(strings.ReplaceAll(edn, "\n", "\r\n")),
 		"CR":   []byte(strings.ReplaceAll(edn, "\n", "\r")),
 	} {
@@ -153,7 +135,6 @@ func TestReadExplainsErrors(t *testing.T) {
 			`1: want the outcome ok, failed or unknown, not "good"; ` +
 				"a word of outcome means ok, missing, refused, failed or unknown; add --fields outcome.good=MEANING"},
 		{`{"client": 1, "call": 1, "input": "` + strings.Repeat("x", maxEntry), "1: want operations of at most 16 MB"},
-		{"\x1f\x8bxx", "want a file that gzip can unpack: unexpected EOF"},
 	} {
 		if _, err := Read(strings.NewReader(test.file)); err == nil || err.Error() != test.want {
 			t.Errorf("%.60q: got the error %v, want %s", test.file, err, test.want)

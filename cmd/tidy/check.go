@@ -37,6 +37,7 @@ func checkModule(m *module, exceptions []exception) []finding {
 	}
 	c.checkPackages()
 	c.checkOneFile()
+	c.checkBelow()
 	c.checkTopLevel()
 	c.checkExceptions()
 	slices.SortStableFunc(c.findings, func(a, b finding) int {

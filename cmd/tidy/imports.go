@@ -15,6 +15,8 @@ type library struct {
 	testsOnly bool
 	// oneFile lets each of its packages be imported by one file only.
 	oneFile bool
+	// notBelow lists packages that must not depend on it, even through others.
+	notBelow []string
 }
 
 // libraries is the table of all that is not the project's own.
@@ -26,9 +28,12 @@ var libraries = []library{
 	{path: "golang.org/x/exp", dirs: []string{"scenarios", "cmd"}, oneFile: true},
 	{path: "github.com/spf13/cobra", dirs: []string{"cmd"}},
 	{path: "github.com/spf13/pflag", dirs: []string{"cmd"}},
-	{path: "golang.org/x/sys", dirs: []string{"scenarios/programs/internal/child"}},
-	{path: "golang.org/x/net/http2/hpack", dirs: []string{"scenarios/programs/internal/decode"}},
-	{path: "golang.org/x/text", dirs: []string{"checker/textfile"}},
+	// Servers often require newer versions of these three. Go then compiles again all that depends on them.
+	{path: "golang.org/x/sys", dirs: []string{"scenarios/programs/internal/child"}, notBelow: []string{"scenarios"}},
+	{path: "golang.org/x/net/http2/hpack", dirs: []string{"scenarios/programs/internal/decode"},
+		notBelow: []string{"scenarios"}},
+	{path: "golang.org/x/text", dirs: []string{"checker/textfile"}, notBelow: []string{"checker/record",
+		"scenarios/harness", "scenarios/programs", "scenarios/tool/page", internal + "failure/shrink"}},
 	{path: "golang.org/x/mod", dirs: []string{"cmd", "scenarios/tool/gotool"}},
 	{path: "golang.org/x/tools/cover", dirs: []string{"scenarios/programs/gotest"}},
 	{path: "golang.org/x/term", dirs: []string{"cmd"}},
@@ -104,6 +109,36 @@ func (c *checker) checkOneFile() {
 				first[p] = f
 			} else {
 				c.at(f, spec.Pos(), ruleOneFile, p+" is imported by "+first[p].path+" already")
+			}
+		}
+	}
+}
+
+// checkBelow finds the imports through which a package depends on a library that must not be below it.
+func (c *checker) checkBelow() {
+	files := map[string][]*file{}
+	for _, f := range c.module.files {
+		if f.syntax != nil && !f.test && !f.nested {
+			files[f.dir] = append(files[f.dir], f)
+		}
+	}
+
+	for _, l := range libraries {
+		for _, top := range l.notBelow {
+			seen := map[string]bool{top: true}
+			for queue := slices.Clone(files[top]); len(queue) > 0; queue = queue[1:] {
+				f := queue[0]
+				for _, spec := range f.syntax.Imports {
+					p := importPath(spec)
+					dir, ours := c.module.inModule(p)
+					switch {
+					case ours && within(dir, l.dirs...):
+						c.at(f, spec.Pos(), ruleThirdParty, p+" makes "+top+" depend on "+l.path)
+					case ours && !seen[dir]:
+						seen[dir] = true
+						queue = append(queue, files[dir]...)
+					}
+				}
 			}
 		}
 	}

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"schism/scenarios/internal/cases/casefiles"
+	"schism/scenarios/internal/cases/casetext"
 	"schism/sim/printable"
 )
 
@@ -64,7 +64,7 @@ func (a archive) checkNames() error {
 
 // archived returns the files of an archive by name.
 func archived(data []byte) (files archive, err error) {
-	a, err := casefiles.Parse(data, respellMarker)
+	a, err := casetext.Parse(data, respellMarker)
 	if err != nil {
 		return nil, fmt.Errorf("case: %w", err)
 	}

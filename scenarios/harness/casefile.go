@@ -8,7 +8,7 @@ import (
 	"github.com/rogpeppe/go-internal/txtar"
 
 	"schism/nemesis"
-	"schism/scenarios/internal/cases/casefiles"
+	"schism/scenarios/internal/cases/casetext"
 	"schism/scenarios/internal/cases/experiment"
 	"schism/scenarios/internal/cases/runname"
 	"schism/scenarios/internal/faults/classify"
@@ -26,7 +26,7 @@ const Simulator = 3
 
 // MaxCaseBytes is the size of the longest case that ParseCase reads, in bytes. A case may hold its faults four times:
 // as a script and as a schedule, for its own run and for the original one.
-const MaxCaseBytes = casefiles.MaxBytes
+const MaxCaseBytes = casetext.MaxBytes
 
 // maxPins is the greatest number of pins in a case. maxShownCheckpoints is the greatest number of checkpoints that a
 // case prints.
@@ -53,7 +53,7 @@ func (c *Case) Text() []byte {
 	a := &txtar.Archive{Comment: []byte(runname.OfCase(c.Scenario.Name) + ": " + c.title() + "\n")}
 	a.Files = c.inputFiles("", c.head())
 	if c.Story != "" {
-		a.Files = append(a.Files, txtar.File{Name: fileStory, Data: casefiles.Prose(unitsInASCII(c.Story))})
+		a.Files = append(a.Files, txtar.File{Name: fileStory, Data: casetext.Prose(unitsInASCII(c.Story))})
 	}
 	if c.Guard != nil {
 		a.Files = append(a.Files, c.guardFiles()...)
@@ -228,9 +228,9 @@ func WholeDisk(d sim.DiskProfile) nemesis.SetDisk {
 	return nemesis.SetDisk{Target: nemesis.Everyone, Disk: d, None: ^nemesis.DiskFields(0)}
 }
 
-// ParseCase reads the text of a case, as [Case.Text] writes it. find returns the scenario of the given name; its error
-// becomes that of ParseCase. The operations of the workload are read when the case is run, since only the system can
-// parse them. To read cases of schism's own scenarios, use scenarios.ParseCase.
+// ParseCase reads the text of a case in UTF-8, as [Case.Text] writes it. find returns the scenario of the given name;
+// its error becomes that of ParseCase. The operations of the workload are read when the case is run, since only the
+// system can parse them. To read cases of schism's own scenarios, use scenarios.ParseCase.
 //
 // If System.Startup has changed since the case was saved, the times of its faults move by the same amount.
 func ParseCase(data []byte, find func(name string) (*Scenario, error)) (*Case, error) {
@@ -240,7 +240,7 @@ func ParseCase(data []byte, find func(name string) (*Scenario, error)) (*Case, e
 		return today, err
 	})
 	if err != nil {
-		return nil, casefiles.WithEncoding(err, data)
+		return nil, casetext.WithEncoding(err, data)
 	}
 	c.followStartup(today.System.Startup)
 	return c, nil
@@ -339,7 +339,7 @@ func (c *Case) parseInputs(files archive, of *Case, find func(name string) (*Sce
 	}
 	if files.hasAny(dir + fileInterruptions) {
 		c.Interruptions = []string{} // with nil, the seed would draw them
-		for _, line := range casefiles.Lines(files.take(dir + fileInterruptions).text) {
+		for _, line := range casetext.Lines(files.take(dir + fileInterruptions).text) {
 			c.Interruptions = append(c.Interruptions, line)
 		}
 	}
@@ -356,7 +356,7 @@ func (c *Case) parseInputs(files archive, of *Case, find func(name string) (*Sce
 // parsePins reads one pin from each line.
 func parsePins(text string) ([]sim.Pin, error) {
 	var pins []sim.Pin
-	for number, line := range casefiles.Lines(text) {
+	for number, line := range casetext.Lines(text) {
 		p, err := sim.ParsePin(line)
 		if err != nil {
 			return nil, fmt.Errorf("case: line %d: %w", number, err)

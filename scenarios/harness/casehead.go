@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"schism/nemesis"
-	"schism/scenarios/internal/cases/casefiles"
+	"schism/scenarios/internal/cases/casetext"
 	"schism/sim"
 	"schism/sim/printable"
 )
@@ -22,7 +22,7 @@ var (
 // parseHead reads the text that Case.head writes, or, if find is nil, that of Case.parameters.
 func (c *Case) parseHead(text string, find func(name string) (*Scenario, error)) error {
 	seen := map[string]bool{"schema": find == nil, "scenario": find == nil}
-	for number, line := range casefiles.Lines(text) {
+	for number, line := range casetext.Lines(text) {
 		word, value := cutWord(line)
 		word = strings.ToLower(word)
 		read, known := headWords[word]

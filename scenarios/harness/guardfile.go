@@ -9,7 +9,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/txtar"
 
-	"schism/scenarios/internal/cases/casefiles"
+	"schism/scenarios/internal/cases/casetext"
 	"schism/scenarios/internal/clients/checklist"
 	"schism/sim"
 	"schism/sim/printable"
@@ -97,7 +97,7 @@ func parseElections(value string) (times []time.Duration, _ error) {
 func (c *Case) guardFiles() []txtar.File {
 	var files []txtar.File
 	if g := c.Guard; g.Story != "" && c.Expect != g.Violation {
-		files = append(files, txtar.File{Name: fileFailure, Data: casefiles.Prose(unitsInASCII(g.Story))})
+		files = append(files, txtar.File{Name: fileFailure, Data: casetext.Prose(unitsInASCII(g.Story))})
 	}
 	if o := c.Guard.Original; o != nil {
 		files = append(files, o.inputFiles(originalDir, o.parameters(c.omissible()))...)

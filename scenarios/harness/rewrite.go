@@ -10,7 +10,7 @@ import (
 	"github.com/rogpeppe/go-internal/txtar"
 
 	"schism/nemesis"
-	"schism/scenarios/internal/cases/casefiles"
+	"schism/scenarios/internal/cases/casetext"
 	"schism/scenarios/internal/cases/runname"
 	"schism/sim"
 )
@@ -20,7 +20,7 @@ import (
 // same. Remarks whose file is gone move to the opening comment. If old is not a valid case, that holds for all remarks.
 func (c *Case) Rewrite(old []byte) []byte {
 	now := txtar.Parse(c.Text())
-	a, err := casefiles.Parse(old, respellMarker)
+	a, err := casetext.Parse(old, respellMarker)
 	if err != nil {
 		a = &txtar.Archive{Comment: []byte(withRemarks(string(old), ""))}
 	}

@@ -8,7 +8,7 @@ import (
 	"time"
 	"unicode"
 
-	"schism/scenarios/internal/cases/casefiles"
+	"schism/scenarios/internal/cases/casetext"
 	"schism/sim"
 	"schism/sim/printable"
 	"schism/sim/recipe"
@@ -64,7 +64,7 @@ func (w Workload) Clone() Workload {
 func ParseWorkload(text string) (Workload, error) {
 	var w Workload
 	count := 0
-	for number, line := range casefiles.Lines(text) {
+	for number, line := range casetext.Lines(text) {
 		client, operation := cutWord(line)
 		id, ok := sim.ParseNodeID(strings.ToLower(client))
 		if pause, rest := cutWord(operation); rest != "" && isPause(pause) {

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"schism/checker/reference"
+	"schism/checker/textfile"
 	"schism/scenarios"
 	"schism/scenarios/harness"
 	"schism/scenarios/tool"
@@ -170,7 +171,7 @@ func (p *program) saveCase(c *cobra.Command, kept *scenarios.Case, arg string, o
 			p.again("replay", target.name))
 		return exitViolation
 	}
-	file, err := target.write(kept.Rewrite(old))
+	file, err := target.write(kept.Rewrite(textfile.Decode(old)))
 	if err != nil {
 		return err
 	}

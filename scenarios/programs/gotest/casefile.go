@@ -11,7 +11,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/txtar"
 
-	"schism/scenarios/internal/cases/casefiles"
+	"schism/scenarios/internal/cases/casetext"
 	"schism/scenarios/internal/cases/sites"
 	"schism/scenarios/internal/faults/interruptions"
 	"schism/scenarios/programs/internal/node"
@@ -128,7 +128,7 @@ func (c *caseFile) text() []byte {
 	a := &txtar.Archive{Comment: []byte("A case of schism test.\n")}
 	a.Files = append(a.Files, txtar.File{Name: fileCase, Data: []byte(strings.Join(lines, "\n"))})
 	if c.story != "" {
-		a.Files = append(a.Files, txtar.File{Name: fileStory, Data: casefiles.Prose(c.story)})
+		a.Files = append(a.Files, txtar.File{Name: fileStory, Data: casetext.Prose(c.story)})
 	}
 	a.Files = append(a.Files, c.others...)
 	return txtar.Format(a)
@@ -169,8 +169,8 @@ func unquoteIfNeeded(value string) (string, error) {
 
 // parseCase reads a case. An error begins with the number of its line.
 func parseCase(data []byte) (*caseFile, error) {
-	a, err := casefiles.Parse(data, nil)
-	if e, ok := errors.AsType[*casefiles.LineError](err); ok {
+	a, err := casetext.Parse(data, nil)
+	if e, ok := errors.AsType[*casetext.LineError](err); ok {
 		return nil, fmt.Errorf("%d: %s", e.Line, e.Reason)
 	}
 	first := 1 + bytes.Count(a.Comment, []byte("\n"))

@@ -6,8 +6,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-
-	"github.com/rogpeppe/go-internal/txtar"
 )
 
 func TestListLeavesOutHiddenAndOtherFiles(t *testing.T) {
@@ -24,33 +22,18 @@ func TestListLeavesOutHiddenAndOtherFiles(t *testing.T) {
 	}
 }
 
-func TestParseUndoesEditorsAndRefusesConflicts(t *testing.T) {
+func TestFilesInUTF16AreReadAndRecognized(t *testing.T) {
 	const plain = "title\n-- case --\nseed 1\n"
 	wide := "\xff\xfe" + strings.Join(strings.Split(plain, ""), "\x00") + "\x00"
-	for text, want := range map[string]string{
-		"\ufefftitle\r\n-- case -- \t\r\nseed 1": plain,
-		"title\r-- case --\rseed 1\r":            plain,
-		wide:                                     plain,
-		plain + "=======\n>>>>>>> a log\n":       plain + "=======\n>>>>>>> a log\n",
-		"\n<<<<<<< HEAD\n" + plain + "=======\n>>>>>>> other\n": "line 2: a merge has left a conflict here",
-		plain + "-- -- \n": "line 4: a file of the archive has no name",
-	} {
-		a, err := Parse([]byte(text), nil)
-		got := fmt.Sprint(err)
-		if err == nil {
-			got = string(txtar.Format(a))
-		}
-		if got != want {
-			t.Errorf("%q: got %q, want %q", text, got, want)
-		}
+	file := filepath.Join(t.TempDir(), "a.txt")
+	if err := os.WriteFile(file, []byte(wide), 0o666); err != nil {
+		t.Fatal(err)
 	}
-}
 
-func FuzzParse(f *testing.F) {
-	f.Add([]byte("title\r\n-- case -- \r\n<<<<<<<\n--  --\n"))
-	f.Fuzz(func(t *testing.T, data []byte) {
-		if a, err := Parse(data, nil); (a == nil) == (err == nil) {
-			t.Error(a, err)
-		}
-	})
+	if got, err := Read(file); err != nil || string(got) != plain {
+		t.Errorf("got %q, %v", got, err)
+	}
+	if skipped := ListSkipped(filepath.Dir(file)); len(skipped) != 1 {
+		t.Errorf("skipped %v, want the misnamed case", skipped)
+	}
 }

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"schism/nemesis"
-	"schism/scenarios/internal/cases/casefiles"
+	"schism/scenarios/internal/cases/casetext"
 	"schism/scenarios/internal/cases/scheduletext"
 	"schism/scenarios/internal/faults/classify"
 	"schism/sim"
@@ -29,13 +29,13 @@ const example = "2s crash n1; 5s restart n1"
 // Script is a schedule that a user has written. It has at least one entry, and need not undo its faults.
 type Script nemesis.Schedule
 
-// Parse is [scheduletext.Parse] for a script. The text may be in any encoding that a case file may have.
+// Parse is [scheduletext.Parse] for a script. The text may have any line ends.
 func Parse(text string, names *nemesis.Names) (Script, error) {
 	if len(text) > nemesis.MaxScheduleBytes {
 		return nil, fmt.Errorf("the faults have more than %d bytes", nemesis.MaxScheduleBytes)
 	}
 
-	schedule, err := scheduletext.Parse(casefiles.Text([]byte(text)), names)
+	schedule, err := scheduletext.Parse(casetext.Plain(text), names)
 	script := Script(schedule)
 	switch {
 	case err != nil:

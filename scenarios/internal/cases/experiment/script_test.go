@@ -4,21 +4,12 @@ import (
 	"strings"
 	"testing"
 	"time"
-	"unicode/utf16"
 
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 
 	"schism/nemesis"
 )
-
-func inUTF16(text string) string {
-	data := []byte{0xff, 0xfe}
-	for _, unit := range utf16.Encode([]rune(text)) {
-		data = append(data, byte(unit), byte(unit>>8))
-	}
-	return string(data)
-}
 
 func TestParseReadsFilesAsPeopleSaveThem(t *testing.T) {
 	const want = "2s crash n1; 5s restart n1"
@@ -28,7 +19,6 @@ func TestParseReadsFilesAsPeopleSaveThem(t *testing.T) {
 		{"comment", "# first; 1s wipe n1\n2s crash n1 # then; 3s wipe n1\n5s restart n1;#; 6s wipe n1"},
 		{"Windows", "\xef\xbb\xbf# a; b\r\n2s crash n1\r\n5s restart n1\r\n"},
 		{"carriage returns", "2s crash n1 # a\r5s restart n1"},
-		{"UTF-16", inUTF16("2s crash n1 # é; 3s wipe n1\r\n5s restart n1")},
 		{"no-break spaces", "2s crash n1\u00a0# a; 3s wipe n1\n5s restart n1\u00a0# a; 6s wipe n1"},
 	} {
 		t.Run(test.name, func(t *testing.T) {

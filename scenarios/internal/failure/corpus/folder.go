@@ -8,6 +8,7 @@ import (
 
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/cases/casefiles"
+	"schism/scenarios/internal/cases/casetext"
 )
 
 // This file chooses the cases for which a caller answers. A test of one scenario answers only for the cases of that
@@ -40,7 +41,7 @@ func ScenariosOfFile(file string) (names []string) {
 		return []string{name}
 	}
 	data, _ := casefiles.Read(file) // a file that cannot be read names no scenario
-	for _, m := range scenarioLine.FindAllStringSubmatch(casefiles.Text(data), -1) {
+	for _, m := range scenarioLine.FindAllStringSubmatch(casetext.Plain(string(data)), -1) {
 		names = append(names, m[1])
 	}
 	return names
