@@ -88,7 +88,10 @@ func (p *program) newInit() *cobra.Command {
 			} else if err == nil {
 				err = s.write(dir)
 			}
-			if err != nil {
+			if unshared, ok := errors.AsType[unsharedError](err); ok {
+				p.warn(c, dir, "cannot import the server's packages yet; after you add such an import, run "+
+					"go mod tidy there\n"+unshared.Error())
+			} else if err != nil {
 				return err
 			}
 			if module == "" && builtFrom() == "" {

@@ -22,7 +22,7 @@ import (
 )
 
 // writeModule creates the directory dir with a module that tests the main package in server. from is the value of the
-// flag. If that fails, dir is removed again.
+// flag. If that fails, dir is removed again, unless the error is an [unsharedError].
 //
 // A library needs such a module. If its own go.mod required schism, its users could not tidy their modules, since Go
 // cannot download schism. The requirement could also raise the library's go line, which can change its behaviour.
@@ -45,7 +45,7 @@ func (s starter) writeModule(c *cobra.Command, dir, server, from string) (err er
 		return err
 	}
 	defer func() {
-		if err != nil {
+		if _, isUsable := errors.AsType[unsharedError](err); err != nil && !isUsable {
 			err = errors.Join(err, os.RemoveAll(dir))
 		}
 	}()
@@ -172,8 +172,7 @@ func asPrivate(ctx context.Context, dir, path string) (env []string, _ error) {
 	return env, nil
 }
 
-// require writes the files of a module in dir that depends on schism. Once a file imports a package of the server,
-// go mod tidy finds that too.
+// require writes the files of a module in dir that depends on schism and on the server.
 func (s moduleSource) require(ctx context.Context, dir string, server serverModule) error {
 	env := []string{"GOWORK=off", "GOFLAGS=-mod=mod"}
 	replacement := s.path + "@" + s.version
@@ -201,7 +200,10 @@ func (s moduleSource) require(ctx context.Context, dir string, server serverModu
 	if err == nil && workspace != "" && workspace != "off" {
 		_, err = goOutput(ctx, dir, []string{"GOWORK=" + filepath.Join(realPath(dir), "go.work")}, "work", "init", ".")
 	}
-	return err
+	if err != nil {
+		return err
+	}
+	return server.share(ctx, dir, env)
 }
 
 // goOutput runs the go command in dir, with further variables, and returns its output.

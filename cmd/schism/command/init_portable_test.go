@@ -60,7 +60,11 @@ func TestInitDownloadsFromEachKindOfHost(t *testing.T) {
 func TestNewModuleIsTidyAndCanBeVendored(t *testing.T) {
 	dir := newServerModule(t)
 	writeIn(t, dir, ".gitignore", "vendor/\nbuild/\ncoverage.*\nschism\n*.txt\n")
-	expect(t, dir, initModule+" && go mod tidy -C simulation -diff", 0)
+	expect(t, dir, initModule, 0)
+
+	// No file imports the server's module yet. Apart from that requirement, the module is tidy.
+	expect(t, dir, "cp -R simulation copy && go mod edit -C copy -droprequire shelf && "+
+		"go mod tidy -C copy -diff && rm -r copy", 0)
 	expect(t, dir, "go mod vendor -C simulation && "+commitAll, 0)
 
 	// At this depth, the path in go.mod no longer leads to schism.
