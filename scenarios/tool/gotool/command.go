@@ -6,7 +6,9 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"os"
 	"os/exec"
+	"slices"
 	"strings"
 )
 
@@ -14,8 +16,21 @@ import (
 func Go(ctx context.Context, dir string, env []string, args ...string) *exec.Cmd {
 	cmd := exec.CommandContext(ctx, "go", args...)
 	cmd.Dir = dir
-	cmd.Env = append(cmd.Environ(), env...)
+	cmd.Env = slices.Concat(cmd.Environ(), BuildEnv(args), env)
 	return cmd
+}
+
+// BuildEnv returns the variables that speed up a go command with the given arguments: the compiler and the linker
+// collect no garbage until they use 1 GiB. It returns nil unless the command only builds, since a test or a program
+// that the go command runs would inherit the variables.
+func BuildEnv(args []string) []string {
+	onlyBuilds := len(args) > 1 && (args[0] == "build" || args[0] == "test" && args[1] == "-c")
+	// The two values work only as a pair. With the user's GOMEMLIMIT=off, for example, nothing would be collected.
+	isSetByUser := os.Getenv("GOGC") != "" || os.Getenv("GOMEMLIMIT") != ""
+	if !onlyBuilds || isSetByUser {
+		return nil
+	}
+	return []string{"GOGC=off", "GOMEMLIMIT=1GiB"}
 }
 
 // Output runs cmd, and returns its standard output. If the command fails with messages, these are the error.

@@ -2,6 +2,7 @@ package gotool
 
 import (
 	"os"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -18,5 +19,28 @@ func TestErrorHasTheMessagesOfItsCommand(t *testing.T) {
 	err := Decode(Go(t.Context(), "", nil, "env", "-nonsense"), new(any))
 	if err == nil || !strings.HasPrefix(err.Error(), "go env: ") || !strings.Contains(err.Error(), "-nonsense") {
 		t.Errorf("the error is %v", err)
+	}
+}
+
+func TestOnlyBuildsPutOffGarbageCollection(t *testing.T) {
+	for _, tt := range []struct{ args, gogc, limit, want string }{
+		{"build .", "", "", "GOGC=off GOMEMLIMIT=1GiB"},
+		{"test -c .", "", "", "GOGC=off GOMEMLIMIT=1GiB"},
+		{"test . -args -c", "", "", "GOGC= GOMEMLIMIT="},
+		{"run . build", "", "", "GOGC= GOMEMLIMIT="},
+		{"build .", "50", "", "GOGC=50 GOMEMLIMIT="},
+		{"build .", "", "off", "GOGC= GOMEMLIMIT=off"},
+	} {
+		t.Run(tt.args+" "+tt.gogc+tt.limit, func(t *testing.T) {
+			t.Setenv("GOGC", tt.gogc)
+			t.Setenv("GOMEMLIMIT", tt.limit)
+
+			env := Go(t.Context(), "", nil, strings.Fields(tt.args)...).Environ()
+			for want := range strings.FieldsSeq(tt.want) {
+				if !slices.Contains(env, want) {
+					t.Errorf("the command lacks %s", want)
+				}
+			}
+		})
 	}
 }

@@ -48,6 +48,6 @@ func (t *toolchain) command(args ...string) *exec.Cmd {
 	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) }
 	cmd.Dir = t.dir
 	cmd.Env = append(cmd.Environ(), "GOROOT="+t.GOROOT, "GOTOOLCHAIN=local", "GOOS=linux", "CGO_ENABLED=0")
-	cmd.Env = append(cmd.Env, t.env...)
+	cmd.Env = slices.Concat(cmd.Env, gotool.BuildEnv(args), t.env)
 	return cmd
 }
