@@ -28,7 +28,7 @@ var All = listed(raftkv.RaftKVScenarios, raftkv.EtcdScenarios, raftkv.EtcdRecipe
 // listed returns one table with the scenarios of all lists.
 func listed(lists ...[]*harness.Scenario) []*harness.Scenario {
 	all := slices.Concat(lists...)
-	asListed = make([]Scenario, 0, len(all))
+	asListed := make([]Scenario, 0, len(all)) // copies, since a test may replace the functions of a scenario
 	for _, s := range all {
 		s.Weight = usual.WeightOf(s)
 		s.Equip(usual.Tools, true)
@@ -37,19 +37,14 @@ func listed(lists ...[]*harness.Scenario) []*harness.Scenario {
 		s.System.HarmOnly = s.Mutant() // also for a copy without Finds
 		asListed = append(asListed, *s)
 	}
-	return all
-}
 
-// asListed holds copies of the scenarios in [All], before any test could replace their functions.
-var asListed []Scenario
-
-// Tests share the results of cases on the built-in scenarios, and on systems that have borrowed their parts.
-func init() {
+	// Tests share the results of cases on these scenarios, and on systems that have borrowed their parts.
 	plaindata.Late(func() {
 		for _, s := range asListed {
 			plaindata.Made(harness.Essence(&s), []any{s.Name})
 		}
 	})
+	return all
 }
 
 // madeFrom declares that the scenarios of a table have been made from the given inputs alone.

@@ -24,7 +24,7 @@ func TestLateDeclarationsRunOnlyForAKeyThatDependsOnThem(t *testing.T) {
 		{[]any{own, func() {}}, false, 1},
 	} {
 		if _, isPlain := KeyOf(step.values); isPlain != step.isPlain || calls != step.calls {
-			t.Errorf("%v: plain %t after %d calls, want %t after %d", step.values, isPlain, calls, step.isPlain, step.calls)
+			t.Errorf("got plain %t after %d calls, want %+v", isPlain, calls, step)
 		}
 	}
 	origins.Clear()
