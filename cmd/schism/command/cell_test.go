@@ -98,8 +98,8 @@ func (c *cell) misbehave() {
 // block stands for an endless loop, and takes no CPU time.
 func (c *cell) block() { select {} }
 
-// cells has a scenario for each flaw.
-var cells = func() (table scenarios.Table) {
+// cells has a scenario for each flaw. It is made on demand, since most of the many child processes do not need it.
+var cells = sync.OnceValue(func() (table scenarios.Table) {
 	for flaw := range strings.FieldsSeq("sound lose text bystander culprit fatal exit overflow hang tire nap await") {
 		s := scenarios.Usual("cell", scenarios.System{
 			Server:  func(sim.NodeID, []sim.NodeID) sim.Machine { return &cell{flaw: flaw} },
@@ -125,17 +125,17 @@ var cells = func() (table scenarios.Table) {
 	misplanned.Name = "cell/misplanned"
 	misplanned.Plan = nemesis.Script(nemesis.Schedule{{Do: nemesis.Crash{Target: nemesis.Nodes(sim.Server(9))}}})
 	return append(table, &misplanned)
-}()
+})
 
 // TestCell has the tests of a user, which other tests run in a new process.
 func TestCell(t *testing.T) {
 	if os.Getenv("CELL") == "" {
 		t.Skip("only for other tests")
 	}
-	for _, s := range cells {
+	for _, s := range cells() {
 		t.Run(s.Name, func(t *testing.T) { t.Parallel(); scenarios.Hunt(t, s) })
 	}
-	fatal := cells.Must("cell/fatal")
+	fatal := cells().Must("cell/fatal")
 	t.Run("rapid", func(t *testing.T) { rapidtest.Check(t, fatal) })
 	t.Run("drawn", func(t *testing.T) {
 		rapidtest.CheckCases(t, fatal, rapid.Map(rapid.Uint64(), func(seed uint64) *scenarios.Case {
@@ -149,7 +149,7 @@ func TestSchism(t *testing.T) {
 	if os.Getenv("CELL") == "" {
 		t.Skip("only for other tests")
 	}
-	if Run(cells, flag.Args(), os.Stdout, os.Stderr) != 0 {
+	if Run(cells(), flag.Args(), os.Stdout, os.Stderr) != 0 {
 		t.Fail()
 	}
 }

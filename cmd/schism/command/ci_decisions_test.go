@@ -85,7 +85,7 @@ func writeFile(t *testing.T, name string, data []byte) {
 }
 
 func TestPageOfAnEarlierRunIsReplaced(t *testing.T) {
-	g := guardFor(t, mine...)
+	g := guardFor(t, mine()...)
 	if g.hasArtifacts() {
 		t.Error("a run without failures needs a page")
 	}
@@ -172,7 +172,7 @@ func TestCorpusRefusesNamesThatWouldActOnReports(t *testing.T) {
 		t.Skip("files cannot have such names here")
 	}
 	for _, name := range []string{"a\nb.txtar", "a\x1bb.txtar"} {
-		g := guardFor(t, mine...)
+		g := guardFor(t, mine()...)
 		g.corpus = t.TempDir()
 		writeFile(t, filepath.Join(g.corpus, name), nil)
 		if err := g.readCorpus(); err == nil {

@@ -25,7 +25,7 @@ func (s *signalling) Write(p []byte) (int, error) {
 }
 
 func TestLongHuntAnnouncesEachViolationOnce(t *testing.T) {
-	p := newProgram(mine, "mine")
+	p := newProgram(mine(), "mine")
 	p.logEvery = time.Millisecond
 	stderr := &signalling{"mine: found: bug; replay: mine run a --seed 3\n", make(chan struct{})}
 	var o scenarios.HuntOptions

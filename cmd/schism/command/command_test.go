@@ -24,8 +24,8 @@ var schism = &program{table: scenarios.All, name: builtInName, start: builtInSta
 func TestMain(m *testing.M) {
 	testscript.Main(m, map[string]func(){
 		"schism":    schism.main,
-		"cell":      func() { mainWithoutProgress(cells) },
-		"mine":      func() { mainWithoutProgress(mine) },
+		"cell":      func() { mainWithoutProgress(cells()) },
+		"mine":      func() { mainWithoutProgress(mine()) },
 		"installed": func() { Main(scenarios.All...) },
 	})
 }

@@ -7,7 +7,7 @@ import (
 )
 
 func TestForwardedCallBlamesTheOperandThatIsWrong(t *testing.T) {
-	p := newProgram(cells, "cell")
+	p := newProgram(cells(), "cell")
 	for line, want := range map[string]string{
 		"list raft/kv/calm nosuch":       `unknown scenario "nosuch"`,
 		"hunt raft/... cell/sound x/...": `no scenario matches "x/..."`,

@@ -12,7 +12,7 @@ import (
 
 func TestKnownFindingsAndIdleTriggersAreReported(t *testing.T) {
 	t.Chdir(t.TempDir())
-	table := scenarios.Table(mine).WithKnown(scenarios.KnownFinding{ID: "linearizability", Reason: "issue 12"})
+	table := scenarios.Table(mine()).WithKnown(scenarios.KnownFinding{ID: "linearizability", Reason: "issue 12"})
 	table[0].Plan = nemesis.Merge(table[0].Plan, scenarios.Scripted("0s after compacted crash n1"))
 	const (
 		known = `known: mine/register seed \d+: linearizability: issue 12 \(\d+ runs\)`
@@ -38,7 +38,7 @@ func TestKnownFindingsAndIdleTriggersAreReported(t *testing.T) {
 
 func TestCIListsFewIdleTriggers(t *testing.T) {
 	t.Chdir(t.TempDir())
-	s := *mine[0]
+	s := *mine()[0]
 	for _, mark := range strings.Fields("a b c d e f g") {
 		s.Plan = nemesis.Merge(s.Plan, scenarios.Scripted("0s after mark-"+mark+" crash n1"))
 	}

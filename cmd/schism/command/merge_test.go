@@ -22,7 +22,7 @@ import (
 // mixedTable returns a table with new and known violations, mutants, unreached marks and faults that never fire.
 func mixedTable() scenarios.Table {
 	variant := func(name string, change func(*scenarios.Scenario)) *scenarios.Scenario {
-		s := *mine[0]
+		s := *mine()[0]
 		s.Name = "mine/" + name
 		change(&s)
 		return scenarios.Hosting(s, s.System)
@@ -108,11 +108,11 @@ func TestShardFromTheEnvironment(t *testing.T) {
 
 // FuzzMerge checks that merge accepts its own output for any file that it accepts.
 func FuzzMerge(f *testing.F) {
-	p := newProgram(mine, "mine")
+	p := newProgram(mine(), "mine")
 	f.Add(outputOf(f.Context(), p, "hunt all --seeds 1-8 --keep-going --coverage --json --shard 1/2"))
 	f.Add([]byte(`{"shard":{"of":1,"indexes":[1]},"coverage":{"states":["write"],"faults":[{"times":1}]}}`))
 	f.Fuzz(func(t *testing.T, data []byte) {
-		m := merger{table: mine}
+		m := merger{table: mine()}
 		if m.add("file", data) != nil || len(m.results) == 0 {
 			return
 		}

@@ -62,7 +62,7 @@ func TestInterimReportIsBrokenOnlyOnce(t *testing.T) {
 	var log strings.Builder
 	stderr := &output{to: &log}
 	defer fitLog(stderr)()
-	p := newProgram(mine, "mine")
+	p := newProgram(mine(), "mine")
 	p.logEvery = time.Second
 
 	var f scenarios.ResultFailure

@@ -38,7 +38,7 @@ func TestNameOfASystemLeadsToACommandThatWorks(t *testing.T) {
 			if got := errorOfLine(scenarios.All, test.advised); got != "" {
 				t.Errorf("the advised command fails: %s", got)
 			}
-			if got := errorOfLine(cells, test.line); got == "" || strings.Contains(got, "use:") {
+			if got := errorOfLine(cells(), test.line); got == "" || strings.Contains(got, "use:") {
 				t.Errorf("with a user's table, got %q, want an error without that advice", got)
 			}
 		})

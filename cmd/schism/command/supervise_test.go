@@ -128,7 +128,7 @@ func TestCIWritesReportsAfterACrash(t *testing.T) {
 			"replay schism-artifacts/cell-lose-1000003")
 	}
 
-	fatal := scenarios.DrawCase(cells.Must("cell/fatal"), 1, sim.NewSeeded(1))
+	fatal := scenarios.DrawCase(cells().Must("cell/fatal"), 1, sim.NewSeeded(1))
 	if err := os.WriteFile(filepath.Join(dir, "c.txtar"), fatal.Text(), 0o666); err != nil {
 		t.Fatal(err)
 	}

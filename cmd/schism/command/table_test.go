@@ -3,6 +3,7 @@ package command
 import (
 	"bytes"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -35,15 +36,17 @@ func (r *register) Step(_ sim.Time, ev sim.Event, out *sim.Effects) {
 }
 
 // mine is a table with a system that is not part of the module.
-var mine = []*scenarios.Scenario{scenarios.Hosting(scenarios.Scenario{
-	Name: "mine/register", Doc: "A register on one server, whose power fails", Servers: 1, Clients: 2,
-	Plan:   nemesis.CrashStorm(nemesis.CrashStormConfig{Start: time.Second, Until: 20 * time.Second}),
-	HealAt: 20 * time.Second, Settle: time.Minute,
-	Disk: sim.DiskProfile{SyncMin: time.Millisecond, SyncMax: 5 * time.Millisecond},
-}, scenarios.System{
-	Server:  func(sim.NodeID, []sim.NodeID) sim.Machine { return &register{} },
-	Service: scenarios.KV(1),
-})}
+var mine = sync.OnceValue(func() []*scenarios.Scenario {
+	return []*scenarios.Scenario{scenarios.Hosting(scenarios.Scenario{
+		Name: "mine/register", Doc: "A register on one server, whose power fails", Servers: 1, Clients: 2,
+		Plan:   nemesis.CrashStorm(nemesis.CrashStormConfig{Start: time.Second, Until: 20 * time.Second}),
+		HealAt: 20 * time.Second, Settle: time.Minute,
+		Disk: sim.DiskProfile{SyncMin: time.Millisecond, SyncMax: 5 * time.Millisecond},
+	}, scenarios.System{
+		Server:  func(sim.NodeID, []sim.NodeID) sim.Machine { return &register{} },
+		Service: scenarios.KV(1),
+	})}
+})
 
 // repeats runs the command that the last output has after a word at the beginning of a line, and checks its exit code:
 // repeats CODE WORD.
@@ -64,7 +67,7 @@ func repeats(ts *testscript.TestScript, neg bool, args []string) {
 // error.
 func TestRunRefusesTables(t *testing.T) {
 	var stdout, stderr bytes.Buffer
-	if code := Run(append(mine, mine...), []string{"list"}, &stdout, &stderr); code != int(exitUsage) {
+	if code := Run(append(mine(), mine()...), []string{"list"}, &stdout, &stderr); code != int(exitUsage) {
 		t.Errorf("exit code %d", code)
 	}
 	if got := stderr.String(); got != "command: two scenarios have the name \"mine/register\"\n" || stdout.Len() > 0 {
@@ -84,10 +87,10 @@ func TestCommandsArePrintedAsTheProgramWasStarted(t *testing.T) {
 		{scenarios.All, "./schism", "schism", "./schism"},
 		{scenarios.All, "/temporary/go-build12/b001/exe/schism", "schism", "go run ./cmd/schism"},
 		{scenarios.All, cached, "schism", "go run ./cmd/schism"},
-		{mine, "mine", "mine", "mine"},
-		{mine, "bin/mine.exe", "mine", "bin/mine.exe"},
-		{mine, "my tools/mine", "mine", "'my tools/mine'"},
-		{mine, "/temporary/go-build12/b001/mine.test", "mine", "mine"},
+		{mine(), "mine", "mine", "mine"},
+		{mine(), "bin/mine.exe", "mine", "bin/mine.exe"},
+		{mine(), "my tools/mine", "mine", "'my tools/mine'"},
+		{mine(), "/temporary/go-build12/b001/mine.test", "mine", "mine"},
 	} {
 		if p := newProgram(test.table, test.file); p.name != test.name || p.start != test.start {
 			t.Errorf("%s is %s, started by %s, want %s and %s", test.file, p.name, p.start, test.name, test.start)
@@ -101,7 +104,7 @@ func TestCommandsArePrintedAsTheProgramWasStarted(t *testing.T) {
 
 // TestPrintedCommandsAreQuoted: a shell passes the arguments of a printed command on as they are.
 func TestPrintedCommandsAreQuoted(t *testing.T) {
-	p := newProgram(mine, "mine")
+	p := newProgram(mine(), "mine")
 	for arg, want := range map[string]string{
 		"it's.txtar":        `mine replay 'it'\''s.txtar'`,
 		"raft/kv/c*":        `mine replay 'raft/kv/c*'`,

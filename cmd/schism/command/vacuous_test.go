@@ -118,7 +118,7 @@ func TestHuntInATestFailsIfNoOperationSucceeds(t *testing.T) {
 func TestUnreachedMarksLeaveNoVerdictAfterEnoughRuns(t *testing.T) {
 	t.Chdir(t.TempDir())
 	idle := unjudged("idle", constant{})
-	mutant := *mine[0]
+	mutant := *mine()[0]
 	idle.Want = []string{"compacted"}
 	mutant.Name = "mutant"
 	mutant.Want = idle.Want
