@@ -50,7 +50,7 @@ func KeyOf(values []any) (Key, bool) {
 }
 
 // Late takes a function that calls [Made], and runs it once a key depends on it. So a process that needs no such key
-// does not pay for it. Only one init function may call Late, and the inputs of its calls must have no functions.
+// does not pay for it. Call Late once, while packages are initialized. Its calls must have no functions as inputs.
 func Late(declare func()) { declareLate = sync.OnceFunc(declare) }
 
 var declareLate = func() {}
@@ -60,9 +60,15 @@ func isDeclared(part reflect.Value) bool {
 	return ok
 }
 
-// isForeign reports whether a part is a function whose code is not schism's.
+// isForeign reports whether a part is a function whose code is not schism's. The examples and the external test
+// packages are users of schism too.
 func isForeign(part reflect.Value) bool {
-	return part.Kind() == reflect.Func && !strings.HasPrefix(runtime.FuncForPC(part.Pointer()).Name(), "schism/")
+	if part.Kind() != reflect.Func {
+		return false
+	}
+	name := runtime.FuncForPC(part.Pointer()).Name()
+	isUsers := strings.Contains(name, "/examples/") || strings.Contains(name, "_test.")
+	return isUsers || !strings.HasPrefix(name, "schism/")
 }
 
 // Made declares that schism has made result from the inputs alone. It has no effect unless these are plain data.
