@@ -32,19 +32,31 @@ func (c *narrator) watchPhases(v sim.View, s *sim.StepInfo) {
 
 // hasQuorum reports whether a leader can commit.
 func (c *narrator) hasQuorum(v sim.View, leader sim.NodeID) bool {
+	_, ok := c.quorumOf(v, leader)
+	return ok
+}
+
+// quorumOf returns the servers that back a leader, if it can commit.
+func (c *narrator) quorumOf(v sim.View, leader sim.NodeID) (backers checker.ServerSet, ok bool) {
 	allegianceOf := func(n sim.NodeID) sides.Allegiance { return c.allegianceOf(v, n) }
-	return sides.HasQuorum(v, leader, allegianceOf, func(set checker.ServerSet) bool {
-		set &^= c.forced.Strangers(leader)
-		return c.sideOf(set.Len(), set) == Majority
+	ok = sides.HasQuorum(v, leader, allegianceOf, func(set checker.ServerSet) bool {
+		backers = set &^ c.forced.Strangers(leader)
+
+		// A server with a quorum speaks for its side, so the lists of the others matter only if the leader has none.
+		// This runs after nearly every step.
+		if own, ok := c.serverIn(backers, leader); ok && c.membership != nil && own.Leads != 0 && own.HasQuorum() {
+			return true
+		}
+		return c.sideOf(backers.Len(), backers) == Majority
 	})
+	return backers, ok
 }
 
 // serving returns the servers that back a leader which can commit.
 func (c *narrator) serving(v sim.View) (all checker.ServerSet) {
 	for _, leader := range v.Leaders() {
-		if c.hasQuorum(v, leader) {
-			backers := sides.Backers(v, leader, func(n sim.NodeID) sides.Allegiance { return c.allegianceOf(v, n) })
-			all |= backers &^ c.forced.Strangers(leader)
+		if backers, ok := c.quorumOf(v, leader); ok {
+			all |= backers
 		}
 	}
 	return all

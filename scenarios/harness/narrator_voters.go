@@ -25,31 +25,41 @@ func (c *narrator) peersOf(v sim.View, n sim.NodeID) checker.ServerSet {
 // membershipOf returns the membership by which a set of servers goes. That is the committed one, unless the servers
 // show their own lists.
 func (c *narrator) membershipOf(set checker.ServerSet) checker.Membership {
-	if c.lists == nil || c.world == (sim.View{}) {
+	if !c.seesLists() {
 		return c.membership()
 	}
 
 	side := make([]sides.Server, 0, maxBuiltInServers)
-	for i, n := range c.world.Servers() {
-		m := c.world.Machine(n)
-		if set>>i&1 == 0 || m == nil {
-			continue
+	for _, n := range c.world.Servers() {
+		if s, ok := c.serverIn(set, n); ok {
+			side = append(side, s)
 		}
-		replica := c.ops.replica(m)
-		if replica == nil { // a user's machine has replaced the built-in one
-			continue
-		}
-
-		s := sides.Server{Index: i, List: c.lists.Membership(m), Reach: set, Last: replica.LastPosition()}
-		if reign, leads := replica.Reign(); leads {
-			s.Leads = reign
-		}
-		side = append(side, s)
 	}
 	if len(side) == 0 {
 		return c.membership()
 	}
 	return sides.Speaker(side).List
+}
+
+func (c *narrator) seesLists() bool { return c.lists != nil && c.world != (sim.View{}) }
+
+// serverIn returns the state of n as a part of a set. It fails unless n is in the set, runs, and shows its own list.
+func (c *narrator) serverIn(set checker.ServerSet, n sim.NodeID) (s sides.Server, ok bool) {
+	i := n.Number() - 1
+	if set>>i&1 == 0 || !c.seesLists() || !c.world.Up(n) {
+		return s, false
+	}
+	m := c.world.Machine(n)
+	replica := c.ops.replica(m)
+	if replica == nil { // a user's machine has replaced the built-in one
+		return s, false
+	}
+
+	s = sides.Server{Index: i, List: c.lists.Membership(m), Reach: set, Last: replica.LastPosition()}
+	if reign, leads := replica.Reign(); leads {
+		s.Leads = reign
+	}
+	return s, true
 }
 
 // countedSideOf is like sideOf, but goes by the committed or the forced membership. Marks, Report.CutAcked and the

@@ -3,7 +3,6 @@ package forced
 import (
 	"cmp"
 	"fmt"
-	"slices"
 
 	"schism/checker"
 	"schism/sim"
@@ -26,18 +25,32 @@ func (m *Monitor) listOf(n sim.NodeID) checker.Membership {
 	return m.Protocol.Membership(m.view.Machine(n))
 }
 
-// running returns the running servers in a set, without those that their own list leaves out.
-func (m *Monitor) running(set checker.ServerSet) []sim.NodeID {
-	return slices.DeleteFunc(slices.Clone(m.view.Servers()), func(n sim.NodeID) bool {
-		return m.view.Machine(n) == nil || set&setOf(n)&m.listOf(n).Members() == 0
-	})
+// ownMembers returns the members by the list of n. It returns 0 if n is down, or if its own list leaves it out.
+func (m *Monitor) ownMembers(n sim.NodeID) checker.ServerSet {
+	if m.view.Machine(n) == nil {
+		return 0
+	}
+	if members := m.listOf(n).Members(); members&setOf(n) != 0 {
+		return members
+	}
+	return 0
+}
+
+// runsIn reports whether n is a running server of a set, and a member by its own list.
+func (m *Monitor) runsIn(n sim.NodeID, set checker.ServerSet) bool {
+	return set&setOf(n) != 0 && m.ownMembers(n) != 0
 }
 
 // speaker returns the running server whose list describes a set, or 0.
 func (m *Monitor) speaker(set checker.ServerSet) (best sim.NodeID) {
-	for _, n := range m.running(set) {
-		if best == 0 || m.rank(n, set) > m.rank(best, set) {
+	highest := -1
+	for _, n := range m.view.Servers() {
+		if !m.runsIn(n, set) {
+			continue
+		}
+		if rank := m.rank(n, set); rank > highest {
 			best = n
+			highest = rank
 		}
 	}
 	return best
@@ -70,14 +83,21 @@ func (m *Monitor) MembershipOf(set checker.ServerSet) checker.Membership {
 // the forced list {n3}. Lists also differ while a change spreads. So servers with the same leader are no strangers, and
 // there are none before the first forced start. m may be nil.
 func (m *Monitor) Strangers(n sim.NodeID) (set checker.ServerSet) {
-	if !m.HasBegun() || len(m.running(setOf(n))) == 0 {
+	if !m.HasBegun() {
 		return 0
 	}
-	for _, other := range m.running(checker.AllServers) {
+	members := m.ownMembers(n)
+	if members == 0 {
+		return 0
+	}
+
+	leader := m.leaderOf(n)
+	for _, other := range m.view.Servers() {
+		if other == n || leader != 0 && leader == m.leaderOf(other) {
+			continue
+		}
 		both := setOf(n) | setOf(other)
-		areListed := m.listOf(n).Members()&m.listOf(other).Members()&both == both
-		shareLeader := m.leaderOf(n) != 0 && m.leaderOf(n) == m.leaderOf(other)
-		if !areListed && !shareLeader {
+		if others := m.ownMembers(other); others != 0 && members&others&both != both {
 			set |= setOf(other)
 		}
 	}
@@ -87,9 +107,16 @@ func (m *Monitor) Strangers(n sim.NodeID) (set checker.ServerSet) {
 // Blocking is [checker.SplitBrain.Blocking] for the time after a forced start.
 func (m *Monitor) Blocking(survivors checker.ServerSet) string {
 	speaker := m.speaker(survivors)
-	for _, n := range m.running(survivors) {
-		isNeeded := m.listOf(speaker).Members()&setOf(n) != 0
-		if (n == speaker || !m.leads(speaker)) && isNeeded && !m.listOf(n).Quorum(survivors) {
+	if speaker == 0 {
+		return ""
+	}
+
+	needed := survivors & m.ownMembers(speaker)
+	if m.leads(speaker) {
+		needed = setOf(speaker)
+	}
+	for _, n := range m.view.Servers() {
+		if m.runsIn(n, needed) && !m.listOf(n).Quorum(survivors) {
 			return fmt.Sprintf("the membership {%s} of %v", checker.DescribeMembers(m.listOf(n)), n)
 		}
 	}
