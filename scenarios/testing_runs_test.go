@@ -26,7 +26,7 @@ func TestLongHuntsOfATableReportProgress(t *testing.T) {
 
 func TestMistakeInAVariableIsReportedOnceForATable(t *testing.T) {
 	if os.Getenv("HUNT_EACH") != "" {
-		HuntEach(t, Table{Must("raft/kv/calm"), Must("zab/zk/calm")})
+		HuntEach(t, Table{Must("raft/kv/calm"), Must("zab/zk/calm")}, WithSeeds(Seeds{First: 1, Last: 2}))
 		return
 	}
 	for variable, want := range map[string]string{
@@ -35,6 +35,7 @@ func TestMistakeInAVariableIsReportedOnceForATable(t *testing.T) {
 	} {
 		cmd := exec.Command(os.Args[0], "-test.v", "-test.run=^"+t.Name()+"$")
 		cmd.Env = append(os.Environ(), "HUNT_EACH=1", variable)
+		cmd.Dir = t.TempDir() // it has no saved cases to run
 		out, err := cmd.CombinedOutput()
 		if cmd.ProcessState == nil {
 			t.Skip(err)

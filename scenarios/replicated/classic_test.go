@@ -12,14 +12,23 @@ import (
 
 	"schism/checker"
 	"schism/scenarios"
+	"schism/scenarios/harness"
 	"schism/scenarios/internal/failure/corpus"
 	"schism/scenarios/replicated"
+	"schism/sim"
 )
 
 // This file tests the bugs that belong to the machine alone, and the reports about them.
 
 func calm(a app) *scenarios.Scenario {
 	return scenarios.Table(scenarios.Usual("app", a.OnRaft(nil))).Must("app/calm")
+}
+
+// caseToShrink is like [scenarios.CaseOf], but does not explain the long run. Shrink explains the short one.
+func caseToShrink(s *scenarios.Scenario, seed uint64) *scenarios.Case {
+	c := scenarios.DrawCase(s, seed, sim.NewSeeded(seed))
+	must(harness.SettleByOneRun(c))
+	return c
 }
 
 // shrunkFailure returns the shrunk case of the first of five seeds that fails, after a replay, and its report as a test
@@ -30,11 +39,10 @@ func shrunkFailure(t *testing.T, s *scenarios.Scenario) (*scenarios.Case, string
 		if s.Run(seed+1, scenarios.Options{}).Verdict != checker.Invalid {
 			continue
 		}
-		c, err := scenarios.CaseOf(s, seed+1)
+		shrunk, err := scenarios.Shrink(t.Context(), caseToShrink(s, seed+1),
+			scenarios.ShrinkOptions{Runs: 150, Workers: 1})
 		must(err)
-		shrunk, err := scenarios.Shrink(t.Context(), c, scenarios.ShrinkOptions{Runs: 150, Workers: 1})
-		must(err)
-		c, err = scenarios.Table{s}.ParseCase(shrunk.Case.Text())
+		c, err := scenarios.Table{s}.ParseCase(shrunk.Case.Text())
 		must(err)
 		r, err := c.Run(scenarios.Options{Story: true})
 		must(err)

@@ -111,8 +111,7 @@ func TestBugsAreFoundShrunkAndReplayed(t *testing.T) {
 					t.Fatalf("got %s, want %s", first.ID(), tt.id)
 				}
 
-				c, err := scenarios.CaseOf(first.Scenario, first.Seed)
-				must(err)
+				c := caseToShrink(first.Scenario, first.Seed)
 				shrunk, err := scenarios.Shrink(t.Context(), c, scenarios.ShrinkOptions{Runs: 20, Workers: 1})
 				must(err)
 				c, err = table.ParseCase(shrunk.Case.Text())

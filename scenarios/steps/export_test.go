@@ -20,7 +20,8 @@ func (c *Cluster) Digest() sim.Digest { return c.run.live.View().Digest() }
 // View returns the world of the live run.
 func (c *Cluster) View() sim.View { return c.run.live.View() }
 
-// CaseOf takes the steps of one run, and returns the text of its case. Unlike a test, it writes no file.
+// CaseOf takes the steps of one run, and returns the text of its case. Unlike a test, it writes no file, and it
+// leaves the repetition of the run to its caller.
 func CaseOf(rt *rapid.T, t *testing.T, s *scenarios.Scenario, options []scenarios.Option,
 	test func(*Cluster)) ([]byte, error) {
 	e := newSession(t, s, "", options)
@@ -36,6 +37,6 @@ func CaseOf(rt *rapid.T, t *testing.T, s *scenarios.Scenario, options []scenario
 	if err != nil {
 		return nil, err
 	}
-	err = c.Settle()
+	err = harness.SettleByOneRun(c)
 	return c.Text(), err
 }

@@ -85,6 +85,7 @@ func TestAScriptKeepsTheFullWait(t *testing.T) {
 }
 
 func TestCheckBeginsWithTheFullWait(t *testing.T) {
+	t.Setenv("SCHISM_RUNS", "24") // one in eight has the full wait
 	s, areFull := recordingWaits(scenarios.Must("raft/kv/calm"))
 	isFirst := true
 	steps.Check(t, s, func(_ *rapid.T, c *steps.Cluster) {
@@ -94,7 +95,7 @@ func TestCheckBeginsWithTheFullWait(t *testing.T) {
 		isFirst = false
 		isolateTheLeader(c)
 	}, scenarios.WithSeeds(scenarios.Seeds{First: 1, Last: 1000}))
-	if !(*areFull)[0] || len(*areFull) > 20 && !slices.Contains(*areFull, false) {
+	if !(*areFull)[0] || len(*areFull) > 8 && !slices.Contains(*areFull, false) {
 		t.Errorf("got %v", *areFull)
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"schism/checker"
 	"schism/scenarios"
 	"schism/scenarios/examples/paxos"
+	"schism/sim"
 )
 
 // forcedSeeds is the number of seeds for each of the three outcomes. The other tests have a tenth, and at least two.
@@ -31,20 +32,27 @@ type outcome struct {
 
 func (o outcome) check(t *testing.T, base *scenarios.Scenario, seeds uint64) {
 	s := base.WithServers(o.servers).WithFaults(o.script)
+	want := regexp.MustCompile("(?s)" + o.want)
+	var first sim.Digest
 	for seed := uint64(1); seed <= seeds; seed++ {
 		r := s.Run(seed, scenarios.Options{Story: true, Audit: true})
-		if story := r.Story(); r.ID() != o.id || !regexp.MustCompile("(?s)"+o.want).MatchString(story) {
+		if seed == 1 {
+			first = r.Digest
+		}
+
+		story := r.Story()
+		if r.ID() != o.id || !want.MatchString(story) {
 			t.Fatalf("seed %d: got %s, want %s with %s:\n%s", seed, r.ID(), o.id, o.want, story)
 		}
-		if strings.Contains(r.Story(), checker.Unconfirmed) {
-			t.Fatalf("seed %d: porcupine has not confirmed the violation:\n%s", seed, r.Story())
+		if strings.Contains(story, checker.Unconfirmed) {
+			t.Fatalf("seed %d: porcupine has not confirmed the violation:\n%s", seed, story)
 		}
 	}
 
 	if o.id != "unknown" {
 		saved := must(scenarios.CaseOf(s, 1))
 		r := must(must(scenarios.Table{base}.ParseCase(saved.Text())).Run(scenarios.Options{}))
-		if r.ID() != o.id || r.Digest != s.Run(1, scenarios.Options{}).Digest {
+		if r.ID() != o.id || r.Digest != first {
 			t.Errorf("the case has %s and the digest %v:\n%s", r.ID(), r.Digest, saved.Text())
 		}
 	}

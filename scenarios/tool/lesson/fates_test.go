@@ -364,18 +364,13 @@ func TestTimelineFilmAndLogsAgreeOnEachWrite(t *testing.T) {
 // watch films, records and observes a run, and checks the faults in its table of phases.
 func (w *witness) watch(t *rapid.T, s *scenarios.Scenario, o harness.Options) (*lesson.Watched, *recording.Recording) {
 	c := harness.DrawCase(s, 1, sim.NewSeeded(rapid.Uint64Range(1, 9).Draw(t, "seed")))
-	watched, err := lesson.Watch(c, harness.Options{Story: true, PastViolations: o.PastViolations})
+	w.replica = c.Scenario.System.Replica
+	watched, err := lesson.Watch(c, harness.Options{Story: true, PastViolations: o.PastViolations, Watch: w})
 	if err != nil {
 		t.Fatal(err)
 	}
 	report, err := recording.Of(c, o)
 	if err != nil {
-		t.Fatal(err)
-	}
-	runner := c.Runner()
-	w.replica = runner.Host.Replica
-	o.Watch = w
-	if _, err := runner.RunCase(c, o); err != nil {
 		t.Fatal(err)
 	}
 
