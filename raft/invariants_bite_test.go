@@ -17,6 +17,8 @@ func TestInvariantsBite(t *testing.T) {
 		rules      raft.Rules
 		breaker    breaker
 		tune       func(*raft.Config)
+		// seed is the first to be tried. It only saves time: if runs change, the search still tries all seeds.
+		seed uint64
 	}{
 		{want: raft.ElectionSafety, name: "two votes of five elect", rules: raft.Rules{
 			VoteResult: func(j quorum.Joint, yes, no quorum.Members) quorum.Result {
@@ -38,9 +40,9 @@ func TestInvariantsBite(t *testing.T) {
 					raft.Tampering{Node: s.Node}.DropLast()
 				}
 			}}},
-		{want: raft.LogMatching, name: "entries follow entries of any term",
+		{want: raft.LogMatching, name: "entries follow entries of any term", seed: 22,
 			rules: raft.Rules{PrevMatches: func(_ raft.Term, ok bool, _ raft.Term) bool { return ok }}},
-		{want: raft.StateMachineSafety, name: "followers commit as far as their logs go",
+		{want: raft.StateMachineSafety, name: "followers commit as far as their logs go", seed: 33,
 			rules: raft.Rules{FollowerCommit: func(commit, _, last raft.Index) raft.Index {
 				return min(commit, last)
 			}}},
@@ -64,21 +66,21 @@ func TestInvariantsBite(t *testing.T) {
 			rules: raft.Rules{VoteFree: func(_, _ sim.NodeID) bool { return true }}},
 		{want: raft.VoteUpToDate, name: "votes do not look at logs",
 			rules: raft.Rules{UpToDate: func(_, _ raft.Position) bool { return true }}},
-		{want: raft.TermSanity, name: "a term is not written",
+		{want: raft.TermSanity, name: "a term is not written", seed: 20,
 			breaker: breaker{before: func(s *server) {
 				if leadsLong(s) {
 					raft.Tampering{Node: s.Node}.RaiseTerm()
 				}
 			}}},
-		{want: raft.IndexOrder, name: "a commit is taken back",
+		{want: raft.IndexOrder, name: "a commit is taken back", seed: 20,
 			breaker: breaker{before: func(s *server) {
 				if leadsLong(s) {
 					raft.Tampering{Node: s.Node}.LowerCommit()
 				}
 			}}},
-		{want: raft.MatchSanity, name: "followers acknowledge what the leader does not have",
+		{want: raft.MatchSanity, name: "followers acknowledge what the leader does not have", seed: 33,
 			rules: raft.Rules{AckIndex: func(_, last raft.Index) raft.Index { return last }}},
-		{want: raft.MatchSanity, name: "match runs ahead",
+		{want: raft.MatchSanity, name: "match runs ahead", seed: 20,
 			breaker: breaker{before: func(s *server) {
 				if leadsLong(s) {
 					raft.Tampering{Node: s.Node}.RaiseMatch()
@@ -96,7 +98,7 @@ func TestInvariantsBite(t *testing.T) {
 			rules: raft.Rules{ReadAllowed: func(_, _ raft.Term) bool { return true }}},
 		{want: raft.Accounting, name: "what is under way outlives what it was sent for",
 			rules: raft.Rules{InflightKept: func(bytes int) int { return bytes }}},
-		{want: raft.Accounting, name: "something stays uncommitted",
+		{want: raft.Accounting, name: "something stays uncommitted", seed: 55,
 			breaker: breaker{before: func(s *server) {
 				if leadsLong(s) {
 					raft.Tampering{Node: s.Node}.LoseCommitted()
@@ -106,7 +108,9 @@ func TestInvariantsBite(t *testing.T) {
 	for _, test := range tests {
 		t.Run(test.want+"/"+test.name, func(t *testing.T) {
 			counts := map[string]int{}
-			for seed := range uint64(400) {
+			const seeds = 400
+			for i := range uint64(seeds) {
+				seed := (test.seed + i) % seeds
 				r := sim.Run(broken(seed, test.rules, test.breaker, test.tune))
 				if r.Violation == nil {
 					continue
