@@ -127,7 +127,7 @@ type job struct {
 // run judges the history in r.
 func (j *job) run(r io.Reader) (*Result, error) {
 	j.Steps = cmp.Or(j.Steps, DefaultSteps)
-	f, err := j.judge(&meteredReader{from: r, job: j})
+	f, err := j.judge(&fileText{file: &meteredReader{from: r, job: j}})
 	switch {
 	case err != nil && j.cause == nil:
 		return nil, err

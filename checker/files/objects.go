@@ -49,7 +49,7 @@ func (o object) named(name string) Model {
 // judge is Model.judge.
 func (o object) judge(j *job, r io.Reader) (*Result, error) {
 	m, _ := model.Find(j.Model)
-	h, err := withInitialValues(j.fields, j.Initial).ReadModel(&fileText{file: r}, m)
+	h, err := withInitialValues(j.fields, j.Initial).ReadModel(r, m)
 	if err != nil {
 		return nil, atLine(j.source, err)
 	}

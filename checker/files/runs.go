@@ -13,7 +13,6 @@ import (
 	"schism/checker/internal/stores"
 	"schism/checker/model"
 	"schism/checker/record"
-	"schism/checker/textfile"
 	"schism/sim"
 	"schism/sim/printable"
 )
@@ -27,7 +26,7 @@ var modelLine = regexp.MustCompile(`^\W*\{"at":0,"kind":"model","note":"(\S+) ([
 // detectModel sets the model of a history that schism wrote: the one that it names, or else the first one that has all
 // its operations and replies. It returns a reader of the whole history.
 func (j *job) detectModel(r io.Reader) (io.Reader, error) {
-	text, err := io.ReadAll(textfile.NewReader(r))
+	text, err := io.ReadAll(r)
 	if err != nil {
 		return nil, atLine(j.source, err)
 	}
@@ -67,11 +66,11 @@ func fits(name string, history []byte) bool {
 // judgeStore judges the history of a store of schism.
 func judgeStore(j *job, r io.Reader) (*Result, error) {
 	store, _ := stores.Find(j.Model)
-	text, err := io.ReadAll(textfile.NewReader(r))
+	text, err := io.ReadAll(r)
 	if err != nil {
 		return nil, atLine(j.source, err)
 	}
-	h, err := store.Read(&fileText{file: bytes.NewReader(text)})
+	h, err := store.Read(bytes.NewReader(text))
 	if err != nil {
 		return nil, fmt.Errorf("%w%s", atLine(j.source, err), adviceOnOutsideHistory(j.Model, text))
 	}

@@ -62,6 +62,19 @@ func TestJudgeTakesFilesAsTheyAreSaved(t *testing.T) {
 	}
 }
 
+func TestEachModelTakesPackedFilesInUTF16(t *testing.T) {
+	// Most models refuse this operation, but they must refuse it for the same reason.
+	const history = `{:type :invoke, :f :txn, :value [[:append 1 2]], :process 0}
+{:type :ok, :f :txn, :value [[:append 1 2]], :process 0}`
+	for _, name := range modelNames() {
+		_, want := outputOf(JudgeReader(strings.NewReader(history), "file", Options{Model: name}))
+		file := bytes.NewReader(packed(inUTF16(binary.LittleEndian, history)))
+		if _, got := outputOf(JudgeReader(file, "file", Options{Model: name})); got != want {
+			t.Errorf("%s gives\n%s\nwant\n%s", name, got, want)
+		}
+	}
+}
+
 func TestJudgeExplainsADamagedArchive(t *testing.T) {
 	_, got := outputOf(JudgeReader(strings.NewReader("\x1f\x8bxx"), "file", Options{Model: "kv"}))
 	if want := "file: want a file that gzip can unpack: unexpected EOF"; got != want {
