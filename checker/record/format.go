@@ -29,6 +29,8 @@ const (
 	blanks = `(?:[\s,\x{a0}]|(?:;|//|# )[^\r\n]*[\r\n])*`
 	// lookahead is the number of bytes from the beginning of a line in which a format must show.
 	lookahead = 16 << 10
+	// byteOrderMark is what some editors put before a text in UTF-8.
+	byteOrderMark = "\ufeff"
 )
 
 // readEntries calls add for each entry of a file; the entry is valid during the call only. It returns the number of
@@ -57,9 +59,14 @@ type file struct {
 // readFile reads the file r. The first line that belongs to a format decides the format of the file.
 func (f *file) readFile(r io.Reader) error {
 	text := bufio.NewReaderSize(r, window)
-	if _, err := text.Peek(1); err != nil && err != io.EOF { // such an error belongs to no line
+	head, err := text.Peek(len(byteOrderMark))
+	if err != nil && err != io.EOF { // such an error belongs to no line
 		return err
 	}
+	if string(head) == byteOrderMark { // it would become part of the first word, such as the name of a column
+		_, _ = text.Discard(len(head))
+	}
+
 	f.from = text
 	f.buffer = make([]byte, window)
 	f.line = 1

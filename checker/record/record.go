@@ -14,7 +14,7 @@
 // A file is read again from its beginning if a late line changes the mapping. If the reader is no io.Seeker, that is
 // possible within its first 64 MB; beyond, the error names the mapping.
 //
-// Files may have any line ends, and a title before the data. Package files undoes gzip, UTF-16 and a byte order mark.
+// Files may have a byte order mark, any line ends, and a title before the data. Package files undoes gzip and UTF-16.
 // An ambiguous file is refused, with the line, the cause and a remedy. The size of an operation and its nesting are
 // bounded.
 //

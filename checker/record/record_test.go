@@ -102,6 +102,16 @@ func TestReadKeepsValuesInLatin1Apart(t *testing.T) {
 	}
 }
 
+func TestReadSkipsTheMarkOfUTF8(t *testing.T) {
+	h, err := Read(strings.NewReader("\ufeffkey,client,call,return,op,value\nx,1,1,2,put,1\n"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if key := requestOf(&h.Ops[0]).Key; key != "x" {
+		t.Errorf("the first column gives the key %q, want x", key)
+	}
+}
+
 func TestReadTakesAnyLineEnds(t *testing.T) {
 	for name, file := range map[string][]byte{
 		"CRLF": []byte(strings.ReplaceAll(edn, "\n", "\r\n")),
