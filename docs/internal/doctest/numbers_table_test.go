@@ -6,9 +6,7 @@ import (
 	"time"
 
 	"schism/checker"
-	"schism/raft/quorum"
 	"schism/scenarios"
-	"schism/zab"
 )
 
 // statements lists the limits and defaults that the pages state, each with the place in the source that decides it.
@@ -36,7 +34,6 @@ const (
 	hostPage         = "reference/host.md"
 	labsPage         = "guides/labs.md"
 	maelstromPage    = "reference/maelstrom.md"
-	testPage         = "reference/test.md"
 )
 
 func statementsOfTutorials(r sourceReader) []statement {
@@ -45,7 +42,6 @@ func statementsOfTutorials(r sourceReader) []statement {
 	for _, release := range r.list(programsDir+"internal/overlay/overlay.go", "Releases = []string{…}") {
 		releases = append(releases, strings.TrimPrefix(release.(string), "go"))
 	}
-	countedPause := r.constant(gotestDir+"pauses.go", "countedPause").(int64)
 	return []statement{
 		states("start/install.md", "needs Go {}.", releases...),
 		states("../README.md", "Go {}.", releases...),
@@ -60,7 +56,6 @@ func statementsOfTutorials(r sourceReader) []statement {
 			r.literal(gotestDir+"flags.go", "default:\n\t\to.seeds = harness.Seeds{First: 1, Last: …}")),
 		states(goTests, "makes {} extra runs", r.constant(gotestDir+"variants.go", "defaultVariants")),
 		states(resultsPage, "or {} GiB of memory", r.constant(programsDir+"internal/solo/solo.go", "memory")),
-		states(testPage, "a delay of {} ms or more", countedPause+int64(time.Millisecond)),
 
 		states("start/your-server.md", "runs them all for {} minutes",
 			r.literal(commandDir+"ci.go", `"time", …, "the`)),
@@ -168,8 +163,6 @@ func statementsOfReference(r sourceReader) []statement {
 			r.constant(cache, "maxUnused"), r.constant("scenarios/tool/cachedir/temp.go", "maxTempSize")),
 
 		states(hosting, "keys (at most {})", r.constant(harnessDir+"kv.go", "maxKVKeys")),
-		states(hosting, "After {} s by default", r.constant(harnessDir+"service.go", "defaultGiveUp")),
-		states("reference/scenarios.md", "supports at most {} servers", min(quorum.MaxMembers, zab.MaxServers)),
 
 		states(violations, "from at most {} terms", r.constant(incidents, "maxReigns")),
 		states(violations, "more than {} seconds without answering", r.constant(incidents, "maxStandstill")),
@@ -186,10 +179,8 @@ func statementsOfPrograms(r sourceReader) []statement {
 	const page = "reference/programs.md"
 	lags := r.list(nodeDir+"process.go", "return []time.Duration{…}")
 	return []statement{
-		states(page, "must then exit within {} s ", r.constant(programsDir+"restarts.go", "defaultStopsWithin")),
-		states(page, "still running {} s later", r.constant(internalDir+"faults/classify/stops.go", "GracePeriod")),
-		states(page, "`Limits.Goroutines` to {}.", r.literal(commandDir+"init_test.go.txt", "Goroutines: …}},")),
-		states(page, "counts as ready after {} s ", r.constant(programsDir+"formation.go", "defaultPause")),
+		states(page, "more than {} s to exit", r.constant(programsDir+"restarts.go", "defaultStopsWithin")),
+		states(page, "kills it {} s later", r.constant(internalDir+"faults/classify/stops.go", "GracePeriod")),
 		states(page, "reaches a server within {} s", r.constant(programsDir+"formation.go", "defaultWithin")),
 		states("guides/upgrading.md", "accepts a client within {} s",
 			r.constant(programsDir+"formation.go", "defaultWithin")),
@@ -267,7 +258,6 @@ var otherNumbers = []statement{
 	states(rulesText, "If two servers have"),
 	states(rulesText, "Two healthy servers must not"),
 	states(rulesText, "Two workers must not"),
-	states(testPage, "`-delay 5ms` delays goroutines by up to 5 ms"),
 	states("start/your-protocol.md", "five servers, a dozen faults and more than a hundred operations"),
 	states(labsPage, "may compute for five minutes"),
 	states(labsPage, "hangs after two minutes"),
