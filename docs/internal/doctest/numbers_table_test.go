@@ -32,7 +32,6 @@ const (
 	defaultsPage     = "reference/default-scenarios.md"
 	measurementsPage = "contributing/measurements.md"
 	hostPage         = "reference/host.md"
-	labsPage         = "guides/labs.md"
 	maelstromPage    = "reference/maelstrom.md"
 )
 
@@ -66,9 +65,6 @@ func statementsOfTutorials(r sourceReader) []statement {
 			r.constant(maelstromDir+"cluster/ending.go", "recoveryTime")),
 		states(maelstromPage, "makes up to {} runs", r.constant(programsDir+"maelstrom/maelstrom.go", "maxSeeds")),
 		states(maelstromPage, "may have up to {} MiB", r.constant(maelstromDir+"protocol/reader.go", "MaxLine")),
-		states(labsPage, "instead of the default of {} minutes",
-			r.literal(gotestDir+"flags.go", `"timeout", …, "fail`)),
-		states(labsPage, "instead of the default of {} minute,", r.constant(gotestDir+"flags.go", "defaultCPUTime")),
 	}
 }
 
@@ -92,7 +88,6 @@ func statementsOfGuides(r sourceReader) []statement {
 
 		states("guides/cases.md", "up to {} times with other seeds",
 			r.constant(internalDir+"failure/regression/variants.go", "smallVariants")),
-		states("guides/ci.md", "picks up to {} runs", r.constant(commandDir+"ci_plan.go", "maxShrunk")),
 		states("guides/properties.md", "fuzz test runs the seeds 1 to {},",
 			r.constant("scenarios/rapidtest/fuzz.go", "corpusSeeds")),
 		states("reference/steps.md", "gives up after {} s",
@@ -114,8 +109,6 @@ func statementsOfGuides(r sourceReader) []statement {
 			r.constant("scenarios/tool/lesson/lesson.go", "maxSeconds")),
 		states("tour/6-teaching.md", "A film can have {} events", filmEvents),
 		states("guides/upgrading.md", "a run with more than {} events", filmEvents),
-		states("guides/promises.md", "crashes within {} second after",
-			r.constant(internalDir+"clients/promise/excuse.go", "dirtyTime")),
 	}
 }
 
@@ -259,7 +252,5 @@ var otherNumbers = []statement{
 	states(rulesText, "Two healthy servers must not"),
 	states(rulesText, "Two workers must not"),
 	states("start/your-protocol.md", "five servers, a dozen faults and more than a hundred operations"),
-	states(labsPage, "may compute for five minutes"),
-	states(labsPage, "hangs after two minutes"),
 	states("start/your-workers.md", "allows two workers"),
 }
