@@ -14,7 +14,6 @@ import (
 )
 
 // This file refuses the calls of a script whose keys or values the clients cannot send or compare exactly.
-// docs/reference/programs.md lists them under "Keys and values of scripts".
 
 // callCheck returns an error if the clients of a run must refuse a call with the given input.
 type callCheck func(input any) error

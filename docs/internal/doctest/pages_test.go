@@ -4,7 +4,6 @@
 //
 //	<!-- output: run raft/kv/calm -->     the output of the command schism with these arguments
 //	<!-- output fails: ... -->            the same of a command that must fail
-//	<!-- findings: hunt ... -->           the output of a failing hunt, from its first finding on
 //	<!-- failure: raft/kv/canary 1 -->    the message of a test that fails with this scenario and seed; with a
 //	                                      further word, only up to the line that begins with it
 //	<!-- case: FILE -->                   the file of a case, without its story

@@ -22,9 +22,6 @@ func (s *session) perform(word, args, shown string, fails bool) string {
 	switch word {
 	case "output":
 		return s.output(args, fails)
-	case "findings":
-		text := s.output(args, true)
-		return text[strings.Index(text, "\nVIOLATION: ")+1:]
 	case "failure":
 		return s.failure(args)
 	case "case":
@@ -38,7 +35,15 @@ func (s *session) perform(word, args, shown string, fails bool) string {
 			s.t.Error(err)
 		}
 		return shown
-	case "faults", "farm", "bugs", "file", "change", "sh", "prints": // other tests check these
+	case "faults":
+		for line := range strings.Lines(shown) {
+			fault, _, _ := strings.Cut(line, "  ")
+			if _, err := nemesis.ParseFault(fault); err != nil {
+				s.t.Error(err)
+			}
+		}
+		return shown
+	case "farm", "bugs", "file", "change", "sh", "prints": // other tests check these
 		return shown
 	}
 	s.t.Fatalf("unknown origin of a block: %s", word)
