@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"schism/sim"
-	"schism/sim/printable"
 )
 
 // PerMinute is an expected number per simulated minute, in thousandths.
@@ -70,64 +69,4 @@ func (s *swarm) fillAt(r Rate) {
 func (s *swarm) begin(t turn) {
 	s.drawn[t.kind]++
 	kindTable[t.kind].draw(s, t)
-}
-
-// measured is over how many schedules Expected takes the mean.
-const measured = 200
-
-// Expected returns how often faults of each kind come, on average over all runs of so many nodes: those in which the
-// kind is switched on and those in which it is not. Kinds that never come are left out. It is measured, over a fixed
-// set of schedules; faults that wait for a mark or a state count although it may never come.
-func (c SwarmConfig) Expected(servers, clients int) []Rate {
-	c = c.filled()
-	var drawn [kinds]int
-	chooser := sim.NewSeeded(0)
-	for seed := range uint64(measured) {
-		chooser.Reset(seed)
-		s := c.swarm(chooser, numbered(servers, sim.Server), numbered(clients, sim.Client))
-		for k := range kinds {
-			drawn[k] += s.drawn[k]
-		}
-	}
-	var rates []Rate
-	for k, n := range drawn {
-		if room := c.end() - c.Start; n > 0 && room > 0 {
-			perMinute := time.Duration(n) * time.Minute * 1000 / measured / room
-			rates = append(rates, Rate{Kind(k), PerMinute(perMinute)})
-		}
-	}
-	return rates
-}
-
-// numbered returns the first n nodes.
-func numbered(n int, node func(int) sim.NodeID) []sim.NodeID {
-	var all []sim.NodeID
-	for i := range n {
-		all = append(all, node(i+1))
-	}
-	return all
-}
-
-// Describe returns all parameters of the swarm, for runs of so many nodes, each with its unit, on a few lines.
-func (c SwarmConfig) Describe(servers, clients int) string {
-	c = c.filled()
-	var b strings.Builder
-	fmt.Fprintf(&b, "a swarm from %s to %s, all undone at %s; a fault lasts %s\n", c.Start, c.end(), c.Until,
-		between(c.MinFor, c.MaxFor))
-	fmt.Fprintf(&b, "drift up to %dppm, wild up to %dppm, jumps up to %s, leases of %s, damage to at most %s\n",
-		c.DriftPPM, c.WildPPM, c.MaxJump, c.Lease, printable.Count(max(1, c.Victims), "server"))
-	b.WriteString("expected in a simulated minute:")
-	const columns = 110
-	width := 0
-	for i, r := range c.Expected(servers, clients) {
-		if width -= len(r.String()) + 2; width < 0 {
-			b.WriteString("\n ")
-			width = columns - len(r.String())
-		} else if i > 0 {
-			b.WriteString(",")
-		}
-		b.WriteString(" " + r.String())
-	}
-	b.WriteByte('\n')
-	return b.String()
 }

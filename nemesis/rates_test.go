@@ -71,25 +71,3 @@ func TestRatesThatCannotBeArePanics(t *testing.T) {
 		}()
 	}
 }
-
-func TestSwarmsDescribeAllTheirParameters(t *testing.T) {
-	c := nemesis.SwarmConfig{Until: 601 * time.Second, Kinds: []nemesis.Kind{nemesis.KindPause, nemesis.KindHalves},
-		Rates: []nemesis.Rate{{Kind: nemesis.KindPause, PerMinute: 6000}}}
-	text := c.Describe(5, 2)
-	for _, want := range []string{"from 0s to 10m0s, all undone at 10m1s; a fault lasts 500ms..8s",
-		"drift up to 500ppm", "wild up to 100000ppm", "jumps up to 10s", "leases of 1s", "at most 1 server",
-		"expected in a simulated minute:"} {
-		if !strings.Contains(text, want) {
-			t.Errorf("%q is not said in\n%s", want, text)
-		}
-	}
-	rates := c.Expected(5, 2)
-	if len(rates) != 2 || rates[1].Kind != nemesis.KindPause || rates[1].PerMinute < 2600 || rates[1].PerMinute > 3400 {
-		t.Errorf("expected are %v, want about 3 pauses: half of the runs have 6", rates)
-	}
-	for _, r := range rates {
-		if !strings.Contains(text, " "+r.String()) {
-			t.Errorf("%v is not said in\n%s", r, text)
-		}
-	}
-}

@@ -19,8 +19,6 @@ type CrashStormConfig struct {
 	DownMin, DownMax time.Duration
 	// UpMin and UpMax bound how long it is until the next crash. Zero is 100 ms and 3 s.
 	UpMin, UpMax time.Duration
-	// Loss is what every loss of power leaves of un-synced writes; zero is drawn anew for each.
-	Loss sim.PowerLoss
 	// Mark is what the leader is crashed after; "" is "leader-elected".
 	Mark string
 }
@@ -82,11 +80,8 @@ func (s *storm) crash(t turn) {
 
 // loss draws what a crash leaves of un-synced writes.
 func (s *storm) loss(d draw) sim.PowerLoss {
-	switch {
-	case !d.coin():
+	if !d.coin() {
 		return sim.PowerLoss{}
-	case s.Loss != sim.PowerLoss{}:
-		return s.Loss
 	}
 	return d.powerLoss()
 }

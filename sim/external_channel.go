@@ -27,12 +27,6 @@ func (h Host) Connect(to NodeID, fromPort, toPort uint16) ChanID {
 	return id
 }
 
-// Ports returns the ports with which a channel was opened.
-func (h Host) Ports(id ChanID) (from, to uint16) {
-	c := &h.w.channels[id-1]
-	return c.ports[0], c.ports[1]
-}
-
 // WasReset reports whether a channel was closed by a reset, and not in order by the other node.
 func (h Host) WasReset(id ChanID) bool {
 	c := &h.w.channels[id-1]
