@@ -316,7 +316,6 @@ func (s *SplitBrain) claimed(g *ghost, st *sim.StepInfo) *sim.Violation {
 		return sim.Violatef("one-leader-per-reign", "%s and %s both lead reign %d", other, st.Node, reign)
 	}
 	s.leaderOf[reign] = st.Node
-	s.measure(g, st)
 	acked := Position(0)
 	for _, a := range s.ackedIn {
 		if a.reign < reign {
@@ -329,25 +328,4 @@ func (s *SplitBrain) claimed(g *ghost, st *sim.StepInfo) *sim.Violation {
 			st.Node, reign, g.log.first, g.log.last, acked)
 	}
 	return nil
-}
-
-// measure notices servers that lead beside g, which has just begun to.
-func (s *SplitBrain) measure(g *ghost, st *sim.StepInfo) {
-	for i := range s.ghosts {
-		other := &s.ghosts[i]
-		if other == g || !other.leads {
-			continue
-		}
-		if s.dual.Times++; s.dual.Times > 1 {
-			return
-		}
-		s.dual.First = st.At
-		s.dual.Old, s.dual.OldReign = sim.Server(i+1), other.reign
-		s.dual.New, s.dual.NewReign = st.Node, g.reign
-		if other.reign > g.reign {
-			d := &s.dual
-			d.Old, d.New, d.OldReign, d.NewReign = d.New, d.Old, d.NewReign, d.OldReign
-		}
-		return
-	}
 }

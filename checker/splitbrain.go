@@ -1,18 +1,14 @@
 package checker
 
 import (
-	"fmt"
-
 	"schism/sim"
-	"schism/sim/printable"
 )
 
 // SplitBrain is an observer that ends a run at the event at which two parts of a system have both acted.
 //
 // Two nodes that believe they lead at the same time are not a split-brain: an old leader that is cut off
-// cannot know better, and different reigns keep it harmless. [SplitBrain.DualLeads] counts such moments, it
-// is not a violation. Split-brain is two disjoint sets of nodes that both make visible progress, or what can
-// only lead there. The violations, with their IDs:
+// cannot know better, and different reigns keep it harmless. Split-brain is two disjoint sets of nodes that
+// both make visible progress, or what can only lead there. The violations, with their IDs:
 //
 //	SB1  one-leader-per-reign   two nodes lead one reign, at whatever times
 //	SB2  dual-commit            two entries are committed at one position
@@ -58,8 +54,6 @@ type SplitBrain struct {
 	// acked is the highest position acknowledged, ackedIn the same for each reign of the commit.
 	acked   Position
 	ackedIn []ackedIn
-
-	dual DualLeads
 }
 
 // ghost is what is remembered about a server across its crashes.
@@ -130,25 +124,6 @@ type call struct {
 	acked Position
 }
 
-// DualLeads measures how often two nodes led at once, in different reigns: legal, and worth reaching.
-type DualLeads struct {
-	// Times counts the moments at which a second leader appeared beside a first.
-	Times int
-	// First is when that happened first, and Old and New are the leaders of the lower and the higher reign.
-	First              sim.Time
-	Old, New           sim.NodeID
-	OldReign, NewReign sim.Reign
-}
-
-// String says what was measured in one line.
-func (d DualLeads) String() string {
-	if d.Times == 0 {
-		return "never two leaders at once"
-	}
-	return fmt.Sprintf("%s leads reign %d while %s still leads reign %d, first at %s, %s in all", d.New, d.NewReign,
-		d.Old, d.OldReign, d.First, printable.Count(d.Times, "time"))
-}
-
 // NewSplitBrain returns an observer that sees servers through adapt and operations through replies, which
 // may be nil if nothing is to be checked about them.
 func NewSplitBrain(adapt Adapter, replies Replies) *SplitBrain {
@@ -168,12 +143,9 @@ func (s *SplitBrain) Reset() {
 	clear(s.leaderOf)
 	clear(s.made)
 	s.chain, s.ackedIn, s.members = s.chain[:0], s.ackedIn[:0], s.members[:0]
-	s.acked, s.dual = 0, DualLeads{}
+	s.acked = 0
 	s.seesLog = false
 }
-
-// DualLeads returns what was measured so far.
-func (s *SplitBrain) DualLeads() DualLeads { return s.dual }
 
 // Acked returns the highest position that was acknowledged to a client so far.
 func (s *SplitBrain) Acked() Position { return s.acked }

@@ -222,9 +222,6 @@ func TestSplitBrainStaysSilent(t *testing.T) {
 	for name, story := range map[string]func(st *stage){
 		"two leaders in different reigns": func(st *stage) {
 			st.leads(2, 2)
-			if d := st.s.DualLeads(); d.Times != 1 || d.Old != sim.Server(1) || d.New != sim.Server(2) {
-				st.t.Error(d)
-			}
 		},
 		"a stale leader elected late": func(st *stage) {
 			st.leads(3, 5)
@@ -498,11 +495,11 @@ func TestSplitBrainForgetsOnReset(t *testing.T) {
 		st := newStage(t, s)
 		calm(st)
 		st.leads(2, 2)
-		if st.found != nil || s.DualLeads().Times != 1 || s.Acked() != 2 {
-			t.Fatal(st.found, s.DualLeads(), s.Acked())
+		if st.found != nil || s.Acked() != 2 {
+			t.Fatal(st.found, s.Acked())
 		}
 		s.Reset()
-		if s.DualLeads().Times != 0 || s.Acked() != 0 {
+		if s.Acked() != 0 {
 			t.Fatal("remembers")
 		}
 	}

@@ -96,10 +96,3 @@ func (m Model) Check(r *Request) error {
 func (m Model) Judge(history []sim.Op, initial string, budget checker.Budget) (checker.Report, error) {
 	return m.judge(history, initial, checker.Options{Budget: budget})
 }
-
-// JudgeOrdering is like Judge, for any ordering of the operations.
-func (m Model) JudgeOrdering(history []sim.Op, initial string, ordering checker.Ordering, budget checker.Budget) (
-	checker.Report, error) {
-
-	return m.judge(history, initial, checker.Options{Ordering: ordering, Budget: budget})
-}

@@ -2,6 +2,7 @@ package reference
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 )
 
@@ -29,12 +30,7 @@ func Headline(id, subkind string) string {
 // isAboutHistory reports whether id is that of a check of the clients' history.
 func isAboutHistory(id string) bool {
 	entry, _ := Find(id)
-	for _, e := range histories.Entries {
-		if e == entry {
-			return true
-		}
-	}
-	return false
+	return slices.Contains(histories.Entries, entry)
 }
 
 // subkindHeadlines maps the subkinds of the checks of histories to their headlines.

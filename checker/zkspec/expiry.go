@@ -61,8 +61,6 @@ type Expiry struct {
 	view sim.View
 	// closing counts the obligations to close a silent session.
 	closing checker.Obligations
-	// Expired counts the sessions that were closed for silence.
-	Expired int
 }
 
 // contact is the last sign of life of a client: its time, and the server that received it.
@@ -255,7 +253,7 @@ func (e *Expiry) read(txn *zkapi.Txn, x proposed, now sim.Time) *sim.Violation {
 	s := &e.sessions[i]
 	switch {
 	case txn.Kind == zkapi.CloseSessionTxn && txn.Xid == 0:
-		if e.Expired++; !s.waived {
+		if !s.waived {
 			e.closing.Met++
 		}
 		if silence := now.Sub(max(e.since, s.heard)); !s.queued && silence < s.lasts()*4/5 {
