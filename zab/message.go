@@ -151,14 +151,6 @@ func (m *Ping) Kind() string { return "Ping" }
 // Kind returns that of the message that is carried.
 func (m *Forward) Kind() string { return m.Body.Kind() }
 
-// flag returns 1 for true.
-func flag(b bool) uint64 {
-	if b {
-		return 1
-	}
-	return 0
-}
-
 func (v Vote) fold(d sim.Digest) sim.Digest {
 	return d.Mix(uint64(v.Leader)<<32 | uint64(v.PeerEpoch)).Mix(uint64(v.Zxid))
 }
@@ -186,7 +178,7 @@ func (m *Notification) Fold(d sim.Digest) sim.Digest {
 
 // Fold mixes every field into d.
 func (m *FollowerInfo) Fold(d sim.Digest) sim.Digest {
-	return d.Mix(3<<8 | flag(m.Observer)).Mix(uint64(m.AcceptedEpoch)).Mix(uint64(m.Version))
+	return d.Mix(3<<8 | sim.Bit(m.Observer)).Mix(uint64(m.AcceptedEpoch)).Mix(uint64(m.Version))
 }
 
 // Fold mixes every field into d.
@@ -194,7 +186,7 @@ func (m *LeaderInfo) Fold(d sim.Digest) sim.Digest { return d.Mix(4).Mix(uint64(
 
 // Fold mixes every field into d.
 func (m *AckEpoch) Fold(d sim.Digest) sim.Digest {
-	return d.Mix(5<<8 | flag(m.Counts)).Mix(uint64(m.CurrentEpoch)).Mix(uint64(m.Last))
+	return d.Mix(5<<8 | sim.Bit(m.Counts)).Mix(uint64(m.CurrentEpoch)).Mix(uint64(m.Last))
 }
 
 // Fold mixes every field into d.

@@ -1,6 +1,7 @@
 package kvserver
 
 import (
+	"slices"
 	"time"
 
 	"schism/raft"
@@ -195,9 +196,6 @@ func (c *Client) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
 // Done reports whether every operation has ended.
 func (c *Client) Done() bool { return c.phase == done }
 
-// Progress returns how many operations have ended, and how many there are in the list.
-func (c *Client) Progress() (ended, all int) { return c.next, len(c.cfg.Ops) }
-
 // think waits for the time of the next operation, if there is one. last is the output of the one before.
 func (c *Client) think(last any, out *sim.Effects) {
 	if !c.more(last) {
@@ -375,14 +373,7 @@ func (c *Client) handleRefusal(r *kvapi.Response, out *sim.Effects) {
 }
 
 // place returns the index of the server id, -1 if it is not one that the client knows.
-func (c *Client) place(id sim.NodeID) int {
-	for i, s := range c.cfg.Servers {
-		if s == id {
-			return i
-		}
-	}
-	return -1
-}
+func (c *Client) place(id sim.NodeID) int { return slices.Index(c.cfg.Servers, id) }
 
 // giveUp ends the open operation without an answer.
 func (c *Client) giveUp(out *sim.Effects) {

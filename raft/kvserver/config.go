@@ -82,7 +82,6 @@ type policy struct {
 	confirmLeases bool
 	maxLearners   int
 	options       mvcc.Options
-	memory        *Memory
 	rules         Rules
 	store         *mvcc.Rules
 }
@@ -103,6 +102,6 @@ func newPolicy(c *Config) *policy {
 		grace:         c.Raft.ElectionMax,
 		minTTL:        kvapi.Seconds((3*c.Raft.ElectionMin/2 + time.Second - 1) / time.Second),
 		confirmLeases: c.ConfirmLeases, maxLearners: max(1, c.MaxLearners), options: c.Options,
-		memory: c.Memory, rules: c.Rules.complete(), store: c.Store,
+		rules: c.Rules.complete(), store: c.Store,
 	}
 }

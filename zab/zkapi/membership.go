@@ -246,7 +246,7 @@ func (c *Change) fold(d sim.Digest) sim.Digest {
 	for _, list := range [...][]Member{c.Members, c.Joining} {
 		d = d.Mix(uint64(len(list)))
 		for _, m := range list {
-			d = d.Mix(uint64(m.Server)<<24 | uint64(bit(m.Observer))<<16 | uint64(m.Group)<<8 | uint64(m.Weight))
+			d = d.Mix(uint64(m.Server)<<24 | sim.Bit(m.Observer)<<16 | uint64(m.Group)<<8 | uint64(m.Weight))
 		}
 	}
 	d = d.Mix(uint64(len(c.Leaving)))
@@ -254,11 +254,4 @@ func (c *Change) fold(d sim.Digest) sim.Digest {
 		d = d.Mix(uint64(id))
 	}
 	return d.Mix(uint64(c.From))
-}
-
-func bit(b bool) byte {
-	if b {
-		return 1
-	}
-	return 0
 }

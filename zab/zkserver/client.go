@@ -155,9 +155,6 @@ func (c *Client) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
 // Done reports whether every operation has ended.
 func (c *Client) Done() bool { return c.phase == done }
 
-// Progress returns how many operations have ended, and how many there are in the list.
-func (c *Client) Progress() (ended, all int) { return c.next, len(c.cfg.Ops) }
-
 // Session returns the client's session, 0 while it has none.
 func (c *Client) Session() zkapi.SessionID { return c.link.session }
 

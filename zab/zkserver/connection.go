@@ -31,7 +31,6 @@ const (
 //     before the sync is answered.
 type connection struct {
 	channel    sim.ChanID
-	client     sim.NodeID
 	stage      stage
 	session    zkapi.SessionID
 	identities []zkapi.Identity
@@ -46,7 +45,7 @@ func (s *Server) accept(ev *sim.Event, out *sim.Effects) {
 		return
 	}
 	s.connections = append(s.connections, connection{
-		channel: ev.Chan, client: ev.From, identities: []zkapi.Identity{{Scheme: "ip", ID: ev.From.String()}},
+		channel: ev.Chan, identities: []zkapi.Identity{{Scheme: "ip", ID: ev.From.String()}},
 	})
 }
 

@@ -107,8 +107,8 @@ func checkCalm(t *testing.T, seed uint64, v sim.View) {
 	t.Helper()
 	for _, id := range v.Clients() {
 		c := v.Machine(id).(*zkserver.Client)
-		if ended, all := c.Progress(); !c.Done() || c.Server() == 0 {
-			t.Errorf("seed %d: %s has ended %d operations of %d, and is served by %s", seed, id, ended, all, c.Server())
+		if !c.Done() || c.Server() == 0 {
+			t.Errorf("seed %d: %s is served by %s; done: %t", seed, id, c.Server(), c.Done())
 		}
 	}
 	applied, hash := v.Machine(sim.Server(1)).(*zkserver.Server).StateHash()

@@ -61,15 +61,6 @@ func (t *Tree) Session(i int) (zkapi.SessionID, zkapi.Millis) {
 	return t.sessions[i].id, t.sessions[i].timeout
 }
 
-// Timeout returns the timeout of the session id, false if there is none.
-func (t *Tree) Timeout(id zkapi.SessionID) (zkapi.Millis, bool) {
-	i, found := t.session(id)
-	if !found {
-		return 0, false
-	}
-	return t.sessions[i].timeout, true
-}
-
 // session returns where the session id is, or where it belongs.
 func (t *Tree) session(id zkapi.SessionID) (int, bool) {
 	return slices.BinarySearchFunc(t.sessions, id, func(s session, id zkapi.SessionID) int {
