@@ -107,7 +107,6 @@ var hostSettings = []setting{
 		meanings: []string{"line numbers, the addresses in the binary and idle initializers can change the run"},
 		set:      func(r *runSettings, i int) { r.HidesLayout = i == 0 }},
 	{name: offsetsSetting, draw: stated, values: []string{"distinct", "spread", "seconds"},
-		expand: expandOffsets,
 		meanings: []string{
 			"the wall clock of each server is 1.1 ms ahead of the previous one's",
 			"the wall clock of each server is a second ahead of the previous one's",
@@ -134,9 +133,6 @@ const strictSync = "strict-sync"
 
 // offsetsSetting selects the differences between the wall clocks of the servers.
 const offsetsSetting = "clock.offsets"
-
-// drawsSetting has no effect. Cluster.Settings accepts it, since tests may still name it.
-const drawsSetting = "go.draws"
 
 // apply checks a value of the setting, and gives it to a run.
 func (s *setting) apply(r *runSettings, value string) error {
@@ -182,14 +178,6 @@ func parseInto[T any](v *T, text string, parse func(string) (T, error)) error {
 	}
 	*v = parsed
 	return nil
-}
-
-// expandOffsets accepts the value drawn, which tests may still name, as another word for distinct.
-func expandOffsets(value string) []string {
-	if value == "drawn" {
-		value = "distinct"
-	}
-	return []string{value}
 }
 
 func expandDate(value string) []string {

@@ -41,8 +41,8 @@ func TestSettingsAreCheckedAndSpelledAsCasesHaveThem(t *testing.T) {
 		{"host.version", "1", "want a name without a dot, or one of client.replies, go.scheduler, "},
 		{"client.replies", "strict", "client.replies strict,"},
 		{"client.replies", "lenient", "remove the setting"},
-		{"clock.offsets", "drawn", "clock.offsets distinct,"},
-		{"go.draws", "shared", "client.replies learned,"},
+		{"clock.offsets", "drawn", `want one of distinct, spread, seconds, not "drawn"`},
+		{"go.draws", "shared", "want a name without a dot"},
 	} {
 		if got := drawnSettings(t, map[string][]string{tt.name: {tt.value}}, 1); !strings.Contains(got, tt.want) {
 			t.Errorf("%s %s: got %q, want %q", tt.name, tt.value, got, tt.want)
