@@ -37,16 +37,6 @@ func CaseOf(s *Scenario, seed uint64) (*Case, error) { return harness.CaseOf(s, 
 // decides everything else. The case was not run yet, so it has no expected result; Case.Settle adds it.
 func DrawCase(s *Scenario, seed uint64, c sim.Chooser) *Case { return harness.DrawCase(s, seed, c) }
 
-// Marks about changes of the membership. A change is under way from its proposal until it is in force.
-const (
-	// MarkChangeCut: while a change was under way, the network was cut between its leader and a member.
-	MarkChangeCut = harness.MarkChangeCut
-	// MarkChangeCrash: a member crashed while a change was under way.
-	MarkChangeCrash = harness.MarkChangeCrash
-	// MarkPromotedCut: a learner got its vote while the network was cut between it and the leader.
-	MarkPromotedCut = harness.MarkPromotedCut
-)
-
 // Marks about leaders and partitions, which the harness records for every system.
 const (
 	// MarkTwoLeaders: two running servers believed at the same time that they lead, in different reigns.

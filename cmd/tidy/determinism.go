@@ -5,6 +5,7 @@ import (
 	"go/token"
 	"go/types"
 	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -95,12 +96,9 @@ func (c *checker) checkDeterminism(f *file) {
 
 // isBanned reports whether the package with the path p is banned.
 func isBanned(p string) bool {
-	for _, b := range bannedImports {
-		if p == b || strings.HasSuffix(b, "/") && strings.HasPrefix(p, b) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(bannedImports, func(b string) bool {
+		return p == b || strings.HasSuffix(b, "/") && strings.HasPrefix(p, b)
+	})
 }
 
 // checkConcurrency finds goroutines and channels.

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"schism/scenarios/internal/observe/programio"
+	"schism/scenarios/internal/observe/sides"
 	"schism/sim"
 )
 
@@ -59,7 +60,7 @@ func (t *trial) loopbackAdvice() string {
 	}
 
 	talk := func(a, b sim.NodeID) bool { return t.Talk(a, b, 0) }
-	if len(t.dependencies) > 0 || len(connectedGroups(t.servers, talk)) == 1 {
+	if len(t.dependencies) > 0 || len(sides.Groups(t.servers, talk)) == 1 {
 		return ""
 	}
 	const intro = "Not all servers have exchanged data. "

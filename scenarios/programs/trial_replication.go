@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"schism/checker/model"
+	"schism/scenarios/internal/observe/sides"
 	"schism/scenarios/programs/internal/node"
 	"schism/sim"
 )
@@ -34,7 +35,7 @@ func (t *trial) replicationProblem(mayBeDown int) (problem string, replicas int)
 		evidence = "share no written value"
 		connected = func(a, b sim.NodeID) bool { return holdsOf(a, b) || holdsOf(b, a) }
 	}
-	groups := connectedGroups(t.servers, connected)
+	groups := sides.Groups(t.servers, connected)
 	if len(groups) == 1 || areShards(groups, acked, mayBeDown) {
 		return "", 0
 	}
@@ -44,27 +45,6 @@ func (t *trial) replicationProblem(mayBeDown int) (problem string, replicas int)
 	return fmt.Sprintf("Not all servers take part in replication, so a hunt would not test a cluster.\n"+
 		"In a calm run, %s on one side and %s on the other %s. The latter have logged:%s\n%s",
 		nodeList(groups[first]), nodeList(others), evidence, t.logs(others...), t.formationAdvice()), len(groups[first])
-}
-
-// connectedGroups divides servers into sorted groups, whose members are connected directly or through other members.
-func connectedGroups(servers []sim.NodeID, connected func(a, b sim.NodeID) bool) (groups [][]sim.NodeID) {
-	rest := slices.Clone(servers)
-	for len(rest) > 0 {
-		group := []sim.NodeID{rest[0]}
-		rest = rest[1:]
-		for i := 0; i < len(group); i++ {
-			rest = slices.DeleteFunc(rest, func(id sim.NodeID) bool {
-				joins := connected(group[i], id)
-				if joins {
-					group = append(group, id)
-				}
-				return joins
-			})
-		}
-		slices.Sort(group)
-		groups = append(groups, group)
-	}
-	return groups
 }
 
 // groupOf returns the index of the group that contains a server.

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/observe/sides"
 	"schism/scenarios/programs/internal/node"
 	"schism/sim"
 )
@@ -34,7 +35,7 @@ func TestShardsReplicateKeysOfTheirOwn(t *testing.T) {
 				acked = append(acked, node.Attempt{Server: id, Op: "write " + string(key) + " 1.1"})
 			}
 		}
-		groups := connectedGroups(servers, func(a, b sim.NodeID) bool { return names[a] == names[b] })
+		groups := sides.Groups(servers, func(a, b sim.NodeID) bool { return names[a] == names[b] })
 		if got := areShards(groups, acked, tt.mayBeDown); got != tt.want {
 			t.Errorf("%s: got %v for %v", tt.name, got, groups)
 		}

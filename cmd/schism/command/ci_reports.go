@@ -89,8 +89,7 @@ func (p *program) resetReports(args []string) {
 func isBelow(file, dir string) bool {
 	file, fileErr := filepath.Abs(file)
 	dir, dirErr := filepath.Abs(dir)
-	below, err := filepath.Rel(dir, file)
-	return fileErr == nil && dirErr == nil && err == nil && filepath.IsLocal(below)
+	return fileErr == nil && dirErr == nil && isWithin(file, dir)
 }
 
 // writeReports prints the result, writes all files, also if one of them fails, and annotates the change.

@@ -40,7 +40,7 @@ func (p *program) newHunt() *cobra.Command {
 			"Exit code: 0 no violation, 1 violation or too many slow runs, 3 no verdict, 130 interrupted.",
 		Example: p.example("hunt raft/kv/split-2-3 --seeds 1-10000",
 			"hunt raft/... --seeds 1-1000000 --time 10m --json"),
-		Args: takesPatterns,
+		Args: takesSome,
 		RunE: func(c *cobra.Command, args []string) error {
 			// The flags come first, since a scenario that is not built in starts the build of the user's test.
 			var err error

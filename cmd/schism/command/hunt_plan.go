@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"runtime"
 	"slices"
 	"strings"
 	"time"
@@ -97,10 +96,7 @@ func expectedTime(ctx context.Context, chosen []*scenarios.Scenario, o *scenario
 			runs += float64(o.Seeds.Count())
 		}
 	}
-	workers := o.Workers
-	if workers == 0 {
-		workers = runtime.GOMAXPROCS(0)
-	}
+	workers := workersOf(o.Workers)
 	perRun := time.Since(start).Seconds() / float64(max(1, made))
 	return time.Duration(min(runs*perRun/float64(workers), maxExpected.Seconds()) * float64(time.Second))
 }

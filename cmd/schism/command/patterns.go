@@ -7,21 +7,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/spf13/cobra"
-
 	"schism/cmd/internal/forward"
 	"schism/scenarios"
 	"schism/scenarios/tool/entrypoint"
 	"schism/sim/printable"
 )
-
-// takesPatterns checks that a command has one argument or more.
-func takesPatterns(c *cobra.Command, args []string) error {
-	if len(args) == 0 {
-		return fmt.Errorf("%s takes at least 1 argument: %s %s", c.Name(), c.Parent().CommandPath(), c.Use)
-	}
-	return nil
-}
 
 // choose returns the scenarios that any of the patterns names, in the order of the table; without patterns, all of
 // them. several is false if the patterns are the name of one scenario: its mutant is then a failure like any other.

@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"schism/scenarios/tool/gotool"
 	"schism/sim/lazyregexp"
 )
 
@@ -14,7 +15,7 @@ func (s *suite) cgoFiles() []string {
 	with, without := build.Default, build.Default
 	with.CgoEnabled = true
 	without.CgoEnabled = false
-	with.BuildTags = splitTags(s.tags)
+	with.BuildTags = gotool.SplitTags(s.tags)
 	without.BuildTags = with.BuildTags
 	return slices.DeleteFunc(testFiles(s.pkg), func(name string) bool {
 		before, _ := with.MatchFile(s.pkg.Dir, name)

@@ -3,6 +3,8 @@ package gotest
 import (
 	"slices"
 	"strings"
+
+	"schism/scenarios/tool/gotool"
 )
 
 // A failure may show only under certain flags, which its case therefore lists. The variants of the case run with those
@@ -29,8 +31,6 @@ func splitFlags(flags []string) (brought, required, own []string) {
 	return brought, required, nil
 }
 
-func splitTags(list string) []string { return strings.Fields(strings.ReplaceAll(list, ",", " ")) }
-
 func isTags(flag string) bool { return strings.HasPrefix(flag, "-tags=") }
 
 func isChildPackage(flag string) bool { return strings.HasPrefix(flag, "-childpkg=") }
@@ -38,7 +38,7 @@ func isChildPackage(flag string) bool { return strings.HasPrefix(flag, "-childpk
 // missingFlags returns the required flags of a case that the call lacks: those for a build, and the names of variables.
 func (o *options) missingFlags(flags []string) (forBuild, variables []string) {
 	_, required, _ := splitFlags(flags)
-	lacksTag := func(tag string) bool { return !slices.Contains(splitTags(o.tags), tag) }
+	lacksTag := func(tag string) bool { return !slices.Contains(gotool.SplitTags(o.tags), tag) }
 	for i, flag := range required {
 		name, value, _ := strings.Cut(flag, "=")
 		program, _, _ := strings.Cut(value, "=")
@@ -48,7 +48,7 @@ func (o *options) missingFlags(flags []string) (forBuild, variables []string) {
 			variables = append(variables, value)
 		case isChildPackage(flag) && o.childPackages[program] != "":
 		case isTags(flag) && slices.ContainsFunc(required[i+1:], isTags): // the last one overrides it
-		case isTags(flag) && !slices.ContainsFunc(splitTags(value), lacksTag):
+		case isTags(flag) && !slices.ContainsFunc(gotool.SplitTags(value), lacksTag):
 		default:
 			forBuild = append(forBuild, flag)
 		}

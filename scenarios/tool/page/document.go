@@ -118,10 +118,5 @@ func bundle(scripts []string) (string, error) {
 func importsEarlier(importer, line string, earlier []string) bool {
 	_, from, _ := strings.Cut(strings.TrimSpace(line), " from '")
 	from = path.Join(path.Dir(importer), strings.TrimSuffix(from, "';"))
-	for _, name := range earlier {
-		if name == from {
-			return true
-		}
-	}
-	return false
+	return slices.Contains(earlier, from)
 }
