@@ -1,6 +1,6 @@
 //go:build unix
 
-package inflight
+package inflight_test
 
 import (
 	"os"
@@ -8,6 +8,8 @@ import (
 	"runtime"
 	"syscall"
 	"testing"
+
+	"schism/scenarios/tool/inflight"
 )
 
 // A script that has interrupted a test must see the signal, also if the test would have exited a moment later.
@@ -16,7 +18,7 @@ func TestRaiseEndsTheProcessBeforeItReturns(t *testing.T) {
 		// The kernel prefers the main thread for a signal, so try to raise it from another one.
 		runtime.LockOSThread()
 		go func() {
-			Raise(syscall.SIGTERM)
+			inflight.Raise(syscall.SIGTERM)
 			syscall.Exit(0)
 		}()
 		select {}

@@ -1,4 +1,4 @@
-package zabzk
+package zabzk_test
 
 import (
 	"testing"

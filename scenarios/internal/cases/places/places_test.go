@@ -1,4 +1,4 @@
-package places
+package places_test
 
 import (
 	"strings"
@@ -7,12 +7,13 @@ import (
 	"pgregory.net/rapid"
 
 	"schism/nemesis"
+	"schism/scenarios/internal/cases/places"
 	"schism/scenarios/internal/cases/sites"
 	"schism/sim"
 )
 
 // program returns a program with one file, in whose text a semicolon separates lines.
-func program(text string) Program {
+func program(text string) places.Program {
 	source := []byte("package main\n" + strings.ReplaceAll(text, ";", "\n"))
 	return sites.Programs{sites.OfFiles([]string{"m/a.go"}, func(string) []byte { return source })}
 }
@@ -47,12 +48,12 @@ func recordedText(t testing.TB) string {
 	s := schedule(t, faults)
 	r := run(s, "m/a.go", "a.go:5", "a.go:4")
 	r.Violation = &sim.Violation{ID: "exit:main.put.func1", Place: "a.go:5"}
-	return Set{}.Record(program(buggy), s, r).String()
+	return places.Set{}.Record(program(buggy), s, r).String()
 }
 
 // reread returns the recorded set and its schedule, as they are read with another version of the program.
-func reread(t *testing.T, source string) (Set, nemesis.Schedule) {
-	set, err := Parse(recordedText(t))
+func reread(t *testing.T, source string) (places.Set, nemesis.Schedule) {
+	set, err := places.Parse(recordedText(t))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -132,7 +133,7 @@ func TestParseNamesTheWrongLine(t *testing.T) {
 		place + "needs 1s stall goroutine n1 at a.go:1 for 1s; called from a.go:2",
 		place + "hits 1s stall goroutine n1 at a.go:1 from a.go:1 for 1s; called from a.go:1",
 	} {
-		if _, err := Parse(text); err == nil || !strings.HasPrefix(err.Error(), "line 2: ") {
+		if _, err := places.Parse(text); err == nil || !strings.HasPrefix(err.Error(), "line 2: ") {
 			t.Errorf("%q: %v", text, err)
 		}
 	}
@@ -140,12 +141,12 @@ func TestParseNamesTheWrongLine(t *testing.T) {
 
 // checkStable checks that a text which parses can be used, and is then written and read without a change.
 func checkStable(t rapid.TB, text string, s nemesis.Schedule) {
-	set, err := Parse(text)
+	set, err := places.Parse(text)
 	if err != nil {
 		return
 	}
 	set.Resolve(program(buggy), s).Needs(s)
-	if again, err := Parse(set.String()); err != nil || again.String() != set.String() {
+	if again, err := places.Parse(set.String()); err != nil || again.String() != set.String() {
 		t.Fatalf("%q becomes %q, and then %q: %v", text, set, again, err)
 	}
 }
@@ -155,7 +156,7 @@ const withCaller = "needs 3s stall goroutine n2 at a.go:3 for 1s; called from a.
 
 func TestEditedTextsAreStable(t *testing.T) {
 	text := recordedText(t) + withCaller
-	if set, err := Parse(text); err != nil || !strings.Contains(set.String(), withCaller) {
+	if set, err := places.Parse(text); err != nil || !strings.Contains(set.String(), withCaller) {
 		t.Fatalf("%q becomes %q: %v", text, set, err)
 	}
 	rapid.Check(t, func(r *rapid.T) {

@@ -1,4 +1,4 @@
-package caseedit
+package caseedit_test
 
 import (
 	"fmt"
@@ -8,6 +8,7 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/failure/caseedit"
 )
 
 func TestSilencedKeepsTheOtherFaults(t *testing.T) {
@@ -16,7 +17,7 @@ func TestSilencedKeepsTheOtherFaults(t *testing.T) {
 		t.Fatal(err)
 	}
 	var got []string
-	for _, c := range Silenced(&harness.Case{Schedule: schedule}) {
+	for _, c := range caseedit.Silenced(&harness.Case{Schedule: schedule}) {
 		var faults []nemesis.Fault
 		for _, e := range c.Schedule {
 			faults = append(faults, e.Do)

@@ -1,4 +1,4 @@
-package deployment
+package deployment_test
 
 import (
 	"fmt"
@@ -8,6 +8,7 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/plans/deployment"
 	"schism/sim"
 )
 
@@ -23,7 +24,7 @@ func TestDependenciesHaveTheirOwnAssumptions(t *testing.T) {
 			{Nodes: []sim.NodeID{sim.Dependency(1)}, Faults: tt.faults},
 		}
 		stopped := map[string]bool{}
-		for _, template := range For(&y) {
+		for _, template := range deployment.For(&y) {
 			for seed := range uint64(20) {
 				schedule := template.Plan(sim.NewSeeded(seed), []sim.NodeID{sim.Server(1), sim.Server(2)}, nil)
 				for _, match := range stop.FindAllStringSubmatch(fmt.Sprint(schedule), -1) {
@@ -42,7 +43,7 @@ func TestHolderIsCutOffFromOneInstanceOrAll(t *testing.T) {
 	y.Protocol.Deployment.Dependencies = []harness.Dependency{
 		{Nodes: []sim.NodeID{sim.Dependency(1), sim.Dependency(2)}},
 	}
-	cutOff := For(&y)[0]
+	cutOff := deployment.For(&y)[0]
 	sizes := map[int]bool{}
 	for seed := range uint64(100) {
 		for _, entry := range cutOff.Plan(sim.NewSeeded(seed), []sim.NodeID{sim.Server(1)}, nil) {

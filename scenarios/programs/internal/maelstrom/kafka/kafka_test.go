@@ -1,4 +1,4 @@
-package kafka
+package kafka_test
 
 import (
 	"strconv"
@@ -6,12 +6,13 @@ import (
 	"time"
 
 	"schism/checker"
+	"schism/scenarios/programs/internal/maelstrom/kafka"
 	"schism/sim"
 )
 
 // recorder builds the facts about one key, whose messages equal their offsets.
 type recorder struct {
-	Logs
+	kafka.Logs
 	history []sim.Op
 }
 
@@ -20,21 +21,21 @@ func (r *recorder) nextOp() int {
 	return len(r.history) - 1
 }
 
-func entryAt(offset int) Entry { return Entry{int64(offset), strconv.Itoa(offset)} }
+func entryAt(offset int) kafka.Entry { return kafka.Entry{int64(offset), strconv.Itoa(offset)} }
 
 func (r *recorder) send(outcome sim.Outcome, offsets ...int) {
 	for _, offset := range offsets {
-		r.AddSend(Send{Op: r.nextOp(), Key: "k", Entry: entryAt(offset), Outcome: outcome})
+		r.AddSend(kafka.Send{Op: r.nextOp(), Key: "k", Entry: entryAt(offset), Outcome: outcome})
 	}
 }
 
-func (r *recorder) poll(c *Consumer, offsets ...int) {
+func (r *recorder) poll(c *kafka.Consumer, offsets ...int) {
 	c.Assign([]string{"k"})
-	b := Batch{Key: "k"}
+	b := kafka.Batch{Key: "k"}
 	for _, offset := range offsets {
 		b.Entries = append(b.Entries, entryAt(offset))
 	}
-	r.AddPoll(r.nextOp(), c, []Batch{b})
+	r.AddPoll(r.nextOp(), c, []kafka.Batch{b})
 }
 
 // expect checks the violated rule, which is "" for none.
@@ -54,16 +55,16 @@ func TestGapIsASkipOnlyOnceAReplyShowsItsOffset(t *testing.T) {
 	var r recorder
 	r.send(sim.OK, 3, 9)
 	r.send(sim.Unknown, 5)
-	r.poll(new(Consumer), 3, 9)
+	r.poll(new(kafka.Consumer), 3, 9)
 	r.expect(t, "")
 
-	r.poll(new(Consumer), 3, 5)
+	r.poll(new(kafka.Consumer), 3, 5)
 	r.expect(t, "maelstrom-kafka-skip")
 }
 
 func TestOnlyANewlyAssignedKeyStartsAgain(t *testing.T) {
 	var r recorder
-	var c Consumer
+	var c kafka.Consumer
 	r.send(sim.OK, 0, 1)
 	r.poll(&c, 0, 1)
 	c.Assign([]string{"other"})
@@ -86,7 +87,7 @@ func TestFinalPollsOutlastNodesThatTimeOut(t *testing.T) {
 		f := r.NewFinals(nodes)
 		isStale := true
 		for now := sim.Time(0); now != sim.Never; {
-			var p *FinalPoll
+			var p *kafka.FinalPoll
 			p, now = f.Next(now)
 			switch {
 			case p == nil:

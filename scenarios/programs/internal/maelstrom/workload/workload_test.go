@@ -1,4 +1,4 @@
-package workload
+package workload_test
 
 import (
 	"encoding/json"
@@ -12,19 +12,21 @@ import (
 	"schism/checker"
 	"schism/checker/model"
 	"schism/scenarios/programs/internal/maelstrom/protocol"
+	"schism/scenarios/programs/internal/maelstrom/workload"
 	"schism/sim"
 )
 
-func named(t *testing.T, name string) *Workload {
+func named(t *testing.T, name string) *workload.Workload {
 	t.Helper()
-	w, err := New(name, Options{Levels: []string{"serializable"}, Keys: 2, MaxTxnLength: 3, MaxWritesPerKey: 4})
+	o := workload.Options{Levels: []string{"serializable"}, Keys: 2, MaxTxnLength: 3, MaxWritesPerKey: 4}
+	w, err := workload.New(name, o)
 	if err != nil {
 		t.Fatal(err)
 	}
 	return w
 }
 
-func parse(t *testing.T, w *Workload, text string) model.Request {
+func parse(t *testing.T, w *workload.Workload, text string) model.Request {
 	t.Helper()
 	op, err := w.Parse(text)
 	if err != nil {
@@ -129,7 +131,7 @@ func TestRepliesMeanWhatTheyDoInMaelstrom(t *testing.T) {
 }
 
 func TestGeneratedOperationsReadBackAndWriteUniqueValues(t *testing.T) {
-	for _, name := range Names {
+	for _, name := range workload.Names {
 		w := named(t, name)
 		chooser := sim.NewSeeded(1)
 		generate := w.NewGenerator(func(n int) int { return chooser.Index(sim.Key{}, n) }, 3)
@@ -220,7 +222,7 @@ func TestTopologiesAreThoseOfMaelstrom(t *testing.T) {
 		"tree3": "map[a:[b c d] b:[a e] c:[a] d:[a] e:[b]]",
 		"tree4": "map[a:[b c d e] b:[a] c:[a] d:[a] e:[a]]",
 	} {
-		topology, err := FindTopology(name)
+		topology, err := workload.FindTopology(name)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -235,7 +237,7 @@ func FuzzBatchesReadBack(f *testing.F) {
 		f.Add([]byte(msgs))
 	}
 	f.Fuzz(func(t *testing.T, msgs []byte) {
-		batches, err := BatchesOf(msgs)
+		batches, err := workload.BatchesOf(msgs)
 		if err != nil {
 			return
 		}
@@ -248,7 +250,7 @@ func FuzzBatchesReadBack(f *testing.F) {
 			}
 		}
 		text, _ := json.Marshal(pairs)
-		if again, err := BatchesOf(text); err != nil || !reflect.DeepEqual(again, batches) {
+		if again, err := workload.BatchesOf(text); err != nil || !reflect.DeepEqual(again, batches) {
 			t.Errorf("%s gives %v, and then %v and %v", msgs, batches, again, err)
 		}
 	})
