@@ -67,6 +67,17 @@ func TestLegendGivesEachWordItsTrueMeaning(t *testing.T) {
 	}
 }
 
+func TestLegendFindsMatchesWithoutTheFirstWordOfTheirPattern(t *testing.T) {
+	for _, pattern := range []string{`\bacc|vote`, `\b(?i)VOTE`, `\b(?:acc)?vote`, `\b?vote`} {
+		t.Run(pattern, func(t *testing.T) {
+			p := Protocol{Notation: []Notation{{pattern, "a vote"}}}
+			if got := p.Legend("n1 sends vote"); !slices.Equal(got, []string{`"vote": a vote`}) {
+				t.Errorf("the legend is %q", got)
+			}
+		})
+	}
+}
+
 func TestLegendIgnoresTheTextOfPrograms(t *testing.T) {
 	const operation = "\n  t=2s  c1  calls put x 1.2\n"
 	want := []string{`"put x 1.2": writes the value "1.2" to x`}

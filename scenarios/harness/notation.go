@@ -92,20 +92,42 @@ var foreignText = regexp.MustCompile(
 // legend returns a line for each of the given abbreviations that text has. It passes over the words in data.
 func legend(notation []Notation, text string, data map[string]bool) (lines []string) {
 	for _, n := range notation {
+		if !strings.Contains(text, literalOf(n.Pattern)) {
+			continue
+		}
+
 		pattern, err := regexp.Compile(n.Pattern)
 		if err != nil {
 			lines = append(lines, "Protocol.Notation: "+err.Error())
 			continue
 		}
 
-		for _, m := range pattern.FindAllStringSubmatchIndex(text, maxMatches) {
-			if word := strings.TrimSpace(text[m[0]:m[1]]); !data[word] {
+		// The first match is nearly always the right one, and the search for further ones reads the whole text.
+		wordOf := func(m []int) string { return strings.TrimSpace(text[m[0]:m[1]]) }
+		matches := pattern.FindAllStringSubmatchIndex(text, 1)
+		if matches != nil && data[wordOf(matches[0])] {
+			matches = pattern.FindAllStringSubmatchIndex(text, maxMatches)
+		}
+
+		for _, m := range matches {
+			if word := wordOf(m); !data[word] {
 				lines = append(lines, fmt.Sprintf(`"%s": %s`, word, pattern.ExpandString(nil, n.Meaning, text, m)))
 				break
 			}
 		}
 	}
 	return lines
+}
+
+// literalOf returns a text with which each match of a pattern begins, or "". Package regexp skips ahead to such a text
+// itself, but not if the pattern begins with \b: for `\bfreeze (\w+)` it would try each position of a long story.
+func literalOf(pattern string) string {
+	wider, err := regexp.Compile(strings.TrimPrefix(pattern, `\b`))
+	if err != nil {
+		return ""
+	}
+	literal, _ := wider.LiteralPrefix()
+	return literal
 }
 
 // maxMatches bounds the search for an abbreviation that is no key or value.
