@@ -143,7 +143,9 @@ func (l *liveRun) boot() error {
 		l.lookouts.versions = make([]uint64, len(r.servers))
 	}
 	l.latest = digestProbe{until: math.MaxUint64, next: &l.lookouts}
-	r.start(chooser, l.open.Schedule, &Options{Watch: &l.latest, Coverage: l.isBrief, Moments: &l.moments})
+	o := Options{Watch: &l.latest, Coverage: l.isBrief, Moments: &l.moments}
+	o.NoPhases = !l.isBrief // only a brief run can get a report; see proceed
+	r.start(chooser, l.open.Schedule, &o)
 	r.origin.options.Watch = nil // a rerun must not move it
 	if r.Scenario.System.isWholeProgram() {
 		r.meter = r.newMeter()

@@ -143,7 +143,7 @@ type narrator struct {
 	sideTale sideTale
 	sight    leaderSight
 	unbacked unbackedWrites
-	// followsPhases is set for a story, and for each run of an experiment.
+	// followsPhases is set for a story, and for each run of an experiment; but see Options.NoPhases.
 	followsPhases bool
 	phases        phases.Tracker
 }

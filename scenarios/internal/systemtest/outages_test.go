@@ -19,6 +19,35 @@ import (
 
 const threeSites = "0s sites {n1 n2} <-> {n3 n4} latency 1ms..2ms; 0s sites n5 <-> rest latency 15ms..20ms; "
 
+func TestUnprintedRunsFollowNoPhases(t *testing.T) {
+	t.Parallel()
+	s := scenarios.Must("zookeeper/defaults").WithFaults(threeSites + "2s split {n1 n2} | rest for 4s")
+	want := s.Run(1, scenarios.Options{})
+	if !want.WriteGap.ShowsLeaders {
+		t.Fatalf("an experiment does not follow its leaders: %v", want.WriteGap)
+	}
+
+	for _, tt := range []struct {
+		name    string
+		options scenarios.Options
+		follows bool
+	}{
+		{"no phases", scenarios.Options{NoPhases: true}, false},
+		{"repeats", scenarios.Options{Repeats: true}, false},
+		{"repeats with a story", scenarios.Options{Repeats: true, Story: true}, true},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			got := s.Run(1, tt.options)
+			if got.Digest != want.Digest || got.WriteGap.Length != want.WriteGap.Length {
+				t.Errorf("the run has changed: its outage is %v, want %v", got.WriteGap, want.WriteGap)
+			}
+			if got.WriteGap.ShowsLeaders != tt.follows {
+				t.Errorf("the run follows its leaders: %t, want %t", got.WriteGap.ShowsLeaders, tt.follows)
+			}
+		})
+	}
+}
+
 func TestStrandedWaitsAreOnlyReported(t *testing.T) {
 	t.Parallel()
 	for _, tt := range []struct {

@@ -338,7 +338,7 @@ func (s *Shrinking) run(worker int, c *harness.Case) *harness.Report {
 // runOptions returns the options of a try. Coverage shows the faults that have no effect.
 func (s *Shrinking) runOptions() harness.Options {
 	o := harness.Options{MaxEvents: s.maxEvents(), Budget: s.budget, Patience: s.patience(), NoDigest: true,
-		Coverage: s.frugal, Hasty: s.hasty}
+		Coverage: s.frugal, Hasty: s.hasty, NoPhases: true}
 	if s.Best.Scenario.System.Protocol.Goroutines { // a try of programs may last far beyond the end of the search
 		o.Watch = expense.AbortAtEnd(s.Ctx)
 	}
