@@ -146,14 +146,20 @@ var refusal = regexp.MustCompile(`^(Err|NoNode|NodeExists|Session)|refused`)
 var refuser = regexp.MustCompile(`n\d (has refused|refuses)`)
 
 // hasRefused reports whether the last request of a client that has arrived has met the given server, and no leader.
-// hint holds the server to which it has referred the client, if any.
+// hint holds the server to which it has referred the client, if any. A leader without a quorum holds a read until it
+// steps down, so the state at the reply counts if that has arrived.
 func (o *oracle) hasRefused(server, client int, hint []int) bool {
 	// The client's next operation may begin in the same instant.
 	end := o.before + uint64(slices.Index(o.Events.Node[o.before:o.after], o.Servers+client)+1)
+	var replied uint64
 	for e := end; e > 0; e-- {
-		isRequest := strings.HasPrefix(o.Words[o.Events.What[e-1]], "Request ")
-		if isRequest && o.Events.From[e-1] == o.Servers+client {
-			s := o.state(server, e)
+		what := o.Words[o.Events.What[e-1]]
+		isReply := o.Events.From[e-1] == server && o.Events.Node[e-1] == o.Servers+client
+		if isReply && replied == 0 && strings.Contains(what, "ErrNotLeader") {
+			replied = o.Events.Cause[e-1]
+		}
+		if strings.HasPrefix(what, "Request ") && o.Events.From[e-1] == o.Servers+client {
+			s := o.state(server, max(e, replied))
 			return o.Events.Node[e-1] == server && !s.Leads && s.Follows == append(hint, 0)[0]
 		}
 	}
