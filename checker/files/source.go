@@ -78,7 +78,8 @@ type bounded struct {
 // Read implements io.Reader.
 func (b *bounded) Read(p []byte) (int, error) {
 	n, err := b.from.Read(p)
-	if b.left -= int64(n); b.left < 0 {
+	b.left -= int64(n)
+	if b.left < 0 {
 		return n, fmt.Errorf("want a file of at most %d GB, unpacked", maxText>>30)
 	}
 	return n, err

@@ -25,7 +25,8 @@ func TestExercises(t *testing.T) {
 		fmt.Fprintf(&b, "%s\n", c.Name)
 		for i, m := range c.moves {
 			g := attempt(t, &c, c.moves[:i]...)
-			if fmt.Fprintf(&b, "  not yet: %s\n", g.Text); len(g.Hints) > 1 {
+			fmt.Fprintf(&b, "  not yet: %s\n", g.Text)
+			if len(g.Hints) > 1 {
 				fmt.Fprintf(&b, "  from %v: %s\n", g.At, g.Hints[1].Is)
 			}
 			if fmt.Fprintf(&b, "  %s\n", m.text); g.Solved {
