@@ -104,7 +104,7 @@ func (p *program) lookUp(name string) (*scenarios.Scenario, error) {
 	case namesCase(name):
 		return nil, fmt.Errorf("%s is a case file: run, replay, save, shrink and explain take it; to try its "+
 			"faults with many seeds, use hunt SCENARIO --faults TEXT", name)
-	case missing == nil && file.Mode().IsRegular():
+	case missing == nil && !file.IsDir():
 		return nil, fmt.Errorf("%s: want a name that ends in %s", name, caseExtension)
 	case name != "" && strings.Trim(name, "0123456789") == "":
 		return nil, fmt.Errorf("unknown scenario %s; a seed follows its scenario: SCENARIO --seed N",
