@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"regexp"
+	"slices"
 	"testing"
 	"time"
 
@@ -25,7 +26,8 @@ func testAnswersOnAvailability(t *testing.T, seeds int) {
 	type run = *harness.ReportJSON
 	stops := func(r run, i int) bool {
 		p := r.Phases[i]
-		return *p.NoLeader == 10*s && p.Succeeded == 0 && r.WriteGap.Length > 9*s
+		outlastsPhase := r.WriteGap.From < p.To && p.To <= r.WriteGap.To
+		return *p.NoLeader == 10*s && p.Succeeded == 0 && outlastsPhase && r.WriteGap.NoLeader >= 10*s
 	}
 	failsOver := func(r run, least, most time.Duration) bool {
 		p := r.Phases[1]
@@ -36,22 +38,26 @@ func testAnswersOnAvailability(t *testing.T, seeds int) {
 	for _, tt := range []struct {
 		name   string
 		number int
+		// median is a time that the median outage exceeds. A single one begins only with a write, and so is 5 s too
+		// short if all four clients are reading when the servers stop.
+		median time.Duration
 		holds  func(run) bool
 	}{
-		{"four servers", 1, func(r run) bool { return stops(r, 1) }},
-		{"two sites", 2, func(r run) bool { return r.Phases[1].Succeeded > 0 && stops(r, 3) }},
-		{"continents", 3, func(r run) bool { return r.Phases[1].Median >= s/5 && failsOver(r, 2*s, 10*s) }},
-		{"observers", 4, func(r run) bool { return stops(r, 1) }},
-		{"groups", 5, func(r run) bool {
+		{"four servers", 1, 10 * s, func(r run) bool { return stops(r, 1) }},
+		{"two sites", 2, 10 * s, func(r run) bool { return r.Phases[1].Succeeded > 0 && stops(r, 3) }},
+		{"continents", 3, 0, func(r run) bool { return r.Phases[1].Median >= s/5 && failsOver(r, 2*s, 10*s) }},
+		{"observers", 4, 10 * s, func(r run) bool { return stops(r, 1) }},
+		{"groups", 5, 0, func(r run) bool {
 			sides := r.Phases[1].Sides
 			return len(sides[0].Servers) == 4 && sides[0].Acknowledged > 0 && sides[1].Acknowledged == 0
 		}},
-		{"failover", 6, func(r run) bool { return failsOver(r, 9*s/10, 4*s) && r.WriteGap.From >= 4*s }},
-		{"slow disk", 7, func(r run) bool { return *r.Phases[1].NoLeader > 0 && r.WriteGap.Length > 9*s/10 }},
-		{"second member", 11, func(r run) bool { return *r.Phases[0].NoLeader > 60*s && r.WriteGap.IsFinal }},
-		{"replacement", 12, func(r run) bool { return r.Phases[1].Succeeded == 3 && r.Phases[1].Tried == 3 }},
+		{"failover", 6, 0, func(r run) bool { return failsOver(r, 9*s/10, 4*s) && r.WriteGap.From >= 4*s }},
+		{"slow disk", 7, 0, func(r run) bool { return *r.Phases[1].NoLeader > 0 && r.WriteGap.Length > 9*s/10 }},
+		{"second member", 11, 0, func(r run) bool { return *r.Phases[0].NoLeader > 60*s && r.WriteGap.IsFinal }},
+		{"replacement", 12, 0, func(r run) bool { return r.Phases[1].Succeeded == 3 && r.Phases[1].Tried == 3 }},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
+			var outages []time.Duration
 			for seed := 1; seed <= seeds; seed++ {
 				var out bytes.Buffer
 				line := fmt.Sprint(commands[tt.number-1], " --json --seed ", seed)
@@ -64,6 +70,12 @@ func testAnswersOnAvailability(t *testing.T, seeds int) {
 				if !tt.holds(&r) {
 					t.Errorf("seed %d:\n%s  %v", seed, r.Phases.Text(15), r.WriteGap)
 				}
+				outages = append(outages, r.WriteGap.Length)
+			}
+
+			slices.Sort(outages)
+			if median := outages[(seeds-1)/2]; median <= tt.median {
+				t.Errorf("the median outage is %v, want more than %v", median, tt.median)
 			}
 		})
 	}

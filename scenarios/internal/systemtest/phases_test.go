@@ -80,7 +80,7 @@ func TestPhasesShowWhatAFaultCosts(t *testing.T) {
 		{"paused quorum", "raft/kv", "no-check-quorum=true", "2s pause 2 followers for 3s", []string{`2s to 5s +3s `}},
 		{"dead links", "raft/kv", "no-check-quorum=true", "2s links all loss 100% for 3s", []string{`2s to 5s +3s `}},
 		{"only probes", "raft/kv", "election-timeout=1s", "5s call move-leader node n1; 6s crash n1 for 5s",
-			[]string{`6s to 11s +1\.\d+s +none tried`, `11s to \S+ +- +none tried`, "!without a success"}},
+			[]string{`6s to 11s +1\.\d+s +none tried`, `11s to \S+ +- +none tried`, "!wait for a success"}},
 		{"probes of ZAB", "zab/zk", "", "1s call get x; 2s crash n1", []string{`7s to \S+ +- +none tried`}},
 		{"refused change", "raft/kv", "", "2s crash n3; 8s call member-remove node n2",
 			[]string{"ErrUnhealthy", `2s to 13s +\S+ +none tried`}},

@@ -64,7 +64,7 @@ func (r *HuntReport) addWriteGaps(l *figureList) {
 			l.addShownIf(isShown || r.comparesRows(), fmt.Sprintf("%s: in %s, the workload stopped writing during the "+
 				"outage, so that figure is an upper bound", s.Scenario, printable.Count(n, "run")))
 		}
-		l.addShownIf(isShown, fmt.Sprintf("%s: longest time without a successful write: %v", s.Scenario, s.WriteGaps))
+		l.addShownIf(isShown, fmt.Sprintf("%s: longest wait for a successful write: %v", s.Scenario, s.WriteGaps))
 		if timing := s.WriteGaps.Timing.String(); timing != "" {
 			l.addShownIf(isShown, fmt.Sprintf("%s: timing of seed %d: %s", s.Scenario, s.WriteGaps.Seed, timing))
 		}

@@ -15,7 +15,7 @@ import (
 // Never is the length of an outage that has not ended. It exceeds every bound that a test may have.
 const Never time.Duration = math.MaxInt64
 
-// Gap is a time without a successful write. Its zero value means that no client has waited for one.
+// Gap is a wait for a successful write. Its zero value means that no client has waited for one.
 type Gap struct {
 	// Length is the time between From and To. If it is [Never], then To is the end of the run.
 	Length time.Duration `json:"length_ns"`
