@@ -35,7 +35,9 @@ func NewPattern(text string) Pattern {
 			first := strings.IndexByte(base64Alphabet, encoded[bits/6])
 			f.next = base64Alphabet[first : first+1<<(6-known)]
 		}
-		p = append(p, f)
+		if len(f.bytes) > 0 { // a single byte can be all edge
+			p = append(p, f)
+		}
 	}
 	return p
 }

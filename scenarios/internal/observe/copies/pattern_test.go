@@ -38,6 +38,15 @@ func TestReportsDoNotFindAValueWithinAnotherNumber(t *testing.T) {
 	}
 }
 
+// A broadcast has values such as 0, of which base64 may keep no whole character.
+func TestValueOfOneCharacterIsFound(t *testing.T) {
+	for data, want := range map[string]bool{"": false, "[]": false, "[1 2]": false, "ABCD": false, "[0 1]": true} {
+		if got := NewPattern("0").StandsIn([]byte(data), nil); got != want {
+			t.Errorf("%q: got %v", data, got)
+		}
+	}
+}
+
 func TestParseFindsTheVerbTheKeyAndTheValue(t *testing.T) {
 	for text, want := range map[string][3]string{
 		"": {}, "read": {"read"}, "get x": {"get", "x"}, "put x 1.2": {"put", "x", "1.2"},
