@@ -19,6 +19,7 @@ import (
 	"schism/scenarios"
 	"schism/scenarios/internal/cases/recorded"
 	"schism/scenarios/programs/internal/node"
+	"schism/sim"
 )
 
 var correctRuns = flag.Int("maelstrom.runs", 2, "the number of seeds with which each correct node is run")
@@ -185,8 +186,31 @@ func TestWrongNodesFail(t *testing.T) {
 			if r.ID() != c.id || !regexp.MustCompile("(?s)"+c.detail).MatchString(r.Violations[0].Detail) {
 				t.Errorf("want %s with %#q, got\n%s", c.id, c.detail, r.Failure())
 			}
+			expectExplanation(t, s, r)
 		})
 	}
+}
+
+// expectExplanation checks that the failure r of s can be explained, as it is for the report of a hunt.
+func expectExplanation(t *testing.T, s *scenarios.Scenario, r *scenarios.Report) {
+	t.Helper()
+	again, slice, err := scenarios.DrawCase(s, r.Seed, sim.NewSeeded(r.Seed)).Explain()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if story := again.Explained(slice); !strings.Contains(story, "VIOLATION "+r.ID()) {
+		t.Errorf("the explanation lacks %s:\n%s", r.ID(), story)
+	}
+}
+
+// Every node waits for its input nearly all the time, so that wait is no clue.
+func TestNodeThatDoesNotGossipIsNotCalledStuck(t *testing.T) {
+	test, s := scenarioOf(t, "set:right --workload broadcast --node-count 2 --time-limit 3 --rate 5", nil)
+	r := firstFailure(t, test, s)
+	if detail := r.Violations[0].Detail; !strings.Contains(detail, "not converged") || strings.Contains(detail, "waits") {
+		t.Errorf("want a divergence without a wait, got\n%s", r.Failure())
+	}
+	expectExplanation(t, s, r)
 }
 
 // The shrinker leaves such workloads, in which an operation lacks those that it builds on.

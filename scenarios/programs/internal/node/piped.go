@@ -30,5 +30,8 @@ func (p Piped) Exchange(now sim.Time, ev *sim.Event, input []byte, out *sim.Effe
 	return p.control
 }
 
+// piped lets processOf find the process in a machine of another package.
+func (p Piped) piped() *process { return p.process }
+
 // Host returns the node on which the program runs.
 func (p Piped) Host() sim.Host { return p.host }
