@@ -18,15 +18,19 @@ func (r *Run) CheckOn(text string) { TurnOn(r, remark.Plain(text)) }
 
 // TurnOff is [Run.CheckOff] for a check with a kind. It is exported for schism's own packages only, like all functions
 // on remarks.
-func TurnOff(r *Run, check remark.Remark) {
-	if !slices.Contains(r.checksOff, check) {
-		r.checksOff = append(r.checksOff, check)
-	}
-}
+func TurnOff(r *Run, check remark.Remark) { r.checksOff = appendNew(r.checksOff, check) }
 
 // TurnOn takes back a check of [TurnOff].
 func TurnOn(r *Run, check remark.Remark) {
 	r.checksOff = slices.DeleteFunc(r.checksOff, func(off remark.Remark) bool { return off == check })
+}
+
+// appendNew appends item to list, unless list has it already.
+func appendNew[T comparable](list []T, item T) []T {
+	if slices.Contains(list, item) {
+		return list
+	}
+	return append(list, item)
 }
 
 // ChecksOffIn returns r.ChecksOff as values.
@@ -34,9 +38,7 @@ func ChecksOffIn(r *Report) []remark.Remark { return r.checksOff }
 
 // Notify is [Run.Notice] for a notice with a kind.
 func Notify(r *Run, kind remark.Kind, text string) {
-	if notice := (remark.Remark{Kind: kind, Subject: text}); !slices.Contains(r.notices, notice) {
-		r.notices = append(r.notices, notice)
-	}
+	r.notices = appendNew(r.notices, remark.Remark{Kind: kind, Subject: text})
 }
 
 // AddNotice adds a notice to the report of a run that has ended.

@@ -234,9 +234,7 @@ func NewCoverage(all []*Scenario) Coverage {
 	c := Coverage{States: slices.Clone(StateNames[:])}
 	for _, s := range all {
 		for _, name := range s.columns()[states:] {
-			if !slices.Contains(c.States, name) {
-				c.States = append(c.States, name)
-			}
+			c.States = appendNew(c.States, name)
 		}
 	}
 	return c

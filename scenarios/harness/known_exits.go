@@ -246,9 +246,7 @@ func (r *Report) noteContinued(v *sim.Violation) {
 	if v.Place != "" {
 		text += " at " + v.Place
 	}
-	if !slices.Contains(r.Notices, text) {
-		r.Notices = append(r.Notices, text)
-	}
+	r.Notices = appendNew(r.Notices, text)
 }
 
 // isPassedExit reports whether the violation of r is an exit that the run has passed.

@@ -6,6 +6,7 @@ import (
 	"schism/checker"
 	"schism/nemesis"
 	"schism/scenarios/internal/observe/leftover"
+	"schism/scenarios/internal/observe/sides"
 	"schism/sim"
 )
 
@@ -53,12 +54,7 @@ func (h *host) settlingAdvice(v sim.View, r *sim.Result) string {
 		}
 	}
 
-	var alive checker.ServerSet
-	for i, n := range v.Servers() {
-		if !v.Dead(n) {
-			alive |= 1 << i
-		}
-	}
+	alive := sides.Where(v, func(n sim.NodeID) bool { return !v.Dead(n) })
 	recovery := checkOf[*recoveryCheck](h)
 	switch hasLost := alive.Len() < len(v.Servers()); {
 	case hasLost && h.tale.membership == nil && alive.Len() <= len(v.Servers())/2:

@@ -184,8 +184,7 @@ func (l *liveRun) Leader() sim.NodeID {
 		}
 		return a
 	}
-	isQuorum := func(set checker.ServerSet) bool { return l.runner.Host.tale.countedSideOf(set) == Majority }
-	if !ok || !sides.HasQuorum(v, leader, allegianceOf, isQuorum) {
+	if !ok || !sides.HasQuorum(v, leader, allegianceOf, l.runner.Host.tale.countsAsQuorum) {
 		return 0
 	}
 	return leader

@@ -3,6 +3,7 @@ package harness
 import (
 	"strings"
 
+	"schism/scenarios/internal/observe/sides"
 	"schism/sim"
 )
 
@@ -61,7 +62,7 @@ func (c *Changes) pass(v sim.View, s *sim.StepInfo, mark string) {
 		c.by = s.Node
 		c.meet(v, s)
 	case "learner-promoted":
-		if apart(v, s.Node, c.promoted) {
+		if !sides.IsUncut(v, s.Node, c.promoted) {
 			c.Run.Mark(s, MarkPromotedCut)
 		}
 	case "leader-elected", c.Done:
@@ -82,11 +83,8 @@ func (c *Changes) meet(v sim.View, s *sim.StepInfo) {
 	}
 	members := c.Run.Members().Members()
 	for i, n := range v.Servers() {
-		if members>>i&1 != 0 && apart(v, c.by, n) {
+		if members>>i&1 != 0 && !sides.IsUncut(v, c.by, n) {
 			c.Run.Mark(s, MarkChangeCut)
 		}
 	}
 }
-
-// apart reports whether the network is cut between a and b, in one direction or both.
-func apart(v sim.View, a, b sim.NodeID) bool { return v.IsCut(a, b) || v.IsCut(b, a) }

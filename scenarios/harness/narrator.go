@@ -13,7 +13,6 @@ import (
 	"schism/scenarios/internal/observe/forced"
 	"schism/scenarios/internal/observe/phases"
 	"schism/scenarios/internal/observe/scripted"
-	"schism/scenarios/internal/observe/sides"
 	"schism/sim"
 	"schism/sim/printable"
 )
@@ -324,7 +323,7 @@ func (c *narrator) watchReplies(v sim.View, s *sim.StepInfo) {
 			c.watchUndecided(v, s, f)
 			continue
 		}
-		on := c.countedSideOf(uncutFrom(v, s.Node))
+		on := sideWith(c.countsAsQuorum(uncutFrom(v, s.Node)))
 		verb, kind := "acknowledges", MomentSave
 		if said == replyAcked {
 			c.acked[on]++
@@ -343,7 +342,7 @@ func (c *narrator) watchReplies(v sim.View, s *sim.StepInfo) {
 		}
 
 		side := c.peersOf(v, s.Node)
-		on = c.sideOf(side.Len(), side)
+		on = sideWith(c.isQuorum(side))
 		client := receiver(v, s, f)
 		if said == replyAcked {
 			c.phases.Hear(client, s.Node)
@@ -457,19 +456,17 @@ func (c *narrator) watchMarks(v sim.View, s *sim.StepInfo) {
 	}
 }
 
-// reach returns the set of running servers that n can reach and that can reach n, itself included, and their number.
-func (c *narrator) reach(v sim.View, n sim.NodeID) (count int, set checker.ServerSet) {
-	set = sides.Reach(v, n)
-	return set.Len(), set
+// isQuorum reports whether the servers in set are a quorum, by the membership that they know.
+func (c *narrator) isQuorum(set checker.ServerSet) bool {
+	if c.membership == nil {
+		return set.Len() > c.servers/2
+	}
+	return c.membershipOf(set).Quorum(set)
 }
 
-// sideOf returns the side of a server that reaches the servers in set; count is their number.
-func (c *narrator) sideOf(count int, set checker.ServerSet) Side {
-	enough := count > c.servers/2
-	if c.membership != nil {
-		enough = c.membershipOf(set).Quorum(set)
-	}
-	if enough {
+// sideWith returns the side of a server that reaches a quorum, or does not.
+func sideWith(hasQuorum bool) Side {
+	if hasQuorum {
 		return Majority
 	}
 	return Minority

@@ -155,8 +155,7 @@ func (o *closedOp) describe(s *sim.StepInfo) string {
 
 // logsOf returns a text such as "the logs of n1 and n5".
 func logsOf(servers checker.ServerSet) string {
-	return fmt.Sprintf("the %s of %s", printable.Plural(servers.Len(), "log", "logs"),
-		printable.List(serverNames(servers)))
+	return fmt.Sprintf("the %s of %s", printable.Plural(servers.Len(), "log", "logs"), listServers(servers))
 }
 
 // noteUndecided ends the timeline with the fates that it lacks: those of the closed writes that are not decided, and

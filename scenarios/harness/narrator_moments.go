@@ -10,6 +10,7 @@ import (
 	"schism/checker"
 	"schism/nemesis"
 	"schism/scenarios/internal/faults/classify"
+	"schism/scenarios/internal/observe/sides"
 	"schism/sim"
 )
 
@@ -96,18 +97,12 @@ func (c *narrator) sides(v sim.View, sizes ...string) string {
 	servers := v.Servers()
 	hears := make([]checker.ServerSet, len(servers)) // itself included
 	for i, n := range servers {
-		for j, m := range servers {
-			if i == j || !v.IsCut(m, n) {
-				hears[i] |= 1 << j
-			}
-		}
+		hears[i] = sides.Where(v, func(from sim.NodeID) bool { return from == n || !v.IsCut(from, n) })
 	}
 	var kinds []checker.ServerSet // the different values in hears
 	groups := true
 	for i, set := range hears {
-		if !slices.Contains(kinds, set) {
-			kinds = append(kinds, set)
-		}
+		kinds = appendNew(kinds, set)
 		for j := range servers {
 			if set>>j&1 != 0 && hears[j] != hears[i] {
 				groups = false
@@ -120,29 +115,13 @@ func (c *narrator) sides(v sim.View, sizes ...string) string {
 	var parts []string
 	for _, set := range kinds {
 		if groups {
-			parts = append(parts, "{"+inSet(servers, set)+"}")
+			parts = append(parts, "{"+namesOf(set)+"}")
 			continue
 		}
-		var who checker.ServerSet
-		for i := range servers {
-			if hears[i] == set {
-				who |= 1 << i
-			}
-		}
+		who := sides.Where(v, func(n sim.NodeID) bool { return hears[n.Number()-1] == set })
 		parts = append(parts, heardBy(servers, who, set))
 	}
 	return ": " + strings.Join(parts, " | ")
-}
-
-// inSet returns the names of the servers in a set, separated by spaces.
-func inSet(servers []sim.NodeID, set checker.ServerSet) string {
-	var names []string
-	for i, n := range servers {
-		if set>>i&1 != 0 {
-			names = append(names, n.String())
-		}
-	}
-	return strings.Join(names, " ")
 }
 
 // heardBy returns a text such as "n1 hears n2 n3": the servers in who hear those in set. who is a part of set.
@@ -155,11 +134,11 @@ func heardBy(servers []sim.NodeID, who, set checker.ServerSet) string {
 	}
 	switch {
 	case set.Len() == len(servers):
-		return fmt.Sprintf("%s %s all", inSet(servers, who), verb)
+		return fmt.Sprintf("%s %s all", namesOf(who), verb)
 	case others == 0:
-		return fmt.Sprintf("%s %s nobody", inSet(servers, who), verb)
+		return fmt.Sprintf("%s %s nobody", namesOf(who), verb)
 	}
-	return fmt.Sprintf("%s %s %s", inSet(servers, who), verb, inSet(servers, others))
+	return fmt.Sprintf("%s %s %s", namesOf(who), verb, namesOf(others))
 }
 
 // sizesOf returns the sides of a fault such as "split 2|3" as they are written, or nil for any other fault.

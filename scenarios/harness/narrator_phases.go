@@ -47,7 +47,7 @@ func (c *narrator) quorumOf(v sim.View, leader sim.NodeID) (backers checker.Serv
 		if own, ok := c.serverIn(backers, leader); ok && c.membership != nil && own.Leads != 0 && own.HasQuorum() {
 			return true
 		}
-		return c.sideOf(backers.Len(), backers) == Majority
+		return c.isQuorum(backers)
 	})
 	return backers, ok
 }

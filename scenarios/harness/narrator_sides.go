@@ -3,7 +3,6 @@ package harness
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"schism/checker"
 	"schism/scenarios/internal/observe/sides"
@@ -43,10 +42,8 @@ func (c *narrator) watchSides(v sim.View, s *sim.StepInfo) {
 	if !t.isOn || !mayChange && !t.isBlocked {
 		return
 	}
-	t.isBlocked = slices.ContainsFunc(v.Servers(), func(n sim.NodeID) bool {
-		_, set := c.reach(v, n)
-		return set != uncutFrom(v, n)
-	})
+	hasBlockedLink := func(n sim.NodeID) bool { return sides.Reach(v, n) != uncutFrom(v, n) }
+	t.isBlocked = slices.ContainsFunc(v.Servers(), hasBlockedLink)
 	lines := c.describeSides(v)
 	withoutQuorum := c.serversWithoutQuorum(v)
 	// The event of a crash comes before that of its fault, but the sides belong below the fault.
@@ -83,7 +80,7 @@ func (c *narrator) watchSides(v sim.View, s *sim.StepInfo) {
 // serversWithoutQuorum returns the servers that are down, or reach no quorum of servers that are not paused.
 func (c *narrator) serversWithoutQuorum(v sim.View) (servers lackingServers) {
 	for i, n := range v.Servers() {
-		commits, elects := c.powersOf(c.peersOf(v, n) &^ pausedServers(v))
+		commits, elects := c.powersOf(c.peersOf(v, n) &^ sides.Where(v, v.Paused))
 		if !v.Up(n) || !commits {
 			servers.toCommit |= 1 << i
 		}
@@ -96,21 +93,11 @@ func (c *narrator) serversWithoutQuorum(v sim.View) (servers lackingServers) {
 
 // powersOf reports whether a set of servers is enough to commit, and to elect a leader.
 func (c *narrator) powersOf(set checker.ServerSet) (commits, elects bool) {
-	commits = c.sideOf(set.Len(), set) == Majority
+	commits = c.isQuorum(set)
 	if c.membership == nil {
 		return commits, commits
 	}
 	return commits, checker.CanElect(c.membershipOf(set), set)
-}
-
-// pausedServers returns the servers that are paused.
-func pausedServers(v sim.View) (paused checker.ServerSet) {
-	for i, n := range v.Servers() {
-		if v.Paused(n) {
-			paused |= 1 << i
-		}
-	}
-	return paused
 }
 
 // describeSides returns a sentence for each group of running servers that reach the same servers of their own
@@ -135,8 +122,7 @@ func (c *narrator) describeSides(v sim.View) (lines []string) {
 	majority := c.servers/2 + 1
 	for i, group := range groups {
 		count := reached[i].Len()
-		subject := printable.List(strings.Fields(inSet(v.Servers(), group))) + " " +
-			printable.Plural(group.Len(), "reaches", "reach")
+		subject := listServers(group) + " " + printable.Plural(group.Len(), "reaches", "reach")
 		paused := c.describePaused(v, reached[i])
 		if c.membership != nil {
 			lines = append(lines, subject+" "+c.describeMembers(reached[i])+paused+c.describeStrangers(v, group))
@@ -160,30 +146,27 @@ func (c *narrator) describeSides(v sim.View) (lines []string) {
 
 // describePaused returns a clause such as ", but n2 is paused" if a set is a quorum only with its paused servers.
 func (c *narrator) describePaused(v sim.View, set checker.ServerSet) string {
-	asleep := set & pausedServers(v)
+	asleep := set & sides.Where(v, v.Paused)
 	commits, elects := c.powersOf(set)
 	stillCommits, stillElects := c.powersOf(set &^ asleep)
 	if (!commits || stillCommits) && (!elects || stillElects) {
 		return ""
 	}
 
-	paused := strings.Fields(inSet(v.Servers(), asleep))
-	return fmt.Sprintf(", but %s %s paused", printable.List(paused), printable.Plural(len(paused), "is", "are"))
+	return fmt.Sprintf(", but %s %s paused", listServers(asleep), printable.Plural(asleep.Len(), "is", "are"))
 }
 
 // describeStrangers returns a clause such as "; n3 has another member list" if a group reaches servers that do not
 // count for it.
 func (c *narrator) describeStrangers(v sim.View, group checker.ServerSet) string {
 	var strangers checker.ServerSet
-	for i, n := range v.Servers() {
-		if group>>i&1 != 0 {
-			strangers |= sides.Reach(v, n) & c.forced.Strangers(n)
-		}
+	for _, n := range sides.Nodes(group) {
+		strangers |= sides.Reach(v, n) & c.forced.Strangers(n)
 	}
 	if strangers == 0 {
 		return ""
 	}
-	return fmt.Sprintf("; %s %s another member list", printable.List(serverNames(strangers)),
+	return fmt.Sprintf("; %s %s another member list", listServers(strangers),
 		printable.Plural(strangers.Len(), "has", "have"))
 }
 
@@ -194,7 +177,7 @@ func (c *narrator) describeMembers(set checker.ServerSet) string {
 	if m, isDeclared := c.membership().(checker.Electing); isDeclared {
 		return share + ", which is " + sides.DescribeQuorums(m, set)
 	}
-	if c.sideOf(set.Len(), set) == Majority {
+	if c.isQuorum(set) {
 		return share + ", which is a quorum of the present membership"
 	}
 	return share + ", which is no quorum of the present membership"

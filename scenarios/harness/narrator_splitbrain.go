@@ -8,6 +8,7 @@ import (
 	"schism/checker"
 	"schism/scenarios/internal/observe/overlap"
 	"schism/scenarios/internal/observe/raftrules"
+	"schism/scenarios/internal/observe/sides"
 	"schism/sim"
 )
 
@@ -46,7 +47,7 @@ func (c *narrator) noteMinorityAck(v sim.View, s *sim.StepInfo, o *openOp, side 
 
 // noteAcknowledged records a write that has just succeeded, if the logs of no quorum have it.
 func (c *narrator) noteAcknowledged(v sim.View, s *sim.StepInfo, o *openOp) {
-	if o.holders == 0 || c.unbacked.cutOff != "" || c.sideOf(o.holders.Len(), o.holders) == Majority {
+	if o.holders == 0 || c.unbacked.cutOff != "" || c.isQuorum(o.holders) {
 		return
 	}
 
@@ -55,13 +56,10 @@ func (c *narrator) noteAcknowledged(v sim.View, s *sim.StepInfo, o *openOp) {
 	c.unbacked.early = cmp.Or(c.unbacked.early, text)
 
 	var reached checker.ServerSet
-	for i, n := range v.Servers() {
-		if o.holders>>i&1 != 0 {
-			_, set := c.reach(v, n)
-			reached |= set
-		}
+	for _, n := range sides.Nodes(o.holders) {
+		reached |= sides.Reach(v, n)
 	}
-	if c.sideOf(reached.Len(), reached) == Minority {
+	if !c.isQuorum(reached) {
 		c.unbacked.cutOff = text
 	}
 }

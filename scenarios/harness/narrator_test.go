@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"schism/scenarios/internal/observe/sides"
 	"schism/sim"
 )
 
@@ -215,7 +216,7 @@ func TestStoryTellsTheFirstOperationsThatAreGivenUpDuringAPartition(t *testing.T
 
 func TestServerReachesRunningServersWithLinksInBothDirections(t *testing.T) {
 	for faults, want := range map[string]int{"": 3, "1s crash n2": 2, "1s cut n1 -> n2": 2, "1s cut n2 -> n1": 2} {
-		count, _ := newNarrator(false).reach(rigWorld{faults: faults}.view(t), sim.Server(1))
+		count := sides.Reach(rigWorld{faults: faults}.view(t), sim.Server(1)).Len()
 		rigWant(t, faults, count, want)
 	}
 }

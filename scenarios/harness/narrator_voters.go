@@ -62,29 +62,20 @@ func (c *narrator) serverIn(set checker.ServerSet, n sim.NodeID) (s sides.Server
 	return s, true
 }
 
-// countedSideOf is like sideOf, but goes by the committed or the forced membership. Marks, Report.CutAcked and the
+// countsAsQuorum is like isQuorum, but goes by the committed or the forced membership. Marks, Report.CutAcked and the
 // leader of a test in steps rest on it, so a change of it can alter runs and results.
-func (c *narrator) countedSideOf(set checker.ServerSet) Side {
-	isQuorum := set.Len() > c.servers/2
+func (c *narrator) countsAsQuorum(set checker.ServerSet) bool {
 	if m := c.forced.MembershipOf(set); m != nil {
-		isQuorum = m.Quorum(set)
-	} else if c.membership != nil {
-		isQuorum = c.membership().Quorum(set)
+		return m.Quorum(set)
 	}
-
-	if isQuorum {
-		return Majority
+	if c.membership != nil {
+		return c.membership().Quorum(set)
 	}
-	return Minority
+	return set.Len() > c.servers/2
 }
 
 // uncutFrom returns the running servers that no cut separates from n. Unlike a sentence, a count of answers during cuts
 // ignores a link that is clogged at this moment, since the quorum may have answered before.
-func uncutFrom(v sim.View, n sim.NodeID) (set checker.ServerSet) {
-	for i, other := range v.Servers() {
-		if v.Up(other) && !v.IsCut(n, other) && !v.IsCut(other, n) {
-			set |= 1 << i
-		}
-	}
-	return set
+func uncutFrom(v sim.View, n sim.NodeID) checker.ServerSet {
+	return sides.Where(v, func(other sim.NodeID) bool { return v.Up(other) && sides.IsUncut(v, n, other) })
 }

@@ -3,6 +3,7 @@ package harness
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"schism/checker"
 	"schism/scenarios/internal/clients/calls"
@@ -11,6 +12,7 @@ import (
 	"schism/scenarios/internal/faults/extreme"
 	"schism/scenarios/internal/observe/fates"
 	"schism/scenarios/internal/observe/scripted"
+	"schism/scenarios/internal/observe/sides"
 	"schism/sim"
 	"schism/sim/printable"
 )
@@ -161,26 +163,18 @@ func (c *narrator) watchCopies(s *sim.StepInfo) {
 	}
 }
 
-// serverNames returns the names of the servers in a set.
-func serverNames(set checker.ServerSet) (names []string) {
-	for i := range checker.MaxServers {
-		if set>>i&1 != 0 {
-			names = append(names, sim.Server(i+1).String())
-		}
-	}
-	return names
-}
+// namesOf returns "n1 n2 n3".
+func namesOf(set checker.ServerSet) string { return Names(sides.Nodes(set)) }
+
+// listServers returns "n1, n2 and n3".
+func listServers(set checker.ServerSet) string { return printable.List(strings.Fields(namesOf(set))) }
 
 // countCopies describes the servers that have the entry of a write: n1 has "put x 1.1": 1 of 5, 2 short of a majority.
 func (c *narrator) countCopies(o *openOp) string {
-	names := serverNames(o.holders)
-	has := "has"
-	if len(names) > 1 {
-		has = "have"
-	}
+	has := printable.Plural(o.holders.Len(), "has", "have")
 	share := c.tally(o.holders).Short()
-	text := fmt.Sprintf("%s %s %s: %s", printable.List(names), has, quoted(o.text), share)
-	if missing := c.servers/2 + 1 - len(names); c.membership == nil && missing > 0 {
+	text := fmt.Sprintf("%s %s %s: %s", listServers(o.holders), has, quoted(o.text), share)
+	if missing := c.servers/2 + 1 - o.holders.Len(); c.membership == nil && missing > 0 {
 		text += fmt.Sprintf(", %d short of a majority", missing)
 	}
 	return text

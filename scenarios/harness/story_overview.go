@@ -27,9 +27,7 @@ func OverviewOf(report *Report) brief.Overview {
 
 	notices := slices.Clone(r.Notices)
 	for _, text := range r.failureNotices() {
-		if !slices.Contains(notices, text) {
-			notices = append(notices, text)
-		}
+		notices = appendNew(notices, text)
 	}
 
 	var summary strings.Builder

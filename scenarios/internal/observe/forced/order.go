@@ -7,6 +7,7 @@ import (
 
 	"schism/checker"
 	"schism/scenarios/internal/faults/classify"
+	"schism/scenarios/internal/observe/sides"
 	"schism/sim"
 )
 
@@ -93,12 +94,7 @@ func (m *Monitor) noticeSpare(n sim.NodeID, isEmptied bool) {
 }
 
 // runningIn returns the running servers that a list names.
-func runningIn(v sim.View, list string) (set checker.ServerSet) {
+func runningIn(v sim.View, list string) checker.ServerSet {
 	words := strings.FieldsFunc(list, func(r rune) bool { return r == ',' || r == ':' })
-	for _, n := range v.Servers() {
-		if v.Up(n) && slices.Contains(words, n.String()) {
-			set |= setOf(n)
-		}
-	}
-	return set
+	return sides.Where(v, func(n sim.NodeID) bool { return v.Up(n) && slices.Contains(words, n.String()) })
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"schism/checker"
+	"schism/scenarios/internal/observe/sides"
 	"schism/sim"
 )
 
@@ -86,14 +87,10 @@ func (c *Counter) end(at sim.Time) {
 
 // isIsolated reports whether the servers that are cut off from n could elect a leader.
 func (c *Counter) isIsolated(v sim.View, n sim.NodeID) bool {
-	var others []sim.NodeID
-	for _, other := range v.Servers() {
-		if v.Up(other) && isApart(v, n, other) {
-			others = append(others, other)
-		}
-	}
-	for _, a := range others {
-		if slices.ContainsFunc(others, func(b sim.NodeID) bool { return a != b && v.IsCut(a, b) }) {
+	others := sides.Where(v, func(other sim.NodeID) bool { return v.Up(other) && isApart(v, n, other) })
+	servers := sides.Nodes(others)
+	for _, a := range servers {
+		if slices.ContainsFunc(servers, func(b sim.NodeID) bool { return a != b && v.IsCut(a, b) }) {
 			return false
 		}
 	}
@@ -102,26 +99,16 @@ func (c *Counter) isIsolated(v sim.View, n sim.NodeID) bool {
 
 // hasSoundQuorum reports whether enough servers for an election are cut off from n, and have no fault of their own.
 func (c *Counter) hasSoundQuorum(v sim.View, n sim.NodeID) bool {
-	var sound []sim.NodeID
-	for _, other := range v.Servers() {
-		if isApart(v, n, other) && v.Condition(other) == sim.Sound {
-			sound = append(sound, other)
-		}
-	}
-	return c.canElect(v, sound)
+	isSound := func(other sim.NodeID) bool { return isApart(v, n, other) && v.Condition(other) == sim.Sound }
+	return c.canElect(v, sides.Where(v, isSound))
 }
 
 // canElect reports whether the servers are enough to elect a leader whom they can also keep in office.
-func (c *Counter) canElect(v sim.View, servers []sim.NodeID) bool {
+func (c *Counter) canElect(v sim.View, servers checker.ServerSet) bool {
 	if c.Declared == nil {
-		return 2*len(servers) > len(v.Servers())
+		return 2*servers.Len() > len(v.Servers())
 	}
-
-	var set checker.ServerSet
-	for _, n := range servers {
-		set |= 1 << (n.Number() - 1)
-	}
-	return checker.CanProgress(c.Declared, set)
+	return checker.CanProgress(c.Declared, servers)
 }
 
 // isApart reports whether both links between two servers are cut.

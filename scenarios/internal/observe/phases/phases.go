@@ -71,7 +71,7 @@ func (t *Tracker) FollowFaults(v sim.View, s *sim.StepInfo, isDetailed bool) {
 	next := cut{at: s.At, seq: s.Seq}
 	if isDetailed {
 		next.sides = sidesOf(v, sides.Connected)
-		next.cutSides = sidesOf(v, isUncut)
+		next.cutSides = sidesOf(v, sides.IsUncut)
 	}
 	t.begin(next)
 }
@@ -129,8 +129,6 @@ func (t *Tracker) begin(next cut) {
 		t.cuts = append(t.cuts, next)
 	}
 }
-
-func isUncut(v sim.View, a, b sim.NodeID) bool { return !v.IsCut(a, b) && !v.IsCut(b, a) }
 
 // sidesOf returns the groups of servers between which no link works, or nil if there is only one.
 func sidesOf(v sim.View, works func(v sim.View, a, b sim.NodeID) bool) [][]sim.NodeID {

@@ -17,14 +17,32 @@ func Connected(v sim.View, a, b sim.NodeID) bool {
 	return a == b || !v.LosesAll(a, b) && !v.LosesAll(b, a)
 }
 
+// IsUncut reports whether neither of the links between a and b is cut.
+func IsUncut(v sim.View, a, b sim.NodeID) bool { return !v.IsCut(a, b) && !v.IsCut(b, a) }
+
 // Reach returns the servers that are up and connected with n. That includes n itself, and paused servers.
-func Reach(v sim.View, n sim.NodeID) (set checker.ServerSet) {
-	for i, other := range v.Servers() {
-		if v.Up(other) && Connected(v, n, other) {
+func Reach(v sim.View, n sim.NodeID) checker.ServerSet {
+	return Where(v, func(other sim.NodeID) bool { return v.Up(other) && Connected(v, n, other) })
+}
+
+// Where returns the set of the servers that meet a condition.
+func Where(v sim.View, meets func(sim.NodeID) bool) (set checker.ServerSet) {
+	for i, n := range v.Servers() {
+		if meets(n) {
 			set |= 1 << i
 		}
 	}
 	return set
+}
+
+// Nodes returns the servers in set, in order.
+func Nodes(set checker.ServerSet) (servers []sim.NodeID) {
+	for i := range checker.MaxServers {
+		if set>>i&1 != 0 {
+			servers = append(servers, sim.Server(i+1))
+		}
+	}
+	return servers
 }
 
 // Groups divides servers into the groups within which links lead from each to each, directly or through others. Each
@@ -65,17 +83,15 @@ func HasQuorum(
 }
 
 // Backers returns the servers that run, exchange messages with a running leader, and accept it.
-func Backers(v sim.View, leader sim.NodeID, allegianceOf func(sim.NodeID) Allegiance) (backers checker.ServerSet) {
+func Backers(v sim.View, leader sim.NodeID, allegianceOf func(sim.NodeID) Allegiance) checker.ServerSet {
 	reign, _ := v.Machine(leader).(sim.Leader).Reign()
-	for i, n := range v.Servers() {
+	return Where(v, func(n sim.NodeID) bool {
 		if !v.Up(n) || v.Paused(n) || !Connected(v, leader, n) {
-			continue
+			return false
 		}
-		if a := allegianceOf(n); a.Reign <= reign && (n == leader || !a.MustJoin || a.Follows == leader) {
-			backers |= 1 << i
-		}
-	}
-	return backers
+		a := allegianceOf(n)
+		return a.Reign <= reign && (n == leader || !a.MustJoin || a.Follows == leader)
+	})
 }
 
 // Server is the state by which a server may speak for its side.
