@@ -35,7 +35,6 @@ type huntTotals struct {
 
 	findings     []huntreport.Finding
 	eventsPerRun []float64
-	kinds        harness.FaultKinds
 	covered      harness.Coverage
 	code         huntreport.CodeCoverage
 }
@@ -92,7 +91,7 @@ func (t *huntTotals) decide(result *hunt.Result[*scenarioRun]) hunt.Decision {
 	r := result.Value.report
 	t.hasAborted = t.hasAborted || isAborted(r)
 	run := result.Value
-	run.hits = t.kinds.Pack(r.Hits)
+	run.hits = r.Hits
 	if t.o.test != nil && run.finding != nil && !run.finding.Known {
 		return hunt.EndHunt
 	}
@@ -131,7 +130,7 @@ func (t *huntTotals) count(index int, result *hunt.Result[*scenarioRun]) {
 		t.o.netTimes[harness.KeyOf(t.all[index])] += run.spent
 	}
 	t.eventsPerRun = append(t.eventsPerRun, float64(run.sum.Events))
-	t.covered.Count(&t.kinds, t.all[index], run.hits)
+	t.covered.Count(t.all[index], run.hits)
 	huntreport.AddProfile(&t.code, run.code)
 	t.o.steering.count(run)
 	if run.finding != nil && !run.isPresumed {
