@@ -16,9 +16,8 @@ func (*host) LendSeats(y *System, seatFor func(input any) calls.Seat) {
 func (h *host) chooseSeat() {
 	h.seat = nil
 	seatFor := h.system.Protocol.Deployment.seatFor
-	p, ok := h.clients.(interface{ zeroInput() any })
-	if h.hasCalls && ok && seatFor != nil {
-		h.seat = seatFor(p.zeroInput())
+	if h.hasCalls && seatFor != nil {
+		h.seat = seatFor(h.clients.zeroInput())
 	}
 }
 
