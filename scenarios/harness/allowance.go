@@ -65,12 +65,13 @@ func (r *Runner) run(o Options) (result *sim.Result, cut []Judgement) {
 		between = 1 // a single step of a program may take seconds
 	}
 
-	if r.Host.Run.refusal != nil {
-		return r.refused()
+	if err := r.Host.Run.refusal; err != nil {
+		r.world.Advance(1) // every report has an event
+		return cutShort(r.world.Result(), refusedCheck, err.Error())
 	}
 	if err := r.obstacle(); err != nil {
 		r.world.Advance(1) // every report has an event
-		return aborted(r.world.Result(), err.Error())
+		return cutShort(r.world.Result(), expense.AbortID, err.Error())
 	}
 
 	for begin := sim.Time(0); ; begin = result.End {
@@ -85,9 +86,9 @@ func (r *Runner) run(o Options) (result *sim.Result, cut []Judgement) {
 		long := o.MaxEvents == 0 && result.End.Sub(begin) > usualLength
 		switch abort := r.abortOf(result); {
 		case r.meter.Reason() != "": // a violation of this event may rest on an aborted rerun
-			return aborted(result, r.meter.Reason())
+			return cutShort(result, expense.AbortID, r.meter.Reason())
 		case abort != nil:
-			return aborted(result, abort.Detail)
+			return cutShort(result, expense.AbortID, abort.Detail)
 		case result.Stop != sim.StopEvents || !long && !a.answering(result):
 			return result, nil
 		case result.Events >= a.all:
@@ -105,11 +106,11 @@ func (r *Runner) newMeter() *expense.Meter {
 	return expense.NewMeter(NameOfSeed(r.Scenario, r.origin.seed))
 }
 
-// aborted returns the results of [Runner.run] for a run that was aborted.
-func aborted(result *sim.Result, reason string) (*sim.Result, []Judgement) {
+// cutShort returns the results of [Runner.run] for a run that has no verdict, since it was aborted or refused.
+func cutShort(result *sim.Result, check, reason string) (*sim.Result, []Judgement) {
 	result.Violation = nil
 	result.Stop = sim.StopEvents
-	return result, []Judgement{{expense.AbortID, checker.NotTold(expense.AbortID, reason)}}
+	return result, judgements(checker.NotTold(check, reason))
 }
 
 // isAbort reports whether cut, a result of [Runner.run], is that of an aborted run.

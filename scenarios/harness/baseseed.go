@@ -36,15 +36,13 @@ func shiftTo(base, seed uint64) Setting {
 
 // baseSeed returns the base seed of the run of c.
 func (c *Case) baseSeed() (uint64, error) {
-	for _, s := range c.Settings {
-		if s.Name != recorded.SeedShift {
-			continue
-		}
-		shift, err := strconv.ParseInt(s.Value, 10, 64)
-		if err != nil {
-			return 0, fmt.Errorf("setting %s: want a whole number, not %q", s.Name, s.Value)
-		}
-		return c.Seed + uint64(shift), nil
+	value, isShifted := valueOf(c.Settings, recorded.SeedShift)
+	if !isShifted {
+		return c.Seed, nil
 	}
-	return c.Seed, nil
+	shift, err := strconv.ParseInt(value, 10, 64)
+	if err != nil {
+		return 0, fmt.Errorf("setting %s: want a whole number, not %q", recorded.SeedShift, value)
+	}
+	return c.Seed + uint64(shift), nil
 }

@@ -385,13 +385,8 @@ func (r *Runner) beginCase(c *Case, o Options) (sim.Chooser, *sim.Pinned, error)
 	if err := r.names(c).Check(c.Schedule); err != nil {
 		return nil, nil, fmt.Errorf("%s: %w", c.Name(), err)
 	}
-	if err := r.Scenario.checkForced(c.Schedule, c.Servers); err != nil {
-		return nil, nil, fmt.Errorf("%s: %w", c.Name(), err)
-	}
-	if err := r.Scenario.checkStartup(c.Schedule); err != nil {
-		return nil, nil, fmt.Errorf("%s: %w", c.Name(), err)
-	}
-	base, err := c.baseSeed()
+	base, badSeed := c.baseSeed()
+	err := cmp.Or(r.Scenario.checkForced(c.Schedule, c.Servers), r.Scenario.checkStartup(c.Schedule), badSeed)
 	if err != nil {
 		return nil, nil, fmt.Errorf("%s: %w", c.Name(), err)
 	}

@@ -66,7 +66,7 @@ type readyClient struct {
 	final *finalReader
 	// turns is nil unless the client takes the turns. They follow the final reads.
 	turns *turnTaker
-	// abandoned counts the calls of abandons that have ended a write. proves is the result of provesRecovery for the
+	// abandoned counts the calls of abandon that have ended a write. proves is the result of provesRecovery for the
 	// open operation.
 	abandoned int
 	proves    bool
@@ -189,7 +189,7 @@ func (c *readyClient) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
 		} else if c.open.reads || c.service.Repeats {
 			c.awaitRetry(out)
 		} else if c.sent {
-			c.abandons(now, true, out)
+			c.abandon(now, true, out)
 		}
 	case sim.Receive:
 		if r, ok := ev.Msg.(*Reply); ok && c.open != nil && r.Number == c.open.Number {
@@ -224,7 +224,7 @@ func (c *readyClient) timeout(now sim.Time, timer sim.TimerID, out *sim.Effects)
 		}
 	case timerPatience:
 		if c.sent && !c.open.reads && !c.service.Repeats {
-			c.abandons(now, false, out)
+			c.abandon(now, false, out)
 			return // the server may have done the write, so the client waits for this server, or for timerGiveUp
 		}
 		if c.scriptDone() { // a final read stays with its server

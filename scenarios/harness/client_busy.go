@@ -50,17 +50,16 @@ func (c *readyClient) busyUntil() sim.Time {
 	return c.script.stage.busyUntil
 }
 
-// abandons ends the open write with an unknown outcome before its time is over, and reports whether it did. Otherwise
-// each leader that fails would keep all writers waiting, and the next leaders would get no writes. isLost is set if no
-// answer can come any more.
-func (c *readyClient) abandons(now sim.Time, isLost bool, out *sim.Effects) bool {
+// abandon ends the open write with an unknown outcome before its time is over, if the client may. Otherwise each leader
+// that fails would keep all writers waiting, and the next leaders would get no writes. isLost is set if no answer can
+// come any more.
+func (c *readyClient) abandon(now sim.Time, isLost bool, out *sim.Effects) {
 	if c.busyUntil() == 0 || c.script.stage.view.Now() >= c.script.stage.healed || c.abandoned == maxAbandoned ||
 		!isLost && c.id.Number() <= patientClients {
-		return false
+		return
 	}
 	c.abandoned++
 	c.end(now, nil, sim.Unknown, out)
-	return true
 }
 
 // skipRest drops the operations that the client has not begun while it had to be busy. The probes remain.

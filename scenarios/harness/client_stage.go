@@ -171,10 +171,8 @@ func (s *stage) isOverdue(of *Scenario, now sim.Time) bool { return s.mayGrow() 
 
 // othersDone reports whether all clients but the prober have finished their operations.
 func (s *stage) othersDone() bool {
-	return !slices.ContainsFunc(s.view.Clients(), func(id sim.NodeID) bool {
-		c, ok := s.view.Machine(id).(interface{ Done() bool })
-		return ok && id != s.prober() && !c.Done()
-	})
+	isBusy := func(id sim.NodeID) bool { return id != s.prober() && hasWork(s.view, id) }
+	return !slices.ContainsFunc(s.view.Clients(), isBusy)
 }
 
 // hasDelayedWork reports whether a server or a dependency is still in work that a fault has delayed.

@@ -38,11 +38,7 @@ func (s *Scenario) checkForced(schedule nemesis.Schedule, count int) error {
 
 		err := errors.New("only the built-in Raft and ZAB can restart with another member list")
 		if protocol := s.System.Protocol.Deployment.Forced; protocol != nil {
-			var servers []sim.NodeID
-			for i := range min(count, maxBuiltInServers) {
-				servers = append(servers, sim.Server(i+1))
-			}
-			_, _, err = protocol.File(list, servers)
+			_, _, err = protocol.File(list, nodesUpTo(min(count, maxBuiltInServers), sim.Server))
 		}
 		if err != nil {
 			return fmt.Errorf("%s: %w", printable.Excerpt(e.Do.String()), err)

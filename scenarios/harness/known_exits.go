@@ -56,17 +56,14 @@ type exitLog struct {
 
 // newExitLog returns the log for a run of s. given holds the settings of its case, and is nil if it has no case.
 func newExitLog(s *Scenario, given []Setting) exitLog {
-	i := slices.IndexFunc(given, isKnownExits)
-	switch {
-	case given == nil, i >= 0 && given[i].Value == asListed:
+	switch value, isGiven := valueOf(given, recorded.KnownExits); {
+	case given == nil, value == asListed:
 		return exitLog{scenario: s, listed: s.passesExits()}
-	case i >= 0:
-		return exitLog{scenario: s, allowed: strings.Fields(given[i].Value)}
+	case isGiven:
+		return exitLog{scenario: s, allowed: strings.Fields(value)}
 	}
 	return exitLog{scenario: s}
 }
-
-func isKnownExits(s Setting) bool { return s.Name == recorded.KnownExits }
 
 // passesExits reports whether a known finding of s can restart a server. A system that assumes lasting processes may
 // lose its guarantees by a restart, so its runs end at the finding.
@@ -255,14 +252,11 @@ func (r *Report) isPassedExit() bool {
 }
 
 // passesListedExits reports whether c was drawn, and so passes the exits that Scenario.Known lists.
-func (c *Case) passesListedExits() bool {
-	i := slices.IndexFunc(c.Settings, isKnownExits)
-	return i >= 0 && c.Settings[i].Value == asListed
-}
+func (c *Case) passesListedExits() bool { return c.states(recorded.KnownExits, asListed) }
 
 // listOwnExits makes c pass the exits that its run r has passed, whatever Scenario.Known lists.
 func (c *Case) listOwnExits(r *Report) {
-	c.Settings = slices.DeleteFunc(c.Settings, isKnownExits)
+	c.dropSetting(recorded.KnownExits)
 	var words []string
 	for _, e := range r.passed {
 		id := e.violation.ID

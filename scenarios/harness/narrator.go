@@ -10,6 +10,7 @@ import (
 	"schism/nemesis"
 	"schism/scenarios/internal/faults/classify"
 	"schism/scenarios/internal/observe/changes"
+	"schism/scenarios/internal/observe/copies"
 	"schism/scenarios/internal/observe/forced"
 	"schism/scenarios/internal/observe/phases"
 	"schism/scenarios/internal/observe/scripted"
@@ -343,7 +344,7 @@ func (c *narrator) watchReplies(v sim.View, s *sim.StepInfo) {
 
 		side := c.peersOf(v, s.Node)
 		on = sideWith(c.isQuorum(side))
-		client := receiver(v, s, f)
+		client := copies.Receiver(v, s.Node, f)
 		if said == replyAcked {
 			c.phases.Hear(client, s.Node)
 		}
@@ -371,7 +372,7 @@ func (c *narrator) watchUndecided(v sim.View, s *sim.StepInfo, f *sim.Effect) {
 	if !c.telling || c.resultOf == nil || c.resultOf(f.Msg) == "" {
 		return
 	}
-	client := receiver(v, s, f)
+	client := copies.Receiver(v, s.Node, f)
 	text := fmt.Sprintf("%s cannot finish a write of %s: %s", s.Node, client, c.result(f.Msg))
 	if c.isRepetition(s, client, text) {
 		return
@@ -398,14 +399,6 @@ func (c *narrator) isRepetition(s *sim.StepInfo, client sim.NodeID, text string)
 		}
 	}
 	return false
-}
-
-// receiver returns the node to which the effect f of a step sends its message.
-func receiver(v sim.View, s *sim.StepInfo, f *sim.Effect) sim.NodeID {
-	if f.Kind == sim.EffectSendOn {
-		return v.OtherEnd(s.Node, f.Chan)
-	}
-	return f.To
 }
 
 // result returns the text of the answer to a write.

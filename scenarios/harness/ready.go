@@ -229,12 +229,8 @@ func (r *ReadyRun) rejudge(history []sim.Op) *Report {
 	other.Violations = nil
 	other.Known = nil
 	other.Notices = slices.Clone(other.Notices)
-	var all []Judgement
 	r.IsTrying = true
-	for _, report := range r.OwnJudge(history, r.Workload.BudgetForLoss(r.host.budget, history)) {
-		all = append(all, Judgement{cmp.Or(report.Title, report.Check), report})
-	}
-	other.conclude(all)
+	other.conclude(judgements(r.OwnJudge(history, r.Workload.BudgetForLoss(r.host.budget, history))...))
 	r.host.Run.concludeKnown(&other)
 	return &other
 }

@@ -3,7 +3,6 @@ package harness
 import (
 	"cmp"
 
-	"schism/checker"
 	"schism/scenarios/internal/observe/expense"
 	"schism/sim"
 )
@@ -16,15 +15,6 @@ const refusedCheck = "refused"
 
 // refuse records why the run cannot be made, unless err is nil. The first reason counts.
 func (r *Run) refuse(err error) { r.refusal = cmp.Or(r.refusal, err) }
-
-// refused returns the results of [Runner.run] for a run with a refusal.
-func (r *Runner) refused() (*sim.Result, []Judgement) {
-	r.world.Advance(1) // every report has an event
-	result := r.world.Result()
-	result.Violation = nil
-	result.Stop = sim.StopEvents
-	return result, []Judgement{{refusedCheck, checker.NotTold(refusedCheck, r.Host.Run.refusal.Error())}}
-}
 
 // configured is a built-in system whose checks of conformance need the configuration of a server that it has made.
 type configured interface {

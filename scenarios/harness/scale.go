@@ -50,17 +50,15 @@ func (s *Scenario) planFactor() int {
 
 // timeScale returns the time scale that c records. It is 1 if there is an error.
 func (c *Case) timeScale() (int, error) {
-	for _, s := range c.Settings {
-		if s.Name != recorded.TimeScale {
-			continue
-		}
-		factor, err := timescale.Parse(s.Value)
-		if err != nil {
-			return 1, fmt.Errorf("setting %s: %w", s.Name, err)
-		}
-		return factor, nil
+	value, isScaled := valueOf(c.Settings, recorded.TimeScale)
+	if !isScaled {
+		return 1, nil
 	}
-	return 1, nil
+	factor, err := timescale.Parse(value)
+	if err != nil {
+		return 1, fmt.Errorf("setting %s: %w", recorded.TimeScale, err)
+	}
+	return factor, nil
 }
 
 // recordScale adds a time scale above 1 to the settings of the run. The setting has no other value that the shrinker

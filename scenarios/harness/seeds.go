@@ -124,10 +124,8 @@ const commitDigits = 12
 // The first seed is the number in the first 12 hexadecimal digits of hash; the others follow it. CommitSeeds returns an
 // error if hash has fewer digits or other characters.
 func CommitSeeds(hash string, n uint64) (Seeds, error) {
-	for i := range len(hash) {
-		if !strings.ContainsRune("0123456789abcdefABCDEF", rune(hash[i])) {
-			return Seeds{}, fmt.Errorf("commit: want a hash of hexadecimal digits, not %s", printable.Excerpt(hash))
-		}
+	if strings.Trim(hash, "0123456789abcdefABCDEF") != "" {
+		return Seeds{}, fmt.Errorf("commit: want a hash of hexadecimal digits, not %s", printable.Excerpt(hash))
 	}
 	if len(hash) < commitDigits {
 		return Seeds{}, fmt.Errorf("commit: want at least %d digits of its hash, not %s", commitDigits,

@@ -3,6 +3,7 @@ package harness
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"schism/checker"
 	"schism/scenarios/internal/clients/calls"
@@ -116,9 +117,5 @@ func (h *host) listForSpares() string {
 		return ""
 	}
 
-	list := h.Run.Servers[0].String()
-	for _, n := range h.Run.Servers[1:] {
-		list += "," + n.String()
-	}
-	return list
+	return strings.ReplaceAll(Names(h.Run.Servers), " ", ",")
 }

@@ -25,7 +25,7 @@ func (r *Runner) names(c *Case) *nemesis.Names {
 		Marks:        nemesis.NameList{Names: p.MarkNames, More: p.MarkNames == nil},
 		Messages:     nemesis.NameList{Names: p.MessageKinds, More: p.MessageKinds == nil},
 		States:       nemesis.NameList{Names: r.Host.stateNames()},
-		Provocations: nemesis.NameList{Names: r.Host.system.provocationNames()},
+		Provocations: nemesis.NameList{Names: p.provocationNames()},
 	}
 	if n.Marks.More {
 		n.Marks.Names = slices.Sorted(maps.Keys(p.Marks))
@@ -59,11 +59,7 @@ func (h *host) stateNames() []string {
 	if h.system.isWholeProgram() {
 		names = append(names, sim.StateStalled, copies.StateInherited)
 	}
-	for _, s := range h.system.Protocol.States {
-		if s.Name != "" {
-			names = append(names, s.Name)
-		}
-	}
+	names = append(names, h.system.Protocol.stateNames()...)
 	for _, name := range slices.Sorted(maps.Keys(replicaStates)) {
 		if h.state(name) != nil {
 			names = append(names, name)
@@ -72,11 +68,20 @@ func (h *host) stateNames() []string {
 	return names
 }
 
-// provocationNames returns the names of all provocations of the system.
-func (y *System) provocationNames() []string {
-	var names []string
-	for _, p := range y.Protocol.Provocations {
-		names = append(names, p.Name)
+// stateNames returns the names of those states that have one.
+func (p *Protocol) stateNames() (names []string) {
+	for _, s := range p.States {
+		if s.Name != "" {
+			names = append(names, s.Name)
+		}
+	}
+	return names
+}
+
+// provocationNames returns the names of the provocations.
+func (p *Protocol) provocationNames() (names []string) {
+	for _, provocation := range p.Provocations {
+		names = append(names, provocation.Name)
 	}
 	return names
 }

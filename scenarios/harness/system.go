@@ -222,19 +222,11 @@ func (p *Protocol) markOfObeying(fault sim.Action) string {
 // Faults returns the configuration for [nemesis.Swarm] with the given kinds of faults. The faults happen from 1 s to 30
 // s, and use the messages, states and provocations of the protocol.
 func (p *Protocol) Faults(kinds []nemesis.Kind) nemesis.SwarmConfig {
-	c := nemesis.SwarmConfig{
+	return nemesis.SwarmConfig{
 		Start: time.Second, Until: 30 * time.Second, DriftPPM: 50_000, Kinds: kinds, Lease: p.Lease,
 		MessageKinds: p.Messages, Replication: p.Replication,
+		States: p.stateNames(), Provocations: p.provocationNames(),
 	}
-	for _, s := range p.States {
-		if s.Name != "" {
-			c.States = append(c.States, s.Name)
-		}
-	}
-	for _, provocation := range p.Provocations {
-		c.Provocations = append(c.Provocations, provocation.Name)
-	}
-	return c
 }
 
 // TakeSnapshot is the usual name of the provocation that makes a server save its state and shorten its log.

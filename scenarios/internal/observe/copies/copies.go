@@ -193,7 +193,7 @@ func (t *Tracker) Observe(v sim.View, st *sim.StepInfo) error {
 	})
 	for i := range st.Effects {
 		f := &st.Effects[i]
-		to := receiver(v, n, f)
+		to := Receiver(v, n, f)
 		if f.Msg != nil && to != 0 && to != n && !to.IsClient() {
 			data := payload(f.Msg)
 			if len(data) > 0 {
@@ -209,8 +209,8 @@ func (t *Tracker) Observe(v sim.View, st *sim.StepInfo) error {
 	return nil
 }
 
-// receiver returns the node to which an effect of n sends its message, if it has one.
-func receiver(v sim.View, n sim.NodeID, f *sim.Effect) sim.NodeID {
+// Receiver returns the node to which an effect of n sends its message, if it has one.
+func Receiver(v sim.View, n sim.NodeID, f *sim.Effect) sim.NodeID {
 	if f.Kind == sim.EffectSendOn {
 		return v.OtherEnd(n, f.Chan)
 	}

@@ -47,7 +47,7 @@ const leastPause = 10 * time.Millisecond
 func (s *streak) addPauses(v sim.View, st *sim.StepInfo) {
 	for i := range st.Effects {
 		f := &st.Effects[i]
-		to := receiver(v, st.Node, f)
+		to := Receiver(v, st.Node, f)
 		switch {
 		case f.Kind == sim.EffectAppend || fileChange(f).Op == programio.Write:
 			s.hasStored = true
