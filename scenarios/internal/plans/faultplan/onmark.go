@@ -18,24 +18,20 @@ type DrawFault func(c sim.Chooser, key sim.Key, servers []sim.NodeID) nemesis.Fa
 // the fault. It counts the given number of occurrences of each mark (times) and ignores later ones. Some time later
 // everything recovers. There are no faults after the time heal.
 func FaultsOnMark(heal time.Duration, times int, meet DrawFault, marks ...string) nemesis.Plan {
-	return func(c sim.Chooser, servers, _ []sim.NodeID) nemesis.Schedule {
-		var s nemesis.Schedule
-		key := sim.Key{Decision: sim.DecidePlan}
+	return Plotted(heal, func(p *PlanBuilder, servers, _ []sim.NodeID) {
 		for nth := 1; nth <= times; nth++ {
 			for _, mark := range marks {
-				soon := c.Span(key, 0, MeetingSoon)
-				over := soon + c.Span(key, EpisodeMin/2, EpisodeMax/2)
-				fault := meet(c, key, servers)
-				if c.Chance(key, 50*sim.Percent) {
+				soon := p.Within(0, MeetingSoon)
+				over := soon + p.Within(EpisodeMin/2, EpisodeMax/2)
+				fault := meet(p.Chooser, p.key, servers)
+				if p.Chance(p.key, half) {
 					continue // no fault this time
 				}
-				fault = nemesis.Before{At: heal, Do: fault}
-				s = append(s, nemesis.Entry{When: sim.Trigger{Mark: mark, Nth: nth, After: soon}, Do: fault},
-					nemesis.Entry{When: sim.Trigger{Mark: mark, Nth: nth, After: over}, Do: nemesis.Recover{}})
+				p.Upon(mark, nth, soon, nemesis.Before{At: heal, Do: fault})
+				p.Upon(mark, nth, over, nemesis.Recover{})
 			}
 		}
-		return append(s, nemesis.Entry{When: sim.Trigger{After: heal}, Do: nemesis.Recover{}})
-	}
+	})
 }
 
 // Aim describes marks that end in a hyphen and the name of a server, such as those of membership changes. Mark is the
@@ -79,15 +75,14 @@ func isolate(one sim.NodeID, servers []sim.NodeID) nemesis.Fault {
 // MeetAnything returns a split of the servers, the isolation of the leader, or a power failure of the leader or another
 // server.
 func MeetAnything(c sim.Chooser, key sim.Key, servers []sim.NodeID) nemesis.Fault {
-	loss := sim.PowerLoss{Drop: 50 * sim.Percent}
 	other := servers[c.Index(key, len(servers))]
 	switch c.Index(key, 4) {
 	case 0:
 		return nemesis.IsolateLeader
 	case 1:
-		return nemesis.Crash{Target: nemesis.Leader, Loss: loss}
+		return nemesis.Crash{Target: nemesis.Leader, Loss: halfLost}
 	case 2:
-		return nemesis.Crash{Target: nemesis.Nodes(other), Loss: loss}
+		return nemesis.Crash{Target: nemesis.Nodes(other), Loss: halfLost}
 	}
 	return splitAround(c, key, servers, other)
 }
@@ -126,7 +121,7 @@ func MeetOutsiders(voters int) DrawFault {
 func MeetHalves(c sim.Chooser, key sim.Key, servers []sim.NodeID) nemesis.Fault {
 	split := splitAround(c, key, servers, servers[c.Index(key, len(servers))])
 	if c.Index(key, 3) == 0 {
-		return nemesis.Crash{Target: nemesis.Leader, Loss: sim.PowerLoss{Drop: 50 * sim.Percent}}
+		return nemesis.Crash{Target: nemesis.Leader, Loss: halfLost}
 	}
 	return split
 }

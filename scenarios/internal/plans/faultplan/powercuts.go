@@ -23,23 +23,18 @@ func powerCuts(until time.Duration) nemesis.Plan {
 		Start: time.Second, Until: until - 3*time.Second, MaxFor: 3 * time.Second,
 		Kinds: []nemesis.Kind{nemesis.KindHalves, nemesis.KindCrash, nemesis.KindSlowTasks},
 	})
-	return func(c sim.Chooser, servers, clients []sim.NodeID) nemesis.Schedule {
-		s := plan(c, servers, clients)
-		key := sim.Key{Decision: sim.DecidePlan}
-		add := func(at time.Duration, f nemesis.Fault) {
-			s = append(s, nemesis.Entry{When: sim.Trigger{After: at}, Do: f})
-		}
+	return Plotted(until, func(p *PlanBuilder, servers, clients []sim.NodeID) {
+		p.schedule = plan(p.Chooser, servers, clients)
 		for i := range 4 {
-			at := time.Duration(i)*until/4 + c.Span(key, time.Second, until/4-2*time.Second)
+			at := time.Duration(i)*until/4 + p.Within(time.Second, until/4-2*time.Second)
 			if i == 3 {
 				at = until - 2*time.Second
 			}
-			add(at, nemesis.Crash{Target: nemesis.All, Loss: sim.PowerLoss{Drop: sim.Always}})
+			p.At(at, nemesis.Crash{Target: nemesis.All, Loss: sim.PowerLoss{Drop: sim.Always}})
 			for _, n := range servers {
-				add(at+c.Span(key, 10*time.Millisecond, time.Second), nemesis.Restart{Target: nemesis.Nodes(n)})
+				p.At(at+p.Within(10*time.Millisecond, time.Second), nemesis.Restart{Target: nemesis.Nodes(n)})
 			}
 		}
-		s.Sort()
-		return append(s, nemesis.Entry{When: sim.Trigger{After: until}, Do: nemesis.Recover{}})
-	}
+		p.schedule.Sort()
+	})
 }

@@ -31,53 +31,29 @@ var (
 		Settle: time.Minute, Network: LAN, Disk: SSD,
 	}
 	// SplitTwoThree cuts the leader and one other off from three.
-	SplitTwoThree = Template{
-		Name: "split-2-3", Servers: 5, Clients: 4,
-		Doc:    "Partition 2|3, the leader among the 2: they must stop, the 3 elect a new leader and go on",
-		Plan:   Episodes(nemesis.SplitLeader{With: 1}),
-		Budget: Partitions,
-		HealAt: EpisodeSlot, Settle: time.Minute, Network: LAN, Disk: SSD,
-	}
+	SplitTwoThree = partitions("split-2-3",
+		"Partition 2|3, the leader among the 2: they must stop, the 3 elect a new leader and go on",
+		nemesis.SplitLeader{With: 1})
 	// SplitThreeWays leaves no group with a quorum.
-	SplitThreeWays = Template{
-		Name: "split-2-2-1", Servers: 5, Clients: 4,
-		Doc:    "Partition 2|2|1: no group has a quorum, so no write may commit until the network heals",
-		Plan:   Episodes(nemesis.Split{Groups: groups([]int{1, 2}, []int{3, 4}, []int{5})}),
-		Budget: Partitions,
-		HealAt: EpisodeSlot, Settle: time.Minute, Network: LAN, Disk: SSD,
-	}
+	SplitThreeWays = partitions("split-2-2-1",
+		"Partition 2|2|1: no group has a quorum, so no write may commit until the network heals",
+		nemesis.Split{Groups: groups([]int{1, 2}, []int{3, 4}, []int{5})})
 	// IsolateLeader cuts off each leader, three times.
-	IsolateLeader = Template{
-		Name: "isolate-leader", Servers: 5, Clients: 4,
-		Doc:    "The leader is isolated, three times: the others elect a new one, and the old one steps down",
-		Plan:   Episodes(nemesis.IsolateLeader, nemesis.IsolateLeader, nemesis.IsolateLeader),
-		Budget: Partitions,
-		HealAt: 3 * EpisodeSlot, Settle: time.Minute, Network: LAN, Disk: SSD,
-	}
+	IsolateLeader = partitions("isolate-leader",
+		"The leader is isolated, three times: the others elect a new one, and the old one steps down",
+		nemesis.IsolateLeader, nemesis.IsolateLeader, nemesis.IsolateLeader)
 	// OneWay breaks links in one direction.
-	OneWay = Template{
-		Name: "one-way", Servers: 5, Clients: 4,
-		Doc:    "One-way partitions: a leader that cannot receive, then a leader that cannot send",
-		Plan:   Episodes(nemesis.Deafen{Target: nemesis.Leader}, nemesis.Mute{Target: nemesis.Leader}),
-		Budget: Partitions,
-		HealAt: 2 * EpisodeSlot, Settle: time.Minute, Network: LAN, Disk: SSD,
-	}
+	OneWay = partitions("one-way",
+		"One-way partitions: a leader that cannot receive, then a leader that cannot send",
+		nemesis.Deafen{Target: nemesis.Leader}, nemesis.Mute{Target: nemesis.Leader})
 	// Bridge leaves one server with links to both sides.
-	Bridge = Template{
-		Name: "bridge", Servers: 5, Clients: 4,
-		Doc:    "Bridge partition: two pairs of servers are cut off from each other, the fifth server sees both",
-		Plan:   Episodes(nemesis.Bridge{Over: nemesis.All}, nemesis.Bridge{Over: servers(3, 1, 5, 2, 4)}),
-		Budget: Partitions,
-		HealAt: 2 * EpisodeSlot, Settle: time.Minute, Network: LAN, Disk: SSD,
-	}
+	Bridge = partitions("bridge",
+		"Bridge partition: two pairs of servers are cut off from each other, the fifth server sees both",
+		nemesis.Bridge{Over: nemesis.All}, nemesis.Bridge{Over: servers(3, 1, 5, 2, 4)})
 	// Ring leaves each server with links to a different majority.
-	Ring = Template{
-		Name: "ring", Servers: 5, Clients: 4,
-		Doc:    "Majorities ring: each server sees a majority, and no two see the same one",
-		Plan:   Episodes(nemesis.Ring{Of: nemesis.All}, nemesis.Ring{Of: servers(3, 1, 5, 2, 4)}),
-		Budget: Partitions,
-		HealAt: 2 * EpisodeSlot, Settle: time.Minute, Network: LAN, Disk: SSD,
-	}
+	Ring = partitions("ring",
+		"Majorities ring: each server sees a majority, and no two see the same one",
+		nemesis.Ring{Of: nemesis.All}, nemesis.Ring{Of: servers(3, 1, 5, 2, 4)})
 	// CrashStorm crashes servers all the time.
 	CrashStorm = Template{
 		Name: "crash-storm", Servers: 5, Clients: 4,
@@ -142,6 +118,14 @@ func MinoritySplit() Template {
 		return SplitTwoThree.Plan(c, servers, clients)
 	}
 	return t
+}
+
+// partitions returns a template with one episode for each of the faults.
+func partitions(name, doc string, faults ...nemesis.Fault) Template {
+	return Template{
+		Name: name, Doc: doc, Servers: 5, Clients: 4, Plan: Episodes(faults...), Budget: Partitions,
+		HealAt: time.Duration(len(faults)) * EpisodeSlot, Settle: time.Minute, Network: LAN, Disk: SSD,
+	}
 }
 
 // half is the share of the writes without a sync that are lost when the machine of a leader fails.

@@ -27,17 +27,18 @@ const (
 // Episodes returns a plan in which the faults happen one after the other, each healed before the next. The beginning
 // and the duration of each episode are random. The last one has ended by len(faults)·EpisodeSlot.
 func Episodes(faults ...nemesis.Fault) nemesis.Plan {
-	return func(c sim.Chooser, _, _ []sim.NodeID) nemesis.Schedule {
-		var s nemesis.Schedule
-		key := sim.Key{Decision: sim.DecidePlan}
+	return planOf(func(p *PlanBuilder, _, _ []sim.NodeID) {
 		for i, f := range faults {
-			begin := time.Duration(i)*EpisodeSlot + c.Span(key, CalmMin, CalmMax)
-			end := begin + c.Span(key, EpisodeMin, EpisodeMax)
-			s = append(s, nemesis.Entry{When: sim.Trigger{After: begin}, Do: f},
-				nemesis.Entry{When: sim.Trigger{After: end}, Do: nemesis.Recover{}})
+			p.episode(i, f)
 		}
-		return s
-	}
+	})
+}
+
+// episode adds faults in the slot with the given index, and their recovery.
+func (p *PlanBuilder) episode(slot int, faults ...nemesis.Fault) {
+	begin := time.Duration(slot)*EpisodeSlot + p.Within(CalmMin, CalmMax)
+	p.At(begin, faults...)
+	p.At(begin+p.Within(EpisodeMin, EpisodeMax), nemesis.Recover{})
 }
 
 // Script returns the plan that text describes. It panics if text is not a valid schedule.

@@ -13,6 +13,7 @@ import (
 	"schism/scenarios/internal/failure/corpus"
 	"schism/scenarios/internal/failure/explain"
 	"schism/scenarios/internal/failure/waypast"
+	"schism/scenarios/internal/faults/classify"
 	"schism/scenarios/internal/faults/extreme"
 	"schism/scenarios/internal/plans/deployment"
 	"schism/scenarios/internal/plans/faultplan"
@@ -162,23 +163,9 @@ func withPlainCrashes(t faultplan.Template, assumes nemesis.Takes) faultplan.Tem
 	if t.Budget.Takes&assumes != nemesis.TakesUnsynced {
 		return t
 	}
-	var plain func(f nemesis.Fault) nemesis.Fault
-	plain = func(f nemesis.Fault) nemesis.Fault {
-		switch f := f.(type) {
-		case nemesis.Before:
-			return nemesis.Before{At: f.At, Do: plain(f.Do)}
-		case nemesis.Crash:
-			return nemesis.Crash{Target: f.Target}
-		}
-		return f
-	}
 	plan := t.Plan
 	t.Plan = func(c sim.Chooser, servers, clients []sim.NodeID) nemesis.Schedule {
-		schedule := plan(c, servers, clients)
-		for i := range schedule {
-			schedule[i].Do = plain(schedule[i].Do)
-		}
-		return schedule
+		return classify.PowerLoss.RemoveFrom(plan(c, servers, clients))
 	}
 	t.Budget.Takes &^= nemesis.TakesUnsynced
 	t.Doc = strings.NewReplacer(", often with a loss of power", "", " and lose power", "").Replace(t.Doc)
@@ -201,49 +188,42 @@ func usualFaults(y *harness.System) nemesis.SwarmConfig {
 func hostUsual(t faultplan.Template, clients int, y harness.System) *harness.Scenario {
 	t.Clients = clientsOf(&y, clients)
 	if y.Protocol.Goroutines && y.Setup != nil && !t.Busy && t.HealAt > 0 && !t.DuringStartup {
-		y.Setup = mostlyBusy(y.Setup)
+		y.Setup = followedBy(y.Setup, mostlyBusy)
 	}
 	if t.Name == situations.ShortTerms && y.Setup != nil {
-		y.Setup = seeingElections(y.Setup)
+		y.Setup = followedBy(y.Setup, seeingElections)
 	}
 	if t.Name == situations.RollingRestart && y.Setup != nil {
-		y.Setup = sometimesIdle(y.Setup)
+		y.Setup = followedBy(y.Setup, sometimesIdle)
 	}
 	return Hosting(harness.Scenario(situations.EndInTurns(t, &y)), y)
 }
 
-// mostlyBusy adds the setting clients.busy to a System.Setup; it has the effect of Scenario.Busy. Idle programs cost
-// much, and a run without busy clients spends half of its time after the faults. One run in four keeps that quiet time,
-// in which late disruptions show.
-func mostlyBusy(setUp func(*harness.Run) harness.System) func(*harness.Run) harness.System {
+// followedBy returns a System.Setup that calls setUp, and then draws further settings.
+func followedBy(setUp func(*harness.Run) harness.System, draw func(*harness.Run)) func(*harness.Run) harness.System {
 	return func(r *harness.Run) harness.System {
 		y := setUp(r)
-		if r.Setting(recorded.BusyClients) == "" { // LeftOut may wrap the Setup of another scenario
-			harness.Vary(r, recorded.BusyClients, false, true, true, true)
-		}
+		draw(r)
 		return y
 	}
 }
 
-// seeingElections adds a setting to a System.Setup, with which a program without log patterns takes over at its
-// election, and not only with its first value.
-func seeingElections(setUp func(*harness.Run) harness.System) func(*harness.Run) harness.System {
-	return func(r *harness.Run) harness.System {
-		y := setUp(r)
-		harness.Pick(r, recorded.LeaderByElection, true)
-		return y
+// mostlyBusy draws the setting clients.busy, which has the effect of Scenario.Busy. Idle programs cost much, and a run
+// without busy clients spends half of its time after the faults. One run in four keeps that quiet time, in which late
+// disruptions show.
+func mostlyBusy(r *harness.Run) {
+	if r.Setting(recorded.BusyClients) == "" { // LeftOut may wrap the Setup of another scenario
+		harness.Vary(r, recorded.BusyClients, false, true, true, true)
 	}
 }
 
-// sometimesIdle adds a setting to a System.Setup, with which one run in three stops servers that are idle. A fault that
-// silenced the clients would not do, since Program.StopsWithin counts only the time without faults.
-func sometimesIdle(setUp func(*harness.Run) harness.System) func(*harness.Run) harness.System {
-	return func(r *harness.Run) harness.System {
-		y := setUp(r)
-		harness.Vary(r, recorded.IdleAtStops, false, false, true)
-		return y
-	}
-}
+// seeingElections adds a setting with which a program without log patterns takes over at its election, and not only
+// with its first value.
+func seeingElections(r *harness.Run) { harness.Pick(r, recorded.LeaderByElection, true) }
+
+// sometimesIdle draws a setting with which one run in three stops servers that are idle. A fault that silenced the
+// clients would not do, since Program.StopsWithin counts only the time without faults.
+func sometimesIdle(r *harness.Run) { harness.Vary(r, recorded.IdleAtStops, false, false, true) }
 
 // DamagedFiles implements [schism/scenarios.DamagedFiles].
 func DamagedFiles(name string, y harness.System, files ...string) *harness.Scenario {
