@@ -107,11 +107,7 @@ func (h HalfOpen) Plainer() []Fault {
 type Firewall struct{ From, To Target }
 
 // Apply implements [Fault].
-func (w Firewall) Apply(f sim.Faults) {
-	if a, ok := f.(sim.Accidents); ok {
-		eachLink(f, w.From, w.To, a.CutDials)
-	}
-}
+func (w Firewall) Apply(f sim.Faults) { eachLink(f, w.From, w.To, f.CutDials) }
 
 // String returns "firewall n1 -> n2": n1 cannot open new channels to n2.
 func (w Firewall) String() string { return "firewall " + arrow(w.From, w.To) }

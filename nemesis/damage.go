@@ -118,9 +118,7 @@ type Replace struct{ Target Target }
 // Apply implements [Fault].
 func (r Replace) Apply(f sim.Faults) {
 	f = undoing(f, "down")
-	if a, ok := f.(sim.Accidents); ok {
-		each(f, r.Target, a.Replace)
-	}
+	each(f, r.Target, f.Replace)
 }
 
 // String returns "replace n3".
@@ -148,9 +146,7 @@ type RestoreDisk struct {
 // Apply implements [Fault].
 func (r RestoreDisk) Apply(f sim.Faults) {
 	f = undoing(f, "down")
-	if a, ok := f.(sim.Accidents); ok {
-		each(f, r.Target, func(n sim.NodeID) { a.RestoreDisk(n, sim.Time(r.AsOf)) })
-	}
+	each(f, r.Target, func(n sim.NodeID) { f.RestoreDisk(n, sim.Time(r.AsOf)) })
 }
 
 // DiskTime implements [sim.Rewinder].
@@ -197,15 +193,11 @@ func (p *parser) loseFile() Fault {
 // Apply implements [Fault].
 func (l LoseFile) Apply(f sim.Faults) {
 	f = undoing(f, "down")
-	a, ok := f.(sim.Accidents)
-	if !ok {
-		return
-	}
 	each(f, l.Target, func(n sim.NodeID) {
 		if l.Bytes > 0 {
-			a.CutFile(n, l.File, l.Bytes)
+			f.CutFile(n, l.File, l.Bytes)
 		} else {
-			a.LoseFile(n, l.File)
+			f.LoseFile(n, l.File)
 		}
 	})
 }

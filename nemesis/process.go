@@ -147,9 +147,7 @@ type CrashForever struct {
 
 // Apply implements [Fault].
 func (c CrashForever) Apply(f sim.Faults) {
-	if a, ok := f.(sim.Accidents); ok {
-		each(f, c.Target, func(n sim.NodeID) { a.CrashForever(n, c.Loss) })
-	}
+	each(f, c.Target, func(n sim.NodeID) { f.CrashForever(n, c.Loss) })
 }
 
 // String returns "crash n3 forever losing 50%"; see Crash.

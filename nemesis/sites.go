@@ -45,13 +45,7 @@ func (s Sites) Check() error {
 
 // Apply implements [Fault].
 func (s Sites) Apply(f sim.Faults) {
-	world, canConfigure := f.(interface {
-		Configure(from, to sim.NodeID, least, most time.Duration)
-	})
-	if !canConfigure {
-		return
-	}
-	eachLink(f, s.From, s.To, func(from, to sim.NodeID) { world.Configure(from, to, s.Min, s.Max) })
+	eachLink(f, s.From, s.To, func(from, to sim.NodeID) { f.Configure(from, to, s.Min, s.Max) })
 }
 
 // String returns "sites {n1 n2} <-> rest latency 15ms..20ms".

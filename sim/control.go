@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// Control is the [Faults] that an [Action] gets from a world: f.(sim.Control). It also implements [Accidents]. Both
-// interfaces are complete, so that other implementations stay valid: newer abilities are methods of Control alone.
+// Control is the [Faults] that an [Action] gets from a world: f.(sim.Control). Its further methods serve the faults
+// that other implementations leave out, such as roles and durations.
 type Control struct {
 	w *World
 	// records is set if the acts are needed; see [Act].
@@ -22,10 +22,7 @@ type Control struct {
 	restores bool
 }
 
-var (
-	_ Faults    = Control{}
-	_ Accidents = Control{}
-)
+var _ Faults = Control{}
 
 // Now implements [Faults].
 func (c Control) Now() Time { return c.w.now }
@@ -96,7 +93,7 @@ func (w *World) uncut(l *link, from, to NodeID) {
 	}
 }
 
-// CutDials implements [Accidents].
+// CutDials implements [Faults].
 func (c Control) CutDials(from, to NodeID) {
 	if l := c.link(from, to, Act{Kind: ActAtOnce}); l != nil && from != to {
 		c.change(propertyDials, from, to)
@@ -117,8 +114,7 @@ func (c Control) SetLink(from, to NodeID, props Link) {
 // DefaultLink implements [Faults].
 func (c Control) DefaultLink(from, to NodeID) Link { return c.w.configuredLink(from, to) }
 
-// Configure gives a link another configured latency. That is no fault, and disturbs no deadline. A link whose latency a
-// fault has changed gets it when that fault ends.
+// Configure implements [Faults].
 func (c Control) Configure(from, to NodeID, least, most time.Duration) {
 	l := c.link(from, to, Act{Kind: ActSetLink})
 	if l == nil {

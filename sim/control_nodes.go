@@ -23,7 +23,7 @@ func (c Control) Crash(id NodeID, loss PowerLoss) {
 	}
 }
 
-// CrashForever implements [Accidents].
+// CrashForever implements [Faults].
 func (c Control) CrashForever(id NodeID, loss PowerLoss) {
 	if n := c.nodeUnless(id, c.Dead(id), downForever); n != nil {
 		c.change(propertyDown, id, 0)
@@ -32,7 +32,7 @@ func (c Control) CrashForever(id NodeID, loss PowerLoss) {
 	}
 }
 
-// Dead implements [Accidents].
+// Dead implements [Faults].
 func (c Control) Dead(id NodeID) bool { return c.w.View().Dead(id) }
 
 // CrashMidway implements [Faults].
@@ -78,7 +78,7 @@ func (c Control) Wipe(id NodeID) {
 	}
 }
 
-// Replace implements [Accidents].
+// Replace implements [Faults].
 func (c Control) Replace(id NodeID) {
 	if n := c.stopped(id); n != nil && !n.isUp() {
 		n.config = nil
@@ -88,7 +88,7 @@ func (c Control) Replace(id NodeID) {
 	}
 }
 
-// RestoreDisk implements [Accidents].
+// RestoreDisk implements [Faults].
 func (c Control) RestoreDisk(id NodeID, asOf Time) {
 	n, b := c.stopped(id), c.w.backup(asOf)
 	if n != nil && !n.isUp() && b != nil && b.disks != nil {
@@ -97,7 +97,7 @@ func (c Control) RestoreDisk(id NodeID, asOf Time) {
 	}
 }
 
-// LoseFile implements [Accidents].
+// LoseFile implements [Faults].
 func (c Control) LoseFile(id NodeID, file string) {
 	if n := c.stopped(id); n != nil && !n.isUp() {
 		files := c.w.files(n)
@@ -107,7 +107,7 @@ func (c Control) LoseFile(id NodeID, file string) {
 	}
 }
 
-// CutFile implements [Accidents].
+// CutFile implements [Faults].
 func (c Control) CutFile(id NodeID, file string, bytes int) {
 	if n := c.stopped(id); n != nil && !n.isUp() {
 		files := c.w.files(n)

@@ -12,7 +12,7 @@ import (
 // rewind is an action that gives the disk of n1 back the files of an earlier time.
 type rewind struct{ to sim.Time }
 
-func (r rewind) Apply(f sim.Faults)         { f.(sim.Accidents).RestoreDisk(n1, r.to) }
+func (r rewind) Apply(f sim.Faults)         { f.RestoreDisk(n1, r.to) }
 func (r rewind) String() string             { return "rewind to " + r.to.String() }
 func (r rewind) DiskTime() (sim.Time, bool) { return r.to, true }
 
@@ -121,18 +121,18 @@ func TestStalledDiskBlocksTheProcessUntilItRecovers(t *testing.T) {
 func TestFilesCanBeLostAndCut(t *testing.T) {
 	for _, c := range []struct {
 		name string
-		do   func(sim.Accidents)
+		do   func(sim.Faults)
 		want []string
 	}{
-		{"one file", func(f sim.Accidents) { f.LoseFile(n1, "log-1") }, []string{"log-2: two", "mark: m"}},
-		{"the newest of several", func(f sim.Accidents) { f.LoseFile(n1, "log-*") }, []string{"log-1: one", "mark: m"}},
-		{"no such file", func(f sim.Accidents) { f.LoseFile(n1, "log") },
+		{"one file", func(f sim.Faults) { f.LoseFile(n1, "log-1") }, []string{"log-2: two", "mark: m"}},
+		{"the newest of several", func(f sim.Faults) { f.LoseFile(n1, "log-*") }, []string{"log-1: one", "mark: m"}},
+		{"no such file", func(f sim.Faults) { f.LoseFile(n1, "log") },
 			[]string{"log-1: one", "log-2: two", "mark: m"}},
-		{"cut", func(f sim.Accidents) { f.CutFile(n1, "log-*", 2) }, []string{"log-1: one", "log-2: t", "mark: m"}},
-		{"cut to nothing", func(f sim.Accidents) { f.CutFile(n1, "mark", 9) },
+		{"cut", func(f sim.Faults) { f.CutFile(n1, "log-*", 2) }, []string{"log-1: one", "log-2: t", "mark: m"}},
+		{"cut to nothing", func(f sim.Faults) { f.CutFile(n1, "mark", 9) },
 			[]string{"log-1: one", "log-2: two", "mark: "}},
 	} {
-		lose := plan(11, "lose", func(f sim.Faults) { c.do(f.(sim.Accidents)) })
+		lose := plan(11, "lose", func(f sim.Faults) { c.do(f) })
 		d, _ := run(t, sim.Config{Servers: 1, Faults: []sim.Planned{crashAt(10), lose, restartAt(12)}},
 			writer(appendTo("log-1", "one"), appendTo("log-2", "two"), appendTo("mark", "m"), syncWith(1)))
 		want := []string{"3 Synced 1"}
@@ -145,7 +145,7 @@ func TestFilesCanBeLostAndCut(t *testing.T) {
 
 func TestCutDialsHitNewChannelsOnly(t *testing.T) {
 	d, _ := run(t, sim.Config{Servers: 2, Peers: everyMessageTakes(ms(1)), Faults: []sim.Planned{
-		plan(5, "firewall", func(f sim.Faults) { f.(sim.Accidents).CutDials(n1, n2) }),
+		plan(5, "firewall", func(f sim.Faults) { f.CutDials(n1, n2) }),
 		plan(2000, "mend", func(f sim.Faults) { f.Mend(n1, n2) }),
 	}}, func(d *diary, id sim.NodeID, now sim.Time, ev sim.Event, out *sim.Effects) {
 		switch {

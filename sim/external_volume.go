@@ -1,7 +1,7 @@
 package sim
 
 // Volume is the file system of a node with [External] machines. It takes the place of the node's [Disk] for all faults;
-// its methods are those of [Faults] and [Accidents]. [Effects.Sync] still decides when a sync ends and if it fails.
+// its methods are those of [Faults]. [Effects.Sync] still decides when a sync ends and if it fails.
 // If a volume has the method Undid() bool, the world calls it after LosePower, for Result.LossyOutages. If it has
 // the method Found() string, the world asks it for the file that a fault with a name has hit, which is "" for none.
 type Volume interface {

@@ -86,11 +86,7 @@ type Faults interface {
 	DefaultClock(n NodeID) ClockProfile
 	// Freeze, when on, makes both clocks of n stand still.
 	Freeze(n NodeID, on bool)
-}
 
-// Accidents has further methods of the Faults that an [Action] gets from a world: f.(sim.Accidents). They are apart
-// from Faults so that other implementations of that interface stay complete.
-type Accidents interface {
 	// RestoreDisk gives the disk of n, which must be down, the files that it had at an earlier time, also those that
 	// were not synced then. The action must be a [Rewinder] that asks for this time.
 	RestoreDisk(n NodeID, asOf Time)
@@ -108,6 +104,9 @@ type Accidents interface {
 	// CutDials makes the directed link lose all requests to open a channel, so that the dialer gives up after
 	// DialTimeout. Open channels and datagrams do not notice. Mend undoes it.
 	CutDials(from, to NodeID)
+	// Configure gives a link another configured latency. That is no fault, and disturbs no deadline. A link whose
+	// latency a fault has changed gets it when that fault ends.
+	Configure(from, to NodeID, least, most time.Duration)
 }
 
 // Link is how a directed link treats datagrams. The zero value delivers everything at once.

@@ -119,7 +119,7 @@ type Event struct {
 	// Disk is the node's disk as it was found at Start.
 	Disk *Disk
 	// Joins is set at Start if another machine had the name of the node before: then the node is no founding member of
-	// the system, and takes no part until the others add it. See [Accidents].Replace.
+	// the system, and takes no part until the others add it. See [Faults].Replace.
 	Joins bool
 	// Data is what was read. It is the disk's own: read it, do not keep or change it.
 	Data []byte

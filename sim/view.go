@@ -35,7 +35,7 @@ func (v View) Up(n NodeID) bool {
 	return p != nil && p.machine != nil
 }
 
-// Dead reports whether n is down and never starts again; see [Accidents].CrashForever.
+// Dead reports whether n is down and never starts again; see [Faults].CrashForever.
 func (v View) Dead(n NodeID) bool {
 	p := v.w.node(n)
 	return p != nil && p.dead
@@ -48,7 +48,7 @@ func (v View) DownByFault(n NodeID) bool {
 	return p != nil && p.machine == nil && p.endedByFault
 }
 
-// Replaced returns how many machines have had the name of n before this one; see [Accidents].Replace.
+// Replaced returns how many machines have had the name of n before this one; see [Faults].Replace.
 func (v View) Replaced(n NodeID) int {
 	if p := v.w.node(n); p != nil {
 		return p.replaced + p.wipes
