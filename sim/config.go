@@ -212,9 +212,9 @@ type Result struct {
 	Digest      Digest
 	Checkpoints []Digest
 	// Events counts the events handled, Delivered the messages delivered, Dropped the messages lost for
-	// whatever reason, Syncs the syncs completed.
-	Events, Delivered, Dropped, Syncs uint64
-	End                               Time
+	// whatever reason.
+	Events, Delivered, Dropped uint64
+	End                        Time
 	// LossyOutages counts the times that a server lost power, and with it an un-synced change.
 	LossyOutages int
 	// HasDiskError is set if a disk has failed a write or a sync, or has lied about a sync.

@@ -1,6 +1,9 @@
 package sim
 
-import "slices"
+import (
+	"slices"
+	"strings"
+)
 
 // The decisions about rotting bits and bad sectors of one node, told apart by Key.To.
 const (
@@ -186,11 +189,6 @@ func (d *Disk) sorted() []int {
 			order = append(order, i)
 		}
 	}
-	slices.SortFunc(order, func(a, b int) int {
-		if d.files[a].name < d.files[b].name {
-			return -1
-		}
-		return 1
-	})
+	slices.SortFunc(order, func(a, b int) int { return strings.Compare(d.files[a].name, d.files[b].name) })
 	return order
 }

@@ -47,17 +47,13 @@ func (d *Disk) perform(e *Effect, c Chooser, id NodeID) *DiskError {
 	return nil
 }
 
+// writeNames holds DiskError.Op for each kind of write.
+var writeNames = [...]string{
+	EffectAppend: "append", EffectReplace: "replace", EffectTruncate: "truncate", EffectRemove: "remove",
+}
+
 func writeError(e *Effect, why error) *DiskError {
-	op := "append"
-	switch e.Kind {
-	case EffectReplace:
-		op = "replace"
-	case EffectTruncate:
-		op = "truncate"
-	case EffectRemove:
-		op = "remove"
-	}
-	return &DiskError{Op: op, File: e.Name, Why: why}
+	return &DiskError{Op: writeNames[e.Kind], File: e.Name, Why: why}
 }
 
 // ask returns the decision of c on an event with the probability p. It does not ask c if p is 0 or 1.

@@ -1,6 +1,9 @@
 package sim
 
-import "fmt"
+import (
+	"fmt"
+	"slices"
+)
 
 // Divergence is where two runs that should be equal begin to differ.
 type Divergence struct {
@@ -35,75 +38,34 @@ const divergenceContext = 3
 // run with the tracer that it is given, and is called once, so that even a run that never repeats is caught as
 // it happened.
 func Diverge(left, right func(Tracer)) *Divergence {
-	l := &collector{}
-	left(l)
-	r := &comparer{with: l}
-	right(r)
-	if r.found != nil {
-		return r.found
+	var records []string
+	left(recordTexts(func(text string) { records = append(records, text) }))
+
+	var found *Divergence
+	equal := 0
+	compare := func(text string) {
+		want := ""
+		if equal < len(records) {
+			want = records[equal]
+		}
+		switch {
+		case found != nil:
+		case text == want:
+			equal++
+		default:
+			before := slices.Clone(records[max(0, equal-divergenceContext):equal])
+			found = &Divergence{Line: equal + 1, Before: before, Left: want, Right: text}
+		}
 	}
-	if r.line < len(l.digests) {
-		return l.divergence(r.line, l.record(r.line), "")
-	}
-	return nil
+	right(recordTexts(compare))
+	compare("") // the left run must end here too
+	return found
 }
 
-// collector keeps the text and the digests of a run.
-type collector struct {
-	text    []byte
-	ends    []int
-	digests []Digest
-}
-
-// Trace implements [Tracer].
-func (c *collector) Trace(r *Record) {
-	c.text = r.AppendText(c.text)
-	c.ends = append(c.ends, len(c.text))
-	c.digests = append(c.digests, r.Digest)
-}
-
-// record returns the text of the i-th record, with its digest.
-func (c *collector) record(i int) string {
-	start := 0
-	if i > 0 {
-		start = c.ends[i-1]
-	}
-	return withDigest(c.text[start:c.ends[i]], c.digests[i])
-}
-
-func withDigest(text []byte, d Digest) string {
-	return fmt.Sprintf("%s%28sdigest %s\n", text, "", d)
-}
-
-func (c *collector) divergence(i int, left, right string) *Divergence {
-	d := &Divergence{Line: i + 1, Left: left, Right: right}
-	for j := max(0, i-divergenceContext); j < i; j++ {
-		d.Before = append(d.Before, c.record(j))
-	}
-	return d
-}
-
-// comparer compares a run with a collected one.
-type comparer struct {
-	with  *collector
-	line  int
-	text  []byte
-	found *Divergence
-}
+// recordTexts is a [Tracer] that passes on the text of each record, with its digest.
+type recordTexts func(text string)
 
 // Trace implements [Tracer].
-func (c *comparer) Trace(r *Record) {
-	if c.found != nil {
-		return
-	}
-	c.text = r.AppendText(c.text[:0])
-	right := withDigest(c.text, r.Digest)
-	left := ""
-	if c.line < len(c.with.digests) {
-		left = c.with.record(c.line)
-	}
-	if left != right {
-		c.found = c.with.divergence(c.line, left, right)
-	}
-	c.line++
+func (take recordTexts) Trace(r *Record) {
+	take(fmt.Sprintf("%s%28sdigest %s\n", r.AppendText(nil), "", r.Digest))
 }

@@ -113,48 +113,20 @@ func (w *World) resetNodes() {
 	}
 }
 
+// reset makes n a node that is about to start for the first time. It keeps the memory of its backlog and its storage.
 func (n *process) reset(id NodeID, c *Config) {
-	n.id = id
-	n.machine = nil
-	n.life = 1
-	n.starting = true
-	n.isAwaited = false
-	n.paused = false
-	n.dark = false
-	n.doomed = false
-	n.endedByFault = false
-	n.busy = false
-	n.blocked = false
-	n.stepMin = 0
-	n.stepMax = 0
-	n.dead = false
-	n.isDamaged = false
-	n.replaced = 0
-	n.wipes = 0
-	n.config = nil
-	n.stalled = 0
-	n.late = 0
-	n.delayedUntil = 0
-	n.backlog = n.backlog[:0]
-	n.faultyAt = 0
-	n.revisits = 0
-	n.stalls = nil
-	clear(n.holders[:])
-	n.lastingStalls = nil
-	n.last.heard = 0
+	*n = process{
+		id: id, life: 1, starting: true, open: -1, processNumber: -1,
+		taskMin: c.TaskMin, taskMax: c.TaskMax, profile: c.Disk,
+		backlog: n.backlog[:0], disk: n.disk, storage: n.storage,
+	}
 	n.clearTimers()
-	n.taskMin = c.TaskMin
-	n.taskMax = c.TaskMax
-	n.profile = c.Disk
-	n.volume = nil
-	n.diskEffects = diskEffects{}
+
 	n.disk.reset(c.Disk)
 	n.fill(&n.profile, 0)
 	n.storage.reset()
 	n.storage.acked = 0
-	n.open = -1
-	n.processNumber = -1
-	n.clockAtStart = ClockProfile{}
+
 	if c.Clock != nil {
 		n.clockAtStart = c.Clock(id)
 	}

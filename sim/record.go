@@ -58,11 +58,7 @@ func (r *Recorder) Index(k Key, n int) int {
 // Chance implements [Chooser].
 func (r *Recorder) Chance(k Key, p Ratio) bool {
 	v := r.inner.Chance(k, p)
-	n := int64(0)
-	if v {
-		n = 1
-	}
-	r.keep(k, choiceChance, 0, int64(p), n)
+	r.keep(k, choiceChance, 0, int64(p), int64(Bit(v)))
 	return v
 }
 

@@ -219,50 +219,27 @@ func (v View) Aimed() string {
 
 // canUndo reports whether a node or a link is in the state of [Control.Undoing].
 func (c Control) canUndo(t Touch) bool {
+	kind, isState := propertyOfState[c.undoes]
 	if t.To != 0 {
 		l := c.w.link(t.From, t.To)
-		return l != nil && l.isIn(c.undoes)
+		fits := isState && l != nil && kind < propertyDown
+		return fits && (l.deviates(kind, c.w.now) || kind == propertyCut && l.undialable)
 	}
+
 	n := c.w.node(t.From)
-	return n != nil && n.isIn(c.undoes, &c.w.cfg)
-}
-
-// isIn reports whether l is in a state of [Control.Undoing].
-func (l *link) isIn(state string) bool {
-	switch state {
-	case "cut":
-		return l.cut || l.undialable
-	case "held":
-		return l.held
-	case "a blackhole":
-		return l.blackhole
-	case "impaired":
-		return l.altered
-	}
-	return false
-}
-
-// isIn reports whether n is in a state of [Control.Undoing].
-func (n *process) isIn(state string, cfg *Config) bool {
-	switch state {
-	case "down":
+	switch {
+	case n == nil || kind < propertyDown:
+		return false
+	case kind == propertyDown: // also if the node has exited by itself
 		return !n.isUp() || n.doomed
-	case "paused":
-		return n.paused
-	case "slowed":
-		return n.taskMin != cfg.TaskMin || n.taskMax != cfg.TaskMax
-	case "dragged":
-		return n.stepMax > 0
-	case "using a faulty disk":
-		return n.profile != cfg.Disk
-	case "damaged":
-		return n.isDamaged
-	case "drifting":
-		return n.clock.ppm != clampDrift(n.clockAtStart.DriftPPM)
-	case "frozen":
-		return n.clock.frozen
-	case "using a coarse clock":
-		return n.clock.step > 0
 	}
-	return false
+	return n.deviates(kind, &c.w.cfg)
+}
+
+// propertyOfState maps each state of [Control.Undoing] to the property that deviates in it.
+var propertyOfState = map[string]propertyKind{
+	"cut": propertyCut, "held": propertyHold, "a blackhole": propertyBlackhole, "impaired": propertyLink,
+	"down": propertyDown, "paused": propertyPause, "slowed": propertyTasks, "dragged": propertySteps,
+	"using a faulty disk": propertyDisk, "damaged": propertyDamage,
+	"drifting": propertyDrift, "frozen": propertyFreeze, "using a coarse clock": propertyCoarse,
 }

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math/bits"
@@ -135,9 +136,7 @@ func (w *World) fail(err error) {
 		v = &Violation{ID: "observer", Detail: err.Error()}
 	}
 	found := *v
-	if found.Node == 0 {
-		found.Node = w.info.Node
-	}
+	found.Node = cmp.Or(found.Node, w.info.Node)
 	found.At, found.Seq = w.now, w.result.Events
 	w.result.Violation, w.result.Stop = &found, StopViolation
 }

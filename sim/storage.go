@@ -165,7 +165,7 @@ func (w *World) syncDone(n *process, ev *Event) bool {
 	n.diskEffects.endSync(w.now)
 	s.failed = w.chance(DecideSync, n.id, 1, n.profile.SyncError) ||
 		s.doomed > 0 && s.covers >= s.doomed
-	w.result.Syncs++
+
 	if s.failed || n.profile.SyncLies || n.profile.NamesLie {
 		w.noteDiskError(n)
 	}

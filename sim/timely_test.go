@@ -82,8 +82,8 @@ func TestStableWorldDropsLateDuplicates(t *testing.T) {
 	for w.View().Now() < at(200) && w.Step() {
 	}
 	w.Stabilize()
-	if r := w.Run(); r.Dropped != 3 || w.View().Late(n2) != 0 {
-		t.Errorf("%d dropped, a late message at %s", r.Dropped, w.View().Late(n2))
+	if r := w.Run(); r.Dropped != 3 || w.View().Timeliness(n2).Timely != 0 {
+		t.Errorf("%d dropped, a late message at %s", r.Dropped, w.View().Timeliness(n2).Timely)
 	}
 }
 

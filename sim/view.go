@@ -118,15 +118,6 @@ func (v View) Stalled(n NodeID) Time {
 	return 0
 }
 
-// Late returns when the last datagram arrived at n that a fault made travel longer than [RetransmitDelay], 0 if there
-// is none. Such messages and copies still arrive when the fault has ended, and may be those of a leader that is gone.
-func (v View) Late(n NodeID) Time {
-	if p := v.w.node(n); p != nil {
-		return p.late
-	}
-	return 0
-}
-
 // Frozen reports whether the clocks of n stand still.
 func (v View) Frozen(n NodeID) bool {
 	p := v.w.node(n)

@@ -1,6 +1,9 @@
 package sim
 
-import "math"
+import (
+	"cmp"
+	"math"
+)
 
 // World is one run in progress: the nodes, what connects them, and what is scheduled. It is used from one
 // goroutine. Most callers only need [Run].
@@ -111,9 +114,7 @@ func NewWorld(c Config) *World {
 func (w *World) Reset(c Config) {
 	c.check()
 	w.Close()
-	if c.Checkpoint == 0 {
-		c.Checkpoint = DefaultCheckpoint
-	}
+	c.Checkpoint = cmp.Or(c.Checkpoint, DefaultCheckpoint)
 	w.cfg = c
 	c.Moments.reset()
 	w.chooser = c.Chooser
