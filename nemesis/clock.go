@@ -202,9 +202,7 @@ func (u Undrift) String() string { return "undrift " + u.Target.String() }
 func (Undrift) Takes() Takes { return 0 }
 
 // Plainer implements [Fault].
-func (u Undrift) Plainer() []Fault {
-	return fewer(u.Target, func(t Target) Fault { return Undrift{t} })
-}
+func (u Undrift) Plainer() []Fault { return onFewerNodes(u) }
 
 // Freeze makes both clocks of a node stand still.
 type Freeze struct{ Target Target }
@@ -221,9 +219,7 @@ func (z Freeze) String() string { return "freeze " + z.Target.String() }
 func (Freeze) Takes() Takes { return TakesRunning }
 
 // Plainer implements [Fault].
-func (f Freeze) Plainer() []Fault {
-	return fewer(f.Target, func(t Target) Fault { return Freeze{t} })
-}
+func (f Freeze) Plainer() []Fault { return onFewerNodes(f) }
 
 // Thaw ends Freeze: the clocks go on from the time that they show.
 type Thaw struct{ Target Target }
@@ -241,6 +237,4 @@ func (t Thaw) String() string { return "thaw " + t.Target.String() }
 func (Thaw) Takes() Takes { return 0 }
 
 // Plainer implements [Fault].
-func (t Thaw) Plainer() []Fault {
-	return fewer(t.Target, func(t Target) Fault { return Thaw{t} })
-}
+func (t Thaw) Plainer() []Fault { return onFewerNodes(t) }

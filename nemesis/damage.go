@@ -104,9 +104,7 @@ func (Wipe) Takes() Takes { return TakesDurable }
 func (w Wipe) damages() Target { return w.Target }
 
 // Plainer implements [Fault].
-func (w Wipe) Plainer() []Fault {
-	return fewer(w.Target, func(t Target) Fault { return Wipe{t} })
-}
+func (w Wipe) Plainer() []Fault { return onFewerNodes(w) }
 
 // Replace puts a new server with an empty disk in the place of each node that is down, also of one that has crashed
 // forever; [Restart] starts it. Unlike after [Wipe], the checks do not expect the new server to keep the promises of
@@ -130,9 +128,7 @@ func (Replace) Takes() Takes { return TakesDurable }
 func (r Replace) damages() Target { return r.Target }
 
 // Plainer implements [Fault].
-func (r Replace) Plainer() []Fault {
-	return fewer(r.Target, func(t Target) Fault { return Replace{t} })
-}
+func (r Replace) Plainer() []Fault { return onFewerNodes(r) }
 
 // RestoreDisk gives nodes that are down the files that they had at an earlier time, also files that were not synced
 // then: a backup is restored, a volume replaced, or a machine cloned. Nodes that run keep their files. A server forgets
@@ -324,6 +320,4 @@ func (r Repair) String() string { return "repair " + r.Target.String() }
 func (Repair) Takes() Takes { return 0 }
 
 // Plainer implements [Fault].
-func (r Repair) Plainer() []Fault {
-	return fewer(r.Target, func(t Target) Fault { return Repair{t} })
-}
+func (r Repair) Plainer() []Fault { return onFewerNodes(r) }

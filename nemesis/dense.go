@@ -53,7 +53,7 @@ func (s *swarm) lastingConditions() {
 		if d.index(3) < 2 {
 			return All
 		}
-		return Nodes(d.some(s.servers, 1, len(s.servers))...)
+		return Nodes(d.some(s.servers, len(s.servers))...)
 	}
 	if s.allows(KindSlowSync) && d.index(3) > 0 {
 		longest := oneOf(d, 20*ms, 60*ms, 60*ms, 200*ms)

@@ -1,6 +1,7 @@
 package nemesis
 
 import (
+	"slices"
 	"strconv"
 	"time"
 
@@ -58,27 +59,19 @@ const (
 	DiskNamesLie
 )
 
-// named returns the properties that s changes.
-func (s *SetDisk) named() DiskFields {
-	d, set := &s.Disk, s.None
-	for _, p := range []struct {
-		is    bool
-		field DiskFields
-	}{
-		{d.SyncMin != 0 || d.SyncMax != 0, DiskSync},
-		{d.ReadMin != 0 || d.ReadMax != 0, DiskRead},
-		{d.SyncError != 0, DiskSyncError},
-		{d.WriteError != 0, DiskWriteError},
-		{d.Capacity != 0, DiskCapacity},
-		{d.SyncLies, DiskSyncLies},
-		{d.NamesLie, DiskNamesLie},
-	} {
-		if p.is {
-			set |= p.field
-		}
-	}
-	return set
+// diskProperties lists the properties in the order of their constants.
+var diskProperties = []property[sim.DiskProfile]{
+	func(to *sim.DiskProfile, from sim.DiskProfile) { to.SyncMin, to.SyncMax = from.SyncMin, from.SyncMax },
+	func(to *sim.DiskProfile, from sim.DiskProfile) { to.ReadMin, to.ReadMax = from.ReadMin, from.ReadMax },
+	func(to *sim.DiskProfile, from sim.DiskProfile) { to.SyncError = from.SyncError },
+	func(to *sim.DiskProfile, from sim.DiskProfile) { to.WriteError = from.WriteError },
+	func(to *sim.DiskProfile, from sim.DiskProfile) { to.Capacity = from.Capacity },
+	func(to *sim.DiskProfile, from sim.DiskProfile) { to.SyncLies = from.SyncLies },
+	func(to *sim.DiskProfile, from sim.DiskProfile) { to.NamesLie = from.NamesLie },
 }
+
+// named returns the properties that s changes.
+func (s *SetDisk) named() DiskFields { return s.None | DiskFields(nonZero(diskProperties, s.Disk)) }
 
 // OmitsProperty reports whether the fault earlier sets a property of links or disks that the fault later does not name.
 // It is exported for schism's own packages only.
@@ -100,39 +93,10 @@ func propertiesOf(f Fault) uint64 {
 	return 0
 }
 
-// over returns p with the properties that s changes.
-func (s *SetDisk) over(p sim.DiskProfile) sim.DiskProfile {
-	set := s.named()
-	if set&DiskSync != 0 {
-		p.SyncMin, p.SyncMax = s.Disk.SyncMin, s.Disk.SyncMax
-	}
-	if set&DiskRead != 0 {
-		p.ReadMin, p.ReadMax = s.Disk.ReadMin, s.Disk.ReadMax
-	}
-	if set&DiskSyncError != 0 {
-		p.SyncError = s.Disk.SyncError
-	}
-	if set&DiskWriteError != 0 {
-		p.WriteError = s.Disk.WriteError
-	}
-	if set&DiskCapacity != 0 {
-		p.Capacity = s.Disk.Capacity
-	}
-	if set&DiskSyncLies != 0 {
-		p.SyncLies = s.Disk.SyncLies
-	}
-	if set&DiskNamesLie != 0 {
-		p.NamesLie = s.Disk.NamesLie
-	}
-	if s.Disk.SyncBlocks {
-		p.SyncBlocks = true
-	}
-	return p
-}
-
 // Apply implements [Fault].
 func (s SetDisk) Apply(f sim.Faults) {
-	p := s.over(f.DefaultDisk())
+	p := overlay(diskProperties, uint8(s.named()), f.DefaultDisk(), s.Disk)
+	p.SyncBlocks = p.SyncBlocks || s.Disk.SyncBlocks
 	each(f, s.Target, func(n sim.NodeID) { f.SetDisk(n, p) })
 }
 
@@ -204,18 +168,11 @@ func (s SetDisk) damages() Target { return s.Target }
 // Plainer implements [Fault]: one property less, each in turn, even delays, a disk that is full earlier, fewer disks.
 func (s SetDisk) Plainer() []Fault {
 	var list []Fault
-	for _, change := range []func(d *sim.DiskProfile){
-		func(d *sim.DiskProfile) { d.SyncMin, d.SyncMax = 0, 0 },
-		func(d *sim.DiskProfile) { d.ReadMin, d.ReadMax = 0, 0 },
-		func(d *sim.DiskProfile) { d.SyncError = 0 },
-		func(d *sim.DiskProfile) { d.WriteError = 0 },
-		func(d *sim.DiskProfile) { d.Capacity = 0 },
-		func(d *sim.DiskProfile) { d.SyncLies = false },
-		func(d *sim.DiskProfile) { d.NamesLie = false },
-		func(d *sim.DiskProfile) { d.SyncBlocks = false },
-	} {
+	blocking := func(to *sim.DiskProfile, from sim.DiskProfile) { to.SyncBlocks = from.SyncBlocks }
+	for _, copyTo := range append(slices.Clip(diskProperties), blocking) {
 		p := s
-		if change(&p.Disk); p.Disk != s.Disk && p.Disk != (sim.DiskProfile{}) {
+		copyTo(&p.Disk, sim.DiskProfile{})
+		if p.Disk != s.Disk && p.Disk != (sim.DiskProfile{}) {
 			list = append(list, p)
 		}
 	}
@@ -255,9 +212,7 @@ func (r ResetDisk) String() string { return "reset disk " + r.Target.String() }
 func (ResetDisk) Takes() Takes { return 0 }
 
 // Plainer implements [Fault].
-func (r ResetDisk) Plainer() []Fault {
-	return fewer(r.Target, func(t Target) Fault { return ResetDisk{t} })
-}
+func (r ResetDisk) Plainer() []Fault { return onFewerNodes(r) }
 
 // setDisk reads a SetDisk.
 func (p *parser) setDisk() Fault {

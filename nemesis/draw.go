@@ -92,20 +92,12 @@ func (d draw) shuffled(nodes []sim.NodeID) []sim.NodeID {
 	return s
 }
 
-// some returns lo … hi of the nodes, in order. It returns all if there are fewer.
-func (d draw) some(nodes []sim.NodeID, lo, hi int) []sim.NodeID {
-	hi = min(hi, len(nodes))
-	lo = min(lo, hi)
-	picked := d.shuffled(nodes)[:lo+d.index(hi-lo+1)]
-	var in []sim.NodeID
-	for _, n := range nodes {
-		for _, p := range picked {
-			if n == p {
-				in = append(in, n)
-			}
-		}
-	}
-	return in
+// some returns at least one and at most `most` of the nodes, in order. It returns none only if there are none.
+func (d draw) some(nodes []sim.NodeID, most int) []sim.NodeID {
+	most = min(most, len(nodes))
+	least := min(1, most)
+	picked := d.shuffled(nodes)[:least+d.index(most-least+1)]
+	return without(nodes, without(nodes, picked))
 }
 
 // one returns the target that means one of the nodes.
@@ -119,12 +111,20 @@ func (d draw) victims(servers []sim.NodeID) Target {
 	case 2:
 		return Leader
 	}
-	return Nodes(d.some(servers, 1, len(servers))...)
+	return Nodes(d.some(servers, len(servers))...)
 }
 
 // powerLoss returns what a loss of power leaves.
 func (d draw) powerLoss() sim.PowerLoss {
 	return sim.PowerLoss{Drop: d.percent(10, 100), Tear: d.percent(0, 50), Garbage: d.percent(0, 20)}
+}
+
+// crashLoss draws what a crash leaves of un-synced writes: half of the crashes are losses of power.
+func (d draw) crashLoss() sim.PowerLoss {
+	if !d.coin() {
+		return sim.PowerLoss{}
+	}
+	return d.powerLoss()
 }
 
 // broad returns the target that undoes what was done to t: t itself, or every server if the leader may have

@@ -109,9 +109,9 @@ var kindTable = [kinds]kindRow{
 	KindStatePause:   {"state-pause", waits, survivable, TakesSpeed, (*swarm).awaitState, always},
 	KindExponential:  {"exponential", 24, survivable, TakesLatency | TakesOrder, (*swarm).exponential, always},
 	KindWildDrift:    {"wild-drift", 22, damaging, TakesRate, (*swarm).driftWildly, always},
-	KindMisdirect:    {"misdirect", 23, damaging, TakesProcesses | TakesDurable, (*swarm).misplace, always},
+	KindMisdirect:    {"misdirect", 23, damaging, TakesProcesses | TakesDurable, (*swarm).damage, always},
 	KindLyingNames: {"lying-names", 23, damaging, TakesProcesses | TakesUnsynced | TakesDurable,
-		(*swarm).misplace, always},
+		(*swarm).damage, always},
 	KindStarve:   {"starve", 15, rare, TakesDelivery | TakesStreams, (*swarm).starve, always},
 	KindFilling:  {"filling", 9, rare, TakesDiskSuccess, (*swarm).fillDisks, always},
 	KindStall:    {"stall", 9, rare, TakesDiskSpeed | TakesSpeed, (*swarm).stall, always},
@@ -120,8 +120,8 @@ var kindTable = [kinds]kindRow{
 	KindMarkForever: {"mark-forever", waits, rare, TakesProcesses | TakesUnsynced, (*swarm).awaitLoss,
 		always},
 	KindMarkStall: {"mark-stall", waits, rare, TakesDiskSpeed | TakesSpeed, (*swarm).awaitStall, always},
-	KindBackup:    {"backup", 26, damaging, TakesProcesses | TakesDurable, (*swarm).rebuild, always},
-	KindReplace:   {"replace", 26, damaging, TakesProcesses | TakesDurable, (*swarm).rebuild, always},
+	KindBackup:    {"backup", 26, damaging, TakesProcesses | TakesDurable, (*swarm).damage, always},
+	KindReplace:   {"replace", 26, damaging, TakesProcesses | TakesDurable, (*swarm).damage, always},
 }
 
 // lanes has the kinds of each lane, in order.

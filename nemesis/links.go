@@ -56,59 +56,25 @@ const (
 	LinkSpacing
 )
 
-// named returns the properties that s changes.
-func (s *SetLinks) named() LinkFields {
-	l, set := &s.Link, s.None
-	for _, p := range []struct {
-		is    bool
-		field LinkFields
-	}{
-		{l.Loss != 0, LinkLoss},
-		{l.Min != 0 || l.Max != 0 || l.Mean != 0, LinkLatency},
-		{l.Tail != 0 || l.TailMax != 0, LinkTail},
-		{l.Duplicate != 0 || l.DuplicateMax != 0, LinkDuplicate},
-		{l.Reorder != 0 || l.ReorderMax != 0, LinkReorder},
-		{l.Queue != 0, LinkQueue},
-		{l.Spacing != 0, LinkSpacing},
-	} {
-		if p.is {
-			set |= p.field
-		}
-	}
-	return set
+// linkProperties lists the properties in the order of their constants.
+var linkProperties = []property[sim.Link]{
+	func(to *sim.Link, from sim.Link) { to.Loss = from.Loss },
+	func(to *sim.Link, from sim.Link) { to.Min, to.Max, to.Mean = from.Min, from.Max, from.Mean },
+	func(to *sim.Link, from sim.Link) { to.Tail, to.TailMax = from.Tail, from.TailMax },
+	func(to *sim.Link, from sim.Link) { to.Duplicate, to.DuplicateMax = from.Duplicate, from.DuplicateMax },
+	func(to *sim.Link, from sim.Link) { to.Reorder, to.ReorderMax = from.Reorder, from.ReorderMax },
+	func(to *sim.Link, from sim.Link) { to.Queue = from.Queue },
+	func(to *sim.Link, from sim.Link) { to.Spacing = from.Spacing },
 }
 
-// over returns l with the properties that s changes.
-func (s *SetLinks) over(l sim.Link) sim.Link {
-	set := s.named()
-	if set&LinkLoss != 0 {
-		l.Loss = s.Link.Loss
-	}
-	if set&LinkLatency != 0 {
-		l.Min, l.Max, l.Mean = s.Link.Min, s.Link.Max, s.Link.Mean
-	}
-	if set&LinkTail != 0 {
-		l.Tail, l.TailMax = s.Link.Tail, s.Link.TailMax
-	}
-	if set&LinkDuplicate != 0 {
-		l.Duplicate, l.DuplicateMax = s.Link.Duplicate, s.Link.DuplicateMax
-	}
-	if set&LinkReorder != 0 {
-		l.Reorder, l.ReorderMax = s.Link.Reorder, s.Link.ReorderMax
-	}
-	if set&LinkQueue != 0 {
-		l.Queue = s.Link.Queue
-	}
-	if set&LinkSpacing != 0 {
-		l.Spacing = s.Link.Spacing
-	}
-	return l
-}
+// named returns the properties that s changes.
+func (s *SetLinks) named() LinkFields { return s.None | LinkFields(nonZero(linkProperties, s.Link)) }
 
 // Apply implements [Fault].
 func (s SetLinks) Apply(f sim.Faults) {
+	set := uint8(s.named())
 	eachLink(f, s.From, s.To, func(from, to sim.NodeID) {
-		f.SetLink(from, to, s.over(f.DefaultLink(from, to)))
+		f.SetLink(from, to, overlay(linkProperties, set, f.DefaultLink(from, to), s.Link))
 	})
 }
 

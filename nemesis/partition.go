@@ -232,9 +232,7 @@ func (i Isolate) String() string { return "isolate " + i.Target.String() }
 func (Isolate) Takes() Takes { return TakesDelivery }
 
 // Plainer implements [Fault].
-func (i Isolate) Plainer() []Fault {
-	return fewer(i.Target, func(t Target) Fault { return Isolate{t} })
-}
+func (i Isolate) Plainer() []Fault { return onFewerNodes(i) }
 
 // Deafen cuts the links from other servers to the target. The target can still send.
 type Deafen struct{ Target Target }
@@ -252,9 +250,7 @@ func (d Deafen) String() string { return "deafen " + d.Target.String() }
 func (Deafen) Takes() Takes { return TakesDelivery }
 
 // Plainer implements [Fault].
-func (d Deafen) Plainer() []Fault {
-	return fewer(d.Target, func(t Target) Fault { return Deafen{t} })
-}
+func (d Deafen) Plainer() []Fault { return onFewerNodes(d) }
 
 // Mute cuts the links from the target to other servers. The target can still receive.
 type Mute struct{ Target Target }
@@ -272,9 +268,7 @@ func (m Mute) String() string { return "mute " + m.Target.String() }
 func (Mute) Takes() Takes { return TakesDelivery }
 
 // Plainer implements [Fault].
-func (m Mute) Plainer() []Fault {
-	return fewer(m.Target, func(t Target) Fault { return Mute{t} })
-}
+func (m Mute) Plainer() []Fault { return onFewerNodes(m) }
 
 // Bridge cuts the links between two halves of the nodes, except for one node that keeps its links to both; see
 // [BridgeGrudge].

@@ -103,6 +103,17 @@ func fewer(t Target, with func(Target) Fault) []Fault {
 	return list
 }
 
+// nodeFault is a fault that consists of its target.
+type nodeFault interface {
+	~struct{ Target Target }
+	Fault
+}
+
+// onFewerNodes returns f with each of the smaller targets of fewer.
+func onFewerNodes[F nodeFault](f F) []Fault {
+	return fewer(struct{ Target Target }(f).Target, func(t Target) Fault { return F{t} })
+}
+
 // fewerLinks leaves out one node at either end.
 func fewerLinks(from, to Target, with func(from, to Target) Fault) []Fault {
 	list := fewer(from, func(t Target) Fault { return with(t, to) })

@@ -186,9 +186,7 @@ func (r Restart) String() string { return "restart " + r.Target.String() }
 func (Restart) Takes() Takes { return 0 }
 
 // Plainer implements [Fault].
-func (r Restart) Plainer() []Fault {
-	return fewer(r.Target, func(t Target) Fault { return Restart{t} })
-}
+func (r Restart) Plainer() []Fault { return onFewerNodes(r) }
 
 // Pause freezes nodes: their clocks go on, their timers and inboxes wait.
 type Pause struct{ Target Target }
@@ -203,9 +201,7 @@ func (p Pause) String() string { return "pause " + p.Target.String() }
 func (Pause) Takes() Takes { return TakesSpeed }
 
 // Plainer implements [Fault].
-func (p Pause) Plainer() []Fault {
-	return fewer(p.Target, func(t Target) Fault { return Pause{t} })
-}
+func (p Pause) Plainer() []Fault { return onFewerNodes(p) }
 
 // Resume ends Pause. The nodes handle all waiting timers and messages in a burst.
 type Resume struct{ Target Target }
@@ -223,9 +219,7 @@ func (r Resume) String() string { return "resume " + r.Target.String() }
 func (Resume) Takes() Takes { return 0 }
 
 // Plainer implements [Fault].
-func (r Resume) Plainer() []Fault {
-	return fewer(r.Target, func(t Target) Fault { return Resume{t} })
-}
+func (r Resume) Plainer() []Fault { return onFewerNodes(r) }
 
 // Provoke makes servers perform an action at once that they would perform by themselves at another time, such as to
 // campaign. The configuration of the world defines the actions, and the message that causes each.

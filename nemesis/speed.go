@@ -92,9 +92,7 @@ func (u Unslow) String() string { return "unslow " + u.Target.String() }
 func (Unslow) Takes() Takes { return 0 }
 
 // Plainer implements [Fault].
-func (u Unslow) Plainer() []Fault {
-	return fewer(u.Target, func(t Target) Fault { return Unslow{t} })
-}
+func (u Unslow) Plainer() []Fault { return onFewerNodes(u) }
 
 // Drag makes a node busy for Min to Max after each of its steps, 0 ≤ Min ≤ Max. Events that come meanwhile wait. It
 // models a slow processor, while Slow models a slow task.
@@ -136,6 +134,4 @@ func (u Undrag) String() string { return "undrag " + u.Target.String() }
 func (Undrag) Takes() Takes { return 0 }
 
 // Plainer implements [Fault].
-func (u Undrag) Plainer() []Fault {
-	return fewer(u.Target, func(t Target) Fault { return Undrag{t} })
-}
+func (u Undrag) Plainer() []Fault { return onFewerNodes(u) }

@@ -67,23 +67,15 @@ func (s *storm) crash(t turn) {
 	case 2:
 		c.Target = Leader
 	case 3:
-		c.Target = Nodes(t.some(s.servers, 1, len(s.servers))...)
+		c.Target = Nodes(t.some(s.servers, len(s.servers))...)
 	case 4:
 		c.Target = All
 	case 5:
-		s.schedule = append(s.schedule, rolling(t.shuffled(s.servers), s.loss(t.draw), t.at, t.until)...)
+		s.schedule = append(s.schedule, rolling(t.shuffled(s.servers), t.crashLoss(), t.at, t.until)...)
 		return
 	}
-	c.Loss = s.loss(t.draw)
+	c.Loss = t.crashLoss()
 	s.schedule = append(s.schedule, upon(t.at, c), upon(t.until, Restart{broad(c.Target)}))
-}
-
-// loss draws what a crash leaves of un-synced writes.
-func (s *storm) loss(d draw) sim.PowerLoss {
-	if !d.coin() {
-		return sim.PowerLoss{}
-	}
-	return d.powerLoss()
 }
 
 // awaitMarks draws crashes of the leader soon after the mark.
@@ -93,7 +85,7 @@ func (s *storm) awaitMarks(d draw) {
 			continue
 		}
 		wait := d.span(0, soonAfter)
-		crash := Before{s.Until - s.Margin, Crash{Leader, s.loss(d)}}
+		crash := Before{s.Until - s.Margin, Crash{Leader, d.crashLoss()}}
 		s.schedule = append(s.schedule, uponMark(s.Mark, nth, wait, crash),
 			uponMark(s.Mark, nth, wait+d.span(s.DownMin, s.DownMax), Restart{All}))
 	}

@@ -142,7 +142,7 @@ func (s *swarm) switchOn() {
 
 // drawVictims draws the servers that faults may hit which are not survivable.
 func (s *swarm) drawVictims() {
-	s.struck = aspectOf(s.chooser, aspectVictims, 0).some(s.servers, 1, max(1, s.Victims))
+	s.struck = aspectOf(s.chooser, aspectVictims, 0).some(s.servers, max(1, s.Victims))
 }
 
 // allows reports whether the run can have faults of the kind k.

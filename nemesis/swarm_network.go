@@ -48,7 +48,7 @@ func (s *swarm) cuts(t turn) Fault {
 	case KindOneWay:
 		victims := Leader
 		if t.coin() {
-			victims = Nodes(t.some(s.servers, 1, n-1)...)
+			victims = Nodes(t.some(s.servers, n-1)...)
 		}
 		if t.coin() {
 			return Mute{victims}
@@ -120,11 +120,11 @@ func (s *swarm) flap(t turn) {
 
 // cutClients cuts some clients off from some servers.
 func (s *swarm) cutClients(t turn) {
-	some := t.some(s.clients, 1, len(s.clients))
+	some := t.some(s.clients, len(s.clients))
 	if t.coin() {
 		s.add(t.at, Cut{Nodes(some...), Leader}, Cut{Leader, Nodes(some...)})
 	} else {
-		s.add(t.at, Split{[][]sim.NodeID{some, t.some(s.servers, 1, len(s.servers))}})
+		s.add(t.at, Split{[][]sim.NodeID{some, t.some(s.servers, len(s.servers))}})
 	}
 	s.add(t.until, Mend{Clients, All}, Mend{All, Clients})
 }
@@ -202,7 +202,7 @@ func (s *swarm) clog(t turn) {
 // order of their own. The clogs of one server end both together.
 func (s *swarm) swizzle(t turn) {
 	middle := t.middle() - t.at
-	for _, n := range t.some(s.servers, 1, len(s.servers)) {
+	for _, n := range t.some(s.servers, len(s.servers)) {
 		begin := t.span(0, middle)
 		end := t.span(middle, t.until-t.at)
 		s.add(t.at+begin, Clog{Nodes(n), Everyone, end - begin}, Clog{Everyone, Nodes(n), end - begin})
@@ -238,7 +238,7 @@ func (s *swarm) rule(t turn) {
 func (s *swarm) channels(t turn) {
 	from, to := s.route(t)
 	if len(s.clients) > 0 && t.coin() {
-		from, to = Nodes(t.some(s.clients, 1, len(s.clients))...), All
+		from, to = Nodes(t.some(s.clients, len(s.clients))...), All
 	}
 	if t.kind == KindResetChannels {
 		s.add(t.at, ResetChannels{from, to})

@@ -15,11 +15,7 @@ func (s *swarm) crash(t turn) {
 		s.schedule = append(s.schedule, rolling(order, sim.PowerLoss{}, t.at, t.until)...)
 		return
 	case KindCrashAll:
-		c := Crash{Target: All}
-		if t.coin() {
-			c.Loss = t.powerLoss()
-		}
-		s.during(t, c, Restart{All})
+		s.during(t, Crash{All, t.crashLoss()}, Restart{All})
 		return
 	}
 	c := Crash{Target: t.victims(s.servers)}
@@ -78,7 +74,7 @@ func (s *swarm) driftBy(t turn, bound int32) {
 
 // wall draws wall clocks that jump or slew, and come back.
 func (s *swarm) wall(t turn) {
-	v := Nodes(t.some(s.servers, 1, len(s.servers))...)
+	v := Nodes(t.some(s.servers, len(s.servers))...)
 	by := t.either(t.span(time.Millisecond, s.MaxJump))
 	if t.kind == KindJump {
 		s.during(t, JumpWall{v, by}, JumpWall{v, -by})
@@ -96,18 +92,28 @@ func (s *swarm) freeze(t turn) {
 // damage draws what makes a server break its promises, for the servers that the budget allows.
 func (s *swarm) damage(t turn) {
 	v := t.one(s.struck)
-	middle := t.middle()
+	whileDown := func(f Fault) {
+		s.during(t, Crash{Target: v}, Restart{v})
+		s.add(t.middle(), f)
+	}
+
 	switch t.kind {
 	case KindWipe:
-		s.during(t, Crash{Target: v}, Restart{v})
-		s.add(middle, Wipe{v})
+		whileDown(Wipe{v})
+	case KindReplace:
+		whileDown(Replace{v})
+	case KindBackup:
+		whileDown(RestoreDisk{v, t.at - t.span(0, t.at)})
 	case KindRot:
 		s.corrupt(t, v, Rot{Target: v, Bits: 1 + t.index(16)})
 	case KindBreakSectors:
 		s.corrupt(t, v, BreakSectors{Target: v, Sectors: 1 + t.index(8)})
-	case KindLyingSync:
-		s.add(t.at, SetDisk{Target: v, Disk: sim.DiskProfile{SyncLies: true}})
-		s.add(middle, Crash{v, sim.PowerLoss{Drop: sim.Always}})
+	case KindMisdirect:
+		s.corrupt(t, v, Misdirect{Target: v, Sectors: 1 + t.index(4)})
+	case KindLyingSync, KindLyingNames:
+		lies := sim.DiskProfile{SyncLies: t.kind == KindLyingSync, NamesLie: t.kind == KindLyingNames}
+		s.add(t.at, SetDisk{Target: v, Disk: lies})
+		s.add(t.middle(), Crash{v, totalLoss})
 		s.add(t.until, ResetDisk{v}, Restart{v})
 	}
 }

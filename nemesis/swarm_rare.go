@@ -45,14 +45,14 @@ func (s *swarm) exponential(t turn) {
 func (s *swarm) halfOpen(t turn) {
 	from, to := s.route(t)
 	if len(s.clients) > 0 && t.coin() {
-		from, to = All, Nodes(t.some(s.clients, 1, len(s.clients))...)
+		from, to = All, Nodes(t.some(s.clients, len(s.clients))...)
 	}
 	s.add(t.at, HalfOpen{from, to})
 }
 
 // coarsen draws wall clocks that go in steps.
 func (s *swarm) coarsen(t turn) {
-	v := Nodes(t.some(s.servers, 1, len(s.servers))...)
+	v := Nodes(t.some(s.servers, len(s.servers))...)
 	step := [...]time.Duration{16, 1, 100}[t.index(3)] * time.Millisecond
 	s.during(t, CoarsenWall{v, step}, CoarsenWall{v, 0})
 }
@@ -66,10 +66,7 @@ func (s *swarm) drag(t turn) {
 
 // midway draws a crash in the middle of a step.
 func (s *swarm) midway(t turn) {
-	c := CrashMidway{Target: t.victims(s.servers)}
-	if t.coin() {
-		c.Loss = t.powerLoss()
-	}
+	c := CrashMidway{t.victims(s.servers), t.crashLoss()}
 	s.during(t, c, Restart{broad(c.Target)})
 }
 
@@ -83,19 +80,6 @@ func (s *swarm) provoke(t turn) {
 			return
 		}
 	}
-}
-
-// misplace draws sectors that go astray, and names that a sync leaves behind, for the servers that the budget allows.
-func (s *swarm) misplace(t turn) {
-	v := t.one(s.struck)
-	middle := t.middle()
-	if t.kind == KindMisdirect {
-		s.corrupt(t, v, Misdirect{Target: v, Sectors: 1 + t.index(4)})
-		return
-	}
-	s.add(t.at, SetDisk{Target: v, Disk: sim.DiskProfile{NamesLie: true}})
-	s.add(middle, Crash{v, sim.PowerLoss{Drop: sim.Always}})
-	s.add(t.until, ResetDisk{v}, Restart{v})
 }
 
 // starve draws a rule that loses entries, on some links.
@@ -128,10 +112,7 @@ func (s *swarm) firewall(t turn) {
 
 // crashForever draws a server that never comes back, as long as the others are a quorum.
 func (s *swarm) crashForever(t turn) {
-	c := CrashForever{Target: t.one(s.servers)}
-	if t.coin() {
-		c.Loss = t.powerLoss()
-	}
+	c := CrashForever{t.one(s.servers), t.crashLoss()}
 	if s.drawn[KindForever] <= s.spare() {
 		s.add(t.at, c)
 	}
@@ -148,10 +129,7 @@ func (s *swarm) awaitLoss(t turn) {
 		if !d.coin() {
 			continue
 		}
-		c := CrashForever{Target: Leader}
-		if d.coin() {
-			c.Loss = d.powerLoss()
-		}
+		c := CrashForever{Leader, d.crashLoss()}
 		s.drawn[t.kind]++
 		s.schedule = append(s.schedule, uponMark(s.Mark, nth, d.span(0, soonAfter/5), Before{s.end(), c}))
 	}
@@ -169,15 +147,4 @@ func (s *swarm) awaitStall(t turn) {
 		s.schedule = append(s.schedule, uponMark(s.Mark, nth, wait, Before{s.end(), StallDisk{Leader, true}}),
 			uponMark(s.Mark, nth, wait+d.span(s.MinFor, s.MaxFor), ResetDisk{All}))
 	}
-}
-
-// rebuild draws a server that comes back with an old disk or a new one, as the budget allows.
-func (s *swarm) rebuild(t turn) {
-	v := t.one(s.struck)
-	s.during(t, Crash{Target: v}, Restart{v})
-	if t.kind == KindReplace {
-		s.add(t.middle(), Replace{v})
-		return
-	}
-	s.add(t.middle(), RestoreDisk{v, t.at - t.span(0, t.at)})
 }

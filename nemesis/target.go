@@ -99,16 +99,11 @@ func (t Target) String() string {
 
 // group returns "{n1 n2}".
 func group(nodes []sim.NodeID) string {
-	var b strings.Builder
-	b.WriteByte('{')
+	names := make([]string, len(nodes))
 	for i, n := range nodes {
-		if i > 0 {
-			b.WriteByte(' ')
-		}
-		b.WriteString(targetOf(n).String())
+		names[i] = targetOf(n).String()
 	}
-	b.WriteByte('}')
-	return b.String()
+	return "{" + strings.Join(names, " ") + "}"
 }
 
 // resolve returns the nodes that t means in the world of f. The slice must not be changed.
