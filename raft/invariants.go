@@ -65,19 +65,6 @@ const (
 	Durability = "raft-durability"
 )
 
-// Invariants lists the IDs above, each with a number that never changes. Ghost also checks [Upkeep] and [LeaderStays].
-// Number 18, about sessions, is checked by package kvserver.
-var Invariants = [...]struct {
-	Number int
-	ID     string
-}{
-	{1, ElectionSafety}, {2, LeaderAppendOnly}, {3, LogMatching}, {4, LeaderCompleteness},
-	{5, StateMachineSafety}, {6, CommitQuorum}, {7, OneVote}, {8, VoteUpToDate}, {9, TermSanity},
-	{10, IndexOrder}, {11, MatchSanity}, {12, LeaderSublog}, {13, PrefixWithinTerm},
-	{14, ConfigSafety}, {15, SnapshotPrefix}, {16, ReadFresh}, {17, LeaseExclusive}, {19, Durability},
-	{20, Accounting},
-}
-
 // outranks reports whether a violation with the given ID replaces found, which an earlier check of the same step has
 // reported, and which may be nil. Counters, limits and timers derive from terms, roles and logs, so a wrong one may
 // only be a consequence: a server that ignores its leader does not restart its election timeout either.

@@ -55,15 +55,3 @@ func TestAQuorumHoldsWhatIsCommittedForEver(t *testing.T) {
 		t.Errorf("two losses of three violate %q, want %s", id, Durability)
 	}
 }
-
-// TestEveryInvariantHasANumberOfItsOwn keeps the list in order.
-func TestEveryInvariantHasANumberOfItsOwn(t *testing.T) {
-	ids := map[string]bool{}
-	last := 0
-	for _, i := range Invariants {
-		if i.Number <= last || ids[i.ID] {
-			t.Errorf("I%d %s is out of order or listed twice", i.Number, i.ID)
-		}
-		last, ids[i.ID] = i.Number, true
-	}
-}

@@ -50,14 +50,3 @@ const (
 	// IndexOrder: applied ≤ committed ≤ last, and the first two never decrease in one incarnation.
 	IndexOrder = "zab-index-order"
 )
-
-// Invariants groups the IDs of the main invariants by numbers that never change. Ghost also checks [Integrity],
-// [IndexOrder], [HandshakeMoves], [Upkeep] and [LeaderStays]. Numbers 8 and 9 are checked with the service.
-var Invariants = [...]struct {
-	Number int
-	ID     string
-}{
-	{1, OneLeaderPerEpoch}, {1, OnePromise}, {2, SameTransaction}, {3, TotalOrder}, {4, LeaderCompleteness},
-	{5, EpochLater}, {5, EpochSanity}, {6, AckDurable}, {6, HistoryFirst}, {6, SnapshotFirst}, {7, CommittedKept},
-	{7, SnapshotCommitted}, {10, CommitQuorum}, {10, ActiveCommitted}, {10, LeaderInEnsemble}, {11, Contiguous},
-}

@@ -7,7 +7,7 @@ import (
 
 // SessionOnce is the ID of the violation that a request in a session was done twice, or before the one before it: all
 // answers to it are the same, whoever gives them, and its entry stands behind those of the session's earlier requests
-// (thesis §6.3). It is invariant 18 of those of Raft.
+// (thesis §6.3).
 const SessionOnce = "raft-session-once"
 
 // Ghost is an observer that checks SessionOnce from outside, by what servers answer.
