@@ -45,78 +45,45 @@ const (
 // minCode is the least number of a code.
 const minCode = -127
 
-// String returns ZooKeeper's name of the error, "NoNode", or "ok".
-func (c Code) String() string {
-	switch c {
-	case OK:
-		return "ok"
-	case SystemError:
-		return "SystemError"
-	case RuntimeInconsistency:
-		return "RuntimeInconsistency"
-	case DataInconsistency:
-		return "DataInconsistency"
-	case ConnectionLoss:
-		return "ConnectionLoss"
-	case MarshallingError:
-		return "MarshallingError"
-	case Unimplemented:
-		return "Unimplemented"
-	case OperationTimeout:
-		return "OperationTimeout"
-	case BadArguments:
-		return "BadArguments"
-	case UnknownSession:
-		return "UnknownSession"
-	case NewConfigNoQuorum:
-		return "NewConfigNoQuorum"
-	case ReconfigInProgress:
-		return "ReconfigInProgress"
-	case APIError:
-		return "APIError"
-	}
-	return c.apiName()
+// codeNames has the name of each code at its negated number.
+var codeNames = [...]string{
+	-OK:                      "ok",
+	-SystemError:             "SystemError",
+	-RuntimeInconsistency:    "RuntimeInconsistency",
+	-DataInconsistency:       "DataInconsistency",
+	-ConnectionLoss:          "ConnectionLoss",
+	-MarshallingError:        "MarshallingError",
+	-Unimplemented:           "Unimplemented",
+	-OperationTimeout:        "OperationTimeout",
+	-BadArguments:            "BadArguments",
+	-UnknownSession:          "UnknownSession",
+	-NewConfigNoQuorum:       "NewConfigNoQuorum",
+	-ReconfigInProgress:      "ReconfigInProgress",
+	-APIError:                "APIError",
+	-NoNode:                  "NoNode",
+	-NoAuth:                  "NoAuth",
+	-BadVersion:              "BadVersion",
+	-NoChildrenForEphemerals: "NoChildrenForEphemerals",
+	-NodeExists:              "NodeExists",
+	-NotEmpty:                "NotEmpty",
+	-SessionExpired:          "SessionExpired",
+	-InvalidCallback:         "InvalidCallback",
+	-InvalidACL:              "InvalidACL",
+	-AuthFailed:              "AuthFailed",
+	-SessionMoved:            "SessionMoved",
+	-NotReadOnly:             "NotReadOnly",
+	-EphemeralOnLocalSession: "EphemeralOnLocalSession",
+	-NoWatcher:               "NoWatcher",
+	-RequestTimeout:          "RequestTimeout",
+	-ReconfigDisabled:        "ReconfigDisabled",
+	-QuotaExceeded:           "QuotaExceeded",
+	-ThrottledOp:             "ThrottledOp",
 }
 
-// apiName returns the name of an error that an operation itself can meet.
-func (c Code) apiName() string {
-	switch c {
-	case NoNode:
-		return "NoNode"
-	case NoAuth:
-		return "NoAuth"
-	case BadVersion:
-		return "BadVersion"
-	case NoChildrenForEphemerals:
-		return "NoChildrenForEphemerals"
-	case NodeExists:
-		return "NodeExists"
-	case NotEmpty:
-		return "NotEmpty"
-	case SessionExpired:
-		return "SessionExpired"
-	case InvalidCallback:
-		return "InvalidCallback"
-	case InvalidACL:
-		return "InvalidACL"
-	case AuthFailed:
-		return "AuthFailed"
-	case SessionMoved:
-		return "SessionMoved"
-	case NotReadOnly:
-		return "NotReadOnly"
-	case EphemeralOnLocalSession:
-		return "EphemeralOnLocalSession"
-	case NoWatcher:
-		return "NoWatcher"
-	case RequestTimeout:
-		return "RequestTimeout"
-	case ReconfigDisabled:
-		return "ReconfigDisabled"
-	case QuotaExceeded:
-		return "QuotaExceeded"
-	case ThrottledOp:
-		return "ThrottledOp"
+// String returns ZooKeeper's name of the error, "NoNode", or "ok".
+func (c Code) String() string {
+	if c > OK || c < minCode || codeNames[-c] == "" {
+		return "Code(" + strconv.Itoa(int(c)) + ")"
 	}
-	return "Code(" + strconv.Itoa(int(c)) + ")"
+	return codeNames[-c]
 }
