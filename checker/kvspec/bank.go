@@ -63,10 +63,7 @@ func eachRange(in *kvapi.Op, r *kvapi.Result, read func(*kvapi.Op, *kvapi.Result
 	case kvapi.Range:
 		read(in, r)
 	case kvapi.Txn:
-		branch := in.Else
-		if r.Succeeded {
-			branch = in.Then
-		}
+		branch := branchOf(in, r.Succeeded)
 		for i := range min(len(branch), len(r.Responses)) {
 			eachRange(&branch[i], &r.Responses[i], read)
 		}

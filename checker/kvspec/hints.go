@@ -64,10 +64,7 @@ func newHints(r *replay) *hints {
 // read takes over what a result at a revision shows.
 func (h *hints) read(in *kvapi.Op, r *kvapi.Result, at kvapi.Revision) {
 	if in.Kind == kvapi.Txn {
-		branch := in.Else
-		if r.Succeeded {
-			branch = in.Then
-		}
+		branch := branchOf(in, r.Succeeded)
 		for i := range min(len(branch), len(r.Responses)) {
 			h.read(&branch[i], &r.Responses[i], at)
 		}

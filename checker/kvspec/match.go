@@ -20,10 +20,7 @@ func matches(op *kvapi.Op, want, got *kvapi.Result) bool {
 	if want.Succeeded != got.Succeeded || len(want.Responses) != len(got.Responses) {
 		return false
 	}
-	branch := op.Else
-	if want.Succeeded {
-		branch = op.Then
-	}
+	branch := branchOf(op, want.Succeeded)
 	for i := range want.Responses {
 		if !matches(&branch[i], &want.Responses[i], &got.Responses[i]) {
 			return false

@@ -90,12 +90,7 @@ func judgeFreshMembers(report *checker.Report, told []*reply) {
 }
 
 // changedMembers returns 1 for a change of the membership that was done, and has the entry at its index, else 0.
-func (r *reply) changedMembers() uint64 {
-	if writes(r.in) && r.out.Code == kvapi.OK {
-		return 1
-	}
-	return 0
-}
+func (r *reply) changedMembers() uint64 { return sim.Bit(writes(r.in) && r.out.Code == kvapi.OK) }
 
 // linearMembers reports whether a reply about members has its instant between its call and its return.
 func (r *reply) linearMembers() bool {

@@ -216,10 +216,7 @@ func (r *Reference) alignRanges(op *kvapi.Op, want, got *kvapi.Result) {
 	if want.Count > stableSort && sameKVs(op, want.KVs, got.KVs) {
 		want.KVs = got.KVs
 	}
-	branch := op.Else
-	if want.Succeeded {
-		branch = op.Then
-	}
+	branch := branchOf(op, want.Succeeded)
 	for i := range min(len(want.Responses), len(got.Responses)) {
 		r.alignRanges(&branch[i], &want.Responses[i], &got.Responses[i])
 	}

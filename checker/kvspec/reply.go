@@ -87,10 +87,7 @@ func changes(in *kvapi.Op, r *kvapi.Result) bool {
 	case kvapi.DeleteRange:
 		return r.Deleted > 0
 	case kvapi.Txn:
-		branch := in.Else
-		if r.Succeeded {
-			branch = in.Then
-		}
+		branch := branchOf(in, r.Succeeded)
 		for i := range min(len(branch), len(r.Responses)) {
 			if changes(&branch[i], &r.Responses[i]) {
 				return true

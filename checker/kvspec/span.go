@@ -57,6 +57,14 @@ func writes(op *kvapi.Op) bool {
 	return true
 }
 
+// branchOf returns the operations that a transaction executes.
+func branchOf(op *kvapi.Op, succeeded bool) []kvapi.Op {
+	if succeeded {
+		return op.Then
+	}
+	return op.Else
+}
+
 // met reports whether a comparison that gave c, of what is there with what is expected, meets a condition.
 func met(r kvapi.CompareResult, c int) bool {
 	return c == 0 && r == kvapi.Equal || c != 0 && r == kvapi.NotEqual ||

@@ -108,14 +108,6 @@ func (s *scope) apply(before, keys *node, op *kvapi.Op, got *kvapi.Result) value
 	return valueState{keys}
 }
 
-// branchOf returns the operations that a transaction executes.
-func branchOf(op *kvapi.Op, succeeded bool) []kvapi.Op {
-	if succeeded {
-		return op.Then
-	}
-	return op.Else
-}
-
 // applyBranch is apply for one branch of a transaction.
 func (s *scope) applyBranch(before, keys *node, op *kvapi.Op, got *kvapi.Result, succeeded bool) valueState {
 	branch := branchOf(op, succeeded)
