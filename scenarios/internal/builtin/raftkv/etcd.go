@@ -11,18 +11,10 @@ import (
 
 // EtcdScenarios test features that only the etcd-like store has: watches and leases.
 var EtcdScenarios = []*harness.Scenario{
-	{
-		Name: "etcd/swarm", Servers: 5, Clients: 4,
-		Doc:    "Random faults (partitions, crashes, wrong clocks and more), many at once, a new mix in each run",
-		Plan:   nemesis.Swarm(RaftSwarm),
-		Swarm:  &RaftSwarm,
-		Budget: faultplan.CommonFaults,
-		HealAt: 30 * time.Second, Settle: time.Minute, Network: faultplan.LAN, Disk: faultplan.SSD,
-		Want: []string{harness.MarkTwoLeaders, harness.MarkMinorityRefused, harness.MarkMajorityAcked,
-			"check-quorum-failed", "log-truncated", "snapshot-installed", "pre-vote-refused", "leader-stepped-down",
-			"lease-expired"},
-		System: NewRaftKV(RaftSetup{Workload: watchingAnything(40), varied: true, SnapshotEvery: 20, journal: true}),
-	},
+	faultplan.Swarm(&RaftSwarm, time.Minute).On("etcd",
+		NewRaftKV(RaftSetup{Workload: watchingAnything(40), varied: true, SnapshotEvery: 20, journal: true}),
+		harness.MarkTwoLeaders, harness.MarkMinorityRefused, harness.MarkMajorityAcked, "check-quorum-failed",
+		"log-truncated", "snapshot-installed", "pre-vote-refused", "leader-stepped-down", "lease-expired"),
 	{
 		Name: "etcd/crowd", Servers: 5, Clients: 5,
 		Doc:    "Requests of all kinds follow each other closely, on long keys with leases, amid short faults",

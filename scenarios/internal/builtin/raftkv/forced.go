@@ -50,13 +50,7 @@ func (forcedLists) Membership(server sim.Machine) checker.Membership {
 	if v := m.Voters; v.IsSized() {
 		return checker.Quorums{Servers: v.Incoming.Len(), Election: int(v.Election), Commit: int(v.Commit)}
 	}
-	return raftMembership{
-		incoming: checker.ServerSet(m.Voters.Incoming),
-		outgoing: checker.ServerSet(m.Voters.Outgoing),
-		learners: checker.ServerSet(m.Learners),
-		demoted:  checker.ServerSet(m.LearnersNext),
-		leaves:   m.AutoLeave,
-	}
+	return checkedMembership(m)
 }
 
 // DescribeMembers marks the learners, for messages.

@@ -174,12 +174,14 @@ func membershipOf(list string, servers []sim.NodeID) checker.Membership {
 	return checkedMembership(listed)
 }
 
-// checkedMembership returns the voters and learners of m in the form that the checks use.
+// checkedMembership returns m in the form that the checks use.
 func checkedMembership(m raft.Membership) raftMembership {
 	return raftMembership{
 		incoming: checker.ServerSet(m.Voters.Incoming),
 		outgoing: checker.ServerSet(m.Voters.Outgoing),
 		learners: checker.ServerSet(m.Learners),
+		demoted:  checker.ServerSet(m.LearnersNext),
+		leaves:   m.AutoLeave,
 	}
 }
 

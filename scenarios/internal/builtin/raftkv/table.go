@@ -35,6 +35,12 @@ func Usual(ops int) harness.System {
 	return NewRaftKV(RaftSetup{Workload: Revisions(ops), SnapshotEvery: 50, Sessions: true})
 }
 
+// variedWithLimits is the system of most random scenarios over Raft. Each run draws its variants and small limits.
+func variedWithLimits() harness.System {
+	return NewRaftKV(RaftSetup{Workload: anything(40), varied: true, SnapshotEvery: 20, Sessions: true,
+		drawLimits: true})
+}
+
 // RaftSwarm is the configuration of random faults with the common kinds of fault that a quorum survives, raftCatalogue
 // the one with all kinds of [nemesis.Survivable], and raftRare that with those of [nemesis.Rare].
 var (
@@ -60,52 +66,16 @@ var RaftKVScenarios = []*harness.Scenario{
 		"snapshot-installed", "lease-expired"),
 	faultplan.LostLeaders.On("raft/kv", Usual(40), "leader-elected"),
 	faultplan.ClockSkew.On("raft/kv", Usual(40), harness.MarkTwoLeaders, "leader-elected", "lease-expired"),
-	{
-		Name: "raft/kv/swarm", Servers: 5, Clients: 4,
-		Doc:    "Random faults (partitions, crashes, wrong clocks and more), many at once, a new mix in each run",
-		Plan:   nemesis.Swarm(RaftSwarm),
-		Swarm:  &RaftSwarm,
-		Budget: faultplan.CommonFaults,
-		HealAt: 30 * time.Second, Settle: time.Minute, Network: faultplan.LAN, Disk: faultplan.SSD,
-		Want: []string{harness.MarkTwoLeaders, harness.MarkMinorityRefused, harness.MarkMajorityAcked,
-			"check-quorum-failed", "log-truncated", "snapshot-installed", "pre-vote-refused", "leader-stepped-down",
-			"lease-expired"},
-		System: NewRaftKV(RaftSetup{Workload: anything(40), varied: true, SnapshotEvery: 20, Sessions: true,
-			drawLimits: true}),
-	},
-	{
-		Name: "raft/kv/core", Servers: 5, Clients: 4,
-		Doc:    "Random faults, after which only a quorum recovers: the other servers stay broken",
-		Plan:   nemesis.EndInCore(nemesis.Swarm(RaftSwarm)),
-		Swarm:  &RaftSwarm,
-		Budget: faultplan.CommonFaults,
-		HealAt: 30 * time.Second, Settle: time.Minute, Network: faultplan.LAN, Disk: faultplan.SSD,
-		Want:   []string{harness.MarkMajorityAcked, "log-truncated", "snapshot-installed"},
-		System: NewRaftKV(RaftSetup{Workload: anything(40), varied: true, SnapshotEvery: 20, Sessions: true}),
-	},
-	{
-		Name: "raft/kv/catalogue", Servers: 5, Clients: 4,
-		Doc:    "Random faults of every kind that a quorum survives, rare ones too, a new mix in each run",
-		Plan:   nemesis.Swarm(raftCatalogue),
-		Swarm:  &raftCatalogue,
-		Budget: faultplan.SurvivableFaults,
-		HealAt: 30 * time.Second, Settle: time.Minute, Network: faultplan.LAN, Disk: faultplan.SSD,
-		Want: []string{harness.MarkTwoLeaders, harness.MarkMajorityAcked, "log-truncated", "snapshot-installed",
-			"transfer-campaign"},
-		System: NewRaftKV(RaftSetup{Workload: anything(40), varied: true, SnapshotEvery: 20, Sessions: true,
-			drawLimits: true}),
-	},
-	{
-		Name: "raft/kv/rare", Servers: 5, Clients: 4,
-		Doc:    "Random faults as in swarm, and rare ones: disks fill up or hang, servers never come back, and more",
-		Plan:   nemesis.Swarm(raftRare),
-		Swarm:  &raftRare,
-		Budget: faultplan.CommonFaults,
-		HealAt: 30 * time.Second, Settle: time.Minute, Network: faultplan.LAN, Disk: faultplan.SSD,
-		Want: []string{harness.MarkTwoLeaders, harness.MarkMajorityAcked, "log-truncated", "snapshot-installed"},
-		System: NewRaftKV(RaftSetup{Workload: anything(40), varied: true, SnapshotEvery: 20, Sessions: true,
-			drawLimits: true}),
-	},
+	faultplan.Swarm(&RaftSwarm, time.Minute).On("raft/kv", variedWithLimits(), harness.MarkTwoLeaders,
+		harness.MarkMinorityRefused, harness.MarkMajorityAcked, "check-quorum-failed", "log-truncated",
+		"snapshot-installed", "pre-vote-refused", "leader-stepped-down", "lease-expired"),
+	faultplan.Core(&RaftSwarm, time.Minute).On("raft/kv",
+		NewRaftKV(RaftSetup{Workload: anything(40), varied: true, SnapshotEvery: 20, Sessions: true}),
+		harness.MarkMajorityAcked, "log-truncated", "snapshot-installed"),
+	faultplan.Catalogue(&raftCatalogue, time.Minute).On("raft/kv", variedWithLimits(), harness.MarkTwoLeaders,
+		harness.MarkMajorityAcked, "log-truncated", "snapshot-installed", "transfer-campaign"),
+	faultplan.Rare(&raftRare, time.Minute).On("raft/kv", variedWithLimits(), harness.MarkTwoLeaders,
+		harness.MarkMajorityAcked, "log-truncated", "snapshot-installed"),
 	faultplan.PowerCuts.On("raft/kv", NewRaftKV(RaftSetup{Workload: anything(40), varied: true, SnapshotEvery: 8,
 		Sessions: true, drawLimits: true}), "snapshot-installed"),
 	faultplan.StandardWorkload.On("raft/kv", NewRaftKV(RaftSetup{Workload: kvserver.StandardWorkload(),

@@ -32,16 +32,10 @@ var AvailabilityScenarios = []*harness.Scenario{
 		Want:   []string{"leader-elected"},
 		System: NewRaftKV(RaftSetup{Workload: Revisions(15), varied: true, SnapshotEvery: 20, Sessions: true}),
 	},
-	{
-		Name: "raft/kv/survivors", Servers: 5, Clients: 4,
-		Doc:    "Random faults in which servers fail for good, also while followers forward writes",
-		Plan:   nemesis.Swarm(raftRare),
-		Swarm:  &raftRare,
-		Budget: faultplan.CommonFaults,
-		HealAt: 30 * time.Second, Settle: time.Minute, Network: faultplan.LAN, Disk: faultplan.SSD,
-		Want:   []string{harness.MarkMajorityAcked},
-		System: NewRaftKV(RaftSetup{Workload: anything(40), varied: true, SnapshotEvery: 20, Sessions: true}),
-	},
+	faultplan.Rare(&raftRare, time.Minute).
+		Named("survivors", "Random faults in which servers fail for good, also while followers forward writes").
+		On("raft/kv", NewRaftKV(RaftSetup{Workload: anything(40), varied: true, SnapshotEvery: 20, Sessions: true}),
+			harness.MarkMajorityAcked),
 }
 
 // rejoins returns a schedule that isolates n3 the given number of times, each for longer than an election timeout.

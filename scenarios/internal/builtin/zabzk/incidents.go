@@ -98,50 +98,38 @@ func interrupted(times int) nemesis.Plan {
 // movings returns a plan in which clients often lose their connections and move to another server, while some requests
 // take long from that server to the leader.
 func movings(until time.Duration) nemesis.Plan {
-	return func(c sim.Chooser, _, clients []sim.NodeID) nemesis.Schedule {
-		key := sim.Key{Decision: sim.DecidePlan}
-		s := nemesis.Schedule{{When: sim.Trigger{After: time.Second}, Do: nemesis.AddRule{
-			Action: sim.RuleDelay, MessageKind: "LearnerRequest", From: nemesis.Everyone, To: nemesis.Everyone,
-			Share: 20 * sim.Percent, Delay: 300 * time.Millisecond}}}
-		for at := time.Second; at < until; at += c.Span(key, 50*time.Millisecond, 500*time.Millisecond) {
-			s = append(s, nemesis.Entry{When: sim.Trigger{After: at}, Do: nemesis.ResetChannels{
-				A: nemesis.Nodes(clients[c.Index(key, len(clients))]), B: nemesis.All}})
+	return faultplan.Plotted(until, func(p *faultplan.PlanBuilder, _, clients []sim.NodeID) {
+		p.At(time.Second, nemesis.AddRule{Action: sim.RuleDelay, MessageKind: "LearnerRequest", From: nemesis.Everyone,
+			To: nemesis.Everyone, Share: 20 * sim.Percent, Delay: 300 * time.Millisecond})
+		for at := time.Second; at < until; at += p.Within(50*time.Millisecond, 500*time.Millisecond) {
+			p.At(at, nemesis.ResetChannels{A: nemesis.Nodes(clients[p.Pick(len(clients))]), B: nemesis.All})
 		}
-		return append(s, nemesis.Entry{When: sim.Trigger{After: until}, Do: nemesis.Recover{}})
-	}
+	})
 }
 
 // fuzzy returns a plan in which servers process their tasks slowly, so that they apply many transactions while they
 // write a snapshot. Clients are cut off for longer than their sessions last. Servers crash at any time, and again soon
 // after a session has expired.
 func fuzzy(until time.Duration) nemesis.Plan {
-	return func(c sim.Chooser, servers, clients []sim.NodeID) nemesis.Schedule {
-		key := sim.Key{Decision: sim.DecidePlan}
+	return faultplan.Plotted(until, func(p *faultplan.PlanBuilder, servers, clients []sim.NodeID) {
 		last := until - 3*time.Second
-		var s nemesis.Schedule
-		add := func(mark string, nth int, after time.Duration, f nemesis.Fault) {
-			s = append(s, nemesis.Entry{When: sim.Trigger{Mark: mark, Nth: nth, After: after}, Do: f})
+		p.At(time.Millisecond, nemesis.Slow{Target: nemesis.All, Min: time.Millisecond, Max: 20 * time.Millisecond})
+		for at := time.Second; at < last; at += p.Within(500*time.Millisecond, time.Second) {
+			client := nemesis.Nodes(clients[p.Pick(len(clients))])
+			p.At(at, nemesis.Cut{From: client, To: nemesis.All})
+			p.At(at+p.Within(2*time.Second, 3*time.Second), nemesis.Mend{From: client, To: nemesis.All})
+			server := nemesis.Nodes(servers[p.Pick(len(servers))])
+			p.At(at, nemesis.Crash{Target: server})
+			p.At(at+300*time.Millisecond, nemesis.Restart{Target: server})
 		}
-		slow := nemesis.Slow{Target: nemesis.All, Min: time.Millisecond, Max: 20 * time.Millisecond}
-		add("", 0, time.Millisecond, slow)
-		for at := time.Second; at < last; at += c.Span(key, 500*time.Millisecond, time.Second) {
-			client := clients[c.Index(key, len(clients))]
-			add("", 0, at, nemesis.Cut{From: nemesis.Nodes(client), To: nemesis.All})
-			add("", 0, at+c.Span(key, 2*time.Second, 3*time.Second),
-				nemesis.Mend{From: nemesis.Nodes(client), To: nemesis.All})
-			server := nemesis.Nodes(servers[c.Index(key, len(servers))])
-			add("", 0, at, nemesis.Crash{Target: server})
-			add("", 0, at+300*time.Millisecond, nemesis.Restart{Target: server})
-		}
+
 		for nth := 1; nth <= 20; nth++ {
-			server := nemesis.Nodes(servers[c.Index(key, len(servers))])
-			after := c.Span(key, 100*time.Millisecond, 2*time.Second)
-			add("session-expired", nth, after, nemesis.Before{At: last, Do: nemesis.Crash{Target: server}})
-			add("session-expired", nth, after+300*time.Millisecond, nemesis.Restart{Target: server})
+			server := nemesis.Nodes(servers[p.Pick(len(servers))])
+			after := p.Within(100*time.Millisecond, 2*time.Second)
+			p.Upon("session-expired", nth, after, nemesis.Before{At: last, Do: nemesis.Crash{Target: server}})
+			p.Upon("session-expired", nth, after+300*time.Millisecond, nemesis.Restart{Target: server})
 		}
-		add("", 0, until, nemesis.Recover{})
-		return s
-	}
+	})
 }
 
 // blackouts returns a plan with slow disks in which the power of all servers fails after each election: at once, while
