@@ -80,7 +80,7 @@ func (c Changes) Title(sizes Sizes) string {
 		return "The scenario's usual plan of faults, with " + sizes.InWords()
 	}
 
-	faults := c.Script[:min(len(c.Script), maxTitled)].title()
+	faults := c.Script[:min(len(c.Script), maxTitled)].joined(asInTimeline)
 	if more := len(c.Script) - maxTitled; more > 0 {
 		faults += fmt.Sprintf("; %d more", more)
 	}

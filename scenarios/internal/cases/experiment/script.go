@@ -91,12 +91,20 @@ func (s Script) ClientCrash() nemesis.Fault {
 }
 
 // String returns the script on one line, as Parse reads it.
-func (s Script) String() string {
+func (s Script) String() string { return s.joined(nemesis.Entry.String) }
+
+// joined returns the script on one line, with each entry as spell returns it.
+func (s Script) joined(spell func(nemesis.Entry) string) string {
 	lines := make([]string, len(s))
 	for i, e := range s {
-		lines[i] = e.String()
+		lines[i] = spell(e)
 	}
 	return strings.Join(lines, "; ")
+}
+
+// asInTimeline spells the fault of an entry as a timeline does.
+func asInTimeline(e nemesis.Entry) string {
+	return strings.TrimSuffix(e.String(), e.Do.String()) + nemesis.Happened(sim.Trigger{}, e.Do)
 }
 
 // Range returns the line whose time is a range, if there is one.

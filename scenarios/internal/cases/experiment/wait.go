@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"schism/scenarios/internal/cases/casetext"
 	"schism/sim"
 	"schism/sim/printable"
 )
@@ -82,18 +83,11 @@ func (ws Waits) Moved(move func(time.Duration) time.Duration) Waits {
 
 // ParseWaits reads the result of [Waits.String]. It skips empty lines and comments.
 func ParseWaits(text string) (ws Waits, _ error) {
-	number := 0
-	for line := range strings.Lines(text) {
-		number++
-		words := strings.Fields(strings.ToLower(line))
-		if len(words) == 0 || words[0][0] == '#' {
-			continue
-		}
-
-		w, isValid := parseWait(words)
+	for number, line := range casetext.Lines(text) {
+		w, isValid := parseWait(strings.Fields(strings.ToLower(line)))
 		if !isValid {
 			return nil, fmt.Errorf(`line %d: want a wait such as "2s answer 1 ok" or "2s catch-up n2", not %s`, number,
-				printable.Excerpt(strings.TrimSpace(line)))
+				printable.Excerpt(line))
 		}
 		if len(ws) > 0 && w.At < ws[len(ws)-1].At {
 			return nil, fmt.Errorf("line %d: want the waits in the order of their times", number)

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"schism/nemesis"
+	"schism/scenarios/internal/cases/casetext"
 	"schism/scenarios/internal/cases/sites"
 	"schism/sim/printable"
 )
@@ -63,13 +64,8 @@ func (h hit) String() string {
 
 // Parse reads the result of [Set.String]. The set has yet to be resolved.
 func Parse(text string) (s Set, err error) {
-	number := 0
-	for line := range strings.Lines(text) {
-		number++
+	for number, line := range casetext.Lines(text) {
 		word, rest, _ := strings.Cut(sites.SingleSpaced(line), " ")
-		if word == "" || word[0] == '#' {
-			continue
-		}
 
 		switch word = strings.ToLower(word); word {
 		case "place":

@@ -2,7 +2,10 @@
 // only printers read their words. A remark by which nothing decides needs no kind, and may stay a text.
 package remark
 
-import "strings"
+import (
+	"slices"
+	"strings"
+)
 
 // Remark is a notice, or a check that is off.
 type Remark struct {
@@ -82,10 +85,5 @@ func Texts(all []Remark) (texts []string) {
 
 // Has reports whether one of the remarks is of the given kind.
 func Has(all []Remark, kind Kind) bool {
-	for _, r := range all {
-		if r.Kind == kind {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(all, func(r Remark) bool { return r.Kind == kind })
 }
