@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"schism/scenarios"
+	"schism/scenarios/tool/gotool"
 )
 
 func TestMaelstromDividesItsArguments(t *testing.T) {
@@ -56,7 +57,7 @@ func TestMaelstromKeepsOnlyTheLinkersDefinitions(t *testing.T) {
 		"-s -X main.a=1 -w -X=main.b=2 -linkmode external":   "-X main.a=1 -X=main.b=2",
 		`-extldflags "-X y" -X 'main.a=b c' "-X=main.d=e f"`: `-X 'main.a=b c' "-X=main.d=e f"`,
 	} {
-		if got := definitionsIn(flags); got != want {
+		if got := gotool.DefinitionsIn(flags); got != want {
 			t.Errorf("%s: got %q, want %q", flags, got, want)
 		}
 	}

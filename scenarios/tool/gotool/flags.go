@@ -19,9 +19,12 @@ func ReadFlags(ctx context.Context) Flags {
 	return ParseFlags(string(text))
 }
 
+// flagWord matches one word in a list of flags, as the go command divides it.
+var flagWord = regexp.MustCompile(`'([^']*)'|"([^"]*)"|(\S+)`)
+
 // ParseFlags splits a value of GOFLAGS. A flag with spaces is quoted as a whole.
 func ParseFlags(text string) (flags Flags) {
-	for _, m := range regexp.MustCompile(`'([^']*)'|"([^"]*)"|(\S+)`).FindAllStringSubmatch(text, -1) {
+	for _, m := range flagWord.FindAllStringSubmatch(text, -1) {
 		flags = append(flags, m[1]+m[2]+m[3])
 	}
 	return flags
@@ -44,7 +47,20 @@ func (f Flags) Tags() []string { return SplitTags(f.Value("tags")) }
 func SplitTags(list string) []string { return strings.Fields(strings.ReplaceAll(list, ",", " ")) }
 
 // Definitions returns the part of -ldflags that sets variables of the program, such as "-X main.mode=fast".
-func (f Flags) Definitions() string {
-	definition := regexp.MustCompile(`--?X\s+('[^']*'|"[^"]*"|\S+)|'--?X=[^']*'|"--?X=[^"]*"|--?X=\S+`)
-	return strings.Join(definition.FindAllString(f.Value("ldflags"), -1), " ")
+func (f Flags) Definitions() string { return DefinitionsIn(f.Value("ldflags")) }
+
+// DefinitionsIn returns the flags -X among the linker's flags. The others, such as -s and -linkmode, do not change the
+// behavior of a program, and may not suit the simulated computer.
+func DefinitionsIn(ldflags string) string {
+	var kept []string
+	isValue := false
+	for _, word := range flagWord.FindAllString(ldflags, -1) {
+		name, _, hasValue := strings.Cut(strings.Trim(word, `'"`), "=")
+		isDefinition := name == "-X" || name == "--X"
+		if isDefinition || isValue {
+			kept = append(kept, word)
+		}
+		isValue = isDefinition && !hasValue
+	}
+	return strings.Join(kept, " ")
 }

@@ -23,6 +23,7 @@ func TestFlagsThatSelectCode(t *testing.T) {
 		{"-tags=a,b -ldflags=-X=main.a=1", "a b", "-X=main.a=1"},
 		{"-tags=old '--tags=a b'", "a b", ""},
 		{"-tags=old -tags=", "", ""},
+		{`'-ldflags=-extldflags "-X y" -X main.a=1'`, "", "-X main.a=1"},
 		{`"-ldflags=-s -X main.a=1 -w -X 'main.b=2 3'"`, "", "-X main.a=1 -X 'main.b=2 3'"},
 	} {
 		t.Run(tt.goFlags, func(t *testing.T) {
