@@ -3,7 +3,6 @@ package command
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -104,19 +103,11 @@ func ownRelease(module string) string {
 		return ""
 	}
 	for _, d := range info.Deps {
-		if d.Path == module && d.Replace != nil {
-			return module + "@" + d.Replace.Version
-		} else if d.Path == module {
-			return module + "@" + d.Version
+		if d.Path == module {
+			return module + "@" + cmp.Or(d.Replace, d).Version
 		}
 	}
 	return ""
-}
-
-// workspace is what "go work edit -json" prints, as far as it matters here.
-type workspace struct {
-	Go  string
-	Use []struct{ DiskPath string }
 }
 
 // buildWith builds this program in dir with a release of a module, and returns its file. A workspace of its own
@@ -127,12 +118,13 @@ func (p *program) buildWith(ctx context.Context, module, version, dir string) (s
 	if !ok || info.Path == "" || info.Path == "command-line-arguments" {
 		return "", errors.New("start the program by the name of its package, as in go run ./cmd/mine")
 	}
-	modules, err := ownModules(ctx)
+	// In a workspace, go list prints the folder of each of its modules.
+	modules, err := goOutput(ctx, ".", nil, "list", "-m", "-f", "{{.Dir}}")
 	if err != nil {
 		return "", err
 	}
 	text := "go " + strings.TrimPrefix(info.GoVersion, "go") + "\n"
-	for _, m := range modules {
+	for m := range strings.SplitSeq(modules, "\n") {
 		text += fmt.Sprintf("use %q\n", m)
 	}
 	text += fmt.Sprintf("replace %s => %s %s\n", module, module, version)
@@ -142,34 +134,12 @@ func (p *program) buildWith(ctx context.Context, module, version, dir string) (s
 	}
 	file := filepath.Join(dir, path.Base(info.Path)+".exe")
 	start := "-X schism/cmd/schism/command.startedWith=" + url.QueryEscape(p.startWith(module+"@"+version))
-	_, err = goCommand(ctx, work, "build", "-o", file, "-tags", releaseTag(module, version), "-ldflags", start,
-		info.Path)
-	return file, err
-}
-
-// ownModules returns the directories of the module or the workspace around the current directory.
-func ownModules(ctx context.Context) ([]string, error) {
-	work, err := goCommand(ctx, "", "env", "GOWORK")
-	if err != nil || work == "" || work == "off" {
-		dir, err := goCommand(ctx, "", "list", "-m", "-f", "{{.Dir}}")
-		return []string{dir}, err
+	build := gotool.Go(ctx, "", []string{"GOWORK=" + work},
+		"build", "-o", file, "-tags", releaseTag(module, version), "-ldflags", start, info.Path)
+	if _, err := gotool.Output(build); err != nil {
+		return "", fmt.Errorf("go build: %w", err)
 	}
-	text, err := goCommand(ctx, "", "work", "edit", "-json")
-	if err != nil {
-		return nil, err
-	}
-	var w workspace
-	if err := json.Unmarshal([]byte(text), &w); err != nil {
-		return nil, err
-	}
-	var all []string
-	for _, u := range w.Use {
-		if !filepath.IsAbs(u.DiskPath) {
-			u.DiskPath = filepath.Join(filepath.Dir(work), u.DiskPath)
-		}
-		all = append(all, u.DiskPath)
-	}
-	return all, nil
+	return file, nil
 }
 
 var minorVersion = lazyregexp.New(`^v[0-9]+\.[0-9]+`)
@@ -186,26 +156,12 @@ func releaseTag(module, version string) string {
 
 var majorVersion = lazyregexp.New(`^v[0-9]+$`)
 
-// goCommand runs the go command and returns its output. work is the file of the workspace, "" for the usual one.
-func goCommand(ctx context.Context, work string, args ...string) (string, error) {
-	var env []string
-	if work != "" {
-		env = []string{"GOWORK=" + work}
-	}
-	out, err := gotool.Output(gotool.Go(ctx, "", env, args...))
-	if err != nil {
-		return "", fmt.Errorf("go %s: %w", args[0], err)
-	}
-	return strings.TrimSpace(out), nil
-}
-
 // runProgram runs a program and returns its exit code.
 func runProgram(ctx context.Context, file string, args []string, stdout, stderr io.Writer) (exitCode, error) {
 	c := exec.CommandContext(withoutTimeout(ctx), file, args...)
 	c.Stdout, c.Stderr = stdout, stderr
 	err := c.Run()
-	var failed *exec.ExitError
-	if errors.As(err, &failed) && failed.ExitCode() >= 0 {
+	if failed, ok := errors.AsType[*exec.ExitError](err); ok && failed.ExitCode() >= 0 {
 		return exitCode(failed.ExitCode()), nil
 	}
 	return exitValid, err
