@@ -259,7 +259,6 @@ var exceptions = []exception{
 	{"scenarios/services/bind.go", ruleImport, "sync/atomic", "a caller may use that judge outside of any run"},
 	{"scenarios/internal/failure/explain/", ruleImport, "context", "a search can be interrupted; a run cannot"},
 	{"scenarios/internal/failure/regression/", ruleImport, "context", "a search can be interrupted; a run cannot"},
-	{"scenarios/tool/tool.go", ruleImport, "context", "a command can be interrupted"},
 	{"scenarios/testing_runs.go", ruleClock, "time.Since", "the time limit of a test ends its hunt"},
 	{"scenarios/internal/hunt/testconfig/", ruleImport, "os", "the environment selects the runs of a test"},
 	{"scenarios/internal/hunt/testconfig/", ruleImport, "runtime", "replay commands name the package of the test"},

@@ -3,7 +3,6 @@
 package tool
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -15,10 +14,12 @@ import (
 	"schism/scenarios/internal/cases/casefiles"
 	"schism/scenarios/internal/failure/corpus"
 	"schism/scenarios/internal/faults/ranges"
+	"schism/scenarios/internal/hunt"
 	"schism/scenarios/internal/hunt/drive"
 	"schism/scenarios/internal/hunt/huntreport"
 	"schism/scenarios/internal/hunt/result"
 	"schism/scenarios/internal/hunt/survey"
+	"schism/scenarios/internal/hunt/triage"
 	"schism/scenarios/internal/process/collector"
 )
 
@@ -39,8 +40,6 @@ type (
 	MergeOptions = huntreport.MergeOptions
 	// ResultOptions configures the result of a hunt's report.
 	ResultOptions = huntreport.ResultOptions
-	// ResultStatus is the status of a check or a failure in such a result.
-	ResultStatus = result.Status
 	// Failure is the report of a failing run, with the command that repeats the run.
 	Failure = corpus.Failure
 	// CaseStyle prints the conclusion on a saved case.
@@ -64,8 +63,13 @@ const (
 	ResultFailed     = result.Failed
 )
 
-// The functions on results and saved cases.
+// The functions on hunts, results and saved cases.
 var (
+	Drive            = drive.Run
+	RelaxCollector   = collector.RelaxAllCores
+	WorkerCount      = hunt.WorkerCount
+	MakeArtifactsDir = triage.MakeDir
+	NewProblem       = huntreport.NewProblem
 	MergeHunts       = huntreport.MergeHunts
 	SkippedCases     = casefiles.ListSkipped
 	OpenRecords      = drive.OpenRecords
@@ -73,17 +77,9 @@ var (
 	OnlyWithProperty = corpus.OnlyWithProperty
 )
 
-// RelaxCollector lets a small heap grow far between collections, until end is called.
-func RelaxCollector() (end func()) { return collector.RelaxAllCores() }
-
 // NewPlan returns an empty plan for [Drive], in which names refer to the scenarios of t.
 func NewPlan(t scenarios.Table) *drive.Plan {
 	return drive.NewPlan(drive.Lookup{Finder: t, All: t})
-}
-
-// Drive carries out a plan, with new seeds for the scenarios of t; see [drive.Run].
-func Drive(ctx context.Context, t scenarios.Table, plan *drive.Plan) *scenarios.Result {
-	return drive.Run(ctx, t, plan)
 }
 
 // CasesOf returns the cases in dir, and those of the scenarios of t in its subdirectories, which may also hold the

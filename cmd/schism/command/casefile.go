@@ -191,24 +191,12 @@ func (t caseTarget) write(text []byte) (string, error) {
 
 // outputFlag adds the flag --output for a case file to c.
 func outputFlag(c *cobra.Command, output *string) {
-	c.Flags().VarP((*caseOutput)(output), "output", "o",
-		"the `file`, or - for standard output; by default a new file with the names of scenario and seed")
+	const usage = "the `file`, or - for standard output; by default a new file with the names of scenario and seed"
+	c.Flags().FuncP("output", "o", usage, func(name string) error {
+		if name != "-" && !namesCase(name) {
+			return fmt.Errorf("want a name that ends in %s", caseExtension)
+		}
+		*output = name
+		return nil
+	})
 }
-
-// caseOutput is the value of --output for a case: a file name with the extension of cases, or "-" for stdout.
-type caseOutput string
-
-// String implements pflag.Value.
-func (o *caseOutput) String() string { return string(*o) }
-
-// Set implements pflag.Value.
-func (o *caseOutput) Set(name string) error {
-	if name != "-" && !namesCase(name) {
-		return fmt.Errorf("want a name that ends in %s", caseExtension)
-	}
-	*o = caseOutput(name)
-	return nil
-}
-
-// Type implements pflag.Value.
-func (o *caseOutput) Type() string { return "file" }

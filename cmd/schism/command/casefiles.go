@@ -107,13 +107,13 @@ func (p *program) eachFile(c *cobra.Command, files []string, do func(file string
 	worst := exitValid
 	for _, file := range files {
 		err := do(file)
-		var code exitCode
+		code, isCode := errors.AsType[exitCode](err)
 		switch {
 		case c.Context().Err() != nil:
 			return exitInterrupted
 		case len(files) == 1:
 			return err
-		case err != nil && !errors.As(err, &code):
+		case err != nil && !isCode:
 			code = exitUsage
 			if _, differs := errors.AsType[*harness.Unrepeatable](err); differs {
 				code = exitStale

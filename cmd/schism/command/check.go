@@ -54,12 +54,7 @@ func (p *program) newCheck() *cobra.Command {
 			"verdict. If several codes apply, check returns the first one in this list.",
 		Example: p.example("check history.edn --model cas-register", "check store/latest --model set --level set-full",
 			"check *.jsonl --model kv --json"),
-		Args: func(c *cobra.Command, args []string) error {
-			if len(args) == 0 {
-				return fmt.Errorf("%s takes one file or more: %s %s", c.Name(), c.Parent().CommandPath(), c.Use)
-			}
-			return nil
-		},
+		Args: takesSome,
 		RunE: func(c *cobra.Command, args []string) error {
 			if err := o.complete(); err != nil {
 				return err

@@ -13,6 +13,7 @@ import (
 
 	"schism/scenarios"
 	"schism/scenarios/harness"
+	"schism/scenarios/tool"
 	"schism/scenarios/tool/ending"
 )
 
@@ -131,7 +132,7 @@ func (o *ciOptions) complete(c *cobra.Command) {
 	o.bounded = c.Flags().Changed("time") || o.perScenario == 0
 	o.poolsTime = !c.Flags().Changed("shrink-time")
 	if !c.Flags().Changed("memory") {
-		o.memoryText = defaultMemory(o.processes())
+		o.memoryText = defaultMemory(tool.WorkerCount(o.workers))
 	}
 }
 

@@ -281,7 +281,7 @@ func TestDeadWorkerKeepsItsFirstFailure(t *testing.T) {
 	s := dictated("a", new("bug"))
 	first := tool.NewPlan(scenarios.Table{s}).First
 	first.Check = &checked{Scenario: "a"}
-	first.Failure = new(newFailure(failed, "bug", "A bug", "replay first.txtar"))
+	first.Failure = new(tool.NewProblem(failed, "bug", "A bug", "replay first.txtar"))
 	first.HasSeed = true
 	state, err := json.Marshal(workerState{Result: &scenarios.Result{IsCI: true}, First: &first})
 	if err != nil {

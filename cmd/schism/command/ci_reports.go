@@ -40,7 +40,7 @@ func reportFiles(g *guard) ([]reportFile, error) {
 		all = append(all, reportFile{name, true, markdown})
 	}
 	for _, f := range all {
-		if err := g.makeFolderOf(f.name, g.artifacts); err != nil {
+		if err := makeFolderOf(f.name, g.artifacts); err != nil {
 			return nil, err
 		}
 		if err := f.check(); err != nil {
@@ -51,9 +51,9 @@ func reportFiles(g *guard) ([]reportFile, error) {
 }
 
 // makeFolderOf makes the folder of a report, which may lie in the directory for artifacts.
-func (p *program) makeFolderOf(report, artifacts string) error {
+func makeFolderOf(report, artifacts string) error {
 	if isBelow(report, artifacts) {
-		p.makeArtifacts(artifacts)
+		tool.MakeArtifactsDir(artifacts)
 	}
 	return os.MkdirAll(filepath.Dir(report), 0o777)
 }
@@ -78,7 +78,7 @@ func (p *program) resetReports(args []string) {
 		if f.name == "" || wholefile.IsStream(f.name) { // the reader of a stream would get two reports
 			continue
 		}
-		_ = p.makeFolderOf(f.name, cmp.Or(artifacts, defaultArtifacts))
+		_ = makeFolderOf(f.name, cmp.Or(artifacts, defaultArtifacts))
 		if f.check() == nil && f.replace() != nil {
 			_ = os.Truncate(f.name, 0) // this works on a full disk
 		}

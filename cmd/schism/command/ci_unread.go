@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"schism/scenarios"
+	"schism/scenarios/tool"
 	"schism/scenarios/tool/entrypoint"
 	"schism/sim/lazyregexp"
 	"schism/sim/printable"
@@ -35,7 +36,7 @@ func (g *guard) findUnread() {
 			headline := fmt.Sprintf("%s has %s of this table; --corpus %s replays them, and --corpus '' none", dir,
 				printable.Count(n, "saved case"), shellWord(dir))
 			c := &checked{File: dir}
-			c.Fail(newFailure(unknown, "not replayed", headline, g.again("replay", dir)))
+			c.Fail(tool.NewProblem(unknown, "not replayed", headline, g.again("replay", dir)))
 			g.Checks = append(g.Checks, c)
 		}
 		return nil

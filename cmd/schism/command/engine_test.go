@@ -39,8 +39,8 @@ func TestEngineIsBuiltOnce(t *testing.T) {
 	for _, path := range []string{os.Getenv("PATH"), t.TempDir()} {
 		t.Setenv("PATH", path)
 		var stderr bytes.Buffer
-		e, err := schism.newEngine(t.Context(), &stderr, "")
-		if err != nil || string(e.Program) != "program" || stderr.Len() > 0 {
+		e, err := schism.engines(t.Context(), &stderr, "", reportEngine)
+		if err != nil || string(e.Engine.Program) != "program" || stderr.Len() > 0 {
 			t.Errorf("PATH=%s: got %v, %v and on stderr %q", path, e, err, &stderr)
 		}
 	}

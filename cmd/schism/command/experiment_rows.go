@@ -25,39 +25,30 @@ type row struct {
 
 // rows returns all combinations of the values of the flags. Only a hunt has more than one.
 func (e *experiment) rows() ([]row, error) {
-	var choices [][]func(*row)
-	choose := func(count int, set func(r *row, i int)) {
-		var options []func(*row)
-		for i := range count {
-			options = append(options, func(r *row) { set(r, i) })
-		}
-		if options != nil {
-			choices = append(choices, options)
-		}
-	}
-
-	sizes := e.sizes()
-	choose(len(e.faults), func(r *row, i int) { r.faults = e.faults[i] })
-	choose(len(sizes), func(r *row, i int) { r.servers = &sizes[i] })
+	rows := combined([]row{{}}, e.faults, func(r *row, faults *faultsValue) { r.faults = faults })
+	rows = combined(rows, e.sizes(), func(r *row, size string) { r.servers = &size })
 	for _, values := range e.settingsByName() {
-		choose(len(values), func(r *row, i int) { r.settings = append(slices.Clip(r.settings), values[i]) })
+		rows = combined(rows, values, func(r *row, set string) { r.settings = append(slices.Clip(r.settings), set) })
 	}
-
-	rows := []row{{}}
-	for _, options := range choices {
-		if len(rows)*len(options) > maxRows {
-			return nil, errTooManyRows
-		}
-		var longer []row
-		for _, r := range rows {
-			for _, set := range options {
-				longer = append(longer, r)
-				set(&longer[len(longer)-1])
-			}
-		}
-		rows = longer
+	if len(rows) > maxRows {
+		return nil, errTooManyRows
 	}
 	return rows, nil
+}
+
+// combined returns a copy of each row for each value of a flag. It leaves the rows as they are if the flag has no
+// value, or if they are too many already.
+func combined[T any](rows []row, values []T, set func(*row, T)) (longer []row) {
+	if len(values) == 0 || len(rows) > maxRows {
+		return rows
+	}
+	for _, r := range rows {
+		for _, value := range values {
+			longer = append(longer, r)
+			set(&longer[len(longer)-1], value)
+		}
+	}
+	return longer
 }
 
 var errTooManyRows = fmt.Errorf("a hunt compares at most %d rows, one for each combination of a scenario and the "+

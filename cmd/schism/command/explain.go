@@ -1,7 +1,6 @@
 package command
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -131,23 +130,23 @@ func (p *program) explain(c *cobra.Command, kept *scenarios.Case, remark string,
 }
 
 // analyze makes the searches around a failing case, and passes each result to emit as soon as it is found.
-func (p *program) analyze(
-	c *cobra.Command, kept *scenarios.Case, o scenarios.ExplainOptions, emit func(title, text string) error,
-) error {
+func (p *program) analyze(c *cobra.Command, kept *scenarios.Case, o scenarios.ExplainOptions,
+	emit func(title, text string) error) error {
+	ctx := c.Context()
 	parts := []struct {
 		title string
-		find  func(context.Context, *scenarios.Case, scenarios.ExplainOptions) (fmt.Stringer, error)
+		find  func() (fmt.Stringer, error)
 	}{
-		{"The nearest passing run", neighbours},
-		{"The point of no return", noReturn},
+		{"The nearest passing run", func() (fmt.Stringer, error) { return scenarios.NearestPassing(ctx, kept, o) }},
+		{"The point of no return", func() (fmt.Stringer, error) { return scenarios.NoReturn(ctx, kept, o) }},
 	}
 	for _, part := range parts {
-		if c.Context().Err() != nil {
+		if ctx.Err() != nil {
 			return exitInterrupted
 		}
 		s, end := p.report(c.ErrOrStderr(), part.title, 0)
 		o.Progress = func(done, all int) { s.set(done, all-done, "") }
-		found, err := part.find(c.Context(), kept, o)
+		found, err := part.find()
 		end()
 		if err != nil {
 			return err
@@ -156,16 +155,8 @@ func (p *program) analyze(
 			return err
 		}
 	}
-	if c.Context().Err() != nil {
+	if ctx.Err() != nil {
 		return exitInterrupted
 	}
 	return nil
-}
-
-func neighbours(ctx context.Context, c *scenarios.Case, o scenarios.ExplainOptions) (fmt.Stringer, error) {
-	return scenarios.NearestPassing(ctx, c, o)
-}
-
-func noReturn(ctx context.Context, c *scenarios.Case, o scenarios.ExplainOptions) (fmt.Stringer, error) {
-	return scenarios.NoReturn(ctx, c, o)
 }

@@ -153,7 +153,7 @@ func (p *program) hunt(c *cobra.Command, chosen []*scenarios.Scenario, o scenari
 		return p.endHunt(c, chosen, e, out, shard)
 	}
 
-	if err := p.checkArtifacts(out.artifacts); err != nil {
+	if err := checkArtifacts(out.artifacts); err != nil {
 		return err
 	}
 	if err := out.profile.prepare(chosen); err != nil {

@@ -12,6 +12,7 @@ import (
 
 	"schism/scenarios"
 	"schism/scenarios/harness"
+	"schism/scenarios/tool"
 	"schism/scenarios/tool/inflight"
 	"schism/sim/printable"
 )
@@ -96,7 +97,7 @@ func expectedTime(ctx context.Context, chosen []*scenarios.Scenario, o *scenario
 			runs += float64(o.Seeds.Count())
 		}
 	}
-	workers := workersOf(o.Workers)
+	workers := tool.WorkerCount(o.Workers)
 	perRun := time.Since(start).Seconds() / float64(max(1, made))
 	return time.Duration(min(runs*perRun/float64(workers), maxExpected.Seconds()) * float64(time.Second))
 }

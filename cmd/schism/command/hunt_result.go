@@ -88,19 +88,12 @@ func (o huntOutput) write(w io.Writer, r *scenarios.HuntReport, result *scenario
 
 // checkArtifacts fails if the directory dir, which may be "" for none, takes no files. It is called before the first
 // run, so that no long hunt ends without its cases.
-func (p *program) checkArtifacts(dir string) error {
+func checkArtifacts(dir string) error {
 	if dir == "" {
 		return nil
 	}
-	p.makeArtifacts(dir)
+	tool.MakeArtifactsDir(dir)
 	return wholefile.CheckBeside(filepath.Join(dir, "index.html"))
-}
-
-// makeArtifacts makes a directory for artifacts as the triage would.
-func (p *program) makeArtifacts(dir string) {
-	triage := tool.NewPlan(p.table).Triage
-	triage.Dir = dir
-	triage.MakeDir()
 }
 
 // savePage writes the page of the result, if the flags name a directory for it.

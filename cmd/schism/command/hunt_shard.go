@@ -4,7 +4,6 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"slices"
 	"strconv"
@@ -128,7 +127,7 @@ func (p *program) build() (string, error) {
 		return "", err
 	}
 	h := sha256.New()
-	h.Write(executable)
+	h.Write(executable[:])
 	for _, s := range p.table {
 		fmt.Fprintln(h, s.Name, s.System.Build)
 	}
@@ -136,19 +135,11 @@ func (p *program) build() (string, error) {
 }
 
 // executableHash returns the hash of this program's file, which it reads only once.
-var executableHash = sync.OnceValues(func() ([]byte, error) {
+var executableHash = sync.OnceValues(func() (hash [sha256.Size]byte, err error) {
 	name, err := os.Executable()
 	if err != nil {
-		return nil, err
+		return hash, err
 	}
-	f, err := os.Open(name)
-	if err != nil {
-		return nil, err
-	}
-	defer f.Close()
-	h := sha256.New()
-	if _, err := io.Copy(h, f); err != nil {
-		return nil, err
-	}
-	return h.Sum(nil), nil
+	data, err := os.ReadFile(name)
+	return sha256.Sum256(data), err
 })

@@ -233,10 +233,8 @@ func relativePath(from, to string) string {
 func realPath(dir string) string {
 	if strings.HasPrefix(filepath.Clean(dir), "..") { // the parent of the real folder, and not that of a link
 		current, _ := os.Getwd()
-		resolved, _ := filepath.EvalSymlinks(current)
-		dir = filepath.Join(cmp.Or(resolved, current), dir)
+		target, _ := filepath.EvalSymlinks(current)
+		dir = filepath.Join(cmp.Or(target, current), dir)
 	}
-	dir, _ = filepath.Abs(dir)
-	resolved, _ := filepath.EvalSymlinks(dir)
-	return cmp.Or(resolved, dir)
+	return resolved(dir)
 }

@@ -92,10 +92,7 @@ func (o *output) end() error {
 
 // terminal returns the file of stderr, false if that is not a terminal.
 func terminal(stderr io.Writer) (*os.File, bool) {
-	if o, ok := stderr.(*output); ok {
-		stderr = o.to
-	}
-	f, ok := stderr.(*os.File)
+	f, ok := unescaped(stderr).(*os.File)
 	return f, ok && term.IsTerminal(int(f.Fd()))
 }
 
@@ -131,8 +128,7 @@ func (p *program) exit(err error, args []string, stdout, stderr *output) int {
 	if late, isLate := errors.AsType[lateError](err); isLate {
 		code = late.code
 	}
-	var differs *harness.Unrepeatable
-	if errors.As(err, &differs) && failed == nil {
+	if differs, ok := errors.AsType[*harness.Unrepeatable](err); ok && failed == nil {
 		io.WriteString(stdout, differs.Text)
 		stdout.end()
 		text, code = differs.Run+": the system is not deterministic", exitStale

@@ -137,14 +137,6 @@ func (p *program) again(verb string, args ...string) string {
 // shellWord quotes a word of a command.
 func shellWord(word string) string { return printable.ShellWord(word) }
 
-// shows sets the command with which the printed lines of r begin, and returns r.
-func (p *program) shows(r *scenarios.Report) *scenarios.Report {
-	if p.start != builtInStart { // the default of r
-		r.Command = p.start
-	}
-	return r
-}
-
 // example returns the examples in the help of a verb, one a line, from those for the built-in table. Other tables have
 // neither its scenarios nor its name.
 func (p *program) example(lines ...string) string {

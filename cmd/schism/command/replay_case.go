@@ -26,7 +26,7 @@ func (p *program) replayCase(c *cobra.Command, file string, o replayOptions) err
 	review.Aligned = o.aligned
 	review.Concludes = true
 	review.KeepsLogs = !o.brief
-	review.Workers = func() int { return workersOf(o.workers) }
+	review.Workers = func() int { return tool.WorkerCount(o.workers) }
 	review.Replay = func(file string) string { return p.again("replay", file) }
 	review.Triage.Workers = o.workers
 	if isArtifact(file) && !o.brief { // a folder must not grow with each of its replays

@@ -176,7 +176,10 @@ const detailsUsage = "also print passed checks, deadlines for progress, stalenes
 func (p *program) printStory(stdout io.Writer, report *scenarios.Report, details bool) error {
 	var story strings.Builder
 	report.Brief, report.Columns = !details, columns(stdout)
-	if err := p.shows(report).WriteStory(&story); err != nil {
+	if p.start != builtInStart { // the default of the report
+		report.Command = p.start
+	}
+	if err := report.WriteStory(&story); err != nil {
 		return err
 	}
 	return printForPeople(stdout, story.String())
@@ -274,10 +277,8 @@ func openTrace(o *scenarios.Options, stdout io.Writer, d display) (func() error,
 	}
 	o.Trace = tracer
 	return func() error {
-		for _, step := range []func() error{tracer.Err, buffer.Flush, closeOut} {
-			if err := step(); err != nil {
-				return fmt.Errorf("writing the trace: %w", err)
-			}
+		if err := cmp.Or(tracer.Err(), buffer.Flush(), closeOut()); err != nil {
+			return fmt.Errorf("writing the trace: %w", err)
 		}
 		return nil
 	}, nil

@@ -37,7 +37,7 @@ func (p *program) runSeveral(c *cobra.Command, names []string, seed uint64, d di
 	verdict := checker.Valid
 	var outlines []string
 	for _, s := range chosen {
-		report := s.Run(seed, scenarios.Options{Story: true, Audit: true, PastViolations: d.past})
+		report := s.Run(seed, d.options())
 		if !isExpected(report, d) {
 			verdict = verdict.And(report.Verdict)
 		}

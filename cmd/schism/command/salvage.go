@@ -198,7 +198,7 @@ var lossIDs = [...]string{inflight.Unfinished: unfinishedID, inflight.Hung: hang
 // failureOfRun returns the failure for a run in the record of a worker. detail describes its violation, or says why it
 // has no verdict.
 func (p *program) failureOfRun(r inflight.Run, id, detail string) failure {
-	f := newFailure(failed, id, "", p.again("replay", r.File))
+	f := tool.NewProblem(failed, id, "", p.again("replay", r.File))
 	f.Runs = max(1, r.Runs)
 	f.Subkind = r.Subkind
 	f.Place = r.Place

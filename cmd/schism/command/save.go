@@ -148,7 +148,7 @@ func (p *program) saveCase(c *cobra.Command, kept *scenarios.Case, arg string, o
 	}
 
 	guarded := kept.Regression()
-	review.Workers = func() int { return workersOf(o.workers) }
+	review.Workers = func() int { return tool.WorkerCount(o.workers) }
 	progress, end := p.report(c.ErrOrStderr(), "save", 0)
 	review.Progress = func(runs int) { progress.set(runs, -1, "") }
 	result, err := review.Accept(c.Context())

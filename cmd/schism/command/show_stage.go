@@ -31,14 +31,9 @@ func (p *program) writeStage(c *cobra.Command, run shownRun, to *pageFile) error
 	return p.warnIfStale(c, run, watched.Film.Digest)
 }
 
-// openFile opens a file that has been written in the user's browser. The file remains useful if that fails.
+// openFile opens a file that has been written in the user's browser.
 func (p *program) openFile(c *cobra.Command, f *pageFile) {
-	path, err := filepath.Abs(f.name)
-	if err == nil {
-		address := url.URL{Scheme: "file", Path: "/" + strings.TrimPrefix(filepath.ToSlash(path), "/")}
-		err = openBrowser(address.String())
-	}
-	if err != nil {
-		fmt.Fprintf(c.ErrOrStderr(), "%s: no browser could be started: %v\n", p.name, err)
-	}
+	path, _ := filepath.Abs(f.name) // the file has just been written there
+	address := url.URL{Scheme: "file", Path: "/" + strings.TrimPrefix(filepath.ToSlash(path), "/")}
+	p.openBrowser(c, address.String())
 }

@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"path/filepath"
@@ -98,21 +99,17 @@ var wantedValues = map[string]string{
 // flagError returns a clear error for a flag of c that does not exist, or has a wrong value. It suggests flags with
 // similar names.
 func flagError(c *cobra.Command, err error) error {
-	var invalid *pflag.InvalidValueError
-	if errors.As(err, &invalid) {
+	if invalid, ok := errors.AsType[*pflag.InvalidValueError](err); ok {
 		if want := wantedValues[invalid.GetFlag().Value.Type()]; want != "" {
 			return fmt.Errorf("--%s: want %s, not %s", invalid.GetFlag().Name, want,
 				printable.Excerpt(invalid.GetValue()))
 		}
 	}
-	var unknown *pflag.NotExistError
-	if !errors.As(err, &unknown) {
+	unknown, isUnknown := errors.AsType[*pflag.NotExistError](err)
+	if !isUnknown {
 		return err
 	}
-	given := unknown.GetSpecifiedShortnames() // -seed is taken for five flags
-	if given == "" {
-		given = unknown.GetSpecifiedName()
-	}
+	given := cmp.Or(unknown.GetSpecifiedShortnames(), unknown.GetSpecifiedName()) // -seed is taken for five flags
 	var flags []string
 	c.Flags().VisitAll(func(f *pflag.Flag) {
 		if !f.Hidden {

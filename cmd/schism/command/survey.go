@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -112,13 +113,7 @@ func (p *program) survey(c *cobra.Command, args []string, f surveyFlags) error {
 
 // systemNamed returns the scenarios of the system with the given name, or else those that the name selects in a hunt.
 func (p *program) systemNamed(name string) (scenarios.Table, error) {
-	var chosen scenarios.Table
-	for _, s := range p.table {
-		if path.Dir(s.Name) == name {
-			chosen = append(chosen, s)
-		}
-	}
-	if chosen != nil {
+	if chosen := p.filter(func(scenario string) bool { return path.Dir(scenario) == name }); len(chosen) > 0 {
 		return chosen, nil
 	}
 	chosen, _, err := p.choose(name)
@@ -133,10 +128,7 @@ func (p *program) showSurveyed(c *cobra.Command, subject *tool.SurveySubject, f 
 	}
 	o := scenarios.ShrinkBudget(large.Scenario)
 	o.Workers = f.Workers
-	o.Time = f.Time
-	if o.Time == 0 {
-		o.Time = time.Minute
-	}
+	o.Time = cmp.Or(f.Time, time.Minute)
 	small, err := p.makeSmaller(c.Context(), c.ErrOrStderr(), large, o)
 	if err != nil {
 		return err

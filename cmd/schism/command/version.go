@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"fmt"
 	"runtime"
 	"runtime/debug"
@@ -52,10 +53,7 @@ func moduleVersion(info *debug.BuildInfo) (version, commit string) {
 	if module.Replace != nil {
 		module = *module.Replace
 	}
-	version, commit = module.Version, unknown
-	if version == "" {
-		version = "(devel)"
-	}
+	version, commit = cmp.Or(module.Version, "(devel)"), unknown
 	if m := pseudoVersion.FindStringSubmatch(version); m != nil {
 		commit = m[1]
 	}

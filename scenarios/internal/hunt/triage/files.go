@@ -18,6 +18,3 @@ func MakeDir(dir string) {
 		_ = os.WriteFile(filepath.Join(dir, ".gitignore"), []byte("*\n"), 0o666)
 	}
 }
-
-// MakeDir creates b.Dir before the first case needs it, for a caller that writes other files there.
-func (b Budget) MakeDir() { MakeDir(b.Dir) }
