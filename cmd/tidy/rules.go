@@ -222,6 +222,7 @@ var exceptions = []exception{
 	{internal + "hunt/drive/", ruleImport, "os", "the records of earlier failures are files"},
 	{internal + "hunt/drive/", ruleImport, "path/filepath", "the records of earlier failures are files"},
 	{internal + "hunt/drive/", ruleImport, "sync", "the workers of a hunt share its counters; runs share nothing"},
+	{internal + "hunt/drive/", ruleImport, "sync/atomic", "the workers of a hunt share its counters"},
 	{internal + "hunt/drive/", ruleClock, "time.Now", "a hunt measures its own speed"},
 	{internal + "plans/usual/", ruleImport, "sync", "a system is measured once for all workers"},
 	{internal + "systemtest/contract/", ruleImport, "testing", "functions for tests take a *testing.T"},

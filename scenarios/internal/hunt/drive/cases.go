@@ -18,18 +18,6 @@ import (
 	"schism/sim/printable"
 )
 
-// sharedCount is a number that several workers raise. It is read once they have ended.
-type sharedCount struct {
-	mu sync.Mutex
-	n  int
-}
-
-func (c *sharedCount) add() {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.n++
-}
-
 // replayCases replays the saved cases of the plan. A regression among them is the first failure of the hunt.
 func (d *driver) replayCases(ctx context.Context) {
 	cases := slices.DeleteFunc(slices.Clone(d.Result.Checks), func(c *result.Check) bool {
@@ -45,7 +33,7 @@ func (d *driver) replayCases(ctx context.Context) {
 		cases = slices.DeleteFunc(cases, func(c *result.Check) bool { return !c.IsUnfinished })
 	}
 
-	if n := d.changedRuns.n; n > 0 {
+	if n := d.changedRuns.Load(); n > 0 {
 		d.Result.Remarks = append(d.Result.Remarks, "another release of schism has saved "+printable.Count(n, "case")+
 			" whose run now differs, so only the result counts")
 	}
@@ -174,7 +162,7 @@ func (d *driver) compare(ctx context.Context, c *result.Check, kept *harness.Cas
 	var caveats []string
 	for _, caveat := range r.Caveats {
 		if caveat.Kind == doubt.OtherSimulator { // after an upgrade, that is true of every case
-			d.changedRuns.add()
+			d.changedRuns.Add(1)
 		} else {
 			caveats = append(caveats, caveat.String())
 		}

@@ -7,6 +7,7 @@ package drive
 
 import (
 	"context"
+	"sync/atomic"
 	"time"
 
 	"schism/scenarios/harness"
@@ -146,7 +147,7 @@ type driver struct {
 	// provisional maps the cases that this hunt has written to their records, which stand until the findings are known.
 	provisional map[string]*reported
 	// changedRuns counts the saved cases of another simulator whose runs have changed.
-	changedRuns sharedCount
+	changedRuns atomic.Uint64
 	// netTimes is HuntOptions.netTimes of the new seeds.
 	netTimes map[string]time.Duration
 }
