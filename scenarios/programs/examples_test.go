@@ -18,6 +18,7 @@ import (
 	"schism/checker"
 	"schism/scenarios"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/hunt/huntreport"
 	"schism/scenarios/programs"
 	"schism/scenarios/services"
 	"schism/sim"
@@ -427,4 +428,11 @@ func TestPartitionThatOnlyStopsDialsHasAnEffect(t *testing.T) {
 	if hit := r.Hits[0]; hit.Fault != "isolate" || hit.Missed != "" {
 		t.Errorf("got %+v", hit)
 	}
+}
+
+// workAndGaps returns the lines of a hunt's result on its work, on what it has not tested, and on the checks that were
+// off.
+func workAndGaps(r *scenarios.HuntReport) string {
+	result := r.Result(huntreport.ResultOptions{})
+	return strings.Join(slices.Concat(result.Figures, result.NotTested, r.ChecksOff), "\n")
 }

@@ -110,6 +110,6 @@ func TestCodeCoverage(t *testing.T) {
 	s.Whole, s.HealAt, s.Settle = true, 0, 2*time.Second
 	r := scenarios.HuntAll(context.Background(), scenarios.Table{s},
 		scenarios.HuntOptions{Seeds: scenarios.Seeds{First: 1, Last: 1}, CodeCoverage: true})
-	contains(t, strings.Join(r.Covered(), "\n"),
-		`statements ran \(\d+.\d %\); \d+ functions never ran\nnever ran: raft/raft.go:\d+ \*Raft.AppendEntries`)
+	contains(t, workAndGaps(r),
+		`statements ran \(\d+.\d %\); \d+ functions never ran\n`, `never ran: raft/raft.go:\d+ \*Raft.AppendEntries`)
 }

@@ -30,7 +30,7 @@ func huntClean(t *testing.T, table ...*scenarios.Scenario) string {
 	if r.Runs != len(table) || len(r.Groups()) > 0 {
 		t.Errorf("%d runs have found %v; the trial's error is %v", r.Runs, r.Groups(), r.TrialError)
 	}
-	return strings.Join(r.Covered(), "\n")
+	return workAndGaps(r)
 }
 
 func TestCorrectWorkersPass(t *testing.T) {

@@ -27,12 +27,12 @@ func TestHealthyRaftSurvivesTheEventsOfItsLife(t *testing.T) {
 	if report.Verdict() != checker.Valid {
 		t.Errorf("%v: %v", report.Verdict(), report.Findings)
 	}
-	contains(t, report.Covered(), `time scale 1: after the loss of a server, the next write succeeded within \d+ms`,
+	contains(t, workAndGaps(report), `time scale 1: after the loss of a server, the next write succeeded within \d+ms`,
 		`[1-9] of \d long isolations? of the leader led to an election`, `crashed at 3 of \d lines`)
 	if r := all.Must("raft/rolling-restart").Run(1, scenarios.Options{}); r.Restarts < 3 {
 		t.Errorf("the rolling restart has restarted %d of 3 servers", r.Restarts)
 	}
-	t.Log(report.Covered())
+	t.Log(workAndGaps(report))
 }
 
 func TestFullDiskCutsWritesShort(t *testing.T) {

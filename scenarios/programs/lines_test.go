@@ -191,7 +191,7 @@ func TestSweepIncludesTheLinesOfTheOperatorsRequests(t *testing.T) {
 		if report.Verdict() != checker.Valid {
 			t.Error(report.Findings)
 		}
-		for _, line := range report.Covered() {
+		for line := range strings.Lines(workAndGaps(report)) {
 			_, _ = fmt.Sscanf(line, "crashed at %d of %d", &crashed, &all)
 		}
 		return crashed, all

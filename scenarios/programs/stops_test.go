@@ -205,7 +205,7 @@ func TestTwoLeadersAreMeasuredAndBounded(t *testing.T) {
 		t.Fatal(err)
 	}
 	merged := huntreport.MergeHunts(scenarios.Table{s}, parts, huntreport.MergeOptions{})
-	contains(t, merged.Covered(), `both claimed to lead for up to [3-6]\.\d+s \(example/isolate-leader seed 1\)`)
+	contains(t, workAndGaps(merged), `both claimed to lead for up to [3-6]\.\d+s \(example/isolate-leader seed 1\)`)
 
 	contains(t, isolated(2*time.Second).Run(1, scenarios.Options{}).Violation, `leader-overlap`, `than the 2s`)
 }

@@ -14,6 +14,7 @@ import (
 
 	"schism/checker"
 	"schism/scenarios"
+	"schism/scenarios/internal/hunt/huntreport"
 	"schism/scenarios/tool/recording"
 	"schism/sim"
 )
@@ -254,7 +255,7 @@ func TestTimeScaleDoesNotClaimToStretchAScript(t *testing.T) {
 	report := scenarios.HuntAll(t.Context(), scenarios.Table{s},
 		scenarios.HuntOptions{Seeds: scenarios.Seeds{First: 1, Last: 1}})
 
-	text := fmt.Sprint(report.Covered())
+	text := report.Result(huntreport.ResultOptions{}).Work()
 	if s.Schedule(1)[0].When.After != time.Second || !strings.Contains(text, "so default deadlines are 4 times") {
 		t.Errorf("got the faults %v, and the summary %s", s.Schedule(1), text)
 	}

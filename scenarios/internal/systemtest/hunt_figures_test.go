@@ -53,7 +53,8 @@ func TestSummariesOfEarlierReleasesClaimNoActivity(t *testing.T) {
 	s := registers(false)
 	var old scenarios.HuntSummary
 	err := json.Unmarshal([]byte(`{"scenario":"mine/register","runs":3,"operations":{"called":4,"succeeded":2}}`), &old)
-	got := huntreport.MergeHunts(scenarios.Table{s}, []scenarios.HuntSummary{old}, huntreport.MergeOptions{}).Covered()
+	r := huntreport.MergeHunts(scenarios.Table{s}, []scenarios.HuntSummary{old}, huntreport.MergeOptions{})
+	got := r.Result(huntreport.ResultOptions{}).Figures
 	if diff := cmp.Diff([]string{"2 of 4 operations succeeded (50.0 %)"}, got); diff != "" || err != nil {
 		t.Error(err, diff)
 	}
@@ -164,7 +165,7 @@ func TestAdviceOnSnapshotsEndsOnceItIsFollowed(t *testing.T) {
 		s.System.Protocol.Deployment.Settings = map[string][]string{words[0]: words[1:]}
 		r := scenarios.HuntReport{Tallies: []huntreport.Tally{{Scenario: s, Runs: 1}}}
 		r.Tallies[0].Operations.UpdatesSucceeded = 50
-		if line := r.Covered()[0]; strings.Contains(line, "draw both") != isAdvised {
+		if line := r.Result(huntreport.ResultOptions{}).Figures[0]; strings.Contains(line, "draw both") != isAdvised {
 			t.Errorf("%s: %s", setting, line)
 		}
 	}

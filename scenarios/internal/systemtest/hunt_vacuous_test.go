@@ -54,7 +54,9 @@ func huntAndMerge(t *testing.T, table ...*scenarios.Scenario) *scenarios.HuntRep
 		t.Fatal(err)
 	}
 	merged := huntreport.MergeHunts(table, stored, huntreport.MergeOptions{})
-	if diff := cmp.Diff(r.Covered(), merged.Covered()); diff != "" || merged.Verdict() != r.Verdict() {
+	whole, sum := r.Result(huntreport.ResultOptions{}), merged.Result(huntreport.ResultOptions{})
+	diff := cmp.Diff(whole.Work()+whole.Gaps(), sum.Work()+sum.Gaps()) + cmp.Diff(r.ChecksOff, merged.ChecksOff)
+	if diff != "" || merged.Verdict() != r.Verdict() {
 		t.Errorf("the verdict %v becomes %v\n%s", r.Verdict(), merged.Verdict(), diff)
 	}
 	return r
@@ -84,7 +86,7 @@ func TestSummaryListsTheChecksThatWereOffInAllRunsOfASystem(t *testing.T) {
 	if diff := cmp.Diff(want, r.ChecksOff); diff != "" {
 		t.Error(diff)
 	}
-	if text := strings.Join(r.Covered(), "\n"); !strings.Contains(text, "checks that were off:\n  a: always\n") {
+	if text := r.Result(huntreport.ResultOptions{}).Text(); !strings.Contains(text, "checks off: a: always; ") {
 		t.Error(text)
 	}
 }

@@ -105,7 +105,7 @@ func TestTimeScaleLetsIsolationsOutlastTheTimeout(t *testing.T) {
 		y.TimeScale = tt.override
 		report := scenarios.HuntAll(t.Context(), scenarios.Table{standbyScenario(y, "isolate-leader")},
 			scenarios.HuntOptions{Seeds: scenarios.Seeds{First: 1, Last: 2}, Workers: 1})
-		text := strings.Join(report.Covered(), "\n")
+		text := report.Result(huntreport.ResultOptions{}).Work()
 		if !strings.Contains(text, tt.scale) ||
 			!strings.Contains(text, tt.elections+" long isolations of the leader led to") {
 			t.Errorf("%+v:\n%s", tt, text)
@@ -152,7 +152,8 @@ func TestSlowFailoverDoesNotHideAMissingOne(t *testing.T) {
 
 	report := scenarios.HuntAll(t.Context(), scenarios.Table{standbyScenario(y, "calm")},
 		scenarios.HuntOptions{Seeds: scenarios.Seeds{First: 1, Last: 1}, Workers: 1})
-	if text := strings.Join(report.Covered(), "\n"); !strings.Contains(text, "within 40s after n3 was cut off") {
+	text := report.Result(huntreport.ResultOptions{}).Work()
+	if !strings.Contains(text, "within 40s after n3 was cut off") {
 		t.Error(text)
 	}
 }
@@ -164,7 +165,7 @@ func TestTimeScaleIgnoresUpdatesThatAnotherLeaderServes(t *testing.T) {
 	}}
 	report := scenarios.HuntAll(t.Context(), scenarios.Table{standbyScenario(y, "calm")},
 		scenarios.HuntOptions{Seeds: scenarios.Seeds{First: 1, Last: 1}, Workers: 1})
-	if text := strings.Join(report.Covered(), "\n"); !strings.Contains(text, "time scale 4") {
+	if text := report.Result(huntreport.ResultOptions{}).Work(); !strings.Contains(text, "time scale 4") {
 		t.Error(text)
 	}
 }

@@ -199,7 +199,7 @@ func (r *HuntReport) claims() (clauses []string) {
 // example, if each holder has acted for a shorter time than two may overlap.
 func (s *systemRuns) leaseCaveats() []string {
 	isOff := remark.Has(s.sum.off(), remark.NoOverlap) || remark.Has(s.sum.off(), remark.NoHandover)
-	if !isOff || len(s.sum.Checked) == 0 || slices.ContainsFunc(s.tallies, (*Tally).hasFound) {
+	if !isOff || len(s.sum.Checked) == 0 || s.hasFound() {
 		return nil
 	}
 	return []string{"no run could have shown two holders at once"}
@@ -210,8 +210,7 @@ func (s *systemRuns) leaseCaveats() []string {
 func (s *systemRuns) caveats() []string {
 	y := &s.tallies[0].Scenario.System
 	d := &y.Protocol.Deployment
-	if len(s.sum.Checked) == 0 || s.sum.Operations.Called == 0 || d.FromFlags ||
-		slices.ContainsFunc(s.tallies, (*Tally).hasFound) {
+	if len(s.sum.Checked) == 0 || s.sum.Operations.Called == 0 || d.FromFlags || s.hasFound() {
 		return nil
 	}
 	expected := y.Assumes | nemesis.TakesProcesses | nemesis.TakesUnsynced
@@ -233,8 +232,7 @@ func (s *systemRuns) caveats() []string {
 func (s *systemRuns) faultlessClaim() string {
 	y := &s.scenarios[0].System
 	w := harness.WorkloadOf(y)
-	if w == nil || w.Last().UpTo >= promise.Network || !s.isCluster() ||
-		slices.ContainsFunc(s.tallies, (*Tally).hasFound) {
+	if w == nil || w.Last().UpTo >= promise.Network || !s.isCluster() || s.hasFound() {
 		return ""
 	}
 	whole := w.Last()

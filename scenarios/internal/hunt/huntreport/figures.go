@@ -100,14 +100,6 @@ func (a Activity) isolations() string {
 		printable.Count(a.Isolations, "long isolation"))
 }
 
-// Covered returns a few lines on the work of the hunt: its Operations, its Activity, its Code if that was counted,
-// and its ChecksOff.
-func (r *HuntReport) Covered() []string {
-	var work figureList
-	r.addWork(&work)
-	return slices.Concat(work.all, r.linesLeft(), r.Code.neverRan(), r.checksOffLines())
-}
-
 // linesLeft returns the texts that name the lines at which the scenario every-line has not crashed.
 func (r *HuntReport) linesLeft() []string {
 	return r.bySystem(func(sum *HuntSummary) []string { return sum.Lines.Gaps() })
@@ -393,8 +385,7 @@ func (e *Elections) merge(other Elections) {
 }
 
 // Count returns the number of waits.
-func (e Elections) Count() int {
-	n := 0
+func (e Elections) Count() (n int) {
 	for _, c := range e {
 		n += c
 	}

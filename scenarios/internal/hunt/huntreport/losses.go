@@ -272,7 +272,7 @@ func (s *systemRuns) untestedClasses() (lines []string) {
 			unpromised = append(unpromised, class.String())
 		case class.IsAssumedAway(y.Assumes):
 			assumed = append(assumed, class.String())
-		case !slices.ContainsFunc(s.tallies, (*Tally).hasFound): // a failing run is in no class
+		case !s.hasFound(): // a failing run is in no class
 			unreached = append(unreached, class.String())
 		}
 	}

@@ -32,7 +32,7 @@ func (t sometimesTally) add(other sometimesTally) sometimesTally {
 // A hunt that has found a violation gets none, since it has ended early.
 func weakSpots(systems []*systemRuns) (notices []string) {
 	for _, s := range systems {
-		if usual.IsBuiltIn(s.tallies[0].Scenario) || slices.ContainsFunc(s.tallies, (*Tally).hasFound) {
+		if usual.IsBuiltIn(s.tallies[0].Scenario) || s.hasFound() {
 			continue
 		}
 		if starved := s.starvedScenarios(); len(starved) > 0 {

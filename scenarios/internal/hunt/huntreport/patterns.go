@@ -28,7 +28,7 @@ func (s *systemRuns) checksOff() []remark.Remark {
 // unmatchedPattern returns the reason why the system has no verdict if a required pattern for the logs of its programs
 // has never matched, or else "".
 func (s *systemRuns) unmatchedPattern() string {
-	if slices.ContainsFunc(s.tallies, (*Tally).hasFound) {
+	if s.hasFound() {
 		return ""
 	}
 

@@ -77,7 +77,7 @@ func (t *raftTally) gapLines() (lines []string) {
 // withoutRaftMessages returns the reason why the system has no verdict if its rules have judged nothing, or else "".
 func (s *systemRuns) withoutRaftMessages() string {
 	t := &s.sum.Raft
-	if t.Runs == 0 || t.Messages > 0 || slices.ContainsFunc(s.tallies, (*Tally).hasFound) {
+	if t.Runs == 0 || t.Messages > 0 || s.hasFound() {
 		return ""
 	}
 	return "the test asks for Raft's rules, but no message of Raft was judged in " + printable.Count(t.Runs, "run")

@@ -325,26 +325,24 @@ func addGroups(groups, more []FindingGroup, compare func(a, b FindingGroup) int)
 
 // compareGroups orders groups, and returns 0 for those that belong together.
 func compareGroups(a, b FindingGroup) int {
-	mutant := func(f Finding) string {
-		if f.Expected {
-			return f.Scenario
-		}
-		return ""
+	x, y := a.Best.groupKey(), b.Best.groupKey()
+	return cmp.Or(cmp.Compare(x.ID, y.ID), cmp.Compare(x.Reason, y.Reason), cmp.Compare(x.Scenario, y.Scenario),
+		cmp.Compare(x.Place, y.Place))
+}
+
+// groupKey returns those fields of f that all findings of its group share.
+func (f *Finding) groupKey() Finding {
+	key := Finding{ID: f.ID}
+	if !f.Unknown() { // the reason for a missing verdict names keys and times, which differ in each run
+		key.Reason = f.Reason
 	}
-	bug := func(f Finding) string {
-		if f.Unknown() { // its reason names keys and times, which differ in each run
-			return ""
-		}
-		return f.Reason
+	if f.Expected {
+		key.Scenario = f.Scenario
 	}
-	knownPlace := func(f Finding) string { // a second place may be a second bug, which the finding hides
-		if f.Known {
-			return f.Place
-		}
-		return ""
+	if f.Known { // a second place may be a second bug, which the finding hides
+		key.Place = f.Place
 	}
-	return cmp.Or(cmp.Compare(a.Best.ID, b.Best.ID), cmp.Compare(bug(a.Best), bug(b.Best)),
-		cmp.Compare(mutant(a.Best), mutant(b.Best)), cmp.Compare(knownPlace(a.Best), knownPlace(b.Best)))
+	return key
 }
 
 // compareSubkinds is compareGroups, but keeps the subkinds and the places of a violation apart.

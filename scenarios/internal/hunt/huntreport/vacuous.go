@@ -108,6 +108,9 @@ type systemRuns struct {
 	scenarios []*harness.Scenario
 }
 
+// hasFound reports whether a run of the system has found an unexpected violation or a mutant.
+func (s *systemRuns) hasFound() bool { return slices.ContainsFunc(s.tallies, (*Tally).hasFound) }
+
 // systems groups the scenarios by their systems, and returns those that had runs.
 func (r *HuntReport) systems() (all []*systemRuns) {
 	for i := range r.Tallies {
@@ -171,7 +174,7 @@ func (s *systemRuns) noVerdict() string {
 	}
 	o := s.sum.Operations
 	switch {
-	case o.ReadyReads == 0, o.ReadsWithData > 0, slices.ContainsFunc(s.tallies, (*Tally).hasFound):
+	case o.ReadyReads == 0, o.ReadsWithData > 0, s.hasFound():
 		return ""
 	case o.NotJudged > 0: // a system without a judge claims nothing about its answers
 		return ""
@@ -199,18 +202,11 @@ func (s *systemRuns) withoutJudge() string {
 // hidesAllAnswers reports whether id is that of a judge of the answers, and each scenario lists it as known without any
 // further condition.
 func (s *systemRuns) hidesAllAnswers(id string) bool {
-	if !promise.IsWrongAnswer(id) {
-		return false
-	}
 	isUnconditional := func(k harness.KnownFinding) bool {
 		return reflect.DeepEqual(k, harness.KnownFinding{ID: id, Reason: k.Reason})
 	}
-	for _, t := range s.tallies {
-		if !slices.ContainsFunc(t.Scenario.Known, isUnconditional) {
-			return false
-		}
-	}
-	return true
+	lacksIt := func(t *Tally) bool { return !slices.ContainsFunc(t.Scenario.Known, isUnconditional) }
+	return promise.IsWrongAnswer(id) && !slices.ContainsFunc(s.tallies, lacksIt)
 }
 
 // checksOff returns HuntReport.ChecksOff as values.
@@ -230,15 +226,4 @@ func checksOff(systems []*systemRuns) (all []remark.Remark) {
 		}
 	}
 	return all
-}
-
-// checksOffLines returns r.ChecksOff under a heading, or nil if it is empty.
-func (r *HuntReport) checksOffLines() (lines []string) {
-	for i, text := range r.ChecksOff {
-		if i == 0 {
-			lines = append(lines, "checks that were off:")
-		}
-		lines = append(lines, "  "+text)
-	}
-	return lines
 }

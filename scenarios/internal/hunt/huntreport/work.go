@@ -71,7 +71,7 @@ func (r *HuntReport) addWriteGaps(l *figureList) {
 	}
 }
 
-// addWork adds the figures of [HuntReport.Covered].
+// addWork adds the figures on the operations, the activity and the code of the runs.
 func (r *HuntReport) addWork(l *figureList) {
 	if r.Operations.Called > 0 {
 		l.add(r.Operations.String())
