@@ -64,9 +64,7 @@ func (r *Result) gapsOfCases() (lines []string) {
 			lines = append(lines, fmt.Sprintf("the case %s: %s", s.File, s.Reason))
 			continue
 		}
-		if counts[s.Reason] == 0 {
-			reasons = append(reasons, s.Reason)
-		}
+		reasons = appendNew(reasons, s.Reason)
 		counts[s.Reason]++
 	}
 	for _, reason := range reasons {

@@ -19,19 +19,13 @@ const (
 	clock       = Faults(classify.WrongClock)
 	provocation = Faults(classify.Provocation)
 	duplicates  = Faults(classify.Duplicates)
-	powerLoss   = Faults(classify.PowerLoss)
-	crash       = Faults(classify.Crash)
+	PowerLoss   = Faults(classify.PowerLoss)
+	Crash       = Faults(classify.Crash)
 	network     = Faults(classify.NetworkFault)
 	delay       = Faults(classify.Delay)
 	// Interruption is a switch or a delay of a goroutine. It is no fault of the schedule, and nearly every run has
 	// some. So it counts only for a shrunk run that needs nothing else.
 	Interruption = delay << 1
-)
-
-// PowerLoss and Crash are the kinds that [Shrunk.Avoidable] may hold.
-const (
-	PowerLoss = powerLoss
-	Crash     = crash
 )
 
 // timing holds the kinds that only decide when a message arrives, or whether it does. They can mostly replace each
@@ -48,8 +42,8 @@ var faultNames = []struct {
 	{clock, "a wrong clock"},
 	{provocation, "a provoked action"},
 	{duplicates, "duplicate messages"},
-	{powerLoss, "a power loss"},
-	{crash, "a crash"},
+	{PowerLoss, "a power loss"},
+	{Crash, "a crash"},
 	{network, "a network fault"},
 	{delay, "a delay"},
 	{Interruption, "an interruption of a goroutine"},

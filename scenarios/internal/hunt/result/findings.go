@@ -107,9 +107,7 @@ func (r *Result) Findings() (findings []*Finding, rests []Rest) {
 			}
 		}
 		for _, f := range owners {
-			if !slices.Contains(findings, f) {
-				findings = append(findings, f)
-			}
+			findings = appendNew(findings, f)
 		}
 	}
 	findings = joinRegressions(r.joinSequels(joinRoots(findings)))
@@ -202,9 +200,7 @@ func (l Located) titles() (title, remark string) {
 // scenarios returns the names of the scenarios in which the finding has occurred.
 func (f *Finding) scenarios() (names []string) {
 	for _, l := range f.Members {
-		if !slices.Contains(names, l.Check.Scenario) {
-			names = append(names, l.Check.Scenario)
-		}
+		names = appendNew(names, l.Check.Scenario)
 	}
 	return names
 }
@@ -217,8 +213,8 @@ func (f *Finding) hasKind(kind Kind) bool {
 // otherKinds returns the violations that the runs of the finding have in place of that of its example.
 func (f *Finding) otherKinds() (kinds []Kind) {
 	for _, l := range f.Members {
-		if l.Kind != f.Kind && !slices.Contains(kinds, l.Kind) {
-			kinds = append(kinds, l.Kind)
+		if l.Kind != f.Kind {
+			kinds = appendNew(kinds, l.Kind)
 		}
 	}
 	return kinds
@@ -282,9 +278,7 @@ func (f *Finding) facts() string {
 	}
 	var others []string
 	for _, kind := range f.otherKinds() {
-		if !slices.Contains(others, kind.String()) {
-			others = append(others, kind.String())
-		}
+		others = appendNew(others, kind.String())
 	}
 	if others != nil {
 		facts = append(facts, "other runs have "+printable.List(others))

@@ -38,7 +38,7 @@ func TestFindings(t *testing.T) {
 	alsoLost := func(s *Shrunk) { s.Further = []Kind{lost} }
 	stuck, leaderless := Kind{ID: "liveness-answer"}, Kind{ID: "liveness-leader"}
 	behind := shrunk(wrongAnswer, network)
-	behind.Omitted = powerLoss
+	behind.Omitted = PowerLoss
 	hangAt := func(id, place string) Kind { return Kind{ID: id, Place: place} }
 	anExit := Kind{ID: "exit:main.load", Place: "log.go:7"}
 	for name, test := range map[string]struct {
@@ -46,7 +46,7 @@ func TestFindings(t *testing.T) {
 		want     []string
 	}{
 		"runs that were not shrunk claim no needs": {
-			[]*Failure{violation(wrongAnswer, 3, 1, crash), violation(wrongAnswer, 4, 1, network)},
+			[]*Failure{violation(wrongAnswer, 3, 1, Crash), violation(wrongAnswer, 4, 1, network)},
 			[]string{"7 runs"}},
 		"one hang misses several deadlines": {
 			[]*Failure{violation(hangAt("liveness-leader", "a.go:1"), 3, 1, 0),
@@ -55,7 +55,7 @@ func TestFindings(t *testing.T) {
 			[]string{"7 runs; other runs have service-lag at a.go:1", "5 runs"}},
 		"the faults of a hang do not matter, and its shrunk run is the example": {
 			[]*Failure{violation(hangAt("convergence", "a.go:1"), 3, 1, 0),
-				shrunk(hangAt("liveness-answer", "a.go:1"), crash), shrunk(hangAt("liveness-write", "a.go:1"), network),
+				shrunk(hangAt("liveness-answer", "a.go:1"), Crash), shrunk(hangAt("liveness-write", "a.go:1"), network),
 				shrunk(stuck, network)},
 			[]string{"23 runs, 2 shrunk; needs a crash; other runs have convergence at a.go:1 and liveness-write at " +
 				"a.go:1", "10 runs, 1 shrunk; needs a network fault"}},
@@ -68,11 +68,11 @@ func TestFindings(t *testing.T) {
 			[]*Failure{violation(lost, 3, 1, 0), violation(stale, 4, 1, 0)},
 			[]string{"lost; 3 runs", "stale; 4 runs"}},
 		"a single finding has all runs of its kind": {
-			[]*Failure{violation(wrongAnswer, 3, 1, 0), shrunk(wrongAnswer, powerLoss|delay),
-				shrunk(wrongAnswer, powerLoss)},
+			[]*Failure{violation(wrongAnswer, 3, 1, 0), shrunk(wrongAnswer, PowerLoss|delay),
+				shrunk(wrongAnswer, PowerLoss)},
 			[]string{"23 runs, 2 shrunk; needs a power loss"}},
 		"several findings have only their shrunk runs": {
-			[]*Failure{violation(wrongAnswer, 3, 1, 0), shrunk(wrongAnswer, powerLoss), shrunk(wrongAnswer, 0)},
+			[]*Failure{violation(wrongAnswer, 3, 1, 0), shrunk(wrongAnswer, PowerLoss), shrunk(wrongAnswer, 0)},
 			[]string{"1 shrunk run; needs no fault", "1 shrunk run; needs a power loss",
 				"not shrunk: 21 more runs with linearizability"}},
 		"failures that need no restart are alike": {
@@ -91,56 +91,56 @@ func TestFindings(t *testing.T) {
 			[]*Failure{shrunk(wrongAnswer, network), with(shrunk(wrongAnswer, delay), overwritten)},
 			[]string{"20 runs, 2 shrunk; needs a delay"}},
 		"after a restart, it does not matter whether a value comes back": {
-			[]*Failure{shrunk(wrongAnswer, crash), with(shrunk(wrongAnswer, crash), overwritten)},
+			[]*Failure{shrunk(wrongAnswer, Crash), with(shrunk(wrongAnswer, Crash), overwritten)},
 			[]string{"20 runs, 2 shrunk; needs a crash"}},
 		"a crash and a power loss differ": {
-			[]*Failure{shrunk(wrongAnswer, crash), shrunk(wrongAnswer, powerLoss),
-				with(shrunk(wrongAnswer, powerLoss), avoiding(powerLoss))},
+			[]*Failure{shrunk(wrongAnswer, Crash), shrunk(wrongAnswer, PowerLoss),
+				with(shrunk(wrongAnswer, PowerLoss), avoiding(PowerLoss))},
 			[]string{"2 shrunk runs; needs a crash", "1 shrunk run; needs a power loss",
 				"not shrunk: 27 more runs with linearizability"}},
 		"faults that only silence a server are alike": {
-			[]*Failure{with(shrunk(wrongAnswer, powerLoss), avoiding(powerLoss|crash)), shrunk(wrongAnswer, network),
-				acting(crash, false, false), acting(diskError, true, false), acting(provocation, false, false)},
+			[]*Failure{with(shrunk(wrongAnswer, PowerLoss), avoiding(PowerLoss|Crash)), shrunk(wrongAnswer, network),
+				acting(Crash, false, false), acting(diskError, true, false), acting(provocation, false, false)},
 			[]string{"50 runs, 5 shrunk; needs a network fault"}},
 		"a disk error that the server survives differs from bad timing": {
 			[]*Failure{shrunk(wrongAnswer, clock), acting(diskError, false, false), acting(diskError, false, true)},
 			[]string{"1 shrunk run; needs a wrong clock", "2 shrunk runs; needs a disk error",
 				"not shrunk: 27 more runs with linearizability"}},
 		"a disk error is a crash only if it stops the server": {
-			[]*Failure{shrunk(wrongAnswer, crash), acting(diskError, true, true), acting(diskError, false, true)},
+			[]*Failure{shrunk(wrongAnswer, Crash), acting(diskError, true, true), acting(diskError, false, true)},
 			[]string{"2 shrunk runs; needs a crash", "1 shrunk run; needs a disk error",
 				"not shrunk: 27 more runs with linearizability"}},
 		"a server that exits may lose unsynced writes": {
-			[]*Failure{acting(diskError, true, true), shrunk(wrongAnswer, powerLoss)},
+			[]*Failure{acting(diskError, true, true), shrunk(wrongAnswer, PowerLoss)},
 			[]string{"20 runs, 2 shrunk; needs a power loss"}},
 		"a server that exits may lose nothing": {
 			[]*Failure{acting(provocation, true, true), shrunk(wrongAnswer, delay)},
 			[]string{"20 runs, 2 shrunk; needs a delay"}},
 		"violations after the same kind of restart are alike": {
-			[]*Failure{shrunk(Kind{ID: "read-your-writes"}, powerLoss), shrunk(Kind{ID: "update-lost"}, powerLoss),
-				shrunk(Kind{ID: "monotonic-reads"}, crash), shrunk(lost, powerLoss|delay)},
+			[]*Failure{shrunk(Kind{ID: "read-your-writes"}, PowerLoss), shrunk(Kind{ID: "update-lost"}, PowerLoss),
+				shrunk(Kind{ID: "monotonic-reads"}, Crash), shrunk(lost, PowerLoss|delay)},
 			[]string{"30 runs, 3 shrunk; needs a power loss; other runs have update-lost and linearizability (lost)",
 				"10 runs, 1 shrunk; needs a crash"}},
 		"a restart that an aborted search has left joins no violations": {
-			[]*Failure{shrunk(Kind{ID: "two-leaders"}, powerLoss), aborted(powerLoss, 9)},
+			[]*Failure{shrunk(Kind{ID: "two-leaders"}, PowerLoss), aborted(PowerLoss, 9)},
 			[]string{"10 runs, 1 shrunk; needs a power loss",
 				"10 runs, 1 shrunk; shrinking ended early, and left a power loss"}},
 		"rules that no run has broken together differ": {
-			[]*Failure{shrunk(Kind{ID: "raft:one-vote"}, crash), shrunk(Kind{ID: "raft:one-leader"}, crash)},
+			[]*Failure{shrunk(Kind{ID: "raft:one-vote"}, Crash), shrunk(Kind{ID: "raft:one-leader"}, Crash)},
 			slices.Repeat([]string{"10 runs, 1 shrunk; needs a crash"}, 2)},
 		"a failure behind a frequent one differs from it": {
-			[]*Failure{aborted(powerLoss|network, 9), behind},
+			[]*Failure{aborted(PowerLoss|network, 9), behind},
 			[]string{"1 shrunk run; needs a network fault; found without power losses",
 				"1 shrunk run; shrinking ended early, and left a power loss and a network fault",
 				"not shrunk: 18 more runs with linearizability"}},
 		"a panic and a stuck system differ from a wrong answer": {
-			[]*Failure{shrunk(wrongAnswer, crash), shrunk(aPanic, crash), shrunk(stuck, crash)},
+			[]*Failure{shrunk(wrongAnswer, Crash), shrunk(aPanic, Crash), shrunk(stuck, Crash)},
 			slices.Repeat([]string{"10 runs, 1 shrunk; needs a crash"}, 3)},
 		"missed deadlines are alike": {
 			[]*Failure{shrunk(stuck, network), shrunk(leaderless, delay)},
 			[]string{"20 runs, 2 shrunk; needs a network fault; other runs have liveness-leader"}},
 		"a system that stalls without a restart also stalls with one": {
-			[]*Failure{shrunk(stuck, crash), shrunk(stuck, network), shrunk(leaderless, powerLoss)},
+			[]*Failure{shrunk(stuck, Crash), shrunk(stuck, network), shrunk(leaderless, PowerLoss)},
 			[]string{"20 runs, 2 shrunk; needs a network fault", "10 runs, 1 shrunk; needs a power loss"}},
 		"a stale read and a lost update in a partition differ": {
 			[]*Failure{shrunk(Kind{ID: "read-your-writes"}, network), shrunk(Kind{ID: "update-lost"}, network)},
@@ -149,33 +149,33 @@ func TestFindings(t *testing.T) {
 			[]*Failure{shrunk(lost, network), with(shrunk(stuck, delay), alsoLost)},
 			[]string{"lost; 20 runs, 2 shrunk; needs a network fault; other runs have liveness-answer"}},
 		"two violations of one small run differ if their triggers do": {
-			[]*Failure{shrunk(lost, crash), with(shrunk(stale, delay), alsoLost)},
+			[]*Failure{shrunk(lost, Crash), with(shrunk(stale, delay), alsoLost)},
 			[]string{"lost; 10 runs, 1 shrunk; needs a crash", "stale; 10 runs, 1 shrunk; needs a delay"}},
 		"two violations of one large run prove nothing": {
 			[]*Failure{shrunk(lost, network), with(aborted(network, 40), alsoLost)},
 			[]string{"lost; 10 runs, 1 shrunk; needs a network fault",
 				"10 runs, 1 shrunk; shrinking ended early, and left a network fault"}},
 		"an exit at one place is one finding whatever it needs": {
-			[]*Failure{shrunk(anExit, powerLoss), shrunk(anExit, crash)},
+			[]*Failure{shrunk(anExit, PowerLoss), shrunk(anExit, Crash)},
 			[]string{"20 runs, 2 shrunk; needs a power loss"}},
 		"aborted searches are alike": {
-			[]*Failure{aborted(powerLoss|network, 9), aborted(crash|network, 12), aborted(network, 30)},
+			[]*Failure{aborted(PowerLoss|network, 9), aborted(Crash|network, 12), aborted(network, 30)},
 			[]string{"30 runs, 3 shrunk; shrinking ended early, and left a network fault"}},
 		"the places of a panic differ": {
 			[]*Failure{violation(Kind{ID: aPanic.ID, Place: "log.go:7"}, 3, 1, 0),
 				violation(Kind{ID: aPanic.ID, Place: "log.go:9"}, 4, 1, 0)},
 			[]string{"3 runs", "4 runs"}},
 		"a panic is one finding whatever it needs": {
-			[]*Failure{shrunk(aPanic, crash), shrunk(aPanic, duplicates)},
+			[]*Failure{shrunk(aPanic, Crash), shrunk(aPanic, duplicates)},
 			[]string{"20 runs, 2 shrunk; needs a crash"}},
 		"an aborted search joins a finding that explains it": {
-			[]*Failure{aborted(clock|powerLoss, 2), shrunk(wrongAnswer, powerLoss)},
+			[]*Failure{aborted(clock|PowerLoss, 2), shrunk(wrongAnswer, PowerLoss)},
 			[]string{"20 runs, 2 shrunk; needs a power loss"}},
 		"many faults are explained by none": {
-			[]*Failure{aborted(clock|crash, 40), shrunk(wrongAnswer, 0)},
+			[]*Failure{aborted(clock|Crash, 40), shrunk(wrongAnswer, 0)},
 			[]string{"20 runs, 2 shrunk; needs no fault"}},
 		"an aborted search claims no needs": {
-			[]*Failure{aborted(powerLoss, 1), shrunk(wrongAnswer, 0)},
+			[]*Failure{aborted(PowerLoss, 1), shrunk(wrongAnswer, 0)},
 			[]string{"1 shrunk run; needs no fault", "1 shrunk run; shrinking ended early, and left a power loss",
 				"not shrunk: 18 more runs with linearizability"}},
 	} {
@@ -200,7 +200,7 @@ func TestFindings(t *testing.T) {
 // TestOrder hides a bug that needs a partition behind a frequent one that needs a power loss. Shrinking arrives at the
 // frequent one whenever the run has a power loss.
 func TestOrder(t *testing.T) {
-	const all = powerLoss | crash | network
+	const all = PowerLoss | Crash | network
 	for name, test := range map[string]struct {
 		// other is a run that has failed by the hidden bug.
 		other Run
@@ -229,7 +229,7 @@ func TestOrder(t *testing.T) {
 				text += " without " + next.Without.String()
 			}
 			got = append(got, text)
-			shrunkTo(next.Failure, "", "", (next.Faults &^ next.Without.Faults &^ crash).MostSpecific())
+			shrunkTo(next.Failure, "", "", (next.Faults &^ next.Without.Faults &^ Crash).MostSpecific())
 		}
 		if len(got) != 5 || !slices.Equal(got[:len(test.want)], test.want) || runsOf(r.failures()) != before {
 			t.Errorf("%s: got %q with %d runs, want %q with %d", name, got, runsOf(r.failures()), test.want, before)
@@ -239,13 +239,13 @@ func TestOrder(t *testing.T) {
 
 func TestOrderServesWrongAnswersBeforeASecondExitOfOneLine(t *testing.T) {
 	exit := func(message string) Kind { return Kind{ID: "exit:main.main", Subkind: message, Place: "main.go:7"} }
-	r := &Result{Checks: []*Check{{Scenario: "s", Failures: []*Failure{violation(exit("EOF"), 50, 1, crash),
-		violation(exit("bad record"), 30, 2, crash), violation(wrongAnswer, 1, 3, crash)}}}}
+	r := &Result{Checks: []*Check{{Scenario: "s", Failures: []*Failure{violation(exit("EOF"), 50, 1, Crash),
+		violation(exit("bad record"), 30, 2, Crash), violation(wrongAnswer, 1, 3, Crash)}}}}
 	order := r.NewOrder(func(*Check, *Failure) bool { return false })
 	var seeds []uint64
 	for next, found := order.Next(); found; next, found = order.Next() {
 		seeds = append(seeds, next.Seed)
-		shrunkTo(next.Failure, "", "", crash)
+		shrunkTo(next.Failure, "", "", Crash)
 	}
 	if !slices.Equal(seeds, []uint64{1, 3, 2}) {
 		t.Errorf("got the seeds %v", seeds)
@@ -253,12 +253,12 @@ func TestOrderServesWrongAnswersBeforeASecondExitOfOneLine(t *testing.T) {
 }
 
 func TestOrderPrefersARunWithoutAnyRestart(t *testing.T) {
-	f := violation(wrongAnswer, 3, 1, powerLoss|crash)
+	f := violation(wrongAnswer, 3, 1, PowerLoss|Crash)
 	f.Others = []Run{{Seed: 2, Faults: diskError}, {Seed: 3, Faults: network}}
 	r := &Result{Checks: []*Check{{Scenario: "s", Failures: []*Failure{f}}}}
 	order := r.NewOrder(func(*Check, *Failure) bool { return false })
 	first, _ := order.Next()
-	shrunkTo(first.Failure, "", "", powerLoss)
+	shrunkTo(first.Failure, "", "", PowerLoss)
 	if next, _ := order.Next(); next.Seed != 3 {
 		t.Errorf("got the seed %d", next.Seed)
 	}
@@ -311,8 +311,8 @@ func TestRemoveFrom(t *testing.T) {
 		t.Fatal(err)
 	}
 	for without, want := range map[Faults]string{
-		powerLoss: "[crash n1 isolate n2 pause n3 recover]",
-		crash:     "[isolate n2 pause n3 recover]",
+		PowerLoss: "[crash n1 isolate n2 pause n3 recover]",
+		Crash:     "[isolate n2 pause n3 recover]",
 		timing:    "[crash n1 losing 50% recover]",
 	} {
 		var got []nemesis.Fault

@@ -9,12 +9,7 @@ const leastFrequent = 4
 
 // markFrequent marks the findings of ci that have ended most runs, or for which it has left out faults.
 func (r *Result) markFrequent(findings []*Finding) {
-	fresh := 0
-	for _, c := range r.Checks {
-		if c.File == "" {
-			fresh += c.Runs
-		}
-	}
+	fresh := r.freshRuns()
 	for _, f := range findings {
 		runs := runsOf(f.Members)
 		endsMost := runs >= leastFrequent && 2*runs > fresh

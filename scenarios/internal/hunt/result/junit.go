@@ -98,12 +98,9 @@ func (r *Result) JUnit() string {
 			s.add(c)
 		}
 	}
-	whole := func(name string) junitCase {
-		return junitCase{Class: "hunt", Name: name + shard, Time: junitSeconds(0)}
-	}
 	// Readers show a report as passed unless one of its tests has a failure or an error. A skipped test will not do.
 	if r.End.IsPremature() || r.VerdictWord() != "valid" && s.Failures+s.Errors == 0 {
-		c := whole("verdict")
+		c := junitCase{Class: "hunt", Name: "verdict" + shard, Time: junitSeconds(0)}
 		c.Error = &junitProblem{Message: r.Sentence(), Type: r.End.String(),
 			Text: printable.Text(lines("", r.remarks()))}
 		s.add(c)

@@ -68,15 +68,15 @@ func ContrastOf(id string, saved *Shrunk, found *Failure) Contrast {
 func contrastOfNeeds(saved, found *Shrunk) Contrast {
 	const disk = damage | diskError
 	// A server may exit after a disk error or a signal, so these can stand in for a crash, as a power loss can.
-	const restarts = disk | provocation | powerLoss | crash
+	const restarts = disk | provocation | PowerLoss | Crash
 
 	triggers := found.triggers()
 	isCertain := len(triggers) == 1
 	switch {
 	case isCertain && triggers[0] == byDiskFault && saved.Needs&disk == 0:
 		return Contrast{Added: disk}
-	case isCertain && triggers[0] == byPowerLoss && saved.Needs&(disk|powerLoss) == 0:
-		return Contrast{Added: powerLoss}
+	case isCertain && triggers[0] == byPowerLoss && saved.Needs&(disk|PowerLoss) == 0:
+		return Contrast{Added: PowerLoss}
 	case !slices.Contains(triggers, byTiming) && triggers[0].needsRestart() && saved.Needs&restarts == 0:
 		return Contrast{Added: restarts}
 	case saved.Needs == 0 && !saved.NeedsLoss && found.isExact() && found.Needs&^(delay|Interruption) != 0:
@@ -84,10 +84,10 @@ func contrastOfNeeds(saved, found *Shrunk) Contrast {
 	case !saved.isExact(): // it may not need the faults that it has
 	case saved.Needs&disk != 0 && found.Needs&disk == 0 && !found.HasRestart:
 		return Contrast{Spared: disk}
-	case saved.Needs&powerLoss != 0 && found.Needs&(disk|powerLoss) == 0:
-		return Contrast{Likeness: likenessToCrash(found), Spared: powerLoss}
-	case saved.Needs&crash != 0 && found.Needs&(powerLoss|crash) == 0 && !found.HasRestart:
-		return Contrast{Likeness: likenessToCrash(found), Spared: crash}
+	case saved.Needs&PowerLoss != 0 && found.Needs&(disk|PowerLoss) == 0:
+		return Contrast{Likeness: likenessToCrash(found), Spared: PowerLoss}
+	case saved.Needs&Crash != 0 && found.Needs&(PowerLoss|Crash) == 0 && !found.HasRestart:
+		return Contrast{Likeness: likenessToCrash(found), Spared: Crash}
 	}
 	return Contrast{Likeness: Alike}
 }
@@ -95,7 +95,7 @@ func contrastOfNeeds(saved, found *Shrunk) Contrast {
 // likenessToCrash compares a run with a saved one whose crash or power loss it does not need. That crash may only have
 // made a server miss a message, and a search that ends early leaves a power loss where a plain crash would do.
 func likenessToCrash(found *Shrunk) Likeness {
-	if found.HasRestart || found.Needs&(timing|crash) != 0 || found.NeedsLoss {
+	if found.HasRestart || found.Needs&(timing|Crash) != 0 || found.NeedsLoss {
 		return Related
 	}
 	return Distinct

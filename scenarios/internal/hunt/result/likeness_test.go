@@ -5,26 +5,26 @@ import "testing"
 func TestOnlyCertainNeedsTellAFailureFromASavedOne(t *testing.T) {
 	const id = "linearizability"
 	needing := func(f Faults) *Shrunk {
-		return &Shrunk{Needs: f, Faults: f.count(), HasRestart: f&(crash|powerLoss) != 0}
+		return &Shrunk{Needs: f, Faults: f.count(), HasRestart: f&(Crash|PowerLoss) != 0}
 	}
 	for _, tt := range []struct {
 		name, id     string
 		saved, found *Shrunk
 		want         Likeness
 	}{
-		{"a new power loss", id, needing(crash), needing(powerLoss), Distinct},
-		{"a new crash", id, needing(network), needing(crash), Distinct},
-		{"a new disk error", id, needing(crash), needing(diskError), Distinct},
-		{"a crash that only silences", id, needing(network), &Shrunk{Needs: crash, HasRestart: true, Avoidable: crash},
+		{"a new power loss", id, needing(Crash), needing(PowerLoss), Distinct},
+		{"a new crash", id, needing(network), needing(Crash), Distinct},
+		{"a new disk error", id, needing(Crash), needing(diskError), Distinct},
+		{"a crash that only silences", id, needing(network), &Shrunk{Needs: Crash, HasRestart: true, Avoidable: Crash},
 			Alike},
-		{"a partition for a crash", id, needing(crash), needing(network), Related},
-		{"a crash for a power loss", id, needing(powerLoss), needing(crash), Related},
+		{"a partition for a crash", id, needing(Crash), needing(network), Related},
+		{"a crash for a power loss", id, needing(PowerLoss), needing(Crash), Related},
 		{"a delay for a partition", id, needing(network), needing(delay), Alike},
 		{"an unshrunk failure", id, needing(0), nil, Alike},
-		{"an unshrunk saved failure", id, &Shrunk{Needs: powerLoss, IsAborted: true}, needing(0), Alike},
+		{"an unshrunk saved failure", id, &Shrunk{Needs: PowerLoss, IsAborted: true}, needing(0), Alike},
 		{"another level", "level:local-reads", needing(network), needing(network), Alike},
-		{"another check of lost state", "wrong-count", needing(crash), needing(crash), Related},
-		{"a panic with the same fault", "panic:f", needing(crash), needing(crash), SameFaults},
+		{"another check of lost state", "wrong-count", needing(Crash), needing(Crash), Related},
+		{"a panic with the same fault", "panic:f", needing(Crash), needing(Crash), SameFaults},
 		{"a panic without the fault", "panic:f", needing(network), needing(0), Distinct},
 	} {
 		t.Run(tt.name, func(t *testing.T) {

@@ -82,9 +82,7 @@ func (r *Result) rows() []string {
 	for i, c := range checks {
 		var ids []string
 		for _, f := range c.Failures {
-			if !slices.Contains(ids, code(f.ID)) {
-				ids = append(ids, code(f.ID))
-			}
+			ids = appendNew(ids, code(f.ID))
 		}
 		rows[i] = fmt.Sprintf("| %s | %s | %d | %s | %s |\n", c.Status(), code(cmp.Or(c.File, c.Scenario)), c.Runs,
 			c.Seeds, strings.Join(ids, " "))

@@ -81,7 +81,7 @@ func (c *candidate) isUnexplained() bool {
 
 // lacksNeededRestart reports whether a finding of its kind needs a restart, and no fault of the run can cause one.
 func (c *candidate) lacksNeededRestart() bool {
-	return c.needed.Faults&(powerLoss|crash) != 0 && c.run.Faults&(powerLoss|crash|diskError|provocation) == 0
+	return c.needed.Faults&(PowerLoss|Crash) != 0 && c.run.Faults&(PowerLoss|Crash|diskError|provocation) == 0
 }
 
 // Next returns the failure whose example should be shrunk next, or false if no run is worth that. The caller sets the
@@ -219,11 +219,11 @@ func (s *Shrunk) decisiveFaults() Faults {
 		}
 	}
 	if s.HasExit {
-		replace(diskError|provocation, crash)
+		replace(diskError|provocation, Crash)
 	}
 	replace(provocation, delay)
 	if !s.HasRestart {
-		replace(powerLoss|crash, network)
+		replace(PowerLoss|Crash, network)
 	}
 	decisive := effects.MostSpecific()
 	if decisive&timing != 0 {

@@ -46,7 +46,7 @@ func TestEachScenarioWithAFailingRunHasACommand(t *testing.T) {
 			"stuck: n1: run s5", "stuck: n1: run s6", "in 2 more scenarios"}},
 		{"a run that belongs to no finding", 3, func(r *Result) {
 			shrink(r, 0, 0)
-			shrink(r, 1, powerLoss)
+			shrink(r, 1, PowerLoss)
 		}, []string{"stuck: n1: run s3"}},
 		{"a hunt without commands", 2, func(r *Result) { r.Checks[1].Failures[0].Command = "" },
 			[]string{"stuck: n1: s2 seed 7"}},

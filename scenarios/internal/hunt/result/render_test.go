@@ -58,7 +58,7 @@ func failing() *Result {
 		Run: Run{Seed: 4, Headline: "if this change is intended, run schism save",
 			Command: "schism replay cases/old.txtar"},
 		Text: "mismatch its digest is 1, and was 2\n"}
-	notShrunk := violation(aPanic, 1, 21, crash)
+	notShrunk := violation(aPanic, 1, 21, Crash)
 	notShrunk.Headline = "A node panicked in store.(*Log).Append at log.go:31"
 	notShrunk.Command = "schism run store/blackout --seed 21"
 	late := func() *Failure {
@@ -70,13 +70,13 @@ func failing() *Result {
 		Checks: []*Check{
 			{File: "cases/old.txtar", Scenario: "store/calm", Seeds: "4", Runs: 1, Failures: []*Failure{stale}},
 			{File: "cases/vote.txtar", Scenario: "store/dense", Seeds: "9", Runs: 3, Failures: []*Failure{shrunkTo(
-				violation(Kind{ID: "double-vote"}, 0, 9, 0), "vote", "A server voted twice in one term", crash)}},
+				violation(Kind{ID: "double-vote"}, 0, 9, 0), "vote", "A server voted twice in one term", Crash)}},
 			scenario("store/calm", nil, late()),
 			scenario("store/split", map[uint64]Outcome{7: wrong, 30: wrong, 33: known}, late(),
 				shrunkTo(violation(wrongAnswer, 2, 7, network), "split-7", "A read returned an old value", network)),
 			scenario("store/blackout", map[uint64]Outcome{3: wrong, 12: wrong, 20: wrong, 21: panics},
-				shrunkTo(violation(wrongAnswer, 3, 3, powerLoss|crash|network), "blackout-3",
-					"An acknowledged write was lost in a power failure", powerLoss),
+				shrunkTo(violation(wrongAnswer, 3, 3, PowerLoss|Crash|network), "blackout-3",
+					"An acknowledged write was lost in a power failure", PowerLoss),
 				notShrunk),
 			{Scenario: "store/swarm", IsUnfinished: true},
 		},
@@ -152,7 +152,7 @@ func TestStoredFailureKeepsItsMeaning(t *testing.T) {
 		"Brief":"short","Case":"case.txtar","Page":"case.html","Shrunk":{"Needs":160,"Faults":2,"HasRestart":true}}`
 	want := Failure{Kind: Kind{ID: "linearizability", Subkind: "lost"}, Run: Run{Seed: 3, Headline: "A write was lost"},
 		Story: Story{Report: "whole", Brief: "short", Case: "case.txtar", Page: "case.html",
-			Shrunk: &Shrunk{Needs: powerLoss | network, Faults: 2, HasRestart: true}}}
+			Shrunk: &Shrunk{Needs: PowerLoss | network, Faults: 2, HasRestart: true}}}
 	var got Failure
 	err := json.Unmarshal([]byte(stored), &got)
 	if diff := cmp.Diff(want, got); diff != "" || err != nil {

@@ -17,6 +17,7 @@ import (
 	"cmp"
 	"fmt"
 	"path"
+	"slices"
 	"strings"
 	"time"
 
@@ -211,6 +212,10 @@ type Kind struct {
 	Place   string `json:"place,omitempty"`
 }
 
+func compareKinds(a, b Kind) int {
+	return cmp.Or(cmp.Compare(a.ID, b.ID), cmp.Compare(a.Subkind, b.Subkind), cmp.Compare(a.Place, b.Place))
+}
+
 // String returns "linearizability (lost)", or "panic:main.apply at store.go:31".
 func (k Kind) String() string {
 	text := k.ID
@@ -370,6 +375,14 @@ const onlyVariant = "only a variant of the case fails, so this may be another bu
 func oneLine(text string) string { return lineEnds.Replace(printable.Text(text)) }
 
 var lineEnds = strings.NewReplacer("\r", `\r`, "\n", `\n`)
+
+// appendNew appends an element to a list, unless that has it already.
+func appendNew[T comparable](list []T, element T) []T {
+	if slices.Contains(list, element) {
+		return list
+	}
+	return append(list, element)
+}
 
 // indented returns text with every line indented.
 func indented(text string) string {

@@ -22,12 +22,9 @@ type Sequels []Sequel
 
 // Add returns s with further runs. It may change s.
 func (s Sequels) Add(more ...Sequel) Sequels {
-	compare := func(a, b Kind) int {
-		return cmp.Or(cmp.Compare(a.ID, b.ID), cmp.Compare(a.Subkind, b.Subkind), cmp.Compare(a.Place, b.Place))
-	}
 	for _, sequel := range more {
 		i, found := slices.BinarySearchFunc(s, sequel, func(a, b Sequel) int {
-			return cmp.Or(compare(a.Rule, b.Rule), compare(a.Then, b.Then))
+			return cmp.Or(compareKinds(a.Rule, b.Rule), compareKinds(a.Then, b.Then))
 		})
 		if found {
 			s[i].Runs += sequel.Runs

@@ -4,7 +4,7 @@ import "testing"
 
 func TestViolationsThatUsuallyFollowARuleJoinItsFinding(t *testing.T) {
 	rule, otherRule, answer := Kind{ID: "raft:one-vote"}, Kind{ID: "raft:one-leader"}, Kind{ID: "linearizability"}
-	byRestart := &Shrunk{Faults: 1, Needs: crash, HasRestart: true}
+	byRestart := &Shrunk{Faults: 1, Needs: Crash, HasRestart: true}
 	for name, c := range map[string]struct {
 		other          Kind
 		shrunk         *Shrunk

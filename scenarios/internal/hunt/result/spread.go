@@ -110,6 +110,5 @@ func (s *Spread) count(part *Spread) {
 }
 
 func compareRows(a, b SpreadRow) int {
-	return cmp.Or(cmp.Compare(a.ID, b.ID), cmp.Compare(a.Subkind, b.Subkind), cmp.Compare(a.Place, b.Place),
-		trueFirst(a.IsAccepted, b.IsAccepted))
+	return cmp.Or(compareKinds(a.Kind, b.Kind), trueFirst(a.IsAccepted, b.IsAccepted))
 }

@@ -42,6 +42,16 @@ func (r *Result) Runs() (runs int) {
 	return runs
 }
 
+// freshRuns returns the number of the runs with new seeds.
+func (r *Result) freshRuns() (runs int) {
+	for _, c := range r.Checks {
+		if c.File == "" {
+			runs += c.Runs
+		}
+	}
+	return runs
+}
+
 // ExitCode returns the exit code of the subcommand that has the result r.
 func (r *Result) ExitCode() int {
 	if r.End == ending.Interrupt {
@@ -176,12 +186,7 @@ func (r *Result) withoutRuns() []string {
 
 // violations returns the clause on the violations in the runs of the scenarios.
 func (r *Result) violations(findings []*Finding) string {
-	var runs, failing, found int
-	for _, c := range r.Checks {
-		if c.File == "" {
-			runs += c.Runs
-		}
-	}
+	var failing, found int
 	for _, l := range r.failures() {
 		if l.isViolation() {
 			failing += l.Runs
@@ -192,7 +197,7 @@ func (r *Result) violations(findings []*Finding) string {
 			found++
 		}
 	}
-	all := printable.Count(runs, "run")
+	all := printable.Count(r.freshRuns(), "run")
 	switch {
 	case found > 0:
 		return fmt.Sprintf("%s in %d of %s", printable.Count(found, "finding"), failing, all)

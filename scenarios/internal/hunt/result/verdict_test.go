@@ -147,7 +147,7 @@ func TestJUnitShowsTheFirstOfTheMostSevereFailures(t *testing.T) {
 }
 
 func TestRemovalIsZeroOnlyWithoutFaultsAndSettings(t *testing.T) {
-	if !(Removal{}).IsZero() || (Removal{Faults: crash}).IsZero() || (Removal{Settings: []string{"lag"}}).IsZero() {
+	if !(Removal{}).IsZero() || (Removal{Faults: Crash}).IsZero() || (Removal{Settings: []string{"lag"}}).IsZero() {
 		t.Error("IsZero is wrong")
 	}
 }
