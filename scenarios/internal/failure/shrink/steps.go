@@ -145,6 +145,22 @@ func (s *Shrinking) try(f func(c *harness.Case)) bool {
 	return s.firstFailing([]*harness.Case{s.changed(f)}) >= 0
 }
 
+// simplify replaces a part of the best case by simpler forms, as long as the case still fails. forms returns those for
+// the current best case, and set puts one of them into a copy.
+func (s *Shrinking) simplify[T any](forms func() []T, set func(c *harness.Case, form T)) (helped bool) {
+	for !s.over() {
+		var candidates []*harness.Case
+		for _, form := range forms() {
+			candidates = append(candidates, s.changed(func(c *harness.Case) { set(c, form) }))
+		}
+		if s.firstFailing(candidates) < 0 {
+			break
+		}
+		helped = true
+	}
+	return helped
+}
+
 // maxParts is the maximum number of parts into which leaveOut divides a list in order to remove each of them. With more
 // parts it is not worth the time.
 const maxParts = 64

@@ -382,11 +382,7 @@ func (s *Shrinking) LowerRevisions() bool {
 			c.Leave(i)
 			named = lowerRevisions(c, 1)
 		})
-		if !named {
-			i++ // it is the only one that names a revision
-			continue
-		}
-		if s.firstFailing([]*harness.Case{c}) >= 0 {
+		if named && s.firstFailing([]*harness.Case{c}) >= 0 { // otherwise only the removed one has named a revision
 			helped = true
 		} else {
 			i++

@@ -32,10 +32,7 @@ func (s *Shrinking) rounderFaults() bool {
 // sooner halves all times again and again, as long as the case still fails.
 func (s *Shrinking) sooner() bool {
 	helped := false
-	for !s.over() {
-		if !s.tryIfChanged(func(c *harness.Case) bool { return scale(c, 50) }) {
-			return helped
-		}
+	for !s.over() && s.tryIfChanged(func(c *harness.Case) bool { return scale(c, 50) }) {
 		helped = true
 	}
 	return helped
@@ -60,14 +57,7 @@ func scale(c *harness.Case, percent int) bool {
 			return move(d)
 		})
 	}
-	for client := range c.Workload {
-		for i, line := range c.Workload[client] {
-			if pause, rest := harness.CutPause(line); rest != line {
-				c.Workload[client][i] = move(pause).String() + " " + rest
-			}
-		}
-	}
-	return changed
+	return movePauses(c.Workload, move) || changed
 }
 
 // units are the units to which times are rounded, the coarsest first.
@@ -82,45 +72,39 @@ func (s *Shrinking) tryIfChanged(f func(c *harness.Case) bool) bool {
 
 // shortenFault moves fault i to earlier times, as long as the case still fails.
 func (s *Shrinking) shortenFault(i int) bool {
-	helped := false
-	for !s.over() && i < len(s.Best.Schedule) {
-		var candidates []*harness.Case
-		for _, d := range nemesis.Shorter(s.Best.Schedule[i].When.After) {
-			candidates = append(candidates, s.changed(func(c *harness.Case) { c.Schedule[i].When.After = d }))
+	times := func() []time.Duration {
+		if i >= len(s.Best.Schedule) {
+			return nil
 		}
-		if s.firstFailing(candidates) < 0 {
-			return helped
-		}
-		helped = true
+		return nemesis.Shorter(s.Best.Schedule[i].When.After)
 	}
-	return helped
+	return s.simplify(times, func(c *harness.Case, at time.Duration) { c.Schedule[i].When.After = at })
+}
+
+// movePauses applies move to each pause in the workloads of some clients, and reports whether that has changed any.
+func movePauses(w harness.Workload, move func(time.Duration) time.Duration) (changed bool) {
+	for _, lines := range w {
+		for i, line := range lines {
+			if pause, rest := harness.CutPause(line); rest != line {
+				moved := move(pause)
+				lines[i] = moved.String() + " " + rest
+				changed = changed || moved != pause
+			}
+		}
+	}
+	return changed
 }
 
 // rounderPauses makes the pauses of clients shorter and rounder: first all together, then those of each client, then
 // each one.
 func (s *Shrinking) rounderPauses() bool {
 	helped := false
-	all := func(c *harness.Case, client int, f func(time.Duration) time.Duration) bool {
-		changed := false
-		for i, line := range c.Workload[client] {
-			if pause, rest := harness.CutPause(line); rest != line && f(pause) != pause {
-				c.Workload[client][i] = f(pause).String() + " " + rest
-				changed = true
-			}
-		}
-		return changed
-	}
 	for _, unit := range slices.Concat([]time.Duration{time.Hour}, units) {
-		to := func(d time.Duration) time.Duration { return d.Truncate(unit) }
-		helped = s.tryIfChanged(func(c *harness.Case) bool {
-			changed := false
-			for client := range c.Workload {
-				changed = all(c, client, to) || changed
-			}
-			return changed
-		}) || helped
+		round := func(d time.Duration) time.Duration { return d.Truncate(unit) }
+		helped = s.tryIfChanged(func(c *harness.Case) bool { return movePauses(c.Workload, round) }) || helped
 		for client := range s.Best.Workload {
-			helped = s.tryIfChanged(func(c *harness.Case) bool { return all(c, client, to) }) || helped
+			roundOwn := func(c *harness.Case) bool { return movePauses(c.Workload[client:client+1], round) }
+			helped = s.tryIfChanged(roundOwn) || helped
 		}
 	}
 	for client := range s.Best.Workload {
@@ -133,21 +117,12 @@ func (s *Shrinking) rounderPauses() bool {
 
 // shortenPause shortens the pause before operation i of a client, as long as the case still fails.
 func (s *Shrinking) shortenPause(client, i int) bool {
-	helped := false
-	for !s.over() {
-		pause, rest := harness.CutPause(s.Best.Workload[client][i])
-		var candidates []*harness.Case
-		for _, d := range nemesis.Shorter(pause) {
-			candidates = append(candidates, s.changed(func(c *harness.Case) {
-				c.Workload[client][i] = d.String() + " " + rest
-			}))
-		}
-		if s.firstFailing(candidates) < 0 {
-			return helped
-		}
-		helped = true
+	_, rest := harness.CutPause(s.Best.Workload[client][i])
+	forms := func() []time.Duration {
+		pause, _ := harness.CutPause(s.Best.Workload[client][i])
+		return nemesis.Shorter(pause)
 	}
-	return helped
+	return s.simplify(forms, func(c *harness.Case, d time.Duration) { c.Workload[client][i] = d.String() + " " + rest })
 }
 
 // earlier moves all faults and operations to earlier times, each by the same duration, so that the first one comes

@@ -23,12 +23,10 @@ func (s *Shrinking) plainerWorld() bool {
 	lossless.Loss = 0
 	var candidates []*harness.Case
 	for _, l := range []sim.Link{evenLink, sound, lossless} {
-		if l != link {
-			candidates = append(candidates, s.changed(func(c *harness.Case) { c.Network = l }))
-		}
 		if l == link {
 			break
 		}
+		candidates = append(candidates, s.changed(func(c *harness.Case) { c.Network = l }))
 	}
 	s.firstFailing(candidates)
 	if instant := (sim.DiskProfile{SyncMin: disk.SyncMin, SyncMax: disk.SyncMin}); disk != instant {
@@ -128,18 +126,13 @@ func (s *Shrinking) plainerFaults() bool {
 
 // plainerFault replaces fault i by plainer ones, as long as the case still fails.
 func (s *Shrinking) plainerFault(i int) bool {
-	helped := false
-	for !s.over() && i < len(s.Best.Schedule) {
-		var candidates []*harness.Case
-		for _, e := range s.Best.Schedule[i].Plainer() {
-			candidates = append(candidates, s.changed(func(c *harness.Case) { c.Schedule[i] = e }))
+	forms := func() []nemesis.Entry {
+		if i >= len(s.Best.Schedule) {
+			return nil
 		}
-		if s.firstFailing(candidates) < 0 {
-			break
-		}
-		helped = true
+		return s.Best.Schedule[i].Plainer()
 	}
-	return helped
+	return s.simplify(forms, func(c *harness.Case, e nemesis.Entry) { c.Schedule[i] = e })
 }
 
 // withoutDuration returns "pause n1" for "pause n1 for 2s", and [classify.AsLongAs] puts the duration back. A fault
@@ -218,16 +211,8 @@ func (s *Shrinking) plainerOps() bool {
 	})
 	for client := range s.Best.Workload {
 		for i := range s.Best.Workload[client] {
-			for !s.over() {
-				var candidates []*harness.Case
-				for _, line := range plainer(s.Best.Workload[client][i]) {
-					candidates = append(candidates, s.changed(func(c *harness.Case) { c.Workload[client][i] = line }))
-				}
-				if s.firstFailing(candidates) < 0 {
-					break
-				}
-				helped = true
-			}
+			forms := func() []string { return plainer(s.Best.Workload[client][i]) }
+			helped = s.simplify(forms, func(c *harness.Case, line string) { c.Workload[client][i] = line }) || helped
 		}
 	}
 	return helped
