@@ -25,7 +25,7 @@ func (s *series) followElections(ctx context.Context, own *harness.Report) {
 
 	tried := []*harness.Case{m.of}
 	for _, t := range s.timings(own) {
-		if s.violated || ctx.Err() != nil || m.probes+len(tried) > limit {
+		if s.isOver(ctx) || m.probes+len(tried) > limit {
 			break
 		}
 		moved := m.move(t)
@@ -58,7 +58,7 @@ func (s *series) runAround(ctx context.Context, c *harness.Case, runs int) {
 		ts.aim(v, 0)
 		return v
 	}
-	for n := 0; n < runs && !s.violated && ctx.Err() == nil; n++ {
+	for n := 0; n < runs && !s.isOver(ctx); n++ {
 		around.run(next, uint64(n), runs-n)
 	}
 }

@@ -81,7 +81,6 @@ type Result struct {
 	// HasFormerValues is set if the test no longer has these values.
 	HasFormerValues bool
 
-	violated bool
 	// marks and faults hold the marks that were reached, and the indices of the faults that had an effect, in the saved
 	// run or one of its variants. The original run does not count: it reaches far more than the bug needs.
 	marks  map[string]bool
@@ -136,16 +135,19 @@ func Run(ctx context.Context, c *harness.Case, own *harness.Report, o Options) (
 	}
 	r.missed = stalls.missed()
 
-	if c.Guard.Original != nil && !r.violated && ctx.Err() == nil {
+	if c.Guard.Original != nil && !r.isOver(ctx) {
 		if err := r.runOriginal(ctx, c); err != nil {
 			return nil, fmt.Errorf("the original run: %w", err)
 		}
 	}
-	if r.violated {
+	if r.Violating != nil {
 		return r, nil
 	}
 	return r, ctx.Err()
 }
+
+// isOver reports whether no further run may begin, since one has had a new violation, or ctx has ended.
+func (r *Result) isOver(ctx context.Context) bool { return r.Violating != nil || ctx.Err() != nil }
 
 // OriginalOf returns the failing run of the regression case c before it was shrunk. That is its own run if it was not
 // shrunk.
@@ -203,7 +205,7 @@ const firstWrites = 4
 // the saved run, it also records the marks and the effective faults of the variants.
 func (r *Result) runVariants(ctx context.Context, c *harness.Case, own *harness.Report, isOwnJudged bool) (
 	targets, error) {
-	if r.violated {
+	if r.Violating != nil {
 		return nil, nil
 	}
 	stalls, err := targetsOf(c, own)
@@ -233,7 +235,7 @@ func (r *Result) runVariants(ctx context.Context, c *harness.Case, own *harness.
 		}
 	}
 	for n := range uint64(left * triesPerVariant) {
-		if left == 0 || r.violated || ctx.Err() != nil {
+		if left == 0 || r.isOver(ctx) {
 			break
 		}
 		if s.run(s.variant, n, left) {
@@ -278,7 +280,7 @@ func (s *series) runUntried(ctx context.Context) (runs int) {
 		ts.aim(v, 0)
 		return v
 	}
-	for runs < limit && s.targets.hasUntried() && !s.violated && ctx.Err() == nil {
+	for runs < limit && s.targets.hasUntried() && !s.isOver(ctx) {
 		s.run(aimed, 0, limit-runs)
 		runs++
 	}
@@ -399,7 +401,6 @@ func (r *Result) count(c *harness.Case, report *harness.Report) {
 	case report.Verdict == checker.Invalid:
 		r.Failed = c
 		r.Violating = report
-		r.violated = true
 	case report.Verdict == checker.Unknown && r.Failed == nil:
 		r.Failed = c
 	case report.Verdict == checker.Valid:

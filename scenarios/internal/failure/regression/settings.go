@@ -56,9 +56,9 @@ func (r *Result) runOtherValues(ctx context.Context, c *harness.Case, stalls tar
 			}
 			return s.variant(n-1, ts)
 		}
-		for n := 0; n < runs && !r.violated && ctx.Err() == nil; n++ {
+		for n := 0; n < runs && !r.isOver(ctx); n++ {
 			s.run(next, uint64(n), runs-n)
-			if r.violated {
+			if r.Violating != nil {
 				r.Values = values
 				r.HasFormerValues = s.isFormer
 			}

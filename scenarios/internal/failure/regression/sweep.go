@@ -25,7 +25,7 @@ func (s *series) sweep(ctx context.Context) (runs int, err error) {
 	needed := slices.DeleteFunc(slices.Clone(s.targets), func(t *target) bool { return t.IsTentative })
 	limit := max(variants(s.of)/2, leastAimed)
 	for _, t := range needed[:min(len(needed), maxSwept)] {
-		if s.violated || ctx.Err() != nil {
+		if s.isOver(ctx) {
 			break
 		}
 		changes, err := t.changesIn(s.of)
@@ -36,7 +36,7 @@ func (s *series) sweep(ctx context.Context) (runs int, err error) {
 		forms := t.formsAt(changes)
 		forms = forms[:min(len(forms), limit/min(len(needed), maxSwept))]
 		for n := range forms {
-			if s.violated || ctx.Err() != nil {
+			if s.isOver(ctx) {
 				break
 			}
 			moved := func(i int) *harness.Case {
