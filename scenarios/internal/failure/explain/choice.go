@@ -186,10 +186,7 @@ func (q *inquiry) serversAtFault() []sim.NodeID {
 func (q *inquiry) lastRestarts() (starts []*event) {
 	const maxRestarts = 2
 	for _, n := range q.serversAtFault() {
-		e := q.Happening(q.Last[n])
-		for e != nil && (e.Kind != sim.Start || e.Seq > q.violation.Seq) {
-			e = q.Happening(e.Before)
-		}
+		e := q.lastStepOf(n, func(e *event) bool { return e.Kind == sim.Start && e.Seq <= q.violation.Seq })
 		if e != nil && e.isRestart() && len(starts) < maxRestarts && !slices.Contains(starts, e) {
 			starts = append(starts, e)
 		}

@@ -256,10 +256,7 @@ func (t *causalTrace) addRepliesWithoutCopy(e *event, v *value, writes []*fileWr
 		if n == e.Node || slices.ContainsFunc(writes, isCopy) {
 			continue
 		}
-		last := t.Happening(t.Last[n])
-		for last != nil && last.Seq > e.Seq {
-			last = t.Happening(last.Before)
-		}
+		last := t.lastStepOf(n, func(step *event) bool { return step.Seq <= e.Seq })
 
 		text := ""
 		for _, arrival := range t.arrivals(v, last) {

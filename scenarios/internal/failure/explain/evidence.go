@@ -238,14 +238,9 @@ func (q *inquiry) addCited(fact sim.FactKind, kind changeKind, node sim.NodeID) 
 // addTurn adds the last turning point of a server before the violation, such as a restart. The first election of a run
 // explains nothing.
 func (q *inquiry) addTurn(server sim.NodeID) {
-	for e := q.Happening(q.Last[server]); e != nil; e = q.Happening(e.Before) {
-		if e.Seq >= q.violation.Seq || e.outcomes&didTurn == 0 {
-			continue
-		}
-		if q.lastChange(reignLed, e.Seq, 0).seq != e.Seq || q.lastChange(reignLed, e.Seq-1, 0).seq != 0 {
-			q.add(e.Seq, "")
-		}
-		return
+	e := q.lastStepOf(server, func(e *event) bool { return e.Seq < q.violation.Seq && e.outcomes&didTurn != 0 })
+	if e != nil && (q.lastChange(reignLed, e.Seq, 0).seq != e.Seq || q.lastChange(reignLed, e.Seq-1, 0).seq != 0) {
+		q.add(e.Seq, "")
 	}
 }
 

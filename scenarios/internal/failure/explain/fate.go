@@ -62,10 +62,7 @@ func (f *fate) isUndone() bool {
 // fatesOf returns the fates of v at the event end, on the servers that have had it.
 func (t *causalTrace) fatesOf(v *value, end uint64) (fates []*fate) {
 	for _, n := range slices.Sorted(maps.Keys(t.states)) {
-		last := t.Happening(t.Last[n])
-		for last != nil && last.Seq > end {
-			last = t.Happening(last.Before)
-		}
+		last := t.lastStepOf(n, func(e *event) bool { return e.Seq <= end })
 		if f := t.fateAt(v, last); f.station != 0 {
 			fates = append(fates, f)
 		}
