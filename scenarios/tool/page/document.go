@@ -2,6 +2,7 @@ package page
 
 import (
 	"bytes"
+	"cmp"
 	"crypto/sha256"
 	"embed"
 	"encoding/base64"
@@ -40,23 +41,14 @@ type document struct {
 
 // write writes the document as HTML.
 func (d *document) write(w io.Writer) error {
-	frame, err := web.ReadFile("web/" + d.frame)
-	if err != nil {
-		return err
-	}
-	base, err := web.ReadFile("web/base.css")
-	if err != nil {
-		return err
-	}
-	style, err := web.ReadFile("web/" + d.style)
-	if err != nil {
+	frame, frameErr := web.ReadFile("web/" + d.frame)
+	base, baseErr := web.ReadFile("web/base.css")
+	style, styleErr := web.ReadFile("web/" + d.style)
+	script, err := bundle(d.scripts)
+	if err := cmp.Or(frameErr, baseErr, styleErr, err); err != nil {
 		return err
 	}
 	style = slices.Concat(base, style)
-	script, err := bundle(d.scripts)
-	if err != nil {
-		return err
-	}
 	var support, program string
 	if d.engine != nil {
 		support = string(d.engine.Support)

@@ -2,6 +2,7 @@ package wholefile
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"math/rand/v2"
@@ -51,9 +52,7 @@ func (w writer) gone() bool {
 func writeBeside(name string, data []byte, mode os.FileMode) (string, error) {
 	dir, base := filepath.Split(name)
 	removeLeftovers(dir)
-	if len(base) > maxTempStem {
-		base = base[:maxTempStem]
-	}
+	base = base[:min(len(base), maxTempStem)]
 	temp := fmt.Sprintf("%s%s%s%s%s-%d%s", dir, tempPrefix, base, tempMark, self, written.Add(1), tempSuffix)
 	f, err := os.OpenFile(temp, os.O_WRONLY|os.O_CREATE|os.O_EXCL, mode)
 	if err != nil {
@@ -72,13 +71,7 @@ func writeBeside(name string, data []byte, mode os.FileMode) (string, error) {
 
 // removeLeftovers removes the temporary files in a directory whose processes have ended.
 func removeLeftovers(dir string) {
-	if dir == "" {
-		dir = "."
-	}
-	entries, err := os.ReadDir(dir)
-	if err != nil {
-		return // the write that follows says so
-	}
+	entries, _ := os.ReadDir(cmp.Or(dir, ".")) // the write that follows reports the error
 	for _, e := range entries {
 		if w, ok := writerOf(e.Name()); ok && w.gone() {
 			os.Remove(filepath.Join(dir, e.Name()))

@@ -4,6 +4,7 @@ import (
 	"flag"
 	"fmt"
 	"os"
+	"path"
 	"runtime"
 	"runtime/debug"
 	"strconv"
@@ -20,10 +21,7 @@ func CallingPackage() string {
 	var pcs [8]uintptr
 	frames := runtime.CallersFrames(pcs[:runtime.Callers(3, pcs[:])])
 	f, _ := frames.Next()
-	dir, name := "", f.Function
-	if i := strings.LastIndexByte(name, '/'); i >= 0 {
-		dir, name = name[:i+1], name[i+1:]
-	}
+	dir, name := path.Split(f.Function)
 	name, _, _ = strings.Cut(name, ".")
 	return dir + strings.TrimSuffix(name, "_test")
 }
