@@ -2,6 +2,7 @@ package steps_test
 
 import (
 	"errors"
+	"flag"
 	"fmt"
 	"os"
 	"slices"
@@ -86,6 +87,12 @@ func TestAScriptKeepsTheFullWait(t *testing.T) {
 
 func TestCheckBeginsWithTheFullWait(t *testing.T) {
 	t.Setenv("SCHISM_RUNS", "24") // one in eight has the full wait
+
+	// Check makes at least that many runs, but would repeat their seeds up to rapid's number of checks.
+	checks := flag.Lookup("rapid.checks").Value
+	defer checks.Set(checks.String())
+	checks.Set("1")
+
 	s, areFull := recordingWaits(scenarios.Must("raft/kv/calm"))
 	isFirst := true
 	steps.Check(t, s, func(_ *rapid.T, c *steps.Cluster) {
@@ -95,7 +102,7 @@ func TestCheckBeginsWithTheFullWait(t *testing.T) {
 		isFirst = false
 		isolateTheLeader(c)
 	}, scenarios.WithSeeds(scenarios.Seeds{First: 1, Last: 1000}))
-	if !(*areFull)[0] || len(*areFull) > 8 && !slices.Contains(*areFull, false) {
+	if !(*areFull)[0] || !slices.Contains(*areFull, false) {
 		t.Errorf("got %v", *areFull)
 	}
 }
