@@ -230,12 +230,10 @@ func (c *Coverage) Count(s *Scenario, hits []Hit) {
 	}
 }
 
-// Table removes the kinds of faults that did not occur, sorts the others by name, and returns c. Before, the order
-// depends on which worker was first. Table also removes the columns of shared states in which no run was, unless a
-// system of the given scenarios declares them: a system without a leader has no elections. Table is exported for
-// schism's own packages only.
+// Table sorts the kinds of faults by name, and returns c. It removes the columns of shared states in which no run was,
+// unless a system of the given scenarios declares them: a system without a leader has no elections. Table is exported
+// for schism's own packages only.
 func (c *Coverage) Table(all []*Scenario) *Coverage {
-	c.Rows = slices.DeleteFunc(c.Rows, func(r CoverageRow) bool { return r.Times == 0 })
 	met := func(state int) bool {
 		return slices.ContainsFunc(c.Rows, func(r CoverageRow) bool { return r.In[state] > 0 })
 	}

@@ -382,7 +382,8 @@ func (s *Shrinking) LowerRevisions() bool {
 			c.Leave(i)
 			named = lowerRevisions(c, 1)
 		})
-		if named && s.firstFailing([]*harness.Case{c}) >= 0 { // otherwise only the removed one has named a revision
+		// named is false if only the removed operation has named a revision.
+		if named && s.firstFailing([]*harness.Case{c}) >= 0 {
 			helped = true
 		} else {
 			i++
