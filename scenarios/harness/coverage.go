@@ -166,6 +166,46 @@ func FaultKind(text string) string {
 	return words[0]
 }
 
+// FaultKinds numbers the kinds of faults in the order in which they first occur. It is exported for schism's own
+// packages only.
+type FaultKinds struct {
+	names  []string
+	number map[string]uint16
+}
+
+// PackedHit is a [Hit] in 4 bytes, since a hunt keeps very many of them. It is exported for schism's own packages only.
+type PackedHit struct {
+	// kind is the number of the kind of the fault, plus missedBit if the fault met nothing.
+	kind uint16
+	in   stateSet
+}
+
+const missedBit = 1 << 15
+
+// Pack returns hits in their packed form, nil if there are none.
+func (k *FaultKinds) Pack(hits []Hit) []PackedHit {
+	if len(hits) == 0 {
+		return nil
+	}
+	packed := make([]PackedHit, len(hits))
+	for i, h := range hits {
+		n, ok := k.number[h.Fault]
+		if !ok {
+			if k.number == nil {
+				k.number = make(map[string]uint16)
+			}
+			n = uint16(len(k.names))
+			k.number[h.Fault] = n
+			k.names = append(k.names, h.Fault)
+		}
+		if h.Missed != "" {
+			n |= missedBit
+		}
+		packed[i] = PackedHit{n, h.in}
+	}
+	return packed
+}
+
 // Coverage counts, for each kind of fault and each state of the system, how often the fault hit the system in that
 // state.
 type Coverage struct {
@@ -200,22 +240,20 @@ func NewCoverage(all []*Scenario) Coverage {
 	return c
 }
 
-// Count adds the hits of one run of s. It is exported for schism's own packages only.
-func (c *Coverage) Count(s *Scenario, hits []Hit) {
+// Count adds the hits of one run of s. Row i is that of the kind with the number i in k, until Table sorts the rows.
+// Count is exported for schism's own packages only.
+func (c *Coverage) Count(k *FaultKinds, s *Scenario, hits []PackedHit) {
+	for _, name := range k.names[len(c.Rows):] {
+		c.Rows = append(c.Rows, CoverageRow{Fault: name, In: make([]int, len(c.States))})
+	}
 	if len(hits) == 0 {
 		return
 	}
 	columns := s.columns()
 	for _, h := range hits {
-		at := slices.IndexFunc(c.Rows, func(r CoverageRow) bool { return r.Fault == h.Fault })
-		if at < 0 {
-			at = len(c.Rows)
-			c.Rows = append(c.Rows, CoverageRow{Fault: h.Fault, In: make([]int, len(c.States))})
-		}
-
-		row := &c.Rows[at]
+		row := &c.Rows[h.kind&^missedBit]
 		row.Times++
-		if h.Missed == "" {
+		if h.kind&missedBit == 0 {
 			row.Met++
 		}
 		for i, name := range columns {
@@ -230,10 +268,12 @@ func (c *Coverage) Count(s *Scenario, hits []Hit) {
 	}
 }
 
-// Table sorts the kinds of faults by name, and returns c. It removes the columns of shared states in which no run was,
-// unless a system of the given scenarios declares them: a system without a leader has no elections. Table is exported
-// for schism's own packages only.
+// Table removes the kinds of faults that did not occur, sorts the others by name, and returns c. Before, the order
+// depends on which worker was first. Table also removes the columns of shared states in which no run was, unless a
+// system of the given scenarios declares them: a system without a leader has no elections. Table is exported for
+// schism's own packages only.
 func (c *Coverage) Table(all []*Scenario) *Coverage {
+	c.Rows = slices.DeleteFunc(c.Rows, func(r CoverageRow) bool { return r.Times == 0 })
 	met := func(state int) bool {
 		return slices.ContainsFunc(c.Rows, func(r CoverageRow) bool { return r.In[state] > 0 })
 	}

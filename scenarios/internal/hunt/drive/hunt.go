@@ -363,9 +363,9 @@ func warnOnce(w io.Writer, text string) {
 type scenarioRun struct {
 	// name is the inflight.Run.Name of the run.
 	name string
-	// report is kept only until the hunt has decided on the run, unless it fails a Go test. Its hits stay longer.
+	// report is kept only until the hunt has decided on the run, unless it fails a Go test. Its hits are packed then.
 	report  *harness.Report
-	hits    []harness.Hit
+	hits    []harness.PackedHit
 	finding *huntreport.Finding
 	sum     *huntreport.HuntSummary
 	code    *cover.Profile

@@ -35,6 +35,7 @@ type huntTotals struct {
 
 	findings     []huntreport.Finding
 	eventsPerRun []float64
+	kinds        harness.FaultKinds
 	covered      harness.Coverage
 	code         huntreport.CodeCoverage
 }
@@ -91,7 +92,7 @@ func (t *huntTotals) decide(result *hunt.Result[*scenarioRun]) hunt.Decision {
 	r := result.Value.report
 	t.hasAborted = t.hasAborted || isAborted(r)
 	run := result.Value
-	run.hits = r.Hits
+	run.hits = t.kinds.Pack(r.Hits)
 	if t.o.test != nil && run.finding != nil && !run.finding.Known {
 		return hunt.EndHunt
 	}
@@ -130,7 +131,7 @@ func (t *huntTotals) count(index int, result *hunt.Result[*scenarioRun]) {
 		t.o.netTimes[harness.KeyOf(t.all[index])] += run.spent
 	}
 	t.eventsPerRun = append(t.eventsPerRun, float64(run.sum.Events))
-	t.covered.Count(t.all[index], run.hits)
+	t.covered.Count(&t.kinds, t.all[index], run.hits)
 	huntreport.AddProfile(&t.code, run.code)
 	t.o.steering.count(run)
 	if run.finding != nil && !run.isPresumed {
