@@ -19,11 +19,13 @@ const membersSetting = "members"
 // AimAtVoters makes the roles in faults go by the voters, for a system that has been given its first members.
 func (q requests) AimAtVoters() { q.run.hasMemberList = true }
 
-// aimAtVoters applies AimAtVoters to the world of the run. It also applies if a user changes or forces the membership,
-// since "follower" could otherwise mean a learner, or a server that has been removed.
+// aimAtVoters applies AimAtVoters to the world of the run. It also applies to a user's faults if the membership can
+// change, since "follower" could otherwise mean a learner, and "minority" two of three voters. Drawn faults are meant
+// to hit the servers without a vote too.
 func (h *host) aimAtVoters(config *sim.Config) {
-	mayHaveNonVoters := h.Run.hasMemberList || h.forces || h.Run.needs.Has(calls.Members)
-	if mayHaveNonVoters && h.system.Protocol.Deployment.Forced != nil {
+	canChange := h.forces || h.Run.needs.Has(calls.Members) || h.system.Members != nil
+	goesByVoters := h.Run.hasMemberList || config.AsWritten && canChange
+	if goesByVoters && h.system.Protocol.Deployment.Forced != nil {
 		config.Voters = h.voters
 		config.Minority = h.minorityOfVoters
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"schism/checker"
 	"schism/raft/kvapi"
@@ -121,6 +122,28 @@ func TestNewcomerVotesOnlyAfterTheRemovalOfItsPredecessor(t *testing.T) {
 func TestRolesFollowAChangedMembership(t *testing.T) {
 	const script = "2s call member-remove node n1; 5s call member-remove node n2; 9s crash follower for 1s"
 	checkOnBoth(t, 3, []outcome{{"removed servers", 5, script, scenarios.Clean, `for 1s \(n[345]\)`}})
+}
+
+// These scenarios begin with servers that have no vote.
+func TestRolesGoByTheVotersOfAScenario(t *testing.T) {
+	for _, name := range []string{"etcd/member-replace", "zab/zk/reconfig"} {
+		t.Run(name, func(t *testing.T) {
+			s := scenarios.Must(name)
+			for seed := range uint64(6) {
+				r := s.WithFaults("2s crash minority for 9s; 5s call put x 1").Run(seed, scenarios.Options{Story: true})
+				if r.History[0].Outcome != sim.OK {
+					t.Errorf("seed %d loses its quorum:\n%s", seed, r.Story())
+				}
+			}
+
+			// Otherwise the forced list would change the meaning of the first step.
+			steps := []stepLine{{2 * time.Second, "crash majority"}, {time.Second, "crash all"},
+				{time.Second, "restart n1 with members=n1"}}
+			if _, _, err := judgeSteps(s, 1, false, steps); err != nil {
+				t.Error(err)
+			}
+		})
+	}
 }
 
 func hasMissedDeadline(r *scenarios.Report) bool {
