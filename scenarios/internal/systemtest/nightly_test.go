@@ -5,7 +5,6 @@ package systemtest
 import "schism/scenarios"
 
 func init() {
-	*scriptRuns = 5000
 	*procedureCount = 10_000
 	*savedProcedures = 200
 	drawnSchedules = 100
@@ -13,7 +12,6 @@ func init() {
 	observedScenarios = scenarios.All
 }
 
-var _ = TestScripts
 var _ = TestCorrectProceduresAreValid
 var _ = TestSavedProceduresPass
 var _ = TestAContinuedRunIsThatOfItsCase
