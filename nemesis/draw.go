@@ -1,6 +1,7 @@
 package nemesis
 
 import (
+	"slices"
 	"time"
 
 	"schism/sim"
@@ -97,7 +98,7 @@ func (d draw) some(nodes []sim.NodeID, most int) []sim.NodeID {
 	most = min(most, len(nodes))
 	least := min(1, most)
 	picked := d.shuffled(nodes)[:least+d.index(most-least+1)]
-	return without(nodes, without(nodes, picked))
+	return slices.DeleteFunc(slices.Clone(nodes), func(n sim.NodeID) bool { return !slices.Contains(picked, n) })
 }
 
 // one returns the target that means one of the nodes.
