@@ -8,21 +8,22 @@ const retryDelay = time.Second
 // connection holds the additional state of a channel that [Host.Connect] has opened.
 type connection struct {
 	tcp bool
-	// ports and reset are indexed by the ends of the channel.
-	ports [2]uint16
+	// port is the one that was dialed.
+	port uint16
+	// reset is indexed by the ends of the channel.
 	reset [2]bool
 }
 
 // Connect is [Effects.Dial] with the rules of TCP. The other node refuses unless it listens on the port. There is no
 // timeout: the attempt lasts until it is answered or the channel is closed. Items for a node without power are
 // repeated until it is back. Connect returns 0 if there is no such other node.
-func (h Host) Connect(to NodeID, fromPort, toPort uint16) ChanID {
+func (h Host) Connect(to NodeID, port uint16) ChanID {
 	w, place := h.w, h.w.at(to)
 	if place < 0 || to == h.n.id {
 		return 0
 	}
 	id := w.newChannel(h.n, place, 0)
-	w.channels[id-1].connection = connection{tcp: true, ports: [2]uint16{fromPort, toPort}}
+	w.channels[id-1].connection = connection{tcp: true, port: port}
 	w.enqueue(&w.channels[id-1], 0, item{kind: itemDial, by: uint32(w.result.Events)})
 	return id
 }
@@ -91,5 +92,5 @@ func (c *channel) repeats(head *item, l *link, n *process) bool {
 
 // refuses reports whether n, which runs, refuses the connection c.
 func (c *channel) refuses(n *process) bool {
-	return c.tcp && (n.external == nil || !n.external.Listens(c.ports[1]))
+	return c.tcp && (n.external == nil || !n.external.Listens(c.port))
 }

@@ -85,7 +85,7 @@ func (b *base) ends(id sim.ChanID) (own, other *channelEnd) {
 // dial opens a channel. It returns 0 if the destination does not exist.
 func (b *base) dial(route wire.Route) sim.ChanID {
 	b.contact(nodeOf(route.To))
-	id := b.host.Connect(nodeOf(route.To), route.From.Port(), route.To.Port())
+	id := b.host.Connect(nodeOf(route.To), route.To.Port())
 	if b.run.channels == nil {
 		b.run.channels = map[sim.ChanID]*channel{}
 	}
