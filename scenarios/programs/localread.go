@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"schism/checker"
 	"schism/checker/model"
 	"schism/scenarios/harness"
 	"schism/scenarios/programs/internal/node"
@@ -54,7 +55,7 @@ func (b *blueprint) comparison() *node.Comparison {
 	if l == nil {
 		return nil
 	}
-	c := &node.Comparison{Requests: l.requests, State: l.state,
+	c := &node.Comparison{Requests: l.requests, State: l.state, HasKey: l.hasKey(),
 		Includes: func(id sim.NodeID) bool { return cmp.Or(b.nodes[id], b.server).Package == b.server.Package }}
 	if _, speaksHTTP := b.clients.(*httpClients); l.isHTTP && !speaksHTTP {
 		c.HTTP = &httpClients{}
@@ -112,4 +113,34 @@ func withComparison[I, O any](setUp func(*harness.Run, *harness.ServiceOf[I, O])
 		}
 		y.Judge = harness.PromisesOf(r).AddReports(y.Judge, c.Reports)
 	}
+}
+
+// localReadProblem describes a Cluster.LocalRead that shows no state of a server, or returns "".
+func (t *trial) localReadProblem() string {
+	for _, j := range t.report.Judgements {
+		switch {
+		case j.Title != node.ComparisonTitle:
+		case j.Verdict == checker.Invalid && j.Check != checker.ConvergenceCheck:
+			return "Check Cluster.LocalRead: " + j.Reason
+		case j.Verdict == checker.Valid && !t.HasLocalValue && leavesValue(t.report.History):
+			return fmt.Sprintf("Check Cluster.LocalRead: %s shows no value for any key, although the clients have "+
+				"written some", t.localRead.sent)
+		}
+	}
+	return ""
+}
+
+// leavesValue reports whether some key has been written after all operations that may have emptied it.
+func leavesValue(history []sim.Op) bool {
+	emptied := map[string]uint64{}
+	for _, op := range history {
+		if r := requestOf(op.Input, ""); r.Do == "delete" || r.Do == "remove" {
+			emptied[r.Key] = max(emptied[r.Key], op.ReturnSeq)
+		}
+	}
+	return slices.ContainsFunc(history, func(op sim.Op) bool {
+		r := requestOf(op.Input, "")
+		writes := r.Do == "write" || r.Do == "add" || r.Do == "append"
+		return writes && op.Outcome == sim.OK && op.CallSeq > emptied[r.Key]
+	})
 }

@@ -64,6 +64,7 @@ func TestLocalReadsCompareTheServers(t *testing.T) {
 		{"correct", "GET /local/{key} -> Value", "clean", ""},
 		{"drops-writes", "GET /local/{key} -> Value", "convergence", `and n3 with ""`},
 		{"correct", "GET /no/such/hash", "liveness-answer", "n1 shows no state for GET /no/such/hash: 404"},
+		{"not-found", "GET /no/such/hash", "liveness-answer", "n1 shows no state for GET /no/such/hash: 404"},
 	} {
 		c := replicas(tt.mode)
 		c.LocalRead = tt.request
@@ -92,16 +93,28 @@ func TestLocalReadsThatDifferFailACalmRunOfAPlainService(t *testing.T) {
 }
 
 func TestTrialChecksLocalReadsAndThePromise(t *testing.T) {
-	wrongPath, apart := replicas("correct"), replicas("correct")
+	wrongPath, wrongKeys, apart := replicas("correct"), replicas("correct"), replicas("correct")
 	wrongPath.LocalRead = "GET /no/such/hash"
+	wrongKeys.LocalRead = "GET /no/such/{key}"
 	apart.Server.Args = []string{"-id={name}", "-servers={name}"}
 	for want, c := range map[string]programs.Cluster{ // order: the cases are independent
-		"Check Cluster.LocalRead": wrongPath, "Not all servers take part": apart,
+		"Check Cluster.LocalRead": wrongPath, "shows no value for any key": wrongKeys,
+		"Not all servers take part": apart,
 	} {
 		err := scenarios.Table{promising(t, c, "far-behind")}.Try(io.Discard)
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %s", err, want)
 		}
+	}
+}
+
+func TestSweepHasATrialRun(t *testing.T) {
+	apart := replicas("correct")
+	apart.Server.Args = []string{"-id={name}", "-servers={name}"}
+	var warnings strings.Builder
+	err := scenarios.Table{promising(t, apart, "calm").WithFaults("1s..2s crash n1 for 1s")}.Try(&warnings)
+	if err == nil || !strings.Contains(err.Error(), "Not all servers take part") {
+		t.Errorf("got %v, with the warnings %q", err, &warnings)
 	}
 }
 

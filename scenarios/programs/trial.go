@@ -118,16 +118,6 @@ func (b *blueprint) try(s *harness.Scenario) (warnings []string, err error) {
 	}
 }
 
-// localReadProblem describes a Cluster.LocalRead that a server does not answer, or returns "".
-func (t *trial) localReadProblem() string {
-	for _, j := range t.report.Judgements {
-		if j.Title == node.ComparisonTitle && j.Verdict == checker.Invalid && j.Check != checker.ConvergenceCheck {
-			return "Check Cluster.LocalRead: " + j.Reason
-		}
-	}
-	return ""
-}
-
 // problems describes all that does not fit in the start of the servers, or else in the clients.
 func (t *trial) problems() []string {
 	if problem := t.startProblem(); problem != "" {

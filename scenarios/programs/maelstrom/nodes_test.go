@@ -207,7 +207,8 @@ func expectExplanation(t *testing.T, s *scenarios.Scenario, r *scenarios.Report)
 func TestNodeThatDoesNotGossipIsNotCalledStuck(t *testing.T) {
 	test, s := scenarioOf(t, "set:right --workload broadcast --node-count 2 --time-limit 3 --rate 5", nil)
 	r := firstFailure(t, test, s)
-	if detail := r.Violations[0].Detail; !strings.Contains(detail, "not converged") || strings.Contains(detail, "waits") {
+	detail := r.Violations[0].Detail
+	if !strings.Contains(detail, "not converged") || strings.Contains(detail, "waits") {
 		t.Errorf("want a divergence without a wait, got\n%s", r.Failure())
 	}
 	expectExplanation(t, s, r)

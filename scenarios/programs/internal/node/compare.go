@@ -22,6 +22,9 @@ type Comparison struct {
 	Requests func(history []sim.Op) []Command
 	// State returns the part of a reply that must be equal on all servers, or false if the reply shows no state.
 	State func(reply string, outcome sim.Outcome) (state string, ok bool)
+	// HasKey is set if each request is for one key, which may have no value. For any other request, the server's reply
+	// for a missing key shows no state: "404 page not found" is also its reply to a mistyped path.
+	HasKey bool
 	// Includes reports whether a server has the state, as opposed to one that runs another program.
 	Includes func(sim.NodeID) bool
 	// HTTP, if not nil, carries the requests, since the clients do not speak HTTP.
@@ -169,9 +172,14 @@ func (c *comparer) conclude(v sim.View, r *result, out *sim.Effects) {
 	c.current = attempt{server: asked}
 	c.reads = c.reads[1:]
 	state, ok := c.State(cmp.Or(r.reply, outputText(r.output)), r.outcome)
-	if replies := c.clients.node().run.Replies; !ok && replies != nil && r.reply != "" {
-		ok = replies.IsAbsence(r.reply)
+	run := c.clients.node().run
+	if ok && state != "" && run.survey != nil {
+		run.survey.HasLocalValue = true
 	}
+	if !ok && c.HasKey && run.Replies != nil && r.reply != "" {
+		ok = run.Replies.IsAbsence(r.reply)
+	}
+
 	first, isKnown := c.first[request]
 	switch {
 	case r.server != 0 && r.server != asked:

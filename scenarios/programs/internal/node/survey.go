@@ -17,6 +17,8 @@ type Survey struct {
 	Attempts []Attempt
 	// Patience, if not 0, ends the run with [Unreached] if the clients have reached no server for that long.
 	Patience time.Duration
+	// HasLocalValue is set if a server has shown a [Comparison] more than a missing key.
+	HasLocalValue bool
 
 	// ports holds the ports of all listeners. The value is set if other nodes can connect.
 	ports map[uint16]bool
