@@ -37,6 +37,13 @@ func WithLine(s *Scenario, line string) *Scenario {
 	return c
 }
 
+// WithoutRange returns the swept scenario s without its script. It is exported for schism's own packages only.
+func WithoutRange(s *Scenario) *Scenario {
+	c := s.clone()
+	c.changes.Script = nil
+	return c
+}
+
 // PlanSweep makes the base run of a seed, and returns the plan of its sweep. It is exported for schism's own packages
 // only.
 //

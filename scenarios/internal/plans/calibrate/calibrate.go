@@ -46,6 +46,9 @@ func whole(report *harness.Report) (*harness.Report, error) {
 
 // CalmCase returns a case of the system of s without faults, with the default settings.
 func CalmCase(s *harness.Scenario) *harness.Case {
+	if harness.IsSwept(s) { // it has no single runs
+		s = harness.WithoutRange(s)
+	}
 	calm := *s
 	calm.Plan = nemesis.Script(nil)
 	calm.HealAt = 0
