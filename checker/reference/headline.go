@@ -36,7 +36,7 @@ func isAboutHistory(id string) bool {
 // subkindHeadlines maps the subkinds of the checks of histories to their headlines.
 var subkindHeadlines = map[string]string{
 	"unwritten": "An answer showed a value that no successful operation had written",
-	"duplicate": "An element appeared more often than it was written",
+	"duplicate": "An answer showed more than the clients had written",
 	"malformed": "An operation got an answer that it can never have",
 	"total":     "A read showed balances that do not add up",
 	"lost":      "An acknowledged update was lost",

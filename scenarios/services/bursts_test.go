@@ -179,6 +179,10 @@ func TestDivergedServersAreShownWithTheLastUpdates(t *testing.T) {
 		t.Run(test.bug, func(t *testing.T) {
 			r := scenario(gossipers(w, test.bug), "calm").WithFaults(test.calls).Run(1, scenarios.Options{})
 			report := r.Opening(r.Causes())
+			if strings.Contains(report, "older") || strings.Contains(report, " back") {
+				t.Errorf("the report orders concurrent writes:\n%s", report)
+			}
+
 			rest := strings.Join(strings.Fields(report), " ")
 			for _, text := range test.want {
 				var found bool

@@ -176,7 +176,7 @@ func TestWeakChecksGiveNotice(t *testing.T) {
 	})
 	for want, y := range map[string]scenarios.System{
 		"lost updates are not checked at the level convergent": convergent,
-		"the level accepts it":                                 total,
+		"their histories pass with one":                        total,
 		"whether your own Judge reports a lost update":         lenient,
 		"from before their last crash was read after it":       rarelyWrites,
 	} {

@@ -122,7 +122,7 @@ func TestHuntsCountTheElementsThatDequeuesExcuse(t *testing.T) {
 		want, missing string
 	}{
 		{broker{}, "would have shown: 2 of 2", "missing element"},
-		{broker{swallows: true}, "2 missing elements in 2 runs, which dequeues", "the level accepts it"},
+		{broker{swallows: true}, "2 missing elements in 2 runs, which dequeues", "their histories pass with one"},
 		{broker{ignores: true}, "would have shown: 0 of 2", "missing element"},
 	} {
 		s := brokerScenario(services.Workload{Operations: []string{"enqueue", "enqueue", "dequeue"}}, tt.broker)

@@ -53,8 +53,8 @@ func (o *op) changed() bool { return !o.isRead() && o.out != nil && !o.out.No }
 func (f finding) orUnread(p *part) finding {
 	if f.verdict == valid.verdict && slices.ContainsFunc(p.ops, func(o *op) bool { return !o.isRead() }) &&
 		!slices.ContainsFunc(p.ops, (*op).isFinal) {
-		return finding{reason: "the last final reads have no answer for " + objectName(p.ops[0].in.Key) +
-			" from a server that answered to the end"}
+		return finding{reason: "no server has both answered the last final read of " + objectName(p.ops[0].in.Key) +
+			" and kept answering to the end"}
 	}
 	return f
 }

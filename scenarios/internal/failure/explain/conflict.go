@@ -82,6 +82,13 @@ func (q *inquiry) updateBy(op sim.Op, shown []*value) (v *value, isUpdate bool) 
 	return nil, false
 }
 
+// isUnordered reports whether nothing shows that c.older is the older value. The final reads of two servers that have
+// diverged are in the order of the servers, so only the writes can show that.
+func (c *conflict) isUnordered() bool {
+	return c.violation.Subkind == divergedServers && c.older != nil && c.newer != nil &&
+		c.older.write.ReturnSeq > c.newer.write.CallSeq
+}
+
 // isCollection reports whether the update adds to the older values, instead of replacing them.
 func (c *conflict) isCollection() bool {
 	if c.newer == nil {

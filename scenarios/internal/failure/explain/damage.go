@@ -18,6 +18,8 @@ type damage struct {
 	missed *value
 	// isOverwritten is set if a running server has replaced the update by an older state.
 	isOverwritten bool
+	// isUnordered is set if that state is not known to be older; see conflict.isUnordered.
+	isUnordered bool
 	// isErased is set if that state has no value at all.
 	isErased bool
 	// hasUpdates is set if the steps are the updates before the final reads.
@@ -102,6 +104,7 @@ func (c *conflict) addOverwrite(d *damage, last *event) bool {
 	d.steps = append(d.steps, o.step)
 	d.servers = append(d.servers, last.Node)
 	d.isOverwritten = o.isCertain
+	d.isUnordered = c.isUnordered()
 	d.isErased = c.older == nil
 	if o.step.Kind == sim.Start {
 		d.steps = append(d.steps, c.Happening(c.fateAt(c.newer, last).lostAt()))

@@ -171,7 +171,7 @@ func valueOf(text string) *value {
 }
 
 func TestTheLastStationOfAValueIsNamed(t *testing.T) {
-	const restarted = "still had it in log after the restart, "
+	const restarted = "still had it in log after a restart, "
 	for _, tt := range []struct{ operations, want string }{
 		{"write log 1.1", "wrote it to log"},
 		{"write log 1.1; sync log", "wrote it to log and synced it"},

@@ -141,11 +141,11 @@ func (t *trail) describeStation(f *fate, in string) string {
 	case f.station == synced:
 		return "wrote it to " + file + in + " and synced it"
 	case f.station == readBack:
-		return "still had it in " + file + " after the restart, and read that file" + in
+		return "still had it in " + file + " after a restart, and read that file" + in
 	case t.programs.any:
-		return "still had it in " + file + " after the restart, but no read of that file is seen"
+		return "still had it in " + file + " after a restart, but no read of that file is seen"
 	default:
-		return "still had it in " + file + " after the restart"
+		return "still had it in " + file + " after a restart"
 	}
 }
 

@@ -27,7 +27,7 @@ func (q *inquiry) headline() string {
 	}
 	needed := q.neededConditions()
 	switch missed := q.missedWrite(); {
-	case harness.AccountOf(q.report) != nil:
+	case harness.AccountOf(q.report) != nil, q.damage.isUnordered:
 	case q.damage.isOverwritten && q.damage.isErased:
 		text = "A server erased a value that it had stored"
 	case q.damage.isOverwritten:

@@ -35,6 +35,21 @@ func (c *conflict) findOverwrite(last *event) *overwrite {
 	return c.overwriteByMessage(last)
 }
 
+// theOlder and backToOlder name c.older in a remark. They claim an order only if the run shows one.
+func (c *conflict) theOlder() string {
+	if c.isUnordered() {
+		return c.older.String()
+	}
+	return "the older " + c.older.String()
+}
+
+func (c *conflict) backToOlder() string {
+	if c.isUnordered() {
+		return "to " + c.older.String()
+	}
+	return "back to " + c.older.String()
+}
+
 // overwriteInMemory returns the step since which a field that had the newer value has the older one, or none. After a
 // deletion, that is a field that had the older value before.
 func (c *conflict) overwriteInMemory(last *event) *overwrite {
@@ -48,14 +63,14 @@ func (c *conflict) overwriteInMemory(last *event) *overwrite {
 	for _, path := range c.lastMemory(last).older {
 		i := sinceWhen(all, hasOlderAt(path))
 		o := &overwrite{step: all[i].step, stored: c.storedIn(all[:i], path), isCertain: all[i].step.Kind != sim.Start,
-			remark: fmt.Sprintf("this sets %s back to %s", path, c.older)}
+			remark: fmt.Sprintf("this sets %s %s", path, c.backToOlder())}
 		hadOlder := slices.ContainsFunc(all[:i], hasOlderAt(path))
 		switch {
 		case c.newer == nil && hadOlder && o.step.Seq > c.update.CallSeq:
 			return o
 		case o.stored == nil || slices.Contains(all[i].newer, path):
 		case slices.Contains(all[i-1].newer, path):
-			o.remark = fmt.Sprintf("this changes %s from %s back to %s", path, c.newer, c.older)
+			o.remark = fmt.Sprintf("this changes %s from %s %s", path, c.newer, c.backToOlder())
 			return o
 		default:
 			return o
@@ -142,7 +157,7 @@ func (c *conflict) overwriteInFiles(last *event) *overwrite {
 	}
 	o := &overwrite{step: c.Happening(w.head)}
 	o.isCertain = o.step.receives(c.older)
-	o.remark = fmt.Sprintf("this writes the older %s to %s", c.older, shortPath(c.finalName(w)))
+	o.remark = fmt.Sprintf("this writes %s to %s", c.theOlder(), shortPath(c.finalName(w)))
 	if w != ofOlder[0] {
 		o.remark += " again"
 	}
@@ -210,7 +225,7 @@ func (c *conflict) overwriteByMessage(last *event) *overwrite {
 		return nil
 	}
 	return &overwrite{step: step, stored: stored, isCertain: true,
-		remark: fmt.Sprintf("this brings it the older %s after %s", c.older, c.newer)}
+		remark: fmt.Sprintf("this brings it %s after %s", c.theOlder(), c.newer)}
 }
 
 // repetitionBehind returns the step with which the repetition of the older value began, and adds a remark to it. It

@@ -88,7 +88,7 @@ func TestOppositeBugsOfDurabilityGetDifferentReports(t *testing.T) {
 		get    = "c1 3s n1 get x\n"
 		crash  = "2s crash n1\n3s recover\n"
 		tear   = "500ms stall goroutine n1 at records.go:15 pass 1 for 1ms then crash\n6s crash n1\n7s recover\n"
-		stayed = " after the restart, "
+		stayed = " after a restart, "
 	)
 	for _, tt := range []struct {
 		mode, workload, schedule string

@@ -133,10 +133,15 @@ func (c *Cell) Sign() string {
 
 // Heading says what the cells describe.
 func (t *Table) Heading() string {
-	if t.Write == "" {
-		return "the new leader, if the fault begins just before"
+	hasLeader := func(r Row) bool { return slices.ContainsFunc(r.Cells, func(c Cell) bool { return c.Leader != 0 }) }
+	subject := "the result"
+	switch {
+	case t.Write != "":
+		subject = fmt.Sprintf("the fate of %q", t.Write)
+	case slices.ContainsFunc(t.Rows, hasLeader):
+		subject = "the new leader"
 	}
-	return fmt.Sprintf("the fate of %q, if the fault begins just before", t.Write)
+	return subject + ", if the fault begins just before"
 }
 
 // Text returns the lines of the table.

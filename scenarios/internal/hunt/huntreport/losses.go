@@ -250,7 +250,7 @@ func lossReason(c promise.ClassTally) string {
 	case most == unexposed:
 		return rarely + "no update of theirs was acknowledged and then read"
 	case most == c.Accepted:
-		return rarely + "the level accepts it"
+		return rarely + "their histories pass with one"
 	case most == c.Undecided:
 		return "it is not known whether most runs would have shown a lost update, since the judge could not decide that"
 	case most == c.Hidden:

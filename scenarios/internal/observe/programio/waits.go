@@ -124,14 +124,14 @@ func (w Wait) hasEnded() bool { return w.Role == EndedLoop }
 // describeLine describes the waits of several servers at one line.
 func describeLine(waits []Wait) string {
 	example := waits[0]
-	var servers, contacts []string
+	var servers, otherStarts, contacts []string
 	for _, w := range waits {
 		server := w.Server.String()
 		if !w.hasEnded() {
 			server += fmt.Sprintf(" for %d%%", w.Share)
 		}
 		if w.From != example.From {
-			server += " since " + w.From.String()
+			otherStarts = append(otherStarts, fmt.Sprintf("on %s from %s", w.Server, w.From))
 		}
 		servers = append(servers, server)
 		for _, c := range w.Contacts {
@@ -145,6 +145,9 @@ func describeLine(waits []Wait) string {
 		baseline = "an idle run without faults"
 	}
 	period := fmt.Sprintf(" of the time from %s to %s", example.From, example.To)
+	if otherStarts != nil {
+		period += " (" + strings.Join(otherStarts, ", ") + ")"
+	}
 	switch {
 	case example.hasEnded():
 		heading += ", unlike in " + baseline
