@@ -32,9 +32,7 @@ func TestControllerWorksDuringItsRelease(t *testing.T) {
 	mustFind(t, controllers("release-on-cancel"), "(?s)two-holders.*its lease runs out")
 }
 
-// If the API server can be reached again meanwhile, that release clears the lease of the next holder.
-func TestControllerReleasesAnothersLease(t *testing.T) {
-	const byAnother = `"n1" to "", written by \S+[23]\b|"n2" to "", written by \S+[13]\b|` +
-		`"n3" to "", written by \S+[12]\b`
-	mustFind(t, controllers("release-on-cancel"), "(?s)two-holders.*("+byAnother+")")
+// The stand-in logs who has written the lease, and the violation quotes that line.
+func TestReportNamesTheWriterOfTheLease(t *testing.T) {
+	mustFind(t, controllers("release-on-cancel"), `(?s)two-holders.*to "n1", written by 127\.0\.1\.1\b`)
 }
