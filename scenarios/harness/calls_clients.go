@@ -16,8 +16,9 @@ func (*host) LendSeats(y *System, seatFor func(input any) calls.Seat) {
 func (h *host) chooseSeat() {
 	h.seat = nil
 	seatFor := h.system.Protocol.Deployment.seatFor
-	if h.hasCalls && seatFor != nil {
-		h.seat = seatFor(h.clients.zeroInput())
+	p, ok := h.clients.(interface{ zeroInput() any })
+	if h.hasCalls && ok && seatFor != nil {
+		h.seat = seatFor(p.zeroInput())
 	}
 }
 

@@ -47,10 +47,6 @@ type player interface {
 	hasJudge() bool
 	// judge returns the reports of the service on a finished run.
 	judge(history []sim.Op, budget checker.Budget) []checker.Report
-	// zeroInput returns a value of the type of the operations.
-	zeroInput() any
-	// probesIn returns the events at which the prober has called its probes.
-	probesIn(history []sim.Op) []uint64
 }
 
 // Clients describes clients that are machines of your own. O is the type of an operation together with the pause before

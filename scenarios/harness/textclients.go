@@ -1,33 +1,78 @@
 package harness
 
-import "schism/sim"
+import (
+	"time"
 
-// textOp is an operation of [System].Workload. Only the machine of its client can parse it.
-type textOp string
+	"schism/checker"
+	"schism/sim"
+)
 
-func (op textOp) String() string { return string(op) }
+// textClients are the clients of [System].Workload and [System].Client. Each function may be nil.
+type textClients struct {
+	draw    func(c sim.Chooser, id sim.NodeID) []string
+	machine func(id sim.NodeID, servers []sim.NodeID, operations []string) sim.Machine
+}
 
-// textClients returns the clients of y.Workload and y.Client, each of which may be nil. They have no probes and no
-// judge.
-func textClients(y *System) Service {
-	return Clients[textOp, any, any]{
-		Draw: func(ops []textOp, c sim.Chooser, id sim.NodeID) []textOp {
-			if y.Workload == nil {
-				return nil
-			}
-			for _, line := range y.Workload(c, id) {
-				ops = append(ops, textOp(line))
-			}
-			return ops
-		},
-		Parse: func(line string) (textOp, error) { return textOp(line), nil },
-		Machine: func(id sim.NodeID, servers []sim.NodeID, s Script[textOp, any, any]) sim.Machine {
-			var lines []string
-			for _, op := range s.Ops {
-				lines = append(lines, string(op))
-			}
-			return y.Client(id, servers, lines)
-		},
-		Retry: defaultPatience,
+// textPlayer holds their operations in one run.
+type textPlayer struct {
+	textClients
+	work Workload
+}
+
+// check implements Service.
+func (textClients) check() {}
+
+// player implements Service.
+func (t textClients) player(_ player, r *Run) player {
+	return &textPlayer{t, make(Workload, len(r.Clients))}
+}
+
+// pick implements player: there are no recipes.
+func (*textPlayer) pick(sim.Chooser) {}
+
+// draw implements player.
+func (p *textPlayer) draw(c sim.Chooser) {
+	for i := range p.work {
+		if p.textClients.draw != nil {
+			p.work[i] = p.textClients.draw(c, sim.Client(i+1))
+		}
 	}
 }
+
+// workload implements player.
+func (p *textPlayer) workload() Workload { return p.work.Clone() }
+
+// play implements player. It accepts every line, since only the machine of the client can parse its operations.
+func (p *textPlayer) play(w Workload) error {
+	if err := w.checkClients(len(p.work)); err != nil {
+		return err
+	}
+	p.work = append(w.Clone(), make(Workload, len(p.work)-len(w))...)
+	return nil
+}
+
+// plainer implements player.
+func (*textPlayer) plainer(string) []string { return nil }
+
+// probe implements player.
+func (*textPlayer) probe(_, _ sim.Time) bool { return false }
+
+// releaseProbes implements player.
+func (*textPlayer) releaseProbes() {}
+
+// machine implements player.
+func (p *textPlayer) machine(id sim.NodeID, servers []sim.NodeID) sim.Machine {
+	return p.textClients.machine(id, servers, p.work[id.Number()-1])
+}
+
+// isWrite implements player.
+func (*textPlayer) isWrite(any) bool { return false }
+
+// retry implements player.
+func (*textPlayer) retry() time.Duration { return defaultPatience }
+
+// hasJudge implements player.
+func (*textPlayer) hasJudge() bool { return false }
+
+// judge implements player.
+func (*textPlayer) judge([]sim.Op, checker.Budget) []checker.Report { return nil }
