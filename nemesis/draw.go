@@ -120,7 +120,7 @@ func (d draw) powerLoss() sim.PowerLoss {
 	return sim.PowerLoss{Drop: d.percent(10, 100), Tear: d.percent(0, 50), Garbage: d.percent(0, 20)}
 }
 
-// crashLoss draws what a crash leaves of un-synced writes: half of the crashes are losses of power.
+// crashLoss draws the damage of a crash to unsynced writes. Half of the crashes are power losses.
 func (d draw) crashLoss() sim.PowerLoss {
 	if !d.coin() {
 		return sim.PowerLoss{}

@@ -8,10 +8,10 @@ import (
 	"schism/sim/wal"
 )
 
-// Ghost watches a run and checks the invariants, from [ElectionSafety] on, after every step. It remembers what no node
-// can know: every vote ever cast, every leader there was, every entry ever written and what is durable of it, and what
-// was committed when. What it knows of logs, terms and votes it reads from the records that nodes write, not from their
-// memory, and compares the two.
+// Ghost watches a run and checks the invariants, from [ElectionSafety] on, after every step. It records facts that no
+// single node has: all votes, all leaders, all written entries with their durability, and the time of each commit.
+// It reads logs, terms and votes from the records that the nodes write, and compares them with the state in the
+// nodes' memory.
 //
 // It is a [sim.Observer] of worlds whose servers are a [Host]; what is none it ignores. A step that
 // writes nothing, sends nothing and changes nothing costs a few comparisons. One Ghost belongs to one

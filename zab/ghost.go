@@ -4,10 +4,10 @@ import (
 	"schism/sim"
 )
 
-// Ghost watches a run and checks the invariants, from [OneLeaderPerEpoch] on, after every step. It remembers what no
-// server can know: every transaction ever proposed, every leader there was, everything that was ever committed, and
-// what is durable where. What it knows of histories and epochs it reads from what servers write, not from their memory,
-// and compares the two.
+// Ghost watches a run and checks the invariants, from [OneLeaderPerEpoch] on, after every step. It records facts that
+// no single server has: all proposed transactions, all leaders, all commits, and the durable state of each server.
+// It reads histories and epochs from the records that the servers write, and compares them with the state in the
+// servers' memory.
 //
 // It is a [sim.Observer] of worlds whose servers are a [Host]; what is none it ignores. One Ghost belongs to one run at
 // a time; Reset makes it ready for the next.

@@ -430,8 +430,8 @@ func TestPartitionThatOnlyStopsDialsHasAnEffect(t *testing.T) {
 	}
 }
 
-// workAndGaps returns the lines of a hunt's result on its work, on what it has not tested, and on the checks that were
-// off.
+// workAndGaps returns the lines of a hunt's result on its work, its untested faults and claims, and the checks that
+// were off.
 func workAndGaps(r *scenarios.HuntReport) string {
 	result := r.Result(huntreport.ResultOptions{})
 	return strings.Join(slices.Concat(result.Figures, result.NotTested, r.ChecksOff), "\n")
