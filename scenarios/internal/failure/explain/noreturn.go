@@ -240,7 +240,7 @@ func (f *PointOfNoReturn) String() string {
 			f.Point.At, f.Point.Calm.Failed, printable.Count(f.Point.Calm.Runs, "continuation"),
 			printable.Plural(f.Point.Calm.Failed, "fails", "fail"))
 		if f.Event != nil {
-			fmt.Fprintf(&b, "  the last notable event until then: t=%s  %s  %s\n",
+			fmt.Fprintf(&b, "  the last line until then in \"What led to it\": t=%s  %s  %s\n",
 				f.Event.At, f.Event.Who(), f.Event.Words())
 		}
 	}

@@ -28,6 +28,10 @@ type programStep struct {
 	answers uint64
 	// segment is the input, or nil.
 	segment programio.Segment
+	// channel is the connection of the input. fragment has the first bytes that the task has sent back on it, and that
+	// complete no message. An example is a reply of Redis that announces more bytes than it has.
+	channel  sim.ChanID
+	fragment []byte
 	// ops and replies are those of the whole task, if this step is its head. unsynced holds the writes that the
 	// task had not yet synced when it replied.
 	ops      []fileOp
@@ -143,6 +147,7 @@ func (t *causalTrace) recordProgram(e *event, r *sim.Record) {
 		}
 	case sim.Receive:
 		e.program.segment, _ = r.Event.Msg.(programio.Segment)
+		e.program.channel = r.Event.Chan
 		for _, m := range programio.MessagesIn(r.Event.Msg) {
 			l.received[m] = e.Seq
 		}
@@ -169,6 +174,7 @@ func (t *causalTrace) recordProgram(e *event, r *sim.Record) {
 		for _, m := range programio.MessagesIn(f.Msg) {
 			t.recordReply(e, m)
 		}
+		t.eventOr(e, task).program.recordFragment(f)
 	}
 	if lags := e.program.condition.Lags; len(lags) > 0 && len(t.eventOr(e, e.program.head).program.ops) > 0 {
 		l.lagging[e.Node] = laggingTask{e.program.head, e.At.Add(lags[len(lags)-1].Duration)}
@@ -276,6 +282,16 @@ func (t *causalTrace) recordReply(e *event, m *programio.Message) {
 		if w.head == asked {
 			p.unsynced = append(p.unsynced, w)
 		}
+	}
+}
+
+// recordFragment adds to p.fragment the bytes that the effect f of its task sends.
+func (p *programStep) recordFragment(f sim.Effect) {
+	const maxFragment = 60
+	sent, isSegment := f.Msg.(programio.Segment)
+	isRequest := p.segment != nil && len(p.segment.Messages()) > 0
+	if isSegment && isRequest && f.Chan == p.channel && len(sent.Messages()) == 0 {
+		p.fragment = append(p.fragment, sent.Bytes()[:min(len(sent.Bytes()), maxFragment-len(p.fragment))]...)
 	}
 }
 

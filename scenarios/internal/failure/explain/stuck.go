@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/observe/programio"
 	"schism/sim"
 )
 
@@ -146,7 +147,11 @@ func (q *inquiry) deadEnd() *event {
 	if last.program == nil && last.Sends == 0 {
 		last.remark("it sends nothing")
 	} else if last.program != nil && last.program.replied == 0 && !last.isReply() && len(q.programs.received) > 0 {
-		last.remark("it is not seen to reply")
+		if sent := last.program.fragment; len(sent) > 0 && !programio.IsBinary(sent) {
+			last.remark("it begins a reply with %q, and is not seen to complete it", sent)
+		} else {
+			last.remark("it is not seen to reply")
+		}
 	}
 	return last
 }

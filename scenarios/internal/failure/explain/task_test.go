@@ -1,11 +1,13 @@
 package explain
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 
 	"schism/checker"
+	"schism/scenarios/harness"
 	"schism/scenarios/internal/observe/programio"
 	"schism/sim"
 )
@@ -73,6 +75,38 @@ func TestWritesOfAWaitingRequestMakeNoReplyEarly(t *testing.T) {
 	for _, e := range trace.Events[1:3] {
 		if diff := cmp.Diff([]string{"writes and syncs db", "replies OK"}, e.Said); diff != "" {
 			t.Errorf("request %d:\n%s", e.Seq, diff)
+		}
+	}
+}
+
+func TestAStuckClientsIncompleteReplyIsQuoted(t *testing.T) {
+	send := func(channel sim.ChanID, text string) sim.Effect {
+		return sim.Effect{Chan: channel, Msg: rawSegment{data: text}}
+	}
+	const silent = "it is not seen to reply"
+	long := strings.Repeat("x", 50)
+	for _, tt := range []struct {
+		sent []sim.Effect
+		want string
+	}{
+		{nil, silent},
+		{[]sim.Effect{send(2, "to another")}, silent},
+		{[]sim.Effect{send(1, "\x00\x08")}, silent},
+		{[]sim.Effect{send(1, "$5\r\n"), send(1, "1.1\r\n")},
+			`it begins a reply with "$5\r\n1.1\r\n", and is not seen to complete it`},
+		{[]sim.Effect{send(1, long), send(1, long), send(1, long)},
+			`it begins a reply with "` + long + long[:10] + `", and is not seen to complete it`},
+	} {
+		trace := newCausalTrace(words{})
+		e := event{Event: &fact{Seq: 1, Node: sim.Server(1), From: sim.Client(1), Kind: sim.Receive}}
+		request := sim.Event{Kind: sim.Receive, Chan: 1, Msg: fakeSegment{message: new(programio.Message)}}
+		trace.recordProgram(&e, &sim.Record{StepInfo: &sim.StepInfo{Event: &request, Effects: tt.sent}})
+		trace.Events = append(trace.Events, e)
+
+		q := &inquiry{causalTrace: trace, violation: &sim.Violation{ID: "liveness-answer", Seq: 2},
+			subjects: []sim.NodeID{sim.Client(1)}, report: &harness.Report{Result: new(sim.Result)}}
+		if diff := cmp.Diff([]string{tt.want}, q.deadEnd().remarks); diff != "" {
+			t.Error(diff)
 		}
 	}
 }
