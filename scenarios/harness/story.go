@@ -245,8 +245,12 @@ func momentLines(moments []TimelineEvent) string {
 // writeOutcomes writes the number of operations by outcome.
 func (r *Report) writeOutcomes(b *strings.Builder, width int) {
 	ok, failed, unknown := r.Outcomes()
-	fmt.Fprintf(b, "  %-*s %d: %d ok, %d failed, %d unknown\n", width,
-		"operations", ok+failed+unknown, ok, failed, unknown)
+	calls := ok + failed + unknown
+	fmt.Fprintf(b, "  %-*s %d: %d ok, %d failed, %d unknown", width, "operations", calls, ok, failed, unknown)
+	if len(r.History) > calls {
+		fmt.Fprintf(b, "; the history has %d, since each retry counts there", len(r.History))
+	}
+	b.WriteString("\n")
 	if r.NotJudged {
 		fmt.Fprintf(b, "  %-*s not judged: the system has no Judge\n", width, "answers")
 	}

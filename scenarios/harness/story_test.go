@@ -8,6 +8,7 @@ import (
 	"schism/checker"
 	"schism/nemesis"
 	"schism/scenarios/internal/cases/recorded"
+	"schism/scenarios/internal/clients/attempts"
 	"schism/sim"
 )
 
@@ -155,6 +156,20 @@ func TestFullStoryMeasuresStaleReads(t *testing.T) {
 			{Input: versionedAccess(0), Output: tt.second, Outcome: sim.OK, CallSeq: 3, ReturnSeq: 4},
 		}
 		rigMentions(t, fmt.Sprintf("%+v", tt), r.Story(), "stale", tt.want)
+	}
+}
+
+func TestStorySaysWhyTheHistoryHasMoreOperations(t *testing.T) {
+	retried := sim.Op{Client: sim.Client(1), Outcome: sim.Unknown, Output: &attempts.Unknown{IsSuperseded: true}}
+	done := sim.Op{Client: sim.Client(1), Outcome: sim.OK}
+	for want, history := range map[string][]sim.Op{
+		" 2: 2 ok, 0 failed, 0 unknown\n": {done, done},
+		" 2: 2 ok, 0 failed, 0 unknown; the history has 4, since each retry counts there\n": {
+			retried, retried, done, done},
+	} {
+		r := storyReport()
+		r.History = history
+		rigMentions(t, "the story", r.Story(), want, true)
 	}
 }
 
