@@ -69,6 +69,9 @@ type Program struct {
 	// MayExit allows a server to exit at any time; it is then started again after 500 ms. If it keeps exiting within
 	// 2 s, the delay doubles from the ninth exit on, up to 16 s. By default, an exit is a violation unless
 	// it follows SIGTERM, a disk fault, or a line of Log.Exits.
+	//
+	// After the last fault, the exits must still come to an end, since the check of recovery needs a write after the
+	// last restart. Otherwise a run may have no verdict, or the violation liveness-down if the server is down at its end.
 	MayExit bool
 	// StopsWithin is the time that a server may take to exit after SIGTERM, at most ten minutes. A server that takes
 	// longer has the violation hang:shutdown. Time counts only while all nodes are up and no fault is active, and the
