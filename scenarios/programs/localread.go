@@ -3,9 +3,11 @@ package programs
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"net/url"
 	"slices"
 	"strings"
+	"time"
 
 	"schism/checker"
 	"schism/checker/model"
@@ -17,9 +19,9 @@ import (
 
 // localRead is a checked Cluster.LocalRead.
 type localRead struct {
-	// sent is the request, and path leads into its reply.
-	sent, path string
-	isHTTP     bool
+	// text is the field. It consists of the request sent, and the path that leads into its reply.
+	text, sent, path string
+	isHTTP           bool
 }
 
 // checkLocalRead returns the checked form of a request, or nil if it is empty.
@@ -27,7 +29,7 @@ func (b *blueprint) checkLocalRead(text string) (*localRead, error) {
 	if text == "" {
 		return nil, nil
 	}
-	l := new(localRead)
+	l := &localRead{text: text}
 	l.sent, l.path, _ = strings.Cut(text, pathArrow)
 	m := httpRequest.FindStringSubmatch(l.sent)
 	l.isHTTP = m != nil
@@ -55,7 +57,7 @@ func (b *blueprint) comparison() *node.Comparison {
 	if l == nil {
 		return nil
 	}
-	c := &node.Comparison{Requests: l.requests, State: l.state, HasKey: l.hasKey(),
+	c := &node.Comparison{Requests: l.requests, State: l.state,
 		Includes: func(id sim.NodeID) bool { return cmp.Or(b.nodes[id], b.server).Package == b.server.Package }}
 	if _, speaksHTTP := b.clients.(*httpClients); l.isHTTP && !speaksHTTP {
 		c.HTTP = &httpClients{}
@@ -118,29 +120,61 @@ func withComparison[I, O any](setUp func(*harness.Run, *harness.ServiceOf[I, O])
 // localReadProblem describes a Cluster.LocalRead that shows no state of a server, or returns "".
 func (t *trial) localReadProblem() string {
 	for _, j := range t.report.Judgements {
-		switch {
-		case j.Title != node.ComparisonTitle:
-		case j.Verdict == checker.Invalid && j.Check != checker.ConvergenceCheck:
+		if j.Title == node.ComparisonTitle && j.Verdict == checker.Invalid && j.Check != checker.ConvergenceCheck {
 			return "Check Cluster.LocalRead: " + j.Reason
-		case j.Verdict == checker.Valid && !t.HasLocalValue && leavesValue(t.report.History):
-			return fmt.Sprintf("Check Cluster.LocalRead: %s shows no value for any key, although the clients have "+
-				"written some", t.localRead.sent)
 		}
+	}
+	if t.ignoresWrites() {
+		return fmt.Sprintf("Check Cluster.LocalRead: %q shows the same after the clients' writes as in a run without "+
+			"any, so it cannot show a server that has missed one", t.localRead.text)
 	}
 	return ""
 }
 
-// leavesValue reports whether some key has been written after all operations that may have emptied it.
-func leavesValue(history []sim.Op) bool {
-	emptied := map[string]uint64{}
-	for _, op := range history {
-		if r := requestOf(op.Input, ""); r.Do == "delete" || r.Do == "remove" {
-			emptied[r.Key] = max(emptied[r.Key], op.ReturnSeq)
-		}
+// ignoresWrites reports whether the local reads show the same with and without writes. The servers then always agree.
+//
+// A reply alone does not tell. "404" may be that to a mistyped path, but also that of a queue that has been emptied,
+// and "200 welcome" may come from a handler for all unknown paths. So a control run without operations gets the same
+// requests. If it shows the same states, the workload may have removed all that it has added, and a third run decides.
+func (t *trial) ignoresWrites() bool {
+	if t.LocalStates == nil {
+		return false
 	}
-	return slices.ContainsFunc(history, func(op sim.Op) bool {
-		r := requestOf(op.Input, "")
-		writes := r.Do == "write" || r.Do == "add" || r.Do == "append"
-		return writes && op.Outcome == sim.OK && op.CallSeq > emptied[r.Key]
-	})
+	requests := slices.Sorted(maps.Keys(t.LocalStates))
+	showsTheSame := func(workload harness.Workload) (*trial, bool) {
+		c := *t.of
+		c.Workload = workload
+		other, err := t.survey(c, requests...)
+		return other, err == nil && maps.Equal(other.LocalStates, t.LocalStates)
+	}
+	if _, isSame := showsTheSame(make(harness.Workload, len(t.of.Workload))); !isSame {
+		return false
+	}
+
+	filled, isSame := showsTheSame(t.additions())
+	return isSame && slices.ContainsFunc(filled.report.History, func(op sim.Op) bool { return op.Outcome == sim.OK })
+}
+
+// additions returns a workload with those operations of the trial that have added data. The last one of each client
+// comes late, so that a state that follows the writes with a delay, such as a periodic checkpoint, has its time.
+func (t *trial) additions() harness.Workload {
+	workload := make(harness.Workload, len(t.of.Workload))
+	for _, op := range slices.Backward(t.report.History) {
+		if op.Outcome != sim.OK || !addsData(requestOf(op.Input, "")) {
+			continue
+		}
+		lines := &workload[op.Client.Number()-1]
+		var pause time.Duration
+		if len(*lines) == 0 {
+			pause = node.ComparisonWindow
+		}
+		*lines = slices.Insert(*lines, 0, fmt.Sprint(pause, " ", op.Input))
+	}
+	return workload
+}
+
+// addsData reports whether a request leaves data at its key.
+func addsData(r model.Request) bool {
+	return slices.Contains([]string{"write", "add", "append", "enqueue"}, r.Do) ||
+		slices.ContainsFunc(r.Txn, func(a model.Access) bool { return a.Write })
 }

@@ -4,6 +4,7 @@ package programs_test
 
 import (
 	"io"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -64,7 +65,7 @@ func TestLocalReadsCompareTheServers(t *testing.T) {
 		{"correct", "GET /local/{key} -> Value", "clean", ""},
 		{"drops-writes", "GET /local/{key} -> Value", "convergence", `and n3 with ""`},
 		{"correct", "GET /no/such/hash", "liveness-answer", "n1 shows no state for GET /no/such/hash: 404"},
-		{"not-found", "GET /no/such/hash", "liveness-answer", "n1 shows no state for GET /no/such/hash: 404"},
+		{"not-found", "GET /unused", "clean", ""}, // as for an emptied queue; a mistyped path is left to the trial
 	} {
 		c := replicas(tt.mode)
 		c.LocalRead = tt.request
@@ -93,17 +94,40 @@ func TestLocalReadsThatDifferFailACalmRunOfAPlainService(t *testing.T) {
 }
 
 func TestTrialChecksLocalReadsAndThePromise(t *testing.T) {
-	wrongPath, wrongKeys, apart := replicas("correct"), replicas("correct"), replicas("correct")
+	wrongPath, apart := replicas("correct"), replicas("correct")
 	wrongPath.LocalRead = "GET /no/such/hash"
-	wrongKeys.LocalRead = "GET /no/such/{key}"
 	apart.Server.Args = []string{"-id={name}", "-servers={name}"}
 	for want, c := range map[string]programs.Cluster{ // order: the cases are independent
-		"Check Cluster.LocalRead": wrongPath, "shows no value for any key": wrongKeys,
-		"Not all servers take part": apart,
+		"Check Cluster.LocalRead": wrongPath, "Not all servers take part": apart,
 	} {
 		err := scenarios.Table{promising(t, c, "far-behind")}.Try(io.Discard)
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %s", err, want)
+		}
+	}
+}
+
+func TestTrialRefusesLocalReadsThatIgnoreTheWrites(t *testing.T) {
+	for _, tt := range []struct {
+		request   string
+		isRefused bool
+	}{
+		{"GET /no/such/hash", true},
+		{"GET /no/such/{key}", true},
+		{"GET /echo/{key}", true},
+		{"GET /local/{key} -> Vaule", true},
+		{"GET /local/{key} -> Value", false},
+		{"GET /x", false},
+		{"GET /late/{key}", false},
+	} {
+		c := replicas("not-found")
+		c.LocalRead = tt.request
+		s := usual(t, c, "calm")
+		s.Network = sim.Link{}
+		err := scenarios.Table{s}.Try(io.Discard)
+		want := strconv.Quote(tt.request) + " shows the same after the clients' writes"
+		if tt.isRefused != (err != nil) || err != nil && !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: got %v", tt.request, err)
 		}
 	}
 }

@@ -197,16 +197,19 @@ func (b *blueprint) templates() *requestTemplates {
 
 // survey runs a case without the checks that would end it at the first of several mistakes, or wait for a recovery. It
 // returns an error if the system does not accept the case, or if the run was aborted.
-func (b *blueprint) survey(c harness.Case) (*trial, error) {
+//
+// If there are localReads, they replace the requests of Cluster.LocalRead.
+func (b *blueprint) survey(c harness.Case, localReads ...node.Command) (*trial, error) {
 	s := *c.Scenario
 	s.System.SafetyOnly = true
 	c.Scenario = &s
-	return b.observe(&c, harness.Options{Outside: true})
+	return b.observe(&c, harness.Options{Outside: true}, localReads...)
 }
 
 // observe runs a case with the options o, and collects the facts of a trial.
-func (b *blueprint) observe(c *harness.Case, o harness.Options) (*trial, error) {
+func (b *blueprint) observe(c *harness.Case, o harness.Options, localReads ...node.Command) (*trial, error) {
 	t := &trial{blueprint: b, Survey: node.NewSurvey(), of: c}
+	t.LocalReads = localReads
 	t.Patience = timeOfStart(&c.Scenario.System)
 	o.Watch = t.Survey
 	o.Attachments = true

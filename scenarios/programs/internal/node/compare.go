@@ -22,9 +22,6 @@ type Comparison struct {
 	Requests func(history []sim.Op) []Command
 	// State returns the part of a reply that must be equal on all servers, or false if the reply shows no state.
 	State func(reply string, outcome sim.Outcome) (state string, ok bool)
-	// HasKey is set if each request is for one key, which may have no value. For any other request, the server's reply
-	// for a missing key shows no state: "404 page not found" is also its reply to a mistyped path.
-	HasKey bool
 	// Includes reports whether a server has the state, as opposed to one that runs another program.
 	Includes func(sim.NodeID) bool
 	// HTTP, if not nil, carries the requests, since the clients do not speak HTTP.
@@ -141,8 +138,12 @@ func (c *comparer) beginRound(v sim.View, out *sim.Effects) {
 	}
 	c.first = map[Command]localState{}
 	c.answers = 0
+	requests := c.Requests(v.History())
+	if s := c.clients.node().run.survey; s != nil && s.LocalReads != nil {
+		requests = s.LocalReads
+	}
 	var probable []attempt
-	for _, request := range c.Requests(v.History()) {
+	for _, request := range requests {
 		for _, n := range v.Servers() {
 			read := attempt{server: n, op: request, caller: Caller{Client: operatorName}}
 			switch p := processOf(v.Machine(n)); {
@@ -173,10 +174,7 @@ func (c *comparer) conclude(v sim.View, r *result, out *sim.Effects) {
 	c.reads = c.reads[1:]
 	state, ok := c.State(cmp.Or(r.reply, outputText(r.output)), r.outcome)
 	run := c.clients.node().run
-	if ok && state != "" && run.survey != nil {
-		run.survey.HasLocalValue = true
-	}
-	if !ok && c.HasKey && run.Replies != nil && r.reply != "" {
+	if !ok && run.Replies != nil && r.reply != "" {
 		ok = run.Replies.IsAbsence(r.reply)
 	}
 
@@ -195,6 +193,8 @@ func (c *comparer) conclude(v sim.View, r *result, out *sim.Effects) {
 		c.answers++
 		out.SetTimer(timerOperator, 0, 0)
 	default:
+		c.first[request] = localState{asked, state}
+		run.survey.keepStates(c.first)
 		report := checker.Passed(checker.ConvergenceCheck, c.answers+1)
 		report.Title = ComparisonTitle
 		report.Reason = "all servers show the same state"

@@ -17,8 +17,10 @@ type Survey struct {
 	Attempts []Attempt
 	// Patience, if not 0, ends the run with [Unreached] if the clients have reached no server for that long.
 	Patience time.Duration
-	// HasLocalValue is set if a server has shown a [Comparison] more than a missing key.
-	HasLocalValue bool
+	// LocalReads, if not nil, replaces the requests of the run's [Comparison].
+	LocalReads []Command
+	// LocalStates has the state for each request of the comparison. It is nil unless all servers have agreed.
+	LocalStates map[Command]string
 
 	// ports holds the ports of all listeners. The value is set if other nodes can connect.
 	ports map[uint16]bool
@@ -137,6 +139,17 @@ func (s *Survey) add(a Attempt) {
 	s.Attempts = append(s.Attempts, a)
 	if a.Outcome == sim.OK {
 		s.servedAt = a.Ended
+	}
+}
+
+// keepStates records the answers on which all servers have agreed. s may be nil.
+func (s *Survey) keepStates(answers map[Command]localState) {
+	if s == nil {
+		return
+	}
+	s.LocalStates = map[Command]string{}
+	for request, answer := range answers { // order: fills a map
+		s.LocalStates[request] = answer.state
 	}
 }
 
