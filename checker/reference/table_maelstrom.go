@@ -12,7 +12,7 @@ var maelstrom = Group{"Nodes for Maelstrom", []Entry{
 			"with topology_ok within 5 s.",
 		"a reply without in_reply_to; a missing newline; buffered output that is not flushed; a missing handler",
 		"the message that the report quotes, and the node's log"},
-	{"maelstrom-answer", "No request of one type succeeded",
+	{"maelstrom-answer", "Requests of one type did not succeed",
 		"Each type of request must succeed at least once in a run. If the workload has final reads, at least one " +
 			"of them must succeed.",
 		"a handler that does not reply, or replies with other fields than the workload defines; a deadlock; a " +
