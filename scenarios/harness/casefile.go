@@ -22,7 +22,7 @@ const CaseSchema = 3
 
 // Simulator is raised by each change of schism that alters runs. A case records it, to explain why its run differs
 // from the saved one. The number never selects behaviour.
-const Simulator = 3
+const Simulator = 4
 
 // MaxCaseBytes is the size of the longest case that ParseCase reads, in bytes. A case may hold its faults four times:
 // as a script and as a schedule, for its own run and for the original one.

@@ -14,6 +14,7 @@ var runsOfSimulators = map[int]string{
 	1: "a43e412c3d9a90b1",
 	2: "29f711b55996411e",
 	3: "29f711b55996411e", // only runs with sites, changed members or late probes differ
+	4: "29f711b55996411e", // only scripts with roles differ, in scenarios with learners
 }
 
 func TestRunsChangeOnlyWithTheSimulator(t *testing.T) {
