@@ -73,7 +73,7 @@ func (l *localRead) requests(history []sim.Op) (all []node.Command) {
 	var keys []string
 	for _, op := range history {
 		r := requestOf(op.Input, "")
-		keys = append(keys, r.Key)
+		keys = append(keys, r.Key, r.From, r.To)
 		for _, access := range r.Txn {
 			keys = append(keys, access.Key)
 		}
@@ -87,7 +87,7 @@ func (l *localRead) requests(history []sim.Op) (all []node.Command) {
 	return all
 }
 
-// state implements [node.Comparison].State. An empty hash shows nothing, but a key may well have no value.
+// state implements [node.Comparison].State. It may be empty, like that of a drained queue.
 func (l *localRead) state(reply string, outcome sim.Outcome) (string, bool) {
 	if l.isHTTP {
 		status, body, _ := strings.Cut(reply, " ")
@@ -102,7 +102,7 @@ func (l *localRead) state(reply string, outcome sim.Outcome) (string, bool) {
 		return "", false
 	}
 	out, err := request.FromBody(request.Single, model.Request{}, []byte(reply), l.path)
-	return out.Value, err == nil && (out.Value != "" || l.hasKey())
+	return out.Value, err == nil
 }
 
 // withComparison returns a ServiceOf.Setup that calls setUp, which may be nil, and then adds the reports of c to those
@@ -124,35 +124,41 @@ func (t *trial) localReadProblem() string {
 			return "Check Cluster.LocalRead: " + j.Reason
 		}
 	}
-	if t.ignoresWrites() {
-		return fmt.Sprintf("Check Cluster.LocalRead: %q shows the same after the clients' writes as in a run without "+
-			"any, so it cannot show a server that has missed one", t.localRead.text)
-	}
 	return ""
 }
 
-// ignoresWrites reports whether the local reads show the same with and without writes. The servers then always agree.
+// blindReadProblem describes a Cluster.LocalRead that shows the same with and without writes, so that the servers
+// always agree, or returns "". isCertain is false if the workload may just have ended in its initial state.
 //
 // A reply alone does not tell. "404" may be that to a mistyped path, but also that of a queue that has been emptied,
 // and "200 welcome" may come from a handler for all unknown paths. So a control run without operations gets the same
-// requests. If it shows the same states, the workload may have removed all that it has added, and a third run decides.
-func (t *trial) ignoresWrites() bool {
+// requests. If it shows the same states, a third run repeats only the operations that add data.
+func (t *trial) blindReadProblem() (problem string, isCertain bool) {
 	if t.LocalStates == nil {
-		return false
+		return "", false
 	}
-	requests := slices.Sorted(maps.Keys(t.LocalStates))
-	showsTheSame := func(workload harness.Workload) (*trial, bool) {
-		c := *t.of
-		c.Workload = workload
-		other, err := t.survey(c, requests...)
-		return other, err == nil && maps.Equal(other.LocalStates, t.LocalStates)
-	}
-	if _, isSame := showsTheSame(make(harness.Workload, len(t.of.Workload))); !isSame {
-		return false
+	control, err := t.compareAfter(make(harness.Workload, len(t.of.Workload)))
+	if err != nil || !maps.Equal(control.LocalStates, t.LocalStates) {
+		return "", false
 	}
 
-	filled, isSame := showsTheSame(t.additions())
-	return isSame && slices.ContainsFunc(filled.report.History, func(op sim.Op) bool { return op.Outcome == sim.OK })
+	filled, err := t.compareAfter(t.additions())
+	switch {
+	case err != nil || !slices.ContainsFunc(filled.report.History, hasAddedData):
+		return fmt.Sprintf("Check Cluster.LocalRead: %q shows the same after the clients' operations as in a run "+
+			"without any. That is right only if they leave no change", t.localRead.text), false
+	case maps.Equal(filled.LocalStates, t.LocalStates):
+		return fmt.Sprintf("Check Cluster.LocalRead: %q shows the same %v after the clients' writes as in a run "+
+			"without any", t.localRead.text, node.ComparisonWindow), true
+	}
+	return "", false
+}
+
+// compareAfter repeats the local reads of the trial after another workload.
+func (t *trial) compareAfter(workload harness.Workload) (*trial, error) {
+	c := *t.of
+	c.Workload = workload
+	return t.observe(&c, harness.Options{Outside: true}, slices.Sorted(maps.Keys(t.LocalStates))...)
 }
 
 // additions returns a workload with those operations of the trial that have added data. The last one of each client
@@ -160,7 +166,7 @@ func (t *trial) ignoresWrites() bool {
 func (t *trial) additions() harness.Workload {
 	workload := make(harness.Workload, len(t.of.Workload))
 	for _, op := range slices.Backward(t.report.History) {
-		if op.Outcome != sim.OK || !addsData(requestOf(op.Input, "")) {
+		if !hasAddedData(op) {
 			continue
 		}
 		lines := &workload[op.Client.Number()-1]
@@ -173,8 +179,11 @@ func (t *trial) additions() harness.Workload {
 	return workload
 }
 
-// addsData reports whether a request leaves data at its key.
-func addsData(r model.Request) bool {
-	return slices.Contains([]string{"write", "add", "append", "enqueue"}, r.Do) ||
+// hasAddedData reports whether an operation of a built-in model has left data. A user's own operations do not count.
+func hasAddedData(op sim.Op) bool {
+	r := requestOf(op.Input, "")
+	reply, _ := op.Output.(model.Reply)
+	adds := slices.Contains([]string{"write", "cas", "add", "append", "enqueue", "acquire", "transfer"}, r.Do) ||
 		slices.ContainsFunc(r.Txn, func(a model.Access) bool { return a.Write })
+	return adds && op.Outcome == sim.OK && !reply.No
 }

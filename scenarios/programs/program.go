@@ -71,7 +71,7 @@ type Program struct {
 	// it follows SIGTERM, a disk fault, or a line of Log.Exits.
 	//
 	// After the last fault, the exits must still come to an end, since the check of recovery needs a write after the
-	// last restart. Otherwise a run may have no verdict, or the violation liveness-down if the server is down at its end.
+	// last restart. Otherwise a run may have no verdict, or end with liveness-down while the server restarts.
 	MayExit bool
 	// StopsWithin is the time that a server may take to exit after SIGTERM, at most ten minutes. A server that takes
 	// longer has the violation hang:shutdown. Time counts only while all nodes are up and no fault is active, and the

@@ -3,12 +3,15 @@
 package programs_test
 
 import (
+	"errors"
+	"fmt"
 	"io"
 	"strconv"
 	"strings"
 	"testing"
 	"time"
 
+	"schism/checker"
 	"schism/scenarios"
 	"schism/scenarios/programs"
 	"schism/scenarios/services"
@@ -125,11 +128,40 @@ func TestTrialRefusesLocalReadsThatIgnoreTheWrites(t *testing.T) {
 		s := usual(t, c, "calm")
 		s.Network = sim.Link{}
 		err := scenarios.Table{s}.Try(io.Discard)
-		want := strconv.Quote(tt.request) + " shows the same after the clients' writes"
+		want := strconv.Quote(tt.request) + " shows the same 1m0s after the clients' writes"
 		if tt.isRefused != (err != nil) || err != nil && !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v", tt.request, err)
 		}
 	}
+}
+
+// The trial cannot repeat operations that have a text of their own, and must not show the judge its control run.
+func TestTrialWarnsOfLocalReadsThatItCannotExamine(t *testing.T) {
+	service := scenarios.KV(3)
+	parse := service.Parse
+	service.Format = func(op scenarios.KVOp) string { return fmt.Sprint("do ", op) }
+	service.Parse = func(text string) (scenarios.KVOp, error) {
+		op, hasPrefix := strings.CutPrefix(text, "do ")
+		if !hasPrefix {
+			return scenarios.KVOp{}, errors.New("want do")
+		}
+		return parse(op)
+	}
+	service.Judge = func(history []sim.Op, _ checker.Budget) []checker.Report {
+		if len(history) == 0 {
+			t.Error("the judge has got an empty history")
+		}
+		return []checker.Report{checker.Passed("anything", len(history))}
+	}
+
+	c := replicas("correct")
+	c.Clients = programs.HTTP{Port: 8080, Get: "GET /{key}", Put: "PUT /{key} {value}", Service: &service}
+	c.LocalRead = "GET /echo/{key}"
+	var warnings strings.Builder
+	if err := (scenarios.Table{usual(t, c, "calm")}).Try(&warnings); err != nil {
+		t.Fatal(err)
+	}
+	contains(t, warnings.String(), `they\s+leave\s+no\s+change`)
 }
 
 func TestSweepHasATrialRun(t *testing.T) {

@@ -99,6 +99,11 @@ func (b *blueprint) try(s *harness.Scenario) (warnings []string, err error) {
 		return nil, trialError([]string{problem})
 	}
 	problems = slices.Concat(t.raftAlarm(), problems, t.raftGaps(), t.raftSuggestion())
+	if problem, isCertain := t.blindReadProblem(); isCertain {
+		return nil, trialError([]string{problem})
+	} else if problem != "" {
+		problems = append(problems, problem)
+	}
 	if problem := t.takeoverProblem(*c); problem != "" {
 		if b.clients == nil { // otherwise the takeover may need a request
 			return nil, errors.New(problem)
@@ -197,16 +202,15 @@ func (b *blueprint) templates() *requestTemplates {
 
 // survey runs a case without the checks that would end it at the first of several mistakes, or wait for a recovery. It
 // returns an error if the system does not accept the case, or if the run was aborted.
-//
-// If there are localReads, they replace the requests of Cluster.LocalRead.
-func (b *blueprint) survey(c harness.Case, localReads ...node.Command) (*trial, error) {
+func (b *blueprint) survey(c harness.Case) (*trial, error) {
 	s := *c.Scenario
 	s.System.SafetyOnly = true
 	c.Scenario = &s
-	return b.observe(&c, harness.Options{Outside: true}, localReads...)
+	return b.observe(&c, harness.Options{Outside: true})
 }
 
-// observe runs a case with the options o, and collects the facts of a trial.
+// observe runs a case with the options o, and collects the facts of a trial. If there are localReads, they replace the
+// requests of Cluster.LocalRead.
 func (b *blueprint) observe(c *harness.Case, o harness.Options, localReads ...node.Command) (*trial, error) {
 	t := &trial{blueprint: b, Survey: node.NewSurvey(), of: c}
 	t.LocalReads = localReads

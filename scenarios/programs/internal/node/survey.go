@@ -17,7 +17,8 @@ type Survey struct {
 	Attempts []Attempt
 	// Patience, if not 0, ends the run with [Unreached] if the clients have reached no server for that long.
 	Patience time.Duration
-	// LocalReads, if not nil, replaces the requests of the run's [Comparison].
+	// LocalReads, if not nil, replaces the requests of the run's [Comparison]. The run then ends with the comparison,
+	// and is not judged: a user's judge need not expect a history without operations, or without reads.
 	LocalReads []Command
 	// LocalStates has the state for each request of the comparison. It is nil unless all servers have agreed.
 	LocalStates map[Command]string
@@ -79,6 +80,9 @@ func NewSurvey() *Survey {
 func (s *Survey) Observe(v sim.View, st *sim.StepInfo) error {
 	if err := s.awaitContact(v, st); err != nil {
 		return err
+	}
+	if s.LocalReads != nil && s.run != nil && s.run.Comparison.report != nil {
+		return sim.Violatef("compared", "the local reads have ended")
 	}
 	p := processOf(st.Machine)
 	if p == nil {
