@@ -248,7 +248,7 @@ func (r *Report) writeOutcomes(b *strings.Builder, width int) {
 	calls := ok + failed + unknown
 	fmt.Fprintf(b, "  %-*s %d: %d ok, %d failed, %d unknown", width, "operations", calls, ok, failed, unknown)
 	if len(r.History) > calls {
-		fmt.Fprintf(b, "; the history has %d, since each retry counts there", len(r.History))
+		fmt.Fprintf(b, "; the history has %d, with the retries after unknown outcomes", len(r.History))
 	}
 	b.WriteString("\n")
 	if r.NotJudged {

@@ -164,7 +164,7 @@ func TestStorySaysWhyTheHistoryHasMoreOperations(t *testing.T) {
 	done := sim.Op{Client: sim.Client(1), Outcome: sim.OK}
 	for want, history := range map[string][]sim.Op{
 		" 2: 2 ok, 0 failed, 0 unknown\n": {done, done},
-		" 2: 2 ok, 0 failed, 0 unknown; the history has 4, since each retry counts there\n": {
+		" 2: 2 ok, 0 failed, 0 unknown; the history has 4, with the retries after unknown outcomes\n": {
 			retried, retried, done, done},
 	} {
 		r := storyReport()
