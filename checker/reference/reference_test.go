@@ -16,7 +16,9 @@ import (
 var raisers = []string{"Violatef", "fail", "Passed", "terms", "Exclusion"}
 
 // titles are the names of reports that get another ID if they are invalid, or never are.
-var titles = []string{"all done", "liveness", "service", "queue", "reference-tree", "aborted", "unreached"}
+// The last two only end a trial run, and no report shows them.
+var titles = []string{"all done", "liveness", "service", "queue", "reference-tree", "aborted", "unreached",
+	"compared"}
 
 // source collects the IDs in Go files.
 type source struct {
