@@ -72,7 +72,12 @@ func (r *Reader) isWithoutValue(shape string) bool {
 // the words that vary anyway.
 func occurrences(reply string, words []string) (spans []span) {
 	var texts []string
+	mayHaveEscapes := strings.ContainsAny(reply, "\\\ufffd")
 	for _, word := range words {
+		// The words include every value of the key so far, and a short error has none of them.
+		if !mayHaveEscapes && !strings.Contains(reply, word) {
+			continue
+		}
 		if word == "" || writtenValue.MatchString(word) || Of(word) == number {
 			continue
 		}
