@@ -25,6 +25,10 @@ const (
 // slowestTests is the number of tests that an account lists.
 const slowestTests = 20
 
+// unitStage is the stage that builds the standard library. Its CPU time is the unit of the budget, since the ratio to it
+// depends little on the machine.
+const unitStage = "std"
+
 // linters lists the stages that run no tests. Their time outside of Go's tools counts as analysis.
 var linters = []string{"lint", "javascript"}
 
@@ -46,6 +50,8 @@ type account struct {
 	folder fs.FS
 	stages []stageCost
 	tests  []testTime
+	// unit is the total of unitStage, or 0 if the run has none.
+	unit float64
 	// isCompiled holds the IDs of the compiler's jobs so far, and repeated is the time of the jobs that repeat one.
 	isCompiled map[string]bool
 	repeated   float64
@@ -83,9 +89,13 @@ func (a *account) add(stage string) error {
 	)
 
 	rest := max(c.total-c.compiling-c.linking-c.analysis, 0)
-	if slices.Contains(linters, stage) {
+	switch {
+	case stage == unitStage: // it does not go through .ci/tool
+		c.compiling += rest
+		a.unit = c.total
+	case slices.Contains(linters, stage):
 		c.analysis += rest
-	} else {
+	default:
 		c.running = rest
 	}
 	a.stages = append(a.stages, c)
@@ -155,10 +165,10 @@ func (a *account) print(out io.Writer) error {
 	}
 
 	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', tabwriter.AlignRight)
-	fmt.Fprintln(table, "CPU seconds\ttotal\tcompiling\tlinking\tanalysis\trunning\t")
+	fmt.Fprintln(table, "CPU seconds\ttotal\tcompiling\tlinking\tanalysis\trunning\tunits\t")
 	for _, c := range append(a.stages, all) {
-		fmt.Fprintf(table, "%s\t%.0f\t%.0f\t%.0f\t%.0f\t%.0f\t\n", c.name, c.total, c.compiling, c.linking, c.analysis,
-			c.running)
+		fmt.Fprintf(table, "%s\t%.0f\t%.0f\t%.0f\t%.0f\t%.0f\t%s\t\n", c.name, c.total, c.compiling, c.linking,
+			c.analysis, c.running, a.inUnits(c.total))
 	}
 	if err := table.Flush(); err != nil {
 		return err
@@ -176,4 +186,12 @@ func (a *account) print(out io.Writer) error {
 		fmt.Fprintf(out, "%6.1f  %s: %s\n", t.seconds, t.stage, t.name)
 	}
 	return nil
+}
+
+// inUnits returns a CPU time as a multiple of a.unit.
+func (a *account) inUnits(seconds float64) string {
+	if a.unit == 0 {
+		return "-"
+	}
+	return fmt.Sprintf("%.1f", seconds/a.unit)
 }

@@ -22,6 +22,7 @@ func TestAccountDividesTheTimeOfEachStage(t *testing.T) {
 	err := printAccount(&out, folderOf(map[string]string{
 		"lint/total": "50 10\n",
 		"lint/tools": "6.5 0.5 compile x/x p [p.test]\n3,000 0,000 vet - p\n",
+		"std/total":  "35 5\n",
 		"test/total": "90 10\n",
 		"test/tools": "8 0 compile x/x p [p.test]\n1 0 asm - q\n4 1 link y/y p.test\n2 0 vet - p\n",
 		"test/tests": "1.50 p TestQuick\n30.00 p TestSlow\n",
@@ -30,10 +31,11 @@ func TestAccountDividesTheTimeOfEachStage(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	want := `  CPU seconds  total  compiling  linking  analysis  running
-         test    100          9        5         2       84
-         lint     60          7        0        53        0
-          all    160         16        5        55       84
+	want := `  CPU seconds  total  compiling  linking  analysis  running  units
+         test    100          9        5         2       84    2.5
+         lint     60          7        0        53        0    1.5
+          std     40         40        0         0        0    1.0
+          all    200         56        5        55       84    5.0
 Compiling the same package again with the same flags took 8 of these seconds.
 
 The slowest tests, in real seconds on shared cores, summed over parallel subtests:
@@ -65,5 +67,13 @@ func TestAccountShowsALineWithoutTimes(t *testing.T) {
 		if err != nil || !strings.Contains(out.String(), "Not counted: core/tools: "+line) {
 			t.Errorf("%q: got %v, and:\n%s", line, err, &out)
 		}
+	}
+}
+
+func TestAccountWithoutTheStandardLibraryHasNoUnits(t *testing.T) {
+	var out strings.Builder
+	err := printAccount(&out, folderOf(map[string]string{"core/total": "9 1\n"}))
+	if err != nil || strings.Count(out.String(), " 10      -\n") != 2 {
+		t.Errorf("got %v, and:\n%s", err, &out)
 	}
 }
