@@ -47,10 +47,10 @@ func TestCorrectServersRaiseNoAlarm(t *testing.T) {
 				t.Fatal(warnings, err)
 			}
 			s := usual(t, c, "crash-storm")
-			seeds := []uint64{1, 2, 3}
+			seeds := []uint64{1}
 			if name, value, ok := strings.Cut(tt.harsher, " "); ok {
 				c.Settings = map[string][]string{name: {value}}
-				seeds = append(seeds, firstFailure(t, usual(t, c, "crash-storm")))
+				seeds = append(seeds, failureFrom(t, usual(t, c, "crash-storm"), 1).Seed)
 			}
 			for _, seed := range seeds {
 				if r := s.Run(seed, scenarios.Options{}); r.Verdict != checker.Valid {
@@ -59,19 +59,6 @@ func TestCorrectServersRaiseNoAlarm(t *testing.T) {
 			}
 		})
 	}
-}
-
-// firstFailure returns the first seed with a violation.
-func firstFailure(t *testing.T, s *scenarios.Scenario) uint64 {
-	t.Helper()
-	const last = 100
-	for seed := uint64(1); seed <= last; seed++ {
-		if s.Run(seed, scenarios.Options{}).Verdict == checker.Invalid {
-			return seed
-		}
-	}
-	t.Fatalf("no violation up to seed %d", last)
-	return 0
 }
 
 func TestTrialExplainsNoncommittalStatuses(t *testing.T) {

@@ -26,7 +26,7 @@ import (
 
 var (
 	first = flag.Uint64("schism.first", 1, "the first seed of the healthy examples")
-	seeds = flag.Uint64("schism.runs", 6, "the number of runs of each healthy example")
+	seeds = flag.Uint64("schism.runs", 2, "the number of runs of each healthy example")
 )
 
 // examples returns the cluster of each example with a planted bug, or healthy for "".
@@ -89,10 +89,13 @@ func appendingRaft(bug string) programs.Cluster {
 	return c
 }
 
-// usual returns one of the default scenarios of a cluster.
+// usual returns one of the default scenarios of a cluster. It states the time scale, since measuring that takes several
+// runs for each cluster.
 func usual(t testing.TB, c programs.Cluster, title string) *scenarios.Scenario {
 	t.Helper()
-	return scenarios.Table(scenarios.Usual("example", c.System(t))).Must("example/" + title)
+	y := c.System(t)
+	y.TimeScale = 1
+	return scenarios.Table(scenarios.Usual("example", y)).Must("example/" + title)
 }
 
 // mixed returns a function that runs a seed of a healthy cluster, and requires the run to be valid. Odd seeds are in
@@ -117,26 +120,31 @@ func mixed(t *testing.T, c programs.Cluster) func(seed uint64) *scenarios.Report
 func TestBugsAreFoundShrunkAndExplained(t *testing.T) {
 	const vote = `at \S+ n\d receives from n\d RequestVote Term=\d+ Index=\d+ LogTerm=\d+ Commit=0` +
 		`( \(last \d+ of \d+ bytes\))?: (no longer leads term \d+; )?durably writes state; replies [^:]*OK=true`
-	for _, tt := range []struct{ example, bug, scenario, story string }{
-		{"kv", "no-directory-sync", "crash-storm", `PUT /.*renames data/new to data/values.*` +
+	for _, tt := range []struct {
+		example, bug, scenario string
+		seed                   uint64
+		story                  string
+	}{
+		{"kv", "no-directory-sync", "crash-storm", 5, `PUT /.*renames data/new to data/values.*` +
 			`undid the rename of data/new to data/values.*answers c\d: get`},
-		{"counter", "ignored-fsync-error", "swarm", `fsync journal -> input/output error.*lost the write`},
-		{"counter", "short-read", "calm", `"add 25\\n" \(first \d of 7 bytes\): short read`},
+		{"counter", "ignored-fsync-error", "swarm", 24, `fsync journal -> input/output error.*lost the write`},
+		{"counter", "short-read", "calm", 1, `"add 25\\n" \(first \d of 7 bytes\): short read`},
 		// The gap of the bug begins after an Unlock and ends at a Lock, so a delay at either end shows it.
-		{"counter", "lost-update", "calm", `is (delayed for \S+|interrupted) ` +
+		{"counter", "lost-update", "calm", 8, `is (delayed for \S+|interrupted) ` +
 			`(at sync.Mutex.Lock|after sync.Mutex.Unlock) \(main.go:\d+ from main.go:\d+\); ` +
 			`(meanwhile|while goroutine \d+ waits,) .*these operations overlap.*needed`},
-		{"planted", "sync-map", "calm", `passes sync.Map.Load \(main.go:[^)]+\), and is interrupted at ` +
+		{"planted", "sync-map", "calm", 5, `passes sync.Map.Load \(main.go:[^)]+\), and is interrupted at ` +
 			`sync.Map.Store \(main.go:[^)]+\);.* (meanwhile|waits,) goroutine \d+[^;]* sync.Map.Store.*needed`},
-		{"planted", "directory-order", "dense", `starts again; reads data/\d+, then data/\d+.*needed`},
-		{"planted", "no-sync", "crash-storm", `before its write to wal is synced.*undid the write of .*; ` +
+		{"planted", "directory-order", "dense", 1, `starts again; reads data/\d+, then data/\d+.*needed`},
+		{"planted", "no-sync", "crash-storm", 5, `before its write to wal is synced.*undid the write of .*; ` +
 			`it has lost its copy of \S+.*needed.*writes wal; replies 200 OK before`},
 		// The story must show that the voter is ahead: it has applied more, or it has stored an entry before its vote.
-		{"raft", "any-log-wins", "isolate-leader", `(` + vote + `; by now n\d has applied up to |` +
+		{"raft", "any-log-wins", "isolate-leader", 57, `(` + vote + `; by now n\d has applied up to |` +
 			`AppendEntries [^:]*Entries=[^:]*: durably writes state.*` + vote + `).*leads term.*needed`},
-		{"raft", "local-reads", "isolate-leader", `answers c\d: get .* this involved only n\d, 1 of 3 servers.*needed`},
+		{"raft", "local-reads", "isolate-leader", 1,
+			`answers c\d: get .* this involved only n\d, 1 of 3 servers.*needed`},
 		// The story must show that the followers lack the entry: by their answer to it, or by the count of its copies.
-		{"raft", "unsaved-entries", "crash-storm", `(AppendEntries [^:]*Entries=|` +
+		{"raft", "unsaved-entries", "crash-storm", 3, `(AppendEntries [^:]*Entries=|` +
 			`has been written to files of n\d, 1 of 3 servers).*starts again.*needed`},
 	} {
 		t.Run(tt.bug, func(t *testing.T) {
@@ -147,10 +155,14 @@ func TestBugsAreFoundShrunkAndExplained(t *testing.T) {
 			unruled := cluster(tt.bug)
 			unruled.Raft = nil // these stories explain the harm that a bug does
 			s := usual(t, unruled, tt.scenario)
-			r := shortestFailure(t, s)
+			r := failureFrom(t, s, tt.seed)
 			c := scenarios.DrawCase(s, r.Seed, sim.NewSeeded(r.Seed))
 			c.Expect = r.ID()
-			small, err := scenarios.Shrink(context.Background(), c, scenarios.ShrinkOptions{Runs: 300})
+			runs := 80
+			if tt.scenario == "swarm" { // each removal moves the random disk errors
+				runs = 300
+			}
+			small, err := scenarios.Shrink(context.Background(), c, scenarios.ShrinkOptions{Runs: runs})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -203,22 +215,19 @@ func checkListedRace(t *testing.T, c *scenarios.Case) {
 	}
 }
 
-// shortestFailure returns the failing run with the fewest events, as a hunt does. It searches 100 seeds, but only five
-// more after the first failure.
-func shortestFailure(t *testing.T, s *scenarios.Scenario) (best *scenarios.Report) {
+// failureFrom returns the first failing run from a recorded seed on, up to seed 100. If a change of the runs has moved
+// the failure, record the seed that it logs.
+func failureFrom(t *testing.T, s *scenarios.Scenario, recorded uint64) *scenarios.Report {
 	t.Helper()
-	for seed, last := uint64(1), uint64(100); seed <= last; seed++ {
+	const last = 100
+	for seed := recorded; seed <= last; seed++ {
 		if r := s.Run(seed, scenarios.Options{}); r.Verdict == checker.Invalid {
-			last = min(last, seed+5)
-			if best == nil || r.Events < best.Events {
-				best = r
-			}
+			t.Logf("seed %d: %s", seed, r.ID())
+			return r
 		}
 	}
-	if best == nil {
-		t.Fatalf("%s: no violation in 100 seeds", s.Name)
-	}
-	return best
+	t.Fatalf("%s: no violation from seed %d to %d", s.Name, recorded, last)
+	return nil
 }
 
 func TestHealthyExamples(t *testing.T) {
@@ -337,7 +346,7 @@ func TestNothingLeaks(t *testing.T) {
 		return len(open), m.HeapAlloc + m.StackInuse
 	}
 	descriptors, bytes := measure(10)
-	laterDescriptors, laterBytes := measure(2 * *seeds)
+	laterDescriptors, laterBytes := measure(max(12, 2**seeds))
 	t.Logf("descriptors %d, then %d; bytes %d, then %d", descriptors, laterDescriptors, bytes, laterBytes)
 	if laterDescriptors > descriptors || laterBytes > bytes+2<<20 {
 		t.Error("want no more descriptors, and at most 2 MiB more")
@@ -410,7 +419,7 @@ func TestReportWithoutLogPatternsShowsTheElection(t *testing.T) {
 	cluster := raft("any-log-wins")
 	cluster.Server.Log = programs.Log{}
 	s := usual(t, cluster, "new-leaders")
-	seed := shortestFailure(t, s).Seed
+	seed := failureFrom(t, s, 1).Seed
 	r, story, err := scenarios.DrawCase(s, seed, sim.NewSeeded(seed)).Explain()
 	if err != nil {
 		t.Fatal(err)

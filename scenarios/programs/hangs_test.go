@@ -22,6 +22,16 @@ func hanging(bug string) programs.Cluster {
 	return c
 }
 
+// hangingStrictly is hanging without the two long runs in which clients try to learn the replies of a server.
+func hangingStrictly(bug string) programs.Cluster {
+	c := hanging(bug)
+	c.Settings["client.replies"] = []string{"strict"}
+	return c
+}
+
+// hangSeeds is the number of runs of each hang. The build tag nightly raises it.
+var hangSeeds uint64 = 1
+
 // withMarks replaces the places of testdata/hangs and quorum in a text by the marks of their lines, as in "<order>".
 func withMarks(t *testing.T, text string) string {
 	for _, file := range []string{"hangs/main.go", "hangs/primary/primary.go", "quorum/quorum.go"} {
@@ -67,8 +77,8 @@ func TestReportNamesTheRootOfAHang(t *testing.T) {
 		{"pool", "<pool>", `waits to receive at <pool>\n +and no longer receives`},
 	} {
 		t.Run(tt.bug, func(t *testing.T) {
-			s := usual(t, hanging(tt.bug), "calm")
-			for seed := range uint64(2) {
+			s := usual(t, hangingStrictly(tt.bug), "calm")
+			for seed := range hangSeeds {
 				r := s.Run(seed, scenarios.Options{})
 				if r.Verdict != checker.Invalid {
 					t.Fatalf("the run is %v: %v", r.Verdict, r.Judgements)
@@ -92,14 +102,15 @@ func TestIdleAndLeakedGoroutinesFailNoRun(t *testing.T) {
 }
 
 func TestKnownFindingNamesOneHang(t *testing.T) {
-	r := usual(t, hanging("full"), "calm").Run(1, scenarios.Options{})
+	r := usual(t, hangingStrictly("full"), "calm").Run(1, scenarios.Options{})
 	contains(t, r.WayPast(nil), `Source: "main.go: terms <- 1 // line: full"`, `hides every other hang at that line`)
 	contains(t, withMarks(t, r.Headline(nil)), `, with a hang at <full>$`)
 
-	for _, id := range []string{r.ID(), "service-lag", "linearizability"} {
-		known := scenarios.KnownFinding{ID: id, Source: r.Violations[0].Source, Reason: "full"}
-		for _, bug := range []string{"full", "call", "stubborn"} {
-			again := withKnown(usual(t, hanging(bug), "calm"), known).Run(1, scenarios.Options{})
+	for _, bug := range []string{"full", "call", "stubborn"} {
+		s := usual(t, hangingStrictly(bug), "calm")
+		for _, id := range []string{r.ID(), "service-lag", "linearizability"} {
+			known := scenarios.KnownFinding{ID: id, Source: r.Violations[0].Source, Reason: "full"}
+			again := withKnown(s, known).Run(1, scenarios.Options{})
 			if (again.Known != nil) != (bug == "full" && id != "linearizability") {
 				t.Errorf("with a known %s, the bug %s has the finding %v", id, bug, again.Known)
 			}

@@ -7,6 +7,9 @@ import "testing"
 func init() {
 	surveyRuns = manySurveyRuns
 	*variations = 40
+	*serviceRuns = 3
+	hangSeeds = 2
+	claimSeeds = 4
 }
 
 // TestCorrectProgramsInManyRuns repeats the tests that take the flag -schism.runs with more seeds.
@@ -23,4 +26,7 @@ func TestCorrectProgramsInManyRuns(t *testing.T) {
 }
 
 var _ = TestSurveyFindsGuaranteesOfSmallServers
+var _ = TestHealthyServicesPass
+var _ = TestReportNamesTheRootOfAHang
+var _ = TestEachClaimOfAvailabilityWithAWholeProgram
 var _ = TestSafeHabitsOfMessagesRaiseNoAlarmAndHideNoBug

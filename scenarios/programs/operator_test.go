@@ -262,13 +262,15 @@ func TestBugsOfMaintenanceAreFoundShrunkAndExplained(t *testing.T) {
 	for bug, tt := range map[string]struct {
 		cluster func(string) programs.Cluster
 		id      string
+		// The search for the bug begins at this recorded seed.
+		seed uint64
 	}{
-		"deleted-key-returns": {journal, checker.Linearizability},
-		"sequence-reset":      {journalQueue, "position-repeated"},
+		"deleted-key-returns": {journal, checker.Linearizability, 18},
+		"sequence-reset":      {journalQueue, "position-repeated", 71},
 	} {
 		t.Run(bug, func(t *testing.T) {
 			s := usual(t, tt.cluster(bug), "maintenance")
-			seed := uint64(1)
+			seed := tt.seed
 			for ; s.Run(seed, scenarios.Options{}).ID() != tt.id; seed++ {
 				if seed == 200 {
 					t.Fatal("no run has found the bug")

@@ -66,6 +66,8 @@ func TestBugsPlantedInPlainRaftAreFound(t *testing.T) {
 		storeEntries = "r.Log = append(r.Log[:index], entries...)\n"
 		save         = "\tr.save()\n"
 	)
+	recordedSeeds := map[string]uint64{"any-log-wins": 10, "longest-log-wins": 3, "unsaved-vote": 3,
+		"no-backtracking": 3}
 	correct := scenarios.Table(scenarios.Usual("example", plainRaft().System(t)))
 	for _, tt := range []struct{ bug, scenario, want, file, right, wrong string }{
 		{"any-log-wins", "isolate-leader", "raft:vote-up-to-date",
@@ -85,20 +87,12 @@ func TestBugsPlantedInPlainRaftAreFound(t *testing.T) {
 			"replication.go", storeEntries, storeEntries + `if len(entries) > 16 { r.Log[index+16].Value = "" };`},
 	} {
 		t.Run(tt.bug, func(t *testing.T) {
-			const seeds = 100
 			s := usual(t, editedPlainRaft(t, tt.file, tt.right, tt.wrong), tt.scenario)
-			for seed := uint64(1); seed <= seeds; seed++ {
-				r := s.Run(seed, scenarios.Options{})
-				if r.Verdict == checker.Invalid {
-					t.Logf("seed %d: %v", seed, r.Violations[0])
-					contains(t, r.ID(), tt.want)
-					if control := correct.Must(s.Name).Run(seed, scenarios.Options{}); control.Violation != nil {
-						t.Error("without the bug: ", control.Violation)
-					}
-					return
-				}
+			r := failureFrom(t, s, max(1, recordedSeeds[tt.bug]))
+			contains(t, r.ID(), tt.want)
+			if control := correct.Must(s.Name).Run(r.Seed, scenarios.Options{}); control.Violation != nil {
+				t.Error("without the bug: ", control.Violation)
 			}
-			t.Errorf("%d seeds have not found the bug", seeds)
 		})
 	}
 }

@@ -5,6 +5,7 @@ package programs_test
 import (
 	"context"
 	"fmt"
+	"iter"
 	"strings"
 	"testing"
 
@@ -19,8 +20,8 @@ func plantedCluster(mode string) programs.Cluster {
 		Clients: raft("").Clients, Sizes: []int{1}}
 }
 
-// planted returns the runs of a variant of testdata/planted in four default scenarios, for the given number of seeds.
-func planted(t *testing.T, mode string, seeds uint64, settings map[string][]string) func(func(*scenarios.Report) bool) {
+// planted returns the runs of a variant of testdata/planted in four default scenarios, for some seeds.
+func planted(t *testing.T, mode string, from, to uint64, settings map[string][]string) iter.Seq[*scenarios.Report] {
 	c := plantedCluster(mode)
 	c.Settings = settings
 	if mode == "reader-per-message" || mode == "session-by-address" {
@@ -30,9 +31,9 @@ func planted(t *testing.T, mode string, seeds uint64, settings map[string][]stri
 	y.SafetyOnly = c.Sizes[0] > 1 // only n1 answers
 	table := scenarios.Table(scenarios.Usual("planted", y))
 	return func(yield func(*scenarios.Report) bool) {
-		for seed := range seeds {
+		for seed := from; seed <= to; seed++ {
 			for _, name := range []string{"dense", "aimed", "crash-storm", "swarm"} {
-				if !yield(table.Must("planted/"+name).Run(seed+1, scenarios.Options{})) {
+				if !yield(table.Must("planted/"+name).Run(seed, scenarios.Options{})) {
 					return
 				}
 			}
@@ -43,6 +44,7 @@ func planted(t *testing.T, mode string, seeds uint64, settings map[string][]stri
 // Each bug is one that Linux shows. The default settings must find it, and the report must name the behaviour that it
 // needs. With the mildest value of that setting, the same run must pass, so the finding is no other bug.
 func TestBugsThatLinuxShowsAreFound(t *testing.T) {
+	recordedSeeds := map[string]uint64{"fdatasync-for-rename": 4, "failed-sync-refused": 25, "reader-per-message": 2}
 	for _, tt := range []struct{ mode, detail, needs, report string }{
 		{"fdatasync-for-rename", "linearizability", "disk.names any-sync", `"disk.names ext4": as on ext4`},
 		{"failed-sync-refused", "linearizability", "disk.failed-sync dropped", `"disk.failed-sync cached": as on`},
@@ -61,7 +63,7 @@ func TestBugsThatLinuxShowsAreFound(t *testing.T) {
 	} {
 		t.Run(tt.mode, func(t *testing.T) {
 			runs := 0
-			for r := range planted(t, tt.mode, 40, nil) {
+			for r := range planted(t, tt.mode, max(1, recordedSeeds[tt.mode]), 40, nil) {
 				runs++
 				if r.Verdict != checker.Invalid {
 					continue
@@ -70,7 +72,7 @@ func TestBugsThatLinuxShowsAreFound(t *testing.T) {
 				contains(t, fmt.Sprint(r.Violations), tt.detail)
 				contains(t, r.Scenario.Run(r.Seed, scenarios.Options{Story: true}).Story(), tt.report)
 				if name, value, ok := strings.Cut(tt.needs, " "); ok {
-					for mild := range planted(t, tt.mode, r.Seed, map[string][]string{name: {value}}) {
+					for mild := range planted(t, tt.mode, r.Seed, r.Seed, map[string][]string{name: {value}}) {
 						if mild.Verdict != checker.Valid {
 							t.Errorf("with %s: %s seed %d: %v", value, mild.Scenario.Name, mild.Seed, mild.Violations)
 						}
@@ -87,7 +89,7 @@ func TestProgramsThatAreCorrectOnLinuxPass(t *testing.T) {
 	for _, mode := range []string{"log", "files", "mmap-synced", "throughput", "session-by-address", "copy-under-lock",
 		"atomic-add"} {
 		t.Run(mode, func(t *testing.T) {
-			for r := range planted(t, mode, *seeds/6, nil) {
+			for r := range planted(t, mode, 1, max(1, *seeds/6), nil) {
 				if r.Verdict != checker.Valid {
 					t.Errorf("%s seed %d: %v %v", r.Scenario.Name, r.Seed, r.Verdict, r.Violations)
 				}
@@ -101,7 +103,7 @@ func TestPoliciesLetLongChainsOvertake(t *testing.T) {
 	for policy, want := range map[string]bool{"uniform": false, "newest": true, "pct": true} {
 		settings := map[string][]string{"yield": {"0"}, "lag": {"0s"}, "go.scheduler": {policy}}
 		found := false
-		for r := range planted(t, "order-60", 2, settings) {
+		for r := range planted(t, "order-60", 1, 2, settings) {
 			if found = r.Verdict == checker.Invalid && len(r.Stalls) == 0; found {
 				break
 			}
@@ -114,6 +116,7 @@ func TestPoliciesLetLongChainsOvertake(t *testing.T) {
 
 func TestHuntNamesAPollingLoopOnce(t *testing.T) {
 	c := pair(probe("poll-lock"))
+	c.Nodes = map[string]programs.Program{"n2": probe("none")}
 	c.Settings = map[string][]string{"client.replies": {"strict"}}
 	y := c.System(t)
 	y.TimeScale = 1

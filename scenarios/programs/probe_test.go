@@ -212,7 +212,9 @@ func TestFailuresAreViolations(t *testing.T) {
 			if tt.id == "hang:cpu" { // on a slow machine, the others would reach this limit before their own
 				p.Limits.Step = time.Second
 			}
-			r := play(t, pair(p), "")
+			c := pair(p)
+			c.Nodes = map[string]programs.Program{"n2": probe("none")}
+			r := play(t, c, "")
 			contains(t, r.Violation, tt.detail)
 			if r.ID() != tt.id {
 				t.Errorf("got %s, want %s", r.ID(), tt.id)

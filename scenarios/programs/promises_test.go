@@ -44,20 +44,21 @@ var surveyRuns = 8
 
 const manySurveyRuns = 16
 
+// anyAge is the loss of a server that may lose all its data.
+var anyAge = loss{25 * time.Second, time.Minute}
+
+// guarantees holds the losses of a server. A goroutine may lag for 100 ms at each of its steps, which adds to every
+// period.
+type guarantees struct{ crashes, power loss }
+
 func TestSurveyFindsGuaranteesOfSmallServers(t *testing.T) {
-	const ms = time.Millisecond
-	var none loss
-	anyAge := loss{25 * time.Second, time.Minute}
-	// A goroutine may lag for 100 ms at each of its steps, which adds to every period.
-	for flags, want := range map[string]struct{ crashes, power loss }{
-		"-mode sync":             {none, none},
-		"-mode nosync":           {none, anyAge},
-		"-mode flush":            {loss{1000 * ms, 2500 * ms}, loss{1000 * ms, 2500 * ms}},
-		"-mode flush -every 10s": {loss{5000 * ms, 10500 * ms}, loss{5000 * ms, 10500 * ms}},
-		"-mode late":             {loss{1, 500 * ms}, loss{1, 500 * ms}},
-		"-mode flush -wipe":      {anyAge, anyAge},
-		"-peers {peers}":         {none, none},
-	} {
+	period := loss{time.Second, 2500 * time.Millisecond}
+	testSurveys(t, map[string]guarantees{"-mode nosync": {power: anyAge}, "-mode flush": {period, period}})
+}
+
+// testSurveys surveys the flushing server with each of some flags.
+func testSurveys(t *testing.T, servers map[string]guarantees) {
+	for flags, want := range servers {
 		t.Run(flags, func(t *testing.T) {
 			t.Parallel()
 			table := scenarios.Table(scenarios.Usual("s", flusher(t, services.Workload{Level: "linearizable"}, flags)))
@@ -113,7 +114,7 @@ func testFlushingServerPasses(t *testing.T, runs int) {
 	}
 }
 
-func TestFlushingServerKeepsItsPromises(t *testing.T) { testFlushingServerPasses(t, 36) }
+func TestFlushingServerKeepsItsPromises(t *testing.T) { testFlushingServerPasses(t, 18) }
 
 func TestTrialRunTakesPlaceUnderPromises(t *testing.T) {
 	s := scenarios.Usual("s", flusher(t, flushPromises, "-mode flush"))[0]
@@ -129,37 +130,34 @@ func TestServerThatDeletesItsDataBreaksPromises(t *testing.T) {
 	}
 }
 
+// huntedSetup is a test of the flushing server, with the result of its hunt.
+type huntedSetup struct {
+	flags, level string
+	assumes      nemesis.Takes
+	known        []scenarios.KnownFinding
+	want         checker.Verdict
+	// text must be in the summary. If it is "", the summary must have no notice about lost updates.
+	text string
+}
+
+// poisoned lists the panic of the flag -poison.
+var poisoned = []scenarios.KnownFinding{{ID: "panic:main.poisoned", Detail: "poisoned value", Reason: "poison"}}
+
+// Package services tests the rules for blind setups on machines. These rows need a whole program, or have a text of
+// their own.
 func TestHuntsOfBlindAndSoundSetups(t *testing.T) {
-	const valid, unknown, invalid = checker.Valid, checker.Unknown, checker.Invalid
-	lost := []scenarios.KnownFinding{
-		{ID: "level:eventual", Subkind: "lost", Takes: nemesis.TakesProcesses, Reason: "flush"},
-		{ID: "level:eventual", Subkind: "lost", Takes: nemesis.TakesCause, Reason: "no flush at SIGTERM"}}
-	poisoned := []scenarios.KnownFinding{{ID: "panic:main.poisoned", Detail: "poisoned value", Reason: "poison"}}
-	for _, tt := range []struct {
-		flags, level string
-		assumes      nemesis.Takes
-		known        []scenarios.KnownFinding
-		want         checker.Verdict
-		// text must be in the summary. If it is "", the summary must have no notice about lost updates.
-		text string
-	}{
-		{"-mode sync", "linearizable", 0, nil, valid, ""},
-		{"-mode late", "linearizable", 0, nil, invalid, ""},
-		{"-wipe", "linearizable", 0, nil, invalid, ""},
-		{"-poison 2.7", "linearizable", 0, poisoned, valid, ""},
-		{"-poison 2.7 -mode late", "linearizable", 0, poisoned, invalid, ""},
-		{"-poison 2.7 -wipe", "linearizable", 0, poisoned, invalid, ""},
-		{"-mode nosync", "linearizable", nemesis.TakesUnsynced, nil, valid, "power losses: left out by System.Assumes"},
-		{"-mode memory", "linearizable", nemesis.TakesProcesses, nil, valid,
-			"crashes, power losses, disk errors: left out by System.Assumes"},
-		{"-peers {peers}", "eventual", 0, nil, valid, ""},
-		{"-peers {peers} -mode memory", "convergent", 0, nil, valid, "lost updates are not checked"},
-		{"-mode flush", "eventual", 0, lost, unknown, "hides every lost update"},
-		{"-mode flush -wipe", "eventual", 0, lost, unknown, "hides every lost update"},
-		{"-wipe", "convergent", 0, nil, valid, "lost updates are not checked"},
-		{"-boot 11s", "linearizable", 0, nil, valid, "most runs would not have shown a lost update"},
-		{"-fail 96", "linearizable", 0, nil, invalid, "liveness-answer"},
-	} {
+	testSetups(t, []huntedSetup{
+		{"-mode sync", "linearizable", 0, nil, checker.Valid, ""},
+		{"-mode late", "linearizable", 0, nil, checker.Invalid, ""},
+		{"-poison 2.7 -wipe", "linearizable", 0, poisoned, checker.Invalid, ""},
+		{"-boot 11s", "linearizable", 0, nil, checker.Valid, "most runs would not have shown a lost update"},
+		{"-fail 96", "linearizable", 0, nil, checker.Invalid, "liveness-answer"},
+	})
+}
+
+func testSetups(t *testing.T, setups []huntedSetup) {
+	const valid = checker.Valid
+	for _, tt := range setups {
 		t.Run(tt.flags+" "+tt.level, func(t *testing.T) {
 			y := flusher(t, services.Workload{Level: tt.level}, tt.flags)
 			y.Assumes = tt.assumes

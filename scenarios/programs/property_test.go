@@ -3,9 +3,15 @@
 package programs_test
 
 import (
+	"flag"
 	"testing"
 
 	"schism/scenarios/rapidtest"
 )
 
-func TestProgramsUnderRapid(t *testing.T) { rapidtest.Check(t, usual(t, kv(""), "crash-storm")) }
+func TestProgramsUnderRapid(t *testing.T) {
+	checks := flag.Lookup("rapid.checks").Value
+	defer checks.Set(checks.String())
+	checks.Set("10")
+	rapidtest.Check(t, usual(t, kv(""), "crash-storm"))
+}

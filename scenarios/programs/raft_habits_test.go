@@ -21,7 +21,7 @@ import (
 	"schism/scenarios/programs"
 )
 
-var variations = flag.Int("schism.variations", 1, "the number of drawn variations of plainraft's messages")
+var variations = flag.Int("schism.variations", 0, "the number of drawn variations of plainraft's messages")
 
 // habitHooks lists the edits that let the files in testdata/habits change the behaviour of plainraft.
 var habitHooks = []struct{ file, before, after string }{

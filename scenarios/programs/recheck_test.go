@@ -94,7 +94,7 @@ func TestLongRunsShrinkInFewRuns(t *testing.T) {
 	s := usual(t, unloggedRaft("unsaved-entries"), "blackout")
 	failures := 0
 	shrunk := 0
-	for seed := uint64(1); seed <= 12 && failures < 3; seed++ {
+	for seed := uint64(1); seed <= 12 && failures < 3 && shrunk < 2; seed++ {
 		if s.Run(seed, scenarios.Options{}).Verdict != checker.Invalid {
 			continue
 		}

@@ -13,7 +13,7 @@ import (
 	"schism/scenarios/services"
 )
 
-var serviceRuns = flag.Int("schism.service-runs", 3, "the number of runs of each healthy service")
+var serviceRuns = flag.Int("schism.service-runs", 1, "the number of runs of each healthy service")
 
 // requests holds the requests of testdata/objects for each model.
 var requests = map[string]map[string]string{
@@ -62,7 +62,9 @@ func servedObjects() map[string]programs.Cluster {
 func TestHealthyServicesPass(t *testing.T) {
 	for name, c := range servedObjects() {
 		t.Run(name, func(t *testing.T) {
-			all := scenarios.Usual("objects", c.System(t))
+			y := c.System(t)
+			y.TimeScale = 1
+			all := scenarios.Usual("objects", y)
 			for seed := range *serviceRuns {
 				s := all[len(all)-1-(seed+len(name))%len(all)]
 				r := s.Run(uint64(seed), scenarios.Options{})

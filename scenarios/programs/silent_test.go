@@ -122,6 +122,9 @@ func TestStallShowsWhatTheServerKeepsLogging(t *testing.T) {
 	}
 }
 
+// claimSeeds is the number of runs of the correct server with each claim. The build tag nightly raises it.
+var claimSeeds uint64 = 1
+
 // Each claim holds for the correct server, and fails for one that breaks just that.
 func TestEachClaimOfAvailabilityWithAWholeProgram(t *testing.T) {
 	timing := checker.Timing{Election: 2 * time.Second, RoundTrip: 200 * time.Millisecond, Retry: time.Second}
@@ -150,6 +153,7 @@ func TestEachClaimOfAvailabilityWithAWholeProgram(t *testing.T) {
 				c.Settings = map[string][]string{"lag": {"0s"}}
 				y := c.System(t)
 				y.Availability = claim
+				y.TimeScale = 1
 				s := scenarios.Table(scenarios.Usual("example", y)).Must("example/" + tt.scenario)
 				if tt.faults != "" {
 					s = s.WithFaults(tt.faults)
@@ -162,7 +166,7 @@ func TestEachClaimOfAvailabilityWithAWholeProgram(t *testing.T) {
 				return ids
 			}
 
-			if ids := failures(plainRaft(), tt.claim, 4); ids != nil {
+			if ids := failures(plainRaft(), tt.claim, claimSeeds); ids != nil {
 				t.Errorf("the correct server has %v", ids)
 			}
 			wrong, claim := plainRaft(), tt.tight

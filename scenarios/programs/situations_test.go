@@ -13,9 +13,12 @@ import (
 )
 
 func TestSituationsFindTheirBugs(t *testing.T) {
-	for _, tt := range []struct{ bug, scenario string }{
-		{"longest-log-wins", "new-leaders"}, {"early-answer", "blackout"}, {"short-batch", "far-behind"},
-		{"unsaved-vote", "late-votes"},
+	for _, tt := range []struct {
+		bug, scenario string
+		recordedSeed  uint64
+	}{
+		{"longest-log-wins", "new-leaders", 7}, {"early-answer", "blackout", 2}, {"short-batch", "far-behind", 6},
+		{"unsaved-vote", "late-votes", 3},
 	} {
 		t.Run(tt.scenario, func(t *testing.T) {
 			const seeds = 50
@@ -23,7 +26,7 @@ func TestSituationsFindTheirBugs(t *testing.T) {
 				t.Fatalf("without the bug: %s %v", r.Verdict, r.Violations)
 			}
 			s := usual(t, appendingRaft(tt.bug), tt.scenario)
-			for seed := uint64(1); seed <= seeds; seed++ {
+			for seed := tt.recordedSeed; seed <= seeds; seed++ {
 				if r := s.Run(seed, scenarios.Options{}); r.Verdict == checker.Invalid {
 					t.Logf("seed %d: %s", seed, r.ID())
 					return

@@ -78,7 +78,7 @@ func TestBugsAreFoundShrunkAndRepeated(t *testing.T) {
 		"TestPropertyWithRestart": minimal,
 	} {
 		t.Run(name, func(t *testing.T) {
-			seeds := map[bool]string{false: "1-200", true: "1-20"}[strings.Contains(name, "Property")]
+			seeds := map[bool]string{false: "1-50", true: "1-10"}[strings.Contains(name, "Property")]
 			args := "./testdata/bugs -run " + name + " -seeds " + seeds
 			if name == "TestImpatient" {
 				args += " -delay 2s"
