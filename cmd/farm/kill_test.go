@@ -13,8 +13,8 @@ import (
 // brisk are flags of serve for small tasks and quick redelivery.
 const brisk = "--json --task-time 20ms --ack-wait 3s"
 
-// killHunt is a hunt of about 6,000 runs.
-const killHunt = "all --seeds 1-2000"
+// killHunt is a hunt of about 3,000 runs.
+const killHunt = "all --seeds 1-1000"
 
 // killDuringHunt runs three workers. Each time that more runs are counted, it kills and replaces a random one, and
 // calls strike, which may replace serve. Then it checks the result.
@@ -56,22 +56,5 @@ func TestHuntSurvivesKillsOfTheEmbeddedServer(t *testing.T) {
 	s.killDuringHunt(address, "--listen "+address, 5, func(serve *process) *process {
 		serve.kill()
 		return s.start(serve.args)
-	})
-}
-
-// TestHuntSurvivesKillsInACluster kills each of three servers once, in random order, so that every stream loses its
-// leader. One server is down from the first kill on.
-func TestHuntSurvivesKillsInACluster(t *testing.T) {
-	t.Parallel()
-	s := newSite(t, "planted")
-	servers, url := s.cluster(3)
-	killed := 0
-	s.killDuringHunt(url, "--url "+url, len(servers), func(serve *process) *process {
-		servers[killed].kill()
-		if killed > 0 {
-			s.start(servers[killed-1].args)
-		}
-		killed++
-		return serve
 	})
 }

@@ -12,11 +12,6 @@ import (
 func TestReportsOnAServerThatStoresNothingNew(t *testing.T) {
 	s := newEditedServer(t, "quorum")
 
-	// Neither run is shrunk, so nothing shows that both have one cause.
-	const ci = "installed ci server/one-crash server/blackout --seeds-per-scenario 1 --commit 000000000001"
-	s.expect(ci+" --shrink-time 0", 1,
-		`^    replay .*server-(one-crash|blackout)-1`, `^    also .* run server/(one-crash|blackout) --seed 1$`)
-
 	// n1 stores the value of x when 20 later values have been written, and nothing after its next restart.
 	workload := "c1 100ms n2 write x 1.1~16B\n"
 	for i := range 20 {

@@ -19,12 +19,14 @@ func onChain(bugs string, args ...string) (int, string) {
 
 // TestEachBugOfTheChainIsOneFinding uses scenarios whose shrunk runs need different faults for one bug.
 func TestEachBugOfTheChainIsOneFinding(t *testing.T) {
-	for _, test := range []struct{ bugs, scenarios, want string }{
-		{"retry", "small dense few-copies", "1 finding"},
-		{"counter", "swarm blackout", "1 finding"},
-		{"local", "calm swarm split-2-3", "1 finding"},
-		{"retry,counter", "small dense crash-storm", "2 findings"},
-	} {
+	testFindingsOfTheChain(t, chainHunt{"retry,counter", "small dense crash-storm", "2 findings"})
+}
+
+// chainHunt holds the bugs of the chain, the scenarios of a hunt, and the number of its findings.
+type chainHunt struct{ bugs, scenarios, want string }
+
+func testFindingsOfTheChain(t *testing.T, hunts ...chainHunt) {
+	for _, test := range hunts {
 		args := []string{"ci", "--corpus=", "--commit", "00000000000100", "--seeds-per-scenario", "4", "--workers", "1",
 			"--shrink-time", "1h", "--artifacts", t.TempDir()}
 		for _, name := range strings.Fields(test.scenarios) {

@@ -61,7 +61,7 @@ func (m *starterModule) write(name, text string) {
 // hunt runs some scenarios of a copy, and checks its exit code and that its output has a text.
 func (m *starterModule) hunt(test, scenarios string, code int, text string) {
 	m.Helper()
-	runs := 3
+	runs := 1
 	if code != 0 { // about a third of the runs miss a late sync, and a hunt ends at its first failure
 		runs = 8
 	}

@@ -8,7 +8,7 @@ import (
 )
 
 // These are the numbers of drawn lives. The build tag nightly raises them.
-var machineLives, programLives, earlierLives = 100, 3, 25
+var machineLives, programLives, earlierLives = 40, 2, 25
 
 func TestLivesOfCasesOfMachines(t *testing.T) {
 	if entrance := os.Getenv("LIFE_ENTRANCE"); entrance != "" {

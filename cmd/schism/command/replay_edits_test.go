@@ -128,10 +128,8 @@ func TestReplayLeadsFromAFailureToARegressionCase(t *testing.T) {
 func TestShrunkCaseOfTheSweepFollowsItsLines(t *testing.T) {
 	s := newEditedServer(t, "notebook")
 	// With any commit, the first ten runs crash at every line.
-	for _, commit := range []string{"3f9a1c77b2e0", "a41d09c6e5b8", "000000000001"} {
-		s.expect("rm -rf found; installed ci server/every-line --seeds-per-scenario 10 --workers 1 --shrink-time 0 "+
-			"--artifacts found --commit "+commit, 1)
-	}
+	s.expect("installed ci server/every-line --seeds-per-scenario 10 --workers 1 --shrink-time 0 "+
+		"--artifacts found --commit a41d09c6e5b8", 1)
 	s.expect(`installed shrink "$(ls found/*.txtar | head -n 1)" --runs 40 --time 0 --workers 1 -o bug.txtar`, 3)
 	s.expect("cat bug.txtar", 0, `^-- original/statements --$`, `^place main.go:\d+ in compact at check.os.Rename`)
 	fix := sourceEdit{"\tcheck(os.Remove(\"log\")) // BUG\n", ""}

@@ -2,6 +2,29 @@
 
 package command_test
 
-func init() { programDraws = 25 }
+import (
+	"testing"
+
+	"schism/cmd/schism/command/testdata/truth"
+	"schism/scenarios/services"
+)
+
+func init() {
+	programDraws = 25
+	machineDraws = 200
+	rareSeeds = 2
+}
 
 var _ = TestVerdictsOnProgramsAreTrue
+var _ = TestVerdictsOnMachinesAreTrue
+var _ = TestVerdictsOnRareSubjectsAreTrue
+
+// These runs last until schism has given up waiting for equal copies.
+func TestVerdictsOnDivergingCopiesAreTrue(t *testing.T) {
+	checkRareSubjects(t, []rareSubject{
+		{"a server that never rejoins", subject{Copies: true, CopyMistake: truth.NeverRejoins, ChangesMembers: true,
+			Script: rejoining}, "outdated copy: invalid"},
+		{"quoted copies", subject{Copies: true, ReadsCopy: true, CopyMistake: truth.Quotes,
+			Workload: services.Workload{Level: "local-reads"}}, "damaged value: invalid"},
+	})
+}

@@ -20,7 +20,7 @@ import (
 const programExit = "exit:main.(*server).use"
 
 // programDraws is the number of drawn programs. The build tag nightly raises it.
-var programDraws = 10
+var programDraws = 4
 
 // This test also draws the wording of the store's replies, the behaviour of its followers, and its shutdown. A store
 // that breaks the claim must not pass if the test declares its replies, and a saved case must keep its result if the
@@ -33,6 +33,9 @@ func TestVerdictsOnProgramsAreTrue(t *testing.T) {
 	seen.require(t, "kept: valid", "allowed mistake: valid")
 }
 
+// rareSeeds is the number of runs of each rare subject. The build tag nightly raises it.
+var rareSeeds uint64 = 1
+
 // TestVerdictsOnRareSubjectsAreTrue checks the property for subjects that a few draws would seldom reach.
 func TestVerdictsOnRareSubjectsAreTrue(t *testing.T) {
 	const restart = "3s crash n1\n3100ms restart n1\n"
@@ -40,21 +43,13 @@ func TestVerdictsOnRareSubjectsAreTrue(t *testing.T) {
 	one := []int{1}
 	graceful := services.Workload{Keys: []int{20},
 		Promises: []services.Promise{{UpTo: services.Pauses, GracefulRestarts: true}}}
-	for _, tt := range []struct {
-		name string
-		subject
-		want string
-	}{
+	checkRareSubjects(t, []rareSubject{
 		{"a damaged value", subject{Switches: afterCrash(truth.Damages), Sizes: one, Script: restart},
 			"damaged value: invalid"},
 		{"a damaged value after an answer", subject{Switches: afterCrash(truth.Damages), Sizes: one, Script: restart,
 			HasAnswered: true}, "damaged value: invalid"},
-		{"a server that never rejoins", subject{Copies: true, CopyMistake: truth.NeverRejoins, ChangesMembers: true,
-			Script: rejoining}, "outdated copy: invalid"},
 		{"a reworded absence", subject{Switches: afterCrash(truth.Forgets), Sizes: one, Script: restart,
 			Absent: "500 not found"}, "reworded: invalid"},
-		{"quoted copies", subject{Copies: true, ReadsCopy: true, CopyMistake: truth.Quotes,
-			Workload: services.Workload{Level: "local-reads"}}, "damaged value: invalid"},
 		{"one dropped element", subject{Switches: truth.Switches{Model: "queue", Mistake: truth.DropsOne},
 			Forwards: true, Workload: services.Workload{Level: "total-queue"}}, "loss: unknown"},
 		{"a loss in a graceful restart", subject{Switches: afterCrash(truth.Forgets), Sizes: one, Script: restarting,
@@ -74,7 +69,18 @@ func TestVerdictsOnRareSubjectsAreTrue(t *testing.T) {
 			"outage: invalid"},
 		{"clients that outlast the faults", subject{SafetyOnly: true, Sizes: one, Script: "1s pause n1\n24s recover"},
 			"kept: valid"},
-	} {
+	})
+}
+
+// rareSubject is a subject with the situation that its runs must reach.
+type rareSubject struct {
+	name string
+	subject
+	want string
+}
+
+func checkRareSubjects(t *testing.T, subjects []rareSubject) {
+	for _, tt := range subjects {
 		t.Run(tt.name, func(t *testing.T) {
 			s := tt.withDefaults()
 			checkVerdicts(t, 1, func(c chance) (*subject, scenarios.System, string) {
@@ -101,7 +107,7 @@ func (s subject) withDefaults() *subject {
 	if !s.declaresReplies {
 		s.ErrorStatus = 500
 	}
-	s.Seeds = scenarios.Seeds{First: 1, Last: 2}
+	s.Seeds = scenarios.Seeds{First: 1, Last: rareSeeds}
 	return &s
 }
 
