@@ -9,38 +9,31 @@ import (
 
 	"schism/nemesis"
 	"schism/raft/kvapi"
-	"schism/scenarios"
 	"schism/scenarios/harness"
 	"schism/sim"
 )
 
-// TestWorkloadsOutlastFaults: at most 10 % of the faults come after the last operation of the clients. Probes after
-// the heal do not count as operations, and recoveries do not count as faults.
-func TestWorkloadsOutlastFaults(t *testing.T) {
-	const runs, lateMax = 5, 10 // percent
-	for _, s := range scenarios.All {
-		if s.Mutant() {
-			continue // its runs end with the violation
+// faultAudit requires that at most 10 % of the faults come after the last operation of the clients. Probes after the
+// heal do not count as operations, and recoveries do not count as faults.
+type faultAudit struct{ faults, late int }
+
+func (a *faultAudit) add(r *harness.Report) {
+	last := lastCall(r.History)
+	for _, f := range r.Applied {
+		if !breaks(f) {
+			continue
 		}
-		t.Run(s.Name, func(t *testing.T) {
-			runner := harness.NewRunner(s)
-			faults, late := 0, 0
-			for seed := uint64(1); seed <= runs; seed++ {
-				r := runner.Run(seed, harness.Options{NoDigest: true})
-				last := lastCall(r.History)
-				for _, f := range r.Applied {
-					if !breaks(f) {
-						continue
-					}
-					if faults++; f.At > last {
-						late++
-					}
-				}
-			}
-			if 100*late > lateMax*faults {
-				t.Errorf("%d of %d faults come when all clients are done", late, faults)
-			}
-		})
+		a.faults++
+		if f.At > last {
+			a.late++
+		}
+	}
+}
+
+func (a *faultAudit) judge(t *testing.T) {
+	const lateMax = 10 // percent
+	if 100*a.late > lateMax*a.faults {
+		t.Errorf("%d of %d faults come when all clients are done", a.late, a.faults)
 	}
 }
 

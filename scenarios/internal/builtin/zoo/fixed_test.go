@@ -3,18 +3,19 @@
 package zoo
 
 import (
-	"slices"
 	"testing"
 
 	"schism/scenarios"
 )
 
-// TestShrunkCasesPassOnceFixed shrinks the failure of every eighth bug, or of each with -schism.shrink. Without the
+// fixedEvery is the distance between the bugs of TestShrunkCasesPassOnceFixed. The build tag nightly lowers it.
+var fixedEvery = 40
+
+// TestShrunkCasesPassOnceFixed shrinks the failures of a sample of the bugs, or of all with -schism.shrink. Without the
 // bug, the case and all its variants must pass.
 func TestShrunkCasesPassOnceFixed(t *testing.T) {
 	for i, m := range failingMutants() {
-		isDaily := !slices.Contains(slowToStudy, m.bug)
-		if (i%8 != 0 || isDaily && studiesSlowBugs) && !*flagShrink {
+		if (i+8)%fixedEvery != 0 && !*flagShrink {
 			continue
 		}
 		t.Run(m.name(), func(t *testing.T) {

@@ -2,7 +2,11 @@
 
 package zoo
 
-func init() { studiesSlowBugs = true }
+func init() {
+	studiesSlowBugs = true
+	fixedEvery = 8
+	auditedMutants = 60
+}
 
 var _ = TestShrunkCasesPassOnceFixed
 var _ = TestLinesAreTrueForManyMutants

@@ -10,8 +10,17 @@ import (
 	"schism/scenarios/examples/paxos"
 )
 
+// auditedMutants is the size of the sample of TestLinesAreTrueForManyMutants. The build tag nightly raises it.
+var auditedMutants = 20
+
 func TestLinesAreTrueForManyMutants(t *testing.T) {
-	checked := auditMutants(t, 60)
+	checked := auditMutants(t, auditedMutants)
+	for _, m := range failingMutants() {
+		if m.bug == "a duplicated vote is counted twice" { // few other reports mention a duplicate
+			audit(t, m.scenario, m.seed, checked)
+		}
+	}
+
 	for _, c := range claims {
 		if checked[c.pattern.String()] == 0 {
 			t.Errorf("no line matches %s", c.pattern)

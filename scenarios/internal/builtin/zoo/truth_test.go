@@ -3,6 +3,7 @@ package zoo
 import (
 	"cmp"
 	"fmt"
+	"math/bits"
 	"math/rand/v2"
 	"regexp"
 	"slices"
@@ -46,13 +47,21 @@ type step struct {
 	lists []checker.Membership
 }
 
-// voters counts the servers that turn some set into a quorum of m, and those of them that are among some.
+// voters counts the voters of m, and those of them that are among some. A voter turns some set into a quorum, or has a
+// weight: with the weights 2 and 1, no quorum needs the second server, but it still votes.
 func voters(m checker.Membership, some []sim.NodeID) (among, all int) {
 	var voters checker.ServerSet
 	for set := range m.Members() + 1 {
 		for own := checker.ServerSet(1); own <= set; own <<= 1 {
 			if m.Quorum(set) && !m.Quorum(set&^own) {
 				voters |= own
+			}
+		}
+	}
+	if w, ok := m.(interface{ VoteOf(int) (group, weight int) }); ok {
+		for i := range bits.Len64(uint64(m.Members())) {
+			if _, weight := w.VoteOf(i); weight > 0 {
+				voters |= 1 << i
 			}
 		}
 	}
