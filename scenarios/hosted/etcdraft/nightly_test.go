@@ -2,7 +2,10 @@
 
 package etcdraft
 
-func init() { tableSeeds = 100 }
+func init() {
+	tableSeeds = 100
+	comparedSeeds = "20"
+}
 
 var _ = TestTable
-var _ = TestWalkFromAnEmptyFolder
+var _ = TestHuntsMakeTheSameRunsAsSeedsAlone

@@ -10,10 +10,13 @@ import (
 	"schism/sim"
 )
 
+// comparedSeeds is the default number of seeds of each scenario. The build tag nightly raises it.
+var comparedSeeds = "4"
+
 // TestHuntsMakeTheSameRunsAsSeedsAlone compares a hunt on three workers with single runs, of which every tenth is
 // traced. SCHISM_RUNS sets the number of seeds.
 func TestHuntsMakeTheSameRunsAsSeedsAlone(t *testing.T) {
-	seeds, err := scenarios.ParseSeeds("1-" + cmp.Or(os.Getenv("SCHISM_RUNS"), "20"))
+	seeds, err := scenarios.ParseSeeds("1-" + cmp.Or(os.Getenv("SCHISM_RUNS"), comparedSeeds))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -2,6 +2,9 @@
 
 package hashicorpraft
 
-func init() { repeatEvery = 1 }
+func init() {
+	*runs = 14
+	repeatEvery = 1
+}
 
 var _ = TestRunsAreValidAndRepeat

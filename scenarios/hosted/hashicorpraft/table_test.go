@@ -25,7 +25,7 @@ func table(t *testing.T, reads string) scenarios.Table {
 
 var (
 	first = flag.Int("schism.first", 1, "the first seed of TestRunsAreValidAndRepeat")
-	runs  = flag.Int("schism.runs", 14, "its number of seeds, which take the scenarios in turn")
+	runs  = flag.Int("schism.runs", 3, "its number of seeds, which take the scenarios in turn")
 )
 
 // repeatEvery is the distance between the seeds that are run a second time. The build tag nightly lowers it.

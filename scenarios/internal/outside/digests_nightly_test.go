@@ -2,8 +2,12 @@
 
 package outside
 
-func init() { printedSeeds = digestSeeds }
+func init() {
+	ownSample = sample{seeds: 3, nth: 1}
+	printedSample = ownSample
+}
 
+var _ = TestEqualDigestsAloneAndInABatch
 var _ = TestEqualDigestsInOtherProcesses
 var _ = TestEqualDigestsWithTheRaceDetector
 var _ = TestEqualDigestsInWebAssembly

@@ -10,7 +10,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"runtime"
-	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -18,23 +17,30 @@ import (
 	"schism/scenarios"
 )
 
-// printDigests is the environment variable that makes TestPrintDigests print the digests of every scenario. Its value
-// is the number of seeds. The other tests set it in the processes that they start.
+// printDigests is the environment variable that makes TestPrintDigests print the digests of a sample. Its value holds
+// the two numbers of that sample. The other tests set it in the processes that they start.
 const printDigests = "SCHISM_PRINT_DIGESTS"
 
-// digestSeeds is the number of seeds of each scenario that are compared within this process.
-const digestSeeds = 3
+// sample selects the first seeds of every nth scenario.
+type sample struct {
+	seeds uint64
+	nth   int
+}
 
-// printedSeeds is the number of them that other processes run. The build tag nightly raises it.
-var printedSeeds uint64 = 1
+// These are the runs that are compared within this process, and with other processes. The build tag nightly adds more.
+var (
+	ownSample     = sample{seeds: 2, nth: 1}
+	printedSample = sample{seeds: 1, nth: 5}
+)
 
-// digestTable returns one line with the digest for each scenario and seed. If again is true, all runs of a scenario
+// digestTable returns one line with the digest for each run of a sample. If again is true, all runs of a scenario
 // use the same runner and its memory; else each has a new one.
-func digestTable(seeds uint64, again bool) string {
+func digestTable(of sample, again bool) string {
 	var b strings.Builder
-	for _, s := range scenarios.All {
+	for i := 0; i < len(scenarios.All); i += of.nth {
+		s := scenarios.All[i]
 		runner := scenarios.NewRunner(s)
-		for seed := uint64(1); seed <= seeds; seed++ {
+		for seed := uint64(1); seed <= of.seeds; seed++ {
 			if !again {
 				runner = scenarios.NewRunner(s)
 			}
@@ -46,23 +52,23 @@ func digestTable(seeds uint64, again bool) string {
 }
 
 // batchTable returns the table with which those of other processes are compared.
-var batchTable = sync.OnceValue(func() string { return digestTable(printedSeeds, true) })
+var batchTable = sync.OnceValue(func() string { return digestTable(printedSample, true) })
 
 func TestPrintDigests(t *testing.T) {
 	if os.Getenv(printDigests) == "" {
 		t.Skip("for other processes: " + printDigests + " is not set")
 	}
 
-	seeds, err := strconv.ParseUint(os.Getenv(printDigests), 10, 64)
-	if err != nil {
+	var of sample
+	if _, err := fmt.Sscan(os.Getenv(printDigests), &of.seeds, &of.nth); err != nil {
 		t.Fatal(err)
 	}
-	fmt.Print(digestTable(seeds, true))
+	fmt.Print(digestTable(of, true))
 }
 
 func TestEqualDigestsAloneAndInABatch(t *testing.T) {
 	t.Parallel()
-	compareTables(t, digestTable(digestSeeds, false), digestTable(digestSeeds, true))
+	compareTables(t, digestTable(ownSample, false), digestTable(ownSample, true))
 }
 
 func TestEqualDigestsInOtherProcesses(t *testing.T) {
@@ -105,7 +111,7 @@ func TestEqualDigestsInWebAssembly(t *testing.T) {
 	// With the flags of the teaching page's engine, the two builds share their compiled packages.
 	build := exec.Command("go", "test", "-tags", "expensive", "-vet=off", "-trimpath", "-gcflags=all=-l",
 		"-c", "-o", binary, ".")
-	build.Env = append(os.Environ(), "GOOS=js", "GOARCH=wasm")
+	build.Env = append(os.Environ(), "GOOS=js", "GOARCH=wasm", "GOEXPERIMENT=nojsonv2")
 	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("building for js/wasm: %v\n%s", err, out)
 	}
@@ -120,7 +126,8 @@ func goTool(args ...string) ([]byte, error) { return exec.Command("go", args...)
 func digestsOf(t *testing.T, cmd *exec.Cmd, env ...string) string {
 	t.Helper()
 	cmd.Args = append(cmd.Args, "-test.run=^TestPrintDigests$")
-	cmd.Env = append(append(os.Environ(), fmt.Sprint(printDigests, "=", printedSeeds)), env...)
+	cmd.Env = append(os.Environ(), fmt.Sprintf("%s=%d %d", printDigests, printedSample.seeds, printedSample.nth))
+	cmd.Env = append(cmd.Env, env...)
 	out, err := cmd.CombinedOutput()
 	if err != nil {
 		t.Fatalf("%v: %v\n%s", cmd.Args, err, out)

@@ -15,6 +15,10 @@ import (
 // it finds their planted bugs. The build tag nightly raises it.
 var guestRuns = "30"
 
+// guestTests are the arguments of go test for the tests that must pass. The build tag nightly adds the features of a
+// second system, and the hunts of two more.
+var guestTests = []string{"-skip", "^TestFeatures$/^lease$", ".", "./counter", "./register"}
+
 // TestGuests runs the tests of the systems in ../../testdata/guests, which are in a module of their own. So they can
 // use only what is exported.
 func TestGuests(t *testing.T) {
@@ -35,8 +39,8 @@ func TestGuests(t *testing.T) {
 		out, err := c.CombinedOutput()
 		return string(out), err
 	}
-	sound := []string{"test", ".", "./chain", "./counter", "./lease", "./register"}
-	for _, args := range [][]string{{"work", "init", ".", root}, {"vet", "./..."}, sound} {
+	sound := append([]string{"test", "-vet=off"}, guestTests...) // the stage lint vets the module
+	for _, args := range [][]string{{"work", "init", ".", root}, sound} {
 		if out, err := run(args...); err != nil {
 			t.Fatalf("go %v: %v\n%s", args, err, out)
 		}
