@@ -142,7 +142,7 @@ func trySchism(t *testing.T, args []string) {
 		args = append(args, "--seeds", "1")
 	case args[0] == "ci" && len(args) == 1:
 		args = append(args, "raft/kv/calm", "--time", "100ms", "--corpus", ".")
-	case args[0] == "ci" && slices.Contains(args, "--time"):
+	case args[0] == "ci": // it would hunt for minutes
 		args = append(args, "--time", "100ms")
 	case args[0] == "check" && len(args) == 1: // its name in a sentence
 		args = append(args, "--help")
