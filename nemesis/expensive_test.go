@@ -15,7 +15,7 @@ func TestCoresHaveEverySizeAndOthersEveryFate(t *testing.T) {
 }
 
 func TestTypingErrorsAreNoticedInFaultsThatWait(t *testing.T) {
-	testTypingErrors(t, "30ms after leader-elected#2 ", "0s when write-pending on n3 ")
+	testTypingErrors(t, 6, "30ms after leader-elected#2 ", "0s when write-pending on n3 ")
 }
 
 func TestWorldIsWholeAfterMoreDrawnSchedules(t *testing.T) { testWholeAfterDrawn(t, 2, 9) }

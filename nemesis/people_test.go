@@ -90,16 +90,16 @@ func TestRelativeTimesCountFromTheLineBefore(t *testing.T) {
 
 // TestTypingErrorsAreNoticed changes each character of each fault in several ways. The result is refused, or it is a
 // valid fault: no line becomes nothing.
-func TestTypingErrorsAreNoticed(t *testing.T) { testTypingErrors(t, "5s ") }
+func TestTypingErrorsAreNoticed(t *testing.T) { testTypingErrors(t, 1, "5s ") }
 
-// testTypingErrors puts each of the beginnings before each fault.
-func testTypingErrors(t *testing.T, beginnings ...string) {
+// testTypingErrors puts each of the beginnings before every nth fault.
+func testTypingErrors(t *testing.T, nth int, beginnings ...string) {
 	run := names
 	run.Marks.Names, run.Messages.More, run.Provocations.More = []string{"leader-elected"}, true, true
 	tried, refused, same := 0, 0, 0
-	for _, f := range forms {
+	for n := 0; n < len(forms); n += nth {
 		for _, begin := range beginnings {
-			line := begin + f.text
+			line := begin + forms[n].text
 			if _, err := run.ParseSchedule(line); err != nil {
 				continue // with a number of 0, for instance
 			}

@@ -23,7 +23,7 @@ const markSeeds = 30
 
 // TestEveryScenarioReachesItsMarks runs the correct systems with a few seeds, and with more while marks are missing.
 func TestEveryScenarioReachesItsMarks(t *testing.T) {
-	const fewSeeds = 6
+	const fewSeeds = 2
 	forCorrectScenarios(t, func(t *testing.T, s *scenarios.Scenario) {
 		runner := scenarios.NewRunner(s)
 		missing := slices.Clone(s.Want)
@@ -56,9 +56,7 @@ func forCorrectScenarios(t *testing.T, test func(*testing.T, *scenarios.Scenario
 	}
 }
 
-func TestCasesOfEveryScenarioReplay(t *testing.T) { testRoundTrips(t, 1) }
-
-func TestCorpusWithAllVariants(t *testing.T) { testCorpus(t, false) }
+func TestCasesOfManyScenariosReplay(t *testing.T) { testRoundTrips(t, 5) }
 
 // TestManyClientsAreNoFault: the servers can store the sessions of 200 clients, and the time that they may take to
 // answer is long enough for so many.

@@ -16,3 +16,5 @@ func TestHuntOfEveryScenarioPasses(t *testing.T) {
 		scenarios.Hunt(t, s, scenarios.WithSeeds(scenarios.Seeds{First: 1, Last: markSeeds}))
 	})
 }
+
+func TestCasesOfEveryScenarioReplay(t *testing.T) { testRoundTrips(t, 1) }

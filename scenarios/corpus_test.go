@@ -1,3 +1,5 @@
+//go:build expensive
+
 package scenarios_test
 
 import (
@@ -6,11 +8,9 @@ import (
 	"schism/scenarios"
 )
 
-// TestCorpus replays the cases of the corpus. Each must pass, or reproduce the planted bug of its scenario.
-func TestCorpus(t *testing.T) { testCorpus(t, true) }
-
-// testCorpus checks each case. Few variants need not reach all marks of a case, so it may then count as weakened.
-func testCorpus(t *testing.T, fewVariants bool) {
+// TestCorpus replays the cases of the corpus, with all their variants. Each must pass, or reproduce the planted bug of
+// its scenario.
+func TestCorpus(t *testing.T) {
 	all, err := scenarios.Table(scenarios.All).ReadCorpus(scenarios.CasesDir)
 	if err != nil {
 		t.Fatal(err)
@@ -21,17 +21,11 @@ func testCorpus(t *testing.T, fewVariants bool) {
 	for _, k := range all {
 		t.Run(k.Name(), func(t *testing.T) {
 			t.Parallel()
-			if fewVariants {
-				costly := *k.Case.Scenario
-				costly.System.Cost = 100 // the number of variants is divided by it
-				k.Case.Scenario = &costly
-			}
 			r, err := k.Check(t.Context(), false)
 			if err != nil {
 				t.Fatal(err)
 			}
-			passed := r.Status == scenarios.CasePassed || fewVariants && r.Status == scenarios.CaseWeakened
-			if !passed && (r.Status != scenarios.CaseReproduced || k.Open()) {
+			if r.Status != scenarios.CasePassed && (r.Status != scenarios.CaseReproduced || k.Open()) {
 				t.Errorf("%s: %s\n%s", k.File, r.Summary(), r.Report.Story())
 			}
 		})

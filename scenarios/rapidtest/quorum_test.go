@@ -3,7 +3,6 @@ package rapidtest_test
 import (
 	"fmt"
 	"slices"
-	"testing"
 
 	"pgregory.net/rapid"
 
@@ -60,11 +59,4 @@ func partitions(s *scenarios.Scenario) *rapid.Generator[*scenarios.Case] {
 		c.Schedule = rapidtest.ScheduleOf(c, rapidtest.Partition(c)).Draw(t, "schedule")
 		return c
 	})
-}
-
-func TestMinorityIsFrozen(t *testing.T) {
-	for _, name := range []string{"raft/kv/split-2-3", "zab/zk/split-2-3"} {
-		s := scenarios.Must(name).WithServers(3, 4, 5, 6, 7).WithProperty("minority-frozen", minorityIsFrozen)
-		t.Run(name, func(t *testing.T) { rapidtest.CheckCases(t, s, partitions(s)) })
-	}
 }

@@ -79,7 +79,7 @@ func TestClassicBugsNeedNoFault(t *testing.T) {
 		return [][]porcupine.Operation{ops}
 	}
 
-	for _, tt := range []struct {
+	for row, tt := range []struct {
 		name string
 		app  app
 		want string
@@ -98,7 +98,7 @@ func TestClassicBugsNeedNoFault(t *testing.T) {
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
-			onBoth(t, tt.app, func(t *testing.T, table scenarios.Table) {
+			onEither(t, row, tt.app, func(t *testing.T, table scenarios.Table) {
 				c, report := shrunkFailure(t, table.Must("app/calm"))
 				wantMatch(t, strings.Join(strings.Fields(report), " "), tt.want)
 				if c.Servers != 1 || strings.Contains(report, "random loss") || strings.Contains(report, "usually") {

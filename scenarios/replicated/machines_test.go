@@ -256,3 +256,19 @@ func onBoth(t *testing.T, a app, test func(t *testing.T, table scenarios.Table))
 	t.Run("raft", func(t *testing.T) { test(t, scenarios.Usual("app", a.OnRaft(nil))) })
 	t.Run("zab", func(t *testing.T) { test(t, scenarios.Usual("app", a.OnZAB(nil))) })
 }
+
+// takesTurns makes the rows of a table alternate between the protocols. The build tag nightly clears it.
+var takesTurns = true
+
+// onEither is onBoth for a row of a table whose rows differ only in the machine.
+func onEither(t *testing.T, row int, a app, test func(t *testing.T, table scenarios.Table)) {
+	t.Helper()
+	switch {
+	case !takesTurns:
+		onBoth(t, a, test)
+	case row%2 == 0:
+		test(t, scenarios.Usual("app", a.OnRaft(nil)))
+	default:
+		test(t, scenarios.Usual("app", a.OnZAB(nil)))
+	}
+}

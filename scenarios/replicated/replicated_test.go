@@ -22,10 +22,10 @@ import (
 func TestCorrectMachinesAreValid(t *testing.T) { testCorrectMachines(t, 1) }
 
 func testCorrectMachines(t *testing.T, seeds uint64) {
-	for _, tt := range correctApps {
+	for row, tt := range correctApps {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
-			onBoth(t, tt.app, func(t *testing.T, table scenarios.Table) {
+			onEither(t, row, tt.app, func(t *testing.T, table scenarios.Table) {
 				confirmed := 0
 				for _, s := range table {
 					for seed := range seeds {
@@ -87,7 +87,7 @@ func TestBugsAreFoundShrunkAndReplayed(t *testing.T) {
 		return min(*n, 20)
 	})
 
-	for _, tt := range []struct {
+	for row, tt := range []struct {
 		name       string
 		app        app
 		id, detail string
@@ -105,7 +105,7 @@ func TestBugsAreFoundShrunkAndReplayed(t *testing.T) {
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
-			onBoth(t, tt.app, func(t *testing.T, table scenarios.Table) {
+			onEither(t, row, tt.app, func(t *testing.T, table scenarios.Table) {
 				first := firstFailure(t, table)
 				if first.ID() != tt.id {
 					t.Fatalf("got %s, want %s", first.ID(), tt.id)

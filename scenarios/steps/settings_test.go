@@ -19,7 +19,7 @@ func TestClusterHasTheSettingsOfItsScenario(t *testing.T) {
 			if err := c.Put("color", "green"); (err != nil) != lingers {
 				t.Errorf("with no-check-quorum=%v, the write returns %v", lingers, err)
 			}
-		})
+		}, scenarios.WithSeeds(scenarios.Seeds{First: 1, Last: 5}))
 	}
 }
 

@@ -5,3 +5,4 @@ package paxos
 func init() { lastSeed = 5 }
 
 var _ = TestPaxos
+var _ = TestFlexiblePaxos

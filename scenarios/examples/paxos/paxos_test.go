@@ -11,8 +11,8 @@ import (
 	"schism/sim"
 )
 
-// lastSeed ends the seeds of each scenario in TestPaxos. The nightly tests raise it.
-var lastSeed uint64 = 2
+// lastSeed ends the seeds of each scenario in TestPaxos and TestFlexiblePaxos. The nightly tests raise it.
+var lastSeed uint64 = 1
 
 func TestPaxos(t *testing.T) {
 	scenarios.HuntEach(t, Table, scenarios.WithSeeds(scenarios.Seeds{First: 1, Last: lastSeed}))

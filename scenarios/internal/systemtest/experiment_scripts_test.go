@@ -6,7 +6,10 @@ import "testing"
 
 func init() { forcedSeeds = 100 }
 
-func TestFiveHundredGeneratedScriptsAreValid(t *testing.T) {
+// lastGeneratedScript ends the sample of the next test. The build tag nightly raises it.
+var lastGeneratedScript = 120
+
+func TestManyGeneratedScriptsAreValid(t *testing.T) {
 	t.Parallel()
-	checkGeneratedScripts(t, 21, 500)
+	checkGeneratedScripts(t, 21, lastGeneratedScript)
 }

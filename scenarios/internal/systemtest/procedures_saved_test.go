@@ -1,3 +1,5 @@
+//go:build expensive
+
 package systemtest
 
 import (
@@ -50,13 +52,19 @@ func keepingCase(c **scenarios.Case) scenarios.Option {
 }
 
 // guarding returns the passing run c as a regression case for a violation, as it is read from its file.
+// The case has a quarter of the usual variants.
 func guarding(t *testing.T, c *scenarios.Case, violation string) *scenarios.Case {
 	t.Helper()
 	c.Guard = &harness.Guard{Violation: violation}
 	if err := harness.SettleByOneRun(c); err != nil || !c.Regression() {
 		t.Fatalf("the run has the result %s, %v", c.Expect, err)
 	}
-	return must(scenarios.ParseCase(c.Text()))
+
+	saved := must(scenarios.ParseCase(c.Text()))
+	costly := *saved.Scenario
+	costly.System.Cost = 4 // the number of variants is divided by it
+	saved.Scenario = &costly
+	return saved
 }
 
 func variantsOf(t *testing.T, c *scenarios.Case) *regression.Result {

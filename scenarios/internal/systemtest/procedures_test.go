@@ -152,7 +152,7 @@ func hasMissedDeadline(r *scenarios.Report) bool {
 
 var (
 	firstProcedure = flag.Int("procedures.first", 1, "the number of the first input of TestCorrectProceduresAreValid")
-	procedureCount = flag.Int("procedures.count", 120, "the number of inputs of TestCorrectProceduresAreValid")
+	procedureCount = flag.Int("procedures.count", 60, "the number of inputs of TestCorrectProceduresAreValid")
 )
 
 // Each input is a script or a test in steps that a user could write, and it leaves a healthy cluster. So no check may

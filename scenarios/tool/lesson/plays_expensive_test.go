@@ -4,4 +4,7 @@ package lesson
 
 import "testing"
 
-func TestThousandPlaysAreDescribedTruly(t *testing.T) { checkPlays(t, 1000) }
+// manyPlays is the number of drawn plays. The build tag nightly raises it.
+var manyPlays uint64 = 250
+
+func TestManyPlaysAreDescribedTruly(t *testing.T) { checkPlays(t, manyPlays) }

@@ -1,3 +1,5 @@
+//go:build expensive
+
 package saved
 
 import (

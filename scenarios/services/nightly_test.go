@@ -1,4 +1,4 @@
-//go:build expensive
+//go:build expensive && nightly
 
 package services_test
 
