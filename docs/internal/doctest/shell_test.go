@@ -19,11 +19,8 @@ func TestShellCommandsOfPages(t *testing.T) { testShellCommands(t, false) }
 // download matches the commands with which Go downloads schism as a module, and must then compile all of it again.
 var download = regexp.MustCompile(`(-replace schism=|--from https://)` + gitHost + `\S*`)
 
-// etcdPage is the page that downloads etcd and its client. The daily tests of such workers are in scenarios/hosted/etcd.
-const etcdPage = "your-workers"
-
-// testShellCommands follows the pages. With downloads, it follows only etcdPage and those that download schism.
-// Without, it leaves out etcdPage, init takes this module instead, and other blocks with a download are left out.
+// testShellCommands follows the pages. With downloads, it follows only those that download schism. Without, init takes
+// this module instead, and other blocks with a download are left out.
 func testShellCommands(t *testing.T, downloads bool) {
 	t.Chdir(manualDir)
 	bin := t.TempDir()
@@ -42,11 +39,7 @@ func testShellCommands(t *testing.T, downloads bool) {
 		hasDownload := func(page string) bool {
 			return filepath.Base(page) == path.Base(t.Name())+".md" && download.MatchString(read(t, page))
 		}
-		isEtcdPage := path.Base(t.Name()) == etcdPage
-		if !downloads && isEtcdPage {
-			t.Skip("this page needs the build tag nightly")
-		}
-		if downloads && !isEtcdPage && !slices.ContainsFunc(pages(t), hasDownload) {
+		if downloads && !slices.ContainsFunc(pages(t), hasDownload) {
 			t.Skip("the page downloads no module")
 		}
 		if path.Base(t.Name()) == tour {

@@ -9,3 +9,4 @@ func init() {
 
 var _ = TestTable
 var _ = TestHuntsMakeTheSameRunsAsSeedsAlone
+var _ = TestWalkFromAnEmptyFolder

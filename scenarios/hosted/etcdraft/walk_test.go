@@ -1,8 +1,9 @@
-//go:build expensive && nightly
+//go:build expensive
 
 package etcdraft
 
 import (
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -12,6 +13,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 )
+
+// page has the chapter about applications of the library.
+const page = "README.md"
 
 // block matches a block of the chapter that this test performs: its word, whether it fails, its file and its text.
 var block = regexp.MustCompile("(?m)^<!-- guest(\\w+)( fails)?(?:: (.*))? -->\n```\\w*\n((?s:.*?))^```\n")
@@ -42,8 +46,7 @@ func TestWalkFromAnEmptyFolder(t *testing.T) {
 	}
 	plain := func(text string) []string { return strings.Split(durations.ReplaceAllString(text, "0s"), "\n") }
 	if diff := cmp.Diff(plain(fresh), plain(string(text))); diff != "" {
-		t.Errorf("the page is out of date (-real +page); "+
-			"UPDATE_DOCS=1 go test -tags expensive,nightly -run Walk corrects it:\n%s", diff)
+		t.Errorf("the page is out of date (-real +page); UPDATE_DOCS=1 go test -run Walk corrects it:\n%s", diff)
 	}
 }
 
@@ -99,9 +102,27 @@ func (w *walk) run(script string, fails bool) {
 	}
 	kept := w.t.TempDir()
 	c.Env = append(os.Environ(), "GOWORK=", "GOFLAGS=", "TMPDIR="+kept)
+	// Without the page's fix, this hunt would fail with the seed 5 of swarm. The tag nightly runs all 100 seeds.
+	if script == "go test\n" && os.Getenv("SCHISM_RUNS") == "" {
+		c.Env = append(c.Env, fmt.Sprint("SCHISM_RUNS=", max(10, tableSeeds)))
+	}
 	out, err := c.CombinedOutput()
 	if (err != nil) != fails {
 		w.t.Fatalf("%s%v\n%s", script, err, out)
 	}
 	w.printed = strings.NewReplacer(kept+"/", "$TMPDIR/", "\t", "    ").Replace(string(out))
+}
+
+// TestPageListsTheMistakes compares the table of the chapter with the mistakes.
+func TestPageListsTheMistakes(t *testing.T) {
+	text, err := os.ReadFile(page)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, m := range mistakes {
+		row := regexp.MustCompile(fmt.Sprintf("(?m)^\\| %s \\| .* \\(`%s`\\) \\|$", m.name, m.id))
+		if !row.Match(text) {
+			t.Errorf("the page has no row for %q with the violation %s", m.name, m.id)
+		}
+	}
 }
