@@ -14,8 +14,11 @@ func TestCoresHaveEverySizeAndOthersEveryFate(t *testing.T) {
 	}
 }
 
+// waitingEvery is the distance between the faults of the next test. The build tag nightly lowers it.
+var waitingEvery = 6
+
 func TestTypingErrorsAreNoticedInFaultsThatWait(t *testing.T) {
-	testTypingErrors(t, 6, "30ms after leader-elected#2 ", "0s when write-pending on n3 ")
+	testTypingErrors(t, waitingEvery, "30ms after leader-elected#2 ", "0s when write-pending on n3 ")
 }
 
 func TestWorldIsWholeAfterMoreDrawnSchedules(t *testing.T) { testWholeAfterDrawn(t, 2, 9) }

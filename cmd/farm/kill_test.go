@@ -13,8 +13,8 @@ import (
 // brisk are flags of serve for small tasks and quick redelivery.
 const brisk = "--json --task-time 20ms --ack-wait 3s"
 
-// killHunt is a hunt of about 3,000 runs.
-const killHunt = "all --seeds 1-1000"
+// killHunt is a hunt of about 6,000 runs.
+const killHunt = "all --seeds 1-2000"
 
 // killDuringHunt runs three workers. Each time that more runs are counted, it kills and replaces a random one, and
 // calls strike, which may replace serve. Then it checks the result.

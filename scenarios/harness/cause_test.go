@@ -205,7 +205,7 @@ func TestExitIsNamedAfterTheFunctionAtItsPlace(t *testing.T) {
 	}
 }
 
-func TestOnlyWorkersGetTheRuleOnExitsWithLeases(t *testing.T) {
+func TestTheRuleOnExitsMentionsLeasesOnlyIfThereAreAny(t *testing.T) {
 	for _, p := range []Protocol{{}, {Lease: 1}} {
 		e, _ := p.Reference("exit:main.run")
 		if strings.Contains(e.Rule, "lease") != (p.Lease > 0) || !strings.Contains(e.Rule, "Log.Exits") {

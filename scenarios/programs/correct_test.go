@@ -47,10 +47,10 @@ func TestCorrectServersRaiseNoAlarm(t *testing.T) {
 				t.Fatal(warnings, err)
 			}
 			s := usual(t, c, "crash-storm")
-			seeds := []uint64{1}
+			seeds := seedsUpTo(max(1, *seeds/2))
 			if name, value, ok := strings.Cut(tt.harsher, " "); ok {
 				c.Settings = map[string][]string{name: {value}}
-				seeds = append(seeds, failureFrom(t, usual(t, c, "crash-storm"), 1).Seed)
+				seeds = append(seeds, failureOf(t, usual(t, c, "crash-storm"), 0).Seed)
 			}
 			for _, seed := range seeds {
 				if r := s.Run(seed, scenarios.Options{}); r.Verdict != checker.Valid {

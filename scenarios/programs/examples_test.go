@@ -155,7 +155,7 @@ func TestBugsAreFoundShrunkAndExplained(t *testing.T) {
 			unruled := cluster(tt.bug)
 			unruled.Raft = nil // these stories explain the harm that a bug does
 			s := usual(t, unruled, tt.scenario)
-			r := failureFrom(t, s, tt.seed)
+			r := failureOf(t, s, tt.seed)
 			c := scenarios.DrawCase(s, r.Seed, sim.NewSeeded(r.Seed))
 			c.Expect = r.ID()
 			runs := 80
@@ -213,21 +213,6 @@ func checkListedRace(t *testing.T, c *scenarios.Case) {
 			t.Errorf("the error for %q is %v, want %s", text, err, want)
 		}
 	}
-}
-
-// failureFrom returns the first failing run from a recorded seed on, up to seed 100. If a change of the runs has moved
-// the failure, record the seed that it logs.
-func failureFrom(t *testing.T, s *scenarios.Scenario, recorded uint64) *scenarios.Report {
-	t.Helper()
-	const last = 100
-	for seed := recorded; seed <= last; seed++ {
-		if r := s.Run(seed, scenarios.Options{}); r.Verdict == checker.Invalid {
-			t.Logf("seed %d: %s", seed, r.ID())
-			return r
-		}
-	}
-	t.Fatalf("%s: no violation from seed %d to %d", s.Name, recorded, last)
-	return nil
 }
 
 func TestHealthyExamples(t *testing.T) {
@@ -419,7 +404,7 @@ func TestReportWithoutLogPatternsShowsTheElection(t *testing.T) {
 	cluster := raft("any-log-wins")
 	cluster.Server.Log = programs.Log{}
 	s := usual(t, cluster, "new-leaders")
-	seed := failureFrom(t, s, 1).Seed
+	seed := failureOf(t, s, 0).Seed
 	r, story, err := scenarios.DrawCase(s, seed, sim.NewSeeded(seed)).Explain()
 	if err != nil {
 		t.Fatal(err)

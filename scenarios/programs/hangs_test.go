@@ -22,8 +22,8 @@ func hanging(bug string) programs.Cluster {
 	return c
 }
 
-// hangingStrictly is hanging without the two long runs in which clients try to learn the replies of a server.
-func hangingStrictly(bug string) programs.Cluster {
+// hangingDeclared is hanging with declared replies. That saves the two long runs in which the clients learn them.
+func hangingDeclared(bug string) programs.Cluster {
 	c := hanging(bug)
 	c.Settings["client.replies"] = []string{"strict"}
 	return c
@@ -77,7 +77,7 @@ func TestReportNamesTheRootOfAHang(t *testing.T) {
 		{"pool", "<pool>", `waits to receive at <pool>\n +and no longer receives`},
 	} {
 		t.Run(tt.bug, func(t *testing.T) {
-			s := usual(t, hangingStrictly(tt.bug), "calm")
+			s := usual(t, hangingDeclared(tt.bug), "calm")
 			for seed := range hangSeeds {
 				r := s.Run(seed, scenarios.Options{})
 				if r.Verdict != checker.Invalid {
@@ -102,12 +102,12 @@ func TestIdleAndLeakedGoroutinesFailNoRun(t *testing.T) {
 }
 
 func TestKnownFindingNamesOneHang(t *testing.T) {
-	r := usual(t, hangingStrictly("full"), "calm").Run(1, scenarios.Options{})
+	r := usual(t, hangingDeclared("full"), "calm").Run(1, scenarios.Options{})
 	contains(t, r.WayPast(nil), `Source: "main.go: terms <- 1 // line: full"`, `hides every other hang at that line`)
 	contains(t, withMarks(t, r.Headline(nil)), `, with a hang at <full>$`)
 
 	for _, bug := range []string{"full", "call", "stubborn"} {
-		s := usual(t, hangingStrictly(bug), "calm")
+		s := usual(t, hangingDeclared(bug), "calm")
 		for _, id := range []string{r.ID(), "service-lag", "linearizability"} {
 			known := scenarios.KnownFinding{ID: id, Source: r.Violations[0].Source, Reason: "full"}
 			again := withKnown(s, known).Run(1, scenarios.Options{})

@@ -188,7 +188,7 @@ func TestReportsOfProgramsEndWithTheirWayPast(t *testing.T) {
 			`Reason: "not fixed yet"\},?\s*\)\n\nverdict INVALID .*\n$`)
 
 	c := plantedCluster("directory-order")
-	f := &corpus.Failure{Report: failureFrom(t, usual(t, c, "dense"), 1)}
+	f := &corpus.Failure{Report: failureOf(t, usual(t, c, "dense"), 0)}
 	f.Keep(60, t.TempDir())
 	contains(t, f, `setting  .*disk.listing hashed`)
 	saved, err := scenarios.Table{f.Report.Scenario}.ReadCase(f.File)

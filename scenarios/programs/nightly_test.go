@@ -22,6 +22,7 @@ func TestCorrectProgramsInManyRuns(t *testing.T) {
 	t.Run("repeat", TestRunsRepeat)
 	t.Run("requests", TestHealthyServersPassWithRequests)
 	t.Run("leaks", TestNothingLeaks)
+	t.Run("correct", TestCorrectServersRaiseNoAlarm)
 	t.Run("planted", TestProgramsThatAreCorrectOnLinuxPass)
 }
 

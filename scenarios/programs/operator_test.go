@@ -270,12 +270,14 @@ func TestBugsOfMaintenanceAreFoundShrunkAndExplained(t *testing.T) {
 	} {
 		t.Run(bug, func(t *testing.T) {
 			s := usual(t, tt.cluster(bug), "maintenance")
-			seed := tt.seed
-			for ; s.Run(seed, scenarios.Options{}).ID() != tt.id; seed++ {
-				if seed == 200 {
-					t.Fatal("no run has found the bug")
-				}
+			seeds := recordedFirst(tt.seed, 200)
+			i := slices.IndexFunc(seeds, func(seed uint64) bool {
+				return s.Run(seed, scenarios.Options{}).ID() == tt.id
+			})
+			if i < 0 {
+				t.Fatal("no run has found the bug")
 			}
+			seed := seeds[i]
 			c := scenarios.DrawCase(s, seed, sim.NewSeeded(seed))
 			c.Expect = tt.id
 			// A run with random disk errors needs several hundred tries, since each removal moves the errors.

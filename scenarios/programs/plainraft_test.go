@@ -88,7 +88,7 @@ func TestBugsPlantedInPlainRaftAreFound(t *testing.T) {
 	} {
 		t.Run(tt.bug, func(t *testing.T) {
 			s := usual(t, editedPlainRaft(t, tt.file, tt.right, tt.wrong), tt.scenario)
-			r := failureFrom(t, s, max(1, recordedSeeds[tt.bug]))
+			r := failureOf(t, s, recordedSeeds[tt.bug])
 			contains(t, r.ID(), tt.want)
 			if control := correct.Must(s.Name).Run(r.Seed, scenarios.Options{}); control.Violation != nil {
 				t.Error("without the bug: ", control.Violation)

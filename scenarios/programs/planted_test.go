@@ -21,7 +21,7 @@ func plantedCluster(mode string) programs.Cluster {
 }
 
 // planted returns the runs of a variant of testdata/planted in four default scenarios, for some seeds.
-func planted(t *testing.T, mode string, from, to uint64, settings map[string][]string) iter.Seq[*scenarios.Report] {
+func planted(t *testing.T, mode string, seeds []uint64, settings map[string][]string) iter.Seq[*scenarios.Report] {
 	c := plantedCluster(mode)
 	c.Settings = settings
 	if mode == "reader-per-message" || mode == "session-by-address" {
@@ -31,7 +31,7 @@ func planted(t *testing.T, mode string, from, to uint64, settings map[string][]s
 	y.SafetyOnly = c.Sizes[0] > 1 // only n1 answers
 	table := scenarios.Table(scenarios.Usual("planted", y))
 	return func(yield func(*scenarios.Report) bool) {
-		for seed := from; seed <= to; seed++ {
+		for _, seed := range seeds {
 			for _, name := range []string{"dense", "aimed", "crash-storm", "swarm"} {
 				if !yield(table.Must("planted/"+name).Run(seed, scenarios.Options{})) {
 					return
@@ -63,7 +63,7 @@ func TestBugsThatLinuxShowsAreFound(t *testing.T) {
 	} {
 		t.Run(tt.mode, func(t *testing.T) {
 			runs := 0
-			for r := range planted(t, tt.mode, max(1, recordedSeeds[tt.mode]), 40, nil) {
+			for r := range planted(t, tt.mode, recordedFirst(recordedSeeds[tt.mode], 40), nil) {
 				runs++
 				if r.Verdict != checker.Invalid {
 					continue
@@ -72,7 +72,7 @@ func TestBugsThatLinuxShowsAreFound(t *testing.T) {
 				contains(t, fmt.Sprint(r.Violations), tt.detail)
 				contains(t, r.Scenario.Run(r.Seed, scenarios.Options{Story: true}).Story(), tt.report)
 				if name, value, ok := strings.Cut(tt.needs, " "); ok {
-					for mild := range planted(t, tt.mode, r.Seed, r.Seed, map[string][]string{name: {value}}) {
+					for mild := range planted(t, tt.mode, []uint64{r.Seed}, map[string][]string{name: {value}}) {
 						if mild.Verdict != checker.Valid {
 							t.Errorf("with %s: %s seed %d: %v", value, mild.Scenario.Name, mild.Seed, mild.Violations)
 						}
@@ -89,7 +89,7 @@ func TestProgramsThatAreCorrectOnLinuxPass(t *testing.T) {
 	for _, mode := range []string{"log", "files", "mmap-synced", "throughput", "session-by-address", "copy-under-lock",
 		"atomic-add"} {
 		t.Run(mode, func(t *testing.T) {
-			for r := range planted(t, mode, 1, max(1, *seeds/6), nil) {
+			for r := range planted(t, mode, seedsUpTo(max(1, *seeds/6)), nil) {
 				if r.Verdict != checker.Valid {
 					t.Errorf("%s seed %d: %v %v", r.Scenario.Name, r.Seed, r.Verdict, r.Violations)
 				}
@@ -103,7 +103,7 @@ func TestPoliciesLetLongChainsOvertake(t *testing.T) {
 	for policy, want := range map[string]bool{"uniform": false, "newest": true, "pct": true} {
 		settings := map[string][]string{"yield": {"0"}, "lag": {"0s"}, "go.scheduler": {policy}}
 		found := false
-		for r := range planted(t, "order-60", 1, 2, settings) {
+		for r := range planted(t, "order-60", seedsUpTo(2), settings) {
 			if found = r.Verdict == checker.Invalid && len(r.Stalls) == 0; found {
 				break
 			}
@@ -116,7 +116,6 @@ func TestPoliciesLetLongChainsOvertake(t *testing.T) {
 
 func TestHuntNamesAPollingLoopOnce(t *testing.T) {
 	c := pair(probe("poll-lock"))
-	c.Nodes = map[string]programs.Program{"n2": probe("none")}
 	c.Settings = map[string][]string{"client.replies": {"strict"}}
 	y := c.System(t)
 	y.TimeScale = 1

@@ -10,8 +10,9 @@ import (
 )
 
 func TestProgramsUnderRapid(t *testing.T) {
-	checks := flag.Lookup("rapid.checks").Value
-	defer checks.Set(checks.String())
-	checks.Set("10")
+	if checks := flag.Lookup("rapid.checks"); checks.Value.String() == checks.DefValue {
+		checks.Value.Set("10")
+		defer checks.Value.Set(checks.DefValue)
+	}
 	rapidtest.Check(t, usual(t, kv(""), "crash-storm"))
 }

@@ -52,8 +52,7 @@ func TestRaftRulesPassACorrectServerOverHTTP(t *testing.T) {
 
 func TestRaftRulesNameABugOverHTTP(t *testing.T) {
 	s := usual(t, httpRaft(t, "any-log-wins"), "isolate-leader")
-	const recordedSeed = 32
-	for seed := uint64(recordedSeed); seed <= 40; seed++ {
+	for _, seed := range recordedFirst(32, 40) {
 		if r := s.Run(seed, scenarios.Options{}); r.Verdict == checker.Invalid {
 			t.Log("seed", seed)
 			contains(t, r.ID(), "^raft:vote-up-to-date$")

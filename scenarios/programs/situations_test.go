@@ -26,7 +26,7 @@ func TestSituationsFindTheirBugs(t *testing.T) {
 				t.Fatalf("without the bug: %s %v", r.Verdict, r.Violations)
 			}
 			s := usual(t, appendingRaft(tt.bug), tt.scenario)
-			for seed := tt.recordedSeed; seed <= seeds; seed++ {
+			for _, seed := range recordedFirst(tt.recordedSeed, seeds) {
 				if r := s.Run(seed, scenarios.Options{}); r.Verdict == checker.Invalid {
 					t.Logf("seed %d: %s", seed, r.ID())
 					return

@@ -64,7 +64,7 @@ func TestStallsStopAGoroutineAtANamedPlace(t *testing.T) {
 
 func TestDrawnStallsFindABugAndShrinkToItsPlace(t *testing.T) {
 	s := usual(t, checkpoints("early-position"), "stalls")
-	r := failureFrom(t, s, 1)
+	r := failureOf(t, s, 0)
 	c := scenarios.DrawCase(s, r.Seed, sim.NewSeeded(r.Seed))
 	c.Expect = r.ID()
 	small, err := scenarios.Shrink(t.Context(), c, scenarios.ShrinkOptions{Runs: 150})

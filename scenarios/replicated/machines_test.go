@@ -267,8 +267,8 @@ func onEither(t *testing.T, row int, a app, test func(t *testing.T, table scenar
 	case !takesTurns:
 		onBoth(t, a, test)
 	case row%2 == 0:
-		test(t, scenarios.Usual("app", a.OnRaft(nil)))
+		t.Run("raft", func(t *testing.T) { test(t, scenarios.Usual("app", a.OnRaft(nil))) })
 	default:
-		test(t, scenarios.Usual("app", a.OnZAB(nil)))
+		t.Run("zab", func(t *testing.T) { test(t, scenarios.Usual("app", a.OnZAB(nil))) })
 	}
 }

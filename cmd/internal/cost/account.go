@@ -25,8 +25,8 @@ const (
 // slowestTests is the number of tests that an account lists.
 const slowestTests = 20
 
-// unitStage is the stage that builds the standard library. Its CPU time is the unit of the budget, since the ratio to it
-// depends little on the machine.
+// unitStage is the stage that builds the standard library. Its CPU time is the unit of the budget, since the ratio to
+// it depends little on the machine.
 const unitStage = "std"
 
 // linters lists the stages that run no tests. Their time outside of Go's tools counts as analysis.

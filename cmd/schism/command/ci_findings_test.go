@@ -42,8 +42,8 @@ func TestCIShowsEachOfThreeBugs(t *testing.T) {
 		"go.work":     fmt.Sprintf("go 1.27.0\n\nuse .\nuse %q\n", root),
 		"register.go": strings.Replace(registerWithThreeBugs(t), "\npackage register", "\npackage main", 1),
 		"main.go": "package main\n\nimport \"schism/cmd/schism/command\"\n\n" +
-			// The cost limits the runs of each shrinking.
-			"func main() {\nfor _, s := range Table {\ns.System.Cost = 10\n}\ncommand.Main(Table...)\n}\n",
+			// The cost limits the runs of each shrinking. From 5 on, it would select another search.
+			"func main() {\nfor _, s := range Table {\ns.System.Cost = 4\n}\ncommand.Main(Table...)\n}\n",
 	} {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o666); err != nil {
 			t.Fatal(err)

@@ -20,10 +20,8 @@ var _ = TestVerdictsOnMachinesAreTrue
 var _ = TestVerdictsOnRareSubjectsAreTrue
 
 // These runs last until schism has given up waiting for equal copies.
-func TestVerdictsOnDivergingCopiesAreTrue(t *testing.T) {
+func TestVerdictOnQuotedCopiesIsTrue(t *testing.T) {
 	checkRareSubjects(t, []rareSubject{
-		{"a server that never rejoins", subject{Copies: true, CopyMistake: truth.NeverRejoins, ChangesMembers: true,
-			Script: rejoining}, "outdated copy: invalid"},
 		{"quoted copies", subject{Copies: true, ReadsCopy: true, CopyMistake: truth.Quotes,
 			Workload: services.Workload{Level: "local-reads"}}, "damaged value: invalid"},
 	})

@@ -48,6 +48,8 @@ func TestVerdictsOnRareSubjectsAreTrue(t *testing.T) {
 			"damaged value: invalid"},
 		{"a damaged value after an answer", subject{Switches: afterCrash(truth.Damages), Sizes: one, Script: restart,
 			HasAnswered: true}, "damaged value: invalid"},
+		{"a server that never rejoins", subject{Copies: true, CopyMistake: truth.NeverRejoins, ChangesMembers: true,
+			Script: rejoining}, "outdated copy: invalid"},
 		{"a reworded absence", subject{Switches: afterCrash(truth.Forgets), Sizes: one, Script: restart,
 			Absent: "500 not found"}, "reworded: invalid"},
 		{"one dropped element", subject{Switches: truth.Switches{Model: "queue", Mistake: truth.DropsOne},

@@ -6,3 +6,4 @@ func init() { lastSeed = 5 }
 
 var _ = TestPaxos
 var _ = TestFlexiblePaxos
+var _ = TestPaxosIsSafeExactlyIfItsQuorumsOverlap

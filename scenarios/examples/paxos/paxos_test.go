@@ -11,7 +11,7 @@ import (
 	"schism/sim"
 )
 
-// lastSeed ends the seeds of each scenario in TestPaxos and TestFlexiblePaxos. The nightly tests raise it.
+// lastSeed ends the seeds of each scenario in the hunts that must pass. The nightly tests raise it.
 var lastSeed uint64 = 1
 
 func TestPaxos(t *testing.T) {

@@ -3,8 +3,8 @@
 package outside
 
 func init() {
-	ownSample = sample{seeds: 3, nth: 1}
-	printedSample = ownSample
+	localSample = sample{seeds: 3, nth: 1}
+	childSample = localSample
 }
 
 var _ = TestEqualDigestsAloneAndInABatch

@@ -29,8 +29,8 @@ type sample struct {
 
 // These are the runs that are compared within this process, and with other processes. The build tag nightly adds more.
 var (
-	ownSample     = sample{seeds: 2, nth: 1}
-	printedSample = sample{seeds: 1, nth: 5}
+	localSample = sample{seeds: 2, nth: 1}
+	childSample = sample{seeds: 1, nth: 5}
 )
 
 // digestTable returns one line with the digest for each run of a sample. If again is true, all runs of a scenario
@@ -52,7 +52,7 @@ func digestTable(of sample, again bool) string {
 }
 
 // batchTable returns the table with which those of other processes are compared.
-var batchTable = sync.OnceValue(func() string { return digestTable(printedSample, true) })
+var batchTable = sync.OnceValue(func() string { return digestTable(childSample, true) })
 
 func TestPrintDigests(t *testing.T) {
 	if os.Getenv(printDigests) == "" {
@@ -68,7 +68,7 @@ func TestPrintDigests(t *testing.T) {
 
 func TestEqualDigestsAloneAndInABatch(t *testing.T) {
 	t.Parallel()
-	compareTables(t, digestTable(ownSample, false), digestTable(ownSample, true))
+	compareTables(t, digestTable(localSample, false), digestTable(localSample, true))
 }
 
 func TestEqualDigestsInOtherProcesses(t *testing.T) {
@@ -126,7 +126,7 @@ func goTool(args ...string) ([]byte, error) { return exec.Command("go", args...)
 func digestsOf(t *testing.T, cmd *exec.Cmd, env ...string) string {
 	t.Helper()
 	cmd.Args = append(cmd.Args, "-test.run=^TestPrintDigests$")
-	cmd.Env = append(os.Environ(), fmt.Sprintf("%s=%d %d", printDigests, printedSample.seeds, printedSample.nth))
+	cmd.Env = append(os.Environ(), fmt.Sprintf("%s=%d %d", printDigests, childSample.seeds, childSample.nth))
 	cmd.Env = append(cmd.Env, env...)
 	out, err := cmd.CombinedOutput()
 	if err != nil {

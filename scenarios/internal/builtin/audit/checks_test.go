@@ -28,8 +28,8 @@ func checksOf(s *harness.Scenario) []func([]sim.Op) checker.Report {
 	return nil
 }
 
-// TestRunsOfEveryScenarioTestSomething makes five runs of each scenario without a planted bug, for two audits.
-func TestRunsOfEveryScenarioTestSomething(t *testing.T) {
+// TestChecksAndFaultsMeetOperations makes five runs of each scenario without a planted bug, for two audits.
+func TestChecksAndFaultsMeetOperations(t *testing.T) {
 	const runs = 5
 	for _, s := range scenarios.All {
 		if s.Mutant() {

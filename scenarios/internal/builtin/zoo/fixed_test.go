@@ -15,6 +15,7 @@ var fixedEvery = 40
 // bug, the case and all its variants must pass.
 func TestShrunkCasesPassOnceFixed(t *testing.T) {
 	for i, m := range failingMutants() {
+		// The offset leaves the two bugs with the longest runs to the night.
 		if (i+8)%fixedEvery != 0 && !*flagShrink {
 			continue
 		}

@@ -72,7 +72,7 @@ func (r *Reader) isWithoutValue(shape string) bool {
 // the words that vary anyway.
 func occurrences(reply string, words []string) (spans []span) {
 	var texts []string
-	mayHaveEscapes := strings.ContainsAny(reply, "\\\ufffd")
+	mayHaveEscapes := strings.ContainsAny(reply, "\\\ufffd") // JSON replaces invalid UTF-8 with U+FFFD
 	for _, word := range words {
 		// The words include every value of the key so far, and a short error has none of them.
 		if !mayHaveEscapes && !strings.Contains(reply, word) {

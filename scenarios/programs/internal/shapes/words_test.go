@@ -1,6 +1,7 @@
 package shapes
 
 import (
+	"encoding/json"
 	"strings"
 	"testing"
 
@@ -45,6 +46,15 @@ func TestWordsWorkAsKeysAndValues(t *testing.T) {
 		}
 		if got != tt.want {
 			t.Errorf("%s: got %s, want %s", tt.lines, got, tt.want)
+		}
+	}
+}
+
+func TestWordOccursInItsJSONForm(t *testing.T) {
+	for _, word := range []string{"red<blue", `say "no"`, "red\xffblue"} {
+		reply, _ := json.Marshal(word)
+		if got := occurrences(string(reply), []string{"other", word}); len(got) != 1 {
+			t.Errorf("%s has %q at %v", reply, word, got)
 		}
 	}
 }

@@ -1,0 +1,7 @@
+//go:build expensive && nightly
+
+package nemesis_test
+
+func init() { waitingEvery = 1 }
+
+var _ = TestTypingErrorsAreNoticedInFaultsThatWait
