@@ -94,6 +94,8 @@ func try(t *testing.T, line string) {
 		tryTest(t, words[2:])
 	case words[0] == "make":
 		run(t, []string{"sh", "-c", "make -n" + strings.TrimPrefix(line, "make")})
+	case words[1] == "build": // the flag -n prints the steps, and performs none
+		run(t, append([]string{"go", "build", "-n"}, words[2:]...))
 	case words[1] == "install":
 		run(t, append([]string{"go", "list"}, words[2:]...))
 	case words[1] == "mod" || words[1] == "work": // it would change the module, so only its existence is checked
