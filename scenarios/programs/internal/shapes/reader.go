@@ -31,6 +31,10 @@ type Reader struct {
 
 	// history holds the operations of the run up to the current attempt.
 	history []sim.Op
+	// values holds the values that the first operations of the history have sent, by key. indexed counts those
+	// operations. A server that refuses every request causes thousands of attempts, so no attempt reads them all.
+	values  map[string][]string
+	indexed int
 	keys    map[string]keyState
 	servers map[sim.NodeID]serverState
 	duties  map[duty]serverState
@@ -46,6 +50,7 @@ type Reader struct {
 func (r *Reader) Interpret(a *node.Attempt, history []sim.Op) *attempts.Unknown {
 	if r.keys == nil {
 		r.keys = map[string]keyState{}
+		r.values = map[string][]string{}
 		r.servers = map[sim.NodeID]serverState{}
 		r.duties = map[duty]serverState{}
 		r.isRefused = map[duty]bool{}
@@ -168,13 +173,13 @@ func (r *Reader) interpretRead(a *node.Attempt, in model.Request, shape string) 
 }
 
 // written returns the values that clients have sent for a key.
-func (r *Reader) written(key string) (values []string) {
-	for i := range r.history {
-		if in := requestOf(r.history[i].Input); in.Key == key && in.Value != "" {
-			values = append(values, in.Value)
+func (r *Reader) written(key string) []string {
+	for ; r.indexed < len(r.history); r.indexed++ {
+		if in := requestOf(r.history[r.indexed].Input); in.Value != "" {
+			r.values[in.Key] = append(r.values[in.Key], in.Value)
 		}
 	}
-	return values
+	return slices.Clip(r.values[key])
 }
 
 func (r *Reader) reject(a *node.Attempt, problem string) {
