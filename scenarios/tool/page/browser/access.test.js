@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { violations } from './axe.js';
-import { open, stop } from './browser.js';
+import { isNightly, open, stop } from './browser.js';
 import { freePlay, onPage, openCard, press, shows, visit } from './reader.js';
 import { FONTS, useFonts } from './screens.js';
 
@@ -95,7 +95,7 @@ function textsCutOff() {
   return found;
 }
 
-for (const width of [360, 390, 768]) {
+for (const width of isNightly ? [360, 390, 768] : [360]) {
   onPage(`at a width of ${width} pixels nothing is cut off`, async (page) => {
     await page.setViewportSize({ width, height: 800 });
     await page.waitForFunction((wanted) => innerWidth === wanted, width);

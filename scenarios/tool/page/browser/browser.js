@@ -25,13 +25,26 @@ export const pageFile = pathToFileURL(process.env.SCHISM_PAGE ?? 'page.html').hr
 /** The wait after which the page counts as hung, in milliseconds. On a busy machine, its start alone can take 40 s. */
 export const PATIENCE = 300_000;
 
+/** Whether this is the nightly run, which has every size, font and task that the daily one takes a sample of. */
+export const isNightly = process.env.NIGHTLY === '1';
+
+/**
+ * Returns the first element of a list and every fifth after it, or all of them at night.
+ * @template T
+ * @param {T[]} list
+ */
+export const sample = (list) => list.filter((_, i) => isNightly || i % 5 === 0);
+
+/** Nobody waits for the processes that Chromium's zygote starts, so the account of CI would lack their CPU time. */
+const ARGUMENTS = ['--no-sandbox', '--no-zygote'];
+
 /** The launched browser. @type {?Promise<import('playwright-core').Browser>} */
 let browser = null;
 
 /** Starts the browser, once. */
 async function start() {
   const { FIREFOX } = process.env;
-  browser ??= FIREFOX ? startFirefox(FIREFOX) : chromium.launch({ executablePath, args: ['--no-sandbox'] });
+  browser ??= FIREFOX ? startFirefox(FIREFOX) : chromium.launch({ executablePath, args: ARGUMENTS });
   return browser;
 }
 

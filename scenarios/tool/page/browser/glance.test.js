@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
-import { stop } from './browser.js';
+import { sample, stop } from './browser.js';
 import { FIRST_STEP, catalog, drag, onPage, press, shows, text, until, visit } from './reader.js';
 import { FONTS, SIZES, inspect, layoutDefects, sizeDefects, useFonts } from './screens.js';
 
@@ -25,7 +25,7 @@ onPage('the page opens on the cut, with one button to the lesson', async (page) 
   assert.equal(await text(page, ':is(header, #strip) button:visible'), 'Free play | ? | Start the lesson');
   assert.equal(await page.locator(':is(#time, #summary, #protocol, #tasks):visible').count(), 0);
   assert.doesNotMatch(await text(page, '#stage, #say'), /term/);
-  assert.deepEqual(await inspect(page, '0-opening'), []);
+  assert.deepEqual(await inspect(page, '0-opening', { everywhere: true }), []);
   await press(page, 'Start the lesson');
   await shows(page, '#when', /^Step 1 of 8/);
   await page.evaluate(() => history.back());
@@ -132,7 +132,7 @@ onPage('on a tall phone, the stage has 40 % of the height, and no text is below 
   await page.evaluate(useFonts, FONTS.wide);
   const steps = catalog.chapters.flatMap((c) => c.steps.map(({ link }) => `#v=2&chapter=${c.name}&step=${link}`));
   const found = [];
-  for (const link of ['', ...steps]) {
+  for (const link of ['', ...sample(steps)]) {
     await visit(page, link);
     const defects = [...(await page.evaluate(layoutDefects)), ...(await page.evaluate(sizeDefects))];
     found.push(...defects.map((defect) => `${link}: ${defect}`));

@@ -35,7 +35,7 @@ onPage('free play begins with the update and the delete', async (page) => {
     /color = green… waitsuncommitted, on n1 and n5.*delete color✓ committedon n2, n3 and n4/,
   );
   assert.ok(await page.locator('#hint').isVisible());
-  assert.deepEqual(await inspect(page, '0-first-screen'), []);
+  assert.deepEqual(await inspect(page, '0-first-screen', { everywhere: true }), []);
 });
 
 onPage('servers move across the cut, also into three parts', async (page) => {
@@ -407,7 +407,7 @@ onPage('with both protocols, a side and a halt name the one that they concern', 
   await seek(page, 6.5);
   await until(page, /Raft: n1 halts/);
   await page.evaluate(() => scrollTo(0, 0));
-  assert.deepEqual(await inspect(page, 'both-conflict'), []);
+  assert.deepEqual(await inspect(page, 'both-conflict', { everywhere: true }), []);
 });
 
 onPage('the page needs no network', async (page) => {

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
-import { stop } from './browser.js';
+import { sample, stop } from './browser.js';
 import { catalog, drag, follow, onPage, openCard, press, shows, text, visit } from './reader.js';
 
 after(stop);
@@ -40,9 +40,9 @@ const loneServers = ({ servers }) => [
   ['n1', 'right'],
 ];
 
-onPage('at 360 pixels, the controls of all hints of the challenges can be tapped', async (page) => {
+onPage('at 360 pixels, the controls of the hints of the challenges can be tapped', async (page) => {
   await page.setViewportSize({ width: 360, height: 720 });
-  for (const { title, answers, moves, start } of catalog.challenges) {
+  for (const { title, answers, moves, start } of sample(catalog.challenges)) {
     await press(page, title);
     await press(page, answers[0]);
     for (const [server, direction] of loneServers(start)) {
@@ -59,7 +59,7 @@ onPage('at 360 pixels, the controls of all hints of the challenges can be tapped
 
 onPage('at 360 pixels, the controls of the hints of the exercises can be tapped', async (page) => {
   await page.setViewportSize({ width: 360, height: 720 });
-  for (const { name, steps } of catalog.chapters) {
+  for (const { name, steps } of sample(catalog.chapters)) {
     for (const [server, direction] of loneServers(steps.at(-1).run)) {
       await visit(page, `#v=2&chapter=${name}&step=${steps.at(-1).link}`);
       await drag(page, server, direction);
@@ -68,7 +68,7 @@ onPage('at 360 pixels, the controls of the hints of the exercises can be tapped'
   }
 });
 
-onPage('the task of each challenge is on the first screen', async (page) => {
+onPage('the task of a challenge is on the first screen', async (page) => {
   for (const viewport of [
     { width: 740, height: 360 },
     { width: 360, height: 640 },
@@ -82,12 +82,12 @@ onPage('the task of each challenge is on the first screen', async (page) => {
       );
       return say.y + say.height <= more.y + 1 && more.y + more.height <= bar.y + 1;
     };
-    for (const { name, steps } of viewport.height === 640 ? catalog.chapters : []) {
+    for (const { name, steps } of viewport.height === 640 ? sample(catalog.chapters) : []) {
       await visit(page, `#v=2&chapter=${name}&step=${steps.at(-1).link}`);
       await drag(page, 'n1', 'right');
       assert.ok(await isAboveButtons(), `the hint of the exercise on ${name}`);
     }
-    for (const { title, answers, moves } of catalog.challenges) {
+    for (const { title, answers, moves } of sample(catalog.challenges)) {
       await press(page, title);
       assert.ok(await isAboveButtons(), `the question of “${title}” at ${viewport.width}`);
       await press(page, answers[0]);

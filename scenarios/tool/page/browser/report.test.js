@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { after, test } from 'node:test';
 import { violations } from './axe.js';
-import { stop } from './browser.js';
+import { isNightly, stop } from './browser.js';
 import { removeReports, report, save, shrink } from './report.js';
 
 after(removeReports);
@@ -369,7 +369,7 @@ test('a run of 100,000 events opens', async (t) => {
 });
 
 for (const dark of [false, true]) {
-  for (const width of [360, 1280]) {
+  for (const width of isNightly ? [360, 1280] : [dark ? 360 : 1280]) {
     test(`axe-core finds nothing, ${dark ? 'dark' : 'light'}, ${width} pixels`, async () => {
       const page = await report(['raft/kv/canary', '--seed', '1', '--light'], { dark, width });
       assert.deepEqual(await violations(page), []);

@@ -1,8 +1,9 @@
 // Checks the layout at three sizes, with a wide and a narrow font. SCREENSHOTS=FOLDER also saves a picture of each, and
-// the visible text.
+// the visible text. The daily run checks most views only where there is least room.
 
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
+import { isNightly } from './browser.js';
 
 export const SIZES = {
   phone: { width: 390, height: 664 },
@@ -154,14 +155,21 @@ export function layoutDefects() {
   ].filter(Boolean);
 }
 
-/** Returns the defects of the current view at all sizes and with all fonts. */
-export async function inspect(page, name) {
+/**
+ * Returns the defects of the current view, on a phone and a projector with the wide font.
+ * @param {import('playwright-core').Page} page
+ * @param {string} name
+ * @param {{everywhere?: boolean}} [options] everywhere adds the other sizes and fonts, as the nightly run does
+ */
+export async function inspect(page, name, { everywhere = isNightly || Boolean(process.env.SCREENSHOTS) } = {}) {
   const folder = process.env.SCREENSHOTS;
   const found = [];
-  for (const [size, viewport] of Object.entries(SIZES)) {
+  const sizes = everywhere ? SIZES : { phone: SIZES.phone, projector: SIZES.projector };
+  const fonts = everywhere ? FONTS : { wide: FONTS.wide };
+  for (const [size, viewport] of Object.entries(sizes)) {
     await page.setViewportSize(viewport);
     await page.waitForFunction((width) => innerWidth === width, viewport.width);
-    for (const [font, families] of Object.entries(FONTS)) {
+    for (const [font, families] of Object.entries(fonts)) {
       await page.evaluate(useFonts, families);
       const defects = [];
       for (const find of [layoutDefects, sizeDefects, timelineDefects]) defects.push(...(await page.evaluate(find)));

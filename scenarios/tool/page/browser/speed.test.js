@@ -3,9 +3,11 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { after, test } from 'node:test';
-import { open, pageFile, stop } from './browser.js';
+import { isNightly, open, pageFile, stop } from './browser.js';
 
 after(stop);
+
+const AT_NIGHT = { skip: !isNightly && 'only the nightly run measures this' };
 
 /** Notes in the page how long it took until it showed the opening, and until it was ready. */
 function noteTimes() {
@@ -22,7 +24,7 @@ const times = (page) =>
     () => `opening after ${Math.round(globalThis.shown)} ms, ready after ${Math.round(globalThis.ready)} ms`,
   );
 
-test('ready', async (t) => {
+test('ready', AT_NIGHT, async (t) => {
   const page = await open({ script: noteTimes });
   t.diagnostic(`from the file: ${await times(page)} (aim 400)`);
 });
@@ -38,7 +40,7 @@ test('second load', { skip: !process.env.SCHISM && 'SCHISM does not name the com
   server.kill();
 });
 
-test('seek and redraw', async (t) => {
+test('seek and redraw', AT_NIGHT, async (t) => {
   const long =
     'v=1&protocol=zab&servers=5&seed=1&at=1&seconds=45&schedule=2.5s+split+{n1+n5+c1}+|+{n2+n3+n4+c2}%0A20s+heal&work=1s+put+z+1&work=1s+put+x+1';
   const page = await open({ url: `${pageFile}#${long}` });
@@ -57,7 +59,7 @@ test('seek and redraw', async (t) => {
   );
 });
 
-test('frames', async (t) => {
+test('frames', AT_NIGHT, async (t) => {
   const page = await open({ motion: true });
   await page.locator('#leave').click();
   await page.locator('#scrubber').fill('0');

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
-import { open, stop } from './browser.js';
+import { isNightly, open, stop } from './browser.js';
 import { catalog } from './reader.js';
 import { FONTS, useFonts } from './screens.js';
 
@@ -12,7 +12,7 @@ after(stop);
  * The panel moves beside the stage at 1,000 pixels, and the stage changes at about 1,140, so most widths lie there.
  * From 1,280 pixels on, the font grows with the window.
  */
-const WIDTHS = [1000, 1024, 1120, 1160, 1366, 1920];
+const WIDTHS = isNightly ? [1000, 1024, 1120, 1160, 1366, 1920] : [1000, 1160];
 
 /** Makes the engine run each experiment only once, for all widths. It runs in the page. */
 function rememberRuns() {
@@ -36,7 +36,7 @@ function hiddenRows(links) {
   });
 }
 
-test('no step hides a row of its table at a width from 1,000 to 1,920 pixels', async () => {
+test('no step hides a row of its table at the width of a projector', async () => {
   const page = await open();
   const links = catalog.chapters.flatMap(({ name, steps }) =>
     steps.filter((step) => step.panel).map((step) => `#v=2&chapter=${name}&step=${step.link}`),
