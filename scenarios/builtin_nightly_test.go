@@ -8,6 +8,10 @@ import (
 	"schism/scenarios"
 )
 
+func init() { huntedEvery = 1 }
+
+var _ = TestHuntsMakeTheSameRunsAsSeedsAlone
+
 func TestObservingDoesNotChangeTheOtherRuns(t *testing.T) { testObserving(t, false) }
 
 // TestHuntOfEveryScenarioPasses runs the correct systems with enough seeds that Hunt requires all their marks.

@@ -11,11 +11,15 @@ import (
 	"schism/scenarios/examples/paxos"
 )
 
-// TestHuntsMakeTheSameRunsAsSeedsAlone compares a hunt on three workers with single runs, for each random scenario.
+// huntedEvery is the distance between the random scenarios that are compared.
+var huntedEvery = 4
+
+// TestHuntsMakeTheSameRunsAsSeedsAlone compares a hunt on three workers with single runs, for random scenarios.
 // SCHISM_RUNS sets the number of seeds.
 func TestHuntsMakeTheSameRunsAsSeedsAlone(t *testing.T) {
-	for _, s := range slices.Concat(scenarios.All, paxos.Table, gossip.Table) {
-		if s.Swarm == nil && s.Pace == 0 { // neither a swarm nor dense
+	isScripted := func(s *scenarios.Scenario) bool { return s.Swarm == nil && s.Pace == 0 } // neither a swarm nor dense
+	for i, s := range slices.DeleteFunc(slices.Concat(scenarios.All, paxos.Table, gossip.Table), isScripted) {
+		if i%huntedEvery != 0 {
 			continue
 		}
 		hunt := scenarios.HuntAll(t.Context(), []*scenarios.Scenario{s},

@@ -265,6 +265,7 @@ func TestSweepFindsALostWriteBehindAFailedFirstStart(t *testing.T) {
 			[]string{lost}},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
+			skipByDay(t, "alone")
 			claim := services.Workload{ValueSize: []int{16}, Promises: []services.Promise{{UpTo: services.Crashes}}}
 			c := programs.Cluster{Sizes: []int{1},
 				Server:  programs.Program{Package: "./testdata/halfmade", Args: []string{"-bugs=" + tt.bugs}},

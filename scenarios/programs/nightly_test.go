@@ -2,7 +2,14 @@
 
 package programs_test
 
-import "testing"
+import (
+	"context"
+	"testing"
+
+	"schism/checker"
+	"schism/scenarios"
+	"schism/sim"
+)
 
 func init() {
 	surveyRuns = manySurveyRuns
@@ -10,6 +17,9 @@ func init() {
 	*serviceRuns = 3
 	hangSeeds = 2
 	claimSeeds = 4
+	correctReplicaSeeds = 3
+	stuckSeeds = 2
+	isNightly = true
 }
 
 // TestCorrectProgramsInManyRuns repeats the tests that take the flag -schism.runs with more seeds.
@@ -31,3 +41,38 @@ var _ = TestHealthyServicesPass
 var _ = TestReportNamesTheRootOfAHang
 var _ = TestEachClaimOfAvailabilityWithAWholeProgram
 var _ = TestSafeHabitsOfMessagesRaiseNoAlarmAndHideNoBug
+var _ = TestFaultyReplicasAreFoundWithoutLogPatterns
+var _ = TestAStuckClusterWithOtherTrafficFailsInEachSeed
+var _ = TestBugsOfMaintenanceAreFoundShrunkAndExplained
+var _ = TestFailuresAreViolations
+var _ = TestProbesRepeatUnderTheCollector
+var _ = TestTrialRefusesMisreadReplies
+var _ = TestSweepFindsALostWriteBehindAFailedFirstStart
+
+// About one failure in five needs more runs to lose its operations, so this test asks for two of three.
+func TestLongRunsShrinkInFewRuns(t *testing.T) {
+	s := usual(t, unloggedRaft("unsaved-entries"), "blackout")
+	failures := 0
+	shrunk := 0
+	for seed := uint64(1); seed <= 12 && failures < 3 && shrunk < 2; seed++ {
+		if s.Run(seed, scenarios.Options{}).Verdict != checker.Invalid {
+			continue
+		}
+		failures++
+		c := scenarios.DrawCase(s, seed, sim.NewSeeded(seed))
+		small, err := scenarios.Shrink(context.Background(), c, scenarios.ShrinkOptions{Runs: 60})
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Log(small)
+		if small.From.Ops < 200 || small.To.Faults > 5 {
+			t.Errorf("want at most 5 faults from a long run:\n%s", small.Case.Text())
+		}
+		if small.Case.Workload.Ops() <= 10 {
+			shrunk++
+		}
+	}
+	if shrunk < 2 {
+		t.Errorf("%d of %d failures have at most 10 operations, want 2 of 3", shrunk, failures)
+	}
+}

@@ -69,11 +69,14 @@ func TestTrialRefusesMisreadReplies(t *testing.T) {
 		"panic":           {notes(noteSet("eventual", "*.text"), "-broken=panic"), "at main.loadLimits ("},
 		"fatal error":     {notes(noteSet("eventual", "*.text"), "-broken=fatal"), "at main.releaseTwice ("},
 	} {
-		if _, err := try(t, tt.cluster); !strings.Contains(fmt.Sprint(err), tt.want) {
-			t.Errorf("%s: want %s in: %v", name, tt.want, err)
-		} else {
-			t.Log(err)
-		}
+		t.Run(name, func(t *testing.T) {
+			skipByDay(t, "deaf_and_strict", "fatal_error")
+			if _, err := try(t, tt.cluster); !strings.Contains(fmt.Sprint(err), tt.want) {
+				t.Errorf("want %s in: %v", tt.want, err)
+			} else {
+				t.Log(err)
+			}
+		})
 	}
 }
 

@@ -277,6 +277,9 @@ func TestBugsOfMaintenanceAreFoundShrunkAndExplained(t *testing.T) {
 			if i < 0 {
 				t.Fatal("no run has found the bug")
 			}
+			if bug == "sequence-reset" && !isNightly { // the other bug needs the same request
+				return
+			}
 			seed := seeds[i]
 			c := scenarios.DrawCase(s, seed, sim.NewSeeded(seed))
 			c.Expect = tt.id

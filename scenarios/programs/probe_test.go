@@ -50,6 +50,7 @@ func TestProbesRepeatUnderTheCollector(t *testing.T) {
 		"poll-lock", "mapped-memory",
 		"tls {tls-ca} {tls-cert} {tls-key}"} {
 		t.Run(strings.Fields(args)[0], func(t *testing.T) {
+			skipByDay(t, "poll-lock")
 			run := func() string {
 				r := play(t, pair(probe(args)), "")
 				return fmt.Sprint(r.Attachments["n1.log"], r.Digest)
@@ -207,6 +208,7 @@ func TestFailuresAreViolations(t *testing.T) {
 		{"assembly", "unsupported:assembly", `RawSyscallNoError`},
 	} {
 		t.Run(tt.args, func(t *testing.T) {
+			skipByDay(t, "busy")
 			p := probe(tt.args)
 			p.Limits = programs.Limits{Memory: 64 << 20, Log: 1 << 20, Step: time.Minute}
 			if tt.id == "hang:cpu" { // on a slow machine, the others would reach this limit before their own

@@ -21,6 +21,7 @@ func TestSurveyFindsGuaranteesOfFurtherServers(t *testing.T) {
 	const ms = time.Millisecond
 	testSurveys(t, map[string]guarantees{
 		"-mode sync":             {},
+		"-mode nosync":           {power: anyAge},
 		"-mode flush -every 10s": {loss{5000 * ms, 10500 * ms}, loss{5000 * ms, 10500 * ms}},
 		"-mode late":             {loss{1, 500 * ms}, loss{1, 500 * ms}},
 		"-mode flush -wipe":      {anyAge, anyAge},

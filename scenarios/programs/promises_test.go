@@ -53,7 +53,7 @@ type guarantees struct{ crashes, power loss }
 
 func TestSurveyFindsGuaranteesOfSmallServers(t *testing.T) {
 	period := loss{time.Second, 2500 * time.Millisecond}
-	testSurveys(t, map[string]guarantees{"-mode nosync": {power: anyAge}, "-mode flush": {period, period}})
+	testSurveys(t, map[string]guarantees{"-mode flush": {period, period}})
 }
 
 // testSurveys surveys the flushing server with each of some flags.

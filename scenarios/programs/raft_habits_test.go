@@ -222,7 +222,10 @@ func TestSafeHabitsOfMessagesRaiseNoAlarmAndHideNoBug(t *testing.T) {
 		{"envelope=data&extra=ConflictIndex&extra=LastLog", nil, unsavedEntries},
 		{"eager=1&prevote=PreVote", nil, earlyCommit},
 	} {
-		t.Run(v.habits, func(t *testing.T) { v.check(t, dir, 1) })
+		t.Run(v.habits, func(t *testing.T) {
+			skipByDay(t, "limit=DurableIndex", "eager=1&prevote=PreVote")
+			v.check(t, dir, 1)
+		})
 	}
 
 	t.Run("trial", func(t *testing.T) { testTrialOfHabits(t, dir) })

@@ -3,6 +3,7 @@
 package programs_test
 
 import (
+	"path"
 	"slices"
 	"testing"
 
@@ -39,4 +40,16 @@ func failureOf(t *testing.T, s *scenarios.Scenario, recorded uint64) *scenarios.
 	}
 	t.Fatalf("%s: no violation in %d seeds", s.Name, last)
 	return nil
+}
+
+// isNightly is set in the nightly tier.
+var isNightly bool
+
+// skipByDay leaves a subtest to the nightly tier if its name is listed. Such a subtest shows the behaviour of a daily
+// one with another subject.
+func skipByDay(t *testing.T, names ...string) {
+	t.Helper()
+	if !isNightly && slices.Contains(names, path.Base(t.Name())) {
+		t.Skip("the nightly tier runs this")
+	}
 }

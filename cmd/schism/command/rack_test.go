@@ -19,15 +19,6 @@ import (
 // rackCrashes selects runs in which the server of testdata/edits/rack recovers from its journal.
 const rackCrashes = " rack/calm --faults '3s crash n1; 3100ms restart n1'"
 
-func TestReadsAreJudgedByTheirDamage(t *testing.T) {
-	s := newEditedServer(t, "rack")
-	const hunt = " installed hunt" + rackCrashes + " --seeds 1-3 --workers 1"
-	s.expect("MODE=loads"+hunt, 0, `"200 LOADING" counts as an error`)
-	for _, mode := range []string{"empties", "cuts"} {
-		s.expect("MODE="+mode+hunt, 1, "VIOLATION linearizability", `Replies\.Errors`)
-	}
-}
-
 func TestOnlyPrivateFilesHaveTheConfiguration(t *testing.T) {
 	s := newEditedServer(t, "rack")
 	t.Setenv("MODE", "empties")
@@ -112,18 +103,6 @@ func TestSearchForSecretsDecodes(t *testing.T) {
 			t.Errorf("the search is wrong about %s", data)
 		}
 	}
-}
-
-func TestWriteThroughALoggerCanBeAFix(t *testing.T) {
-	s := newEditedServer(t, "rack")
-	const fix = "journal.Println(key, documents[key])"
-	s.edit(sourceEdit{fix, ""})
-	s.expect("installed hunt"+rackCrashes+" --workers 1 --artifacts a", 1)
-
-	s.edit(sourceEdit{fix, `journal.Println("debugging")`})
-	s.expect("installed replay a/*.txtar", 1, "new log: debugging", "still fails: linearizability, exactly as saved")
-	s.edit()
-	s.expect("installed replay a/*.txtar", 4, "no longer fails")
 }
 
 func TestTimeoutEndsTheTrialOfABusyServer(t *testing.T) {

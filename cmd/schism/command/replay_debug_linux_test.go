@@ -65,6 +65,12 @@ func TestDebuggersStopAtAStep(t *testing.T) {
 	atRead := debugAt(t, top, "lost.txtar", `n1 answers c1: read x at n1`)
 	atPanic := debugAt(t, top, "machine.txtar", `n\d`)
 
+	// This comes first, since each change between calls with and without --debug links the test again.
+	t.Run("a step without a process", func(t *testing.T) {
+		expect(t, top, "installed shrink lost.txtar --time 0 --runs 5 -o small.txtar", 3)
+		expect(t, top, debugAt(t, top, "small.txtar", "fault: crash"), 2, `runs none of your code; these steps do: \d`)
+	})
+
 	for _, d := range testedDebuggers {
 		t.Run(d.name, func(t *testing.T) {
 			input := " --debugger " + d.name + " <input"
@@ -80,11 +86,6 @@ func TestDebuggersStopAtAStep(t *testing.T) {
 	}
 
 	t.Run("Ctrl-C", func(t *testing.T) { interruptDebugger(t, top, atWrite+" --debugger gdb") })
-
-	t.Run("a step without a process", func(t *testing.T) {
-		expect(t, top, "installed shrink lost.txtar --time 0 --runs 5 -o small.txtar", 3)
-		expect(t, top, debugAt(t, top, "small.txtar", "fault: crash"), 2, `runs none of your code; these steps do: \d`)
-	})
 
 	source, err := os.ReadFile(filepath.Join(top, "main.go"))
 	if err != nil {

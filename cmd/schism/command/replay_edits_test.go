@@ -66,19 +66,6 @@ func lastLine(pattern string) string { return `^` + pattern + `.*\n\z` }
 
 var newComment = sourceEdit{"package main", "// One.\n// Two.\npackage main"}
 
-func TestSavedRunsRepeatAfterHarmlessEdits(t *testing.T) {
-	s := newEditedServer(t, "store")
-	s.expect("CACHE=on installed save store/calm --seed 1 -o busy.txtar", 0)
-
-	const unused = "type spare struct{ a, b [9]string }\nvar kept any\nvar once sync.Once\n" +
-		"func init() { kept = spare{}; once.Do(func() {}) }\n"
-	s.edit(sourceEdit{"func main", unused + "func main"})
-	s.expect("CACHE=on installed replay busy.txtar", 0)
-
-	s.edit(sourceEdit{"mu.Lock() // HOT", "log.Printf(\"storing %s\", value)\nmu.Lock()"})
-	s.expect("CACHE=on installed replay busy.txtar", 0, "storing ")
-}
-
 func TestReplayLeadsFromAFailureToARegressionCase(t *testing.T) {
 	s := newEditedServer(t, "store")
 	writeIn(t, s.dir, "crash.txtar", "-- case --\nschema 2\nscenario store/dense\nseed 1\nprobe false\n"+

@@ -19,6 +19,10 @@ func TestShellCommandsOfPages(t *testing.T) { testShellCommands(t, false) }
 // download matches the commands with which Go downloads schism as a module, and must then compile all of it again.
 var download = regexp.MustCompile(`(-replace schism=|--from https://)` + gitHost + `\S*`)
 
+// nightlyPages lists the tutorials that only the nightly tier follows. your-server.md takes the same way with a single
+// server, and the tests of package programs plant bugs in the Raft of your-cluster.md.
+var nightlyPages = []string{"your-cluster"}
+
 // testShellCommands follows the pages. With downloads, it follows only those that download schism. Without, init takes
 // this module instead, and other blocks with a download are left out.
 func testShellCommands(t *testing.T, downloads bool) {
@@ -41,6 +45,9 @@ func testShellCommands(t *testing.T, downloads bool) {
 		}
 		if downloads && !slices.ContainsFunc(pages(t), hasDownload) {
 			t.Skip("the page downloads no module")
+		}
+		if slices.Contains(nightlyPages, path.Base(t.Name())) && os.Getenv("UPDATE_DOCS") == "" {
+			t.Skip("the nightly tier follows this page")
 		}
 		if path.Base(t.Name()) == tour {
 			return &tourShell{shell: s}

@@ -41,8 +41,6 @@ func TestLivelockIsARunWithoutProgress(t *testing.T) {
 	}
 }
 
-func TestServersThatAlwaysAnswerAreLiveInManyRuns(t *testing.T) { huntEcho(t, 150) }
-
 // TestRunWithoutEndHasNoVerdict: even a run whose client is answered again and again ends after ten million events.
 func TestRunWithoutEndHasNoVerdict(t *testing.T) {
 	r := working(worker{pause: 2 * time.Microsecond}, 30*time.Second, 400, "").Run(1, scenarios.Options{})

@@ -2,7 +2,11 @@
 
 package systemtest
 
-import "schism/scenarios"
+import (
+	"testing"
+
+	"schism/scenarios"
+)
 
 func init() {
 	*procedureCount = 10_000
@@ -19,3 +23,5 @@ var _ = TestManyGeneratedScriptsAreValid
 var _ = TestAContinuedRunIsThatOfItsCase
 var _ = TestDrawnSchedulesAreAccepted
 var _ = TestCorrectServersAreNotBlamedWithoutObservers
+
+func TestServersThatAlwaysAnswerAreLiveInManyRuns(t *testing.T) { huntEcho(t, 150) }

@@ -48,6 +48,9 @@ func TestCounter(t *testing.T) {
 }
 `
 
+// replayedSeeds is the largest number of failing seeds that are replayed with the new statements.
+var replayedSeeds = 3
+
 func TestReplayedSeedsSurviveNewLogStatements(t *testing.T) {
 	enterModule(t, map[string]string{
 		"go.mod":    "module m\n\ngo 1.27\n",
@@ -57,6 +60,7 @@ func TestReplayedSeedsSurviveNewLogStatements(t *testing.T) {
 	_, list, _ := strings.Cut(note(run(t, checker.Invalid, flags+"-seeds 1-30"), "seeds"), ": ")
 	list, _, _ = strings.Cut(list, "(")
 	seeds := strings.Fields(strings.Trim(list, ". "))
+	seeds = seeds[:min(len(seeds), replayedSeeds)]
 	messages := map[string]string{}
 	for _, seed := range seeds {
 		messages[seed] = regexp.MustCompile(`got \d.*`).FindString(run(t, checker.Invalid, flags+"-seed "+seed))

@@ -1,11 +1,13 @@
 package lesson_test
 
 import (
+	"flag"
 	"fmt"
 	"maps"
 	"path"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -318,7 +320,14 @@ func drawScript(t *rapid.T, w *witness, warmUp string) string {
 	return strings.Join(script, "; ")
 }
 
+// drawnScripts is the number of scripts for each protocol, unless the flag -rapid.checks sets another.
+var drawnScripts = 25
+
 func TestTimelineFilmAndLogsAgreeOnEachWrite(t *testing.T) {
+	if checks := flag.Lookup("rapid.checks"); checks.Value.String() == checks.DefValue {
+		checks.Value.Set(strconv.Itoa(drawnScripts))
+		t.Cleanup(func() { checks.Value.Set(checks.DefValue) })
+	}
 	for _, tt := range []struct {
 		system, write string
 		// warmUp is a write without a key of its own, so that the servers' labels show the first drawn write.

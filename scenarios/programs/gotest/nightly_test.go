@@ -1,0 +1,7 @@
+//go:build expensive && nightly && linux
+
+package gotest
+
+func init() { replayedSeeds = 30 }
+
+var _ = TestReplayedSeedsSurviveNewLogStatements
