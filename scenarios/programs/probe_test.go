@@ -208,7 +208,6 @@ func TestFailuresAreViolations(t *testing.T) {
 		{"assembly", "unsupported:assembly", `RawSyscallNoError`},
 	} {
 		t.Run(tt.args, func(t *testing.T) {
-			skipByDay(t, "busy")
 			p := probe(tt.args)
 			p.Limits = programs.Limits{Memory: 64 << 20, Log: 1 << 20, Step: time.Minute}
 			if tt.id == "hang:cpu" { // on a slow machine, the others would reach this limit before their own

@@ -3,10 +3,12 @@
 package programs_test
 
 import (
+	"context"
 	"slices"
 	"strings"
 	"testing"
 
+	"schism/checker"
 	"schism/checker/model"
 	"schism/scenarios"
 	"schism/scenarios/harness"
@@ -84,5 +86,33 @@ func TestRefusedClientsBackOff(t *testing.T) {
 	// The run has about 5,000 events. Clients that kept their pace would cause about 9,500.
 	if events := mustRun(t, c).Events; events > 6500 {
 		t.Errorf("a run without a leader has %d events", events)
+	}
+}
+
+// About one failure in five needs more runs to lose its operations, so this test asks for two of three.
+func TestLongRunsShrinkInFewRuns(t *testing.T) {
+	s := usual(t, unloggedRaft("unsaved-entries"), "blackout")
+	failures := 0
+	shrunk := 0
+	for seed := uint64(1); seed <= 12 && failures < 3 && shrunk < 2; seed++ {
+		if s.Run(seed, scenarios.Options{}).Verdict != checker.Invalid {
+			continue
+		}
+		failures++
+		c := scenarios.DrawCase(s, seed, sim.NewSeeded(seed))
+		small, err := scenarios.Shrink(context.Background(), c, scenarios.ShrinkOptions{Runs: 60})
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Log(small)
+		if small.From.Ops < 200 || small.To.Faults > 5 {
+			t.Errorf("want at most 5 faults from a long run:\n%s", small.Case.Text())
+		}
+		if small.Case.Workload.Ops() <= 10 {
+			shrunk++
+		}
+	}
+	if shrunk < 2 {
+		t.Errorf("%d of %d failures have at most 10 operations, want 2 of 3", shrunk, failures)
 	}
 }

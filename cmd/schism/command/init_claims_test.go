@@ -87,9 +87,6 @@ func (m *starterModule) checkSettingsOfCase(test string) {
 	}
 }
 
-// huntedClaimsEvery is the distance between the claims whose servers are hunted. The others are only compiled.
-var huntedClaimsEvery = 3
-
 // TestStarterClaimsWork uncomments each claim in turn. A server that keeps only that claim must then pass, and the
 // verdict must repeat the comment of the line. Workers need a lock service, so their claims are only compiled.
 func TestStarterClaimsWork(t *testing.T) {
@@ -126,12 +123,8 @@ func TestStarterClaimsWork(t *testing.T) {
 	}
 	for i, s := range servers {
 		text := m.text(starter{Servers: s.size}, s.args)
-		claiming := m.add(text, claims[i][0], claims[i][1])
+		passes(m.add(text, claims[i][0], claims[i][1]), s.scenarios, claims[i][2])
 		unchanged := m.add(text, "scenarios.WithAllCores()", "scenarios.WithShrinking(0)")
-		if i%huntedClaimsEvery != 0 {
-			continue
-		}
-		passes(claiming, s.scenarios, claims[i][2])
 		hunts = append(hunts, func() { m.hunt(unchanged, s.scenarios, 1, "linearizab") })
 	}
 

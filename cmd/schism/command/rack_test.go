@@ -113,3 +113,15 @@ func TestTimeoutEndsTheTrialOfABusyServer(t *testing.T) {
 		t.Errorf("got the exit code %d, want no verdict:\n%s", code, out)
 	}
 }
+
+func TestWriteThroughALoggerCanBeAFix(t *testing.T) {
+	s := newEditedServer(t, "rack")
+	const fix = "journal.Println(key, documents[key])"
+	s.edit(sourceEdit{fix, ""})
+	s.expect("installed hunt"+rackCrashes+" --workers 1 --artifacts a", 1)
+
+	s.edit(sourceEdit{fix, `journal.Println("debugging")`})
+	s.expect("installed replay a/*.txtar", 1, "new log: debugging", "still fails: linearizability, exactly as saved")
+	s.edit()
+	s.expect("installed replay a/*.txtar", 4, "no longer fails")
+}

@@ -4,10 +4,6 @@ package command
 
 import "testing"
 
-func init() { huntedClaimsEvery = 1 }
-
-var _ = TestStarterClaimsWork
-
 func TestSavedRunsRepeatAfterHarmlessEdits(t *testing.T) {
 	s := newEditedServer(t, "store")
 	s.expect("CACHE=on installed save store/calm --seed 1 -o busy.txtar", 0)
@@ -19,18 +15,6 @@ func TestSavedRunsRepeatAfterHarmlessEdits(t *testing.T) {
 
 	s.edit(sourceEdit{"mu.Lock() // HOT", "log.Printf(\"storing %s\", value)\nmu.Lock()"})
 	s.expect("CACHE=on installed replay busy.txtar", 0, "storing ")
-}
-
-func TestWriteThroughALoggerCanBeAFix(t *testing.T) {
-	s := newEditedServer(t, "rack")
-	const fix = "journal.Println(key, documents[key])"
-	s.edit(sourceEdit{fix, ""})
-	s.expect("installed hunt"+rackCrashes+" --workers 1 --artifacts a", 1)
-
-	s.edit(sourceEdit{fix, `journal.Println("debugging")`})
-	s.expect("installed replay a/*.txtar", 1, "new log: debugging", "still fails: linearizability, exactly as saved")
-	s.edit()
-	s.expect("installed replay a/*.txtar", 4, "no longer fails")
 }
 
 func TestReadsAreJudgedByTheirDamage(t *testing.T) {

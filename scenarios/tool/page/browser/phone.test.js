@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
-import { sample, stop } from './browser.js';
+import { isNightly, sample, stop } from './browser.js';
 import { catalog, drag, follow, onPage, openCard, press, shows, text, visit } from './reader.js';
 
 after(stop);
@@ -34,18 +34,19 @@ async function checkHint(page) {
   for (const [, label] of quoted) assert.ok(labels.join(' | ').split(' | ').includes(label), hint);
 }
 
-/** Returns the moves that leave the least room for a client. */
-const loneServers = ({ servers }) => [
-  [`n${servers}`, 'left'],
-  ['n1', 'right'],
-];
+/** Returns the moves that leave the least room for a client. The daily run makes one of them, in turn. */
+const loneServers = ({ servers }, turn) =>
+  [
+    [`n${servers}`, 'left'],
+    ['n1', 'right'],
+  ].filter((_, i) => isNightly || i === turn % 2);
 
-onPage('at 360 pixels, the controls of the hints of the challenges can be tapped', async (page) => {
+onPage('at 360 pixels, the controls of all hints of the challenges can be tapped', async (page) => {
   await page.setViewportSize({ width: 360, height: 720 });
-  for (const { title, answers, moves, start } of sample(catalog.challenges)) {
+  for (const [i, { title, answers, moves, start }] of catalog.challenges.entries()) {
     await press(page, title);
     await press(page, answers[0]);
-    for (const [server, direction] of loneServers(start)) {
+    for (const [server, direction] of loneServers(start, i)) {
       await drag(page, server, direction);
       await checkHint(page);
       await press(page, 'Restart');
@@ -59,8 +60,8 @@ onPage('at 360 pixels, the controls of the hints of the challenges can be tapped
 
 onPage('at 360 pixels, the controls of the hints of the exercises can be tapped', async (page) => {
   await page.setViewportSize({ width: 360, height: 720 });
-  for (const { name, steps } of sample(catalog.chapters)) {
-    for (const [server, direction] of loneServers(steps.at(-1).run)) {
+  for (const [i, { name, steps }] of catalog.chapters.entries()) {
+    for (const [server, direction] of loneServers(steps.at(-1).run, i)) {
       await visit(page, `#v=2&chapter=${name}&step=${steps.at(-1).link}`);
       await drag(page, server, direction);
       await checkHint(page);

@@ -1,7 +1,7 @@
 #!/bin/sh
 # Runs a script of package.json, and installs its packages into this folder if they are missing or out of date.
 #
-#   run.sh test      test the pages in a browser; NIGHTLY=1 adds all sizes, fonts and tasks, and measures the speed
+#   run.sh test      test the pages in a browser; NIGHTLY=1 adds all sizes, fonts and tasks, and measures more speeds
 #   run.sh firefox   test the opening screen and one challenge in Firefox
 #   run.sh pictures  make the pictures of the docs in a browser
 #   run.sh lint      check the format of all JavaScript, lint it, and check the types of the pages

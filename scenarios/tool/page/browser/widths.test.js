@@ -10,9 +10,9 @@ after(stop);
 
 /**
  * The panel moves beside the stage at 1,000 pixels, and the stage changes at about 1,140, so most widths lie there.
- * From 1,280 pixels on, the font grows with the window.
+ * From 1,280 pixels on, the font grows with the window. The daily run has one width of each of these layouts.
  */
-const WIDTHS = isNightly ? [1000, 1024, 1120, 1160, 1366, 1920] : [1000, 1160];
+const WIDTHS = isNightly ? [1000, 1024, 1120, 1160, 1366, 1920] : [1000, 1160, 1920];
 
 /** Makes the engine run each experiment only once, for all widths. It runs in the page. */
 function rememberRuns() {
