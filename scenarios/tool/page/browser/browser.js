@@ -68,9 +68,11 @@ async function startFirefox(path) {
 /** Waits until the page has drawn the changes so far. */
 export const nextFrame = (page) => page.evaluate(() => new Promise(requestAnimationFrame));
 
-/** Ends the browser. */
+/** Ends the browser. Its pages end first, since it would not wait for their processes; see ARGUMENTS. */
 export async function stop() {
-  await (await browser)?.close();
+  const started = await browser;
+  for (const context of started?.contexts() ?? []) await context.close();
+  await started?.close();
 }
 
 /** Gives all frames the same time, so that the instant of an action does not depend on the speed of the machine. */
