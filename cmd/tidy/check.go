@@ -33,6 +33,7 @@ func checkModule(m *module, exceptions []exception) []finding {
 		if !f.test {
 			c.checkDeterminism(f)
 			c.checkObservers(f)
+			c.checkVerdicts(f)
 		}
 	}
 	c.checkPackages()

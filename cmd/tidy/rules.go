@@ -28,6 +28,8 @@ const (
 	ruleDotImport  rule = "dot-import"
 	// observers.go
 	ruleObserver rule = "observer"
+	// verdicts.go
+	ruleVerdict rule = "verdict"
 	// style.go and docs.go
 	ruleDoc         rule = "doc"
 	rulePackageDoc  rule = "package-doc"
@@ -88,6 +90,8 @@ var laws = []law{
 
 	{ruleObserver, "an observer decides nothing by a function of what it judges, and only reads its state",
 		"it would agree with every mistake in that function"},
+	{ruleVerdict, "only " + verdictFile + " sets the verdict of a run, its violations and its judgements",
+		"each other writer would have to restore the order and the known findings"},
 
 	{ruleDoc, "every exported name has a comment that starts with it",
 		"what is exported is promised, and a promise is written down"},

@@ -20,9 +20,10 @@ func SetAccount(r *Run, account func(v *sim.Violation) *Account) { r.account = a
 // AccountOf returns the account of the first violation of r, or nil. It is exported for schism's own packages only.
 func AccountOf(r *Report) *Account { return r.account }
 
-// addAccount sets the result of AccountOf.
+// addAccount sets the result of AccountOf. A violation that the run has continued past has got its remark in the first
+// run.
 func (run *Run) addAccount(r *Report) {
-	if run.account == nil || len(r.Violations) == 0 {
+	if run.account == nil || len(r.Violations) == 0 || r.isKept() {
 		return
 	}
 	r.account = run.account(r.Violations[0])

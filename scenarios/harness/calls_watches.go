@@ -14,7 +14,7 @@ const markPinnedWatchMoved = "pinned-watch-moved"
 func (h *host) noticeMovedWatches(r *Report) {
 	isMove := func(m sim.Reached) bool { return m.Mark == markPinnedWatchMoved }
 	if h.hasCalls && slices.ContainsFunc(r.Reached, isMove) {
-		r.Notices = append(r.Notices, "a watch that was pinned to one server has moved to another with the connection "+
+		r.notice("a watch that was pinned to one server has moved to another with the connection " +
 			"of its client, so its later events come from there")
 	}
 }

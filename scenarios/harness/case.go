@@ -363,7 +363,7 @@ func (r *Runner) addCase(report *Report, c *Case, pinned *sim.Pinned) {
 	report.Draws = pinned.Asked
 	report.Idle = pinned.Idle()
 	report.Unread = r.unread(c)
-	report.Notices = append(report.Notices, r.Host.Run.unreadNotices(report.Unread)...)
+	report.notice(r.Host.Run.unreadNotices(report.Unread)...)
 	if c.FailedIn != "" && report.Verdict == checker.Valid {
 		report.withholdForAssertion(c.FailedIn)
 	}

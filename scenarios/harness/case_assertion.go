@@ -3,7 +3,6 @@ package harness
 import (
 	"strings"
 
-	"schism/checker"
 	"schism/sim/printable"
 )
 
@@ -24,8 +23,6 @@ func (c *Case) failedInLine() string {
 // verdict, so none of them can take the failure for a pass.
 func (r *Report) withholdForAssertion(test string) {
 	reason := "an assertion has failed in " + printable.Text(test) + ", and only that test can check it"
-	unchecked := checker.Report{Verdict: checker.Unknown, Reason: reason}
-	r.Judgements = append(r.Judgements, Judgement{Name: "assertions", Report: unchecked})
-	r.Verdict = checker.Unknown
+	r.withhold("assertions", reason)
 	r.lacksOnlyAssertions = true
 }

@@ -176,9 +176,9 @@ func (p *Protocol) inOwnTerms(text string) string {
 	})
 }
 
-// addViolation adds v to the report, in the terms of the protocol. A violation without a step is about the end of the
-// run.
-func (r *Report) addViolation(v *sim.Violation) {
+// ownViolation completes a violation of the run itself, in the terms of the protocol. A violation without a step is
+// about the end of the run.
+func (r *Report) ownViolation(v *sim.Violation) metViolation {
 	if _, builtIn := reference.Find(v.ID); builtIn && !strings.Contains(v.ID, ":") {
 		v.Detail = r.Scenario.System.Protocol.inOwnTerms(v.Detail)
 	}
@@ -186,5 +186,5 @@ func (r *Report) addViolation(v *sim.Violation) {
 		v.At = r.End
 		v.Seq = r.Events
 	}
-	r.Violations = append(r.Violations, v)
+	return metViolation{Violation: v, source: ofRun}
 }

@@ -11,8 +11,8 @@ import (
 func TestViolationsUseTheTermsOfTheProtocolAndHaveAStep(t *testing.T) {
 	s := &Scenario{System: System{Protocol: Protocol{Reign: "epoch"}}}
 	r := &Report{Result: &sim.Result{Events: 7, End: 9}, Scenario: s}
-	r.addViolation(sim.Violatef("double-vote", "a reign, 3 reigns, few-reigns, foreign"))
-	r.addViolation(sim.Violatef("mine", "a reign"))
+	r.add(r.ownViolation(sim.Violatef("double-vote", "a reign, 3 reigns, few-reigns, foreign")))
+	r.add(r.ownViolation(sim.Violatef("mine", "a reign")))
 	want := "A server voted for two candidates in one epoch\n" +
 		"VIOLATION double-vote: an epoch, 3 epochs, few-reigns, foreign   step 7  t=0.000000s\n" +
 		"  rule: A server must vote for at most one candidate in an epoch.\n" +
@@ -185,7 +185,7 @@ func TestWordsOfAProgramOrOfAUsersCheckAreNotTranslated(t *testing.T) {
 	for _, id := range []string{"one reign", "panic:reign"} {
 		r := &Report{Result: new(sim.Result), Scenario: rigScenario()}
 		r.Scenario.System.Protocol.Reign = "epoch"
-		r.addViolation(sim.Violatef(id, "a reign"))
+		r.add(r.ownViolation(sim.Violatef(id, "a reign")))
 		rigWant(t, id, r.Violations[0].Detail, "a reign")
 		rigMentions(t, id, r.Headline(nil), "epoch", false)
 	}

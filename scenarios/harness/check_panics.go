@@ -3,7 +3,6 @@ package harness
 import (
 	"cmp"
 	"fmt"
-	"time"
 
 	"schism/checker"
 	"schism/nemesis"
@@ -70,12 +69,12 @@ func (r *Runner) recoverCheck(report **Report, schedule nemesis.Schedule) {
 	result.Stop = sim.StopViolation
 	result.Violation = found
 
-	*report = &Report{Scenario: r.Scenario, Schedule: schedule, Result: result,
-		Virtual: time.Duration(result.End), Moments: r.Host.tale.story(result), Settings: r.Host.Run.drawn()}
-	(*report).Checklist = r.Host.Run.checklist.OnlyAdded()
-	(*report).conclude(nil)
-	(*report).matchKnown(r.Host.Run.settings)
-	r.Host.addKeptViolation(*report)
+	// The other parts of a report would call the system again.
+	ended := r.newReport(result, schedule)
+	ended.Checklist = r.Host.Run.checklist.OnlyAdded()
+	ended.conclude(nil)
+	r.Host.addContinued(ended)
+	*report = ended
 }
 
 // callViews calls all views of the server m. If one panics, it returns that call and the value of the panic.

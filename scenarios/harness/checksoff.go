@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"schism/scenarios/internal/cases/remark"
-	"schism/sim"
 )
 
 // CheckOff records that a check is off in this run. The text names the check and the one field that turns it on:
@@ -41,23 +40,31 @@ func Notify(r *Run, kind remark.Kind, text string) {
 	r.notices = appendNew(r.notices, remark.Remark{Kind: kind, Subject: text})
 }
 
-// AddNotice adds a notice to the report of a run that has ended.
+// AddNotice adds a notice to the report of a run that has ended, unless the report has it already.
 func AddNotice(r *Report, kind remark.Kind, text string) {
-	r.Notices = append(r.Notices, text)
-	r.remarks = append(slices.Clip(r.remarks), remark.Remark{Kind: kind, Subject: text})
+	r.setNotices(appendNew(slices.Clip(r.remarks), remark.Remark{Kind: kind, Subject: text}))
 }
 
-// NoticesIn returns r.Notices as values.
-func NoticesIn(r *Report) (all []remark.Remark) {
-	for _, text := range r.Notices {
-		notice := remark.Remark{Subject: text}
-		if i := slices.IndexFunc(r.remarks, func(n remark.Remark) bool { return n.Subject == text }); i >= 0 {
-			notice = r.remarks[i]
-		}
-		all = append(all, notice)
+// notice is AddNotice for notices without a kind.
+func (r *Report) notice(texts ...string) {
+	for _, text := range texts {
+		AddNotice(r, "", text)
 	}
-	return all
 }
+
+// dropNotices removes the notices of a kind.
+func (r *Report) dropNotices(kind remark.Kind) {
+	r.setNotices(slices.DeleteFunc(slices.Clone(r.remarks), func(n remark.Remark) bool { return n.Kind == kind }))
+}
+
+// setNotices replaces the notices, and derives their texts.
+func (r *Report) setNotices(all []remark.Remark) {
+	r.remarks = all
+	r.Notices = remark.Texts(all)
+}
+
+// NoticesIn returns the notices of a run as values.
+func NoticesIn(r *Report) []remark.Remark { return r.remarks }
 
 // insideOff names the checks that Outside turns off.
 const insideOff = "the invariants of the servers, such as one leader and a quorum for each commit: unset Outside"
@@ -80,12 +87,13 @@ func (h *host) isClusterOfMachines() bool {
 // Doubt is exported for schism's own packages only.
 func (r *Run) Doubt(reason func(id string) string) { r.doubt = reason }
 
-// addDoubts adds the reasons of [Run.Doubt] to violations.
-func (r *Run) addDoubts(violations []*sim.Violation) {
-	if r.doubt == nil {
-		return
-	}
-	for _, v := range violations {
+// addDoubts adds the reasons of [Run.Doubt] to the violations of a report. One that the run has continued past has got
+// its reason in the first run.
+func (r *Run) addDoubts(report *Report) {
+	for _, v := range report.Violations {
+		if r.doubt == nil || v == report.kept {
+			continue
+		}
 		if reason := r.doubt(v.ID); reason != "" {
 			v.Detail += "\n    " + reason
 		}

@@ -3,7 +3,6 @@ package harness
 import (
 	"fmt"
 
-	"schism/checker"
 	"schism/sim"
 )
 
@@ -45,7 +44,7 @@ func (c *Case) Divergence() string {
 func Diverge(c *Case, o Options) (text string, failed *Report) {
 	run := func(t sim.Tracer) {
 		o.Trace = t
-		if r, err := c.Run(o); err == nil && failed == nil && r.Verdict == checker.Invalid && r.Known == nil {
+		if r, err := c.Run(o); err == nil && failed == nil && AnswerOf(r) == NewViolation {
 			failed = r
 		}
 	}

@@ -72,7 +72,8 @@ package harness
 //	draw the faults, settings and operations   DrawSchedule, Runner.draw
 //	build the world, and run it                Runner.config, Runner.play
 //	judge the history and the recovery         Runner.judge, Report.conclude
-//	match the known findings                   host.Run.concludeKnown
+//	match the known findings                   host.addContinued
+//	derive the verdict                         Report.decide
 //
 // The other subjects have these entry points:
 //

@@ -10,6 +10,7 @@ import (
 	"schism/nemesis"
 	"schism/scenarios/internal/cases/experiment"
 	"schism/scenarios/internal/cases/recorded"
+	"schism/scenarios/internal/cases/remark"
 	"schism/scenarios/internal/faults/classify"
 	"schism/sim"
 	"schism/sim/printable"
@@ -74,7 +75,7 @@ func (h *host) watchDifferences() {
 // addScriptNotices adds the notices that keep the result of a script from being misread.
 func (h *host) addScriptNotices(r *Report) {
 	if h.runsAsWritten(r.Schedule) {
-		r.Notices = append(r.Notices, r.replacedFaults()...)
+		r.noticeReplacedFaults(r.Hits)
 	}
 	if h.scenario.changes.Script == nil {
 		return
@@ -82,13 +83,13 @@ func (h *host) addScriptNotices(r *Report) {
 
 	h.Run.noticePaths(r)
 	if text := r.unclaimedFaults(); text != "" && len(r.Violations) == 0 { // a failure has it in its report
-		r.Notices = append(r.Notices, text)
+		r.notice(text)
 	}
 	if r.Violation == nil && len(r.Violations) == 0 && len(r.History) > 0 && !h.hasCalls && r.endsIdle(h.healed) {
-		r.Notices = append(r.Notices, "no operation was in flight between the last fault and the recovery")
+		r.notice("no operation was in flight between the last fault and the recovery")
 	}
 	if r.Violation == nil && !h.Run.replays { // the story of a case lists them among its results
-		r.Notices = append(r.Notices, r.idleFaults()...)
+		r.notice(r.idleFaults()...)
 	}
 	if len(r.Violations) > 0 && h.system.Protocol.Deployment.IsBuiltIn {
 		r.warnings = slices.Concat(r.warnings, h.adviceOnLostData(r))
@@ -96,7 +97,7 @@ func (h *host) addScriptNotices(r *Report) {
 
 	crash := h.scenario.changes.Script.ClientCrash()
 	if crash != nil && r.Verdict != checker.Valid && !h.system.Protocol.Deployment.IsBuiltIn {
-		r.Notices = append(r.Notices, quoted(crash.String())+" crashes a client; a default client that restarts "+
+		r.notice(quoted(crash.String()) + " crashes a client; a default client that restarts " +
 			"repeats its operations, which can mislead the checks, so pause it instead")
 	}
 }
@@ -110,8 +111,8 @@ func (run *Run) noticePaths(r *Report) {
 			continue
 		}
 		operation, _, _ := call.Call()
-		if text := system.PathNotice(operation); text != "" && !slices.Contains(r.Notices, text) {
-			r.Notices = append(r.Notices, text)
+		if text := system.PathNotice(operation); text != "" {
+			r.notice(text)
 		}
 	}
 }
@@ -159,15 +160,14 @@ func (r *Report) idleFaults() (sentences []string) {
 	return sentences[:min(len(sentences), maxMissed)]
 }
 
-// replacedFaults returns a sentence for each fault that has ended an earlier one as a side effect, up to maxMissed.
-func (r *Report) replacedFaults() (sentences []string) {
-	for _, h := range r.Hits {
-		if h.ends != "" && len(sentences) < maxMissed {
-			sentences = append(sentences, fmt.Sprintf("%q replaces %q where both apply, since a link or disk keeps "+
-				"only the properties in its latest line", h.entry, h.ends))
-		}
+// noticeReplacedFaults adds a notice for each of the hits that has ended an earlier fault as a side effect, up to
+// maxMissed.
+func (r *Report) noticeReplacedFaults(hits []Hit) {
+	replacing := slices.DeleteFunc(slices.Clone(hits), func(h Hit) bool { return h.ends == "" })
+	for _, h := range replacing[:min(len(replacing), maxMissed)] {
+		AddNotice(r, remark.ReplacedFault, fmt.Sprintf("%q replaces %q where both apply, since a link or disk keeps "+
+			"only the properties in its latest line", h.entry, h.ends))
 	}
-	return sentences
 }
 
 // endsIdle reports whether no operation was in flight between the last fault and the recovery. That happens to recipes

@@ -135,30 +135,16 @@ func (r *Report) findingFor(v *sim.Violation, settings []Setting) *KnownFinding 
 	return nil
 }
 
-// matchKnown sets r.Known if all violations of the run are known. Otherwise it moves the first new violation to the
-// front, so that reports name that one. settings are all settings of the run.
-func (r *Report) matchKnown(settings []Setting) {
-	for i, v := range r.Violations {
-		finding := r.findingFor(v, settings)
-		if finding == nil && !r.isSecondOpinion(v, r.Violations[:i]) {
-			r.Known = nil
-			r.Violations[0], r.Violations[i] = v, r.Violations[0]
-			return
-		}
-		if i == 0 {
-			r.Known = finding
-		}
-	}
-}
-
-// isSecondOpinion reports whether v only shows the consequences of one of the known violations. A finding for its own
-// ID, such as "linearizability", would also hide unrelated bugs.
-func (r *Report) isSecondOpinion(v *sim.Violation, known []*sim.Violation) bool {
-	return slices.ContainsFunc(r.Judgements, func(j Judgement) bool {
-		isCause := func(other *sim.Violation) bool { return other.ID == j.SecondOpinionOn }
-		isSource := j.Check == v.ID && j.Reason == v.Detail // a user's judge may have a check with the same ID
-		return isSource && slices.ContainsFunc(known, isCause)
-	})
+// findingSoFar is findingFor in a run that has no report yet. The conditions apply to the run up to its current step.
+func (r *Run) findingSoFar(v *sim.Violation) *KnownFinding {
+	view := r.stage.view
+	log := &r.exits
+	result := &sim.Result{Violation: v, End: v.At, Events: v.Seq, History: view.History(),
+		Reached: slices.Concat(view.Reached(), r.tale.reached)}
+	soFar := &Report{Result: result, Scenario: log.scenario, Schedule: log.schedule, Settings: r.drawn(),
+		Virtual: time.Duration(v.At), Seed: log.seed, observed: r.tale.observed}
+	soFar.add(metViolation{Violation: v, source: ofRun})
+	return soFar.findingFor(v, r.settings)
 }
 
 // WayPast returns the lines with which a report of the run ends: the ways in which a hunt can continue. For a wrong

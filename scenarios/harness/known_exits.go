@@ -90,13 +90,7 @@ func PassExit(r *Run, v *sim.Violation, down time.Duration) bool {
 		exit.restart = v.At.Add(down)
 	}
 	if log.listed {
-		result := &sim.Result{Violation: v, End: v.At, Events: v.Seq, History: view.History(),
-			Reached: slices.Concat(view.Reached(), r.tale.reached)}
-		soFar := &Report{Result: result, Scenario: log.scenario, Schedule: log.schedule, Settings: r.drawn(),
-			Verdict: checker.Invalid, Violations: []*sim.Violation{v}, Virtual: time.Duration(v.At),
-			Seed: log.seed, observed: r.tale.observed}
-		soFar.matchKnown(r.settings)
-		exit.finding = soFar.Known
+		exit.finding = r.findingSoFar(v)
 	}
 	isSurveyed := r.promises != nil && r.promises.PassesExit != nil && r.promises.PassesExit(v)
 	if exit.finding == nil && !log.allows(v.ID) && !isSurveyed {
@@ -202,38 +196,44 @@ func (run *Run) excuseExits(r *Report) (unjudged bool) {
 	if len(left) == len(r.Judgements) {
 		return false
 	}
-	r.Notices = append(r.Notices, "the recovery after the faults is not judged if a known finding keeps a server down")
-	r.Violations = nil
+	r.notice("the recovery after the faults is not judged if a known finding keeps a server down")
 	r.conclude(left)
 	return len(left) == 0 || unjudged && r.Verdict != checker.Invalid
 }
 
-// concludeKnown completes the verdict of r with the known findings. If the run has no other violation, the first exit
-// that it has passed because of Scenario.Known becomes its violation, so that hunts count it. Others become notices.
+// concludeKnown matches the violations of r with the known findings. It also adds the first exit that the run has
+// passed because of Scenario.Known, so that hunts count a run without any other violation.
 func (run *Run) concludeKnown(r *Report) {
 	log := &run.exits
 	r.passed = log.passed
-	unjudged := run.excuseExits(r)
-	if unjudged {
-		r.Violations = nil
-		r.Verdict = checker.Unknown
-		r.Judgements = []Judgement{{"settled", checker.NotTold("settled", "a known finding has kept a server down")}}
+	isUnjudged := run.excuseExits(r)
+	if isUnjudged {
+		r.beginAnew(nil)
 	}
 	r.matchKnown(run.settings)
-	if log.listed && len(log.passed) > 0 && (unjudged || r.Verdict == checker.Valid) {
-		first := log.passed[0]
-		r.Violations = []*sim.Violation{first.violation}
-		r.Verdict = checker.Invalid
-		r.Known = first.finding
-		if unjudged {
-			r.Judgements = nil
+
+	switch {
+	case log.listed && len(log.passed) > 0:
+		first := metViolation{Violation: log.passed[0].violation, source: ofExit, known: log.passed[0].finding}
+		if isUnjudged { // this exit is the reason why there is no other verdict, as if it had ended the run
+			first.source = ofRun
 		}
+		r.add(first)
+	case isUnjudged:
+		r.withhold(settledCheck, "a known finding has kept a server down")
 	}
-	for _, e := range log.passed {
-		isCounted := r.Known != nil && r.ID() == e.violation.ID && r.Violations[0].Place == e.violation.Place
-		if !isCounted {
+}
+
+// noteUnlisted adds notices for the known violations that are not the result of the run.
+func (r *Report) noteUnlisted() {
+	for _, e := range r.passed {
+		if r.Known == nil || r.ID() != e.violation.ID || r.Violations[0].Place != e.violation.Place {
 			r.noteContinued(e.violation)
 		}
+	}
+	isRule := func(m metViolation) bool { return m.source == ofRule }
+	if i := slices.IndexFunc(r.met, isRule); i >= 0 && r.Verdict == checker.Unknown {
+		r.noteContinued(r.met[i].Violation)
 	}
 }
 
@@ -243,7 +243,7 @@ func (r *Report) noteContinued(v *sim.Violation) {
 	if v.Place != "" {
 		text += " at " + v.Place
 	}
-	r.Notices = appendNew(r.Notices, text)
+	r.notice(text)
 }
 
 // isPassedExit reports whether the violation of r is an exit that the run has passed.

@@ -223,6 +223,12 @@ func TestVerdictOfRunThatHasPassedAnExit(t *testing.T) {
 	}
 }
 
+func passingReport() *Report {
+	r := &Report{Scenario: &Scenario{}, Result: &sim.Result{}}
+	r.conclude([]Judgement{{"passes", checker.Passed("other", 1)}})
+	return r
+}
+
 func TestEachOtherPassedExitHasOneNotice(t *testing.T) {
 	const notice = "a run has continued after the known finding "
 	for isListed, want := range map[bool]string{
@@ -231,18 +237,17 @@ func TestEachOtherPassedExitHasOneNotice(t *testing.T) {
 	} {
 		h := &host{}
 		h.Run.exits.listed = isListed
-		r := &Report{Scenario: &Scenario{}, Result: &sim.Result{}, Verdict: checker.Valid}
+		r := passingReport()
 		for _, v := range []sim.Violation{{ID: "exit:a", Place: "a.go:1"}, {ID: "exit:a", Place: "a.go:2"},
 			{ID: "exit:a", Place: "a.go:2"}, {ID: "exit:b", Place: "a.go:1"}} {
 			h.Run.exits.passed = append(h.Run.exits.passed, passedExit{violation: &v, finding: &KnownFinding{}})
 		}
 		if !isListed { // the case has ended with one more of the first exit, which is no known finding there
-			r.Verdict = checker.Invalid
-			r.Violations = []*sim.Violation{{ID: "exit:a", Place: "a.go:1"}}
+			r.add(metViolation{Violation: &sim.Violation{ID: "exit:a", Place: "a.go:1"}})
 		}
 		h.Run.stage = &h.stage
 		h.Run.Healed = h.healed
-		h.Run.concludeKnown(r)
+		h.addContinued(r)
 		if got := strings.Join(r.Notices, "; "); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
@@ -252,7 +257,7 @@ func TestEachOtherPassedExitHasOneNotice(t *testing.T) {
 func TestRunWithoutAPassedExitKeepsItsVerdict(t *testing.T) {
 	h := &host{}
 	h.Run.exits.listed = true
-	r := &Report{Scenario: &Scenario{}, Result: &sim.Result{}, Verdict: checker.Valid}
+	r := passingReport()
 	h.Run.stage = &h.stage
 	h.Run.Healed = h.healed
 	h.Run.concludeKnown(r)

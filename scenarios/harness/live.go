@@ -478,7 +478,7 @@ func (l *liveRun) Judge(o Options) (*Case, *Report, error) {
 		return brief, first, nil
 	}
 	c, report, err := l.judgeFully(end, o)
-	fails := func(r *Report) bool { return r != nil && r.Verdict == checker.Invalid && r.Known == nil }
+	fails := func(r *Report) bool { return r != nil && AnswerOf(r) == NewViolation }
 	if err == nil && fails(first) && !fails(report) {
 		l.violation = first.Violations[0]
 		return l.judgeAs(brief, o)

@@ -6,6 +6,7 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/internal/cases/experiment"
+	"schism/scenarios/internal/cases/remark"
 	"schism/scenarios/internal/faults/classify"
 	"schism/sim"
 )
@@ -77,15 +78,14 @@ func indexOfLine(s nemesis.Schedule, when sim.Trigger, do sim.Action) int {
 // dropPlannedNotices removes the notices that a fault of the plan has replaced another one. They are meant for the
 // author of a script, and would crowd out the others.
 func (l *liveRun) dropPlannedNotices(r *Report) {
-	var planned Report
-	for _, h := range r.Hits {
-		if h.ends != "" && h.index < len(r.Schedule) && l.isPlanned(r.Schedule[h.index].When, r.Schedule[h.index].Do) {
-			planned.Hits = append(planned.Hits, h)
-		}
+	if !remark.Has(r.remarks, remark.ReplacedFault) {
+		return
 	}
-
-	needless := planned.replacedFaults()
-	r.Notices = slices.DeleteFunc(r.Notices, func(text string) bool { return slices.Contains(needless, text) })
+	isPlanned := func(h Hit) bool {
+		return h.index < len(r.Schedule) && l.isPlanned(r.Schedule[h.index].When, r.Schedule[h.index].Do)
+	}
+	r.dropNotices(remark.ReplacedFault)
+	r.noticeReplacedFaults(slices.DeleteFunc(slices.Clone(r.Hits), isPlanned))
 }
 
 // CountPlanned returns the number of faults of AddPlan that have been injected so far. A line that only undoes a fault

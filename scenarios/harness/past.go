@@ -3,7 +3,6 @@ package harness
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"schism/checker"
 	"schism/sim"
@@ -115,41 +114,31 @@ func (w *rewinder) rewound() sim.Chooser {
 	return &playback{answers: w.made.answers, rest: &recorder{w.rest, &w.made}}
 }
 
-// addKeptViolation adds the violation that the run has continued past. It comes after the violations of the clients,
-// whose consequences the run is there to show.
+// addKeptViolation adds the violation that the run has continued past. It comes after the new violations of the
+// clients, whose consequences the run is there to show.
 func (h *host) addKeptViolation(r *Report) {
 	v := h.kept
-	if v != nil && h.hasCalls && r.Known == nil {
-		// The probes follow the last written call, and often run into the harm that a call has met first.
-		slices.SortStableFunc(r.Violations, func(a, b *sim.Violation) int { return cmp.Compare(a.At, b.At) })
-	}
-
-	// A wrong answer, or a server that is stuck for ever, is found in both runs.
-	isRepeated := func(other *sim.Violation) bool { return other.ID == v.ID }
-	if v == nil || slices.ContainsFunc(r.Violations, isRepeated) {
+	if v == nil {
 		return
+	}
+	if h.hasCalls && r.Known == nil {
+		// The probes follow the last written call, and often run into the harm that a call has met first.
+		slices.SortStableFunc(r.met, func(a, b metViolation) int { return cmp.Compare(a.At, b.At) })
 	}
 
 	r.kept = v
-	finding := r.findingFor(v, h.Run.settings)
-	switch {
-	case r.Verdict != checker.Invalid:
-		r.Known = finding
-		r.Violations = append(r.Violations, v)
-	case finding == nil && r.Known != nil: // a report begins with a violation that is not known
-		r.Known = nil
-		r.Violations = slices.Insert(r.Violations, 0, v)
-	default:
-		r.Violations = append(r.Violations, v)
+	kept := metViolation{Violation: v, source: ofFirstRun, known: r.findingFor(v, h.Run.settings)}
+	// A wrong answer, or a server that is stuck for ever, is found in both runs. But a known violation with the same ID
+	// is no repetition of a new one.
+	isRepeated := func(m metViolation) bool { return m.ID == v.ID && (m.known == nil || kept.known != nil) }
+	if slices.ContainsFunc(r.met, isRepeated) {
+		r.kept = nil
+		r.decide()
+		return
 	}
-	r.Verdict = checker.Invalid
-
 	// Servers that stop after a split-brain are only its last consequence, and no longer wait would let them settle.
-	r.Judgements = slices.DeleteFunc(r.Judgements, func(j Judgement) bool { return j.Name == settledCheck })
-	isOfProgress := func(v *sim.Violation) int { return int(sim.Bit(strings.HasPrefix(v.ID, checker.LivenessCheck))) }
-	if r.Known == nil {
-		slices.SortStableFunc(r.Violations, func(a, b *sim.Violation) int { return isOfProgress(a) - isOfProgress(b) })
-	}
+	r.dropJudgement(settledCheck)
+	r.add(kept)
 }
 
 // isKept reports whether the first violation of r is one that the run has continued past.

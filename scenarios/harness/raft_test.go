@@ -52,16 +52,17 @@ func reportWithRule() (*Report, *sim.Violation) {
 	raft := &raftReport{violations: []*sim.Violation{rule}}
 	raft.Alarms = make([]raftrules.Alarm, 1)
 	result := &sim.Result{End: sim.Time(time.Minute)}
-	return &Report{Result: result, Scenario: &Scenario{}, Verdict: checker.Valid, raft: raft}, rule
+	r := &Report{Result: result, Scenario: &Scenario{}, raft: raft}
+	r.conclude([]Judgement{{"passes", checker.Passed("other", 1)}})
+	return r, rule
 }
 
 func TestKnownExitHidesNoBrokenRule(t *testing.T) {
 	r, rule := reportWithRule()
-	r.Verdict = checker.Invalid
-	r.Violations = []*sim.Violation{{ID: "exit:main"}}
-	r.Known = &KnownFinding{ID: "exit:main"}
+	r.add(metViolation{Violation: &sim.Violation{ID: "exit:main"}, source: ofExit, known: new(KnownFinding)})
 	r.passed = []passedExit{{violation: r.Violations[0], finding: r.Known}}
 	r.addBrokenRules(nil)
+	r.noteUnlisted()
 	if r.Known != nil || !slices.Equal(r.Violations, []*sim.Violation{rule}) || len(r.Notices) != 1 {
 		t.Errorf("got %v, the finding %v and the notices %q", r.Violations, r.Known, r.Notices)
 	}

@@ -71,14 +71,12 @@ func (h *host) addRaftRules(r *Report) {
 	for i := range r.raft.Alarms {
 		r.raft.violations = append(r.raft.violations, violationOf(&r.raft.Alarms[i]))
 	}
-	h.Run.addDoubts(r.raft.violations)
 	h.Run.addHiddenAlarms(r)
 	r.addBrokenRules(h.Run.settings)
 
-	if r.Verdict == checker.Valid && h.lacksRaftMessages(r) {
+	if r.verdictOfJudgements() == checker.Valid && AnswerOf(r) != NewViolation && h.lacksRaftMessages(r) {
 		const reason = "writes have succeeded, but no message between the servers was recognized as one of Raft"
-		r.Verdict = checker.Unknown
-		r.Judgements = append(r.Judgements, Judgement{rulesLabel, checker.NotTold(rulesLabel, reason)})
+		r.withhold(rulesLabel, reason)
 	}
 }
 
@@ -96,7 +94,6 @@ func (run *Run) addHiddenAlarms(r *Report) {
 			// A known finding looks the alarm up in the report, so the alarm must be added first.
 			raft.Alarms = append(raft.Alarms, later)
 			raft.violations = append(raft.violations, violationOf(&later))
-			run.addDoubts(raft.violations[n:])
 			if !isKnown(n) {
 				break
 			}
@@ -144,40 +141,10 @@ func violationOf(a *raftrules.Alarm) *sim.Violation {
 	return v
 }
 
-// addBrokenRules adds the violations of the rules to the verdict. New ones come first, since they are the likely cause
-// of any other violation. Known ones come last, so that they hide neither a violation nor the lack of a verdict.
+// addBrokenRules adds the violations of the rules, in the order of their events.
 func (r *Report) addBrokenRules(settings []Setting) {
-	var fresh, known []*sim.Violation
-	var first *KnownFinding
-	for _, v := range r.raft.violations {
-		finding := r.findingFor(v, settings)
-		if finding == nil {
-			fresh = append(fresh, v)
-			continue
-		}
-		if known == nil {
-			first = finding
-		}
-		known = append(known, v)
+	bySeq := func(a, b *sim.Violation) int { return cmp.Compare(a.Seq, b.Seq) }
+	for _, v := range slices.SortedStableFunc(slices.Values(r.raft.violations), bySeq) {
+		r.add(metViolation{Violation: v, source: ofRule, known: r.findingFor(v, settings)})
 	}
-	slices.SortStableFunc(fresh, func(a, b *sim.Violation) int { return cmp.Compare(a.Seq, b.Seq) })
-
-	switch {
-	case fresh != nil:
-		if r.isPassedExit() { // it is the violation only of a run that has no other
-			r.noteContinued(r.Violations[0])
-			r.Violations = nil
-		}
-		r.Known = nil
-		r.halt = nil
-	case known == nil:
-		return
-	case r.Verdict == checker.Unknown:
-		r.noteContinued(known[0])
-		return
-	case r.Verdict == checker.Valid:
-		r.Known = first
-	}
-	r.Verdict = checker.Invalid
-	r.Violations = slices.Concat(fresh, r.Violations, known)
 }

@@ -124,7 +124,7 @@ func (h *host) addPromises(r *Report) {
 	r.ready.HasServerDown = h.Run.isDownAtFinalReads(r)
 	r.ready.owed, _ = r.ready.Owed()
 	if age := r.ready.ExcusedAge; age > 0 && r.Verdict == checker.Valid {
-		r.Notices = append(r.Notices, "an update was lost after more than "+age.String()+" in a run with a slow or "+
+		r.notice("an update was lost after more than " + age.String() + " in a run with a slow or " +
 			"failing disk; that is no violation, since faults had stopped the countdown of MayLose")
 	}
 	// The second word is the level, which was the expected one until now.
@@ -192,7 +192,7 @@ func (r *ReadyRun) WithLoss() *Report {
 	}
 	// The judge names one key. A finding about that key would not hide the loss of another one.
 	for planted := range r.PlantLossByKey(r.Workload.Model, history) {
-		if other := r.rejudge(planted); other.Verdict == checker.Invalid && other.Known == nil {
+		if other := r.rejudge(planted); AnswerOf(other) == NewViolation {
 			return other
 		}
 	}
@@ -226,9 +226,6 @@ func (r *ReadyRun) rejudge(history []sim.Op) *Report {
 	result := *other.Result
 	result.History = history
 	other.Result = &result
-	other.Violations = nil
-	other.Known = nil
-	other.Notices = slices.Clone(other.Notices)
 	r.IsTrying = true
 	other.conclude(judgements(r.OwnJudge(history, r.Workload.BudgetForLoss(r.host.budget, history))...))
 	r.host.Run.concludeKnown(&other)

@@ -125,6 +125,8 @@ type Report struct {
 	// violation has cut them short, or without Options.Story. It is exported for schism's own packages only.
 	SplitBrain string
 
+	// met lists all violations that the run has met; see verdict.go.
+	met []metViolation
 	// lacksOnlyAssertions is set if the run would be valid without Case.FailedIn.
 	lacksOnlyAssertions bool
 	// phases is nil without Options.Story. showsPhases is set if the story prints them.
@@ -181,7 +183,7 @@ type Report struct {
 	model string
 	// ready is nil unless the service of the run is a ready workload.
 	ready *ReadyRun
-	// remarks holds the kinds of Notices, and checksOff is ChecksOff as values.
+	// remarks is Notices as values, and checksOff is ChecksOff as values.
 	remarks, checksOff []remark.Remark
 	// drawsLeaders is set by Run.DrawLeaders.
 	drawsLeaders bool
@@ -231,28 +233,6 @@ func (r *Report) livelock() {
 	r.Violation.At = r.End
 	r.Violation.Seq = r.Events
 	r.conclude(nil)
-}
-
-// conclude makes the verdict from the violation that ended the run, if there is one, or else from the judgements. A
-// violation stops the run halfway, so nothing else is judged.
-func (r *Report) conclude(all []Judgement) {
-	if r.Violation != nil {
-		r.Verdict = checker.Invalid
-		r.addViolation(r.Violation)
-		return
-	}
-	r.Judgements = all
-	r.Verdict = checker.Unknown
-	for i, j := range all {
-		if i == 0 {
-			r.Verdict = j.Verdict
-		}
-		r.Verdict = r.Verdict.And(j.Verdict)
-		if v := j.Violation(); v != nil {
-			r.addViolation(v)
-			all[i].Reason = v.Detail
-		}
-	}
 }
 
 // Failure returns the message with which a test reports the run if it does not shrink it: the violations, the steps

@@ -27,20 +27,18 @@ func TestRerunNeedsACaseThatTheSystemAcceptsAgain(t *testing.T) {
 }
 
 func TestAViolationThatOnlyARerunHasLeavesNoVerdict(t *testing.T) {
-	panicked := []*sim.Violation{{ID: "panic:load", Place: "store.go:31"}}
+	panicked := &sim.Violation{ID: "panic:load", Place: "store.go:31"}
 	for _, tt := range []struct {
 		name     string
-		inReruns []*sim.Violation
-		known    string
+		inReruns []metViolation
 		want     checker.Verdict
 	}{
-		{"a panic", panicked, "other", checker.Unknown},
-		{"a known panic", panicked, "panic:load", checker.Valid},
-		{"no violation", nil, "other", checker.Valid},
+		{"a panic", []metViolation{{Violation: panicked}}, checker.Unknown},
+		{"a known panic", []metViolation{{Violation: panicked, known: new(KnownFinding)}}, checker.Valid},
+		{"no violation", nil, checker.Valid},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			s := rigScenario()
-			s.Known = []KnownFinding{{ID: tt.known, Reason: "a bug"}}
 			s.System.SafetyOnly = true
 			var r *Runner
 			s.System.Judge = func([]sim.Op, checker.Budget) []checker.Report {

@@ -106,7 +106,7 @@ func (h *host) noticeStrangers(r *Report) {
 		text += fmt.Sprintf("; for a spare server, use --servers %d --set members=%s (in Go, WithServers and "+
 			"WithSetting)", last, list)
 	}
-	r.Notices = append(r.Notices, text)
+	r.notice(text)
 }
 
 // listForSpares returns the value of the setting members that keeps the members of the run among more servers. It

@@ -39,9 +39,9 @@ func (h *host) noticeFixedTimes(r *Report) {
 	switch first, ok := r.firstFault(1); {
 	case !ok || r.Violation != nil:
 	case r.Leaders == 0 || first < h.tale.firstLeaderAt:
-		r.Notices = append(r.Notices, "a fault came before the first leader, so it tested no failover; "+fixedTimes)
+		r.notice("a fault came before the first leader, so it tested no failover; " + fixedTimes)
 	case r.Leaders == 1 && h.scenario.changes.Script == nil:
-		r.Notices = append(r.Notices, "a run had only one leader, so it tested no failover; "+fixedTimes)
+		r.notice("a run had only one leader, so it tested no failover; " + fixedTimes)
 	}
 }
 

@@ -160,9 +160,7 @@ func (r *Report) blameSites(o *Options) {
 
 	r.distance = &distance{roundTrip, r.timing.Timeouts, isOnlySlow}
 	if r.Verdict == checker.Unknown { // such a run has reasons in the place of a headline
-		const name = "sites"
-		reason := Judgement{name, checker.NotTold(name, SitesCauseOf(r))}
-		r.Judgements = slices.Insert(r.Judgements, 0, reason)
+		r.withholdAt(0, "sites", SitesCauseOf(r))
 	}
 }
 

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"schism/checker"
 	"schism/scenarios/internal/observe/forced"
 	"schism/sim/printable"
 )
@@ -20,16 +19,6 @@ const maxShortStory, minShortTimeline = 50, 5
 // hasKnownCause reports whether a forced member list is to blame for the first violation.
 func (r *Report) hasKnownCause() bool {
 	return len(r.Violations) > 0 && forced.KnownCause(r.Violations[0]) != nil
-}
-
-// withOneViolation returns a copy of r without its further violations, and without the evidence of the failed checks.
-func (r *Report) withOneViolation() *Report {
-	short := *r
-	short.Violations = r.Violations[:1]
-	short.Judgements = slices.DeleteFunc(slices.Clone(r.Judgements), func(j Judgement) bool {
-		return j.Verdict == checker.Invalid
-	})
-	return &short
 }
 
 // storyOfKnownCause returns a story with one timeline and one violation. causes may be nil.

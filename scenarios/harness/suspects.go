@@ -46,9 +46,7 @@ func (r *Runner) judgeSuspect(report *Report) {
 	}
 	found, abort := r.examine(s)
 	if abort != nil {
-		report.Verdict = checker.Unknown
-		report.Judgements = append(report.Judgements, Judgement{programio.SilentID,
-			checker.NotTold(programio.SilentID, abort.Detail)})
+		report.withhold(programio.SilentID, abort.Detail)
 	}
 	if found == nil {
 		return
@@ -93,8 +91,7 @@ func (r *Runner) judgeSuspect(report *Report) {
 	v.Source = first.Source
 	report.hang = first
 	report.hangAliases = programio.AliasesOf(found.hangs, first)
-	report.Verdict = checker.Invalid
-	report.addViolation(v)
+	report.add(report.ownViolation(v))
 }
 
 // noticeOfSilence returns the notice for a silence that may be a halt on purpose. It has no time and no server, so that

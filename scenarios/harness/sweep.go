@@ -109,7 +109,7 @@ func RunOfSweep(s *Scenario, plan *ranges.Plan, index int, o Options) (*Report, 
 func ResultOfSweep(r *Report, plan *ranges.Plan, index int, moments *sim.Moments) ranges.Result {
 	run := &plan.Runs[index]
 	switch {
-	case r.Verdict == checker.Invalid && r.Known == nil:
+	case AnswerOf(r) == NewViolation:
 		return ranges.Result{Outcome: ranges.Violation}
 	case r.Verdict != checker.Valid:
 		return ranges.Result{Outcome: ranges.NoVerdict}

@@ -7,6 +7,7 @@ import (
 	"schism/nemesis"
 	"schism/scenarios/internal/cases/pagename"
 	"schism/scenarios/internal/cases/recorded"
+	"schism/scenarios/internal/cases/remark"
 	"schism/scenarios/internal/clients/calls"
 	"schism/scenarios/internal/faults/classify"
 	"schism/sim"
@@ -108,14 +109,13 @@ func (c *Case) noticeDrawnRules(r *Report) {
 	if classify.HasCalls(c.Schedule) || c.Guard == nil && c.Simulator == Simulator {
 		r.drawnRules = fmt.Sprintf(`the case has the rules for drawn faults; if you have written its faults, give `+
 			`its setting %s the value true`, recorded.AsWritten)
-		r.Notices = append(r.Notices, r.drawnRules)
+		AddNotice(r, remark.DrawnRules, r.drawnRules)
 		r.warnings = append(r.warnings, r.drawnRules)
 	}
 }
 
 // withdrawDrawnRules removes that warning from the timeline of a run that is being saved, and so is exact from now on.
 func (r *Report) withdrawDrawnRules() {
-	isWarning := func(text string) bool { return text == r.drawnRules }
-	r.Notices = slices.DeleteFunc(r.Notices, isWarning)
-	r.warnings = slices.DeleteFunc(r.warnings, isWarning)
+	r.dropNotices(remark.DrawnRules)
+	r.warnings = slices.DeleteFunc(r.warnings, func(text string) bool { return text == r.drawnRules })
 }

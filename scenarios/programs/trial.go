@@ -226,8 +226,7 @@ func (b *blueprint) observe(c *harness.Case, o harness.Options, localReads ...no
 	}
 	if v := report.Violation; v != nil && v.ID == node.Unreached { // it is no finding; see reachProblem
 		t.hasGivenUp = true
-		report.Violation = nil
-		report.Violations = nil
+		harness.Dismiss(report)
 	}
 	t.report = report
 	return t, nil

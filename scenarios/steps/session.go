@@ -187,7 +187,7 @@ func (e *session) judge(r *run) (hasViolation bool, err error) {
 	e.mutex.Lock()
 	defer e.mutex.Unlock()
 	e.unjudged--
-	if err == nil && report.Known == nil && report.Verdict == checker.Invalid {
+	if err == nil && harness.AnswerOf(report) == harness.NewViolation {
 		if e.violation == nil || c.Seed < e.violation.Seed {
 			e.violation = c
 			e.report = report

@@ -47,6 +47,10 @@ const (
 	MayHideLoss Kind = "may-hide-loss"
 	// Refusal names a request that the stand-in for a dependency does not support.
 	Refusal Kind = "refusal"
+	// ReplacedFault says that a fault has ended an earlier one as a side effect.
+	ReplacedFault Kind = "replaced-fault"
+	// DrawnRules warns that a case whose faults may be handwritten has the rules for drawn ones.
+	DrawnRules Kind = "drawn-rules"
 	// ReliesOnJournal says that a program does not sync a directory.
 	ReliesOnJournal Kind = "relies-on-journal"
 	// Silence names a process whose silence may be a halt on purpose.

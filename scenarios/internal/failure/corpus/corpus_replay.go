@@ -57,7 +57,7 @@ func (k *CorpusCase) replay(shown *harness.Case, o harness.Options) (*harness.Re
 
 // isNewViolation reports whether r, which may be nil, has a violation that is no known finding.
 func isNewViolation(r *harness.Report) bool {
-	return r != nil && r.Verdict == checker.Invalid && r.Known == nil
+	return r != nil && harness.AnswerOf(r) == harness.NewViolation
 }
 
 // showVariant makes r show the story of a variant that is not valid. A violation counts for a regression case even if

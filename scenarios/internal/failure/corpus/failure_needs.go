@@ -206,7 +206,7 @@ func anyFailsAs(r *harness.Report, mayRun func() bool, cases ...*harness.Case) b
 			c = caseedit.Inputs(c)
 			c.Seed += n
 			again, err := runner.RunCase(c, harness.Options{NoDigest: true, Budget: harness.QuickBudget})
-			if err == nil && again.Verdict == checker.Invalid && again.Known == nil &&
+			if err == nil && harness.AnswerOf(again) == harness.NewViolation &&
 				KindOf(again.Violations[0]) == KindOf(r.Violations[0]) {
 				return true
 			}

@@ -10,7 +10,6 @@ import (
 	"strings"
 	"time"
 
-	"schism/checker"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/cases/brief"
 	"schism/scenarios/internal/cases/doubt"
@@ -222,7 +221,7 @@ func (d *driver) violationsOf(e *earlierCase, err error) []*result.Failure {
 	r := e.result.Report
 	// A hushed write may be the fix, so such a run counts only once the plain build has failed too.
 	isReal := err == nil && e.result.Effects().Earlier == corpus.Fail || err != nil && !corpus.LacksWrites(r)
-	if r.Verdict == checker.Invalid && r.Known == nil && len(e.result.Further) == 0 && isReal {
+	if harness.AnswerOf(r) == harness.NewViolation && len(e.result.Further) == 0 && isReal {
 		f := result.Failure{Status: result.Open, Kind: corpus.KindOf(r.Violations[0]), HasSeed: true}
 		f.Seed = r.Seed
 		f.Account = harness.BriefOf(r, nil) // the earlier call has printed the steps

@@ -59,7 +59,7 @@ func plantLoss(r *harness.Report) promise.Tally {
 // countLoss adds the result of a planted loss to t. r is the report of the run, and planted that of the copy.
 func countLoss(t *promise.ClassTally, r, planted *harness.Report, owed promise.Promise) {
 	switch {
-	case planted.Verdict == checker.Invalid && planted.Known == nil:
+	case harness.AnswerOf(planted) == harness.NewViolation:
 		t.Shown = 1
 	case corpus.IsRefuted(planted):
 		t.Hidden = 1

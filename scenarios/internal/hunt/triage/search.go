@@ -4,7 +4,6 @@ import (
 	"context"
 	"time"
 
-	"schism/checker"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/failure/shrink"
 	"schism/scenarios/internal/hunt/result"
@@ -108,7 +107,7 @@ func (t *Triage) newStillFails(ctx context.Context) func(*result.Check, *result.
 		l := result.Located{Check: c, Failure: f}
 		inflight.Do(flightOf(l), func() {
 			r, err := t.caseOf(l).Run(harness.Options{Budget: harness.QuickBudget})
-			if err == nil && r.Verdict == checker.Invalid && r.Known == nil {
+			if err == nil && harness.AnswerOf(r) == harness.NewViolation {
 				v := r.Violations[0]
 				fails = f.Kind == result.Kind{ID: v.ID, Subkind: v.Subkind, Place: v.Place}
 			}
