@@ -1,6 +1,7 @@
 package nemesis
 
 import (
+	"cmp"
 	"fmt"
 	"iter"
 	"slices"
@@ -91,7 +92,7 @@ func VariantsOf(f Fault, servers, clients []sim.NodeID) iter.Seq[Variant] {
 
 		isSeen := map[string]bool{} // the sides of 2|2 can be exchanged
 		for _, pattern := range patternsOf(f, len(servers)) {
-			for text := range withServers(pattern, servers) {
+			for text := range withServers(pattern, servers, nil) {
 				do, err := ParseFault(text)
 				if err != nil {
 					panic("nemesis: a variant of a valid fault cannot be read: " + err.Error())
@@ -119,12 +120,12 @@ func variantOf(do Fault, servers, clients []sim.NodeID) (v Variant, key string) 
 
 	list := &cutList{servers: servers, clients: clients}
 	do.Apply(list)
-	var links []string
-	for _, l := range list.cuts {
-		links = append(links, fmt.Sprint(l))
+	byNodes := func(a, b DirectedLink) int { return cmp.Or(cmp.Compare(a.From, b.From), cmp.Compare(a.To, b.To)) }
+	var links []rune
+	for _, l := range slices.SortedFunc(slices.Values(list.cuts), byNodes) {
+		links = append(links, rune(l.From), rune(l.To))
 	}
-	slices.Sort(links)
-	return Variant{Do: do, IsCut: true, Cuts: list.cuts}, strings.Join(links, "")
+	return Variant{Do: do, IsCut: true, Cuts: list.cuts}, string(links)
 }
 
 func isCut(f Fault) bool {
@@ -171,7 +172,10 @@ func patternsOf(f Fault, servers int) (patterns []string) {
 }
 
 // withServers returns the texts in which each count of a pattern is replaced by servers that it names nowhere else.
-func withServers(pattern string, servers []sim.NodeID) iter.Seq[string] {
+//
+// Sides of a split that have the same count can be exchanged, so each gets a higher first server than the one before.
+// earlier holds those sides so far. Without that rule, "split 1|1|...|1" of 11 servers would have 40 million texts.
+func withServers(pattern string, servers []sim.NodeID, earlier [][]sim.NodeID) iter.Seq[string] {
 	return func(yield func(string) bool) {
 		words := wordsIn(pattern)
 		noun := slices.IndexFunc(words, func(w string) bool { return w == "server" || w == "servers" })
@@ -182,18 +186,95 @@ func withServers(pattern string, servers []sim.NodeID) iter.Seq[string] {
 
 		size, _ := strconv.Atoi(words[noun-1])
 		before, after, _ := strings.Cut(pattern, words[noun-1]+" "+words[noun])
-		for chosen := range subsets(without(servers, nodesIn(words)), size) {
+		isSide := isWholeSide(before, after)
+		free := without(servers, nodesIn(words))
+		for _, side := range earlier {
+			if isSide && len(side) == size && size > 0 {
+				free = slices.DeleteFunc(free, func(n sim.NodeID) bool { return n < side[0] })
+			}
+		}
+		for chosen := range subsets(free, size) {
+			sides := earlier
+			if isSide {
+				sides = append(slices.Clip(earlier), chosen)
+			}
 			names := group(chosen)
 			if strings.Count(before, "{") > strings.Count(before, "}") {
 				names = strings.Trim(names, "{}")
 			}
-			for text := range withServers(before+names+after, servers) {
+			for text := range withServers(before+names+after, servers, sides) {
 				if !yield(text) {
 					return
 				}
 			}
 		}
 	}
+}
+
+// isWholeSide reports whether the text between before and after is a whole side of a split.
+func isWholeSide(before, after string) bool {
+	before = strings.TrimRight(before, " {")
+	after = strings.TrimLeft(after, " }")
+	begins := before == "split" || strings.HasPrefix(before, "split ") && strings.HasSuffix(before, "|")
+	return begins && (after == "" || after[0] == '|')
+}
+
+// HasMoreVariants reports whether f certainly has more variants than limit, without making them. It is exported for
+// schism's own packages only.
+func HasMoreVariants(f Fault, servers []sim.NodeID, limit int) bool {
+	if t, isTimed := f.(timed); isTimed {
+		f = t.Do
+	}
+	if slices.ContainsFunc(wordsIn(f.String()), isRoleWord) {
+		return limit < 1
+	}
+
+	least := 0
+	for _, pattern := range patternsOf(f, len(servers)) {
+		words := wordsIn(pattern)
+		var sizes []int
+		for i, w := range words[1:] {
+			if size, err := strconv.Atoi(words[i]); err == nil && (w == "server" || w == "servers") {
+				sizes = append(sizes, size)
+			}
+		}
+		least += countDivisions(len(without(servers, nodesIn(words))), sizes, limit+1)
+	}
+	return least > limit
+}
+
+// countDivisions returns the number of ways to divide n servers into groups of the given sizes and the rest, up to
+// most. Groups of the same size can be exchanged.
+func countDivisions(n int, sizes []int, most int) int {
+	rest := n
+	for _, size := range sizes {
+		rest -= size
+	}
+	if rest < 0 {
+		return 0
+	}
+
+	// choose multiplies the ways by a binomial coefficient. The partial ones grow, so it can stop at any of them.
+	ways := 1
+	choose := func(from, k int) {
+		coefficient := 1
+		for i := 0; i < min(k, from-k) && coefficient < most; i++ {
+			coefficient = coefficient * (from - i) / (i + 1)
+		}
+		ways = min(most, ways*min(most, coefficient))
+	}
+	sizes = slices.Sorted(slices.Values(append(sizes, rest)))
+	for len(sizes) > 0 {
+		size := sizes[0]
+		equal := len(sizes) - len(slices.DeleteFunc(slices.Clone(sizes), func(other int) bool { return other == size }))
+		choose(n, equal*size)
+		n -= equal * size
+		for ; equal > 0; equal-- { // the lowest server that is left chooses its companions
+			choose(equal*size-1, size-1)
+			sizes = sizes[1:]
+		}
+	}
+	return ways
 }
 
 // subsets returns the subsets of nodes that have a given size, in order.

@@ -20,6 +20,9 @@ func TestVariantsOfALine(t *testing.T) {
 		{"split any", 1, 0, "", 0},
 		{"split 2|3", 5, 10, "split {n4 n5} | {n1 n2 n3}", 12},
 		{"split 2|2|1", 5, 15, "split {n2 n5} | {n3 n4} | {n1}", 16},
+		{"split 2|2|2", 6, 15, "split {n1 n6} | {n2 n5} | {n3 n4}", 24},
+		{"split 1|1|1|1|1|1|1|1|1|1|1", 11, 1,
+			"split {n1} | {n2} | {n3} | {n4} | {n5} | {n6} | {n7} | {n8} | {n9} | {n10} | {n11}", 110},
 		{"split {1 server n1 c1} | rest", 4, 3, "split {n4 n1 c1} | rest", 12},
 		{"split leader+1 | rest", 5, 1, "split leader+1 | rest", 0},
 		{"deafen 1 server", 5, 5, "deafen n5", 4},
@@ -46,6 +49,10 @@ func TestVariantsOfALine(t *testing.T) {
 			all := slices.Collect(VariantsOf(s[0].Do, servers, []sim.NodeID{sim.Client(1)}))
 			if len(all) != tt.count {
 				t.Fatalf("got %d variants, want %d", len(all), tt.count)
+			}
+			hasMore := func(limit int) bool { return HasMoreVariants(s[0].Do, servers, limit) }
+			if hasMore(tt.count) || tt.count > 3 && !hasMore(tt.count-1) {
+				t.Error("HasMoreVariants has another count")
 			}
 			if n := len(all) - 1; n >= 0 && (all[n].Do.String() != tt.last || len(all[n].Cuts) != tt.cuts) {
 				t.Errorf("the last is %q, with %d cuts", all[n].Do, len(all[n].Cuts))

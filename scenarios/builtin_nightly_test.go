@@ -14,7 +14,7 @@ var _ = TestHuntsMakeTheSameRunsAsSeedsAlone
 
 func TestObservingDoesNotChangeTheOtherRuns(t *testing.T) { testObserving(t, false) }
 
-// TestHuntOfEveryScenarioPasses runs the correct systems with enough seeds that Hunt requires all their marks.
+// TestHuntOfEveryScenarioPasses runs the correct systems with more seeds.
 func TestHuntOfEveryScenarioPasses(t *testing.T) {
 	forCorrectScenarios(t, func(t *testing.T, s *scenarios.Scenario) {
 		scenarios.Hunt(t, s, scenarios.WithSeeds(scenarios.Seeds{First: 1, Last: markSeeds}))

@@ -89,15 +89,13 @@ type testHunt struct {
 const (
 	defaultTestSeeds = 100
 	leastTestSeeds   = 5
-	// enoughSeeds is the number of seeds after which every mark must have been reached.
-	enoughSeeds = 30
 )
 
 // Hunt is a property test: it runs s with one seed after the other. The first run that is not valid fails the test.
 // Hunt then shrinks the run, saves it as a case in a file, and prints the steps that led to the failure, with a
-// command that repeats it. If there were 30 seeds or more, Hunt also fails if no run has reached one of the marks in
-// s.Want. The first seed, and one in 50 of the others, is run twice, as in [HuntAll]; if the two runs differ, Hunt
-// fails with the first event that does.
+// command that repeats it. After 30 runs or more, Hunt also fails if none has reached one of the marks in s.Want; those
+// of a built-in scenario need 200. The first seed, and one in 50 of the others, is run twice, as in [HuntAll]; if the
+// two runs differ, Hunt fails with the first event that does.
 //
 // A run that exits, overflows its stack or is stuck ends the test process. A second process of the test binary, the
 // watcher, then prints the seed of that run, and the command that repeats it.
@@ -116,7 +114,7 @@ const (
 //	SCHISM_SEED       one seed, such as 7
 //	SCHISM_SEEDS      a range of seeds, such as 1-500
 //	SCHISM_RUNS       the number of seeds
-//	SCHISM_SHARD      a share of the seeds, such as 2/4
+//	SCHISM_SHARD      a share of the seeds, or of the runs of a sweep, such as 2/4
 //	SCHISM_TIME       the longest real time, such as 10m
 //	SCHISM_ARTIFACTS  the directory for cases
 //	SCHISM_CASE       the file of a case, which is replayed instead
@@ -144,7 +142,8 @@ func (h *testHunt) hunt(options []Option) {
 	s := h.s
 	defer collector.Relax()()
 	h.Seeds = Seeds{First: 1, Last: uint64(pool.ScaledRuns(s, defaultTestSeeds, leastTestSeeds))}
-	if harness.IsSwept(s) {
+	h.IsSwept = harness.IsSwept(s)
+	if h.IsSwept {
 		h.Seeds.Last = 1
 	}
 	h.configure(options)
@@ -172,6 +171,9 @@ func (h *testHunt) hunt(options []Option) {
 // result of all of them together, with one entry for each finding, and writes it as a page if there is a failure. In a
 // table of whole programs, it begins with the greatest Weight. Each failing subtest saves its case, but only the first
 // of a finding prints the steps.
+//
+// Like the subcommand ci, HuntEach expects the planted bug of a scenario with Finds. That subtest passes once a run has
+// found the bug, and fails if 200 runs have not.
 func HuntEach(t *testing.T, table []*Scenario, options ...Option) {
 	t.Helper()
 	defer collector.Relax()() // otherwise a collection would follow each scenario

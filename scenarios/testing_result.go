@@ -25,8 +25,7 @@ import (
 // reached, or too many runs were slow.
 func (h *testHunt) conclude() {
 	h.t.Helper()
-	r := huntreport.ReportOf(Table{h.s}, []HuntSummary{h.sum}, huntreport.MergeOptions{Stopped: !h.complete})
-	h.nameRunsIn(r)
+	r := reportOfTests(h)
 	h.saveCoverage()
 	reason := r.Tallies[0].NoVerdict
 	if h.table != nil { // the result of the table covers what concerns the whole system
@@ -40,13 +39,6 @@ func (h *testHunt) conclude() {
 	} else {
 		r.Code = h.code // the functions that one scenario of many has not reached are of no interest
 	}
-	hasMissedMark := false
-	for _, mark := range h.s.Want {
-		if h.complete && r.Runs >= enoughSeeds && !slices.Contains(h.sum.Reached, mark) {
-			h.t.Errorf("none of %d runs reached the mark %s", r.Runs, mark)
-			hasMissedMark = true
-		}
-	}
 	res := r.Result(huntreport.ResultOptions{})
 	text := res.Notes() + res.Gaps()
 	if h.table != nil && h.report != nil && r.Runs > 0 {
@@ -56,7 +48,7 @@ func (h *testHunt) conclude() {
 		text = res.Work() + text
 	}
 	isValid := huntreport.VerdictOf(res) == checker.Valid || r.Runs == 0 // a fuzzer makes its runs in other processes
-	res.HasFailedTest = hasMissedMark || h.hasFailedCase
+	res.HasFailedTest = h.hasFailedCase
 	slow := r.Slow()
 	verdict := ""
 	if h.table == nil && !h.hasUncounted { // a table has one verdict, after its last scenario
@@ -77,8 +69,18 @@ func (h *testHunt) conclude() {
 	case slow != nil:
 		h.t.Errorf("\n%s", printable.Log(h.slowFailure(slow)+verdict))
 	case !h.hasUncounted:
-		h.t.Errorf("%s", printable.Log(res.Sentence()))
+		h.t.Errorf("%s", printable.Log(problemsOf(res)+res.Sentence()))
 	}
+}
+
+// problemsOf returns a line for each failure of a result that no single run has, such as a mark that none has reached.
+func problemsOf(res *Result) (text string) {
+	for _, f := range res.Checks[0].Failures {
+		if !f.HasSeed {
+			text += f.Headline + "\n"
+		}
+	}
+	return text
 }
 
 // failure shrinks and saves the failing run of a trial, and returns the message about it.
@@ -153,28 +155,34 @@ func (t *tableHunt) add(h *testHunt) {
 	t.hunts = append(t.hunts, h)
 }
 
-// merged returns the report of the hunts so far.
-func (t *tableHunt) merged() *HuntReport {
+// reportOfTests returns the report of hunts with the same options, whose runs are over.
+func reportOfTests(hunts ...*testHunt) *HuntReport {
 	var table Table
 	var sums []HuntSummary
-	var code *huntreport.CodeCoverage
-	var o huntreport.MergeOptions
-	for _, h := range t.hunts {
+	o := huntreport.MergeOptions{ExpectMutants: hunts[0].expectsMutant(), HasOtherFaults: hunts[0].hasOtherFaults()}
+	for _, h := range hunts {
 		table = append(table, h.s)
 		sums = append(sums, h.sum)
 		o.Stopped = o.Stopped || !h.complete
 		o.Interrupted = o.Interrupted || h.isOutOfTime
-		if h.code != nil {
-			code = cmp.Or(code, new(huntreport.CodeCoverage))
-			code.Add(h.code)
-		}
 	}
 	r := huntreport.ReportOf(table, sums, o)
-	r.Code = code
-	for _, h := range t.hunts {
+	for _, h := range hunts {
+		r.IsShard = r.IsShard || h.IsSwept && h.Shard.Of > 1
 		h.nameRunsIn(r)
 	}
 	return r
+}
+
+// code returns the code coverage of the hunts so far, or nil if they count none.
+func (t *tableHunt) code() (sum *huntreport.CodeCoverage) {
+	for _, h := range t.hunts {
+		if h.code != nil {
+			sum = cmp.Or(sum, new(huntreport.CodeCoverage))
+			sum.Add(h.code)
+		}
+	}
+	return sum
 }
 
 // result returns the result of the report of the hunts, with the stories of the saved failures.
@@ -204,13 +212,14 @@ func (t *tableHunt) conclude(test *testing.T) {
 	if t.runs == 0 {
 		return
 	}
-	r := t.merged()
+	r := reportOfTests(t.hunts...)
+	r.Code = t.code()
 	for _, reason := range huntreport.ConcludeSystems(r) {
 		test.Errorf("%s", reason)
 	}
 	res := t.result(r)
 	res.Title = test.Name()
-	res.HasFailedTest = test.Failed() // as with a mark that no run has reached
+	res.HasFailedTest = test.Failed() // as with a saved case
 	if len(t.saved) > 0 {
 		if err := corpus.SaveIndex(res, corpus.Absolute(t.hunts[0].ArtifactsOf(test))); err != nil {
 			test.Logf("no page was kept: %v", err)

@@ -33,7 +33,10 @@ func (h *testHunt) runSeeds() {
 	plan.Test = &drive.Test{Flight: func(seed uint64) inflight.Run { return h.flight(testconfig.Trial{Seed: seed}) }}
 	var warnings strings.Builder
 	plan.Hunt = &HuntOptions{Seeds: h.Seeds, Time: h.Time, Workers: 1, NoRepeat: !h.table.repeatsFirst(h.s),
-		CodeCoverage: h.code != nil, Warnings: &warnings}
+		CodeCoverage: h.code != nil, Warnings: &warnings, ExpectMutants: h.expectsMutant()}
+	if h.IsSwept {
+		plan.Hunt.Shard = h.Shard
+	}
 	if h.AllCores {
 		plan.Hunt.Workers = 0
 		defer collector.RelaxAllCores()()
@@ -201,3 +204,9 @@ func (h *testHunt) flight(trial testconfig.Trial) inflight.Run {
 	}
 	return r
 }
+
+// expectsMutant reports whether the hunt must find the planted bug of its scenario, if that has one.
+func (h *testHunt) expectsMutant() bool { return h.table != nil && !h.hasOtherFaults() }
+
+// hasOtherFaults reports whether a library draws the runs, in place of the scenario's plan.
+func (h *testHunt) hasOtherFaults() bool { return h.CaseOf != nil || h.Search != nil }

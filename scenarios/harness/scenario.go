@@ -79,6 +79,8 @@ type Scenario struct {
 	scale int
 	// listed points to the scenario itself if it is in the built-in table. In a copy it points elsewhere.
 	listed *Scenario
+	// builtInMarks is the Want of that scenario, also in its copies.
+	builtInMarks []string
 	// equipped is like listed, for any scenario; see [IsNamesake].
 	equipped *Scenario
 	// changes holds the arguments of WithServers, WithFaults and WithSetting. unchanged is the scenario before the
@@ -177,6 +179,7 @@ func (s *Scenario) Equip(t Tools, inTable bool) {
 	s.listed = nil
 	if inTable {
 		s.listed = s
+		s.builtInMarks = slices.Clone(s.Want)
 	}
 }
 
@@ -221,4 +224,10 @@ func (s *Scenario) roundTrip() time.Duration {
 // only.
 func (s *Scenario) Found(r *Report) bool {
 	return len(r.Violations) > 0 && slices.Contains(s.Finds, r.Violations[0].ID)
+}
+
+// IsBuiltInMark reports whether a mark is in the Want of the built-in scenario of which s may be a copy. It is exported
+// for schism's own packages only.
+func IsBuiltInMark(s *Scenario, mark string) bool {
+	return slices.Contains(s.builtInMarks, mark)
 }

@@ -25,8 +25,8 @@ import (
 //
 // The test first runs without the fault. Then a subtest such as "run=17" repeats it for each run of the sweep, and the
 // log has the table and the claim; see docs/reference/experiments.md. A duration counts from the time at which f has
-// returned in the first run. Without options or variables that name the seeds, only the first seed is swept.
-// If the test skips that seed, it fails.
+// returned in the first run. Without options or variables that name the seeds, only the first seed is run, and
+// shards divide its sweep. If the test skips that seed, it fails.
 //
 // A test can call During once. [Start] and [Check] refuse it.
 func (c *Cluster) During(fault string, f func()) {
@@ -68,6 +68,8 @@ type sweep struct {
 	// hasBegun is set by During. turns lists the times at which the test has had the control while isListing was set.
 	hasBegun, isListing bool
 	turns               []sim.Time
+	// hasFailedRun is set in the base run once another run of its sweep has failed.
+	hasFailedRun bool
 	// report is nil unless the run has been judged.
 	report *harness.Report
 }
@@ -80,7 +82,7 @@ func (s *sweep) noteTurn(now sim.Time) {
 }
 
 // sweeps reports whether Run sweeps a seed whose test calls During.
-func (e *session) sweeps(seed uint64) bool { return e.SeedsGiven || seed == e.Seeds.First }
+func (e *session) sweeps(seed uint64) bool { return e.AreNamed || seed == e.Undivided.First }
 
 // sweptSeeds records which seeds of Run have reached the end of a test with During.
 type sweptSeeds struct {
@@ -108,16 +110,21 @@ func (e *session) requireSweep() {
 	e.t.Helper()
 	if w := e.swept; w.hasBase && w.hasOther && !w.hasSweep && !e.t.Failed() {
 		e.t.Errorf("nothing was swept, since seed %d was skipped, had a known finding or did not call During; "+
-			"use WithSeeds to name another one, such as %d", e.Seeds.First, w.other)
+			"use WithSeeds to name another one, such as %d", e.Undivided.First, w.other)
 	}
 }
 
-// runSweep repeats the test for each run of the plan of a base run, until one fails. It returns false if the flag -run
-// has left some out.
-func (e *session) runSweep(t *testing.T, plan *ranges.Plan, test func(*testing.T, *Cluster)) (isWhole bool) {
+// runSweep repeats the test for each run of the plan of a base run, until one fails. It returns false if the shard or
+// the flag -run has left some out. The time limit does not end a sweep.
+func (e *session) runSweep(t *testing.T, base *sweep, test func(*testing.T, *Cluster)) (isWhole bool) {
 	t.Helper()
+	plan := base.plan
+	first, step := 0, 1
+	if e.Shard.Of > 1 && !e.AreNamed { // otherwise the shards have divided the seeds
+		first, step = e.Shard.Index-1, e.Shard.Of
+	}
 	begun := 0
-	for i := 0; i < len(plan.Runs) && !t.Failed() && !e.isOver(); i++ {
+	for i := first; i < len(plan.Runs) && !t.Failed(); i += step {
 		t.Run(fmt.Sprint("run=", i+1), func(t *testing.T) {
 			t.Helper()
 			begun++
@@ -125,18 +132,21 @@ func (e *session) runSweep(t *testing.T, plan *ranges.Plan, test func(*testing.T
 			t.Log(plan.Runs[i].Line)
 			own := &sweep{plan: plan, index: i}
 			var r *run
-			t.Cleanup(func() { e.recordRun(r) }) // it follows the final checks
+			t.Cleanup(func() { e.recordRun(r, base, t.Failed()) }) // it follows the final checks
 			e.runTest(t, plan.Table.Seed, own, func(t *testing.T, c *Cluster) {
 				r = c.run
 				test(t, c)
 			})
 		})
 	}
-	return begun == len(plan.Runs) || t.Failed() || e.isOver()
+	return begun == len(plan.Runs) || t.Failed()
 }
 
 // recordRun adds the result of a run to the table of its sweep. r is nil if its servers have not started.
-func (e *session) recordRun(r *run) {
+func (e *session) recordRun(r *run, base *sweep, hasFailed bool) {
+	e.mutex.Lock()
+	defer e.mutex.Unlock()
+	base.hasFailedRun = base.hasFailedRun || hasFailed
 	if r == nil {
 		return
 	}
@@ -148,20 +158,17 @@ func (e *session) recordRun(r *run) {
 	case s.report != nil && !r.isSkipped:
 		result = harness.ResultOfSweep(s.report, s.plan, s.index, r.live.Moments())
 	}
-
-	e.mutex.Lock()
-	defer e.mutex.Unlock()
 	s.plan.Record(s.index, result)
 }
 
 // concludeSweep logs the table and the claim of the sweep of a base run. A sweep that is incomplete fails its test,
-// unless the user has selected some of its runs.
+// unless the user or a shard has selected some of its runs.
 func concludeSweep(t *testing.T, base *sweep, isWhole bool) {
 	t.Helper()
 	table := &base.plan.Table
 	isBaseValid := base.report != nil && base.report.Verdict == checker.Valid
 	switch {
-	case !isWhole || t.Failed():
+	case t.Failed(), !isWhole && isBaseValid && table.Counts().Strayed == 0:
 		t.Log(printable.Log(table.Text() + table.Shortfall()))
 	case !table.Counts().IsComplete:
 		t.Error(printable.Log(table.Text() + table.Shortfall()))

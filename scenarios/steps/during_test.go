@@ -39,9 +39,15 @@ func TestDuringSweepsTheFirstSeed(t *testing.T) {
 
 	output := run()
 	expect(t, output, `every split of 3 servers \(3\), at every instant from .* runs, all valid`,
-		`PASS: .*/seed=1/run=9 `, `PASS: .*/seed=2 `, `split \{n\d\} \| \{n\d n\d\} +(- )+(k )+`)
-	if strings.Contains(output, "seed=2/run") {
-		t.Error("the second seed is swept")
+		`PASS: .*/seed=1/run=9 `, `split \{n\d\} \| \{n\d n\d\} +(- )+(k )+`)
+	if strings.Contains(output, "seed=2") {
+		t.Error("the second seed is run without the fault")
+	}
+
+	runs := regexp.MustCompile(`PASS: .*/seed=1/run=\d+ `)
+	first, second := runs.FindAllString(run("SCHISM_SHARD=1/2"), -1), runs.FindAllString(run("SCHISM_SHARD=2/2"), -1)
+	if all := len(runs.FindAllString(output, -1)); len(first)+len(second) != all || len(second) != all/2 {
+		t.Errorf("the shards have %d and %d of the %d runs", len(first), len(second), all)
 	}
 	expect(t, run("SCHISM_SEED=2"), `PASS: .*/seed=2/run=9 `, "all valid")
 
@@ -58,7 +64,7 @@ func TestDuringFindsUnsafeQuorums(t *testing.T) {
 		steps.Run(t, s, writeDuringASplit, scenarios.WithShrinking(0))
 	}).fails()
 	expect(t, output, `FAIL: .*/seed=1/run=\d+ `, `VIOLATION raft-`, `no claim .* 1 with a violation`)
-	if regexp.MustCompile(`seed=2|every instant`).MatchString(output) {
+	if regexp.MustCompile(`seed=2|every instant|only the test guards`).MatchString(output) {
 		t.Error(output)
 	}
 }

@@ -78,13 +78,12 @@ func Run(t *testing.T, s *scenarios.Scenario, test func(*testing.T, *Cluster), o
 // needsSeed reports whether Run needs another seed after the given number of them. Whole programs have as few as 5
 // seeds, in which an idle fault could never fail the test. A single seed is a request for just that run.
 func (e *session) needsSeed(done int) bool {
-	if done < e.Seeds.Count() {
-		return true
-	}
-
 	e.mutex.Lock()
 	defer e.mutex.Unlock()
-	return 1 < done && done < experiment.EnoughMisses && e.idle.isUndecided()
+	if e.swept.hasSweep && !e.AreNamed { // further seeds would lack the fault of During
+		return false
+	}
+	return done < e.Seeds.Count() || 1 < done && done < experiment.EnoughMisses && e.idle.isUndecided()
 }
 
 // These are the default numbers of seeds of Run.
@@ -107,7 +106,15 @@ func (e *session) runSeed(t *testing.T, seed uint64, test func(*testing.T, *Clus
 	e.noteSeed(seed, base)
 	isSwept = base.plan != nil && !t.Failed()
 	if isSwept {
-		isWhole = e.runSweep(t, base.plan, test)
+		isWhole = e.runSweep(t, base, test)
+	}
+
+	// A shard learns only from its own first seed that the test has a sweep, of which it owes a share.
+	if first := e.Undivided.First; base.hasBegun && !base.isBase && seed == e.Seeds.First && !t.Failed() {
+		t.Run(fmt.Sprint("seed=", first), func(t *testing.T) {
+			t.Helper()
+			e.runSeed(t, first, test)
+		})
 	}
 }
 
@@ -147,7 +154,7 @@ func (e *session) start(t testing.TB, seed uint64, s *sweep) *run {
 		defer func() {
 			t.Helper()
 			r.close()
-			r.hasFailed = testconfig.HasFailed(t)
+			r.hasFailed = testconfig.HasFailed(t) && (s == nil || !s.hasFailedRun) // the runs are its subtests
 			r.isSkipped = t.Skipped() && !isAbandoned
 			hasViolation, err := e.judge(r)
 			if err != nil {

@@ -21,7 +21,7 @@ import (
 
 // resultOf returns the result of the report of a subcommand, with the speed of its runs.
 func (p *program) resultOf(r *scenarios.HuntReport, subcommand string) *scenarios.Result {
-	result := r.Result(tool.ResultOptions{Command: p.again, RequireMarks: true})
+	result := r.Result(tool.ResultOptions{Command: p.again})
 	p.addFigures(result, r, subcommand)
 	return result
 }

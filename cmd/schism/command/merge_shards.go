@@ -94,7 +94,20 @@ func parseShardResult(data []byte) (*huntJSON, error) {
 	if runs != r.Runs || len(r.Findings) > findings || lacksFindings {
 		return nil, errors.New("the summaries do not add up to the runs and findings")
 	}
+	restoreFailedTrial(&r)
 	return &r, nil
+}
+
+// restoreFailedTrial completes a shard of 7de5e0f6 or earlier, whose summaries lack the error of a trial run. Only that
+// error ends a hunt as a failure without a violation.
+func restoreFailedTrial(r *huntJSON) {
+	all := r.Shard.Summaries
+	hasTrial := slices.ContainsFunc(all, func(s scenarios.HuntSummary) bool { return s.Trial != "" })
+	if r.End != ending.Failure.String() || r.Violations > 0 || hasTrial || len(all) == 0 {
+		return
+	}
+	failed := max(0, slices.IndexFunc(all, func(s scenarios.HuntSummary) bool { return s.Runs == 0 }))
+	all[failed].Trial = fmt.Sprintf("the log of shard %d/%d has the cause", r.Shard.Indexes[0], r.Shard.Of)
 }
 
 // compareShards names the first property in which the hunts of two shards differ, or returns "".

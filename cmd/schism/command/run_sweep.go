@@ -28,7 +28,7 @@ func (p *program) runSweep(c *cobra.Command, s *scenarios.Scenario, seed uint64,
 	end := (&watcher{program: p, stderr: c.ErrOrStderr()}).Hunting("sweep", &o)
 	r := scenarios.HuntAll(c.Context(), scenarios.Table{s}, o)
 	end()
-	if r.TrialError != nil {
+	if tool.IsTooLong(r.TrialError) {
 		return r.TrialError
 	}
 

@@ -143,3 +143,19 @@ func TestFinishDoesNotWaitForAPause(t *testing.T) {
 	h.Pause = func() func() { return work }
 	h.Run(t.Context())
 }
+
+func TestRowsAdvanceSeedBySeedWhileScenariosShareTheTime(t *testing.T) {
+	h := Hunt[int]{Seeds: Seeds{First: 1, Step: 1, Count: 1000}, Workers: 2, Time: time.Minute, SharesTime: true}
+	h.Entries = []Entry[int]{
+		{Subject: sleeper(200 * time.Millisecond), RowOf: "a"},
+		{Subject: sleeper(time.Second), RowOf: "a"},
+		{Subject: sleeper(200 * time.Millisecond)},
+	}
+	var runs [3]int
+	h.Decide = func(*Result[int]) Decision { return Continue }
+	h.Count = func(r *Result[int]) { runs[r.Entry]++ }
+	synctest.Test(t, func(t *testing.T) { h.Run(t.Context()) })
+	if max(runs[0], runs[1])-min(runs[0], runs[1]) > 1 || runs[2] < 4*runs[1] {
+		t.Errorf("the two rows and the other entry have had %v runs", runs)
+	}
+}

@@ -47,6 +47,9 @@ type Entry[R any] struct {
 	// Group joins the entries whose preflights are made together, in the order of the entries. A hunt that shares its
 	// time makes them just before the first run in the group. Those of group 0, and of any other hunt, come first.
 	Group int
+	// RowOf joins entries whose results are compared, unless it is "". If the hunt shares its time, they advance seed
+	// by seed.
+	RowOf string
 	// IsIndivisible gives all its seeds to one shard. It is for a subject whose first finding ends its runs.
 	IsIndivisible bool
 	// RepeatsFirst repeats its run with the first seed of the hunt, so that a short hunt has a check, too.

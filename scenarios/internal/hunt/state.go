@@ -137,11 +137,23 @@ func (s *state[R]) next(worker int) (job int, ok bool) {
 	if !s.clock.deadline.IsZero() {
 		s.shares.serveOverdue(worker, s.order.hasSeeds, time.Until(s.clock.deadline), s.Time)
 	}
-	place, ok := s.shares.next(worker, s.order.hasSeeds)
+	place, ok := s.shares.next(worker, s.mayAdvance)
 	if !ok || s.isStopped() {
 		return 0, false
 	}
 	return s.order.take(place), true
+}
+
+// mayAdvance reports whether the entry at a place in own has seeds left, and is not ahead of another row.
+func (s *state[R]) mayAdvance(place int) bool {
+	row := s.Entries[s.own[place]].RowOf
+	for other := 0; other < len(s.own) && row != ""; other++ {
+		isBehind := s.order.hasSeeds(other) && s.order.taken[other] < s.order.taken[place]
+		if isBehind && s.Entries[s.own[other]].RowOf == row {
+			return false
+		}
+	}
+	return s.order.hasSeeds(place)
 }
 
 func (s *state[R]) isStopped() bool { return s.order.stopAt < s.end }

@@ -97,7 +97,7 @@ func TestAllCoresChangeNoMessage(t *testing.T) {
 		"known: ": with(registers(true), func(s *scenarios.Scenario) {
 			s.Known = []scenarios.KnownFinding{{ID: "linearizability", Reason: "no sync"}}
 		}),
-		"reached the mark": with(registers(false), func(s *scenarios.Scenario) { s.Want = []string{"never"} }),
+		"not reach the mark": with(registers(false), func(s *scenarios.Scenario) { s.Want = []string{"never"} }),
 	} {
 		hunt := func(more ...scenarios.Option) string {
 			test, dir := &transcript{T: t}, t.TempDir()

@@ -3,7 +3,9 @@ package systemtest
 import (
 	"context"
 	"fmt"
+	"maps"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -14,6 +16,7 @@ import (
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/faults/ranges"
 	"schism/scenarios/internal/hunt/huntreport"
+	"schism/scenarios/tool"
 	"schism/sim"
 )
 
@@ -144,18 +147,17 @@ func TestIncompleteSweepHasNoVerdict(t *testing.T) {
 	known := *calm.WithSetting("election-quorum", "2").WithSetting("commit-quorum", "1").WithFaults(sweptWrite)
 	known.Known = []scenarios.KnownFinding{{ID: "raft-leader-completeness", Reason: "the quorums are unsafe"}}
 
-	for name, tt := range map[string]struct {
-		s *scenarios.Scenario
-		o scenarios.HuntOptions
-	}{
-		"time limit":    {calm.WithFaults(sweptWrite), scenarios.HuntOptions{Time: 1}},
-		"known finding": {&known, scenarios.HuntOptions{}},
-	} {
-		table, result := sweep(tt.s, tt.o)
-		claim := table.Claim()
-		if result.ExitCode() != 3 || len(claim) != 1 || !strings.HasPrefix(claim[0], "no claim") {
-			t.Errorf("%s: %s", name, result.Text())
-		}
+	table, result := sweep(&known, scenarios.HuntOptions{})
+	if claim := table.Claim(); result.ExitCode() != 3 || len(claim) != 1 || !strings.HasPrefix(claim[0], "no claim") {
+		t.Errorf("with a known finding: %s", result.Text())
+	}
+
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	o := scenarios.HuntOptions{Seeds: scenarios.Seeds{First: 1, Last: 1}, Workers: 1,
+		Progress: func(int, int, *scenarios.HuntReport) { cancel() }}
+	if r := scenarios.HuntAll(ctx, scenarios.Table{calm.WithFaults(sweptWrite)}, o); r.Verdict() != checker.Unknown {
+		t.Errorf("a sweep that its caller has ended is %v", r.Verdict())
 	}
 
 	if r := calm.WithFaults(sweptWrite).Run(1, scenarios.Options{}); r.Verdict != checker.Unknown {
@@ -187,5 +189,52 @@ func TestHuntOfATestSweepsTheFirstSeed(t *testing.T) {
 	}))
 	if len(seeds) != 1 || seeds[1] < 10 {
 		t.Errorf("the seeds have had these numbers of runs: %v", seeds)
+	}
+}
+
+func TestTimeLimitEndsSweepsOnlyBetweenSeeds(t *testing.T) {
+	t.Parallel()
+	calm := scenarios.Must("raft/kv/calm").WithServers(3)
+	other := *calm.WithFaults("2s..2.001s isolate n1")
+	other.Name = "raft/kv/other"
+	table := scenarios.Table{calm.WithFaults(sweptWrite), scenarios.Hosting(other, other.System)}
+	r := scenarios.HuntAll(t.Context(), table, scenarios.HuntOptions{Seeds: scenarios.Seeds{First: 1, Last: 9}, Time: 1})
+	for _, sum := range r.Summaries {
+		if len(sum.Sweeps) != 1 || !sum.Sweeps[0].Counts().IsComplete {
+			t.Errorf("%s has %d sweeps, want one complete one", sum.Scenario, len(sum.Sweeps))
+		}
+	}
+	if r.Verdict() != checker.Valid || !r.Interrupted {
+		t.Errorf("the hunt is %v, and has ended as %v", r.Verdict(), r.End)
+	}
+}
+
+func TestSweepThatIsTooLongIsRefusedBeforeAnyRun(t *testing.T) {
+	t.Parallel()
+	calm := scenarios.Must("raft/kv/calm")
+	table := scenarios.Table{calm.WithFaults(sweptWrite), calm.WithServers(15).WithFaults("2s..2.01s split 3|3|3|3|3")}
+	r := scenarios.HuntAll(t.Context(), table, scenarios.HuntOptions{Seeds: scenarios.Seeds{First: 1, Last: 1}})
+	if !tool.IsTooLong(r.TrialError) || r.Runs > 0 {
+		t.Errorf("got the error %v after %d runs", r.TrialError, r.Runs)
+	}
+}
+
+func TestShardsOfATestDivideItsSweep(t *testing.T) {
+	s := scenarios.Must("raft/kv/calm").WithServers(3).WithFaults(sweptWrite)
+	runsOf := func(shard string) map[string]bool {
+		t.Setenv("SCHISM_SHARD", shard)
+		schedules := map[string]bool{}
+		scenarios.Hunt(t, s.WithProperty("counted", func(r *scenarios.Report) error {
+			schedules[r.Schedule.String()] = true
+			return nil
+		}))
+		return schedules
+	}
+	whole, first, second := runsOf(""), runsOf("1/2"), runsOf("2/2")
+	sizes := []int{len(first), len(second)}
+	maps.Copy(first, second)
+	if !maps.Equal(first, whole) || slices.Max(sizes) > len(whole)/2+2 { // each shard also has the base run
+		t.Errorf("the shards have had %v different runs, %d together, and the whole sweep %d", sizes, len(first),
+			len(whole))
 	}
 }

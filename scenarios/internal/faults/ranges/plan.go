@@ -82,6 +82,9 @@ func (e *TooLong) Error() string {
 
 // Variants returns those of a line, or an error if there are none or too many.
 func Variants(line nemesis.Entry, servers, clients []sim.NodeID) (all []nemesis.Variant, err error) {
+	if nemesis.HasMoreVariants(line.Do, servers, MaxRuns) {
+		return nil, &TooLong{Line: line}
+	}
 	for v := range nemesis.VariantsOf(line.Do, servers, clients) {
 		all = append(all, v)
 		if len(all) > MaxRuns {

@@ -113,6 +113,9 @@ func Run(ctx context.Context, t []*harness.Scenario, plan *Plan) *result.Result 
 	if plan.Test != nil {
 		plan.Hunt.test = plan.Test
 		plan.Report = HuntAll(ctx, t, *plan.Hunt)
+		if plan.Test.Failed == nil && plan.Test.Differing == nil {
+			plan.Report = newDriver(plan).huntMutants(ctx, plan.Report)
+		}
 		return plan.Result
 	}
 

@@ -136,8 +136,12 @@ func TestScenarioThatHasHadTooFewRuns(t *testing.T) {
 		if test.isInterrupted {
 			ctx = cancelled()
 		}
-		c := &result.Check{Runs: test.runs}
-		d.checkOwedRuns(ctx, c, test.s, test.isPending)
+		const planned = 3
+		report := huntreport.ReportOf([]*harness.Scenario{test.s},
+			[]huntreport.HuntSummary{{Runs: test.runs, Unrun: planned - test.runs}},
+			huntreport.MergeOptions{ExpectMutants: test.isPending, Interrupted: test.runs < planned})
+		c := report.Result(huntreport.ResultOptions{OwesSeeds: d.OwesSeeds && !test.isInterrupted}).Checks[0]
+		d.checkOwedRuns(ctx, c, report, 0)
 		if c.Status() != test.want {
 			t.Errorf("%+v: got %v", test, c.Status())
 		}
@@ -149,7 +153,7 @@ func TestOnlyPendingMutantsWithFewRunsAreHuntedFurther(t *testing.T) {
 	a, b, c := toys.Dictated("a", &outcome), toys.Dictated("b", &outcome), toys.Dictated("c", &outcome)
 	report := &huntreport.HuntReport{Pending: []string{"b", "c"}, Tallies: []huntreport.Tally{{Scenario: a},
 		{Scenario: b, Runs: huntreport.MutantRuns}, {Scenario: c, Runs: huntreport.MutantRuns - 2}}}
-	if further := driverFor(t, a, b, c).huntMutants(t.Context(), report); len(further) != 1 || further[0].Runs != 2 {
+	if further := driverFor(t, a, b, c).huntMutants(t.Context(), report); further.Runs != 2 || further.Tallies[2].Runs != 2 {
 		t.Errorf("got %+v", further)
 	}
 }

@@ -34,7 +34,7 @@ type HuntOptions struct {
 	Seeds harness.Seeds
 	// SweepsOneSeed gives only the first of Seeds to a scenario whose faults have a range.
 	SweepsOneSeed bool
-	// Time bounds the hunt in real time; 0 is no bound. The report has the results up to then.
+	// Time bounds the hunt in real time; 0 is no bound. It begins no further seed, and cuts no run or sweep short.
 	Time time.Duration
 	// Workers is the number of runs at once; 0 is one for each processor.
 	Workers int
@@ -125,6 +125,9 @@ func (o *HuntOptions) entries(ctx context.Context, all []*harness.Scenario) []hu
 			WeightAfter: usual.SweepWeight(s), IsIndivisible: o.ExpectMutants && s.Mutant(),
 			RepeatsFirst: repeatsFirst[i],
 			Reseed:       o.reseed(s), StartsSlowly: harness.ToolsOf(s).Lines != nil, Group: groups[i]}
+		if harness.ChangesOf(s).Row != "" {
+			entries[i].RowOf = s.Name
+		}
 		// ci has left out the duplicates already, except those that the user has named.
 		if o.ShareTime && !o.isOfCI() && usual.Duplicated(s, all) != nil {
 			entries[i].MaxRuns = 1 // its time is better spent on other plans

@@ -74,7 +74,7 @@ func TestHuntRecordsTheTimeOfEachFailingRun(t *testing.T) {
 	}
 }
 
-// TestMutantsAreMissedAfterEnoughRuns: a mutant is not missed if it had fewer runs, or if the hunt was interrupted.
+// TestMutantsAreMissedAfterEnoughRuns: a mutant is missed once it has had enough runs, however the hunt has ended.
 func TestMutantsAreMissedAfterEnoughRuns(t *testing.T) {
 	mutant := toys.Dice("mutant", 1<<30)
 	mutant.Finds = []string{"zero"}
@@ -83,7 +83,7 @@ func TestMutantsAreMissedAfterEnoughRuns(t *testing.T) {
 		missed          bool
 	}{
 		{huntreport.MutantRuns - 1, 0, false}, {huntreport.MutantRuns, 0, true},
-		{3 * huntreport.MutantRuns, 2 * huntreport.MutantRuns, false},
+		{3 * huntreport.MutantRuns, 2 * huntreport.MutantRuns, true},
 	} {
 		ctx, cancel := context.WithCancel(t.Context())
 		defer cancel()

@@ -10,7 +10,6 @@ import (
 	"schism/scenarios/internal/hunt/huntreport"
 	"schism/scenarios/internal/hunt/result"
 	"schism/scenarios/internal/hunt/triage"
-	"schism/scenarios/tool/ending"
 )
 
 // huntTotals adds up the runs of a call of [HuntAll]. It keeps 8 bytes of each valid run, in eventsPerRun.
@@ -44,17 +43,18 @@ type huntTotals struct {
 func (t *huntTotals) run(ctx context.Context) hunt.Outcome {
 	outcome := hunt.Outcome{Seeds: make([]hunt.Seeds, len(t.all))}
 	var others []*harness.Scenario
-	var places []int
+	var swept, places []int
 	for i, s := range t.all {
+		outcome.Seeds[i] = SeriesOf(t.o.Seeds)
 		if harness.IsSwept(s) {
-			t.sweepAll(ctx, i, &outcome)
+			swept = append(swept, i)
 		} else {
 			others = append(others, s)
 			places = append(places, i)
-			outcome.Seeds[i] = SeriesOf(t.o.Seeds)
 		}
 	}
-	if others == nil || hasEnded(&outcome) {
+	t.sweepAll(ctx, swept, &outcome)
+	if others == nil || outcome.Stopped || outcome.Err != nil || outcome.Interrupted && ctx.Err() != nil {
 		return outcome
 	}
 
@@ -93,7 +93,7 @@ func (t *huntTotals) decide(result *hunt.Result[*scenarioRun]) hunt.Decision {
 	t.hasAborted = t.hasAborted || isAborted(r)
 	run := result.Value
 	run.hits = t.kinds.Pack(r.Hits)
-	if t.o.test != nil && run.finding != nil && !run.finding.Known {
+	if t.o.test != nil && run.finding != nil && !run.finding.Known && !run.finding.Expected {
 		return hunt.EndHunt
 	}
 	run.report = nil
@@ -180,8 +180,12 @@ func (t *huntTotals) report(outcome hunt.Outcome) *huntreport.HuntReport {
 	var own []*harness.Scenario
 	var sums []huntreport.HuntSummary
 	var indexes []int
+	if outcome.Err != nil {
+		t.sums[outcome.Failed].Trial = outcome.Err.Error()
+	}
 	for i, s := range t.all {
-		if t.o.Shard.Of <= 1 || outcome.Seeds[i].Count > 0 {
+		t.sums[i].Unrun = t.countUnrun(i, outcome.Seeds[i])
+		if t.o.Shard.Of <= 1 || outcome.Seeds[i].Count > 0 || t.sums[i].Trial != "" {
 			own = append(own, s)
 			sums = append(sums, t.sums[i])
 			indexes = append(indexes, i)
@@ -194,15 +198,9 @@ func (t *huntTotals) report(outcome hunt.Outcome) *huntreport.HuntReport {
 	r.EventsPerRun = t.eventsPerRun
 	r.Samples = t.samples
 	r.IsShard = t.o.Shard.Of > 1
-	r.TrialError = outcome.Err
-	if outcome.Err != nil {
-		r.End = ending.Failure
-	}
+	r.TrialError = outcome.Err // the summary has only its text
 	for place, i := range indexes {
 		tally := &r.Tallies[place]
-		if outcome.Err != nil && i == outcome.Failed {
-			tally.NoVerdict = outcome.Err.Error()
-		}
 		tally.Spent = t.spent[i]
 		// Otherwise it keeps the smallest range with all its seeds.
 		if tally.Runs > 0 && t.o.reseed(t.all[i]) == nil && !harness.IsSwept(t.all[i]) {
@@ -216,6 +214,19 @@ func (t *huntTotals) report(outcome hunt.Outcome) *huntreport.HuntReport {
 		r.Code = &t.code
 	}
 	return r
+}
+
+// countUnrun returns the number of the planned seeds that the scenario with an index has not run. A planted bug that
+// was found needs no further seeds.
+func (t *huntTotals) countUnrun(index int, planned hunt.Seeds) int {
+	sum := &t.sums[index]
+	switch {
+	case harness.IsSwept(t.all[index]):
+		return planned.Count - len(sum.Sweeps)
+	case slices.ContainsFunc(sum.Groups, func(g huntreport.FindingGroup) bool { return g.Best.Expected }):
+		return 0
+	}
+	return planned.Count - sum.Runs
 }
 
 // rangeOf returns the seeds of a scenario as a range. Those that no shard has divided are as the caller wrote them.

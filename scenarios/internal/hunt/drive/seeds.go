@@ -70,11 +70,11 @@ func (d *driver) hunt(ctx context.Context, title string, chosen []*harness.Scena
 // the planted bugs that these runs have not found.
 func (d *driver) addReport(ctx context.Context, report *huntreport.HuntReport) {
 	isCI := d.Result.IsCI
-	if isCI && report.TrialError == nil && len(report.Pending) > 0 {
-		report = report.With(d.huntMutants(ctx, report))
+	if isCI {
+		report = d.huntMutants(ctx, report)
 	}
-	fresh := report.Result(huntreport.ResultOptions{Command: d.Command, RequireMarks: true, ListMarks: isCI,
-		ForShrinking: isCI})
+	fresh := report.Result(huntreport.ResultOptions{Command: d.Command, ListMarks: isCI, ForShrinking: isCI,
+		OwesSeeds: d.OwesSeeds && ctx.Err() == nil})
 	d.Report = report
 	d.Result.End = fresh.End
 	d.Result.OwesRuns = fresh.OwesRuns
@@ -93,7 +93,7 @@ func (d *driver) addReport(ctx context.Context, report *huntreport.HuntReport) {
 			if c.Runs > 0 && c.Runs < report.Tallies[i].Seeds.Count() { // the seeds of a sweep have a gap
 				c.Seeds = fmt.Sprintf("%d of %s", c.Runs, c.Seeds)
 			}
-			d.checkOwedRuns(ctx, c, report.Tallies[i].Scenario, slices.Contains(report.Pending, c.Scenario))
+			d.checkOwedRuns(ctx, c, report, i)
 		}
 	}
 
@@ -103,39 +103,35 @@ func (d *driver) addReport(ctx context.Context, report *huntreport.HuntReport) {
 	d.Result.Include(fresh)
 }
 
-// huntMutants hunts each pending mutant of the report in the seeds that follow, and returns the reports of these hunts.
-func (d *driver) huntMutants(ctx context.Context, report *huntreport.HuntReport) (further []*huntreport.HuntReport) {
+// huntMutants hunts each pending mutant of the report in the seeds that follow, and returns the report with these runs.
+func (d *driver) huntMutants(ctx context.Context, report *huntreport.HuntReport) *huntreport.HuntReport {
+	if report.TrialError != nil || len(report.Pending) == 0 {
+		return report
+	}
+	var further []*huntreport.HuntReport
 	for _, t := range report.Tallies {
 		name := harness.KeyOf(t.Scenario)
 		if slices.Contains(report.Pending, name) && t.Runs < huntreport.MutantRuns {
 			o := HuntOptions{Seeds: d.Hunt.Seeds.After(t.Runs, huntreport.MutantRuns-t.Runs), Workers: d.Hunt.Workers,
-				KeepGoing: true, ExpectMutants: true}
+				KeepGoing: true, ExpectMutants: true, test: d.Test}
 			further = append(further, d.hunt(ctx, name, []*harness.Scenario{t.Scenario}, o))
 		}
 	}
-	return further
+	return report.With(further)
 }
 
-// checkOwedRuns records in c whether its scenario has had all the runs that ci owes it. isPending is set for a mutant
-// that was not found, and has had too few runs to count as missed.
-func (d *driver) checkOwedRuns(ctx context.Context, c *result.Check, s *harness.Scenario, isPending bool) {
-	seeds := d.Hunt.Seeds
-	isShort := d.OwesSeeds && !s.Mutant() && c.Runs < seeds.Count()
-	isCutOff := (isShort || isPending) && ctx.Err() != nil
-	c.IsUnfinished = c.Runs == 0 || isCutOff
-
-	hunt := func(seeds harness.Seeds) string {
-		return d.Command("hunt", harness.KeyOf(s), "--seeds", seeds.String())
-	}
-	switch {
-	case c.IsUnfinished:
-	case isPending:
+// checkOwedRuns records in c whether the scenario with an index has had all the runs that ci owes it. A mutant that was
+// not found is owed enough runs to count as missed.
+func (d *driver) checkOwedRuns(ctx context.Context, c *result.Check, report *huntreport.HuntReport, index int) {
+	s := report.Tallies[index].Scenario
+	isPending := slices.Contains(report.Pending, c.Scenario)
+	isShort := d.OwesSeeds && !s.Mutant() && report.Summaries[index].Unrun > 0
+	c.IsUnfinished = c.Runs == 0 || (isShort || isPending) && ctx.Err() != nil
+	if isPending && !c.IsUnfinished {
 		headline := fmt.Sprintf("%s did not find the known bug of the scenario: %s", printable.Count(c.Runs, "run"),
 			strings.Join(s.Finds, " or "))
+		seeds := d.Hunt.Seeds.After(0, huntreport.MutantRuns)
 		c.Fail(huntreport.NewProblem(result.Unknown, "mutant not found", headline,
-			hunt(seeds.After(0, huntreport.MutantRuns))))
-	case isShort:
-		headline := fmt.Sprintf("%d of %s were run", c.Runs, printable.Count(seeds.Count(), "seed"))
-		c.Fail(huntreport.NewProblem(result.Unknown, "out of time", headline, hunt(seeds)))
+			d.Command("hunt", c.Scenario, "--seeds", seeds.String())))
 	}
 }

@@ -3,7 +3,9 @@ package drive
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"io"
+	"slices"
 	"time"
 
 	"schism/scenarios/harness"
@@ -17,54 +19,95 @@ import (
 // This file hunts in the scenarios whose faults have a range. The sweep of one seed is a hunt of its own, whose seeds
 // are the indexes of its runs. So it has the workers, the shards and the repetitions of any other.
 
-// sweepAll sweeps the scenario with an index for each seed of the hunt, and adds the end of that to outcome.
-func (t *huntTotals) sweepAll(ctx context.Context, index int, outcome *hunt.Outcome) {
-	s := t.all[index]
+// sweepAll sweeps the scenarios with the given indexes, and adds the end of that to outcome. All of them advance seed by
+// seed. They get their share of the time, which ends no sweep: it only keeps the next seed from beginning.
+func (t *huntTotals) sweepAll(ctx context.Context, indexes []int, outcome *hunt.Outcome) {
 	seeds := SeriesOf(t.o.Seeds)
 	if t.o.SweepsOneSeed || t.o.isOfCI() { // the seeds of ci have no end
 		seeds.Count = 1
 	}
-	outcome.Seeds[index] = seeds
-	if hasEnded(outcome) {
-		return
+	for _, index := range indexes {
+		outcome.Seeds[index] = seeds
 	}
-	if err := Try(cmp.Or(t.o.Warnings, io.Discard), s); err != nil {
-		outcome.Err, outcome.Failed = err, index
-		return
-	}
+	firsts := t.planFirstSweeps(ctx, indexes, outcome)
+	share := t.o.Time / time.Duration(max(1, len(t.all))) * time.Duration(len(indexes))
 
-	for i := 0; i < seeds.Count && !hasEnded(outcome); i++ {
-		if ctx.Err() != nil || t.o.Time > 0 && outcome.Wall >= t.o.Time {
+	for i := 0; i < seeds.Count && len(indexes) > 0 && !hasEnded(outcome); i++ {
+		if i > 0 && t.o.Time > 0 && outcome.Wall >= share {
 			outcome.Interrupted = true
 			return
 		}
+		for place, index := range indexes {
+			outcome.Interrupted = outcome.Interrupted || ctx.Err() != nil
+			if hasEnded(outcome) {
+				return
+			}
 
-		var plan *ranges.Plan
-		var err error
-		start := time.Now()
-		flight := inflight.Run{Scenario: harness.KeyOf(s), Seed: seeds.At(i), Name: harness.NameOfSeed(s, seeds.At(i))}
-		if t.o.test != nil {
-			flight = t.o.test.Flight(flight.Seed)
+			plan := firsts[place]
+			var err error
+			if i > 0 {
+				plan, err = t.planSweep(index, seeds.At(i), outcome)
+			}
+			if err != nil { // the findings so far must not be lost
+				t.sums[index].Refusal = fmt.Sprintf("seed %d: %v", seeds.At(i), err)
+				indexes = slices.DeleteFunc(slices.Clone(indexes), func(other int) bool { return other == index })
+				continue
+			}
+			t.sweep(ctx, index, plan, outcome)
 		}
-		inflight.Do(flight, func() { plan, err = harness.PlanSweep(s, seeds.At(i)) })
-		outcome.Wall += time.Since(start)
-		if err != nil {
-			outcome.Err, outcome.Failed = err, index
-			return
-		}
-
-		subject := sweepSubject{scenarioSubject{s: s, o: t.o, ctx: ctx}, plan}
-		h := t.newHunt([]hunt.Entry[*scenarioRun]{{Subject: subject}}, []int{index}, outcome)
-		h.Seeds = hunt.Seeds{Step: 1, Count: len(plan.Runs)}
-		h.SharesTime = false
-		count := h.Count
-		h.Count = func(r *hunt.Result[*scenarioRun]) {
-			plan.Record(int(r.Seed), r.Value.cell)
-			count(r)
-		}
-		addOutcome(outcome, h.Run(ctx))
-		t.sums[index].Sweeps = append(t.sums[index].Sweeps, plan.Table)
 	}
+}
+
+// planFirstSweeps makes the trial runs, and plans the first seed of each scenario. So a sweep that is too long ends the
+// hunt before any run.
+func (t *huntTotals) planFirstSweeps(ctx context.Context, indexes []int, outcome *hunt.Outcome) (all []*ranges.Plan) {
+	for _, index := range indexes {
+		if ctx.Err() != nil {
+			outcome.Interrupted = true
+			return nil
+		}
+		var plan *ranges.Plan
+		err := Try(cmp.Or(t.o.Warnings, io.Discard), t.all[index])
+		if err == nil {
+			plan, err = t.planSweep(index, t.o.Seeds.First, outcome)
+		}
+		if err != nil {
+			outcome.Err = err
+			outcome.Failed = index
+			return nil
+		}
+		all = append(all, plan)
+	}
+	return all
+}
+
+// planSweep makes the base run of a seed.
+func (t *huntTotals) planSweep(index int, seed uint64, outcome *hunt.Outcome) (plan *ranges.Plan, err error) {
+	s := t.all[index]
+	flight := inflight.Run{Scenario: harness.KeyOf(s), Seed: seed, Name: harness.NameOfSeed(s, seed)}
+	if t.o.test != nil {
+		flight = t.o.test.Flight(seed)
+	}
+	start := time.Now()
+	inflight.Do(flight, func() { plan, err = harness.PlanSweep(s, seed) })
+	outcome.Wall += time.Since(start)
+	return plan, err
+}
+
+// sweep makes the runs of a plan.
+func (t *huntTotals) sweep(ctx context.Context, index int, plan *ranges.Plan, outcome *hunt.Outcome) {
+	subject := sweepSubject{scenarioSubject{s: t.all[index], o: t.o, ctx: ctx}, plan}
+	h := t.newHunt([]hunt.Entry[*scenarioRun]{{Subject: subject}}, []int{index}, outcome)
+	h.Seeds = hunt.Seeds{Step: 1, Count: len(plan.Runs)}
+	h.SharesTime = false
+	h.Time = 0
+	count := h.Count
+	h.Count = func(r *hunt.Result[*scenarioRun]) {
+		plan.Record(int(r.Seed), r.Value.cell)
+		count(r)
+	}
+	addOutcome(outcome, h.Run(ctx))
+	t.sums[index].Sweeps = append(t.sums[index].Sweeps, plan.Table)
 }
 
 func hasEnded(o *hunt.Outcome) bool { return o.Stopped || o.Interrupted || o.Err != nil }

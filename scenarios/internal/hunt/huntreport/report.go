@@ -8,6 +8,7 @@ package huntreport
 import (
 	"cmp"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -69,10 +70,10 @@ type HuntReport struct {
 	// with a violation, and one with ID "unknown" for each run without a verdict.
 	Findings []Finding
 	// Missed has the names of the mutants whose bug was not found in [MutantRuns] runs or more, Pending those that
-	// had fewer runs. If the hunt was interrupted, Missed is empty.
+	// had fewer runs.
 	Missed, Pending []string
-	// Unreached lists the marks in Scenario.Want that no run of the scenario reached, as "scenario: mark". A scenario
-	// with fewer than 200 runs is left out if the hunt ended early, or if its mutant was found.
+	// Unreached lists the marks in Scenario.Want that no run of the scenario reached, as "scenario: mark". If the hunt
+	// ended early, it has only the marks that were owed by then: the user's own after 30 runs, and others after 200.
 	Unreached []string
 	// Interrupted is set if the context or the time bound ended the hunt early.
 	Interrupted bool
@@ -117,6 +118,8 @@ type HuntReport struct {
 	Samples []Sample
 	// IsShard is set if other shards have runs of the same hunt. It is exported for schism's own packages only.
 	IsShard bool `json:"-"`
+	// HasOtherFaults is that of the [MergeOptions]. It is exported for schism's own packages only.
+	HasOtherFaults bool `json:"-"`
 	// InTests lists the scenarios whose runs need their Go test. It is exported for schism's own packages only.
 	InTests []runname.InTest `json:"-"`
 }
@@ -150,28 +153,28 @@ type Tally struct {
 }
 
 // Verdict returns Invalid if there is an unexpected violation, a missed mutant or an exceeded baseline. It returns
-// Unknown if a run had no verdict, a scenario is [Tally.Vacuous] or there were no runs, and Valid otherwise. It is
-// also Unknown if the time limit has left a scenario without a run, or if enough runs have missed a mark in
-// Scenario.Want.
+// Unknown if a run had no verdict, a scenario is [Tally.Vacuous], a sweep is incomplete or there were no runs, and Valid
+// otherwise. It is also Unknown if the time limit has left a scenario without a run, or if enough runs have missed a
+// mark in Scenario.Want.
 //
 // This is the verdict that the subcommand hunt prints, with two differences. A caller may end
 // [schism/scenarios.HuntAll] on purpose by cancelling its context, so the runs until then count as a whole hunt. And a
 // TrialError gives Unknown.
 func (r *HuntReport) Verdict() checker.Verdict {
-	// The report in HuntOptions.Progress has findings but no tallies, so one check stands for all scenarios.
-	all := &result.Check{Runs: r.Runs}
-	for _, f := range r.Findings {
-		all.Fail(result.Failure{Status: f.status()})
+	whole := *r
+	whole.TrialError = nil
+	if r.End == ending.Interrupt {
+		whole.End = ending.Complete
 	}
-	if len(r.Missed) > 0 {
-		all.Fail(result.Failure{Status: result.Failed})
+	res := whole.Result(ResultOptions{})
+	if len(r.Summaries) == 0 { // the report in HuntOptions.Progress has only sums and findings
+		all := &result.Check{Runs: r.Runs}
+		for _, f := range r.Findings {
+			all.Fail(result.Failure{Status: f.status()})
+		}
+		res.Checks = append(res.Checks, all)
 	}
-	withoutTrial := *r
-	withoutTrial.TrialError = nil
-	for i := range r.Tallies {
-		withoutTrial.addProblems(all, &r.Tallies[i], &ResultOptions{Command: NoCommand, RequireMarks: true})
-	}
-	return VerdictOf(&result.Result{Checks: []*result.Check{all}, OwesRuns: r.owesRuns()})
+	return VerdictOf(res)
 }
 
 // VerdictOf returns the verdict of a result without saved cases.
@@ -241,6 +244,9 @@ type MergeOptions struct {
 	// Interrupted is set if a time limit or an interrupt ended a part. Stopped is set if seeds were left out for
 	// another reason: a failure ended a part, or a part is missing.
 	Interrupted, Stopped bool
+	// HasOtherFaults is set if a library has drawn the runs, so that they owe no marks. It is exported for schism's own
+	// packages only.
+	HasOtherFaults bool
 	// Findings lists the findings of all parts, in any order. If it is empty, the report has the best finding of each
 	// scenario and violation instead.
 	Findings []Finding
@@ -272,9 +278,7 @@ func (r *HuntReport) With(further []*HuntReport) *HuntReport {
 	for _, h := range hunts {
 		parts = append(parts, h.Summaries...)
 	}
-	// The option Interrupted would keep a mutant that has had all its runs from counting as missed.
-	sum := MergeHunts(all, parts, MergeOptions{ExpectMutants: true, Stopped: r.Interrupted})
-	sum.Interrupted = r.Interrupted
+	sum := MergeHunts(all, parts, MergeOptions{ExpectMutants: true, Interrupted: r.Interrupted})
 	sum.End = r.End
 	sum.Code = r.Code
 	sum.IsShard = r.IsShard
@@ -306,9 +310,10 @@ func Places(all []*harness.Scenario) map[string]int {
 	return place
 }
 
-// ReportOf returns the report of a hunt from one summary for each scenario.
+// ReportOf returns the report of a hunt from one summary for each scenario. Its [HuntReport.Result] has the verdict at
+// every entrance, so any fact that can fail a hunt must be in a summary: shards and the farm exchange nothing else.
 func ReportOf(all []*harness.Scenario, sums []HuntSummary, o MergeOptions) *HuntReport {
-	r := &HuntReport{Summaries: sums, Interrupted: o.Interrupted}
+	r := &HuntReport{Summaries: sums, Interrupted: o.Interrupted, HasOtherFaults: o.HasOtherFaults}
 	for i, s := range all {
 		sums[i].Scenario = harness.KeyOf(s) // a sum that began as the zero value has no name
 		CountSummary(r, &sums[i])
@@ -316,7 +321,7 @@ func ReportOf(all []*harness.Scenario, sums []HuntSummary, o MergeOptions) *Hunt
 	}
 	ConcludeSystems(r)
 	switch {
-	case o.Stopped && r.Violations > 0:
+	case o.Stopped && r.Violations > 0, r.TrialError != nil:
 		r.End = ending.Failure
 	case o.Interrupted:
 		r.End = ending.TimeLimit
@@ -350,10 +355,6 @@ func CountSummary(r *HuntReport, s *HuntSummary) {
 	}
 }
 
-// enoughRuns is the number of runs of a scenario after which a mark that none of them reached is reported, even if the
-// hunt ended early.
-const enoughRuns = 200
-
 // MutantRuns is the number of runs after which a mutant that none of them found counts as missed. Of the built-in
 // scenarios, zab/zk/rotten-disk finds its violation least often: in 115 of 2,900 runs, never more than 98 seeds apart.
 // So one in 3,000 hunts of 200 seeds misses it.
@@ -363,19 +364,22 @@ const MutantRuns = 200
 func (r *HuntReport) conclude(s *harness.Scenario, sum *HuntSummary, o MergeOptions) {
 	t := sum.tally(s)
 	t.Seeds = sum.seeds()
-	t.NoVerdict = NoVerdict(&t, sum)
+	t.NoVerdict = cmp.Or(sum.Trial, sum.Refusal, NoVerdict(&t, sum))
+	if sum.Trial != "" && r.TrialError == nil {
+		r.TrialError = errors.New(sum.Trial)
+	}
 	r.Tallies = append(r.Tallies, t)
 	switch {
 	case !o.ExpectMutants || !s.Mutant() || t.Mutants > 0:
 	case !harness.ChangesOf(s).IsZero(): // the bug may need the scenario's own servers and faults
-	case t.Runs >= MutantRuns && !o.Interrupted:
+	case t.Runs >= MutantRuns:
 		r.Missed = append(r.Missed, harness.KeyOf(s))
 	default:
 		r.Pending = append(r.Pending, harness.KeyOf(s))
 	}
 	endedEarly := o.Interrupted || o.Stopped || t.Mutants > 0
 	for _, m := range s.Want {
-		if !slices.Contains(sum.Reached, m) && (!endedEarly || t.Runs >= enoughRuns) {
+		if !slices.Contains(sum.Reached, m) && (!endedEarly || r.owesMark(&t, m)) {
 			r.Unreached = append(r.Unreached, harness.KeyOf(s)+": "+m)
 		}
 	}

@@ -94,7 +94,8 @@ func TestMutantsMarksAndTheEndDependOnWhyRunsAreMissing(t *testing.T) {
 		{plain, HuntSummary{Runs: 5, Reached: plain.Want}, MergeOptions{}, "complete"},
 		{plain, summaryWith(5), MergeOptions{ExpectMutants: true}, "complete unreached"},
 		{plain, summaryWith(5), MergeOptions{Interrupted: true}, "time-limit"},
-		{plain, summaryWith(enoughRuns), MergeOptions{Interrupted: true}, "time-limit unreached"},
+		{plain, summaryWith(runsForMarks - 1), MergeOptions{Interrupted: true}, "time-limit"},
+		{plain, summaryWith(runsForMarks), MergeOptions{Interrupted: true}, "time-limit unreached"},
 		{plain, summaryWith(5), MergeOptions{Stopped: true}, "complete"},
 		{plain, summaryWith(5, newBug), MergeOptions{Stopped: true}, "failure"},
 		{plain, summaryWith(5, newBug), MergeOptions{}, "complete unreached"},
@@ -103,7 +104,7 @@ func TestMutantsMarksAndTheEndDependOnWhyRunsAreMissing(t *testing.T) {
 		{mutant, summaryWith(5), MergeOptions{ExpectMutants: true}, "complete unreached pending"},
 		{mutant, summaryWith(MutantRuns), MergeOptions{ExpectMutants: true}, "complete unreached missed"},
 		{mutant, summaryWith(MutantRuns), MergeOptions{ExpectMutants: true, Interrupted: true},
-			"time-limit unreached pending"},
+			"time-limit unreached missed"},
 	} {
 		r := reportOn(test.s, test.sum, test.o)
 		got := r.End.String() + strings.Repeat(" unreached", len(r.Unreached)) +
@@ -214,7 +215,7 @@ func TestScenarioWithoutRunsSharesNoVerdictOfItsSystem(t *testing.T) {
 
 func TestResultHasAFailureForEachProblem(t *testing.T) {
 	idle := harness.Scenario{Want: []string{"reached", "unreached"}}
-	sum := summaryWith(enoughRuns, knownBug, newBug, plantedBug, noJudgement)
+	sum := summaryWith(runsForOwnMarks, knownBug, newBug, plantedBug, noJudgement)
 	sum.Reached = idle.Want[:1]
 	r := reportOn(idle, sum, MergeOptions{})
 	ids := func(o ResultOptions) (ids []string) {
@@ -224,10 +225,11 @@ func TestResultHasAFailureForEachProblem(t *testing.T) {
 		return ids
 	}
 	want := []string{newBug.ID, noJudgement.ID}
-	if diff := cmp.Diff(want, ids(ResultOptions{})); diff != "" {
+	if diff := cmp.Diff(append(want, "mark not reached"), ids(ResultOptions{})); diff != "" {
 		t.Error(diff)
 	}
-	if diff := cmp.Diff(append(want, "mark not reached"), ids(ResultOptions{RequireMarks: true})); diff != "" {
+	r.HasOtherFaults = true
+	if diff := cmp.Diff(want, ids(ResultOptions{})); diff != "" {
 		t.Error(diff)
 	}
 	r.TrialError = errors.New("the trial of another scenario")
@@ -353,5 +355,42 @@ func TestAuditsAreAddedUpAcrossShards(t *testing.T) {
 	const want = "porcupine confirmed 3 of 5 linearizable histories"
 	if figures := r.Result(ResultOptions{}).Figures; !slices.Contains(figures, want) {
 		t.Errorf("got %q, want %q", figures, want)
+	}
+}
+
+func TestOnlyTheMarksOfTheBuiltInScenarioNeedMoreRuns(t *testing.T) {
+	builtIn := &harness.Scenario{Want: []string{"rare"}}
+	builtIn.Equip(harness.Tools{}, true)
+	copied := *builtIn
+	copied.Want = []string{"rare", "mine"}
+	for runs, want := range map[int]int{runsForMarks - 1: 0, runsForMarks: 1, runsForOwnMarks: 2} {
+		r := reportOn(copied, summaryWith(runs), MergeOptions{Interrupted: true})
+		if failures := r.Result(ResultOptions{}).Checks[0].Failures; len(failures) != want {
+			t.Errorf("%d runs owe %d marks, want %d", runs, len(failures), want)
+		}
+	}
+}
+
+func TestSeedsThatWereNotRunNeedAReason(t *testing.T) {
+	for name, test := range map[string]struct {
+		sum       HuntSummary
+		o         MergeOptions
+		owesSeeds bool
+		want      string
+	}{
+		"no reason":           {summaryWith(5), MergeOptions{Stopped: true}, false, "seeds not run"},
+		"a time limit":        {summaryWith(5), MergeOptions{Interrupted: true}, false, ""},
+		"seeds that are owed": {summaryWith(5), MergeOptions{Interrupted: true}, true, "out of time"},
+		"a violation":         {summaryWith(5, newBug), MergeOptions{Stopped: true}, false, newBug.ID},
+	} {
+		test.sum.Unrun = 2
+		var ids []string
+		res := reportOn(harness.Scenario{}, test.sum, test.o).Result(ResultOptions{OwesSeeds: test.owesSeeds})
+		for _, f := range res.Checks[0].Failures {
+			ids = append(ids, f.ID)
+		}
+		if got := strings.Join(ids, ", "); got != test.want {
+			t.Errorf("%s: got the failures %q, want %q", name, got, test.want)
+		}
 	}
 }

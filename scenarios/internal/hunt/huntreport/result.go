@@ -8,7 +8,6 @@ import (
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/faults/classify"
 	"schism/scenarios/internal/hunt/result"
-	"schism/scenarios/internal/plans/usual"
 	"schism/scenarios/tool/ending"
 	"schism/sim"
 	"schism/sim/printable"
@@ -18,9 +17,10 @@ import (
 type ResultOptions struct {
 	// Command returns the command line for a subcommand. If it is nil, the result has no commands.
 	Command func(subcommand string, args ...string) string
-	// RequireMarks leaves a scenario without a verdict if enough runs have missed one of its marks. A Go test reports
-	// these itself, since its runs may have other faults than the scenario. ListMarks lists them even after few runs.
-	RequireMarks, ListMarks bool
+	// ListMarks lists the marks that no run has reached, even after few runs.
+	ListMarks bool
+	// OwesSeeds is set if the time limit does not excuse seeds that were not run.
+	OwesSeeds bool
 	// ForShrinking makes the first run of each failure its example, in place of the shortest, and lists other runs that
 	// may be worth shrinking. It needs a report of [schism/scenarios.HuntAll].
 	ForShrinking bool
@@ -49,6 +49,7 @@ func (r *HuntReport) Result(o ResultOptions) *result.Result {
 			c.Sequels = slices.Clone(r.Summaries[i].Raft.Sequels)
 			r.addFailingRuns(c, t.Scenario, r.Summaries[i].Groups, &o)
 			r.addSweeps(res, c, i, &o)
+			r.addUnrun(c, i, &o)
 		}
 		if t.Runs > 0 {
 			c.Seeds = t.Seeds.String()
@@ -148,6 +149,30 @@ func NewProblem(status result.Status, id, headline, command string) result.Failu
 	return result.Failure{Status: status, Kind: result.Kind{ID: id}, Run: run}
 }
 
+// addUnrun takes the verdict from the scenario with an index, if it lacks planned seeds without a reason. This is the
+// gate before any pass: a part of a hunt that has ended for an unknown cause cannot count as done.
+func (r *HuntReport) addUnrun(c *result.Check, index int, o *ResultOptions) {
+	t := &r.Tallies[index]
+	sum := &r.Summaries[index]
+	hasReason := r.Violations+r.Unknown > 0 || r.TrialError != nil || t.NoVerdict != "" || r.End.IsPremature()
+	isExcused := r.Interrupted && (!o.OwesSeeds || t.Runs == 0 || t.Scenario.Mutant()) || !r.Interrupted && hasReason
+	if sum.Unrun == 0 || isExcused {
+		return
+	}
+
+	done := t.Runs
+	if harness.IsSwept(t.Scenario) {
+		done = len(sum.Sweeps)
+	}
+	id := "seeds not run"
+	if r.Interrupted {
+		id = "out of time"
+	}
+	headline := fmt.Sprintf("%d of %s were run", done, printable.Count(done+sum.Unrun, "seed"))
+	all := t.Seeds.After(0, done+sum.Unrun)
+	c.Fail(NewProblem(result.Unknown, id, headline, o.Command("hunt", c.Scenario, "--seeds", all.String())))
+}
+
 // addProblems adds the failures of a scenario that none of its runs shows alone.
 func (r *HuntReport) addProblems(c *result.Check, t *Tally, o *ResultOptions) {
 	s := t.Scenario
@@ -171,8 +196,9 @@ func (r *HuntReport) addProblems(c *result.Check, t *Tally, o *ResultOptions) {
 	if slices.Contains(r.Missed, key) {
 		headline := fmt.Sprintf("%d or more runs did not find the known bug of the scenario: %s", MutantRuns,
 			strings.Join(s.Finds, " or "))
-		hunt := o.Command("hunt", key, "--seeds", t.Seeds.After(0, MutantRuns).String())
-		f := add(result.Failed, "mutant missed", headline, hunt)
+		// A hunt of one name would not expect the bug, and so would pass.
+		again := o.Command("ci", key, "--seeds-per-scenario", fmt.Sprint(MutantRuns), "--corpus=")
+		f := add(result.Failed, MissedID, headline, again)
 		f.Label = "MISSED"
 	}
 	if t.Vacuous() {
@@ -183,24 +209,29 @@ func (r *HuntReport) addProblems(c *result.Check, t *Tally, o *ResultOptions) {
 		add(result.Unknown, id, t.NoVerdict, run(t.Seeds.First))
 	}
 	for _, mark := range s.Want {
-		if o.RequireMarks && r.owesMarks(t) && slices.Contains(r.Unreached, key+": "+mark) {
+		if r.owesMark(t, mark) && slices.Contains(r.Unreached, key+": "+mark) {
 			headline := fmt.Sprintf("%s did not reach the mark %s", printable.Count(t.Runs, "run"), mark)
-			add(result.Unknown, "mark not reached", headline, o.Command("hunt", key, "--seeds", c.Seeds))
+			add(result.Unknown, UnreachedID, headline, o.Command("hunt", key, "--seeds", c.Seeds))
 		}
 	}
 }
 
-// owesMarks reports whether the runs of t must have reached each mark of their scenario. A correct system may miss one
-// in a few runs, and in one shard. Some marks of the built-in scenarios are rare, and no user can change these.
-func (r *HuntReport) owesMarks(t *Tally) bool {
-	if usual.IsBuiltIn(t.Scenario) {
-		return !r.IsShard && t.Runs >= enoughRuns
+// owesMark reports whether the runs of t must have reached a mark of their scenario. A correct system may miss one in a
+// few runs, and in one shard. Some marks of the built-in scenarios are rare, and no user can change these. A finding
+// ends the runs early, so a scenario with one owes its marks as late as those.
+func (r *HuntReport) owesMark(t *Tally, mark string) bool {
+	runs := runsForMarks
+	if harness.IsBuiltInMark(t.Scenario, mark) || r.Violations+t.Mutants > 0 {
+		runs = runsForOwnMarks
 	}
-	return !r.IsShard && t.Runs >= runsForMarks
+	return t.Runs >= runs && !r.IsShard && !r.HasOtherFaults
 }
 
-// runsForMarks is the number of runs of a scenario from which a mark that none has reached is no longer chance.
-const runsForMarks = 30
+// These are the numbers of runs of a scenario from which a mark that none has reached is no longer chance.
+const runsForMarks, runsForOwnMarks = 30, 200
+
+// The IDs of the failures for a planted bug that was missed, and for a mark that no run has reached.
+const MissedID, UnreachedID = "mutant missed", "mark not reached"
 
 // maxMarks is the number of marks, and of faults that never fired, that are listed without a table of coverage.
 const maxMarks = 5

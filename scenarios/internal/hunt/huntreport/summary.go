@@ -80,6 +80,12 @@ type HuntSummary struct {
 	Spread result.Spread `json:"spread,omitzero"`
 	// WriteGaps is opaque. It holds the distribution of Report.WriteGap if the scenario is a user's own experiment.
 	WriteGaps writegap.Tally `json:"write_gaps,omitzero"`
+	// Unrun counts the planned seeds that were not run.
+	Unrun int `json:"unrun_seeds,omitempty"`
+	// Trial is the error of a trial run that has ended the hunt, or "".
+	Trial string `json:"failed_trial,omitempty"`
+	// Refusal is the reason why a seed could not be swept, or "".
+	Refusal string `json:"refusal,omitempty"`
 	// Sweeps is opaque. It has a table for each seed if the faults of the scenario have a range.
 	Sweeps []ranges.Table `json:"sweeps,omitempty"`
 }
@@ -150,6 +156,9 @@ func SummaryOf(r *harness.Report, seed uint64, finding *Finding) *HuntSummary {
 // Add adds other runs of the same scenario to s. It keeps no reference to other.
 func (s *HuntSummary) Add(other *HuntSummary) {
 	s.Sweeps = ranges.Merge(s.Sweeps, other.Sweeps)
+	s.Unrun += other.Unrun
+	s.Trial = cmp.Or(s.Trial, other.Trial)
+	s.Refusal = cmp.Or(s.Refusal, other.Refusal)
 	if other.Runs == 0 {
 		return
 	}

@@ -6,6 +6,7 @@ import (
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/faults/ranges"
 	"schism/scenarios/internal/hunt/result"
+	"schism/scenarios/tool/ending"
 )
 
 // addSweeps adds the sweeps of the scenario with an index to the result, and to its check c the first one that is
@@ -15,6 +16,11 @@ func (r *HuntReport) addSweeps(res *result.Result, c *result.Check, index int, o
 	hasViolation, isIncomplete := false, false
 	for i, table := range r.Summaries[index].Sweeps {
 		n := table.Counts()
+		// Under a time limit, some shards get to more seeds than others. Their sum has only a part of those sweeps.
+		isBeyondLimit := r.End == ending.TimeLimit && i > 0 && !n.IsComplete && !r.IsShard
+		if isBeyondLimit && n.Violations+n.Strayed == 0 {
+			continue
+		}
 		sweep := result.Sweep{Table: table}
 		if len(r.Tallies) > 1 {
 			sweep.Scenario = c.Scenario
@@ -26,7 +32,7 @@ func (r *HuntReport) addSweeps(res *result.Result, c *result.Check, index int, o
 		hasViolation = hasViolation || n.Violations > 0
 
 		// A shard has only some of the runs, and the sum of the shards has the verdict.
-		isShare := r.IsShard && !r.Interrupted && n.Strayed == 0
+		isShare := r.IsShard && r.End != ending.Interrupt && n.Strayed == 0
 		if !n.IsComplete && n.Violations == 0 && !isShare && !isIncomplete {
 			isIncomplete = true
 			command := o.Command("run", c.Scenario, "--seed", fmt.Sprint(table.Seed))

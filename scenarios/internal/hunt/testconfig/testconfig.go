@@ -15,6 +15,14 @@ type Config struct {
 	// Seeds are the seeds to run. SeedsGiven is set if they come from an option or a variable.
 	Seeds      harness.Seeds
 	SeedsGiven bool
+	// Shard is that of SCHISM_SHARD, or zero. It has divided Seeds, unless IsSwept is set: shards divide the runs of a
+	// sweep instead.
+	Shard   harness.Shard
+	IsSwept bool
+	// Undivided holds all seeds of the test. AreNamed is set if an option or a variable has named them, which a shard
+	// does not.
+	Undivided harness.Seeds
+	AreNamed  bool
 	// Time bounds the search in real time; 0 is no bound.
 	Time time.Duration
 	// AllCores makes one run at a time on each processor.
@@ -111,15 +119,23 @@ func (c *Config) readSeeds() (err error) {
 			c.SeedsGiven = true
 		}
 	}
-	if share := os.Getenv("SCHISM_SHARD"); share != "" {
-		shard, err := harness.ParseShard(share)
-		if err != nil {
-			return fmt.Errorf("SCHISM_SHARD: %w", err)
-		}
-		if c.Seeds.Shard(shard).Count() == 0 {
-			return fmt.Errorf("SCHISM_SHARD=%s: there are only %d seeds", share, c.Seeds.Count())
-		}
-		c.Seeds, c.SeedsGiven = c.Seeds.Shard(shard), true
+	c.Undivided = c.Seeds
+	c.AreNamed = c.SeedsGiven
+	share := os.Getenv("SCHISM_SHARD")
+	if share == "" {
+		return nil
 	}
+
+	if c.Shard, err = harness.ParseShard(share); err != nil {
+		return fmt.Errorf("SCHISM_SHARD: %w", err)
+	}
+	if c.IsSwept {
+		return nil
+	}
+	if c.Seeds.Shard(c.Shard).Count() == 0 {
+		return fmt.Errorf("SCHISM_SHARD=%s: there are only %d seeds", share, c.Seeds.Count())
+	}
+	c.Seeds = c.Seeds.Shard(c.Shard)
+	c.SeedsGiven = true
 	return nil
 }
