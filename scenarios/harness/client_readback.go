@@ -14,11 +14,11 @@ import (
 //
 // As with rechecks, [Case.Literal] writes the replaced operations into the workload.
 
-// isOnInSweep returns the value of a setting that only the runs of a sweep and their cases have.
-func (h *host) isOnInSweep(name string) bool {
+// isOnInEveryLine returns the value of a setting that only the runs of every-line and their cases have.
+func (h *host) isOnInEveryLine(name string) bool {
 	r := &h.Run
-	isNewSweep := h.scenario.tools.Lines != nil && (!r.replays || r.isOfNewFile)
-	return (isNewSweep || r.isGiven(name)) && Record(r, name, "true") == "true"
+	isNewEveryLine := h.scenario.tools.Lines != nil && (!r.replays || r.isOfNewFile)
+	return (isNewEveryLine || r.isGiven(name)) && Record(r, name, "true") == "true"
 }
 
 // readBacks holds the state that the clients of a run share for this.

@@ -51,8 +51,8 @@ func (h *host) drawHabits() {
 	h.habits = clientHabits{
 		readsFinally: r.optional(recorded.FinalReads, true),
 		skipsLate:    r.optional(recorded.SkipLate, true),
-		readsBack:    h.isOnInSweep(recorded.ReadBack),
-		yields:       h.isOnInSweep(recorded.YieldingClients),
+		readsBack:    h.isOnInEveryLine(recorded.ReadBack),
+		yields:       h.isOnInEveryLine(recorded.YieldingClients),
 		backsOff:     isProgram && len(r.Servers) > 1 && h.isBusy(),
 		isPersistent: isProgram && r.hasFinalReads,
 		insists:      isProgram && h.mayBeDown() > 0,

@@ -8,7 +8,7 @@ import (
 	"schism/nemesis"
 	"schism/scenarios/internal/cases/constants"
 	"schism/scenarios/internal/cases/experiment"
-	"schism/scenarios/internal/faults/sweep"
+	"schism/scenarios/internal/faults/crashlines"
 	"schism/scenarios/internal/faults/timescale"
 	"schism/sim"
 )
@@ -99,7 +99,7 @@ type Tools struct {
 	// run that determines this number was aborted.
 	Servers func(s *Scenario) int
 	// Lines, if not nil, returns the lines at which the plan of the scenario crashes servers.
-	Lines func() *sweep.List
+	Lines func() *crashlines.List
 	// Scale, if not nil, returns the time scale of the system. HasFixedTimes is set if that scale must leave the plan
 	// and the pauses of the clients as they are, because they do not depend on the timeouts of elections.
 	Scale         func() timescale.Scale

@@ -253,7 +253,7 @@ func TestExcusedExitWeakensTheCaseThatGuardsAgainstIt(t *testing.T) {
 	}
 }
 
-func TestScriptsAndSweepsHaveNoCondition(t *testing.T) {
+func TestScriptsAndEveryLineHaveNoCondition(t *testing.T) {
 	s := withKills(t, extremeStore("correct"), "crash-storm")
 	scripted := withKills(t, extremeStore("correct"), "crash-storm")
 	scripted.Plan = scenarios.Scripted("2s crash n1\n3s recover")

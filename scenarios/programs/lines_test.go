@@ -117,7 +117,7 @@ func TestShardsCrashAtEveryLine(t *testing.T) {
 }
 
 // The server has one line with two calls. It never syncs, so the test leaves out power losses.
-func TestSweepCrashesInsideWriteFile(t *testing.T) {
+func TestEveryLineCrashesInsideWriteFile(t *testing.T) {
 	y := generations("in-place").System(t)
 	y.Assumes = nemesis.TakesUnsynced
 	s := scenarios.Table(scenarios.Usual("s", y)).Must("s/every-line")
@@ -137,7 +137,7 @@ func TestSweepCrashesInsideWriteFile(t *testing.T) {
 			t.Errorf("seed %d is %s, or its literal case has another run: %v", seed, r.ID(), err)
 		}
 
-		drawn.Settings = slices.DeleteFunc(drawn.Settings, isOfSweep)
+		drawn.Settings = slices.DeleteFunc(drawn.Settings, isOfEveryLine)
 		if mustRun(t, drawn).Verdict == checker.Valid {
 			hidden++
 		}
@@ -148,7 +148,7 @@ func TestSweepCrashesInsideWriteFile(t *testing.T) {
 }
 
 // The cluster is the one that the comment of the example describes.
-func TestLibraryExampleIsSweptUnderEachSetting(t *testing.T) {
+func TestLibraryExampleCrashesAtItsLinesUnderEachSetting(t *testing.T) {
 	c := programs.Cluster{Sizes: []int{1},
 		Server:   programs.Program{Package: "./examples/library", Args: []string{"-snapshot={snapshot}"}},
 		Settings: map[string][]string{"snapshot": {"1000", "10"}},
@@ -169,11 +169,11 @@ func TestLibraryExampleIsSweptUnderEachSetting(t *testing.T) {
 }
 
 // Only a crash in the middle of a recovery shows the mistake, and only a recovery passes the line.
-func TestSweepFindsAMistakeInRecovery(t *testing.T) {
+func TestEveryLineFindsAMistakeInRecovery(t *testing.T) {
 	s := usual(t, generations("early-cleanup"), "every-line")
 	found := huntTable(t, scenarios.Table{s}, 60).First()
 	if found == nil {
-		t.Fatal("the sweep has not found the mistake")
+		t.Fatal("every-line has not found the mistake")
 	}
 	c, err := scenarios.CaseOf(s, found.Seed)
 	if err != nil || c.Expect != found.ID {
@@ -185,7 +185,7 @@ func TestSweepFindsAMistakeInRecovery(t *testing.T) {
 	}
 }
 
-func TestSweepIncludesTheLinesOfTheOperatorsRequests(t *testing.T) {
+func TestEveryLineIncludesTheLinesOfTheOperatorsRequests(t *testing.T) {
 	lines := func(c programs.Cluster, seeds int) (crashed, all int) {
 		report := huntTable(t, scenarios.Table{usual(t, c, "every-line")}, seeds)
 		if report.Verdict() != checker.Valid {
@@ -204,7 +204,7 @@ func TestSweepIncludesTheLinesOfTheOperatorsRequests(t *testing.T) {
 	}
 }
 
-func TestSweepRepeatsTheRunThatListedItsLine(t *testing.T) {
+func TestEveryLineRepeatsTheRunThatListedItsLine(t *testing.T) {
 	s := usual(t, journalQueue(""), "every-line")
 	list := harness.ToolsOf(s).Lines()
 	for seed := uint64(5); seed <= 10; seed++ {
@@ -214,7 +214,7 @@ func TestSweepRepeatsTheRunThatListedItsLine(t *testing.T) {
 		}
 		listed := scenarios.DrawCase(withoutOrigins(s), list.Origin(seed), sim.NewSeeded(list.Origin(seed)))
 		drawn := scenarios.DrawCase(s, seed, sim.NewSeeded(seed))
-		settings := append(slices.DeleteFunc(r.Settings, isOfSweep), // only a case has the last one
+		settings := append(slices.DeleteFunc(r.Settings, isOfEveryLine), // only a case has the last one
 			scenarios.Setting{Name: "faults.as-written", Value: "false"})
 		if fmt.Sprint(drawn.Workload, settings) != fmt.Sprint(listed.Workload, listed.Settings) {
 			t.Errorf("seed %d departs from its origin, with the settings %v for %v", seed, settings, listed.Settings)
@@ -225,7 +225,7 @@ func TestSweepRepeatsTheRunThatListedItsLine(t *testing.T) {
 	}
 }
 
-func isOfSweep(s scenarios.Setting) bool { return strings.HasPrefix(s.Name, "sweep.") }
+func isOfEveryLine(s scenarios.Setting) bool { return strings.HasPrefix(s.Name, "sweep.") }
 
 // withoutOrigins returns a copy of the scenario every-line in which each seed decides its whole run.
 func withoutOrigins(s *scenarios.Scenario) *scenarios.Scenario {
@@ -250,7 +250,7 @@ func TestStallBeforeTheFirstStartIsNoOutage(t *testing.T) {
 	}
 }
 
-func TestSweepFindsALostWriteBehindAFailedFirstStart(t *testing.T) {
+func TestEveryLineFindsALostWriteBehindAFailedFirstStart(t *testing.T) {
 	const lost, exit = `VIOLATION.*linearizability`, "exit:main.setUp"
 	for _, tt := range []struct {
 		name, bugs string

@@ -41,4 +41,4 @@ var _ = TestAStuckClusterWithOtherTrafficFailsInEachSeed
 var _ = TestBugsOfMaintenanceAreFoundShrunkAndExplained
 var _ = TestProbesRepeatUnderTheCollector
 var _ = TestTrialRefusesMisreadReplies
-var _ = TestSweepFindsALostWriteBehindAFailedFirstStart
+var _ = TestEveryLineFindsALostWriteBehindAFailedFirstStart

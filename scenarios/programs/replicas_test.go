@@ -171,7 +171,7 @@ func TestTrialWarnsOfLocalReadsThatItCannotExamine(t *testing.T) {
 	contains(t, warnings.String(), `they\s+leave\s+no\s+change`)
 }
 
-func TestSweepHasATrialRun(t *testing.T) {
+func TestEveryLineHasATrialRun(t *testing.T) {
 	apart := replicas("correct")
 	apart.Server.Args = []string{"-id={name}", "-servers={name}"}
 	var warnings strings.Builder

@@ -30,7 +30,7 @@ func (g *guard) plan() string {
 	if g.seedless {
 		text = fmt.Sprintf("seeds from %d on of each scenario", g.seeds.First)
 	}
-	if g.reordersSweep() {
+	if g.reordersLines() {
 		text += " (every-line chooses its own)"
 	}
 	if g.seedless && g.shard.Of > 1 {
@@ -45,10 +45,10 @@ func (g *guard) plan() string {
 	return text
 }
 
-// reordersSweep reports whether the scenario every-line runs, and may begin with other seeds than the rest.
-func (g *guard) reordersSweep() bool {
-	isSweep := func(s *scenarios.Scenario) bool { return harness.ToolsOf(s).Lines != nil }
-	return g.commit != noCommit && slices.ContainsFunc(g.chosen, isSweep)
+// reordersLines reports whether the scenario every-line runs, and may begin with other seeds than the rest.
+func (g *guard) reordersLines() bool {
+	isEveryLine := func(s *scenarios.Scenario) bool { return harness.ToolsOf(s).Lines != nil }
+	return g.commit != noCommit && slices.ContainsFunc(g.chosen, isEveryLine)
 }
 
 // repeatCommand returns a command that makes the runs of the report again, or "" if there were none.
@@ -73,7 +73,7 @@ func (g *guard) repeatCommand(r *scenarios.HuntReport) string {
 
 	isUneven := g.seedless && (most > 2*max(1, least) || g.Frequent != nil)
 	// With several seeds, hunt would sweep the range of a scenario for each of them.
-	if !isUneven && !g.reordersSweep() && !slices.ContainsFunc(g.chosen, harness.IsSwept) {
+	if !isUneven && !g.reordersLines() && !slices.ContainsFunc(g.chosen, harness.IsSwept) {
 		flags := []string{"--seeds", g.seeds.Begin(most).String(), "--keep-going"}
 		return g.again("hunt", slices.Concat(g.patterns, flags)...)
 	}

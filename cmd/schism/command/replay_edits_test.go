@@ -112,7 +112,7 @@ func TestReplayLeadsFromAFailureToARegressionCase(t *testing.T) {
 	s.expect(corpus, 1, lastLine(".*: regression: linearizability is back"))
 }
 
-func TestShrunkCaseOfTheSweepFollowsItsLines(t *testing.T) {
+func TestShrunkCaseOfEveryLineFollowsItsLines(t *testing.T) {
 	s := newEditedServer(t, "notebook")
 	// With any commit, the first ten runs crash at every line.
 	s.expect("installed ci server/every-line --seeds-per-scenario 10 --workers 1 --shrink-time 0 "+

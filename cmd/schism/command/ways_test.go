@@ -81,7 +81,8 @@ func TestAllWaysToHuntAgree(t *testing.T) {
 	case "HuntInTime":
 		t.Setenv("SCHISM_TIME", "40s")
 		synctest.Test(t, func(t *testing.T) {
-			scenarios.Hunt(t, slowed(wayScenario(behaviour)), scenarios.WithSeeds(scenarios.Seeds{First: 1, Last: 9999}))
+			many := scenarios.Seeds{First: 1, Last: 9999}
+			scenarios.Hunt(t, slowed(wayScenario(behaviour)), scenarios.WithSeeds(many))
 		})
 		return
 	case "HuntEach":

@@ -198,7 +198,8 @@ func TestTimeLimitEndsSweepsOnlyBetweenSeeds(t *testing.T) {
 	other := *calm.WithFaults("2s..2.001s isolate n1")
 	other.Name = "raft/kv/other"
 	table := scenarios.Table{calm.WithFaults(sweptWrite), scenarios.Hosting(other, other.System)}
-	r := scenarios.HuntAll(t.Context(), table, scenarios.HuntOptions{Seeds: scenarios.Seeds{First: 1, Last: 9}, Time: 1})
+	o := scenarios.HuntOptions{Seeds: scenarios.Seeds{First: 1, Last: 9}, Time: 1}
+	r := scenarios.HuntAll(t.Context(), table, o)
 	for _, sum := range r.Summaries {
 		if len(sum.Sweeps) != 1 || !sum.Sweeps[0].Counts().IsComplete {
 			t.Errorf("%s has %d sweeps, want one complete one", sum.Scenario, len(sum.Sweeps))

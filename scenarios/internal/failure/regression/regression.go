@@ -222,11 +222,11 @@ func (r *Result) runVariants(ctx context.Context, c *harness.Case, own *harness.
 	// The runs at other lines take the place of up to half of the variants.
 	aimed := s.runUntried(ctx)
 	if o.Coverage {
-		swept, err := s.sweep(ctx)
+		moved, err := s.moveStalls(ctx)
 		if err != nil {
 			return nil, err
 		}
-		aimed += swept
+		aimed += moved
 	}
 	left := max(variants(c)-aimed, variants(c)/2)
 	for _, t := range stalls {

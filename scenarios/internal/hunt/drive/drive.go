@@ -35,7 +35,7 @@ type Plan struct {
 	// OwesSeeds leaves a scenario without a verdict if the time ends before it has had all its seeds.
 	OwesSeeds bool
 	// ChoosesSeeds is set if the seeds come from a commit, and not from the user. Hunt.Seeds are then the part Shard of
-	// these, and a sweep begins with its first round instead.
+	// these, and every-line begins with its first round instead.
 	ChoosesSeeds bool
 	Shard        harness.Shard
 

@@ -153,7 +153,8 @@ func TestOnlyPendingMutantsWithFewRunsAreHuntedFurther(t *testing.T) {
 	a, b, c := toys.Dictated("a", &outcome), toys.Dictated("b", &outcome), toys.Dictated("c", &outcome)
 	report := &huntreport.HuntReport{Pending: []string{"b", "c"}, Tallies: []huntreport.Tally{{Scenario: a},
 		{Scenario: b, Runs: huntreport.MutantRuns}, {Scenario: c, Runs: huntreport.MutantRuns - 2}}}
-	if further := driverFor(t, a, b, c).huntMutants(t.Context(), report); further.Runs != 2 || further.Tallies[2].Runs != 2 {
+	further := driverFor(t, a, b, c).huntMutants(t.Context(), report)
+	if further.Runs != 2 || further.Tallies[2].Runs != 2 {
 		t.Errorf("got %+v", further)
 	}
 }

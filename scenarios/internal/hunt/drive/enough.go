@@ -49,7 +49,7 @@ func (d *driver) adviseOnTime(ctx context.Context) {
 		}
 		perRun := d.netTimes[s.Name] / time.Duration(t.Runs)
 		paces = append(paces, pace{runs: t.Runs, spent: t.Spent, perRun: perRun, weight: max(1, s.Weight),
-			weightAfter: usual.SweepWeight(s)})
+			weightAfter: usual.WeightOfLines(s)})
 	}
 
 	workers := hunt.WorkerCount(d.Hunt.Workers)
@@ -122,7 +122,7 @@ func meanRun(paces []pace) time.Duration {
 // workAt returns the time that the scenario has used once each unit of weight has had the given share.
 func (p pace) workAt(share time.Duration) time.Duration {
 	var early time.Duration
-	// The first runs of a sweep have a higher weight, so they use up less of its share.
+	// The first runs of every-line have a higher weight, so they use up less of its share.
 	for run := 0; p.weightAfter != nil && p.weightAfter(run) > p.weight && share > 0; run++ {
 		early += p.perRun
 		share -= p.perRun / time.Duration(p.weightAfter(run))

@@ -14,8 +14,8 @@ func TestAdviceOnTimeFollowsTheShares(t *testing.T) {
 	heavy := pace{runs: 10, spent: 10 * time.Second, perRun: time.Second, weight: 10}
 	prepared := light
 	prepared.spent = 11 * time.Second
-	sweep := light
-	sweep.weightAfter = func(runs int) int {
+	everyLine := light
+	everyLine.weightAfter = func(runs int) int {
 		if runs < 8 {
 			return 4
 		}
@@ -32,7 +32,7 @@ func TestAdviceOnTimeFollowsTheShares(t *testing.T) {
 		{"workers", []pace{light, heavy, light}, 8, 1, "--time 38s "},
 		{"shards", []pace{light, heavy, light}, 1, 4, "--time 75s would give each of them 20 over the 4 shards"},
 		{"a preparation counts once", []pace{prepared}, 1, 1, "only 1 run; about --time 38s would give it 20"},
-		{"a sweep begins with more weight", []pace{light, sweep}, 1, 1, "--time 58s "},
+		{"every-line begins with more weight", []pace{light, everyLine}, 1, 1, "--time 58s "},
 		{"one cheap run", []pace{{runs: 1, weight: 1}, {runs: 1, perRun: 2 * time.Second, weight: 3}}, 1, 1, " 95s "},
 		{"half have enough", []pace{light, heavy}, 1, 1, ""},
 		{"the shards have enough", []pace{light}, 1, 10, ""},

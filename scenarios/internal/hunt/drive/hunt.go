@@ -122,7 +122,7 @@ func (o *HuntOptions) entries(ctx context.Context, all []*harness.Scenario) []hu
 			subject.precedents = newPrecedents()
 		}
 		entries[i] = hunt.Entry[*scenarioRun]{Subject: subject, Weight: s.Weight,
-			WeightAfter: usual.SweepWeight(s), IsIndivisible: o.ExpectMutants && s.Mutant(),
+			WeightAfter: usual.WeightOfLines(s), IsIndivisible: o.ExpectMutants && s.Mutant(),
 			RepeatsFirst: repeatsFirst[i],
 			Reseed:       o.reseed(s), StartsSlowly: harness.ToolsOf(s).Lines != nil, Group: groups[i]}
 		if harness.ChangesOf(s).Row != "" {
@@ -157,8 +157,8 @@ func trialGroups(all []*harness.Scenario) []int {
 	return groups
 }
 
-// reseed returns the hunt.Entry.Reseed of a scenario. It is nil unless s is a sweep and a commit has chosen the seeds.
-// The shards take the commit's seeds in turn, so they also divide the first round of the sweep.
+// reseed returns the hunt.Entry.Reseed of a scenario. It is nil unless s is every-line and a commit has chosen the
+// seeds. The shards take the commit's seeds in turn, so they also divide the first round of its crashes.
 func (o *HuntOptions) reseed(s *harness.Scenario) func(seed uint64) uint64 {
 	lines := harness.ToolsOf(s).Lines
 	if lines == nil || !o.isOfCI() || s.Mutant() {

@@ -45,10 +45,10 @@ type steeredScenario struct {
 }
 
 // steeredGroup stands for scenarios that are expected to share their bugs: the default ones of one system. Any other
-// scenario may have a system of its own, and a sweep has crashes that no other has, so each of these is a group.
+// scenario may have a system of its own, and every-line has crashes that no other has, so each of these is a group.
 type steeredGroup struct {
-	name    string
-	isSweep bool
+	name        string
+	isEveryLine bool
 	// size counts its scenarios, and started those with a counted run.
 	size, started int
 	tally         masking.Tally
@@ -68,10 +68,10 @@ func newSteering(all []*harness.Scenario) *steering {
 
 		own := &steeredScenario{omitted: map[uint64]classify.Kinds{}}
 		name := harness.KeyOf(s)
-		isSweep := harness.ToolsOf(s).Lines != nil
+		isEveryLine := harness.ToolsOf(s).Lines != nil
 		switch {
 		case !harness.MayOmitFaults(s):
-		case isSweep: // it needs its other faults to reach its lines
+		case isEveryLine: // it needs its other faults to reach its lines
 			own.dispensable = classify.PowerLoss
 		default:
 			own.dispensable = ^classify.Kinds(0)
@@ -81,7 +81,8 @@ func newSteering(all []*harness.Scenario) *steering {
 		i := slices.IndexFunc(st.groups, func(g *steeredGroup) bool { return g.name == name })
 		if i < 0 {
 			i = len(st.groups)
-			st.groups = append(st.groups, &steeredGroup{name: name, isSweep: isSweep, runs: map[classify.Kinds]int{}})
+			st.groups = append(st.groups, &steeredGroup{name: name, isEveryLine: isEveryLine,
+				runs: map[classify.Kinds]int{}})
 		}
 		own.group = st.groups[i]
 		own.group.size++
@@ -171,7 +172,7 @@ func (st *steering) givesUp() bool {
 	var ids []string
 	for _, g := range st.groups {
 		isItsSystem := func(other *steeredGroup) bool { return other.name == path.Dir(g.name) }
-		if g.isSweep && slices.ContainsFunc(st.groups, isItsSystem) { // it starts late, and has the same servers
+		if g.isEveryLine && slices.ContainsFunc(st.groups, isItsSystem) { // it starts late, and has the same servers
 			continue
 		}
 		id := g.tally.Hopeless()

@@ -90,7 +90,7 @@ func (d *driver) addReport(ctx context.Context, report *huntreport.HuntReport) {
 		}
 	case isCI:
 		for i, c := range fresh.Checks {
-			if c.Runs > 0 && c.Runs < report.Tallies[i].Seeds.Count() { // the seeds of a sweep have a gap
+			if c.Runs > 0 && c.Runs < report.Tallies[i].Seeds.Count() { // the seeds of every-line have a gap
 				c.Seeds = fmt.Sprintf("%d of %s", c.Runs, c.Seeds)
 			}
 			d.checkOwedRuns(ctx, c, report, i)

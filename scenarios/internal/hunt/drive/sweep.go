@@ -19,8 +19,8 @@ import (
 // This file hunts in the scenarios whose faults have a range. The sweep of one seed is a hunt of its own, whose seeds
 // are the indexes of its runs. So it has the workers, the shards and the repetitions of any other.
 
-// sweepAll sweeps the scenarios with the given indexes, and adds the end of that to outcome. All of them advance seed by
-// seed. They get their share of the time, which ends no sweep: it only keeps the next seed from beginning.
+// sweepAll sweeps the scenarios with the given indexes, and adds the end of that to outcome. All of them advance seed
+// by seed. They get their share of the time, which ends no sweep: it only keeps the next seed from beginning.
 func (t *huntTotals) sweepAll(ctx context.Context, indexes []int, outcome *hunt.Outcome) {
 	seeds := SeriesOf(t.o.Seeds)
 	if t.o.SweepsOneSeed || t.o.isOfCI() { // the seeds of ci have no end

@@ -153,9 +153,9 @@ type Tally struct {
 }
 
 // Verdict returns Invalid if there is an unexpected violation, a missed mutant or an exceeded baseline. It returns
-// Unknown if a run had no verdict, a scenario is [Tally.Vacuous], a sweep is incomplete or there were no runs, and Valid
-// otherwise. It is also Unknown if the time limit has left a scenario without a run, or if enough runs have missed a
-// mark in Scenario.Want.
+// Unknown if a run had no verdict, a scenario is [Tally.Vacuous], a sweep is incomplete or there were no runs, and
+// Valid otherwise. It is also Unknown if the time limit has left a scenario without a run, or if enough runs have
+// missed a mark in Scenario.Want.
 //
 // This is the verdict that the subcommand hunt prints, with two differences. A caller may end
 // [schism/scenarios.HuntAll] on purpose by cancelling its context, so the runs until then count as a whole hunt. And a

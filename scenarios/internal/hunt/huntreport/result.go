@@ -198,7 +198,7 @@ func (r *HuntReport) addProblems(c *result.Check, t *Tally, o *ResultOptions) {
 			strings.Join(s.Finds, " or "))
 		// A hunt of one name would not expect the bug, and so would pass.
 		again := o.Command("ci", key, "--seeds-per-scenario", fmt.Sprint(MutantRuns), "--corpus=")
-		f := add(result.Failed, MissedID, headline, again)
+		f := add(result.Failed, "mutant missed", headline, again)
 		f.Label = "MISSED"
 	}
 	if t.Vacuous() {
@@ -211,7 +211,7 @@ func (r *HuntReport) addProblems(c *result.Check, t *Tally, o *ResultOptions) {
 	for _, mark := range s.Want {
 		if r.owesMark(t, mark) && slices.Contains(r.Unreached, key+": "+mark) {
 			headline := fmt.Sprintf("%s did not reach the mark %s", printable.Count(t.Runs, "run"), mark)
-			add(result.Unknown, UnreachedID, headline, o.Command("hunt", key, "--seeds", c.Seeds))
+			add(result.Unknown, "mark not reached", headline, o.Command("hunt", key, "--seeds", c.Seeds))
 		}
 	}
 }
@@ -229,9 +229,6 @@ func (r *HuntReport) owesMark(t *Tally, mark string) bool {
 
 // These are the numbers of runs of a scenario from which a mark that none has reached is no longer chance.
 const runsForMarks, runsForOwnMarks = 30, 200
-
-// The IDs of the failures for a planted bug that was missed, and for a mark that no run has reached.
-const MissedID, UnreachedID = "mutant missed", "mark not reached"
 
 // maxMarks is the number of marks, and of faults that never fired, that are listed without a table of coverage.
 const maxMarks = 5

@@ -9,8 +9,8 @@ import (
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/cases/remark"
 	"schism/scenarios/internal/clients/promise"
+	"schism/scenarios/internal/faults/crashlines"
 	"schism/scenarios/internal/faults/ranges"
-	"schism/scenarios/internal/faults/sweep"
 	"schism/scenarios/internal/hunt/result"
 	"schism/scenarios/internal/observe/writegap"
 	"schism/scenarios/internal/plans/usual"
@@ -71,7 +71,7 @@ type HuntSummary struct {
 	// Scale is opaque. It holds the facts of that line, except in the results of earlier releases.
 	Scale scaleFacts `json:"scale,omitzero"`
 	// Lines is opaque. It records the lines that change files, and those at which the scenario every-line has crashed.
-	Lines sweep.Tally `json:"file_lines,omitzero"`
+	Lines crashlines.Tally `json:"file_lines,omitzero"`
 	// Faults is opaque. HuntReport.NeverFired follows from it.
 	Faults firingTally `json:"faults"`
 	// Written is opaque. It records which lines of a script have had an effect, and how often the others have missed.

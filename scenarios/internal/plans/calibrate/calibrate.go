@@ -1,5 +1,5 @@
 // Package calibrate holds the rule for the extra runs that measure a system. These are the trial run, and the runs that
-// find the meaning of replies, the steady locks, the time scale, the lines of the sweep and the smallest size.
+// find the meaning of replies, the steady locks, the time scale, the lines of every-line and the smallest size.
 //
 // Their results decide which run a seed stands for. The real time decides where an aborted run ends, so nothing may be
 // concluded from one: on a slower computer, the same seed would be another run. Instead, each run that needs the result

@@ -6,7 +6,7 @@ import (
 	"schism/nemesis"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/clients/maintenance"
-	"schism/scenarios/internal/faults/sweep"
+	"schism/scenarios/internal/faults/crashlines"
 	"schism/scenarios/internal/plans/faultplan"
 	"schism/sim"
 )
@@ -27,7 +27,7 @@ const (
 // phases holds the times at which the phases begin.
 var phases = [...]time.Duration{0, start - ms, fallsBehindAt - ms, losesPowerAt - ms, stopsAt - ms}
 
-// Phases returns the times at which the phases begin in the runs of s, which has the plan of [Sweep].
+// Phases returns the times at which the phases begin in the runs of s, which has the plan of [CrashesAtLines].
 func Phases(s *harness.Scenario) (times []sim.Time) {
 	for _, t := range phases {
 		times = append(times, sim.Time(s.System.Startup+t*(s.HealAt/lifeLength)))
@@ -35,14 +35,14 @@ func Phases(s *harness.Scenario) (times []sim.Time) {
 	return times
 }
 
-// CanSweep reports whether the servers of y are whole programs that may stall and crash.
-func CanSweep(y *harness.System) bool {
+// CanCrashAtLines reports whether the servers of y are whole programs that may stall and crash.
+func CanCrashAtLines(y *harness.System) bool {
 	return y.Protocol.Goroutines && y.Assumes&(nemesis.TakesProcesses|nemesis.TakesSpeed) == 0
 }
 
-// Sweep returns the template whose runs crash at the entries of a list. Its plan calls list, which may make runs. With
-// an empty list, the servers only go through their life.
-func Sweep(y *harness.System, list func() *sweep.List) faultplan.Template {
+// CrashesAtLines returns the template whose runs crash at the entries of a list. Its plan calls list, which may make
+// runs. With an empty list, the servers only go through their life.
+func CrashesAtLines(y *harness.System, list func() *crashlines.List) faultplan.Template {
 	return situation{name: EveryLine, servers: 1, length: lifeLength, isPlain: true,
 		doc: "Servers are killed or lose power at a line that changes a file; each seed takes the next lines",
 		draw: func(p *planBuilder) {
@@ -121,16 +121,16 @@ var partialLoss = sim.PowerLoss{Drop: 50 * sim.Percent, Tear: 50 * sim.Percent}
 const restartDelay = 100 * ms
 
 // entriesOf returns the entries of the run's seed. A chooser without a seed, as in a property test, draws one.
-func (p *planBuilder) entriesOf(l *sweep.List) []sweep.Entry {
+func (p *planBuilder) entriesOf(l *crashlines.List) []crashlines.Entry {
 	if seeded, ok := p.Chooser.(*sim.Seeded); ok {
 		return l.Of(seeded.Seed())
 	}
-	return []sweep.Entry{oneOf(p, l.Entries...)}
+	return []crashlines.Entry{oneOf(p, l.Entries...)}
 }
 
 // crashAtLines crashes each server for each entry, when it gets to that line. The replicas often do so at the same
 // moment, and then none of them can repair the others. The entries must agree in LosesPower.
-func (p *planBuilder) crashAtLines(entries []sweep.Entry) {
+func (p *planBuilder) crashAtLines(entries []crashlines.Entry) {
 	for i, e := range entries {
 		pass := oneOf(p, e.Passes...)
 		// In the longer window, other goroutines have time to rely on the change that has not happened.
@@ -149,7 +149,7 @@ func (p *planBuilder) crashAtLines(entries []sweep.Entry) {
 }
 
 // prepareStall orders a stall for the nth entry of a run, at the given pass.
-func (p *planBuilder) prepareStall(nth int, stall sim.Stall, pass sweep.Pass) {
+func (p *planBuilder) prepareStall(nth int, stall sim.Stall, pass crashlines.Pass) {
 	// A fault that shares its instant with another event takes a random number, which decides their order. The run
 	// would then no longer repeat the origin of its entries.
 	prepared := max(0, phases[pass.Phase]-time.Duration(nth)*time.Microsecond)

@@ -9,7 +9,7 @@ import (
 	"schism/checker"
 	"schism/nemesis"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/faults/sweep"
+	"schism/scenarios/internal/faults/crashlines"
 	"schism/scenarios/internal/plans/faultplan"
 	"schism/sim"
 )
@@ -165,9 +165,9 @@ func TestOnlyProgramsGetShortTermsAndTruncations(t *testing.T) {
 
 func TestEachStallOfABatchHasItsPowerLoss(t *testing.T) {
 	p := newPlanBuilder(sim.NewSeeded(1), new(harness.System), []sim.NodeID{sim.Server(1)}, lifeLength)
-	var batch []sweep.Entry
+	var batch []crashlines.Entry
 	for _, line := range []string{"a.go:1", "b.go:2", "c.go:3"} {
-		batch = append(batch, sweep.Entry{At: line, Passes: []sweep.Pass{{Number: 1}}, LosesPower: true})
+		batch = append(batch, crashlines.Entry{At: line, Passes: []crashlines.Pass{{Number: 1}}, LosesPower: true})
 	}
 	p.crashAtLines(batch)
 	var losses []int

@@ -9,7 +9,7 @@ import (
 	"schism/nemesis"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/failure/caseedit"
-	"schism/scenarios/internal/faults/sweep"
+	"schism/scenarios/internal/faults/crashlines"
 	"schism/scenarios/internal/observe/programio"
 	"schism/scenarios/internal/plans/calibrate"
 	"schism/scenarios/internal/plans/situations"
@@ -29,12 +29,12 @@ const (
 	maxListedCalls = 100_000
 )
 
-// sweepScenario returns the scenario every-line for the system y. It lists the lines when its plan is first needed, so
-// that a command which runs other scenarios does not pay for that.
-func sweepScenario(y harness.System) *harness.Scenario {
+// everyLineScenario returns the scenario every-line for the system y. It lists the lines when its plan is first needed,
+// so that a command which runs other scenarios does not pay for that.
+func everyLineScenario(y harness.System) *harness.Scenario {
 	var s *harness.Scenario
-	list := sync.OnceValue(func() *sweep.List { return listLines(*s) })
-	t := situations.Sweep(&y, list)
+	list := sync.OnceValue(func() *crashlines.List { return listLines(*s) })
+	t := situations.CrashesAtLines(&y, list)
 	s = hostUsual(t, t.Clients, y)
 	tools := harness.ToolsOf(s)
 	tools.Lines = list
@@ -44,12 +44,12 @@ func sweepScenario(y harness.System) *harness.Scenario {
 
 // listLines returns the list for the scenario every-line. It runs s without the crashes at lines. The list depends only
 // on the build and the test, so all commands and shards agree on it.
-func listLines(s harness.Scenario) *sweep.List {
+func listLines(s harness.Scenario) *crashlines.List {
 	tools := harness.ToolsOf(&s)
 	tools.Lines = nil
 	s.Equip(tools, false)
-	s.Plan = situations.Sweep(&s.System, func() *sweep.List { return new(sweep.List) }).Plan
-	var runs []sweep.Origin
+	s.Plan = situations.CrashesAtLines(&s.System, func() *crashlines.List { return new(crashlines.List) }).Plan
+	var runs []crashlines.Origin
 	var phases []sim.Time
 	for _, seed := range originSeeds(&s) {
 		c := harness.DrawCase(&s, seed, sim.NewSeeded(seed))
@@ -58,14 +58,14 @@ func listLines(s harness.Scenario) *sweep.List {
 		o := harness.Options{Outside: true, NoDigest: true, Repeats: true, Watch: endAt(c.Scenario.HealTime())}
 		_, err := calibrate.Run(caseedit.Observed(c, seen), o)
 		if errors.Is(err, calibrate.ErrAborted) {
-			return &sweep.List{Err: err}
+			return &crashlines.List{Err: err}
 		}
 		if err != nil {
 			panic("scenarios: listing the lines that change files: " + err.Error())
 		}
-		runs = append(runs, sweep.Origin{Seed: seed, Values: ownValues(&s, c.Settings), Calls: seen.Changes})
+		runs = append(runs, crashlines.Origin{Seed: seed, Values: ownValues(&s, c.Settings), Calls: seen.Changes})
 	}
-	return sweep.New(runs, phases, s.System.Assumes&nemesis.TakesUnsynced == 0)
+	return crashlines.New(runs, phases, s.System.Assumes&nemesis.TakesUnsynced == 0)
 }
 
 // originSeeds returns the seeds of the runs that list the lines. It makes no runs.
@@ -80,7 +80,7 @@ func originSeeds(s *harness.Scenario) (seeds []uint64) {
 	var known []string
 	for seed := uint64(1); seed <= listingSeeds || (missing > 0 && seed <= candidateSeeds); seed++ {
 		values := ownValues(s, harness.DrawCase(s, seed, sim.NewSeeded(seed)).Settings)
-		if gain := sweep.CountNew(values, known); gain > 0 || seed <= listingSeeds {
+		if gain := crashlines.CountNew(values, known); gain > 0 || seed <= listingSeeds {
 			seeds = append(seeds, seed)
 			known = append(known, values...)
 			missing -= gain
@@ -89,7 +89,7 @@ func originSeeds(s *harness.Scenario) (seeds []uint64) {
 	return seeds
 }
 
-// ownValues returns sweep.Origin.Values for a run of s with the drawn settings.
+// ownValues returns crashlines.Origin.Values for a run of s with the drawn settings.
 func ownValues(s *harness.Scenario, drawn []harness.Setting) (values []string) {
 	for _, setting := range drawn {
 		if len(s.System.Protocol.Deployment.Settings[setting.Name]) > 1 {
@@ -112,10 +112,10 @@ func (t endAt) Observe(_ sim.View, s *sim.StepInfo) error {
 }
 
 // LinesOf returns the lines at which the run r has crashed, if its scenario is every-line.
-func LinesOf(r *harness.Report) sweep.Tally {
+func LinesOf(r *harness.Report) crashlines.Tally {
 	list := harness.ToolsOf(r.Scenario).Lines
 	if list == nil {
-		return sweep.Tally{}
+		return crashlines.Tally{}
 	}
 	return list().Tally(r.Stalls, ownValues(r.Scenario, r.Settings))
 }

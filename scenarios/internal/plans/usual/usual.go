@@ -141,8 +141,8 @@ func consensusScenarios(name string, y harness.System) []*harness.Scenario {
 			all = append(all, Hosting(harness.Scenario(t), y))
 		}
 	}
-	if situations.CanSweep(&y) {
-		all = append(all, sweepScenario(y))
+	if situations.CanCrashAtLines(&y) {
+		all = append(all, everyLineScenario(y))
 	}
 	for _, t := range situations.For(&y) {
 		all = append(all, hostUsual(t, t.Clients, y))

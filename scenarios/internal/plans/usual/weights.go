@@ -6,7 +6,7 @@ import (
 
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/clients/promise"
-	"schism/scenarios/internal/faults/sweep"
+	"schism/scenarios/internal/faults/crashlines"
 	"schism/scenarios/internal/plans/situations"
 )
 
@@ -46,32 +46,32 @@ func WeightOf(s *harness.Scenario) int {
 	return max(least, Weights[s.Name])
 }
 
-// The weight of every-line suits a program that changes files at sitesPerWeight sites. A sweep is finite, and each site
-// that it has not tried can hide a bug that no other scenario is likely to hit. So a longer list multiplies the weight,
-// by up to MaxSweepFactor, until each site has had a run. The scenario then gets nearly half of a hunt.
+// The weight of every-line suits a program that changes files at sitesPerWeight sites. Its list is finite, and each
+// site that it has not tried can hide a bug that no other scenario is likely to hit. So a longer list multiplies the
+// weight, by up to MaxLinesFactor, until each site has had a run. The scenario then gets nearly half of a hunt.
 //
 // That holds for a single server. Most bugs of a cluster are in its protocol, where the other scenarios find them. So
-// its factor is at most maxClusterSweepFactor, and ends with the first round, which crashes once at each site.
+// its factor is at most maxClusterLinesFactor, and ends with the first round, which crashes once at each site.
 const (
 	sitesPerWeight        = 6
-	MaxSweepFactor        = 12
-	maxClusterSweepFactor = 2
+	MaxLinesFactor        = 12
+	maxClusterLinesFactor = 2
 )
 
-// SweepWeight returns the hunt.Entry.WeightAfter of the scenario s, which is nil unless s is every-line.
-func SweepWeight(s *harness.Scenario) func(runs int) int {
+// WeightOfLines returns the hunt.Entry.WeightAfter of the scenario s, which is nil unless s is every-line.
+func WeightOfLines(s *harness.Scenario) func(runs int) int {
 	lines := harness.ToolsOf(s).Lines
 	if lines == nil {
 		return nil
 	}
-	return func(runs int) int { return max(1, s.Weight) * SweepFactor(lines(), s.Servers, runs) }
+	return func(runs int) int { return max(1, s.Weight) * LinesFactor(lines(), s.Servers, runs) }
 }
 
-// SweepFactor returns the factor for the weight of a sweep that has made the given number of runs.
-func SweepFactor(l *sweep.List, servers, runs int) int {
-	limit, lastRun := MaxSweepFactor, l.FirstRuns()
+// LinesFactor returns the factor for the weight of every-line once it has made the given number of runs.
+func LinesFactor(l *crashlines.List, servers, runs int) int {
+	limit, lastRun := MaxLinesFactor, l.FirstRuns()
 	if servers > 1 {
-		limit, lastRun = maxClusterSweepFactor, l.FirstRound()
+		limit, lastRun = maxClusterLinesFactor, l.FirstRound()
 	}
 	if runs >= lastRun {
 		return 1

@@ -19,12 +19,12 @@ import (
 //   - A new call further up the stack passes the line first, so that the stall comes too early.
 //   - A wrong fix writes a new file safely, and its caller then removes the old file before the rename.
 
-// sweep runs the case with its own seed and times, and with each stall at some other changes of files in turn. It
+// moveStalls runs the case with its own seed and times, and with each stall at some other changes of files in turn. It
 // returns the number of runs. They can find the bug, but meet no need, since they may test other code.
-func (s *series) sweep(ctx context.Context) (runs int, err error) {
+func (s *series) moveStalls(ctx context.Context) (runs int, err error) {
 	needed := slices.DeleteFunc(slices.Clone(s.targets), func(t *target) bool { return t.IsTentative })
 	limit := max(variants(s.of)/2, leastAimed)
-	for _, t := range needed[:min(len(needed), maxSwept)] {
+	for _, t := range needed[:min(len(needed), maxMovedStalls)] {
 		if s.isOver(ctx) {
 			break
 		}
@@ -34,7 +34,7 @@ func (s *series) sweep(ctx context.Context) (runs int, err error) {
 		}
 
 		forms := t.formsAt(changes)
-		forms = forms[:min(len(forms), limit/min(len(needed), maxSwept))]
+		forms = forms[:min(len(forms), limit/min(len(needed), maxMovedStalls))]
 		for n := range forms {
 			if s.isOver(ctx) {
 				break
@@ -55,8 +55,8 @@ func (s *series) sweep(ctx context.Context) (runs int, err error) {
 	return runs, nil
 }
 
-// noteHiddenBug records a known finding that has the violation of the case. After an edit, a run of the sweep may be
-// the only one that still reaches the bug.
+// noteHiddenBug records a known finding that has the violation of the case. After an edit, a run with a moved stall may
+// be the only one that still reaches the bug.
 func (s *series) noteHiddenBug(report *harness.Report) {
 	for _, v := range report.Violations {
 		if report.Known != nil && v.ID == s.of.Guard.Violation {
@@ -65,8 +65,8 @@ func (s *series) noteHiddenBug(report *harness.Report) {
 	}
 }
 
-// maxSwept is the number of stalls of a case that sweep moves.
-const maxSwept = 3
+// maxMovedStalls is the number of stalls of a case that moveStalls moves.
+const maxMovedStalls = 3
 
 // changesIn returns the changes of files that follow the fault of t, in a run of c in which its stall does not happen.
 func (t *target) changesIn(c *harness.Case) ([]programio.ChangingCall, error) {

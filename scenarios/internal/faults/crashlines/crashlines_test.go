@@ -1,4 +1,4 @@
-package sweep
+package crashlines
 
 import (
 	"encoding/json"
@@ -175,7 +175,7 @@ func TestTalliesJoinTheLinesWithACrash(t *testing.T) {
 		sum.Add(stored)
 	}
 	want := []string{"crashed at 2 of 3 lines that change files", "no crash at these lines, which change files: b",
-		"not swept, since they change files only while the cluster forms: boot"}
+		"not crashed at, since they change files only while the cluster forms: boot"}
 	if got := append([]string{sum.Figure()}, sum.Gaps()...); !slices.Equal(got, want) {
 		t.Errorf("got %q", got)
 	}

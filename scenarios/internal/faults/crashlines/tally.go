@@ -1,4 +1,4 @@
-package sweep
+package crashlines
 
 import (
 	"fmt"
@@ -23,7 +23,7 @@ type Tally struct {
 	Forming []string `json:"forming,omitempty"`
 }
 
-// goals has a key for each crash that a sweep owes. Its value is set once a run has had that crash.
+// goals has a key for each crash that every-line owes. Its value is set once a run has had that crash.
 type goals map[string]bool
 
 // record adds a key. A crash that was recorded before remains.
@@ -132,7 +132,7 @@ func (t *Tally) Gaps() (gaps []string) {
 	add("no crash at some calls of these lines, which change files", partial)
 	add("these lines had their crashes from only some of their callers", calledElsewhere)
 	add("some lines that change files had no crash with these settings", values)
-	add("not swept, since they change files only while the cluster forms", t.Forming)
+	add("not crashed at, since they change files only while the cluster forms", t.Forming)
 	return gaps
 }
 

@@ -8,7 +8,7 @@ import (
 	"schism/sim"
 )
 
-func TestSweepExcludesOnlyFaultsThatItLacks(t *testing.T) {
+func TestEveryLineExcludesOnlyFaultsThatItLacks(t *testing.T) {
 	for _, tt := range []struct {
 		line, now  string
 		isExcluded bool

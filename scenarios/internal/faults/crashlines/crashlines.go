@@ -1,4 +1,4 @@
-// Package sweep lists the crashes with which a scenario covers all lines of a program that change files.
+// Package crashlines lists the crashes with which a scenario covers all lines of a program that change files.
 //
 // A program has hundreds of places at which a goroutine can stall, but only a few dozen of them change files. Random
 // draws take long to hit each of these, so a [List] enumerates them from the calls that some runs have made. The
@@ -15,7 +15,7 @@
 // In a timed hunt, the other scenarios with a large share get a run before the lines are listed. A long list of a
 // single server then gets up to about half of the time, until each line has had a run of its own. That of a cluster
 // gets twice its normal weight, until one crash has been aimed at each line.
-package sweep
+package crashlines
 
 import (
 	"cmp"
@@ -34,7 +34,7 @@ type Origin struct {
 	Calls  []programio.ChangingCall
 }
 
-// List holds the entries of a sweep.
+// List holds the crashes of the scenario every-line.
 type List struct {
 	// Err is set if a run that lists the lines was aborted. The list is then empty, and no seed has a verdict.
 	Err error
@@ -64,7 +64,7 @@ type List struct {
 	linesUnder map[string][]string
 }
 
-// Entry is one crash of a sweep.
+// Entry is one crash of a [List].
 type Entry struct {
 	// At is the line. From is one of its callers, or "" if all its calls have had the same callers.
 	At, From string
