@@ -13,7 +13,6 @@ import (
 	"schism/scenarios"
 	"schism/scenarios/internal/cases/casefiles"
 	"schism/scenarios/internal/failure/corpus"
-	"schism/scenarios/internal/faults/ranges"
 	"schism/scenarios/internal/hunt"
 	"schism/scenarios/internal/hunt/drive"
 	"schism/scenarios/internal/hunt/huntreport"
@@ -118,8 +117,8 @@ func SubjectOfSurvey(t scenarios.Table, warnings io.Writer) (s *SurveySubject, t
 	return s, nil, nil
 }
 
-// IsTooLong reports whether err is the refusal of a sweep with too many runs.
-func IsTooLong(err error) bool {
-	_, is := errors.AsType[*ranges.TooLong](err)
-	return is
+// IsRefusedSweep reports whether err is the refusal of a sweep, such as one with too many runs.
+func IsRefusedSweep(err error) bool {
+	_, isRefused := errors.AsType[drive.RefusedSweep](err)
+	return isRefused
 }

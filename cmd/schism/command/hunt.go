@@ -209,7 +209,7 @@ func (p *program) driveHunt(c *cobra.Command, chosen []*scenarios.Scenario, o sc
 	result := tool.Drive(c.Context(), scenarios.Table(chosen), plan)
 	addTimeout(c.Context(), result)
 	r := plan.Report
-	if tool.IsTooLong(r.TrialError) {
+	if tool.IsRefusedSweep(r.TrialError) {
 		return r.TrialError
 	}
 	if r.TrialError != nil {

@@ -28,7 +28,7 @@ func (p *program) runSweep(c *cobra.Command, s *scenarios.Scenario, seed uint64,
 	end := (&watcher{program: p, stderr: c.ErrOrStderr()}).Hunting("sweep", &o)
 	r := scenarios.HuntAll(c.Context(), scenarios.Table{s}, o)
 	end()
-	if tool.IsTooLong(r.TrialError) {
+	if tool.IsRefusedSweep(r.TrialError) {
 		return r.TrialError
 	}
 

@@ -122,7 +122,8 @@ func statementsOfHunts(r sourceReader) []statement {
 			r.literal(programsDir+"cluster.go", "b.sizes = []int{…}")),
 		states(defaultsPage, "replaces its leader within {} s.", failover),
 		states(defaultsPage, "*time scale* of {}, {}, {} or {}.", scales...),
-		states(hunts, "test with {} seeds or more", r.constant("scenarios/testing.go", "enoughSeeds")),
+		states(hunts, "If {} runs or more have", r.constant(internalDir+"hunt/huntreport/result.go", "runsForMarks")),
+		states(hunts, "so they need {} runs", r.constant(internalDir+"hunt/huntreport/result.go", "runsForOwnMarks")),
 		states(hunts, "about one run in {}.", r.constant(internalDir+"hunt/repeat.go", "repeatEvery")),
 
 		states("reference/machines.md", "deadlines by {}, {}, {} or {},", scales...),

@@ -215,7 +215,7 @@ func TestSweepThatIsTooLongIsRefusedBeforeAnyRun(t *testing.T) {
 	calm := scenarios.Must("raft/kv/calm")
 	table := scenarios.Table{calm.WithFaults(sweptWrite), calm.WithServers(15).WithFaults("2s..2.01s split 3|3|3|3|3")}
 	r := scenarios.HuntAll(t.Context(), table, scenarios.HuntOptions{Seeds: scenarios.Seeds{First: 1, Last: 1}})
-	if !tool.IsTooLong(r.TrialError) || r.Runs > 0 {
+	if !tool.IsRefusedSweep(r.TrialError) || r.Runs > 0 {
 		t.Errorf("got the error %v after %d runs", r.TrialError, r.Runs)
 	}
 }

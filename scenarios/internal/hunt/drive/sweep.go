@@ -91,8 +91,15 @@ func (t *huntTotals) planSweep(index int, seed uint64, outcome *hunt.Outcome) (p
 	start := time.Now()
 	inflight.Do(flight, func() { plan, err = harness.PlanSweep(s, seed) })
 	outcome.Wall += time.Since(start)
-	return plan, err
+	if err != nil {
+		return nil, RefusedSweep{err}
+	}
+	return plan, nil
 }
+
+// RefusedSweep is the error of a sweep that cannot be planned, for example because it is too long. Unlike a failed
+// trial run, it is a mistake in the call.
+type RefusedSweep struct{ error }
 
 // sweep makes the runs of a plan.
 func (t *huntTotals) sweep(ctx context.Context, index int, plan *ranges.Plan, outcome *hunt.Outcome) {

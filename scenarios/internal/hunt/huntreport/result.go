@@ -228,7 +228,10 @@ func (r *HuntReport) owesMark(t *Tally, mark string) bool {
 }
 
 // These are the numbers of runs of a scenario from which a mark that none has reached is no longer chance.
-const runsForMarks, runsForOwnMarks = 30, 200
+const (
+	runsForMarks    = 30
+	runsForOwnMarks = 200
+)
 
 // maxMarks is the number of marks, and of faults that never fired, that are listed without a table of coverage.
 const maxMarks = 5
