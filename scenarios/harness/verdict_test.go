@@ -104,7 +104,8 @@ func TestEveryCombinationOfViolationsKeepsTheThreeRules(t *testing.T) {
 				return
 			}
 			t.Errorf("%+v: %s; got %v with %q, known: %t", m, rule, r.Verdict, listed, r.Known != nil)
-			if failures++; failures == 10 {
+			failures++
+			if failures == 10 {
 				t.FailNow()
 			}
 		}
