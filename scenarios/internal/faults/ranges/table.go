@@ -112,6 +112,8 @@ type Counts struct {
 	Valid      int `json:"valid"`
 	Violations int `json:"violations"`
 	Strayed    int `json:"strayed"`
+	// Unjudged counts the runs that were made, and have no verdict or a known finding.
+	Unjudged int `json:"-"`
 	// Elected and Acknowledged count the runs whose Result has these flags.
 	Elected      int `json:"elected"`
 	Acknowledged int `json:"acknowledged"`
@@ -133,6 +135,8 @@ func (t *Table) Counts() (n Counts) {
 				n.Violations++
 			case Strayed:
 				n.Strayed++
+			case NoVerdict:
+				n.Unjudged++
 			}
 		}
 	}

@@ -12,6 +12,8 @@ import (
 	"schism/checker"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/clients/promise"
+	"schism/scenarios/internal/faults/ranges"
+	"schism/scenarios/internal/hunt/result"
 	"schism/scenarios/internal/systemtest/toys"
 	"schism/scenarios/tool/ending"
 )
@@ -391,6 +393,32 @@ func TestSeedsThatWereNotRunNeedAReason(t *testing.T) {
 		}
 		if got := strings.Join(ids, ", "); got != test.want {
 			t.Errorf("%s: got the failures %q, want %q", name, got, test.want)
+		}
+	}
+}
+
+func TestTimeLimitExcusesOnlyTheMissingRunsOfALaterSweep(t *testing.T) {
+	tableWith := func(last ranges.Outcome) ranges.Table {
+		cells := []ranges.Cell{{Result: ranges.Result{Outcome: ranges.Valid}}, {Result: ranges.Result{Outcome: last}}}
+		return ranges.Table{Rows: []ranges.Row{{Cells: cells}}}
+	}
+	var notRun ranges.Outcome
+	differing := tableWith(notRun)
+	differing.Differs = true
+	for name, test := range map[string]struct {
+		second ranges.Table
+		want   result.Status
+	}{
+		"a missing run":      {tableWith(notRun), result.Passed},
+		"a known finding":    {tableWith(ranges.NoVerdict), result.Unknown},
+		"shards that differ": {differing, result.Unknown},
+	} {
+		r := &HuntReport{End: ending.TimeLimit, Tallies: []Tally{{Scenario: &harness.Scenario{}}},
+			Summaries: []HuntSummary{{Sweeps: []ranges.Table{tableWith(ranges.Valid), test.second}}}}
+		c := &result.Check{Runs: 1}
+		r.addSweeps(new(result.Result), c, 0, &ResultOptions{Command: NoCommand})
+		if c.Status() != test.want {
+			t.Errorf("%s: got %v, want %v", name, c.Status(), test.want)
 		}
 	}
 }

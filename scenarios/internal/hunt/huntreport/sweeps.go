@@ -18,7 +18,7 @@ func (r *HuntReport) addSweeps(res *result.Result, c *result.Check, index int, o
 		n := table.Counts()
 		// Under a time limit, some shards get to more seeds than others. Their sum has only a part of those sweeps.
 		isBeyondLimit := r.End == ending.TimeLimit && i > 0 && !n.IsComplete && !r.IsShard
-		if isBeyondLimit && n.Violations+n.Strayed == 0 {
+		if isBeyondLimit && n.Violations+n.Strayed+n.Unjudged == 0 && !table.Differs {
 			continue
 		}
 		sweep := result.Sweep{Table: table}
