@@ -10,6 +10,8 @@ type core struct {
 	// sound[i] has the servers to which the i-th has sound links in both directions, itself included if it is sound.
 	// reaches[i] has those with which it can exchange messages at all.
 	sound, reaches []ServerSet
+	// hasGivenUp is set once a search has ended at maxCoreSteps.
+	hasGivenUp bool
 }
 
 // emptied returns an empty core with the memory of c.
@@ -103,8 +105,13 @@ func (c *core) largest(quorum func(ServerSet) bool) (best ServerSet) {
 		search(set & c.sound[i])
 	}
 	search(working)
+	c.hasGivenUp = c.hasGivenUp || steps > maxCoreSteps
 	return best
 }
+
+// MayHaveMissedQuorum reports whether a search for a healthy quorum was not exhaustive. The servers may then have owed
+// more than s has checked.
+func (s *Service) MayHaveMissedQuorum() bool { return s.core.hasGivenUp }
 
 // leastConnected returns the index of the server of set that reaches the fewest others, -1 if all reach each other.
 func (c *core) leastConnected(set ServerSet) int {

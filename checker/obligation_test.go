@@ -75,3 +75,16 @@ func TestCoreIsTheLargestConnectedQuorum(t *testing.T) {
 		}
 	}
 }
+
+// Each server lacks a link to one other, so no majority is connected. But only a look at many sets can show that.
+func TestCoreRecordsThatItsSearchHasGivenUp(t *testing.T) {
+	for n, want := range map[int]bool{24: false, 64: true} {
+		var s Service
+		for i := range n {
+			s.core.sound = append(s.core.sound, upTo(n)&^(1<<(i^1)))
+		}
+		if got := s.core.largest(MajorityOf(upTo(n)).Quorum); got != 0 || s.MayHaveMissedQuorum() != want {
+			t.Errorf("%d servers: the core %v, and MayHaveMissedQuorum is %v", n, got, !want)
+		}
+	}
+}

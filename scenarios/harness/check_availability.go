@@ -11,6 +11,9 @@ import (
 
 var availabilityOff = remark.Offer("service during faults", "set System.Availability")
 
+var quorumSearchOff = remark.Plain("service during some faults, whose links are too irregular to search for a " +
+	"healthy quorum: use at most 24 servers")
+
 // availabilityCheck requires a leader and answers during faults, by the deadlines of System.Availability.
 type availabilityCheck struct{ checkBase }
 
@@ -30,6 +33,11 @@ func (c *availabilityCheck) observers() []sim.Observer { return []sim.Observer{c
 func (c *availabilityCheck) measure(r *Report) {
 	r.Used = c.host.service.Used()
 	r.Gaps = slices.Clone(c.host.service.Gaps())
+	if c.host.service.MayHaveMissedQuorum() { // a hunt lists a check only if it was off in all runs, but every notice
+		r.checksOff = append(r.checksOff, quorumSearchOff)
+		r.ChecksOff = remark.Texts(r.checksOff)
+		r.notice("a check was off: " + quorumSearchOff.String())
+	}
 }
 
 func (c *availabilityCheck) judge(finished) []Judgement {
