@@ -235,27 +235,32 @@ func Describe(in *Request, out *Reply) string {
 	if group := groupOf(in); group != "" {
 		text = "in " + word(group) + ": " + text
 	}
+	return text + " -> " + DescribeReply(in, out)
+}
+
+// DescribeReply returns the part of [Describe] that follows the arrow.
+func DescribeReply(in *Request, out *Reply) string {
 	switch {
 	case out == nil:
-		return text + " -> ?"
+		return "?"
 	case out.Etcd != nil:
-		return text + " -> " + out.Etcd.String()
+		return out.Etcd.String()
 	case len(out.Values) > 0 && in.Do != "read": // the values of a transaction, for example, may be lists, or empty
-		return text + " -> [" + printable.Line(strings.Join(out.Values, " ")) + "]"
+		return "[" + printable.Line(strings.Join(out.Values, " ")) + "]"
 	case len(out.Values) > 0:
-		return text + " -> " + listText(out.Values)
+		return listText(out.Values)
 	case out.No && out.Value != "":
-		return text + " -> no, " + word(out.Value)
+		return "no, " + word(out.Value)
 	case out.No:
-		return text + " -> no"
+		return "no"
 	case strings.IndexAny(out.Value, "[{#") == 0: // a collection from a file
-		return text + " -> " + printable.Line(printable.Text(out.Value))
+		return printable.Line(printable.Text(out.Value))
 	case out.Value == "nothing": // the bare word stands for no value
-		return text + " -> " + strconv.Quote(out.Value)
+		return strconv.Quote(out.Value)
 	case out.Value != "":
-		return text + " -> " + word(out.Value)
+		return word(out.Value)
 	case slices.Contains([]string{"read", "dequeue"}, in.Do):
-		return text + " -> nothing"
+		return "nothing"
 	}
-	return text + " -> ok"
+	return "ok"
 }

@@ -3,7 +3,6 @@ package harness
 import (
 	"cmp"
 	"reflect"
-	"strings"
 
 	"schism/checker/model"
 	"schism/sim/printable"
@@ -33,7 +32,7 @@ func answerText(input, output any, reads bool) string {
 		}
 	case model.Request:
 		if reply, ok := output.(model.Reply); ok {
-			return strings.TrimPrefix(model.Describe(&in, &reply), in.String()+" -> ")
+			return model.DescribeReply(&in, &reply)
 		}
 	}
 	return printable.Line(cmp.Or(emptyText(input, output), outputText(output, reads)))
