@@ -184,6 +184,8 @@ var exceptions = []exception{
 	{"scenarios/replicated/clock.go", ruleImport, "testing", "CheckClock is a test, and makes no run"},
 	{"scenarios/replicated/clock.go", ruleImport, "testing/synctest", "CheckClock is a test, and makes no run"},
 	{"scenarios/replicated/clock.go", ruleImport, "sync", "parallel tests keep the machines of their bubbles"},
+	{"scenarios/replicated/clock.go", ruleImport, "runtime/metrics", "it counts the wake-ups in a bubble"},
+	{"scenarios/programs/localread.go", ruleImport, "sync/atomic", "runs list what a trial has left unproven"},
 	{"scenarios/replicated/clock.go", ruleClock, "time.Sleep", "it advances the clock of a bubble"},
 	{internal + "builtin/application/system.go", ruleImport, "sync", "the runs of a system examine its snapshots once"},
 	{internal + "builtin/application/system.go", ruleImport, "sync/atomic", "runs list what a trial has left off"},

@@ -1,6 +1,7 @@
 package replicated
 
 import (
+	"runtime/metrics"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -15,9 +16,10 @@ import (
 // unless App.NoClockCheck is set.
 //
 // CheckClock applies several drawn logs twice. The second time, the machine runs in a bubble of [testing/synctest],
-// whose clock begins in the year 2000, and advances by up to two months between entries. If the machine leaves
-// goroutines running, which may have tickers, the longest leap is 25 hours. CheckClock prints the first difference in a
-// reply or a snapshot. A machine that uses the time only for its own logging passes.
+// whose clock begins in the year 2000, and leaps by up to 30 years between two entries. Tickers make a leap expensive,
+// so they shorten it: to 400 days with a period of an hour, to 45 days with a minute, and to 25 hours with 20 seconds
+// or less. CheckClock prints the first difference in a reply or a snapshot. A machine that uses the time only for its
+// own logging passes.
 //
 // A correct machine can hang in a bubble, or end its process: if it takes timers from a pool, waits on a channel from
 // outside, has a very frequent ticker, renews a time.AfterFunc, or is stopped by a cleanup of the test. The test then
@@ -36,8 +38,8 @@ func (a App[I, O]) CheckClock(t *testing.T) {
 	case !clocks.ComparesSnapshots:
 		t.Log("Snapshot returns different bytes for one state, so only the replies were compared")
 	}
-	if clocks.HasGoroutines {
-		t.Log("not tested:", application.LongLeapsOff)
+	if gap := clocks.Gap(); gap != "" {
+		t.Log("not tested:", gap)
 	}
 }
 
@@ -62,7 +64,7 @@ func compareClocks(app *application.App, name string) (application.Clocks, error
 var leftRunning sync.Map
 
 // inBubble is an [application.Bubble]. It may leave goroutines behind, since a Machine has no method that ends them.
-func inBubble(apply func(sleep func(time.Duration)) []application.Machine) (hasGoroutines bool) {
+func inBubble(apply func(application.Sleep) []application.Machine) (hasGoroutines bool) {
 	var machines []application.Machine
 	hasApplied := false
 	defer func() {
@@ -76,11 +78,25 @@ func inBubble(apply func(sleep func(time.Duration)) []application.Machine) (hasG
 
 	// Only a test can start a bubble, but the command has none. Nothing reports to this one.
 	synctest.Test(new(testing.T), func(*testing.T) {
-		machines = apply(func(d time.Duration) {
+		machines = apply(func(d time.Duration) uint64 {
+			before := wakeUps()
 			time.Sleep(d)
 			synctest.Wait() // a ticker of the same instant must not race with the next entry
+			return wakeUps() - before
 		})
 		hasApplied = true
 	})
 	return false
+}
+
+// wakeUps counts the wake-ups of goroutines by timers in bubbles, whatever the speed of the computer. The scheduler
+// takes a sample at every eighth start of a goroutine, and each wake-up also starts the one that owns the clock.
+func wakeUps() (n uint64) {
+	const wakeUpsPerSample = 4
+	latencies := []metrics.Sample{{Name: "/sched/latencies:seconds"}}
+	metrics.Read(latencies)
+	for _, count := range latencies[0].Value.Float64Histogram().Counts {
+		n += count * wakeUpsPerSample
+	}
+	return n
 }

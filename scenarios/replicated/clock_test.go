@@ -102,6 +102,46 @@ func TestCheckClock(t *testing.T) {
 	}
 }
 
+// idling returns a machine that notices an idle time of the given number of days.
+func idling(days int) replicated.App[int, bool] {
+	a := clockApp(never)
+	a.New = machineOf(correct, func(last *int64, _ int) bool {
+		today := time.Now().Unix() / (24 * 60 * 60)
+		wasIdle := *last != 0 && today-*last >= int64(days)
+		*last = today
+		return wasIdle
+	})
+	inner := a.New
+	a.New = func() replicated.Machine[int, bool] { return stateless{inner()} }
+	return a
+}
+
+// stateless has empty snapshots, so only its replies show the clock.
+type stateless struct{ replicated.Machine[int, bool] }
+
+func (stateless) Snapshot() []byte { return nil }
+func (stateless) Restore([]byte)   {}
+
+func TestLeapGrowsAsFarAsTheTickersAllow(t *testing.T) {
+	for _, tt := range []struct {
+		ticker time.Duration
+		days   int
+		want   string
+	}{
+		{0, 20 * 365, "the machine reads the clock"},
+		{time.Hour, 365, "the machine reads the clock"},
+		{time.Hour, 500, "not tested: .* over 400 days"},
+		{time.Minute, 40, "the machine reads the clock"},
+		{time.Minute, 50, "not tested: .* over 45 days"},
+		{10 * time.Second, 7, "not tested: .* over 1 day"},
+	} {
+		t.Run(fmt.Sprint(tt.ticker, " and ", tt.days, " days"), func(t *testing.T) {
+			output, _ := inChild(t, func() { swept(idling(tt.days), tt.ticker).CheckClock(t) })
+			wantMatch(t, output, tt.want)
+		})
+	}
+}
+
 func TestCheckClockLogsThatItSkipsSnapshots(t *testing.T) {
 	output, _ := inChild(t, func() { expiring(usesGob, func() int64 { return 0 }, 1).CheckClock(t) })
 	wantMatch(t, output, `(?m)^ +clock_test.go:\d+: Snapshot .* only the replies were compared`)
@@ -239,9 +279,9 @@ func TestHuntChecksTheClock(t *testing.T) {
 		{name: "reads it beside an idle goroutine", apps: apps{swept(clockApp(hours), 0)}, fails: true,
 			want: clockFound},
 		{name: "reads it beside a ticker", apps: apps{swept(hidden, time.Second)}, fails: true, want: clockFound},
-		{name: "ignores it beside a ticker", apps: apps{swept(clockApp(never), time.Second)}, want: "over a day"},
+		{name: "ignores it beside a ticker", apps: apps{swept(clockApp(never), time.Second)}, want: "over 1 day"},
 		{name: "varies only under the other clock", apps: apps{clockApp(jittered)}, fails: true, want: clockFound},
-		{name: "has a finalizer", apps: apps{finalized(clockApp(never))}, want: "over a day"},
+		{name: "has a finalizer", apps: apps{finalized(clockApp(never))}},
 		{name: "starts a global goroutine", apps: apps{clockApp(lazy())}},
 		{name: "ends its process in a bubble", apps: apps{clockApp(pooled())}, fails: true,
 			want: "the check of the clock for app/calm: the process ended" + clockAdvice},

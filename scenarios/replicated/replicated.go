@@ -31,7 +31,7 @@
 // # Limits
 //
 // Each hunt and each test in steps begins with the check of [App.CheckClock], which a few correct machines cannot pass.
-// A single run and the replay of a case lack that check.
+// A saved case passes only after that check, but a single run lacks it.
 //
 // App.Op sees no replies, so a hunt misses a bug behind a token or a version that an earlier reply has returned. Test
 // such operations in steps, as the example of a lock does.

@@ -56,22 +56,24 @@ func (a *App) hasVaryingSnapshots() bool {
 
 const day = 24 * time.Hour
 
-// pace describes the time in a bubble. It advances by start before the first machine exists, by gap before each entry,
-// and once by leap.
-type pace struct{ start, gap, leap time.Duration }
+// pace describes the time in a bubble. It advances by start before the first machine exists, and by gap before each
+// entry. If leaps is set, it also makes one leap.
+type pace struct {
+	start, gap time.Duration
+	leaps      bool
+}
 
 // paces has the pace of each log of CompareClocks.
 //
 // A bubble begins in the year 2000, so a late start passes the deadlines that operations may have as dates. No log
-// takes more than 63 years, since Go's runtime crashes after some 260 years of simulated time.
+// takes more than 81 years, since Go's runtime crashes after some 260 years of simulated time.
 var paces = []pace{
-	{}, {gap: time.Millisecond}, {gap: time.Second}, {gap: time.Minute}, {start: lateStart, leap: overADay},
+	{}, {gap: time.Millisecond}, {gap: time.Second}, {gap: time.Minute}, {start: lateStart, leaps: true},
 	{gap: time.Hour}, {gap: 2 * day}, {gap: 40 * day}, {start: lateStart, gap: 61 * day},
 }
 
 const (
 	lateStart = 50 * 365 * day
-	overADay  = day + time.Hour
 	// clockEntries is the length of the logs.
 	clockEntries = 75
 	// leapAfter is the number of entries before a leap. Only one machine exists then, and so only one ticker.
@@ -83,7 +85,10 @@ const (
 
 // Bubble calls apply under another clock, with a function that advances that clock. It reports whether the machines
 // that apply returns have left goroutines running.
-type Bubble func(apply func(sleep func(time.Duration)) []Machine) (hasGoroutines bool)
+type Bubble func(apply func(Sleep) []Machine) (hasGoroutines bool)
+
+// Sleep advances the clock of a bubble, and returns the number of the times that timers have woken goroutines.
+type Sleep func(time.Duration) (wakeUps uint64)
 
 // Clocks is the result of CompareClocks.
 type Clocks struct {
@@ -91,8 +96,8 @@ type Clocks struct {
 	Difference string
 	// Obstacle, if not "", is the reason why Difference shows nothing about the clock.
 	Obstacle string
-	// HasGoroutines is set if the machine leaves goroutines running, and so got no leap longer than overADay.
-	HasGoroutines bool
+	// Leap is the length of the longest leap.
+	Leap time.Duration
 	// ComparesSnapshots is false if only the replies could be compared.
 	ComparesSnapshots bool
 }
@@ -103,6 +108,8 @@ type comparison struct {
 	app      *App
 	inBubble Bubble
 	pulse    func()
+	// hasGoroutines is set if the machine leaves goroutines running.
+	hasGoroutines bool
 }
 
 // CompareClocks applies each of some logs twice, the second time in a bubble, up to the first difference. It calls
@@ -124,7 +131,7 @@ func (a *App) CompareClocks(inBubble Bubble, pulse func()) Clocks {
 	}
 
 	for i, p := range paces {
-		if c.Difference == "" && (!c.HasGoroutines || p.gap <= maxGapWithGoroutines) {
+		if c.Difference == "" && (!c.hasGoroutines || p.gap <= maxGapWithGoroutines) {
 			c.compare(logs[i], p, outside[i])
 		}
 	}
@@ -140,7 +147,7 @@ func (c *comparison) compare(log []*call, p pace, outside outcome) {
 	text := firstDifference(log, outside, inside, c.ComparesSnapshots)
 
 	// A snapshot may begin with the time at which it was taken. That is harmless unless a reply shows it.
-	if text != "" && c.ComparesSnapshots && c.applyInBubble(log[:2], pace{leap: overADay}).snapshotsAge {
+	if text != "" && c.ComparesSnapshots && c.applyInBubble(log[:2], pace{leaps: true}).snapshotsAge {
 		c.ComparesSnapshots = false
 		text = firstDifference(log, outside, inside, false)
 	}
@@ -149,7 +156,7 @@ func (c *comparison) compare(log []*call, p pace, outside outcome) {
 	case text != "":
 		c.Difference = fmt.Sprintf("%s\nthe second copy had another clock, with up to %v between entries, so the "+
 			"machine reads the clock, or is not deterministic for another reason; put the time into the operation",
-			text, p.gap+p.leap)
+			text, p.gap+inside.leap)
 
 		// A run cannot show a variation that needs the time to pass, so that counts as a use of the clock.
 		if c.varies(log, inside, func() outcome { return c.applyInBubble(log, p) }) &&
@@ -182,17 +189,20 @@ func (c *comparison) applyOutside(log []*call) outcome {
 }
 
 func (c *comparison) applyInBubble(log []*call, p pace) (o outcome) {
-	hasGoroutines := c.inBubble(func(sleep func(time.Duration)) []Machine {
+	hasGoroutines := c.inBubble(func(sleep Sleep) []Machine {
 		sleep(p.start)
+		var leapt time.Duration
 		o = c.app.applyAlone(log, func(applied int) {
 			sleep(p.gap)
-			if applied == min(leapAfter, len(log)-1) {
-				sleep(p.leap)
+			if p.leaps && applied == min(leapAfter, len(log)-1) {
+				leapt = leap(sleep, c.pulse)
 			}
 		})
+		o.leap = leapt
 		return o.machines
 	})
-	c.HasGoroutines = c.HasGoroutines || hasGoroutines
+	c.hasGoroutines = c.hasGoroutines || hasGoroutines
+	c.Leap = max(c.Leap, o.leap)
 	c.pulse()
 	return o
 }
@@ -202,6 +212,8 @@ type outcome struct {
 	replies   []any
 	snapshots [][]byte
 	machines  []Machine
+	// leap is the length of the leap, or 0.
+	leap time.Duration
 	// snapshotsAge is set if a snapshot has changed without an entry.
 	snapshotsAge bool
 	// panicked, if not "", describes the panic at the entry after the last reply.

@@ -123,10 +123,8 @@ func (a *App) tryClock(s *harness.Scenario, t *clockTrial) (warnings []string, _
 	case c.Difference != "" && !isKnown:
 		return nil, fmt.Errorf("%s: %s", nondeterministic, c.Difference)
 	case c.Difference != "":
-	case c.HasGoroutines:
-		t.gap.Store(LongLeapsOff)
 	default:
-		t.gap.Store("")
+		t.gap.Store(c.Gap())
 	}
 	return nil, nil
 }
@@ -199,9 +197,6 @@ const (
 	clocksUnchecked = "a machine that reads the clock: the check had no result, since "
 	snapshotsOff    = "equal snapshots, so only replies test Restore: encode maps in a fixed order, unlike encoding/gob"
 )
-
-// LongLeapsOff describes the gap of the check of the clock if Clocks.HasGoroutines is set.
-const LongLeapsOff = "a machine that reads the clock for periods of over a day: it starts goroutines"
 
 // setUpChecks prepares the checks of the machine itself.
 func (l *ledger) setUpChecks(p *protocol) {
