@@ -6,6 +6,7 @@ import (
 	"schism/checker"
 	"schism/nemesis"
 	"schism/scenarios/internal/cases/places"
+	"schism/scenarios/internal/cases/remark"
 	"schism/scenarios/internal/clients/calls"
 	"schism/scenarios/internal/clients/maintenance"
 	"schism/scenarios/internal/clients/promise"
@@ -76,6 +77,8 @@ type Deployment struct {
 	HasSnapshots bool
 	// Caveats lists the ways in which the Cluster lets lost writes pass, for the sentence of the verdict.
 	Caveats []string
+	// Unproven, if not nil, returns the checks for which System.Trial could not tell whether they can fail.
+	Unproven func() []remark.Remark
 	// Epilogue is the time that the clients may need after their last operation, to compare the servers.
 	Epilogue time.Duration
 	// StopsWithin is the longest time that a server may take to exit after SIGTERM, or 0 if none must exit.

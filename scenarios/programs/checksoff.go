@@ -49,6 +49,9 @@ func (b *blueprint) listChecksOff(r *harness.Run) {
 			harness.TurnOff(r, check.Remark)
 		}
 	}
+	for _, check := range b.localRead.unproven() {
+		harness.TurnOff(r, check)
+	}
 }
 
 // declareChecks records the optional checks that the cluster has turned on.

@@ -62,7 +62,7 @@ func (b *blueprint) calmRun(y harness.System) (shapes.Calm, error) {
 	}
 	calm := shapes.Calm{Model: b.learnedModel()}
 	b.addReads(c)
-	t, err := b.observe(c, harness.Options{Outside: true, NoDigest: true, Repeats: true})
+	t, err := b.observe(c, harness.Options{Outside: true, NoDigest: true, Repeats: true}, node.NewSurvey())
 	if err == nil && t.report.Violation != nil && len(t.acknowledged()) > 0 {
 		// Reads may have seemed stuck, since no error is known yet to mean "no value". A survey does not end there.
 		t, err = b.survey(*c)

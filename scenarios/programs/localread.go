@@ -7,11 +7,13 @@ import (
 	"net/url"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"schism/checker"
 	"schism/checker/model"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/cases/remark"
 	"schism/scenarios/programs/internal/node"
 	"schism/scenarios/programs/internal/request"
 	"schism/sim"
@@ -22,6 +24,17 @@ type localRead struct {
 	// text is the field. It consists of the request sent, and the path that leads into its reply.
 	text, sent, path string
 	isHTTP           bool
+	// isUnproven is set if the trial run could not tell whether the request shows the writes in a server's own state.
+	isUnproven atomic.Bool
+}
+
+// unproven implements harness.Deployment.Unproven. l may be nil.
+func (l *localRead) unproven() []remark.Remark {
+	if l == nil || !l.isUnproven.Load() {
+		return nil
+	}
+	return []remark.Remark{{Subject: "equal states on all servers",
+		Remedy: "the trial run could not tell whether Cluster.LocalRead shows the writes in a server's own state"}}
 }
 
 // checkLocalRead returns the checked form of a request, or nil if it is empty.
@@ -117,12 +130,25 @@ func withComparison[I, O any](setUp func(*harness.Run, *harness.ServiceOf[I, O])
 	}
 }
 
-// localReadProblem describes a Cluster.LocalRead that shows no state of a server, or returns "".
+// localReadProblem describes a Cluster.LocalRead that shows no state of a server, or that of a peer, or returns "".
 func (t *trial) localReadProblem() string {
 	for _, j := range t.report.Judgements {
 		if j.Title == node.ComparisonTitle && j.Verdict == checker.Invalid && j.Check != checker.ConvergenceCheck {
 			return "Check Cluster.LocalRead: " + j.Reason
 		}
+	}
+	if !t.HasSuspectReads {
+		return ""
+	}
+
+	survey := t.sameReads()
+	survey.CutsServers = true
+	_, err := t.observe(t.of, harness.Options{Outside: true}, survey)
+	t.localRead.isUnproven.Store(err != nil || survey.IsSlowedByCut)
+	if read := survey.Forwarded; err == nil && read.Server != 0 {
+		return fmt.Sprintf("Check Cluster.LocalRead: %s answers %q only while it reaches its peers. It may pass the "+
+			"request on, so that all servers would always agree. Use a request that a server answers from its own "+
+			"state, and check the spelling of its parameters", read.Server, read.Op)
 	}
 	return ""
 }
@@ -138,13 +164,18 @@ func (t *trial) blindReadProblem() (problem string, isCertain bool) {
 		return "", false
 	}
 	control, err := t.compareAfter(make(harness.Workload, len(t.of.Workload)))
-	if err != nil || !maps.Equal(control.LocalStates, t.LocalStates) {
+	if err != nil {
+		t.localRead.isUnproven.Store(true)
+		return "", false
+	}
+	if !maps.Equal(control.LocalStates, t.LocalStates) {
 		return "", false
 	}
 
 	filled, err := t.compareAfter(t.additions())
 	switch {
 	case err != nil || !slices.ContainsFunc(filled.report.History, hasAddedData):
+		t.localRead.isUnproven.Store(true)
 		return fmt.Sprintf("Check Cluster.LocalRead: %q shows the same after the clients' operations as in a run "+
 			"without any. That is right only if they leave no change", t.localRead.text), false
 	case maps.Equal(filled.LocalStates, t.LocalStates):
@@ -158,7 +189,14 @@ func (t *trial) blindReadProblem() (problem string, isCertain bool) {
 func (t *trial) compareAfter(workload harness.Workload) (*trial, error) {
 	c := *t.of
 	c.Workload = workload
-	return t.observe(&c, harness.Options{Outside: true}, slices.Sorted(maps.Keys(t.LocalStates))...)
+	return t.observe(&c, harness.Options{Outside: true}, t.sameReads())
+}
+
+// sameReads returns a survey for a run that ends with the local reads of the trial.
+func (t *trial) sameReads() *node.Survey {
+	survey := node.NewSurvey()
+	survey.LocalReads = slices.Sorted(maps.Keys(t.LocalStates))
+	return survey
 }
 
 // additions returns a workload with those operations of the trial that have added data. The last one of each client

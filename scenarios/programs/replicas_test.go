@@ -127,7 +127,7 @@ func TestTrialRefusesLocalReadsThatIgnoreTheWrites(t *testing.T) {
 		{"GET /echo/{key}", true},
 		{"GET /local/{key} -> Vaule", true},
 		{"GET /local/{key} -> Value", false},
-		{"GET /x", false},
+		{"GET /local/x -> Value", false},
 		{"GET /late/{key}", false},
 	} {
 		c := replicas("not-found")
@@ -139,6 +139,22 @@ func TestTrialRefusesLocalReadsThatIgnoreTheWrites(t *testing.T) {
 		if tt.isRefused != (err != nil) || err != nil && !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v", tt.request, err)
 		}
+	}
+}
+
+func TestTrialRefusesLocalReadsThatNeedAPeer(t *testing.T) {
+	for request, want := range map[string]string{ // order: the cases are independent
+		"GET /{key}":                      "only while it reaches its peers",
+		"GET /proxied/{key}":              "only while it reaches its peers",
+		"GET /busy/{key} -> Value":        "^<nil> false$",
+		"GET /proxied/{key}?fallback=own": "^<nil> true$",
+	} {
+		c := replicas("correct")
+		c.LocalRead = request
+		s := usual(t, c, "calm")
+		s.Network = sim.Link{}
+		err := scenarios.Table{s}.Try(io.Discard)
+		contains(t, fmt.Sprint(err, s.System.Protocol.Deployment.Unproven() != nil), want)
 	}
 }
 
@@ -165,10 +181,23 @@ func TestTrialWarnsOfLocalReadsThatItCannotExamine(t *testing.T) {
 	c.Clients = programs.HTTP{Port: 8080, Get: "GET /{key}", Put: "PUT /{key} {value}", Service: &service}
 	c.LocalRead = "GET /echo/{key}"
 	var warnings strings.Builder
-	if err := (scenarios.Table{usual(t, c, "calm")}).Try(&warnings); err != nil {
+	s := usual(t, c, "calm")
+	if err := (scenarios.Table{s}).Try(&warnings); err != nil {
 		t.Fatal(err)
 	}
 	contains(t, warnings.String(), `they\s+leave\s+no\s+change`)
+
+	const unproven = "equal states on all servers: the trial run could not tell"
+	contains(t, fmt.Sprint(s.Run(1, scenarios.Options{}).ChecksOff), unproven)
+	passing, err := scenarios.CaseOf(s, 1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	r, err := (&scenarios.CorpusCase{Case: passing}).Check(t.Context(), false)
+	if err != nil {
+		t.Fatal(err)
+	}
+	contains(t, r.Summary(), "not tested: "+unproven)
 }
 
 func TestEveryLineHasATrialRun(t *testing.T) {

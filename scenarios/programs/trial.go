@@ -139,7 +139,7 @@ func (t *trial) withAllChecks(c *harness.Case) *trial {
 	if ok, _, _ := t.report.Outcomes(); ok == 0 || harness.VerdictWithoutRules(t.report) == checker.Invalid {
 		return t
 	}
-	whole, err := t.observe(c, harness.Options{})
+	whole, err := t.observe(c, harness.Options{}, node.NewSurvey())
 	if err != nil {
 		return t
 	}
@@ -206,14 +206,12 @@ func (b *blueprint) survey(c harness.Case) (*trial, error) {
 	s := *c.Scenario
 	s.System.SafetyOnly = true
 	c.Scenario = &s
-	return b.observe(&c, harness.Options{Outside: true})
+	return b.observe(&c, harness.Options{Outside: true}, node.NewSurvey())
 }
 
-// observe runs a case with the options o, and collects the facts of a trial. If there are localReads, they replace the
-// requests of Cluster.LocalRead.
-func (b *blueprint) observe(c *harness.Case, o harness.Options, localReads ...node.Command) (*trial, error) {
-	t := &trial{blueprint: b, Survey: node.NewSurvey(), of: c}
-	t.LocalReads = localReads
+// observe runs a case with the options o, and collects the facts of a trial in a new survey.
+func (b *blueprint) observe(c *harness.Case, o harness.Options, survey *node.Survey) (*trial, error) {
+	t := &trial{blueprint: b, Survey: survey, of: c}
 	t.Patience = timeOfStart(&c.Scenario.System)
 	o.Watch = t.Survey
 	o.Attachments = true

@@ -34,6 +34,7 @@ const (
 	LeftClaim                        // Subject names the faults, and Detail the edits that accept their loss
 	UnclaimedRun                     // Subject names a fault of a case that is no regression case
 	OtherWait                        // a recorded wait ends differently in the case's own run
+	FailedTrial                      // Subject is the error of the system's trial run
 	NotReproduced                    // another simulator has saved the failure
 
 	// Another failure hides the bug.
@@ -68,7 +69,8 @@ const (
 	RanWithout // Subject names the faults
 	MovedLines
 	Chance
-	Roles // Subject is a fault that names a role
+	Roles    // Subject is a fault that names a role
+	Unproven // Subject is a check that may be unable to fail
 	NotDeterministic
 	OtherSimulator // Subject is "an earlier" or "a later"
 )

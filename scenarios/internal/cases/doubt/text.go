@@ -24,6 +24,7 @@ var sentences = [...]string{
 	UnclaimedRun: "it does not repeat its saved run, and passes without {subject}, which this system does not " +
 		"claim to survive",
 	OtherWait:        "a wait of its test now ends differently in its own run",
+	FailedTrial:      "its system fails the trial run ({subject})",
 	NotReproduced:    "not reproduced since schism changed; that does not show a fix",
 	HiddenByKnown:    "a known finding hides {subject} in its runs, and that may be its own bug",
 	HiddenByPlanted:  "Scenario.Finds hides {subject} in its runs, and that may be its own bug",
@@ -49,6 +50,7 @@ var sentences = [...]string{
 	RanWithout:       "it ran without {subject}, which the system does not claim to survive",
 	MovedLines:       "the case names its lines only by number, and they may have moved",
 	Chance:           "this may be chance, since the case was not shrunk to the end, so hunt again",
+	Unproven:         "not tested: {subject}",
 	NotDeterministic: "the system is not deterministic, so a replay may pass",
 	OtherSimulator:   "it was saved by {subject} schism, which may be why its run differs",
 	Roles: "its run has changed, so {quoted} may now meet another server or end otherwise; undo the fix to see " +
@@ -82,6 +84,8 @@ func (d Doubt) Edit() string {
 	case LeftClaim:
 		return "if this is another mode of the system, give its scenarios a separate name, and if the claim is gone " +
 			"for good, " + d.Detail
+	case FailedTrial:
+		return "correct that; a hunt of its scenario prints the whole message"
 	case OtherWait:
 		return "leave the case as it is, or save a new run of that test"
 	case UnclaimedRun:

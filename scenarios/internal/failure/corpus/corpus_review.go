@@ -78,10 +78,14 @@ func (k *CorpusCase) Review() *Review {
 // Check is [CorpusCase.Check].
 func (v *Review) Check(ctx context.Context) (*Conclusion, error) {
 	r, err := v.Begin(ctx)
-	if err != nil || !v.Concludes && !r.isOfOtherSimulator() {
-		return r, err
+	switch {
+	case err != nil:
+		return nil, err
+	case v.Concludes || r.isOfOtherSimulator():
+		return v.Conclude(ctx, r)
 	}
-	return v.Conclude(ctx, r)
+	requireTrial(r)
+	return r, nil
 }
 
 // Begin is the first part of Check. It runs the case, and the variants of a regression case.
@@ -96,14 +100,18 @@ func (v *Review) Begin(ctx context.Context) (*Conclusion, error) {
 
 // Conclude is the rest of Check, for the result r of Begin. It decides whether a saved failure is fixed. Beside an
 // error, it may return a conclusion without a verdict, which has the further failures so far.
-func (v *Review) Conclude(ctx context.Context, r *Conclusion) (*Conclusion, error) {
+func (v *Review) Conclude(ctx context.Context, r *Conclusion) (_ *Conclusion, err error) {
 	switch {
 	case !ExpectsViolation(r.Case):
-		return r, nil
 	case LacksWrites(r.Report):
-		return v.concludePlainly(ctx, r)
+		r, err = v.concludePlainly(ctx, r)
+	default:
+		err = v.conclude(ctx, r)
 	}
-	return r, v.conclude(ctx, r)
+	if err == nil {
+		requireTrial(r)
+	}
+	return r, err
 }
 
 // ExpectsViolation reports whether c is the case of a failure.

@@ -3,6 +3,8 @@ package drive
 import (
 	"context"
 	"errors"
+	"io"
+	"path"
 	"slices"
 	"strings"
 	"sync"
@@ -17,6 +19,19 @@ import (
 	"schism/scenarios/tool/inflight"
 	"schism/sim/printable"
 )
+
+// tryBeforeCases makes the trial runs of the chosen scenarios, if the plan has cases. A case needs the trial of its
+// system, which runs only once. The case that happens to end first must not decide which scenario that trial uses.
+func (d *driver) tryBeforeCases(ctx context.Context, chosen []*harness.Scenario) {
+	for _, s := range chosen {
+		hasCase := slices.ContainsFunc(d.Result.Checks, func(c *result.Check) bool {
+			return c.File != "" && c.IsUnfinished && path.Dir(c.Scenario) == path.Dir(s.Name)
+		})
+		if hasCase && ctx.Err() == nil {
+			_ = Try(io.Discard, s) // the cases and the new seeds each report the error
+		}
+	}
+}
 
 // replayCases replays the saved cases of the plan. A regression among them is the first failure of the hunt.
 func (d *driver) replayCases(ctx context.Context) {

@@ -120,6 +120,7 @@ func Run(ctx context.Context, t []*harness.Scenario, plan *Plan) *result.Result 
 	}
 
 	d := newDriver(plan)
+	d.tryBeforeCases(ctx, t)
 	d.replayCases(ctx)
 	d.concludeEarlier(ctx)
 	if plan.Hunt != nil {

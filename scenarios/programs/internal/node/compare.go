@@ -68,6 +68,9 @@ type comparer struct {
 	// first maps each request to its first answer in the round, and answers counts all of them.
 	first   map[Command]localState
 	answers int
+	// askedAt is the start of the current attempt. suspects lists the reads of the round that a peer may have answered.
+	askedAt  sim.Time
+	suspects []suspect
 }
 
 // comparisonTimer has the methods with which the default client sets the times of a comparison.
@@ -112,6 +115,7 @@ func (c *comparer) step(now sim.Time, ev *sim.Event, out *sim.Effects) {
 		c.current = c.reads[0]
 		c.current.number = firstLocalRead + sim.Token(c.tries)
 		c.tries++
+		c.askedAt = v.Now()
 		out.SetTimer(timerOperator, patience, patience)
 		c.conclude(v, c.sender(true).step(now, ev, out, &c.current), out)
 	case v.Now() < c.clients.node().run.Healed || !othersDone(v, c.clients.node().id):
@@ -138,6 +142,7 @@ func (c *comparer) beginRound(v sim.View, out *sim.Effects) {
 	}
 	c.first = map[Command]localState{}
 	c.answers = 0
+	c.suspects = nil
 	requests := c.Requests(v.History())
 	if s := c.clients.node().run.survey; s != nil && s.LocalReads != nil {
 		requests = s.LocalReads
@@ -168,6 +173,7 @@ func (c *comparer) conclude(v sim.View, r *result, out *sim.Effects) {
 	if r == nil || c.current.number == 0 {
 		return
 	}
+	read := c.reads[0]
 	asked := c.current.server
 	request := c.current.op.(Command)
 	c.current = attempt{server: asked}
@@ -176,6 +182,14 @@ func (c *comparer) conclude(v sim.View, r *result, out *sim.Effects) {
 	run := c.clients.node().run
 	if !ok && run.Replies != nil && r.reply != "" {
 		ok = run.Replies.IsAbsence(r.reply)
+	}
+
+	if run.survey != nil && run.survey.isCut {
+		c.concludeCut(state, ok, v.Now().Sub(c.askedAt), out)
+		return
+	}
+	if run.survey.hasHeardPeer(v, asked, c.askedAt) {
+		c.suspects = append(c.suspects, suspect{read, state, v.Now().Sub(c.askedAt)})
 	}
 
 	first, isKnown := c.first[request]
@@ -188,7 +202,7 @@ func (c *comparer) conclude(v sim.View, r *result, out *sim.Effects) {
 	case isKnown && first.state != state:
 		c.failRound(v, out, checker.ConvergenceCheck, fmt.Sprintf("%s still answers %s with %q, and %s with %q",
 			first.server, request, shorten(first.state, maxLine), asked, shorten(state, maxLine)))
-	case len(c.reads) > 0:
+	case len(c.reads) > 0 || c.beginCut():
 		c.first[request] = localState{asked, state}
 		c.answers++
 		out.SetTimer(timerOperator, 0, 0)

@@ -22,6 +22,11 @@ type Survey struct {
 	LocalReads []Command
 	// LocalStates has the state for each request of the comparison. It is nil unless all servers have agreed.
 	LocalStates map[Command]string
+	// HasSuspectReads is set if a peer may have answered one of these requests. CutsServers, which needs LocalReads,
+	// makes the run find that out. Forwarded then has the server and the request that need a peer, or is zero.
+	// IsSlowedByCut is set if a server has taken much longer to answer without its peers.
+	HasSuspectReads, CutsServers, IsSlowedByCut bool
+	Forwarded                                   Attempt
 
 	// ports holds the ports of all listeners. The value is set if other nodes can connect.
 	ports map[uint16]bool
@@ -41,6 +46,8 @@ type Survey struct {
 	servedAt sim.Time
 	// isReached is set once a client has reached a server or a dependency, after the first call of an operation.
 	isReached bool
+	// isCut is set once no server receives anything from another.
+	isCut bool
 }
 
 type listener struct {
