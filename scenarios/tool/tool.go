@@ -117,6 +117,9 @@ func SubjectOfSurvey(t scenarios.Table, warnings io.Writer) (s *SurveySubject, t
 	return s, nil, nil
 }
 
+// FoldSweeps is [huntreport.FoldSweeps].
+func FoldSweeps(s *scenarios.HuntSummary) { huntreport.FoldSweeps(s) }
+
 // IsRefusedSweep reports whether err is the refusal of a sweep, such as one with too many runs.
 func IsRefusedSweep(err error) bool {
 	_, isRefused := errors.AsType[drive.RefusedSweep](err)

@@ -296,35 +296,6 @@ func TestDeadWorkerKeepsItsFirstFailure(t *testing.T) {
 	}
 }
 
-func TestCIRepeatsUnevenRunsByTheirTime(t *testing.T) {
-	for _, tt := range []struct {
-		name       string
-		runs       []int
-		sharesTime bool
-		want       string
-	}{
-		{"two uneven scenarios", []int{100, 3}, true, "mine ci all --commit " + testCommit + " --time 1m "},
-		{"twice the runs", []int{6, 3}, true, "mine hunt all --seeds "},
-		{"a scenario without a run", []int{2, 0}, true, "mine hunt all --seeds "},
-		{"a given number of seeds", []int{3, 1}, false, "mine hunt all --seeds "},
-	} {
-		t.Run(tt.name, func(t *testing.T) {
-			g := guardFor(t, dictated("a", new("valid")))
-			g.seedless = tt.sharesTime
-			g.time = time.Minute
-			var r scenarios.HuntReport
-			for _, runs := range tt.runs {
-				r.Runs += runs
-				r.Tallies = append(r.Tallies, tool.Tally{Scenario: g.chosen[0], Runs: runs})
-			}
-
-			if got := g.repeatCommand(&r); !strings.HasPrefix(got, tt.want) {
-				t.Errorf("got %q, want %q", got, tt.want)
-			}
-		})
-	}
-}
-
 func TestFatalSearchAdvisesAHuntWithoutShrinking(t *testing.T) {
 	try := inflight.Run{Scenario: "a", Seed: 2, Violation: "bug"}
 	for _, tt := range []struct {

@@ -62,7 +62,7 @@ func (g *guard) drive(ctx context.Context, stdout, stderr io.Writer) {
 	plan.OnFirst = func(report string) { _ = printForPeople(stdout, report) }
 	plan.OnReport = func() {
 		g.code = plan.Report.Code
-		g.Again = g.repeatCommand(plan.Report)
+		g.Again = g.repeatCommand()
 	}
 	plan.Watcher = &watcher{program: g.program, stderr: stderr, checkpoint: func() {
 		inflight.Checkpoint(workerState{Result: &g.Result, HasFresh: plan.Report != nil, First: &plan.First,

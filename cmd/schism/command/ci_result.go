@@ -51,44 +51,17 @@ func (g *guard) reordersLines() bool {
 	return g.commit != noCommit && slices.ContainsFunc(g.chosen, isEveryLine)
 }
 
-// repeatCommand returns a command that makes the runs of the report again, or "" if there were none.
-//
-// If the scenarios have shared the time, the same number of seeds for all could take a hundred times as long. The
-// command then has the same time limit instead, so each scenario begins with the same seeds. That also holds for a hunt
-// that has left out faults, which one with a number of seeds never does.
-func (g *guard) repeatCommand(r *scenarios.HuntReport) string {
-	most := 0
-	least := r.Runs
-	for _, t := range r.Tallies {
-		if harness.IsSwept(t.Scenario) { // all its runs have one seed
-			most = max(most, min(1, t.Runs))
-			continue
-		}
-		most = max(most, t.Runs)
-		least = min(least, t.Runs)
-	}
-	if most == 0 {
-		return ""
-	}
-
-	isUneven := g.seedless && (most > 2*max(1, least) || g.Frequent != nil)
-	// With several seeds, hunt would sweep the range of a scenario for each of them.
-	if !isUneven && !g.reordersLines() && !slices.ContainsFunc(g.chosen, harness.IsSwept) {
-		flags := []string{"--seeds", g.seeds.Begin(most).String(), "--keep-going"}
-		return g.again("hunt", slices.Concat(g.patterns, flags)...)
-	}
-
-	flags := []string{"--seeds-per-scenario", fmt.Sprint(most * g.shard.Of), "--corpus="}
-	if isUneven {
-		flags = []string{"--time", plain(g.time), "--corpus="}
-	}
+// repeatCommand returns the call of g, with the commit and the shard that its environment may have chosen.
+func (g *guard) repeatCommand() string {
+	own := g.ownCall("ci", "commit", "shard")
+	own.operands = g.patterns
 	if g.commit != noCommit {
-		flags = append([]string{"--commit", g.commit}, flags...)
+		own.flags = append(own.flags, givenFlag{name: "commit", value: g.commit})
 	}
 	if g.shard.Of > 1 {
-		flags = append(flags, "--shard", g.shard.String())
+		own.flags = append(own.flags, givenFlag{name: "shard", value: g.shard.String()})
 	}
-	return g.again("ci", slices.Concat(g.patterns, flags)...)
+	return g.spell(own.typed())
 }
 
 // caseRuns returns the number of runs that checked the saved cases. A regression case takes many runs.

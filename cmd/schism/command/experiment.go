@@ -303,35 +303,6 @@ func (p *program) commandOf(f tool.Finding) string {
 	return p.again(showing(f), args...)
 }
 
-// describe returns the values of the flags in a normal form. servers is "" if that flag is not given.
-func (e *experiment) describe() (servers string, faults []string) {
-	var sizes []string
-	for _, s := range e.changed {
-		changes := harness.ChangesOf(s)
-		if e.servers != nil {
-			sizes = append(sizes, changes.Sizes.String())
-		}
-		if e.faults != nil {
-			faults = append(faults, changes.Script.String())
-		}
-	}
-	return strings.Join(distinct(sizes), ","), distinct(faults)
-}
-
-// experimentOf returns the flags of the hunt of a shard. They never read a file.
-func experimentOf(s *shardJSON) experiment {
-	e := experiment{settings: s.Settings, isPast: s.IsPast, isCompared: s.IsCompared}
-	if s.Servers != "" {
-		e.servers = &s.Servers
-	}
-	if s.Faults != "" {
-		for _, text := range append([]string{s.Faults}, s.OtherFaults...) {
-			e.faults = append(e.faults, &faultsValue{text: &text})
-		}
-	}
-	return e
-}
-
 // changedTable returns the table in which the name of a changed scenario means that copy.
 func (p *program) changedTable() scenarios.Table { return slices.Concat(p.experiment.changed, p.table) }
 

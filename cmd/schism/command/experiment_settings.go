@@ -22,7 +22,7 @@ func (e *experiment) addSetting(text string) error {
 		return fmt.Errorf("the setting %s is given twice; only hunt compares several values", printable.Excerpt(name))
 	}
 
-	// Shards are compared by their settings. The values of one setting keep their order, which is that of the rows.
+	// The values of one setting keep their order, which is that of the rows.
 	e.settings = distinct(append(e.settings, text))
 	slices.SortStableFunc(e.settings, func(a, b string) int { return cmp.Compare(settingName(a), settingName(b)) })
 	return nil

@@ -20,8 +20,8 @@ type call struct {
 
 // givenFlag is a flag with its value, as the user has spelled it.
 type givenFlag struct {
-	name, value string
-	isPath      bool
+	name, value      string
+	isPath, isSwitch bool
 }
 
 // parseCall splits a command line by the flags of its subcommand.
@@ -33,7 +33,8 @@ func (p *program) parseCall(args []string) (call, error) {
 	parsed := call{verb: c.Name(), takesPatterns: acceptsPatterns(c)}
 	err = c.Flags().ParseAll(rest, func(f *pflag.Flag, value string) error {
 		kind, _ := pflag.UnquoteUsage(f)
-		parsed.flags = append(parsed.flags, givenFlag{f.Name, value, kind == "file" || kind == "directory"})
+		parsed.flags = append(parsed.flags, givenFlag{name: f.Name, value: value,
+			isPath: kind == "file" || kind == "directory", isSwitch: f.NoOptDefVal != ""})
 		return nil
 	})
 	parsed.operands = c.Flags().Args()

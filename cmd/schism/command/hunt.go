@@ -96,8 +96,6 @@ type huntOutput struct {
 	profile coverProfile
 	// artifacts is the directory for the page of the result, "" if there is none.
 	artifacts string
-	// experiment is the Result.Experiment of that page.
-	experiment string
 	// shrinkTime bounds the search for each smaller case in that directory. With 0, the runs are saved as they are.
 	shrinkTime time.Duration
 }
@@ -144,7 +142,6 @@ func (p *program) hunt(c *cobra.Command, chosen []*scenarios.Scenario, o scenari
 	if o.SweepsOneSeed && !slices.ContainsFunc(chosen, isUnswept) {
 		o.Seeds.Last = o.Seeds.First
 	}
-	out.experiment = p.huntCommand(o.Seeds.String(), o.SweepsOneSeed)
 	shard, err := p.describeShard(chosen, &o)
 	if err != nil {
 		return err
@@ -197,7 +194,7 @@ func (p *program) driveHunt(c *cobra.Command, chosen []*scenarios.Scenario, o sc
 	}}
 	plan.OnReport = func() {
 		p.addFigures(plan.Result, plan.Report, "hunt")
-		plan.Result.Experiment = out.experiment
+		p.nameHunt(plan.Result, p.huntCall())
 		out.describeSeeds(plan.Result, plan.Report, &o, shard)
 		if out.asJSON {
 			object = huntObject(plan.Report, plan.Result)

@@ -42,6 +42,12 @@ func (p *program) addFigures(result *scenarios.Result, r *scenarios.HuntReport, 
 	result.Statistics = append(result.Statistics, statistics...)
 }
 
+// nameHunt gives a result the call that repeats it.
+func (p *program) nameHunt(result *scenarios.Result, c call) {
+	result.Call = p.spell(c.typed())
+	result.IsExperiment = p.experiment.isSet()
+}
+
 // resultText returns the text of a result. It has the statistics and the unclaimed checks only with details.
 func resultText(result *scenarios.Result, details bool) string {
 	if details {

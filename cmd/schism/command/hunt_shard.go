@@ -61,22 +61,18 @@ func assignedShard(getenv func(string) string) (index, count int, err error) {
 
 // shardJSON is the part of the result of a sharded hunt that merge needs.
 type shardJSON struct {
-	// These fields are equal in all shards of a hunt.
+	// Call is the command line of the whole hunt.
+	Call []string `json:"call"`
+	// These fields are equal in all shards of a hunt, however their calls spell them.
 	Build         string   `json:"build"`
 	Scenarios     []string `json:"scenarios"`
 	Seeds         string   `json:"seeds"`
 	ExpectMutants bool     `json:"expect_mutants"`
-	KeepGoing     bool     `json:"keep_going"`
 	Of            int      `json:"of"`
-	Servers       string   `json:"servers,omitempty"`
-	Faults        string   `json:"faults,omitempty"`
-	Settings      []string `json:"settings,omitempty"`
-	IsPast        bool     `json:"past_violations,omitempty"`
-	SweepsOneSeed bool     `json:"sweeps_one_seed,omitempty"`
-	// OtherFaults holds the values of --faults after the first. IsCompared is set if each of Servers has a row; in
-	// older shards, each run has drawn one of them.
-	OtherFaults []string `json:"other_faults,omitempty"`
-	IsCompared  bool     `json:"compared,omitempty"`
+	// DrawsServers is set if each run has drawn one value of --servers, which only older releases have done.
+	DrawsServers bool `json:"draws_servers,omitempty"`
+	// call is Call in its parts, once merge has read the shard.
+	call call
 
 	// Indexes lists the shards in this result, and Aborted those of them that ended early. Crashed lists the
 	// aborted ones whose process died or hung. A signal has ended the others.
@@ -101,18 +97,8 @@ func (p *program) describeShard(chosen []*scenarios.Scenario, o *scenarios.HuntO
 		return nil, fmt.Errorf("--seeds %v is too small: each of the %d shards needs a seed", o.Seeds, o.Shard.Of)
 	}
 	build, err := p.build()
-	s := &shardJSON{Build: build, Seeds: o.Seeds.String(), ExpectMutants: o.ExpectMutants, KeepGoing: o.KeepGoing,
-		Of: o.Shard.Of, Indexes: []int{o.Shard.Index}}
-	servers, faults := p.experiment.describe()
-	s.Servers = servers
-	if len(faults) > 0 {
-		s.Faults = faults[0]
-		s.OtherFaults = faults[1:]
-	}
-	s.IsCompared = true
-	s.SweepsOneSeed = o.SweepsOneSeed
-	s.Settings = p.experiment.settings
-	s.IsPast = p.experiment.isPast
+	s := &shardJSON{Call: p.huntCall("shard").typed(), Build: build, Seeds: o.Seeds.String(),
+		ExpectMutants: o.ExpectMutants, Of: o.Shard.Of, Indexes: []int{o.Shard.Index}}
 	for _, c := range chosen {
 		s.Scenarios = append(s.Scenarios, harness.KeyOf(c))
 	}

@@ -89,7 +89,9 @@ func (p *program) merge(ctx context.Context, w io.Writer, m *merger, out huntOut
 	result := p.resultOf(r, "merge")
 	result.Plan = fmt.Sprintf("%d of %s, seeds %s", len(shards.Indexes), printable.Count(shards.Of, "shard"),
 		shards.Seeds)
-	result.Experiment = p.huntCommand(shards.Seeds, shards.SweepsOneSeed)
+	if shards.Of > 0 && !shards.DrawsServers { // no call of today would repeat such a hunt
+		p.nameHunt(result, shards.call)
+	}
 	remark := func(label string, indexes []int) {
 		if len(indexes) > 0 {
 			result.Remarks = append(result.Remarks, label+" shards: "+strings.Trim(fmt.Sprint(indexes), "[]"))

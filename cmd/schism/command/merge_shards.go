@@ -38,9 +38,13 @@ func (m *merger) add(file string, data []byte) error {
 	if err != nil {
 		return err
 	}
+	flags, err := m.readCall(r.Shard)
+	if err != nil {
+		return fmt.Errorf("merge with the program that ran the hunt: %w", err)
+	}
 	if len(m.results) == 0 {
 		m.files = make(map[int]string)
-		m.experiment = experimentOf(r.Shard)
+		m.experiment = flags
 		for _, key := range r.Shard.Scenarios {
 			s, err := m.experiment.findRow(m.table, key)
 			if err != nil {
@@ -62,6 +66,25 @@ func (m *merger) add(file string, data []byte) error {
 	}
 	m.results = append(m.results, r)
 	return nil
+}
+
+// readCall parses the call of a shard as hunt does, and returns its experiment. Its faults never name a file.
+func (m *merger) readCall(s *shardJSON) (_ experiment, err error) {
+	reader := &program{table: m.table}
+	if s.call, err = reader.parseCall(s.Call); err != nil {
+		return experiment{}, err
+	}
+	if s.call.verb != "hunt" {
+		return experiment{}, errors.New("the call of the shard is damaged")
+	}
+
+	hunt, rest, _ := reader.newRoot().Find(s.Call)
+	err = hunt.ParseFlags(rest)
+	for _, f := range reader.experiment.faults {
+		f.text = &f.given
+	}
+	reader.experiment.isCompared = !s.DrawsServers
+	return reader.experiment, err
 }
 
 // parseShardResult reads the output of hunt --shard --json.
@@ -94,25 +117,18 @@ func parseShardResult(data []byte) (*huntJSON, error) {
 	if runs != r.Runs || len(r.Findings) > findings || lacksFindings {
 		return nil, errors.New("the summaries do not add up to the runs and findings")
 	}
-	restoreFailedTrial(&r)
-	return &r, nil
-}
-
-// restoreFailedTrial completes a shard of 7de5e0f6 or earlier, whose summaries lack the error of a trial run. Only that
-// error ends a hunt as a failure without a violation.
-func restoreFailedTrial(r *huntJSON) {
-	all := r.Shard.Summaries
-	hasTrial := slices.ContainsFunc(all, func(s scenarios.HuntSummary) bool { return s.Trial != "" })
-	if r.End != ending.Failure.String() || r.Violations > 0 || hasTrial || len(all) == 0 {
-		return
+	if r.Shard.Call != nil {
+		return &r, nil
 	}
-	failed := max(0, slices.IndexFunc(all, func(s scenarios.HuntSummary) bool { return s.Runs == 0 }))
-	all[failed].Trial = fmt.Sprintf("the log of shard %d/%d has the cause", r.Shard.Indexes[0], r.Shard.Of)
+	restoreFailedTrial(&r)
+	return &r, restoreCall(r.Shard, data)
 }
 
 // compareShards names the first property in which the hunts of two shards differ, or returns "".
 func compareShards(x, y *huntJSON) string {
-	switch a, b := x.Shard, y.Shard; {
+	a, b := x.Shard, y.Shard
+	flag := differingFlag(a.call, b.call, "seeds", "time", timeoutFlag) // a slow computer may get more time
+	switch {
 	case a.Build != b.Build:
 		return fmt.Sprintf("the build: %s, not %s", printable.Excerpt(a.Build), printable.Excerpt(b.Build))
 	case a.Seeds != b.Seeds:
@@ -121,14 +137,8 @@ func compareShards(x, y *huntJSON) string {
 		return fmt.Sprintf("the number of shards: %d, not %d", a.Of, b.Of)
 	case !slices.Equal(a.Scenarios, b.Scenarios) || a.ExpectMutants != b.ExpectMutants:
 		return "the scenarios"
-	case a.Servers != b.Servers || a.Faults != b.Faults || !slices.Equal(a.OtherFaults, b.OtherFaults):
-		return "--servers or --faults"
-	case !slices.Equal(a.Settings, b.Settings):
-		return "--set"
-	case a.IsPast != b.IsPast:
-		return "--" + pastFlag
-	case a.KeepGoing != b.KeepGoing:
-		return "--keep-going"
+	case flag != "":
+		return "--" + flag
 	case a.mayBeSalvaged() || b.mayBeSalvaged():
 		return ""
 	case (x.Coverage == nil) != (y.Coverage == nil):
@@ -167,7 +177,7 @@ func (m *merger) result() (*scenarios.HuntReport, *shardJSON) {
 		sum.Crashed = append(sum.Crashed, r.Shard.Crashed...)
 		o.Findings = append(o.Findings, r.Findings...)
 		o.Interrupted = o.Interrupted || r.Interrupted
-		o.Stopped = o.Stopped || r.Violations > 0 && !sum.KeepGoing
+		o.Stopped = o.Stopped || r.Violations > 0 && sum.call.valuesOf("keep-going") == nil
 		seconds = max(seconds, r.WallS)
 	}
 	o.Stopped = o.Stopped || len(sum.Missing) > 0

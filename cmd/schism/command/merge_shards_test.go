@@ -54,6 +54,11 @@ func TestMergeRefusesDamagedAndForeignShards(t *testing.T) {
 		{func(r *huntJSON) { r.Runs = 2 }, "do not add up"},
 		{func(r *huntJSON) { r.Shard.Scenarios = []string{"a", "b"} }, "in the scenarios"},
 		{func(r *huntJSON) { r.Shard.ExpectMutants = true }, "in the scenarios"},
+		{func(r *huntJSON) { r.Shard.Call = []string{"hunt", "a", "--keep-going"} }, "in --keep-going"},
+		{func(r *huntJSON) { r.Shard.Call = []string{"hunt", "a", "--set", "x=1"} }, "in --set"},
+		{func(r *huntJSON) { r.Shard.Call = []string{"hunt", "a", "--newer"} }, "unknown flag: --newer"},
+		{func(r *huntJSON) { r.Shard.Call = []string{"list"} }, "is damaged"},
+		{func(r *huntJSON) { r.Shard.Call = []string{} }, "is damaged"},
 	} {
 		m := merger{table: scenarios.Table{{Name: "a"}}}
 		if err := m.add("1.json", shardOf(t, 1, nil)); err != nil {
@@ -84,7 +89,7 @@ func TestEndOfAMergedHunt(t *testing.T) {
 		r.Coverage = new(harness.Coverage)
 		r.Code = new(tool.CodeCoverage)
 	}
-	keepsGoing := func(r *huntJSON) { r.Shard.KeepGoing = true }
+	keepsGoing := func(r *huntJSON) { r.Shard.Call = []string{"hunt", "a", "--keep-going"} }
 	for i, test := range []struct {
 		changes   []func(*huntJSON)
 		end       string

@@ -24,6 +24,8 @@ import (
 type program struct {
 	table scenarios.Table
 	flag  tableFlag
+	// call is the command line of hunt or ci. It is zero in other subcommands.
+	call call
 	// experiment holds the flags --servers, --faults and --set.
 	experiment experiment
 	// name begins its messages: "schism". start begins the commands that it prints, which a shell can run: "./schism".
@@ -121,11 +123,16 @@ var temporary = lazyregexp.New(`/go-build[0-9]+/b[0-9]+/|/[0-9a-f]{64}-d/[^/]*$`
 // again returns a command that the user can run, such as "./schism replay small.txtar". Every printed subcommand is
 // spelled here, since only p knows how the user reaches its table.
 func (p *program) again(verb string, args ...string) string {
-	text := p.start + " " + verb
 	if len(args) > 0 {
 		args = slices.Concat([]string{p.experiment.nameFor(args[0])}, args[1:], p.experiment.flagsFor(args))
 	}
-	for _, arg := range args {
+	return p.spell(append([]string{verb}, args...))
+}
+
+// spell is again for a complete command line, which gets no further flags.
+func (p *program) spell(words []string) string {
+	text := p.start
+	for _, arg := range words {
 		if arg == "all" && p.all != "" {
 			arg = p.all
 		}

@@ -85,7 +85,7 @@ func (p *program) endHunt(c *cobra.Command, chosen []*scenarios.Scenario, e *inf
 		result.End = ending.Interrupt
 	}
 	addTimeout(c.Context(), result)
-	result.Experiment = out.experiment
+	p.nameHunt(result, p.huntCall())
 	if out.artifacts != "" {
 		savePage(result, out.artifacts)
 	}

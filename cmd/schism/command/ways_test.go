@@ -182,7 +182,7 @@ func huntThrough(t *testing.T, way, behaviour, artifacts string) (code int, out 
 func TestMergeRestoresTheFailedTrialOfAnOlderShard(t *testing.T) {
 	table := scenarios.Table{wayScenario("fails its trial")}
 	_, object, _ := Execute(t.Context(), table, "hunt", "all", "--seeds=1-2", "--json", "--shard=1/1")
-	older := regexp.MustCompile(`,"(failed_trial|unrun_seeds)":[^,}]*`).ReplaceAllString(object, "")
+	older := regexp.MustCompile(`,"(failed_trial|unrun_seeds)":[^,}]*|"call":\[.*?\],`).ReplaceAllString(object, "")
 	file := filepath.Join(t.TempDir(), "shard.json")
 	if err := os.WriteFile(file, []byte(older), 0o666); err != nil || older == object {
 		t.Fatal(err, object)
@@ -210,5 +210,58 @@ func TestCallerMayEndHuntAll(t *testing.T) {
 	r := scenarios.HuntAll(ctx, scenarios.Table{wayScenario("valid")}, o)
 	if word := r.Result(tool.ResultOptions{}).VerdictWord(); r.Verdict() != checker.Valid || word != "unknown" {
 		t.Errorf("the report is %v, and its result %s", r.Verdict(), word)
+	}
+}
+
+// A call of ci may be killed after it has written a draft, and before it has recorded that.
+func TestDraftWithoutARecordIsAnOpenFailure(t *testing.T) {
+	for name, want := range map[string]int{"a-1-draft-bug.txtar": 1, "a-1.txtar": 0} {
+		s := wayScenario("valid").WithProperty("bug", func(r *scenarios.Report) error {
+			if r.Seed == 1 {
+				return errors.New("only in this seed")
+			}
+			return nil
+		})
+		table := scenarios.Table{s}
+		dir := t.TempDir()
+		Execute(t.Context(), table, "save", s.Name, "--seed=1", "-o", filepath.Join(dir, name))
+		code, out, _ := Execute(t.Context(), table, "ci", "--commit=000000000002", "--seeds-per-scenario=2",
+			"--corpus", t.TempDir(), "--artifacts", dir)
+		if code != want || !strings.Contains(out, "earlier") {
+			t.Errorf("%s: exit code %d, want %d:\n%s", name, code, want, out)
+		}
+	}
+}
+
+func TestCasePassesOnlyAfterTheTrialOfItsSystem(t *testing.T) {
+	dir := t.TempDir()
+	fixed, guard := filepath.Join(t.TempDir(), "fixed.txtar"), filepath.Join(dir, "guard.txtar")
+	Execute(t.Context(), scenarios.Table{wayScenario("bug")}, "save", "a", "--seed=1", "-o", fixed)
+	Execute(t.Context(), scenarios.Table{wayScenario("valid")}, "save", fixed, "-o", guard)
+	ci := "ci --commit=000000000001 --seeds-per-scenario=2 --artifacts " + t.TempDir() + " --corpus " + dir
+
+	for _, tt := range []struct {
+		behaviour, call string
+		code            int
+		says            string
+	}{
+		{"valid", "replay " + guard, 0, "passed"},
+		{"fails its trial", "replay " + guard, 3, "weakened: .*no start"},
+		{"valid", "replay " + fixed, 4, "no longer fails"},
+		{"fails its trial", "replay " + fixed, 4, "no verdict: .*no start"},
+		{"fails its trial", ci, 1, "1 saved case is weakened"},
+	} {
+		code, out, _ := Execute(t.Context(), scenarios.Table{wayScenario(tt.behaviour)}, strings.Fields(tt.call)...)
+		if code != tt.code || !regexp.MustCompile(tt.says).MatchString(out) {
+			t.Errorf("%s, %s: exit code %d, want %d and %q:\n%s", tt.behaviour, tt.call, code, tt.code, tt.says, out)
+		}
+	}
+}
+
+func TestShardWithoutAShareOfASweepPasses(t *testing.T) {
+	table := scenarios.Table{wayScenario("sweeps")}
+	code, out, _ := Execute(t.Context(), table, "hunt", "a", "--shard=50/50")
+	if code != 0 || !strings.Contains(out, "the other shards have all the runs") {
+		t.Errorf("exit code %d:\n%s", code, out)
 	}
 }

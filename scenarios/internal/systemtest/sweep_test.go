@@ -220,6 +220,43 @@ func TestSweepThatIsTooLongIsRefusedBeforeAnyRun(t *testing.T) {
 	}
 }
 
+// The base run of seed 1 has few events in the range, and that of a later seed has too many.
+func TestSweepThatIsRefusedAtALaterSeedKeepsTheRunsBefore(t *testing.T) {
+	t.Parallel()
+	y := scenarios.System{SafetyOnly: true, Setup: func(r *scenarios.Run) scenarios.System {
+		period := scenarios.Pick(r, "period", 300*time.Millisecond, 10*time.Microsecond)
+		return scenarios.System{Server: func(sim.NodeID, []sim.NodeID) sim.Machine { return &ticking{period, 20_000} }}
+	}}
+	s := scenarios.Hosting(scenarios.Scenario{Name: "ticks", Servers: 1, Plan: scenarios.Scripted("")}, y).
+		WithFaults("0s..1s pause n1 for 1ms")
+	seeds := scenarios.Seeds{First: 1, Last: 20}
+	for ; seeds.First < seeds.Last; seeds.First++ {
+		if _, err := harness.PlanSweep(s, seeds.First); err == nil {
+			break
+		}
+	}
+
+	r := scenarios.HuntAll(t.Context(), scenarios.Table{s}, scenarios.HuntOptions{Seeds: seeds})
+	text := r.Result(tool.ResultOptions{}).Text()
+	refusal := fmt.Sprintf("seed %d: the sweep of", r.Summaries[0].RefusedSeed)
+	if r.TrialError != nil || r.Runs == 0 || r.Verdict() != checker.Unknown || !strings.Contains(text, refusal) {
+		t.Errorf("the error %v, and the result\n%s", r.TrialError, text)
+	}
+}
+
+// ticking sets a timer for a number of times.
+type ticking struct {
+	period time.Duration
+	left   int
+}
+
+func (m *ticking) Step(_ sim.Time, _ sim.Event, out *sim.Effects) {
+	m.left--
+	if m.left > 0 {
+		out.SetTimer(1, m.period, m.period)
+	}
+}
+
 func TestShardsOfATestDivideItsSweep(t *testing.T) {
 	s := scenarios.Must("raft/kv/calm").WithServers(3).WithFaults(sweptWrite)
 	runsOf := func(shard string) map[string]bool {

@@ -78,6 +78,7 @@ func (d *driver) addReport(ctx context.Context, report *huntreport.HuntReport) {
 	d.Report = report
 	d.Result.End = fresh.End
 	d.Result.OwesRuns = fresh.OwesRuns
+	d.Result.HasNoShare = fresh.HasNoShare
 
 	switch err := report.TrialError; {
 	case isCI && err != nil:

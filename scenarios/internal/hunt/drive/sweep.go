@@ -3,7 +3,6 @@ package drive
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"io"
 	"slices"
 	"time"
@@ -49,7 +48,8 @@ func (t *huntTotals) sweepAll(ctx context.Context, indexes []int, outcome *hunt.
 				plan, err = t.planSweep(index, seeds.At(i), outcome)
 			}
 			if err != nil { // the findings so far must not be lost
-				t.sums[index].Refusal = fmt.Sprintf("seed %d: %v", seeds.At(i), err)
+				t.sums[index].Refusal = err.Error()
+				t.sums[index].RefusedSeed = seeds.At(i)
 				indexes = slices.DeleteFunc(slices.Clone(indexes), func(other int) bool { return other == index })
 				continue
 			}

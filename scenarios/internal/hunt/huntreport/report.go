@@ -364,7 +364,7 @@ const MutantRuns = 200
 func (r *HuntReport) conclude(s *harness.Scenario, sum *HuntSummary, o MergeOptions) {
 	t := sum.tally(s)
 	t.Seeds = sum.seeds()
-	t.NoVerdict = cmp.Or(sum.Trial, sum.Refusal, NoVerdict(&t, sum))
+	t.NoVerdict = cmp.Or(sum.Trial, NoVerdict(&t, sum))
 	if sum.Trial != "" && r.TrialError == nil {
 		r.TrialError = errors.New(sum.Trial)
 	}

@@ -63,8 +63,19 @@ func (r *HuntReport) Result(o ResultOptions) *result.Result {
 			res.Known = append(res.Known, fmt.Sprintf("%s (%s)", line, printable.Count(g.Runs, "run")))
 		}
 	}
+	if r.hasNoShare() {
+		res.HasNoShare = true
+		res.NotTested = append(res.NotTested, "the other shards have all the runs, so only merge has a result")
+	}
 	res.Verdict = res.VerdictWord()
 	return res
+}
+
+// hasNoShare reports whether r is that of a shard for which no run was planned, as when a sweep has fewer runs than
+// there are shards.
+func (r *HuntReport) hasNoShare() bool {
+	hasUnrun := slices.ContainsFunc(r.Summaries, func(s HuntSummary) bool { return s.Unrun > 0 })
+	return r.IsShard && r.Runs == 0 && r.End == ending.Complete && !hasUnrun
 }
 
 // NoCommand is the ResultOptions.Command of a result without commands.
@@ -156,13 +167,13 @@ func (r *HuntReport) addUnrun(c *result.Check, index int, o *ResultOptions) {
 	sum := &r.Summaries[index]
 	hasReason := r.Violations+r.Unknown > 0 || r.TrialError != nil || t.NoVerdict != "" || r.End.IsPremature()
 	isExcused := r.Interrupted && (!o.OwesSeeds || t.Runs == 0 || t.Scenario.Mutant()) || !r.Interrupted && hasReason
-	if sum.Unrun == 0 || isExcused {
+	if sum.Unrun == 0 || isExcused || sum.Refusal != "" {
 		return
 	}
 
 	done := t.Runs
 	if harness.IsSwept(t.Scenario) {
-		done = len(sum.Sweeps)
+		done = len(sum.Sweeps) + sum.Folded.Seeds
 	}
 	id := "seeds not run"
 	if r.Interrupted {

@@ -84,10 +84,13 @@ type HuntSummary struct {
 	Unrun int `json:"unrun_seeds,omitempty"`
 	// Trial is the error of a trial run that has ended the hunt, or "".
 	Trial string `json:"failed_trial,omitempty"`
-	// Refusal is the reason why a seed could not be swept, or "".
-	Refusal string `json:"refusal,omitempty"`
+	// Refusal is the reason why the seed RefusedSeed could not be swept, or "".
+	Refusal     string `json:"refusal,omitempty"`
+	RefusedSeed uint64 `json:"refused_seed,string,omitempty"`
 	// Sweeps is opaque. It has a table for each seed if the faults of the scenario have a range.
 	Sweeps []ranges.Table `json:"sweeps,omitempty"`
+	// Folded is opaque. It counts the sweeps whose tables [FoldSweeps] has dropped.
+	Folded foldedSweeps `json:"folded_sweeps,omitzero"`
 }
 
 // scaleFacts holds the parts of a [timescale.Scale] by which a hunt decides. It is zero if the system has none.
@@ -156,9 +159,14 @@ func SummaryOf(r *harness.Report, seed uint64, finding *Finding) *HuntSummary {
 // Add adds other runs of the same scenario to s. It keeps no reference to other.
 func (s *HuntSummary) Add(other *HuntSummary) {
 	s.Sweeps = ranges.Merge(s.Sweeps, other.Sweeps)
+	s.Folded.Seeds += other.Folded.Seeds
+	s.Folded.Valid += other.Folded.Valid
 	s.Unrun += other.Unrun
 	s.Trial = cmp.Or(s.Trial, other.Trial)
-	s.Refusal = cmp.Or(s.Refusal, other.Refusal)
+	if other.Refusal != "" && (s.Refusal == "" || other.RefusedSeed < s.RefusedSeed) {
+		s.Refusal = other.Refusal
+		s.RefusedSeed = other.RefusedSeed
+	}
 	if other.Runs == 0 {
 		return
 	}

@@ -7,7 +7,37 @@ import (
 	"schism/scenarios/internal/faults/ranges"
 	"schism/scenarios/internal/hunt/result"
 	"schism/scenarios/tool/ending"
+	"schism/sim"
+	"schism/sim/printable"
 )
+
+// foldedSweeps counts swept seeds, and those of them whose runs were all valid.
+type foldedSweeps struct {
+	Seeds int `json:"seeds"`
+	Valid int `json:"valid"`
+}
+
+// FoldSweeps keeps those tables of s that a result shows or fails by, and only counts the others. So s no longer grows
+// with its seeds. No other summary may have runs of the same sweeps, as a shard would.
+func FoldSweeps(s *HuntSummary) {
+	var kept []ranges.Table
+	hasViolation, isIncomplete := false, false
+	for i, table := range s.Sweeps {
+		n := table.Counts()
+		switch {
+		case n.Violations > 0 && !hasViolation:
+			hasViolation = true
+		case n.Violations == 0 && !n.IsComplete && !isIncomplete:
+			isIncomplete = true
+		case i > 0:
+			s.Folded.Seeds++
+			s.Folded.Valid += int(sim.Bit(n.IsComplete))
+			continue
+		}
+		kept = append(kept, table)
+	}
+	s.Sweeps = kept
+}
 
 // addSweeps adds the sweeps of the scenario with an index to the result, and to its check c the first one that is
 // incomplete. It shows the table of the first seed, and that of the first with a violation.
@@ -38,6 +68,17 @@ func (r *HuntReport) addSweeps(res *result.Result, c *result.Check, index int, o
 			command := o.Command("run", c.Scenario, "--seed", fmt.Sprint(table.Seed))
 			c.Fail(NewProblem(result.Unknown, "incomplete sweep", table.Shortfall(), command))
 		}
+	}
+
+	sum := &r.Summaries[index]
+	if sum.Folded.Seeds > 0 {
+		res.Figures = append(res.Figures, fmt.Sprintf("%s: %s swept, %d with only valid runs", c.Scenario,
+			printable.Count(sum.Folded.Seeds, "further seed"), sum.Folded.Valid))
+	}
+	if sum.Refusal != "" {
+		command := o.Command("run", c.Scenario, "--seed", fmt.Sprint(sum.RefusedSeed))
+		c.Fail(NewProblem(result.Unknown, "sweep refused", fmt.Sprintf("seed %d: %s", sum.RefusedSeed, sum.Refusal),
+			command))
 	}
 }
 

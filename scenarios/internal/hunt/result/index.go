@@ -13,8 +13,8 @@ import (
 )
 
 // SavePage writes the page as index.html into the directory dir, which it makes if need be, and returns its name. It
-// replaces only the page of an earlier hunt with the same title and the same Experiment. If a user's own file or
-// another page has the name, the page becomes index-2.html, and so on.
+// replaces only the page of an earlier hunt with the same title, and for an experiment with the same Call. If a user's
+// own file or another page has the name, the page becomes index-2.html, and so on.
 func (r *Result) SavePage(dir string) (string, error) {
 	if err := os.MkdirAll(dir, 0o777); err != nil {
 		return "", err

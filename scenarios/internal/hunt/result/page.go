@@ -46,7 +46,7 @@ func (r *Result) Page(dir string) string {
 	ofFolder, open := r.openLines()
 	body := htmlf("<header class=\"%v\">\n<p>schism · %v</p>\n<h1>%v</h1>\n%v</header>\n<main>\n", verdict, r.Title,
 		capitalized(headline), listElement(slices.Concat(ofFolder, r.Claims, r.remarks())))
-	body += section("Experiment", preElement(r.Experiment))
+	body += section("Command", preElement(r.Call))
 	body += section("Findings", r.findingsElement(findings, rests, dir))
 	body += section("Open findings in this folder", listElement(open))
 	if t := r.Guarantees; t != nil {
@@ -73,8 +73,8 @@ func (r *Result) Page(dir string) string {
 // experiment has a title of its own.
 func (r *Result) pageStart() markup {
 	title := r.Title
-	if r.Experiment != "" {
-		title += fmt.Sprintf(" %.8x", sha256.Sum256([]byte(r.Experiment)))
+	if r.IsExperiment {
+		title += fmt.Sprintf(" %.8x", sha256.Sum256([]byte(r.Call)))
 	}
 	return htmlf("<!doctype html>\n<html lang=\"en\">\n<meta charset=\"utf-8\">\n"+
 		"<meta name=\"generator\" content=\"schism: %v\">\n", title)

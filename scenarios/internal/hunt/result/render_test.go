@@ -92,7 +92,8 @@ func failing() *Result {
 				Worst: writegap.Never, Seed: 7, Bars: []int{0, 10, 39, 1}, Count: new(2)},
 			{Scenario: "store/calm", Median: 3 * time.Millisecond, P90: 5 * time.Millisecond,
 				Worst: 9 * time.Millisecond, Seed: 2, Bars: []int{50, 0, 0, 0}}}}},
-		Experiment: "schism hunt store/split store/calm --seeds 1-50 --set 'name=<b>' --faults '2s crash n1 for 5s'",
+		IsExperiment: true,
+		Call:         "schism hunt store/split store/calm --seeds 1-50 --set 'name=<b>' --faults '2s crash n1 for 5s'",
 		Rows: []Row{{"store/split", "2s crash n1 for 5s", []string{"3 servers", "name=<b>"}},
 			{Scenario: "store/calm", Settings: []string{"name=<b>"}}},
 		End: ending.TimeLimit}

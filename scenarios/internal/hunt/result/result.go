@@ -45,6 +45,8 @@ type Result struct {
 	IsCI bool
 	// OwesRuns is set if a scenario has had no run, and the hunt may not pass without one.
 	OwesRuns bool
+	// HasNoShare is set for a shard that may pass without a run, since the other shards have all of them.
+	HasNoShare bool
 	// HasFailedTest is set if the Go test that has made the hunt has failed, perhaps for a reason that no check shows.
 	HasFailedTest bool
 	// Claims holds the clauses of the sentence that say what was checked, and under which faults.
@@ -70,10 +72,11 @@ type Result struct {
 	Charts []Chart `json:",omitempty"`
 	// Sweeps lists those of the scenarios whose faults have a range.
 	Sweeps []Sweep `json:",omitempty"`
-	// Rows describes each scenario that a user has changed, and Experiment is the command that has changed them, or "".
-	// Only the page shows them.
-	Rows       []Row  `json:",omitempty"`
-	Experiment string `json:",omitempty"`
+	// Rows describes each scenario that a user has changed. Call is the command line of a hunt, or "", and IsExperiment
+	// is set if its flags have changed the scenarios. Only the page shows them.
+	Rows         []Row  `json:",omitempty"`
+	Call         string `json:",omitempty"`
+	IsExperiment bool   `json:",omitempty"`
 	// Statistics repeats those Figures that ShortText leaves out. None of them may limit the meaning of a pass.
 	Statistics []string `json:",omitempty"`
 

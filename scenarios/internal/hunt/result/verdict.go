@@ -22,7 +22,7 @@ const (
 // does one that has ended prematurely. A violation stands, however the hunt has ended.
 func (r *Result) status() Status {
 	worst := Passed
-	if r.Runs() == 0 || r.OwesRuns || r.End.IsPremature() || r.skipsChosenCase() {
+	if r.Runs() == 0 && !r.HasNoShare || r.OwesRuns || r.End.IsPremature() || r.skipsChosenCase() {
 		worst = Unknown
 	}
 	for _, c := range r.Checks {

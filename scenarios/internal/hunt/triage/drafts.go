@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"schism/scenarios/harness"
@@ -31,11 +32,17 @@ type DraftFile struct {
 	isOlder bool
 }
 
+// draftInfix stands between the run and the violation in the name of a draft.
+const draftInfix = "-draft-"
+
+// IsDraft reports whether a file has the name of a draft.
+func IsDraft(file string) bool { return strings.Contains(filepath.Base(file), draftInfix) }
+
 // WriteDraft writes c into dir, as the draft for the violation id in the named run. It ignores an error, since the
 // write of the final case will report that.
 func WriteDraft(c *harness.Case, dir, run, id string) DraftFile {
 	older, _ := os.ReadDir(dir)
-	file, err := wholefile.Create(dir, run+"-draft-"+wholefile.Stem(id), harness.CaseExtension, c.Text())
+	file, err := wholefile.Create(dir, run+draftInfix+wholefile.Stem(id), harness.CaseExtension, c.Text())
 	if err != nil {
 		return DraftFile{}
 	}
