@@ -36,7 +36,8 @@
 //
 // # Limits
 //
-// A task has at most 5,000 seeds, and a hunt has at most 5,000 open tasks.
+// A task has at most 5,000 runs, or the sweep of one seed, and a hunt has at most 5,000 open tasks. One worker makes
+// all runs of a sweep, so they must fit into its --timeout.
 package farm
 
 import (

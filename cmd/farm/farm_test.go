@@ -209,3 +209,30 @@ func TestWrongCallsAreRefused(t *testing.T) {
 		s.start(args).exits(2, want)
 	}
 }
+
+func TestFarmKeepsTheCasesAndFewTablesOfItsSweeps(t *testing.T) {
+	t.Parallel()
+	s := newSite(t, "swept")
+	serve, address := s.serve("correct buggy --seeds 1-40 --json")
+	s.start("work --slots 1 --url", address).exits(0)
+	serve.equalsHunt("correct buggy --seeds 1-40")
+
+	again, _ := s.serve("correct buggy --seeds 1-40")
+	again.exits(1, "80 of 80 seeds (100 %)", "correct: 39 further seeds swept, 39 with only valid runs")
+}
+
+func TestFarmSweepsTheSeedsThatHuntWould(t *testing.T) {
+	t.Parallel()
+	for name, tt := range map[string]struct {
+		code int
+		says string
+	}{
+		"correct":                  {0, "1 of 1 seed (100 %)"},
+		"raft/kv/calm --seeds 1-9": {3, "seed 1: the sweep of"},
+	} {
+		s := newSite(t, "swept")
+		serve, address := s.serve(name)
+		s.start("work --slots 1 --url", address).exits(0)
+		serve.exits(tt.code, tt.says)
+	}
+}

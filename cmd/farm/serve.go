@@ -77,6 +77,7 @@ func (f farm) serve(c *cobra.Command, patterns []string, o *serveOptions) error 
 	if err != nil {
 		return err
 	}
+	fresh.SweepsOneSeed = fresh.HasSweeps() && !c.Flags().Changed("seeds")
 	conn, closeAll, err := o.open(c)
 	if err != nil {
 		return err

@@ -150,7 +150,11 @@ func state(l *ledger.Ledger, cases []storedCase) string {
 // progress returns a line such as "1200 of 4000 runs (30 %), 410 runs/s, 2 workers".
 func progress(l *ledger.Ledger) string {
 	done, left := l.Progress()
-	text := fmt.Sprintf("%d of %s (%d %%)", done, printable.Count(done+left, "run"), 100*done/max(1, done+left))
+	noun := "run"
+	if l.HasSweeps() {
+		noun = "seed"
+	}
+	text := fmt.Sprintf("%d of %s (%d %%)", done, printable.Count(done+left, noun), 100*done/max(1, done+left))
 	if left > 0 {
 		text += fmt.Sprintf(", %s, %s", rate.Text(l.Rate), printable.Count(len(l.Workers), "worker"))
 	}

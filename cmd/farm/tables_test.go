@@ -19,6 +19,11 @@ var tables = map[string]func() scenarios.Table{
 	"planted":  planted,
 	"fatal":    func() scenarios.Table { return scenarios.Table{registerWith("fatal", "overflow", "exit")} },
 	"hanging":  func() scenarios.Table { return scenarios.Table{registerWith("hanging", "hang")} },
+	"swept": func() scenarios.Table {
+		return scenarios.Table{registerWith("correct").WithFaults(briefSweep),
+			registerWith("buggy", "forget").WithFaults(briefSweep),
+			scenarios.Must("raft/kv/calm").WithFaults("2s..20s split any")}
+	},
 	"programs": func() scenarios.Table {
 		return scenarios.Usual("kv", must(programs.Cluster{
 			Server: programs.Program{Dir: os.Getenv("FARM_TEST_SOURCE") + "/../../scenarios/programs",
@@ -29,6 +34,9 @@ var tables = map[string]func() scenarios.Table{
 		}.Build()))
 	},
 }
+
+// briefSweep has a few runs, in each of which a forgotten write is read.
+const briefSweep = "1ms call put x 1; 0s..50ms pause n1 for 1ms; 1s call get x"
 
 // planted returns a table with a correct scenario, two new bugs, a known one and a mutant.
 func planted() scenarios.Table {

@@ -34,6 +34,7 @@ func document(host extension.Host, s *scenarios.Scenario, r request) ([]byte, er
 	failure := &scenarios.ResultFailure{Status: tool.ResultFailed, Runs: 1, HasSeed: true}
 	failure.ID = r.Task.Shrink
 	failure.Seed = r.Task.Seeds.First
+	failure.Line = r.Task.Line
 	table := scenarios.Table{s}
 	plan := tool.NewPlan(table)
 	plan.Result.Checks = []*scenarios.ResultCheck{{Scenario: s.Name, Failures: []*scenarios.ResultFailure{failure}}}

@@ -11,6 +11,7 @@ import (
 	"schism/cmd/farm/internal/ledger"
 	"schism/cmd/internal/extension"
 	"schism/scenarios"
+	"schism/scenarios/tool"
 )
 
 // request is a line of JSON on the standard input of a child.
@@ -67,11 +68,16 @@ func handle(host extension.Host, r request) (answer reply) {
 		report := scenarios.HuntAll(context.Background(), scenarios.Table{s}, scenarios.HuntOptions{
 			Seeds: t.Seeds, Workers: 1, KeepGoing: true, ExpectMutants: t.Mutant, NoRepeat: !t.First,
 			Warnings: os.Stderr})
-		if report.TrialError != nil {
+		sum := report.Summaries[0]
+		if tool.IsRefusedSweep(report.TrialError) { // every worker would refuse it
+			sum.Refusal = sum.Trial
+			sum.RefusedSeed = t.Seeds.First
+			sum.Trial = ""
+		} else if report.TrialError != nil { // the cause may be a missing file on this computer
 			return reply{Error: report.TrialError.Error()}
 		}
-		answer.Result = &ledger.Result{Task: t, Summary: report.Summaries[0], Findings: report.Findings,
-			Spent: report.Wall}
+		tool.FoldSweeps(&sum)
+		answer.Result = &ledger.Result{Task: t, Summary: sum, Findings: report.Findings, Spent: report.Wall}
 	}
 	if err != nil {
 		answer.Error = err.Error()

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"schism/scenarios"
+	"schism/scenarios/harness"
 	"schism/scenarios/tool"
 )
 
@@ -22,6 +23,8 @@ type Ledger struct {
 	Seeds         scenarios.Seeds `json:"seeds"`
 	ExpectMutants bool            `json:"expect_mutants"`
 	Accounts      []*Account      `json:"accounts"`
+	// SweepsOneSeed is that of [scenarios.HuntOptions].
+	SweepsOneSeed bool `json:"sweeps_one_seed,omitempty"`
 	// Open holds the tasks that have no result yet, by key.
 	Open  map[string]Task `json:"open"`
 	Cases []Case          `json:"cases"`
@@ -40,6 +43,9 @@ type Account struct {
 	Weight  int                   `json:"weight"`
 	// Mutant is set if the hunt expects the planted bug of the scenario.
 	Mutant bool `json:"mutant,omitempty"`
+	// IsSwept is set if each seed of the scenario has many runs. Swept then counts the finished seeds.
+	IsSwept bool `json:"is_swept,omitempty"`
+	Swept   int  `json:"swept,omitempty"`
 	// Planned is the number of seeds that were put into tasks, and Spent the real time of the counted runs.
 	Planned int           `json:"planned"`
 	Spent   time.Duration `json:"spent_ns"`
@@ -62,7 +68,7 @@ func New(build string, chosen []*scenarios.Scenario, seeds scenarios.Seeds, expe
 	l := &Ledger{Build: build, Seeds: seeds, ExpectMutants: expectMutants, Open: make(map[string]Task)}
 	for _, s := range chosen {
 		l.Accounts = append(l.Accounts, &Account{Summary: scenarios.HuntSummary{Scenario: s.Name},
-			Weight: max(1, s.Weight), Mutant: expectMutants && s.Mutant()})
+			Weight: max(1, s.Weight), Mutant: expectMutants && s.Mutant(), IsSwept: harness.IsSwept(s)})
 	}
 	return l
 }
@@ -77,6 +83,8 @@ func (l *Ledger) Difference(other *Ledger) string {
 		return fmt.Sprintf("the seeds %v, not %v", l.Seeds, other.Seeds)
 	case !slices.EqualFunc(l.Accounts, other.Accounts, same):
 		return "other scenarios"
+	case l.SweepsOneSeed != other.SweepsOneSeed:
+		return "other seeds for its sweeps"
 	}
 	return ""
 }
@@ -99,7 +107,7 @@ func (l *Ledger) Count(r *Result) bool {
 	}
 	delete(l.Open, key)
 	if t.Shrink != "" {
-		f := tool.Finding{Scenario: t.Scenario, Seed: t.Seeds.First, ID: t.Shrink}
+		f := tool.Finding{Scenario: t.Scenario, Seed: t.Seeds.First, ID: t.Shrink, Line: t.Line}
 		l.Cases = append(l.Cases, Case{f, r.Object})
 		return true
 	}
@@ -110,10 +118,15 @@ func (l *Ledger) Count(r *Result) bool {
 			return fails(old) && old.ID == f.ID && old.Subkind == f.Subkind && old.Place == f.Place
 		}
 		if fails(f) && !a.has(isAlike) {
-			l.open(Task{Scenario: t.Scenario, Seeds: scenarios.Seeds{First: f.Seed, Last: f.Seed}, Shrink: f.ID})
+			l.open(Task{Scenario: t.Scenario, Seeds: scenarios.Seeds{First: f.Seed, Last: f.Seed}, Shrink: f.ID,
+				Line: f.Line})
 		}
 	}
 	a.Summary.Add(&r.Summary)
+	if a.IsSwept {
+		a.Swept += t.Seeds.Count()
+		tool.FoldSweeps(&a.Summary)
+	}
 	a.Spent += r.Spent
 	return true
 }
@@ -133,16 +146,32 @@ func (a *Account) has(matches func(tool.Finding) bool) bool {
 
 // unplanned returns the number of seeds of a scenario that still need a task.
 func (l *Ledger) unplanned(a *Account) int {
-	if a.has(func(f tool.Finding) bool { return f.Expected }) {
+	switch {
+	case a.has(func(f tool.Finding) bool { return f.Expected }) || a.Summary.Refusal != "":
 		return 0
+	case a.IsSwept && l.SweepsOneSeed:
+		return 1 - a.Planned
 	}
 	return l.Seeds.Count() - a.Planned
 }
 
-// Progress returns the number of runs that are counted, and the number that remain at most.
+// done returns the number of the seeds that are counted.
+func (a *Account) done() int {
+	if a.IsSwept {
+		return a.Swept
+	}
+	return a.Summary.Runs
+}
+
+// HasSweeps reports whether some seeds have many runs.
+func (l *Ledger) HasSweeps() bool {
+	return slices.ContainsFunc(l.Accounts, func(a *Account) bool { return a.IsSwept })
+}
+
+// Progress returns the number of seeds that are counted, and the number that remain at most.
 func (l *Ledger) Progress() (done, left int) {
 	for _, a := range l.Accounts {
-		done += a.Summary.Runs
+		done += a.done()
 		left += l.unplanned(a)
 	}
 	for _, t := range l.Open {

@@ -20,11 +20,13 @@ type Task struct {
 	Mutant bool `json:"mutant,omitempty"`
 	// Shrink, if not empty, is the ID of the violation of the only seed.
 	Shrink string `json:"shrink,omitempty"`
+	// Line is the tool.Finding.Line of that violation.
+	Line string `json:"line,omitempty"`
 }
 
 // Key identifies the task by its content. It can be part of a NATS subject.
 func (t Task) Key() string {
-	return fmt.Sprintf("%.12x", sha256.Sum256(fmt.Appendln(nil, t.Build, t.Scenario, t.Seeds, t.Shrink)))
+	return fmt.Sprintf("%.12x", sha256.Sum256(fmt.Appendln(nil, t.Build, t.Scenario, t.Seeds, t.Shrink, t.Line)))
 }
 
 // String returns the scenario and the seeds.
