@@ -158,6 +158,17 @@ func TestTrialRefusesLocalReadsThatNeedAPeer(t *testing.T) {
 	}
 }
 
+func TestTrialOfOneServerDoesNotVouchForACluster(t *testing.T) {
+	c := replicas("correct")
+	c.LocalRead = "GET /{key}"
+	c.Sizes = []int{3, 1}
+	s := usual(t, c, "calm")
+	if err := (scenarios.Table{s.WithServers(1)}).Try(io.Discard); err != nil {
+		t.Fatal(err)
+	}
+	contains(t, fmt.Sprint(scenarios.Table{s.WithServers(3)}.Try(io.Discard)), "only while it reaches its peers")
+}
+
 // The trial cannot repeat operations that have a text of their own, and must not show the judge its control run.
 func TestTrialWarnsOfLocalReadsThatItCannotExamine(t *testing.T) {
 	service := scenarios.KV(3)

@@ -44,18 +44,23 @@ const (
 
 var markedValue = regexp.MustCompile(`\d+(\.\d+)+` + marker + `?`)
 
-// newTrial returns the System.Trial of a cluster. Only its first call makes a run.
+// newTrial returns the System.Trial of a cluster. Its first call makes a run. If that has passed with a single server,
+// it says nothing about replication, so the first call for several servers makes another.
 func (b *blueprint) newTrial() func(*harness.Scenario) ([]string, error) {
-	var once sync.Once
+	var mutex sync.Mutex
+	var triedServers int
 	var warnings []string
 	var err error
 	return func(s *harness.Scenario) ([]string, error) {
-		once.Do(func() {
+		mutex.Lock()
+		defer mutex.Unlock()
+		if triedServers == 0 || triedServers == 1 && s.Servers > 1 && err == nil {
+			triedServers = max(1, s.Servers)
 			warnings, err = b.try(s)
 			if err == nil {
 				warnings = append(warnings, b.operatorWarnings(s)...)
 			}
-		})
+		}
 		return warnings, err
 	}
 }

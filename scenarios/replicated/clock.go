@@ -17,8 +17,9 @@ import (
 //
 // CheckClock applies several drawn logs twice. The second time, the machine runs in a bubble of [testing/synctest],
 // whose clock begins in the year 2000, and leaps by up to 30 years between two entries. Tickers make a leap expensive,
-// so they shorten it: to 400 days with a period of an hour, to 45 days with a minute, and to 25 hours with 20 seconds
-// or less. CheckClock prints the first difference in a reply or a snapshot. A machine that uses the time only for its
+// so they shorten it: to 400 days with a period of an hour, to 45 days with a minute, and to 25 hours with 2 seconds
+// or less. Very busy goroutines of parallel tests can shorten it too, and the result says how long it was.
+// CheckClock prints the first difference in a reply or a snapshot. A machine that uses the time only for its
 // own logging passes.
 //
 // A correct machine can hang in a bubble, or end its process: if it takes timers from a pool, waits on a channel from

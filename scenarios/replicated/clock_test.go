@@ -133,7 +133,7 @@ func TestLeapGrowsAsFarAsTheTickersAllow(t *testing.T) {
 		{time.Hour, 500, "not tested: .* over 400 days"},
 		{time.Minute, 40, "the machine reads the clock"},
 		{time.Minute, 50, "not tested: .* over 45 days"},
-		{10 * time.Second, 7, "not tested: .* over 1 day"},
+		{2 * time.Second, 7, "not tested: .* over 1 day"},
 	} {
 		t.Run(fmt.Sprint(tt.ticker, " and ", tt.days, " days"), func(t *testing.T) {
 			output, _ := inChild(t, func() { swept(idling(tt.days), tt.ticker).CheckClock(t) })

@@ -41,6 +41,9 @@ func (c *Cluster) During(fault string, f func()) {
 	}
 
 	r.sweep.hasBegun = true
+	if r.sweep.isNeedless != nil && r.sweep.isNeedless() {
+		r.t.Skip("this seed is not swept")
+	}
 	line, err := r.live.BeginRange(fault, r.sweep.isBase)
 	if err != nil {
 		r.t.Fatalf("During %s: %v", printable.Excerpt(fault), err)
@@ -68,7 +71,11 @@ type sweep struct {
 	// hasBegun is set by During. turns lists the times at which the test has had the control while isListing was set.
 	hasBegun, isListing bool
 	turns               []sim.Time
-	// hasFailedRun is set in the base run once another run of its sweep has failed.
+	// isNeedless is nil unless the run is the first of a seed that is not swept. It reports whether the test can end at
+	// During. If not, it sets findsShare.
+	isNeedless func() bool
+	findsShare bool
+	// hasFailedRun is set in the base run once another run below its subtest has failed.
 	hasFailedRun bool
 	// report is nil unless the run has been judged.
 	report *harness.Report
@@ -93,16 +100,28 @@ type sweptSeeds struct {
 	hasOther bool
 }
 
-// noteSeed records the first run of a seed, at the beginning of its test and after its return.
-func (e *session) noteSeed(seed uint64, s *sweep) {
+// noteSeed records the first run of a swept seed, at the beginning of its test and after its return.
+func (e *session) noteSeed(s *sweep) {
 	e.mutex.Lock()
 	defer e.mutex.Unlock()
 	w := &e.swept
 	w.hasBase = w.hasBase || s.isBase
 	w.hasSweep = w.hasSweep || s.plan != nil
-	if s.hasBegun && !s.isBase && (!w.hasOther || seed < w.other) {
+}
+
+// noteOther records that a seed which is not swept has reached During, and reports whether its run is needless. In a
+// shard that lacks the first seed, one such run is not: it shows that the test has a sweep, of which the shard owes a
+// share.
+func (e *session) noteOther(seed uint64, s *sweep) (isNeedless bool) {
+	e.mutex.Lock()
+	defer e.mutex.Unlock()
+	w := &e.swept
+	if !w.hasOther || seed < w.other {
 		w.other, w.hasOther = seed, true
 	}
+	s.findsShare = !w.hasBase
+	w.hasBase = true
+	return !s.findsShare
 }
 
 // requireSweep fails a test with During that would otherwise pass without any run that has the fault.
@@ -168,7 +187,7 @@ func concludeSweep(t *testing.T, base *sweep, isWhole bool) {
 	table := &base.plan.Table
 	isBaseValid := base.report != nil && base.report.Verdict == checker.Valid
 	switch {
-	case t.Failed(), !isWhole && isBaseValid && table.Counts().Strayed == 0:
+	case t.Failed(), !isWhole && isBaseValid && table.Counts().Strayed+table.Counts().Unjudged == 0:
 		t.Log(printable.Log(table.Text() + table.Shortfall()))
 	case !table.Counts().IsComplete:
 		t.Error(printable.Log(table.Text() + table.Shortfall()))

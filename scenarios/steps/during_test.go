@@ -69,6 +69,37 @@ func TestDuringFindsUnsafeQuorums(t *testing.T) {
 	}
 }
 
+// The first seed of the second shard skips the test, and its next one shows that there is a sweep.
+func TestShardFindsItsShareOfASweepByAnySeed(t *testing.T) {
+	child := newChild(t, func() {
+		s := scenarios.Must("raft/kv/calm").WithServers(3).WithSetting("commit-quorum", "1")
+		steps.Run(t, s, func(t *testing.T, c *steps.Cluster) {
+			if strings.HasSuffix(t.Name(), "/seed=2") {
+				t.Skip()
+			}
+			writeDuringASplit(t, c)
+		}, scenarios.WithShrinking(0))
+	})
+	output, _ := child.command("SCHISM_SHARD=2/2").CombinedOutput()
+	expect(t, string(output), `FAIL: .*/seed=4/seed=1/run=\d+ `, `VIOLATION raft-`)
+	if regexp.MustCompile(`SCHISM_SEED=4|only the test guards`).Match(output) {
+		t.Errorf("the run without the fault is reported:\n%s", output)
+	}
+}
+
+func TestParallelSeedsThatAreNotSweptEndAtDuring(t *testing.T) {
+	child := newChild(t, func() {
+		steps.Run(t, scenarios.Must("raft/kv/calm").WithServers(3), func(t *testing.T, c *steps.Cluster) {
+			if !strings.Contains(t.Name(), "run=") {
+				t.Parallel()
+			}
+			writeDuringASplit(t, c)
+		}, twoSeeds)
+	})
+	output, _ := child.command("-test.v").CombinedOutput()
+	expect(t, string(output), `SKIP: .*/seed=2 `, "all valid")
+}
+
 func TestDuringRefusesWhatItCannotSweep(t *testing.T) {
 	calm := scenarios.Must("raft/kv/calm").WithServers(3)
 	r := record(t, calm, func(_ testing.TB, c *steps.Cluster) { c.During("split any", func() {}) })

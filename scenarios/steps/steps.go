@@ -101,18 +101,21 @@ func (e *session) runSeed(t *testing.T, seed uint64, test func(*testing.T, *Clus
 		}
 	})
 
-	e.noteSeed(seed, base)
+	if !base.isBase {
+		base.isNeedless = func() bool { return e.noteOther(seed, base) }
+	}
+	e.noteSeed(base)
 	e.runTest(t, seed, base, test)
-	e.noteSeed(seed, base)
+	e.noteSeed(base)
 	isSwept = base.plan != nil && !t.Failed()
 	if isSwept {
 		isWhole = e.runSweep(t, base, test)
 	}
 
-	// A shard learns only from its own first seed that the test has a sweep, of which it owes a share.
-	if first := e.Undivided.First; base.hasBegun && !base.isBase && seed == e.Seeds.First && !t.Failed() {
+	if first := e.Undivided.First; base.findsShare && !t.Failed() {
 		t.Run(fmt.Sprint("seed=", first), func(t *testing.T) {
 			t.Helper()
+			t.Cleanup(func() { e.recordRun(nil, base, t.Failed()) })
 			e.runSeed(t, first, test)
 		})
 	}

@@ -91,3 +91,11 @@ func TestCIPrintsItsOwnCall(t *testing.T) {
 		t.Errorf("exit code %d, want %q in\n%s", code, want, out)
 	}
 }
+
+func TestCommandOfAMissedBugKeepsItsSeeds(t *testing.T) {
+	table := scenarios.Table{wayScenario("misses its planted bug")}
+	_, out, _ := Execute(t.Context(), table, "hunt", "all", "--seeds=255-1000/2")
+	if want := "--seeds-per-scenario 400 '--corpus=' --shard 1/2 --commit 0000000000ff"; !strings.Contains(out, want) {
+		t.Errorf("want %q in\n%s", want, out)
+	}
+}

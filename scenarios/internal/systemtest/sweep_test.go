@@ -257,6 +257,19 @@ func (m *ticking) Step(_ sim.Time, _ sim.Event, out *sim.Effects) {
 	}
 }
 
+func TestShardAnswersForItsRunsWithAKnownFinding(t *testing.T) {
+	t.Parallel()
+	s := scenarios.Must("raft/kv/calm").WithServers(3).WithSetting("commit-quorum", "1").WithFaults(sweptWrite)
+	o := scenarios.HuntOptions{Seeds: scenarios.Seeds{First: 1, Last: 1}, KeepGoing: true}
+	o.Shard = harness.Shard{Index: 1, Of: 2}
+	for _, f := range scenarios.HuntAll(t.Context(), scenarios.Table{s}, o).Findings {
+		s.Known = append(s.Known, scenarios.KnownFinding{ID: f.ID, Reason: "unsafe"})
+	}
+	if r := scenarios.HuntAll(t.Context(), scenarios.Table{s}, o); r.Known == 0 || r.Verdict() != checker.Unknown {
+		t.Errorf("%v, with %d known findings", r.Verdict(), r.Known)
+	}
+}
+
 func TestShardsOfATestDivideItsSweep(t *testing.T) {
 	s := scenarios.Must("raft/kv/calm").WithServers(3).WithFaults(sweptWrite)
 	runsOf := func(shard string) map[string]bool {

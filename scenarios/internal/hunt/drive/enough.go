@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"schism/scenarios/harness"
 	"schism/scenarios/internal/hunt"
 	"schism/scenarios/internal/plans/usual"
 	"schism/sim/printable"
@@ -44,7 +45,8 @@ func (d *driver) adviseOnTime(ctx context.Context) {
 	var paces []pace
 	for _, t := range d.Report.Tallies {
 		s := t.Scenario
-		if t.Runs == 0 || s.Mutant() { // the runs of a planted bug end at its first finding
+		// The runs of a planted bug end at its first finding, and ci sweeps only one seed.
+		if t.Runs == 0 || s.Mutant() || harness.IsSwept(s) {
 			continue
 		}
 		perRun := d.netTimes[s.Name] / time.Duration(t.Runs)

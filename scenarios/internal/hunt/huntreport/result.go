@@ -208,8 +208,7 @@ func (r *HuntReport) addProblems(c *result.Check, t *Tally, o *ResultOptions) {
 		headline := fmt.Sprintf("%d or more runs did not find the known bug of the scenario: %s", MutantRuns,
 			strings.Join(s.Finds, " or "))
 		// A hunt of one name would not expect the bug, and so would pass.
-		again := o.Command("ci", key, "--seeds-per-scenario", fmt.Sprint(MutantRuns), "--corpus=")
-		f := add(result.Failed, "mutant missed", headline, again)
+		f := add(result.Failed, "mutant missed", headline, o.Command("ci", append([]string{key}, ciFlags(t.Seeds)...)...))
 		f.Label = "MISSED"
 	}
 	if t.Vacuous() {
@@ -225,6 +224,17 @@ func (r *HuntReport) addProblems(c *result.Check, t *Tally, o *ResultOptions) {
 			add(result.Unknown, "mark not reached", headline, o.Command("hunt", key, "--seeds", c.Seeds))
 		}
 	}
+}
+
+// ciFlags returns the flags with which ci gives a planted bug the first seeds of a range, as far as a commit can name
+// them.
+func ciFlags(seeds harness.Seeds) []string {
+	step := max(1, seeds.Step)
+	flags := []string{"--seeds-per-scenario", fmt.Sprint(MutantRuns * step), "--corpus="}
+	if step > 1 {
+		flags = append(flags, "--shard", fmt.Sprint("1/", step))
+	}
+	return append(flags, "--commit", fmt.Sprintf("%012x", seeds.First))
 }
 
 // owesMark reports whether the runs of t must have reached a mark of their scenario. A correct system may miss one in a

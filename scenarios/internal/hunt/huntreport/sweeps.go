@@ -61,8 +61,8 @@ func (r *HuntReport) addSweeps(res *result.Result, c *result.Check, index int, o
 		res.Sweeps = append(res.Sweeps, sweep)
 		hasViolation = hasViolation || n.Violations > 0
 
-		// A shard has only some of the runs, and the sum of the shards has the verdict.
-		isShare := r.IsShard && r.End != ending.Interrupt && n.Strayed == 0
+		// A shard has only some of the runs. It answers for these, since the shards of a Go test are never merged.
+		isShare := r.IsShard && r.End != ending.Interrupt && n.Strayed+n.Unjudged == 0
 		if !n.IsComplete && n.Violations == 0 && !isShare && !isIncomplete {
 			isIncomplete = true
 			command := o.Command("run", c.Scenario, "--seed", fmt.Sprint(table.Seed))

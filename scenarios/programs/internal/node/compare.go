@@ -68,9 +68,11 @@ type comparer struct {
 	// first maps each request to its first answer in the round, and answers counts all of them.
 	first   map[Command]localState
 	answers int
-	// askedAt is the start of the current attempt. suspects lists the reads of the round that a peer may have answered.
-	askedAt  sim.Time
-	suspects []suspect
+	// askedAt is the start of the current attempt. suspects lists the reads that a peer may have answered, and
+	// cutsServers is set once they are planned again.
+	askedAt     sim.Time
+	suspects    []suspect
+	cutsServers bool
 }
 
 // comparisonTimer has the methods with which the default client sets the times of a comparison.
@@ -116,6 +118,9 @@ func (c *comparer) step(now sim.Time, ev *sim.Event, out *sim.Effects) {
 		c.current.number = firstLocalRead + sim.Token(c.tries)
 		c.tries++
 		c.askedAt = v.Now()
+		if c.cutsServers {
+			c.clients.node().run.survey.isCut = true
+		}
 		out.SetTimer(timerOperator, patience, patience)
 		c.conclude(v, c.sender(true).step(now, ev, out, &c.current), out)
 	case v.Now() < c.clients.node().run.Healed || !othersDone(v, c.clients.node().id):
@@ -142,7 +147,6 @@ func (c *comparer) beginRound(v sim.View, out *sim.Effects) {
 	}
 	c.first = map[Command]localState{}
 	c.answers = 0
-	c.suspects = nil
 	requests := c.Requests(v.History())
 	if s := c.clients.node().run.survey; s != nil && s.LocalReads != nil {
 		requests = s.LocalReads
@@ -184,13 +188,11 @@ func (c *comparer) conclude(v sim.View, r *result, out *sim.Effects) {
 		ok = run.Replies.IsAbsence(r.reply)
 	}
 
-	if run.survey != nil && run.survey.isCut {
+	if c.cutsServers {
 		c.concludeCut(state, ok, v.Now().Sub(c.askedAt), out)
 		return
 	}
-	if run.survey.hasHeardPeer(v, asked, c.askedAt) {
-		c.suspects = append(c.suspects, suspect{read, state, v.Now().Sub(c.askedAt)})
-	}
+	c.noteSuspect(v, read)
 
 	first, isKnown := c.first[request]
 	switch {
@@ -202,7 +204,10 @@ func (c *comparer) conclude(v sim.View, r *result, out *sim.Effects) {
 	case isKnown && first.state != state:
 		c.failRound(v, out, checker.ConvergenceCheck, fmt.Sprintf("%s still answers %s with %q, and %s with %q",
 			first.server, request, shorten(first.state, maxLine), asked, shorten(state, maxLine)))
-	case len(c.reads) > 0 || c.beginCut():
+	case len(c.reads) == 0 && c.planCut():
+		c.first[request] = localState{asked, state}
+		out.SetTimer(timerOperator, cacheLife, cacheLife)
+	case len(c.reads) > 0:
 		c.first[request] = localState{asked, state}
 		c.answers++
 		out.SetTimer(timerOperator, 0, 0)

@@ -16,40 +16,46 @@ import (
 // another run repeats the suspect reads at the instant at which it cuts the servers apart. They take milliseconds,
 // which is too short for a server to notice that it has lost its quorum.
 
-// suspect is a local read, with the state that it has shown, and the time that it has taken.
+// suspect is a local read, with the time that it has taken.
 type suspect struct {
 	attempt
-	state string
-	took  time.Duration
+	took time.Duration
 }
 
-// hasHeardPeer reports whether a server has received data from another one since a time. s may be nil.
-func (s *Survey) hasHeardPeer(v sim.View, server sim.NodeID, since sim.Time) bool {
-	return s != nil && slices.ContainsFunc(v.Servers(), func(peer sim.NodeID) bool {
-		return s.lastHeard[[2]sim.NodeID{server, peer}] >= since
-	})
+// cacheLife is the pause before the cut. In it, a server forgets the answers of its peers, unless it caches them for
+// longer.
+const cacheLife = 10 * time.Second
+
+// noteSuspect adds the read that has just ended to the suspects, if its server has heard from a peer meanwhile.
+func (c *comparer) noteSuspect(v sim.View, read attempt) {
+	s := c.clients.node().run.survey
+	isHeard := func(peer sim.NodeID) bool { return s.lastHeard[[2]sim.NodeID{read.server, peer}] >= c.askedAt }
+	isListed := func(other suspect) bool { return other.server == read.server && other.op == read.op }
+	if s != nil && slices.ContainsFunc(v.Servers(), isHeard) && !slices.ContainsFunc(c.suspects, isListed) {
+		c.suspects = append(c.suspects, suspect{read, v.Now().Sub(c.askedAt)})
+	}
 }
 
-// drops reports whether an event is lost in the cut. s may be nil.
-func (s *Survey) drops(to sim.NodeID, ev *sim.Event) bool {
-	return s != nil && s.isCut && classify.IsServer(to) && classify.IsServer(ev.From) && ev.From != to
-}
-
-// beginCut records whether a round in which all servers have agreed has suspects. If the survey asks for it, beginCut
-// cuts the servers apart, plans those reads, and returns true.
-func (c *comparer) beginCut() bool {
+// planCut records whether there are suspects, once all servers have agreed. If the survey asks for it, planCut plans
+// those reads again, and returns true.
+func (c *comparer) planCut() bool {
 	s := c.clients.node().run.survey
 	if s == nil || len(c.suspects) == 0 {
 		return false
 	}
 	s.HasSuspectReads = true
-	s.isCut = s.CutsServers
-	if s.isCut {
+	c.cutsServers = s.CutsServers
+	if c.cutsServers {
 		for _, read := range c.suspects {
 			c.reads = append(c.reads, read.attempt)
 		}
 	}
-	return s.isCut
+	return c.cutsServers
+}
+
+// drops reports whether an event is lost in the cut. s may be nil.
+func (s *Survey) drops(to sim.NodeID, ev *sim.Event) bool {
+	return s != nil && s.isCut && classify.IsServer(to) && classify.IsServer(ev.From) && ev.From != to
 }
 
 // concludeCut handles the answer to the first of the suspects. Another state may be the work of a timer, so only the
@@ -60,7 +66,7 @@ func (c *comparer) concludeCut(state string, ok bool, took time.Duration, out *s
 	s := c.clients.node().run.survey
 	read := c.suspects[0]
 	c.suspects = c.suspects[1:]
-	isLost := !ok || state == "" && read.state != ""
+	isLost := !ok || state == "" && c.first[read.op.(Command)].state != ""
 	if isLost {
 		s.Forwarded = Attempt{Server: read.server, Op: read.op}
 	}
