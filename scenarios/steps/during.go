@@ -95,6 +95,8 @@ func (e *session) sweeps(seed uint64) bool { return e.AreNamed || seed == e.Undi
 type sweptSeeds struct {
 	// hasBase is set once a seed that is to be swept has begun, and hasSweep once the sweep of one has.
 	hasBase, hasSweep bool
+	// hasFoundShare is set once a run of another seed has gone on past During; see noteOther.
+	hasFoundShare bool
 	// other is the lowest of the other seeds, if hasOther is set.
 	other    uint64
 	hasOther bool
@@ -119,8 +121,8 @@ func (e *session) noteOther(seed uint64, s *sweep) (isNeedless bool) {
 	if !w.hasOther || seed < w.other {
 		w.other, w.hasOther = seed, true
 	}
-	s.findsShare = !w.hasBase
-	w.hasBase = true
+	s.findsShare = !w.hasBase && !w.hasFoundShare
+	w.hasFoundShare = true
 	return !s.findsShare
 }
 
