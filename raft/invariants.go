@@ -192,8 +192,12 @@ func (g *Ghost) checkDurability(s *shadow) {
 	}
 	by := &g.configs[g.commits[len(g.commits)-1].config]
 	have := g.holders(top)
-	if after := &g.configs[g.committedConfig(top)]; s.replaced > 0 && isQuorum(&after.Membership, have) {
-		return // the entry removed the server whose name s has: the others do not need it
+	// A removed server may be replaced as soon as the rest can elect nobody without the entry. If n2 and n3 have
+	// committed the removal of n2, then n1 needs the vote of n3, although n3 alone is no quorum.
+	after := &g.configs[g.committedConfig(top)].Membership
+	isSpared := !(after.Voters.Incoming | after.Voters.Outgoing).Has(s.slot) && !canElect(after, ^have)
+	if s.replaced > 0 && (isSpared || isQuorum(after, have)) {
+		return
 	}
 	if !isQuorum(&by.Membership, have) {
 		g.fail(Durability, "%s lost entry %d, which of %v only %s still have", s.id, top, by.Membership, slots(have))
