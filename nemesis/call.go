@@ -7,19 +7,20 @@ import (
 	"unicode/utf8"
 
 	"schism/sim"
+	"schism/sim/lazyregexp"
 )
 
 // wordCall begins a [call].
 const wordCall = "call"
 
-// callLines are the lines with which a schedule replaces the workload. They break nothing.
+// callLines are the lines with which a schedule directs the clients. They break nothing.
 var callLines = family{"Operations", []form{
 	{wordCall, (*parser).call, []example{
 		{"call put x 1", "lets an idle client call an operation", ""},
 		{"call get x at n3 by c2", "lets c2 send the operation to n3, and to no other server", ""},
 	}},
 	{"end", func(*parser) Fault { return call{} }, []example{
-		{"end", "does nothing, but turns off the workload as `call` does, and makes the script last until then", ""},
+		{"end", "does nothing, but turns off the workload as a `put` does, and makes the script last until then", ""},
 	}},
 }}
 
@@ -70,7 +71,7 @@ func (p *parser) call() Fault {
 func replacesServer(operation []word) bool {
 	isServer := func(w word) bool {
 		n, ok := sim.ParseNodeID(w.text)
-		return ok && !n.IsClient()
+		return ok && !n.IsClient() || roleInCall.MatchString("node "+w.text)
 	}
 	last := operation[max(0, len(operation)-4):]
 	return len(last) == 4 && !strings.EqualFold(last[0].text, "at") && isServer(last[1]) && last[2].text == "by" &&
@@ -106,16 +107,53 @@ func quotedOperand(before []word, rest string) string {
 	return quoted
 }
 
-// Call returns the parts of c, for the package that carries it out. isPinned is set if c names its server.
+// operatorsCall matches the operations of the built-in stores that concern only the members or the leadership.
+// roleInCall matches a role among their arguments, with the word or the comma before it.
+var (
+	operatorsCall = lazyregexp.New(`(?i)^(member-(add|remove|promote|demote|replace|list)|move-leader|reconfig)( |$)`)
+	roleInCall    = lazyregexp.New(`(?i)(\b(?:node|by|joining|leaving) |,)(leader|follower)\b`)
+)
+
+// IsOperators reports whether c changes or lists the members, or transfers the leadership.
+func (c call) IsOperators() bool { return operatorsCall.MatchString(c.operation) }
+
+// withServers returns the operation with a server in the place of each role, as in "member-remove node n3".
+func (c call) withServers(serverFor func(role Target) sim.NodeID) string {
+	operation := c.operation
+	for c.IsOperators() {
+		m := roleInCall.FindStringSubmatch(operation)
+		if m == nil {
+			break
+		}
+		role := Target{Role: RoleFollower}
+		if strings.EqualFold(m[2], RoleLeader.String()) {
+			role.Role = RoleLeader
+		}
+		operation = strings.Replace(operation, m[0], m[1]+serverFor(role).String(), 1)
+	}
+	return operation
+}
+
+// Call returns the parts of c, for the package that carries it out. isPinned is set if c names its server. Before the
+// run, no role is known, so n1 stands for each.
 func (c call) Call() (operation string, by sim.NodeID, isPinned bool) {
-	return c.operation, c.by, c.at.single()
+	return c.withServers(func(Target) sim.NodeID { return sim.Server(1) }), c.by, c.at.single()
 }
 
 // Apply implements [Fault]. A call reaches its client as an operator's request does; see sim.Config.Operate.
 func (c call) Apply(f sim.Faults) {
 	var server sim.NodeID
 	each(f, c.at, func(n sim.NodeID) { server = n })
-	f.Provoke(server, c.String())
+	resolved := c
+	resolved.operation = c.withServers(func(role Target) sim.NodeID {
+		if servers := role.resolve(f); len(servers) > 0 {
+			return servers[0]
+		}
+		server = 0 // the call then fails like one at a server that does not exist
+		resolved.at = role
+		return sim.Server(1)
+	})
+	f.Provoke(server, resolved.String())
 }
 
 // String returns "call put x 1 at n3 by c2", or "end".

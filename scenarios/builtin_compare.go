@@ -129,7 +129,7 @@ func (b *sideBySide) row(head, left, right string) {
 
 // summary writes the service that a run has given, as its own story has it. That table is too wide for a column.
 //
-// With a few scripted operations, the longest wait for a success would show when the clients try and give up, and
+// With a few scripted operations, the outage would show when the clients try and give up, and
 // not when the servers are ready again. So it is left out, and so is the whole table of an introductory example.
 func (b *sideBySide) summary(protocol string, r *harness.Report) {
 	const labelWidth = 19

@@ -1,7 +1,7 @@
 package kvserver
 
 import (
-	"slices"
+	"time"
 
 	"schism/raft/kvapi"
 	"schism/sim"
@@ -21,11 +21,7 @@ type order interface {
 // handleOrder begins the operation of o.
 func (c *Client) handleOrder(o order, out *sim.Effects) {
 	op, server, isPinned := o.Call()
-	cfg := *c.cfg // the history points into the old list
-	cfg.Ops = slices.Concat([]Operation{{In: op}}, cfg.Ops[c.next:])
-	c.cfg = &cfg
-	c.next = 0
-
+	c.ordered = &op
 	c.isPinned = isPinned
 	if server != 0 {
 		c.Prefer(server)
@@ -36,14 +32,17 @@ func (c *Client) handleOrder(o order, out *sim.Effects) {
 		c.await(out)
 		return
 	}
-	if cfg.RoundRobin && server != 0 && !isPinned {
-		c.server = (c.server + len(cfg.Servers) - 1) % len(cfg.Servers) // call turns to the next one
+	if c.cfg.RoundRobin && server != 0 && !isPinned {
+		c.server = (c.server + len(c.cfg.Servers) - 1) % len(c.cfg.Servers) // call turns to the next one
 	}
 	c.call(out)
 }
 
 // Prefer makes the client send its next request to one of its servers.
 func (c *Client) Prefer(server sim.NodeID) { c.server = c.place(server) }
+
+// GiveUpIn replaces the time that is left for the client's open operation.
+func (c *Client) GiveUpIn(d time.Duration, out *sim.Effects) { out.SetTimer(timerTimeout, d, d) }
 
 // waitsForLeader reports whether the client stays with a server that has refused a call for want of a leader. That
 // stands for etcd, whose server holds the request. The next server might be down, and swallow the only attempt.

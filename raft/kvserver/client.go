@@ -109,6 +109,8 @@ type Client struct {
 	// next is the index of the open operation, or of the next one.
 	next  int
 	phase phase
+	// ordered is the open operation if that is no part of the list, and else nil; see call.go.
+	ordered *kvapi.Op
 	// player plays the recipe, if there is one instead of a list.
 	player recipe.Player[kvapi.Op, kvapi.Output]
 	// session is the client's own, 0 while it has none.
@@ -242,7 +244,7 @@ func (c *Client) timeout(now sim.Time, t sim.TimerID, out *sim.Effects) {
 // isProbing reports whether the open or next operation is one that ClientConfig.NotBefore holds back.
 func (c *Client) isProbing() bool {
 	left := len(c.cfg.Ops) - c.next
-	return !c.player.Plays() && 0 < left && left <= len(c.cfg.NotBefore)
+	return !c.player.Plays() && c.ordered == nil && 0 < left && left <= len(c.cfg.NotBefore)
 }
 
 // early returns for how long the next operation is held back.
@@ -260,6 +262,9 @@ func (c *Client) busy() bool { return c.phase == asking || c.phase == opening }
 func (c *Client) op() *kvapi.Op {
 	if c.player.Plays() {
 		return c.player.Op()
+	}
+	if c.ordered != nil {
+		return c.ordered
 	}
 	return &c.cfg.Ops[c.next].In
 }
@@ -392,7 +397,10 @@ func (c *Client) end(output any, o sim.Outcome, out *sim.Effects) {
 	out.Return(output, o)
 	out.StopTimer(timerPatience)
 	out.StopTimer(timerTimeout)
-	c.next++
+	if c.ordered == nil {
+		c.next++
+	}
+	c.ordered = nil
 	c.isPinned = false
 	c.skipsSession = false
 	c.think(output, out)

@@ -16,15 +16,21 @@ import (
 // setUpCalls gives the run its board, if it needs one. The setting follows from the schedule, so no case stores it.
 func (h *host) setUpCalls() {
 	h.board = nil
-	if !h.hasCalls {
-		return
+	if h.hasCalls {
+		h.openBoard()
+		h.Run.record(Setting{Name: recorded.Calls, Value: "true", usual: "true", single: true})
 	}
+}
+
+// openBoard gives the run a new board, and returns that.
+func (h *host) openBoard() *calls.Board {
 	h.board = &calls.Board{
 		IsHealed: func() bool { return h.stage.view.Now() > h.healed },
 		View:     func() sim.View { return h.stage.view },
 		Notice:   h.Run.Notice,
 	}
-	h.Run.record(Setting{Name: recorded.Calls, Value: "true", usual: "true", single: true})
+	h.Run.board = h.board
+	return h.board
 }
 
 // stageCalls gives the default client the facts that it needs for calls.

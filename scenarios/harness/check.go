@@ -6,7 +6,6 @@ import (
 
 	"schism/checker"
 	"schism/scenarios/internal/clients/checklist"
-	"schism/scenarios/internal/observe/writegap"
 	"schism/sim"
 )
 
@@ -121,10 +120,6 @@ func (h *host) startChecks(o *Options) {
 	h.watchRecovery()
 	h.watchIsolations()
 	h.watchDifferences()
-	if h.tale.followsPhases {
-		h.strandings = writegap.Strandings{Serving: h.tale.serving}
-		h.watch = append(h.watch, &h.strandings)
-	}
 }
 
 // checkOf returns the check of the type C in the run of h, or nil if it is off.

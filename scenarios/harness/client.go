@@ -144,6 +144,9 @@ func (c *readyClient) Done() bool {
 // ChoosesServers reports whether the script is over, after which each operation stays with the server it names.
 func (c *readyClient) ChoosesServers() bool { return c.scriptDone() }
 
+// Prefer makes the client send its next request to a server.
+func (c *readyClient) Prefer(server sim.NodeID) { c.server = server.Number() - 1 }
+
 func (c *readyClient) readsFinally() bool { return c.final != nil && !c.final.done }
 func (c *readyClient) takesTurns() bool   { return c.turns != nil && c.turns.phase != nil }
 

@@ -48,6 +48,11 @@ type Deployment struct {
 	FromFlags bool
 	// IsBuiltIn is set for schism's own Raft and ZAB, also in a copy of their scenario. Reports give no advice on them.
 	IsBuiltIn bool
+	// RefusesSteady is set for a built-in system whose clients follow recipes, or whose limits suit only its own
+	// workload. For example, no follower that gets snapshots in pieces of 24 bytes catches up with steady writes.
+	RefusesSteady bool
+	// isForExperiments is set by ForExperiments.
+	isForExperiments bool
 	// IsReplicated is set by package replicated, whose checks of the logs find each lost write, even without a read.
 	IsReplicated bool
 	// DamagedFiles lists the files that scenarios.DamagedFiles was given. A hunt that finds none has no verdict.

@@ -87,11 +87,14 @@ func (s *Scenario) checkSetting(name, value string) (string, error) {
 	case refusal != nil:
 		return "", refusal
 	case len(names) == 0:
-		return "", errors.New("the system has no settings; scenarios.Pick defines one")
+		return "", NoSetting{errors.New("the system has no settings; scenarios.Pick defines one")}
 	}
-	return "", fmt.Errorf("there is no setting %s; the settings are %s", printable.Excerpt(name),
-		printable.List(slices.Sorted(maps.Keys(names))))
+	return "", NoSetting{fmt.Errorf("there is no setting %s; the settings are %s", printable.Excerpt(name),
+		printable.List(slices.Sorted(maps.Keys(names))))}
 }
+
+// NoSetting is the error for a name that a system does not have. It is exported for schism's own packages only.
+type NoSetting struct{ error }
 
 // checkSmallestSize returns an error if a built-in system refuses the settings of s in its runs with the fewest
 // servers, as it does a member list that names another server.

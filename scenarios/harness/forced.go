@@ -9,7 +9,6 @@ import (
 	"schism/scenarios/internal/cases/remark"
 	"schism/scenarios/internal/faults/classify"
 	"schism/scenarios/internal/observe/forced"
-	"schism/scenarios/internal/observe/writegap"
 	"schism/sim"
 	"schism/sim/printable"
 )
@@ -81,7 +80,7 @@ func (h *host) watchForced() []sim.Observer {
 // untilForced returns an observer that ends its check once a forced list has made it void.
 func untilForced(monitor *forced.Monitor, o sim.Observer) sim.Observer {
 	switch o.(type) {
-	case *narrator, *differences, *writegap.Strandings:
+	case *narrator, *differences:
 		return o
 	case *checker.Liveness:
 		return monitor.WhileOwed(o)

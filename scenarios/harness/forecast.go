@@ -31,7 +31,7 @@ type runConditions struct {
 	schedule nemesis.Schedule
 	// startAt is the time at which the nodes start; it is 0 unless a stall must be prepared before that.
 	startAt sim.Time
-	// hasCalls is set if the schedule lists the operations.
+	// hasCalls is set if the schedule lists the operations. It is cleared if they run beside the workload.
 	hasCalls bool
 	// forces is set if a server is to restart with another member list.
 	forces bool

@@ -439,7 +439,7 @@ func (c *narrator) watchMarks(v sim.View, s *sim.StepInfo) {
 		if c.wordMark != nil {
 			exact = c.wordMark(v, s.Node, f)
 		}
-		if f.Kind != sim.EffectMark || scripted.NeedsScript(f.Name) && c.ops.isCalled == nil {
+		if f.Kind != sim.EffectMark || scripted.NeedsScript(f.Name) && !c.ops.isOnlyCalled {
 			continue
 		}
 		if words, ok := c.marks[f.Name]; ok {

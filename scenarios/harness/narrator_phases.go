@@ -52,16 +52,6 @@ func (c *narrator) quorumOf(v sim.View, leader sim.NodeID) (backers checker.Serv
 	return backers, ok
 }
 
-// serving returns the servers that back a leader which can commit.
-func (c *narrator) serving(v sim.View) (all checker.ServerSet) {
-	for _, leader := range v.Leaders() {
-		if backers, ok := c.quorumOf(v, leader); ok {
-			all |= backers
-		}
-	}
-	return all
-}
-
 func (c *narrator) allegianceOf(v sim.View, n sim.NodeID) (a sides.Allegiance) {
 	r := c.ops.replica(v.Machine(n))
 	if r != nil {

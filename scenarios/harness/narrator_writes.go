@@ -64,6 +64,8 @@ type opTale struct {
 	every bool
 	// isCalled, if not nil, reports whether the operation that begins in the current step is a line of the schedule.
 	isCalled func() bool
+	// isOnlyCalled is set if such lines replace the workload.
+	isOnlyCalled bool
 	// showsAll is set if all operations are shown as such lines are. Unlike every, it adds no replies of servers.
 	showsAll bool
 	// showsUnanswered is set if every operation without an answer is shown.

@@ -117,9 +117,9 @@ type Report struct {
 	// Updates is the number of operations in History that the service counts as writes, and UpdatesSucceeded the number
 	// of those with the outcome OK.
 	Updates, UpdatesSucceeded int
-	// WriteGap is the outage: the longest time from the call of a write to the next successful write of any client;
-	// see docs/reference/experiments.md. It has the durations Length, From and To, and prints as text. It is zero if no
-	// client has waited for a write. If the outage has not ended, Length is the greatest duration.
+	// WriteGap is the outage: the longest time between two successful writes of any clients; see
+	// docs/reference/experiments.md. It has the durations Length, From and To, and prints as text. It is zero if the
+	// run has no such time. If the outage has not ended, Length is the greatest duration.
 	WriteGap writegap.Gap
 	// SplitBrain is the story's text on the checks for split-brain. It is "" if they were not made, if another
 	// violation has cut them short, or without Options.Story. It is exported for schism's own packages only.
@@ -134,6 +134,10 @@ type Report struct {
 	showsPhases bool
 	// isWrite reports whether the input of an operation is a write.
 	isWrite func(input any) bool
+	// noLeader is WriteGap.NoLeader, even of a run without an outage. It is nil if no leaders were followed.
+	noLeader *time.Duration
+	// offersSteady is set if steady writes would measure the outage more closely.
+	offersSteady bool
 	// timing is the result of TimingOf.
 	timing writegap.Timing
 	// latencies holds those of the writes that timing describes, and tried also counts the unsuccessful ones.

@@ -10,6 +10,7 @@ import (
 	"schism/scenarios/internal/clients/calls"
 	"schism/scenarios/internal/faults/classify"
 	"schism/scenarios/internal/faults/ranges"
+	"schism/scenarios/internal/observe/writegap"
 	"schism/sim"
 )
 
@@ -34,7 +35,25 @@ func WithLine(s *Scenario, line string) *Scenario {
 	}
 	c := s.WithFaults(s.changes.Script.WithLine(line))
 	c.changes.Line = line
+	if s.turnsOffSteady() {
+		return c.withSettings(c.changes.Settings.With(writegap.Setting, "0s"))
+	}
 	return c
+}
+
+// turnsOffSteady reports whether the runs of the sweep s need a setting to do without steady writes. These would begin
+// with the fault, so that no run would repeat the base run.
+func (s *Scenario) turnsOffSteady() bool {
+	return s.isSteadyByDefault() && !s.changes.Settings.Has(writegap.Setting)
+}
+
+// FlagsOfLine returns the flags that repeat the run of a line of the sweep s, besides the other flags of s. It is
+// exported for schism's own packages only.
+func FlagsOfLine(s *Scenario, line string) (flags []string) {
+	if s.turnsOffSteady() {
+		flags = []string{"--set", writegap.Setting + "=0s"}
+	}
+	return append(flags, "--faults", s.changes.Script.WithLine(line))
 }
 
 // WithoutRange returns the swept scenario s without its script. It is exported for schism's own packages only.
@@ -51,6 +70,11 @@ func WithoutRange(s *Scenario) *Scenario {
 func PlanSweep(s *Scenario, seed uint64) (*ranges.Plan, error) {
 	if len(s.chosenSizes()) > 1 {
 		return nil, errors.New("a sweep needs one number of servers")
+	}
+	pause, isGiven := valueOf(s.chosenSettings(), writegap.Setting)
+	if isGiven && pause != "0s" &&
+		s.System.Protocol.Deployment.Settings[writegap.Setting] == nil {
+		return nil, errors.New("a sweep has no steady writes; leave out the setting " + writegap.Setting)
 	}
 	line, _ := s.changes.Script.Range()
 	nodes := NewRunner(s)
@@ -74,7 +98,7 @@ func PlanSweep(s *Scenario, seed uint64) (*ranges.Plan, error) {
 	return ranges.NewPlan(base)
 }
 
-// describeBase sets the leader and the write of a base run.
+// describeBase sets the leader, the write and the answers of a base run.
 func describeBase(b *ranges.Base, marks []sim.Reached, board *calls.Board) {
 	if last := lastElection(marks, b.Moments.Until); last.At <= b.Moments.From {
 		b.Leader = last.Node
@@ -83,6 +107,7 @@ func describeBase(b *ranges.Base, marks []sim.Reached, board *calls.Board) {
 		if write := board.FirstWrite(b.Moments.From, b.Moments.Until); write != nil {
 			b.Write = write.Text
 		}
+		b.Answers = board.AnswersIn(b.Moments.From, b.Moments.Until)
 	}
 }
 
@@ -125,8 +150,8 @@ func ResultOfSweep(r *Report, plan *ranges.Plan, index int, moments *sim.Moments
 	isAcknowledged := func(op sim.Op) bool {
 		return op.Outcome == sim.OK && run.At < op.Return && op.Return < end && r.isWrite(op.Input)
 	}
-	return ranges.Result{Outcome: r.fateOfWrite(plan), Leader: election.Node, HasElected: election.At > run.At,
-		HasAcknowledged: slices.ContainsFunc(r.History, isAcknowledged)}
+	return ranges.Result{Outcome: r.fateOfWrite(plan), Leader: election.Node, NoLeader: r.noLeader,
+		HasElected: election.At > run.At, HasAcknowledged: slices.ContainsFunc(r.History, isAcknowledged)}
 }
 
 // endOfFault returns the time at which the swept fault has run out, or else that of the next repair.

@@ -2,6 +2,7 @@ package zkserver
 
 import (
 	"slices"
+	"time"
 
 	"schism/sim"
 	"schism/zab/zkapi"
@@ -17,11 +18,8 @@ type order interface {
 // handleOrder begins the operation of o.
 func (c *Client) handleOrder(o order, out *sim.Effects) {
 	op, server, isPinned := o.Call()
-	cfg := *c.cfg // the history points into the old list
-	cfg.Ops = slices.Concat([]Operation{{In: op}}, cfg.Ops[c.next:])
-	cfg.Pipelines = false // a call waits for its answer
-	c.cfg = &cfg
-	c.next = 0
+	c.ordered = &op
+	c.cfg.Pipelines = false // a call waits for its answer
 	c.phase = thinking
 
 	c.isPinned = isPinned
@@ -30,6 +28,9 @@ func (c *Client) handleOrder(o order, out *sim.Effects) {
 	}
 	c.call(out)
 }
+
+// GiveUpIn replaces the time that is left for the client's open operation.
+func (c *Client) GiveUpIn(d time.Duration, out *sim.Effects) { out.SetTimer(timerCall, d, d) }
 
 // Prefer moves the session of a started client to one of its servers. If that fails, the client tries the others.
 func (c *Client) Prefer(server sim.NodeID, out *sim.Effects) {

@@ -96,6 +96,8 @@ type Client struct {
 	// next is the index of the open operation, or of the next one.
 	next  int
 	phase phase
+	// ordered is the open operation if that is no part of the list, and else nil; see call.go.
+	ordered *zkapi.Op
 	// player plays the recipe, if there is one instead of a list.
 	player recipe.Player[zkapi.Op, zkapi.Output]
 	// sent is the request of the open operation, 0 while it is not sent on this connection; doubtful says that it has
@@ -271,7 +273,10 @@ func (c *Client) end(output any, o sim.Outcome, out *sim.Effects) {
 	out.Return(output, o)
 	out.StopTimer(timerCall)
 	c.sent = 0
-	c.next++
+	if c.ordered == nil {
+		c.next++
+	}
+	c.ordered = nil
 	c.isPinned = false
 	c.think(output, out)
 }

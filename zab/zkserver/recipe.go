@@ -39,6 +39,9 @@ func (c *Client) open() *zkapi.Op {
 	if c.player.Plays() {
 		return c.player.Op()
 	}
+	if c.ordered != nil {
+		return c.ordered
+	}
 	return &c.cfg.Ops[c.next].In
 }
 

@@ -50,6 +50,8 @@ type experiment struct {
 	isPast bool
 	// changed lists the scenarios to which the flags have been applied.
 	changed scenarios.Table
+	// lacking lists the settings that the latest call of rowsOf has left out.
+	lacking []lackingSetting
 }
 
 // faultsValue is a value of --faults.
@@ -138,7 +140,7 @@ func (e *experiment) apply(s *scenarios.Scenario) (*scenarios.Scenario, error) {
 	return all[0], nil
 }
 
-// applyRow returns a copy of s with the values of r.
+// applyRow returns a copy of s with the values of r. It adds the settings that s does not have to e.lacking.
 func (e *experiment) applyRow(s *scenarios.Scenario, r row) (changed *scenarios.Scenario, err error) {
 	changed = s
 	if r.servers != nil {
@@ -153,9 +155,11 @@ func (e *experiment) applyRow(s *scenarios.Scenario, r row) (changed *scenarios.
 	} else if err := harness.CheckPlan(changed, "--"+faultsFlag); err != nil {
 		return nil, fmt.Errorf("--%s for %s: %w", serversFlag, s.Name, err)
 	}
-	if changed, err = withSettings(changed, r.settings); err != nil {
+	changed, lacking, err := withSettings(changed, r.settings)
+	if err != nil {
 		return nil, fmt.Errorf("--%s for %s: %w", setFlag, s.Name, err)
 	}
+	e.lacking = append(e.lacking, lacking...)
 	if e.without != nil {
 		if changed, err = harness.ParseWithout(changed, *e.without); err != nil {
 			return nil, fmt.Errorf("--%s: %w", withoutFlag, err)
@@ -297,8 +301,7 @@ func (p *program) commandOf(f tool.Finding) string {
 		args = append(args, "--"+withoutFlag, f.Without)
 	}
 	if f.Line != "" {
-		script := harness.ChangesOf(p.changedTable().Must(f.Scenario)).Script
-		args = append(args, "--"+faultsFlag, script.WithLine(f.Line))
+		args = append(args, harness.FlagsOfLine(p.changedTable().Must(f.Scenario), f.Line)...)
 	}
 	return p.again(showing(f), args...)
 }

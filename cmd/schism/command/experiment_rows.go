@@ -76,11 +76,22 @@ func distinct(texts []string) (firsts []string) {
 }
 
 // applyToAll returns the rows of the scenarios that patterns have selected. It skips those that a scenario cannot run,
-// with a warning, unless the user has named that scenario or no row is left.
+// with a warning, unless the user has named that scenario or no row is left. A setting applies to the scenarios that
+// have it.
 func (e *experiment) applyToAll(chosen scenarios.Table, patterns []string, warn io.Writer) (scenarios.Table, error) {
+	all, err := e.rowsOf(chosen, patterns, warn)
+	if err != nil {
+		return nil, err
+	}
+	return all, checkLacking(all, e.lacking, warn)
+}
+
+// rowsOf is applyToAll, but also accepts a setting that none of the scenarios has.
+func (e *experiment) rowsOf(chosen scenarios.Table, patterns []string, warn io.Writer) (scenarios.Table, error) {
 	if !e.isSet() {
 		return chosen, nil
 	}
+	e.lacking = nil
 	rows, err := e.rows()
 	if err != nil {
 		return nil, err
@@ -126,7 +137,7 @@ func (e *experiment) findRow(table scenarios.Table, key string) (*scenarios.Scen
 	if err != nil {
 		return nil, err
 	}
-	rows, err := e.applyToAll(scenarios.Table{s}, nil, io.Discard)
+	rows, err := e.rowsOf(scenarios.Table{s}, nil, io.Discard)
 	if err != nil {
 		return nil, err
 	}

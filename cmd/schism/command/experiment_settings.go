@@ -4,10 +4,13 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"io"
+	"maps"
 	"slices"
 	"strings"
 
 	"schism/scenarios"
+	"schism/scenarios/harness"
 	"schism/sim/printable"
 )
 
@@ -46,25 +49,60 @@ func (e *experiment) settingsByName() (all [][]string) {
 }
 
 // withSettings applies the values of --set to s. One setting may depend on another, so those that s refuses are tried
-// again after the others.
-func withSettings(s *scenarios.Scenario, settings []string) (*scenarios.Scenario, error) {
+// again after the others. It also returns the settings that s lacks, with their errors.
+func withSettings(s *scenarios.Scenario, settings []string) (*scenarios.Scenario, []lackingSetting, error) {
 	for len(settings) > 0 {
 		var refused []string
+		var lacking []lackingSetting
 		var refusal error
 		for _, text := range settings {
-			if changed, err := withSetting(s, text); err == nil {
+			changed, err := withSetting(s, text)
+			if err == nil {
 				s = changed
+				continue
+			}
+			refused = append(refused, text)
+			if _, isLacking := errors.AsType[harness.NoSetting](err); isLacking {
+				lacking = append(lacking, lackingSetting{s.Name, settingName(text), err})
 			} else {
-				refused = append(refused, text)
 				refusal = cmp.Or(refusal, err)
 			}
 		}
 		if len(refused) == len(settings) {
-			return nil, refusal
+			return s, lacking, refusal
 		}
 		settings = refused
 	}
-	return s, nil
+	return s, nil, nil
+}
+
+// lackingSetting is a name of --set that a scenario does not have.
+type lackingSetting struct {
+	scenario, name string
+	err            error
+}
+
+// checkLacking returns an error if none of the rows has one of the settings. Otherwise it names the scenarios that run
+// without it.
+func checkLacking(rows scenarios.Table, lacking []lackingSetting, warn io.Writer) error {
+	without := map[string][]string{}
+	for _, l := range lacking {
+		hasSetting := func(s *scenarios.Scenario) bool { return harness.ChangesOf(s).Settings.Has(l.name) }
+		if !slices.ContainsFunc(rows, hasSetting) {
+			return fmt.Errorf("--%s for %s: %w", setFlag, l.scenario, l.err)
+		}
+		without[l.name] = distinct(append(without[l.name], l.scenario))
+	}
+
+	const mostNames = 3
+	for _, name := range slices.Sorted(maps.Keys(without)) {
+		who := printable.List(without[name])
+		if len(without[name]) > mostNames {
+			who = printable.Count(len(without[name]), "scenario")
+		}
+		fmt.Fprintf(warn, "the setting %s does not exist in %s, and applies only to the others\n", name, who)
+	}
+	return nil
 }
 
 // withSetting calls WithSetting with one value of the flag.

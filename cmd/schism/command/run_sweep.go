@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -38,7 +37,7 @@ func (p *program) runSweep(c *cobra.Command, s *scenarios.Scenario, seed uint64,
 	}
 	var text string
 	for _, sweep := range result.Sweeps {
-		text += sweep.Table.Text() + "\n" + strings.Join(sweep.Table.Claim(), "\n") + "\n"
+		text += sweep.Text()
 	}
 	first := r.First()
 	if first == nil || first.ID == scenarios.NotDeterministic {
@@ -53,8 +52,8 @@ func (p *program) runSweep(c *cobra.Command, s *scenarios.Scenario, seed uint64,
 	_, err := p.show(c, d, func(o scenarios.Options) (*scenarios.Report, error) {
 		one := harness.WithLine(s, first.Line)
 		report := one.Run(seed, o)
-		faults := harness.ChangesOf(one).Script.String()
-		report.Replay = p.again("run", d.withFlags(s.Name, "--seed", fmt.Sprint(seed), "--"+faultsFlag, faults)...)
+		args := append([]string{s.Name, "--seed", fmt.Sprint(seed)}, harness.FlagsOfLine(s, first.Line)...)
+		report.Replay = p.again("run", d.withFlags(args...)...)
 		return report, nil
 	})
 	return afterVerdict(exitOf(result), err)

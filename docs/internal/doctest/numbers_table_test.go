@@ -49,6 +49,7 @@ func statementsOfTutorials(r sourceReader) []statement {
 			r.constant(internalDir+"cases/experiment/script.go", "RecoverAfter")),
 		states("reference/experiments.md", "at least {} round trips for a server, and {} times that",
 			r.constant(harnessDir+"sites.go", "attemptTrips"), r.constant(harnessDir+"sites.go", "operationAttempts")),
+		states(experimentsPage, "waiting for {} ms", r.constant(internalDir+"clients/calls/steady.go", "callPatience")),
 		states("reference/programs.md", "the sync has lasted for {} ms", r.constant(nodeDir+"syncs.go", "longSync")),
 
 		states(goTests, "each test runs with {} seeds",
@@ -238,7 +239,6 @@ var otherNumbers = []statement{
 	states("contributing/testing.md", "takes at most 15 minutes"),
 	states("contributing/testing.md", "about one in 40 of the bugs"),
 	states("reference/experiments.md", "They are within 1 % of the exact ones"),
-	states("reference/experiments.md", "can be up to 0.5 s too short"),
 	states("guides/quorums.md", "In the first two cases"),
 	states("guides/quorums.md", "ZooKeeper waits for its sync limit of 10 s"),
 	states("guides/quorums.md", "one round trip, and an election timeout of at least ten"),
@@ -254,4 +254,8 @@ var otherNumbers = []statement{
 	states(rulesText, "Two workers must not"),
 	states("start/your-protocol.md", "five servers, a dozen faults and more than a hundred operations"),
 	states("start/your-workers.md", "allows two workers"),
+	// The tests of the package replicated measure these leaps.
+	states("start/your-state-machine.md", "an expiry of up to 30 years"),
+	states("start/your-state-machine.md", "the limit is 45 days, and with one of a second it is 25 hours"),
+	states("guides/upgrading.md", "leaps by up to 30 years"),
 }

@@ -81,7 +81,7 @@ func TestHangAfterDelayedWorkIsFound(t *testing.T) {
 }
 
 func TestRecoveryWithoutAWriteClaimsNoAnswers(t *testing.T) {
-	s := scenarios.Must("zab/zk/calm").WithServers(3).WithFaults("2s links all latency 60s for 1s")
+	s := tuned("zab/zk/calm", 3, idle).WithFaults("2s links all latency 60s for 1s")
 	story := s.Run(1, scenarios.Options{Story: true}).Story()
 	if strings.Contains(story, "every answer") || !strings.Contains(story, "no write has succeeded since") {
 		t.Error(story)

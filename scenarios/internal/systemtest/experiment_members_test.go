@@ -16,6 +16,9 @@ func tunedCalm(store string, servers int, settings string) *scenarios.Scenario {
 	return tuned(store+"/calm", servers, settings)
 }
 
+// idle is the setting without steady writes.
+const idle = "write-every=0s"
+
 // tuned is tunedCalm for any scenario.
 func tuned(name string, servers int, settings string) *scenarios.Scenario {
 	s := scenarios.Must(name).WithServers(servers)

@@ -17,11 +17,11 @@ func TestExperimentsWithTimeouts(t *testing.T) {
 				"!notice"}},
 		{"zab/zk", "", "2s isolate leader", []string{"timing +tick 100ms, sync limit 500ms, session timeout 2s\n"}},
 		{"zab/zk", "tick=2s", "0s links all latency 150ms; 30s reset links all",
-			[]string{`success: \d\.\d+s`, "tick 2s, sync limit 10s, session timeout 28s\n", "!notice"}},
-		{"zab/zk", "tick=2s", "5s isolate leader; 30s heal", []string{`success: (9|1\d)\.\d+s`}},
+			[]string{`outage: \d\.\d+s`, "tick 2s, sync limit 10s, session timeout 28s\n", "!notice"}},
+		{"zab/zk", "tick=2s", "5s isolate leader; 30s heal", []string{`outage: (9|1\d)\.\d+s`}},
 		{"raft/kv", "election-timeout=5s", "2s isolate leader", []string{"notice +a fault came before the first"}},
 		{"raft/kv", "election-timeout=10s heartbeat=1s", "30s crash follower",
-			[]string{`success: \d+ms, from 3\d\.`, "!notice"}},
+			[]string{`outage: \d+ms, from 3\d\.`, "!notice"}},
 	} {
 		t.Run(tt.store+" "+tt.settings, func(t *testing.T) {
 			wantValidStory(t, tunedCalm(tt.store, 3, tt.settings).WithFaults(tt.faults), tt.want...)

@@ -190,7 +190,7 @@ func TestForcedListHasOneNoticeForEachDifference(t *testing.T) {
 			"3s call put x 1; 4s crash n1; 5s restart n1 with members=n1; 14s call get x by c2", 1},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			r := scenarios.Must(test.scenario).WithServers(3).WithFaults(test.script).Run(1, scenarios.Options{})
+			r := tuned(test.scenario, 3, idle).WithFaults(test.script).Run(1, scenarios.Options{})
 			if got := strings.Count(strings.Join(r.Notices, "\n"), "difference from etcd"); got != test.want {
 				t.Errorf("got %d differences, want %d: %q", got, test.want, r.Notices)
 			}

@@ -13,8 +13,7 @@ import (
 	"schism/sim"
 )
 
-// The two sides have other runs, so their medians are compared. The clients of an experiment pause between their
-// operations, and so notice the beginning and the end of an outage late.
+// The two sides have other runs, so their medians are compared.
 func TestOutageAgreesWithAWriterThatNeverPauses(t *testing.T) {
 	t.Parallel()
 	const tolerance = 500 * time.Millisecond
@@ -87,25 +86,23 @@ func TestOutagesOfAllSystems(t *testing.T) {
 	}
 }
 
-func TestStrandedWaitsAreOnlyReported(t *testing.T) {
+func TestOutageIsThatOfTheLuckiestClient(t *testing.T) {
 	t.Parallel()
 	for _, tt := range []struct {
 		name, scenario, faults string
 		least, most            time.Duration
-		isStranded             bool
 	}{
 		{"the quorum keeps its leader", "zookeeper/defaults", threeSites + "10s split {n1 n2} | rest for 30s",
-			0, 900 * time.Millisecond, true},
+			0, 900 * time.Millisecond},
 		{"no side has a quorum", "etcd/defaults", "5s split {n1 n2} | {n3 n4} | n5 for 8s",
-			7 * time.Second, 11 * time.Second, false},
+			7 * time.Second, 11 * time.Second},
 		{"the clients reach no quorum", "etcd/defaults", "5s split {n1 n2 clients} | rest for 20s",
-			19 * time.Second, 22 * time.Second, false},
+			19 * time.Second, 22 * time.Second},
 		{"the leader is only slow", "raft/kv/calm", "3s links all latency 130ms for 5s",
-			260 * time.Millisecond, time.Second, false},
+			260 * time.Millisecond, time.Second},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			s := scenarios.Must(tt.scenario).WithFaults(tt.faults)
-			hasStranded := false
 			for seed := uint64(1); seed <= 5; seed++ {
 				gap := s.Run(seed, scenarios.Options{}).WriteGap
 				if gap.Length < tt.least || gap.Length > tt.most {
@@ -114,10 +111,6 @@ func TestStrandedWaitsAreOnlyReported(t *testing.T) {
 				if told := s.Run(seed, scenarios.Options{Story: true}).WriteGap; told != gap {
 					t.Errorf("seed %d: a hunt has %v, and the story %v", seed, gap, told)
 				}
-				hasStranded = hasStranded || gap.Stranded > time.Second
-			}
-			if hasStranded != tt.isStranded {
-				t.Errorf("a client is stranded: %t", hasStranded)
 			}
 		})
 	}

@@ -46,19 +46,31 @@ func TestUnprintedRunsFollowNoPhases(t *testing.T) {
 	}
 }
 
-// outageIn applies the manual's definition to a history whose writes are all of the workload.
-func outageIn(writes []sim.Op, firstFault sim.Time, isScript bool) (longest time.Duration) {
+// longestWait applies the manual's rule for a script to its writes.
+func longestWait(writes []sim.Op, firstFault sim.Time) (longest time.Duration) {
 	for _, w := range writes {
-		end := sim.Never
-		if isScript {
-			end = w.Return
-		}
+		end := w.Return
 		for _, other := range writes {
 			if other.Outcome == sim.OK && other.ReturnSeq > w.CallSeq {
 				end = min(end, other.Return)
 			}
 		}
 		longest = max(longest, end.Sub(max(w.Call, firstFault)))
+	}
+	return longest
+}
+
+// longestBetweenSuccesses applies the manual's definition to the writes of a workload.
+func longestBetweenSuccesses(writes []sim.Op, firstFault, until sim.Time) (longest time.Duration) {
+	times := []sim.Time{firstFault}
+	for _, w := range writes {
+		if w.Outcome == sim.OK && w.Return > firstFault {
+			times = append(times, w.Return)
+		}
+	}
+	slices.Sort(times)
+	for i := 1; i < len(times) && times[i-1] <= until; i++ {
+		longest = max(longest, times[i].Sub(times[i-1]))
 	}
 	return longest
 }
@@ -78,11 +90,16 @@ func TestOutageFollowsFromTheHistory(t *testing.T) {
 			script += fmt.Sprintf("; %dms call put x %d", at, i)
 		}
 
-		r := scenarios.Must("raft/kv/calm").WithFaults(script).Run(rapid.Uint64().Draw(t, "seed"), scenarios.Options{})
+		s := scenarios.Must("raft/kv/calm").WithFaults(script)
+		r := s.Run(rapid.Uint64().Draw(t, "seed"), scenarios.Options{})
 		writes := slices.DeleteFunc(slices.Clone(r.History), func(op sim.Op) bool {
-			return !op.Input.(*kvapi.Op).Writes() || strings.Contains(fmt.Sprint(op.Input), "probe")
+			return !op.Input.(*kvapi.Op).Writes() || len(calls) > 0 && strings.Contains(fmt.Sprint(op.Input), "probe")
 		})
-		if want := outageIn(writes, sim.Time(first), len(calls) > 0); r.WriteGap.Length != want {
+		want := longestWait(writes, sim.Time(first))
+		if len(calls) == 0 {
+			want = longestBetweenSuccesses(writes, sim.Time(first), sim.Time(s.HealAt+2*time.Second))
+		}
+		if want = max(want, r.WriteGap.NoLeader); r.WriteGap.Length != want {
 			t.Errorf("%s: got %v, want %v", script, r.WriteGap, want)
 		}
 	})
@@ -118,7 +135,7 @@ func TestSitesOutlastTheRecoveryAndItsDeadlines(t *testing.T) {
 
 // The leader keeps its quorum by heartbeats, but commits nothing. A client that tries the missing follower meanwhile
 // must not divide that outage into short ones.
-func TestStrandedClientDoesNotEndAnOutage(t *testing.T) {
+func TestClientAtAMissingServerDoesNotEndAnOutage(t *testing.T) {
 	t.Parallel()
 	for _, fault := range []string{"crash", "isolate"} {
 		t.Run(fault, func(t *testing.T) {

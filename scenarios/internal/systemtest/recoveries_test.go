@@ -211,7 +211,7 @@ func TestModelsSayWhereTheyStillDiffer(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			s := tuned(tt.scenario, tt.servers, tt.settings).WithFaults(tt.script)
+			s := tuned(tt.scenario, tt.servers, idle+" "+tt.settings).WithFaults(tt.script)
 			if r := s.Run(1, scenarios.Options{Story: true, PastViolations: true}); !hasDifference(r, tt.want) {
 				t.Errorf("want a notice with %q:\n%s", tt.want, r.Story())
 			}

@@ -270,7 +270,7 @@ func TestComparisonHasNoFigureAboutAScript(t *testing.T) {
 			if _, err := both.Write(&b, 1); err != nil {
 				t.Fatal(err)
 			}
-			hasGap := strings.Contains(b.String(), "longest wait for a success")
+			hasGap := strings.Contains(b.String(), " outage: ")
 			if hasGap != test.hasGap || !regexp.MustCompile(test.want).MatchString(b.String()) {
 				t.Errorf("want a match for %s, and the row of writes: %v; got\n%s", test.want, test.hasGap, &b)
 			}

@@ -56,6 +56,7 @@ func (dialect) Translate(op calls.Operation) (any, error) {
 
 // Begin implements [calls.Dialect].
 func (d dialect) Begin(o *calls.Order, request any, out *sim.Effects) {
+	d.skipsSession = d.skipsSession && !o.IsSteady // like the workload's writes, it must be able to try several servers
 	m := handover{calls.Handover[kvapi.Op]{Order: o, Request: request.(kvapi.Op)}, d}
 	d.client.Step(0, sim.Event{Kind: sim.Receive, Msg: m}, out)
 }

@@ -28,7 +28,7 @@ func newDefaults() *harness.Scenario {
 	calm.Network = faultplan.SteadyLAN // a lost datagram would fail a call, whereas TCP would send it again
 	setup := RaftSetup{Workload: Revisions(20), SnapshotEvery: 50, Sessions: true, GiveUp: etcdctlTimeout,
 		maxLearners: 1, hasEtcdDefaults: true}
-	return calm.On("etcd", NewRaftKV(setup), "leader-elected")
+	return calm.On("etcd", harness.ForExperiments(NewRaftKV(setup)), "leader-elected")
 }
 
 // offerEtcdDefault offers the setting of a row to the user, with etcd's value as its default.

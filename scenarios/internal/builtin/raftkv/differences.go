@@ -7,6 +7,7 @@ import (
 	"schism/raft/kvapi"
 	"schism/raft/kvserver"
 	"schism/raft/quorum"
+	"schism/scenarios/harness"
 	"schism/scenarios/internal/builtin/difference"
 	"schism/scenarios/internal/cases/recorded"
 	"schism/sim"
@@ -80,7 +81,7 @@ func (d *differences) Observe(v sim.View, s *sim.StepInfo) error {
 
 	server := raftServerOf(s.Machine)
 	switch {
-	case s.Node.IsClient() && d.hasCalls:
+	case s.Node.IsClient() && harness.ConcernsCall(d.k.run):
 		d.observeClient(v, s)
 	case server != nil && !s.RefusesStart():
 		d.observePanic(s)
@@ -139,9 +140,10 @@ func (d *differences) answersCall(m sim.Message, now sim.Time) bool {
 	case *kvapi.Response:
 		isProbe := m.Op == kvapi.HashKV && now > d.k.run.Healed
 		isOwnRemoval := m.Op == kvapi.MemberRemove // etcd answers that before it exits
-		return d.hasCalls && m.Out.Code.Answered() && !isProbe && !isOwnRemoval
+		isCall := d.hasCalls && (!harness.IsSteady(d.k.run) || kvapi.MemberAdd <= m.Op && m.Op <= kvapi.MoveLeader)
+		return isCall && m.Out.Code.Answered() && !isProbe && !isOwnRemoval
 	case *kvapi.WatchResponse:
-		return d.hasCalls
+		return d.hasCalls && !harness.IsSteady(d.k.run)
 	}
 	return false
 }

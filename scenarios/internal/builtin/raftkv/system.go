@@ -170,6 +170,7 @@ func NewRaftKV(setup RaftSetup) harness.System {
 		Setup:    func(r *harness.Run) harness.System { return setUpRaft(r, &setup) },
 	}
 	y.Protocol.Deployment.Needs = setup.needs
+	y.Protocol.Deployment.RefusesSteady = setup.Recipe != nil || setup.Tune != nil
 	y.Protocol.Deployment.MembershipOf = membershipOf
 	y.Protocol.Deployment.IsStale = splitbrain.IsStale
 	y.Protocol.Deployment.Forced = forcedLists{hasEtcdDefaults: setup.hasEtcdDefaults}
@@ -457,7 +458,7 @@ func (k *RaftKV) client(id sim.NodeID, servers []sim.NodeID,
 	c.Sessions = k.Setup.Sessions
 	c.RoundRobin = k.isRoundRobin()
 	c.WatchWithoutLeader = k.Setup.watchWithoutLeader
-	if k.run.Setting(recorded.Calls) == "" {
+	if k.run.Setting(recorded.Calls) == "" && !harness.IsSteady(k.run) {
 		return kvserver.NewClient(c)
 	}
 	client := kvserver.NewClient(c)

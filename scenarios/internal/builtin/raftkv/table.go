@@ -51,7 +51,7 @@ var (
 
 // RaftKVScenarios are the scenarios that test Raft itself, by way of the etcd-like store.
 var RaftKVScenarios = []*harness.Scenario{
-	faultplan.Calm.On("raft/kv", Usual(20), "leader-elected"),
+	faultplan.Calm.On("raft/kv", harness.ForExperiments(Usual(20)), "leader-elected"),
 	faultplan.SplitTwoThree.On("raft/kv", Usual(20), harness.MarkTwoLeaders, harness.MarkMinorityRefused,
 		harness.MarkMajorityAcked, "log-truncated"),
 	faultplan.SplitThreeWays.On("raft/kv", Usual(20), harness.MarkMinorityRefused, "check-quorum-failed"),

@@ -28,7 +28,7 @@ func newDefaults() *harness.Scenario {
 	calm.Doc = "No faults, and the real ZooKeeper's usual settings: for your own experiments with --faults"
 	calm.Network = faultplan.SteadyLAN
 	setup := ZabSetup{Workload: znodes(20), SnapshotEvery: 50, hasZooKeeperDefaults: true}
-	return calm.On("zookeeper", NewZabZK(setup), "leader-elected", "learner-serves")
+	return calm.On("zookeeper", harness.ForExperiments(NewZabZK(setup)), "leader-elected", "learner-serves")
 }
 
 // notifyMax returns the longest time before a server repeats its vote.

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
+	"schism/scenarios/harness"
 	"schism/scenarios/internal/builtin/difference"
-	"schism/scenarios/internal/cases/recorded"
 	"schism/sim"
 	"schism/zab"
 	"schism/zab/zkapi"
@@ -36,13 +36,11 @@ const longSearch = 6200 * time.Millisecond
 // differences is an observer that records a notice when a server or a client does something that ZooKeeper's would
 // not do.
 type differences struct {
-	k *ZabZK
-	// hasCalls is set if the user has written the operations, and so reads their answers.
-	hasCalls bool
-	servers  []spell
-	pasts    []past
-	clients  []contact
-	links    difference.Links
+	k       *ZabZK
+	servers []spell
+	pasts   []past
+	clients []contact
+	links   difference.Links
 }
 
 // spell is the state of a server, and the time at which it has entered that state.
@@ -72,11 +70,10 @@ type contact struct {
 // NewDifferences returns the observer for one experiment.
 func (k *ZabZK) NewDifferences() sim.Observer {
 	return &differences{
-		k:        k,
-		hasCalls: k.run.Setting(recorded.Calls) != "",
-		servers:  make([]spell, len(k.run.Servers)),
-		pasts:    make([]past, len(k.run.Servers)),
-		clients:  make([]contact, len(k.run.Clients)),
+		k:       k,
+		servers: make([]spell, len(k.run.Servers)),
+		pasts:   make([]past, len(k.run.Servers)),
+		clients: make([]contact, len(k.run.Clients)),
 	}
 }
 
@@ -96,9 +93,11 @@ func (d *differences) Observe(v sim.View, s *sim.StepInfo) error {
 
 	server := zabServerOf(s.Machine)
 	switch {
-	case s.Node.IsClient() && d.hasCalls:
-		d.observeSession(v, s)
-		d.observeEpoch(v, s)
+	case s.Node.IsClient() && harness.ConcernsCall(d.k.run):
+		if !harness.IsSteady(d.k.run) { // these compare a client with its earlier steps
+			d.observeSession(v, s)
+			d.observeEpoch(v, s)
+		}
 		d.observeCall(s, isInScript)
 	case s.Event.Kind == sim.Crashed && !s.Node.IsClient():
 		d.observeCrash(s)

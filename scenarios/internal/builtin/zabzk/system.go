@@ -153,6 +153,7 @@ func NewZabZK(setup ZabSetup) harness.System {
 		Setup:    func(r *harness.Run) harness.System { return setUpZab(r, &setup) },
 	}
 	y.Protocol.Deployment.Needs = setup.needs
+	y.Protocol.Deployment.RefusesSteady = setup.Recipe != nil
 	y.Protocol.Deployment.MembershipOf = membershipOf
 	y.Protocol.Deployment.IsStale = splitbrain.IsStale
 	y.Protocol.Deployment.Forced = forcedLists{hasZooKeeperDefaults: setup.hasZooKeeperDefaults}
@@ -410,7 +411,7 @@ func (k *ZabZK) client(id sim.NodeID, servers []sim.NodeID,
 	if k.Setup.MutateClient != nil {
 		k.Setup.MutateClient(&c)
 	}
-	if k.run.Setting(recorded.Calls) == "" {
+	if k.run.Setting(recorded.Calls) == "" && !harness.IsSteady(k.run) {
 		return zkserver.NewClient(c)
 	}
 	c.Pipelines = false // a call waits for its answer

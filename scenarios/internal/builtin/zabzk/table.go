@@ -58,7 +58,7 @@ func UsualZK(ops int) harness.System {
 
 // ZabZKScenarios test ZAB by way of a ZooKeeper-like tree. Most have a twin among the scenarios of Raft.
 var ZabZKScenarios = []*harness.Scenario{
-	faultplan.Calm.On("zab/zk", UsualZK(20), "leader-elected", "learner-serves", "sync-Diff"),
+	faultplan.Calm.On("zab/zk", harness.ForExperiments(UsualZK(20)), "leader-elected", "learner-serves", "sync-Diff"),
 	{
 		Name: "zab/zk/busy", Servers: 5, Clients: 5,
 		Doc:    "No faults, clients without pauses: a read after a sync must see all earlier writes",

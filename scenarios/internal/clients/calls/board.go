@@ -15,6 +15,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"regexp"
 	"slices"
 	"time"
 
@@ -30,6 +31,8 @@ type Order struct {
 	// Server is asked first, or is 0 if the client stays with its present one. If IsPinned is set, no other is asked.
 	Server   sim.NodeID
 	IsPinned bool
+	// IsSteady is set if the order is no call, but a write of a [Steady].
+	IsSteady bool
 
 	// HasEnded is set once the fields below are final.
 	HasEnded bool
@@ -86,6 +89,8 @@ type Board struct {
 	// ReadFor is the time for which the keys that calls have written are read after the heal, until each read has an
 	// answer. If it is 0, they are not read.
 	ReadFor time.Duration
+	// Steady is nil if the calls replace the workload.
+	Steady *Steady
 	// Orders has an element for each call so far.
 	Orders []*Order
 
@@ -137,14 +142,14 @@ func (b *Board) Check(call classify.Call) error {
 	return err
 }
 
-// choose returns the running client with the fewest orders, or nil. If by is not 0, only that client counts. A paused
+// choose returns the running client with the fewest calls, or nil. If by is not 0, only that client counts. A paused
 // client is the last resort, since it cannot begin the call.
 func (b *Board) choose(v sim.View, by sim.NodeID) (best *Desk) {
 	load := func(d *Desk) int {
 		if v.Paused(d.id) {
 			return math.MaxInt
 		}
-		return len(d.orders)
+		return 2*d.openCalls() + int(sim.Bit(d.isOwnOpen || d.isAsking && !d.isCalling()))
 	}
 	for _, d := range b.desks {
 		isEligible := v.Up(d.id) && !d.isClosed && (by == 0 || by == d.id)
@@ -158,17 +163,24 @@ func (b *Board) choose(v sim.View, by sim.NodeID) (best *Desk) {
 // IsBusy reports whether a call by the given client, or by any if that is 0, would have to wait for an earlier one.
 func (b *Board) IsBusy(v sim.View, by sim.NodeID) bool {
 	d := b.choose(v, by)
-	return d != nil && len(d.orders) > 0
+	return d != nil && d.openCalls() > 0
 }
 
-// IsCalling reports whether the client of the current step works on an order.
-func (b *Board) IsCalling() bool { return b.stepping != nil && len(b.stepping.orders) > 0 }
+// IsCalling reports whether the client of the current step works on an order, other than a steady write.
+func (b *Board) IsCalling() bool { return b.stepping != nil && b.stepping.isCalling() }
+
+func (d *Desk) isCalling() bool { return len(d.orders) > 0 && !d.orders[0].IsSteady && !d.isOwnOpen }
 
 // IsPinning reports whether the client of the current step works on an order that names its server.
 func (b *Board) IsPinning() bool { return b.IsCalling() && b.stepping.orders[0].IsPinned }
 
-// HasCalled reports whether a line with the given text has happened.
-func (b *Board) HasCalled(line string) bool { return slices.Contains(b.lines, line) }
+// HasCalled reports whether a line with the given text has happened. The roles in its operation had become servers.
+func (b *Board) HasCalled(line string) bool {
+	pattern := regexp.MustCompile("^" + role.ReplaceAllString(regexp.QuoteMeta(line), `$1($2|n\d+)`) + "$")
+	return slices.ContainsFunc(b.lines, pattern.MatchString)
+}
+
+var role = regexp.MustCompile(`(?i)([ ,])(leader|follower)\b`)
 
 // Assign implements sim.Config.Operate.
 func (b *Board) Assign(v sim.View, server sim.NodeID, line string) (_ sim.Order, isCall bool) {

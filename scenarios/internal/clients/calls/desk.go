@@ -60,10 +60,13 @@ type Desk struct {
 	orders   []*Order
 	isAsking bool
 	isClosed bool
+	beside
 }
 
 // Done reports whether all operations of the client have ended.
-func (d *Desk) Done() bool { return d.isClosed && d.Client.Done() }
+func (d *Desk) Done() bool {
+	return (d.isClosed || d.hasStopped && len(d.orders) == 0) && d.Client.Done()
+}
 
 // CallNumber returns the number of the line "call" on which the client works, from 1, or 0 if it works on none.
 func (d *Desk) CallNumber() int {
@@ -88,6 +91,11 @@ func (d *Desk) newOrder(text string) (*Order, error) {
 // Step implements [sim.Machine].
 func (d *Desk) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
 	d.board.stepping = d
+	d.wasCalling = d.isCalling()
+	if d.board.Steady != nil && !d.isClosed {
+		d.stepBeside(now, ev, out)
+		return
+	}
 	_, isOrder := ev.Msg.(*Order)
 	isPause := ev.Kind == sim.Timeout && ev.Timer == timerPause
 	if isPause && len(d.orders) == 0 && !d.isClosed && d.board.IsHealed() && d.board.isOver() {
@@ -122,7 +130,9 @@ func (d *Desk) begin(out *sim.Effects) {
 
 	d.isAsking = true
 	d.aimRead()
-	d.connect(o)
+	if !o.IsSteady {
+		d.connect(o)
+	}
 	d.Dialect.Begin(o, o.request, out)
 }
 

@@ -1,9 +1,11 @@
 package calls
 
 import (
+	"cmp"
 	"slices"
 
 	"schism/sim"
+	"schism/sim/printable"
 )
 
 // FirstWrite returns the first put or delete that was called from one time to another, or nil.
@@ -16,6 +18,26 @@ func (b *Board) FirstWrite(from, to sim.Time) *Order {
 	return nil
 }
 
+// AnswersIn returns a line for each call from one time to another, such as "member-promote node n4: ErrMemberNotFound".
+func (b *Board) AnswersIn(from, to sim.Time) (lines []string) {
+	for _, o := range b.Orders {
+		if o.first != nil && from <= o.at && o.at <= to {
+			lines = append(lines, printable.Line(o.Text+": "+o.answer()))
+		}
+	}
+	return lines
+}
+
+func (o *Order) answer() string {
+	switch {
+	case o.Err != nil:
+		return o.Err.Error()
+	case o.IsOK():
+		return cmp.Or(o.Result, "ok")
+	}
+	return cmp.Or(o.Refusal, o.Problem, "no answer")
+}
+
 func (o *Order) isWrite() bool { return o.Verb == Put || o.Verb == Delete }
 
 // Survives reports whether a write of a finished run has taken effect, and whether the reads show that. They do not if
@@ -26,7 +48,7 @@ func (b *Board) Survives(write *Order) (isKept, isKnown bool) {
 	for _, o := range b.Orders {
 		switch {
 		case o == write:
-		case o.Verb == "" && o.first != nil: // an operation in the system's own words may write anything
+		case o.Verb == "" && b.mayWrite(o): // an operation in the system's own words may write any key
 			return false, false
 		case !o.isWrite() || o.Key != write.Key:
 		case o.Value == write.Value:

@@ -36,14 +36,14 @@ type Unread struct {
 }
 
 // HasWritten reports whether a call may have written a key.
-func (b *Board) HasWritten() bool {
-	return slices.ContainsFunc(b.Orders, func(o *Order) bool {
-		if o.first == nil { // no client has taken it
-			return false
-		}
-		reads, isComplete := b.desks[0].Dialect.ReadsOf(o.Operation, o.first)
-		return len(reads) > 0 || !isComplete
-	})
+func (b *Board) HasWritten() bool { return slices.ContainsFunc(b.Orders, b.mayWrite) }
+
+func (b *Board) mayWrite(o *Order) bool {
+	if o.first == nil { // no client has taken it
+		return false
+	}
+	reads, isComplete := b.desks[0].Dialect.ReadsOf(o.Operation, o.first)
+	return len(reads) > 0 || !isComplete
 }
 
 // Unread returns the gaps in the reads, and whether the run has got as far as the reads.

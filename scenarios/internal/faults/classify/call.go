@@ -7,11 +7,14 @@ import (
 	"schism/sim"
 )
 
-// Call is a line "call" or "end" of a schedule. Such a line is no fault: it replaces the workload.
+// Call is a line "call" or "end" of a schedule. Such a line is no fault: it replaces the workload, unless
+// that has steady writes.
 type Call interface {
 	// Call returns the operation, which is "" for "end", and the client, which is 0 for any. isPinned is set if the
 	// line names a server.
 	Call() (operation string, by sim.NodeID, isPinned bool)
+	// IsOperators reports whether the operation concerns only the members or the leadership of a built-in store.
+	IsOperators() bool
 }
 
 // CallOf returns the call in an action, or nil if it is none.

@@ -37,6 +37,8 @@ type Base struct {
 	Leader sim.NodeID
 	// Write is the first write that is called in the range, or "".
 	Write string
+	// Answers has each call of the range with its answer.
+	Answers []string
 }
 
 // Plan lists the runs of a sweep. It depends only on the build, the test and the seed.

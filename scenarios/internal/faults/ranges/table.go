@@ -20,9 +20,10 @@ type Table struct {
 	// IsExact is set if the runs stand for all instants, as those of a cut do.
 	IsExact bool `json:"every_instant"`
 	Servers int  `json:"servers"`
-	// Leader and Write are those of the [Base].
-	Leader sim.NodeID `json:"leader,omitempty"`
-	Write  string     `json:"write,omitempty"`
+	// Leader, Write and Answers are those of the [Base].
+	Leader  sim.NodeID `json:"leader,omitempty"`
+	Write   string     `json:"write,omitempty"`
+	Answers []string   `json:"answers,omitempty"`
 	// Digest identifies the list of the runs. Differs is set if shards have had different lists.
 	Digest  sim.Digest `json:"digest,string"`
 	Differs bool       `json:"shards_differ,omitempty"`
@@ -65,6 +66,9 @@ type Result struct {
 	Outcome Outcome `json:"outcome,omitempty"`
 	// Leader is the last server that was elected from the beginning of the range to the end of the fault, or 0.
 	Leader sim.NodeID `json:"leader,omitempty"`
+	// NoLeader is the longest time since the first fault in which no leader had a quorum. It is nil if the system shows
+	// no leaders, and in older shards.
+	NoLeader *time.Duration `json:"no_leader_ns,omitempty"`
 	// HasElected and HasAcknowledged are set if an election, or a write, has succeeded during the fault.
 	HasElected      bool `json:"elected,omitempty"`
 	HasAcknowledged bool `json:"acknowledged,omitempty"`
@@ -92,7 +96,7 @@ const (
 func newTable(b *Base, variants []nemesis.Variant) Table {
 	fault, _ := classify.Fault(b.Line.Do)
 	t := Table{Seed: b.Seed, Fault: fault.String(), From: b.Line.When.After, To: b.Line.Until,
-		IsExact: variants[0].IsCut, Servers: len(b.Servers), Leader: b.Leader, Write: b.Write}
+		IsExact: variants[0].IsCut, Servers: len(b.Servers), Leader: b.Leader, Write: b.Write, Answers: b.Answers}
 	for _, v := range variants {
 		row := Row{Fault: v.Do.String()}
 		if split, isSplit := v.Do.(nemesis.Split); isSplit && !v.HasRole {

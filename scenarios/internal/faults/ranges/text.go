@@ -2,10 +2,12 @@ package ranges
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
 	"text/tabwriter"
+	"time"
 
 	"schism/sim"
 	"schism/sim/printable"
@@ -52,9 +54,9 @@ func (t *Table) Grid() Grid {
 		g.mergeColumns()
 	}
 	for _, s := range signs {
-		hasOutcome := func(c Cell) bool { return c.Outcome == s.outcome }
-		if slices.ContainsFunc(t.Rows, func(row Row) bool { return slices.ContainsFunc(row.Cells, hasOutcome) }) {
-			g.Legend = append(g.Legend, strings.Split(s.legend, "\n")...)
+		hasSign := func(c Cell) bool { return c.Sign() == s.sign }
+		if slices.ContainsFunc(t.Rows, func(row Row) bool { return slices.ContainsFunc(row.Cells, hasSign) }) {
+			g.Legend = append(g.Legend, s.sign+" "+s.legend)
 		}
 	}
 	return g
@@ -101,18 +103,24 @@ func (c Column) String() string {
 }
 
 var signs = []struct {
-	outcome      Outcome
+	outcome Outcome
+	// upTo, if not 0, limits the sign to the runs whose Result.NoLeader is shorter.
+	upTo         time.Duration
 	sign, legend string
 }{
-	{Acknowledged, "A", "A acknowledged"},
-	{Kept, "k", "k not acknowledged, yet kept"},
-	{Gone, "-", "- not acknowledged, and gone"},
-	{Unread, "u", "u not acknowledged, and no read shows its fate"},
-	{Valid, ".", "a server: it won the last election before the fault ended\n. no election succeeded"},
-	{Violation, "X", "X violation"},
-	{NoVerdict, "?", "? no verdict, or a known finding"},
-	{Strayed, "!", "! differs from the base run before its fault"},
-	{NotRun, "_", "_ not run"},
+	{Acknowledged, 0, "A", "acknowledged"},
+	{Kept, 0, "k", "not acknowledged, yet kept"},
+	{Gone, 0, "-", "not acknowledged, and gone"},
+	{Unread, 0, "u", "not acknowledged, and no read shows its fate"},
+	{Valid, 1, ".", "none"},
+	{Valid, time.Second, "<1", "under 1s"},
+	{Valid, 10 * time.Second, "<10", "under 10s"},
+	{Valid, math.MaxInt64, "10+", "10s or more"},
+	{Valid, 0, "v", "valid"},
+	{Violation, 0, "X", "violation"},
+	{NoVerdict, 0, "?", "no verdict, or a known finding"},
+	{Strayed, 0, "!", "differs from the base run before its fault"},
+	{NotRun, 0, "_", "not run"},
 }
 
 // Sign returns the short text of a cell, which may be nil.
@@ -120,26 +128,56 @@ func (c *Cell) Sign() string {
 	if c == nil {
 		return " "
 	}
-	if c.Outcome == Valid && c.Leader != 0 {
-		return c.Leader.String()
-	}
 	for _, s := range signs {
-		if s.outcome == c.Outcome {
+		if s.outcome == c.Outcome && (s.upTo == 0 || c.NoLeader != nil && min(*c.NoLeader, time.Hour) < s.upTo) {
 			return s.sign
 		}
 	}
 	return "?"
 }
 
+// Worst returns the first of the valid runs with the longest time without a leader. It returns nil if the cells show
+// no such time.
+func (t *Table) Worst() (worst *Cell) {
+	for _, row := range t.Rows {
+		for i, c := range row.Cells {
+			if c.Outcome == Valid && c.NoLeader != nil && (worst == nil || *c.NoLeader > *worst.NoLeader) {
+				worst = &row.Cells[i]
+			}
+		}
+	}
+	return worst
+}
+
+// WorstText describes the result of Worst, or returns "" if no run has lacked a leader.
+func (t *Table) WorstText() string {
+	switch worst := t.Worst(); {
+	case worst == nil || *worst.NoLeader == 0:
+		return ""
+	case *worst.NoLeader == math.MaxInt64:
+		return fmt.Sprintf("with %q, no leader had a quorum in the end", worst.Line)
+	default:
+		return fmt.Sprintf("the longest time without a leader is %v, with %q", worst.NoLeader.Round(time.Millisecond),
+			worst.Line)
+	}
+}
+
+// AnswersText returns the lines on Answers, or nil.
+func (t *Table) AnswersText() (lines []string) {
+	for _, answer := range t.Answers {
+		lines = append(lines, "with the fault at the end of the range, call "+answer)
+	}
+	return lines
+}
+
 // Heading says what the cells describe.
 func (t *Table) Heading() string {
-	hasLeader := func(r Row) bool { return slices.ContainsFunc(r.Cells, func(c Cell) bool { return c.Leader != 0 }) }
 	subject := "the result"
 	switch {
 	case t.Write != "":
 		subject = fmt.Sprintf("the fate of %q", t.Write)
-	case slices.ContainsFunc(t.Rows, hasLeader):
-		subject = "the new leader"
+	case t.Worst() != nil:
+		subject = "the time without a leader that has a quorum"
 	}
 	return subject + ", if the fault begins just before"
 }
@@ -149,7 +187,9 @@ func (t *Table) Text() string {
 	g := t.Grid()
 	rows := t.withMajoritiesJoined(g.Rows)
 	var b strings.Builder
-	b.WriteString(t.Heading() + "\n")
+	for _, line := range append(t.AnswersText(), t.Heading()) {
+		b.WriteString(line + "\n")
+	}
 	w := tabwriter.NewWriter(&b, 0, 0, 1, ' ', 0)
 	const perLine = 3
 	for i, title := range g.Columns {
@@ -172,7 +212,11 @@ func (t *Table) Text() string {
 		}
 	}
 	w.Flush()
-	return b.String() + "\n  " + strings.Join(g.Legend, "   ") + "\n"
+	b.WriteString("\n  " + strings.Join(g.Legend, "   ") + "\n")
+	if worst := t.WorstText(); worst != "" {
+		b.WriteString("  " + worst + "\n")
+	}
+	return b.String()
 }
 
 func (row GridRow) signs() (all []string) {

@@ -3,13 +3,12 @@ package ranges
 import (
 	"strings"
 	"testing"
-
-	"schism/sim"
+	"time"
 )
 
-func TestHeadingNamesLeadersOnlyIfACellHasOne(t *testing.T) {
-	for leader, want := range []string{"the result, ", "the new leader, "} {
-		cell := Cell{Result: Result{Outcome: Valid, Leader: sim.NodeID(leader)}}
+func TestHeadingNamesATimeOnlyIfACellHasOne(t *testing.T) {
+	for want, noLeader := range map[string]*time.Duration{"the result, ": nil, "the time ": new(time.Second)} {
+		cell := Cell{Result: Result{Outcome: Valid, NoLeader: noLeader}}
 		table := Table{Rows: []Row{{Cells: []Cell{cell}}}}
 		if got := table.Heading(); !strings.HasPrefix(got, want) {
 			t.Errorf("got %q, want %q", got, want)

@@ -23,16 +23,20 @@ func (r *HuntReport) comparesRows() bool {
 
 // chartKinds lists the charts of an experiment. Besides a distribution, a row has the count of what has no length.
 var chartKinds = []struct {
-	title, counted string
-	of             func(*writegap.Tally) (_ writegap.Distribution, count *int)
+	title, counted, meaning string
+	of                      func(*writegap.Tally) (_ writegap.Distribution, count *int)
 }{
-	{"outage of a run", "never ended", func(t *writegap.Tally) (writegap.Distribution, *int) {
-		return t.Outage, new(t.Outage.Counts[writegap.Never])
-	}},
-	{"time without a leader with quorum", "never ended", func(t *writegap.Tally) (writegap.Distribution, *int) {
+	{"outage of a run", "never ended", "The outage of a run is its longest time between two successful writes of any " +
+		"clients, from the first fault until the recovery, and at least its time without a leader that has a quorum.",
+		func(t *writegap.Tally) (writegap.Distribution, *int) {
+			return t.Outage, new(t.Outage.Counts[writegap.Never])
+		}},
+	{"time without a leader with quorum", "never ended", "This is the longest time in a run, from its first fault " +
+		"on, in which no leader could reach a quorum.", func(t *writegap.Tally) (writegap.Distribution, *int) {
 		return t.NoLeader, new(t.NoLeader.Counts[writegap.Never])
 	}},
-	{"latency of a successful write", "unsuccessful", func(t *writegap.Tally) (writegap.Distribution, *int) {
+	{"latency of a successful write", "unsuccessful", "This covers the writes of all runs that were called during " +
+		"a fault, or all writes of a row without faults.", func(t *writegap.Tally) (writegap.Distribution, *int) {
 		if t.Tried == 0 {
 			return t.Latency, nil
 		}
@@ -44,18 +48,25 @@ var chartKinds = []struct {
 func (r *HuntReport) distributions() (charts []result.Chart) {
 	hasRows := r.comparesRows()
 	for _, kind := range chartKinds {
-		chart := result.Chart{Title: kind.title, Counted: kind.counted,
+		chart := result.Chart{Title: kind.title, Counted: kind.counted, Meaning: kind.meaning,
 			IsDetail: len(r.Summaries) > mostCompared && !hasRows}
 		var counts []writegap.Histogram
+		hasFigure := false
 		for i := range r.Summaries {
 			s := &r.Summaries[i]
-			d, count := kind.of(&s.WriteGaps)
-			if s.WriteGaps.Runs <= 1 && !hasRows || d.Counts == nil && (count == nil || *count == 0) {
+			if s.WriteGaps.Runs == 0 && harness.ChangesOf(r.Tallies[i].Scenario).IsZero() {
 				continue
 			}
+			d, count := kind.of(&s.WriteGaps)
+			if s.WriteGaps.Runs == 0 {
+				count = nil
+			}
+			isMeasured := d.Counts != nil || count != nil && *count > 0
+			hasFigure = hasFigure || isMeasured && (s.WriteGaps.Runs > 1 || hasRows)
 
 			chart.Rows = append(chart.Rows, result.ChartRow{Scenario: s.Scenario, Median: d.Median, P90: d.P90,
-				Worst: d.Worst, Seed: d.Seed, Count: count, IsEmpty: d.Counts == nil})
+				Worst: d.Worst, Seed: d.Seed, Count: count, IsEmpty: d.Counts == nil,
+				IsOfScript: s.WriteGaps.Worst.IsOfScript})
 			chart.Cover(d.Counts.Longest())
 			counts = append(counts, d.Counts)
 		}
@@ -63,7 +74,7 @@ func (r *HuntReport) distributions() (charts []result.Chart) {
 		for i, h := range counts { // all rows share one axis
 			chart.Rows[i].Bars = h.Bars(bars, chart.End)
 		}
-		if chart.Rows != nil {
+		if hasFigure {
 			charts = append(charts, chart)
 		}
 	}

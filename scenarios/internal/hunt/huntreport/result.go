@@ -208,7 +208,8 @@ func (r *HuntReport) addProblems(c *result.Check, t *Tally, o *ResultOptions) {
 		headline := fmt.Sprintf("%d or more runs did not find the known bug of the scenario: %s", MutantRuns,
 			strings.Join(s.Finds, " or "))
 		// A hunt of one name would not expect the bug, and so would pass.
-		f := add(result.Failed, "mutant missed", headline, o.Command("ci", append([]string{key}, ciFlags(t.Seeds)...)...))
+		command := o.Command("ci", append([]string{key}, ciFlags(t.Seeds)...)...)
+		f := add(result.Failed, "mutant missed", headline, command)
 		f.Label = "MISSED"
 	}
 	if t.Vacuous() {

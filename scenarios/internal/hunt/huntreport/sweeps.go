@@ -99,7 +99,7 @@ func commandsOf(s *harness.Scenario, table *ranges.Table, o *ResultOptions) map[
 func (f *Finding) arguments(s *harness.Scenario) []string {
 	args := []string{f.Scenario, "--seed", fmt.Sprint(f.Seed)}
 	if f.Line != "" {
-		args = append(args, "--faults", harness.ChangesOf(s).Script.WithLine(f.Line))
+		args = append(args, harness.FlagsOfLine(s, f.Line)...)
 	}
 	return args
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"schism/checker"
+	"schism/scenarios/internal/observe/writegap"
 	"schism/sim/printable"
 )
 
@@ -60,11 +61,15 @@ func (r *HuntReport) addWriteGaps(l *figureList) {
 			continue
 		}
 
-		if n := s.WriteGaps.Bounded; n > 0 && s.WriteGaps.Runs > 1 {
-			l.addShownIf(isShown || r.comparesRows(), fmt.Sprintf("%s: in %s, the workload stopped writing during the "+
-				"outage, so that figure is an upper bound", s.Scenario, printable.Count(n, "run")))
+		if n := s.WriteGaps.Bounded; n > 0 {
+			line := fmt.Sprintf("%s: in %s, the outage is an upper bound, since no client was writing steadily",
+				s.Scenario, printable.Count(n, "run"))
+			if s.WriteGaps.CanBeSharpened {
+				line += "; " + writegap.Sharpening
+			}
+			l.addShownIf(isShown || r.comparesRows(), line)
 		}
-		l.addShownIf(isShown, fmt.Sprintf("%s: longest wait for a successful write: %v", s.Scenario, s.WriteGaps))
+		l.addShownIf(isShown, fmt.Sprintf("%s: longest outage: %v", s.Scenario, s.WriteGaps))
 		if timing := s.WriteGaps.Timing.String(); timing != "" {
 			l.addShownIf(isShown, fmt.Sprintf("%s: timing of seed %d: %s", s.Scenario, s.WriteGaps.Seed, timing))
 		}

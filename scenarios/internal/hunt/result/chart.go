@@ -13,6 +13,8 @@ import (
 // Chart shows the distribution of one duration in several scenarios.
 type Chart struct {
 	Title string
+	// Meaning defines the duration in one sentence, for the page.
+	Meaning string `json:",omitempty"`
 	// Counted says what ChartRow.Count counts, or is "".
 	Counted string `json:",omitempty"`
 	// End is the end of the axis, which begins at 0.
@@ -35,6 +37,8 @@ type ChartRow struct {
 	Count *int `json:",omitempty"`
 	// IsEmpty is set if the row has only its Count.
 	IsEmpty bool `json:",omitempty"`
+	// IsOfScript is set if the figures come from the few writes of a script.
+	IsOfScript bool `json:",omitempty"`
 }
 
 // ticks is the number of the parts of an axis between its labels.
@@ -68,16 +72,35 @@ func (r *ChartRow) scaled(least, top int) (all []int) {
 // columns returns the titles of the figures of a row.
 func (c *Chart) columns() []string { return []string{"median", "90 %", "worst", "seed", c.Counted} }
 
-// figures returns a text for each of [Chart.columns], which is "" if the row has no such figure.
+// figures returns a text for each of [Chart.columns], which is a dash if the row has no such figure.
 func (r *ChartRow) figures() []string {
-	all := []string{lengthText(r.Median), lengthText(r.P90), lengthText(r.Worst), fmt.Sprint(r.Seed), ""}
+	all := []string{lengthText(r.Median), lengthText(r.P90), lengthText(r.Worst), fmt.Sprint(r.Seed), "-"}
 	if r.IsEmpty {
-		clear(all)
+		all = slices.Repeat([]string{"-"}, len(all))
 	}
 	if r.Count != nil {
 		all[len(all)-1] = fmt.Sprint(*r.Count)
 	}
 	return all
+}
+
+// name returns the title of the row.
+func (r *ChartRow) name() string {
+	if r.IsOfScript {
+		return r.Scenario + " *"
+	}
+	return r.Scenario
+}
+
+// footnotes explains the marks of the rows.
+func footnotes(charts ...Chart) []string {
+	for _, c := range charts {
+		if slices.ContainsFunc(c.Rows, func(row ChartRow) bool { return row.IsOfScript }) {
+			return []string{"* only the script's writes were tried, so this row is not comparable with one that has " +
+				"a workload"}
+		}
+	}
+	return nil
 }
 
 // lengthText returns a duration with three significant digits, which is the precision of the percentiles.
@@ -103,29 +126,33 @@ func (r *Result) chartsText() string {
 			for _, height := range row.scaled(1, len(heights)-1) {
 				bars = append(bars, heights[height])
 			}
-			fmt.Fprintf(w, "  %s\t%s\t%s\n", row.Scenario, strings.Join(row.figures(), "\t"), string(bars))
+			fmt.Fprintf(w, "  %s\t%s\t%s\n", row.name(), strings.Join(row.figures(), "\t"), string(bars))
 		}
 	}
 	w.Flush()
-	return b.String()
+	return b.String() + lines("", footnotes(r.Charts...))
 }
 
 // The parts of the picture of a row, from its top, in pixels: the counts, the bars, and the labels of the axis.
 const countHeight, barHeight, axisHeight = 14, 32, 16
 
-// element returns the rows of the chart. The figures of each stand above its picture, which so has the whole width of a
-// phone.
-func (c *Chart) element() (all markup) {
+// element returns the table of the chart, and a picture of each row. These stand below it, so that each has the whole
+// width of a phone.
+func (c *Chart) element() markup {
+	table := Table{Title: c.Title, Header: append([]string{"row"}, c.columns()...)}
 	for _, row := range c.Rows {
-		var figures markup
-		for i, text := range row.figures() {
-			if text != "" {
-				figures += htmlf("<span>%v %v</span> ", c.columns()[i], text)
-			}
+		table.Rows = append(table.Rows, append([]string{row.name()}, row.figures()...))
+	}
+	all := htmlf("<p>%v The seed is that of the worst run.</p>\n<div class=\"figures\">%v</div>\n%v", c.Meaning,
+		table.element(), listElement(footnotes(*c)))
+
+	for _, row := range c.Rows {
+		if row.IsEmpty {
+			continue
 		}
-		all += htmlf("<div class=\"distribution\"><b>%v</b>\n<p>%v</p>\n"+
+		all += htmlf("<div class=\"distribution\"><b>%v</b>\n"+
 			`<svg class="histogram" role="img" aria-label="histogram of %v" height="%v">%v%v</svg></div>`+"\n",
-			row.Scenario, figures, row.Scenario, countHeight+barHeight+axisHeight, c.axis(), row.bars())
+			row.name(), row.Scenario, countHeight+barHeight+axisHeight, c.axis(), row.bars())
 	}
 	return all
 }

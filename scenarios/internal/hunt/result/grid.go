@@ -19,7 +19,7 @@ type gridRow struct {
 
 // gridCell counts runs by their outcomes.
 type gridCell struct {
-	runs, failing, accepted int
+	runs, failing, unjudged, accepted int
 	// findings holds the sorted indexes of the findings that have their example or a shrunk run among the failing runs.
 	// The other failing runs have not been examined, so the grid does not assign them to any finding.
 	findings []int
@@ -42,7 +42,9 @@ func gridOf(r *Result, findings []*Finding) grid {
 	for i := range g.rows {
 		g.rows[i].fill(g.frame, findings)
 	}
-	slices.SortStableFunc(g.rows, func(a, b gridRow) int { return trueFirst(a.total.failing > 0, b.total.failing > 0) })
+	slices.SortStableFunc(g.rows, func(a, b gridRow) int {
+		return trueFirst(a.total.failing+a.total.unjudged > 0, b.total.failing+b.total.unjudged > 0)
+	})
 	return g
 }
 
@@ -69,6 +71,8 @@ func (c *gridCell) add(o Outcome, runs int) {
 	switch {
 	case o.IsAccepted:
 		c.accepted += runs
+	case o.ID == Unknown.String():
+		c.unjudged += runs
 	case o.ID != "":
 		c.failing += runs
 	}
@@ -78,7 +82,8 @@ func (c *gridCell) add(o Outcome, runs int) {
 // first to last of a check.
 func examinedFindings(c *Check, findings []*Finding, first, last uint64) (indexes []int) {
 	isInRange := func(l Located) bool { return l.Check == c && l.HasSeed && first <= l.Seed && l.Seed <= last }
-	isShrunkInRange := func(l Located) bool { return l.Shrunk != nil && isInRange(l) }
+	// Runs without a verdict are never shrunk, and all belong to one finding.
+	isShrunkInRange := func(l Located) bool { return (l.Shrunk != nil || l.Status == Unknown) && isInRange(l) }
 	for i, f := range findings {
 		if isInRange(f.Located) || slices.ContainsFunc(f.Members, isShrunkInRange) {
 			indexes = append(indexes, i)

@@ -168,6 +168,9 @@ func (r *Result) findingsElement(findings []*Finding, rests []Rest, dir string) 
 // element returns the entry of the finding with the given index.
 func (f *Finding) element(index int, dir string) markup {
 	heading, remark := f.titles()
+	if names := f.scenarios(); f.Status == Unknown && f.HasSeed && len(names) > 1 {
+		heading = "Runs without a verdict in " + printable.List(names)
+	}
 	title := htmlf("%v", heading)
 	var links, details markup
 	if f.Page != "" {
@@ -268,7 +271,7 @@ func (g grid) element() markup {
 const gridFrame = `<p>A column covers %v. A cell has the colour of a finding if one of its runs was shrunk, or is the
 example of that finding.</p>
 <p class="legend"><span><i class="passed"></i> no violation</span>
-<span><i class="failing"></i> failed, not shrunk</span>
+<span><i class="failing"></i> failed, not shrunk</span> <span><i class="unjudged"></i> no verdict</span>
 <span><i class="accepted"></i> known or expected</span> <span><i class="none"></i> no run</span></p>
 <div class="grid">
 <div class="row axis"><span class="cells"><span>seed %v</span><span>%v</span></span></div>
@@ -288,6 +291,8 @@ func (c gridCell) element(first, last uint64) markup {
 		number = strconv.Itoa(c.findings[0] + 1)
 	case c.failing > 0:
 		class = "failing"
+	case c.unjudged > 0:
+		class = "unjudged"
 	case c.accepted > 0:
 		class = "accepted"
 	case c.runs > 0:
@@ -299,8 +304,13 @@ func (c gridCell) element(first, last uint64) markup {
 // text returns "20 runs", or "3 of 20 runs failed, see finding 1".
 func (c gridCell) text() string {
 	text := printable.Count(c.runs, "run")
-	if c.failing > 0 {
+	switch {
+	case c.failing > 0 && c.unjudged > 0:
+		text = fmt.Sprintf("%d of %s failed, %d without a verdict", c.failing, text, c.unjudged)
+	case c.failing > 0:
 		text = fmt.Sprintf("%d of %s failed", c.failing, text)
+	case c.unjudged > 0:
+		text = fmt.Sprintf("%d of %s without a verdict", c.unjudged, text)
 	}
 	if len(c.findings) > 0 {
 		text += ", see " + numbered(c.findings)

@@ -87,11 +87,12 @@ func failing() *Result {
 		Notices:   []string{"n1 polls without a pause"},
 		NotTested: []string{"1 of 4 scenarios had no run: store/swarm", "never fired: store/blackout: crash n1"},
 		Figures:   []string{"950 of 1000 operations succeeded (95.0 %)"},
-		Charts: []Chart{{Title: "outage of a run", Counted: "never ended", End: 2 * time.Second, Rows: []ChartRow{
-			{Scenario: "store/split", Median: 1234 * time.Millisecond, P90: 1800 * time.Millisecond,
-				Worst: writegap.Never, Seed: 7, Bars: []int{0, 10, 39, 1}, Count: new(2)},
-			{Scenario: "store/calm", Median: 3 * time.Millisecond, P90: 5 * time.Millisecond,
-				Worst: 9 * time.Millisecond, Seed: 2, Bars: []int{50, 0, 0, 0}}}}},
+		Charts: []Chart{{Title: "outage of a run", Counted: "never ended", Meaning: "It lies between two writes.",
+			End: 2 * time.Second, Rows: []ChartRow{
+				{Scenario: "store/split", Median: 1234 * time.Millisecond, P90: 1800 * time.Millisecond,
+					Worst: writegap.Never, Seed: 7, Bars: []int{0, 10, 39, 1}, Count: new(2)},
+				{Scenario: "store/calm", Median: 3 * time.Millisecond, P90: 5 * time.Millisecond,
+					Worst: 9 * time.Millisecond, Seed: 2, Bars: []int{50, 0, 0, 0}}}}},
 		IsExperiment: true,
 		Call:         "schism hunt store/split store/calm --seeds 1-50 --set 'name=<b>' --faults '2s crash n1 for 5s'",
 		Rows: []Row{{"store/split", "2s crash n1 for 5s", []string{"3 servers", "name=<b>"}},

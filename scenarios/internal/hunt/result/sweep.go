@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"schism/scenarios/internal/faults/ranges"
+	"schism/sim/printable"
 )
 
 // Sweep is the sweep of one seed.
@@ -26,13 +27,30 @@ func (s *Sweep) claim() []string {
 
 // sweepsText returns the tables and the claims of all sweeps.
 func (r *Result) sweepsText() (text string) {
-	for _, s := range r.Sweeps {
-		if s.Commands != nil {
-			text += s.Table.Text() + "\n"
-		}
-		text += strings.Join(s.claim(), "\n") + "\n"
+	for i := range r.Sweeps {
+		text += r.Sweeps[i].Text()
 	}
 	return text
+}
+
+// Text returns the table, if that is shown, and the claim.
+func (s *Sweep) Text() (text string) {
+	if s.Commands != nil {
+		text = s.Table.Text()
+		if command := s.worstCommand(); command != "" {
+			text += "  " + command + "\n"
+		}
+		text += "\n"
+	}
+	return text + strings.Join(s.claim(), "\n") + "\n"
+}
+
+// worstCommand returns the command of the run with the longest time without a leader, or "".
+func (s *Sweep) worstCommand() string {
+	if s.Table.WorstText() == "" {
+		return ""
+	}
+	return s.Commands[s.Table.Worst().Line]
 }
 
 // element returns the claim and the table of the sweep with the given index. A cell links to the command of its run,
@@ -52,7 +70,7 @@ func (s *Sweep) element(index int) markup {
 	var rows, commands strings.Builder
 	ids := map[*ranges.Cell]int{}
 	for _, row := range g.Rows {
-		rows.WriteString(string(htmlf(`<tr><th scope="row">%v</th>`, row.Title)))
+		rows.WriteString(string(htmlf(`<tr><th scope="row"><span>%v</span></th>`, row.Title)))
 		for _, c := range row.Cells {
 			if c == nil {
 				rows.WriteString("<td></td>")
@@ -69,8 +87,14 @@ func (s *Sweep) element(index int) markup {
 		rows.WriteString("</tr>\n")
 	}
 
-	return claim + htmlf("<p>Each cell has %v the moment of its column. Choose one for the command of its run.</p>\n"+
+	var worst markup
+	if text := s.Table.WorstText(); text != "" {
+		worst = htmlf("<p>%v:</p>\n%v", capitalized(text), preElement(s.worstCommand()))
+	}
+	return claim + listElement(s.Table.AnswersText()) + htmlf("<p>Each cell has %v the moment of its column. The "+
+		"table has %v, and may scroll sideways. Choose a cell for the command of its run.</p>\n"+
 		"<div class=\"table sweep\" tabindex=\"0\" role=\"group\" aria-label=\"sweep\"><table>\n"+
-		"<tr><th scope=\"col\">fault</th>%v</tr>\n%v</table></div>\n%v%v<ol>\n%v</ol>\n",
-		s.Table.Heading(), head, markup(rows.String()), markup(commands.String()), listElement(g.Legend), columns)
+		"<tr><th scope=\"col\">fault</th>%v</tr>\n%v</table></div>\n%v%v%v<ol>\n%v</ol>\n",
+		s.Table.Heading(), printable.Count(len(g.Columns), "column"), head, markup(rows.String()),
+		markup(commands.String()), listElement(g.Legend), worst, columns)
 }

@@ -239,15 +239,22 @@ func (t *Tracker) Table(writes []sim.Op, end sim.Time, showsLeaders bool) Table 
 	return table
 }
 
-// LongestWithoutLeader returns the longest part of a period in which the cluster had no leader with a quorum, and
-// whether it has one in the end.
-func (t *Tracker) LongestWithoutLeader(from, to sim.Time) (longest time.Duration, hasLeader bool) {
-	for vacancy := range slices.Chunk(slices.Concat([]sim.Time{0}, t.turns, []sim.Time{to}), 2) {
-		if len(vacancy) == 2 {
-			longest = max(longest, vacancy[1].Sub(max(from, vacancy[0])))
+// Vacancy is a time in which the cluster had no leader with a quorum.
+type Vacancy struct {
+	From, To sim.Time
+	// EndsWithoutLeader is set if the run has ended in this or a later one.
+	EndsWithoutLeader bool
+}
+
+// LongestVacancy returns the longest one in a period. Its times are 0 if there is none.
+func (t *Tracker) LongestVacancy(from, to sim.Time) (longest Vacancy) {
+	for ends := range slices.Chunk(slices.Concat([]sim.Time{0}, t.turns, []sim.Time{to}), 2) {
+		if len(ends) == 2 && ends[1].Sub(max(from, ends[0])) > longest.To.Sub(longest.From) {
+			longest = Vacancy{From: max(from, ends[0]), To: ends[1]}
 		}
 	}
-	return longest, len(t.turns)%2 == 1
+	longest.EndsWithoutLeader = len(t.turns)%2 == 0
+	return longest
 }
 
 // withoutLeader returns the part of a period in which the cluster had no leader with a quorum.

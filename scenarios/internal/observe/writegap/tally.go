@@ -26,8 +26,9 @@ type Tally struct {
 	NoLeader Distribution `json:"no_leader,omitzero"`
 	// Tried counts the writes among which Latency has the successful ones. It is 0 in older shards.
 	Tried int `json:"tried,omitempty"`
-	// Bounded counts the runs with a Gap.WorkloadEnd.
-	Bounded int `json:"upper_bounds,omitempty"`
+	// Bounded counts the runs with Gap.IsBound. CanBeSharpened is set if their clients could write steadily.
+	Bounded        int  `json:"upper_bounds,omitempty"`
+	CanBeSharpened bool `json:"can_be_sharpened,omitempty"`
 }
 
 // Distribution describes durations from several runs.
@@ -70,7 +71,7 @@ func TallyOf(seed uint64, g Gap, timing Timing, tried int, latencies []time.Dura
 
 	t := Tally{Runs: 1, Least: g.Length, Worst: g, Seed: seed, Timing: timing, Tried: tried,
 		Outage: distributionOf(seed, g.Length), Latency: distributionOf(seed, latencies...)}
-	if g.WorkloadEnd > 0 {
+	if g.IsBound {
 		t.Bounded = 1
 	}
 	if g.ShowsLeaders {
@@ -99,6 +100,7 @@ func (t *Tally) Add(other Tally) {
 	t.NoLeader.add(other.NoLeader)
 	t.Tried += other.Tried
 	t.Bounded += other.Bounded
+	t.CanBeSharpened = t.CanBeSharpened || other.CanBeSharpened
 	if t.Outage.Counts.Count() != t.Runs {
 		t.Outage = Distribution{}
 		t.Latency = Distribution{}

@@ -10,6 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 
+	"schism/scenarios/internal/observe/phases"
 	"schism/sim"
 )
 
@@ -37,37 +38,47 @@ func historyOf(t *testing.T, text string) (history []sim.Op) {
 
 func TestLongest(t *testing.T) {
 	const s = sim.Time(time.Second)
+	const onlyScript = "; only the script's writes were tried"
+	script := Run{IsScript: true, ShowsLeaders: true}
 	for _, tt := range []struct {
 		name, history string
 		run           Run
 		want          string
 	}{
 		{"no write", "probe 1 9 ok", Run{}, Gap{}.String()},
-		{"idle between successes", "put 1 1.5 ok; put 30 30.25 ok", Run{}, "500ms, from 1s to 1.5s"},
-		{"idle after a failure", "put 1 4 unknown; put 30 31 ok", Run{}, "30s, from 1s to 31s"},
-		{"others succeed", "put 1 9 unknown; put 2 7 ok; put 2 3 ok", Run{}, "2s, from 1s to 3s"},
-		{"the next call in the event of a success", "put 1 2 ok; put 2 5 ok", Run{}, "3s, from 2s to 5s"},
+		{"idle between successes", "put 1 1.5 ok; put 30 30.25 ok", Run{}, "at most 28.75s, from 1.5s to 30.25s"},
+		{"steady writes", "put 1 1.5 ok; put 2 5 ok", Run{Until: 9 * s, Pause: UsualPause},
+			"3.5s, from 1.5s to 5s; measured with writes every 100ms"},
+		{"steady writes end first", "put 1 1.5 ok; put 2 5 failed; probe 19 20 ok",
+			Run{Until: 9 * s, Pause: UsualPause},
+			"at most 18.5s, from 1.5s to 20s; measured with writes every 100ms"},
+		{"others succeed", "put 1 5 unknown; put 2 4 ok; put 2 3 ok; put 5 6 ok", Run{Until: 9 * s},
+			"at most 3s, from 0s to 3s"},
+		{"after the recovery", "put 0 1 ok; put 3 3 ok; put 29 30 ok", Run{Until: 2 * s}, "at most 2s, from 1s to 3s"},
 		{"quick refusals", "put 1 1 failed; put 2 2 failed; probe 3 3 failed", Run{},
-			"never ended, from 1s to the end of the run at 1m0s"},
-		{"open at the end", "put 1 30 ok; put 59 0 open", Run{}, "never ended, from 59s to the end of the run at 1m0s"},
-		{"open at a violation", "put 1 30 ok; put 59 0 open", Run{IsCutShort: true}, "29s, from 1s to 30s"},
+			"never ended, from 0s to the end of the run at 1m0s"},
+		{"the clients finish", "put 1 2 ok", Run{Until: 9 * s}, "at most 2s, from 0s to 2s"},
+		{"open at the end", "put 1 59 ok; put 59 0 open", Run{}, "never ended, from 59s to the end of the run at 1m0s"},
+		{"open at a violation", "put 1 59 ok; put 59 0 open", Run{IsCutShort: true}, "at most 59s, from 0s to 59s"},
 		{"long open at a violation", "put 1 2 ok; put 50 0 open", Run{IsCutShort: true},
-			"never ended, from 50s to the end of the run at 1m0s"},
-		{"a slow start", "put 0 6 ok; put 10 11 ok", Run{FirstFault: 8 * s}, "1s, from 10s to 11s"},
-		{"a fault during the start", "put 0 6 ok; put 10 11 ok", Run{FirstFault: 2 * s}, "4s, from 2s to 6s"},
+			"never ended, from 2s to the end of the run at 1m0s"},
+		{"a slow start", "put 0 6 ok; put 10 11 ok", Run{FirstFault: 8 * s}, "at most 3s, from 8s to 11s"},
 		{"all before the fault", "put 0 6 ok", Run{FirstFault: 8 * s}, Gap{}.String()},
-		{"no fault", "put 0 6 ok; put 5 7 ok; put 8 8.5 ok", Run{FirstFault: sim.Never}, "500ms, from 8s to 8.5s"},
+		{"no fault", "put 0 6 ok; put 5 7 ok; put 8 8.5 ok", Run{FirstFault: sim.Never},
+			"at most 1.5s, from 7s to 8.5s"},
 		{"no fault and no success", "put 1 0 open", Run{FirstFault: sim.Never},
-			"never ended, from 1s to the end of the run at 1m0s"},
-		{"a probe begins none", "put 1 2 ok; probe 3 9 failed; probe 9 20 ok", Run{}, "1s, from 1s to 2s"},
-		{"a probe ends one", "put 1 0 open; probe 9 20 ok", Run{}, "19s, from 1s to 20s"},
-		{"the workload ends first", "put 1 2 failed; probe 9 20 ok", Run{},
-			"at most 19s, from 1s to 20s; the workload stopped writing at 2s"},
-		{"nobody tries again", "put 1 2 failed", Run{},
-			"never ended, from 1s to the end of the run at 1m0s; the workload stopped writing at 2s"},
-		{"a script", "put 1 4 unknown; put 30 31 ok; probe 40 41 ok", Run{IsScript: true}, "3s, from 1s to 4s"},
-		{"a script without a success", "put 1 4 unknown", Run{IsScript: true},
-			"3s, from 1s to 4s; none succeeded later"},
+			"never ended, from 0s to the end of the run at 1m0s"},
+
+		{"a script", "put 1 1.5 ok; put 30 30.25 ok", script, "500ms, from 1s to 1.5s" + onlyScript},
+		{"the next call in the event of a success", "put 1 2 ok; put 2 5 ok", script, "3s, from 2s to 5s" + onlyScript},
+		{"a failed write", "put 1 4 unknown; put 30 31 ok; probe 40 41 ok", script, "3s, from 1s to 4s" + onlyScript},
+		{"a failed write without leaders", "put 1 4 unknown; put 30 31 ok", Run{IsScript: true},
+			"at most 30s, from 1s to 31s" + onlyScript},
+		{"a probe begins none", "put 1 2 ok; probe 3 9 failed; probe 9 20 ok", script,
+			"1s, from 1s to 2s" + onlyScript},
+		{"a probe ends one", "put 1 0 open; probe 9 20 ok", script, "19s, from 1s to 20s" + onlyScript},
+		{"a script without a success", "put 1 4 unknown", script,
+			"3s, from 1s to 4s; no write succeeded later" + onlyScript},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			run := tt.run
@@ -83,6 +94,25 @@ func TestLongest(t *testing.T) {
 				t.Errorf("got %v, want %s", got, tt.want)
 			}
 		})
+	}
+}
+
+func TestOutageIsAtLeastTheTimeWithoutALeader(t *testing.T) {
+	const s = sim.Time(time.Second)
+	for _, tt := range []struct {
+		history string
+		vacancy phases.Vacancy
+		want    time.Duration
+	}{
+		{"put 5 5 failed; put 30 31 ok", phases.Vacancy{From: 2 * s, To: 22 * s}, 20 * time.Second},
+		{"put 5 9 ok", phases.Vacancy{From: 2 * s, To: 3 * s}, 4 * time.Second},
+		{"put 5 5 failed", phases.Vacancy{From: 2 * s, To: 60 * s, EndsWithoutLeader: true}, Never},
+		{"put 5 6 ok", phases.Vacancy{From: 2 * s, To: 60 * s, EndsWithoutLeader: true}, 58 * time.Second},
+	} {
+		run := Run{Writes: historyOf(t, tt.history), FirstFault: 2 * s, End: 60 * s, IsScript: true, ShowsLeaders: true}
+		if got := run.AtLeast(run.Longest(), tt.vacancy); got.Length != tt.want {
+			t.Errorf("%s with %v: got %v, want %v", tt.history, tt.vacancy, got, tt.want)
+		}
 	}
 }
 

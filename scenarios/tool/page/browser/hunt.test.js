@@ -102,8 +102,22 @@ test('the histograms of an experiment share an axis, and show a single run in th
   assert.ok(split[3].right <= SCREENS.phone.width);
   const labels = await histogramOf('store/split').locator('text').allTextContents();
   assert.deepEqual(labels, ['0s', '500ms', '1s', '1.5s', '2s', '10', '39', '1']);
-  const row = page.locator('.distribution', { has: histogramOf('store/split') });
-  assert.match(await row.innerText(), /store\/split\s+median 1\.23s 90 % 1\.8s worst never seed 7 never ended 2/);
+  const row = page.locator('.figures tr', { hasText: 'store/split' });
+  assert.deepEqual(await row.locator('td').allTextContents(), ['store/split', '1.23s', '1.8s', 'never', '7', '2']);
+  const last = await row.locator('td').last().boundingBox();
+  assert.ok(last.x + last.width <= SCREENS.phone.width);
+});
+
+test('the long title of a sweep leaves room for its cells on a phone', async () => {
+  const faults = '2s call put x 1 at leader; 2s..2.02s links {n1 n2 n3} <-> {n4 n5} loss 100% latency 200ms..400ms for 2s';
+  const hunt = spawnSync(process.env.SCHISM, ['hunt', 'raft/kv/calm', '--artifacts', 'swept', '--faults', faults], {
+    cwd: folder,
+  });
+  assert.equal(hunt.status, 0, `${hunt.stderr}`);
+  const page = await open({ url: pathToFileURL(join(folder, 'swept', 'index.html')).href });
+  await page.setViewportSize(SCREENS.phone);
+  await page.locator('.sweep a').last().click();
+  assert.match(await page.locator('.run:target').innerText(), /run raft\/kv\/calm --seed 1/);
 });
 
 test('a finding links to its report after the artifacts have moved', async () => {

@@ -96,7 +96,7 @@ runs 0
     </testcase>
     <system-out>outage of a run  median  90 %  worst  seed  never ended  0 to 2s
   store/split    1.23s   1.8s  never  7     2            ·▃█▁
-  store/calm     3ms     5ms   9ms    2                  █···
+  store/calm     3ms     5ms   9ms    2     -            █···
 950 of 1000 operations succeeded (95.0 %)
 stopped by the time limit
 what held:

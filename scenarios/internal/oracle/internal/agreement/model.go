@@ -13,6 +13,7 @@ import (
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/builtin/raftkv"
 	"schism/scenarios/internal/clients/calls"
+	"schism/scenarios/internal/observe/writegap"
 	"schism/scenarios/internal/oracle/internal/script"
 	"schism/sim"
 	"schism/zab/zkapi"
@@ -34,6 +35,7 @@ type Run struct {
 // first leader, so that a name has the same role on both sides. No later event affects that choice.
 func Play(s script.Script, real script.Take) (Run, error) {
 	s.Faults = real.Faults()
+	s.Settings = append(slices.Clip(s.Settings), writegap.Setting+"=0s") // the real servers have had no steady writes
 	scenario := scenarios.Must(s.Scenario).WithServers(s.Servers).WithFaults(s.Faults)
 	for _, setting := range s.Settings {
 		name, value, _ := strings.Cut(setting, "=")
