@@ -52,6 +52,13 @@ func (p *parser) call() Fault {
 		c.operation += p.word("an operation")
 	}
 
+	isFollower := func(m []string) bool { return strings.EqualFold(m[2], RoleFollower.String()) }
+	roles := roleInCall.FindAllStringSubmatch(c.operation, -1)
+	first := slices.IndexFunc(roles, isFollower)
+	if c.IsOperators() && slices.ContainsFunc(roles[first+1:], isFollower) {
+		p.want("the name of a second server, since the role means only one", roles[first][2])
+	}
+
 	if p.take("at") {
 		c.at = p.target()
 		if !c.at.single() || (c.at.Role == RoleNamed && c.at.Nodes[0].IsClient()) {
@@ -111,23 +118,23 @@ func quotedOperand(before []word, rest string) string {
 // roleInCall matches a role among their arguments, with the word or the comma before it.
 var (
 	operatorsCall = lazyregexp.New(`(?i)^(member-(add|remove|promote|demote|replace|list)|move-leader|reconfig)( |$)`)
-	roleInCall    = lazyregexp.New(`(?i)(\b(?:node|by|joining|leaving) |,)(leader|follower)\b`)
+	roleInCall    = lazyregexp.New(`(?i)(\b(?:node|by|joining|leaving|members) |,)(leader|follower)\b`)
 )
 
 // IsOperators reports whether c changes or lists the members, or transfers the leadership.
 func (c call) IsOperators() bool { return operatorsCall.MatchString(c.operation) }
 
 // withServers returns the operation with a server in the place of each role, as in "member-remove node n3".
-func (c call) withServers(serverFor func(role Target) sim.NodeID) string {
+func (c call) withServers(serverFor func(Role) sim.NodeID) string {
 	operation := c.operation
 	for c.IsOperators() {
 		m := roleInCall.FindStringSubmatch(operation)
 		if m == nil {
 			break
 		}
-		role := Target{Role: RoleFollower}
+		role := RoleFollower
 		if strings.EqualFold(m[2], RoleLeader.String()) {
-			role.Role = RoleLeader
+			role = RoleLeader
 		}
 		operation = strings.Replace(operation, m[0], m[1]+serverFor(role).String(), 1)
 	}
@@ -135,9 +142,10 @@ func (c call) withServers(serverFor func(role Target) sim.NodeID) string {
 }
 
 // Call returns the parts of c, for the package that carries it out. isPinned is set if c names its server. Before the
-// run, no role is known, so n1 stands for each.
+// run, no role is known, so n1 stands for each. A role that is left in a run has had no server, and counts as a pin.
 func (c call) Call() (operation string, by sim.NodeID, isPinned bool) {
-	return c.withServers(func(Target) sim.NodeID { return sim.Server(1) }), c.by, c.at.single()
+	operation = c.withServers(func(Role) sim.NodeID { return sim.Server(1) })
+	return operation, c.by, c.at.single() || operation != c.operation
 }
 
 // Apply implements [Fault]. A call reaches its client as an operator's request does; see sim.Config.Operate.
@@ -145,15 +153,29 @@ func (c call) Apply(f sim.Faults) {
 	var server sim.NodeID
 	each(f, c.at, func(n sim.NodeID) { server = n })
 	resolved := c
-	resolved.operation = c.withServers(func(role Target) sim.NodeID {
-		if servers := role.resolve(f); len(servers) > 0 {
+	isVacant := false
+	resolved.operation = c.withServers(func(role Role) sim.NodeID {
+		if servers := role.aim(f, c.namedServers()); len(servers) > 0 {
 			return servers[0]
 		}
-		server = 0 // the call then fails like one at a server that does not exist
-		resolved.at = role
+		isVacant = true
 		return sim.Server(1)
 	})
+	if isVacant { // the call then fails like one at a server that does not exist
+		f.Provoke(0, c.String())
+		return
+	}
 	f.Provoke(server, resolved.String())
+}
+
+// namedServers returns the servers that the operation names. The follower is none of them.
+func (c call) namedServers() (named []sim.NodeID) {
+	for name := range strings.FieldsFuncSeq(c.operation, func(r rune) bool { return strings.ContainsRune(" ,:", r) }) {
+		if n, ok := sim.ParseNodeID(name); ok {
+			named = append(named, n)
+		}
+	}
+	return named
 }
 
 // String returns "call put x 1 at n3 by c2", or "end".

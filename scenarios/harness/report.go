@@ -136,6 +136,8 @@ type Report struct {
 	isWrite func(input any) bool
 	// noLeader is WriteGap.NoLeader, even of a run without an outage. It is nil if no leaders were followed.
 	noLeader *time.Duration
+	// noOutage stands for a zero WriteGap in a hunt. Its median would otherwise be that of the bad runs alone.
+	noOutage writegap.Gap
 	// offersSteady is set if steady writes would measure the outage more closely.
 	offersSteady bool
 	// timing is the result of TimingOf.

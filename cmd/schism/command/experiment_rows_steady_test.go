@@ -32,7 +32,7 @@ func TestHuntAndItsPageHaveEveryRow(t *testing.T) {
 		"--artifacts", dir, "--faults=2s crash leader for 1s", "--faults=1s crash n1; 2s call put x 1",
 		"--faults=2s call get x",
 		"--faults=1s crash {n1 n2} forever", "--faults=2s crash {n2 n3} forever")
-	for _, want := range []string{`for 1s\] +\d`, `put x 1\] \* +\d`, `get x\] +- +- `, `\n\* only the script's`} {
+	for _, want := range []string{`for 1s\] +\d`, `put x 1\] \* +\d`, `get x\] \* +0s +0s `, `\n\* only the script's`} {
 		if !regexp.MustCompile(want).MatchString(out) {
 			t.Errorf("want %s in\n%s", want, out)
 		}

@@ -8,10 +8,12 @@ import (
 	"time"
 
 	"schism/checker"
+	"schism/nemesis"
 	"schism/scenarios"
 	"schism/scenarios/examples/paxos"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/faults/ranges"
+	"schism/scenarios/internal/observe/writegap"
 	"schism/scenarios/tool"
 )
 
@@ -190,5 +192,54 @@ func TestOperatorsCallDoesNotWaitForAStuckWorkload(t *testing.T) {
 				t.Fatalf("want two calls within 200 ms:\n%s", r.Story())
 			}
 		}
+	}
+}
+
+func TestOperatorsCallBeginsTheOutageOfAScript(t *testing.T) {
+	t.Parallel()
+	s := scenarios.Must("etcd/defaults").WithFaults("3s call put x 1; 8s call member-remove node leader; " +
+		"20s crash follower for 1s; 20.5s call put x 2")
+	if gap := s.Run(1, scenarios.Options{}).WriteGap; gap.Length < time.Second || gap.NoLeader < time.Second {
+		t.Errorf("the outage lacks the election after the removal: %v", gap)
+	}
+}
+
+func TestRunsWithoutAnOutageCountInAHunt(t *testing.T) {
+	t.Parallel()
+	s := scenarios.Must("etcd/defaults").WithFaults("5s crash n1 for 5s; 12s call get x")
+	var sum writegap.Tally
+	for seed := range uint64(20) {
+		sum.Add(harness.GapsOf(s.Run(seed, scenarios.Options{}), seed))
+	}
+	if sum.Runs != 20 || sum.Outage.Median != 0 || sum.Outage.Worst < time.Second {
+		t.Errorf("n1 leads in few runs, but got %+v", sum)
+	}
+}
+
+func TestRolesInCalls(t *testing.T) {
+	t.Parallel()
+	wantValidStory(t, tuned("zab/zk/calm", 5, "").WithFaults("3s call reconfig leaving n1,follower"), "leaving n1,n2")
+	wantValidStory(t, tuned("zab/zk/calm", 3, "").WithFaults("3s call reconfig members leader,follower"),
+		"members n3,n1")
+	wantValidStory(t, tuned("etcd/defaults", 1, "").WithFaults("20s call member-remove node follower"),
+		`"call member-remove node follower" had no effect`, `outage: \d+ms, from 2\d`)
+
+	_, err := nemesis.ParseFault("call reconfig leaving follower,follower")
+	if err == nil || !strings.Contains(err.Error(), "only one") {
+		t.Errorf("got %v for two followers", err)
+	}
+}
+
+func TestLongPauseBetweenSteadyWritesKeepsTheVerdict(t *testing.T) {
+	t.Parallel()
+	wantValidStory(t, tuned("raft/kv/calm", 3, "write-every=2m").WithFaults("2s crash leader for 1s"))
+}
+
+func TestShrinkingDropsSteadyWrites(t *testing.T) {
+	t.Parallel()
+	s := tuned("raft/kv/calm", 3, "unchecked-reads=true").WithFaults("2s isolate leader for 4s")
+	small := must(scenarios.Shrink(t.Context(), must(scenarios.CaseOf(s, 1)), scenarios.ShrinkOptions{Runs: 60}))
+	if text := string(small.Case.Text()); !strings.Contains(text, "\nsetting write-every 0s\n") {
+		t.Errorf("the case still writes steadily:\n%s", text)
 	}
 }

@@ -93,6 +93,9 @@ type Board struct {
 	Steady *Steady
 	// Orders has an element for each call so far.
 	Orders []*Order
+	// operatedAt is the time of the first operator's call, if hasOperated is set.
+	operatedAt  sim.Time
+	hasOperated bool
 
 	// lines lists the calls that have happened. The world does not record them, since they are no faults.
 	lines []string
@@ -194,6 +197,10 @@ func (b *Board) Assign(v sim.View, server sim.NodeID, line string) (_ sim.Order,
 		return sim.Order{IsCall: true}, true
 	}
 
+	if call.IsOperators() && !b.hasOperated {
+		b.operatedAt = v.Now()
+		b.hasOperated = true
+	}
 	o, err := b.place(v, server, call)
 	if err != nil {
 		b.Notice(fmt.Sprintf("%q had no effect in a run: %v", line, err))

@@ -52,14 +52,12 @@ type preferrer interface{ Prefer(sim.NodeID) }
 // finisher is a [Client] whose script ends with reads that expect all writes to be over.
 type finisher interface{ ChoosesServers() bool }
 
-// FirstCall returns the time of the first call that a client has taken, or sim.Never.
-func (b *Board) FirstCall() sim.Time {
-	for _, o := range b.Orders {
-		if o.first != nil {
-			return o.at
-		}
+// FirstOperatorsCall returns the time of the first operator's call, or sim.Never.
+func (b *Board) FirstOperatorsCall() sim.Time {
+	if !b.hasOperated {
+		return sim.Never
 	}
-	return sim.Never
+	return b.operatedAt
 }
 
 // HasWorkedOnCall reports whether the latest step of a client has begun, continued or ended a call.
@@ -111,6 +109,8 @@ func (d *Desk) beginNext(now sim.Time, out *sim.Effects) {
 	trueNow := d.board.View().Now()
 	ownDue := d.ownDue
 	steadyDue := max(d.steadyDue, now.Add(d.board.Steady.From.Sub(trueNow)))
+	// The run waits for the last write, so a long pause must not put that off.
+	steadyDue = min(steadyDue, now.Add(d.board.Steady.Until.Add(time.Second).Sub(trueNow)))
 	if d.hasStopped {
 		steadyDue = sim.Never
 	} else if c, ok := d.Client.(finisher); ok && c.ChoosesServers() {

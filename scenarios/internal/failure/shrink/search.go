@@ -44,6 +44,11 @@ const (
 // search searches several times for the smallest failing case, and then simplifies it.
 func (s *Shrinking) search() {
 	first := s.first
+	s.Part = orderlyPart
+	if s.do(noSteadyWrites) && s.Confirmed() {
+		first = s.state()
+	}
+
 	smallest := first
 	cutShort := false
 	searchFrom := func(from searchState, steps []step, part int) (complete bool) {

@@ -76,8 +76,8 @@ var (
 		{"fewerByOtherSeeds", (*Shrinking).fewerByOtherSeeds},
 	}
 	// singleSteps are those that a search runs once, outside of its loops.
-	singleSteps = []step{drawInterruptions, listEnding, listInterruptions, pinClients, restartOnFewerServers,
-		usualSnapshots, wholeExplanation}
+	singleSteps = []step{drawInterruptions, listEnding, listInterruptions, noSteadyWrites, pinClients,
+		restartOnFewerServers, usualSnapshots, wholeExplanation}
 )
 
 // These steps are used in several places.
@@ -92,6 +92,7 @@ var (
 	fewerUndos            = step{"fewerUndos", (*Shrinking).fewerUndos}
 	listEnding            = step{"listEnding", (*Shrinking).listEnding}
 	listInterruptions     = step{"listInterruptions", (*Shrinking).listInterruptions}
+	noSteadyWrites        = step{"noSteadyWrites", (*Shrinking).noSteadyWrites}
 	pinClients            = step{"pinClients", (*Shrinking).pinClients}
 	recoverSooner         = step{"recoverSooner", (*Shrinking).recoverSooner}
 	restartOnFewerServers = step{"restartOnFewerServers", (*Shrinking).restartOnFewerServers}

@@ -8,6 +8,7 @@ import (
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/failure/caseedit"
 	"schism/scenarios/internal/faults/classify"
+	"schism/scenarios/internal/observe/writegap"
 	"schism/sim"
 )
 
@@ -33,6 +34,27 @@ func (s *Shrinking) plainerWorld() bool {
 		s.try(func(c *harness.Case) { c.Disk = instant })
 	}
 	return was.Network != s.Best.Network || was.Disk != s.Best.Disk
+}
+
+// steadySeeds is the number of seeds with which a case is tried without its steady writes.
+const steadySeeds = 32
+
+// noSteadyWrites turns off the writes that measure an outage. They make each run several times as long, and no other
+// step can remove single ones. It must come first, while the workload still has the writes that can replace them.
+func (s *Shrinking) noSteadyWrites() bool {
+	i := slices.IndexFunc(s.Best.Settings, func(x harness.Setting) bool { return x.Name == writegap.Setting })
+	if i < 0 || sameSetting(s.Best.Settings[i], s.usual(s.Best.Settings[i])) {
+		return false
+	}
+
+	var candidates []*harness.Case
+	for n := range uint64(steadySeeds) {
+		candidates = append(candidates, s.changed(func(c *harness.Case) {
+			c.Settings[i] = s.usual(c.Settings[i])
+			c.Seed += n
+		}))
+	}
+	return s.firstFailing(candidates) >= 0
 }
 
 // usualSettings resets the settings of the system to their defaults: first all together, then each one. With a longer

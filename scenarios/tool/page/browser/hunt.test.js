@@ -109,7 +109,8 @@ test('the histograms of an experiment share an axis, and show a single run in th
 });
 
 test('the long title of a sweep leaves room for its cells on a phone', async () => {
-  const faults = '2s call put x 1 at leader; 2s..2.02s links {n1 n2 n3} <-> {n4 n5} loss 100% latency 200ms..400ms for 2s';
+  const faults =
+    '2s call put x 1 at leader; 2s..2.02s links {n1 n2 n3} <-> {n4 n5} loss 100% latency 200ms..400ms for 2s';
   const hunt = spawnSync(process.env.SCHISM, ['hunt', 'raft/kv/calm', '--artifacts', 'swept', '--faults', faults], {
     cwd: folder,
   });
