@@ -16,7 +16,7 @@ import (
 // TestTeachingExperiments runs the experiments of Part 1, and expects the results that its text describes.
 func TestTeachingExperiments(t *testing.T) {
 	t.Chdir(manualDir)
-	const aboutOneSecond = `wait for a success: ([89]\d\dms|1\.[0-2]\d*s)`
+	const aboutOneSecond = `outage: ([89]\d\dms|1\.[0-2]\d*s)`
 	const noValue = `gives up "get x"`
 	commands := shownCommands(read(t, experimentsPage) + read(t, "tour/6-teaching.md"))
 	for _, tt := range []struct {
@@ -26,8 +26,8 @@ func TestTeachingExperiments(t *testing.T) {
 	}{
 		{"step=1'", "", 1, `VIOLATION raft-commit-quorum.*split-brain +invalid: n5 acknowledged`},
 		{"leader for 10s'", "", 0, "has not heard from a quorum.*" + aboutOneSecond},
-		{"no-check-quorum=true", "", 0, `wait for a success: (9\.[5-9]|10\.[0-4])`},
-		{"for 18s'", "", 0, "n1 leads term 2.*" + aboutOneSecond + `.*zab/zk/calm.*wait for a success: 18\.`},
+		{"no-check-quorum=true", "", 0, `outage: (9\.[5-9]|10\.[0-4])`},
+		{"for 18s'", "", 0, "n1 leads term 2.*" + aboutOneSecond + `.*zab/zk/calm.*outage: 18\.`},
 		{"get x at n1'", "", 1, `lease reads are safe only.*"put x new": ok.*"get x": [^\n]*old.*VIOLATION fresh-read`},
 		{"get x at n1'", "2s drift n1 -90%; ", 0, noValue},
 		{"get x at n1'", "--set lease-reads=true ", 0, noValue},
@@ -44,8 +44,8 @@ func TestTeachingExperiments(t *testing.T) {
 // control, which lacks the fault or the remedy that the answer names. The answer must not hold for that control.
 func TestQuestionsAboutQuorums(t *testing.T) {
 	t.Chdir(manualDir)
-	const tenSeconds = `wait for a success: (9\.[5-9]|1[0-2]\.)\d*s`
-	const short = `wait for a success: (\d+ms|[0-2]\.\d+s)`
+	const tenSeconds = `outage: (9\.[5-9]|1[0-2]\.)\d*s`
+	const short = `outage: (\d+ms|[0-2]\.\d+s)`
 	type result struct {
 		code int
 		want string
@@ -66,7 +66,7 @@ func TestQuestionsAboutQuorums(t *testing.T) {
 			"--set members=n1:g1,n2:g1,n3:g1,n4:g2,n5:g2,n6:g2,n7:g3,n8:g3,n9:g3 ", "",
 			result{0, `reach 4 of 9 [^\n]*must not commit`}},
 		{"failover", result{0, `t=6\.\d+s +n\d leads term 2.*5s to 15s +1\.(6[5-9]|7[0-4])`},
-			"crash leader", "crash follower", result{0, `wait for a success: \d+ms`}},
+			"crash leader", "crash follower", result{0, `outage: \d+ms`}},
 		{"slow disk", result{0, `t=[45]\.\d+s +n\d leads term 2`}, "sync 3s", "sync 30ms", result{0, short}},
 		{"reads", result{0, `"put x new": ok.*"get x serializable": \[x=old.*gives up "get x"`},
 			"4s isolate n1; ", "", result{0, `"get x serializable": \[x=new.*t=11\.[^\n]*"get x": \[x=new`}},

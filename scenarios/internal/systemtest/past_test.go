@@ -47,7 +47,7 @@ func TestRunPastViolationsKeepsTheInvariant(t *testing.T) {
 		{"writes on both sides", scenarios.Must("raft/kv/split-brain").WithFaults(bothSides), false,
 			[]string{"linearizability", "raft-commit-quorum"}, `n5 acknowledged "put a 1" at 2.11`},
 		{"no harm that clients see", broken("zab/zk/calm"), true,
-			[]string{"zab-commit-quorum"}, `n5 acknowledged "create /z/s 1.7 ephemeral-sequential" at 4.89`},
+			[]string{"zab-commit-quorum"}, `n5 acknowledged "set /steady-c1 s17" at 2.26`},
 		{"no write", scenarios.Must("raft/kv/split-brain").WithFaults(noWrite), false,
 			[]string{"raft-commit-quorum"}, "the first broken commit is that of n"},
 	}

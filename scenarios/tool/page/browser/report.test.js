@@ -241,7 +241,7 @@ const OUTAGE = ['--set', 'members=n1,n2,n3,n4:observer,n5:observer', '--faults',
 test('a report has the settings, the summary and the timeline of the terminal', async () => {
   const page = await report(['zab/zk/calm', ...OUTAGE], SCREENS.phone);
   assert.match(await page.locator('#remarks').innerText(), /n4:observer/);
-  assert.match(await page.locator('#summary').innerText(), /wait for a success: 10\.[^]*split-brain[^]*porcupine/);
+  assert.match(await page.locator('#summary').innerText(), /outage: 10\.[^]*split-brain[^]*porcupine/);
   assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), SCREENS.phone.width);
   assert.ok((await page.locator('#story li').count()) < 20);
   await page.getByLabel('every operation').check();
