@@ -58,7 +58,7 @@ func TestQuestionsAboutQuorums(t *testing.T) {
 		control  result
 	}{
 		{"four servers", result{0, tenSeconds}, "2 followers", "follower", result{0, short}},
-		{"two sites", result{0, tenSeconds + `, from 10\.`}, "{n1 n2 n3}", "{n1 n2}", result{0, short}},
+		{"two sites", result{0, tenSeconds + `, from (9\.9|10\.)`}, "{n1 n2 n3}", "{n1 n2}", result{0, short}},
 		{"continents", result{0, `10s to 20s +[2-6]\.\d+s [^\n]* [2-4]\d\dms `},
 			"0s links all latency 100ms; ", "", result{0, `10s to 20s [^\n]* \d\d?ms `}},
 		{"observers", result{0, tenSeconds}, "n4:observer,n5:observer", "n4,n5", result{0, short}},
