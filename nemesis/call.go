@@ -7,7 +7,6 @@ import (
 	"unicode/utf8"
 
 	"schism/sim"
-	"schism/sim/lazyregexp"
 )
 
 // wordCall begins a [call].
@@ -52,11 +51,13 @@ func (p *parser) call() Fault {
 		c.operation += p.word("an operation")
 	}
 
-	isFollower := func(m []string) bool { return strings.EqualFold(m[2], RoleFollower.String()) }
-	roles := roleInCall.FindAllStringSubmatch(c.operation, -1)
-	first := slices.IndexFunc(roles, isFollower)
-	if c.IsOperators() && slices.ContainsFunc(roles[first+1:], isFollower) {
-		p.want("the name of a second server, since the role means only one", roles[first][2])
+	followers := 0
+	c.withServers(func(role Role) sim.NodeID {
+		followers += int(sim.Bit(role == RoleFollower))
+		return sim.Server(1)
+	})
+	if followers > 1 {
+		p.want("the name of a second server, since the role means only one", RoleFollower.String())
 	}
 
 	if p.take("at") {
@@ -78,7 +79,8 @@ func (p *parser) call() Fault {
 func replacesServer(operation []word) bool {
 	isServer := func(w word) bool {
 		n, ok := sim.ParseNodeID(w.text)
-		return ok && !n.IsClient() || roleInCall.MatchString("node "+w.text)
+		_, isRole := roleInCall(w.text)
+		return ok && !n.IsClient() || isRole
 	}
 	last := operation[max(0, len(operation)-4):]
 	return len(last) == 4 && !strings.EqualFold(last[0].text, "at") && isServer(last[1]) && last[2].text == "by" &&
@@ -114,31 +116,62 @@ func quotedOperand(before []word, rest string) string {
 	return quoted
 }
 
-// operatorsCall matches the operations of the built-in stores that concern only the members or the leadership.
-// roleInCall matches a role among their arguments, with the word or the comma before it.
-var (
-	operatorsCall = lazyregexp.New(`(?i)^(member-(add|remove|promote|demote|replace|list)|move-leader|reconfig)( |$)`)
-	roleInCall    = lazyregexp.New(`(?i)(\b(?:node|by|joining|leaving|members) |,)(leader|follower)\b`)
-)
+// operatorsCalls lists the operations of the built-in stores that concern only the members or the leadership.
+var operatorsCalls = []string{"member-add", "member-remove", "member-promote", "member-demote", "member-replace",
+	"member-list", "move-leader", "reconfig"}
 
 // IsOperators reports whether c changes or lists the members, or transfers the leadership.
-func (c call) IsOperators() bool { return operatorsCall.MatchString(c.operation) }
+func (c call) IsOperators() bool {
+	name, _, _ := strings.Cut(c.operation, " ")
+	return slices.Contains(operatorsCalls, strings.ToLower(name))
+}
+
+// roleInCall returns the role that a word of an operator's call names, if any.
+func roleInCall(word string) (_ Role, isRole bool) {
+	for _, role := range []Role{RoleLeader, RoleFollower} {
+		if strings.EqualFold(word, role.String()) {
+			return role, true
+		}
+	}
+	return RoleNamed, false
+}
+
+// isSeparator reports whether a character stands between the words of an operation, as in "joining n1:observer,n2".
+func isSeparator(r rune) bool { return strings.ContainsRune(" ,:", r) }
 
 // withServers returns the operation with a server in the place of each role, as in "member-remove node n3".
 func (c call) withServers(serverFor func(Role) sim.NodeID) string {
-	operation := c.operation
-	for c.IsOperators() {
-		m := roleInCall.FindStringSubmatch(operation)
-		if m == nil {
-			break
-		}
-		role := RoleFollower
-		if strings.EqualFold(m[2], RoleLeader.String()) {
-			role = RoleLeader
-		}
-		operation = strings.Replace(operation, m[0], m[1]+serverFor(role).String(), 1)
+	if !c.IsOperators() {
+		return c.operation
 	}
-	return operation
+
+	var b strings.Builder
+	rest := c.operation
+	for word := range strings.FieldsFuncSeq(c.operation, isSeparator) {
+		var before string
+		before, rest, _ = strings.Cut(rest, word)
+		if role, ok := roleInCall(word); ok {
+			word = serverFor(role).String()
+		}
+		b.WriteString(before + word)
+	}
+	return b.String() + rest
+}
+
+// IsInstanceOf reports whether c is what a line has become in a run, where servers have taken the places of its roles.
+func (c call) IsInstanceOf(line Fault) bool {
+	written, isCall := line.(call)
+	if !isCall || !written.IsOperators() {
+		return c.String() == line.String()
+	}
+
+	isMatch := func(word, want string) bool {
+		_, isRole := roleInCall(want)
+		_, isServer := sim.ParseNodeID(word)
+		return word == want || isRole && isServer
+	}
+	return slices.EqualFunc(strings.FieldsFunc(c.String(), isSeparator),
+		strings.FieldsFunc(written.String(), isSeparator), isMatch)
 }
 
 // Call returns the parts of c, for the package that carries it out. isPinned is set if c names its server. Before the
@@ -170,7 +203,7 @@ func (c call) Apply(f sim.Faults) {
 
 // namedServers returns the servers that the operation names. The follower is none of them.
 func (c call) namedServers() (named []sim.NodeID) {
-	for name := range strings.FieldsFuncSeq(c.operation, func(r rune) bool { return strings.ContainsRune(" ,:", r) }) {
+	for name := range strings.FieldsFuncSeq(c.operation, isSeparator) {
 		if n, ok := sim.ParseNodeID(name); ok {
 			named = append(named, n)
 		}

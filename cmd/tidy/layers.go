@@ -66,7 +66,7 @@ var fences = []fence{
 	{around: []string{internal + "builtin/raftkv", internal + "builtin/kvcheck"}, against: []string{"zab/..."}},
 	{around: []string{internal + "builtin/zabzk", internal + "builtin/zkcheck"}, against: []string{"raft/..."}},
 	// Faults suit any system, and an oracle shares no code with what it judges.
-	only("nemesis/...", "sim", "sim/lazyregexp", "sim/printable"),
+	only("nemesis/...", "sim", "sim/printable"),
 	only("checker/...", "sim", "sim/lazyregexp", "sim/printable", "raft/kvapi", "zab/zkapi"),
 	// The tools work for any system, so they name no protocol.
 	{around: []string{"scenarios/...", "cmd/..."},

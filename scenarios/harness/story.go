@@ -405,7 +405,7 @@ func (r *Report) inVain() []string {
 			applied[f]--
 			continue
 		}
-		if do, _ := classify.Fault(e.Do); r.board != nil && r.board.HasCalled(do.String()) {
+		if do, _ := classify.Fault(e.Do); r.board != nil && r.board.HasCalled(do) {
 			continue
 		}
 		missed = append(missed, e.String())

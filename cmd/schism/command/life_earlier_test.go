@@ -312,7 +312,7 @@ func TestRecordWithoutItsTestCountsForEveryTest(t *testing.T) {
 	expect("the other owner has moved", ": still fails")
 	s.must(os.Rename(s.path("moved"), s.path("orders")))
 
-	s.must(os.WriteFile(record, regexp.MustCompile(`,"Tests".*\d`).ReplaceAll(stored, nil), 0o666))
+	s.must(os.WriteFile(record, regexp.MustCompile(`,"Tests":.*"Checksum":\d+`).ReplaceAll(stored, nil), 0o666))
 	expect("an older release has written the record", ": still fails")
 
 	s.must(os.WriteFile(record, stored, 0o666))

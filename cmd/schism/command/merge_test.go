@@ -44,6 +44,7 @@ func mixedTable() scenarios.Table {
 // outputOf returns the output of a subcommand, whatever its exit code.
 func outputOf(ctx context.Context, p *program, args string) []byte {
 	var out bytes.Buffer
+	p.call, _ = p.parseCall(strings.Fields(args))
 	root := p.newRoot()
 	root.SetArgs(strings.Fields(args))
 	root.SetOut(&out)

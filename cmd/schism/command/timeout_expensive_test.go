@@ -41,7 +41,7 @@ func TestTimeoutEndsEveryPhaseAndKeepsTheFindings(t *testing.T) {
 	}
 	together(t, map[string]test{
 		"ci tries": {"CELL_HANGS_IN=trial" + ci, 3, `^no violation in 0 runs; .*: unknown$`},
-		"stale case": {save + "| sed 's/^digest .*/digest 0123456789abcdef/' >c.txtar; CELL_HANGS_IN=trial" + ci +
+		"stale case": {save + "| sed 's/^digest .*/digest 0123456789abcdef/' >c.txtar; CELL_HANGS_IN=3" + ci +
 			" --corpus .", 3, "1 saved case is stale"},
 		"ci hunts":       {"CELL_HANGS_IN=1" + ci, 3, `^no violation in 1 run; .*: unknown$`},
 		"ci describes":   {"CELL_HANGS_IN=3" + ci, 1, `^    replay   cell run cell/tire --seed 1000003$`},

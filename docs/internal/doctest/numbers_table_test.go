@@ -49,7 +49,8 @@ func statementsOfTutorials(r sourceReader) []statement {
 			r.constant(internalDir+"cases/experiment/script.go", "RecoverAfter")),
 		states("reference/experiments.md", "at least {} round trips for a server, and {} times that",
 			r.constant(harnessDir+"sites.go", "attemptTrips"), r.constant(harnessDir+"sites.go", "operationAttempts")),
-		states(experimentsPage, "waiting for {} ms", r.constant(internalDir+"clients/calls/steady.go", "callPatience")),
+		states("reference/experiments.md", "waiting for {} ms",
+			r.constant(internalDir+"clients/calls/steady.go", "callPatience")),
 		states("reference/programs.md", "the sync has lasted for {} ms", r.constant(nodeDir+"syncs.go", "longSync")),
 
 		states(goTests, "each test runs with {} seeds",
@@ -256,6 +257,7 @@ var otherNumbers = []statement{
 	states("start/your-workers.md", "allows two workers"),
 	// The tests of the package replicated measure these leaps.
 	states("start/your-state-machine.md", "an expiry of up to 30 years"),
-	states("start/your-state-machine.md", "the limit is 45 days, and with one of a second it is 25 hours"),
+	states("start/your-state-machine.md", "of a minute, the limit is 45 days, and with one of a second it is 25 hours"),
 	states("guides/upgrading.md", "leaps by up to 30 years"),
+	states("guides/upgrading.md", "time between two successful writes, and one that never ends"),
 }

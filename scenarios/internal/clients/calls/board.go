@@ -15,7 +15,6 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"regexp"
 	"slices"
 	"time"
 
@@ -98,7 +97,7 @@ type Board struct {
 	hasOperated bool
 
 	// lines lists the calls that have happened. The world does not record them, since they are no faults.
-	lines []string
+	lines []classify.Call
 	// halfPuts lists the events at which a put has got an answer that calls for another request.
 	halfPuts []uint64
 	// desks lists the desk of each client's latest incarnation.
@@ -177,13 +176,10 @@ func (d *Desk) isCalling() bool { return len(d.orders) > 0 && !d.orders[0].IsSte
 // IsPinning reports whether the client of the current step works on an order that names its server.
 func (b *Board) IsPinning() bool { return b.IsCalling() && b.stepping.orders[0].IsPinned }
 
-// HasCalled reports whether a line with the given text has happened. The roles in its operation had become servers.
-func (b *Board) HasCalled(line string) bool {
-	pattern := regexp.MustCompile("^" + role.ReplaceAllString(regexp.QuoteMeta(line), `$1($2|n\d+)`) + "$")
-	return slices.ContainsFunc(b.lines, pattern.MatchString)
+// HasCalled reports whether a line of the script has happened.
+func (b *Board) HasCalled(line nemesis.Fault) bool {
+	return slices.ContainsFunc(b.lines, func(c classify.Call) bool { return c.IsInstanceOf(line) })
 }
-
-var role = regexp.MustCompile(`(?i)([ ,])(leader|follower)\b`)
 
 // Assign implements sim.Config.Operate.
 func (b *Board) Assign(v sim.View, server sim.NodeID, line string) (_ sim.Order, isCall bool) {
@@ -192,7 +188,7 @@ func (b *Board) Assign(v sim.View, server sim.NodeID, line string) (_ sim.Order,
 	if call == nil || (line == "end" && server != 0) { // a provocation may have that name too
 		return sim.Order{}, false
 	}
-	b.lines = append(b.lines, line)
+	b.lines = append(b.lines, call)
 	if line == "end" {
 		return sim.Order{IsCall: true}, true
 	}

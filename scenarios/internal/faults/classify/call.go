@@ -15,6 +15,8 @@ type Call interface {
 	Call() (operation string, by sim.NodeID, isPinned bool)
 	// IsOperators reports whether the operation concerns only the members or the leadership of a built-in store.
 	IsOperators() bool
+	// IsInstanceOf reports whether the call is a line of the script, with or without servers in place of its roles.
+	IsInstanceOf(line nemesis.Fault) bool
 }
 
 // CallOf returns the call in an action, or nil if it is none.
