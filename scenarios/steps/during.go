@@ -121,9 +121,10 @@ func (e *session) noteOther(seed uint64, s *sweep) (isNeedless bool) {
 	if !w.hasOther || seed < w.other {
 		w.other, w.hasOther = seed, true
 	}
-	s.findsShare = !w.hasBase && !w.hasFoundShare
+	isFirst := !w.hasBase && !w.hasFoundShare
 	w.hasFoundShare = true
-	return !s.findsShare
+	s.findsShare = isFirst && e.Shard.Of > 1 // otherwise -run has chosen this seed alone
+	return !isFirst
 }
 
 // requireSweep fails a test with During that would otherwise pass without any run that has the fault.
