@@ -23,6 +23,8 @@ import (
 type closedOp struct {
 	openOp
 	told fates.Fate
+	// removals holds the indexes of the moments that call the write never committed.
+	removals []int
 }
 
 // newTracker returns the tracker of a timeline, which follows only the logs that describe their entries.
@@ -67,10 +69,10 @@ func (c *narrator) closeWrite(s *sim.StepInfo, o *openOp, outcome sim.Outcome) {
 	switch {
 	case o.write == nil:
 	case outcome == sim.OK && o.isShown && (o.write.Fate() == fates.Committed || o.write.Fate() == fates.Lost):
-		c.ops.closed[o.write] = &closedOp{*o, fates.Committed}
+		c.ops.closed[o.write] = &closedOp{openOp: *o, told: fates.Committed}
 		c.noteFate(s, c.ops.closed[o.write]) // the answer may have been in flight during a power loss
 	case outcome == sim.Unknown && (o.isShown || c.ops.showsUnanswered):
-		c.ops.closed[o.write] = &closedOp{*o, fates.InNoLog}
+		c.ops.closed[o.write] = &closedOp{openOp: *o, told: fates.InNoLog}
 		c.noteFate(s, c.ops.closed[o.write])
 	}
 }
@@ -120,15 +122,35 @@ func (c *narrator) reserveLoss(s *sim.StepInfo, o *openOp) {
 // noteFate records the fate of o, unless the timeline has it.
 func (c *narrator) noteFate(s *sim.StepInfo, o *closedOp) {
 	if fate := o.write.Fate(); fate != o.told {
+		moment := len(c.moments)
 		switch text := o.describe(s); {
 		case o.loss != 0 && (fate == fates.Removed || fate == fates.Lost): // while its client was still waiting
-			c.moments[o.loss].Text = text
+			moment = o.loss
+			c.moments[moment].Text = text
 		case text != "":
 			c.noteOp(s, o.number, MomentCopies, text)
+		}
+
+		if fate == fates.Removed {
+			o.removals = append(o.removals, moment)
+		} else {
+			c.reviseRemovals(o)
 		}
 		o.told = fate
 	}
 	o.loss = 0
+}
+
+const neverCommitted = "it was never committed"
+
+// reviseRemovals takes the word "never" back, since o has returned. A copy may still be in flight, or in a backup, when
+// the last log loses its entry.
+func (c *narrator) reviseRemovals(o *closedOp) {
+	for _, i := range o.removals {
+		m := &c.moments[i]
+		m.Text = strings.TrimSuffix(m.Text, neverCommitted) + "it was not committed by then"
+	}
+	o.removals = nil
 }
 
 // describe returns the sentence on the new fate of o in the step s, or "".
@@ -138,7 +160,7 @@ func (o *closedOp) describe(s *sim.StepInfo) string {
 	case fate == fates.Ambiguous:
 		return fmt.Sprintf("%s of %s is not followed further, since another call has the same text", text, o.client)
 	case fate == fates.Removed:
-		return fmt.Sprintf("%s has been removed from %s: it was never committed", text, logsOf(w.Former))
+		return fmt.Sprintf("%s has been removed from %s: %s", text, logsOf(w.Former), neverCommitted)
 	case fate == fates.Lost:
 		return text + " was committed, but no log has it any more"
 	case fate == fates.Committed && w.Entry().Committed == s.Seq && s.Node != 0:

@@ -20,6 +20,7 @@ var runbooks = rapid.Custom(func(t *rapid.T) *runbook {
 
 	b.call(4*time.Second, "put x 0")
 	for range 1 + b.below(4) {
+		b.drawState()
 		b.drawProcedure()
 	}
 	return b
@@ -38,6 +39,8 @@ type runbook struct {
 	lines              []runbookLine
 	// mayLoseWrite is set if a list is forced on a server that may lack a write, which is unsafe in theory.
 	mayLoseWrite bool
+	// canExpire is set once a client holds a lease or an ephemeral znode.
+	canExpire bool
 
 	isZab, isEtcd, hasDefaults, hasQuorums bool
 	// settle is enough for an election, and for the end of the calls that a fault has hit.
@@ -76,6 +79,8 @@ func canHit(c *steps.Cluster, fault string) bool {
 		lacksLeader := func(n sim.NodeID) bool { return c.Status(n).Leader == 0 }
 		hasLeader := slices.ContainsFunc(c.Servers(), c.Leads)
 		return hasLeader && len(followers) > 0 && !slices.ContainsFunc(followers, lacksLeader)
+	case isNamed && n.IsClient():
+		return true
 	case isNamed:
 		return isUp(n)
 	}
@@ -303,7 +308,7 @@ func (b *runbook) take(list *[]string) string {
 
 // drawProcedure adds a procedure that is possible now, a change of the leader, and a write.
 func (b *runbook) drawProcedure() {
-	possible := []func(){b.write}
+	possible := []func(){b.write, b.suspendHolder, b.restore}
 	if !b.hasQuorums { // fixed sizes rule out any other membership
 		possible = append(possible, b.possibleChanges()...)
 	}
@@ -329,6 +334,9 @@ func (b *runbook) possibleChanges() (possible []func()) {
 	hasRoom := !b.isEtcd || len(b.learners) == 0 // etcd refuses a second learner
 	if len(b.gone) > 0 && hasRoom && len(b.voters) >= b.minVoters {
 		possible = append(possible, b.addLearner)
+	}
+	if len(b.voters) > b.minVoters && hasRoom {
+		possible = append(possible, b.demote)
 	}
 	if len(b.learners) > 0 {
 		possible = append(possible, b.promote)

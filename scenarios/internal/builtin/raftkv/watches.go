@@ -107,14 +107,20 @@ func (j *raftJournal) isCreatedBy(call *sim.Op, seq uint64) bool {
 	})
 }
 
-// hasLostPin reports whether the watches of a client are pinned to a server that is down, or is no member any more.
+// hasLostPin reports whether the watches of a client are pinned to a server that does not serve watches now.
 func (k *RaftKV) hasLostPin(v sim.View, c *kvserver.Client) bool {
 	pin := c.WatchPin()
-	if pin == 0 {
+	return pin != 0 && !k.servesWatches(v, pin)
+}
+
+// servesWatches reports whether n is a running voter; as in etcd, a learner hangs up on a watch. The committed
+// membership decides, so that a voter which takes itself for a learner has no excuse.
+func (k *RaftKV) servesWatches(v sim.View, n sim.NodeID) bool {
+	if !v.Up(n) || !k.run.Returns(n) {
 		return false
 	}
-	members := k.run.Members()
-	return !v.Up(pin) || !k.run.Returns(pin) || members != nil && members.Members()>>slotOf(pin)&1 == 0
+	members, isKnown := k.run.Members().(raftMembership)
+	return !isKnown || (members.incoming|members.outgoing)>>slotOf(n)&1 != 0
 }
 
 // waiveLostWatches returns a cancellation for each watch that has ended the run without its pinned server. Such a watch
@@ -125,7 +131,7 @@ func (k *RaftKV) waiveLostWatches(v sim.View) (cancels []sim.Op) {
 		if !ok || !k.hasLostPin(v, c) {
 			continue
 		}
-		k.run.Notice("a watch is pinned to a server that is gone, so it need not get all events")
+		k.run.Notice("a watch is pinned to a server that is down or no voter, so it need not get all events")
 		c.Subscriptions(func(op *kvapi.Op, _ kvapi.Revision) {
 			cancel := &kvapi.Op{Kind: kvapi.CancelWatch, WatchID: op.WatchID}
 			cancels = append(cancels, sim.Op{Client: id, Input: cancel, CallSeq: v.Seq()})

@@ -12,7 +12,7 @@ import (
 	"schism/zab/zkapi"
 )
 
-// forcedLists is the forced.Protocol, forced.Edited and forced.Refusing of ZAB, which document its methods.
+// forcedLists is the forced.Protocol, forced.Edited and forced.Promising of ZAB, which document its methods.
 type forcedLists struct{ hasZooKeeperDefaults bool }
 
 func (f forcedLists) IsFaithful() bool { return f.hasZooKeeperDefaults }
@@ -42,9 +42,8 @@ func (forcedLists) Adds(op *sim.Op, n sim.NodeID) bool {
 
 func (f forcedLists) EmptiesSpares() bool { return f.hasZooKeeperDefaults }
 
-func (forcedLists) Refuses(s *sim.StepInfo) bool {
-	m, ok := s.Event.Msg.(*zab.LeaderInfo)
-	return ok && m.Epoch < zabServerOf(s.Machine).Zab().AcceptedEpoch()
+func (forcedLists) AcceptedEpoch(server sim.Machine) sim.Reign {
+	return sim.Reign(zabServerOf(server).Zab().AcceptedEpoch())
 }
 
 func (forcedLists) Membership(server sim.Machine) checker.Membership {

@@ -4,16 +4,18 @@ import (
 	"fmt"
 
 	"schism/checker"
+	"schism/scenarios/internal/observe/sides"
 	"schism/sim"
 )
 
 // This file follows the servers that owe no progress although no fault holds them back, since the real system keeps
-// them out too: removed members, and voters that refuse their leader.
+// them out too: removed members, and voters that have promised a later epoch than their leader's.
 
-// Refusing is a [Protocol] whose leader goes on while a voter refuses it, as ZooKeeper's does.
-type Refusing interface {
-	// Refuses reports whether the server of a step has just refused the sender of its message for an old epoch.
-	Refuses(s *sim.StepInfo) bool
+// Promising is a [Protocol] whose servers follow no leader with an earlier epoch than they have accepted, and whose
+// leader goes on without them, as ZooKeeper's does.
+type Promising interface {
+	// AcceptedEpoch returns the latest epoch that a running server has promised to follow.
+	AcceptedEpoch(sim.Machine) sim.Reign
 }
 
 // Removed returns the servers that are down because they have learned of their removal. m may be nil.
@@ -36,26 +38,57 @@ func (m *Monitor) setAbsent(removed, outside checker.ServerSet) {
 	}
 }
 
-// followOutsiders updates the voters that stay outside for as long as m.refused leads.
-func (m *Monitor) followOutsiders(s *sim.StepInfo) {
-	if m.outside != 0 && !m.leads(m.refused) {
-		m.setAbsent(m.removed, 0)
-	}
-	if m.outside != 0 && m.leaderOf(s.Node) != 0 {
-		m.setAbsent(m.removed, m.outside&^setOf(s.Node))
-	}
-
-	protocol, ok := m.Protocol.(Refusing)
-	isRefusal := ok && m.Protocol.IsFaithful() && protocol.Refuses(s)
-	if !isRefusal || !m.leads(s.Event.From) || m.outside&setOf(s.Node) != 0 {
+// followOutsiders updates the outsiders after a step of the server n.
+func (m *Monitor) followOutsiders(n sim.NodeID) {
+	protocol, ok := m.Protocol.(Promising)
+	if !ok || !m.Protocol.IsFaithful() {
 		return
 	}
-	m.refused = s.Event.From
-	m.hasHadOutsider = true
-	m.setAbsent(m.removed, m.outside|setOf(s.Node))
-	m.Notice(fmt.Sprintf("%v has accepted a later epoch than that of the leader %v, so it stays outside and owes no "+
-		"progress, as in real ZooKeeper; a voter that returns from an edited list can thus win the next election "+
-		"without the latest writes", s.Node, m.refused))
+	m.leaderless &^= setOf(n)
+	if m.leaderOf(n) == 0 {
+		m.leaderless |= setOf(n)
+	}
+	if m.leaderless|m.outside == 0 {
+		return
+	}
+
+	var outside checker.ServerSet
+	for _, leader := range m.view.Servers() {
+		if m.leads(leader) {
+			outside |= m.outsidersOf(leader, protocol)
+		}
+	}
+	m.hasHadOutsider = m.hasHadOutsider || outside != 0
+	m.setAbsent(m.removed, outside)
+}
+
+// outsidersOf returns the members that have no leader, and have accepted a later epoch than the given one. That leader
+// must have a quorum of followers. Otherwise it may be an old one that has not noticed its end: n1 of epoch 1 is cut
+// off, and n2 and n3, which have promised epoch 2, owe their progress as ever.
+func (m *Monitor) outsidersOf(leader sim.NodeID, protocol Promising) (outside checker.ServerSet) {
+	epoch := protocol.AcceptedEpoch(m.view.Machine(leader))
+	isAhead := func(n sim.NodeID) bool {
+		machine := m.view.Machine(n)
+		return machine != nil && m.leaderless&setOf(n) != 0 && protocol.AcceptedEpoch(machine) > epoch
+	}
+	ahead := sides.Where(m.view, isAhead)
+	if ahead == 0 {
+		return 0
+	}
+
+	list := m.listOf(leader)
+	if !list.Quorum(sides.Where(m.view, func(n sim.NodeID) bool { return m.leaderOf(n) == leader })) {
+		return 0
+	}
+	outside = ahead & list.Members() &^ m.Strangers(leader)
+	for _, n := range m.view.Servers() {
+		if outside&^m.outside&setOf(n) != 0 {
+			m.Notice(fmt.Sprintf("%v has accepted a later epoch than that of the leader %v, so it stays outside and "+
+				"owes no progress, as in real ZooKeeper; a voter that returns from an edited list can thus win the "+
+				"next election without the latest writes", n, leader))
+		}
+	}
+	return outside
 }
 
 // HasHadOutsider reports whether a voter has ever stayed outside. m may be nil.

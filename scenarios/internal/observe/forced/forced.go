@@ -77,11 +77,10 @@ type Monitor struct {
 	replies map[reply]*commit
 	// agreed is the last membership before the first forced start.
 	agreed checker.Membership
-	// removed holds the servers whose last step was an exit as a removed member, and outside those that refuse the
-	// leader refused.
-	removed, outside checker.ServerSet
-	refused          sim.NodeID
-	hasHadOutsider   bool
+	// removed holds the servers whose last step was an exit as a removed member, and leaderless those that had no
+	// leader after it. outside is the part of the latter whose accepted epoch exceeds that of the present leader.
+	removed, leaderless, outside checker.ServerSet
+	hasHadOutsider               bool
 
 	// open is the index of the first operation of the history that may not have returned. seen is the latest return.
 	open   int
@@ -159,7 +158,7 @@ func (m *Monitor) Observe(v sim.View, s *sim.StepInfo) error {
 		return nil
 	}
 
-	m.followOutsiders(s)
+	m.followOutsiders(s.Node)
 	if m.Forces {
 		m.followStep(s)
 		m.noticeOldMember(s)
