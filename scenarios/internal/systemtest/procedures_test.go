@@ -77,6 +77,13 @@ func TestOperatorsScriptsPass(t *testing.T) {
 		{"only a leader that is cut off knows that a reconfig is committed", "zab/zk/calm", 4,
 			[]string{"quorum-sync=true"}, 2940,
 			"4s call put x 0; 9s crash n1; 19s call member-remove node n1; 19.013s hold n4 -> all for 5s"},
+		{"a watch at a server that is demoted", "etcd/defaults", 3, nil, 1,
+			"3s call watch x id 1 at n2; 8s call member-demote node n2 by c2; 10s call put x 1 by c2"},
+		{"a watch at a demoted server without the defaults of etcd", "raft/kv/calm", 3, nil, 1,
+			"3s call watch x id 1 at n2; 8s call member-demote node n2 by c2; 10s call put x 1 by c2"},
+		{"a voter refuses a leader that is not established yet", "zookeeper/defaults", 3, nil, 6,
+			"0s cut n1 <-> n2 for 65s; 0s rule drop LeaderInfo from n3 to * for 65s; 65s crash n3; " +
+				"65s disk n1 sync 2s for 20s; 66s restart n3"},
 		{"the probes find the last of five servers", "raft/kv/calm", 5,
 			[]string{"forwarding=true", "no-trailing-log=true", "small-inflight=true"}, 87,
 			"3s call put a 1; 4s crash n1; 5.799s call put b 1; 5.802s crash {n5 n4 n3 n2} forever; 5.802s crash n1; " +
@@ -92,6 +99,41 @@ func TestOperatorsScriptsPass(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+// An excuse holds only while its state does.
+func TestExcusesEndWithTheirState(t *testing.T) {
+	const demoted = "3s call watch x at n2; 8s call member-demote node n2 by c2; 10s call put x 1 by c2"
+	tests := []struct {
+		name, scenario, script, notice string
+		isExcused                      bool
+	}{
+		{"a learner", "etcd/defaults", demoted, "need not get all events", true},
+		{"a voter again", "etcd/defaults", demoted + "; 12s call member-promote node n2 by c2", "need not get", false},
+		{"the followers of a new leader beside the old one", "zookeeper/defaults",
+			"5s isolate leader for 30s; 5s disk all sync 1s for 30s", "stays outside", false},
+		{"the followers of a new leader beside a paused one", "zookeeper/defaults",
+			"5s pause leader for 30s; 5s disk all sync 1s for 30s", "stays outside", false},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			r := scenarios.Must(tt.scenario).WithServers(3).WithFaults(tt.script).Run(1, scenarios.Options{Story: true})
+			if r.Verdict != checker.Valid || strings.Contains(r.Story(), tt.notice) != tt.isExcused {
+				t.Error(r.Story())
+			}
+		})
+	}
+}
+
+func TestRemovedWriteIsNeverCommittedOnlyIfItStaysAway(t *testing.T) {
+	const start = "1s call create /x 1; 2s call set /x 2; 2s disk leader sync-error 100% for 1s"
+	tests := []outcome{
+		{"a copy is in flight", 3, start, scenarios.Clean, `it was not committed by then.* commits "set /x 2" after`},
+		{"no copy has left", 3, "1.9s mute n3 for 60s; " + start, scenarios.Clean, `"set /x 2" .* was never committed`},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) { tt.check(t, scenarios.Must("zookeeper/defaults"), 1) })
 	}
 }
 
@@ -193,7 +235,9 @@ const sessionMoved = "session-moved"
 // checkScript runs the input as a script. If the run misses a deadline, a hunt decides whether that was bad luck.
 func (b *runbook) checkScript(t *testing.T) {
 	s := b.scenario().WithFaults(b.script())
-	r := s.Run(b.seed, scenarios.Options{})
+	w := newEyewitness()
+	r := s.Run(b.seed, scenarios.Options{Story: true, Watch: w})
+	w.checkTimeline(t, r, b.length()+idleTime)
 	if b.mayLoseWrite && r.ID() == "forced-lost-write" {
 		return
 	}
@@ -205,7 +249,7 @@ func (b *runbook) checkScript(t *testing.T) {
 		}
 	}
 	if r.Verdict != checker.Valid || t.Failed() {
-		t.Fatalf("%s %s\n%s", r.ID(), r.Reasons(), s.Run(b.seed, scenarios.Options{Story: true}).Story())
+		t.Fatalf("%s %s\n%s", r.ID(), r.Reasons(), r.Story())
 	}
 
 	if !hasMissedDeadline(r) {
