@@ -86,8 +86,10 @@ type narrator struct {
 	// The world looks for a panicJudge among its observers, and the narrator is the one that every checked run has.
 	panicJudge
 
-	// guess is the remark on a written fault that has asked for the leader in vain, until noteFault takes it.
-	guess string
+	// guess describes the latest written line that has asked for the leader in vain, until that line takes it.
+	// callGuesses holds those of the calls that have not begun, by their numbers.
+	guess       roleGuess
+	callGuesses map[int]roleGuess
 
 	// replyOf returns the result of a write that a message reports. marks has the text for each mark that belongs into
 	// the story. reign is the protocol's name for a reign.
@@ -207,8 +209,7 @@ func (c *narrator) Observe(v sim.View, s *sim.StepInfo) error {
 
 // noteFault adds a fault to the timeline, with the sides of the partition if it has changed them.
 func (c *narrator) noteFault(v sim.View, s *sim.StepInfo) {
-	guess := c.guess
-	c.guess = ""
+	guess := c.takeGuess().remark(s.At)
 
 	before := c.split
 	if c.split = c.sides(v); c.split != before &&
@@ -417,6 +418,7 @@ func (c *narrator) watchClient(v sim.View, s *sim.StepInfo) {
 	if s.Event.Kind == sim.Crashed {
 		c.closeCrashed(s)
 	}
+	c.watchMarks(v, s)
 	c.watchNotification(s)
 	c.watchRetries(v, s)
 	c.watchGiveUps(s)
@@ -426,9 +428,9 @@ func (c *narrator) watchClient(v sim.View, s *sim.StepInfo) {
 
 // markWorder is a Run.Reuse that describes marks more exactly than the fixed texts of Protocol.Marks can.
 type markWorder interface {
-	// NewMarkWording returns a function for one run, which is called for each effect of a server. For a mark, it
+	// NewMarkWording returns a function for one run, which is called for each effect of a node. For a mark, it
 	// returns the text, or "" for the fixed one.
-	NewMarkWording() func(v sim.View, server sim.NodeID, f *sim.Effect) string
+	NewMarkWording() func(v sim.View, node sim.NodeID, f *sim.Effect) string
 }
 
 // watchMarks adds to the timeline the marks for which the protocol has a text.

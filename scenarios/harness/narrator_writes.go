@@ -101,15 +101,17 @@ func (c *narrator) watchCalls(v sim.View, s *sim.StepInfo) {
 			o.isShown = true
 			c.ops.told[number] = true
 		}
+		var guess roleGuess
 		if desk, ok := s.Machine.(*calls.Desk); ok {
 			o.failures = desk.FailedReads()
+			guess = c.takeCallGuess(desk)
 		}
 		c.ops.open = append(c.ops.open, o)
 		text := fmt.Sprintf("%s calls: %s", s.Node, o.text)
 		if asked := askedIn(v, s, i); asked != 0 {
 			text = fmt.Sprintf("%s asks %s: %s", s.Node, asked, o.text)
 		}
-		c.noteOp(s, number, MomentAsk, text)
+		c.noteOp(s, number, MomentAsk, text+guess.remark(s.At))
 	}
 }
 
