@@ -109,6 +109,9 @@ func giveUpCause(s *sim.StepInfo, f *sim.Effect) string {
 	if u, ok := f.Value.(*attempts.Unknown); ok && u != nil {
 		return printable.Excerpt(u.Reply)
 	}
+	if desk, ok := s.Machine.(*calls.Desk); ok && desk.FailureIn(f.Value) != "" {
+		return printable.Excerpt(desk.FailureIn(f.Value))
+	}
 	// The events of a program's client are packets and the timers of its host, which do not show the reply.
 	if client, ok := s.Machine.(classify.FailureReporter); ok && client.Failure() != "" {
 		return printable.Excerpt(client.Failure())

@@ -56,6 +56,27 @@ func (q requests) AssumesMajorities() bool { return q.run.assumesMajorities }
 // Switch returns the value of a setting that is false by default.
 func (q requests) Switch(name string) (isOn, isGiven bool) { return requested(q.run, name, false) }
 
+// NewDefault returns the value of a setting that is true by default, and that each new case records. A saved case
+// without it is older than the setting. It gets false, since its bug may depend on that.
+func (q requests) NewDefault(name string) bool {
+	r := q.run
+	addOffer(r, name, true, nil)
+	setting := Setting{Name: name, Value: "true", usual: "true"}
+	switch {
+	case r.isGiven(name):
+		setting.Value, _ = valueOf(r.given, name)
+	case r.isOfNewFile: // a handwritten file has the defaults of a new run
+		r.defaults = append(r.defaults, name)
+	case r.replays:
+		return false
+	}
+
+	isOn := settingOf(setting, []bool{true, false})
+	setting.Value = fmt.Sprint(isOn)
+	r.record(setting)
+	return isOn
+}
+
 // Text returns the value of a setting that the system parses itself. Errors show the example.
 func (q requests) Text(name, usual, example string) string {
 	value, _ := requested(q.run, name, usual)

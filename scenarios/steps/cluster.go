@@ -128,7 +128,8 @@ func (c *Cluster) Must(err error) {
 }
 
 // Want ends the test unless a key has the given value, which is "" for none. It repeats a Get that fails, for up to
-// 30 s, but never one that has returned another value.
+// 30 s, but never one that has returned another value. So it also hides the error SessionExpired, which a client of
+// zookeeper/defaults returns once after each expiry.
 func (c *Cluster) Want(key, value string) {
 	c.run.t.Helper()
 	deadline := c.Now() + c.run.patience()

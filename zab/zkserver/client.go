@@ -43,6 +43,9 @@ type ClientConfig struct {
 	// back. The outcome of such a write is Unknown. After one in eight of them the client reconnects, so that its
 	// session moves while requests are in flight.
 	Pipelines bool
+	// ExpiryFailsCall makes it fail the first call of a script once it has learned that its session has expired. See
+	// invariant 6 of [Client].
+	ExpiryFailsCall bool
 	// Mail is the memory of its requests; nil is one of its own.
 	Mail *Mail
 }
@@ -89,6 +92,9 @@ const (
 //  3. A write is sent once. Anything else is asked for again on the next connection.
 //  4. xids of one session increase. The client is ready only on a connection that has its session.
 //  5. seen is the highest zxid of all answers; no server that has not come so far serves the client.
+//  6. When its session has expired, it opens another one. With ExpiryFailsCall, the call of a script that is open
+//     then, or else the next one, returns Failed with the code SessionExpired. No such call is a write that was sent,
+//     since that has ended with its connection, by 2.
 //
 // A client that crashes begins its list again, with another session.
 type Client struct {
@@ -106,8 +112,12 @@ type Client struct {
 	doubtful bool
 	// isPinned is set if the open operation may ask no other server.
 	isPinned bool
-	link     link
-	watches  zkapi.WatchList
+	// isScripted is set if the open operation is a call of a script. owesExpiry is set while no such call has reported
+	// the latest expiry of a session.
+	isScripted, owesExpiry bool
+
+	link    link
+	watches zkapi.WatchList
 	// pinned holds those of the watches that pinned operations have left at the server pinnedAt. A watch belongs to the
 	// session, and so moves with it. The mark "pinned-watch-moved" records that.
 	pinned   zkapi.WatchList
@@ -189,6 +199,10 @@ func (c *Client) handleTimeout(now sim.Time, t sim.TimerID, out *sim.Effects) {
 		out.SetTimer(timerThink, c.early(now), c.early(now))
 	case t == timerThink && c.phase == thinking:
 		c.call(out)
+	case t == timerCall && c.reportsExpiry():
+		out.Decide("the session has expired", "failed")
+		c.owesExpiry = false
+		c.end(&zkapi.Output{Code: zkapi.SessionExpired}, sim.Failed, out)
 	case t == timerCall && c.phase == asking && c.pipelines():
 		c.end(nil, sim.Unknown, out)
 		if c.whim(8) == 0 {
@@ -230,6 +244,10 @@ func (c *Client) early(now sim.Time) time.Duration {
 
 // ask sends the open operation if there is a connection to send it on.
 func (c *Client) ask(out *sim.Effects) {
+	if c.reportsExpiry() {
+		out.SetTimer(timerCall, 0, 0) // an operation must not return in the step of its call
+		return
+	}
 	if c.phase != asking || c.link.state != ready {
 		return
 	}
@@ -268,7 +286,7 @@ func (c *Client) giveUp(out *sim.Effects) {
 	}
 }
 
-// end returns from the open operation and goes on to the next one. output is nil unless o is OK.
+// end returns from the open operation and goes on to the next one. output is nil unless it has a code.
 func (c *Client) end(output any, o sim.Outcome, out *sim.Effects) {
 	out.Return(output, o)
 	out.StopTimer(timerCall)
@@ -278,6 +296,7 @@ func (c *Client) end(output any, o sim.Outcome, out *sim.Effects) {
 	}
 	c.ordered = nil
 	c.isPinned = false
+	c.isScripted = false
 	c.think(output, out)
 }
 
@@ -301,11 +320,20 @@ func (c *Client) receive(m sim.Message, out *sim.Effects) {
 func (c *Client) handleReply(m *zkapi.Reply, out *sim.Effects) {
 	l := &c.link
 	l.seen = max(l.seen, m.Out.Zxid)
-	if c.phase == asking && c.sent != 0 && m.Xid == c.sent {
+	isAnswer := c.phase == asking && c.sent != 0 && m.Xid == c.sent
+	answersScript := isAnswer && c.isScripted
+	if isAnswer {
 		c.observe(c.open(), m.Out.Code)
 		c.end(&m.Out, sim.OK, out)
 	}
-	if m.Out.Code == zkapi.SessionExpired || m.Op == zkapi.CloseSession && m.Out.Code == zkapi.OK {
+
+	switch {
+	case m.Out.Code == zkapi.SessionExpired:
+		c.expired(out)
+		if answersScript { // that call has reported the expiry
+			c.owesExpiry = false
+		}
+	case m.Op == zkapi.CloseSession && m.Out.Code == zkapi.OK:
 		out.Decide("the session is closed", "open another one")
 		c.forgetSession()
 		c.hangUp(out)

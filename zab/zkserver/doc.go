@@ -58,6 +58,9 @@
 //
 // After the loss of its connection, a client repeats an open read or sync. The Java client returns ConnectionLoss.
 //
+// A client whose session has expired opens another one. The Java client returns SessionExpired from then on, and the
+// application must create a new client. ClientConfig.ExpiryFailsCall shows that error to the first call of a script.
+//
 // # Checked rules
 //
 // In the built-in scenarios, a reference implementation executes the committed log, and each reply is compared with

@@ -69,10 +69,7 @@ func (c *Client) connected(m *zkapi.ConnectResponse, out *sim.Effects) {
 		return
 	}
 	if m.Session == 0 {
-		out.Decide("the session has expired", "open another one")
-		out.Mark("client-lost-session")
-		c.forgetSession()
-		c.hangUp(out)
+		c.expired(out)
 		return
 	}
 	l.session, l.password, l.timeout = m.Session, m.Password, duration(m.Timeout)
@@ -83,6 +80,16 @@ func (c *Client) connected(m *zkapi.ConnectResponse, out *sim.Effects) {
 	if list := c.watchList(); list != nil {
 		c.send(zkapi.Op{Kind: zkapi.SetWatches, Watches: list}, out)
 	}
+	c.ask(out)
+}
+
+// expired handles a server's report that the session has expired.
+func (c *Client) expired(out *sim.Effects) {
+	out.Decide("the session has expired", "open another one")
+	out.Mark("client-lost-session")
+	c.forgetSession()
+	c.hangUp(out)
+	c.owesExpiry = c.cfg.ExpiryFailsCall
 	c.ask(out)
 }
 

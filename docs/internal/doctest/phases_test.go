@@ -53,8 +53,8 @@ func testAnswersOnAvailability(t *testing.T, seeds int) {
 		}},
 		{"failover", 6, 0, func(r run) bool { return failsOver(r, 9*s/10, 4*s) && r.WriteGap.From >= 4*s }},
 		{"slow disk", 7, 0, func(r run) bool { return *r.Phases[1].NoLeader > 0 && r.WriteGap.Length > 9*s/10 }},
-		{"second member", 11, 0, func(r run) bool { return *r.Phases[0].NoLeader > 60*s && r.WriteGap.IsFinal }},
-		{"replacement", 12, 0, func(r run) bool { return r.Phases[1].Succeeded == 3 && r.Phases[1].Tried == 3 }},
+		{"second member", 12, 0, func(r run) bool { return *r.Phases[0].NoLeader > 60*s && r.WriteGap.IsFinal }},
+		{"replacement", 13, 0, func(r run) bool { return r.Phases[1].Succeeded == 3 && r.Phases[1].Tried == 3 }},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			var outages []time.Duration

@@ -74,6 +74,9 @@ func TestQuestionsAboutQuorums(t *testing.T) {
 			"4s deafen leader; ", "", result{0, `"put x new": ok`}},
 		{"lock", result{0, `": then \{ok\}.*": else \{\}.*"get x": not found`},
 			"txn {value lock = c1} then {put x 1} else {}", "put x 1", result{0, `": then \{ok\}.*"get x": \[x=1`}},
+		{"paused lock holder", result{0, `"create /lock c2 ephemeral": /lock.*c1 learns that its session has expired` +
+			`.*gives up "set /data 1" after "SessionExpired"`},
+			"3s pause c1 for 40s; ", "", result{0, `"create /lock c2 ephemeral": NodeExists.*"set /data 1": ok`}},
 		{"second member", result{3, `"member-add node n2": n1 n2.*gives up "put x 1".*no quorum of [^\n]*\{n1, n2\}`},
 			"node n2", "node n2 learner", result{0, `"put x 1": ok`}},
 		{"replacement", result{0, `"member-add node n4": n1 n2 n4.*"put x 1": ok`},

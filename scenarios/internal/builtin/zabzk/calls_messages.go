@@ -12,3 +12,11 @@ func (dialect) Notification(m sim.Message) string {
 	}
 	return ""
 }
+
+// Failure returns the code with which the client has failed a request, or "" if the output has none.
+func (dialect) Failure(output any) string {
+	if out, ok := output.(*zkapi.Output); ok {
+		return out.Code.String()
+	}
+	return ""
+}

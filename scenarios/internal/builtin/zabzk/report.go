@@ -53,11 +53,23 @@ func zabWriteResult(m sim.Message) string {
 
 // NewMarkWording returns a function for the timeline of one run, which names the client of an expired session. It
 // learns the clients from the replies of the servers, since a client may have crashed before its session expires.
+//
+// An impolite client sometimes sends a wrong password. The reply is that of an expiry, but the session lives on.
 func (*ZabZK) NewMarkWording() func(sim.View, sim.NodeID, *sim.Effect) string {
 	clients := map[zkapi.SessionID]sim.NodeID{}
-	return func(v sim.View, server sim.NodeID, f *sim.Effect) string {
+	passwords := map[zkapi.SessionID]zkapi.Password{}
+	hasWrongPassword := map[sim.NodeID]bool{}
+	return func(v sim.View, node sim.NodeID, f *sim.Effect) string {
 		if r, ok := f.Msg.(*zkapi.ConnectResponse); ok && clients[r.Session] == 0 {
-			clients[r.Session] = v.OtherEnd(server, f.Chan)
+			clients[r.Session] = v.OtherEnd(node, f.Chan)
+			passwords[r.Session] = r.Password
+		}
+		if r, ok := f.Msg.(*zkapi.ConnectRequest); ok {
+			hasWrongPassword[node] = r.Session != 0 && r.Password != passwords[r.Session]
+		}
+
+		if f.Name == "client-lost-session" && hasWrongPassword[node] {
+			return "has sent a wrong password, and takes the refusal for the expiry of its session"
 		}
 		if id, ok := f.Value.(zkapi.SessionID); ok && clients[id] != 0 {
 			return "proposes to close a session of " + clients[id].String() + ", which it considers expired"

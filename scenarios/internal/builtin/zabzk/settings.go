@@ -30,6 +30,7 @@ func (k *ZabZK) drawSettings() {
 	harness.RequestsOf(k.run).Decline(quorums.Settings, "ZAB has one quorum for elections and commits; "+
 		"change it by weights and groups, as in members=n1:g1:w2,n2:g1:w1,n3:g1:w1")
 	k.chooseStandalone()
+	k.expiryFailsCall = s.hasZooKeeperDefaults && harness.RequestsOf(k.run).NewDefault("expiry-fails-call")
 	k.initLimit = initLimit.request(k.run)
 	k.syncLimit = syncLimit.request(k.run)
 	k.drawMembers()

@@ -40,6 +40,8 @@ type ZabZK struct {
 	initLimit, syncLimit int
 	// isStandalone is ZooKeeper's standaloneEnabled.
 	isStandalone bool
+	// expiryFailsCall is the setting of that name.
+	expiryFailsCall bool
 	// containerEvery is how often leaders look for nodes that they delete of their own accord.
 	containerEvery time.Duration
 	// mix is that of the workload in this run, ensemble its membership at the start; the zero value means that all
@@ -403,6 +405,7 @@ func (k *ZabZK) client(id sim.NodeID, servers []sim.NodeID,
 	c.Recipe, c.NotBefore, c.Impolite, c.Pipelines = s.Recipe, s.NotBefore, k.Setup.impolite, k.Setup.corners
 	c.Timeout = k.giveUp
 	c.ConnectTimeout = k.patience
+	c.ExpiryFailsCall = k.expiryFailsCall
 	c.Mail = &k.mail
 	if k.Setup.corners && id.Number() == 1 {
 		c.Servers = twice(servers)
@@ -459,12 +462,17 @@ func zabState(in func(*zab.Peer) bool) func(sim.Machine) bool {
 // zabMarks holds the marks of ZAB that stories show, with their descriptions. A description words a step as done
 // only if it is local, or committed when the mark is reached.
 var zabMarks = map[string]string{
-	"quorum-lost":        "has not heard from a quorum",
-	"history-truncated":  "removes transactions that its leader does not have",
-	"session-expired":    "proposes to close a session, which it considers expired",
-	"reconfig-proposed":  "proposes another membership",
-	"snapshot-installed": "installs a snapshot from its leader",
+	"quorum-lost":         "has not heard from a quorum",
+	"history-truncated":   "removes transactions that its leader does not have",
+	"session-expired":     "proposes to close a session, which it considers expired",
+	"client-lost-session": "learns that its session has expired: " + afterExpiry,
+	"reconfig-proposed":   "proposes another membership",
+	"snapshot-installed":  "installs a snapshot from its leader",
 }
+
+// afterExpiry holds for every session. It does not say that the znodes are gone, since a client learns of the expiry
+// as soon as the leader has proposed it.
+const afterExpiry = "any watches and ephemeral znodes end with it, and later requests need a new session"
 
 // zabWriteOutcome returns the outcome of a write according to a message from a server to a client.
 func zabWriteOutcome(m sim.Message) sim.Outcome {

@@ -36,7 +36,8 @@ type Order struct {
 	// HasEnded is set once the fields below are final.
 	HasEnded bool
 	Outcome  sim.Outcome
-	// Result is the answer. Err is set if that answer is an error of the store, such as a bad version.
+	// Result is the answer. Err is set if that answer is an error of the store, such as a bad version, or if the client
+	// has refused the call.
 	Result string
 	Err    error
 	// Output is the typed answer to the last request, or nil if that has had none.
@@ -62,6 +63,9 @@ type Order struct {
 
 // IsOK reports whether the order has ended with an answer that is no error.
 func (o *Order) IsOK() bool { return o.HasEnded && o.Outcome == sim.OK && o.Err == nil }
+
+// IsScripted reports whether the order is a call, and neither a steady write nor a read after the heal.
+func (o *Order) IsScripted() bool { return o.number != 0 }
 
 // Kind implements [sim.Message].
 func (o *Order) Kind() string { return "Call" }

@@ -1,6 +1,7 @@
 package calls
 
 import (
+	"errors"
 	"fmt"
 	"time"
 
@@ -187,6 +188,9 @@ func (d *Desk) conclude(outcome sim.Outcome, output any) {
 	o.Outcome = outcome
 	if outcome == sim.OK {
 		o.request = d.Dialect.Conclude(o, o.request, output)
+	}
+	if reason := d.FailureIn(output); outcome == sim.Failed && reason != "" {
+		o.Err = errors.New(reason)
 	}
 	if outcome == sim.OK && o.request == nil {
 		o.Output = checker.ReplyOf(&sim.Op{Output: output})

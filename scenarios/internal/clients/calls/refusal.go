@@ -9,3 +9,12 @@ func (d *Desk) RefusalIn(reply sim.Message) string {
 	}
 	return ""
 }
+
+// FailureIn returns the reason why the client itself has failed a request, from the output of that request. It returns
+// "" if the output has none.
+func (d *Desk) FailureIn(output any) string {
+	if r, ok := d.Dialect.(interface{ Failure(output any) string }); ok {
+		return r.Failure(output)
+	}
+	return ""
+}

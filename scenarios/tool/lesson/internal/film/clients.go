@@ -25,7 +25,11 @@ func (r *recorder) client(t *sim.Record) {
 		r.sessions[zk.Session()] = t.Node.String()
 	}
 	if marked(t, "client-lost-session") {
-		r.say(KindExpired, c, "%s reconnects and learns that its session has expired.", t.Node)
+		verb := "learns" // from the answer to a request
+		if _, ok := t.Event.Msg.(*zkapi.ConnectResponse); ok {
+			verb = "reconnects and learns"
+		}
+		r.say(KindExpired, c, "%s %s that its session has expired.", t.Node, verb)
 	}
 	r.notification(t)
 	if t.Event.Kind == sim.Crashed {
