@@ -210,7 +210,8 @@ func (b *runbook) call(pause time.Duration, format string, args ...any) {
 }
 
 // insist adds a call that takes effect. If a fault is near it, the operator calls again once the cluster has recovered.
-// That second call fails if the first has succeeded. meanwhile, if not nil, adds lines that the recovery needs.
+// That second call fails if the first has succeeded. On ZooKeeper, any first call may meet an expired session.
+// meanwhile, if not nil, adds lines that the recovery needs.
 func (b *runbook) insist(pause time.Duration, operation string, meanwhile func()) {
 	isDisturbed := b.oneIn(2)
 	if isDisturbed {
@@ -222,7 +223,7 @@ func (b *runbook) insist(pause time.Duration, operation string, meanwhile func()
 	if meanwhile != nil {
 		meanwhile()
 	}
-	if isDisturbed || b.isLossy {
+	if isDisturbed || b.isLossy || b.name == "zookeeper/defaults" {
 		b.then(b.settle, "call %s", operation)
 	}
 }

@@ -243,7 +243,7 @@ func (b *runbook) checkScript(t *testing.T) {
 	}
 	for _, op := range r.History {
 		meetsMove := func(m sim.Reached) bool { return m.Mark == sessionMoved && op.Call <= m.At && m.At <= op.Return }
-		hasFailed := op.Outcome != sim.OK || isError(op)
+		hasFailed := op.Outcome != sim.OK && !isExpiredCall(op) || isError(op) // checkTimeline counts the others
 		if hasFailed && b.mustSucceedAt(op.Call) && !slices.ContainsFunc(r.Reached, meetsMove) {
 			t.Errorf("%v, called at %v, has failed", op.Input, op.Call)
 		}

@@ -116,10 +116,31 @@ func (w *eyewitness) checkTimeline(t *testing.T, r *scenarios.Report, end time.D
 		}
 	}
 
+	checkExpiries(t, r)
 	for _, p := range r.JSON().Phases {
 		if want := successesIn(r.History, p.From, min(p.To, end)); p.Succeeded+p.Late != want {
 			t.Errorf("the phase from %v has %d successful writes, but the history has %d", p.From, p.Succeeded+p.Late,
 				want)
+		}
+	}
+}
+
+// checkExpiries requires that a client has learned of a new expiry before each call that fails for that reason.
+func checkExpiries(t *testing.T, r *scenarios.Report) {
+	failed := map[sim.NodeID]int{}
+	for _, op := range r.History {
+		if !isExpiredCall(op) {
+			continue
+		}
+		failed[op.Client]++
+
+		told := 0
+		for _, m := range r.Moments {
+			isTold := strings.HasPrefix(m.Text, op.Client.String()+" learns that its session has expired")
+			told += int(sim.Bit(isTold && m.At <= op.Return))
+		}
+		if told < failed[op.Client] {
+			t.Errorf("%v, called at %v, has failed for an expiry that the timeline lacks", op.Input, op.Call)
 		}
 	}
 }
