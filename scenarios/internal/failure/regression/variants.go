@@ -113,8 +113,8 @@ func retime(c *harness.Case, below func(limit int) int) {
 	if caseedit.Waits(c) || moved(last) > max(last, c.Scenario.HealTime()) {
 		return
 	}
-	for i := range c.Schedule {
-		c.Schedule[i].When.After = moved(max(0, c.Schedule[i].When.After))
+	for i, e := range c.Schedule {
+		c.Schedule[i] = retimed(e, moved)
 	}
 	c.Waits = c.Waits.Moved(moved)
 	for _, lines := range c.Workload {
@@ -125,6 +125,19 @@ func retime(c *harness.Case, below func(limit int) int) {
 			at += pause
 		}
 	}
+}
+
+// retimed returns e after applying move to its time, and to the times that its fault names. For example, the backup of
+// "restore n2 disk as of 700ms" is complete only if it stays behind the wait that has preceded it.
+//
+// A turn keeps its time limit, which bounds the whole run and follows no line.
+func retimed(e nemesis.Entry, move func(time.Duration) time.Duration) nemesis.Entry {
+	fromStart := func(at time.Duration) time.Duration { return move(max(0, at)) }
+	e.When.After = fromStart(e.When.After)
+	if !e.When.Waits() {
+		e.Do = classify.WithInstants(e.Do, fromStart)
+	}
+	return e
 }
 
 // shortGap is less than most timeouts of protocols, and more than most round trips.
@@ -138,12 +151,15 @@ func drawPercent(below func(limit int) int) time.Duration {
 	return time.Duration(75 + below(66))
 }
 
-// instants returns 0, the times of all faults and waits, and the earliest time of each operation, sorted and without
-// repetitions.
+// instants returns 0, the times that [retimed] moves, those of all waits, and the earliest time of each operation,
+// sorted and without repetitions.
 func instants(c *harness.Case) []time.Duration {
 	all := []time.Duration{0}
 	for _, e := range c.Schedule {
-		all = append(all, max(0, e.When.After))
+		retimed(e, func(at time.Duration) time.Duration {
+			all = append(all, at)
+			return at
+		})
 	}
 	for _, w := range c.Waits {
 		all = append(all, w.At)
