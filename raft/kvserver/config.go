@@ -40,6 +40,9 @@ type Config struct {
 	// ConfirmLeases makes LeaseKeepAlive, LeaseTimeToLive and Leases linearizable. Without it they are as in etcd: a
 	// leader answers the first two until it notices that it is cut off, and any voter answers the third.
 	ConfirmLeases bool
+	// ShortLeaseGrace makes a new leader extend each lease by Raft.ElectionMin, which is etcd's election timeout.
+	// Without it, the extension is Raft.ElectionMax.
+	ShortLeaseGrace bool
 	// MaxLearners is the number of learners beyond which MemberAdd adds none; 0 is 1, as in etcd.
 	MaxLearners int
 	// Options are those of the store: its quota, and the release of etcd that it follows.
@@ -75,7 +78,7 @@ type policy struct {
 	leaseEvery    time.Duration
 	// checkpointEvery is 0 for never.
 	checkpointEvery time.Duration
-	// grace is what a new leader gives every lease beyond its time: one election timeout, as in etcd.
+	// grace is the time by which a new leader extends each lease; see Config.ShortLeaseGrace.
 	grace time.Duration
 	// minTTL is the shortest time to live of a lease: 1.5 election timeouts, rounded up.
 	minTTL        kvapi.Seconds
@@ -94,12 +97,17 @@ func newPolicy(c *Config) *policy {
 	if c.LeaseEvery <= 0 || c.ProgressEvery <= 0 || c.CheckpointEvery < 0 {
 		panic("kvserver: Config: want LeaseEvery > 0, ProgressEvery > 0, CheckpointEvery >= 0")
 	}
+
+	grace := c.Raft.ElectionMax
+	if c.ShortLeaseGrace {
+		grace = c.Raft.ElectionMin
+	}
 	return &policy{
 		snapshotEvery: raft.Index(c.SnapshotEvery), applyBatch: c.ApplyBatch,
 		maxSessions: c.MaxSessions, maxReads: c.MaxReads,
 		watchBatch: kvapi.Revision(c.WatchBatch), fragment: c.FragmentEvents, progressEvery: c.ProgressEvery,
 		leaseReads: c.LeaseReads, leaseEvery: c.LeaseEvery, checkpointEvery: c.CheckpointEvery,
-		grace:         c.Raft.ElectionMax,
+		grace:         grace,
 		minTTL:        kvapi.Seconds((3*c.Raft.ElectionMin/2 + time.Second - 1) / time.Second),
 		confirmLeases: c.ConfirmLeases, maxLearners: max(1, c.MaxLearners), options: c.Options,
 		rules: c.Rules.complete(), store: c.Store,

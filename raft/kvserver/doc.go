@@ -38,6 +38,8 @@
 //   - ConfirmLeases makes requests about leases need a quorum. It is off by default, as in etcd. The scenarios
 //     etcd/swarm and etcd/crowd draw it, the traps for clients leave it off, and most others turn it on. Without it,
 //     pass the history through kvspec.WithoutDeposed before kvspec.JudgeLeases.
+//   - ShortLeaseGrace makes a new leader extend each lease by Raft.ElectionMin, as etcd does. By default, it extends
+//     it by Raft.ElectionMax.
 //   - Raft.ForwardProposals makes followers pass writes on, and answer reads at an index from the leader, instead of
 //     naming the leader. It is off by default, unlike in etcd. Swarms draw it.
 //   - etcd also has Raft.AnnounceCommits, Raft.EarlyQuorumCheck, Raft.NewcomersVote, Raft.SavedCommit with
@@ -64,14 +66,13 @@
 //   - Only the leader takes a membership change, whereas etcd's followers pass one on.
 //   - A removed member keeps running, whereas etcd exits, as it does in the scenario etcd/defaults. etcd also exits if
 //     its disk is empty and a peer knows it.
-//   - A new leader extends each lease by Raft.ElectionMax. etcd extends it by one election timeout, which is half that.
 //   - A member that is removed and added again keeps its identity, whereas etcd gives it a new ID. To empty its disk
 //     in between, use the fault "replace", and not "wipe".
 //   - etcd refuses a watch with the watch ID -1. The store answers with the requested ID, unless another watch has that
 //     ID, and gives no reason.
 //   - A transaction can put a key, and also delete an open-ended range that contains the key. That can crash etcd or
 //     lose the key (etcd 22376). The store accepts the transaction, and sends two watch events for the key. The checks
-//     would report those events, so no scenario generates such a transaction.
+//     would report those events, so no scenario generates such a transaction, and a script cannot call one.
 //   - etcd lets a nested transaction delete a key that an earlier one in the same request has put (etcd 16380). The
 //     store rejects that request with ErrDuplicateKey.
 //

@@ -87,9 +87,13 @@ func (m *monitor) checkNothingDue() {
 func (m *monitor) promote(e *entry) {
 	l := &m.lessor
 	l.deadlines, l.checkpoints = map[kvapi.LeaseID]sim.Time{}, map[kvapi.LeaseID]raft.Index{}
+	grace := m.node.ElectionMax
+	if m.ledger.Config.ShortLeaseGrace {
+		grace = m.node.ElectionMin
+	}
 	for _, id := range e.leases() {
 		_, left := e.timeToLive(id)
-		l.deadlines[id] = m.server.Now().Add(left + m.node.ElectionMax)
+		l.deadlines[id] = m.server.Now().Add(left + grace)
 	}
 }
 

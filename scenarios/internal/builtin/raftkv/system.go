@@ -353,6 +353,7 @@ func (k *RaftKV) config(id sim.NodeID, servers []sim.NodeID) kvserver.Config {
 	c.Raft.AnnounceCommits = k.Setup.hasEtcdDefaults
 	c.Raft.EarlyQuorumCheck = k.Setup.hasEtcdDefaults
 	c.Raft.NewcomersVote = k.Setup.hasEtcdDefaults
+	c.ShortLeaseGrace = k.Setup.hasEtcdDefaults
 	k.settings.ApplyDrawn(&c)
 	if k.snapshotEvery != k.Setup.SnapshotEvery {
 		c.SnapshotEvery = k.snapshotEvery
