@@ -34,13 +34,7 @@ type call struct {
 
 // call reads the rest of a [call].
 func (p *parser) call() Fault {
-	length := len(p.words)
-	for _, suffix := range []string{"by", "at"} {
-		if length > 2 && strings.EqualFold(p.words[length-2].text, suffix) && !replacesServer(p.words[:length]) {
-			length -= 2
-		}
-	}
-
+	length := operationLength(p.words)
 	p.checkBraces(p.words[:length])
 	c := call{operation: p.word("an operation")}
 	for i := 1; i < length && p.err == nil; i++ {
@@ -60,19 +54,43 @@ func (p *parser) call() Fault {
 		p.want("the name of a second server, since the role means only one", RoleFollower.String())
 	}
 
-	if p.take("at") {
+	p.options(nil, []string{"at", "by"}, func(w string) {
+		if w == "by" {
+			c.by = p.node()
+			if !c.by.IsClient() || c.by.IsDependency() {
+				p.want("a client", p.last.text)
+			}
+			return
+		}
 		c.at = p.target()
 		if !c.at.single() || (c.at.Role == RoleNamed && c.at.Nodes[0].IsClient()) {
 			p.want("one server", p.last.text)
 		}
-	}
-	if p.take("by") {
-		c.by = p.node()
-		if !c.by.IsClient() || c.by.IsDependency() {
-			p.want("a client", p.last.text)
+	})
+	return c
+}
+
+// operationLength returns the number of the words of a call that stand before its options "at" and "by".
+//
+// The operation may have these words too, as "incr x by 5 at n1" does. So they begin an option only at the end of the
+// line, as "at" before a last "by", or if a server or a client follows them.
+func operationLength(words []word) int {
+	length := len(words)
+	for ; length > 2 && !replacesServer(words[:length]); length -= 2 {
+		name := strings.ToLower(words[length-2].text)
+		value := strings.ToLower(words[length-1].text)
+		n, isNode := sim.ParseNodeID(value)
+		_, isRole := roleInCall(value)
+		isLast := length == len(words)
+		precedesLastBy := length == len(words)-2 && strings.EqualFold(words[length].text, "by")
+
+		isAt := name == "at" && (isLast || precedesLastBy || isRole || isNode && !n.IsClient())
+		isBy := name == "by" && (isLast || isNode && n.IsClient())
+		if !isAt && !isBy {
+			break
 		}
 	}
-	return c
+	return length
 }
 
 // replacesServer reports whether an operation ends like "member-replace node n4 by n5". That word "by" names no client.

@@ -11,21 +11,21 @@ import (
 // clockFaults make clocks wrong, or stop them.
 var clockFaults = family{"Clocks", []form{
 	{"jump", func(p *parser) Fault {
-		t := p.target()
-		p.expect("by")
-		by := p.duration()
-		p.checkEffect(by == 0, "a jump")
-		return JumpWall{t, by}
+		j := JumpWall{Target: p.target()}
+		p.options([]string{"by"}, nil, func(string) { j.By = p.offset("a jump") })
+		return j
 	}, []example{
 		{"jump n1 by -5s", "n1's wall clock goes back by 5 s; its timers are not affected", leapSecond},
 	}},
 	{"slew", func(p *parser) Fault {
 		s := SlewWall{Target: p.target()}
-		p.expect("by")
-		s.By = p.duration()
-		p.checkEffect(s.By == 0, "a change")
-		p.expect("over")
-		s.Over = p.length()
+		p.options([]string{"by", "over"}, nil, func(w string) {
+			if w == "by" {
+				s.By = p.offset("a change")
+			} else {
+				s.Over = p.length()
+			}
+		})
 		return s
 	}, []example{
 		{"slew n1 by 300ms over 5s", "the wall clock gains 300 ms within 5 s", cockroach7326},
@@ -48,6 +48,25 @@ var clockFaults = family{"Clocks", []form{
 		{"thaw n1", "lets frozen clocks run again", ""},
 	}},
 }}
+
+// maxClockDays bounds the sum of all jumps and slews of a run, whatever their directions and targets. That is about 27
+// years, so the clock of a whole program stays between 1970 and 2262, as nanoseconds in an int64 must, and the
+// difference of two clocks fits into a time.Duration.
+const (
+	maxClockDays  = 10_000
+	maxClockMoves = maxClockDays * 24 * time.Hour
+)
+
+// clockMoveOf returns the time by which f moves wall clocks, without its sign.
+func clockMoveOf(f Fault) time.Duration {
+	switch f := plainFault(f).(type) {
+	case JumpWall:
+		return f.By.Abs()
+	case SlewWall:
+		return f.By.Abs()
+	}
+	return 0
+}
 
 // JumpWall moves wall clocks by By, back if that is negative. It has no effect on timers.
 type JumpWall struct {

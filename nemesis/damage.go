@@ -40,8 +40,7 @@ var damageFaults = family{"Damaged disks", []form{
 	}},
 	{"break", func(p *parser) Fault { t, n, file := p.damage("sectors"); return BreakSectors{t, n, file} }, []example{
 		{"break n1 sectors 2",
-			"makes 2 sectors of 512 bytes unreadable; to damage a particular file, write `file NAME` before " +
-				"`sectors`",
+			"makes 2 sectors of 512 bytes unreadable; to damage a particular file, add `file NAME`",
 			corruption},
 	}},
 	{"misdirect", func(p *parser) Fault {
@@ -49,8 +48,7 @@ var damageFaults = family{"Damaged disks", []form{
 		return Misdirect{t, n, file}
 	}, []example{
 		{"misdirect n1 sectors 2",
-			"moves the data of 2 sectors to the wrong place; to damage a particular file, write `file NAME` before " +
-				"`sectors`",
+			"moves the data of 2 sectors to the wrong place; to damage a particular file, add `file NAME`",
 			corruption},
 	}},
 	{"repair", func(p *parser) Fault { return Repair{p.target()} }, []example{
@@ -60,12 +58,15 @@ var damageFaults = family{"Damaged disks", []form{
 
 // damage reads a target, an optional file, the given unit, and a number of them: "n1 file raft-* bits 3".
 func (p *parser) damage(unit string) (t Target, n int, file string) {
-	if t = p.target(); p.take("file") {
-		file = p.plain("the name of a file")
-	}
-	p.expect(unit)
-	n = p.number(maxDamage)
-	p.checkEffect(n == 0, "a number of "+unit)
+	t = p.target()
+	p.options([]string{unit}, []string{"file"}, func(w string) {
+		if w == "file" {
+			file = p.plain("the name of a file")
+			return
+		}
+		n = p.number(maxDamage)
+		p.checkEffect(n == 0, "a number of "+unit)
+	})
 	return t, n, file
 }
 
@@ -178,11 +179,13 @@ type LoseFile struct {
 // loseFile reads what follows "lose".
 func (p *parser) loseFile() Fault {
 	l := LoseFile{Target: p.target()}
-	p.expect("file")
-	l.File = p.plain("the name of a file")
-	if p.take("bytes") {
-		l.Bytes = p.number(maxDamage)
-	}
+	p.options([]string{"file"}, []string{"bytes"}, func(w string) {
+		if w == "file" {
+			l.File = p.plain("the name of a file")
+		} else {
+			l.Bytes = p.number(maxDamage)
+		}
+	})
 	return l
 }
 

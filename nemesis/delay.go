@@ -30,8 +30,8 @@ var delayFaults = family{"Held messages", []form{
 	}},
 	{"deliver", func(p *parser) Fault { return p.settleMessage(false) }, []example{
 		{"deliver AppendEntries #2 from n1 to n2",
-			"delivers that held message; if several holds have one with this number, `skip 1` at the end of the " +
-				"line means the second oldest", ""},
+			"delivers that held message; if several holds have one with this number, `skip 1` means the second " +
+				"oldest", ""},
 	}},
 	{"drop", func(p *parser) Fault { return p.settleMessage(true) }, []example{
 		{"drop AppendEntries #5 from n1 to n2", "loses that held message, and resets its connection if it has one",

@@ -23,7 +23,11 @@ var diskFaults = family{"Disks", []form{
 		{"reset disk n1",
 			"ends the faults that make n1's disk slow or unreliable; lost or damaged data is not restored", ""},
 	}},
-	{"stall disk", func(p *parser) Fault { return StallDisk{p.target(), p.take("blocking")} }, []example{
+	{"stall disk", func(p *parser) Fault {
+		s := StallDisk{Target: p.target()}
+		p.options(nil, []string{"blocking"}, func(string) { s.Blocking = true })
+		return s
+	}, []example{
 		{"stall disk n1", "every disk sync on n1 hangs; to undo this fault, add the line `reset disk n1`", patroni},
 		{"stall disk n1 blocking", "every disk sync hangs, and blocks the whole server", patroni},
 	}},
@@ -218,8 +222,8 @@ func (r ResetDisk) Plainer() []Fault { return onFewerNodes(r) }
 func (p *parser) setDisk() Fault {
 	s := SetDisk{Target: p.target()}
 	d, set := &s.Disk, DiskFields(0)
-	p.fields([]string{"sync", "read", "sync-error", "write-error", "capacity", "lying",
-		"honest", "names-lying", "names-honest", "blocking"}, func(w string) bool {
+	p.options(nil, []string{"sync", "read", "sync-error", "write-error", "capacity", "lying",
+		"honest", "names-lying", "names-honest", "blocking"}, func(w string) {
 		switch w {
 		case "sync":
 			d.SyncMin, d.SyncMax = p.between()
@@ -245,10 +249,7 @@ func (p *parser) setDisk() Fault {
 			d.NamesLie, set = w == "names-lying", set|DiskNamesLie
 		case "blocking":
 			d.SyncBlocks = true
-		default:
-			return false
 		}
-		return true
 	})
 	s.None = set &^ s.named()
 	return s
@@ -307,8 +308,7 @@ type FillDisk struct {
 // fillDisk reads what follows "fill disk".
 func (p *parser) fillDisk() Fault {
 	d := FillDisk{Target: p.target(), Free: p.big(maxNumber)}
-	p.expect("in")
-	d.In = p.length()
+	p.options([]string{"in"}, nil, func(string) { d.In = p.length() })
 	if d.In == 0 {
 		p.fail("want a time above 0; \"disk n1 capacity 600\" sets the size of a disk at once")
 	}

@@ -13,8 +13,8 @@ import (
 //
 // A valid fault reads back from its text as what it is. It keeps these rules, which [ParseFault] enforces:
 //
-//  1. A duration is at most [sim.MaxTime], and negative only in JumpWall, SlewWall.By and Before; a number is never
-//     negative except a drift; a ratio is at most [sim.Always].
+//  1. A duration is at most [sim.MaxTime], and negative only in Before; but JumpWall.By and SlewWall.By are up to
+//     10,000 days in either direction. A number is never negative except a drift; a ratio is at most [sim.Always].
 //  2. Min is at most Max.
 //  3. A Split has a group.
 //  4. The kind of message of a rule, and its action, and what a Provoke is about, are single words.

@@ -186,9 +186,9 @@ func (p *parser) hold() Fault {
 		return Hold{from, to}
 	}
 
-	all := p.numbered()
+	all := p.numbered(nil)
 	for p.take("and") {
-		all = append(all, p.numbered()...)
+		all = append(all, p.numbered(nil)...)
 	}
 	return HoldMessages{all}
 }
@@ -198,10 +198,11 @@ func (p *parser) seesNumbered() bool {
 	return len(p.words) > 1 && strings.HasPrefix(p.words[1].text, "#")
 }
 
-// numbered reads "Ack #2 #5-9 from n1 to n2". The result is empty only after an error.
+// numbered reads "Ack #2 #5-9 from n1 to n2". The result is empty only after an error. If skip is not nil, it gets the
+// number of the option "skip".
 //
 // Unlike that of a rule, the kind need not be declared, since a test can hold any message that a machine sends.
-func (p *parser) numbered() (all []sim.Numbered) {
+func (p *parser) numbered(skip *int) (all []sim.Numbered) {
 	kind := p.plain("a kind of message")
 	if unquoted, err := strconv.Unquote(kind); err == nil {
 		kind = unquoted
@@ -224,12 +225,23 @@ func (p *parser) numbered() (all []sim.Numbered) {
 		all = append(all, n)
 	}
 
-	p.expect("from")
-	from := p.node()
-	p.expect("to")
-	to := p.node()
+	var optional []string
+	if skip != nil {
+		optional = []string{"skip"}
+	}
+	traffic := sim.Traffic{Kind: kind}
+	p.options([]string{"from", "to"}, optional, func(w string) {
+		switch w {
+		case "from":
+			traffic.From = p.node()
+		case "to":
+			traffic.To = p.node()
+		case "skip":
+			*skip = p.number(maxNumber)
+		}
+	})
 	for i := range all {
-		all[i].Traffic = sim.Traffic{Kind: kind, From: from, To: to}
+		all[i].Traffic = traffic
 	}
 	return all
 }
@@ -241,14 +253,11 @@ func (p *parser) settleMessage(drops bool) Fault {
 		p.fail("drop is for a held message, and needs its kind and number")
 	}
 
-	all := p.numbered()
+	skip := 0
+	all := p.numbered(&skip)
 	if len(all) != 1 || all[0].First != all[0].Last {
 		p.fail("want the number of one message")
 		return SettleMessage{}
 	}
-	s := SettleMessage{Traffic: all[0].Traffic, Number: all[0].First, Drops: drops}
-	if p.take("skip") {
-		s.Skip = p.number(maxNumber)
-	}
-	return s
+	return SettleMessage{Traffic: all[0].Traffic, Number: all[0].First, Drops: drops, Skip: skip}
 }

@@ -189,8 +189,8 @@ func (p *parser) setLinks() Fault {
 	s := SetLinks{}
 	s.From, s.To = p.arrow()
 	l, set := &s.Link, LinkFields(0)
-	p.fields([]string{"loss", "latency", "tail", "duplicate", "reorder", "queue",
-		"spacing"}, func(w string) bool {
+	p.options(nil, []string{"loss", "latency", "tail", "duplicate", "reorder", "queue",
+		"spacing"}, func(w string) {
 		switch w {
 		case "loss":
 			l.Loss, set = p.ratio(), set|LinkLoss
@@ -212,10 +212,7 @@ func (p *parser) setLinks() Fault {
 			l.Queue, set = p.number(maxNumber), set|LinkQueue
 		case "spacing":
 			l.Spacing, set = p.length(), set|LinkSpacing
-		default:
-			return false
 		}
-		return true
 	})
 	s.None = set &^ s.named()
 	return s

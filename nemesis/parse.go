@@ -13,8 +13,8 @@ import (
 // MaxFaultBytes bounds the faults that are parsed.
 const MaxFaultBytes = 128 << 10
 
-// ParseFault reads what [Fault.String] writes, and other spellings of it: see [ParseSchedule]. Durations are at most
-// [sim.MaxTime] long; ratios are percentages with up to four decimals.
+// ParseFault reads what [Fault.String] writes, and other spellings of it: see [ParseSchedule]. Options may stand in
+// any order. [Fault] has the limits of durations; ratios are percentages with up to four decimals.
 func ParseFault(s string) (Fault, error) {
 	p, err := newParser(s, nil)
 	if err != nil {

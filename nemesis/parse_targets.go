@@ -34,7 +34,7 @@ func (p *parser) linkEnd() Target {
 	return targetOf(p.group()...)
 }
 
-// otherEnd reads the second end of links.
+// otherEnd reads an end of links. from is the opposite end, or zero if that comes later in the line.
 func (p *parser) otherEnd(from Target) Target {
 	to := p.linkEnd()
 	if slices.Contains(from.members(), roleRest.id()) {

@@ -1,6 +1,7 @@
 package nemesis
 
 import (
+	"math"
 	"strings"
 	"time"
 
@@ -8,48 +9,83 @@ import (
 	"schism/sim/printable"
 )
 
-// units has the spellings of the units of time, each with the one that Go reads.
+// unitDay is the only unit that Go does not read.
+const unitDay = "d"
+
+// units has the spellings of the units of time, each with its shortest one.
 var units = map[string]string{
 	"ns": "ns", "us": "us", "µs": "us", "μs": "us",
 	"ms": "ms", "msec": "ms", "msecs": "ms", "millisecond": "ms", "milliseconds": "ms",
 	"s": "s", "sec": "s", "secs": "s", "second": "s", "seconds": "s",
 	"m": "m", "min": "m", "mins": "m", "minute": "m", "minutes": "m",
 	"h": "h", "hr": "h", "hrs": "h", "hour": "h", "hours": "h",
+	"d": unitDay, "day": unitDay, "days": unitDay,
 }
 
-// parseDuration reads a duration with any spelling of its units: "1m30s", "1500MS", "2min".
-func parseDuration(w string) (time.Duration, bool) {
-	const number = "0123456789."
-	rest := strings.ToLower(w)
-	var b strings.Builder
+// parseDuration reads a duration with any spelling of its units: "1m30s", "1500MS", "2min", "1d12h". A sum that would
+// overflow is the greatest duration, which exceeds every limit.
+func parseDuration(w string) (sum time.Duration, ok bool) {
+	rest, isNegative := strings.CutPrefix(strings.ToLower(w), "-")
+	if !isNegative {
+		rest = strings.TrimPrefix(rest, "+")
+	}
+	if rest == "" || rest == "0" {
+		return 0, rest == "0"
+	}
+
 	for rest != "" {
-		unit := strings.TrimLeft(rest, number+"+-")
-		b.WriteString(rest[:len(rest)-len(unit)])
-		if rest = strings.TrimLeft(unit, "abcdefghijklmnopqrstuvwxyzµμ"); len(rest) < len(unit) {
-			b.WriteString(units[unit[:len(unit)-len(rest)]])
-		} else if rest != "" {
+		fromUnit := strings.TrimLeft(rest, "0123456789.")
+		number := strings.TrimSuffix(rest, fromUnit)
+		rest = strings.TrimLeft(fromUnit, "abcdefghijklmnopqrstuvwxyzµμ")
+		unit, isUnit := units[strings.TrimSuffix(fromUnit, rest)]
+		factor := time.Duration(1)
+		if unit == unitDay {
+			unit = "h"
+			factor = 24
+		}
+		part, err := time.ParseDuration(number + unit)
+		if !isUnit || err != nil {
 			return 0, false
 		}
+		sum += min(part, (math.MaxInt64-sum)/factor) * factor
 	}
-	d, err := time.ParseDuration(b.String())
-	return d, err == nil
+	if isNegative {
+		return -sum, true
+	}
+	return sum, true
 }
 
-// duration reads a duration of at most sim.MaxTime, forwards or backwards. The unit can be a word of its own.
+// duration reads a duration of at most sim.MaxTime, forwards or backwards.
 func (p *parser) duration() time.Duration {
+	d, text := p.anyDuration()
+	if d.Abs() > time.Duration(sim.MaxTime) {
+		p.fail("longer than a run can be: %s", printable.Excerpt(text))
+	}
+	return d
+}
+
+// offset reads the time by which a fault moves wall clocks. change names that fault in errors.
+func (p *parser) offset(change string) time.Duration {
+	d, text := p.anyDuration()
+	if d.Abs() > maxClockMoves {
+		p.fail("a clock can be moved by at most %d days, not by %s", maxClockDays, printable.Excerpt(text))
+	}
+	p.checkEffect(d == 0, change)
+	return d
+}
+
+// anyDuration reads a duration of any length, and also returns its text. The unit can be a word of its own.
+func (p *parser) anyDuration() (time.Duration, string) {
 	w := p.word("a duration")
 	if _, unit := units[strings.ToLower(p.peek())]; unit && strings.Trim(w, "0123456789.-+") == "" {
 		w += p.word("a unit")
 	}
 	d, ok := parseDuration(w)
-	switch {
-	case !ok:
+	if !ok {
 		p.guessDecimalPoint()
 		p.fail("want a duration, not %s%s", printable.Excerpt(w), durationHint(w))
-	case d > time.Duration(sim.MaxTime) || d < -time.Duration(sim.MaxTime):
-		p.fail("longer than a run can be: %s", printable.Excerpt(w))
 	}
-	return d
+	return d, w
 }
 
 // durationHint returns the end of an error that refuses a duration: the right form of it, or "".

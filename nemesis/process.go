@@ -114,25 +114,23 @@ func (c CrashMidway) Plainer() []Fault {
 // crash reads a Crash, a CrashMidway or a CrashForever.
 func (p *parser) crash() Fault {
 	c := Crash{Target: p.target()}
-	midway := p.take("midway")
-	forever := !midway && p.take("forever")
-	p.fields([]string{"losing", "tearing", "garbage"}, func(w string) bool {
+	manner := ""
+	p.options(nil, []string{"midway", "forever", "losing", "tearing", "garbage"}, func(w string) {
 		switch w {
+		case "midway", "forever":
+			p.choose(&manner, w)
 		case "losing":
 			c.Loss.Drop = p.ratio()
 		case "tearing":
 			c.Loss.Tear = p.ratio()
 		case "garbage":
 			c.Loss.Garbage = p.ratio()
-		default:
-			return false
 		}
-		return true
 	})
-	switch {
-	case midway:
+	switch manner {
+	case "midway":
 		return CrashMidway(c)
-	case forever:
+	case "forever":
 		return CrashForever(c)
 	}
 	return c

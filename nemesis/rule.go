@@ -180,19 +180,17 @@ func (p *parser) rule() Fault {
 		p.want("drop, delay, duplicate or truncate", w)
 	}
 	r.MessageKind = p.messageKind()
-	if p.take("with") {
-		p.expect("entries")
-		r.WithEntries = true
-	}
-	if p.take("by") {
-		r.Delay = p.length()
-	}
-	p.expect("from")
-	r.From = p.linkEnd()
-	p.expect("to")
-	r.To = p.otherEnd(r.From)
-	p.fields([]string{"share", "for", "count"}, func(w string) bool {
+	p.options([]string{"from", "to"}, []string{"with", "by", "share", "for", "count"}, func(w string) {
 		switch w {
+		case "with":
+			p.expect("entries")
+			r.WithEntries = true
+		case "by":
+			r.Delay = p.length()
+		case "from":
+			r.From = p.otherEnd(r.To)
+		case "to":
+			r.To = p.otherEnd(r.From)
 		case "share":
 			r.Share = p.ratio()
 			p.checkEffect(r.Share == 0, "a share")
@@ -200,10 +198,7 @@ func (p *parser) rule() Fault {
 			r.For = p.length()
 		case "count":
 			r.Count = p.number(maxNumber)
-		default:
-			return false
 		}
-		return true
 	})
 	return r
 }

@@ -2,6 +2,7 @@ package nemesis
 
 import (
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -43,53 +44,74 @@ type StallGoroutine struct {
 // stallGoroutine reads what follows "stall goroutine".
 func (p *parser) stallGoroutine() Fault {
 	g := StallGoroutine{Target: p.target()}
-	s := &g.Stall
-	switch {
-	case p.take("starting"):
+	if slices.ContainsFunc(p.words, func(w word) bool { return strings.EqualFold(w.text, "starting") }) {
 		g.Stall = p.slowStart()
 		return g
-	case p.take("draw"):
-		s.Draw = p.number(math.MaxInt32)
-	case p.take("new"):
-		s.Draw = p.number(math.MaxInt32)
-		s.NewAfter = p.lengthAfter("after")
-	default:
-		p.expect("at")
-		if s.At = p.place(); p.take("from") {
+	}
+
+	s := &g.Stall
+	choice := "" // the option that selects the place
+	fromColumn := 0
+	optional := []string{"at", "draw", "new", "from", "pass", "across", "then", wordFor}
+	seen := p.options(nil, optional, func(w string) {
+		switch w {
+		case "at":
+			p.choose(&choice, w)
+			s.At = p.place()
+		case "draw":
+			p.choose(&choice, w)
+			s.Draw = p.number(math.MaxInt32)
+		case "new":
+			p.choose(&choice, w)
+			s.Draw = p.number(math.MaxInt32)
+			s.NewAfter = p.lengthAfter("after")
+		case "from":
+			fromColumn = p.last.column
 			s.From = p.place()
+		case "pass":
+			s.Pass = p.number(math.MaxInt32)
+		case "across":
+			p.expect("restarts")
+			s.AcrossRestarts = true
+		case "then":
+			p.expect("crash")
+			s.Crash = true
+		case wordFor:
+			s.For = p.length()
 		}
-	}
-	if p.take("pass") {
-		s.Pass = p.number(math.MaxInt32)
-	}
-	if p.take("across") {
-		p.expect("restarts")
-		s.AcrossRestarts = true
-	}
-	s.For = p.lengthAfter("for")
-	if s.Crash = p.take("then"); s.Crash {
-		p.expect("crash")
+	})
+
+	switch {
+	case choice == "":
+		p.expect("at")
+	case !slices.Contains(seen, wordFor):
+		p.expect(wordFor)
+	case fromColumn > 0 && choice != "at":
+		p.failAt(fromColumn, `"from" contradicts %q`, choice)
 	}
 	return g
 }
 
-// slowStart reads the rest of a stall after "starting".
+// slowStart reads the options of a stall that has the word "starting".
 func (p *parser) slowStart() (s sim.Stall) {
-	s.Starting = p.length()
-	if s.Starting == 0 {
-		p.fail("want a time above 0 for which each start is slow")
-	}
-
-	p.expect("at")
-	s.Share = p.ratio()
-	if s.Share == 0 {
-		p.fail("want a share of the places above 0")
-	}
-
-	if p.take("draw") {
-		s.Draw = p.number(math.MaxInt32)
-	}
-	s.For = p.lengthAfter("for")
+	p.options([]string{"starting", "at", wordFor}, []string{"draw"}, func(w string) {
+		switch w {
+		case "starting":
+			s.Starting = p.length()
+			if s.Starting == 0 {
+				p.fail("want a time above 0 for which each start is slow")
+			}
+		case "at":
+			s.Share = p.ratio()
+			if s.Share == 0 {
+				p.fail("want a share of the places above 0")
+			}
+		case "draw":
+			s.Draw = p.number(math.MaxInt32)
+		case wordFor:
+			s.For = p.length()
+		}
+	})
 	return s
 }
 

@@ -121,6 +121,10 @@ func (p *parser) withDuration(f form) Fault {
 		p.fail("a duration that is 0 has no effect")
 	}
 
+	if second := p.durationAt(); second >= 0 {
+		p.failSecond(p.words[second])
+	}
+
 	p.words = slices.Concat(before, p.words)
 	p.last = verb
 	fault := f.read(p)

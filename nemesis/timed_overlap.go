@@ -11,6 +11,7 @@ import (
 )
 
 // This file refuses the one kind of overlap in which a fault cannot end alone: a disk is repaired only as a whole.
+// It also bounds the sum by which a schedule moves clocks.
 
 // damagePeriod is the time in which a line of a schedule may keep disks damaged.
 type damagePeriod struct {
@@ -23,24 +24,26 @@ type damagePeriod struct {
 // maxTimedDamage bounds the lines that checkOverlaps compares with all others.
 const maxTimedDamage = 1000
 
-// checkOverlaps returns an error if damage with a duration may overlap with other damage to the same disk.
+// checkOverlaps returns an error if damage with a duration may overlap with other damage to the same disk, or if
+// the lines together move clocks too far.
 func checkOverlaps(s Schedule) error {
 	isTimedDamage := func(e Entry) bool { return durationOf(e.Do) > 0 && e.Do.Takes()&TakesDurable != 0 }
-	if !slices.ContainsFunc(s, isTimedDamage) {
-		return nil
-	}
-
 	var d Damage
-	d.add(s)
+	d.addClockMoves(s)
+	if slices.ContainsFunc(s, isTimedDamage) {
+		d.add(s)
+	}
 	return d.check()
 }
 
-// Damage follows the damage to disks in a schedule that grows. The zero value is ready for use. It is exported for
-// schism's own packages only.
+// Damage follows the damage to disks and clocks in a schedule that grows. The zero value is ready for use. It is
+// exported for schism's own packages only.
 type Damage struct {
 	// periods lists those that a further line may overlap, and timed counts all lines with a duration.
 	periods []damagePeriod
 	timed   int
+	// clockMoves is the sum of the jumps and slews. It stops growing once it exceeds maxClockMoves.
+	clockMoves time.Duration
 }
 
 // With returns d with further lines, none of which begins before the time now. It returns an error if [Names.Check]
@@ -48,7 +51,14 @@ type Damage struct {
 func (d Damage) With(now time.Duration, lines ...Entry) (Damage, error) {
 	d.periods = slices.DeleteFunc(slices.Clone(d.periods), func(p damagePeriod) bool { return p.end <= now })
 	d.add(lines)
+	d.addClockMoves(lines)
 	return d, d.check()
+}
+
+func (d *Damage) addClockMoves(s Schedule) {
+	for _, e := range s {
+		d.clockMoves += min(clockMoveOf(e.Do), maxClockMoves+1-d.clockMoves)
+	}
 }
 
 func (d *Damage) add(s Schedule) {
@@ -76,6 +86,9 @@ func (d *Damage) add(s Schedule) {
 }
 
 func (d *Damage) check() error {
+	if d.clockMoves > maxClockMoves {
+		return fmt.Errorf("the jumps and slews of a run can move clocks by at most %d days in all", maxClockDays)
+	}
 	if d.timed > maxTimedDamage {
 		return fmt.Errorf("more than %d lines damage a disk for a duration", maxTimedDamage)
 	}

@@ -152,7 +152,7 @@ func TestWrongCountsAndDurationsAreRefused(t *testing.T) {
 		{"1s crash 5 followers", "too few for 5 followers"},
 		{"1s core majority", "must name its servers"},
 		{"1s crash n1 for 0s", "no effect"},
-		{"1s crash n1 for 1s for 2s", `unexpected "for"`},
+		{"1s crash n1 for 1s for 2s", `a second "for"`},
 		{"1s crash n1 forever for 1s", "crash n1 forever takes no duration"},
 		{"1s wipe n1 for 1s", "takes no duration"},
 		{"1s heal for 1s", "takes no duration"},

@@ -318,7 +318,7 @@ func (l *liveRun) admit(line nemesis.Entry) error {
 	if err := l.size.Add(line); err != nil {
 		return err
 	}
-	if line.Do.Takes()&nemesis.TakesDurable == 0 { // only damage can overlap in a way that a script must not
+	if line.Do.Takes()&(nemesis.TakesDurable|nemesis.TakesWall) == 0 { // no other line is limited by earlier ones
 		return nil
 	}
 

@@ -289,7 +289,7 @@ func (c *Cluster) perform(text string) (*calls.Order, error) {
 		text += " by " + c.client.String()
 	}
 
-	o := c.run.call(text, c.client)
+	o := c.run.call(text)
 	if o.Refusal != "" {
 		text += fmt.Sprintf(": the server has replied %q", o.Refusal)
 	} else if o.Problem != "" {

@@ -16,6 +16,7 @@ import (
 	"schism/scenarios/internal/cases/experiment"
 	"schism/scenarios/internal/cases/runname"
 	"schism/scenarios/internal/clients/calls"
+	"schism/scenarios/internal/faults/classify"
 	"schism/scenarios/internal/faults/ranges"
 	"schism/scenarios/tool/inflight"
 	"schism/sim"
@@ -191,10 +192,11 @@ func (r *run) judge(o harness.Options) (c *harness.Case, report *harness.Report,
 	return harness.NameAfterTest(c, r.name), report, nil
 }
 
-// call lets a client, or any if that is 0, perform an operation, and returns its order.
-func (r *run) call(text string, client sim.NodeID) *calls.Order {
+// call performs an operation, which may have the options of a call, and returns its order.
+func (r *run) call(text string) *calls.Order {
 	r.t.Helper()
 	line := r.parse("call " + text)
+	_, client, _ := classify.CallOf(line.Do).Call()
 	isIdle := func() bool { return !r.live.Board().IsBusy(r.live.View(), client) }
 	r.await(condition{deadline: r.after(r.patience()), isMet: isIdle, topic: topic{"idle client", client}})
 	r.add(line, site{})

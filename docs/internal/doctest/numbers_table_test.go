@@ -168,6 +168,7 @@ func statementsOfReference(r sourceReader) []statement {
 		states(violations, "init_ok within {} s.", r.constant(maelstromServer, "initTimeout")),
 		states(violations, "topology_ok within {} s.", r.constant(maelstromServer, "topologyTimeout")),
 		states(violations, "succeed again within {} s ", r.constant(maelstromDir+"cluster/ending.go", "recoveryTime")),
+		states("reference/faults.md", "add up to {} days", r.constant("nemesis/clock.go", "maxClockMoves")),
 	}
 }
 
