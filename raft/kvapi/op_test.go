@@ -103,8 +103,8 @@ func TestParseOpRefusesWhatIsNoOperation(t *testing.T) {
 	deep := strings.Repeat("txn {} then {", MaxDepth+1) + strings.Repeat("} else {}", MaxDepth+1)
 	for _, text := range []string{
 		"", "get", "get x y", "get x to", `get x to ""`, `get x to "\x00"`, "get x sort", "get x sort size ascend",
-		"get x sort mod up", "get x rev", "get x rev 0", "get x rev x", "get x rev 01", "get x keys-only serializable",
-		"get x limit 5 rev 5", "put x", "put x to y 1", "put x 1 rev 5", "put x 1 lease xyz", "put x 1 lease 0",
+		"get x sort mod up", "get x rev", "get x rev 0", "get x rev x", "get x rev 01", "get x keys-only keys-only",
+		"get x limit 5 limit 5", "put x", "put x to y 1", "put x 1 rev 5", "put x 1 lease xyz", "put x 1 lease 0",
 		"put x 1 lease 04d2", "GET x", "txn", "txn {}", "txn {} then {}", "txn {mod x 3} then {} else {}",
 		"txn {mod x = a} then {} else {}", "txn {size x = 1} then {} else {}", "txn {mod x ~ 1} then {} else {}",
 		"txn {mod x = 1;} then {} else {}", "txn {} then {compact rev 5} else {}", "txn {} then {get x get y} else {}",

@@ -7,7 +7,7 @@ import (
 	"schism/sim/words"
 )
 
-// ParseOp reads an operation as Op.String writes it.
+// ParseOp reads an operation as Op.String writes it. Its options may stand in any order.
 func ParseOp(s string) (Op, error) {
 	p := parser{words.NewParser(s)}
 	op := p.op(MaxDepth)
@@ -45,20 +45,31 @@ func (p *parser) op(depth int) Op {
 	if f&usesTxn != 0 {
 		p.txn(&op, depth)
 	}
-	if f&usesSort != 0 && p.Take("sort") {
-		op.By = SortTarget(p.OneOf(sortNames[:], "what to sort by"))
-		op.Order = SortOrder(p.OneOf(orderNames[:], "an order"))
+
+	var seen seenOptions
+	for p.option(&op, &seen) {
 	}
-	p.options(&op)
 	return op
 }
 
-// options reads the numbers and flags, in their order.
-func (p *parser) options(op *Op) {
+// seenOptions holds the names of the options that an operation has had so far.
+type seenOptions struct {
+	sort    string
+	numbers [len(numbers)]string
+	flags   [len(flagNames)]string
+}
+
+// option reads an order, a number or a flag. It returns false if none comes next.
+func (p *parser) option(op *Op, seen *seenOptions) bool {
 	u := &uses[op.Kind]
+	if u.fields&usesSort != 0 && p.TakeOption("sort", &seen.sort) {
+		op.By = SortTarget(p.OneOf(sortNames[:], "what to sort by"))
+		op.Order = SortOrder(p.OneOf(orderNames[:], "an order"))
+		return true
+	}
 	for i := range numbers {
 		n := &numbers[i]
-		if u.fields&n.of == 0 || !p.Take(n.name) {
+		if u.fields&n.of == 0 || !p.TakeOption(n.name, &seen.numbers[i]) {
 			continue
 		}
 		w := p.Word(n.name)
@@ -67,12 +78,15 @@ func (p *parser) options(op *Op) {
 			p.Fail("%s: want a number, not %s", n.name, printable.Excerpt(w))
 		}
 		n.set(op, v)
+		return true
 	}
 	for i, name := range flagNames {
-		if f := Flags(1 << i); u.flags&f != 0 && p.Take(name) {
+		if f := Flags(1 << i); u.flags&f != 0 && p.TakeOption(name, &seen.flags[i]) {
 			op.Flags |= f
+			return true
 		}
 	}
+	return false
 }
 
 // span reads keys.

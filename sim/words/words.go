@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode/utf8"
 
 	"schism/sim/printable"
 )
@@ -42,18 +43,21 @@ func Append(b []byte, s string) []byte { return append(append(b, ' '), Quote(s).
 type token struct {
 	text         string
 	mark, quoted bool
+	// at is the offset of a word without quotes in the whole text.
+	at int
 }
 
 // Parser reads words and marks off the front of a text. After the first thing that does not fit nothing is left, every
 // word reads as empty, and End tells what it was.
 type Parser struct {
+	text string
 	rest []token
 	err  error
 }
 
 // NewParser returns a parser of s.
 func NewParser(s string) *Parser {
-	p := &Parser{rest: make([]token, 0, min(strings.Count(s, " ")+1, 64))}
+	p := &Parser{text: s, rest: make([]token, 0, min(strings.Count(s, " ")+1, 64))}
 	for s = strings.TrimLeftFunc(s, isSpace); s != "" && p.err == nil; s = strings.TrimLeftFunc(s, isSpace) {
 		s = p.next(s)
 	}
@@ -82,7 +86,7 @@ func (p *Parser) next(s string) string {
 		p.Fail("quotes are missing around %s", printable.Excerpt(w))
 		return ""
 	}
-	p.rest = append(p.rest, token{text: s[:n]})
+	p.rest = append(p.rest, token{text: s[:n], at: len(p.text) - len(s)})
 	return s[n:]
 }
 
@@ -160,13 +164,33 @@ func (p *Parser) OneOf(names []string, what string) int {
 }
 
 // Take reads the word w if it comes next and is not quoted.
-func (p *Parser) Take(w string) bool { return p.take(token{text: w}) }
+func (p *Parser) Take(w string) bool { return p.take(w, false) }
+
+// TakeOption is Take for the name of an option, of which a text may have several in any order. It stores the name in
+// earlier, and fails if that already has one. So options that exclude each other share their variable.
+func (p *Parser) TakeOption(name string, earlier *string) bool {
+	before := p.rest
+	if !p.Take(name) {
+		return false
+	}
+
+	if *earlier != "" {
+		column := utf8.RuneCountInString(p.text[:before[0].at]) + 1
+		if *earlier == name {
+			p.Fail("a second %q at column %d", name, column)
+		} else {
+			p.Fail("%q contradicts %q at column %d", name, *earlier, column)
+		}
+	}
+	*earlier = name
+	return true
+}
 
 // TakeMark reads the mark m if it comes next.
-func (p *Parser) TakeMark(m string) bool { return p.take(token{text: m, mark: true}) }
+func (p *Parser) TakeMark(m string) bool { return p.take(m, true) }
 
-func (p *Parser) take(t token) bool {
-	if len(p.rest) == 0 || p.rest[0] != t {
+func (p *Parser) take(text string, isMark bool) bool {
+	if len(p.rest) == 0 || p.rest[0].text != text || p.rest[0].mark != isMark || p.rest[0].quoted {
 		return false
 	}
 	p.rest = p.rest[1:]

@@ -178,30 +178,32 @@ func (c *Change) appendText(b []byte) []byte {
 // change reads a Change.
 func (p *parser) change() *Change {
 	c := &Change{From: AnyMembership}
-	list := func(into *[]Member, what string) {
-		if p.Take(what) {
-			var err error
-			if *into, err = parseMembers(p.Word("members")); err != nil {
-				p.Fail("%w", err)
-			}
+	var leaving []Member
+	var seen struct{ members, joining, leaving, from string }
+	for hasMore := true; hasMore; {
+		var err error
+		switch {
+		case p.TakeOption("members", &seen.members):
+			c.Members, err = parseMembers(p.Word("members"))
+		case p.TakeOption("joining", &seen.joining):
+			c.Joining, err = parseMembers(p.Word("members"))
+		case p.TakeOption("leaving", &seen.leaving):
+			leaving, err = parseMembers(p.Word("members"))
+		case p.TakeOption("from", &seen.from):
+			c.From, err = ParseZxid(p.Word("a zxid"))
+		default:
+			hasMore = false
+		}
+		if err != nil {
+			p.Fail("%w", err)
 		}
 	}
-	list(&c.Members, "members")
-	list(&c.Joining, "joining")
-	var leaving []Member
-	list(&leaving, "leaving")
+
 	for _, m := range leaving {
 		if m != (Member{Server: m.Server}) {
 			p.Fail("%v leaves", m)
 		}
 		c.Leaving = append(c.Leaving, m.Server)
-	}
-	if p.Take("from") {
-		z, err := ParseZxid(p.Word("a zxid"))
-		if err != nil {
-			p.Fail("%w", err)
-		}
-		c.From = z
 	}
 	return c
 }

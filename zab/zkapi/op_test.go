@@ -112,7 +112,7 @@ func TestParseOpRefusesWhatIsNoOperation(t *testing.T) {
 		"create /a 1 often",
 		"create /a 1 ephemeral container", "create /a 1 ephemeral ttl 5ms", "create /a 1 persistent-ttl ttl 5",
 		"create /a 1 acl", "create /a 1 acl world:anyone", "create /a 1 acl world:anyone:rr",
-		"create /a 1 acl world:anyone:", "create /a 1 acl world:anyone:x", "set-acl /a acl world:anyone:r version 1",
+		"create /a 1 acl world:anyone:", "create /a 1 acl world:anyone:x", "set-acl /a acl world:anyone:r version x",
 		"multi", "multi {", "multi {get /a}", "multi {multi {}}", "multi {delete /a delete /b}", "multi {delete /a;}",
 		`multi {delete /a ";" delete /b}`,
 		"multi {} {}", "add-watch /a", "add-watch /a once", "set-watches", "set-watches 1", "set-watches 1:x",
@@ -121,7 +121,7 @@ func TestParseOpRefusesWhatIsNoOperation(t *testing.T) {
 		"reconfig", "reconfig from 1:9", "reconfig members", "reconfig members n1,", "reconfig members c1",
 		"reconfig members n1 leaving n2", "reconfig members n1:watcher", "reconfig members n1:g0:w1",
 		"reconfig members n1:observer:g1", "reconfig members n1:g1", "reconfig leaving n1:observer",
-		"reconfig leaving n1 joining n2", "reconfig leaving n1 from 9",
+		"reconfig leaving n1 leaving n2", "reconfig leaving n1 from 9",
 		`get "/a`, `get "/a"b`, `get /a"b`, "get /a\tb", "get /é", "get #a",
 	} {
 		if op, err := ParseOp(text); err == nil {

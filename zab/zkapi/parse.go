@@ -3,12 +3,13 @@ package zkapi
 import (
 	"fmt"
 	"strconv"
+	"strings"
 
 	"schism/sim/printable"
 	"schism/sim/words"
 )
 
-// ParseOp reads an operation as Op.String writes it.
+// ParseOp reads an operation as Op.String writes it. Its options may stand in any order.
 func ParseOp(s string) (Op, error) {
 	p := parser{words.NewParser(s)}
 	op := p.op()
@@ -57,36 +58,47 @@ func (p *parser) op() Op {
 	if f&usesOps != 0 {
 		op.Ops = p.ops()
 	}
-	p.options(&op)
+
+	var seen seenOptions
+	for p.option(&op, &seen) {
+	}
+	if seen.ttl != "" && !op.Mode.IsTTL() {
+		p.Fail("%v with a time to live", op.Mode)
+	}
 	return op
 }
 
-// options reads what may follow, in its order.
-func (p *parser) options(op *Op) {
+// seenOptions holds the names of the options that an operation has had so far.
+type seenOptions struct{ mode, ttl, version, watch, acl string }
+
+// option reads one option. It returns false if none comes next.
+func (p *parser) option(op *Op, seen *seenOptions) bool {
 	f := uses[op.Kind]
 	for m, name := range modeNames {
-		if f&usesMode != 0 && p.Take(name) {
+		if f&usesMode != 0 && p.TakeOption(name, &seen.mode) {
 			op.Mode = CreateMode(m)
-			break
+			return true
 		}
 	}
-	if op.Mode.IsTTL() && p.Take("ttl") {
+
+	switch {
+	case f&usesMode != 0 && p.TakeOption("ttl", &seen.ttl):
 		op.TTL = p.millis()
-	}
-	if f&usesVersion != 0 && p.Take("version") {
+	case f&usesVersion != 0 && p.TakeOption("version", &seen.version):
 		w := p.Word("a version")
 		v, err := strconv.ParseInt(w, 10, 32)
 		if err != nil {
 			p.Fail("want a version, not %s", printable.Excerpt(w))
 		}
 		op.Version = Version(v)
-	}
-	if f&usesWatch != 0 {
-		op.Watch = p.Take("watch")
-	}
-	if f&usesACL != 0 && p.Take("acl") {
+	case f&usesWatch != 0 && p.TakeOption("watch", &seen.watch):
+		op.Watch = true
+	case f&usesACL != 0 && p.TakeOption("acl", &seen.acl):
 		op.ACL = p.acl()
+	default:
+		return false
 	}
+	return true
 }
 
 // millis reads a time.
@@ -98,10 +110,10 @@ func (p *parser) millis() Millis {
 	return m
 }
 
-// acl reads an access list, up to the end of the operation.
+// acl reads an access list. Each of its entries has a colon, and no option does.
 func (p *parser) acl() []ACL {
 	var acl []ACL
-	for more := true; more; _, more = p.Peek() {
+	for next := ":"; strings.Contains(next, ":"); next, _ = p.Peek() {
 		a, err := parseACL(p.Word("who may do what"))
 		if err != nil {
 			p.Fail("%w", err)

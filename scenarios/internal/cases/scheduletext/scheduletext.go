@@ -112,20 +112,26 @@ func beginsCall(text string) bool {
 	return isSpace(0) && isSpace(len(word)+1) && strings.EqualFold(text[1:len(word)+1], word)
 }
 
+// maxNesting is the depth of the deepest transaction. It keeps the search for the ends of unclosed braces short.
+const maxNesting = 256
+
 // operandLength returns the length of the quoted text, or of the braces of a transaction, with which text begins. It
-// returns 0 for braces that enclose others or never close. A quoted text that never ends takes the rest of the line.
+// returns 0 for braces that never close. A quoted text that never ends takes the rest of the line.
 func operandLength(text string) int {
 	isQuoted := text[0] == '"'
-	for at := 1; at < len(text); at++ {
+	depth := 1
+	for at := 1; at < len(text) && depth <= maxNesting; at++ {
 		switch c := text[at]; {
 		case isQuoted && c == '\\':
 			at++
-		case isQuoted && c == '"', !isQuoted && c == '}':
+		case isQuoted && c == '"', !isQuoted && c == '}' && depth == 1:
 			return at + 1
 		case !isQuoted && c == '"':
 			at += operandLength(text[at:]) - 1
 		case !isQuoted && c == '{':
-			return 0
+			depth++
+		case !isQuoted && c == '}':
+			depth--
 		}
 	}
 	if isQuoted {
