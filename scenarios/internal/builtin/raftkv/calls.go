@@ -47,11 +47,66 @@ func (dialect) Translate(op calls.Operation) (any, error) {
 			return nil, fmt.Errorf("%w (examples: put x 1, get x, get x serializable, delete x, "+
 				"member-remove node n3, move-leader node n2)", err)
 		}
-		return own, nil
+		return own, checkCall(&own)
 	case calls.Put:
 		return kvapi.Op{Kind: kvapi.Put, Span: kvapi.Span{Key: op.Key}, Value: op.Value}, nil
 	}
 	return kvapi.ParseOp(op.Verb + " " + words.Quote(op.Key))
+}
+
+// checkCall returns an error if op is an operation of the store that a user cannot call.
+func checkCall(op *kvapi.Op) error {
+	switch {
+	case op.Kind == kvapi.OpenSession:
+		return errors.New("open-session cannot be called, since a client opens its own session when it needs one")
+	case op.Kind == kvapi.LeaseCheckpoint:
+		return errors.New("lease-checkpoint cannot be called, since only a leader proposes it; " +
+			"see the setting lease-checkpoints")
+	case extentOf(op).changesKeyTwice:
+		return errors.New("the checks cannot judge a transaction that puts a key and deletes an open-ended range " +
+			"with that key, since it changes the key twice in one revision; use two calls")
+	}
+	return nil
+}
+
+// extent describes the keys that an operation may put, and those that its open-ended deletes may cover. The store
+// itself refuses every other transaction that changes a key twice.
+type extent struct {
+	// lastPut is the greatest key of a put, and firstDeleted the least at which such a delete begins. "" is none.
+	lastPut, firstDeleted string
+	changesKeyTwice       bool
+}
+
+func extentOf(op *kvapi.Op) (e extent) {
+	switch {
+	case op.Kind == kvapi.Put:
+		return extent{lastPut: op.Span.Key}
+	case op.Kind == kvapi.DeleteRange && op.Span.End == "\x00":
+		return extent{firstDeleted: op.Span.Key}
+	}
+
+	for _, branch := range [][]kvapi.Op{op.Then, op.Else} { // only one of them runs, so they cannot conflict
+		var earlier extent
+		for i := range branch {
+			part := extentOf(&branch[i])
+			e.changesKeyTwice = e.changesKeyTwice || earlier.deletesPutOf(part) || part.deletesPutOf(earlier)
+			earlier.add(part)
+		}
+		e.add(earlier)
+	}
+	return e
+}
+
+func (e *extent) deletesPutOf(other extent) bool {
+	return e.firstDeleted != "" && e.firstDeleted <= other.lastPut
+}
+
+func (e *extent) add(other extent) {
+	e.lastPut = max(e.lastPut, other.lastPut)
+	if e.firstDeleted == "" || other.firstDeleted != "" && other.firstDeleted < e.firstDeleted {
+		e.firstDeleted = other.firstDeleted
+	}
+	e.changesKeyTwice = e.changesKeyTwice || other.changesKeyTwice
 }
 
 // Begin implements [calls.Dialect].

@@ -43,11 +43,16 @@ func (dialect) Translate(op calls.Operation) (any, error) {
 		return nil, fmt.Errorf("%w (examples: put x 1, get x, get /x, delete x, create /x 1, "+
 			"member-remove node n3)", err)
 	}
+	if own.Kind == zkapi.SetWatches {
+		return nil, errors.New("the checks cannot judge set-watches as a call, since they take it for the watches " +
+			"that a client brings along when it reconnects; to set a watch, call get /x watch")
+	}
 	return own, nil
 }
 
 // memberChange matches etcd's words for adding and removing a member.
-var memberChange = regexp.MustCompile(`^member-(?:add node (\w+)( learner)?|remove node (\w+))$`)
+var memberChange = regexp.MustCompile(
+	`^member-(?:add node (\w+)( learner)?|remove node (\w+)|add learner node (\w+))$`)
 
 // parseOwn reads an operation in ZooKeeper's words. It also takes a memberChange, so that one test runs on both stores.
 func parseOwn(text string) (zkapi.Op, error) {
@@ -55,8 +60,8 @@ func parseOwn(text string) (zkapi.Op, error) {
 	case m == nil:
 	case m[3] != "":
 		text = "reconfig leaving " + m[3]
-	case m[2] != "":
-		text = "reconfig joining " + m[1] + ":observer"
+	case m[2] != "" || m[4] != "":
+		text = "reconfig joining " + m[1] + m[4] + ":observer"
 	default:
 		text = "reconfig joining " + m[1]
 	}
