@@ -117,7 +117,7 @@ type Report struct {
 	// Updates is the number of operations in History that the service counts as writes, and UpdatesSucceeded the number
 	// of those with the outcome OK.
 	Updates, UpdatesSucceeded int
-	// WriteGap is the outage: the longest time between two successful writes of any clients; see
+	// WriteGap is the outage: the longest time between two answered writes of any clients; see
 	// docs/reference/experiments.md. It has the durations Length, From and To, and prints as text. It is zero if the
 	// run has no such time. If the outage has not ended, Length is the greatest duration.
 	WriteGap writegap.Gap

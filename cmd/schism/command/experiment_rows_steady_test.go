@@ -39,7 +39,7 @@ func TestHuntAndItsPageHaveEveryRow(t *testing.T) {
 	}
 
 	page, _ := os.ReadFile(filepath.Join(dir, "index.html"))
-	for _, want := range []string{"longest time between two successful writes", "put x 1] *</td><td>",
+	for _, want := range []string{"longest time between two answered writes", "put x 1] *</td><td>",
 		"{n1 n2} forever] and raft/kv/calm [2s crash"} {
 		if !strings.Contains(string(page), want) {
 			t.Errorf("the page lacks %q", want)

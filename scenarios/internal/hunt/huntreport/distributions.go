@@ -26,7 +26,7 @@ var chartKinds = []struct {
 	title, counted, meaning string
 	of                      func(*writegap.Tally) (_ writegap.Distribution, count *int)
 }{
-	{"outage of a run", "never ended", "The outage of a run is its longest time between two successful writes of any " +
+	{"outage of a run", "never ended", "The outage of a run is its longest time between two answered writes of any " +
 		"clients, from the first fault until the recovery, and at least its time without a leader that has a quorum.",
 		func(t *writegap.Tally) (writegap.Distribution, *int) {
 			return t.Outage, new(t.Outage.Counts[writegap.Never])
@@ -35,7 +35,7 @@ var chartKinds = []struct {
 		"on, in which no leader could reach a quorum.", func(t *writegap.Tally) (writegap.Distribution, *int) {
 		return t.NoLeader, new(t.NoLeader.Counts[writegap.Never])
 	}},
-	{"latency of a successful write", "unsuccessful", "This covers the writes of all runs that were called during " +
+	{"latency of an answered write", "unanswered", "This covers the writes of all runs that were called during " +
 		"a fault, or all writes of a row without faults.", func(t *writegap.Tally) (writegap.Distribution, *int) {
 		if t.Tried == 0 {
 			return t.Latency, nil

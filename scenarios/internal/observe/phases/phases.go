@@ -20,7 +20,8 @@ type Phase struct {
 	// NoLeader is the time without a leader that reaches a quorum. It is nil if the system shows no leaders.
 	NoLeader *time.Duration `json:"no_leader_ns,omitempty"`
 	// Tried counts the writes. Succeeded counts those that have succeeded within the phase, and Late those that have
-	// succeeded after it, for example once a quorum was back.
+	// succeeded after it, for example once a quorum was back. Here a write has succeeded if its outcome is sim.OK.
+	// Its answer may still be an error such as BadVersion, so the table calls it answered.
 	Tried     int `json:"tried"`
 	Succeeded int `json:"succeeded"`
 	Late      int `json:"succeeded_later,omitempty"`

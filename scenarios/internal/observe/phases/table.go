@@ -35,7 +35,7 @@ func (t Table) Text(labelWidth int) string {
 		fmt.Fprintf(w, "  %-*s\t%s\n", labelWidth-1, label, strings.Join(rest, "\t"))
 	}
 
-	row("phase", "no leader with quorum", "writes ok", "median", "faults")
+	row("phase", "no leader with quorum", "writes answered", "median", "faults")
 	for _, p := range t.worst() {
 		row(seconds(p.From)+" to "+seconds(p.To), length(p.noLeader()), p.writes(), length(p.Median), p.faults())
 	}

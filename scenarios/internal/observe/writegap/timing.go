@@ -49,7 +49,7 @@ func (t Timing) String() string {
 		parts = append(parts, t.Timeouts)
 	}
 	if t.Slowest > 0 {
-		writes := "successful writes"
+		writes := "answered writes"
 		if t.To > 0 {
 			writes += fmt.Sprintf(" under the faults from %v to %v", rounded(t.From), rounded(t.To))
 		}

@@ -1,4 +1,4 @@
-// Package writegap finds the outage of a run: the longest time between two successful writes of any clients. It also
+// Package writegap finds the outage of a run: the longest time between two answered writes of any clients. It also
 // measures the latency of the writes that have succeeded.
 package writegap
 
