@@ -138,3 +138,36 @@ func TestNewLeaderOfEtcdExtendsALeaseByOneSecond(t *testing.T) {
 		}
 	})
 }
+
+// stepRefuser is a test whose first fatal error becomes a panic.
+type stepRefuser struct{ testing.TB }
+
+func (stepRefuser) Fatal(args ...any)                 { panic(fmt.Sprint(args...)) }
+func (stepRefuser) Fatalf(format string, args ...any) { panic(fmt.Sprintf(format, args...)) }
+
+func TestStepsAreRefusedLikeLines(t *testing.T) {
+	const twentyYears = 20 * 365 * 24 * time.Hour
+	tests := []struct {
+		want string
+		step func(*steps.Cluster)
+	}{
+		{"changes the key twice", func(c *steps.Cluster) { must(c.Do("txn {} then {put x 1; delete a on} else {}")) }},
+		{`a second "by"`, func(c *steps.Cluster) { must(c.By(sim.Client(1)).Do("get x by c2")) }},
+		{"10000 days in all", func(c *steps.Cluster) {
+			c.MoveClock(sim.Server(1), twentyYears)
+			c.MoveClock(sim.Server(1), twentyYears)
+		}},
+	}
+	for _, tt := range tests {
+		t.Run(tt.want, func(t *testing.T) {
+			c := steps.Start(stepRefuser{t}, scenarios.Must("raft/kv/calm").WithServers(3))
+			c.Must(c.Put("x", "0"))
+			defer func() {
+				if got := fmt.Sprint(recover()); !strings.Contains(got, tt.want) {
+					t.Errorf("got %s, want %q", got, tt.want)
+				}
+			}()
+			tt.step(c)
+		})
+	}
+}
