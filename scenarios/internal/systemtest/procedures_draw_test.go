@@ -369,7 +369,11 @@ func (b *runbook) changeLeader() {
 }
 
 func (b *runbook) write() {
-	b.disturb(idleTime, fmt.Sprintf("call %s", oneOf(b, fmt.Sprint("put y ", len(b.lines)), "get x")))
+	refused := "put z 1 lease 7777"
+	if b.isZab {
+		refused = "set /x 1 version 7777"
+	}
+	b.disturb(idleTime, "call "+oneOf(b, fmt.Sprint("put y ", len(b.lines)), "get x", refused))
 }
 
 // stop takes a server down, which stays so until it is replaced.

@@ -118,8 +118,8 @@ func (w *eyewitness) checkTimeline(t *testing.T, r *scenarios.Report, end time.D
 
 	checkExpiries(t, r)
 	for _, p := range r.JSON().Phases {
-		if want := successesIn(r.History, p.From, min(p.To, end)); p.Succeeded+p.Late != want {
-			t.Errorf("the phase from %v has %d successful writes, but the history has %d", p.From, p.Succeeded+p.Late,
+		if want := answersIn(r.History, p.From, min(p.To, end)); p.Succeeded+p.Late != want {
+			t.Errorf("the phase from %v has %d answered writes, but the history has %d", p.From, p.Succeeded+p.Late,
 				want)
 		}
 	}
@@ -145,8 +145,8 @@ func checkExpiries(t *testing.T, r *scenarios.Report) {
 	}
 }
 
-// successesIn counts the writes that were called in a time, and were answered without an error.
-func successesIn(history []sim.Op, from, to time.Duration) (count int) {
+// answersIn counts the answered writes that were called in a time, apart from refused changes of the membership.
+func answersIn(history []sim.Op, from, to time.Duration) (count int) {
 	previous := map[sim.NodeID]sim.Op{}
 	for _, op := range history {
 		set := previous[op.Client]
@@ -159,10 +159,18 @@ func successesIn(history []sim.Op, from, to time.Duration) (count int) {
 		}
 		switch in := op.Input.(type) {
 		case *kvapi.Op:
-			count += int(sim.Bit(in.Writes() && op.Output.(*kvapi.Output).Code == kvapi.OK))
+			count += int(sim.Bit(in.Writes() && (in.Node == 0 || !isError(op))))
 		case *zkapi.Op:
-			count += int(sim.Bit(in.Kind.Writes() && op.Output.(*zkapi.Output).Code == zkapi.OK))
+			goesOn := op.Output.(*zkapi.Output).Code == zkapi.NoNode && hasSequel(history, op)
+			count += int(sim.Bit(in.Kind.Writes() && !goesOn && (in.Kind != zkapi.Reconfig || !isError(op))))
 		}
 	}
 	return count
+}
+
+// hasSequel reports whether the client of op has called a create at its very return.
+func hasSequel(history []sim.Op, op sim.Op) bool {
+	return slices.ContainsFunc(history, func(next sim.Op) bool {
+		return next.Client == op.Client && next.Call == op.Return && next.Input.(*zkapi.Op).Kind == zkapi.Create
+	})
 }
