@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"schism/nemesis"
 	"schism/raft/kvapi"
 	"schism/raft/kvserver"
 	"schism/scenarios"
@@ -99,9 +100,14 @@ func (w *eyewitness) claims(r *scenarios.Report) []claim {
 			op := r.History[m.Op-1]
 			return op.Return == m.At && op.Outcome == sim.Unknown
 		}},
-		{regexp.MustCompile(`^(.*)the role is a guess`), func(_ moment, parts []string) bool {
-			line, _, _ := strings.Cut(parts[0], "no leader is known")
-			return strings.Contains(line, "leader") || strings.Contains(line, "follower")
+		{regexp.MustCompile(`^(.*)no leader .*the role is a guess`), func(m moment, parts []string) bool {
+			hasRole := regexp.MustCompile(`leader|follower`).MatchString
+			isItsCall := func(e nemesis.Entry) bool {
+				text := e.Do.String()
+				isRecent := sim.Time(e.When.After) <= m.At && m.At <= sim.Time(e.When.After+idleTime)
+				return m.Kind == harness.MomentAsk && isRecent && strings.HasPrefix(text, "call ") && hasRole(text)
+			}
+			return hasRole(parts[0]) || slices.ContainsFunc(r.Schedule, isItsCall)
 		}},
 	}
 }
