@@ -73,7 +73,8 @@ func (p *parser) call() Fault {
 // operationLength returns the number of the words of a call that stand before its options "at" and "by".
 //
 // The operation may have these words too, as "incr x by 5 at n1" does. So they begin an option only at the end of the
-// line, as "at" before a last "by", or if a server or a client follows them.
+// line, as "at" before a last "by", or if a server or a client follows them. The last rule spares the key of a put,
+// as in "put by c1 at n1".
 func operationLength(words []word) int {
 	length := len(words)
 	for ; length > 2 && !replacesServer(words[:length]); length -= 2 {
@@ -83,9 +84,12 @@ func operationLength(words []word) int {
 		_, isRole := roleInCall(value)
 		isLast := length == len(words)
 		precedesLastBy := length == len(words)-2 && strings.EqualFold(words[length].text, "by")
+		isKeyOfPut := length == 3 && strings.EqualFold(words[0].text, "put")
+		namesServer := !isKeyOfPut && (isRole || isNode && !n.IsClient())
+		namesClient := !isKeyOfPut && isNode && n.IsClient()
 
-		isAt := name == "at" && (isLast || precedesLastBy || isRole || isNode && !n.IsClient())
-		isBy := name == "by" && (isLast || isNode && n.IsClient())
+		isAt := name == "at" && (isLast || precedesLastBy || namesServer)
+		isBy := name == "by" && (isLast || namesClient)
 		if !isAt && !isBy {
 			break
 		}

@@ -14,6 +14,8 @@ import (
 // withOptions lists faults in their printed form. A comma stands before each option.
 var withOptions = []string{
 	"call put x 2, at leader, by c1",
+	"call put by c1, at n1, by c2",
+	"call put at leader, at n1, by c2",
 	"call leases, at n2, by c2",
 	"call incr x by 5, at n1, by c1",
 	"call member-replace node n4 by n5, at follower, by c1",
