@@ -1,12 +1,14 @@
 package harness
 
 import (
+	"errors"
 	"slices"
 	"strings"
 
 	"schism/nemesis"
 	"schism/scenarios/internal/cases/experiment"
 	"schism/scenarios/internal/cases/scheduletext"
+	"schism/scenarios/internal/clients/calls"
 	"schism/scenarios/internal/observe/leftover"
 	"schism/sim"
 )
@@ -14,18 +16,24 @@ import (
 // This file reads the schedule of a case, from its file or from the form "What if" of its report.
 
 // parseSchedule reads a schedule for c from a file of the given form, and checks that its run can have it.
+//
+// An earlier release may have saved a call that is refused today, such as `put x " padded "` for whole programs. The
+// file must still open, so its runs get no verdict instead.
 func (c *Case) parseSchedule(text string, form fileForm) (nemesis.Schedule, error) {
-	switch {
-	case form.isLevelZero:
-		return c.parseOlderSchedule(text)
-	case !form.isHandwritten:
-		return c.parseStoredSchedule(text, false, c.Scenario.checkCalls)
+	if form.isHandwritten {
+		schedule, err := scheduletext.Parse(text, c.Names())
+		if err != nil {
+			return nil, err
+		}
+		return schedule, c.Scenario.checkCalls(schedule)
 	}
-	schedule, err := scheduletext.Parse(text, c.Names())
-	if err != nil {
-		return nil, err
+
+	schedule, err := c.parseStoredSchedule(text, form.isLevelZero, c.Scenario.checkCalls)
+	if _, isUnjudgeable := errors.AsType[calls.Unjudgeable](err); !isUnjudgeable {
+		return schedule, err
 	}
-	return schedule, c.Scenario.checkCalls(schedule)
+	c.obstacle = err
+	return c.parseStoredSchedule(text, form.isLevelZero, func(nemesis.Schedule) error { return nil })
 }
 
 // parseStoredSchedule is parseSchedule for a text that schism may have printed. A plan may draw a fault without any
@@ -51,7 +59,7 @@ func (c *Case) parseStoredSchedule(text string, isOlder bool, check func(nemesis
 // Reschedule gives c the schedule in text. As in a script, a recovery follows the faults that text adds. If the faults
 // differ, c then expects its new run. Reschedule is exported for schism's own packages only.
 func Reschedule(c *Case, text string) error {
-	schedule, err := c.parseSchedule(text, fileForm{})
+	schedule, err := c.parseStoredSchedule(text, false, c.Scenario.checkCalls)
 	if err != nil || schedule.String() == c.Schedule.String() {
 		return err
 	}

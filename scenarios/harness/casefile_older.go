@@ -2,12 +2,10 @@ package harness
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
 
-	"schism/nemesis"
 	"schism/scenarios/internal/cases/experiment"
 	"schism/scenarios/internal/cases/recorded"
 	"schism/scenarios/internal/faults/classify"
@@ -138,17 +136,6 @@ func (c *Case) dropRetired() {
 	if !slices.Equal(chosen, c.Scenario.changes.Settings) {
 		c.Scenario = c.Scenario.withSettings(chosen)
 	}
-}
-
-// parseOlderSchedule is parseSchedule for a file of level 0. Such a file may have a call that the clients of whole
-// programs cannot send exactly, as in `put x " padded "`. It must still open, so its runs get no verdict instead.
-func (c *Case) parseOlderSchedule(text string) (nemesis.Schedule, error) {
-	schedule, err := c.parseStoredSchedule(text, true, c.Scenario.checkCalls)
-	if _, isInexact := errors.AsType[inexactCall](err); !isInexact {
-		return schedule, err
-	}
-	c.obstacle = err
-	return c.parseStoredSchedule(text, true, func(nemesis.Schedule) error { return nil })
 }
 
 // translateRuns writes out the values that depend on the faults and the operations of an older file.

@@ -80,13 +80,10 @@ func (c *calledClient) Translate(op calls.Operation) (any, error) {
 		return input, err
 	}
 	if err := c.limit(input); err != nil {
-		return nil, inexactCall{err}
+		return nil, calls.Unjudgeable{Reason: err}
 	}
 	return input, nil
 }
-
-// inexactCall is the error for a call whose key or value the clients of whole programs cannot send or compare exactly.
-type inexactCall struct{ error }
 
 // inputOf returns the input of the service for the operation of a call.
 func (c *calledClient) inputOf(op calls.Operation) (any, error) {

@@ -171,3 +171,33 @@ func TestStepsAreRefusedLikeLines(t *testing.T) {
 		})
 	}
 }
+
+func TestSavedCaseWithARefusedCallOpens(t *testing.T) {
+	const placeholder = "call get y by c2"
+	for _, tt := range []struct{ scenario, call, reason string }{
+		{"raft/kv/calm", "call txn {} then {put x 1; delete a on} else {} by c2", "changes the key twice"},
+		{"etcd/defaults", "call lease-checkpoint lease 7 ttl 1", "only a leader proposes it"},
+		{"raft/kv/calm", "call open-session", "opens its own session"},
+		{"zab/zk/calm", "call set-watches 1:1 data /x by c2", "when it reconnects"},
+	} {
+		t.Run(tt.call, func(t *testing.T) {
+			s := tuned(tt.scenario, 3, "").WithFaults("3s call put x 0; 4s " + placeholder)
+			text := strings.ReplaceAll(string(must(scenarios.CaseOf(s, 1)).Text()), placeholder, tt.call)
+			c, err := scenarios.ParseCase([]byte(text))
+			if err != nil || !strings.Contains(c.Schedule.String(), tt.call) {
+				t.Fatalf("the case does not open whole: %v", err)
+			}
+			r := must(c.Run(scenarios.Options{Story: true}))
+			if r.Verdict != checker.Unknown || !strings.Contains(r.Story(), tt.reason) {
+				t.Errorf("want no verdict, and the reason %q:\n%s", tt.reason, r.Story())
+			}
+
+			// The head still has the call, in the arguments of the experiment.
+			mended := strings.Replace(text, "\n4s "+tt.call, "", 1)
+			r = must(must(scenarios.ParseCase([]byte(mended))).Run(scenarios.Options{Story: true}))
+			if r.Verdict != checker.Valid {
+				t.Errorf("want a valid run without that line:\n%s", r.Story())
+			}
+		})
+	}
+}

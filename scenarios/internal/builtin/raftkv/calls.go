@@ -47,7 +47,10 @@ func (dialect) Translate(op calls.Operation) (any, error) {
 			return nil, fmt.Errorf("%w (examples: put x 1, get x, get x serializable, delete x, "+
 				"member-remove node n3, move-leader node n2)", err)
 		}
-		return own, checkCall(&own)
+		if err := checkCall(&own); err != nil {
+			return nil, calls.Unjudgeable{Reason: err}
+		}
+		return own, nil
 	case calls.Put:
 		return kvapi.Op{Kind: kvapi.Put, Span: kvapi.Span{Key: op.Key}, Value: op.Value}, nil
 	}

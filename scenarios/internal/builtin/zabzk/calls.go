@@ -44,8 +44,8 @@ func (dialect) Translate(op calls.Operation) (any, error) {
 			"member-remove node n3)", err)
 	}
 	if own.Kind == zkapi.SetWatches {
-		return nil, errors.New("the checks cannot judge set-watches as a call, since they take it for the watches " +
-			"that a client brings along when it reconnects; to set a watch, call get /x watch")
+		return nil, calls.Unjudgeable{Reason: errors.New("the checks cannot judge set-watches as a call, since they " +
+			"take it for the watches that a client brings along when it reconnects; to set a watch, call get /x watch")}
 	}
 	return own, nil
 }
