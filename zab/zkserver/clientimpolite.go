@@ -37,6 +37,10 @@ func (c *Client) password() zkapi.Password {
 	return c.link.password
 }
 
+// HasSentWrongPassword reports whether the client's latest request to connect has had a wrong password, and has not
+// succeeded. The client takes the refusal for an expiry, although its session lives on.
+func (c *Client) HasSentWrongPassword() bool { return c.link.hasWrongPassword }
+
 // whim returns a number below n that follows from the state of the connection.
 func (c *Client) whim(n int) int {
 	l := &c.link

@@ -36,6 +36,8 @@ type link struct {
 	session  zkapi.SessionID
 	password zkapi.Password
 	timeout  time.Duration
+	// hasWrongPassword is set while the latest request to connect has a wrong password, and has not succeeded.
+	hasWrongPassword bool
 	// seen is the highest zxid of all answers.
 	seen zkapi.Zxid
 }
@@ -57,8 +59,10 @@ func (c *Client) opened(ev *sim.Event, out *sim.Effects) {
 		return
 	}
 	l.state, l.channel = connecting, ev.Chan
+	password := c.password()
+	l.hasWrongPassword = l.session != 0 && password != l.password
 	out.SendOn(l.channel, &zkapi.ConnectRequest{
-		Session: l.session, Password: c.password(), Timeout: c.cfg.SessionTimeout, LastZxidSeen: l.seen,
+		Session: l.session, Password: password, Timeout: c.cfg.SessionTimeout, LastZxidSeen: l.seen,
 	})
 }
 
@@ -74,6 +78,7 @@ func (c *Client) connected(m *zkapi.ConnectResponse, out *sim.Effects) {
 	}
 	l.session, l.password, l.timeout = m.Session, m.Password, duration(m.Timeout)
 	l.state, l.failures = ready, 0
+	l.hasWrongPassword = false // a faulty server may have accepted it
 	c.heard(out)
 	c.pingLater(out)
 	c.unpinMoved(out)
@@ -83,9 +88,13 @@ func (c *Client) connected(m *zkapi.ConnectResponse, out *sim.Effects) {
 	c.ask(out)
 }
 
-// expired handles a server's report that the session has expired.
+// expired handles a server's report that the session has expired. A wrong password gets the same report.
 func (c *Client) expired(out *sim.Effects) {
-	out.Decide("the session has expired", "open another one")
+	if c.link.hasWrongPassword {
+		out.Decide("the server has refused a wrong password", "open another session")
+	} else {
+		out.Decide("the session has expired", "open another one")
+	}
 	out.Mark("client-lost-session")
 	c.forgetSession()
 	c.hangUp(out)

@@ -38,3 +38,18 @@ func TestNothingIsSaidTwiceOfOneEvent(t *testing.T) {
 		}
 	}
 }
+
+func TestExplanationTakesNoWrongPasswordForAnExpiry(t *testing.T) {
+	r := harness.NewRunner(scenarios.Must("zab/zk/crowd"))
+	for seed := range uint64(30) {
+		trail := explain.TrailOf(r)
+		r.Run(seed, harness.Options{Trace: trail})
+		for i := range trail.Events {
+			e := &trail.Events[i]
+			if e.Node.IsClient() && strings.Contains(strings.Join(e.Said, "; "), "wrong password") {
+				return
+			}
+		}
+	}
+	t.Error("no client has learned of a wrong password")
+}
