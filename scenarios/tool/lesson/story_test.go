@@ -133,6 +133,10 @@ func TestBothViewsAnswerTheQuestionOfAScript(t *testing.T) {
 		{"exists", "zab/zk/calm", "1s call exists /lock", nil, texts{"the znode does not exist", "!refuses"}},
 		{"get on ZAB", "zab/zk/calm", "1s call get x", nil, texts{"c1 asks to sync and read x"}},
 		{"quoted path", "zab/zk/calm", `1s call get "/my config"`, texts{"notice .*the quoted text is a key"}, nil},
+		{"an expired session", "zookeeper/defaults", "1s call put x 0 by c1; 3s pause c1 for 40s; " +
+			"45s call put x 1 by c1; 46s pause c1 for 40s; 88s call get x by c1", nil,
+			texts{"write x = 1 fails with SessionExpired: it has no effect", "/x” fails with SessionExpired",
+				"!no server has accepted it", "!ends without a result"}},
 		{"no slash", "zab/zk/calm", "1s call create x 1", texts{"notice .*must begin with a slash"}, nil},
 	} {
 		t.Run(tt.name, func(t *testing.T) {

@@ -230,3 +230,23 @@ func TestWatchedLinkHasTheDigestOfThePage(t *testing.T) {
 		}
 	}
 }
+
+func TestFilmTakesNoWrongPasswordForAnExpiry(t *testing.T) {
+	const wrong = "has sent a wrong password"
+	s := scenarios.Must("zab/zk/crowd").WithServers(3)
+	for seed := range uint64(30) {
+		c := harness.DrawCase(s, seed, sim.NewSeeded(seed))
+		if r, _ := c.Run(harness.Options{Story: true}); !strings.Contains(r.Story(), "c1 "+wrong) {
+			continue
+		}
+		w, err := lesson.Watch(c, harness.Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if !slices.ContainsFunc(w.Film.Beats, func(b film.Beat) bool { return strings.Contains(b.Text, wrong) }) {
+			t.Errorf("seed %d: the timeline has a wrong password, but the film does not", seed)
+		}
+		return
+	}
+	t.Error("no timeline has a wrong password")
+}

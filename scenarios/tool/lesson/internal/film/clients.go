@@ -20,16 +20,19 @@ func (r *recorder) client(t *sim.Record) {
 		return
 	}
 
-	if zk := r.zooKeeperOf(t.Machine); zk != nil {
+	zk := r.zooKeeperOf(t.Machine)
+	if zk != nil {
 		r.Connections[c].set(r.now, index(zk.Server()))
 		r.sessions[zk.Session()] = t.Node.String()
 	}
-	if marked(t, "client-lost-session") {
-		verb := "learns" // from the answer to a request
-		if _, ok := t.Event.Msg.(*zkapi.ConnectResponse); ok {
-			verb = "reconnects and learns"
-		}
-		r.say(KindExpired, c, "%s %s that its session has expired.", t.Node, verb)
+	switch _, hasReconnected := t.Event.Msg.(*zkapi.ConnectResponse); {
+	case !marked(t, "client-lost-session"):
+	case zk != nil && zk.HasSentWrongPassword():
+		r.say(KindExpired, c, "%s has sent a wrong password, and takes the refusal for an expiry.", t.Node)
+	case hasReconnected:
+		r.say(KindExpired, c, "%s reconnects and learns that its session has expired.", t.Node)
+	default: // from the answer to a request
+		r.say(KindExpired, c, "%s learns that its session has expired.", t.Node)
 	}
 	r.notification(t)
 	if t.Event.Kind == sim.Crashed {
@@ -216,6 +219,7 @@ func (o *Op) read(output any) {
 			o.Version = fmt.Sprintf("revision %d", o.Work.Revision)
 		}
 	case *zkapi.Output:
+		o.hasExpired = out.Code == zkapi.SessionExpired
 		switch o.Server, o.Version, o.Value = index(out.Server), "zxid "+out.Version(), out.Data; {
 		case out.Code == zkapi.OK:
 			o.Value = shown(out.Data)

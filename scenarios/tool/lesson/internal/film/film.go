@@ -236,6 +236,8 @@ type Answer struct {
 	Missed *Entry
 	// remark is a sentence that explains Value, with a space before it, or "".
 	remark string
+	// hasExpired is set if the error is SessionExpired, which the client may return without asking a server.
+	hasExpired bool
 }
 
 // Badge is the state of an operation, "… waits", with its reason.

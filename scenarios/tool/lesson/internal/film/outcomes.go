@@ -152,6 +152,8 @@ func (r *recorder) outcome(op *Op, writes bool) (Badge, string) {
 	}
 
 	switch verb := op.Work.Verb; {
+	case op.Outcome == sim.Failed && op.hasExpired:
+		return Badge{"✕ failed", "the session has expired"}, request + " fails with SessionExpired: it has no effect."
 	case op.Outcome != sim.OK:
 		state, predicate := op.withoutResult(writes)
 		return r.withRejection(op, request, Badge{State: state}, request+" "+predicate)
