@@ -93,26 +93,19 @@ func (s *labServer) serve(in labInput) labOutput {
 	return labOutput{Err: "ErrVersion"}
 }
 
-// drawLabHistory returns the operations of three clients. The first one is a put that overlaps no other.
-func drawLabHistory(seed uint64, bug string) []porcupine.Operation {
-	random := rand.New(rand.NewPCG(seed, 0))
-	server := labServer{random: random, bug: bug, table: [2]labEntry{{"a", 1}}}
-	ops := []porcupine.Operation{{Input: labInput{1, "0", "a", 0}, Output: labOutput{Err: "OK"}, Return: 1}}
+// drawHistory returns the operations of three clients that call from the time 2 until end. draw returns the input of a
+// call, and serve performs it at some moment before its return.
+func drawHistory[In, Out any](random *rand.Rand, end int64, draw func(now int64) In,
+	serve func(In) Out) (ops []porcupine.Operation) {
 	var inFlight [3]*porcupine.Operation
-	for now := int64(2); now < 70 || inFlight != [3]*porcupine.Operation{}; now++ {
+	for now := int64(2); now < end || inFlight != [3]*porcupine.Operation{}; now++ {
 		client := random.IntN(len(inFlight))
 		switch op := inFlight[client]; {
-		case op == nil && now < 70:
-			key := random.IntN(4) / 3
-			in := labInput{Op: uint8(random.IntN(2)), Key: fmt.Sprint(key)}
-			if in.Op == 1 {
-				in.Value = []string{"", "a", "b", fmt.Sprint("v", now)}[random.IntN(4)]
-				in.Version = uint64(max(0, int(server.table[key].Version)+[]int{0, 0, 0, -1, 1}[random.IntN(5)]))
-			}
-			inFlight[client] = &porcupine.Operation{ClientId: client, Input: in, Call: now}
+		case op == nil && now < end:
+			inFlight[client] = &porcupine.Operation{ClientId: client, Input: draw(now), Call: now}
 		case op == nil:
 		case op.Output == nil:
-			op.Output = server.serve(op.Input.(labInput))
+			op.Output = serve(op.Input.(In))
 		default:
 			op.Return = now
 			ops = append(ops, *op)
@@ -120,6 +113,23 @@ func drawLabHistory(seed uint64, bug string) []porcupine.Operation {
 		}
 	}
 	return ops
+}
+
+// drawLabHistory returns a history of the lab. Its first operation is a put that overlaps no other.
+func drawLabHistory(seed uint64, bug string) []porcupine.Operation {
+	random := rand.New(rand.NewPCG(seed, 0))
+	server := labServer{random: random, bug: bug, table: [2]labEntry{{"a", 1}}}
+	draw := func(now int64) labInput {
+		key := random.IntN(4) / 3
+		in := labInput{Op: uint8(random.IntN(2)), Key: fmt.Sprint(key)}
+		if in.Op == 1 {
+			in.Value = []string{"", "a", "b", fmt.Sprint("v", now)}[random.IntN(4)]
+			in.Version = uint64(max(0, int(server.table[key].Version)+[]int{0, 0, 0, -1, 1}[random.IntN(5)]))
+		}
+		return in
+	}
+	first := porcupine.Operation{Input: labInput{1, "0", "a", 0}, Output: labOutput{Err: "OK"}, Return: 1}
+	return append([]porcupine.Operation{first}, drawHistory(random, 70, draw, server.serve)...)
 }
 
 // judgeDump judges operations as a user would save them.
@@ -138,7 +148,7 @@ func judgeDump(t *testing.T, ops []porcupine.Operation, fields string) (verdict,
 // TestVersionsAgreeWithTheLab compares the model kv with labModel. Counted versions are tokens, too, so a history that
 // the lab accepts must also be valid with opaque versions.
 func TestVersionsAgreeWithTheLab(t *testing.T) {
-	const opaque = "version.kind=opaque,outcome.errversion=refused,outcome.errnokey=missing"
+	const opaque = "version.kind=opaque,version.0=missing,outcome.errversion=refused,outcome.errnokey=missing"
 	caught := make(map[string]int)
 	for seed := range differentialTrials() {
 		bug := labBugs[seed%2*(1+seed/2%uint64(len(labBugs)-1))]

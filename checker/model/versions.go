@@ -1,6 +1,7 @@
 package model
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -14,8 +15,9 @@ import (
 // the values in the replies to writes. See [Model.WithDetails].
 //
 // Versions are opaque tokens. A write may give its key any token, but until the key is deleted, one token never stands
-// for two values. So a hash of the value is a version, too. A put cannot revive a deleted key with the token of one of
-// its values, unless a read without a value shows that token.
+// for two values. So a hash of the value is a version, too. A missing key matches only a token that a read of no
+// value shows, or else one that a refusal or a Tombstone shows and no reply shows with a value. The delete of a missing
+// key may succeed under any condition, since it changes nothing.
 type Details struct {
 	// Of maps the input of an operation to its detail. An operation with a detail must not share its input.
 	Of map[*Request]Detail
@@ -32,6 +34,9 @@ type Detail struct {
 	IfMissing, IfExists bool
 	// Version is the version of the key after the operation, or "" if the reply has none.
 	Version string
+	// Tombstone is the version in a reply that leaves the key missing, or "". Stores return the version of the
+	// deletion there, the last one of the key, or that of the whole store. So it binds no other operation.
+	Tombstone string
 	// Before and After, if not nil, are the values of the key before and after the write, as its reply shows them.
 	Before, After *string
 	// Missing is set if the write was refused because the key does not exist.
@@ -224,9 +229,12 @@ func (r versionRules) step(before versioned, in *detailedRequest, out *Reply) (n
 	}
 
 	matched, matches := r.show(s, in.Key, in.If)
-	// A delete of a missing key changes nothing, and some stores acknowledge it under any condition.
-	if s.isAbsent && in.Do != "delete" && !r.counted && r.tokens[keyVersion{in.Key, in.If}].needsValue() {
-		matches = false
+	switch {
+	case !s.isAbsent || r.counted:
+	case in.Do == "delete":
+		return s, true
+	case in.If != "":
+		matches = matches && r.tokens[keyVersion{in.Key, in.If}].fitsMissingKey()
 	}
 	if !matches || !in.admits(s) || in.Do == "cas" && s.value != in.Old {
 		return before, out == nil || in.Maybe
@@ -320,12 +328,12 @@ type token struct {
 	// isShown is set if a reply shows the version with a value. isAmbiguous is set if it may have another value, too.
 	isShown, isAmbiguous bool
 	value                string
-	// isShownEmpty is set if a reply shows the version without a value.
-	isShownEmpty bool
+	// isShownEmpty is set if a read shows the version without a value, and isHinted if a refusal or a tombstone does.
+	isShownEmpty, isHinted bool
 }
 
-// needsValue reports whether the replies show the version only while its key has a value.
-func (t token) needsValue() bool { return t.isShown && !t.isShownEmpty }
+// fitsMissingKey reports whether a reply may have shown the version for a key that does not exist.
+func (t token) fitsMissingKey() bool { return t.isShownEmpty || t.isHinted && !t.isShown }
 
 // isContested reports whether only the order of the operations decides for which value the token stands.
 func (t token) isContested() bool { return t.uses > 1 && (t.isAmbiguous || !t.isShown) }
@@ -371,6 +379,11 @@ func tokensOf(history []sim.Op, reused map[string]bool) map[keyVersion]token {
 			use(in.Key, in.Version, out.Value, true)
 		default:
 			use(in.Key, in.Version, in.Value, !out.No && (in.Do == "write" || in.Do == "cas"))
+		}
+		if hint := (keyVersion{in.Key, cmp.Or(in.Tombstone, in.Version)}); out.No || in.Tombstone != "" {
+			t := tokens[hint]
+			t.isHinted = true
+			tokens[hint] = t
 		}
 	}
 	return tokens

@@ -38,6 +38,9 @@ type builder struct {
 	// inputPrefix and outputPrefix begin the paths of the fields in the input and in the output, as the file has them.
 	inputPrefix, outputPrefix string
 
+	// replyVersion is the first ignored field that looks like a version. Its line is 0 if there is none.
+	replyVersion unreadPart
+
 	errors errorTexts
 	// failure is the first error that no mapping can correct. unexplained lists the paths of the unknown fields in the
 	// lines that lack an essential field.

@@ -25,6 +25,8 @@ const (
 	answeredSwap
 	// strayError is an unknown field with a text such as "deadline exceeded", in an operation that counts as a success.
 	strayError
+	// unreadCondition is a refusal in a file whose writes have a field that may be a condition.
+	unreadCondition
 )
 
 // doubt is a set of lines with one operation that have the same readings.
@@ -58,6 +60,8 @@ func (b *builder) doubt(e *entry, do string, f replyFlag, kind doubtKind) {
 		case strayError:
 			d.question = ask(e.line, itemFor("error", f.path), "the unknown field %s may hold an error, so the "+
 				"operation may not have succeeded (if it did, use %s)", quote(f.path), itemFor(ignore, f.path))
+		case unreadCondition:
+			d.question = b.h.Unread.question()
 		case answeredSwap: // its question needs the whole file
 		default:
 			d.question = b.falseQuestion(e.line, do, f)

@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"slices"
 	"strings"
-
-	"schism/checker/model"
 )
 
 // entry is a line of a history in any format: one of Jepsen's events, a whole operation with its times, or a note.
@@ -17,8 +15,9 @@ type entry struct {
 	process, kind, do, key, value, time *value
 	// The further fields of whole operations.
 	client, clientID, call, ret, seconds, input, op, output, reply, outcome, status, failure *value
-	// index is the number of one of Jepsen's events. The versions are set by a mapping only.
-	index, version, outputVersion *value
+	// index is the number of one of Jepsen's events.
+	index *value
+	versions
 	// note is the text of a note.
 	note *value
 	// others lists the fields that the formats do not have.
@@ -73,6 +72,8 @@ func (e *entry) slot(name string) **value {
 		return &e.note
 	case mappedPrefix + inputVersion:
 		return &e.version
+	case mappedPrefix + ifMissing:
+		return &e.ifMissing
 	case mappedPrefix + outputVersion:
 		return &e.outputVersion
 	}
@@ -125,9 +126,10 @@ func (e *entry) clone() *entry {
 	c := *e
 	for _, field := range []**value{&c.all, &c.process, &c.kind, &c.do, &c.key, &c.value, &c.time, &c.client,
 		&c.clientID, &c.call, &c.ret, &c.seconds, &c.input, &c.op, &c.output, &c.reply, &c.outcome, &c.status,
-		&c.failure, &c.note, &c.index, &c.version, &c.outputVersion} {
+		&c.failure, &c.note, &c.index} {
 		*field = (*field).clone()
 	}
+	c.versions = e.versions.clone()
 	c.others = slices.Clone(e.others)
 	for i := range c.others {
 		c.others[i].value = c.others[i].value.clone()
@@ -160,7 +162,7 @@ func (e *entry) opName() (name, from *value) {
 
 // isEvent reports whether e is only the call or the end of an operation.
 func (e *entry) isEvent() bool {
-	return e.call == nil && e.kind != nil && !isOperation(model.Operation(e.kind.word()))
+	return e.call == nil && e.kind != nil && !isOperation(operationOf(e.kind.word()))
 }
 
 // isNote reports whether e is a note about a fault or another event, and not an operation with a note.
@@ -182,7 +184,7 @@ func (e *entry) isRemark(f Fields) bool {
 	}
 	name, _ := e.opName()
 	if name != nil && (name != e.kind && !name.is(kindText) && !name.is(kindKeyword) ||
-		isOperation(model.Operation(f.translate("op", name).word()))) {
+		isOperation(operationOf(f.translate("op", name).word()))) {
 		return false
 	}
 	switch e.kind.word() {

@@ -92,6 +92,8 @@ func (b *builder) outputPath(e *entry, v *value, name string) string {
 		prefix = prefix[:strings.LastIndexByte(prefix[:len(prefix)-1], '.')+1]
 	case v == e.reply:
 		prefix = "reply."
+	case len(prefix) > len("output.") && strings.EqualFold(prefix[:len("output.")], "output."): // this one lacks that
+		prefix = prefix[:len("output.")]
 	}
 	return b.fields.join(prefix, name)
 }
@@ -186,7 +188,7 @@ func (b *requestBuilder) noteWrittenMaps(e *entry) error {
 			continue
 		}
 		name, _ := e.opName()
-		do := model.Operation(b.mapping.translate("op", cmp.Or(name, e.input)).word())
+		do := operationOf(b.mapping.translate("op", cmp.Or(name, e.input)).word())
 		keys := keysOf(v)
 		if !returnsValue(do) && do != "transfer" {
 			if line := b.opened[keys]; line != 0 {

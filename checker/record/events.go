@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"schism/checker/internal/literal"
-	"schism/checker/model"
 	"schism/sim"
 )
 
@@ -19,14 +18,15 @@ type event struct {
 	key, value *value
 	// output is the field of JSON Lines with that name, or nil. Unlike value, it never repeats the argument.
 	output *value
-	// version and outputVersion are those of the entry.
-	version, outputVersion *value
+	// failure is the error, or nil, and versions are those of the entry.
+	failure *value
+	versions
 	// at is the time of the event. Its form is "" if it has none.
 	at   moment
 	form clock
 	line int
-	// legacy is entry.legacy. missing is set if the error of a read says that its key has no value.
-	legacy, missing bool
+	// legacy is entry.legacy. isEDN is set if the type is a keyword, and so the decision of a Jepsen test's author.
+	legacy, isEDN bool
 	// isTransaction is set if the value is a list of accesses, or the pair of a key and such a list.
 	isTransaction bool
 }
@@ -39,8 +39,8 @@ func (b *builder) eventOf(e *entry) (event, error) {
 	}
 	ev := event{process: strings.TrimSpace(process.String()), kind: e.kind.word(), do: cmp.Or(e.do, e.op).word(),
 		value: cmp.Or(e.value, e.output), output: e.output, line: e.line, legacy: e.legacy,
-		version: e.version.clone(), outputVersion: e.outputVersion.clone()}
-	hasResult := ev.kind != "invoke" && (returnsValue(model.Operation(ev.do)) || isTransaction(e.output))
+		isEDN: e.kind.is(kindKeyword), versions: e.versions.clone()}
+	hasResult := ev.kind != "invoke" && (returnsValue(operationOf(ev.do)) || isTransaction(e.output))
 	if !e.output.empty() && (e.value.empty() || hasResult) {
 		ev.value = e.output
 	}
@@ -60,32 +60,10 @@ func (b *builder) eventOf(e *entry) (event, error) {
 				{path: "outcome", value: e.outcome}, {path: "status", value: e.status}})
 		}
 	}
-	if ev.kind != "invoke" && isError(e.failure) && !isNemesis(ev.process) {
-		b.applyError(e, &ev)
+	if isError(e.failure) {
+		ev.failure = e.failure.clone()
 	}
 	return ev, b.clock.count(e)
-}
-
-// applyError gives the event ev of the entry e the meaning of its error. In EDN, the type is the decision of the author
-// of a Jepsen test, who has seen the error, so only the mapping changes it.
-func (b *builder) applyError(e *entry, ev *event) {
-	stated, ok := meaningNamed(ev.kind)
-	if !ok {
-		return
-	}
-	env := envelope{do: model.Operation(ev.do), key: ev.key.String(), failure: e.failure}
-	env.showsAbsence = returnsValue(env.do) && !e.kind.is(kindKeyword)
-	m := b.errorMeaning(&env, stated, true)
-	switch {
-	case m == stated:
-	case returnsValue(env.do) && (m == meansMissing || m == meansOK):
-		ev.kind = "ok"
-		ev.missing = true
-	case m == meansMissing || m == meansRefused:
-		ev.kind = "fail"
-	default:
-		ev.kind = m.String()
-	}
 }
 
 // time returns the time of the event in nanoseconds, 0 if it has none.
@@ -141,26 +119,34 @@ func (b *builder) call(e *event, in any, noun string) error {
 	return nil
 }
 
-// end sets the outcome of the operation that e ends, and returns its index.
-func (b *builder) end(e *event, noun string) (int, error) {
-	outcome, known := outcomes[e.kind]
+// end sets the outcome of the operation that e ends, and returns its index. It completes the envelope that open returns
+// for that operation.
+func (b *builder) end(e *event, noun string, open func(*sim.Op) *envelope) (int, error) {
 	c, called := b.open[e.process]
 	switch {
-	case !known:
+	case !isOutcomeWord(e.kind):
 		return 0, askMeaning(e.line, "type", e.kind, "want the type invoke, ok, fail or info, not %s", quote(e.kind))
 	case !called:
 		return 0, wrong(e.line, "process %s ends %s that it has not called", e.process, noun)
 	}
+
+	op := &b.h.Ops[c.index]
+	env := open(op)
+	env.meaning, _ = meaningNamed(e.kind)
+	if e.failure != nil {
+		env.failure = e.failure
+		env.meaning = b.errorMeaning(env, env.meaning, true)
+	}
+
 	b.seq++
 	delete(b.open, e.process)
-	if outcome == sim.Unknown {
+	op.Outcome = env.outcome()
+	if op.Outcome == sim.Unknown {
 		delete(b.current, e.process) // the next operation belongs to another process, whatever its number
 		return c.index, nil
 	}
-	op := &b.h.Ops[c.index]
 	op.ReturnSeq = b.seq
 	op.Return = e.time()
-	op.Outcome = outcome
 	return c.index, b.clock.finish(e, c)
 }
 

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"schism/checker/model"
 	"schism/sim/printable"
 )
 
@@ -40,7 +39,7 @@ var (
 	mappable  = slices.Concat([]string{"client", "call", "return", "type", "time", "input"}, arguments,
 		[]string{"output", "outcome", "error"})
 	// otherFields lists the further words with which an item can begin.
-	otherFields = []string{inputVersion, outputVersion, replyField, omitted, ignore}
+	otherFields = []string{inputVersion, ifMissing, outputVersion, replyField, omitted, ignore}
 )
 
 // ParseFields reads a mapping: a list of items with commas between them, such as
@@ -61,10 +60,13 @@ var (
 // read as it is without the item.
 //
 // The field version is the version that a key must have for a write to succeed, and output-version the one in a reply.
-// A write with an empty version has no condition, and the number 0 in a reply is no version. Without output-version, a
-// read or a return may have its version in the field version. Versions are tokens, as [model.Details] describes them.
-// The item version.kind=lab gives them and the errors the meanings of MIT 6.5840's lab; version.kind=opaque does not.
-// Otherwise the conditions 0, -1 and * need a meaning, as in version.0=missing: none, missing, exists or token.
+// A write with an empty version has no condition. Without output-version, a read or a return may have its version in
+// the field version. Versions are tokens, as [model.Details] describes them. The item version.kind=lab gives them and
+// the errors the meanings of MIT 6.5840's lab; version.kind=opaque does not. Otherwise the versions 0, -1, *, true and
+// false need a meaning, as in version.0=missing: none, missing, exists or, for the first three, token. In a reply, they
+// count only as tokens.
+//
+// A write needs a missing key if its operation is create, or if its field if-missing is neither empty, 0 nor false.
 //
 // A word of op means an operation, or note for a line that is none. A word of type means note, one of Jepsen's types
 // (invoke, ok, fail, info), or call or return for the two halves of an operation with the fields of JSON Lines.
@@ -135,10 +137,10 @@ func parseRule(item string) (r rule, err error) {
 func (r *rule) setWord(word string) {
 	r.word = word
 	if r.field == replyField {
-		r.word = model.Operation(word)
+		r.word = operationOf(word)
 	}
 	op, rest, _ := strings.Cut(word, ".")
-	op = model.Operation(op)
+	op = operationOf(op)
 	if isOperation(op) && (r.field == omitted || r.field == "outcome" && (rest == "true" || rest == "false")) {
 		r.op = op
 		r.word = rest
@@ -154,6 +156,9 @@ func (r rule) checkMeaning() error {
 		if r.word == "kind" {
 			return r.checkAmong([]string{"kind"}, []string{"opaque", "lab"})
 		}
+		if r.word == "true" || r.word == "false" { // a flag is no token
+			return r.checkAmong([]string{r.word}, conditionMeanings[:3])
+		}
 		return r.checkAmong(specialVersions, conditionMeanings)
 	case replyField:
 		return r.checkAmong(repliedWrites, []string{"old", "new", ignore})
@@ -165,7 +170,7 @@ func (r rule) checkMeaning() error {
 	case !slices.Contains([]string{"op", "outcome", "output", "type"}, r.field) || r.word == "":
 		return fmt.Errorf("want a word of op, outcome, output or type, such as op.0=read, not %s",
 			printable.Excerpt(r.subject()))
-	case r.field == "op" && !isOperation(model.Operation(r.meaning)) && r.meaning != noteWord:
+	case r.field == "op" && !isOperation(operationOf(r.meaning)) && r.meaning != noteWord:
 		want = "an operation, such as read, or note"
 	case r.field == "outcome" && !isMeaning:
 		want = outcomeMeanings

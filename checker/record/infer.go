@@ -30,7 +30,7 @@ func infer(given Fields, b *builder, modelName string) Fields {
 	n.guessOperation()
 	n.guessArguments()
 	n.guessReply()
-	n.guessVersions()
+	n.guessVersions(b.contradictsLab())
 	n.guessHalves()
 	n.guessOmitted()
 	return n.guessed

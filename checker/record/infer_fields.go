@@ -3,8 +3,6 @@ package record
 import (
 	"slices"
 	"strings"
-
-	"schism/checker/model"
 )
 
 // guessOrder guesses the client, and either the times of operations or the type of events.
@@ -90,7 +88,8 @@ func (n *inference) guessOperation() {
 	}
 	for i := 0; n.located["op"] != nil && i < len(n.located["op"].texts); i++ {
 		word := wordOf(n.located["op"].texts[i])
-		if do := n.operationNamed(word); do != "" && do != model.Operation(word) && !n.located["op"].has(kindKeyword) {
+		do := n.operationNamed(word)
+		if do != "" && do != word && do != operationOf(word) && !n.located["op"].has(kindKeyword) {
 			n.guessWord("op", "", word, do)
 		}
 	}
@@ -129,7 +128,10 @@ func (n *inference) operationNamed(word string) string {
 	for _, affix := range []string{"operation", "op", "kind", "kv", "type"} {
 		name = strings.TrimSuffix(strings.TrimPrefix(name, affix), affix)
 	}
-	for _, do := range []string{model.Operation(word), model.Operation(name), longNames[name]} {
+	if name == create {
+		return create
+	}
+	for _, do := range []string{operationOf(word), operationOf(name), longNames[name]} {
 		if do == "remove" && n.model == "kv" {
 			return "delete"
 		}
@@ -144,7 +146,7 @@ func (n *inference) namesOperation(word string) bool { return n.operationNamed(w
 
 func (n *inference) beginsWithOperation(text string) bool {
 	first, _, _ := strings.Cut(text, " ")
-	return isOperation(model.Operation(first))
+	return isOperation(operationOf(first))
 }
 
 // guessArguments guesses the key, the written value, and the two values of a compare-and-set.

@@ -111,7 +111,7 @@ func (j *joiner) join(call half, ret *entry) error {
 	e := &j.whole
 	*e = entry{all: &j.merged, line: c.line, client: c.clientName(), op: c.op, do: c.do, key: c.key, value: c.value,
 		input: c.input, call: cmp.Or(c.time, numberValue(call.seq, c.line)), others: e.others[:0], untyped: c.untyped,
-		version: c.version}
+		versions: c.versions}
 	j.merged.items = append(j.merged.items, c.all.items...)
 	for _, f := range c.others {
 		// A struct that both halves share has its flags in the call, too, where they mean nothing.

@@ -2,8 +2,6 @@ package record
 
 import (
 	"cmp"
-
-	"schism/checker/model"
 )
 
 // shape is the form of the values in the events of a file.
@@ -20,7 +18,7 @@ const (
 
 // shapeOf returns the shape that the event e proves.
 func shapeOf(e *event) shape {
-	do := model.Operation(e.do)
+	do := operationOf(e.do)
 	switch {
 	case e.kind != "invoke" || e.mayBeFault() && (isNemesis(e.process) || !isOperation(do)):
 		return undecided

@@ -30,7 +30,7 @@ func (b *builder) appendTimed(e *entry, in any, env *envelope) (*sim.Op, error) 
 	if !returned && env.meaning != meansUnknown && (env.meaning == meansOK || env.failure == nil) {
 		return nil, b.askField(e, "return=NAME", "a time as return for the outcome "+env.meaning.String())
 	}
-	outcome := env.meaning.outcome()
+	outcome := env.outcome()
 	if outcome != sim.Unknown && returned {
 		times.ret, err = b.instant(e.ret)
 		if err != nil {

@@ -20,6 +20,16 @@ type unknownField struct {
 	inReturn bool
 }
 
+// orItsVersion returns the version in f if that is a struct with one, such as ZooKeeper's stat, and else f.
+func (f unknownField) orItsVersion() unknownField {
+	for _, name := range [...]string{"version", "resourceVersion", "revision", "etag"} {
+		if inner := f.value.field(name); inner != nil {
+			return unknownField{path: f.path + "." + name, value: inner, inner: f.inner}
+		}
+	}
+	return f
+}
+
 // noteIgnored adds those unknown fields to History.Ignored that have a value. The readers of requests and the joiner
 // look some up by their names, so these have a meaning.
 func (b *builder) noteIgnored(fields []unknownField) {
@@ -28,8 +38,12 @@ func (b *builder) noteIgnored(fields []unknownField) {
 			continue
 		}
 		hasName := func(name string) bool { return strings.EqualFold(name, f.path) }
-		if !isArgument(f.path) && !slices.ContainsFunc(identityFields, hasName) {
-			b.h.Ignored = append(b.h.Ignored, f.path)
+		if isArgument(f.path) || slices.ContainsFunc(identityFields, hasName) {
+			continue
+		}
+		b.h.Ignored = append(b.h.Ignored, f.path)
+		if f = f.orItsVersion(); b.fields.is(f, likeVersion) && b.replyVersion.line == 0 {
+			b.replyVersion = unreadPart{line: f.value.line, do: "reply", path: f.path, role: outputVersion}
 		}
 	}
 }
@@ -56,6 +70,8 @@ const (
 	likeError
 	likeCode
 	likeVersion
+	likeCreation
+	likeExpiry
 )
 
 // traitPatterns has a pattern for the plain names with each trait, in the order of the constants.
@@ -69,12 +85,15 @@ var traitPatterns = []*lazyregexp.Regexp{
 		`row|item|slot|var|variable|znode|doc|document|entity|location|loc)(name|id|path|key)?$|^key`),
 	lazyregexp.New(`^(table|bucket|namespace|ns|db|database|column|collection|keyspace|tenant)(name|id)?$`),
 	lazyregexp.New(`^(delta|amount|amt|by|n|count|incr?|increment|diff|val|v|args?\d?|qty|quantity)$`),
-	lazyregexp.New(`^(ttl|lease|expir|expect|if(match|none|absent|not|version|exists)|nx$|xx$)`),
+	lazyregexp.New(`^(ttl|lease|expir|expect|(only)?if(match|none|absent|missing|not|version|exists)|nx$|xx$|` +
+		`createonly|mustnot|prevexist)`),
 	lazyregexp.New(`^(result|res|ret|retval|returned|response|resp|out|got|observed|read|val|data)(value)?$`),
 	lazyregexp.New(`token|fenc|^(index|offset|position|pos)$`),
 	lazyregexp.New(`^(err(or)?(msg|message|text|str|string)|exception)$`),
 	lazyregexp.New(`^(code|errno|rc|(status|http|err|error|result|response)(code|status))$`),
 	lazyregexp.New(`version|revision|etag|generation|^(ver|rev|cas|ifmatch|ifseqno)$`),
+	lazyregexp.New(`^((only)?if(none|absent|missing|notexist)|nx$|createonly|mustnotexist)`),
+	lazyregexp.New(`^(ttl|lease|expir)`),
 }
 
 // plainName returns the last part of a path in lower case and without separators: "timedout" for "output.timed_out".
@@ -214,7 +233,7 @@ func (c *fieldCheck) varies(expected string, f unknownField) bool {
 // keys and different kinds of operations have it.
 func (c *fieldCheck) observeKey(line int, fields []unknownField, do string, hasKey, needsKey bool) {
 	c.observe(line, fields, "key", hasKey, func(f unknownField) bool {
-		if f.value.empty() || f.value.is(kindBool) {
+		if f.value.empty() || f.value.is(kindBool) || f.value.is(kindMap) && !c.is(f, likeKey) {
 			return false
 		}
 		shared := c.isShared(f.path, do) || f.inner || do == ""
@@ -258,24 +277,27 @@ func (c *fieldCheck) questions() (all []*question) {
 				likeliest = s
 			}
 		}
-		all = append(all, likeliest.question(paths, c.is(unknownField{path: likeliest.path}, likeVersion)))
+		all = append(all, likeliest.question(paths, c.traitsOf(likeliest.path)))
 		open = slices.DeleteFunc(open, func(s suspect) bool { return slices.Contains(paths, s.path) })
 	}
 	return all
 }
 
-// question returns the question about s. paths lists all suspects for its field in its line. isVersion is set
-// if the name of s suggests a version.
-func (s suspect) question(paths []string, isVersion bool) *question {
+// question returns the question about s. paths lists all suspects for its field in its line, and traits are
+// those of its name.
+func (s suspect) question(paths []string, traits trait) *question {
 	harmless := itemFor(ignore, s.path)
 	switch s.expected {
 	case condition:
-		if isVersion {
-			return ask(s.line, itemFor(inputVersion, s.path), "the unknown field %s may be the version that the key "+
-				"must have (if it does not affect the operation, use %s)", quote(s.path), harmless)
+		field, need := inputVersion, "have a certain version"
+		if traits&likeExpiry != 0 {
+			return ask(s.line, harmless, "no model has a field like %s; ignore it only if it does not affect the "+
+				"operation", quote(s.path))
+		} else if traits&likeCreation != 0 {
+			field, need = ifMissing, "not exist"
 		}
-		return ask(s.line, harmless, "no model has a field like %s; ignore it only if it does not affect the operation",
-			quote(s.path))
+		return ask(s.line, itemFor(field, s.path), "the unknown field %s may say that the key must %s (if it does "+
+			"not affect the operation, use %s)", quote(s.path), need, harmless)
 	case scope:
 		key := s.path + "+" + s.path[:strings.LastIndexByte(s.path, '.')+1] + "key"
 		return ask(s.line, itemFor("key", key), "the unknown field %s may be a part of the key (if not, use %s)",

@@ -18,8 +18,8 @@ type habits struct {
 	readsInValue bool
 	// unnamedHasValue is set if an operation whose name has yet to be translated has the field value.
 	unnamedHasValue bool
-	// writesZero is set if some operation writes the number 0.
-	writesZero bool
+	// writesZero is set if some operation writes the number 0, and writesHaveVersions if a write returns a version.
+	writesZero, writesHaveVersions bool
 }
 
 // habit is the part of habits about one operation.

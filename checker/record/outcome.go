@@ -1,6 +1,7 @@
 package record
 
 import (
+	"cmp"
 	"slices"
 
 	"schism/sim"
@@ -22,15 +23,18 @@ func (m meaning) String() string {
 	return [...]string{"ok", "missing", "refused", "failed", "unknown"}[m]
 }
 
-// outcome returns the outcome of an operation with the meaning m. A refusal is an answer, too.
-func (m meaning) outcome() sim.Outcome {
-	switch m {
-	case meansFailed:
-		return sim.Failed
-	case meansUnknown:
+// outcome returns the outcome of the operation with the reply env. A refusal is an answer if it reveals the state, as
+// that of a compare-and-set does. A plain write or a read that is refused has simply failed.
+func (env *envelope) outcome() sim.Outcome {
+	switch {
+	case env.meaning == meansUnknown:
 		return sim.Unknown
+	case env.meaning == meansFailed, env.meaning == meansRefused && env.do == "read":
+		return sim.Failed
+	case env.meaning == meansOK, env.mayRefuse, returnsValue(env.do):
+		return sim.OK
 	}
-	return sim.OK
+	return sim.Failed
 }
 
 // outcomes maps the names of outcomes, here and in other tools. An error does not prove that nothing happened.
@@ -219,29 +223,25 @@ func (b *builder) errorMeaning(env *envelope, otherwise meaning, stated bool) me
 	line := env.failure.line
 	general := b.errors.withoutKey(text, env.key)
 	m, translated := b.mapping.outcome(wordOf(text))
-	if !translated && env.labMeaning != meansOK {
-		m = env.labMeaning
-		translated = true
-	}
 	if !translated {
-		m = otherwise
+		m = cmp.Or(env.labMeaning, otherwise)
 	}
-	if !translated && env.conditional && !stated && b.errors.class(general) != transient {
-		b.questions.add(ask(line, "outcome."+patternOf(general)+"=MEANING",
-			"the error %s may mean that the write was refused for its version", quote(general)))
+
+	doubt := ""
+	switch class := b.errors.class(general); {
+	case translated, env.labMeaning != meansOK, m == meansMissing, class == transient:
+	case class == surelyMissing && (env.showsAbsence || env.do == "write" && m == meansUnknown && !stated):
+		m = meansMissing
+	case env.conditional && (!stated || m == meansFailed): // "fail" leaves open whether the condition was the reason
+		doubt = "the error %s may mean that the write was refused for its condition"
+	case !env.showsAbsence:
+	case class == perhapsMissing && m != meansOK:
+		doubt = "the error %s may mean that the key has no value"
+	case class == unclear && (returnsValue(env.do) || env.do == "") && !stated:
+		doubt = "want the meaning of the error %s"
 	}
-	if !translated && env.showsAbsence && m != meansMissing {
-		mayRead := returnsValue(env.do) || env.do == ""
-		switch class := b.errors.class(general); {
-		case class == surelyMissing:
-			m = meansMissing
-		case class == perhapsMissing && m != meansOK:
-			b.questions.add(ask(line, "outcome."+patternOf(general)+"=MEANING",
-				"the error %s may mean that the key has no value", quote(general)))
-		case class == unclear && mayRead && !stated:
-			b.questions.add(ask(line, "outcome."+patternOf(general)+"=MEANING",
-				"want the meaning of the error %s", quote(general)))
-		}
+	if doubt != "" {
+		b.questions.add(ask(line, "outcome."+patternOf(general)+"=MEANING", doubt, quote(general)))
 	}
 	b.errors.add(general, m, line)
 	return m

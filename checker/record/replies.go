@@ -26,44 +26,68 @@ var answers = map[string]bool{
 // printedReply matches a model.Reply as fmt prints it, and so as the history of a run holds it.
 var printedReply = lazyregexp.New(`^&?\{(true|false) (.*) \[(.*)\] <nil>\}$`)
 
-// setOutput sets the reply to the whole operation e from env, whose content may also show that it did not succeed.
-func (b *requestBuilder) setOutput(e *entry, op *sim.Op, env *envelope) (err error) {
+// conclude gives op the reply that env means, in whatever format its file is. version is the version in that reply, or
+// nil. success decodes the reply to an operation that was not refused; it may still find another outcome there.
+func (b *requestBuilder) conclude(op *sim.Op, env *envelope, version *value,
+	success func() (*model.Reply, error)) (err error) {
 	in := requestOf(op)
-	v := b.contentOf(e, env)
-	refused := env.meaning != meansOK
+	out := done
+	switch {
+	case op.Outcome != sim.OK:
+	case env.meaning == meansOK && (env.failure == nil || !returnsValue(in.Do) || !env.content.empty()):
+		out, err = success()
+	case !returnsValue(in.Do):
+		out = b.refusal(in, env)
+	}
+	if err != nil || op.Outcome != sim.OK {
+		return err
+	}
+
+	op.Output = out
+	if env.meaning == meansMissing && env.conditional {
+		b.detail(in, func(d *model.Detail) { d.Missing = true })
+	}
+	b.setVersion(in, out, version, env.meaning == meansMissing)
+	return nil
+}
+
+// refusal returns the reply to a change that was refused. It may show the value of the key.
+func (b *requestBuilder) refusal(in *model.Request, env *envelope) *model.Reply {
+	out := &model.Reply{No: true}
+	v := env.content
+	if v.empty() || env.conditional && v.String() == in.Value { // it repeats the request
+		return out
+	}
+
+	b.assign(&out.Value, v)
+	if v.isZero() {
+		b.zeroRefusals = append(b.zeroRefusals, out)
+	}
+	b.refusalsHaveValues = b.refusalsHaveValues || !v.isZero()
+	return out
+}
+
+// success decodes the content of env, the reply to a whole operation that was not refused.
+func (b *requestBuilder) success(op *sim.Op, env *envelope) (*model.Reply, error) {
+	in := requestOf(op)
+	v := env.content
 	if strings.HasSuffix(v.text, "<nil>}") {
 		if m := printedReply.FindStringSubmatch(v.text); m != nil {
-			op.Output = &model.Reply{No: m[1] == "true", Value: m[2], Values: strings.Fields(m[3])}
-			return nil
+			return &model.Reply{No: m[1] == "true", Value: m[2], Values: strings.Fields(m[3])}, nil
 		}
 	}
-	outcome, isOutcome := outcomes[v.word()]
-	switch {
-	case env.meaning == meansRefused && in.Do == "read":
-		op.Outcome = sim.Failed
+
+	switch outcome, isOutcome := outcomes[v.word()]; {
 	case returnsValue(in.Do):
-		op.Output, err = b.result(in, v)
-	case isOutcome && outcome != sim.OK && !refused && v.text != in.Value:
+		return b.result(in, v)
+	case isOutcome && outcome != sim.OK && v.text != in.Value:
 		op.Outcome = outcome
-	case refused && !b.mayRefuse(in):
-		op.Outcome = sim.Failed
-	case refused && env.conditional && v.String() == in.Value: // it repeats the request
-		op.Output = &model.Reply{No: true}
-	case refused:
-		out := &model.Reply{No: true}
-		b.assign(&out.Value, v)
-		op.Output = out
-		if v.isZero() && !v.empty() {
-			b.zeroRefusals = append(b.zeroRefusals, out)
-		}
-		b.refusalsHaveValues = b.refusalsHaveValues || !v.isZero()
+		return nil, nil
 	case in.Do == "cas" && env.decided && v.isZero(): // the struct shares its field value with reads
-		op.Output = done
-	default:
-		b.noteWriteReply(in, v)
-		op.Output, err = b.acknowledgement(in, v)
+		return done, nil
 	}
-	return err
+	b.noteWriteReply(in, v)
+	return b.acknowledgement(in, v)
 }
 
 // contentOf returns the value in env, the reply in the whole operation e. It is empty if the reply has none.
@@ -84,12 +108,18 @@ func (b *requestBuilder) contentOf(e *entry, env *envelope) *value {
 	return cmp.Or(v, &value{line: e.line})
 }
 
+// newEnvelope returns an empty reply to the request in. It is valid until the next call.
+func (b *requestBuilder) newEnvelope(in *model.Request) *envelope {
+	b.env = envelope{do: in.Do, key: in.Key, mayRefuse: b.mayRefuse(in), showsAbsence: b.showsAbsence(in),
+		conditional: b.isConditional(in), flags: b.env.flags[:0], others: b.env.others[:0]}
+	return &b.env
+}
+
 // openOutput returns v, the output of the entry e with the request in, as an envelope, also if it is a plain value or
-// nil. The envelope is valid until the next call.
+// nil.
 func (b *requestBuilder) openOutput(e *entry, in *model.Request, v *value) *envelope {
-	env := &b.env
-	*env = envelope{do: in.Do, key: in.Key, mayRefuse: b.mayRefuse(in), showsAbsence: b.showsAbsence(in), content: v,
-		conditional: b.isConditional(in), flags: env.flags[:0], others: env.others[:0]}
+	env := b.newEnvelope(in)
+	env.content = v
 	if b.isEnvelope(in, v) {
 		if returnsValue(in.Do) && v.text != mappedEnvelope {
 			b.noteOpened(v, e.line)

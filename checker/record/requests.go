@@ -47,10 +47,13 @@ type requestBuilder struct {
 	readArguments map[string]*value
 	// possibleKeys holds the first halves of the pairs that were taken for whole values.
 	possibleKeys map[string]bool
-	// versioned is set if the mapping locates versions.
+	// versioned is set if the mapping locates versions. zeroVersions lists the replies with the version 0.
 	versioned    bool
-	writeReplies []writeReply
-	// env is the reply of the current whole operation.
+	zeroVersions []zeroVersion
+	// ifMissingText is the first value with which the field if-missing has held.
+	ifMissingText string
+	writeReplies  []writeReply
+	// env is the reply of the current operation.
 	env envelope
 }
 
@@ -71,7 +74,7 @@ func (b *requestBuilder) add(e *entry) error {
 		return err
 	}
 	ev.isTransaction = b.isTransaction(ev.do, ev.value)
-	if returnsValue(model.Operation(ev.do)) && !e.value.isZero() {
+	if returnsValue(operationOf(ev.do)) && !e.value.isZero() {
 		b.habits.readsInValue = true
 	}
 	if ev.key == nil && !ev.value.isPair() && e.kind.kind != kindKeyword {
@@ -100,6 +103,7 @@ func (b *requestBuilder) complete() error {
 	})
 	b.resolvePlaceholders()
 	b.resolveWriteReplies()
+	b.resolveZeroVersions()
 	if !b.refusalsHaveValues {
 		for _, out := range b.zeroRefusals {
 			out.Value = ""
@@ -135,7 +139,7 @@ func (b *requestBuilder) name(v *value) string {
 
 // checkOperation returns an error unless the model has the operation with a name as the file has it.
 func (b *requestBuilder) checkOperation(do string, line int) error {
-	if b.model.Name == "" || slices.Contains(b.model.Operations, model.Operation(do)) {
+	if b.model.Name == "" || slices.Contains(b.model.Operations, operationOf(do)) {
 		return nil
 	}
 	return askMeaning(line, "op", do, "the model %s has no operation %s; want %s", b.model.Name, quote(do),
@@ -152,7 +156,7 @@ func (b *requestBuilder) request(do string, key, v *value) (*model.Request, erro
 		}
 	}
 
-	in := &model.Request{Do: model.Operation(do)}
+	in := &model.Request{Do: operationOf(do)}
 	if err := b.checkOperation(do, v.line); err != nil {
 		return nil, err
 	}
@@ -196,6 +200,7 @@ func (b *requestBuilder) request(do string, key, v *value) (*model.Request, erro
 	default:
 		in.Value = b.name(v)
 	}
+	b.setIfMissing(in, do == create)
 	b.habits.writesZero = b.habits.writesZero || in.Value == "0"
 	return in, err
 }
@@ -215,7 +220,7 @@ func (b *requestBuilder) transaction(v *value) ([]model.Access, error) {
 		if all[i].Key, err = b.keys.key(&a.items[1]); err != nil {
 			return nil, err
 		}
-		switch do := model.Operation(a.items[0].word()); {
+		switch do := operationOf(a.items[0].word()); {
 		case do == "write" && len(a.items) == 3:
 			all[i].Write = true
 			all[i].Value = b.name(&a.items[2])
@@ -257,6 +262,17 @@ func (b *requestBuilder) admit(in *model.Request, client string, line int) (*mod
 		}
 	}
 	return in, nil
+}
+
+// create is the name of a write that needs a missing key.
+const create = "create"
+
+// operationOf returns the name of an operation as the models have it.
+func operationOf(name string) string {
+	if strings.EqualFold(name, create) {
+		return "write"
+	}
+	return model.Operation(name)
 }
 
 // returnsValue reports whether the purpose of an operation is its output.

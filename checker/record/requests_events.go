@@ -17,30 +17,37 @@ func (b *requestBuilder) event(e *event) error {
 	if e.kind == "invoke" {
 		return b.invoke(e)
 	}
-	calledAs := model.Operation(b.open[e.process].do)
-	at, err := b.end(e, "an operation")
+	calledAs := operationOf(b.open[e.process].do)
+	at, err := b.end(e, "an operation", func(op *sim.Op) *envelope { return b.openEvent(requestOf(op), e) })
 	if err != nil {
 		return err
 	}
 	op := &b.h.Ops[at]
 	in := requestOf(op)
-	switch {
-	case model.Operation(e.do) != calledAs:
+	if operationOf(e.do) != calledAs {
 		return wrong(e.line, "process %s ends %s, but has called %s in line %d", e.process, quote(e.do), calledAs,
 			b.h.Lines[at])
-	case op.Outcome == sim.Failed && e.legacy && in.Do == "cas" && e.value.is(kindList):
-		op.Outcome = sim.OK
-		op.Output = &model.Reply{No: true}
-	case e.missing:
-		op.Output = done
-	case op.Outcome == sim.OK:
-		op.Output, err = b.completion(in, e, b.h.Lines[at])
-		if e.outputVersion == nil && e.version != nil && e.version.String() != b.h.Details.Of[in].If {
-			e.outputVersion = e.version
-		}
-		b.setVersion(in, op.Output.(*model.Reply), e.outputVersion)
 	}
-	return err
+
+	if e.outputVersion == nil && e.version != nil && e.version.String() != b.h.Details.Of[in].If {
+		e.outputVersion = e.version
+	}
+	return b.conclude(op, &b.env, e.outputVersion, func() (*model.Reply, error) {
+		return b.completion(in, e, b.h.Lines[at])
+	})
+}
+
+// openEvent returns the envelope for the event e, which ends the request in.
+func (b *requestBuilder) openEvent(in *model.Request, e *event) *envelope {
+	if e.legacy && e.kind == "fail" && in.Do == "cas" && e.value.is(kindList) {
+		e.kind = meansRefused.String()
+	}
+
+	// The author of a Jepsen test has seen the error when choosing the type, and Jepsen's checkers go by that type. So
+	// only the mapping changes it, unless the history has versions, which those checkers cannot judge.
+	env := b.newEnvelope(in)
+	env.showsAbsence = env.showsAbsence && (!e.isEDN || b.versioned)
+	return env
 }
 
 // invoke adds the call of an operation.
@@ -48,7 +55,7 @@ func (b *requestBuilder) invoke(e *event) error {
 	if e.do == "" {
 		return ask(e.line, "op=NAME", "want the name of the operation as :f")
 	}
-	if do := model.Operation(e.do); isOperation(do) {
+	if do := operationOf(e.do); isOperation(do) {
 		b.habits.of(do)
 	}
 	key, v := b.keyAndValue(e)
@@ -63,7 +70,7 @@ func (b *requestBuilder) invoke(e *event) error {
 		in, err = b.admit(in, e.process, e.line)
 	}
 	if err == nil {
-		b.setCondition(in, e.version, e.line)
+		b.setCondition(in, e.versions, e.line)
 		err = b.call(e, in, "an operation")
 	}
 	return err

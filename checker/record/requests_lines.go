@@ -28,7 +28,7 @@ func (b *requestBuilder) operation(e *entry) error {
 		return b.etcdOperation(e, in)
 	}
 	b.observeInput(e, in)
-	b.setCondition(in, e.version, e.line)
+	b.setCondition(in, e.versions, e.line)
 	output := outputOf(e)
 	if output.empty() && e.value != nil && (returnsValue(in.Do) || in.Do == "txn") {
 		output = e.value
@@ -37,17 +37,13 @@ func (b *requestBuilder) operation(e *entry) error {
 	env := b.openOutput(e, in, output)
 	b.applyLabError(in, env)
 	op, err := b.appendTimed(e, in, env)
-	if err != nil || op.Outcome != sim.OK {
+	if err != nil || env.meaning >= meansFailed {
 		return err
 	}
+
 	b.observeOutput(e, in, output, env)
-	err = b.setOutput(e, op, env)
-	if out, _ := op.Output.(*model.Reply); env.meaning != meansMissing {
-		b.setVersion(in, out, b.versionOf(e, in))
-	} else if env.conditional {
-		b.detail(in, func(d *model.Detail) { d.Missing = true })
-	}
-	return err
+	env.content = b.contentOf(e, env)
+	return b.conclude(op, env, b.versionOf(e, in), func() (*model.Reply, error) { return b.success(op, env) })
 }
 
 // askAboutRest raises the further questions about a whole operation whose input has raised one, so that the user can
@@ -55,7 +51,7 @@ func (b *requestBuilder) operation(e *entry) error {
 func (b *requestBuilder) askAboutRest(e *entry) {
 	name, from := e.opName()
 	in := &model.Request{Key: cmp.Or(from.field("key"), e.key).String()}
-	if do := model.Operation(b.mapping.translate("op", name).word()); isOperation(do) {
+	if do := operationOf(b.mapping.translate("op", name).word()); isOperation(do) {
 		in.Do = do
 	}
 	b.habits.of(in.Do)
@@ -92,7 +88,7 @@ func (b *requestBuilder) input(e *entry) (*model.Request, error) {
 	b.untyped = e.untyped
 	name, from := e.opName()
 	name = b.mapping.translate("op", b.fill("", "op", name, e.line))
-	named := isOperation(model.Operation(name.word()))
+	named := isOperation(operationOf(name.word()))
 	argument := from.field("value")
 	switch input := cmp.Or(e.input, e.op); {
 	case input.is(kindMap) && (b.is("etcd") || input.field(text(input, "type")).is(kindMap)):
@@ -115,7 +111,7 @@ func (b *requestBuilder) input(e *entry) (*model.Request, error) {
 	if err := b.checkOperation(name.word(), name.line); err != nil {
 		return nil, err
 	}
-	argument, err := b.argument(e, model.Operation(name.word()), argument, from)
+	argument, err := b.argument(e, operationOf(name.word()), argument, from)
 	if err != nil {
 		return nil, err
 	}
@@ -126,8 +122,8 @@ func (b *requestBuilder) input(e *entry) (*model.Request, error) {
 // argument.
 func repeatsOperation(input, name *value) bool {
 	first, _, several := strings.Cut(input.word(), " ")
-	do := model.Operation(first)
-	return isOperation(do) && (several || do == model.Operation(name.word()))
+	do := operationOf(first)
+	return isOperation(do) && (several || do == operationOf(name.word()))
 }
 
 // argument returns the argument of the operation do in e. v is its field value, or nil, and from the map that holds its
@@ -178,10 +174,16 @@ func (b *requestBuilder) textInput(e *entry) (*model.Request, error) {
 	if b.is("counter") && isIncrement(strings.Fields(strings.ToLower(input))) {
 		input += " 1"
 	}
+	name, rest, _ := strings.Cut(input, " ")
+	isCreate := strings.EqualFold(name, create)
+	if isCreate {
+		input = "write " + rest
+	}
 	in, err := model.ParseRequest(input)
 	if err != nil {
 		return nil, wrong(e.input.line, "%v", err)
 	}
+	b.setIfMissing(&in, isCreate)
 	if key := e.key.String(); key != "" {
 		in.Key = cmp.Or(in.Key, key)
 		if in.Key != key {

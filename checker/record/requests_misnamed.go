@@ -137,9 +137,10 @@ func (b *requestBuilder) observeEvent(e *entry, ev *event) {
 	if isNemesis(ev.process) {
 		return
 	}
-	do := model.Operation(ev.do)
+	do := operationOf(ev.do)
 	b.observeArgument(e, ev, do)
-	if ev.kind == "ok" && !ev.missing {
+	isAnswered := ev.kind == "ok" && ev.failure == nil
+	if isAnswered {
 		b.observeReply(e.line, e.others, do, ev.value, false)
 	}
 	if len(e.others) == 0 {
@@ -155,7 +156,7 @@ func (b *requestBuilder) observeEvent(e *entry, ev *event) {
 		b.observeUnread(e, do, true, e.others)
 		b.observeCondition(e.line, do, !ev.value.empty(), e.others)
 	}
-	read := ev.kind == "ok" && returnsValue(do) && !ev.missing
+	read := isAnswered && returnsValue(do)
 	b.fields.observe(e.line, e.others, "value", e.value != nil || e.output != nil, func(f unknownField) bool {
 		return !f.value.empty() && (read || ev.kind == "invoke" && do == "write")
 	})

@@ -136,9 +136,6 @@ func (b *transactionBuilder) operation(e *entry) error {
 	if err != nil {
 		return err
 	}
-	if env.meaning == meansMissing || env.meaning == meansRefused {
-		op.Outcome = sim.Failed
-	}
 	if b.objects == txn.Lists && e.input.is(kindText) && strings.HasPrefix(e.input.text, "txn ") {
 		return b.textOperation(op, e)
 	}
@@ -200,7 +197,7 @@ func (b *transactionBuilder) textOperation(op *sim.Op, e *entry) error {
 // isTransaction reports whether v begins like a list of accesses.
 func isTransaction(v *value) bool {
 	return v.is(kindList) && len(v.items) > 0 && len(v.items[0].items) > 1 &&
-		isOperation(model.Operation(v.items[0].items[0].word()))
+		isOperation(operationOf(v.items[0].items[0].word()))
 }
 
 // event adds one of Jepsen's events.
@@ -222,7 +219,7 @@ func (b *transactionBuilder) event(e *event) error {
 		b.open[e.process] = openCall{index: len(b.h.Ops)}
 		b.append(ops, e.process, e.line)
 	}
-	at, err := b.end(e, "a transaction")
+	at, err := b.end(e, "a transaction", func(*sim.Op) *envelope { return &envelope{do: "txn"} })
 	if err != nil || b.h.Ops[at].Outcome != sim.OK {
 		return err
 	}
@@ -265,7 +262,7 @@ func (b *transactionBuilder) accesses(v *value, read bool) ([]txn.Op, error) {
 		if op.Key, err = b.keys.key(&a.items[1]); err != nil {
 			return nil, err
 		}
-		do := model.Operation(a.items[0].word())
+		do := operationOf(a.items[0].word())
 		switch {
 		case len(a.items) == 3 && do == b.write():
 			op.Write = true

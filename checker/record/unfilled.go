@@ -73,7 +73,7 @@ func isReplyStruct(f unknownField) bool {
 // hasReads reports whether v is a transaction in which a read has a value.
 func hasReads(v *value) bool {
 	return isTransaction(v) && slices.ContainsFunc(v.items, func(access value) bool {
-		return len(access.items) > 2 && model.Operation(access.items[0].word()) == "read" && !access.items[2].empty()
+		return len(access.items) > 2 && operationOf(access.items[0].word()) == "read" && !access.items[2].empty()
 	})
 }
 

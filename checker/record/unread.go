@@ -19,41 +19,56 @@ type unreadPart struct {
 	do   string
 	// path is the path of the field. If it is "", reply is the value in the reply.
 	path, reply string
-	// mayBeVersion is set if the model could take the field for a version.
+	// role is the field of a mapping that its name suggests, or "". It is eitherVersion in a flat line, which has both
+	// the call and the reply. mayBeVersion is set if the model could take the field for a version.
+	role         string
 	mayBeVersion bool
-	// mayBeInReply is set if the field looks like a version, and its flat line has both the call and the reply.
-	mayBeInReply bool
 	// isBeside is set if the field only shares a flat line with the arguments, and its name suggests no version.
 	isBeside bool
 	// keep is the item that lets other operations still read the field if it is ignored, or "".
 	keep string
 }
 
+// eitherVersion stands in an item for a field that only the user knows.
+const eitherVersion = "FIELD"
+
 // String returns the problems and their remedy in one line, or "" if there are none.
 func (all Unread) String() string {
 	if len(all) == 0 {
 		return ""
 	}
+	return "line " + all.question().Error()
+}
+
+// question returns the question about all parts, of which there is at least one.
+func (all Unread) question() *question {
 	var problems, items []string
 	for _, u := range all[:min(len(all), maxQuestions)] {
 		problem := fmt.Sprintf("the field %s of this %s was not read", quote(u.path), u.do)
 		item := u.keep + itemFor(ignore, u.path)
-		if u.path == "" {
+		switch {
+		case u.path == "":
 			problem = fmt.Sprintf("the value %s in the reply to this %s was not checked (if it is the key's old or "+
 				"new value, use reply.%[2]s=old or reply.%[2]s=new)", quote(u.reply), u.do)
 			item = replyField + "." + u.do + "=" + ignore
-		} else if u.mayBeVersion {
-			use := itemFor(inputVersion, u.path)
-			if u.mayBeInReply {
-				use += "; if the reply has it, " + itemFor(outputVersion, u.path)
-			}
-			problem += fmt.Sprintf(" (if the key must have that version, use %s)", use)
+		case u.role == eitherVersion:
+			problem += " (FIELD is version if the key must have it, output-version if the reply has it, or else ignore)"
+			item = itemFor(u.role, u.path)
+		case u.role != "":
+			problem += fmt.Sprintf(" (if it is not the key's version, use %s)", item)
+			item = itemFor(u.role, u.path)
+		case u.mayBeVersion:
+			problem += fmt.Sprintf(" (if the key must have that version, use %s; if it must not exist, %s)",
+				itemFor(inputVersion, u.path), itemFor(ifMissing, u.path))
 		}
 		problems = append(problems, fmt.Sprintf("line %d: %s", u.line, problem))
 		items = append(items, item)
 	}
-	return fmt.Sprintf("%s; if that cannot hide a violation, add %s", strings.Join(problems, "; "),
-		flagFor(strings.Join(items, ",")))
+	if slices.ContainsFunc(all, func(u unreadPart) bool { return u.role == "" }) {
+		problems = append(problems, "ignore only a part that cannot hide a violation")
+	}
+	problems[0] = strings.TrimPrefix(problems[0], fmt.Sprintf("line %d: ", all[0].line))
+	return ask(all[0].line, strings.Join(items, ","), "%s", strings.Join(problems, "; "))
 }
 
 // observeUnread records which of the unknown fields of e, a whole operation or a call, belong to the input of a write.
@@ -65,9 +80,13 @@ func (b *builder) observeUnread(e *entry, do string, writes bool, fields []unkno
 		if f.value.empty() || f.value.kind >= kindList && len(f.value.items) == 0 || f.inReturn && writes {
 			continue
 		}
+		f = f.orItsVersion()
 		traits := b.fields.traitsOf(f.path)
 		isVersion := traits&likeVersion != 0
 		part := unreadPart{line: e.line, do: do, path: f.path}
+		if isVersion && slices.Contains(repliedWrites, do) {
+			part.role = inputVersion
+		}
 		switch {
 		case f.value.isZero() && !isVersion: // but the version 0 is the condition that the key is new
 		case f.inner:
@@ -79,7 +98,9 @@ func (b *builder) observeUnread(e *entry, do string, writes bool, fields []unkno
 			b.fields.inReads[f.path] = true
 		case flagKinds[b.fields.plain(f.path)] == noFlag:
 			part.isBeside = !isVersion
-			part.mayBeInReply = isVersion && !e.isEvent()
+			if part.role != "" && !e.isEvent() {
+				part.role = eitherVersion
+			}
 			b.addUnread(part)
 		}
 	}
@@ -125,17 +146,30 @@ func (b *builder) observeSpare(e *entry, do string) {
 func (b *builder) addUnread(u unreadPart) {
 	isListed := slices.ContainsFunc(b.h.Unread, func(other unreadPart) bool { return other.path == u.path })
 	if !isListed && len(b.h.Unread) < maxSurveyed {
-		f := unknownField{path: u.path}
-		hasOtherRole := u.keep != "" || rank("old", plainName(u.path)) >= 0 || b.fields.is(f, incidental)
-		u.mayBeVersion = slices.Contains(repliedWrites, u.do) && (b.fields.is(f, likeVersion) || !hasOtherRole)
+		hasOtherRole := u.keep != "" || rank("old", plainName(u.path)) >= 0 || b.fields.traitsOf(u.path)&incidental != 0
+		u.mayBeVersion = slices.Contains(repliedWrites, u.do) && !hasOtherRole
 		b.h.Unread = append(b.h.Unread, u)
 	}
 }
 
-// settleUnread drops the fields of flat lines that reads have, too.
+// settleUnread drops the fields of flat lines that reads have, too. It adds the version of the replies, without which
+// almost any condition could hold.
 func (b *builder) settleUnread() {
 	isShared := func(u unreadPart) bool { return u.isBeside && b.fields.inReads[u.path] }
 	b.h.Unread = slices.DeleteFunc(b.h.Unread, isShared)
+	if b.replyVersion.line != 0 && b.mapping.path(inputVersion) != "" && b.mapping.path(outputVersion) == "" {
+		b.addUnread(b.replyVersion)
+	}
+
+	// A refused delete shows that its key is missing, unless it has a condition that nothing has read.
+	if !slices.ContainsFunc(b.h.Unread, func(u unreadPart) bool { return u.path != "" }) {
+		return
+	}
+	for i, op := range b.h.Ops {
+		if out, _ := op.Output.(*model.Reply); out != nil && out.No {
+			b.doubt(&entry{line: b.h.Lines[i]}, requestOf(&op).Do, replyFlag{}, unreadCondition)
+		}
+	}
 }
 
 // hasWrites reports whether v is a transaction that does more than read.
@@ -144,6 +178,6 @@ func hasWrites(v *value) bool {
 		v = &v.items[1]
 	}
 	return isTransaction(v) && slices.ContainsFunc(v.items, func(access value) bool {
-		return len(access.items) > 0 && model.Operation(access.items[0].word()) != "read"
+		return len(access.items) > 0 && operationOf(access.items[0].word()) != "read"
 	})
 }

@@ -10,18 +10,29 @@ import (
 	"schism/sim/lazyregexp"
 )
 
-// The fields of a mapping for the version that a write requires, and for the version in a reply. No format has them
-// under these names, since a field "version" may be either one, or neither.
-const inputVersion, outputVersion = "version", "output-version"
+// The fields of a mapping for the version that a write requires, for its need of a missing key, and for the version in
+// a reply. No format has them under these names, since a field "version" may be either version, or neither.
+const inputVersion, ifMissing, outputVersion = "version", "if-missing", "output-version"
 
-// mappedPrefix begins the names under which the mapper passes on these two fields.
+// versions holds these fields of an entry. Each may be nil.
+type versions struct{ version, ifMissing, outputVersion *value }
+
+func (v versions) clone() versions {
+	return versions{v.version.clone(), v.ifMissing.clone(), v.outputVersion.clone()}
+}
+
+// mappedPrefix begins the names under which the mapper passes them on.
 const mappedPrefix = "\x00"
 
-// isVersionField reports whether a field of a mapping is one of the two.
-func isVersionField(field string) bool { return field == inputVersion || field == outputVersion }
+// isVersionField reports whether a field of a mapping is one of them.
+func isVersionField(field string) bool {
+	return field == inputVersion || field == ifMissing || field == outputVersion
+}
 
-// hasVersions reports whether the mapping locates versions.
-func (f Fields) hasVersions() bool { return f.path(inputVersion) != "" || f.path(outputVersion) != "" }
+// hasVersions reports whether the mapping locates one of them.
+func (f Fields) hasVersions() bool {
+	return slices.ContainsFunc(f.rules, func(r rule) bool { return r.paths != nil && isVersionField(r.field) })
+}
 
 // isRegisterModel reports whether the model with a name has one value for each key.
 func isRegisterModel(name string) bool {
@@ -31,15 +42,21 @@ func isRegisterModel(name string) bool {
 // The errors of the key-value lab of MIT 6.5840, as words.
 const errNoKey, errVersion, errMaybe = "errnokey", "errversion", "errmaybe"
 
-// guessVersions recognizes the structs of that lab. In other files, it guesses only the version in the replies, once
-// the mapping has the version of the writes.
-func (n *inference) guessVersions() {
+func isLabError(word string) bool {
+	return slices.Contains([]string{"ok", errNoKey, errVersion, errMaybe}, word)
+}
+
+// guessVersions recognizes the structs of that lab, which other stores may have, too. In other files, it guesses only
+// the version in the replies, once the mapping has the version of the writes.
+func (n *inference) guessVersions(isUnlikeLab bool) {
 	input := n.located["input"]
 	if isRegisterModel(n.model) && isLab(input, n.located["output"]) && !n.given.ignores(input.field("version").path) {
 		if n.given.path(inputVersion) == "" {
 			n.guess(inputVersion, input.field("version"))
 		}
-		n.guessWord(inputVersion, "", "kind", "lab")
+		if !isUnlikeLab {
+			n.guessWord(inputVersion, "", "kind", "lab")
+		}
 		if !input.field("version").zero {
 			n.guessWord(omitted, "", inputVersion, "0")
 		}
@@ -66,57 +83,68 @@ func (f Fields) ignores(path string) bool {
 
 // isLab reports whether two columns hold the lab's structs: {Op, Key, Value, Version} and {Value, Version, Err}.
 func isLab(input, output *column) bool {
-	isLabError := func(word string) bool {
-		return slices.Contains([]string{"ok", errNoKey, errVersion, errMaybe}, word)
-	}
 	counts := func(c *column) bool { return c.only(kindNumber) || c.some(literal.Digits) }
 	return input.field("op") != nil && input.field("key") != nil && counts(input.field("version")) &&
 		counts(output.field("version")) && output.field("err").some(isLabError)
 }
 
-// setCondition records the version that the write in requires. v is nil or empty if it requires none.
-func (b *requestBuilder) setCondition(in *model.Request, v *value, line int) {
+// setIfMissing records that the write in needs a missing key, if it does.
+func (b *requestBuilder) setIfMissing(in *model.Request, needs bool) {
+	if needs {
+		b.detail(in, func(d *model.Detail) { d.IfMissing = true })
+	}
+}
+
+// setCondition records the condition that the fields of a line give the write in.
+func (b *requestBuilder) setCondition(in *model.Request, fields versions, line int) {
 	if !b.versioned || returnsValue(in.Do) {
 		return
 	}
+	if flag := fields.ifMissing; !flag.isZero() && flag.word() != "false" {
+		b.setIfMissing(in, true)
+		b.ifMissingText = cmp.Or(b.ifMissingText, flag.String())
+		if flag.String() != b.ifMissingText { // such as true and false in the language of a spreadsheet
+			b.report(wrong(line, "the field of if-missing is %s here and %s earlier; want one value for a write that "+
+				"needs a missing key, and false or nothing for the others", flag.excerpt(), quote(b.ifMissingText)))
+		}
+	}
+
+	v := fields.version
 	if v == nil {
 		v = b.omittedValue(in.Do, inputVersion, line)
 	}
-	if v.empty() {
+	if v.empty() || b.h.Details.Of[in].IfMissing && isSpecial(v) { // a create may share its struct with updates
 		return
 	}
-
-	meaning := b.conditionMeaning(v, line)
-	if meaning == "none" {
-		return
+	switch b.versionMeaning(v.String(), line) {
+	case "missing":
+		b.setIfMissing(in, true)
+	case "exists":
+		b.detail(in, func(d *model.Detail) { d.IfExists = true })
+	case "token":
+		b.detail(in, func(d *model.Detail) { d.If = b.versionText(v) })
 	}
-	b.detail(in, func(d *model.Detail) {
-		d.IfMissing = meaning == "missing"
-		d.IfExists = meaning == "exists"
-		if meaning == "token" {
-			d.If = b.versionText(v)
-		}
-	})
 }
 
 // specialVersions lists the conditions whose meaning differs between stores. For example, 0 asks for a missing key in
 // etcd, is the first version in ZooKeeper, and is no condition in a Go struct that leaves the field unset.
-var specialVersions = []string{"0", "-1", "*"}
+var specialVersions = []string{"0", "-1", "*", "true", "false"}
+
+func isSpecial(v *value) bool { return slices.Contains(specialVersions, v.String()) }
 
 // conditionMeanings lists the meanings that a mapping can give these.
 var conditionMeanings = []string{"none", "missing", "exists", "token"}
 
-// conditionMeaning returns an element of conditionMeanings for the version v of a write. It asks instead of guessing,
-// since each wrong guess gives a wrong verdict.
-func (b *requestBuilder) conditionMeaning(v *value, line int) string {
-	word := v.String()
+// versionMeaning returns an element of conditionMeanings for a version. It asks instead of guessing, since each wrong
+// guess gives a wrong verdict.
+func (b *requestBuilder) versionMeaning(word string, line int) string {
 	if b.h.Details.Counted || !slices.Contains(specialVersions, word) {
 		return "token"
 	}
 
 	meaning := b.mapping.meaning(inputVersion, "", word)
-	if meaning == "" && b.mapping.meaning(inputVersion, "", "kind") != "opaque" {
-		b.report(ask(line, inputVersion+"."+word+"=MEANING", "the version %s of a write may mean no condition (none), "+
+	if meaning == "" {
+		b.report(ask(line, inputVersion+"."+word+"=MEANING", "the version %s may mean no condition (none), "+
 			"that the key must not exist (missing), that it must (exists), or an ordinary version (token)", word))
 	}
 	return cmp.Or(meaning, "token")
@@ -136,7 +164,7 @@ func (b *requestBuilder) versionText(v *value) string {
 
 // isConditional reports whether the write in requires a version.
 func (b *requestBuilder) isConditional(in *model.Request) bool {
-	return b.versioned && b.h.Details.Of[in].IsConditional()
+	return b.h.Details.Of[in].IsConditional()
 }
 
 // detail changes the detail of the operation with the input in.
@@ -149,20 +177,53 @@ func (b *requestBuilder) detail(in *model.Request, change func(*model.Detail)) {
 	b.h.Details.Of[in] = d
 }
 
-// setVersion records the version v, which may be nil, in the reply out. A struct that all replies share has a 0 where
-// it has no version. A refusal may repeat the version of its request.
-func (b *requestBuilder) setVersion(in *model.Request, out *model.Reply, v *value) {
-	if !b.versioned || v.empty() || out == nil {
+// setVersion records the version v, which may be nil, in the reply out. isMissing is set if the reply says that the key
+// does not exist.
+func (b *requestBuilder) setVersion(in *model.Request, out *model.Reply, v *value, isMissing bool) {
+	if v.empty() {
 		return
 	}
-	switch {
-	case b.h.Details.Counted && in.Do == "read":
-	case b.h.Details.Counted, v.isZero(), v.String() == "0", out.No && v.String() == b.h.Details.Of[in].If:
-		return
-	case in.Do == "delete" && !out.No: // this may be the last version, or that of the deletion
-		return
+	isWritten := in.Do != "read" && in.Do != "delete" && !out.No
+	b.habits.writesHaveVersions = b.habits.writesHaveVersions || isWritten && !isSpecial(v)
+
+	switch word := v.String(); {
+	case b.h.Details.Counted && (in.Do != "read" || isMissing):
+	case out.No && word == b.h.Details.Of[in].If: // it repeats the request
+	case word == "0" && !b.h.Details.Counted:
+		if isWritten || out.Value != "" && !out.No {
+			b.zeroVersions = append(b.zeroVersions, zeroVersion{in, v.line})
+		}
+	case isSpecial(v) && word != "0" && b.mapping.meaning(inputVersion, "", word) != "token":
+	case isMissing, in.Do == "delete" && !out.No:
+		b.detail(in, func(d *model.Detail) { d.Tombstone = b.versionText(v) })
+	default:
+		b.detail(in, func(d *model.Detail) { d.Version = b.versionText(v) })
 	}
-	b.detail(in, func(d *model.Detail) { d.Version = b.versionText(v) })
+}
+
+// zeroVersion is an operation that has found or left a value, and whose reply has the version 0.
+type zeroVersion struct {
+	in   *model.Request
+	line int
+}
+
+// resolveZeroVersions records those versions, if 0 is a token. ZooKeeper counts from 0, but a struct that all replies
+// share also has a 0 where it has no version. So the 0 of an update counts only if another update has a version.
+func (b *requestBuilder) resolveZeroVersions() {
+	for _, z := range b.zeroVersions {
+		mayCount := z.in.Do == "read" || b.habits.writesHaveVersions || b.h.Details.Of[z.in].IfMissing
+		if mayCount && b.versionMeaning("0", z.line) == "token" {
+			b.detail(z.in, func(d *model.Detail) { d.Version = "0" })
+		}
+	}
+}
+
+// contradictsLab reports whether the file has an operation, an error or a field that the lab lacks.
+func (b *builder) contradictsLab() bool {
+	isOther := func(op *habit) bool { return op.do != "" && op.do != "read" && op.do != "write" }
+	isForeign := func(e ErrorText) bool { return !isLabError(wordOf(e.Text)) && b.errors.class(e.Text) != transient }
+	return b.habits.writesHaveVersions || slices.ContainsFunc(b.habits.ops, isOther) ||
+		slices.ContainsFunc(b.errors.list, isForeign)
 }
 
 // versionOf returns the version in the reply to the whole operation e, or nil. In a flat line, reads may have it in the
