@@ -56,6 +56,11 @@ func (d Detail) admits(s versioned) bool {
 	return !d.IfMissing
 }
 
+// shows reports whether the values in the reply to a write, if any, are the given ones.
+func (d Detail) shows(before, after string) bool {
+	return (d.Before == nil || *d.Before == before) && (d.After == nil || *d.After == after)
+}
+
 // WithDetails returns m, which must be "register", "cas-register" or "kv", for a history that has details.
 //
 // At the level "osc", the version that a read returns must fit the writes before it, but binds no later operation.
@@ -232,7 +237,7 @@ func (r versionRules) step(before versioned, in *detailedRequest, out *Reply) (n
 	switch {
 	case !s.isAbsent || r.counted:
 	case in.Do == "delete":
-		return s, true
+		return s, out == nil || in.shows("", "")
 	case in.If != "":
 		matches = matches && r.tokens[keyVersion{in.Key, in.If}].fitsMissingKey()
 	}
@@ -243,7 +248,7 @@ func (r versionRules) step(before versioned, in *detailedRequest, out *Reply) (n
 	if out == nil {
 		return next, true
 	}
-	if in.Before != nil && *in.Before != s.value || in.After != nil && *in.After != next.value {
+	if !in.shows(s.value, next.value) {
 		return before, false
 	}
 	return r.show(next, in.Key, in.Version)

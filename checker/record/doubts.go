@@ -16,6 +16,8 @@ const (
 	sharedFlag
 	// emptyOutput is an empty struct as the output of a compare-and-set, which may have omitted a false flag.
 	emptyOutput
+	// zeroAnswer is a conditional write without a result, or with 0, beside others with one such as 1 or "OK".
+	zeroAnswer
 	// omittedZero is a read without a result, which may have omitted the number 0.
 	omittedZero
 	// placeholder is a result such as "NotFound" that no operation writes.
@@ -51,6 +53,9 @@ func (b *builder) doubt(e *entry, do string, f replyFlag, kind doubtKind) {
 		case emptyOutput:
 			d.question = ask(e.line, "omitted.cas.output=false", "the output of this cas is empty and counts as a "+
 				"success, but it may be a refusal (if not, use omitted.cas.output=true)")
+		case zeroAnswer:
+			d.question = ask(e.line, "omitted.create.output=false", "the output of this conditional write is empty "+
+				"or 0 and counts as a success, but it may be a refusal (if not, use omitted.create.output=true)")
 		case omittedZero:
 			d.question = ask(e.line, "omitted."+do+".output=0", "this %s has no result, but no result in the file is "+
 				"0, which may be omitted (if not, use omitted.%s.output=null)", do, do)
@@ -89,6 +94,18 @@ func (b *builder) doubtStrayErrors(e *entry, env *envelope, fields []unknownFiel
 	}
 }
 
+// doubtZeroAnswer records a doubt if a conditional write counts as a success although its output is empty or 0, and
+// notes the plain answers of other such writes. Redis answers SETNX with 1 or 0, and SET NX with OK or nil.
+func (b *builder) doubtZeroAnswer(e *entry, output *value, env *envelope) {
+	switch {
+	case !env.conditional || env.do != "write" || env.meaning != meansOK || env.decided:
+	case output.isZero():
+		b.doubt(e, env.do, replyFlag{}, zeroAnswer)
+	case output.text == "1" || answers[output.word()]:
+		b.habits.conditionsAreAnswered = true
+	}
+}
+
 // weighDoubts drops the doubts that the whole file dispels, and turns those that it cannot bound into questions. If the
 // file raises questions, the remaining doubts are asked with them, so that one answer is enough.
 func (b *builder) weighDoubts() {
@@ -100,6 +117,8 @@ func (b *builder) weighDoubts() {
 			return !d.implied && (everTrue || len(d.lines) < 2)
 		case emptyOutput:
 			return slices.ContainsFunc(op.flags, flagUse.decides) || op.refusedByStatus
+		case zeroAnswer:
+			return !b.habits.conditionsAreAnswered
 		case placeholder:
 			return false
 		case strayError:

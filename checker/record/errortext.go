@@ -38,7 +38,7 @@ const (
 	surelyMissing
 )
 
-// The patterns apply to the words of a text, in lower case and with single spaces between them.
+// The patterns, apart from conflictPattern, apply to the words of a text, in lower case and with single spaces between them.
 var (
 	absencePattern = lazyregexp.New(`\b(not ?found|no ?such|no ?(key|node|value|entry|rows?|record|data|item)|` +
 		`(does ?not|doesn t|not|non) ?exist(s|ent)?|missing|absent|enoent|404|redis nil|empty|unknown key|not set)\b`)
@@ -51,6 +51,8 @@ var (
 		`partition|no route|shut ?down|shutting|stopped|crash|killed|interrupt|abort|dropped|busy|overload|too many|` +
 		`exhausted|retr[yi]|try again|temporar|not ready|no (reply|response|answer)|redirect|wrong group|internal|` +
 		`\b(408|429|50[0-4])\b|indeterminate|ambiguous|maybe|^(err )?(unknown|true)$`)
+	// conflictPattern matches the refusal of a condition, whose text may go on like a transient one: "try again".
+	conflictPattern = lazyregexp.New(`(?i)modified|conflict|condition|already ?exist|version|revision|mismatch`)
 	// fillerPattern matches the words that may stand beside those of absence in a text about the key.
 	fillerPattern = lazyregexp.New(`^(err|error|the|is|was|in|to|key|value|record|entry|item|object|get|read|` +
 		`failed|rpc|code|desc|status|http|text|message|sql|result|set|zk|kv|store|queue)$`)

@@ -67,6 +67,7 @@ var (
 // count only as tokens.
 //
 // A write needs a missing key if its operation is create, or if its field if-missing is neither empty, 0 nor false.
+// The item omitted.create.output=false says that a write with any condition was refused if its output is empty or 0.
 //
 // A word of op means an operation, or note for a line that is none. A word of type means note, one of Jepsen's types
 // (invoke, ok, fail, info), or call or return for the two halves of an operation with the fields of JSON Lines.
@@ -140,8 +141,10 @@ func (r *rule) setWord(word string) {
 		r.word = operationOf(word)
 	}
 	op, rest, _ := strings.Cut(word, ".")
-	op = operationOf(op)
-	if isOperation(op) && (r.field == omitted || r.field == "outcome" && (rest == "true" || rest == "false")) {
+	if word != create+".output" {
+		op = operationOf(op)
+	}
+	if isOperation(operationOf(op)) && (r.field == omitted || r.field == "outcome" && (rest == "true" || rest == "false")) {
 		r.op = op
 		r.word = rest
 	}

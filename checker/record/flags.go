@@ -187,14 +187,18 @@ func (b *builder) flagsMeaning(e *entry, env *envelope, stated bool) meaning {
 func (b *builder) addOmittedFlags(env *envelope, line int) {
 	for i := range b.mapping.rules {
 		r := &b.mapping.rules[i]
-		if r.field != omitted || r.op != env.do && r.op != "" ||
+		do := env.do
+		if r.op == create && do == "write" && env.conditional {
+			do = create
+		}
+		if r.field != omitted || r.op != do && r.op != "" ||
 			slices.ContainsFunc(env.flags, func(f replyFlag) bool { return f.name == r.word }) {
 			continue
 		}
-		set, ok := boolean(b.omittedValue(env.do, r.word, line))
+		set, ok := boolean(b.omittedValue(do, r.word, line))
 		f := replyFlag{name: r.word, path: r.word, kind: flagKinds[r.word], set: set}
 		switch {
-		case !ok || r.word == "output" && !env.content.empty():
+		case !ok || r.word == "output" && !env.content.empty() && (do != create || !env.content.isZero()):
 			continue
 		case r.word == "output" && env.do == "write" && b.mapping.hasVersions() && !env.conditional:
 			continue // that result says whether a condition has held, and this write has none

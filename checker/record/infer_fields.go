@@ -3,6 +3,8 @@ package record
 import (
 	"slices"
 	"strings"
+
+	"schism/checker/model"
 )
 
 // guessOrder guesses the client, and either the times of operations or the type of events.
@@ -89,7 +91,7 @@ func (n *inference) guessOperation() {
 	for i := 0; n.located["op"] != nil && i < len(n.located["op"].texts); i++ {
 		word := wordOf(n.located["op"].texts[i])
 		do := n.operationNamed(word)
-		if do != "" && do != word && do != operationOf(word) && !n.located["op"].has(kindKeyword) {
+		if do != "" && do != model.Operation(word) && !n.located["op"].has(kindKeyword) {
 			n.guessWord("op", "", word, do)
 		}
 	}
@@ -120,7 +122,7 @@ func hasSpace(word string) bool { return strings.Contains(word, " ") }
 
 // longNames has further names of operations, which only the inference knows.
 var longNames = map[string]string{"compareandswap": "cas", "compareandset": "cas", "enq": "enqueue", "deq": "dequeue",
-	"load": "read", "store": "write"}
+	"load": "read", "store": "write", create: create, "setnx": create, "putifabsent": create, "setifabsent": create}
 
 // operationNamed returns the operation that a word such as "get", "OpGet" or "kv.compare_and_swap" names, or "".
 func (n *inference) operationNamed(word string) string {
@@ -128,14 +130,11 @@ func (n *inference) operationNamed(word string) string {
 	for _, affix := range []string{"operation", "op", "kind", "kv", "type"} {
 		name = strings.TrimSuffix(strings.TrimPrefix(name, affix), affix)
 	}
-	if name == create {
-		return create
-	}
-	for _, do := range []string{operationOf(word), operationOf(name), longNames[name]} {
+	for _, do := range []string{model.Operation(word), model.Operation(name), longNames[name]} {
 		if do == "remove" && n.model == "kv" {
 			return "delete"
 		}
-		if isOperation(do) {
+		if isOperation(operationOf(do)) {
 			return do
 		}
 	}

@@ -22,7 +22,7 @@ type unknownField struct {
 
 // orItsVersion returns the version in f if that is a struct with one, such as ZooKeeper's stat, and else f.
 func (f unknownField) orItsVersion() unknownField {
-	for _, name := range [...]string{"version", "resourceVersion", "revision", "etag"} {
+	for _, name := range [...]string{"version", "resourceVersion", "revision", "etag", "If-None-Match", "If-Match"} {
 		if inner := f.value.field(name); inner != nil {
 			return unknownField{path: f.path + "." + name, value: inner, inner: f.inner}
 		}
@@ -72,6 +72,8 @@ const (
 	likeVersion
 	likeCreation
 	likeExpiry
+	// likeGuard names are those of conditions that may be of any kind, and for which false may be a condition, too.
+	likeGuard
 )
 
 // traitPatterns has a pattern for the plain names with each trait, in the order of the constants.
@@ -86,14 +88,15 @@ var traitPatterns = []*lazyregexp.Regexp{
 	lazyregexp.New(`^(table|bucket|namespace|ns|db|database|column|collection|keyspace|tenant)(name|id)?$`),
 	lazyregexp.New(`^(delta|amount|amt|by|n|count|incr?|increment|diff|val|v|args?\d?|qty|quantity)$`),
 	lazyregexp.New(`^(ttl|lease|expir|expect|(only)?if(match|none|absent|missing|not|version|exists)|nx$|xx$|` +
-		`createonly|mustnot|prevexist)`),
+		`createonly|mustnot)`),
 	lazyregexp.New(`^(result|res|ret|retval|returned|response|resp|out|got|observed|read|val|data)(value)?$`),
 	lazyregexp.New(`token|fenc|^(index|offset|position|pos)$`),
 	lazyregexp.New(`^(err(or)?(msg|message|text|str|string)|exception)$`),
 	lazyregexp.New(`^(code|errno|rc|(status|http|err|error|result|response)(code|status))$`),
-	lazyregexp.New(`version|revision|etag|generation|^(ver|rev|cas|ifmatch|ifseqno)$`),
-	lazyregexp.New(`^((only)?if(none|absent|missing|notexist)|nx$|createonly|mustnotexist)`),
+	lazyregexp.New(`version|revision|etag|generation|^(ver|rev|cas|ifmatch|ifseqno|rv|modifyindex)$`),
+	lazyregexp.New(`^((only)?if(none|absent|missing|notexist|notpresent)|nx$|createonly|mustnotexist)`),
 	lazyregexp.New(`^(ttl|lease|expir)`),
+	lazyregexp.New(`condition|^(cond|ifnonematch|prevexists?|overwrite)$`),
 }
 
 // plainName returns the last part of a path in lower case and without separators: "timedout" for "output.timed_out".
@@ -295,6 +298,8 @@ func (s suspect) question(paths []string, traits trait) *question {
 				"operation", quote(s.path))
 		} else if traits&likeCreation != 0 {
 			field, need = ifMissing, "not exist"
+		} else if rank("old", plainName(s.path)) >= 0 {
+			need += "; if it is the old value, name these operations cas"
 		}
 		return ask(s.line, itemFor(field, s.path), "the unknown field %s may say that the key must %s (if it does "+
 			"not affect the operation, use %s)", quote(s.path), need, harmless)

@@ -20,6 +20,8 @@ type habits struct {
 	unnamedHasValue bool
 	// writesZero is set if some operation writes the number 0, and writesHaveVersions if a write returns a version.
 	writesZero, writesHaveVersions bool
+	// conditionsAreAnswered is set if a conditional write has a plain output such as 1 or "OK".
+	conditionsAreAnswered bool
 }
 
 // habit is the part of habits about one operation.
@@ -159,6 +161,8 @@ func (n *inference) guessFlags(op *habit) {
 	for _, use := range op.flags {
 		switch {
 		case use.kind == noFlag || use.kind.isNegative():
+		case use.isOmitted(op) && use.name == "output" && op.do == "write" && n.habits.has(create):
+			n.guessWord(omitted, create, use.name, "false") // plain writes may have no result at all
 		case use.isOmitted(op) && use.matters(op.do):
 			n.guessWord(omitted, op.do, use.name, "false")
 		case use.kind == acceptFlag && use.trues == 0 && n.isShared(use.name) && op.do != "cas" &&

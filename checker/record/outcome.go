@@ -229,7 +229,8 @@ func (b *builder) errorMeaning(env *envelope, otherwise meaning, stated bool) me
 
 	doubt := ""
 	switch class := b.errors.class(general); {
-	case translated, env.labMeaning != meansOK, m == meansMissing, class == transient:
+	case translated, env.labMeaning != meansOK, m == meansMissing:
+	case class == transient && !(env.conditional && conflictPattern.MatchString(general)):
 	case class == surelyMissing && (env.showsAbsence || env.do == "write" && m == meansUnknown && !stated):
 		m = meansMissing
 	case env.conditional && (!stated || m == meansFailed): // "fail" leaves open whether the condition was the reason

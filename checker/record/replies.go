@@ -34,7 +34,7 @@ func (b *requestBuilder) conclude(op *sim.Op, env *envelope, version *value,
 	out := done
 	switch {
 	case op.Outcome != sim.OK:
-	case env.meaning == meansOK && (env.failure == nil || !returnsValue(in.Do) || !env.content.empty()):
+	case env.meaning == meansOK:
 		out, err = success()
 	case !returnsValue(in.Do):
 		out = b.refusal(in, env)

@@ -58,6 +58,9 @@ type requestBuilder struct {
 }
 
 func newRequestBuilder(b *builder, m model.Model) *requestBuilder {
+	if isRegisterModel(m.Name) {
+		m.Operations = append(slices.Clip(m.Operations), create)
+	}
 	b.h.Details.Counted = b.mapping.meaning(inputVersion, "", "kind") == "lab"
 	return &requestBuilder{builder: b, model: m, versioned: b.mapping.hasVersions(),
 		reads: make(map[string]*model.Request), writtenMaps: make(map[string]bool), opened: make(map[string]int),
@@ -139,7 +142,7 @@ func (b *requestBuilder) name(v *value) string {
 
 // checkOperation returns an error unless the model has the operation with a name as the file has it.
 func (b *requestBuilder) checkOperation(do string, line int) error {
-	if b.model.Name == "" || slices.Contains(b.model.Operations, operationOf(do)) {
+	if b.model.Name == "" || slices.Contains(b.model.Operations, model.Operation(do)) {
 		return nil
 	}
 	return askMeaning(line, "op", do, "the model %s has no operation %s; want %s", b.model.Name, quote(do),
@@ -200,7 +203,10 @@ func (b *requestBuilder) request(do string, key, v *value) (*model.Request, erro
 	default:
 		in.Value = b.name(v)
 	}
-	b.setIfMissing(in, do == create)
+	if do == create {
+		b.habits.of(create)
+		b.setIfMissing(in)
+	}
 	b.habits.writesZero = b.habits.writesZero || in.Value == "0"
 	return in, err
 }
@@ -220,7 +226,7 @@ func (b *requestBuilder) transaction(v *value) ([]model.Access, error) {
 		if all[i].Key, err = b.keys.key(&a.items[1]); err != nil {
 			return nil, err
 		}
-		switch do := operationOf(a.items[0].word()); {
+		switch do := model.Operation(a.items[0].word()); {
 		case do == "write" && len(a.items) == 3:
 			all[i].Write = true
 			all[i].Value = b.name(&a.items[2])

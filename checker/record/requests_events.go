@@ -10,7 +10,7 @@ import (
 
 // event adds one of Jepsen's events.
 func (b *requestBuilder) event(e *event) error {
-	if e.mayBeFault() && b.isFault(e, isOperation(e.do) || e.isTransaction) {
+	if e.mayBeFault() && b.isFault(e, isOperation(operationOf(e.do)) || e.isTransaction) {
 		b.fault(e)
 		return nil
 	}

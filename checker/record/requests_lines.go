@@ -42,6 +42,7 @@ func (b *requestBuilder) operation(e *entry) error {
 	}
 
 	b.observeOutput(e, in, output, env)
+	b.doubtZeroAnswer(e, output, env)
 	env.content = b.contentOf(e, env)
 	return b.conclude(op, env, b.versionOf(e, in), func() (*model.Reply, error) { return b.success(op, env) })
 }
@@ -140,7 +141,8 @@ func (b *requestBuilder) argument(e *entry, do string, v, from *value) (*value, 
 		if v.isPair() {
 			return v, nil
 		}
-		return nil, b.askField(e, "old=NAME,new=NAME", "the old and the new value of cas")
+		return nil, b.askField(e, "old=NAME,new=NAME",
+			"the old and the new value of cas (if it compares a version, use op.cas=write)")
 	case do == "transfer" && !v.is(kindMap):
 		return from, nil
 	case do == "write" || do == "append" || do == "enqueue" || do != "read" && b.is("set"):
@@ -183,7 +185,11 @@ func (b *requestBuilder) textInput(e *entry) (*model.Request, error) {
 	if err != nil {
 		return nil, wrong(e.input.line, "%v", err)
 	}
-	b.setIfMissing(&in, isCreate)
+	if isCreate {
+		b.report(b.checkOperation(create, e.line))
+		b.habits.of(create)
+		b.setIfMissing(&in)
+	}
 	if key := e.key.String(); key != "" {
 		in.Key = cmp.Or(in.Key, key)
 		if in.Key != key {

@@ -262,7 +262,7 @@ func (b *transactionBuilder) accesses(v *value, read bool) ([]txn.Op, error) {
 		if op.Key, err = b.keys.key(&a.items[1]); err != nil {
 			return nil, err
 		}
-		do := operationOf(a.items[0].word())
+		do := model.Operation(a.items[0].word())
 		switch {
 		case len(a.items) == 3 && do == b.write():
 			op.Write = true

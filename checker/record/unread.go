@@ -19,8 +19,8 @@ type unreadPart struct {
 	do   string
 	// path is the path of the field. If it is "", reply is the value in the reply.
 	path, reply string
-	// role is the field of a mapping that its name suggests, or "". It is eitherVersion in a flat line, which has both
-	// the call and the reply. mayBeVersion is set if the model could take the field for a version.
+	// role is the field of a mapping that its name suggests, or "". It is anyField if the name leaves that open,
+	// as that of a version does in a flat line. mayBeVersion is set if the model could take the field for a version.
 	role         string
 	mayBeVersion bool
 	// isBeside is set if the field only shares a flat line with the arguments, and its name suggests no version.
@@ -29,8 +29,8 @@ type unreadPart struct {
 	keep string
 }
 
-// eitherVersion stands in an item for a field that only the user knows.
-const eitherVersion = "FIELD"
+// anyField stands in an item for a field that only the user knows.
+const anyField = "FIELD"
 
 // String returns the problems and their remedy in one line, or "" if there are none.
 func (all Unread) String() string {
@@ -51,8 +51,9 @@ func (all Unread) question() *question {
 			problem = fmt.Sprintf("the value %s in the reply to this %s was not checked (if it is the key's old or "+
 				"new value, use reply.%[2]s=old or reply.%[2]s=new)", quote(u.reply), u.do)
 			item = replyField + "." + u.do + "=" + ignore
-		case u.role == eitherVersion:
-			problem += " (FIELD is version if the key must have it, output-version if the reply has it, or else ignore)"
+		case u.role == anyField:
+			problem += " (FIELD is version if it is a condition on the key, if-missing if it is set where the key " +
+				"must not exist, output-version if the reply has it, or else ignore)"
 			item = itemFor(u.role, u.path)
 		case u.role != "":
 			problem += fmt.Sprintf(" (if it is not the key's version, use %s)", item)
@@ -86,9 +87,11 @@ func (b *builder) observeUnread(e *entry, do string, writes bool, fields []unkno
 		part := unreadPart{line: e.line, do: do, path: f.path}
 		if isVersion && slices.Contains(repliedWrites, do) {
 			part.role = inputVersion
+		} else if traits&likeGuard != 0 && slices.Contains(repliedWrites, do) {
+			part.role = anyField
 		}
 		switch {
-		case f.value.isZero() && !isVersion: // but the version 0 is the condition that the key is new
+		case f.value.isZero() && !isVersion && part.role == "": // but the version 0 is the condition that the key is new
 		case f.inner:
 			if writes && b.isInInput(e, f.path) {
 				b.addUnread(part)
@@ -99,7 +102,7 @@ func (b *builder) observeUnread(e *entry, do string, writes bool, fields []unkno
 		case flagKinds[b.fields.plain(f.path)] == noFlag:
 			part.isBeside = !isVersion
 			if part.role != "" && !e.isEvent() {
-				part.role = eitherVersion
+				part.role = anyField
 			}
 			b.addUnread(part)
 		}

@@ -88,11 +88,9 @@ func isLab(input, output *column) bool {
 		counts(output.field("version")) && output.field("err").some(isLabError)
 }
 
-// setIfMissing records that the write in needs a missing key, if it does.
-func (b *requestBuilder) setIfMissing(in *model.Request, needs bool) {
-	if needs {
-		b.detail(in, func(d *model.Detail) { d.IfMissing = true })
-	}
+// setIfMissing records that the write in needs a missing key.
+func (b *requestBuilder) setIfMissing(in *model.Request) {
+	b.detail(in, func(d *model.Detail) { d.IfMissing = true })
 }
 
 // setCondition records the condition that the fields of a line give the write in.
@@ -100,8 +98,8 @@ func (b *requestBuilder) setCondition(in *model.Request, fields versions, line i
 	if !b.versioned || returnsValue(in.Do) {
 		return
 	}
-	if flag := fields.ifMissing; !flag.isZero() && flag.word() != "false" {
-		b.setIfMissing(in, true)
+	if flag := fields.ifMissing; isError(flag) && flag.word() != "no" { // neither empty, 0 nor false
+		b.setIfMissing(in)
 		b.ifMissingText = cmp.Or(b.ifMissingText, flag.String())
 		if flag.String() != b.ifMissingText { // such as true and false in the language of a spreadsheet
 			b.report(wrong(line, "the field of if-missing is %s here and %s earlier; want one value for a write that "+
@@ -118,7 +116,7 @@ func (b *requestBuilder) setCondition(in *model.Request, fields versions, line i
 	}
 	switch b.versionMeaning(v.String(), line) {
 	case "missing":
-		b.setIfMissing(in, true)
+		b.setIfMissing(in)
 	case "exists":
 		b.detail(in, func(d *model.Detail) { d.IfExists = true })
 	case "token":
