@@ -53,13 +53,10 @@ type builder struct {
 type span struct{ call, ret moment }
 
 func newBuilder(mapping Fields, s *survey) *builder {
-	b := &builder{h: &History{}, open: make(map[string]openCall), current: make(map[string]int),
-		overlapping: make(map[string]bool), mapping: mapping, fields: newFieldCheck(), survey: s}
-	b.errors.index = make(map[[2]string]int)
-	b.errors.classes = make(map[string]errorClass)
-	b.inputPrefix = cmp.Or(mapping.path("input"), "input") + "."
-	b.outputPrefix = cmp.Or(mapping.path("output"), "output") + "."
-	return b
+	return &builder{h: &History{}, open: make(map[string]openCall), current: make(map[string]int),
+		overlapping: make(map[string]bool), mapping: mapping, fields: newFieldCheck(), survey: s,
+		inputPrefix:  cmp.Or(mapping.path("input"), "input") + ".",
+		outputPrefix: cmp.Or(mapping.path("output"), "output") + "."}
 }
 
 // maxClients is the number of clients that can have different numbers. Names have no bound.

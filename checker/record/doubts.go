@@ -76,10 +76,12 @@ func (b *builder) doubt(e *entry, do string, f replyFlag, kind doubtKind) {
 	b.h.doubts[i].lines = append(b.h.doubts[i].lines, e.line)
 }
 
-// doubtStrayErrors records a doubt for each unknown field of the successful operation e whose text reads like an error.
+// suspectFailure looks for a failure in the unknown fields of e, an operation that counts as a success. It asks about a
+// hidden outcome, and records a doubt for each field whose text reads like an error.
 // Such words also occur in harmless fields, as in "role": "leader". So a field is cleared if it has a text in any line
 // with a result, and the user is asked only if a violation depends on it.
-func (b *builder) doubtStrayErrors(e *entry, env *envelope, fields []unknownField) {
+func (b *builder) suspectFailure(e *entry, env *envelope, fields []unknownField) {
+	b.report(b.fields.hiddenOutcome(e.line, fields))
 	hasResult := returnsValue(env.do) && !env.content.empty() || env.do == "txn" && isTransaction(e.output)
 	for _, f := range fields {
 		p := pairing{"error", f.path}

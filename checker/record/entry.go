@@ -17,7 +17,8 @@ type entry struct {
 	client, clientID, call, ret, seconds, input, op, output, reply, outcome, status, failure *value
 	// index is the number of one of Jepsen's events.
 	index *value
-	versions
+	// These fields are set by a mapping only.
+	version, ifMissing, outputVersion *value
 	// note is the text of a note.
 	note *value
 	// others lists the fields that the formats do not have.
@@ -126,10 +127,9 @@ func (e *entry) clone() *entry {
 	c := *e
 	for _, field := range []**value{&c.all, &c.process, &c.kind, &c.do, &c.key, &c.value, &c.time, &c.client,
 		&c.clientID, &c.call, &c.ret, &c.seconds, &c.input, &c.op, &c.output, &c.reply, &c.outcome, &c.status,
-		&c.failure, &c.note, &c.index} {
+		&c.failure, &c.note, &c.index, &c.version, &c.ifMissing, &c.outputVersion} {
 		*field = (*field).clone()
 	}
-	c.versions = e.versions.clone()
 	c.others = slices.Clone(e.others)
 	for i := range c.others {
 		c.others[i].value = c.others[i].value.clone()

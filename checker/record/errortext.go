@@ -38,7 +38,7 @@ const (
 	surelyMissing
 )
 
-// The patterns, apart from conflictPattern, apply to the words of a text, in lower case and with single spaces between them.
+// All patterns but conflictPattern apply to the words of a text, in lower case and with single spaces between them.
 var (
 	absencePattern = lazyregexp.New(`\b(not ?found|no ?such|no ?(key|node|value|entry|rows?|record|data|item)|` +
 		`(does ?not|doesn t|not|non) ?exist(s|ent)?|missing|absent|enoent|404|redis nil|empty|unknown key|not set)\b`)
@@ -107,36 +107,23 @@ func splitWords(text string) string {
 
 // errorTexts collects the errors of a file.
 type errorTexts struct {
-	list []ErrorText
-	// index maps a text and its meaning to its index in list, and classes caches the classes of texts.
-	index   map[[2]string]int
-	classes map[string]errorClass
+	list    []ErrorText
+	classes cache[string, errorClass]
 }
 
 // class returns the class of a text.
-func (t *errorTexts) class(text string) errorClass {
-	class, cached := t.classes[text]
-	if !cached {
-		class = classify(text)
-		if len(t.classes) < maxCachedNames {
-			t.classes[text] = class
-		}
-	}
-	return class
-}
+func (t *errorTexts) class(text string) errorClass { return t.classes.get(text, classify) }
 
 // add counts an error in a line.
 func (t *errorTexts) add(text string, m meaning, line int) {
-	key := [2]string{text, m.String()}
-	i, listed := t.index[key]
-	if !listed && len(t.list) >= maxErrorTexts {
-		key[0] = "…"
-		i, listed = t.index[key]
+	isListed := func(e ErrorText) bool { return e.Text == text && e.Meaning == meaningWords[m] }
+	if len(t.list) >= maxErrorTexts && !slices.ContainsFunc(t.list, isListed) {
+		text = "…"
 	}
-	if !listed {
+	i := slices.IndexFunc(t.list, isListed)
+	if i < 0 {
 		i = len(t.list)
-		t.index[key] = i
-		t.list = append(t.list, ErrorText{Text: key[0], Meaning: key[1], Line: line})
+		t.list = append(t.list, ErrorText{Text: text, Meaning: meaningWords[m], Line: line})
 	}
 	t.list[i].Count++
 }

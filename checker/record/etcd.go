@@ -45,9 +45,6 @@ func etcdOps(all []value) (ops []model.EtcdOp) {
 	for i := range all {
 		do := strings.TrimSuffix(text(&all[i], "type"), "-operation")
 		body := all[i].field(do)
-		if body == nil {
-			body = &value{}
-		}
 		op := etcdRange(body)
 		if do != "range" {
 			op = model.EtcdOp{Do: do, Key: text(body, "key"), Value: etcdValue(body), Lease: integer(body, "leaseid")}
@@ -101,9 +98,6 @@ func etcdKey(key string, v *value) model.EtcdKey {
 // etcdValue returns the value in v. Reports have only the hash of a long value.
 func etcdValue(v *value) string {
 	body := v.field("value")
-	if body == nil {
-		return ""
-	}
 	if hash := integer(body, "hash"); hash != 0 {
 		return "#" + strconv.FormatInt(hash, 10)
 	}

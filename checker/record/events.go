@@ -16,17 +16,10 @@ type event struct {
 	kind, do string
 	// key is nil if the history has no keys, or has them in the values.
 	key, value *value
-	// output is the field of JSON Lines with that name, or nil. Unlike value, it never repeats the argument.
-	output *value
-	// failure is the error, or nil, and versions are those of the entry.
-	failure *value
-	versions
-	// at is the time of the event. Its form is "" if it has none.
-	at   moment
-	form clock
-	line int
-	// legacy is entry.legacy. isEDN is set if the type is a keyword, and so the decision of a Jepsen test's author.
-	legacy, isEDN bool
+	at         stamp
+	line       int
+	// entry holds the other fields. Its output, unlike value, never repeats the argument.
+	entry *entry
 	// isTransaction is set if the value is a list of accesses, or the pair of a key and such a list.
 	isTransaction bool
 }
@@ -38,17 +31,13 @@ func (b *builder) eventOf(e *entry) (event, error) {
 		return event{}, b.askField(e, "client=NAME", "the process or client of the event")
 	}
 	ev := event{process: strings.TrimSpace(process.String()), kind: e.kind.word(), do: cmp.Or(e.do, e.op).word(),
-		value: cmp.Or(e.value, e.output), output: e.output, line: e.line, legacy: e.legacy,
-		isEDN: e.kind.is(kindKeyword), versions: e.versions.clone()}
+		value: cmp.Or(e.value, e.output), at: stampOf(e), line: e.line, entry: e}
 	hasResult := ev.kind != "invoke" && (returnsValue(operationOf(ev.do)) || isTransaction(e.output))
 	if !e.output.empty() && (e.value.empty() || hasResult) {
 		ev.value = e.output
 	}
 	if !e.key.empty() {
 		ev.key = e.key
-	}
-	if e.time != nil {
-		ev.at, ev.form = parseMoment(e.time.text)
 	}
 	if ev.value == nil {
 		ev.value = &value{line: e.line}
@@ -60,18 +49,7 @@ func (b *builder) eventOf(e *entry) (event, error) {
 				{path: "outcome", value: e.outcome}, {path: "status", value: e.status}})
 		}
 	}
-	if isError(e.failure) {
-		ev.failure = e.failure.clone()
-	}
 	return ev, b.clock.count(e)
-}
-
-// time returns the time of the event in nanoseconds, 0 if it has none.
-func (e *event) time() sim.Time {
-	if e.form == numbers {
-		return sim.Time(e.at.whole)
-	}
-	return e.at.time()
 }
 
 // isNemesis reports whether a process is Jepsen's nemesis.
@@ -112,10 +90,10 @@ func (b *builder) call(e *event, in any, noun string) error {
 			b.h.Lines[c.index])
 	}
 	b.seq++
-	b.open[e.process] = openCall{len(b.h.Ops), e.do, stampOf(e), b.clock.called}
+	b.open[e.process] = openCall{len(b.h.Ops), e.do, e.at, b.clock.called}
 	op := b.append(in, e.process, e.line)
 	op.CallSeq = b.seq
-	op.Call = e.time()
+	op.Call = e.at.ns
 	return nil
 }
 
@@ -133,8 +111,8 @@ func (b *builder) end(e *event, noun string, open func(*sim.Op) *envelope) (int,
 	op := &b.h.Ops[c.index]
 	env := open(op)
 	env.meaning, _ = meaningNamed(e.kind)
-	if e.failure != nil {
-		env.failure = e.failure
+	if isError(e.entry.failure) {
+		env.failure = e.entry.failure
 		env.meaning = b.errorMeaning(env, env.meaning, true)
 	}
 
@@ -146,8 +124,8 @@ func (b *builder) end(e *event, noun string, open func(*sim.Op) *envelope) (int,
 		return c.index, nil
 	}
 	op.ReturnSeq = b.seq
-	op.Return = e.time()
-	return c.index, b.clock.finish(e, c)
+	op.Return = e.at.ns
+	return c.index, b.clock.finish(e.at, c)
 }
 
 // stamp is the time of an event with its line, which is 0 if the event has no time.
@@ -157,11 +135,15 @@ type stamp struct {
 	line int
 }
 
-func stampOf(e *event) stamp {
-	if e.form == "" {
+func stampOf(e *entry) stamp {
+	switch at, form := parseMoment(cmp.Or(e.time, &value{}).text); form {
+	case "":
 		return stamp{}
+	case numbers:
+		return stamp{at, sim.Time(at.whole), e.line}
+	default:
+		return stamp{at, at.time(), e.line}
 	}
-	return stamp{e.at, e.time(), e.line}
 }
 
 // raise sets s to the later of s and t.
@@ -204,8 +186,7 @@ func (c *eventClock) count(e *entry) error {
 
 // finish checks the time of a return. Whatever the unit, an operation that follows another one in the file must not
 // have ended before that one began. A return that repeats the time of its call shows nothing.
-func (c *eventClock) finish(e *event, call openCall) error {
-	now := stampOf(e)
+func (c *eventClock) finish(now stamp, call openCall) error {
 	c.called.raise(call.at)
 	c.returned.raise(now)
 	switch {

@@ -144,7 +144,8 @@ func (r *rule) setWord(word string) {
 	if word != create+".output" {
 		op = operationOf(op)
 	}
-	if isOperation(operationOf(op)) && (r.field == omitted || r.field == "outcome" && (rest == "true" || rest == "false")) {
+	isFlag := r.field == "outcome" && (rest == "true" || rest == "false")
+	if isOperation(operationOf(op)) && (r.field == omitted || isFlag) {
 		r.op = op
 		r.word = rest
 	}
@@ -166,7 +167,6 @@ func (r rule) checkMeaning() error {
 	case replyField:
 		return r.checkAmong(repliedWrites, []string{"old", "new", ignore})
 	}
-	_, isOutcome := outcomes[r.meaning]
 	_, isMeaning := meaningNamed(r.meaning)
 	want := ""
 	switch {
@@ -179,7 +179,8 @@ func (r rule) checkMeaning() error {
 		want = outcomeMeanings
 	case r.field == "output" && !slices.Contains([]string{"missing", "failed", "ok"}, r.meaning):
 		want = outputMeanings
-	case r.field == "type" && !isOutcome && !slices.Contains([]string{"invoke", "call", "return", noteWord}, r.meaning):
+	case r.field == "type" && !isOutcomeWord(r.meaning) &&
+		!slices.Contains([]string{"invoke", "call", "return", noteWord}, r.meaning):
 		want = typeMeanings
 	default:
 		return nil

@@ -18,12 +18,10 @@ type mapper struct {
 	// reached lists the structs, in lower case, that some rule reaches into and that the formats do not have.
 	reached []string
 	// names caches the properties of the names of fields.
-	names map[string]fieldName
+	names cache[string, fieldName]
 
-	// moved holds the value of each field in mappable for the current entry. Its line is 0 if the entry has none.
+	// moved holds the value of each of the targets for the current entry. Its line is 0 if the entry has none.
 	moved []value
-	// versions holds the names and values of its versions in turn.
-	versions []value
 	// places lists the places from which values were moved, and arena holds the items of the mapped entry.
 	places []place
 	arena  []value
@@ -32,7 +30,7 @@ type mapper struct {
 // move is a rule with paths.
 type move struct {
 	rule
-	// target is the index of the rule's field in mappable, or -1 if the rule drops its path.
+	// target is the index of the rule's field in targets, or -1 if the rule drops its path.
 	target int
 	// found is set once some entry had the paths.
 	found bool
@@ -46,7 +44,11 @@ type fieldName struct {
 	reached bool
 }
 
-// The indexes of some fields in mappable.
+// targets lists the fields to which a rule moves a value. Only the first ones, mappable, can be in a file.
+var targets = append(slices.Clip(mappable), mappedPrefix+inputVersion, mappedPrefix+ifMissing,
+	mappedPrefix+outputVersion)
+
+// The indexes of some fields in targets.
 var (
 	callTarget   = slices.Index(mappable, "call")
 	inputTarget  = slices.Index(mappable, "input")
@@ -55,10 +57,11 @@ var (
 )
 
 func newMapper(f Fields) *mapper {
-	m := &mapper{Fields: f, names: make(map[string]fieldName), moved: make([]value, len(mappable))}
+	m := &mapper{Fields: f, moved: make([]value, len(targets))}
 	for _, r := range f.rules {
 		if r.paths != nil {
-			m.moves = append(m.moves, move{rule: r, target: slices.Index(mappable, r.field)})
+			target := max(slices.Index(targets, r.field), slices.Index(targets, mappedPrefix+r.field))
+			m.moves = append(m.moves, move{rule: r, target: target})
 		}
 		for _, path := range r.paths {
 			parent, _, nested := strings.Cut(strings.ToLower(path), ".")
@@ -101,10 +104,6 @@ func (m *mapper) apply(v *value) {
 		m.moved[outputTarget] = envelope
 	}
 	m.insert(v)
-	if len(m.versions) > 0 {
-		m.extend(v, len(m.versions)/2)
-		v.items = append(v.items, m.versions...)
-	}
 	m.hoist(v)
 	m.compact(v)
 }
@@ -113,14 +112,10 @@ func (m *mapper) apply(v *value) {
 func (m *mapper) collect(v *value) (reply *value) {
 	clear(m.moved)
 	m.places = m.places[:0]
-	m.versions = m.versions[:0]
 	for i := range m.moves {
 		mv := &m.moves[i]
 		got, ok := m.lookUp(v, mv.paths)
 		mv.found = mv.found || ok
-		if ok && isVersionField(mv.field) {
-			m.addVersion(mappedPrefix+mv.field, got, v.line)
-		}
 		if !ok || mv.target < 0 {
 			continue
 		}
@@ -128,7 +123,8 @@ func (m *mapper) collect(v *value) (reply *value) {
 		if mv.target == outputTarget && (before.line == 0 || before.empty() && !got.empty()) {
 			reply = m.places[len(m.places)-1].parent
 		}
-		if before.empty() {
+		// Of several versions, the first that is not zero applies.
+		if before.empty() || isVersionField(mv.field) && before.isZero() && !got.empty() {
 			*before = got
 			before.line = max(got.line, 1)
 		}
@@ -140,20 +136,6 @@ func (m *mapper) collect(v *value) (reply *value) {
 		return nil
 	}
 	return reply
-}
-
-// addVersion adds the version v under a name. Of several versions with one name, the first that is not zero applies.
-func (m *mapper) addVersion(name string, v value, line int) {
-	for i := 0; i < len(m.versions); i += 2 {
-		if m.versions[i].text != name {
-			continue
-		}
-		if before := &m.versions[i+1]; before.isZero() && !v.empty() {
-			*before = v
-		}
-		return
-	}
-	m.versions = append(m.versions, value{kind: kindText, text: name, line: line}, v)
 }
 
 // replyWithoutValue returns the struct in which a rule has looked for the output of the entry v in vain, or nil. Go
@@ -235,24 +217,13 @@ func (v *value) find(path string) (place, bool) {
 var rivals = map[string][]string{"client": {"clientid", "client_id", "process"}, "op": {"f", "do"},
 	"value": {"values"}, "output": {"reply"}, "outcome": {"status"}, "error": {"err"}}
 
-// maxCachedNames bounds the caches of names, for files whose maps have data as keys.
-const maxCachedNames = 1000
-
 // name returns the properties of the name of a field.
 func (m *mapper) name(text string) fieldName {
-	name, cached := m.names[text]
-	if cached {
-		return name
-	}
-	word := wordOf(text)
-	name.reached = slices.Contains(m.reached, strings.ToLower(text))
-	name.target = slices.IndexFunc(mappable, func(field string) bool {
-		return word == field || slices.Contains(rivals[field], word)
+	return m.names.get(text, func(text string) fieldName {
+		word := wordOf(text)
+		isTarget := func(field string) bool { return word == field || slices.Contains(rivals[field], word) }
+		return fieldName{slices.IndexFunc(mappable, isTarget), slices.Contains(m.reached, strings.ToLower(text))}
 	})
-	if len(m.names) < maxCachedNames {
-		m.names[text] = name
-	}
-	return name
 }
 
 // insert adds the moved values to the entry v or to its input, in place of any fields with their names.
@@ -267,7 +238,7 @@ func (m *mapper) insert(v *value) {
 	for target := range m.moved {
 		switch {
 		case m.moved[target].line == 0:
-		case nested && slices.Contains(arguments, mappable[target]):
+		case nested && slices.Contains(arguments, targets[target]):
 			inner |= 1 << target
 		default:
 			outer |= 1 << target
@@ -277,27 +248,27 @@ func (m *mapper) insert(v *value) {
 	m.set(v, outer)
 }
 
-// set gives the map v the moved values of some fields. Bit i of targets stands for mappable[i].
-func (m *mapper) set(v *value, targets uint) {
-	if targets == 0 {
+// set gives the map v the moved values of some fields. Bit i of fields stands for targets[i].
+func (m *mapper) set(v *value, fields uint) {
+	if fields == 0 {
 		return
 	}
-	m.extend(v, bits.OnesCount(targets))
-	m.drop(v, targets)
-	for target, field := range mappable {
-		if targets&(1<<target) != 0 {
+	m.extend(v, bits.OnesCount(fields))
+	m.drop(v, fields)
+	for target, field := range targets {
+		if fields&(1<<target) != 0 {
 			v.add(field, m.moved[target])
 		}
 	}
 }
 
-// drop marks the fields of the map v that the readers would take for one of the targets.
-func (m *mapper) drop(v *value, targets uint) {
+// drop marks the fields of the map v that the readers would take for one of the given ones.
+func (m *mapper) drop(v *value, fields uint) {
 	for i := 0; i < len(v.items); i += 2 {
 		if v.items[i].line == taken.line {
 			continue
 		}
-		if target := m.name(v.items[i].text).target; target >= 0 && targets&(1<<target) != 0 {
+		if target := m.name(v.items[i].text).target; target >= 0 && fields&(1<<target) != 0 {
 			v.items[i] = taken
 		}
 	}

@@ -111,7 +111,7 @@ func (j *joiner) join(call half, ret *entry) error {
 	e := &j.whole
 	*e = entry{all: &j.merged, line: c.line, client: c.clientName(), op: c.op, do: c.do, key: c.key, value: c.value,
 		input: c.input, call: cmp.Or(c.time, numberValue(call.seq, c.line)), others: e.others[:0], untyped: c.untyped,
-		versions: c.versions}
+		version: c.version, ifMissing: c.ifMissing}
 	j.merged.items = append(j.merged.items, c.all.items...)
 	for _, f := range c.others {
 		// A struct that both halves share has its flags in the call, too, where they mean nothing.
@@ -132,10 +132,7 @@ func (j *joiner) join(call half, ret *entry) error {
 		e.outcome = ret.kind
 	}
 	e.output = j.outputOf(c, ret)
-	e.outputVersion = ret.outputVersion
-	if e.outputVersion == nil && ret.version.String() != c.version.String() {
-		e.outputVersion = ret.version
-	}
+	e.outputVersion = ret.returnedVersion(c.version.String())
 	for _, f := range ret.others {
 		f.inReturn = c.all.field(f.path) == nil || f.value.is(kindBool) || !f.value.isZero()
 		if !slices.ContainsFunc(e.others, func(other unknownField) bool { return other.path == f.path }) {

@@ -1,8 +1,6 @@
 package record
 
-import (
-	"cmp"
-)
+import "cmp"
 
 // shape is the form of the values in the events of a file.
 type shape uint8
@@ -44,7 +42,7 @@ func (b *requestBuilder) shapeEvent(e *event) error {
 	case b.shape == undecided && (len(b.pending) > 0 || e.key == nil && !e.isTransaction && e.value.isPair()):
 		e.key = e.key.clone()
 		e.value = e.value.clone()
-		e.output = e.output.clone()
+		e.entry = e.entry.clone()
 		b.pending = append(b.pending, *e)
 		return nil
 	}

@@ -28,7 +28,7 @@ func (b *builder) appendTimed(e *entry, in any, env *envelope) (*sim.Op, error) 
 	b.settle(e, env, returned)
 	// Some programs log no return after any error, even one that answers the operation.
 	if !returned && env.meaning != meansUnknown && (env.meaning == meansOK || env.failure == nil) {
-		return nil, b.askField(e, "return=NAME", "a time as return for the outcome "+env.meaning.String())
+		return nil, b.askField(e, "return=NAME", "a time as return for the outcome "+meaningWords[env.meaning])
 	}
 	outcome := env.outcome()
 	if outcome != sim.Unknown && returned {

@@ -5,7 +5,6 @@ import (
 	"strconv"
 	"strings"
 
-	"schism/sim"
 	"schism/sim/lazyregexp"
 )
 
@@ -126,10 +125,10 @@ type fieldCheck struct {
 	// inReads holds the paths that some read has with a value.
 	inReads map[string]bool
 	// traits caches the traits of paths.
-	traits map[string]trait
+	traits cache[string, trait]
 	// plains caches the plain names of paths, and paths the results of join.
-	plains map[string]string
-	paths  map[[2]string]string
+	plains cache[string, string]
+	paths  cache[[2]string, string]
 }
 
 // pairing is an expected field, and the path of an unknown one that may stand for it.
@@ -159,32 +158,17 @@ type suspect struct {
 func newFieldCheck() fieldCheck {
 	return fieldCheck{innocent: make(map[pairing]bool), first: make(map[pairing]string),
 		filled: make(map[string]bool), varying: make(map[string]bool), carriers: make(map[carrier]bool),
-		inReads: make(map[string]bool),
-		traits:  make(map[string]trait), plains: make(map[string]string), paths: make(map[[2]string]string)}
+		inReads: make(map[string]bool)}
 }
 
 // plain returns the plain name of a path.
 func (c *fieldCheck) plain(path string) string {
-	name, cached := c.plains[path]
-	if !cached {
-		name = plainName(wordOf(path))
-		if len(c.plains) < maxCachedNames {
-			c.plains[path] = name
-		}
-	}
-	return name
+	return c.plains.get(path, func(path string) string { return plainName(wordOf(path)) })
 }
 
 // join returns the path of a field in the struct whose path and dot are prefix.
 func (c *fieldCheck) join(prefix, name string) string {
-	path, cached := c.paths[[2]string{prefix, name}]
-	if !cached {
-		path = prefix + name
-		if len(c.paths) < maxCachedNames {
-			c.paths[[2]string{prefix, name}] = path
-		}
-	}
-	return path
+	return c.paths.get([2]string{prefix, name}, func(parts [2]string) string { return parts[0] + parts[1] })
 }
 
 // is reports whether the name of f has one of the traits.
@@ -192,16 +176,14 @@ func (c *fieldCheck) is(f unknownField, traits trait) bool { return c.traitsOf(f
 
 // traitsOf returns the traits of the name of the field with a path.
 func (c *fieldCheck) traitsOf(path string) trait {
-	all, known := c.traits[path]
-	if !known {
+	return c.traits.get(path, func(path string) (all trait) {
 		for i, pattern := range traitPatterns {
 			if pattern.MatchString(plainName(path)) {
 				all |= 1 << i
 			}
 		}
-		c.traits[path] = all
-	}
-	return all
+		return all
+	})
 }
 
 // observe records unknown fields of a line, which has the expected field if present is set. fits reports whether a
@@ -326,13 +308,12 @@ func (c *fieldCheck) hiddenOutcome(line int, fields []unknownField) error {
 		name := c.plain(f.path)
 		word := f.value.word()
 		byName, isFlag := outcomes[name]
-		byValue, isWord := outcomes[word]
 		field := "outcome"
 		switch {
 		case slices.Contains(arguments, name):
 			continue
-		case isWord && byValue != sim.OK && word != "info": // "info" is a logger's level
-		case isFlag && word == strconv.FormatBool(byName != sim.OK):
+		case outcomes[word] != meansOK && word != "info": // "info" is a logger's level
+		case isFlag && word == strconv.FormatBool(byName != meansOK):
 		case c.is(f, likeCode) && isError(f.value) && !isHTTPSuccess(word) && word != "404":
 		case (c.is(f, likeError) || slices.Contains(errorFields, name)) && isError(f.value):
 			field = "error"

@@ -87,44 +87,38 @@ func (n *names) key(v *value) (string, error) {
 	return name, nil
 }
 
-// spellings matches the numbers in outputs with the words of inputs, which have no type. The output 41.0 is the word
-// "41.0" if that was written, and otherwise the written word that is the same number. The words "1.1" and "1.10" stay
-// different values.
-type spellings struct {
-	// unusual maps the canonical form of a number to another spelling in an input, or to "" if there are several.
-	unusual map[string]string
-	outputs []spelledOutput
-}
-
 // spelledOutput is a number in an output.
 type spelledOutput struct {
 	text *string
 	line int
 }
 
-// input records a word of an input.
-func (s *spellings) input(word string) {
-	if number, ok := literal.Number(word); ok && number != word {
-		if other, seen := s.unusual[number]; seen && other != word {
-			word = ""
-		}
-		s.unusual[number] = word
-	}
-}
-
-// resolve rewrites the outputs. eachInput calls its argument for all words of the inputs.
-func (s *spellings) resolve(eachInput func(func(word string))) error {
-	if len(s.outputs) == 0 {
+// resolveSpellings matches the numbers in outputs with the words of inputs, which have no type. The output 41.0 is the
+// word "41.0" if that was written, and otherwise the written word that is the same number. The words "1.1" and "1.10"
+// stay different values.
+func (b *requestBuilder) resolveSpellings() error {
+	if len(b.spelledOutputs) == 0 {
 		return nil
 	}
-	s.unusual = make(map[string]string)
-	written := make(map[string]bool)
-	if eachInput(s.input); len(s.unusual) > 0 {
-		eachInput(func(word string) { written[word] = true })
+
+	// unusual maps the canonical form of a number to another spelling in an input, or to "" if there are several.
+	unusual := make(map[string]string)
+	for word := range b.written {
+		if number, ok := literal.Number(word); ok && number != word {
+			if other, seen := unusual[number]; seen && other != word {
+				word = ""
+			}
+			unusual[number] = word
+		}
 	}
-	for _, o := range s.outputs {
+
+	var written map[string]bool
+	if len(unusual) > 0 { // most files need no such set
+		written = b.writtenValues()
+	}
+	for _, o := range b.spelledOutputs {
 		number, _ := literal.Number(*o.text)
-		switch other, found := s.unusual[number]; {
+		switch other, found := unusual[number]; {
 		case written[*o.text]:
 		case written[number] || !found:
 			*o.text = number

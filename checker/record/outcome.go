@@ -18,10 +18,8 @@ const (
 	meansUnknown
 )
 
-// String returns the word for m in a mapping.
-func (m meaning) String() string {
-	return [...]string{"ok", "missing", "refused", "failed", "unknown"}[m]
-}
+// meaningWords has the word for each meaning in a mapping.
+var meaningWords = []string{"ok", "missing", "refused", "failed", "unknown"}
 
 // outcome returns the outcome of the operation with the reply env. A refusal is an answer if it reveals the state, as
 // that of a compare-and-set does. A plain write or a read that is refused has simply failed.
@@ -38,29 +36,22 @@ func (env *envelope) outcome() sim.Outcome {
 }
 
 // outcomes maps the names of outcomes, here and in other tools. An error does not prove that nothing happened.
-var outcomes = map[string]sim.Outcome{
-	"ok": sim.OK, "success": sim.OK, "succeeded": sim.OK, "committed": sim.OK, "completed": sim.OK, "done": sim.OK,
-	"failed": sim.Failed, "fail": sim.Failed, "failure": sim.Failed, "aborted": sim.Failed,
-	"unknown": sim.Unknown, "info": sim.Unknown, "indeterminate": sim.Unknown, "error": sim.Unknown,
-	"pending": sim.Unknown,
-	"timeout": sim.Unknown, "timed-out": sim.Unknown, "timed out": sim.Unknown, "timed_out": sim.Unknown,
-	"timedout": sim.Unknown,
+var outcomes = map[string]meaning{
+	"ok": meansOK, "success": meansOK, "succeeded": meansOK, "committed": meansOK, "completed": meansOK,
+	"done":   meansOK,
+	"failed": meansFailed, "fail": meansFailed, "failure": meansFailed, "aborted": meansFailed,
+	"unknown": meansUnknown, "info": meansUnknown, "indeterminate": meansUnknown, "error": meansUnknown,
+	"pending": meansUnknown, "timeout": meansUnknown, "timed-out": meansUnknown, "timed out": meansUnknown,
+	"timed_out": meansUnknown, "timedout": meansUnknown,
 }
 
 // meaningNamed returns the meaning that a word on the right side of an item names.
 func meaningNamed(word string) (meaning, bool) {
-	switch outcome, ok := outcomes[word]; {
-	case word == "missing":
-		return meansMissing, true
-	case word == "refused":
-		return meansRefused, true
-	case ok && outcome == sim.Failed:
-		return meansFailed, true
-	case ok && outcome == sim.Unknown:
-		return meansUnknown, true
-	default:
-		return meansOK, ok
+	if i := slices.Index(meaningWords, word); i >= 0 {
+		return meaning(i), true
 	}
+	m, ok := outcomes[word]
+	return m, ok
 }
 
 // Further words of a status: for a success, and for a success that found no value.
@@ -137,18 +128,15 @@ func (b *builder) settle(e *entry, env *envelope, returned bool) {
 			b.habits.of(env.do).refusedByStatus = true
 		} else if slices.ContainsFunc(env.flags, func(f replyFlag) bool { return f.implied }) {
 			// The line may lack its flag because it got no reply, and not because the flag is false.
-			b.report(b.fields.hiddenOutcome(e.line, e.others))
-			b.doubtStrayErrors(e, env, e.others)
+			b.suspectFailure(e, env, e.others)
 		}
 		return
 	}
 	if !stated {
-		b.report(b.fields.hiddenOutcome(e.line, e.others))
-		b.doubtStrayErrors(e, env, e.others)
+		b.suspectFailure(e, env, e.others)
 	}
 	if e.outcome.empty() {
-		b.report(b.fields.hiddenOutcome(e.line, env.others))
-		b.doubtStrayErrors(e, env, env.others)
+		b.suspectFailure(e, env, env.others)
 	}
 }
 

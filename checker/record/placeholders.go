@@ -12,10 +12,8 @@ var nullWords = []string{"nil", "<nil>", "(nil)", "null", "none"}
 
 // mayBePlaceholder reports whether a word, as the result of a read, may stand for no value or for no answer.
 func mayBePlaceholder(word string) bool {
-	if outcome, ok := outcomes[word]; ok {
-		return outcome != sim.OK
-	}
-	return slices.Contains(nullWords, word) || word != "404" && slices.Contains(missingWords, plainName(word))
+	return outcomes[word] != meansOK || slices.Contains(nullWords, word) ||
+		word != "404" && slices.Contains(missingWords, plainName(word))
 }
 
 // resolvePlaceholders handles the reads that have a word such as "NotFound" or "timeout" in place of a value. The
@@ -25,7 +23,8 @@ func (b *requestBuilder) resolvePlaceholders() {
 	if !b.is("register", "cas-register", "kv", "queue") {
 		return
 	}
-	written := make(map[string]bool)
+	var written cache[string, bool]
+	isWritten := func(text string) bool { return slices.Contains(slices.Collect(b.written), text) }
 	for i := range b.h.Ops {
 		op := &b.h.Ops[i]
 		do := requestOf(op).Do
@@ -41,16 +40,8 @@ func (b *requestBuilder) resolvePlaceholders() {
 		case m == meansFailed:
 			op.Outcome = sim.Failed
 			op.Output = nil
-		case !translated && mayBePlaceholder(word) && !b.isWritten(out.Value, written):
+		case !translated && mayBePlaceholder(word) && !written.get(out.Value, isWritten):
 			b.doubt(&entry{line: b.h.Lines[i]}, do, replyFlag{name: word, path: out.Value}, placeholder)
 		}
 	}
-}
-
-// isWritten reports whether some request has text as its value. cache holds the earlier results.
-func (b *requestBuilder) isWritten(text string, cache map[string]bool) bool {
-	if _, cached := cache[text]; !cached {
-		cache[text] = slices.ContainsFunc(b.h.Ops, func(op sim.Op) bool { return requestOf(&op).Value == text })
-	}
-	return cache[text]
 }

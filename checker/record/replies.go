@@ -77,11 +77,12 @@ func (b *requestBuilder) success(op *sim.Op, env *envelope) (*model.Reply, error
 		}
 	}
 
-	switch outcome, isOutcome := outcomes[v.word()]; {
+	switch m := outcomes[v.word()]; {
 	case returnsValue(in.Do):
 		return b.result(in, v)
-	case isOutcome && outcome != sim.OK && v.text != in.Value:
-		op.Outcome = outcome
+	case m != meansOK && v.text != in.Value:
+		env.meaning = m
+		op.Outcome = env.outcome()
 		return nil, nil
 	case in.Do == "cas" && env.decided && v.isZero(): // the struct shares its field value with reads
 		return done, nil
@@ -243,7 +244,7 @@ func numberOf(v *value) (string, error) {
 func (b *requestBuilder) assign(text *string, v *value) {
 	*text = b.name(v)
 	if b.untyped && v.is(kindNumber) {
-		b.spellings.outputs = append(b.spellings.outputs, spelledOutput{text, v.line})
+		b.spelledOutputs = append(b.spelledOutputs, spelledOutput{text, v.line})
 	}
 }
 

@@ -16,8 +16,8 @@ type requestBuilder struct {
 	model                model.Model
 	values, keys, groups names
 	// untyped is set if the values of the current operation have no types.
-	untyped   bool
-	spellings spellings
+	untyped        bool
+	spelledOutputs []spelledOutput
 	// shape is the shape of the values of events, which the line shapeLine showed. Until then, events wait in pending.
 	shape     shape
 	shapeLine int
@@ -95,15 +95,7 @@ func (b *requestBuilder) complete() error {
 	if err != nil {
 		return err
 	}
-	err = b.spellings.resolve(func(visit func(string)) {
-		for i := range b.h.Ops {
-			in := requestOf(&b.h.Ops[i])
-			visit(in.Value)
-			for _, a := range in.Txn {
-				visit(a.Value)
-			}
-		}
-	})
+	err = b.resolveSpellings()
 	b.resolvePlaceholders()
 	b.resolveWriteReplies()
 	b.resolveZeroVersions()
@@ -113,6 +105,25 @@ func (b *requestBuilder) complete() error {
 		}
 	}
 	return err
+}
+
+// written yields the values of all requests.
+func (b *requestBuilder) written(yield func(string) bool) {
+	for i := range b.h.Ops {
+		in := requestOf(&b.h.Ops[i])
+		if !yield(in.Value) || slices.ContainsFunc(in.Txn, func(a model.Access) bool { return !yield(a.Value) }) {
+			return
+		}
+	}
+}
+
+// writtenValues returns them as a set.
+func (b *requestBuilder) writtenValues() map[string]bool {
+	all := make(map[string]bool)
+	for value := range b.written {
+		all[value] = true
+	}
+	return all
 }
 
 // is reports whether the model has one of the names.

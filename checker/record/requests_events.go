@@ -29,24 +29,21 @@ func (b *requestBuilder) event(e *event) error {
 			b.h.Lines[at])
 	}
 
-	if e.outputVersion == nil && e.version != nil && e.version.String() != b.h.Details.Of[in].If {
-		e.outputVersion = e.version
-	}
-	return b.conclude(op, &b.env, e.outputVersion, func() (*model.Reply, error) {
+	return b.conclude(op, &b.env, e.entry.returnedVersion(b.h.Details.Of[in].If), func() (*model.Reply, error) {
 		return b.completion(in, e, b.h.Lines[at])
 	})
 }
 
 // openEvent returns the envelope for the event e, which ends the request in.
 func (b *requestBuilder) openEvent(in *model.Request, e *event) *envelope {
-	if e.legacy && e.kind == "fail" && in.Do == "cas" && e.value.is(kindList) {
-		e.kind = meansRefused.String()
+	if e.entry.legacy && e.kind == "fail" && in.Do == "cas" && e.value.is(kindList) {
+		e.kind = meaningWords[meansRefused]
 	}
 
 	// The author of a Jepsen test has seen the error when choosing the type, and Jepsen's checkers go by that type. So
 	// only the mapping changes it, unless the history has versions, which those checkers cannot judge.
 	env := b.newEnvelope(in)
-	env.showsAbsence = env.showsAbsence && (!e.isEDN || b.versioned)
+	env.showsAbsence = env.showsAbsence && (!e.entry.kind.is(kindKeyword) || b.versioned)
 	return env
 }
 
@@ -70,7 +67,7 @@ func (b *requestBuilder) invoke(e *event) error {
 		in, err = b.admit(in, e.process, e.line)
 	}
 	if err == nil {
-		b.setCondition(in, e.versions, e.line)
+		b.setCondition(in, e.entry)
 		err = b.call(e, in, "an operation")
 	}
 	return err
@@ -85,13 +82,13 @@ func (b *requestBuilder) completion(in *model.Request, e *event, called int) (*m
 		return nil, differs(e.line, "key", called)
 	}
 
-	if !e.output.empty() && !returnsValue(in.Do) && !e.isTransaction {
-		content, refused := openAnswer(in, e.output)
+	if !e.entry.output.empty() && !returnsValue(in.Do) && !e.isTransaction {
+		content, refused := openAnswer(in, e.entry.output)
 		switch {
 		case refused && b.mayRefuse(in):
 			return &model.Reply{No: true}, nil
 		case refused:
-			return nil, contradiction(e.line, in.Do, e.output)
+			return nil, contradiction(e.line, in.Do, e.entry.output)
 		case b.is("counter", "log", "mutex") && content.is(kindNumber): // a sum, an index or a token
 			return b.acknowledgement(in, content)
 		}
@@ -138,7 +135,7 @@ func (b *requestBuilder) completion(in *model.Request, e *event, called int) (*m
 func (b *requestBuilder) checkRepeated(in *model.Request, e *event, v *value, called int) error {
 	_, isAnswer := answers[v.word()]
 	switch {
-	case v.empty() || isAnswer || v.String() == in.Value || in.Do == "append" && v == e.output:
+	case v.empty() || isAnswer || v.String() == in.Value || in.Do == "append" && v == e.entry.output:
 	case in.Do == "add" && !b.is("set"):
 		// Jepsen's checker takes a number here for the amount, whereas other tools give the new sum.
 		if number, err := numberOf(v); err == nil && number != cmp.Or(in.Value, "1") {
@@ -154,7 +151,7 @@ func (b *requestBuilder) checkRepeated(in *model.Request, e *event, v *value, ca
 		return differs(e.line, "value", called)
 	case slices.ContainsFunc(v.items, func(item value) bool { return item.String() == in.Value }):
 		b.extended = append(b.extended, extendedWrite{v.String(), called, e.line})
-	case e.output.empty():
+	case e.entry.output.empty():
 		b.noteWriteReply(in, v)
 	}
 	return nil
@@ -244,9 +241,8 @@ func (b *requestBuilder) checkExtended() error {
 	}
 
 	isRead := map[string]bool{}
-	isWritten := map[string]bool{}
+	isWritten := b.writtenValues()
 	for i := range b.h.Ops {
-		isWritten[requestOf(&b.h.Ops[i]).Value] = true
 		if out, ok := b.h.Ops[i].Output.(*model.Reply); ok && out != nil {
 			isRead[out.Value] = true
 		}

@@ -28,7 +28,7 @@ func (b *requestBuilder) operation(e *entry) error {
 		return b.etcdOperation(e, in)
 	}
 	b.observeInput(e, in)
-	b.setCondition(in, e.versions, e.line)
+	b.setCondition(in, e)
 	output := outputOf(e)
 	if output.empty() && e.value != nil && (returnsValue(in.Do) || in.Do == "txn") {
 		output = e.value

@@ -43,22 +43,30 @@ func (b *requestBuilder) observeInput(e *entry, in *model.Request) {
 		}
 	}
 	b.observeSpare(e, in.Do)
-	if len(fields) == 0 {
-		return
-	}
 	isWrite := func(a model.Access) bool { return a.Write }
-	b.observeUnread(e, in.Do, !returnsValue(in.Do) && in.Do != "txn" || slices.ContainsFunc(in.Txn, isWrite), fields)
-	if in.Do == "txn" {
-		b.fields.observeKey(e.line, e.others, in.Do, in.Key != "", false)
+	b.observeCall(e, callTraits{in.Do, in.Key != "", in.Value != "", slices.ContainsFunc(in.Txn, isWrite)}, fields)
+}
+
+// callTraits describes a call in any format. do is "" if the mapping has yet to name its operation.
+type callTraits struct {
+	do                          string
+	hasKey, hasValue, txnWrites bool
+}
+
+// observeCall looks for the key, the amount and the conditions of the call c among the unknown fields of e.
+func (b *requestBuilder) observeCall(e *entry, c callTraits, fields []unknownField) {
+	b.observeUnread(e, c.do, !returnsValue(c.do) && c.do != "txn" || c.txnWrites, fields)
+	if c.do == "txn" {
+		b.fields.observeKey(e.line, e.others, c.do, c.hasKey, false)
 		return
 	}
-	b.observeAmount(e, in.Do, fields)
+	b.observeAmount(e, c.do, fields)
 	if b.is("bank") { // the fields of the input describe a transfer
-		b.fields.observeKey(e.line, e.others, in.Do, in.Key != "", false)
+		b.fields.observeKey(e.line, e.others, c.do, c.hasKey, false)
 	} else {
-		b.fields.observeKey(e.line, fields, in.Do, in.Key != "", b.is("kv"))
+		b.fields.observeKey(e.line, fields, c.do, c.hasKey, b.is("kv"))
 	}
-	b.observeCondition(e.line, in.Do, in.Value != "", fields)
+	b.observeCondition(e.line, c.do, c.hasValue, fields)
 }
 
 // observeCondition looks for unknown fields whose names suggest a limit on the operation do.
@@ -139,37 +147,26 @@ func (b *requestBuilder) observeEvent(e *entry, ev *event) {
 	}
 	do := operationOf(ev.do)
 	b.observeArgument(e, ev, do)
-	isAnswered := ev.kind == "ok" && ev.failure == nil
+	isAnswered := ev.kind == "ok" && !isError(e.failure)
 	if isAnswered {
 		b.observeReply(e.line, e.others, do, ev.value, false)
 	}
 	if len(e.others) == 0 {
 		return
 	}
-	switch {
-	case ev.kind != "invoke":
-	case ev.isTransaction:
-		b.observeUnread(e, do, hasWrites(ev.value), e.others)
-	case returnsValue(do):
-		b.observeUnread(e, do, false, e.others)
-	case isOperation(do):
-		b.observeUnread(e, do, true, e.others)
-		b.observeCondition(e.line, do, !ev.value.empty(), e.others)
-	}
 	read := isAnswered && returnsValue(do)
 	b.fields.observe(e.line, e.others, "value", e.value != nil || e.output != nil, func(f unknownField) bool {
 		return !f.value.empty() && (read || ev.kind == "invoke" && do == "write")
 	})
 	switch {
-	case ev.isTransaction && ev.kind == "invoke":
-		b.fields.observeKey(e.line, e.others, "txn", ev.key != nil || isGrouped(ev.value), false)
 	case read:
 		b.observeResult(e, ev.value)
-	case ev.kind != "invoke" || !isOperation(do):
-	default:
-		b.observeAmount(e, do, e.others)
-		b.fields.observeKey(e.line, e.others, do, ev.key != nil || ev.value.isPair() && do != "cas" ||
-			b.shape == keyed, b.is("kv"))
+	case ev.kind != "invoke":
+	case ev.isTransaction:
+		b.observeCall(e, callTraits{"txn", ev.key != nil || isGrouped(ev.value), true, hasWrites(ev.value)}, e.others)
+	case isOperation(do):
+		hasKey := ev.key != nil || ev.value.isPair() && do != "cas" || b.shape == keyed
+		b.observeCall(e, callTraits{do, hasKey, !ev.value.empty(), false}, e.others)
 	}
 }
 

@@ -38,8 +38,12 @@ type Transactions struct {
 // list; output is the list with the values that were read. The history of a run has the texts of
 // [model.Request] instead. f maps the fields of the file. Errors are like those of [Read].
 func (f Fields) ReadTransactions(r io.Reader, objects txn.Object) (*Transactions, error) {
+	write, example := "write", "[:w KEY VALUE] or [:r KEY nil]"
+	if objects == txn.Lists {
+		write, example = "append", "[:append KEY VALUE] or [:r KEY nil]"
+	}
 	h, b, err := read(r, f, "txn", func(b *builder) *transactionBuilder {
-		return &transactionBuilder{builder: b, objects: objects,
+		return &transactionBuilder{builder: b, objects: objects, write: write, example: example,
 			lists: make(map[string][]string), servers: make(map[int]string)}
 	})
 	if err != nil {
@@ -78,6 +82,8 @@ type transactionBuilder struct {
 	*builder
 	objects      txn.Object
 	values, keys names
+	// write is the name of a write, and example shows the accesses that a transaction may have.
+	write, example string
 	// lists holds the longest list that was read, by its key. Shorter ones share its memory.
 	lists map[string][]string
 	// servers maps the line of each final read to its server.
@@ -245,7 +251,7 @@ func (b *transactionBuilder) addReads(op *sim.Op, v *value, called int) error {
 // accesses returns the reads and writes of a transaction. read is set if they have the values that were read.
 func (b *transactionBuilder) accesses(v *value, read bool) ([]txn.Op, error) {
 	if v.kind != kindList {
-		return nil, wrong(v.line, "want a transaction such as %s, not %s", b.example(), v.excerpt())
+		return nil, wrong(v.line, "want a transaction such as %s, not %s", b.example, v.excerpt())
 	}
 	if isGrouped(v) {
 		return nil, wrong(v.line, "this model has no independent groups such as %s; make the group a part of the key "+
@@ -255,7 +261,7 @@ func (b *transactionBuilder) accesses(v *value, read bool) ([]txn.Op, error) {
 	for i := range v.items {
 		a := &v.items[i]
 		if a.kind != kindList || len(a.items) < 2 || len(a.items) > 3 {
-			return nil, wrong(a.line, "want %s in a transaction, not %s", b.example(), a.excerpt())
+			return nil, wrong(a.line, "want %s in a transaction, not %s", b.example, a.excerpt())
 		}
 		op := &ops[i]
 		var err error
@@ -264,11 +270,11 @@ func (b *transactionBuilder) accesses(v *value, read bool) ([]txn.Op, error) {
 		}
 		do := model.Operation(a.items[0].word())
 		switch {
-		case len(a.items) == 3 && do == b.write():
+		case len(a.items) == 3 && do == b.write:
 			op.Write = true
 			op.Value = b.values.of(&a.items[2])
 		case do != "read":
-			return nil, wrong(a.line, "want %s in a transaction, not %s", b.example(), a.excerpt())
+			return nil, wrong(a.line, "want %s in a transaction, not %s", b.example, a.excerpt())
 		case !read || len(a.items) < 3 || a.items[2].kind == kindNil:
 		case b.objects == txn.Registers:
 			op.Value = b.values.of(&a.items[2])
@@ -279,22 +285,6 @@ func (b *transactionBuilder) accesses(v *value, read bool) ([]txn.Op, error) {
 		}
 	}
 	return ops, nil
-}
-
-// write returns the name of a write.
-func (b *transactionBuilder) write() string {
-	if b.objects == txn.Lists {
-		return "append"
-	}
-	return "write"
-}
-
-// example returns the operations that a transaction may have.
-func (b *transactionBuilder) example() string {
-	if b.objects == txn.Lists {
-		return "[:append KEY VALUE] or [:r KEY nil]"
-	}
-	return "[:w KEY VALUE] or [:r KEY nil]"
 }
 
 // share returns the texts of a list. It shares the memory of the longest list with this key, if that begins with it or

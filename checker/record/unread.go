@@ -91,7 +91,7 @@ func (b *builder) observeUnread(e *entry, do string, writes bool, fields []unkno
 			part.role = anyField
 		}
 		switch {
-		case f.value.isZero() && !isVersion && part.role == "": // but the version 0 is the condition that the key is new
+		case f.value.isZero() && !isVersion && part.role == "": // but 0 may be the condition that the key is new
 		case f.inner:
 			if writes && b.isInInput(e, f.path) {
 				b.addUnread(part)

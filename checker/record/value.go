@@ -180,16 +180,7 @@ func quote(text string) string {
 	return strconv.Quote(text)
 }
 
-// malformed is an error in a line of a file.
-type malformed struct {
-	line int
-	what string
-}
-
-// Error implements error.
-func (m *malformed) Error() string { return fmt.Sprintf("%d: %s", m.line, m.what) }
-
 // wrong returns an error in a line.
 func wrong(line int, format string, args ...any) error {
-	return &malformed{line, fmt.Sprintf(format, args...)}
+	return fmt.Errorf("%d: %s", line, fmt.Sprintf(format, args...))
 }

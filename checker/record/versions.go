@@ -14,13 +14,6 @@ import (
 // a reply. No format has them under these names, since a field "version" may be either version, or neither.
 const inputVersion, ifMissing, outputVersion = "version", "if-missing", "output-version"
 
-// versions holds these fields of an entry. Each may be nil.
-type versions struct{ version, ifMissing, outputVersion *value }
-
-func (v versions) clone() versions {
-	return versions{v.version.clone(), v.ifMissing.clone(), v.outputVersion.clone()}
-}
-
 // mappedPrefix begins the names under which the mapper passes them on.
 const mappedPrefix = "\x00"
 
@@ -93,28 +86,29 @@ func (b *requestBuilder) setIfMissing(in *model.Request) {
 	b.detail(in, func(d *model.Detail) { d.IfMissing = true })
 }
 
-// setCondition records the condition that the fields of a line give the write in.
-func (b *requestBuilder) setCondition(in *model.Request, fields versions, line int) {
+// setCondition records the condition that the fields of e give the write in.
+func (b *requestBuilder) setCondition(in *model.Request, e *entry) {
 	if !b.versioned || returnsValue(in.Do) {
 		return
 	}
-	if flag := fields.ifMissing; isError(flag) && flag.word() != "no" { // neither empty, 0 nor false
+	if flag := e.ifMissing; isError(flag) && flag.word() != "no" { // neither empty, 0 nor false
 		b.setIfMissing(in)
 		b.ifMissingText = cmp.Or(b.ifMissingText, flag.String())
 		if flag.String() != b.ifMissingText { // such as true and false in the language of a spreadsheet
-			b.report(wrong(line, "the field of if-missing is %s here and %s earlier; want one value for a write that "+
-				"needs a missing key, and false or nothing for the others", flag.excerpt(), quote(b.ifMissingText)))
+			b.report(wrong(e.line, "the field of if-missing is %s here and %s earlier; want one value for a write "+
+				"that needs a missing key, and false or nothing for the others", flag.excerpt(),
+				quote(b.ifMissingText)))
 		}
 	}
 
-	v := fields.version
+	v := e.version
 	if v == nil {
-		v = b.omittedValue(in.Do, inputVersion, line)
+		v = b.omittedValue(in.Do, inputVersion, e.line)
 	}
 	if v.empty() || b.h.Details.Of[in].IfMissing && isSpecial(v) { // a create may share its struct with updates
 		return
 	}
-	switch b.versionMeaning(v.String(), line) {
+	switch b.versionMeaning(v.String(), e.line) {
 	case "missing":
 		b.setIfMissing(in)
 	case "exists":
@@ -229,6 +223,14 @@ func (b *builder) contradictsLab() bool {
 func (b *requestBuilder) versionOf(e *entry, in *model.Request) *value {
 	if b.versioned && e.outputVersion == nil && returnsValue(in.Do) &&
 		!strings.Contains(b.mapping.path(inputVersion), ".") {
+		return e.version
+	}
+	return e.outputVersion
+}
+
+// returnedVersion returns the version in the return e, or nil. Its field version may only repeat the required one.
+func (e *entry) returnedVersion(required string) *value {
+	if e.outputVersion == nil && e.version.String() != required {
 		return e.version
 	}
 	return e.outputVersion
