@@ -31,6 +31,8 @@ type Hang struct {
 	// Remark qualifies the lines, and is [Harmless] or "".
 	Remark string
 	Lines  []string
+	// Goroutines counts the goroutines of the server that hang like this, without those that wait behind them.
+	Goroutines int
 }
 
 // Evidence tells how likely a [Hang] is to be the cause of a violation.
@@ -106,7 +108,7 @@ func DescribeHangs(hangs []Hang) (text string, first Hang) {
 		var heading []string
 		for _, h := range rest {
 			if isAlike(h) {
-				heading = append(heading, fmt.Sprintf("%s since %s", h.Server, h.Since))
+				heading = append(heading, fmt.Sprintf("%s since %s", withGoroutines(h.Server, h.Goroutines), h.Since))
 			}
 		}
 		if example.Remark != "" {
@@ -118,6 +120,14 @@ func DescribeHangs(hangs []Hang) (text string, first Hang) {
 		text += strings.ReplaceAll("\n"+strings.Join(example.Lines, "\n"), "\n", "\n      ")
 	}
 	return text, first
+}
+
+// withGoroutines names a server, with the number of its goroutines at one place if there are several.
+func withGoroutines(server sim.NodeID, goroutines int) string {
+	if goroutines <= 1 {
+		return server.String()
+	}
+	return fmt.Sprintf("%s (now %d goroutines)", server, goroutines)
 }
 
 // AliasesOf returns the texts by which a known finding may name the hangs of a run, of which first gives the place. A

@@ -33,6 +33,8 @@ type Wait struct {
 	// Place is the line, and Lines describes a goroutine that has waited there.
 	Place string
 	Lines []string
+	// Goroutines counts the goroutines that had waited there for long at the last sample of the line.
+	Goroutines int
 	// Contacts lists the addresses that the server has contacted in the steps in which most of the waits have begun.
 	Contacts []Contact
 }
@@ -126,7 +128,7 @@ func describeLine(waits []Wait) string {
 	example := waits[0]
 	var servers, otherStarts, contacts []string
 	for _, w := range waits {
-		server := w.Server.String()
+		server := withGoroutines(w.Server, w.Goroutines)
 		if !w.hasEnded() {
 			server += fmt.Sprintf(" for %d%%", w.Share)
 		}

@@ -99,7 +99,7 @@ func (p *process) hangsIn(state *stacks.Server, healthy *stacks.Healthy) (hangs 
 	for _, r := range state.Roots(healthy) {
 		h := programio.Hang{Server: p.id, Since: p.clocks.timeOf(r.Since), FeltSince: p.clocks.timeOf(r.FeltSince),
 			Evidence: r.Evidence, Weight: r.Weight, IsEndless: r.IsEndless, Place: r.At.Place(), Remark: r.Remark,
-			Lines: r.Lines}
+			Lines: r.Lines, Goroutines: len(r.Goroutines)}
 		if r.Weight.GivesPlace() {
 			h.Source = sourceOfHang(r.At, linesOf)
 			for _, f := range r.Aliases {

@@ -168,7 +168,7 @@ func (p *process) waitsBeyond(healthy *stacks.Healthy) (waits []programio.Wait) 
 		w.To = p.meter.to
 		if len(s.Beginnings) > 0 {
 			w.Latest = p.clocks.timeOf(slices.Max(slices.Sorted(maps.Keys(s.Beginnings))))
-			w.Contacts = p.contactsAt(s.Beginnings)
+			w.Contacts = p.contactsAt(s)
 		}
 		waits = append(waits, w)
 	}
@@ -177,12 +177,10 @@ func (p *process) waitsBeyond(healthy *stacks.Healthy) (waits []programio.Wait) 
 
 // contactsAt returns the contacts at the beginnings of at least a third of the samples. A loop may ask two peers in
 // turn.
-func (p *process) contactsAt(beginnings map[int64]int) (contacts []programio.Contact) {
+func (p *process) contactsAt(share stacks.Share) (contacts []programio.Contact) {
 	m := p.meter
-	total := 0
 	counts := map[programio.Contact]int{}
-	for began, n := range beginnings { // order: adds up
-		total += n
+	for began, n := range share.Beginnings { // order: adds up
 		next, _ := slices.BinarySearchFunc(m.steps, began+1, func(s meteredStep, clock int64) int {
 			return cmp.Compare(s.clock, clock)
 		})
@@ -203,7 +201,7 @@ func (p *process) contactsAt(beginnings map[int64]int) (contacts []programio.Con
 	}
 
 	for _, c := range slices.SortedFunc(maps.Keys(counts), compareContacts) {
-		if 3*counts[c] >= total {
+		if 3*counts[c] >= share.Samples {
 			contacts = append(contacts, c)
 		}
 	}

@@ -25,6 +25,8 @@ type Server struct {
 type Root struct {
 	// At is the line that identifies the root. It does not depend on the goroutines that wait behind it.
 	At Frame
+	// Goroutines lists the numbers of the goroutines that are such a root, or lie on such a cycle.
+	Goroutines []int64
 	// The other fields are as in [programio.Hang].
 	Aliases          []Frame
 	Since, FeltSince int64
@@ -80,6 +82,11 @@ func (r *Root) absorb(other Root) {
 		r.FeltSince = max(r.FeltSince, other.FeltSince)
 	}
 	r.Weight = max(r.Weight, other.Weight)
+	for _, number := range other.Goroutines {
+		if !slices.Contains(r.Goroutines, number) {
+			r.Goroutines = append(r.Goroutines, number)
+		}
+	}
 	for _, f := range other.Aliases {
 		if !slices.Contains(r.Aliases, f) {
 			r.Aliases = append(r.Aliases, f)
@@ -155,7 +162,8 @@ func (q *search) rootOf(w *waiter) Root {
 		end = q.waiters[h.Goroutine]
 	}
 
-	r := Root{At: w.calls[0], Since: w.wait.Since, Evidence: programio.BlockedAlone, Lines: []string{w.String()}}
+	r := Root{At: w.calls[0], Since: w.wait.Since, Evidence: programio.BlockedAlone, Lines: []string{w.String()},
+		Goroutines: []int64{w.Number}}
 	switch {
 	case hasCycle:
 		first := slices.IndexFunc(links, func(l link) bool { return l.from == end })
@@ -242,7 +250,9 @@ func rootOfCycle(links []link, outside Frame) Root {
 	r.IsEndless = hasOnlyLocks
 
 	for i := range links {
-		r.Lines = append(r.Lines, links[(max(first, 0)+i)%len(links)].lines()...)
+		l := links[(max(first, 0)+i)%len(links)]
+		r.Lines = append(r.Lines, l.lines()...)
+		r.Goroutines = append(r.Goroutines, l.Goroutine)
 	}
 	if hasOnlyLocks {
 		r.Lines = append(r.Lines, "this is a deadlock")
@@ -261,7 +271,8 @@ func (q *search) rootOfChain(links []link) Root {
 	}
 
 	r := Root{At: cmp.Or(Frame(last.Call), links[0].from.calls[0]), Since: cmp.Or(last.Since, last.from.wait.Since),
-		Evidence: programio.HoldsOthersUp, IsEndless: last.from.wait.ForLock && last.hasReturned()}
+		Evidence: programio.HoldsOthersUp, IsEndless: last.from.wait.ForLock && last.hasReturned(),
+		Goroutines: []int64{last.Goroutine}}
 	if q.mayBeHarmless(links) {
 		r.Evidence = programio.MayBeHarmless
 	}

@@ -21,20 +21,25 @@ type lineWaits struct {
 	// isLong is set if a wait has been long.
 	isLong  bool
 	example *waiter
-	// beginnings counts the samples by the beginning of their newest wait.
+	// blocked is the number of long waits in the last of the samples.
+	blocked int
+	// beginnings is as in [Share].
 	beginnings map[int64]int
 }
 
 // Share is a line at which a server spends more time than healthy ones. Its Wait lacks the facts of the world.
 type Share struct {
 	programio.Wait
-	// Beginnings counts the samples by the time of the program's clock at which their wait has begun.
+	// Samples is the number of the samples with a wait at the line. Beginnings counts them by the times of the
+	// program's clock at which their newest wait and their long ones have begun. Each may be for another peer.
+	Samples    int
 	Beginnings map[int64]int
 }
 
 // addLines counts the lines of the last state n times.
 func (s *Samples) addLines(n int) {
 	newest := map[Frame]*waiter{}
+	long := map[Frame][]int64{}
 	for _, w := range s.last {
 		isParked := strings.HasPrefix(w.State, "select (no cases)") // on purpose, and for good
 		if !w.waits() || isParked {
@@ -45,6 +50,9 @@ func (s *Samples) addLines(n int) {
 			s.lines[line] = &lineWaits{beginnings: map[int64]int{}}
 		}
 		s.lines[line].isLong = s.lines[line].isLong || w.wait.IsLong
+		if w.wait.IsLong {
+			long[line] = append(long[line], w.wait.Since)
+		}
 		if other := newest[line]; other == nil || other.wait.Since < w.wait.Since {
 			newest[line] = w
 		}
@@ -53,7 +61,12 @@ func (s *Samples) addLines(n int) {
 		l := s.lines[line]
 		l.count += n
 		l.example = w
-		l.beginnings[w.wait.Since] += n
+		l.blocked = len(long[line])
+		beginnings := append(long[line], w.wait.Since)
+		slices.Sort(beginnings)
+		for _, since := range slices.Compact(beginnings) {
+			l.beginnings[since] += n
+		}
 	}
 }
 
@@ -65,14 +78,15 @@ func (s *Samples) Grown(healthy *Healthy) (shares []Share) {
 	for _, line := range slices.SortedFunc(maps.Keys(s.lines), Compare) {
 		l := s.lines[line]
 		role, isRelevant := healthy.roleOf(l.example)
-		w := programio.Wait{Role: role, Share: s.percent(l), Place: line.Place(), Lines: l.example.ownLines()}
+		w := programio.Wait{Role: role, Share: s.percent(l), Place: line.Place(), Lines: l.example.ownLines(),
+			Goroutines: l.blocked}
 		if healthy != nil {
 			w.Baseline = healthy.baseline()
 			w.UsualShare = healthy.shares[line]
 			w.IsUnusual = !healthy.lines[line]
 		}
 		if isRelevant && w.Share-w.UsualShare >= leastGrowth {
-			shares = append(shares, Share{w, l.beginnings})
+			shares = append(shares, Share{w, l.count, l.beginnings})
 			hasCause = hasCause || role < programio.EndedLoop
 		}
 	}
