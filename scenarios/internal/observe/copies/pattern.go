@@ -17,6 +17,8 @@ type form struct {
 	bytes []byte
 	// next lists the characters of which one must follow, or is "".
 	next string
+	// key is the text that may directly precede the first form, or is empty.
+	key []byte
 }
 
 const base64Alphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/"
@@ -39,6 +41,14 @@ func NewPattern(text string) Pattern {
 			p = append(p, f)
 		}
 	}
+	return p
+}
+
+// Behind returns p for a value that is stored under the given key. Many logs have nothing between the two, so that the
+// value 4.2 of the key k47 looks like a part of the number 474.2.
+func (p Pattern) Behind(key string) Pattern {
+	p = slices.Clone(p)
+	p[0].key = []byte(key)
 	return p
 }
 
@@ -66,12 +76,30 @@ func (p Pattern) StandsIn(data []byte, longer []Pattern) bool {
 func (p Pattern) Places(data []byte, longer []Pattern) iter.Seq2[int, int] {
 	return func(yield func(from, to int) bool) {
 		for from, to := range p.matches(data) {
-			hides := func(other Pattern) bool { return other.covers(data, from, to) }
+			start := 0
+			if key := p[0].key; len(key) > 0 && bytes.HasSuffix(data[:from], key) {
+				start = from // the digits of the key belong to no number
+			}
 			isPlain := bytes.Equal(data[from:to], p[0].bytes) // in an encoding, digits are ordinary neighbours
-			isChance := isPlain && (isInLongerNumber(data, from, to) || isVersion(data, from))
-			if !isChance && !slices.ContainsFunc(longer, hides) && !yield(from, to) {
+			isChance := isPlain && (isInLongerNumber(data[start:], from-start, to-start) || isVersion(data, from))
+			if !isChance && !isCovered(data[start:], from-start, to-start, longer) && !yield(from, to) {
 				return
 			}
+		}
+	}
+}
+
+// MayStandIn reports whether data has the text as it is, outside the matches of the longer patterns. Unlike
+// [Pattern.StandsIn], it accepts a part of a longer number, since a store may put any digits next to a value.
+func (p Pattern) MayStandIn(data []byte, longer []Pattern) bool {
+	for from := 0; ; from++ {
+		i := bytes.Index(data[from:], p[0].bytes)
+		if i < 0 {
+			return false
+		}
+		from += i
+		if !isCovered(data, from, from+len(p[0].bytes), longer) {
+			return true
 		}
 	}
 }
@@ -114,11 +142,13 @@ func (f form) isRuledOut(data []byte) bool {
 	return digit > 0 && !bytes.Contains(data, f.bytes[digit:])
 }
 
-// covers reports whether a match in data includes data[from:to].
-func (p Pattern) covers(data []byte, from, to int) bool {
-	for start, end := range p.matches(data) {
-		if start <= from && to <= end {
-			return true
+// isCovered reports whether a match of one of the patterns in data includes data[from:to].
+func isCovered(data []byte, from, to int, patterns []Pattern) bool {
+	for _, p := range patterns {
+		for start, end := range p.matches(data) {
+			if start <= from && to <= end {
+				return true
+			}
 		}
 	}
 	return false

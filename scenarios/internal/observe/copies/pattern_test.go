@@ -38,6 +38,20 @@ func TestReportsDoNotFindAValueWithinAnotherNumber(t *testing.T) {
 	}
 }
 
+func TestValueIsFoundBehindAKeyThatEndsInADigit(t *testing.T) {
+	longer := []Pattern{NewPattern("74.2"), NewPattern("4.25")}
+	for _, tt := range []struct {
+		data string
+		want bool
+	}{{"k474.2~16Babc", true}, {"k474.2\n", true}, {"k474.25\n", false}, {"k574.2\n", false}} {
+		t.Run(tt.data, func(t *testing.T) {
+			if got := NewPattern("4.2").Behind("k47").StandsIn([]byte(tt.data), longer); got != tt.want {
+				t.Errorf("got %v", got)
+			}
+		})
+	}
+}
+
 // A broadcast has values such as 0, of which base64 may keep no whole character.
 func TestValueOfOneCharacterIsFound(t *testing.T) {
 	for data, want := range map[string]bool{"": false, "[]": false, "[1 2]": false, "ABCD": false, "[0 1]": true} {
