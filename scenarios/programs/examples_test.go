@@ -127,7 +127,8 @@ func TestBugsAreFoundShrunkAndExplained(t *testing.T) {
 	}{
 		{"kv", "no-directory-sync", "crash-storm", 5, `PUT /.*renames data/new to data/values.*` +
 			`undid the rename of data/new to data/values.*answers c\d: get`},
-		{"counter", "ignored-fsync-error", "swarm", 24, `fsync journal -> input/output error.*lost the write`},
+		{"counter", "ignored-fsync-error", "swarm", 24,
+			`disk error \(fsync journal: input/output error\).*fsync lost the write`},
 		{"counter", "short-read", "calm", 1, `"add 25\\n" \(first \d of 7 bytes\): short read`},
 		// The gap of the bug begins after an Unlock and ends at a Lock, so a delay at either end shows it.
 		{"counter", "lost-update", "calm", 8, `is (delayed for \S+|interrupted) ` +

@@ -7,7 +7,7 @@ import (
 	"schism/sim"
 )
 
-// maxWriters is the number of undone changes that the report on a failed start traces to their steps.
+// maxWriters is the number of undone changes that a report traces to their steps or to their functions.
 const maxWriters = 2
 
 // writersBeforeFailedStart returns the steps that have left the files on which a restart fails, with remarks. It
@@ -22,15 +22,15 @@ func (q *inquiry) writersBeforeFailedStart() (steps []*event) {
 		return nil
 	}
 	changes := q.undoneBefore(start)
+	changes = changes[:min(len(changes), maxWriters)]
 	format := "%s%s does not survive the power loss"
 	if changes == nil && q.programs.any {
 		changes, format = q.lastChangeBefore(start)
 	}
 
-	in := q.findCallers(changes)
 	for _, w := range changes {
 		e := q.Happening(w.head)
-		e.remark(format, w.noun(), in[w])
+		e.remark(format, w.noun(), w.in())
 		steps = append(steps, e)
 	}
 	return steps
@@ -56,11 +56,11 @@ func (q *inquiry) failedStart() *fileWrite {
 	return nil
 }
 
-// undoneBefore returns, for the first effects of the power failure before a start, a change that it has undone.
+// undoneBefore returns, for each effect of the power failure before a start, a change that it has undone.
 func (t *causalTrace) undoneBefore(start *fileWrite) (changes []*fileWrite) {
 	for _, l := range start.undone {
 		w := t.lastAccess(start, func(w *fileWrite) bool { return len(l.Changes) > 0 && w.includes(l.Changes[0]) })
-		if w != nil && len(changes) < maxWriters {
+		if w != nil {
 			changes = append(changes, w)
 		}
 	}

@@ -41,7 +41,8 @@ func (q *inquiry) causeOfBlockage(last *event) []harness.CauseStep {
 	isOtherStart := func(e *event) bool { return e.Kind == sim.Start && e.Node != last.Node }
 	required := slices.DeleteFunc(slices.Clone(q.required), isOtherStart)
 
-	events := slices.Concat([]*event{last}, q.activeFaults(last), q.leadUp(last), []*event{turn}, required, needed)
+	events := slices.Concat([]*event{last}, q.activeFaults(last), q.leadUp(last), []*event{turn}, required, needed,
+		q.strikes)
 	c := &choice{inquiry: q}
 	c.addEvents(slices.DeleteFunc(events, func(e *event) bool { return e == nil || e.Seq > last.Seq }))
 	return c.finish()

@@ -17,7 +17,7 @@ type event struct {
 	*record.Event
 	rank rank
 	// input describes the message that the node received, "RequestVote t2 last 1^1", or the channel that was opened or
-	// closed, or the write that failed. It is empty if the outcomes include it.
+	// closed. It is empty if the outcomes include it.
 	input string
 	// message is the input without remarks, such as on its age.
 	message string
@@ -36,8 +36,8 @@ type event struct {
 	// remarks follow the step in the opening of a report, such as how far a value had come.
 	remarks []string
 	// details are further remarks, which do not count when the steps compete for room; see complete.go.
-	details []string
-	// diskError is the error that its disk has returned.
+	details []detail
+	// diskError is the first error that its disk has returned. Later ones often come from cleaning up.
 	diskError string
 	// finally lists the outcomes that are shown only for the violating step and its context.
 	finally []string

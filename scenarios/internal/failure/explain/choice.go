@@ -26,7 +26,7 @@ const firstClues, firstFaults = 2, 2
 //     that contradict each other;
 //  2. the damage, the servers' complaints, the lost messages that the failure needs, and the other required steps;
 //  3. in a shrunk run, the operator's requests, the faults that matter most, and the restarts of the servers at fault;
-//  4. in a stall, a second silent server, and the steps that repeat;
+//  4. in a stall, the crashes and the stalled goroutines, a second silent server, and the steps that repeat;
 //  5. the other clues, the other faults of a shrunk run, and the last activities of the other servers.
 func (q *inquiry) cause() []harness.CauseStep {
 	if alarm := harness.BrokenRuleOf(q.report); alarm != nil {
@@ -45,7 +45,10 @@ func (q *inquiry) cause() []harness.CauseStep {
 		faults = q.faultsByWeight(requests)
 	}
 	required := slices.Concat(q.damage.steps, q.required, requests)
-	repeats := q.tellingRepeats(q.repeating)
+	var repeats []harness.CauseStep
+	if q.hasStalled() { // servers that differ in a value are idle in the end, and repeat only their polls
+		repeats = q.tellingRepeats(q.repeating)
+	}
 	silent := q.silent[:min(len(q.silent), firstSilent)]
 	clues := q.openingClues(slices.Concat(q.required, faults), len(repeats)+len(silent))
 	c := &choice{inquiry: q}
@@ -60,6 +63,7 @@ func (q *inquiry) cause() []harness.CauseStep {
 		c.addEvents(q.lastRestarts())
 	}
 	c.addEvents(q.damage.support)
+	c.addEvents(q.strikes)
 	c.addEvents(silent)
 	for _, step := range repeats {
 		c.add(step)

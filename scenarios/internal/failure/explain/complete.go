@@ -13,15 +13,28 @@ import (
 	"schism/scenarios/internal/observe/programio"
 	"schism/scenarios/internal/observe/record"
 	"schism/sim"
+	"schism/sim/printable"
 )
 
 // No ranking finds the deciding event in every run. But that event often belongs to a step that is chosen anyway: the
 // crash to its restart, or a redirect to the wrong answer. This file adds such facts after the choice, so that they
 // displace no step.
 
+// detail is a remark that complete adds to a step.
+type detail struct {
+	text string
+	// after is the step of a disk error that has preceded the remark's subject, or nil.
+	after *event
+}
+
 // complete adds to each step the facts that belong to it.
 func (q *inquiry) complete(steps []harness.CauseStep) []harness.CauseStep {
 	wrong := q.wrongReturn()
+	told := toldErrors{}
+	for _, step := range steps {
+		told[q.Happening(step.Seq)] = true
+	}
+
 	for i := range steps {
 		step := &steps[i]
 		add := func(text string) {
@@ -31,14 +44,25 @@ func (q *inquiry) complete(steps []harness.CauseStep) []harness.CauseStep {
 		}
 
 		e := q.Happening(step.Seq)
-		if e.isRestart() && !q.isEndShown(e, steps) {
-			add(q.describeEnd(e))
+		if e.isRestart() && !q.isEndShown(e, steps, told) {
+			add(q.describeEnd(e, told))
 		}
-		if len(e.undone) > 0 && !strings.Contains(step.Text, programio.PowerLoss) {
-			add(describeUndone(e.undone))
+		if len(e.undone) > 0 {
+			if !strings.Contains(step.Text, programio.PowerLoss) {
+				add(describeUndone(e.undone))
+			}
+			for _, w := range q.undoneWriters(e) {
+				if !slices.Contains(q.damage.writers, q.Happening(w.head)) { // that step names the function
+					add(w.noun() + " was made" + w.in())
+				}
+			}
 		}
-		if e.diskError != "" && harness.BrokenRuleOf(q.report) != nil { // its evidence shows only messages
-			add(describeDiskError(e))
+		if e.diskError != "" {
+			text := describeDiskError(e.diskError)
+			if !strings.Contains(step.Text, text) { // a broken rule shows only messages, and an answer only its result
+				add("in this step it " + text)
+			}
+			step.Text = strings.Replace(step.Text, text, text+inCaller(e.failedCaller()), 1)
 		}
 		switch stalled := q.stalledBy(e); {
 		case stalled == nil:
@@ -47,8 +71,8 @@ func (q *inquiry) complete(steps []harness.CauseStep) []harness.CauseStep {
 		case stalled[0].At > e.At:
 			add(fmt.Sprintf("this strikes at %s", stalled[0].At))
 		}
-		for _, text := range e.details {
-			add(text)
+		for _, d := range e.details {
+			add(d.text + told.after(d.after))
 		}
 		if wrong != nil && (e == wrong || e == q.answerOf(wrong)) {
 			add(q.describeExchanges(wrong))
@@ -58,13 +82,13 @@ func (q *inquiry) complete(steps []harness.CauseStep) []harness.CauseStep {
 }
 
 // isEndShown reports whether the steps already say all about the end of the process before the restart start. That
-// needs its crash among them, and no failure of its disk. A machine crashes between two events, so there is nothing to
-// add. Nor is there for a program that was idle, if the restart names the power loss.
-func (q *inquiry) isEndShown(start *event, steps []harness.CauseStep) bool {
+// needs its crash among them, and no untold error of its disk. A machine crashes between two events, so there is
+// nothing to add. Nor is there for a program that was idle, if the restart names the power loss.
+func (q *inquiry) isEndShown(start *event, steps []harness.CauseStep, told toldErrors) bool {
 	crash := q.CrashBefore(start.Node, start.Seq)
 	end := q.Happening(start.Before)
 	isCrash := func(s harness.CauseStep) bool { return s.Seq == crash }
-	if q.lastDiskError(end) != nil || !slices.ContainsFunc(steps, isCrash) {
+	if told.lacks(q.lastDiskError(end)) || !slices.ContainsFunc(steps, isCrash) {
 		return false
 	}
 	if start.program == nil {
@@ -76,11 +100,11 @@ func (q *inquiry) isEndShown(start *event, steps []harness.CauseStep) bool {
 		return false
 	}
 	condition := last.program.condition
-	return last.Exit == "" && condition.EndedIn == "" && len(condition.Stalls) == 0 && q.lastDiskError(last) == nil
+	return last.Exit == "" && condition.EndedIn == "" && len(condition.Stalls) == 0
 }
 
 // describeEnd describes how and where the process before a restart has ended, or returns "".
-func (t *causalTrace) describeEnd(start *event) string {
+func (t *causalTrace) describeEnd(start *event, told toldErrors) string {
 	end := t.Happening(start.Before)
 	last := t.Happening(end.Before)
 	if end.Kind != sim.Crashed || last == nil {
@@ -109,7 +133,7 @@ func (t *causalTrace) describeEnd(start *event) string {
 	} else if len(condition.Stalls) > 0 {
 		text += ", while a goroutine was stalled at " + condition.Stalls[0].At
 	}
-	text += afterDiskError(t.lastDiskError(last))
+	text += told.after(t.lastDiskError(last))
 	if outage != nil {
 		text += fmt.Sprintf(", and the power failed at %s", outage.At)
 	}
@@ -140,15 +164,24 @@ func (t *causalTrace) lastDiskError(e *event) *event {
 	return e
 }
 
-func describeDiskError(e *event) string {
-	return fmt.Sprintf("%s gets a disk error (%s)", e.Node, e.diskError)
+// describeDiskError returns the outcome for an error of a disk. It is short enough to pass outcomeText unchanged.
+func describeDiskError(err string) string {
+	const format = "gets a disk error (%s)"
+	return fmt.Sprintf(format, Shortened(printable.Line(err), maxSliceText-len(format)))
 }
 
-// afterDiskError returns a clause about the disk error of the step e, or "" if e is nil.
-func afterDiskError(e *event) string {
-	if e == nil {
+// toldErrors holds the steps whose disk errors the report has, so that it mentions each of them once.
+type toldErrors map[*event]bool
+
+// lacks reports whether e is not nil, and its disk error has not been mentioned.
+func (told toldErrors) lacks(e *event) bool { return e != nil && !told[e] }
+
+// after returns a clause about the disk error of the step e, and records that. It returns "" unless told lacks e.
+func (told toldErrors) after(e *event) string {
+	if !told.lacks(e) {
 		return ""
 	}
+	told[e] = true
 	return fmt.Sprintf(", after a disk error at %s (%s)", e.At, e.diskError)
 }
 
@@ -258,21 +291,22 @@ func (t *causalTrace) addRepliesWithoutCopy(e *event, v *value, writes []*fileWr
 		}
 		last := t.lastStepOf(n, func(step *event) bool { return step.Seq <= e.Seq })
 
-		text := ""
+		var d detail
 		for _, arrival := range t.arrivals(v, last) {
 			switch p := arrival.program; {
 			case p == nil || arrival.From.IsClient() || arrival.isReply():
 			case len(p.replies) > 0 && p.replied <= e.Seq:
 				replied := t.Happening(p.replied)
-				text = fmt.Sprintf("%s got %s and replied %s at %s before it was seen to write it%s", n, v,
-					p.replies[0], replied.At, afterDiskError(t.lastDiskError(replied)))
-			case text == "" && t.lastDiskError(last) != nil:
-				text = fmt.Sprintf("%s got %s and has not been seen to write it%s", n, v,
-					afterDiskError(t.lastDiskError(last)))
+				d.text = fmt.Sprintf("%s got %s and replied %s at %s before it was seen to write it", n, v,
+					p.replies[0], replied.At)
+				d.after = t.lastDiskError(replied)
+			case d.text == "" && t.lastDiskError(last) != nil:
+				d.text = fmt.Sprintf("%s got %s and has not been seen to write it", n, v)
+				d.after = t.lastDiskError(last)
 			}
 		}
-		if text != "" {
-			e.details = append(e.details, text)
+		if d.text != "" {
+			e.details = append(e.details, d)
 		}
 	}
 }

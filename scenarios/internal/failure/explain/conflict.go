@@ -26,12 +26,18 @@ type conflict struct {
 	// consulted holds, for each server that can have influenced the answer, the last step in which it did. The most
 	// likely source of the answer comes first.
 	consulted []*event
+	// isLocal is set if the read is a local one, which is no operation of the history.
+	isLocal bool
 	// memories holds the memories of these servers. It is nil if their fields cannot be read.
 	memories map[sim.NodeID][]memory
 }
 
 // findConflict returns the conflict behind the violation, or nil if the violation is of another kind.
 func (q *inquiry) findConflict() *conflict {
+	if reads := q.localReads(); reads != nil {
+		return q.localConflict(reads[0], reads[1])
+	}
+
 	judged := q.report.Judged()
 	if judged.Indirect || judged.Blocked < 0 || judged.Blocked >= len(judged.Core) {
 		return nil
@@ -65,8 +71,7 @@ func (q *inquiry) findConflict() *conflict {
 // updateBy returns a value that op writes or reads, and that is not among those shown. For a deletion it returns nil
 // and true.
 func (q *inquiry) updateBy(op sim.Op, shown []*value) (v *value, isUpdate bool) {
-	parts := copies.Parse(op.Input)
-	if parts.Verb == "delete" || parts.Verb == "del" {
+	if isDelete(copies.Parse(op.Input)) {
 		return nil, len(shown) > 0
 	}
 	values := q.valuesIn(fmt.Sprint(op.Input))
@@ -85,7 +90,7 @@ func (q *inquiry) updateBy(op sim.Op, shown []*value) (v *value, isUpdate bool) 
 // isUnordered reports whether nothing shows that c.older is the older value. The final reads of two servers that have
 // diverged are in the order of the servers, so only the writes can show that.
 func (c *conflict) isUnordered() bool {
-	return c.violation.Subkind == divergedServers && c.older != nil && c.newer != nil &&
+	return (c.violation.Subkind == divergedServers || c.isLocal) && c.older != nil && c.newer != nil &&
 		c.older.write.ReturnSeq > c.newer.write.CallSeq
 }
 
@@ -206,5 +211,9 @@ func (t *causalTrace) triggers(e *event, since uint64) (steps []*event) {
 
 // wayOfUpdate returns the steps that have led to the answer to the update, the last first.
 func (c *conflict) wayOfUpdate() []*event {
-	return c.triggers(c.answerOf(c.Happening(c.update.ReturnSeq)), c.update.CallSeq)
+	returned := c.Happening(c.update.ReturnSeq)
+	if returned == nil {
+		return nil
+	}
+	return c.triggers(c.answerOf(returned), c.update.CallSeq)
 }

@@ -16,6 +16,8 @@ type damage struct {
 	writers []*event
 	// missed is the value of the update, or nil.
 	missed *value
+	// localRead is the end of the local read that has missed the update, or nil.
+	localRead *event
 	// isOverwritten is set if a running server has replaced the update by an older state.
 	isOverwritten bool
 	// isUnordered is set if that state is not known to be older; see conflict.isUnordered.
@@ -27,7 +29,7 @@ type damage struct {
 }
 
 // findDamage returns the damage behind the violation. It is empty unless the violation is an answer that has missed an
-// update or shows one twice, final reads that differ, or a start that fails.
+// update or shows one twice, final or local reads that differ, or a start that fails.
 //
 // On the servers from which the answer came, the update was overwritten, or lost, or received and not used, or it
 // has not arrived in time. The first of these that the run shows counts. In the last two cases the servers may be
@@ -45,6 +47,9 @@ func (q *inquiry) findDamage() (d damage) {
 		return q.followUpdates()
 	}
 	d.missed = c.newer
+	if c.isLocal {
+		d.localRead = q.Happening(c.read.ReturnSeq)
+	}
 	isLost := false
 	for _, last := range c.consulted {
 		if c.addOverwrite(&d, last) || c.addFate(&d, last) {

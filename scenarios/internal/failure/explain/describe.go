@@ -143,9 +143,12 @@ func (t *causalTrace) describe(e *event, r *sim.Record) {
 			if external && e.takesNote(n.Reason, n.Decision) {
 				continue
 			}
-			add(decided, "%s -> %s", n.Reason, n.Decision)
+			text := e.describeNote(n.Reason, n.Decision)
+			add(decided, "%s", text)
 			e.reasons = e.reasons + n.Reason + "\n"
-			e.decision = Shortened(n.Reason+" -> "+n.Decision, maxSliceText)
+			if e.diskError == "" { // the step reports its error by itself
+				e.decision = Shortened(text, maxSliceText)
+			}
 		}
 	}
 	if !r.Node.IsClient() {
@@ -192,8 +195,8 @@ func (t *causalTrace) Restarts(e *event) bool {
 	})
 }
 
-// describeInput describes the message that the node received, the channel that was opened or closed, or the write that
-// failed. It returns "" for other events, and if the outcomes include that text.
+// describeInput describes the message that the node received, or the channel that was opened or closed. It returns
+// "" for other events, and if the outcomes include that text.
 func describeInput(r *sim.Record) string {
 	switch r.Event.Kind {
 	case sim.Receive:
@@ -203,8 +206,6 @@ func describeInput(r *sim.Record) string {
 		return MessageText(r.Event.Msg)
 	case sim.Opened, sim.Closed:
 		return r.Event.Kind.String() + " channel"
-	case sim.SyncFailed, sim.WriteFailed:
-		return r.Event.String()
 	case sim.Synced, sim.Timeout:
 		if r.Violation != nil && !isStall(r.Violation.ID) {
 			return silentInputs[r.Event.Kind]
@@ -287,8 +288,8 @@ func (t *causalTrace) describeServer(e *event, r *sim.Record, add addFunc) {
 			add(didTurn, "%s", describeUndone(e.undone))
 		}
 	case sim.SyncFailed, sim.WriteFailed:
-		add(didTurn, "gets a disk error")
-		e.diskError = cmp.Or(e.diskError, r.Event.String())
+		e.diskError = cmp.Or(e.diskError, fmt.Sprint(r.Event.Err))
+		add(didTurn, "%s", describeDiskError(e.diskError))
 	}
 	for _, mark := range e.Marks {
 		t.describeMark(mark, add)

@@ -77,7 +77,7 @@ func (q *inquiry) updatesOf(read sim.Op) (updates []*keyUpdate) {
 		if known := q.valuesIn(u.Value); len(known) == 1 && known[0].write == u.op {
 			u.value = known[0]
 		} else if u.Value != "" && uses[u.Value] == 1 {
-			u.value = &value{text: u.Value, write: u.op, pattern: copies.NewPattern(u.Value)}
+			u.value = newValue(u.Value, u.op)
 		}
 	}
 	return updates

@@ -42,6 +42,8 @@ type inquiry struct {
 	required []*event
 	// damage shows what has become of an update that an answer has missed.
 	damage damage
+	// strikes lists the crashes and the stalls of goroutines that may have stopped the progress, the most likely first.
+	strikes []*event
 	// hasComplaint is set if a required step shows why a server does not work, in its own words.
 	hasComplaint bool
 	// needsLoss is set if the violation of a shrunk run needs a message that is lost by chance.
@@ -96,6 +98,9 @@ func (q *inquiry) findClues() {
 	case r.Violation != nil:
 		q.subjects = append(q.subjects, v.Node)
 		q.add(v.Seq, "")
+	}
+	for _, read := range q.localReads() {
+		q.add(read.Seq, Shortened(read.text, maxSliceText))
 	}
 	q.addSteps()
 	q.addOperations()

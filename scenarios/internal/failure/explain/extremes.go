@@ -121,7 +121,7 @@ func (q *inquiry) largeWrite() *event {
 	for _, op := range q.report.History {
 		isRecent := op.ReturnSeq == sim.StillOpen || op.Return >= since
 		if call := q.Happening(op.CallSeq); call != nil && isRecent && extreme.SizeOf(op.Input) == size {
-			call.details = append(call.details, "this writes "+nameLargeValue(size))
+			call.details = append(call.details, detail{text: "this writes " + nameLargeValue(size)})
 			return call
 		}
 	}

@@ -35,6 +35,8 @@ type fate struct {
 	station station
 	by      *fileWrite
 	file    string
+	// doubtful is the first write with the characters of the value in a longer number, or nil.
+	doubtful *fileWrite
 	// first is the first write of the value, or nil. hasRestarted is set if a start follows it and all arrivals.
 	first        *fileWrite
 	hasRestarted bool
@@ -100,9 +102,9 @@ func (t *causalTrace) fateAt(v *value, last *event) *fate {
 		if w.node != last.Node || w.seq > last.Seq {
 			continue
 		}
-		f.advance(w, d)
+		isCopy := f.advance(w, d)
 		// A start ends the wait of a machine for its sync.
-		if f.station == written && w.isSyncedAt(last.Seq) && t.Events[w.synced].Kind != sim.Start && v.isWrittenBy(w) {
+		if isCopy && f.station == written && w.isSyncedAt(last.Seq) && t.Events[w.synced].Kind != sim.Start {
 			f.reach(synced, w, w.Name)
 			f.behind = d.file(w.Inode).unfinished
 		}
@@ -113,9 +115,9 @@ func (t *causalTrace) fateAt(v *value, last *event) *fate {
 
 func (f *fate) reach(s station, by *fileWrite, file string) { f.station, f.by, f.file = s, by, file }
 
-// advance applies an access to d, and updates f.
-func (f *fate) advance(w *fileWrite, d *valueDisk) {
-	isCopy := d.apply(w)
+// advance applies an access to d, and updates f. It reports whether the access writes the value.
+func (f *fate) advance(w *fileWrite, d *valueDisk) (isCopy bool) {
+	isCopy = d.apply(w)
 	holder, draft := d.holders()
 	switch {
 	case isCopy && (f.station < written || f.loss != nil):
@@ -129,12 +131,17 @@ func (f *fate) advance(w *fileWrite, d *valueDisk) {
 	if isCopy && f.first == nil {
 		f.first = w
 	}
+	isUnwritten := f.station == received && f.doubtful == nil && w.seq >= d.value.write.CallSeq
+	if isUnwritten && d.value.pattern.MayStandIn(w.Data, d.value.longer) {
+		f.doubtful = w
+	}
 
 	if holder != "" {
 		f.loss, f.leftIn = nil, ""
 	} else if f.station >= written && f.loss == nil {
 		f.loss, f.leftIn = w, draft
 	}
+	return isCopy
 }
 
 // valueDisk is the disk of a server, reduced to the places of one value.
@@ -150,8 +157,10 @@ type valueFile struct {
 	// isChance holds the offsets at which the file had the bytes of the value before its operation was called, as in
 	// "format 1.1". A start still finds them there, but they are no copy.
 	isChance map[int64]bool
-	// size is only kept for the appends of machines.
+	// size is the end of the last write, at which a machine appends. tail holds the last bytes that were written before
+	// it without a gap, since a full buffer can split a value between two writes.
 	size int64
+	tail []byte
 	// drafts lists the names from which the file was renamed. If a power failure undoes such a rename, the data is
 	// still on the disk, but under a name at which the program does not look. It counts again once the file is read.
 	drafts []string
@@ -239,6 +248,9 @@ func (d *valueDisk) write(w *fileWrite) bool {
 	if w.kind == sim.EffectAppend || w.kind == sim.EffectReplace { // these also create the file
 		d.names[w.Name] = w.Inode
 	}
+	if at != f.size || len(w.Data) == 0 {
+		f.tail = nil
+	}
 	f.size = at + int64(len(w.Data))
 	isOpenEnded := w.Resizes || w.kind == sim.EffectReplace || w.kind == sim.EffectAppend
 	f.copies = slices.DeleteFunc(f.copies, func(c valueCopy) bool {
@@ -254,16 +266,32 @@ func (d *valueDisk) write(w *fileWrite) bool {
 	return d.addCopies(f, w, at, w.Data)
 }
 
-// addCopies adds the copies in data, which w has written or found at an offset, and reports whether there are any.
+// addCopies adds the copies that end in data, which w has written or found at an offset, and reports whether there are
+// any.
 func (d *valueDisk) addCopies(f *valueFile, w *fileWrite, at int64, data []byte) bool {
 	before := len(f.copies)
 	v := d.value
-	for from, to := range v.pattern.Places(data, v.longer) {
-		place := at + int64(from)
+	add := func(place int64, found []byte) {
 		f.isChance[place] = w.seq < v.write.CallSeq || w.Op == opStart && f.isChance[place]
 		if !f.isChance[place] {
-			f.copies = append(f.copies, valueCopy{place, bytes.Clone(data[from:to])})
+			f.copies = append(f.copies, valueCopy{place, bytes.Clone(found)})
 		}
+	}
+
+	maxTail := 4 * len(v.text) // for the value in any encoding, and for its neighbours
+	seam := slices.Concat(f.tail, data[:min(len(data), maxTail)])
+	for from, to := range v.pattern.Places(seam, v.longer) {
+		if from < len(f.tail) && to > len(f.tail) {
+			add(at+int64(from-len(f.tail)), seam[from:to])
+		}
+	}
+	for from, to := range v.pattern.Places(data, v.longer) {
+		add(at+int64(from), data[from:to])
+	}
+
+	if w.Op != opStart {
+		f.tail = append(f.tail, data[max(0, len(data)-maxTail):]...)
+		f.tail = f.tail[max(0, len(f.tail)-maxTail):]
 	}
 	return len(f.copies) > before
 }
@@ -276,6 +304,7 @@ func (d *valueDisk) restart(start *fileWrite) {
 			f.unfinished = f.latest
 		}
 		f.copies, f.size, f.latest = nil, 0, nil
+		f.tail = nil
 	}
 
 	var run []byte // adjacent pages, since a value may span two of them

@@ -152,7 +152,7 @@ func TestTheStepAfterWhichNoFileHoldsAValueIsNamed(t *testing.T) {
 			s := diskStory(tt.operations)
 			q, v := s.inquire("linearizability"), valueOf("1.1")
 			got := ""
-			if e := (&trail{inquiry: q}).showFate(q.fatesOf(v, q.violation.Seq)[0], v, nil); e != nil {
+			if e := (&trail{inquiry: q}).showFate(q.fatesOf(v, q.violation.Seq)[0], v); e != nil {
 				got = strings.Join(slices.Concat(e.finally, e.remarks), "; ")
 			}
 			if got != tt.want {
@@ -174,6 +174,7 @@ func TestTheLastStationOfAValueIsNamed(t *testing.T) {
 	const restarted = "still had it in log after a restart, "
 	for _, tt := range []struct{ operations, want string }{
 		{"write log 1.1", "wrote it to log"},
+		{"write log x=1; write log .; write log 1,y; sync log", "wrote it to log and synced it"},
 		{"write log 1.1; sync log", "wrote it to log and synced it"},
 		{"write log 1.1; sync log; remove log",
 			"wrote it to log and synced it, but lost its last known copy at 3.000000s"},
@@ -184,9 +185,31 @@ func TestTheLastStationOfAValueIsNamed(t *testing.T) {
 	} {
 		t.Run(tt.operations, func(t *testing.T) {
 			q, v := diskStory(tt.operations).inquire("linearizability"), valueOf("1.1")
-			got := (&trail{inquiry: q}).describeStations(v, q.fatesOf(v, q.violation.Seq), nil)
-			if want := []string{`the fate of "1.1": n1 ` + tt.want}; !slices.Equal(got, want) {
+			got := (&trail{inquiry: q}).describeStations(v, q.fatesOf(v, q.violation.Seq))
+			if want := `the fate of "1.1": n1 ` + tt.want; got != want {
 				t.Errorf("got %q, want %q", got, want)
+			}
+		})
+	}
+}
+
+func TestAValueInPlainFormIsNeverCalledUnwritten(t *testing.T) {
+	const unseen = "received it, but no write of it to a file is seen"
+	for _, tt := range []struct{ operations, want string }{
+		{"write log k471.1,", "still had it in log"},
+		{"write log k47:61.1,", "received it, and wrote it or a longer number to log"},
+		{"write log k47=1.17", "received it, and wrote it or a longer number to log"},
+		{"write log k47=1.12", unseen},
+		{"write log k47=1; write log .1 9", unseen},
+	} {
+		t.Run(tt.operations, func(t *testing.T) {
+			s := diskStory("read log; " + tt.operations + "; start")
+			s.Events[4].program.segment = rawSegment{data: "put k47 1.1"}
+			q, v := s.inquire("linearizability"), newValue("1.1", &sim.Op{Input: "put k47 1.1"})
+			v.longer = []copies.Pattern{copies.NewPattern("1.12")}
+			got := (&trail{inquiry: q}).describeStations(v, q.fatesOf(v, q.violation.Seq))
+			if !strings.Contains(got, tt.want) {
+				t.Errorf("got %q, want %q", got, tt.want)
 			}
 		})
 	}

@@ -26,12 +26,8 @@ func (t *trail) showFates() (starts, others []*event) {
 	for _, v := range values {
 		isFollowed := !t.hasLogs && !t.damage.isOverwritten && (v == missed || missed == nil && t.programs.any)
 		fates := slices.DeleteFunc(t.fatesOf(v, t.end), func(f *fate) bool { return !isFollowed && !f.isUndone() })
-		var in callers
-		if isFollowed {
-			in = t.findCallers(accessesOf(fates, v == missed))
-		}
 		for _, f := range fates {
-			switch e := t.showFate(f, v, in); {
+			switch e := t.showFate(f, v); {
 			case e == nil:
 			case f.loss != nil && f.loss.Op == opStart:
 				starts = append(starts, e)
@@ -41,12 +37,19 @@ func (t *trail) showFates() (starts, others []*event) {
 				others = append(others, e)
 			}
 		}
-		if wrong := t.wrongReturn(); isFollowed && v == missed && wrong != nil && t.answerOf(wrong) != nil {
-			answer := t.answerOf(wrong)
-			answer.details = append(answer.details, t.describeStations(v, fates, in)...)
+		if answer := t.wrongAnswer(); isFollowed && v == missed && answer != nil {
+			answer.details = append(answer.details, detail{text: t.describeStations(v, fates)})
 		}
 	}
 	return starts, others
+}
+
+// wrongAnswer returns the step that shows the answer which the check rejects, or nil.
+func (q *inquiry) wrongAnswer() *event {
+	if wrong := q.wrongReturn(); wrong != nil {
+		return q.answerOf(wrong)
+	}
+	return q.damage.localRead
 }
 
 // followsElection reports whether a server has lost its copy on a message from another one, after an election since its
@@ -64,20 +67,8 @@ func (t *causalTrace) followsElection(f *fate) bool {
 	return from != 0 && !from.IsClient() && isElected
 }
 
-// accessesOf returns the accesses whose callers a report names: the losses and, if withStations is set, the last
-// stations on the servers whose files are in question.
-func accessesOf(fates []*fate, withStations bool) (accesses []*fileWrite) {
-	for _, f := range fates {
-		accesses = append(accesses, f.loss)
-		if withStations && (f.loss != nil || f.hasRestarted) {
-			accesses = append(accesses, f.by)
-		}
-	}
-	return slices.DeleteFunc(accesses, func(w *fileWrite) bool { return w == nil || w.Op == opStart })
-}
-
 // showFate adds the loss of v, or else a torn record before it, to its step. It returns that step, or nil.
-func (t *trail) showFate(f *fate, v *value, in callers) *event {
+func (t *trail) showFate(f *fate, v *value) *event {
 	if f.loss == nil && f.station >= survived && f.behind != nil {
 		e := t.Happening(f.behind.head)
 		e.remark("%s crashes before this write to %s is synced, and later writes %s behind it", e.Node,
@@ -95,9 +86,9 @@ func (t *trail) showFate(f *fate, v *value, in callers) *event {
 	case w.Op == opStart:
 		text = fmt.Sprintf("it has lost its copy of %s", v)
 	case w == f.by:
-		text = fmt.Sprintf("its write of %s%s goes to a file that has no name", v, in[w])
+		text = fmt.Sprintf("its write of %s%s goes to a file that has no name", v, w.in())
 	default:
-		text = fmt.Sprintf("%s%s loses its copy of %s, and no other is seen", w.noun(), in[w], v)
+		text = fmt.Sprintf("%s%s loses its copy of %s, and no other is seen", w.noun(), w.in(), v)
 	}
 	e := t.Happening(f.loss.seq)
 	if head := t.Happening(f.loss.head); head != e && head.From != 0 && t.receivesMessage(head) {
@@ -109,14 +100,14 @@ func (t *trail) showFate(f *fate, v *value, in callers) *event {
 }
 
 // describeStations names the last station of v on each server. It says nothing if no file and no restart has a part.
-func (t *trail) describeStations(v *value, fates []*fate, in callers) []string {
+func (t *trail) describeStations(v *value, fates []*fate) string {
 	if !slices.ContainsFunc(fates, func(f *fate) bool { return f.station >= written || f.hasRestarted }) {
-		return nil
+		return ""
 	}
 	var texts []string
 	servers := map[string][]sim.NodeID{}
 	for _, f := range fates {
-		text := t.describeStation(f, in[f.by])
+		text := t.describeStation(f)
 		if f.loss != nil {
 			text += fmt.Sprintf(", but lost its last known copy at %s", t.Events[f.loss.seq].At)
 		}
@@ -128,12 +119,18 @@ func (t *trail) describeStations(v *value, fates []*fate, in callers) []string {
 	for i, text := range texts {
 		texts[i] = harness.Names(servers[text]) + " " + text
 	}
-	return []string{fmt.Sprintf("the fate of %s: %s", v, strings.Join(texts, "; "))}
+	return fmt.Sprintf("the fate of %s: %s", v, strings.Join(texts, "; "))
 }
 
 // describeStation describes the last station of a value. The reads of machines, and of mapped files, cannot be seen.
-func (t *trail) describeStation(f *fate, in string) string {
+func (t *trail) describeStation(f *fate) string {
+	in := ""
+	if f.by != nil && (f.loss != nil || f.hasRestarted) { // only then are its files in question
+		in = f.by.in()
+	}
 	switch file := shortPath(f.file); {
+	case f.station == received && f.doubtful != nil:
+		return "received it, and wrote it or a longer number to " + shortPath(f.doubtful.Name)
 	case f.station == received:
 		return "received it, but no write of it to a file is seen"
 	case f.station == written:
@@ -165,28 +162,4 @@ func (w *fileWrite) noun() string {
 	default:
 		return "the write to " + name
 	}
-}
-
-// callers holds a text such as " in main.save (log.go:9) from main.put (main.go:31)" for accesses of programs.
-type callers map[*fileWrite]string
-
-// findCallers repeats the run to find the callers of the accesses. No other run pays for their stacks.
-func (q *inquiry) findCallers(accesses []*fileWrite) callers {
-	var seen programio.Observation
-	for _, w := range accesses {
-		seen.CallsIn = append(seen.CallsIn, w.seq)
-	}
-	if len(accesses) == 0 || !q.programs.any || q.of == nil || !mayRun(q.of) || !q.observe(&seen) {
-		return nil
-	}
-	found := callers{}
-	for _, w := range accesses {
-		isAccess := func(c programio.FileCall) bool {
-			return c.Seq == w.seq && w.includes(c.FileChange) && len(c.Data) == len(w.Data)
-		}
-		if i := slices.IndexFunc(seen.Calls, isAccess); i >= 0 {
-			found[w] = " in " + seen.Calls[i].Caller
-		}
-	}
-	return found
 }

@@ -66,9 +66,9 @@ func (q *inquiry) follow() {
 	t.take(t.restarts(slices.Concat(t.steps, ways))...)
 	t.take(ways...)
 	t.take(t.consequences...)
-	if len(t.steps) <= maxCause { // the trail is thin, so the leader and the lags fill it
+	if room := maxCause - len(q.strikes); len(t.steps) <= room { // the trail is thin, so the leader and lags fill it
 		t.take(t.Happening(t.lastChange(reignLed, t.end, 0).seq))
-		t.take(t.lagged[:min(len(t.lagged), maxCause)]...)
+		t.take(t.lagged[:min(len(t.lagged), room)]...)
 	}
 	q.opening = min(maxSteps, max(maxCause, len(t.steps)))
 	t.take(slices.Concat(elections...)...)
@@ -344,7 +344,7 @@ func (t *trail) interruptions(facts []*event) []*event {
 	for _, e := range t.lagged {
 		e.addOutcome(didDecide)
 		for _, lag := range e.program.condition.Lags {
-			e.Said = append(e.Said, lag.Reason+" -> "+lag.Decision)
+			e.Said = append(e.Said, e.describeNote(lag.Reason, lag.Decision))
 		}
 	}
 	return nil

@@ -84,7 +84,10 @@ func (q *inquiry) healthyUntil() sim.Time {
 }
 
 // progressUntil returns a time shortly before the last progress in a stall, or 0 if that is not known.
-func (q *inquiry) progressUntil() sim.Time {
+func (q *inquiry) progressUntil() sim.Time { return max(0, q.lastProgressAt().Add(-haltLookBack)) }
+
+// lastProgressAt returns the time of the last progress in a stall, or 0 if there was none, or if it is not known.
+func (q *inquiry) lastProgressAt() sim.Time {
 	last := q.haltedAt()
 
 	// The checks of service report no halt. The successes of the cluster show nothing about one stuck server.
@@ -95,5 +98,5 @@ func (q *inquiry) progressUntil() sim.Time {
 			}
 		}
 	}
-	return max(0, last.Add(-haltLookBack))
+	return last
 }

@@ -42,6 +42,9 @@ func (c *conflict) addUnusedReply(d *damage) bool {
 func (c *conflict) addRefusal(d *damage) bool {
 	last := c.consulted[0]
 	arrivals := slices.DeleteFunc(c.arrivals(c.newer, last), func(e *event) bool { return !c.mayStore(e) })
+	if len(arrivals) == 0 && c.isLocal { // a follower that polls gets its updates in replies
+		arrivals = c.arrivals(c.newer, last)
+	}
 	// A server that has stored the value, and then answers from the replies of others, has not refused it.
 	isOutvoted := c.isFromReplies() && last.Seq == c.answer.Seq && c.holdsNewer(last)
 	if len(arrivals) == 0 || isOutvoted {

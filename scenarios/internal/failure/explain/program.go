@@ -120,6 +120,20 @@ func (e *event) takesNote(reason, decision string) bool {
 	return true
 }
 
+// describeNote words a note of the step e. The reason of a decision is followed by an arrow. But a note of a program
+// may also be a failed call, or a sentence whose subject is the reason: "the failed fsync lost the write".
+func (e *event) describeNote(reason, decision string) string {
+	isFailure := func(f programio.Failure) bool { return f.Call == reason && f.Error == decision }
+	switch {
+	case e.program == nil:
+	case slices.ContainsFunc(e.program.condition.Failures, isFailure):
+		return describeDiskError(programio.Failure{Call: reason, Error: decision}.String())
+	case programio.IsSubject(reason):
+		return reason + " " + decision
+	}
+	return reason + " -> " + decision
+}
+
 // recordProgram records the messages and file operations of a program's step.
 func (t *causalTrace) recordProgram(e *event, r *sim.Record) {
 	l := &t.programs
@@ -193,7 +207,9 @@ func (t *causalTrace) recordCondition(e *event, c programio.Condition) {
 	}
 	c.Files = nil
 	e.program.condition = c
-	e.diskError = c.DiskError
+	if len(c.Failures) > 0 {
+		e.diskError = c.Failures[0].String()
+	}
 }
 
 // nextTask returns the head of the task that gets the new file operations of the step e. If e answers the request of

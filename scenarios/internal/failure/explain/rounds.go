@@ -12,8 +12,8 @@ import (
 // although too few of the servers that it had asked have replied. Their remarks list the replies. That shows a quorum
 // that is too small, a reply that is counted twice, and a reply that belongs to an earlier request.
 func (c *conflict) shortRounds() (steps []*event) {
-	if c.Words.system.Eventual.State != nil {
-		return nil // such a system needs no quorum
+	if c.Words.system.Eventual.State != nil || c.isLocal {
+		return nil // convergence needs no quorum
 	}
 	var reader sim.NodeID
 	if !c.asksOthers() {

@@ -25,7 +25,7 @@ func (q *inquiry) followRule(a *raftrules.Alarm) {
 
 	var losses []*event
 	losses, q.needsLoss = q.neededLosses()
-	q.required = withoutNil(losses)
+	q.required = append(withoutNil(losses), q.failedCalls()...)
 }
 
 // causeOfRule returns the numbered steps for a broken rule: all its evidence, and as many of the server's mishaps, the
@@ -54,7 +54,8 @@ func (q *inquiry) mishaps(a *raftrules.Alarm) (steps []harness.CauseStep) {
 	const maxRestarts = 3
 	last := q.Happening(a.Messages[len(a.Messages)-1].Sent.Seq)
 	if e := q.lastDiskError(last); e != nil {
-		steps = append(steps, harness.CauseStep{Seq: e.Seq, At: e.At, Text: describeDiskError(e)})
+		text := e.Node.String() + " " + describeDiskError(e.diskError)
+		steps = append(steps, harness.CauseStep{Seq: e.Seq, At: e.At, Text: text})
 	}
 
 	restarts := min(max(1, len(a.Restarts)), maxRestarts)

@@ -71,7 +71,7 @@ func (e *event) hasEffect() bool {
 func (q *inquiry) lastActivities() (silent, busy []*event) {
 	end := q.Happening(min(q.violation.Seq, uint64(len(q.Events)-1)))
 	havePeers := slices.ContainsFunc(q.Events, func(e event) bool { return e.toPeer != "" })
-	if !q.isWaitingInVain() || q.blockage != nil || end == nil || !havePeers {
+	if !q.isWaitingInVain() || !q.hasStalled() || q.blockage != nil || end == nil || !havePeers {
 		return nil, nil
 	}
 

@@ -43,7 +43,7 @@ func (q *inquiry) complaints() (steps []*event) {
 	}
 	server := q.suspect()
 	var reply *event
-	if isStall(q.violation.ID) {
+	if isStall(q.violation.ID) && q.damage.localRead == nil {
 		reply = q.lastErrorReply()
 	}
 	if reply != nil && server == 0 {

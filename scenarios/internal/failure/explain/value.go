@@ -24,6 +24,15 @@ type value struct {
 	longer []copies.Pattern
 }
 
+// newValue returns a value that the operation write writes.
+func newValue(text string, write *sim.Op) *value {
+	pattern := copies.NewPattern(text)
+	if key := copies.Parse(write.Input).Key; key != text { // "add 1.2" has no key
+		pattern = pattern.Behind(key)
+	}
+	return &value{text: text, write: write, pattern: pattern}
+}
+
 // String returns the value in quotes, without which 1.2 would look like a time or a version.
 func (v *value) String() string { return strconv.Quote(v.text) }
 
@@ -50,7 +59,7 @@ func writtenValues(history []sim.Op) (all []*value) {
 			uses[text]++
 			isUnique[text] = op.Unique != nil
 			if uses[text] == 1 {
-				all = append(all, &value{text: text, write: &history[i], pattern: copies.NewPattern(text)})
+				all = append(all, newValue(text, &history[i]))
 			}
 		}
 	}
@@ -157,3 +166,6 @@ func (v *value) isMissedBy(read sim.Op, shown []*value) bool {
 
 // isRead reports whether an operation is known to be a read.
 func isRead(op copies.Operation) bool { return op.Verb == "read" || op.Verb == "get" }
+
+// isDelete reports whether an operation is known to be a delete.
+func isDelete(op copies.Operation) bool { return op.Verb == "delete" || op.Verb == "del" }

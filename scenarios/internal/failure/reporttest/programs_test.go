@@ -17,14 +17,18 @@ func stepsOfProgram(t *testing.T, mode, workload, schedule string) string {
 	return stepsOf(t, asShrunk(caseOfProgram(t, mode, workload, schedule)))
 }
 
-func caseOfProgram(t *testing.T, mode, workload, schedule string) *scenarios.Case {
+func caseOfProgram(t *testing.T, mode, workload, schedule string, edits ...func(*programs.Cluster)) *scenarios.Case {
 	t.Helper()
-	system, err := programs.Cluster{
+	cluster := programs.Cluster{
 		Server: programs.Program{Package: "./testdata/primary", Args: []string{"{name}", mode},
 			Limits: programs.Limits{Goroutines: 200}},
 		Clients: programs.HTTP{Port: 8080, Get: "GET /kv/{key}", Put: "PUT /kv/{key}?v={value}", Refused: []int{503}},
 		Sizes:   []int{3},
-	}.Build()
+	}
+	for _, edit := range edits {
+		edit(&cluster)
+	}
+	system, err := cluster.Build()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -164,8 +168,10 @@ func TestTheWrongAnswerShowsItsRedirectAndReply(t *testing.T) {
 func TestACountOfCopiesShowsTheReplyWithoutOne(t *testing.T) {
 	c := caseOfProgram(t, "careless", "c1 1s n1 put x 1.1\nc1 1s n1 get x\n",
 		"500ms disk n2 write-error 100%\n3s recover\n")
-	wantInOrder(t, stepsOf(t, c), "files of n1, 1 of 3 servers", `n2 got "1.1" and replied 200 OK at 1.0`,
-		"before it was seen to write it, after a disk error", "input/output error")
+	steps := stepsOf(t, c)
+	wantInOrder(t, steps, "input/output error) in main.replicate", "files of n1, 1 of 3 servers",
+		`n2 got "1.1" and replied 200 OK at 1.0`, "before it was seen to write it")
+	wantOnce(t, steps, "disk error (")
 }
 
 func TestARunawayIsAViolationWithItsMostCommonStack(t *testing.T) {

@@ -87,6 +87,13 @@ type comparisonTimer interface {
 type localState struct {
 	server sim.NodeID
 	state  string
+	// seq is the event at which the client has got it.
+	seq uint64
+}
+
+// fact returns s as evidence. Its text has the whole state, in which a report looks for the written values.
+func (s localState) fact() sim.Fact {
+	return sim.Fact{Kind: sim.FactStep, Number: s.seq, Text: fmt.Sprintf("gets %q from %s", s.state, s.server)}
 }
 
 // newComparer returns the comparer of a client, or nil if it has none. inner is its default client.
@@ -194,6 +201,7 @@ func (c *comparer) conclude(v sim.View, r *result, out *sim.Effects) {
 	}
 	c.noteSuspect(v, read)
 
+	answer := localState{asked, state, v.Seq()}
 	first, isKnown := c.first[request]
 	switch {
 	case r.server != 0 && r.server != asked:
@@ -203,16 +211,17 @@ func (c *comparer) conclude(v sim.View, r *result, out *sim.Effects) {
 			oneLine(cmp.Or(r.reply, r.problem))))
 	case isKnown && first.state != state:
 		c.failRound(v, out, checker.ConvergenceCheck, fmt.Sprintf("%s still answers %s with %q, and %s with %q",
-			first.server, request, shorten(first.state, maxLine), asked, shorten(state, maxLine)))
+			first.server, request, shorten(first.state, maxLine), asked, shorten(state, maxLine)), first.fact(),
+			answer.fact())
 	case len(c.reads) == 0 && c.planCut():
-		c.first[request] = localState{asked, state}
+		c.first[request] = answer
 		out.SetTimer(timerOperator, cacheLife, cacheLife)
 	case len(c.reads) > 0:
-		c.first[request] = localState{asked, state}
+		c.first[request] = answer
 		c.answers++
 		out.SetTimer(timerOperator, 0, 0)
 	default:
-		c.first[request] = localState{asked, state}
+		c.first[request] = answer
 		run.survey.keepStates(c.first)
 		report := checker.Passed(checker.ConvergenceCheck, c.answers+1)
 		report.Title = ComparisonTitle
@@ -230,7 +239,7 @@ func (c *comparer) conclude(v sim.View, r *result, out *sim.Effects) {
 }
 
 // failRound ends a round that has not shown equal states. That is a violation once the servers have had their time.
-func (c *comparer) failRound(v sim.View, out *sim.Effects, check, reason string) {
+func (c *comparer) failRound(v sim.View, out *sim.Effects, check, reason string, evidence ...sim.Fact) {
 	c.reads = nil
 	waited := v.Now().Sub(c.since)
 	c.timer.NoteComparison(reason, waited >= c.limit)
@@ -248,7 +257,8 @@ func (c *comparer) failRound(v sim.View, out *sim.Effects, check, reason string)
 	}
 
 	c.report = &checker.Report{Check: check, Title: ComparisonTitle, Verdict: checker.Invalid, Blocked: -1,
-		Reason: fmt.Sprintf("after %v of local reads, %s", c.limit, reason), Seen: v.Seq(), SeenAt: v.Now()}
+		Reason: fmt.Sprintf("after %v of local reads, %s", c.limit, reason), Seen: v.Seq(), SeenAt: v.Now(),
+		Evidence: evidence}
 	if p := processOf(v.Machine(c.current.server)); p != nil && p.isProbableMember() {
 		*c.report = checker.NotTold(attempts.QuestionCheck, p.run.Maintenance.question)
 	}

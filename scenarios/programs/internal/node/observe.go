@@ -15,24 +15,21 @@ import (
 // evidence holds the parts of a process that only shrinking and explanations use.
 type evidence struct {
 	observation *programio.Observation
-	// caller is that of the next operation on a file, if the observation asks for it.
+	// caller is that of the next operation on a file in a traced step.
 	caller string
 	// latest holds the fields of the condition that are about the latest step.
 	latest programio.Condition
 	// printed holds the lines for TakeLog.
 	printed []string
-	// diskError and lastStack are for TakeCondition. lastStack is that of the goroutine that has ended the process.
-	diskError string
+	// lastStack is that of the goroutine that has ended the process.
 	lastStack stack
 }
 
 // TakeCondition implements [programio.Program].
 func (p *process) TakeCondition() programio.Condition {
 	c := p.latest
-	c.DiskError = p.diskError
 	c.Stalls = slices.Clone(p.stalled)
 	p.latest = programio.Condition{}
-	p.diskError = ""
 	if c.HasStarted {
 		c.Files = p.volume.Files()
 	}
@@ -68,20 +65,24 @@ func (p *process) noted(r wire.Record) {
 // noteRead handles a FirstRead record.
 func (p *process) noteRead(r wire.Record) {
 	p.out.Decide(programio.Reads, r.S)
-	read := programio.FileChange{Op: programio.Read, Name: r.S, Inode: r.A}
-	p.noteCall(read)
 	if p.out.Tracing() {
+		read := programio.FileChange{Op: programio.Read, Name: r.S, Inode: r.A, Caller: p.takeCaller()}
 		p.latest.Reads = append(p.latest.Reads, read)
 	}
 }
 
-// noteCall adds an operation on a file to the observation, if the kernel has reported its caller.
-func (p *process) noteCall(c programio.FileChange) {
-	if p.caller != "" {
-		call := programio.FileCall{FileChange: c, Seq: p.host.View().Seq(), Caller: p.caller}
-		p.observation.Calls = append(p.observation.Calls, call)
-		p.caller = ""
+// noteDiskError keeps the failed call of a DiskError record, if the step is traced.
+func (p *process) noteDiskError(r wire.Record) {
+	if p.out.Tracing() {
+		failure := programio.Failure{Call: r.S, Error: string(r.Data), Caller: p.takeCaller()}
+		p.latest.Failures = append(p.latest.Failures, failure)
 	}
+}
+
+// takeCaller returns the caller that the kernel has reported for the current record, or "".
+func (e *evidence) takeCaller() (caller string) {
+	caller, e.caller = e.caller, ""
+	return caller
 }
 
 // maxPrinted bounds the lines that TakeLog returns. Most tracers never call it.
@@ -141,17 +142,13 @@ func (p *process) selectInterruptions() {
 
 func (p *process) incarnation() int { return int(p.host.View().Incarnation(p.id)) }
 
-// askForPoints adds the record Observe to the frame, if this step is observed.
+// askForPoints adds the record Observe to the frame, if this step is observed or traced.
 func (p *process) askForPoints() {
-	o := p.observation
-	if o == nil {
-		return
-	}
-	switch seq := p.host.View().Seq(); {
-	case slices.Contains(o.CallsIn, seq):
-		p.in.Add(wire.Record{Op: wire.Observe, C: 1})
-	case o.From <= seq && seq <= o.To && len(o.Points) < o.MaxPoints:
+	switch o, seq := p.observation, p.host.View().Seq(); {
+	case o != nil && o.From <= seq && seq <= o.To && len(o.Points) < o.MaxPoints:
 		p.in.Add(wire.Record{Op: wire.Observe, A: int64(o.MaxPoints - len(o.Points))})
+	case p.out.Tracing() && !p.id.IsClient():
+		p.in.Add(wire.Record{Op: wire.Observe, C: 1})
 	}
 }
 
@@ -169,8 +166,7 @@ func (p *process) observed(r wire.Record) {
 		s = append(s, frame{Function: string(call.Data), File: call.S, Line: int(call.A)})
 	}
 	linesOf := p.program.Binary.SourceLines
-	s = s[max(0, s.ownFrame(linesOf)):]
-	p.caller = s[:min(2, len(s))].brief(linesOf)
+	p.caller = s[max(0, s.ownFrame(linesOf)):].brief(linesOf)
 }
 
 // changing handles a Changing record.

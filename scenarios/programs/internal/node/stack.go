@@ -97,14 +97,16 @@ func isStandard(file string, linesOf func(file string) []string) bool {
 }
 
 // brief returns the innermost calls outside the standard library on one line: "main.save (main.go:44) from main.fold
-// (main.go:66)". If they are all in libraries, the user's own innermost call follows. linesOf is as for source.
+// (main.go:66)". A package of a library has only its innermost call. If all are in libraries, the user's own innermost
+// call follows. linesOf is as for source.
 func (s stack) brief(linesOf func(file string) []string) string {
 	const maxCalls = 3
 	s = s.outsideLogger()
 	own := s.ownFrame(linesOf)
 	var calls []string
 	for i, f := range s {
-		if i == own || !isStandard(f.File, linesOf) && len(calls) < maxCalls {
+		isWithinLibrary := i > 0 && strings.Contains(f.File, "@") && path.Dir(f.File) == path.Dir(s[i-1].File)
+		if i == own || !isStandard(f.File, linesOf) && !isWithinLibrary && len(calls) < maxCalls {
 			calls = append(calls, path.Base(f.Function)+" ("+f.Place()+")")
 		}
 	}

@@ -13,6 +13,8 @@ import (
 type Change struct {
 	Volume *Volume
 	Record wire.Record
+	// Caller is as in [programio.FileChange].
+	Caller string
 }
 
 // Apply implements [sim.VolumeChange].
@@ -56,7 +58,7 @@ func (c *Change) String() string {
 // File implements [programio.Change].
 func (c *Change) File() programio.FileChange {
 	r := &c.Record
-	f := programio.FileChange{Name: r.S, Inode: r.A}
+	f := programio.FileChange{Name: r.S, Inode: r.A, Caller: c.Caller}
 	switch r.Op {
 	case wire.Link:
 		f.Op = programio.Create

@@ -6,12 +6,13 @@ import (
 	"slices"
 	"strings"
 
+	"schism/scenarios/internal/observe/programio"
 	"schism/scenarios/programs/internal/guest/fstree"
 	"schism/scenarios/programs/internal/guest/wire"
 	"schism/sim"
 )
 
-const damage = "the disk fault"
+const damage = programio.DiskFault
 
 // flaw is a durable byte that differs from the written one in the bits of mask.
 type flaw struct {

@@ -3,12 +3,13 @@ package volume
 import (
 	"slices"
 
+	"schism/scenarios/internal/observe/programio"
 	"schism/scenarios/programs/internal/guest/fstree"
 	"schism/scenarios/programs/internal/guest/wire"
 	"schism/sim"
 )
 
-const failedSync = "the failed fsync"
+const failedSync = programio.FailedSync
 
 // fail decides the fate of the changes that a failed sync has covered.
 //

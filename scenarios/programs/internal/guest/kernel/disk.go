@@ -55,6 +55,7 @@ func (k *Kernel) change(r wire.Record) {
 
 // diskError reports to the world that a fault of the disk has reached the program, and returns err.
 func (k *Kernel) diskError(call string, n *fstree.Inode, err errno) errno {
+	k.reportFileCall()
 	k.out.Add(wire.Record{Op: wire.DiskError, S: call + " " + n.Path(), Data: []byte(err.Error())})
 	if !k.hasHadDiskError && !k.controls.testing { // no disk error excuses the end of a test
 		k.hasHadDiskError = true

@@ -19,6 +19,11 @@ func addMistake(hasRun bool) {
 	case mode == "careless":
 		http.HandleFunc("PUT /kv/x", replicate)
 		http.HandleFunc("POST /copy", replicate)
+	case mode == "pipelines" && name == "n1":
+		go pipe("n2")
+		go pipe("n3")
+	case mode == "mirror":
+		addMirror()
 	}
 }
 

@@ -10,7 +10,9 @@ import (
 // lastVote is the second of the last vote of n3. The tests restart no other server.
 var lastVote atomic.Int64
 
-func lacksQuorum() bool { return mode == "rounds" && time.Now().Unix() > lastVote.Load()+1 }
+func lacksQuorum() bool {
+	return mode == "rounds" && time.Now().Unix() > lastVote.Load()+1 || stuckPipes.Load() == 2
+}
 
 // addRounds adds the mode "rounds", in which operations need a recent vote of each server. After a restart, a server
 // catches up, and then forgets to vote. It still pings, replies to votes, and logs them.
