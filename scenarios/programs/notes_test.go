@@ -56,7 +56,7 @@ func TestTrialRefusesMisreadReplies(t *testing.T) {
 		h.Value = func([]byte) (string, error) { return "", nil }
 		return h
 	}
-	const allLines = "Name the place of the value after ->"
+	const allLines = "The value is at the path *.text, so set:"
 	for name, tt := range map[string]struct {
 		cluster programs.Cluster
 		want    string

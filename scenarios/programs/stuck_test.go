@@ -54,9 +54,8 @@ func TestTrialInWhichNobodyListensShowsWhy(t *testing.T) {
 			_, err := s.System.Trial(s)
 
 			text := withMarks(t, fmt.Sprint(err))
-			contains(t, text, `port of the clients, 8080`, `\n    n1: .*`+tt.failure, tt.advice,
-				`to 30\.\d+s:\n +the main goroutine waits in time.Sleep at <pause>`)
-			lacks(t, text, `Port: `)
+			contains(t, text, `port of the clients, 8080`, `\n    n1: .*`+tt.failure, tt.advice)
+			lacks(t, text, `Port: `, `waits in`, `System.Bounds`)
 			if strings.Contains(text, "LoopbackPorts") != (tt.name == "localhost") {
 				t.Error("the advice on the loopback is for localhost only")
 			}

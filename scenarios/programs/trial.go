@@ -140,8 +140,10 @@ func (t *trial) problems() []string {
 }
 
 // withAllChecks returns the trial of the same case as a hunt would run it, or t if that run could only fail as well.
+// A run in which no update succeeds would miss its deadlines, and the reruns for those take many times as long.
 func (t *trial) withAllChecks(c *harness.Case) *trial {
-	if ok, _, _ := t.report.Outcomes(); ok == 0 || harness.VerdictWithoutRules(t.report) == checker.Invalid {
+	ok, _, _ := t.report.Outcomes()
+	if ok == 0 || t.lacksUpdates() || harness.VerdictWithoutRules(t.report) == checker.Invalid {
 		return t
 	}
 	whole, err := t.observe(c, harness.Options{}, node.NewSurvey())

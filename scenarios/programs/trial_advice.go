@@ -54,13 +54,40 @@ func (t *trial) lacks(a node.Attempt, output []string) string {
 	return ""
 }
 
-// readAdvice returns the request whose path does not lead to the values in a reply, on a new line.
-func (t *trial) readAdvice() string {
-	text := "\nName the place of the value after -> in this request, as in `-> data.value` or `-> items.*.id`:"
+// readAdvice returns the advice for the read a, whose reply holds a value that the clients have missed, on a new line.
+func (t *trial) readAdvice(a node.Attempt) string {
+	template := t.templates().templates["read"]
 	if t.clients.(*httpClients).Value != nil {
-		text = "\nCorrect HTTP.Value, or the path after -> in this request:"
+		return "\nCorrect HTTP.Value, or the path after -> in this request:\n    " + t.field("read", template)
 	}
-	return text + "\n    " + t.field("read", t.templates().templates["read"])
+
+	target, given, _ := strings.Cut(template, pathArrow)
+	if path := t.pathOfValue(a); path != "" {
+		return "\nThe value is at the path " + path + ", so set:\n    " + t.field("read", target+pathArrow+path)
+	}
+	if strings.TrimSpace(given) != "" {
+		return "\nThe path after -> in this request does not lead to the plain value:\n    " + t.field("read", template)
+	}
+	return "\nName the place of the value after -> in this request, as in `-> data.value` or `-> items.*.id`:\n    " +
+		t.field("read", template)
+}
+
+// pathOfValue returns a path with which the clients would find the written values in the reply to the read a, and
+// nothing else. It returns "" if there is none.
+func (t *trial) pathOfValue(a node.Attempt) string {
+	r := requestOf(a.Op, "")
+	shape := request.ShapeOf(t.templates().workload.Model, r)
+	_, body, _ := strings.Cut(a.Reply, " ")
+	doc, _ := request.ParseJSON([]byte(body))
+	for _, path := range request.Paths(doc, shape, r) {
+		out, err := request.FromBody(shape, r, []byte(body), path)
+		values := valuesOf(out)
+		isOther := func(value string) bool { return !isMarkedValue(value) }
+		if err == nil && len(values) > 0 && !slices.ContainsFunc(values, isOther) && t.lacks(a, values) == "" {
+			return path
+		}
+	}
+	return ""
 }
 
 // varying matches the parts of a reply that may differ between servers and keys.

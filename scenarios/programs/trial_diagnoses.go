@@ -7,13 +7,12 @@ import (
 
 	"schism/scenarios/internal/observe/programio"
 	"schism/scenarios/programs/internal/node"
-	"schism/sim"
 )
 
-// A refused trial shows its problems, then plain evidence, and then the diagnoses that apply.
+// A refused trial shows its problems with plain evidence, and then the diagnoses that apply.
 
 // diagnosis names a likely cause of a refused trial, with its remedy. Add one only if a reader would miss that cause
-// despite the evidence: the failed requests, their replies, the logs, the failed connections and the waits.
+// despite the evidence: the failed requests, their replies, the logs, the failed connections and the hangs.
 type diagnosis struct {
 	name string
 	// advice returns "" if the trial has no sign of the cause.
@@ -40,7 +39,13 @@ func diagnoses() []diagnosis {
 
 // refuse returns the error of a trial with the given problems.
 func (t *trial) refuse(problems ...string) error {
-	problems = append(problems, t.failedContacts(), t.stall())
+	// Servers that cannot reach each other explain failed updates. In a cluster that serves, such a contact is mostly
+	// harmless, like that of a telemetry service.
+	place := len(problems)
+	if len(t.acknowledged()) == 0 && t.report.Violation == nil {
+		place = 0
+	}
+	problems = append(slices.Insert(problems, place, t.failedContacts()), t.stall())
 	for _, d := range diagnoses() {
 		problems = append(problems, d.advice(t))
 	}
@@ -77,28 +82,19 @@ func (t *trial) failures(outcome programio.Outcome) (addresses []string) {
 	return addresses
 }
 
-// stall describes the hangs at the end of a run without a violation. If none has a place, and the servers have left
-// some request without a reply or have accepted no update, their waits follow. A violation has its own description.
+// stall describes the hangs at the end of a run without a violation, which has its own description. It shows no waits,
+// since only a comparison with healthy servers tells those from idle loops.
 func (t *trial) stall() string {
-	// Without a comparison, idle loops are among the lines.
-	const maxWaits = 2 * programio.MaxPlaces
 	if t.report.Violation != nil {
 		return ""
 	}
-	hangs, waits := t.Stall(t.servers)
-	text, first := programio.DescribeHangs(hangs)
-	if first.Place != "" {
+	switch text, first := programio.DescribeHangs(t.Hangs(t.servers)); {
+	case first.Place != "":
 		return "The run has ended with a hang at " + first.Place + ":" + text
+	case text != "":
+		return "The run has ended with these hangs:" + text
 	}
-
-	isUnanswered := func(a node.Attempt) bool { return !a.IsAnswered && a.Outcome != sim.OK }
-	if len(t.acknowledged()) == 0 || isUnanswered(t.Attempts[len(t.Attempts)-1]) {
-		text += programio.DescribeWaits(waits, maxWaits)
-	}
-	if text == "" {
-		return ""
-	}
-	return "The servers have waited at these lines:" + text
+	return ""
 }
 
 // lookupAdvice explains look-ups that have failed.

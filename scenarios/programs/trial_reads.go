@@ -40,7 +40,7 @@ func (t *trial) readProblem(acked []node.Attempt) string {
 	}
 	if a, value := t.missedValue(); value != "" {
 		return "The reply to a read holds the value " + withoutMarkers(value) + ", but the clients do not find it " +
-			"there:\n    " + describeAttempt(a) + t.readAdvice()
+			"there:\n    " + describeAttempt(a) + t.readAdvice(a)
 	}
 	if slices.ContainsFunc(reads, returnsMarkedValue) {
 		return t.absenceProblem()
@@ -48,7 +48,7 @@ func (t *trial) readProblem(acked []node.Attempt) string {
 	for _, a := range slices.Backward(reads) {
 		if t.isHTTPSuccess(a) && len(t.valuesIn(a)) > 0 {
 			return "The clients do not find the value in the reply to a read:\n    " + describeAttempt(a) +
-				t.readAdvice()
+				t.readAdvice(a)
 		}
 	}
 	return "No read has returned a value that was written. The last answers were:" + t.lastReplies(reads) +

@@ -60,7 +60,7 @@ func TestTrialNamesTheFieldToSet(t *testing.T) {
 			*c = strict(*c)
 			h.Refused = nil
 		},
-		`Get: "POST /read key={key}",`: func(_ *cluster, h *http) { h.Get = "POST /read key={key}" },
+		`key={key} -> result.value",`: func(_ *cluster, h *http) { h.Get = "POST /read key={key}" },
 		"Refused: `^200 not the leader`": func(c *cluster, h *http) {
 			*c = strict(*c)
 			h.Put = "POST /write?quiet key={key}&value={value}"
@@ -130,7 +130,7 @@ func TestTrialShowsTheEndOfALongLineAndNamesUnresolvedHosts(t *testing.T) {
 // At the level convergent, replicas that all seem to be empty agree, so a hunt would pass.
 func TestReadsThatReadNothingAreAnError(t *testing.T) {
 	for _, tt := range []struct{ model, read, want string }{
-		{"set", "POST /read -> values", `"read": "POST /read -> values",`},
+		{"set", "POST /read -> values", `"read": "POST /read -> result.values.*",`},
 		{"set", "POST /read/all", "No read has returned a value"},
 		{"counter", "POST /read -> value", "No read has returned a value"},
 		{"counter", requests["counter"]["read"], ""},
@@ -363,4 +363,19 @@ func TestFaultsAtAnUnknownLeaderInferOrDrawAServer(t *testing.T) {
 			t.Errorf("with leader.inferred %s, %v have crashed; n1 leads", inferred, crashed)
 		}
 	}
+}
+
+func TestTrialBeginsWithTheRefusedConnections(t *testing.T) {
+	_, err := try(t, editedPlainRaft(t, "main.go", `host + ":7000"`, `host + ":7001"`))
+	contains(t, fmt.Sprint(err), `\A.*\n\nThese connections .*\n +n1: .*:7001 \(connection refused\)`,
+		`No update has succeeded`)
+	if text := fmt.Sprint(err); strings.Contains(text, "waited") || strings.Contains(text, "System.Bounds") {
+		t.Error(err)
+	}
+}
+
+func TestTrialProposesAPathThatWorks(t *testing.T) {
+	c := registers(func(_ *programs.Cluster, h *programs.HTTP) { h.Get = "POST /read key={key} -> result" })
+	_, err := try(t, c)
+	contains(t, fmt.Sprint(err), `The value is at the path result.value, so set:\n +Get: "`+requests["kv"]["read"]+`",`)
 }

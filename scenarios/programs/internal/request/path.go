@@ -2,10 +2,12 @@ package request
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/base64"
 	"encoding/json"
 	"fmt"
 	"io"
+	"maps"
 	"regexp"
 	"slices"
 	"strconv"
@@ -68,6 +70,40 @@ func Follow(doc any, path string, r model.Request) (any, error) {
 		return decode(doc)
 	}
 	return doc, nil
+}
+
+// Paths returns the paths to the scalars of doc, the reply to r, each also with the suffix ":base64". For the shape
+// Single, it takes the first element of each list, and otherwise all of them.
+func Paths(doc any, shape Shape, r model.Request) (paths []string) {
+	var walk func(doc any, steps []string)
+	walk = func(doc any, steps []string) {
+		switch doc := doc.(type) {
+		case sequence:
+			walk([]any(doc), steps)
+		case []any:
+			if shape == Single && len(doc) > 0 {
+				walk(doc[0], append(steps, "0"))
+				break
+			}
+			for _, element := range doc {
+				walk(element, append(steps, "*"))
+			}
+		case map[string]any:
+			for _, name := range slices.Sorted(maps.Keys(doc)) {
+				if name == r.Key {
+					walk(doc[name], append(steps, "{key}"))
+				} else {
+					walk(doc[name], append(steps, name))
+				}
+			}
+		default:
+			if path := cmp.Or(strings.Join(steps, "."), "."); !slices.Contains(paths, path) {
+				paths = append(paths, path, path+":base64")
+			}
+		}
+	}
+	walk(doc, nil)
+	return paths
 }
 
 // asSequence returns doc as a sequence of one value if a path expects a list, and the rest of that path leads somewhere

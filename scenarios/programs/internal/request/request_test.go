@@ -89,3 +89,15 @@ func FuzzParseJSONAgreesOnSingleValues(f *testing.F) {
 		}
 	})
 }
+
+func TestPathsLeadToAllScalars(t *testing.T) {
+	doc, _ := ParseJSON([]byte(`{"kvs": [{"value": "MS4x"}, {"other": 1}], "x": 2}`))
+	for shape, want := range map[Shape]string{
+		Single: "kvs.0.value kvs.0.value:base64 {key} {key}:base64",
+		List:   "kvs.*.value kvs.*.value:base64 kvs.*.other kvs.*.other:base64 {key} {key}:base64",
+	} {
+		if got := strings.Join(Paths(doc, shape, model.Request{Key: "x"}), " "); got != want {
+			t.Errorf("got %s, want %s", got, want)
+		}
+	}
+}
