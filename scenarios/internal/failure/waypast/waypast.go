@@ -77,10 +77,17 @@ func pastExtremes(r *harness.Report, n needs) (ways []way) {
 			"Workload.MaxValueSize", size)})
 	}
 	survivesExits := r.Scenario.System.Assumes&nemesis.TakesProcesses == 0
-	if strings.HasPrefix(r.ID(), "exit:") && n.takes&extreme.Takes != 0 && survivesExits {
+	if strings.HasPrefix(r.ID(), "exit:") && mayBeWatchdog(r.Schedule, n) && survivesExits {
 		ways = append(ways, way{"if a documented watchdog ends a slow server, match its message with Log.Exits"})
 	}
 	return ways
+}
+
+// mayBeWatchdog reports whether slowness alone can explain an exit under a schedule. After a crash or a disk fault, a
+// start may as well fail on a file that the slowness has left half written.
+func mayBeWatchdog(s nemesis.Schedule, n needs) bool {
+	const damaging = nemesis.TakesProcesses | nemesis.TakesUnsynced | nemesis.TakesDurable | nemesis.TakesDiskSuccess
+	return n.takes&extreme.Takes != 0 && s.Takes()&damaging == 0
 }
 
 // isWrongAnswer reports whether k is about the judge of the answers. Such a finding would hide every lost update,

@@ -213,3 +213,19 @@ func textOf(r, original *harness.Report, shrunk *harness.Guard) string {
 	first, others := Text(r, original, shrunk)
 	return first + others
 }
+
+func TestOnlySlownessSuggestsAWatchdog(t *testing.T) {
+	for script, want := range map[string]bool{
+		"1s disk n1 sync 2s":                          true,
+		"1s disk n1 sync 2s\n2s crash n1 losing 100%": false,
+		"2s isolate n1":                               false,
+	} {
+		s, err := nemesis.ParseSchedule(script)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := mayBeWatchdog(s, needs{takes: s.Takes()}); got != want {
+			t.Errorf("%s: got %t", script, got)
+		}
+	}
+}
