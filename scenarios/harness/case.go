@@ -86,6 +86,9 @@ type Case struct {
 	// WrongAnswer is the operation that the judge has rejected, with its reply, or "". It tells two failures with one
 	// violation apart, and is exported for schism's own packages only.
 	WrongAnswer string
+	// ExitMessage holds the constant words with which a program has ended in its main function, or "". It does the same
+	// for two exits, and is exported for schism's own packages only.
+	ExitMessage string
 	// Events is the number of events of the run, Digest the digest of all of them. Checkpoints has the digest after
 	// every 1024 events, and Draws the number of random choices.
 	Events      uint64
@@ -245,6 +248,7 @@ func (c *Case) settleWith(explain func(*Report) (explanation, error)) error {
 	c.startupNote = ""
 	c.Expect = r.ID()
 	c.WrongAnswer = WrongAnswerOf(r)
+	c.ExitMessage = exitMessageOf(r)
 	c.Events = r.Events
 	c.Digest = r.Digest
 	c.Draws = r.Draws

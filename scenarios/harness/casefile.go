@@ -167,8 +167,16 @@ func (c *Case) parameters(omitted []Setting) string {
 	return b.String()
 }
 
-// wordWrongAnswer is the keyword of Case.WrongAnswer.
-const wordWrongAnswer = "wrong-answer"
+// The keywords of Case.WrongAnswer and Case.ExitMessage.
+const wordWrongAnswer, wordExitMessage = "wrong-answer", "exit-message"
+
+// exitMessageOf returns Case.ExitMessage for the run r. Hunts group exits by the same words.
+func exitMessageOf(r *Report) string {
+	if id := r.ID(); strings.HasPrefix(id, "exit:") || strings.HasPrefix(id, "panic:") {
+		return strings.Join(strings.Fields(r.Violations[0].Subkind), " ")
+	}
+	return ""
+}
 
 // WrongAnswerOf returns Case.WrongAnswer for the run r. It is exported for schism's own packages only.
 func WrongAnswerOf(r *Report) string {
@@ -190,6 +198,9 @@ func (c *Case) expectation() string {
 	line("expect", "%s", c.Expect)
 	if c.WrongAnswer != "" && c.Expect != Clean {
 		line(wordWrongAnswer, "%s", c.WrongAnswer)
+	}
+	if c.ExitMessage != "" && c.Expect != Clean {
+		line(wordExitMessage, "%s", c.ExitMessage)
 	}
 	if build := strings.Join(strings.Fields(c.Build), " "); build != "" {
 		line("build", "%s", build)

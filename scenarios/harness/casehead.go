@@ -89,6 +89,7 @@ var headWords = map[string]func(c *Case, value string) error{
 
 	wordFailedIn:          func(c *Case, value string) error { c.FailedIn = cmp.Or(value, "its test"); return nil },
 	wordWrongAnswer:       func(c *Case, value string) error { c.WrongAnswer = value; return nil },
+	wordExitMessage:       func(c *Case, value string) error { c.ExitMessage = value; return nil },
 	wordStartup:           headStartup,
 	wordAssumes:           headAssumes,
 	wordElections:         headElections,

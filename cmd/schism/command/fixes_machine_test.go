@@ -20,11 +20,24 @@ var drawerStore = bugStore{
 		y.Server = func(sim.NodeID, []sim.NodeID) sim.Machine {
 			return &drawer{is: r, values: map[string]string{}}
 		}
+		if r["exits"] {
+			y.Observers = func() []sim.Observer { return []sim.Observer{exitsOfDrawer{}} }
+		}
 		if r["assumes-power"] {
 			y.Assumes = nemesis.TakesUnsynced
 		}
 		return y
 	},
+}
+
+// exitsOfDrawer reports the message of a drawer as a whole program's call of log.Fatal would.
+type exitsOfDrawer struct{}
+
+func (exitsOfDrawer) Observe(_ sim.View, s *sim.StepInfo) error {
+	if d, ok := s.Machine.(*drawer); ok && d.message != "" {
+		return &sim.Violation{ID: "exit:main.main", Subkind: d.message, Detail: d.message}
+	}
+	return nil
 }
 
 // drawer is a key-value store on one server.
@@ -36,6 +49,8 @@ type drawer struct {
 	isUnlucky bool
 	// isHasty is set in about half of them, independently.
 	isHasty bool
+	// message is set once the server has given up.
+	message string
 }
 
 const (
@@ -53,6 +68,12 @@ func (d *drawer) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
 		if d.is["panics-at-restart"] && data != nil {
 			panic("the file exists")
 		}
+		if d.is["exits-at-restart"] && data != nil {
+			d.message = "open: the file exists"
+		}
+		if d.is["exits-reworded"] && data != nil {
+			d.message = "open: there is a file"
+		}
 		if d.is["panics-instead"] && data == nil {
 			out.Replace("data", []byte("{}"))
 		}
@@ -60,6 +81,9 @@ func (d *drawer) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
 	case ev.Kind == sim.Timeout && ev.Timer == luckTimer:
 		d.isUnlucky = time.Duration(now)%time.Millisecond > 700*time.Microsecond
 		d.isHasty = time.Duration(now).Microseconds()%2 == 0
+		if d.is["often-exits"] && d.isUnlucky && now > sim.Time(time.Second) {
+			d.message = "open: the file is locked"
+		}
 	case ev.Kind == sim.Timeout:
 		out.Sync(0)
 	}

@@ -236,3 +236,22 @@ func TestCITellsTheRegressionsOfOneBugOnce(t *testing.T) {
 		t.Errorf("the first report came after %d of %d cases, want 1 of 8", before, all)
 	}
 }
+
+func TestReplayTellsExitsApartByTheirMessages(t *testing.T) {
+	setUpLives(t)
+	s := &story{T: t, store: drawerStore, dir: t.TempDir()}
+	script := filepath.Join(s.dir, "faults.txt")
+	if err := os.WriteFile(script, []byte("1s call put x 1\n3s crash n1 for 1s\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	const save = "save store/calm --faults @DIR/faults.txt -o DIR/exit.txtar"
+	s.expect("exits exits-at-restart", save, 0, "exit:main.main")
+	const replay = "replay --workers 1 DIR/exit.txtar"
+	s.expect("exits often-exits", replay, 4, `the saved failure is gone: `, `: open: the file is locked`)
+	s.expect("exits exits-at-restart often-exits", replay, 1, "exactly as saved")
+	s.expect("exits exits-reworded", replay, 1, "exactly as saved")
+
+	// A regression case guards against every exit.
+	s.expect("exits", "save DIR/exit.txtar -o DIR/guard.txtar", 0, "guards against exit:main.main")
+	s.expect("exits often-exits", "replay --workers 1 DIR/guard.txtar", 1, "exit:main.main")
+}

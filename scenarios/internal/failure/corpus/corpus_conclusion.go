@@ -23,7 +23,8 @@ import (
 //  2. If it differs, but could have the same cause, the saved failure is gone if only the original run and its variants
 //     have it. The shrunk run's variants may have it too if the violations are unrelated, such as a panic and a stale
 //     read.
-//  3. If it has the same violation and needs the same faults, the saved failure is never gone.
+//  3. If it has the same violation and needs the same faults, the saved failure is never gone. But an exit with another
+//     message counts as another violation.
 //
 // If shrinking has ended early and left many faults, only the first of these lets the saved failure count as gone.
 //
@@ -65,16 +66,22 @@ func (v *Review) conclude(ctx context.Context, r *Conclusion) (err error) {
 // difference holds the signs that a run fails in another way than the saved one. It is zero if there are none.
 type difference struct {
 	id, savedID string
-	// answer and savedAnswer are set if the violation is the same, but its wrong answer is not.
-	answer, savedAnswer string
+	// answer and savedAnswer are set if the violation is the same, but its wrong answer is not. So are message and
+	// savedMessage for the words of an exit.
+	answer, savedAnswer   string
+	message, savedMessage string
 }
 
 // differenceOf compares the failing run r of c with the failure that c expects. A file of an older release lacks its
-// wrong answer, so only its violation counts.
+// wrong answer and its message, so only its violation counts.
 func differenceOf(c *harness.Case, r *harness.Report) difference {
 	if r.ID() != c.Expect {
 		return difference{id: r.ID(), savedID: c.Expect}
 	}
+	if found := KindOf(r.Violations[0]); r.Digest != c.Digest && result.HasOtherMessage(savedKind(c), found) {
+		return difference{id: c.Expect, savedID: c.Expect, message: found.Subkind, savedMessage: c.ExitMessage}
+	}
+
 	answer := harness.WrongAnswerOf(r)
 	isComparable := r.Digest != c.Digest && promise.IsWrongAnswer(c.Expect) && answer != "" && c.WrongAnswer != ""
 	if !isComparable || answer == c.WrongAnswer {

@@ -120,7 +120,7 @@ func (s *failureSorter) isOtherBug(c *harness.Case, r *harness.Report, isOrigina
 		s.add(f)
 		s.review.Triage.Shrinks = 0
 		f = s.examine(s.newFurther(c, r, isOriginal))
-	case f.isOfOwnRun() && result.IsSameSymptom(s.saved.Expect, r.ID()):
+	case f.isOfOwnRun() && result.ShowsSymptom(savedKind(s.saved), KindOf(r.Violations[0])):
 	case isExcusable && len(s.into.Further) < triage.MaxFindings:
 		s.add(f)
 		return true
@@ -139,7 +139,7 @@ func (s *failureSorter) newFurther(c *harness.Case, r *harness.Report, isOrigina
 	} else if isOriginal {
 		f.place = originalRun
 	}
-	if f.isOfOwnRun() || r.ID() != s.saved.Expect {
+	if f.isOfOwnRun() || r.ID() != s.saved.Expect || result.HasOtherMessage(savedKind(s.saved), f.Kind) {
 		f.difference = differenceOf(s.saved, r)
 	}
 	return f
@@ -148,7 +148,7 @@ func (s *failureSorter) newFurther(c *harness.Case, r *harness.Report, isOrigina
 // examine sends f through the triage, compares the result with the saved failure, and returns f.
 func (s *failureSorter) examine(f *FurtherFailure) *FurtherFailure {
 	s.review.triage(s.ctx, f.run, f.Failure)
-	f.contrast = result.ContrastOf(s.saved.Expect, savedNeeds(s.saved), f.Failure)
+	f.contrast = result.ContrastOf(savedKind(s.saved), savedNeeds(s.saved), f.Failure)
 	return f
 }
 
@@ -193,11 +193,14 @@ func indexOfSymptom(r *harness.Report, id string) int {
 // belongsTo reports whether the failure f explains r, the run of c. If the saved bug could give the same violation,
 // that takes a run without the faults that only one of the two needs.
 func (s *failureSorter) belongsTo(f *FurtherFailure, c *harness.Case, r *harness.Report) bool {
+	saved, found := savedKind(s.saved), KindOf(r.Violations[0])
 	switch {
 	case !result.IsSameSymptom(f.ID, r.ID()):
 		return false
-	case !result.IsSameSymptom(s.saved.Expect, r.ID()):
+	case !result.ShowsSymptom(saved, found):
 		return true
+	case result.HasOtherMessage(saved, f.Kind):
+		return false
 	}
 
 	control := caseedit.Inputs(c)
@@ -212,6 +215,9 @@ func (s *failureSorter) belongsTo(f *FurtherFailure, c *harness.Case, r *harness
 	}
 	return !fails
 }
+
+// savedKind returns the kind of a saved failure, as far as its file shows that.
+func savedKind(c *harness.Case) result.Kind { return result.Kind{ID: c.Expect, Subkind: c.ExitMessage} }
 
 // savedNeeds returns the needs of a saved failure, as far as its file shows them. Older files do not record whether
 // shrinking was complete, so only a case that has become small counts as needing all its faults.

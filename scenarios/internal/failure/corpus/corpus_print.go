@@ -367,6 +367,9 @@ func (d difference) String() string {
 	if d.answer != "" {
 		return fmt.Sprintf("%s at %s instead of %s", d.id, d.answer, printable.Text(d.savedAnswer))
 	}
+	if d.message != "" {
+		return fmt.Sprintf("%s with %q instead of %q", d.id, d.message, d.savedMessage)
+	}
 	return d.id + " instead of " + d.savedID
 }
 

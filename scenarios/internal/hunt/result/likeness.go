@@ -29,6 +29,18 @@ func IsSameSymptom(a, b string) bool {
 	return a == b || areStuck(Kind{ID: a}, Kind{ID: b}) || promise.IsWrongAnswer(a) && promise.IsWrongAnswer(b)
 }
 
+// HasOtherMessage reports whether found is an exit like the saved one, but with another message. Hunts take these for
+// two bugs, since many programs pass all errors of their start to one call of log.Fatal. The subkind of saved is its
+// message, and is "" for any other violation.
+func HasOtherMessage(saved, found Kind) bool {
+	return found.ID == saved.ID && saved.Subkind != "" && found.Subkind != "" && found.Subkind != saved.Subkind
+}
+
+// ShowsSymptom reports whether found does the same harm as the saved failure.
+func ShowsSymptom(saved, found Kind) bool {
+	return IsSameSymptom(saved.ID, found.ID) && !HasOtherMessage(saved, found)
+}
+
 // Contrast is the difference between a failure and a saved one.
 type Contrast struct {
 	Likeness
@@ -37,23 +49,24 @@ type Contrast struct {
 	Added, Spared Faults
 }
 
-// ContrastOf compares found with a saved failure that has the given ID and needs.
-func ContrastOf(id string, saved *Shrunk, found *Failure) Contrast {
+// ContrastOf compares found with a saved failure that has the given kind and needs.
+func ContrastOf(kind Kind, saved *Shrunk, found *Failure) Contrast {
 	c := Contrast{Likeness: Alike}
 	if found.Shrunk != nil {
 		c = contrastOfNeeds(saved, found.Shrunk)
 	}
-	if c.Likeness == Distinct || IsSameSymptom(id, found.ID) {
+	if c.Likeness == Distinct || ShowsSymptom(kind, found.Kind) {
 		return c
 	}
 
-	mayLoseState := mayHaveLostState(Kind{ID: id}, found.Kind, saved.triggers()[0])
+	mayLoseState := mayHaveLostState(kind, found.Kind, saved.triggers()[0])
 	// The ID of a panic names its function, so an edit can give the same bug another ID.
-	mayHaveMoved := Kind{ID: id}.hasPlace() && found.hasPlace()
+	mayHaveMoved := kind.hasPlace() && found.hasPlace()
+	isSaved := func(k Kind) bool { return k.ID == kind.ID && !HasOtherMessage(kind, k) }
 	switch s := found.Shrunk; {
-	case s != nil && slices.ContainsFunc(s.Further, func(k Kind) bool { return k.ID == id }):
+	case s != nil && slices.ContainsFunc(s.Further, isSaved):
 		c.Likeness = Related
-	case c.Likeness == Alike && (mayLoseState || mayHaveMoved):
+	case c.Likeness == Alike && (mayLoseState || mayHaveMoved) && !HasOtherMessage(kind, found.Kind):
 		c.Likeness = Related
 	case s == nil || !saved.isExact() || s.Needs&saved.Needs != 0,
 		s.HasRestart && saved.HasRestart, s.needsNoFault() && saved.needsNoFault():

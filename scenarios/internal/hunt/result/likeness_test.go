@@ -29,7 +29,7 @@ func TestOnlyCertainNeedsTellAFailureFromASavedOne(t *testing.T) {
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			found := &Failure{Kind: Kind{ID: tt.id}, Story: Story{Shrunk: tt.found}}
-			if got := ContrastOf(id, tt.saved, found).Likeness; got != tt.want {
+			if got := ContrastOf(Kind{ID: id}, tt.saved, found).Likeness; got != tt.want {
 				t.Errorf("the likeness is %d, want %d", got, tt.want)
 			}
 		})
@@ -39,7 +39,7 @@ func TestOnlyCertainNeedsTellAFailureFromASavedOne(t *testing.T) {
 func TestAPanicInAnotherFunctionMayBeTheSavedOne(t *testing.T) {
 	needs := &Shrunk{Needs: network, Faults: 1}
 	found := &Failure{Kind: Kind{ID: "panic:renamed"}, Story: Story{Shrunk: needs}}
-	if got := ContrastOf("panic:f", needs, found).Likeness; got != Related {
+	if got := ContrastOf(Kind{ID: "panic:f"}, needs, found).Likeness; got != Related {
 		t.Errorf("the likeness is %d, want %d", got, Related)
 	}
 }
