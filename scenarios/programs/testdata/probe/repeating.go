@@ -49,10 +49,13 @@ var repeating = map[string]func(){
 	},
 	"maps": func() {
 		pointers, boxed, words, shared := map[*[5]int]int{}, map[any]int{}, map[string]int{}, new(sync.Map)
+		var hash maphash.Hash
 		for i := range 400 {
 			garbage = make([]byte, 64<<10)
 			pointers[new([5]int)], boxed[struct{ a, b *int }{new(int), nil}], words[fmt.Sprint(i)] = i, i, i
 			shared.Store(make(chan int), i)
+			mix(int(maphash.Comparable(hash.Seed(), new([5]int))))
+			maphash.ComparableHasher[struct{ p *[5]int }]{}.Hash(&hash, struct{ p *[5]int }{new([5]int)})
 			for _, c := range fmt.Sprintf("%p %v", new([5]int), struct{ p *[5]int }{new([5]int)}) {
 				mix(int(c))
 			}
@@ -72,7 +75,7 @@ var repeating = map[string]func(){
 		for _, i := range shared.Range {
 			mix(i.(int))
 		}
-		fmt.Println(sum, maphash.String(maphash.MakeSeed(), "x"))
+		fmt.Println(sum, hash.Sum64(), maphash.String(maphash.MakeSeed(), "x"))
 	},
 	"timers": func() {
 		for range 1500 {
