@@ -3,6 +3,7 @@ package node
 import (
 	"strings"
 
+	"schism/scenarios/programs/internal/stacks"
 	"schism/sim/lazyregexp"
 )
 
@@ -17,7 +18,6 @@ const tailLines = 3
 //
 // Only debug.Stack prints the header, the arguments and the offset. Package log may put a time before the header.
 var (
-	traceHeader   = lazyregexp.New(`^[\d/:. ]*goroutine \d+ \[.*\]:$`)
 	traceFunction = lazyregexp.New(`^(created by .*|\S+(\(.*\))?)$`)
 	tracePlace    = lazyregexp.New(`^\t.+\.(go|s):\d+( \+0x[0-9a-f]+)?$`)
 )
@@ -37,7 +37,7 @@ func (t *tail) add(line string) {
 	canUndo := t.canUndo
 	t.canUndo = false
 	switch {
-	case strings.TrimSpace(line) == "", strings.HasSuffix(line, "]:") && traceHeader.MatchString(line):
+	case strings.TrimSpace(line) == "", stacks.IsHeader(strings.TrimLeft(line, "0123456789/:. ")):
 	case line[0] == '\t' && canUndo && tracePlace.MatchString(line) && traceFunction.MatchString(t.last()):
 		t.lines = t.before
 	default:

@@ -47,7 +47,10 @@ type Goroutine struct {
 }
 
 var (
-	headerPattern  = regexp.MustCompile(`(?m)^goroutine (\d+) [^[\n]*\[([^],\n]*)`)
+	// headerPattern matches the first line of a stack. A fatal error adds addresses to it, and pprof.Do adds labels:
+	//
+	//	goroutine 7 gp=0xc000012345 m=nil [chan receive, 2 minutes] {method: PUT}:
+	headerPattern  = regexp.MustCompile(`(?m)^goroutine (\d+) (?:gp=[^[\n]*)?\[([^],\n]*).*\](?: \{.*\})?:$`)
 	framePattern   = regexp.MustCompile(`^(\S+)\(.*\)$`)
 	creatorPattern = regexp.MustCompile(`^created by (\S+)(?: in goroutine (\d+))?`)
 	// accessPattern matches the head and the stack of an access in a report of the race detector:
@@ -57,6 +60,11 @@ var (
 	//	      example.org/sum/main.go:4 +0x2e
 	accessPattern = regexp.MustCompile(`(?im)^(?:previous )?(?:atomic )?(read|write) (?:at|by) .*:\n((?:.+\n?)*)`)
 )
+
+// IsHeader reports whether a line without its newline is the first one of a goroutine's stack.
+func IsHeader(line string) bool {
+	return strings.HasPrefix(line, "goroutine ") && headerPattern.MatchString(line) // the prefix is for speed
+}
 
 // Parse returns the goroutines in a report of the Go runtime. Their order is that of the report, and depends on the
 // garbage collector.
