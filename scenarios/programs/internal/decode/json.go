@@ -3,7 +3,7 @@ package decode
 import (
 	"bytes"
 	"encoding/base64"
-	"encoding/json/jsontext"
+	"encoding/json"
 	"errors"
 	"io"
 	"strings"
@@ -20,51 +20,55 @@ func nextJSON(r *reader) (v value, name string, ok bool) {
 		r.fail(errFormat)
 		return nil, "", false
 	}
-	d := jsontext.NewDecoder(bytes.NewBuffer(r.data), jsontext.AllowDuplicateNames(true),
-		jsontext.AllowInvalidUTF8(true))
-	if v = jsonValue(r, d, 0); r.err == nil {
+	// The package jsontext would not do, since a user's module may need GOEXPERIMENT=nojsonv2.
+	d := json.NewDecoder(bytes.NewReader(r.data))
+	d.UseNumber()
+	if v = jsonValue(r, d, jsonToken(r, d), 0); r.err == nil {
 		r.data = r.data[d.InputOffset():]
 	}
 	return v, "", true
 }
 
-// jsonValue decodes tokens, which keeps the order of fields. r only counts values and holds the error.
-func jsonValue(r *reader, d *jsontext.Decoder, depth int) value {
+// jsonValue decodes the value that begins with the token first. Tokens keep the order of fields. r only counts values
+// and holds the error.
+func jsonValue(r *reader, d *json.Decoder, first json.Token, depth int) value {
 	if !r.enter(depth) {
 		return nil
 	}
-	switch token := jsonToken(r, d); token.Kind() {
-	case jsontext.KindNumber:
-		return number(shorten(token.String(), maxString))
-	case jsontext.KindString:
-		return unlessBase64(token.String())
-	case jsontext.KindTrue, jsontext.KindFalse:
-		return token.Bool()
-	case jsontext.KindBeginArray:
+	switch first := first.(type) {
+	case json.Number:
+		return number(shorten(string(first), maxString))
+	case string:
+		return unlessBase64(first)
+	case bool:
+		return first
+	}
+
+	// The loops do not call d.More, after which the end of the data would count as a syntax error.
+	switch first {
+	case json.Delim('['):
 		var elements list
-		for r.err == nil && d.PeekKind() != jsontext.KindEndArray {
-			elements = append(elements, jsonValue(r, d, depth+1))
+		for token := jsonToken(r, d); r.err == nil && token != json.Delim(']'); token = jsonToken(r, d) {
+			elements = append(elements, jsonValue(r, d, token, depth+1))
 		}
-		jsonToken(r, d)
 		return elements
-	case jsontext.KindBeginObject:
+	case json.Delim('{'):
 		var fields record
-		for r.err == nil && d.PeekKind() != jsontext.KindEndObject {
-			name := jsonToken(r, d).String()
-			fields = append(fields, field{name, jsonValue(r, d, depth+1)})
+		for token := jsonToken(r, d); r.err == nil && token != json.Delim('}'); token = jsonToken(r, d) {
+			name, _ := token.(string)
+			fields = append(fields, field{name, jsonValue(r, d, jsonToken(r, d), depth+1)})
 		}
-		jsonToken(r, d)
 		return fields
 	}
 	return nil
 }
 
-// jsonToken reads the next token. After an error, it returns the zero token.
-func jsonToken(r *reader, d *jsontext.Decoder) jsontext.Token {
+// jsonToken reads the next token. After an error, it returns nil.
+func jsonToken(r *reader, d *json.Decoder) json.Token {
 	if r.err != nil {
-		return jsontext.Token{}
+		return nil
 	}
-	token, err := d.ReadToken()
+	token, err := d.Token()
 	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
 		r.fail(ErrShort)
 	} else if err != nil {
