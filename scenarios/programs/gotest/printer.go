@@ -33,6 +33,8 @@ type event struct {
 	Test    string   `json:",omitempty"`
 	Elapsed *float64 `json:",omitempty"`
 	Output  string   `json:",omitempty"`
+	// OutputType tells frames and errors from other output.
+	OutputType outputType `json:",omitempty"`
 	// FailedBuild is the ImportPath of the build events that explain the failure of a package.
 	FailedBuild string `json:",omitempty"`
 	// Key and Value are those of an attribute.
@@ -86,9 +88,18 @@ func escapeControls(line []byte) []byte {
 	return b
 }
 
+// line prints a line of a test, or of the package if test is "". The result of the package is a frame, as in test2json.
 func (p *printer) line(test, text string) {
+	var kind outputType
+	if test == "" && (text == "PASS" || text == "FAIL" || strings.HasPrefix(text, "FAIL\t")) {
+		kind = frameLine
+	}
+	p.typedLine(test, text, kind)
+}
+
+func (p *printer) typedLine(test, text string, kind outputType) {
 	if p.json {
-		p.emit(event{Action: output, Test: test, Output: text + "\n"})
+		p.emit(event{Action: output, Test: test, Output: text + "\n", OutputType: kind})
 	} else {
 		fmt.Fprintln(p.w, readable(text))
 	}
@@ -186,13 +197,13 @@ func (p *printer) printEvents(top *verdict, entries []entry) {
 			for _, note := range verdicts[e.test].notes {
 				p.line(e.test, indent+note)
 			}
-			p.line(e.test, e.line())
+			p.typedLine(e.test, e.line(), frameLine)
 			p.emit(event{Action: e.action, Test: e.test, Elapsed: new(math.Round(e.seconds*100) / 100)})
 		case e.action == output:
-			p.line(e.test, e.text)
+			p.typedLine(e.test, e.text, e.outputType)
 		default:
 			p.emit(event{Action: e.action, Test: e.test, Key: e.key, Value: e.value})
-			p.line(e.test, e.text)
+			p.typedLine(e.test, e.text, frameLine)
 		}
 	}
 }
@@ -246,9 +257,6 @@ func (p *printer) printResults(top *verdict, entries []entry) {
 		}
 		for _, text := range last[v.name] {
 			p.line(v.name, text)
-		}
-		if v.repeats {
-			return
 		}
 		for _, note := range v.notes {
 			p.line(v.name, margin+indent+note)

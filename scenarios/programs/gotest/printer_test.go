@@ -130,3 +130,34 @@ func TestEventsEndEachTest(t *testing.T) {
 		}
 	}
 }
+
+func TestEventsHaveTheOutputTypesOfGoTest(t *testing.T) {
+	var s script
+	s.start(1, 0, "TestA")
+	s.print("\x0f    one line\x0e\n    escaped \x1b\x0f\n")
+	s.print("\x0f    first \x1b\x0e\n        second\n        third \x1b\x1b\x0e\nFAIL\n")
+	s.add(wire.TestFailing, 1, "a_test.go:3")
+	s.Events[1].Message = "not\nlogged"
+	s.add(wire.TestFailed, 1, "")
+	var events strings.Builder
+	p := newPrinter(&events, "p", &options{json: true})
+	shown := &finding{run: s.outcome(), status: failed}
+	p.test(&verdict{name: "TestA", status: failed, shown: shown, notes: notes{"note"}})
+	p.packageOutput("warning\nFAIL")
+	p.endPackage(fail, "FAIL\tp")
+
+	var got []string
+	for line := range strings.Lines(events.String()) {
+		var e struct{ Output, OutputType string }
+		must(t, json.Unmarshal([]byte(line), &e))
+		if e.Output != "" {
+			got = append(got, e.OutputType+"|"+strings.TrimSpace(e.Output))
+		}
+	}
+	want := []string{"frame|=== RUN   TestA", "error|one line", "|escaped \x0f", "error|first \x0e",
+		"error-continue|second", "error-continue|third \x1b", "|FAIL", "error|a_test.go:3: not",
+		"error-continue|logged", "|note", "frame|--- FAIL: TestA (0.00s)", "|warning", "frame|FAIL", "frame|FAIL\tp"}
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Error(diff)
+	}
+}

@@ -22,8 +22,20 @@ const (
 	skip   action = "skip"
 )
 
+// outputType is the kind of a line of output under go test -json. It is "" for an ordinary line.
+type outputType string
+
+const (
+	frameLine      outputType = "frame"
+	errorBegun     outputType = "error"
+	errorContinued outputType = "error-continue"
+)
+
 // marker begins the lines with which the package testing frames the output under -test.v=test2json.
 const marker = "\x16"
+
+// errorBegin and errorEnd then enclose each message of Error and Fatal.
+const errorBegin, errorEnd = "\x0f", "\x0e"
 
 // entry is a line of output, or the start, pause, continuation, attribute or result of a test.
 type entry struct {
@@ -32,6 +44,8 @@ type entry struct {
 	// text has no newline, and is empty for a result. seconds is the duration in a result.
 	text    string
 	seconds float64
+	// outputType is set for the lines of an error.
+	outputType outputType
 	// key and value are those of an attribute.
 	key, value string
 	// afterResult is set for output that has followed the result of the test, such as the diff of an example.
@@ -52,9 +66,12 @@ func (e entry) line() string {
 var (
 	framingLine = lazyregexp.New(`^=== (RUN|PAUSE|CONT|NAME|ATTR) +(\S*)`)
 	resultLine  = lazyregexp.New(`^ *--- (PASS|FAIL|SKIP): `)
-	// ^O and ^N enclose errors, and an escape precedes these characters in the test's own output.
-	unescape = strings.NewReplacer("\x1b\x1b", "\x1b", "\x1b\x16", `\x16`, "\x1b\x0f", "\x0f", "\x1b\x0e", "\x0e",
-		"\x0f", "", "\x0e", "")
+	// An escape precedes the three marks and itself in the log of a test. Each replacer must know the pair of escapes,
+	// or it would take the second for the escape of a mark.
+	spellMarkers = strings.NewReplacer("\x1b\x1b", "\x1b\x1b", "\x1b\x16", `\x16`)
+	dropEscaped  = strings.NewReplacer("\x1b\x1b", "", "\x1b\x0f", "", "\x1b\x0e", "")
+	unescape     = strings.NewReplacer("\x1b\x1b", "\x1b", "\x1b\x0f", "\x0f", "\x1b\x0e", "\x0e",
+		errorBegin, "", errorEnd, "")
 	unframedLine = lazyregexp.New(`([^\n])` + marker)
 )
 
@@ -67,6 +84,8 @@ type transcriber struct {
 	// current is the name in the latest frame. afterResult is set if that was the result of a test.
 	current     string
 	afterResult bool
+	// isInError is set if the latest line has begun or continued an error, and has not ended it.
+	isInError bool
 }
 
 // transcript returns the entries of a run.
@@ -127,15 +146,19 @@ func startOf(test string) entry { return entry{action: start, test: test, text: 
 // addMessage adds the message of a failure as the package testing would print it.
 func (t *transcriber) addMessage(test string, e solo.Event) {
 	margin := indent + e.Text + ": "
+	kind := errorBegun
 	for line := range strings.Lines(e.Message) {
-		t.entries = append(t.entries, entry{action: output, test: test, text: margin + strings.TrimSuffix(line, "\n")})
+		text := margin + strings.TrimSuffix(line, "\n")
+		t.entries = append(t.entries, entry{action: output, test: test, text: text, outputType: kind})
 		margin = indent + indent
+		kind = errorContinued
 	}
 }
 
 func (t *transcriber) addOutput(text string) {
-	for line := range strings.Lines(breakBeforeMarkers(unescape.Replace(text))) {
-		line, framed := strings.CutPrefix(strings.TrimSuffix(line, "\n"), marker)
+	for line := range strings.Lines(breakBeforeMarkers(spellMarkers.Replace(text))) {
+		kind := t.followErrors(line)
+		line, framed := strings.CutPrefix(strings.TrimSuffix(unescape.Replace(line), "\n"), marker)
 		switch frame := framingLine.FindStringSubmatch(line); {
 		case framed && frame != nil:
 			t.current = frame[2]
@@ -145,9 +168,25 @@ func (t *transcriber) addOutput(text string) {
 		case !framed || line != "PASS" && line != "FAIL":
 			owner := cmp.Or(t.open[t.current], t.main)
 			afterResult := t.afterResult && !strings.HasPrefix(line, indent)
-			t.entries = append(t.entries, entry{action: output, test: owner.name, text: line, afterResult: afterResult})
+			t.entries = append(t.entries, entry{action: output, test: owner.name, text: line, outputType: kind,
+				afterResult: afterResult})
 		}
 	}
+}
+
+// followErrors returns the type of the next line, which still has its escapes.
+func (t *transcriber) followErrors(line string) (kind outputType) {
+	line = dropEscaped.Replace(line)
+	begin := strings.LastIndex(line, errorBegin)
+	end := strings.LastIndex(line, errorEnd)
+	switch {
+	case begin >= 0:
+		kind = errorBegun
+	case t.isInError:
+		kind = errorContinued
+	}
+	t.isInError = kind != "" && end <= begin
+	return kind
 }
 
 // ownOutput returns the output of the test of f, without that of its subtests.
