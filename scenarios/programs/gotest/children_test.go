@@ -106,7 +106,7 @@ func TestCaseReachesAChildProcess(t *testing.T) {
 	enterModule(t, childrenModule(t))
 	const args = "-plain=false -run BugCount "
 	mustMatch(t, run(t, checker.Invalid, args+"-seeds 1-40 -save"),
-		`needs .* at count.go:\d+ in the child process notary \(101\)$`)
+		`needs .* at count.go:\d+ in Counter.Add in the child process notary \(101\)$`)
 	file := savedFiles("")[0]
 	text, err := os.ReadFile(file)
 	must(t, err)

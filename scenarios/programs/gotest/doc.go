@@ -26,8 +26,9 @@
 //
 // # Results
 //
-// Each subtest has its own result. With -json, each test appears once, and fails if any of its seeds has failed. Tests
-// that fail for the same cause share one report, unless -v is set.
+// Each subtest has its own result. With -json, each test appears once, and fails if any of its seeds has failed. If
+// several tests fail at one line with one message, only the first report has the output and the stacks, unless -v is
+// set. Each has its own seeds, switches and replay command, since the causes may differ.
 //
 // A call has no verdict if it has tested nothing in all its packages. A test does not count if it skips itself, is
 // recorded as not simulated, or has no run in the shard. A test with subtests counts only if one of those does.

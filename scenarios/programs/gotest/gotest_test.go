@@ -65,14 +65,14 @@ func TestBugsAreFoundShrunkAndRepeated(t *testing.T) {
 	minimal := []string{`\[rapid\] failed after`, `draw amounts: \[\]int64\{1, 1\}$`}
 	for name, want := range map[string][]string{
 		"TestLostWakeup": {`deadlock: all goroutines`, `\[sync.Cond.Wait\]:\n +` + place(t, "wait"),
-			`needs .* goroutine 2 lets all others run first at ` + place(t, "wakeup") + `\n +replay`},
+			`needs .* goroutine 2 lets all others run first at ` + place(t, "wakeup") + ` in TestLostWakeup\n +replay`},
 		"TestOvertaken": {`came before`, `\(0 of the \d+ without delays\)`,
 			`needs .*started at ` + place(t, "send") + `\) is delayed by 3(\.\d+)?ms at ` +
-				place(t, "send") + `\n +delay `, `\t1 failed after a delay;`},
+				place(t, "send") + ` in TestOvertaken\n +delay `, `\t1 failed after a delay;`},
 		"TestDeadlock": {`(goroutine \d \[sync.Mutex.Lock\]:\n +` + place(t, "second") +
 			`.*\n.*\n +the lock is held by goroutine .*\n +){2}`,
 			// Which kind of switch the first shrunk seed has depends on the seeds, but it must lie between the locks.
-			`needs .* (is preempted|lets all others run first) at ` + place(t, "second") + `\n +replay`},
+			`needs .* (is preempted|lets all others run first) at ` + place(t, "second") + ` in \S+\n +replay`},
 		"TestImpatient":           {`is delayed by 2\d(\.\d+)?ms .*\n +timeout `, `\t1 failed by a timeout;`},
 		"TestPropertyInBubble":    minimal,
 		"TestPropertyWithRestart": minimal,

@@ -24,7 +24,7 @@ func TestOneRoundOfSeedsHoldsEachGoroutineAtEachEarlyPass(t *testing.T) {
 		t.Run(tt.test, func(t *testing.T) {
 			args := "./testdata/held -delay 0 -seeds 1-20 -run " + tt.test
 			out := run(t, checker.Invalid, args)
-			mustMatch(t, out, `needs .* lets all others run first at `+placeIn(t, "held", tt.line)+`\n +replay`)
+			mustMatch(t, out, `needs .* lets all others run first at `+placeIn(t, "held", tt.line)+` in \S+\n +replay`)
 			mustRepeat(t, out, "")
 
 			var inShards []string
@@ -85,5 +85,5 @@ func TestMinuteOfWorkPassesWithAWarning(t *testing.T) {
 func TestReleasedCaseStillCatchesItsBug(t *testing.T) {
 	const args = "-plain=false -case testdata/released/testdata/schism/TestLastJob-fe8122.txtar"
 	mustMatch(t, run(t, checker.Invalid, args), `seeds +48 of 100 failed: 2 3 9 13 17 18 21 22 24 25 \.\.\.$`,
-		`shrunk +1 -> 1 delay `, `needs .* lets all others run first at released_test.go:17$`)
+		`shrunk +1 -> 1 delay `, `needs .* lets all others run first at released_test.go:17 in \S+$`)
 }

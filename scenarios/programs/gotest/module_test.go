@@ -253,14 +253,16 @@ func TestC(t *testing.T) { t.Run("sub", func(*testing.T) { Acquire() }) }
 func TestOther(t *testing.T) { select {} }
 `
 
-func TestFailuresWithOneCauseHaveOneReport(t *testing.T) {
+func TestFailuresAtOneLineShareOnlyTheirStacks(t *testing.T) {
 	enterModule(t, map[string]string{"go.mod": "module m\n\ngo 1.27\n", "m_test.go": poolTests,
 		"m.go": "package m\n\nimport \"sync\"\n\nvar mu sync.Mutex\n\nfunc Acquire() { mu.Lock(); mu.Lock() }\n"})
 	const args = "-plain=false -seeds 1-2 "
 	mustMatch(t, run(t, checker.Invalid, args), `replay .*TestA.*\n--- FAIL: TestOther`, `\t4 failed;`,
-		`replay .*TestOther.*\n--- FAIL: TestB .*\n--- FAIL: TestC .*\n +--- FAIL: TestC/sub .*\n`+
-			`same cause: a deadlock at m.go:7, as in the report of TestA, also fails TestB TestC/sub;`)
-	mustMatch(t, run(t, checker.Invalid, args+"-v"), `replay .*TestB`, `replay .*TestC`)
+		`replay .*TestOther.*\n--- FAIL: TestB .*\n +seeds +2 of 2 .*\n( .*\n)* +replay .*-seed .*TestB.*\n`+
+			`--- FAIL: TestC .*\n +--- FAIL: TestC/sub .*\n +seeds +2 of 2 .*\n( .*\n)* +replay .*-seed .*TestC.*\n`+
+			`same line: a deadlock at m.go:7, as in the report of TestA, also occurs in TestB TestC/sub; `+
+			`the causes may differ`)
+	mustMatch(t, run(t, checker.Invalid, args+"-v"), `--- FAIL: TestB .*\n +deadlock`, `replay .*TestC`)
 }
 
 func TestPackageThatIsNotSimulatedCanBeRecorded(t *testing.T) {

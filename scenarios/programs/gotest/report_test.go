@@ -1,9 +1,12 @@
 package gotest
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/google/go-cmp/cmp"
 
 	"schism/checker"
 	"schism/scenarios/internal/faults/interruptions"
@@ -25,8 +28,32 @@ func TestShrinkingNamesTheLimitThatHasEndedIt(t *testing.T) {
 			budget: budget, deadline: time.Now().Add(-time.Second)}
 		k.Try(nil)
 		var n notes
-		n.addShrinking(k, false)
+		n.addShrinking(k, false, nil)
 		mustMatch(t, strings.Join(n, "\n"), want)
+	}
+}
+
+func TestNeedsShowsTheLastSwitchesOnceEach(t *testing.T) {
+	var before []interruptions.Interruption
+	for second, line := range []int{1, 1, 2, 3, 4, 9, 5, 6, 9, 7, 9, 8} {
+		before = append(before, interruptions.Interruption{At: time.Duration(second) * time.Second,
+			Point: int64(second), Goroutine: 2, Place: fmt.Sprint("at a.go:", line)})
+	}
+	const want = `4 earlier switches or delays, and then:
+         t=4.000000s goroutine 2 is preempted at a.go:4
+         t=6.000000s goroutine 2 is preempted at a.go:5
+         t=7.000000s goroutine 2 is preempted at a.go:6
+         t=9.000000s goroutine 2 is preempted at a.go:7
+         t=10.000000s goroutine 2 is preempted at a.go:9 (the last of 3 times)
+         t=11.000000s goroutine 2 is preempted at a.go:8`
+	for _, label := range []string{"needs    ", "last     "} {
+		k := &shrinker{best: failureAt("load"), hasRepeated: true, cutShort: label == "last     "}
+		k.best.run.Interruptions = before
+		var n notes
+		n.addShrinking(k, false, before)
+		if diff := cmp.Diff(label+want, strings.Join(n, "\n")); diff != "" {
+			t.Error(diff)
+		}
 	}
 }
 

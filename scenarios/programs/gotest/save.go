@@ -3,12 +3,14 @@ package gotest
 import (
 	"context"
 	"fmt"
+	"iter"
 	"path/filepath"
 	"slices"
 	"strings"
 	"time"
 
 	"schism/scenarios/internal/cases/casefiles"
+	"schism/scenarios/internal/faults/interruptions"
 	"schism/scenarios/programs/internal/guest/wire"
 	"schism/scenarios/programs/internal/solo"
 	"schism/scenarios/tool/wholefile"
@@ -310,27 +312,35 @@ func (s *suite) caseOf(ctx context.Context, f *failure) *caseFile {
 		c.needs = slices.Clone(from.needs) // the seed alone does not lead to a failure of a variant
 	}
 	if best.run.config.Mode == wire.Listed && len(best.run.Interruptions) <= maxSavedNeeds {
-		c.needs = s.locate(ctx, best.run.plan)
+		c.needs = s.needsOf(ctx, best.run.plan)
 	}
 	return c
 }
 
-// locate repeats a shrunk run, and returns its interruptions as needs. Each must have a line of the program. A case
-// without needs is weaker but valid, so an error only leaves it without them.
-func (s *suite) locate(ctx context.Context, p plan) (needs []need) {
+// locate repeats a run of the mode [wire.Listed], and yields each interruption that has a line of the program, with the
+// event that names the line. After an error it yields nothing, since reports and cases can do without.
+func (s *suite) locate(ctx context.Context, p plan) iter.Seq2[interruptions.Interruption, *solo.Event] {
 	tests := *p.config.Tests
 	tests.Locates = true
 	p.config.Tests = &tests
 	p.isFresh = true
-	r, err := s.start(ctx, p)
-	if err != nil {
-		return nil
-	}
-	for _, e := range r.Events {
-		if e.Kind != wire.TestIsInterrupted || e.Interruptions == len(r.Interruptions) {
-			continue
+	return func(yield func(interruptions.Interruption, *solo.Event) bool) {
+		r, err := s.start(ctx, p)
+		if err != nil {
+			return
 		}
-		i := r.Interruptions[e.Interruptions]
+		for _, e := range r.Events {
+			isLocated := e.Kind == wire.TestIsInterrupted && e.Interruptions < len(r.Interruptions)
+			if isLocated && !yield(r.Interruptions[e.Interruptions], &e) {
+				return
+			}
+		}
+	}
+}
+
+// needsOf repeats a shrunk run, and returns its interruptions as needs. Each must have a line of the program.
+func (s *suite) needsOf(ctx context.Context, p plan) (needs []need) {
+	for i, e := range s.locate(ctx, p) {
 		n := need{delay: i.Delay, timer: i.Timer, pass: max(e.Pass, 1)}
 		if i.IsHold { // it takes no time, and the variants treat both alike
 			n.delay = 0

@@ -6,9 +6,10 @@ import (
 	"strings"
 )
 
-// cause identifies the failures of different tests that have one report. One deadlock in a pool can fail each test that
-// uses the pool, each at a line of its own.
-type cause struct {
+// appearance identifies the failures of different tests whose output and stacks are printed only once. One deadlock in
+// a pool can fail each test that uses the pool, each at a line of its own. An equal appearance does not prove an equal
+// cause, since unrelated bugs can fail one check in a helper. So each test keeps its own seeds, switches and command.
+type appearance struct {
 	kind kind
 	// location is a line that does not depend on the test, and message is the whole message, with its numbers.
 	location location
@@ -16,10 +17,10 @@ type cause struct {
 	status   status
 }
 
-// causeOf returns the cause of a failure. Its location is unknown if the failure cannot be compared with others.
-func causeOf(f *failure) cause {
+// appearanceOf returns the appearance of a failure. Its location is unknown if it cannot be compared with others.
+func appearanceOf(f *failure) appearance {
 	e := f.example
-	c := cause{kind: e.kind, location: e.location, message: e.text, status: f.status}
+	c := appearance{kind: e.kind, location: e.location, message: e.text, status: f.status}
 	switch {
 	case e.kind == deadlock || e.kind == hang:
 		c.location = e.run.goroutines.blockedAt(e.test.goroutine)
@@ -48,22 +49,22 @@ func (s goroutines) blockedAt(test int64) location {
 	return g.location()
 }
 
-// causes holds the causes whose reports a package has printed, each with the tests that it has failed.
-type causes []*affected
+// appearances holds those of the reports of a package, each with the tests whose failures have it.
+type appearances []*affected
 
 type affected struct {
-	cause
-	// tests begins with the one that has the report.
+	appearance
+	// tests begins with the one that has the whole report.
 	tests []string
 }
 
-// add adds the failures of a test, of which the first is the one for its report. It returns true if the reports of
-// other tests already show them all.
-func (all *causes) add(test string, failures []*failure) (repeats bool) {
+// add adds the failures of a test, of which the first is the one for its report. It returns true if each of them
+// appears like one in the report of another test.
+func (all *appearances) add(test string, failures []*failure) (repeats bool) {
 	var earlier []*affected
 	for i, f := range failures {
-		c := causeOf(f)
-		j := slices.IndexFunc(*all, func(a *affected) bool { return a.cause == c })
+		c := appearanceOf(f)
+		j := slices.IndexFunc(*all, func(a *affected) bool { return a.appearance == c })
 		if j < 0 {
 			if i == 0 && c.location.place != "" {
 				*all = append(*all, &affected{c, []string{test}})
@@ -80,11 +81,12 @@ func (all *causes) add(test string, failures []*failure) (repeats bool) {
 	return true
 }
 
-// lines returns a line for each cause of more than one test.
-func (all causes) lines() (lines []string) {
+// lines returns a line for each appearance of more than one test.
+func (all appearances) lines() (lines []string) {
 	for _, a := range all {
 		if len(a.tests) > 1 {
-			lines = append(lines, fmt.Sprintf("same cause: %s%s, as in the report of %s, also fails %s; -v prints each",
+			lines = append(lines, fmt.Sprintf("same line: %s%s, as in the report of %s, also occurs in %s; "+
+				"the causes may differ, and -v prints the output of each",
 				a.kind, a.location.suffix(), a.tests[0], strings.Join(a.tests[1:], " ")))
 		}
 	}
