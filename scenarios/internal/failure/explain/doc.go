@@ -7,7 +7,7 @@
 //   - damage.go follows an update that an answer has missed, through messages, files and the fields of machines. The
 //     update was overwritten (overwrite.go), lost (fate.go), or has not been used (missed.go).
 //   - badstart.go finds the steps that have written the files on which a restart fails.
-//   - struck.go finds the places at which faults have struck programs: failed calls, undone changes, crashes and stalls.
+//   - struck.go finds the places at which faults have struck: failed calls, undone changes, crashes and stalls.
 //   - localread.go takes one of two local reads that differ for the wrong answer.
 //   - updates.go follows all updates of a shrunk run if no value identifies one, as with a counter.
 //   - diverged.go finds the steps at which two servers that differ in the end got the last updates of the key.
