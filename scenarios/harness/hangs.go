@@ -72,16 +72,15 @@ func (s stalledRun) stopsWrites() bool {
 	return programio.IsAboutProgress(s.id) && s.id != "liveness-converge" && s.id != "service-lag"
 }
 
-// logs returns a line for each server, after a newline, on its log during the stall.
-func (s stalledRun) logs() (text string) {
+// logs returns lines, each after a newline, on the logs of the servers during the stall.
+func (s stalledRun) logs() string {
+	var quotes []programio.Quote
 	for _, n := range s.Servers() {
 		if program, ok := s.Machine(n).(programio.StallLogger); ok {
-			if line := program.LogDuring(s.since()); line != "" {
-				text += "\n    " + line
-			}
+			quotes = append(quotes, program.LogDuring(s.since())...)
 		}
 	}
-	return text
+	return programio.DescribeQuotes(quotes)
 }
 
 // hangs returns the hangs that may have caused the violation.

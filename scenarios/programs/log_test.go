@@ -40,7 +40,7 @@ func TestPatternsWithoutAMatchAreNamed(t *testing.T) {
 	s := usual(t, c, "calm")
 	s.Plan = scenarios.Scripted("3s crash followers\n3.1s restart all")
 	r := s.Run(1, scenarios.Options{})
-	contains(t, r.Violations, `^\[apply-order: .*\n +no line of this run has matched Log.Restored; if one should have`)
+	contains(t, r.Violations, `^\[apply-order: .*\n +no line of this run has matched Log.Restored; the pattern is`)
 	contains(t, r.ChecksOff, `equal memberships on all servers: correct Log.Members, which has matched no line`)
 	if n := strings.Count(fmt.Sprint(r.ChecksOff), "matched no line"); n != 1 {
 		t.Errorf("patterns that have matched are listed: %q", r.ChecksOff)

@@ -74,13 +74,21 @@ func (q *inquiry) lastErrorLine(server sim.NodeID) *event {
 		}
 		isDone[e.Node] = e.Kind == sim.Start
 		for _, line := range slices.Backward(e.program.printed) {
-			if isErrorLine(line) && !strings.Contains(q.violation.Detail, line) {
+			if isErrorLine(line) && !q.isInDetail(line) {
 				e.quote(line)
 				return e
 			}
 		}
 	}
 	return nil
+}
+
+// isInDetail reports whether the violation already quotes a line of a log. The rare line of a stall does not count,
+// since it was chosen without regard to its words. If it is an error, its step matters.
+func (q *inquiry) isInDetail(line string) bool {
+	return slices.ContainsFunc(strings.Split(q.violation.Detail, "\n"), func(text string) bool {
+		return strings.Contains(text, line) && !strings.Contains(text, programio.AlsoLogged)
+	})
 }
 
 // isErrorLine reports whether a line of a log is about an error that is not routine.

@@ -56,9 +56,3 @@ type Examiner interface {
 	// server has answered or refused both. Examine returns the message for that event, or nil if it has no operations.
 	Examine(server sim.NodeID, responded func()) sim.Message
 }
-
-// StallLogger is a program that can say what it has logged during a stall.
-type StallLogger interface {
-	// LogDuring describes its log since a time, or returns "".
-	LogDuring(since sim.Time) string
-}

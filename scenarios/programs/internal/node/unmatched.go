@@ -72,7 +72,8 @@ func (r *Run) noteMatches(p *Patterns, line string) {
 	})
 }
 
-// unmatchedCauses returns a sentence about the patterns without a match that can cause a violation, or "".
+// unmatchedCauses returns a sentence about the patterns without a match that can cause a violation, or "". It does not
+// advise a correction, since a cluster that never elects a leader has no match for a correct pattern either.
 func (r *Run) unmatchedCauses(id string) string {
 	var names []string
 	for _, f := range r.unmatched {
@@ -84,5 +85,5 @@ func (r *Run) unmatchedCauses(id string) string {
 		return ""
 	}
 	return "no line of this run has matched " + strings.Join(names, " or ") +
-		"; if one should have, correct the pattern"
+		"; the pattern is wrong only if the logs have a line that it should match"
 }
