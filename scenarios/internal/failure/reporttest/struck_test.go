@@ -109,6 +109,6 @@ func TestAStallShowsTheCrashesAndStallsThatHaveStruck(t *testing.T) {
 func TestBlockedGoroutinesAreCountedWithAllTheirPeers(t *testing.T) {
 	steps := stepsOf(t, caseOfProgram(t, "pipelines", "c1 1s n1 put x 1.1\nc1 7s n1 put x 1.2\n",
 		"2s crash n2\n4s crash n3\n6s recover\n"))
-	wantInOrder(t, steps, "on n1 (now 2 goroutines) since", "on n1 (now 2 goroutines) for",
+	wantInOrder(t, steps, "on n1 (now 2 such goroutines) since", "on n1 (now 2 such goroutines) for",
 		"contacts n2:8080", ", n3:8080")
 }

@@ -2,6 +2,7 @@ package result
 
 import (
 	"slices"
+	"strings"
 
 	"schism/scenarios/internal/clients/promise"
 )
@@ -31,9 +32,11 @@ func IsSameSymptom(a, b string) bool {
 
 // HasOtherMessage reports whether found is an exit like the saved one, but with another message. Hunts take these for
 // two bugs, since many programs pass all errors of their start to one call of log.Fatal. The subkind of saved is its
-// message, and is "" for any other violation.
+// message, and is "" for any other violation. A message within the other one is the same, since an edit often only
+// wraps an error.
 func HasOtherMessage(saved, found Kind) bool {
-	return found.ID == saved.ID && saved.Subkind != "" && found.Subkind != "" && found.Subkind != saved.Subkind
+	isWithin := strings.Contains(found.Subkind, saved.Subkind) || strings.Contains(saved.Subkind, found.Subkind)
+	return found.ID == saved.ID && !isWithin
 }
 
 // ShowsSymptom reports whether found does the same harm as the saved failure.

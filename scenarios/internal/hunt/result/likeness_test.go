@@ -43,3 +43,13 @@ func TestAPanicInAnotherFunctionMayBeTheSavedOne(t *testing.T) {
 		t.Errorf("the likeness is %d, want %d", got, Related)
 	}
 }
+
+func TestWrappedMessageIsTheSameExit(t *testing.T) {
+	saved := Kind{ID: "exit:main.main", Subkind: "bad block"}
+	isOther := map[string]bool{"bad block": false, "open: bad block": false, "": false, "no lock": true}
+	for message, want := range isOther {
+		if got := HasOtherMessage(saved, Kind{ID: saved.ID, Subkind: message}); got != want {
+			t.Errorf("%q: got %t", message, got)
+		}
+	}
+}

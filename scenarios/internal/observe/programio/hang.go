@@ -127,7 +127,7 @@ func withGoroutines(server sim.NodeID, goroutines int) string {
 	if goroutines <= 1 {
 		return server.String()
 	}
-	return fmt.Sprintf("%s (now %d goroutines)", server, goroutines)
+	return fmt.Sprintf("%s (now %d such goroutines)", server, goroutines)
 }
 
 // AliasesOf returns the texts by which a known finding may name the hangs of a run, of which first gives the place. A
