@@ -72,8 +72,14 @@ func TestWrongPathIsRefusedWithTheReply(t *testing.T) {
 		{"kv", "", "now", each(`{"now":"V","older":[`, `"V"`, ",", "]}")},
 	} {
 		problems := fmt.Sprint(recordedTrial(t, tt.model, tt.wrong, tt.reply).clientProblems())
+
+		// In JSON, the trial finds the path by itself. It shows any other request as it is.
+		shown := tt.wrong
+		if !strings.HasPrefix(tt.want, "/") {
+			shown = pathArrow + strings.Replace(tt.want, "notes", "notes.*", 1)
+		}
 		if !strings.Contains(problems, "read x at n1 -> 200 ") ||
-			!strings.Contains(problems, goString("GET /{key}"+tt.wrong)) {
+			!strings.Contains(problems, goString("GET /{key}"+shown)) {
 			t.Errorf("want the reply and the request in: %s", problems)
 		}
 		if problems := recordedTrial(t, tt.model, pathArrow+tt.want, tt.reply).clientProblems(); len(problems) > 0 {

@@ -73,8 +73,10 @@ func Follow(doc any, path string, r model.Request) (any, error) {
 }
 
 // Paths returns the paths to the scalars of doc, the reply to r, each also with the suffix ":base64". For the shape
-// Single, it takes the first element of each list, and otherwise all of them.
+// Single, it takes the first element of each list, and otherwise all of them. A short list within a list may
+// also be a row with fixed columns.
 func Paths(doc any, shape Shape, r model.Request) (paths []string) {
+	const maxColumns = 8
 	var walk func(doc any, steps []string)
 	walk = func(doc any, steps []string) {
 		switch doc := doc.(type) {
@@ -87,6 +89,11 @@ func Paths(doc any, shape Shape, r model.Request) (paths []string) {
 			}
 			for _, element := range doc {
 				walk(element, append(steps, "*"))
+			}
+			if isRow := slices.Contains(steps, "*") && len(doc) <= maxColumns; isRow {
+				for i, element := range doc {
+					walk(element, append(steps, strconv.Itoa(i)))
+				}
 			}
 		case map[string]any:
 			for _, name := range slices.Sorted(maps.Keys(doc)) {
