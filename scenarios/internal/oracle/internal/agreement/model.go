@@ -36,6 +36,9 @@ type Run struct {
 func Play(s script.Script, real script.Take) (Run, error) {
 	s.Faults = real.Faults()
 	s.Settings = append(slices.Clip(s.Settings), writegap.Setting+"=0s") // the real servers have had no steady writes
+	if s.Scenario == script.ZooKeeper {
+		s.Settings = append(s.Settings, "expiry-fails-call=false") // the recorder opens a new session for such a call
+	}
 	scenario := scenarios.Must(s.Scenario).WithServers(s.Servers).WithFaults(s.Faults)
 	for _, setting := range s.Settings {
 		name, value, _ := strings.Cut(setting, "=")
