@@ -52,7 +52,8 @@ func (q *inquiry) complete(steps []harness.CauseStep) []harness.CauseStep {
 				add(describeUndone(e.undone))
 			}
 			for _, w := range q.undoneWriters(e) {
-				if !slices.Contains(q.damage.writers, q.Happening(w.head)) { // that step names the function
+				hasStep := slices.Contains(q.damage.writers, q.Happening(w.head))
+				if !hasStep && !slices.Contains(q.damage.storers, w.function()) { // each function is named once
 					add(w.noun() + " was made" + w.in())
 				}
 			}

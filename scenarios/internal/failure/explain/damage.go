@@ -14,6 +14,8 @@ type damage struct {
 	servers []sim.NodeID
 	// writers lists those of steps that have left the files on which a start fails.
 	writers []*event
+	// storers lists the functions that the fate of the missed value names.
+	storers []string
 	// missed is the value of the update, or nil.
 	missed *value
 	// localRead is the end of the local read that has missed the update, or nil.

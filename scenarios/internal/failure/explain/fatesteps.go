@@ -127,6 +127,7 @@ func (t *trail) describeStation(f *fate) string {
 	in := ""
 	if f.by != nil && (f.loss != nil || f.hasRestarted) { // only then are its files in question
 		in = f.by.in()
+		t.damage.storers = append(t.damage.storers, f.by.function())
 	}
 	switch file := shortPath(f.file); {
 	case f.station == received && f.doubtful != nil:

@@ -206,13 +206,19 @@ func (t *causalTrace) undoneWriters(e *event) (changes []*fileWrite) {
 
 	var functions []string
 	for _, w := range t.undoneBefore(t.starts[i]) {
-		function, _, _ := strings.Cut(w.Caller, " ")
+		function := w.function()
 		if function != "" && len(changes) < maxWriters && !slices.Contains(functions, function) {
 			functions = append(functions, function)
 			changes = append(changes, w)
 		}
 	}
 	return changes
+}
+
+// function returns the innermost function of an access of a program, or else "".
+func (w *fileWrite) function() string {
+	name, _, _ := strings.Cut(w.Caller, " ")
+	return name
 }
 
 // in returns " in main.save (log.go:9) from main.put (main.go:31)" for an access of a program, or else "".

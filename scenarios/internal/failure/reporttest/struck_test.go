@@ -50,10 +50,13 @@ func TestAmongManyFaultsTheFailedWriteOfTheMissedValueIsAStep(t *testing.T) {
 }
 
 func TestAPowerLossNamesTheFunctionWhoseWriteItHasUndone(t *testing.T) {
-	steps := stepsOf(t, caseOfProgram(t, "log", "c1 1s n1 put x 1.1\nc1 3s n1 get x\n",
-		"2s crash n1 losing 100%\n3s recover\n"))
-	wantInOrder(t, steps, "the power loss undid", " was made in main.apply (main.go:", "n1 answers c1: get x")
-	wantOnce(t, steps, "was made in main.apply")
+	// The fate of a value names the function if the value can be recognized in the file. A digit is too short for that.
+	for value, want := range map[string]string{"1.1": "n1 wrote it to ", "7": " was made in main.apply (main.go:"} {
+		steps := stepsOf(t, caseOfProgram(t, "log", "c1 1s n1 put x "+value+"\nc1 3s n1 get x\n",
+			"2s crash n1 losing 100%\n3s recover\n"))
+		wantInOrder(t, steps, "the power loss undid", want)
+		wantOnce(t, steps, " in main.apply (main.go:")
+	}
 }
 
 // A traced step walks the stack of each operation on a file.
