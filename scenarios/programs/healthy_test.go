@@ -21,7 +21,8 @@ func TestStallIsComparedWithAHealthyRun(t *testing.T) {
 	const retries = `for \d\d+% of the time .* in a run without faults:\n.* in a select .*\n +in primary.isConfirmed`
 	for _, tt := range []struct{ bug, want string }{
 		{"later-write", `(?s)with a hang at <relock>.*this is a deadlock`},
-		{"join", `(?s)WaitGroup\).Wait at <join>.* in primary.resync.*io.Copy at <join>.* in primary.serve$`},
+		{"join", `(?s)WaitGroup\).Wait at <join>.* in primary.resync.*io.Copy at <join>.* in primary.serve\n` +
+			` +the wait begins when the server contacts n2:7000 [^\n]*$`},
 		{"idle", retries},
 		{"label", retries},
 	} {

@@ -7,12 +7,13 @@ import (
 
 	"schism/scenarios/internal/observe/programio"
 	"schism/scenarios/programs/internal/node"
+	"schism/sim"
 )
 
 // A refused trial shows its problems with plain evidence, and then the diagnoses that apply.
 
 // diagnosis names a likely cause of a refused trial, with its remedy. Add one only if a reader would miss that cause
-// despite the evidence: the failed requests, their replies, the logs, the failed connections and the hangs.
+// despite the evidence: the failed requests, their replies, the logs, the failed connections and the waits.
 type diagnosis struct {
 	name string
 	// advice returns "" if the trial has no sign of the cause.
@@ -82,19 +83,29 @@ func (t *trial) failures(outcome programio.Outcome) (addresses []string) {
 	return addresses
 }
 
-// stall describes the hangs at the end of a run without a violation, which has its own description. It shows no waits,
-// since only a comparison with healthy servers tells those from idle loops.
+// stall describes the hangs at the end of a run without a violation, which has its own description. If none has a
+// place, and the servers have left some request without a reply or have accepted no update, their waits follow. Without
+// a comparison, idle loops are among those lines, so they are left out if failed connections explain the stall.
 func (t *trial) stall() string {
+	const maxWaits = 2 * programio.MaxPlaces
 	if t.report.Violation != nil {
 		return ""
 	}
-	switch text, first := programio.DescribeHangs(t.Hangs(t.servers)); {
-	case first.Place != "":
+	hangs, waits := t.Stall(t.servers)
+	text, first := programio.DescribeHangs(hangs)
+	if first.Place != "" {
 		return "The run has ended with a hang at " + first.Place + ":" + text
-	case text != "":
-		return "The run has ended with these hangs:" + text
 	}
-	return ""
+
+	isUnanswered := func(a node.Attempt) bool { return !a.IsAnswered && a.Outcome != sim.OK }
+	isStalled := len(t.acknowledged()) == 0 || isUnanswered(t.Attempts[len(t.Attempts)-1])
+	if isStalled && t.failedContacts() == "" {
+		text += programio.DescribeWaits(waits, maxWaits)
+	}
+	if text == "" {
+		return ""
+	}
+	return "The servers have waited at these lines:" + text
 }
 
 // lookupAdvice explains look-ups that have failed.

@@ -42,6 +42,8 @@ type Survey struct {
 	processes map[sim.NodeID]*process
 	ends      map[sim.NodeID]processEnd
 	run       *Run
+	// servedAt is the end of the last successful attempt.
+	servedAt sim.Time
 	// isReached is set once a client has reached a server or a dependency, after the first call of an operation.
 	isReached bool
 	// isCut is set once no server receives anything from another.
@@ -102,6 +104,7 @@ func (s *Survey) Observe(v sim.View, st *sim.StepInfo) error {
 	}
 	if p.run == s.run && classify.IsServer(p.id) {
 		s.processes[p.id] = p
+		s.measure(p, st.At)
 	}
 	if c := p.run.channels[st.Event.Chan]; c != nil && st.Event.Kind == sim.Opened && classify.IsServer(p.id) &&
 		classify.IsServer(st.Event.From) {
@@ -141,8 +144,12 @@ func (s *Survey) IsForPeers(port int) bool { return s.peerPorts[uint16(port)] }
 
 // add records an attempt. s may be nil.
 func (s *Survey) add(a Attempt) {
-	if s != nil {
-		s.Attempts = append(s.Attempts, a)
+	if s == nil {
+		return
+	}
+	s.Attempts = append(s.Attempts, a)
+	if a.Outcome == sim.OK {
+		s.servedAt = a.Ended
 	}
 }
 

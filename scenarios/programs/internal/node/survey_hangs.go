@@ -22,15 +22,27 @@ func (s *Survey) keepGoroutines(p *process, all wire.Goroutines) {
 	}
 }
 
-// Hangs returns the hangs of the servers at the end of the run. It does not compare them with healthy servers, and so
-// makes no further run.
-func (s *Survey) Hangs(servers []sim.NodeID) (hangs []programio.Hang) {
+// measure keeps the waits of p measured since the last success of a client. A cluster that serves so gets few samples.
+func (s *Survey) measure(p *process, now sim.Time) {
+	if !p.run.Repeats() && (p.meter == nil || p.meter.from < s.servedAt) {
+		p.startMeter(now, sampleInterval)
+	}
+}
+
+// Stall returns the hangs of the servers at the end of the run, and their waits since the last success of a client. It
+// compares neither with healthy servers, and so makes no further run.
+func (s *Survey) Stall(servers []sim.NodeID) (hangs []programio.Hang, waits []programio.Wait) {
 	for _, id := range servers {
-		if end, found := s.ends[id]; found {
-			hangs = append(hangs, end.hangsIn(end.state, nil)...)
+		end, found := s.ends[id]
+		if !found {
+			continue
+		}
+		hangs = append(hangs, end.hangsIn(end.state, nil)...)
+		if end.meter != nil {
+			waits = append(waits, end.waitsBeyond(nil)...)
 		}
 	}
-	return hangs
+	return hangs, waits
 }
 
 // Failures returns the dials and look-ups of a server's last process that have failed, and not succeeded since.
