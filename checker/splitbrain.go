@@ -54,6 +54,7 @@ type SplitBrain struct {
 	// acked is the highest position acknowledged, ackedIn the same for each reign of the commit.
 	acked   Position
 	ackedIn []ackedIn
+	past    Past
 }
 
 // ghost is what is remembered about a server across its crashes.
@@ -144,6 +145,7 @@ func (s *SplitBrain) Reset() {
 	clear(s.made)
 	s.chain, s.ackedIn, s.members = s.chain[:0], s.ackedIn[:0], s.members[:0]
 	s.acked = 0
+	s.past = Past{}
 	s.seesLog = false
 }
 
@@ -217,5 +219,6 @@ func (s *SplitBrain) begin(v view) {
 	}
 	s.ghosts, s.calls = s.ghosts[:servers], s.calls[:clients]
 	s.chain = append(s.chain[:0], link{}) // position 0
+	s.recall()
 	s.recut(v, 0)
 }

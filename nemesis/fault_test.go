@@ -77,6 +77,7 @@ var forms = []struct {
 		Link: sim.Link{Min: 5 * ms, Max: time.Second, Mean: 50 * ms}}},
 	{"links all queue 0 spacing 2ms", nemesis.SetLinks{From: nemesis.All, To: nemesis.All,
 		Link: sim.Link{Spacing: 2 * ms}, None: nemesis.LinkQueue}},
+	{"state n1 log 1 2:x=1", nemesis.State{Target: nemesis.Nodes(sim.Server(1)), Text: "log 1 2:x=1"}},
 	{"sites n1 -> n2 latency 15ms..20ms", nemesis.Sites{From: nemesis.Nodes(sim.Server(1)),
 		To: nemesis.Nodes(sim.Server(2)), Min: 15 * time.Millisecond, Max: 20 * time.Millisecond}},
 	{"reset links leader -> leader", nemesis.ResetLinks{From: nemesis.Leader, To: nemesis.Leader}},

@@ -116,6 +116,7 @@ func (p *parser) entry(earlier Schedule) (Entry, error) {
 	}
 	e.Do = p.fault()
 	p.checkBefore(e)
+	p.sweepInstant(&e, earlier)
 	p.checkRange(e)
 	return e, p.end()
 }

@@ -17,7 +17,7 @@ func exampleFor(line string, names *Names) string {
 		typed = append(typed, strings.ToLower(w.text))
 	}
 
-	triggers := []string{"2s"}
+	triggers := []string{"2s", "0s"} // a state has only the second
 	if len(typed) > 1 && typed[1] == "after" {
 		triggers = slices.Insert(triggers, 0, "30ms after leader-elected#2")
 	} else if len(typed) > 1 && typed[1] == "when" {

@@ -24,6 +24,7 @@ var plainable = []string{
 	"wipe {n1 n2}", "pause {n1 n2 n3}", "resume {n1 n2}", "slow {n1 n2} 5ms..50ms", "unslow {n1 n2}",
 	"drag n1 5ms..50ms", "undrag {n1 n2}", "provoke {n1 n2} timeout-now", "reset links {n1 n2} -> all",
 	"sites {n1 n2} <-> rest latency 15ms..20ms",
+	"state n1 log 1 2x9:x=1 commit 1",
 	"links {n1 n2} -> all loss 20% latency 1ms..3ms tail 0.1% to 1s duplicate 5% within 1m0s queue 16 spacing 20ms",
 	"clog {n1 n2} -> n3 for 12.345s", "hold n1 -> {n2 n3}", "release n1 -> {n2 n3}", "reset channels {n1 n2} -> n3",
 	"hold Ack #2 #5-9 from n1 to n2 and Ack #1 from n3 to n2", "drop Ack #2 from n1 to n2 skip 1",

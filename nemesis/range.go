@@ -33,6 +33,27 @@ func (p *parser) rangeEnd(e *Entry, earlier Schedule) {
 	}
 }
 
+// IsInstant reports whether e is a sweep at one time, as "2s split any" is. Its range has a length of 1 ns, and so
+// holds no other time. IsInstant is exported for schism's own packages only.
+func IsInstant(e Entry) bool { return e.Until == e.When.After+1 }
+
+func isSplitAny(f Fault) bool {
+	if t, isTimed := f.(timed); isTimed {
+		f = t.Do
+	}
+	_, is := f.(splitAny)
+	return is
+}
+
+// sweepInstant gives a line "split any" with one time its range, where it can have one.
+func (p *parser) sweepInstant(e *Entry, earlier Schedule) {
+	mayHaveRange := p.names != nil && p.names.TakesRange && !e.When.Waits() &&
+		!slices.ContainsFunc(earlier, func(other Entry) bool { return other.Until > 0 })
+	if mayHaveRange && e.Until == 0 && isSplitAny(e.Do) {
+		e.Until = e.When.After + 1
+	}
+}
+
 // checkRange fails if the fault of e needs a range that it lacks, or cannot have the one that it has.
 func (p *parser) checkRange(e Entry) {
 	do := e.Do
@@ -40,13 +61,18 @@ func (p *parser) checkRange(e Entry) {
 		do = t.Do
 	}
 	if b, isLimited := do.(Before); isLimited && e.Until == 0 {
-		p.checkRange(Entry{Do: b.Do})
+		p.checkRange(Entry{When: sim.Trigger{After: b.At}, Do: b.Do})
 	}
 
 	switch do.(type) {
 	case splitAny:
 		if e.Until == 0 {
-			p.failAt(p.faultColumn, "split any is many faults, so it needs a range of times, as in %q", rangeExample)
+			p.failAt(p.faultColumn, "split any is many runs, so only one line in the faults of run, hunt and "+
+				"WithFaults can have it, with a time or a range, as in %q", rangeExample)
+		}
+	case State:
+		if e.When != (sim.Trigger{}) || e.Until > 0 {
+			p.failAt(p.faultColumn, "servers start from a state, so its time must be 0s")
 		}
 	case call, Sites, Before:
 		if e.Until > 0 {

@@ -37,7 +37,7 @@ const (
 // String returns "400ms heal", "30ms after leader-elected#2 crash leader", without the number if it is 0, or
 // "0s when write-pending#7 on n3 since 2s crash n3", without the server if it is any and the time if it is 0.
 func (e Entry) String() string {
-	if e.Until > 0 {
+	if e.Until > 0 && !(IsInstant(e) && isSplitAny(e.Do)) {
 		return e.When.After.String() + ".." + e.Until.String() + " " + e.Do.String()
 	}
 	return e.When.After.String() + condition(e.When) + " " + e.Do.String()

@@ -62,12 +62,14 @@ func TestScheduleErrorsNameTheLine(t *testing.T) {
 		"1s stall goroutine n1 starting 1s at 0% for 1s": "line 1, column 38: want a share of the places above 0",
 		"1s stall goroutine n1 at a/b.go:1 for 1s": `line 1, column 26: want a place such as store.go:31, ` +
 			`not "a/b.go:1"`,
-		"1s after x#0 heal":   `line 1, column 10: want a number from 1, not "0"`,
-		"1s after { heal":     `line 1, column 10: want a mark, not "{"`,
-		"1s when #2 heal":     `line 1, column 9: want a state, not "#2"`,
-		"1s when x on y heal": `line 1, column 14: want a node, not "y"`,
-		"1s when x on n1":     `line 1, column 16: a fault is missing after "n1"`,
-		"1s":                  `line 1, column 3: a fault is missing after "1s"`,
+		"1s state n1 log 1":           "line 1, column 4: servers start from a state, so its time must be 0s",
+		"0s before 1s state n1 log 1": "its time must be 0s",
+		"1s after x#0 heal":           `line 1, column 10: want a number from 1, not "0"`,
+		"1s after { heal":             `line 1, column 10: want a mark, not "{"`,
+		"1s when #2 heal":             `line 1, column 9: want a state, not "#2"`,
+		"1s when x on y heal":         `line 1, column 14: want a node, not "y"`,
+		"1s when x on n1":             `line 1, column 16: a fault is missing after "n1"`,
+		"1s":                          `line 1, column 3: a fault is missing after "1s"`,
 		strings.Repeat("1s heal\n", nemesis.MaxScheduleEntries+1): "line 500001: more than 500000 entries",
 		strings.Repeat("#", nemesis.MaxScheduleBytes+1):           "bytes, more than",
 	} {
@@ -84,6 +86,9 @@ func TestScheduleErrorsNameTheLine(t *testing.T) {
 func drawSchedule(t *rapid.T) nemesis.Schedule {
 	return rapid.SliceOfN(rapid.Custom(func(t *rapid.T) nemesis.Entry {
 		e := nemesis.Entry{When: sim.Trigger{After: duration(t)}, Do: drawFault(t)}
+		if _, isState := e.Do.(nemesis.State); isState { // it has one time
+			return nemesis.Entry{Do: e.Do}
+		}
 		if rapid.Bool().Draw(t, "waits") {
 			e.When.Mark = rapid.StringMatching(`[a-z][a-z-]{0,9}`).Draw(t, "mark")
 			e.When.Nth = rapid.IntRange(0, 9).Draw(t, "nth")

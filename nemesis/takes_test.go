@@ -10,10 +10,10 @@ import (
 )
 
 // TestEveryEffectIsTakenBySomeFault also checks that faults which only undo others, such as "heal", take nothing.
-// Neither does "sites", which describes the deployment.
+// Neither do "sites" and "state", which describe the cluster.
 func TestEveryEffectIsTakenBySomeFault(t *testing.T) {
 	undoing := strings.Fields("heal recover core mend restart resume unslow undrag release clear reset repair " +
-		"undrift thaw deliver sites")
+		"undrift thaw deliver sites state")
 	var all nemesis.Takes
 	for _, f := range forms {
 		verb, _, _ := strings.Cut(f.text, " ")

@@ -38,7 +38,7 @@ func TestEachExampleTakesADurationOrHasAReason(t *testing.T) {
 	undoOthers := []string{"mend", "reset links", "release", "blackhole .* off", "clear rules", "restart", "resume",
 		"unslow", "undrag", "reset disk", "repair", "undrift", "thaw", "heal", "recover", "core", "deliver .*"}
 	cannotBeUndone := []string{"reset channels", "half-open", "crash .* forever", "provoke", "wipe", "replace",
-		"restore", "lose", "call .*", "sites", "end", "drop .*"}
+		"restore", "lose", "call .*", "sites", "state", "end", "drop .*"}
 	haveOwnLength := []string{"clog", "rule .*", "stall goroutine", "slew", `hold \w+ #.*`}
 	reasons := slices.Concat(undoOthers, cannotBeUndone, haveOwnLength)
 	hasReason := regexp.MustCompile("^(" + strings.Join(reasons, "|") + `)($| all$| \{?n\d)`)

@@ -67,6 +67,9 @@ type Config struct {
 	// SavedTerm is the term in which the node was when it knew that. It must be saved in one step with SavedCommit, as
 	// in etcd's HardState. A node that restores the commit starts in at least this term, even if its log has lost it.
 	SavedTerm Term
+	// WasIdle states that no server has led since long before this start, so the node cannot have granted a lease that
+	// is still in use. Otherwise it disregards all candidates for the length of one.
+	WasIdle bool
 	// MaxBatchEntries and MaxBatchBytes bound one AppendEntries; it carries at least one entry.
 	MaxBatchEntries, MaxBatchBytes int
 	// MaxInflight and MaxInflightBytes bound the entries sent to one follower and not acknowledged yet; one may be

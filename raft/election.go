@@ -33,6 +33,20 @@ func (n *Node) electionTimeout(out *sim.Effects) {
 	}
 }
 
+// MayExpire reports whether the node would act on [Expired]. A node that has granted a lease must not campaign before
+// that has run out, since its own vote could complete a quorum.
+func (n *Node) MayExpire() bool {
+	return n.role != Leader && !n.disk.missesSnapshot && !n.hasGrantedLease()
+}
+
+// handleOwn handles a message from the node itself, which only a test sends.
+func (n *Node) handleOwn(m sim.Message, out *sim.Effects) {
+	if _, isExpired := m.(*Expired); isExpired && n.MayExpire() {
+		out.Decide("its election timeout is cut short", "campaign")
+		n.campaign(out)
+	}
+}
+
 // setElectionTimer sets the timer to the rest of a timeout that began at lastContact. The world draws the length from
 // the given range. With equal timeouts, the same candidates could split the vote in every term (Raft §5.2).
 func (n *Node) setElectionTimer(out *sim.Effects) {

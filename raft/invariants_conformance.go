@@ -167,7 +167,7 @@ func (m *monitor) check() {
 func (m *monitor) started() {
 	n := m.n
 	m.needsTimer(electionTimer)
-	if n.term > 0 && n.Lease > 0 {
+	if n.term > 0 && n.Lease > 0 && !n.WasIdle {
 		m.grantedUntil = n.now.Add(n.Lease) // it may have answered a leader just before the crash
 	}
 	if at := n.snapshots.last.last; m.ghost.shadow(m.step.Node).foundGap(at) && !n.disk.missesSnapshot {

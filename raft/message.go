@@ -294,3 +294,15 @@ func termOf(m sim.Message) (Term, bool) {
 	}
 	return 0, false
 }
+
+// Expired ends the election timeout of a node that gets it from itself. With it, a test chooses the next candidate.
+type Expired struct{}
+
+// Kind returns "Expired".
+func (*Expired) Kind() string { return "Expired" }
+
+// String returns "election timeout".
+func (*Expired) String() string { return "election timeout" }
+
+// Fold implements [sim.Message].
+func (*Expired) Fold(d sim.Digest) sim.Digest { return d.Mix(1) }

@@ -98,8 +98,11 @@ func New(c Config) *Node {
 func (n *Node) Handles(ev *sim.Event) bool {
 	switch ev.Kind {
 	case sim.Receive:
-		_, ok := termOf(ev.Msg)
-		return ok
+		if _, ok := termOf(ev.Msg); ok {
+			return true
+		}
+		_, isExpired := ev.Msg.(*Expired)
+		return isExpired
 	case sim.Timeout:
 		return ev.Timer <= MaxTimer
 	case sim.Start, sim.Synced, sim.SyncFailed, sim.WriteFailed:
@@ -152,7 +155,11 @@ func (n *Node) Handle(now sim.Time, ev *sim.Event, out *sim.Effects) {
 // that has added it (thesis §4.1).
 func (n *Node) receive(from sim.NodeID, m sim.Message, out *sim.Effects) {
 	slot, ok := n.slot(from)
-	if !ok || slot == n.self || n.disk.missesSnapshot || n.configs.ignores(slot) {
+	if ok && slot == n.self {
+		n.handleOwn(m, out)
+		return
+	}
+	if !ok || n.disk.missesSnapshot || n.configs.ignores(slot) {
 		return
 	}
 

@@ -18,7 +18,7 @@ func (n *Node) start(d *sim.Disk, out *sim.Effects) {
 		return
 	}
 	n.disk.dirty = true
-	if n.term > 0 {
+	if n.term > 0 && !n.WasIdle {
 		// It may have granted a lease just before its crash (TestLoyaltyOutlivesARestart).
 		n.grantLease()
 	}

@@ -60,6 +60,9 @@ type Config struct {
 	// ServerFile, if not nil, is a file with File.Rewrite that each server has from its start. Such a server is meant
 	// to survive a wipe as a new one, so [View.Replaced] counts that too. It is for schism's own packages only.
 	ServerFile *File
+	// Files holds the files that the servers n1, n2 and so on have before their first start, all durable. It may be
+	// shorter than their number.
+	Files [][]File
 	// States, if not nil, returns the state of servers with the given name, or nil if there is none. It is called
 	// before the run, for each trigger that waits for a state.
 	States func(name string) State

@@ -126,6 +126,11 @@ func (n *process) reset(id NodeID, c *Config) {
 	n.fill(&n.profile, 0)
 	n.storage.reset()
 	n.storage.acked = 0
+	if int(id) <= len(c.Files) {
+		for _, f := range c.Files[id.Number()-1] {
+			n.put(&f)
+		}
+	}
 
 	if c.Clock != nil {
 		n.clockAtStart = c.Clock(id)

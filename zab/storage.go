@@ -291,12 +291,17 @@ func (p *Peer) acceptEpoch(e Epoch, out *sim.Effects) {
 
 // writeEpoch replaces an epoch file.
 func (p *Peer) writeEpoch(file string, e Epoch, out *sim.Effects) {
-	b := binary.LittleEndian.AppendUint32(nil, uint32(e))
-	out.Replace(file, binary.LittleEndian.AppendUint32(b, crc32.Checksum(b, castagnoli)))
+	out.Replace(file, encodeEpoch(e))
 	p.disk.dirty = true
 }
 
-// decodeEpoch reads what writeEpoch writes.
+// encodeEpoch returns the contents of a file with an epoch.
+func encodeEpoch(e Epoch) []byte {
+	b := binary.LittleEndian.AppendUint32(nil, uint32(e))
+	return binary.LittleEndian.AppendUint32(b, crc32.Checksum(b, castagnoli))
+}
+
+// decodeEpoch reads a result of encodeEpoch.
 func decodeEpoch(b []byte) (Epoch, bool) {
 	if len(b) != epochFileSize || binary.LittleEndian.Uint32(b[4:]) != crc32.Checksum(b[:4], castagnoli) {
 		return 0, false

@@ -19,6 +19,7 @@ import (
 // an operation on several keys is not atomic, so a history with such operations is then judged as a whole.
 func judgeValues(replies []reply, budget checker.Budget) checker.Report {
 	ops := slices.DeleteFunc(linearizedOps(replies), func(op sim.Op) bool { return !concernsValues(&op) })
+	ops = withoutHiddenPast(ops)
 	keys, areIndependent := keysOf(ops)
 
 	report := judgeScopes(ops, keys, budget)
@@ -52,6 +53,39 @@ func concernsValues(op *sim.Op) bool {
 		return out != nil
 	}
 	return false
+}
+
+// withoutHiddenPast drops the puts of a declared state that another one has overwritten in the same commit, unless a
+// read has returned their values. They all begin before the run, so a search would try each of their subsets.
+func withoutHiddenPast(ops []sim.Op) []sim.Op {
+	type commit struct {
+		key string
+		seq uint64
+	}
+	last := map[commit]kvapi.Revision{}
+	isRead := map[[2]string]bool{}
+	declaredIn := func(op *sim.Op) (_ commit, _ kvapi.Revision, isDeclared bool) {
+		in := op.Input.(*kvapi.Op)
+		out, _ := op.Output.(*kvapi.Output)
+		if in.Kind != kvapi.Put || out == nil || out.Server != 0 || out.Index == 0 || op.CallSeq != ops[0].CallSeq {
+			return commit{}, 0, false // a server has answered it, or it is from another store
+		}
+		return commit{in.Span.Key, op.ReturnSeq}, out.Revision, true
+	}
+
+	for i := range ops {
+		if c, revision, isDeclared := declaredIn(&ops[i]); isDeclared {
+			last[c] = max(last[c], revision)
+		} else if out, _ := ops[i].Output.(*kvapi.Output); out != nil {
+			for _, kv := range out.KVs {
+				isRead[[2]string{kv.Key, kv.Value}] = true
+			}
+		}
+	}
+	return slices.DeleteFunc(slices.Clone(ops), func(op sim.Op) bool {
+		c, revision, isDeclared := declaredIn(&op)
+		return isDeclared && revision < last[c] && !isRead[[2]string{c.key, op.Input.(*kvapi.Op).Value}]
+	})
 }
 
 // keysOf returns the keys that ops name, in ascending order, and whether each operation concerns only one key.
