@@ -354,6 +354,9 @@ const (
 	raftSteady = "1.5s call member-list; 2s split leader+1 | rest for 3s"
 )
 
+// raftState is legal with each number of servers and each quorum that a job draws.
+const raftState = "0s state {n1 n2 n3 n4} log 1:x=a 2:y=b 2x3 commit 2; "
+
 func drawJob(number uint64) job {
 	r := rand.New(rand.NewPCG(number, 0))
 	oneIn := func(n int) bool { return r.IntN(n) == 0 }
@@ -400,6 +403,11 @@ func drawJob(number uint64) job {
 				j.Parts[i].Faults = raftSteady
 				j.Parts[i].IsSwept = false
 			}
+		}
+	}
+	for i := range j.Parts {
+		if system == "raft" && oneIn(3) {
+			j.Parts[i].Faults = raftState + j.Parts[i].Faults
 		}
 	}
 	return j

@@ -154,7 +154,8 @@ func (h *host) judge(v sim.View, r *sim.Result) []Judgement {
 	}
 	h.Run.view = v
 	h.Run.live = checker.Valid
-	run := finished{v, r, outputs(r.History), h.budgetOfJudges()}
+	history := h.Run.survivors.WithWrites(outputs(r.History), len(h.Run.Clients))
+	run := finished{v, r, history, h.budgetOfJudges()}
 	for _, c := range h.checks {
 		list = append(list, c.judge(run)...)
 	}

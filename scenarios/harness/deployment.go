@@ -51,6 +51,8 @@ type Deployment struct {
 	// RefusesSteady is set for a built-in system whose clients follow recipes, or whose limits suit only its own
 	// workload. For example, no follower that gets snapshots in pieces of 24 bytes catches up with steady writes.
 	RefusesSteady bool
+	// ScriptedProvocation names one that only scripts use, and no plan draws.
+	ScriptedProvocation string
 	// isForExperiments is set by ForExperiments.
 	isForExperiments bool
 	// IsReplicated is set by package replicated, whose checks of the logs find each lost write, even without a read.

@@ -66,7 +66,7 @@ func (s *Scenario) WithFaults(text string) *Scenario {
 		panic(fmt.Errorf("WithFaults of the scenario %s: %w", s.Name, err))
 	}
 
-	c := s.withScript(script)
+	c := s.withScript(s.keepingState(script))
 	c.changes.Err = err
 	return c
 }

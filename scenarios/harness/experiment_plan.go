@@ -25,9 +25,12 @@ func CheckPlan(s *Scenario, remedy string) error {
 	return nil
 }
 
-// CheckBuiltInPlan is [CheckPlan] for a Go test. WithServers itself cannot refuse a size, since WithFaults may follow.
-// CheckBuiltInPlan is exported for schism's own packages only.
+// CheckBuiltInPlan is [CheckPlan] and [CheckState] for a Go test. WithServers itself cannot refuse a size, since
+// WithFaults may follow. CheckBuiltInPlan is exported for schism's own packages only.
 func CheckBuiltInPlan(s *Scenario) error {
+	if err := CheckState(s); err != nil {
+		return fmt.Errorf("the state of the scenario %s: %w", s.Name, err)
+	}
 	if !s.System.Protocol.Deployment.IsBuiltIn {
 		return nil
 	}

@@ -12,10 +12,11 @@ import (
 
 // WriteHistory writes the operations of the clients as lines of JSON, which other tools can judge; see
 // [checker.WriteAnnotated]. If the run has a story, the faults and the changes of leaders are written, too. Under a
-// promise that lets a crash lose recent updates, the history is written as the judge has got it.
+// promise that lets a crash lose recent updates, the history is written as the judge has got it. The writes of a
+// declared state come first.
 func (r *Report) WriteHistory(w io.Writer) error {
 	var notes []checker.Note
-	history := outputs(r.History)
+	history := r.wholeHistory()
 	if r.model != "" {
 		notes = append(notes, checker.Note{Kind: "model", Text: r.model})
 		history = withListOutputs(history)
@@ -28,7 +29,7 @@ func (r *Report) WriteHistory(w io.Writer) error {
 	}
 	for i := range r.Moments {
 		switch m := &r.Moments[i]; m.Kind {
-		case MomentFault, MomentLead, MomentStepDown:
+		case MomentState, MomentFault, MomentLead, MomentStepDown:
 			notes = append(notes, checker.Note{Seq: m.Seq, Kind: string(m.Kind), Text: m.Text})
 		}
 	}

@@ -9,6 +9,7 @@ import (
 
 	"schism/checker"
 	"schism/nemesis"
+	"schism/scenarios/internal/cases/declared"
 	"schism/scenarios/internal/cases/experiment"
 	"schism/scenarios/internal/cases/recorded"
 	"schism/scenarios/internal/clients/calls"
@@ -81,6 +82,7 @@ func (*host) LiveStarter(s *Scenario) func(seed uint64, isBrief bool, of *ranges
 	siteTrip := s.plannedSiteTrips(&h.Run)
 	return func(seed uint64, isBrief bool, of *ranges.Run) (*liveRun, error) {
 		l := &liveRun{base: s, seed: seed, hasProbes: takesCalls, isBrief: isBrief && mayBeBrief}
+		l.script = declared.Lines(s.changes.Script)
 		l.siteTrip = siteTrip(seed)
 		l.moments = sim.Moments{From: sim.Never, Until: sim.Never}
 		if of != nil {
@@ -261,6 +263,9 @@ func (l *liveRun) Parse(text string) (nemesis.Entry, error) {
 	}
 	if _, isSites := line.Do.(nemesis.Sites); isSites {
 		return line, errors.New(`the deadlines of a run must know its sites before it begins; in a step, use "links"`)
+	}
+	if declared.IsLine(line) {
+		return line, errors.New("the servers have already started; give the state to the scenario with WithState")
 	}
 	if call := classify.CallOf(line.Do); call != nil {
 		return line, l.Board().Check(call)

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"schism/nemesis"
+	"schism/scenarios/internal/cases/declared"
 	"schism/scenarios/internal/cases/experiment"
 	"schism/scenarios/internal/cases/remark"
 	"schism/scenarios/internal/faults/classify"
@@ -30,8 +31,9 @@ func (l *liveRun) DrawPlan() (experiment.Script, error) {
 
 	s := l.base.scaled()
 	begin := s.faultsBegin()
+	drawn := s.DrawSchedule(sim.NewSeeded(l.seed), l.runner.servers, l.runner.clients)
 	plan := experiment.Plan{
-		Schedule:  s.DrawSchedule(sim.NewSeeded(l.seed), l.runner.servers, l.runner.clients),
+		Schedule:  slices.DeleteFunc(drawn, declared.IsLine), // the run has started from these
 		Servers:   l.runner.servers,
 		Begin:     begin,
 		HealAt:    s.HealTime(),

@@ -171,7 +171,7 @@ func (c *narrator) Observe(v sim.View, s *sim.StepInfo) error {
 		c.watchDisk(s)
 	}
 	switch {
-	case s.Event.Kind == sim.Faulted && c.noteStallOfStart(s):
+	case s.Event.Kind == sim.Faulted && (c.noteStallOfStart(s) || classify.IsState(s.Action)):
 	case s.Event.Kind == sim.Faulted:
 		c.cuts = c.anyCut(v)
 		if c.telling {
@@ -205,6 +205,13 @@ func (c *narrator) Observe(v sim.View, s *sim.StepInfo) error {
 		c.watchPhases(v, s)
 	}
 	return nil
+}
+
+// noteState begins the timeline with the sentences on a declared state.
+func (c *narrator) noteState(sentences []string) {
+	for _, text := range sentences {
+		c.moments = append(c.moments, TimelineEvent{Text: text, Kind: MomentState})
+	}
 }
 
 // noteFault adds a fault to the timeline, with the sides of the partition if it has changed them.

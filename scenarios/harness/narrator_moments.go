@@ -19,6 +19,8 @@ type MomentKind string
 
 // The kinds of moments.
 const (
+	// MomentState: some servers start from a declared state.
+	MomentState MomentKind = "state"
 	// MomentFault: a fault happens, or is healed.
 	MomentFault MomentKind = "fault"
 	// MomentLead and MomentStepDown: a server begins or ceases to lead.

@@ -64,7 +64,7 @@ func (r *Report) judgeProperties() []Judgement {
 		return nil
 	}
 	plain, result := *r, *r.Result
-	plain.Result, result.History = &result, outputs(r.History)
+	plain.Result, result.History = &result, r.wholeHistory()
 	var all []Judgement
 	for _, p := range r.Scenario.properties {
 		judged := checker.Passed(p.id, len(r.History))

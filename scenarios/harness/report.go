@@ -8,6 +8,7 @@ import (
 	"schism/checker"
 	"schism/nemesis"
 	"schism/scenarios/internal/cases/constants"
+	"schism/scenarios/internal/cases/declared"
 	"schism/scenarios/internal/cases/remark"
 	"schism/scenarios/internal/clients/attempts"
 	"schism/scenarios/internal/clients/calls"
@@ -163,6 +164,9 @@ type Report struct {
 	rechecked []replacedOp
 	// renewals lists the settings of the case that the run has replaced.
 	renewals []renewal
+	// start and survivors are nil unless the run has started from a declared state.
+	start     *declared.Start
+	survivors *declared.Survivors
 	// drawnRules is the warning of [Case.noticeDrawnRules], or "".
 	drawnRules string
 	// distance is nil unless the sites have caused the first violation, the lack of a verdict, or a missed deadline.

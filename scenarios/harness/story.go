@@ -172,6 +172,9 @@ func (r *Report) writeResults(b *strings.Builder, short bool) {
 	b.WriteString(ServiceLines(r, width))
 	r.writeMissed(b, width)
 	r.writeLeaderless(b, width)
+	if r.survivors != nil && len(r.Violations) == 0 {
+		fmt.Fprintf(b, "  %-*s %s\n", width, "declared state", r.survivors.Sentence())
+	}
 	if r.SplitBrain != "" {
 		fmt.Fprintf(b, "  %-*s %s\n", width, "split-brain", r.SplitBrain)
 	}

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"schism/checker"
-	"schism/nemesis"
 	"schism/scenarios/internal/clients/calls"
 	"schism/scenarios/internal/faults/classify"
 	"schism/scenarios/internal/faults/ranges"
@@ -150,8 +149,12 @@ func ResultOfSweep(r *Report, plan *ranges.Plan, index int, moments *sim.Moments
 	isAcknowledged := func(op sim.Op) bool {
 		return op.Outcome == sim.OK && run.At < op.Return && op.Return < end && r.isWrite(op.Input)
 	}
-	return ranges.Result{Outcome: r.fateOfWrite(plan), Leader: election.Node, NoLeader: r.noLeader,
+	result := ranges.Result{Outcome: r.fateOfWrite(plan), Leader: election.Node, NoLeader: r.noLeader,
 		HasElected: election.At > run.At, HasAcknowledged: slices.ContainsFunc(r.History, isAcknowledged)}
+	if r.survivors != nil {
+		result.Survivors = r.survivors.Terms()
+	}
+	return result
 }
 
 // endOfFault returns the time at which the swept fault has run out, or else that of the next repair.
@@ -162,9 +165,8 @@ func (r *Report) endOfFault(run *ranges.Run) sim.Time {
 	}
 	for _, applied := range r.Applied {
 		fault, _ := classify.Fault(applied.What)
-		_, isSites := fault.(nemesis.Sites)
-		isRepair := fault != nil && fault.Takes() == 0 && !isSites && classify.Ended(fault) == nil &&
-			classify.CallOf(fault) == nil
+		isRepair := fault != nil && fault.Takes() == 0 && !classify.DescribesCluster(fault) &&
+			classify.Ended(fault) == nil && classify.CallOf(fault) == nil
 		if isRepair && applied.At > run.At {
 			return min(end, applied.At)
 		}

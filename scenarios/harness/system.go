@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"slices"
 	"time"
 
 	"schism/checker"
@@ -222,10 +223,13 @@ func (p *Protocol) markOfObeying(fault sim.Action) string {
 // Faults returns the configuration for [nemesis.Swarm] with the given kinds of faults. The faults happen from 1 s to 30
 // s, and use the messages, states and provocations of the protocol.
 func (p *Protocol) Faults(kinds []nemesis.Kind) nemesis.SwarmConfig {
+	provocations := slices.DeleteFunc(p.provocationNames(), func(name string) bool {
+		return name == p.Deployment.ScriptedProvocation
+	})
 	return nemesis.SwarmConfig{
 		Start: time.Second, Until: 30 * time.Second, DriftPPM: 50_000, Kinds: kinds, Lease: p.Lease,
 		MessageKinds: p.Messages, Replication: p.Replication,
-		States: p.stateNames(), Provocations: p.provocationNames(),
+		States: p.stateNames(), Provocations: provocations,
 	}
 }
 

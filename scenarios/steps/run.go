@@ -111,6 +111,7 @@ type run struct {
 // exist.
 func (r *run) startUp(s *harness.Scenario, isCold bool) {
 	r.t.Helper()
+	isCold = isCold || harness.HasState(s) // the first election would change that state
 	if isCold {
 		r.sleep(1)
 	} else {

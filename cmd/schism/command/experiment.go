@@ -160,6 +160,9 @@ func (e *experiment) applyRow(s *scenarios.Scenario, r row) (changed *scenarios.
 		return nil, fmt.Errorf("--%s for %s: %w", setFlag, s.Name, err)
 	}
 	e.lacking = append(e.lacking, lacking...)
+	if err := harness.CheckState(changed); err != nil { // it depends on the servers and on the settings
+		return nil, fmt.Errorf("the state for %s: %w", s.Name, err)
+	}
 	if e.without != nil {
 		if changed, err = harness.ParseWithout(changed, *e.without); err != nil {
 			return nil, fmt.Errorf("--%s: %w", withoutFlag, err)

@@ -18,8 +18,8 @@ A line begins with its time:
   +1.5s                        from the previous line
   30ms after leader-elected#3  from the third election
   0s when synced on leader     from the moment a server enters a state
-  2s..2.02s                    at each instant of a range, in many runs; only
-                               such a line can have 'split any', every split
+  2s..2.02s                    at each instant of a range, in many runs
+  2s split any                 one run for each split; it can have a range too
 After a mark or a state, 'since 5s' ignores those of the run's first 5s, and
 'before 20s' cancels the fault if it has not happened in the first 20s.
 

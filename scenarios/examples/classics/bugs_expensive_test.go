@@ -3,6 +3,7 @@
 package classics
 
 import (
+	"fmt"
 	"os"
 	"os/exec"
 	"regexp"
@@ -30,6 +31,18 @@ func TestEachClassicFailsWithItsBug(t *testing.T) {
 			}
 		})
 	}
+	t.Run("in every seed", func(t *testing.T) { // a declared state leaves nothing to chance
+		for _, b := range bugs {
+			for name, want := range b.breaks {
+				for seed := 1; want == hasWon && seed <= 20; seed++ {
+					out := childWithSeeds(t, b.name, fmt.Sprintf("%d-%[1]d", seed), "-test.run=^"+name+"$")
+					if !strings.Contains(out, want) {
+						t.Errorf("%s passes in the seed %d:\n%s", name, seed, out)
+					}
+				}
+			}
+		}
+	})
 	t.Run(wrongRecipe, func(t *testing.T) {
 		for _, name := range []string{"TestCounterByRevision", "TestCounterByVersion"} {
 			unbroken = slices.DeleteFunc(unbroken, func(other string) bool { return other == name })
@@ -56,8 +69,12 @@ func isWholeRun() bool {
 
 // child runs this test binary with a bug, and returns its output. A bug may need more seeds than the usual ones.
 func child(t *testing.T, bug string, flags ...string) string {
+	return childWithSeeds(t, bug, "1-20", flags...)
+}
+
+func childWithSeeds(t *testing.T, bug, seeds string, flags ...string) string {
 	command := exec.Command(os.Args[0], flags...)
-	command.Env = append(os.Environ(), "CLASSICS_BUG="+bug, "SCHISM_SEEDS=1-20", "SCHISM_SEED=", "SCHISM_RUNS=",
+	command.Env = append(os.Environ(), "CLASSICS_BUG="+bug, "SCHISM_SEEDS="+seeds, "SCHISM_SEED=", "SCHISM_RUNS=",
 		"SCHISM_ARTIFACTS="+t.TempDir(), "GITHUB_STEP_SUMMARY=")
 	out, _ := command.CombinedOutput() // the caller expects a failure
 	return string(out)

@@ -53,6 +53,9 @@ type bug struct {
 // notInTime is the message of a condition that never holds.
 const notInTime = "the condition has not held"
 
+// hasWon is the message of an election that a stale server has won.
+const hasWon = "has won without the committed entry"
+
 var bugs = []bug{
 	{name: "half-is-enough", breaks: map[string]string{
 		"TestMinorityCannotCommit":          "two of five servers have accepted",
@@ -64,7 +67,34 @@ var bugs = []bug{
 		"TestAddedServerCatchesUpAndCounts": "two of four members have accepted",
 	}},
 	{name: "no-pre-vote", breaks: map[string]string{"TestPreVoteKeepsTheLeader": "has stepped down"}},
-	{name: "commit-old-terms", breaks: map[string]string{"TestFigure8": "is committed by its three copies"}},
+	{name: "commit-old-terms", breaks: map[string]string{
+		"TestFigure8":          "is committed by its three copies",
+		"TestFigure8FromState": "is committed by its three copies",
+	}},
+	{
+		name: "longest-log-wins",
+		raft: raftRules(raftcore.Rules{
+			UpToDate: func(a, own raftcore.Position) bool { return a.Index >= own.Index },
+		}),
+		breaks: map[string]string{"TestLongerLogOfAnOlderTermLoses": hasWon},
+	},
+	{
+		name: "either-term-or-length-wins",
+		raft: raftRules(raftcore.Rules{
+			UpToDate: func(a, own raftcore.Position) bool { return own.Term <= a.Term || own.Index <= a.Index },
+		}),
+		breaks: map[string]string{"TestShorterLogOfTheSameTermLoses": hasWon},
+	},
+	{
+		name:   "compacted-log-has-no-term",
+		raft:   forgetsCompactedTerm,
+		breaks: map[string]string{"TestCompactedLogKeepsItsLastTerm": hasWon},
+	},
+	{
+		name:   "trunc-only-if-ahead",
+		zab:    zabRules(zabcore.Rules{ChooseSync: truncOnlyIfAhead}),
+		breaks: map[string]string{"TestOrphanOfAnOldEpochIsDropped": notInTime},
+	},
 	{
 		name: "no-wait-for-the-disk",
 		raft: raftRules(raftcore.Rules{
@@ -142,7 +172,7 @@ var bugs = []bug{
 		zab: zabRules(zabcore.Rules{ChooseSync: func(last zabcore.Zxid, _ zabcore.LogView) zabcore.SyncChoice {
 			return zabcore.SyncChoice{Mode: zabcore.Diff, Keep: last}
 		}}),
-		breaks: map[string]string{"TestRejoiningLeaderLosesItsEntries": notInTime},
+		breaks: map[string]string{"TestRejoiningLeaderLosesItsEntries": notInTime, "TestFigure7": notInTime},
 	},
 	{
 		name:   "snapshots-are-ignored",
@@ -311,6 +341,32 @@ func withoutHint(m sim.Message) sim.Message {
 	changed := *r
 	changed.Hint = raftcore.Position{Term: r.Term, Index: r.Prev - 1}
 	return &changed
+}
+
+// forgetsCompactedTerm makes a server without entries behind its snapshot take 0 for its last term. Each candidate
+// with an entry is then ahead of it.
+func forgetsCompactedTerm(setup *raftkv.RaftSetup) {
+	setup.Decorate = func(s *kvserver.Server) raftkv.RaftDecorator {
+		return &filteredRaft{s, func(m sim.Message) sim.Message {
+			r, ok := m.(*raftcore.RequestVote)
+			log := s.Raft().Log()
+			if !ok || r.Last.Term == 0 || log.Base() != log.Last() {
+				return m
+			}
+			changed := *r
+			changed.Last = log.Last()
+			return &changed
+		}}
+	}
+}
+
+// truncOnlyIfAhead leaves the extra transactions of a follower in place unless its zxid exceeds the leader's.
+func truncOnlyIfAhead(last zabcore.Zxid, h zabcore.LogView) zabcore.SyncChoice {
+	choice := zabcore.DefaultRules().ChooseSync(last, h)
+	if choice.Mode == zabcore.Trunc && last < h.Last {
+		return zabcore.SyncChoice{Mode: zabcore.Diff, Keep: last}
+	}
+	return choice
 }
 
 // outOfTheElection makes a server count a leader's notification only among the votes of other rounds.

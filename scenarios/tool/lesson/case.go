@@ -67,8 +67,9 @@ func systemOf(c *cluster.Cluster, turnedOn []string) harness.System {
 	for n := range maxServers {
 		y.Sizes = append(y.Sizes, n+1)
 	}
-	y.Protocol.Provocations = append(slices.Clip(y.Protocol.Provocations),
-		harness.Provocation{Name: cluster.Timeout, Message: cluster.Expire})
+	isTimeout := func(p harness.Provocation) bool { return p.Name == cluster.Timeout }
+	y.Protocol.Provocations = append(slices.DeleteFunc(slices.Clone(y.Protocol.Provocations), isTimeout),
+		harness.Provocation{Name: cluster.Timeout, Message: cluster.Expire}) // the page has it for both protocols
 	y.Setup = func(r *harness.Run) harness.System {
 		// The number of servers is that of the case, which may have been read from a file or shrunk.
 		sized := *c

@@ -52,7 +52,7 @@ func Watch(c *harness.Case, o harness.Options) (*Watched, error) {
 	}
 
 	camera := film.NewCamera(film.Run{IsZAB: protocol.Reign == "epoch", Servers: c.Servers, Result: report.Result,
-		Verdict: report.Verdict, Violations: report.Violations, Unwrap: behindDesk})
+		Verdict: report.Verdict, Violations: report.Violations, Unwrap: behindDesk, State: harness.StateOf(report)})
 	o.Trace = camera
 	o.Watch = camera
 	o.Story = false

@@ -87,6 +87,16 @@ func (l *Ledger) Read(n *raft.Node, now sim.Time) {
 	}
 }
 
+// Remember adds the entries that were committed before the run.
+func (l *Ledger) Remember(c kvserver.Config, committed []raft.Entry) {
+	l.Config = c
+	l.begin()
+	for i := range committed {
+		l.Term = committed[i].Term
+		l.add(&committed[i], 0)
+	}
+}
+
 // begin adds the initial state.
 func (l *Ledger) begin() {
 	c := &l.Config

@@ -74,7 +74,7 @@ func BareProtocol() harness.Protocol {
 	})
 	p.MarkNames = strings.Fields(`leader-elected leader-stepped-down check-quorum-failed pre-vote-refused log-truncated
 		snapshot-installed snapshot-resumed transfer-campaign disk-failed start-refused`)
-	p.MessageKinds = slices.Concat(p.Messages, []string{"TakeSnapshot", "Request", "Reply"})
+	p.MessageKinds = slices.Concat(p.Messages, []string{"TakeSnapshot", "Expired", "Request", "Reply"})
 	p.Notation = bareNotation
 	p.Lease = 0
 	p.WriteOutcome = nil

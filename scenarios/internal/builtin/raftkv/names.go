@@ -13,5 +13,5 @@ var raftMarkNames = []string{
 var raftMessageKinds = []string{
 	"AppendEntries", "AppendEntriesResponse", "RequestVote", "RequestVoteResponse", "PreVote", "PreVoteResponse",
 	"InstallSnapshot", "InstallSnapshotResponse", "TimeoutNow", "Propose", "TakeSnapshot", "Request", "Response",
-	"WatchResponse", "Relayed", "ReadIndexResponse", "Ping", "Write", "Wrote",
+	"WatchResponse", "Relayed", "ReadIndexResponse", "Ping", "Write", "Wrote", "Expired",
 }

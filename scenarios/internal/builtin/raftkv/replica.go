@@ -85,7 +85,7 @@ func (r raftReplica) EntryText(p checker.Position) string {
 
 	c, err := kvserver.DecodeCommand(e.Data)
 	switch {
-	case err != nil || c.Client == 0:
+	case err != nil || c.Client == 0 && c.Op.Kind != kvapi.Put:
 		return ""
 	case c.Op.Kind >= kvapi.MemberAdd && c.Op.Kind < kvapi.MemberList:
 		// A change that the leader accepts becomes an entry of its own type. Only a refusal is logged as a command.

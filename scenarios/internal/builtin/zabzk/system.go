@@ -75,6 +75,8 @@ type ZabZK struct {
 	Commits *zkspec.Commits
 	// memberChanges is used only in scenarios with an ensemble.
 	memberChanges harness.Changes
+	// past holds the transactions that were committed before the run.
+	past []zab.Txn
 }
 
 // ZabSetup is the configuration of the system in one scenario.
@@ -172,10 +174,11 @@ func NewZabZK(setup ZabSetup) harness.System {
 func setUpZab(r *harness.Run, setup *ZabSetup) harness.System {
 	k, _ := r.Reuse.(*ZabZK)
 	if needs := harness.NeedsOf(r); k == nil || k.needs != needs {
-		k = &ZabZK{run: r, Setup: setup, needs: needs, ghost: zab.NewGhost(), watchEvents: zkspec.NewEvents(),
-			expiry: zkspec.NewExpiry(zabProposerOf), Commits: zkspec.NewCommits(zabLogOf)}
+		k = &ZabZK{run: r, Setup: setup, needs: needs, ghost: zab.NewGhost(), watchEvents: zkspec.NewEvents()}
+		k.expiry = zkspec.NewExpiry(k.proposerOf)
+		k.Commits = zkspec.NewCommits(k.logOf)
 		if k.hasWatches() {
-			k.watchEvents.Follow(zabLogOf)
+			k.watchEvents.Follow(k.logOf)
 		}
 		k.memberChanges = harness.Changes{Run: r, Proposed: "reconfig-proposed", Done: "reconfig-activated"}
 		k.parts = k.system()
@@ -202,6 +205,8 @@ func setUpZab(r *harness.Run, setup *ZabSetup) harness.System {
 	k.conversations.Reset()
 	k.Commits.Reset()
 	k.memberChanges.Reset()
+	k.past = nil
+	harness.StartFromState(r, k.startFrom)
 	return k.parts
 }
 
@@ -261,6 +266,7 @@ func (k *ZabZK) conformance() []sim.Observer {
 	protocol := zab.NewConformance(k.ghost)
 	protocol.AnyLeader = k.Setup.anyLeader
 	k.reference = zkcheck.New(&k.Config, zabServerOf)
+	k.reference.Past = k.past
 	return []sim.Observer{protocol, k.reference, &zkserver.Conformance{Server: zabServerOf}}
 }
 

@@ -29,6 +29,8 @@ const (
 type Checker struct {
 	// Replies counts the replies that were checked.
 	Replies int
+	// Past holds the transactions that were committed before the run.
+	Past []zab.Txn
 
 	config   *zkserver.Config
 	serverOf func(sim.Machine) *zkserver.Server

@@ -19,6 +19,9 @@ type commit struct {
 func (m *monitor) readCommits() {
 	for i := zab.Index(len(m.commits)); i <= m.peer.CommittedIndex(); i++ {
 		t, _ := m.peer.History().At(i)
+		if int(i) <= len(m.Past) {
+			t = m.Past[i-1]
+		}
 		txn, err := zkapi.DecodeTxn(t.Data)
 		if err != nil {
 			m.fail(txnRule, "commits transaction %d, which cannot be read: %v", i, err)

@@ -125,7 +125,7 @@ func (s Script) WithLine(line string) string {
 		if e.Until > 0 {
 			lines[i] = line
 		}
-		if e.Until == 0 || classify.DurationOf(e.Do) > 0 {
+		if e.Until == 0 || nemesis.IsInstant(e) || classify.DurationOf(e.Do) > 0 {
 			end = max(end, endOf(e))
 		}
 	}
@@ -147,6 +147,8 @@ func (s Script) End() (end time.Duration) {
 func endOf(e nemesis.Entry) time.Duration {
 	fault, expiry := classify.WithoutExpiry(e.Do)
 	switch {
+	case nemesis.IsInstant(e):
+		return e.When.After + classify.LengthOf(fault)
 	case !e.When.Waits():
 		return max(e.When.After, e.Until) + classify.LengthOf(fault)
 	case expiry != sim.Never:

@@ -126,7 +126,11 @@ func newLine(events []*event) sliceLine {
 func (e *event) outcomeText() string {
 	said := slices.Clone(e.Said)
 	if e.Appended.To > 0 {
-		said = append(said, "appends "+e.Appended.String()+e.newEntries)
+		verb := "appends "
+		if e.Kind == sim.Start {
+			verb = "starts with "
+		}
+		said = append(said, verb+e.Appended.String()+e.newEntries)
 	}
 	switch text := e.Committed.String() + e.committedEntries; {
 	case e.Committed.To == 0:

@@ -105,6 +105,8 @@ type Size struct {
 	// Faults is the number of faults without those that only undo others, such as heal and restart. Ops is the number
 	// of operations, including those of the probe.
 	Faults, Ops, Servers int
+	// StateLines is the number of lines that declare a state.
+	StateLines int
 	// Events is the number of events until the violation was found.
 	Events uint64
 }
@@ -118,6 +120,8 @@ func sizeOf(c *harness.Case, r *harness.Report) Size {
 			size.Ops++
 		case isFault(e):
 			size.Faults++
+		case classify.IsState(e.Do):
+			size.StateLines++
 		}
 	}
 	return size
@@ -126,7 +130,11 @@ func sizeOf(c *harness.Case, r *harness.Report) Size {
 // String returns "214 -> 4 faults, 61 -> 3 operations, 5 -> 3 servers, 2944 -> 120 events (1180 runs, 0.9s)".
 func (s *Shrunk) String() string {
 	to := cmp.Or(s.toOps, operations{all: s.To.Ops}) // a Shrunk from another package has only the sizes
-	return fmt.Sprintf("%d -> %s, %d -> %s, %d -> %s, %d -> %s (%s, %.1fs)", s.From.Faults,
+	state := ""
+	if s.From.StateLines > 0 {
+		state = fmt.Sprintf("%d -> %s of a state, ", s.From.StateLines, printable.Count(s.To.StateLines, "line"))
+	}
+	return state + fmt.Sprintf("%d -> %s, %d -> %s, %d -> %s, %d -> %s (%s, %.1fs)", s.From.Faults,
 		printable.Count(s.To.Faults, "fault"), cmp.Or(s.fromOps.all, s.From.Ops), to, s.From.Servers,
 		printable.Count(s.To.Servers, "server"), s.From.Events, printable.Count(s.To.Events, "event"),
 		printable.Count(s.Runs, "run"), s.Wall.Seconds())
@@ -500,8 +508,8 @@ func (s *Shrinking) Begin(c *harness.Case) error {
 	return fmt.Errorf("%s: the run has no verdict", s.Best.Name())
 }
 
-// things returns the number of faults and operations, which the search minimizes first.
-func (z Size) things() int { return z.Faults + z.Ops }
+// things returns the number of faults, operations and lines of a state, which the search minimizes first.
+func (z Size) things() int { return z.Faults + z.Ops + z.StateLines }
 
 // less reports whether z has fewer faults and operations than other, or as many on fewer servers.
 func (z Size) less(other Size) bool {

@@ -31,3 +31,18 @@ func IsCall(e nemesis.Entry) bool { return CallOf(e.Do) != nil }
 
 // HasCalls reports whether a schedule lists its own operations.
 func HasCalls(s nemesis.Schedule) bool { return slices.ContainsFunc(s, IsCall) }
+
+// IsState reports whether an action is a line of a declared state.
+func IsState(a sim.Action) bool {
+	fault, _ := Fault(a)
+	_, is := fault.(nemesis.State)
+	return is
+}
+
+// DescribesCluster reports whether an action gives the sites or the state of a cluster. Like a repair, it takes
+// nothing.
+func DescribesCluster(a sim.Action) bool {
+	fault, _ := Fault(a)
+	_, isSites := fault.(nemesis.Sites)
+	return isSites || IsState(a)
+}

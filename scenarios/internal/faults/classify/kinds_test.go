@@ -26,6 +26,7 @@ func TestEveryFaultHasItsClassAndKinds(t *testing.T) {
 		{NoFaults, 0, AtOnce, 0, "heal; recover; core {n1 n2}; mend n1 -> n3; reset links all; release n1 -> all; " +
 			"clear rules; restart n3; resume all; unslow n2; undrag n2; reset disk n1; repair n1; undrift n1; thaw n1"},
 		{NoFaults, 0, AtOnce, 0, "call put x 1; end; deliver Ack #1 from n1 to n2"},
+		{NoFaults, 0, AtOnce, 0, "state n1 log 1"},
 		{NoFaults, 0, AtOnce, 0, "sites {n1 n2} <-> rest latency 15ms..20ms"},
 		{Network, NetworkFault, AtOnce, 0, "drop Ack #1 from n1 to n2"},
 		{Network, Delay, AtOnce, 0, "hold Ack #1 from n1 to n2"},

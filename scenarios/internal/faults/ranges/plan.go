@@ -102,6 +102,10 @@ func Variants(line nemesis.Entry, servers, clients []sim.NodeID) (all []nemesis.
 // LineAt returns a variant of a line at one instant. A duration counts from the end of the range, so that the fault
 // ends at the same time in all runs.
 func LineAt(line nemesis.Entry, do nemesis.Fault, at time.Duration) nemesis.Entry {
+	if nemesis.IsInstant(line) {
+		at = line.When.After
+		line.Until = at
+	}
 	lengthen := func(d time.Duration) time.Duration { return d + line.Until - at }
 	do = classify.WithDuration(classify.AsLongAs(line.Do, do), lengthen)
 	return nemesis.Entry{When: sim.Trigger{After: at}, Do: do}
@@ -169,6 +173,13 @@ func NewPlan(b *Base) (*Plan, error) {
 		return nil, err
 	}
 	p := &Plan{From: b.Moments.From, To: b.Moments.Until, Table: newTable(b, variants)}
+	if p.Table.isInstant() { // no moment lies within the range, so the digest of each run is empty
+		for row, v := range variants {
+			p.add(b, row, v.Do, instant{at: p.To, free: p.From, moments: []sim.Moment{{}}}, row == 0)
+		}
+		return p, nil
+	}
+
 	tests := make([]func(sim.Moment) bool, len(variants))
 	for row, v := range variants {
 		tests[row] = concerns(v)

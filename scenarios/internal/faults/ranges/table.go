@@ -31,6 +31,9 @@ type Table struct {
 	Rows    []Row      `json:"rows"`
 }
 
+// isInstant reports whether the line has one time, as "2s split any" has. The table then has one column.
+func (t *Table) isInstant() bool { return t.To == t.From+1 }
+
 // Column is an instant of the base run, before which some faults strike. It describes a moment of that instant.
 type Column struct {
 	Kind    sim.MomentKind `json:"kind"`
@@ -72,6 +75,9 @@ type Result struct {
 	// HasElected and HasAcknowledged are set if an election, or a write, has succeeded during the fault.
 	HasElected      bool `json:"elected,omitempty"`
 	HasAcknowledged bool `json:"acknowledged,omitempty"`
+	// Survivors gives the terms of the declared entries that are committed in the end, as "[1 2 4]", or is
+	// "undecided". It is "" for a run without a declared state.
+	Survivors string `json:"survivors,omitempty"`
 }
 
 // Outcome is the verdict on a run, and for a valid one the fate of Table.Write.

@@ -49,6 +49,9 @@ func (t *Table) Grid() Grid {
 	for _, c := range t.Columns {
 		g.Columns = append(g.Columns, c.String())
 	}
+	if t.isInstant() {
+		g.Columns = []string{t.From.String()}
+	}
 
 	if len(g.Columns) > maxColumns {
 		g.mergeColumns()
@@ -58,6 +61,10 @@ func (t *Table) Grid() Grid {
 		if slices.ContainsFunc(t.Rows, func(row Row) bool { return slices.ContainsFunc(row.Cells, hasSign) }) {
 			g.Legend = append(g.Legend, s.sign+" "+s.legend)
 		}
+	}
+	if t.showsSurvivors() {
+		g.Legend = append(g.Legend, "n1 [1 2]: the last leader during the fault, and the terms of the declared "+
+			"entries that end up committed")
 	}
 	return g
 }
@@ -128,6 +135,12 @@ func (c *Cell) Sign() string {
 	if c == nil {
 		return " "
 	}
+	if c.showsSurvivors() && c.Leader == 0 {
+		return "no leader, then " + printable.Line(c.Survivors)
+	}
+	if c.showsSurvivors() {
+		return c.Leader.String() + " " + printable.Line(c.Survivors)
+	}
 	for _, s := range signs {
 		if s.outcome == c.Outcome && (s.upTo == 0 || c.NoLeader != nil && min(*c.NoLeader, time.Hour) < s.upTo) {
 			return s.sign
@@ -136,12 +149,21 @@ func (c *Cell) Sign() string {
 	return "?"
 }
 
+// showsSurvivors reports whether the sign of c is its leader with the declared entries that survive.
+func (c Cell) showsSurvivors() bool { return c.Outcome == Valid && c.Survivors != "" }
+
+func (t *Table) showsSurvivors() bool {
+	shows := func(row Row) bool { return slices.ContainsFunc(row.Cells, Cell.showsSurvivors) }
+	return slices.ContainsFunc(t.Rows, shows)
+}
+
 // Worst returns the first of the valid runs with the longest time without a leader. It returns nil if the cells show
 // no such time.
 func (t *Table) Worst() (worst *Cell) {
 	for _, row := range t.Rows {
 		for i, c := range row.Cells {
-			if c.Outcome == Valid && c.NoLeader != nil && (worst == nil || *c.NoLeader > *worst.NoLeader) {
+			if c.Outcome == Valid && c.Survivors == "" && c.NoLeader != nil &&
+				(worst == nil || *c.NoLeader > *worst.NoLeader) {
 				worst = &row.Cells[i]
 			}
 		}
@@ -176,8 +198,13 @@ func (t *Table) Heading() string {
 	switch {
 	case t.Write != "":
 		subject = fmt.Sprintf("the fate of %q", t.Write)
+	case t.showsSurvivors():
+		subject = "the leader and the declared entries that survive"
 	case t.Worst() != nil:
 		subject = "the time without a leader that has a quorum"
+	}
+	if t.isInstant() {
+		return subject + ", if the fault begins at"
 	}
 	return subject + ", if the fault begins just before"
 }
@@ -187,21 +214,42 @@ func (t *Table) Text() string {
 	g := t.Grid()
 	rows := t.withMajoritiesJoined(g.Rows)
 	var b strings.Builder
-	for _, line := range append(t.AnswersText(), t.Heading()) {
+	for _, line := range t.AnswersText() {
 		b.WriteString(line + "\n")
 	}
+
 	w := tabwriter.NewWriter(&b, 0, 0, 1, ' ', 0)
+	if t.isInstant() {
+		fmt.Fprintf(w, "%s %v\n\n", t.Heading(), t.From)
+		for _, row := range rows {
+			fmt.Fprintf(w, "  %s  \t%s\n", row.Title, row.Cells[0].Sign())
+		}
+	} else {
+		fmt.Fprintln(w, t.Heading())
+		writeColumns(w, g.Columns, rows)
+	}
+	w.Flush()
+
+	b.WriteString("\n  " + strings.Join(g.Legend, "   ") + "\n")
+	if worst := t.WorstText(); worst != "" {
+		b.WriteString("  " + worst + "\n")
+	}
+	return b.String()
+}
+
+// writeColumns writes the numbered titles of the columns, and then the rows below these numbers.
+func writeColumns(w *tabwriter.Writer, columns []string, rows []GridRow) {
 	const perLine = 3
-	for i, title := range g.Columns {
+	for i, title := range columns {
 		end := "  \t"
-		if i%perLine == perLine-1 || i == len(g.Columns)-1 {
+		if i%perLine == perLine-1 || i == len(columns)-1 {
 			end = "\n"
 		}
 		fmt.Fprintf(w, "  %2d %s%s", i+1, title, end)
 	}
 
-	for first := 0; first < len(g.Columns); first += maxColumns {
-		last := min(first+maxColumns, len(g.Columns))
+	for first := 0; first < len(columns); first += maxColumns {
+		last := min(first+maxColumns, len(columns))
 		var numbers []string
 		for i := first; i < last; i++ {
 			numbers = append(numbers, strconv.Itoa(i+1))
@@ -211,12 +259,14 @@ func (t *Table) Text() string {
 			fmt.Fprintf(w, "  %s  \t%s\n", row.Title, strings.Join(row.signs()[first:last], "\t"))
 		}
 	}
-	w.Flush()
-	b.WriteString("\n  " + strings.Join(g.Legend, "   ") + "\n")
-	if worst := t.WorstText(); worst != "" {
-		b.WriteString("  " + worst + "\n")
+}
+
+// span returns "from 2s to 2.02s", or "at 2s".
+func (t *Table) span() string {
+	if t.isInstant() {
+		return fmt.Sprintf("at %v", t.From)
 	}
-	return b.String()
+	return fmt.Sprintf("from %v to %v", t.From, t.To)
 }
 
 func (row GridRow) signs() (all []string) {
@@ -258,10 +308,13 @@ func (t *Table) Claim() []string {
 	} else if len(t.Rows) > 1 {
 		faults = fmt.Sprintf("every %q (%d)", t.Fault, len(t.Rows))
 	}
-	instants := "at every instant"
+	instants := "at every instant " + t.span()
 	limit := "the claim covers safety only"
-	if !t.IsExact {
-		instants = "just before each event that concerns it"
+	switch {
+	case t.isInstant():
+		instants = t.span()
+	case !t.IsExact:
+		instants = "just before each event that concerns it " + t.span()
 		limit = "this fault is no cut, so other instants can give other runs"
 	}
 	activity := fmt.Sprintf("during the fault, %s elected a leader, and %d acknowledged a write",
@@ -271,8 +324,7 @@ func (t *Table) Claim() []string {
 	}
 
 	return []string{
-		fmt.Sprintf("%s, %s from %v to %v: %s, all valid", faults, instants, t.From, t.To,
-			printable.Count(n.Runs, "run")),
+		fmt.Sprintf("%s, %s: %s, all valid", faults, instants, printable.Count(n.Runs, "run")),
 		fmt.Sprintf("  not varied: the delays, timeouts and ties of seed %d, and the other calls and faults", t.Seed),
 		"  " + limit,
 		"  " + activity}
@@ -281,7 +333,7 @@ func (t *Table) Claim() []string {
 // Shortfall returns the sentence on a sweep that is not complete.
 func (t *Table) Shortfall() string {
 	n := t.Counts()
-	text := fmt.Sprintf("no claim for %s from %v to %v with seed %d: %d of %s valid", t.Fault, t.From, t.To, t.Seed,
+	text := fmt.Sprintf("no claim for %s %s with seed %d: %d of %s valid", t.Fault, t.span(), t.Seed,
 		n.Valid, printable.Count(n.Runs, "run"))
 	if n.Violations > 0 {
 		text += fmt.Sprintf(", %d with a violation", n.Violations)

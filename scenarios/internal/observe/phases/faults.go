@@ -48,8 +48,7 @@ type fault struct {
 // update takes a fault, or the end of one, into account. It returns false if the event cannot have changed anything.
 func (f *faults) update(v sim.View, s *sim.StepInfo, needsText bool) bool {
 	do, expiry := classify.Fault(s.Action)
-	_, isSites := do.(nemesis.Sites)
-	if do == nil || s.At >= expiry || classify.CallOf(do) != nil || isSites {
+	if do == nil || s.At >= expiry || classify.CallOf(do) != nil || classify.DescribesCluster(do) {
 		return false
 	}
 	if classify.Ended(do) != nil {

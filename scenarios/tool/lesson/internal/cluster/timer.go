@@ -32,7 +32,7 @@ func (s *RaftServer) Decorated() *kvserver.Server { return s.Server }
 // Step implements [sim.Machine].
 func (s *RaftServer) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
 	n, eager := s.Raft(), s.cluster.Classroom
-	_, forced := ev.Msg.(*Expired)
+	_, forced := ev.Msg.(*raft.Expired)
 	if n.Role() != raft.Leader && (forced || eager && ev.Kind == sim.Timeout && ev.Timer == ElectionTimer) {
 		s.campaign(now, ev.Wall, out)
 		return
@@ -66,22 +66,10 @@ func grantsVote(f sim.Effect) bool {
 	return ok && m.Granted && !m.PreVote
 }
 
-// Expired is the message of the provocation [Timeout].
-type Expired struct{}
-
 // Expire returns the sender and the message of the provocation [Timeout], or nil if m has no election timer.
 func Expire(id sim.NodeID, m sim.Machine) (sim.NodeID, sim.Message) {
 	if _, ok := m.(*RaftServer); !ok {
 		return 0, nil
 	}
-	return id, &Expired{}
+	return id, &raft.Expired{}
 }
-
-// Kind implements [sim.Message].
-func (*Expired) Kind() string { return "Expired" }
-
-// String implements [sim.Message].
-func (*Expired) String() string { return "election timeout" }
-
-// Fold implements [sim.Message].
-func (*Expired) Fold(d sim.Digest) sim.Digest { return d.Mix(1) }

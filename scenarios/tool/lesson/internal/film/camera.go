@@ -18,7 +18,9 @@ import (
 type Run struct {
 	IsZAB   bool
 	Servers int
-	Result  *sim.Result
+	// State holds the sentences on a declared state.
+	State  []string
+	Result *sim.Result
 	// Verdict and Violations are those of the harness. A camera judges nothing itself.
 	Verdict    checker.Verdict
 	Violations []*sim.Violation
@@ -82,6 +84,9 @@ func NewCamera(run Run) *Camera {
 	r := newRecorder(&cluster.Cluster{ZAB: run.IsZAB, Servers: run.Servers, Length: run.Result.End.Sub(0),
 		Work: make([][]cluster.Line, clients)}, busiestKey(run.Result.History))
 	r.watched = w
+	for _, sentence := range run.State {
+		r.say(KindFault, None, "%s.", sentence)
+	}
 	return &Camera{r: r}
 }
 

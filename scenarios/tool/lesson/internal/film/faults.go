@@ -24,6 +24,10 @@ func faultOf(action sim.Action) (fault nemesis.Fault, isEnd bool) {
 
 // fault describes a fault. It records no state of links or clocks, since the view has that.
 func (r *recorder) fault(t *sim.Record) {
+	if classify.IsState(t.Action) { // the film has begun with the whole state
+		return
+	}
+
 	fault, isEnd := faultOf(t.Action)
 	if split, ok := fault.(nemesis.Split); ok && !isEnd {
 		r.groups = split.Groups

@@ -154,9 +154,9 @@ func (r *recorder) raftElection(i int, t *sim.Record, before Server, s *Server) 
 	if timer := r.Timers[i].At(r.now - 1); timer.End != 0 {
 		cause += fmt.Sprintf(" after %d ms", r.now.Sub(timer.Start).Milliseconds())
 	}
-	_, forced := t.Event.Msg.(*cluster.Expired)
+	_, forced := t.Event.Msg.(*raft.Expired)
 	switch m := t.Event.Msg.(type) {
-	case *cluster.Expired:
+	case *raft.Expired:
 		cause = fmt.Sprintf("%s's election timeout is forced to run out", t.Node)
 	case *raft.TimeoutNow:
 		cause = fmt.Sprintf("%s is asked to take over", t.Node)
