@@ -42,7 +42,7 @@ func (n *Node) MayExpire() bool {
 // handleOwn handles a message from the node itself, which only a test sends.
 func (n *Node) handleOwn(m sim.Message, out *sim.Effects) {
 	if _, isExpired := m.(*Expired); isExpired && n.MayExpire() {
-		out.Decide("its election timeout is cut short", "campaign")
+		out.Decide("is made to time out", "campaign")
 		n.campaign(out)
 	}
 }

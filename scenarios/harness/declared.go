@@ -7,10 +7,13 @@ import (
 	"slices"
 	"strings"
 
+	"schism/nemesis"
 	"schism/scenarios/internal/cases/casetext"
 	"schism/scenarios/internal/cases/declared"
 	"schism/scenarios/internal/cases/experiment"
+	"schism/scenarios/internal/faults/classify"
 	"schism/sim"
+	"schism/sim/printable"
 )
 
 // This file connects the lines "0s state ..." of a schedule with the system of its run; see package declared.
@@ -69,9 +72,13 @@ func CheckState(s *Scenario) error {
 
 	for _, n := range s.chosenSizes() {
 		r := NewRunner(s.withServers(n))
-		conditions := r.forecast(declared.Lines(s.changes.Script))
+		conditions := r.forecast(s.changes.Script.Schedule())
 		err := refusalOf(func() { r.Host.setUp(r.chooser, conditions, nil) })
-		if err := cmp.Or(err, r.Host.Run.refusal); err != nil {
+		err = cmp.Or(err, r.Host.Run.refusal)
+		if err != nil && len(s.chosenSizes()) > 1 {
+			return fmt.Errorf("with %s, %w", printable.Count(n, "server"), err)
+		}
+		if err != nil {
 			return err
 		}
 	}
@@ -87,6 +94,9 @@ func StartFromState(r *Run, prepare func(declared.State) (*declared.Start, error
 	}
 
 	state, err := declared.Parse(lines, len(r.Servers))
+	if slices.ContainsFunc(r.schedule, func(e nemesis.Entry) bool { return classify.ForcedMembers(e.Do) != "" }) {
+		err = errors.New("a state cannot be combined with a forced member list, which may discard committed entries")
+	}
 	if err == nil {
 		r.start, err = prepare(state)
 	}

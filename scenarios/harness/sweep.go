@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"schism/checker"
+	"schism/nemesis"
 	"schism/scenarios/internal/clients/calls"
 	"schism/scenarios/internal/faults/classify"
 	"schism/scenarios/internal/faults/ranges"
@@ -23,8 +24,8 @@ func IsSwept(s *Scenario) bool {
 }
 
 // errSwept is the obstacle to a single run of such a scenario.
-var errSwept = errors.New("a line with a range stands for many runs, which only run, hunt and scenarios.Hunt make; " +
-	"each run of their table has a line with one time")
+var errSwept = errors.New("a line with a range or with split any stands for many runs, which only run, hunt and " +
+	"scenarios.Hunt make; each run of their table has a line with one time")
 
 // WithLine returns s with the given line in place of the one with a range, or s itself if line is "". It is exported
 // for schism's own packages only.
@@ -106,7 +107,9 @@ func describeBase(b *ranges.Base, marks []sim.Reached, board *calls.Board) {
 		if write := board.FirstWrite(b.Moments.From, b.Moments.Until); write != nil {
 			b.Write = write.Text
 		}
-		b.Answers = board.AnswersIn(b.Moments.From, b.Moments.Until)
+		if !nemesis.IsInstant(b.Line) { // the fault may precede these calls
+			b.Answers = board.AnswersIn(b.Moments.From, b.Moments.Until)
+		}
 	}
 }
 

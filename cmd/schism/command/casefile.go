@@ -87,8 +87,8 @@ func (p *program) find(name string) (*scenarios.Scenario, error) {
 	return s, err
 }
 
-var errSwept = errors.New("a line with a range stands for many runs, so only hunt, and run with one scenario, take " +
-	"it; hunt --artifacts writes a page with the command of each run")
+var errSwept = errors.New("a line with a range or with split any stands for many runs, so only hunt, and run with " +
+	"one scenario, take it; hunt --artifacts writes a page with the command of each run")
 
 // lookUp returns the scenario of the table with the given name. If that is a file, or a pattern, the error explains
 // where these are allowed.

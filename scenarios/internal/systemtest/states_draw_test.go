@@ -160,18 +160,8 @@ func TestRunsFromDrawnStatesAreValid(t *testing.T) {
 	for _, name := range stateScenarios {
 		runners = append(runners, harness.NewRunner(fromDrawnStates(scenarios.Must(name))))
 	}
-	for seed, runs := *statesFirst, 0; runs < *statesRuns; seed++ {
-		var ensemble ensembleProbe
+	for seed := *statesFirst; seed < *statesFirst+*statesRuns; seed++ {
 		r := runners[seed%len(runners)].Run(uint64(seed), harness.Options{NoDigest: true})
-		if harness.StateOf(r) == nil && isOnZAB(r.Scenario) {
-			// The state was drawn for majorities, and the seed may have drawn groups or observers.
-			scenarios.Must(r.Scenario.Name).Run(uint64(seed), harness.Options{Watch: &ensemble, MaxEvents: 20})
-			if ensemble.isUnusual {
-				continue
-			}
-		}
-
-		runs++
 		if r.Verdict != checker.Valid || harness.StateOf(r) == nil {
 			t.Errorf("%s, seed %d: %v %v %v\n%v", r.Scenario.Name, seed, r.Verdict, r.Violations, r.Reasons(),
 				nemesis.Schedule(declared.Lines(r.Schedule)))
@@ -179,21 +169,6 @@ func TestRunsFromDrawnStatesAreValid(t *testing.T) {
 			wantValidHistory(t, r)
 		}
 	}
-}
-
-// ensembleProbe notes whether the quorums of a run of ZAB are other than the majorities of all servers.
-type ensembleProbe struct{ isUnusual bool }
-
-func (p *ensembleProbe) Observe(view sim.View, step *sim.StepInfo) error {
-	if _, isServer := step.Machine.(zab.Host); isServer {
-		servers := len(view.Servers())
-		isQuorum := quorumOf(step.Machine, servers)
-		for set := range checker.ServerSet(1 << servers) {
-			p.isUnusual = p.isUnusual || isQuorum(set) != (2*set.Len() > servers)
-		}
-		p.isUnusual = p.isUnusual || step.Machine.(zab.Host).Zab().Config.Ensemble.Voters.Len() < servers
-	}
-	return nil
 }
 
 // quorumOf returns the quorums by which a server counts, or the majorities if m is nil.

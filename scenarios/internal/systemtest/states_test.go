@@ -49,6 +49,11 @@ func TestStoryBeginsWithTheState(t *testing.T) {
 		}
 	}
 	wantValidHistory(t, r)
+
+	short := scenarios.Must("raft/kv/update-delete").WithState(figure8).Run(1, scenarios.Options{Story: true}).Story()
+	if !strings.Contains(short, "n4 starts with the log 1,") {
+		t.Error(short)
+	}
 }
 
 func TestWithFaultsKeepsTheState(t *testing.T) {
@@ -73,6 +78,8 @@ func TestStatesThatARunCannotHave(t *testing.T) {
 			"only on n1, n2 and n3"},
 		{"with a learner", onRaft.WithState("all log 1").WithSetting("members", "n1,n2,n3"), "all servers as voters"},
 		{"with an observer", onZAB.WithState("all log 1").WithSetting("members", "n1,n2,n3"), "all servers as voters"},
+		{"with a forced list", onZAB.WithState("all log 1").WithFaults("1s crash n1; 2s restart n1 with members=n1"),
+			"forced member list"},
 		{"on another system", own.WithState("all log 1"), "only the built-in Raft and ZAB"},
 	}
 	for _, tt := range tests {
@@ -91,7 +98,7 @@ func TestStatesThatARunCannotHave(t *testing.T) {
 func TestLargestStatesAreValid(t *testing.T) {
 	const (
 		raft = "n1 n2 n3 log 1 99999x999:x=a commit 500; n4 log 1x1000:y=b"
-		zab  = "n1 n2 n3 log 1 99999x999 commit 500; n4 log 1x1000"
+		zab  = "n1 n2 n3 log 1 99999x999 commit 500; n4 log 1x1000; n5 accepted 100000"
 	)
 	for name, state := range map[string]string{"raft/kv/calm": raft, "etcd/defaults": raft, "zab/zk/calm": zab,
 		"zookeeper/defaults": zab} {
@@ -197,6 +204,16 @@ func TestManyDeclaredWritesNeedNoLongSearch(t *testing.T) {
 	}
 	if !slices.ContainsFunc(r.Judgements, isRefuted) {
 		t.Error(r.Story())
+	}
+}
+
+func TestLargestLeadOfAnAcceptedEpochIsValid(t *testing.T) {
+	state := fmt.Sprintf("n1 log 1 accepted %d; n2 n3 log 1", 1+declared.MaxLead)
+	for _, name := range []string{"zab/zk/calm", "zookeeper/defaults"} {
+		s := scenarios.Must(name).WithServers(3).WithState(state).WithFaults("0s crash n1 for 2s")
+		if r := s.Run(1, scenarios.Options{}); r.Verdict != checker.Valid {
+			t.Errorf("%s: %v %v %v", name, r.Verdict, r.Violations, r.Reasons())
+		}
 	}
 }
 

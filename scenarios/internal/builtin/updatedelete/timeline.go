@@ -15,7 +15,8 @@ import (
 // timeline keeps the faults, the leaders and the copies of writes, and adds one line for each operation. The line
 // stands below its causes, at the time when the client gets the answer or gives up, or at the end of the run.
 func timeline(r *harness.Report) []harness.TimelineEvent {
-	kept := []harness.MomentKind{harness.MomentFault, harness.MomentLead, harness.MomentCopies, harness.MomentExit}
+	kept := []harness.MomentKind{harness.MomentFault, harness.MomentLead, harness.MomentCopies, harness.MomentExit,
+		harness.MomentState}
 	var events []harness.TimelineEvent
 	prefix := map[sim.NodeID]string{}
 	for i, op := range r.History {

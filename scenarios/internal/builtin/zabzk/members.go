@@ -1,9 +1,12 @@
 package zabzk
 
 import (
+	"slices"
+
 	"schism/checker"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/builtin/tuning"
+	"schism/scenarios/internal/cases/declared"
 	"schism/scenarios/internal/clients/calls"
 	"schism/sim"
 	"schism/zab"
@@ -26,7 +29,7 @@ func (k *ZabZK) drawMembers() {
 	switch {
 	case s.varied:
 		var others []string
-		if !s.majority {
+		if !s.majority && !slices.ContainsFunc(user.Schedule(), declared.IsLine) { // a state is legal by its quorums
 			others = []string{tuning.AllMembers, observers, weights, hierarchy}
 		}
 		k.settings.SetMembers(harness.Vary(k.run, tuning.Members, tuning.AllMembers, others...))

@@ -2,6 +2,7 @@ package declared
 
 import (
 	"errors"
+	"fmt"
 	"slices"
 
 	"schism/checker"
@@ -22,11 +23,17 @@ func (s State) Raft(canElect, canCommit Quorum) (*Start, error) {
 		return nil, err
 	}
 
-	start, err := slices.Clone(s).raftIn(s.highestTerm(), all, canElect, canCommit)
-	if err != nil {
-		return slices.Clone(s).raftIn(s.highestTerm()+1, all, canElect, canCommit)
+	term := s.highestTerm()
+	start, err := slices.Clone(s).raftIn(term, all, canElect, canCommit)
+	if e, ok := errors.AsType[*Illegal](err); ok && e.Rule == Election {
+		term++
+		start, err = slices.Clone(s).raftIn(term, all, canElect, canCommit)
 	}
-	return start, nil
+	hasOmitted := slices.ContainsFunc(s, func(v Server) bool { return v.Term == Unset })
+	if e, ok := errors.AsType[*Illegal](err); ok && hasOmitted && (e.Rule == OneVote || e.Rule == Election) {
+		e.Evidence += fmt.Sprintf("; each omitted term is %d", term)
+	}
+	return start, err
 }
 
 // raftIn is Raft with the given value for each omitted term. It changes the terms and the votes of s.
@@ -155,7 +162,7 @@ func (s State) checkCommit(i int, canCommit Quorum) error {
 		return illegal(Completeness, "n%d has committed entry %d, from term %d, which is only on %s", i+1,
 			len(committed), committed.lastTerm(), names(holders))
 	}
-	return illegal(Completeness, "n%d has committed entry %d, from term %d, but the log of %s ends in a later "+
-		"term without it,\n        and no quorum holds an entry from a still later term", i+1, len(committed),
-		committed.lastTerm(), names(rivalsOf(committed)))
+	return illegal(Completeness, "n%d has committed entry %d, from term %d, but a later term has reached %s "+
+		"without it,\n        and no leader up to n%[1]d's term %[5]d has got a still later entry to a quorum", i+1,
+		len(committed), committed.lastTerm(), names(rivalsOf(committed)), s[i].Term)
 }

@@ -27,6 +27,7 @@ const (
 	MaxTerm       = 100_000
 	MaxEntries    = 1_000 // in each log
 	MaxWriteBytes = 1_000
+	MaxLead       = 10 // of an accepted epoch over those of a quorum
 )
 
 // Server is the disk of one server, and the commit index that it had.
@@ -68,7 +69,8 @@ func Parse(lines []nemesis.Entry, servers int) (State, error) {
 		for _, n := range line.Servers(servers) {
 			i := n.Number() - 1
 			if n.IsClient() || i >= servers {
-				return nil, fmt.Errorf("%s has a state, but the run has %s", n, printable.Count(servers, "server"))
+				return nil, fmt.Errorf("only the run's %s can have a state, and not %s",
+					printable.Count(servers, "server"), n)
 			}
 			if isDeclared[i] {
 				return nil, fmt.Errorf("%s has two states; give each server one line", n)
@@ -98,7 +100,7 @@ func (s *Server) read(words []string, servers int) error {
 				printable.Excerpt(words[0]))
 		}
 		if isRead[field] {
-			return fmt.Errorf("the %s is given twice", keyword)
+			return fmt.Errorf("%q gives a value a second time", keyword)
 		}
 		isRead[field] = true
 

@@ -2,6 +2,7 @@ package declared
 
 import (
 	"errors"
+	"fmt"
 	"slices"
 
 	"schism/sim"
@@ -90,6 +91,12 @@ func (s State) completeEpochs(all reigns, isQuorum Quorum) error {
 	}
 	if have := s.where(func(v *Server) bool { return v.Accepted >= latest }); !isQuorum(have) {
 		return illegal(Discovery, "epoch %d has begun, but was accepted only by %s", latest, names(have))
+	}
+
+	highest := slices.MaxFunc(s, func(a, b Server) int { return a.Accepted - b.Accepted }).Accepted
+	if isQuorum(s.where(func(v *Server) bool { return v.Accepted < highest-MaxLead })) {
+		return fmt.Errorf("an accepted epoch may be at most %d ahead of those of a quorum, which needs an election "+
+			"for each epoch to reach %d", MaxLead, highest)
 	}
 	return nil
 }

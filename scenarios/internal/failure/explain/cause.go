@@ -81,6 +81,8 @@ func (t *causalTrace) withInput(e event) event {
 // plainly describes the line of one event as a sentence.
 func plainly(l harness.SliceLine) string {
 	switch {
+	case l.Nodes == nil && strings.HasPrefix(l.Text, "state "): // a declared state is no fault
+		return l.Text
 	case l.Nodes == nil:
 		return "fault: " + l.Text
 	case l.From != nil && l.What != "":

@@ -128,7 +128,7 @@ func (e *event) outcomeText() string {
 	if e.Appended.To > 0 {
 		verb := "appends "
 		if e.Kind == sim.Start {
-			verb = "starts with "
+			verb = "restores "
 		}
 		said = append(said, verb+e.Appended.String()+e.newEntries)
 	}

@@ -63,7 +63,7 @@ func (t *Table) Grid() Grid {
 		}
 	}
 	if t.showsSurvivors() {
-		g.Legend = append(g.Legend, "n1 [1 2]: the last leader during the fault, and the terms of the declared "+
+		g.Legend = append(g.Legend, "n1 [1 2]: the last new leader during the fault, and the terms of the declared "+
 			"entries that end up committed")
 	}
 	return g
@@ -136,7 +136,7 @@ func (c *Cell) Sign() string {
 		return " "
 	}
 	if c.showsSurvivors() && c.Leader == 0 {
-		return "no leader, then " + printable.Line(c.Survivors)
+		return "no new leader " + printable.Line(c.Survivors)
 	}
 	if c.showsSurvivors() {
 		return c.Leader.String() + " " + printable.Line(c.Survivors)
