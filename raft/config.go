@@ -7,6 +7,7 @@ import (
 
 	"schism/raft/quorum"
 	"schism/sim"
+	"schism/sim/threshold"
 )
 
 // Config describes a node.
@@ -16,7 +17,7 @@ import (
 //  3. 0 < Heartbeat < ElectionMin ≤ ElectionMax.
 //  4. Every Max… is positive.
 //  5. 0 ≤ Lease ≤ ElectionMin, and 0 ≤ MaxDriftPPM < 1,000,000.
-//  6. 0 ≤ ElectionQuorum, CommitQuorum ≤ the number of Voters.
+//  6. With Quorums, all Servers are Voters.
 type Config struct {
 	ID sim.NodeID
 	// Servers are all that may ever take part, the same at every node; nil means Voters and Learners. A
@@ -24,13 +25,12 @@ type Config struct {
 	Servers []sim.NodeID
 	// Voters and Learners are the initial membership, the same at every node.
 	Voters, Learners []sim.NodeID
-	// ElectionQuorum is the number of voters that elect a leader, and CommitQuorum the number that commit an entry and
-	// keep a leader in office. Both are the same at every node, and 0 means a majority. With another value, the
-	// membership cannot change.
+	// Quorums, if not nil, holds the rules by which servers elect a leader, and by which they commit an entry and keep
+	// a leader in office. All nodes share it, and the membership cannot change.
 	//
-	// With n voters, Raft is safe exactly if ElectionQuorum + CommitQuorum > n, so that each leader hears of every
-	// commit, and 2 × ElectionQuorum > n, so that a term has one leader. A node accepts unsafe sizes, for experiments.
-	ElectionQuorum, CommitQuorum int
+	// Raft is safe exactly if each election quorum overlaps each commit quorum, so that each leader hears of every
+	// commit, and each other election quorum, so that a term has one leader. A node also accepts unsafe ones.
+	Quorums *threshold.Quorums
 	// ApplyConfigAt says when a change of the membership takes effect, the same at every node.
 	ApplyConfigAt ConfigTime
 	// ElectionMin and ElectionMax bound the time without a leader after which a node campaigns. A
@@ -118,8 +118,8 @@ func (c *Config) check() {
 		panic(fmt.Sprintf("raft: Config: %d servers, the limit is %d", len(c.Servers), quorum.MaxMembers))
 	case len(c.Voters) == 0:
 		panic("raft: Config: nobody votes")
-	case min(c.ElectionQuorum, c.CommitQuorum) < 0 || max(c.ElectionQuorum, c.CommitQuorum) > len(c.Voters):
-		panic(fmt.Sprintf("raft: Config: want 0 <= ElectionQuorum, CommitQuorum <= %d voters", len(c.Voters)))
+	case c.Quorums != nil && len(c.Voters) != len(c.Servers):
+		panic("raft: Config: with Quorums, all servers must vote")
 	case c.Heartbeat <= 0 || c.ElectionMin <= c.Heartbeat || c.ElectionMax < c.ElectionMin:
 		panic("raft: Config: want 0 < Heartbeat < ElectionMin <= ElectionMax")
 	case c.Lease < 0 || c.Lease > c.ElectionMin || c.MaxDriftPPM < 0 || c.MaxDriftPPM >= 1_000_000:
@@ -166,14 +166,13 @@ func newSettings(c Config) *settings {
 	}
 	s.self, _ = s.slot(c.ID)
 	s.initial.Voters.Incoming, s.initial.Learners = s.slots(c.Voters), s.slots(c.Learners)
-	s.initial = s.sized(s.initial)
+	s.initial = s.withQuorums(s.initial)
 	return s
 }
 
-// sized returns m with the sizes of the quorums. They belong to the configuration, and no entry or snapshot has them.
-func (s *settings) sized(m Membership) Membership {
-	m.Voters.Election = uint8(s.ElectionQuorum)
-	m.Voters.Commit = uint8(s.CommitQuorum)
+// withQuorums returns m with the declared quorums. They belong to the configuration, and no entry or snapshot has them.
+func (s *settings) withQuorums(m Membership) Membership {
+	m.Voters.Declared = s.Quorums
 	return m
 }
 

@@ -92,7 +92,7 @@ func (n *Node) restoreConfigs() {
 	c, s := &n.configs, &n.snapshots.last
 	base := config{Membership: n.initial}
 	if s.file != nil {
-		base = config{s.config.index, n.sized(n.rules.ConfigRestored(s.config.Membership, c.now.Membership))}
+		base = config{s.config.index, n.withQuorums(n.rules.ConfigRestored(s.config.Membership, c.now.Membership))}
 	}
 	c.list = append(c.list[:0], base)
 	for i := range n.log.entries {

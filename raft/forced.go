@@ -60,8 +60,8 @@ func (n *Node) loadForced(d *sim.Disk) error {
 	if !ok {
 		return errors.New("the forced membership is damaged")
 	}
-	if n.initial.Voters.IsSized() {
-		return errors.New("a membership cannot be forced with Config.ElectionQuorum or CommitQuorum")
+	if n.Quorums != nil {
+		return errors.New("a membership cannot be forced with Config.Quorums")
 	}
 	n.configs.forced = m
 	return nil

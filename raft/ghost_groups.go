@@ -20,17 +20,13 @@ func (g *Ghost) electors(leader sim.NodeID, t Term) (set quorum.Members) {
 	return set
 }
 
-// hasSizes reports whether the run declares the size of a quorum. It does not call Joint.IsSized, since an observer
-// would then agree with every mistake in that function.
-func (g *Ghost) hasSizes() bool {
-	voters := g.configs[0].Voters
-	return voters.Election != 0 || voters.Commit != 0
-}
+// hasDeclared reports whether the run declares its quorums.
+func (g *Ghost) hasDeclared() bool { return g.configs[0].Voters.Declared != nil }
 
 // rivalElectors returns a clause on the voters of two leaders of the term t, or "".
 func (g *Ghost) rivalElectors(a, b sim.NodeID, t Term) string {
 	first, second := g.electors(a, t), g.electors(b, t)
-	if !g.hasSizes() || first&second != 0 {
+	if !g.hasDeclared() || first&second != 0 {
 		return ""
 	}
 	return fmt.Sprintf("; their voters %s and %s do not overlap", slots(first), slots(second))
@@ -40,7 +36,7 @@ func (g *Ghost) rivalElectors(a, b sim.NodeID, t Term) string {
 func (g *Ghost) unawareElectors(leader sim.NodeID, t Term, i Index) string {
 	voters := g.electors(leader, t)
 	holders := g.holders(i) &^ voters
-	if !g.hasSizes() || !isQuorum(&g.configs[0].Membership, holders) {
+	if !g.hasDeclared() || !isQuorum(&g.configs[0].Membership, holders) {
 		return ""
 	}
 	return fmt.Sprintf("; its voters %s and the commit quorum %s do not overlap", slots(voters), slots(holders))

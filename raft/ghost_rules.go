@@ -24,18 +24,21 @@ func isBehind(a, b Position) bool {
 }
 
 // isQuorum reports whether the servers in have can commit under m, confirm a read, or keep a leader in office.
-func isQuorum(m *Membership, have quorum.Members) bool { return isEnough(m, have, m.Voters.Commit) }
-
-// canElect reports whether the servers in have can elect a leader under m.
-func canElect(m *Membership, have quorum.Members) bool { return isEnough(m, have, m.Voters.Election) }
-
-// isEnough reports whether have holds as many voters as a declared size. For the size 0, it needs more than half of the
-// voters and, while m is joint, also more than half of the voters before. Raft §5.2, thesis §4.3.
-func isEnough(m *Membership, have quorum.Members, size uint8) bool {
-	if size != 0 {
-		return bits.OnesCount32(uint32(m.Voters.Incoming&have)) >= int(size)
+// Without declared quorums, that needs more than half of the voters and, while m is joint, also more than half of the
+// voters before. Raft §5.2, thesis §4.3.
+func isQuorum(m *Membership, have quorum.Members) bool {
+	if d := m.Voters.Declared; d != nil {
+		return d.Commit.Spares(^uint64(have))
 	}
 	return isMost(m.Voters.Incoming, have) && (m.Voters.Outgoing == 0 || isMost(m.Voters.Outgoing, have))
+}
+
+// canElect reports whether the servers in have can elect a leader under m.
+func canElect(m *Membership, have quorum.Members) bool {
+	if d := m.Voters.Declared; d != nil {
+		return d.Election.Spares(^uint64(have))
+	}
+	return isQuorum(m, have)
 }
 
 func isMost(voters, have quorum.Members) bool {

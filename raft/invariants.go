@@ -157,9 +157,7 @@ func (g *Ghost) snapshotWritten(file []byte) {
 	}
 	g.checkSnapshot(m.last)
 	g.checkTermOfCommit(g.cur, "saves a snapshot up to", m.last.Index, g.cur.durable.term)
-	declared := g.configs[0].Voters // a snapshot does not hold the sizes of the quorums
-	m.members.Voters.Election = declared.Election
-	m.members.Voters.Commit = declared.Commit
+	m.members.Voters.Declared = g.configs[0].Voters.Declared // a snapshot does not hold them
 	if want := &g.configs[g.committedConfig(m.last.Index)]; m.members != want.Membership || m.since != want.at.Index {
 		g.fail(ConfigSafety, "%s saves a snapshot up to %v with the membership %v since %d, and that is %v since %d",
 			g.cur.id, m.last, m.members, m.since, want.Membership, want.at.Index)

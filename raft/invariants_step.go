@@ -100,7 +100,7 @@ func (g *Ghost) leaderCommits(s *shadow, n *Node) {
 // declared. A follower acknowledges the entry, and a later leader replaces it while that message is under way. The
 // leader s has then counted correctly, and the fault is that the later leader could be elected without the entry.
 func (g *Ghost) checkOverwrittenCopies(s *shadow, n *Node) {
-	if !g.hasSizes() {
+	if !g.hasDeclared() {
 		return
 	}
 	for i := range g.shadows {

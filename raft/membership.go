@@ -89,11 +89,8 @@ func (m Membership) String() string {
 	if m.AutoLeave {
 		s.WriteString(", leaves")
 	}
-	if size := m.Voters.Election; size != 0 {
-		fmt.Fprintf(&s, ", %d to elect", size)
-	}
-	if size := m.Voters.Commit; size != 0 {
-		fmt.Fprintf(&s, ", %d to commit", size)
+	if d := m.Voters.Declared; d != nil {
+		fmt.Fprintf(&s, ", %v", d)
 	}
 	return s.String()
 }

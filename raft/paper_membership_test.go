@@ -6,6 +6,7 @@ import (
 
 	"schism/raft"
 	"schism/sim"
+	"schism/sim/threshold"
 )
 
 // fiveOf makes a node one of five servers of which the first three vote.
@@ -107,7 +108,10 @@ func TestLeaderChangesTheMembershipOneByOne(t *testing.T) {
 func TestDeclaredQuorumsKeepTheMembership(t *testing.T) {
 	s := newSolo(t, 3, func(c *raft.Config) {
 		fiveOf(raft.AtAppend)(c)
-		c.CommitQuorum = 2
+		two, _ := threshold.Parse("2", 5)
+		most, _ := threshold.Parse("majority", 5)
+		c.Voters = c.Servers
+		c.Quorums = &threshold.Quorums{Servers: 5, Election: most, Commit: two}
 	})
 	s.elect()
 	s.sync()

@@ -66,8 +66,8 @@ func (n *Node) ProposeConfig(c Change, context []byte, out *sim.Effects) (Index,
 		return 0, 0, NotLeader
 	case !n.rules.ProposalAllowed(n.transfer.to != 0):
 		return 0, 0, HandingOver
-	case n.members.IsSized():
-		// The quorums before and after a change overlap because they are majorities. Fixed sizes need not.
+	case n.Quorums != nil:
+		// The quorums before and after a change overlap because they are majorities. Declared ones need not.
 		return 0, 0, BadChange
 	}
 

@@ -338,7 +338,7 @@ type part struct {
 	// System is register, raft or program.
 	System, Faults                                    string
 	HasBug, IsKnown, IsPlanted, FailsTrial, WantsMark bool
-	IsSwept                                           bool
+	IsSwept, HasRule                                  bool
 }
 
 const jobVariable = "FARM_TEST_JOB"
@@ -409,6 +409,7 @@ func drawJob(number uint64) job {
 		if system == "raft" && oneIn(3) {
 			j.Parts[i].Faults = raftState + j.Parts[i].Faults
 		}
+		j.Parts[i].HasRule = system == "raft" && oneIn(2)
 	}
 	return j
 }
@@ -438,7 +439,10 @@ func (p part) scenario() *scenarios.Scenario {
 			Clients: programs.HTTP{Port: 8080, Get: "GET /{key}", Put: "PUT /{key}?v={value}"}}
 		s = *scenarios.Table(scenarios.Usual("kv", must(cluster.Build()))).Must("kv/crash-storm")
 	case p.System == "raft" && p.HasBug:
-		s = *scenarios.Must("raft/kv/calm").WithSetting("commit-quorum", "2")
+		rule := map[bool]string{false: "2", true: "any of (2, all of (n1:w2 n2 n3))"}[p.HasRule] // both mean the same
+		s = *scenarios.Must("raft/kv/calm").WithSetting("commit-quorum", rule)
+	case p.System == "raft" && p.HasRule:
+		s = *scenarios.Must("raft/kv/calm").WithSetting("commit-quorum", "all of (majority, any of (n1 n2))")
 	case p.System == "raft":
 		s = *scenarios.Must("raft/kv/calm")
 	case p.HasBug:

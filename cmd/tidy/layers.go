@@ -11,7 +11,7 @@ const internal = "scenarios/internal/"
 // for all below it too, unless a longer one is listed.
 var layers = [][]string{
 	{"sim/lazyregexp", "sim/printable"},
-	{"sim"},
+	{"sim", "sim/threshold"},
 	{"sim/recipe", "sim/wal"},
 	{"sim/simtest"},
 	{"raft", "zab", "nemesis", "checker"},
@@ -44,8 +44,8 @@ type fence struct {
 var (
 	everything = []string{"sim/...", "raft/...", "zab/...", "nemesis/...", "checker/...", "scenarios/...", "cmd/..."}
 	// forMachines lists the packages of which machines are made.
-	forMachines = []string{"sim", "sim/digest", "sim/printable", "sim/recipe", "sim/rules", "sim/wal", "sim/wire",
-		"sim/words"}
+	forMachines = []string{"sim", "sim/digest", "sim/printable", "sim/recipe", "sim/rules", "sim/threshold",
+		"sim/wal", "sim/wire", "sim/words"}
 	// forData lists the packages that know nothing of a world.
 	forData = []string{"sim/digest", "sim/printable", "sim/rules", "sim/wire", "sim/words"}
 )

@@ -9,14 +9,15 @@
 //	five.VoteResult(yes, 0) // Won
 //	quorum.CommittedIndex(five, []uint64{7, 3, 7, 6, 2}) // 6
 //
-// A Joint may also declare two other sizes than a majority, one to elect and one to commit.
+// A Joint may also declare two other quorums than a majority, one to elect and one to commit.
 //
 // The package knows nothing of terms, logs or messages.
 package quorum
 
 import (
-	"cmp"
 	"math/bits"
+
+	"schism/sim/threshold"
 )
 
 // Slot numbers a member of a cluster, from 0 to MaxMembers-1.
@@ -67,17 +68,11 @@ type Majority = Members
 func (m Members) Quorum() int { return m.Len()/2 + 1 }
 
 // VoteResult says what the votes yes and no decide, of which those of others than members do not count.
-func (m Members) VoteResult(yes, no Members) Result { return m.count(yes, no, 0) }
-
-// needed returns the number of members in a quorum of the declared size. The size 0 means a majority.
-func (m Members) needed(size uint8) int { return cmp.Or(int(size), m.Quorum()) }
-
-// count is VoteResult for a quorum of the declared size.
-func (m Members) count(yes, no Members, size uint8) Result {
-	switch n, needed := m.Len(), m.needed(size); {
-	case n == 0 || (yes&m).Len() >= needed:
+func (m Members) VoteResult(yes, no Members) Result {
+	switch n := m.Len(); {
+	case n == 0 || (yes&m).Len() >= m.Quorum():
 		return Won
-	case (no & m).Len() > n-needed:
+	case (no & m).Len() > n-m.Quorum():
 		return Lost
 	}
 	return Pending
@@ -87,17 +82,16 @@ func (m Members) count(yes, no Members, size uint8) Result {
 // change of membership.
 type Joint struct {
 	Incoming, Outgoing Majority
-	// Election and Commit are the numbers of members that elect a leader, and that commit an entry. Zero means a
-	// majority. Other sizes are for a configuration without Outgoing, and must not exceed Incoming.
-	Election, Commit uint8
+	// Declared, if not nil, replaces the majorities of a configuration without Outgoing.
+	Declared *threshold.Quorums
 }
-
-// IsSized reports whether j declares the size of a quorum.
-func (j Joint) IsSized() bool { return j.Election != 0 || j.Commit != 0 }
 
 // CanCommit reports whether the members in have are a commit quorum.
 func (j Joint) CanCommit(have Members) bool {
-	return j.Incoming.count(have, 0, j.Commit) == Won && j.Outgoing.count(have, 0, j.Commit) == Won
+	if j.Declared != nil {
+		return meets(j.Declared.Commit, have)
+	}
+	return j.VoteResult(have, 0) == Won
 }
 
 // Members returns everyone who is in either half.
@@ -106,7 +100,11 @@ func (j Joint) Members() Members { return j.Incoming | j.Outgoing }
 // VoteResult says what the votes yes and no decide, by the election quorum. Both halves must be won, and one that is
 // lost decides.
 func (j Joint) VoteResult(yes, no Members) Result {
-	in, out := j.Incoming.count(yes, no, j.Election), j.Outgoing.count(yes, no, j.Election)
+	if j.Declared != nil {
+		return resultByRule(j.Declared.Election, yes, no)
+	}
+
+	in, out := j.Incoming.VoteResult(yes, no), j.Outgoing.VoteResult(yes, no)
 	switch {
 	case in == out:
 		return in
@@ -119,18 +117,21 @@ func (j Joint) VoteResult(yes, no Members) Result {
 // CommittedIndex returns the largest index that a commit quorum of j has acknowledged, where acked is indexed by
 // slot. For an empty configuration it returns 0.
 func CommittedIndex[I ~uint64](j Joint, acked []I) I {
-	in := quorumIndex(j.Incoming, j.Commit, acked)
+	if j.Declared != nil {
+		return indexByRule(j.Declared.Commit, acked)
+	}
+	in := quorumIndex(j.Incoming, acked)
 	if j.Outgoing == 0 {
 		return in
 	}
-	return min(in, quorumIndex(j.Outgoing, j.Commit, acked))
+	return min(in, quorumIndex(j.Outgoing, acked))
 }
 
 // quorumIndex returns the quorum-th largest of the members' values: sorted downwards, the values at and before
 // that place are those of a quorum.
 //
 //	acked 7 3 7 6 2, quorum 3: 7 7 [6] 3 2
-func quorumIndex[I ~uint64](m Members, size uint8, acked []I) I {
+func quorumIndex[I ~uint64](m Members, acked []I) I {
 	if m == 0 {
 		return 0
 	}
@@ -151,5 +152,5 @@ func quorumIndex[I ~uint64](m Members, size uint8, acked []I) I {
 		sorted[i] = v
 		n++
 	}
-	return sorted[m.needed(size)-1]
+	return sorted[m.Quorum()-1]
 }

@@ -6,6 +6,7 @@ import (
 	"schism/checker"
 	"schism/nemesis"
 	"schism/scenarios/internal/cases/places"
+	"schism/scenarios/internal/cases/quorums"
 	"schism/scenarios/internal/cases/remark"
 	"schism/scenarios/internal/clients/calls"
 	"schism/scenarios/internal/clients/maintenance"
@@ -61,6 +62,8 @@ type Deployment struct {
 	DamagedFiles []string
 	// AssumesMajorities is set for a built-in scenario that takes other quorums only together with a user's faults.
 	AssumesMajorities bool
+	// ShowGap, if not nil, returns the faults that demonstrate a user's unsafe quorums, in the place of Plan.
+	ShowGap func(gap quorums.Gap, servers int) nemesis.Schedule
 	// MembershipOf, if not nil, reads a value of the setting members. It returns nil for the default, or for an error.
 	MembershipOf func(value string, servers []sim.NodeID) checker.Membership
 	// PastViolations makes System.Outside mean Options.PastViolations.

@@ -49,7 +49,7 @@ func (s *Scenario) checkPlanFor(servers int) (err error) {
 
 	names := (&Case{Scenario: s.WithServers(servers), Servers: servers}).Names()
 	for seed := range uint64(planSamples) {
-		schedule := s.Plan(sim.NewSeeded(seed), nodesUpTo(servers, sim.Server), nodesUpTo(s.Clients, sim.Client))
+		schedule := s.planned(sim.NewSeeded(seed), nodesUpTo(servers, sim.Server), nodesUpTo(s.Clients, sim.Client))
 		if err := names.Check(schedule); err != nil {
 			return err
 		}

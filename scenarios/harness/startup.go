@@ -24,13 +24,32 @@ func (s *Scenario) DrawSchedule(c sim.Chooser, servers, clients []sim.NodeID) ne
 
 // drawPlan is DrawSchedule, and also returns the large value for the workload of the run.
 func (s *Scenario) drawPlan(c sim.Chooser, servers, clients []sim.NodeID) (nemesis.Schedule, extreme.Value) {
-	schedule := timescale.Stretch(s.Plan(c, servers, clients), s.planFactor())
+	schedule := timescale.Stretch(s.planned(c, servers, clients), s.planFactor())
 	schedule = s.sparingQuorums(schedule, servers)
 	schedule, large := s.addExtreme(c, schedule, servers)
 	if kinds := s.changes.Without; kinds != 0 {
 		schedule = kinds.RemoveFrom(schedule)
 	}
 	return s.Postpone(schedule), large
+}
+
+// planned calls s.Plan, unless s shows the user's unsafe quorums by other faults.
+func (s *Scenario) planned(c sim.Chooser, servers, clients []sim.NodeID) nemesis.Schedule {
+	if gap, isShown := s.shownGap(len(servers)); isShown {
+		return s.System.Protocol.Deployment.ShowGap(gap, len(servers))
+	}
+	return s.Plan(c, servers, clients)
+}
+
+// shownGap returns the two groups between which s splits the servers, if that replaces its usual faults.
+func (s *Scenario) shownGap(servers int) (_ quorums.Gap, isShown bool) {
+	if s.System.Protocol.Deployment.ShowGap == nil || s.changes.Script != nil {
+		return quorums.Gap{}, false
+	}
+	if m := s.changes.Settings.Quorums(servers); m != nil {
+		return quorums.FindGap(m)
+	}
+	return quorums.Gap{}, false
 }
 
 // checkQuorums refuses a run if its declared quorums do not fit its number of servers. The checks would ignore some
@@ -62,7 +81,7 @@ func (s *Scenario) declaredMembership(servers []sim.NodeID) checker.Membership {
 	if m, isDeclared := s.System.Members.(checker.Electing); isDeclared {
 		return m
 	}
-	if q := s.changes.Settings.Quorums(len(servers)); q.Servers != 0 {
+	if q := s.changes.Settings.Quorums(len(servers)); q != nil {
 		return q
 	}
 	membershipOf := s.System.Protocol.Deployment.MembershipOf

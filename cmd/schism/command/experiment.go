@@ -152,15 +152,18 @@ func (e *experiment) applyRow(s *scenarios.Scenario, r row) (changed *scenarios.
 		if changed, err = e.withFaults(changed, r.faults); err != nil {
 			return nil, fmt.Errorf("--%s for %s: %w", faultsFlag, s.Name, err)
 		}
-	} else if err := harness.CheckPlan(changed, "--"+faultsFlag); err != nil {
-		return nil, fmt.Errorf("--%s for %s: %w", serversFlag, s.Name, err)
 	}
 	changed, lacking, err := withSettings(changed, r.settings)
 	if err != nil {
 		return nil, fmt.Errorf("--%s for %s: %w", setFlag, s.Name, err)
 	}
 	e.lacking = append(e.lacking, lacking...)
-	if err := harness.CheckState(changed); err != nil { // it depends on the servers and on the settings
+
+	// The plan and the state depend on both the servers and the settings.
+	if err := harness.CheckPlan(changed, "--"+faultsFlag); err != nil {
+		return nil, fmt.Errorf("--%s for %s: %w", serversFlag, s.Name, err)
+	}
+	if err := harness.CheckState(changed); err != nil {
 		return nil, fmt.Errorf("the state for %s: %w", s.Name, err)
 	}
 	if e.without != nil {

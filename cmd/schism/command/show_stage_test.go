@@ -16,7 +16,11 @@ func quorumAnswers(tb testing.TB) (answers [][]string) {
 		tb.Fatal(err)
 	}
 	for _, m := range regexp.MustCompile(`(?m)^schism run (.*) '(.*)'$`).FindAllStringSubmatch(string(guide), -1) {
-		answers = append(answers, append(strings.Fields(m[1]), m[2]))
+		var args []string
+		for _, word := range regexp.MustCompile(`'[^']*'|\S+`).FindAllString(m[1], -1) {
+			args = append(args, strings.Trim(word, "'"))
+		}
+		answers = append(answers, append(args, m[2]))
 	}
 	if len(answers) < 15 {
 		tb.Fatalf("the guide has only %d answers", len(answers))

@@ -92,6 +92,11 @@ func TestQuestionsAboutQuorums(t *testing.T) {
 			"election-quorum=4", "election-quorum=3", result{1, `VIOLATION raft-leader-completeness.*do not overlap`}},
 		{"price of other quorums", result{0, tenSeconds},
 			" --set election-quorum=4 --set commit-quorum=2", "", result{0, short}},
+		{"both sites", result{0, tenSeconds}, "any of (n4 n5)", "any of (n3 n4 n5)", result{0, short}},
+		{"arbiter", result{0, `enough to elect a leader, but not to commit.*outage: 5\.`},
+			"all of (n1 n2)", "majority", result{0, short}},
+		{"one region", result{0, `\{n1 n2 n3\} acknowledged 0, \{n4 n5 n6\} [1-9]`},
+			"commit-quorum=any", "commit-quorum=all", result{0, tenSeconds}},
 	}
 	commands := regexp.MustCompile(`(?m)^schism run .*`).FindAllString(read(t, "guides/quorums.md"), -1)
 	if len(commands) != len(answers) {

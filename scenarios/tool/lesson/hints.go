@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"schism/checker"
-	"schism/scenarios/internal/builtin/tuning"
+	"schism/scenarios/internal/cases/quorums"
 	"schism/scenarios/tool/lesson/internal/cluster"
 	"schism/scenarios/tool/lesson/internal/film"
 )
@@ -74,7 +74,7 @@ func hintAtQuorums(s situation) string {
 	switch rules := s.Sides[0]; {
 	case 2*rules.Need <= rules.Voters:
 		q := checker.Quorums{Servers: rules.Voters, Election: rules.Elect, Commit: rules.Need}
-		if gap := tuning.DescribeGap(q); gap != "" {
+		if gap, isUnsafe := quorums.FindGap(q); isUnsafe {
 			return fmt.Sprintf("These quorums allow a split-brain: %s.", gap)
 		}
 		return ""

@@ -1,6 +1,7 @@
 package lesson
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -70,7 +71,10 @@ func chooseQuorums(c *cluster.Cluster, names []string) error {
 		}
 		return quorums.Majority
 	})
-	if q.Servers != 0 && slices.Contains(names, halfIsEnough) {
+	if q != nil && !q.ArePlain() {
+		return errors.New("the page takes only a number for a quorum; for a rule, use the subcommand show")
+	}
+	if q != nil && slices.Contains(names, halfIsEnough) {
 		return fmt.Errorf("the size of a quorum cannot be combined with the switch %s", halfIsEnough)
 	}
 	if !c.ZAB {
@@ -100,8 +104,7 @@ func turnOn(c *cluster.Cluster, names []string) error {
 	}
 	c.TuneRaft = func(config *kvserver.Config) {
 		config.Raft.Rules = &raft.Rules{}
-		config.Raft.ElectionQuorum = c.Quorums.Election
-		config.Raft.CommitQuorum = c.Quorums.Commit
+		config.Raft.Quorums = c.Quorums
 		for _, s := range on {
 			tuning.Raft.Find(s.Name).TurnOn(config)
 		}

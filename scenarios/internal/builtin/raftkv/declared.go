@@ -1,7 +1,6 @@
 package raftkv
 
 import (
-	"cmp"
 	"errors"
 	"strings"
 
@@ -10,6 +9,7 @@ import (
 	"schism/raft/kvapi"
 	"schism/raft/kvserver"
 	"schism/scenarios/internal/cases/declared"
+	"schism/scenarios/internal/cases/quorums"
 	"schism/sim"
 )
 
@@ -20,10 +20,11 @@ func (k *RaftKV) startFrom(state declared.State) (*declared.Start, error) {
 	if len(c.Raft.Voters) != len(servers) {
 		return nil, errors.New("a run with a state needs all servers as voters, since a state has no member list")
 	}
-	atLeast := func(size int) declared.Quorum {
-		return func(s checker.ServerSet) bool { return s.Len() >= cmp.Or(size, len(servers)/2+1) }
+	var m checker.Electing = checker.Quorums{Servers: len(servers)}
+	if k.quorums != nil {
+		m = quorums.Membership{Quorums: k.quorums}
 	}
-	start, err := state.Raft(atLeast(k.quorums.Election), atLeast(k.quorums.Commit))
+	start, err := state.Raft(m.Elects, m.Quorum)
 	if err != nil {
 		return nil, err
 	}

@@ -9,6 +9,7 @@ import (
 	"schism/raft/kvserver"
 	"schism/scenarios/internal/builtin/difference"
 	"schism/scenarios/internal/builtin/tuning"
+	"schism/scenarios/internal/cases/quorums"
 	"schism/scenarios/internal/faults/memberlist"
 	"schism/sim"
 )
@@ -47,8 +48,8 @@ func (forcedLists) File(list string, servers []sim.NodeID) (name string, data []
 
 func (forcedLists) Membership(server sim.Machine) checker.Membership {
 	m, _ := raftServerOf(server).Raft().Membership()
-	if v := m.Voters; v.IsSized() {
-		return checker.Quorums{Servers: v.Incoming.Len(), Election: int(v.Election), Commit: int(v.Commit)}
+	if m.Voters.Declared != nil {
+		return quorums.Membership{Quorums: m.Voters.Declared}
 	}
 	return checkedMembership(m)
 }

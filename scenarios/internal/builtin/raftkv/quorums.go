@@ -4,9 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strconv"
 
-	"schism/checker"
 	"schism/nemesis"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/builtin/tuning"
@@ -21,13 +19,13 @@ var ForAnyQuorums = []string{
 	"raft/kv/calm", "raft/kv/one-way", "raft/kv/bridge", "raft/kv/crash-storm", "raft/kv/clock-skew", "raft/kv/swarm",
 	"raft/kv/core", "raft/kv/catalogue", "raft/kv/rare", "raft/kv/power-cuts", "raft/kv/standard", "raft/kv/survivors",
 	"etcd/swarm", "etcd/crowd", "etcd/watch", "etcd/bank", "etcd/linearizable-reads", "etcd/lease-reads",
-	"etcd/move-leader", "etcd/late-messages",
+	"etcd/move-leader", "etcd/late-messages", "raft/kv/update-delete",
 }
 
 // followQuorums reads the two settings, and declares them to the checks. It must follow followMembers.
 func (k *RaftKV) followQuorums() {
 	user := harness.RequestsOf(k.run)
-	k.quorums = checker.Quorums{}
+	k.quorums = nil
 	if reason := k.reasonForMajorities(); reason != "" {
 		user.Decline(quorums.Settings, reason)
 		return
@@ -36,22 +34,39 @@ func (k *RaftKV) followQuorums() {
 	q, err := quorums.Parse(len(k.run.Servers), func(name string) string {
 		return user.Text(name, k.Setup.usualQuorum(name), "2")
 	})
-	if err == nil && q.Servers != 0 {
+	if q != nil {
 		err = k.conflictWithQuorums()
 	}
 	if err != nil {
 		harness.Refuse(err)
 	}
-	if q.Servers == 0 {
+	if q == nil {
 		return
 	}
 
 	k.rejectIgnoredQuorums()
 	k.quorums = q
-	k.parts.Members = q
-	if gap := tuning.DescribeGap(q); gap != "" {
-		user.Warn("these quorums are unsafe, so a violation need not be a bug; for example, " + gap)
+	k.parts.Members = quorums.Membership{Quorums: q}
+	k.noticeTheory(quorums.Membership{Quorums: q})
+}
+
+// noticeTheory adds the notice on what theory predicts for the quorums of the run.
+func (k *RaftKV) noticeTheory(m quorums.Membership) {
+	gap, isUnsafe := quorums.FindGap(m)
+	if !isUnsafe {
+		k.run.Notice(fmt.Sprintf("these quorums are safe; the smallest loss that stops elections is, for example, "+
+			"{%v}, and for commits {%v}", quorums.SmallestLoss(m, m.Elects), quorums.SmallestLoss(m, m.Quorum)))
+		return
 	}
+
+	text := "these quorums are unsafe, so a violation need not be a bug; for example, " + gap.String()
+	switch {
+	case m.Election.Text == quorums.Majority:
+		text += "; " + quorums.Election + " is still a majority, and may have to change too"
+	case m.Commit.Text == quorums.Majority && !gap.AreRivals:
+		text += "; " + quorums.Commit + " is still a majority, and may have to change too"
+	}
+	harness.RequestsOf(k.run).Warn(text)
 }
 
 // rejectIgnoredQuorums rejects the user's quorums if the scenario's planted bug counts the servers by its own rule.
@@ -77,14 +92,13 @@ const useOthers = "; use raft/kv/swarm, or raft/kv/calm with your own faults"
 
 // usualQuorum returns the default of one of the two settings.
 func (s *RaftSetup) usualQuorum(name string) string {
-	size := s.Quorums.Commit
-	if name == quorums.Election {
-		size = s.Quorums.Election
-	}
-	if size == 0 {
+	switch {
+	case s.Quorums == nil:
 		return quorums.Majority
+	case name == quorums.Election:
+		return s.Quorums.Election.Text
 	}
-	return strconv.Itoa(size)
+	return s.Quorums.Commit.Text
 }
 
 // reasonForMajorities returns the reason why the scenario does not offer the settings, or "".

@@ -22,6 +22,7 @@ import (
 	"schism/scenarios/internal/plans/faultplan"
 	"schism/sim"
 	"schism/sim/recipe"
+	"schism/sim/threshold"
 )
 
 // RaftKV is the state of one run of a raft/kv or etcd scenario: servers with a revisioned store over Raft, and clients
@@ -40,8 +41,8 @@ type RaftKV struct {
 	patience, giveUp time.Duration
 	// listed is the value of the setting members. It is zero without that setting.
 	listed raft.Membership
-	// quorums holds the settings election-quorum and commit-quorum. It is zero without them.
-	quorums checker.Quorums
+	// quorums holds the settings election-quorum and commit-quorum. It is nil without them.
+	quorums *threshold.Quorums
 	// applyConfigAt is the time at which changes of the membership take effect, and snapshotEvery the number of entries
 	// between two snapshots.
 	applyConfigAt raft.ConfigTime
@@ -129,8 +130,8 @@ type RaftSetup struct {
 	// badElections lets servers start elections at any time, whether there is a leader or not. Then only safety is
 	// judged.
 	badElections bool
-	// Quorums holds the defaults of the settings election-quorum and commit-quorum. Its number of servers is unused.
-	Quorums checker.Quorums
+	// Quorums holds the defaults of the settings election-quorum and commit-quorum, or is nil.
+	Quorums *threshold.Quorums
 	// Tune, if not nil, changes the configuration of each server.
 	Tune func(*kvserver.Config)
 	// strictReads checks serializable reads as if they were linearizable.
@@ -347,8 +348,7 @@ func (k *RaftKV) config(id sim.NodeID, servers []sim.NodeID) kvserver.Config {
 		c.Raft.Voters = inSlots(servers, k.listed.Voters.Incoming)
 		c.Raft.Learners = inSlots(servers, k.listed.Learners)
 	}
-	c.Raft.ElectionQuorum = k.quorums.Election
-	c.Raft.CommitQuorum = k.quorums.Commit
+	c.Raft.Quorums = k.quorums
 	c.Raft.ElectionMin, c.Raft.ElectionMax, c.Raft.Heartbeat = raftElectionMin, raftElectionMax, raftHeartbeat
 	c.Raft.Mail, c.Memory = &k.mail, &k.memory
 	c.SnapshotEvery = k.Setup.SnapshotEvery

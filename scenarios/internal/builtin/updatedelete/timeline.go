@@ -31,10 +31,9 @@ func timeline(r *harness.Report) []harness.TimelineEvent {
 		events = append(events, event)
 		delete(prefix, op.Client)
 	}
-	split := splitFault(r.Scenario.Servers)
 	for _, m := range r.Moments {
-		if m.Kind == harness.MomentFault && strings.HasPrefix(m.Text, split+":") {
-			m.Text = split // the rest repeats the groups without the clients
+		if split, _, hasSides := strings.Cut(m.Text, " c2}:"); m.Kind == harness.MomentFault && hasSides {
+			m.Text = split + " c2}" // the rest repeats the groups without the clients
 		}
 		// After a split-brain, the assertions of the protocol fail. A reader would take the word for a crash of schism.
 		_, reason, isPanic := strings.Cut(m.Text, "panic: ")

@@ -4,6 +4,7 @@ package updatedelete
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
 	"schism/checker"
@@ -15,6 +16,7 @@ import (
 	"schism/scenarios/internal/builtin/raftkv"
 	"schism/scenarios/internal/builtin/splitbrain"
 	"schism/scenarios/internal/builtin/zabzk"
+	"schism/scenarios/internal/cases/quorums"
 	"schism/scenarios/internal/plans/faultplan"
 	"schism/sim"
 	"schism/zab"
@@ -67,6 +69,19 @@ func plan(_ sim.Chooser, servers, _ []sim.NodeID) nemesis.Schedule {
 	return must(nemesis.ParseSchedule(fmt.Sprintf("2s %s\n%v heal", splitFault(len(servers)), healAt)))
 }
 
+// showGap returns the faults under which both groups of a gap decide. The first leader is on the side of c1, which can
+// commit. If both groups can only elect, they are split before the first term, which each then wins.
+func showGap(gap quorums.Gap, servers int) nemesis.Schedule {
+	small := strings.Split(gap.Others.String(), ", ")
+	large := strings.Split(((1<<servers - 1) &^ gap.Others).String(), ", ")
+	split := fmt.Sprintf("split {%s c1} | {%s c2}", strings.Join(small, " "), strings.Join(large, " "))
+	text := fmt.Sprintf("10ms provoke %v timeout\n2s %s", small[0], split)
+	if gap.AreRivals {
+		text = fmt.Sprintf("5ms %s\n10ms provoke %v timeout\n20ms provoke %v timeout", split, small[0], large[0])
+	}
+	return must(nemesis.ParseSchedule(fmt.Sprintf("%s\n%v heal", text, healAt)))
+}
+
 var example = faultplan.Template{
 	Name: "update-delete", Servers: 5, Clients: 2,
 	Doc:    "Partition 2|3: c1 updates a record on the small side, c2 deletes it on the large side",
@@ -94,6 +109,7 @@ func zooKeeper(mutate func(*zkserver.Config)) harness.System {
 func scripted[O fmt.Stringer, In, Out any](y harness.System, work ...[]string) harness.System {
 	setup := y.Setup
 	y.Timeline = timeline
+	y.Protocol.Deployment.ShowGap = showGap
 	y.Setup = func(r *harness.Run) harness.System {
 		parts := setup(r)
 		clients := parts.Service.(harness.Clients[O, In, Out])

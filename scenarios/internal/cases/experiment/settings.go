@@ -32,8 +32,8 @@ func (list Settings) Has(name string) bool {
 	return slices.ContainsFunc(list, func(s Setting) bool { return s.Name == name })
 }
 
-// Quorums returns the quorums that s declares for a number of servers, or the zero value.
-func (s Settings) Quorums(servers int) checker.Quorums {
+// Quorums returns the quorums that s declares for a number of servers, or nil.
+func (s Settings) Quorums(servers int) checker.Electing {
 	q, _ := quorums.Parse(servers, func(name string) string { // the system refuses a wrong value
 		for _, chosen := range s {
 			if chosen.Name == name {
@@ -42,5 +42,8 @@ func (s Settings) Quorums(servers int) checker.Quorums {
 		}
 		return quorums.Majority
 	})
-	return q
+	if q == nil {
+		return nil
+	}
+	return quorums.Membership{Quorums: q}
 }

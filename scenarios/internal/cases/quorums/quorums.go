@@ -1,17 +1,15 @@
-// Package quorums names and reads the two settings that declare the sizes of quorums, and counts the failures that
-// any quorums tolerate. The engine of the teaching page imports it, and must stay small, so it is no part of package
-// experiment.
+// Package quorums names and reads the two settings that declare quorums, and computes what follows from them. The
+// engine of the teaching page imports it, and must stay small, so it is no part of package experiment.
 package quorums
 
 import (
 	"fmt"
-	"strconv"
 
 	"schism/checker"
-	"schism/sim/printable"
+	"schism/sim/threshold"
 )
 
-// These settings declare the sizes of the two quorums. Majority is their default, which suits any number of servers.
+// These settings declare the two quorums. Majority is their default, which suits any number of servers.
 const (
 	Election = "election-quorum"
 	Commit   = "commit-quorum"
@@ -21,30 +19,45 @@ const (
 // Settings lists those settings.
 var Settings = []string{Election, Commit}
 
-// Parse reads the settings that valueOf returns, for a run with the given number of servers. It returns the zero
-// value if both are a majority.
-func Parse(servers int, valueOf func(name string) string) (checker.Quorums, error) {
-	var sizes [2]int
-	for i, name := range Settings {
-		value := valueOf(name)
-		if value == Majority {
-			continue
-		}
-
-		size, err := strconv.Atoi(value)
-		switch {
-		case err != nil || size < 1:
-			return checker.Quorums{}, fmt.Errorf("setting %s: want a number from 1, or %s, not %s", name, Majority,
-				printable.Excerpt(value))
-		case size > servers:
-			return checker.Quorums{}, fmt.Errorf("setting %s: want at most %d, since a run has %s, not %d; --servers "+
-				"(in Go, WithServers) chooses their number", name, servers, printable.Count(servers, "server"), size)
-		}
-		sizes[i] = size
+// Parse reads the settings that valueOf returns, for a run with the given number of servers. It returns nil if both are
+// a majority.
+func Parse(servers int, valueOf func(name string) string) (_ *threshold.Quorums, err error) {
+	values := [2]string{valueOf(Election), valueOf(Commit)}
+	if values == [2]string{Majority, Majority} {
+		return nil, nil
 	}
 
-	if sizes == [2]int{} {
-		return checker.Quorums{}, nil
+	var rules [2]*threshold.Rule
+	for i, value := range values {
+		if rules[i], err = threshold.Parse(value, servers); err != nil {
+			return nil, fmt.Errorf("setting %s: %w", Settings[i], err)
+		}
 	}
-	return checker.Quorums{Servers: servers, Election: sizes[0], Commit: sizes[1]}, nil
+	return &threshold.Quorums{Servers: servers, Election: rules[0], Commit: rules[1]}, nil
+}
+
+// Membership is the [checker.Electing] membership of two rules.
+type Membership struct{ *threshold.Quorums }
+
+// Quorum implements [checker.Membership].
+func (m Membership) Quorum(have checker.ServerSet) bool { return m.Commit.Spares(^uint64(have)) }
+
+// Elects implements [checker.Electing].
+func (m Membership) Elects(have checker.ServerSet) bool { return m.Election.Spares(^uint64(have)) }
+
+// Members implements [checker.Membership].
+func (m Membership) Members() checker.ServerSet { return 1<<m.Servers - 1 }
+
+// Passing implements [checker.Membership].
+func (Membership) Passing() bool { return false }
+
+// VoteOf implements sides.Weighted. Each server is a voter, even if it counts only in elections.
+func (Membership) VoteOf(int) (group, weight int) { return 0, 1 }
+
+// Sizes returns the numbers of servers that elect and that commit. Both are 0 if it matters which servers they are.
+func (m Membership) Sizes() (election, commit int) {
+	if !m.ArePlain() {
+		return 0, 0
+	}
+	return m.Election.Need, m.Commit.Need
 }

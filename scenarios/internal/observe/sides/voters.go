@@ -133,9 +133,10 @@ func needed(m checker.Membership, servers int) (voters checker.ServerSet) {
 func DescribeQuorums(m checker.Membership, set checker.ServerSet) string {
 	var electionSize, commitSize string
 	if sized, hasSizes := m.(interface{ Sizes() (election, commit int) }); hasSizes {
-		election, commit := sized.Sizes()
-		electionSize = fmt.Sprintf(" (%d)", election)
-		commitSize = fmt.Sprintf(" (%d)", commit)
+		if election, commit := sized.Sizes(); election != 0 {
+			electionSize = fmt.Sprintf(" (%d)", election)
+			commitSize = fmt.Sprintf(" (%d)", commit)
+		}
 	}
 
 	toElect := "to elect a leader" + electionSize

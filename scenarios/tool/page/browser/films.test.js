@@ -165,3 +165,17 @@ onFilm(
     await shows(page, '.verdict', /4 to elect, 2 to commit/);
   },
 );
+
+const GROUPS = '2 of (2 of (n1 n2 n3), 2 of (n4 n5 n6), 2 of (n7 n8 n9))';
+const HIERARCHY = ['--servers', '9', '--set', `election-quorum=${GROUPS}`, '--set', `commit-quorum=${GROUPS}`];
+
+onFilm(
+  'a film counts three groups of three by their rule',
+  ['raft/kv/calm', ...HIERARCHY, '--faults', '2s split n1 n2 n4 n5 | rest for 8s'],
+  async (page) => {
+    await seek(page, 8);
+    assert.equal(await text(page, '.verdict b'), '4 of 9: can commit | 5 of 9: frozen');
+    await shows(page, '.verdict', /quorum: to elect and to commit.*quorum: none by the rules/);
+    await shows(page, '#given', /commit-quorum 2 of \(2 of \(n1/);
+  },
+);

@@ -5,10 +5,10 @@ package cluster
 import (
 	"time"
 
-	"schism/checker"
 	"schism/nemesis"
 	"schism/raft/kvserver"
 	"schism/sim"
+	"schism/sim/threshold"
 	"schism/zab/zkserver"
 )
 
@@ -22,7 +22,7 @@ type Cluster struct {
 	Length          time.Duration
 	Schedule        nemesis.Schedule
 	// Quorums holds the sizes that the reader has chosen for Raft, or is zero.
-	Quorums checker.Quorums
+	Quorums *threshold.Quorums
 	// Work holds the lines of each visible client.
 	Work [][]Line
 	// Classroom selects the settings of lesson.Experiment.Classroom.

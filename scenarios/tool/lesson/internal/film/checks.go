@@ -9,6 +9,7 @@ import (
 	"schism/raft"
 	"schism/raft/kvserver"
 	"schism/scenarios/internal/builtin/splitbrain"
+	"schism/scenarios/internal/cases/quorums"
 	"schism/scenarios/internal/observe/scripted"
 	"schism/scenarios/tool/lesson/internal/cluster"
 	"schism/sim"
@@ -156,8 +157,10 @@ func lacksRule(c *cluster.Cluster) bool {
 
 	var config kvserver.Config
 	c.TuneRaft(&config)
-	election, commit := c.Quorums.Sizes()
-	isDisjoint := c.Quorums.Servers != 0 && election+min(election, commit) <= c.Servers
+	isDisjoint := false
+	if c.Quorums != nil {
+		_, isDisjoint = quorums.FindGap(quorums.Membership{Quorums: c.Quorums})
+	}
 	return isDisjoint || config.Rules != nil || !reflect.DeepEqual(config.Raft.Rules, &raft.Rules{})
 }
 

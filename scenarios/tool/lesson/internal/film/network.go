@@ -238,12 +238,12 @@ func (r *recorder) side(n *Network, group []sim.NodeID, standings []sides.Server
 	if list.isSized() {
 		s.Elect = r.need(list, checker.CanElect)
 	}
-	s.Rule = list.rule()
+	s.Rule = list.rule(speaker.Reach)
 	if list.Members() == 0 && r.watched == nil { // no server has started, but the page knows its own list
 		s.Tally = sides.Count(nil, 0, len(r.Servers))
 		s.Need = r.cluster.Quorum
-		if q := r.cluster.Quorums; q.Servers != 0 {
-			s.Elect, s.Need = q.Sizes()
+		if q := r.cluster.Quorums; q != nil {
+			s.Elect, s.Need = q.Election.Need, q.Commit.Need
 		}
 	}
 	r.seatStopped(s.Members, list)

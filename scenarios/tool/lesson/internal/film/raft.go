@@ -41,6 +41,10 @@ func (r *recorder) raftState(i int, m *kvserver.Server, s *Server) {
 	n := m.Raft()
 	s.Role, s.Reign, s.Vote, s.Follows = raftRoles[n.Role()], sim.Reign(n.Term()), index(n.Vote()), index(n.Leader())
 	list, _ := n.Membership()
+	if q := list.Voters.Declared; q != nil && !q.ArePlain() && !r.hasRules {
+		r.hasRules = true
+		r.say(KindFault, None, "An election needs %s. A commit needs %s.", q.Election.Text, q.Commit.Text)
+	}
 	r.lists[i] = raftList{list, n.Rules}
 	s.Seat = seatIn(r.lists[i], i)
 

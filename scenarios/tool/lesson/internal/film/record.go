@@ -53,6 +53,8 @@ type recorder struct {
 	lists []memberList
 	// asked holds the server with which each client has dealt last.
 	asked []int
+	// hasRules is set once the film has stated the declared rules of the quorums.
+	hasRules bool
 	// isUnsafe is the result of lacksRule, for a run of the page.
 	isUnsafe bool
 	// watched is nil if the recorder makes the run itself.

@@ -157,7 +157,7 @@ func (r *recorder) narrateLeader(i int, t *sim.Record, before, s Server) {
 	case before.Role != Leader || s.Role == Leader || !s.Up():
 	case s.Reign > before.Reign:
 		r.say(KindStepDown, i, "%s learns of %s %d and steps down.", name, r.Reign, s.Reign)
-	case marked(t, "check-quorum-failed", "quorum-lost") && (r.lists[i].rule() != "" || r.lists[i].isSized()):
+	case marked(t, "check-quorum-failed", "quorum-lost") && (r.lists[i].rule(0) != "" || r.lists[i].isSized()):
 		r.say(KindStepDown, i, "%s has not heard from a quorum in time and steps down.", name)
 	case marked(t, "check-quorum-failed", "quorum-lost"):
 		r.say(KindStepDown, i, "%s has not heard from a majority in time and steps down.", name)

@@ -18,9 +18,9 @@ import (
 type memberList interface {
 	checker.Membership
 	sides.Weighted
-	// rule describes a quorum if no number of voters does, and is otherwise "".
-	rule() string
-	// isSized reports whether the list declares the sizes of its two quorums.
+	// rule describes a quorum, for a side with some servers, if no number of voters does. Otherwise it returns "".
+	rule(have checker.ServerSet) string
+	// isSized reports whether the list declares its two quorums.
 	isSized() bool
 	// seat describes the member with the index i, and is "" for an ordinary voter.
 	seat(i int) string
@@ -60,14 +60,24 @@ func (l raftList) VoteOf(i int) (group, weight int) {
 	return 0, int(sim.Bit(l.list.Voters.Members().Has(quorum.Slot(i))))
 }
 
-func (l raftList) rule() string {
-	if l.list.Joint() {
+// rule has no room for the text of a declared rule, with which the film begins.
+func (l raftList) rule(have checker.ServerSet) string {
+	switch d := l.list.Voters.Declared; {
+	case l.list.Joint():
 		return "a majority of the old and of the new voters"
+	case d == nil || d.ArePlain():
+		return ""
+	case l.Elects(have) && l.Quorum(have):
+		return "to elect and to commit"
+	case l.Elects(have):
+		return "only to elect"
+	case l.Quorum(have):
+		return "only to commit"
 	}
-	return ""
+	return "none by the rules"
 }
 
-func (l raftList) isSized() bool { return l.list.Voters.IsSized() }
+func (l raftList) isSized() bool { return l.list.Voters.Declared != nil }
 
 func (l raftList) seat(i int) string {
 	if l.list.Learners.Has(quorum.Slot(i)) {
@@ -113,7 +123,7 @@ func (l zabList) VoteOf(i int) (group, weight int) {
 	return 1 + slices.IndexFunc(l.active.Groups, isIn), l.active.Weight(slot)
 }
 
-func (l zabList) rule() string {
+func (l zabList) rule(checker.ServerSet) string {
 	switch {
 	case l.pending != nil:
 		return "a quorum of the old and of the new voters"
@@ -153,7 +163,7 @@ func seatIn(l memberList, i int) string {
 
 // need returns the number of voters of a list that are enough for a purpose, or 0 if no number describes that.
 func (f *Film) need(l memberList, isEnough func(checker.Membership, checker.ServerSet) bool) int {
-	if l.rule() != "" {
+	if l.rule(0) != "" {
 		return 0
 	}
 
