@@ -129,5 +129,8 @@ func StateOf(r *Report) []string { return r.start.Sentences() }
 
 // wholeHistory returns the history of r as its judges get it: with the declared writes, and with plain outputs.
 func (r *Report) wholeHistory() []sim.Op {
+	if r.survivors == nil {
+		return outputs(r.History)
+	}
 	return r.survivors.WithWrites(outputs(r.History), r.Scenario.Clients)
 }

@@ -63,7 +63,9 @@ type Deployment struct {
 	// AssumesMajorities is set for a built-in scenario that takes other quorums only together with a user's faults.
 	AssumesMajorities bool
 	// ShowGap, if not nil, returns the faults that demonstrate a user's unsafe quorums, in the place of Plan.
+	// GapDoc describes both.
 	ShowGap func(gap quorums.Gap, servers int) nemesis.Schedule
+	GapDoc  string
 	// MembershipOf, if not nil, reads a value of the setting members. It returns nil for the default, or for an error.
 	MembershipOf func(value string, servers []sim.NodeID) checker.Membership
 	// PastViolations makes System.Outside mean Options.PastViolations.

@@ -169,6 +169,7 @@ func (s *Scenario) withSizes(sizes experiment.Sizes) (*Scenario, error) {
 	c.changes.Err = nil
 	c.Servers = sizes[0]
 	c.Doc = c.changes.Title(sizes)
+	c.retitle()
 	return c, nil
 }
 

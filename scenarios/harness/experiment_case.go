@@ -104,10 +104,6 @@ func (s *Scenario) asRecorded(head string) (*Scenario, error) {
 // title returns the line that describes the run in its story. See also [Scenario.describing].
 func (r *Report) title() string {
 	isNeutral := r.of != nil && r.Scenario.Doc == r.of.neutralTitle()
-	if _, isShown := r.Scenario.shownGap(r.Scenario.Servers); isShown && !isNeutral {
-		return "Partition between two quorums that do not overlap: c1 updates a record on one side, c2 deletes it on " +
-			"the other"
-	}
 	if kinds := r.Scenario.changes.Without; kinds != 0 && !isNeutral {
 		return r.Scenario.Doc + " (this run leaves out " + kinds.InWords() + ")"
 	}

@@ -47,9 +47,13 @@ func (s *Scenario) checkPlanFor(servers int) (err error) {
 		}
 	}()
 
+	if _, isShown := s.shownGap(servers); isShown {
+		return nil
+	}
+
 	names := (&Case{Scenario: s.WithServers(servers), Servers: servers}).Names()
 	for seed := range uint64(planSamples) {
-		schedule := s.planned(sim.NewSeeded(seed), nodesUpTo(servers, sim.Server), nodesUpTo(s.Clients, sim.Client))
+		schedule := s.Plan(sim.NewSeeded(seed), nodesUpTo(servers, sim.Server), nodesUpTo(s.Clients, sim.Client))
 		if err := names.Check(schedule); err != nil {
 			return err
 		}

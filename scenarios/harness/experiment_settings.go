@@ -38,6 +38,7 @@ func (s *Scenario) withSettings(settings experiment.Settings) *Scenario {
 	c := s.clone()
 	c.changes.Settings = settings
 	c.Want = nil
+	c.retitle()
 	return c
 }
 

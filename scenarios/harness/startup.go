@@ -41,6 +41,14 @@ func (s *Scenario) planned(c sim.Chooser, servers, clients []sim.NodeID) nemesis
 	return s.Plan(c, servers, clients)
 }
 
+// retitle gives a copy of a scenario that may show a gap a Doc which is true for any quorums, once a user has set one.
+func (s *Scenario) retitle() {
+	d := &s.System.Protocol.Deployment
+	if d.ShowGap != nil && s.changes.Script == nil && slices.ContainsFunc(quorums.Settings, s.changes.Settings.Has) {
+		s.Doc = d.GapDoc
+	}
+}
+
 // shownGap returns the two groups between which s splits the servers, if that replaces its usual faults.
 func (s *Scenario) shownGap(servers int) (_ quorums.Gap, isShown bool) {
 	if s.System.Protocol.Deployment.ShowGap == nil || s.changes.Script != nil {

@@ -90,7 +90,8 @@ func checkEveryFault(t *testing.T, s *scenarios.Scenario, more ...string) {
 	for _, example := range nemesis.Examples() {
 		fault, _ := nemesis.ParseFault(example.Text)
 		verb, _, _ := strings.Cut(example.Text, " ")
-		isSpecial := slices.Contains([]string{"call", "end", "core", "rule", "provoke", "stall", "sites"}, verb)
+		isSpecial := slices.Contains([]string{"call", "end", "core", "rule", "provoke", "stall", "sites", "state"},
+			verb)
 		if !isSpecial && fault.Takes()&nemesis.TakesDurable == 0 {
 			faults = append(faults, example.Text)
 		}

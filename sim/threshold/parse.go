@@ -39,7 +39,7 @@ func Parse(text string, servers int) (*Rule, error) {
 	case !r.IsPlain && servers > MaxServers:
 		return nil, fmt.Errorf("a rule with a list needs at most %d servers, and the run has %d", MaxServers, servers)
 	}
-	r.Text = strings.Join(strings.Fields(text), " ")
+	r.Text = strings.Join(strings.Fields(strings.ToLower(text)), " ")
 	return r, nil
 }
 
@@ -81,6 +81,9 @@ func (p *parser) rule(depth int) (*Rule, error) {
 	count := *p
 	number, err := strconv.Atoi(p.word)
 	if (err != nil || number < 1) && !slices.Contains([]string{"majority", "all", "any"}, p.word) {
+		if depth > 0 {
+			return nil, p.want(`a server such as n1 or n1:w2, a further rule, or ")"`)
+		}
 		return nil, p.want("a number from 1, or majority, all or any")
 	}
 	p.next()
@@ -101,7 +104,7 @@ func (p *parser) rule(depth int) (*Rule, error) {
 	r.Need = number + map[string]int{"majority": total/2 + 1, "all": total, "any": 1}[count.word]
 	switch {
 	case total == 0:
-		return nil, count.want("a list that has some weight after the count")
+		return nil, fmt.Errorf("column %d: the list of this rule has no server with a weight", count.start+1)
 	case r.Need > total && r.IsPlain:
 		return nil, count.want("at most %d, since a run has %s (%s)", total, printable.Count(total, "server"),
 			sizeAdvice)

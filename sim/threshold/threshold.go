@@ -5,6 +5,10 @@
 // mistake in either shows as a violation. The package is exported for schism's own packages only.
 package threshold
 
+import (
+	"math/bits"
+)
+
 // Quorums holds the two rules of a cluster. It never changes, so all servers and checks can share it.
 type Quorums struct {
 	Servers          int
@@ -37,6 +41,10 @@ type Part struct {
 
 // Spares reports whether r is still met without the missing servers.
 func (r *Rule) Spares(missing uint64) bool {
+	if r.IsPlain { // its parts are all servers, with one vote each
+		return len(r.Parts)-bits.OnesCount64(missing&(1<<len(r.Parts)-1)) >= r.Need
+	}
+
 	slack := -r.Need
 	for _, p := range r.Parts {
 		isLost := missing&p.Server != 0 || p.Rule != nil && !p.Rule.Spares(missing)

@@ -106,7 +106,7 @@ func statementsOfGuides(r sourceReader) []statement {
 		states("reference/experiments.md", "a run may have at most {} servers",
 			r.constant("sim/threshold/parse.go", "MaxServers")),
 		states("reference/states.md", "at most {} ahead", r.constant(internalDir+"cases/declared/state.go", "MaxLead")),
-		states("reference/states.md", "may have {} entries, a write {} bytes, and a term may be at most {}",
+		states("reference/states.md", "may have {} entries, a write {} bytes, and a term may be at most {}. An",
 			r.constant(internalDir+"cases/declared/state.go", "MaxEntries"),
 			r.constant(internalDir+"cases/declared/state.go", "MaxWriteBytes"),
 			r.constant(internalDir+"cases/declared/state.go", "MaxTerm")),

@@ -10,6 +10,7 @@ import (
 	"schism/scenarios/internal/builtin/tuning"
 	"schism/scenarios/internal/cases/quorums"
 	"schism/scenarios/internal/faults/classify"
+	"schism/sim/printable"
 )
 
 // This file has the settings election-quorum and commit-quorum.
@@ -50,23 +51,25 @@ func (k *RaftKV) followQuorums() {
 	k.noticeTheory(quorums.Membership{Quorums: q})
 }
 
-// noticeTheory adds the notice on what theory predicts for the quorums of the run.
+// noticeTheory adds the notice on what theory predicts for the quorums of the run. It ends with these, since a hunt may
+// list the notices of several.
 func (k *RaftKV) noticeTheory(m quorums.Membership) {
+	rules := fmt.Sprintf(" (%s: %v)", printable.Count(m.Servers, "server"), m.Quorums)
 	gap, isUnsafe := quorums.FindGap(m)
 	if !isUnsafe {
 		k.run.Notice(fmt.Sprintf("these quorums are safe; the smallest loss that stops elections is, for example, "+
-			"{%v}, and for commits {%v}", quorums.SmallestLoss(m, m.Elects), quorums.SmallestLoss(m, m.Quorum)))
+			"{%v}, and for commits {%v}", quorums.SmallestLoss(m, m.Elects), quorums.SmallestLoss(m, m.Quorum)) + rules)
 		return
 	}
 
 	text := "these quorums are unsafe, so a violation need not be a bug; for example, " + gap.String()
-	switch {
-	case m.Election.Text == quorums.Majority:
-		text += "; " + quorums.Election + " is still a majority, and may have to change too"
-	case m.Commit.Text == quorums.Majority && !gap.AreRivals:
-		text += "; " + quorums.Commit + " is still a majority, and may have to change too"
+	switch quorums.Majority {
+	case m.Election.Text:
+		text += "; only " + quorums.Commit + " was changed"
+	case m.Commit.Text:
+		text += "; only " + quorums.Election + " was changed"
 	}
-	harness.RequestsOf(k.run).Warn(text)
+	harness.RequestsOf(k.run).Warn(text + rules)
 }
 
 // rejectIgnoredQuorums rejects the user's quorums if the scenario's planted bug counts the servers by its own rule.

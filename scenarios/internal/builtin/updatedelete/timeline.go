@@ -32,8 +32,9 @@ func timeline(r *harness.Report) []harness.TimelineEvent {
 		delete(prefix, op.Client)
 	}
 	for _, m := range r.Moments {
-		if split, _, hasSides := strings.Cut(m.Text, " c2}:"); m.Kind == harness.MomentFault && hasSides {
-			m.Text = split + " c2}" // the rest repeats the groups without the clients
+		split, groups, _ := strings.Cut(m.Text, ": ")
+		if m.Kind == harness.MomentFault && groups != "" && isOwnSplit(r, split, groups) {
+			m.Text = split // the rest repeats the groups without the clients
 		}
 		// After a split-brain, the assertions of the protocol fail. A reader would take the word for a crash of schism.
 		_, reason, isPanic := strings.Cut(m.Text, "panic: ")
@@ -48,6 +49,12 @@ func timeline(r *harness.Report) []harness.TimelineEvent {
 		return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.Seq, b.Seq))
 	})
 	return events
+}
+
+// isOwnSplit reports whether a fault is a split of the scenario, which leaves the servers in the given groups.
+func isOwnSplit(r *harness.Report, fault, groups string) bool {
+	isClean := strings.HasSuffix(fault, " c2}") && strings.HasPrefix(groups, "{")
+	return fault == splitFault(r.Scenario.Servers) || isClean && harness.ChangesOf(r.Scenario).Script == nil
 }
 
 // endOf returns the event with which an operation ends. number is its position in the history, from 1. The text of the

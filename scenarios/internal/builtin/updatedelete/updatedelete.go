@@ -55,6 +55,12 @@ func splitFault(servers int) string {
 	const usual, usualMinority = 5, 2
 	small := "n1 n5"
 	large := "n2 n3 n4"
+	switch servers {
+	case 3:
+		small, large = "n3", "n1 n2"
+	case 4:
+		small, large = "n4", "n1 n2 n3"
+	}
 	for n := usual + 1; n <= servers; n++ {
 		if usualMinority+n-usual <= (servers-1)/2 {
 			small += fmt.Sprint(" ", sim.Server(n))
@@ -70,7 +76,8 @@ func plan(_ sim.Chooser, servers, _ []sim.NodeID) nemesis.Schedule {
 }
 
 // showGap returns the faults under which both groups of a gap decide. The first leader is on the side of c1, which can
-// commit. If both groups can only elect, they are split before the first term, which each then wins.
+// commit. If the gap is only one between two election quorums, they are split before the first term, which each then
+// wins.
 func showGap(gap quorums.Gap, servers int) nemesis.Schedule {
 	small := strings.Split(gap.Others.String(), ", ")
 	large := strings.Split(((1<<servers - 1) &^ gap.Others).String(), ", ")
@@ -110,6 +117,8 @@ func scripted[O fmt.Stringer, In, Out any](y harness.System, work ...[]string) h
 	setup := y.Setup
 	y.Timeline = timeline
 	y.Protocol.Deployment.ShowGap = showGap
+	y.Protocol.Deployment.GapDoc = "Partition under other quorums: c1 updates a record on one side, c2 deletes it " +
+		"on the other"
 	y.Setup = func(r *harness.Run) harness.System {
 		parts := setup(r)
 		clients := parts.Service.(harness.Clients[O, In, Out])

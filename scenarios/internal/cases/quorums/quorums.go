@@ -4,6 +4,7 @@ package quorums
 
 import (
 	"fmt"
+	"strings"
 
 	"schism/checker"
 	"schism/sim/threshold"
@@ -23,7 +24,7 @@ var Settings = []string{Election, Commit}
 // a majority.
 func Parse(servers int, valueOf func(name string) string) (_ *threshold.Quorums, err error) {
 	values := [2]string{valueOf(Election), valueOf(Commit)}
-	if values == [2]string{Majority, Majority} {
+	if strings.EqualFold(values[0], Majority) && strings.EqualFold(values[1], Majority) {
 		return nil, nil
 	}
 

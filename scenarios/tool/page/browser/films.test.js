@@ -175,7 +175,7 @@ onFilm(
   async (page) => {
     await seek(page, 8);
     assert.equal(await text(page, '.verdict b'), '4 of 9: can commit | 5 of 9: frozen');
-    await shows(page, '.verdict', /quorum: to elect and to commit.*quorum: none by the rules/);
+    await shows(page, '.verdict', /quorum: enough to elect and to commit.*quorum: not met/);
     await shows(page, '#given', /commit-quorum 2 of \(2 of \(n1/);
   },
 );

@@ -21,7 +21,7 @@ type Cluster struct {
 	Seed            uint64
 	Length          time.Duration
 	Schedule        nemesis.Schedule
-	// Quorums holds the sizes that the reader has chosen for Raft, or is zero.
+	// Quorums holds the sizes that the reader has chosen for Raft, or is nil.
 	Quorums *threshold.Quorums
 	// Work holds the lines of each visible client.
 	Work [][]Line

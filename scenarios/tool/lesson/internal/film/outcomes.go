@@ -53,6 +53,8 @@ func (r *recorder) describeShortfall(op *Op) string {
 	switch server := r.Connections[op.Client].At(op.Call); {
 	case server != None && n.SideOf(server) != home:
 		return fmt.Sprintf(" %s is connected to %s, which it cannot reach.", op.Name(), Names(server))
+	case r.hasRules:
+		return fmt.Sprintf(" Its side has %s, which the rules do not let both elect a leader and commit.", side.Tally)
 	case side.Rule != "":
 		return fmt.Sprintf(" A commit needs %s, and its side has %s.", side.Rule, side.Tally)
 	case side.Votes >= side.Need && side.Votes < side.Elect:

@@ -43,7 +43,8 @@ func (r *recorder) raftState(i int, m *kvserver.Server, s *Server) {
 	list, _ := n.Membership()
 	if q := list.Voters.Declared; q != nil && !q.ArePlain() && !r.hasRules {
 		r.hasRules = true
-		r.say(KindFault, None, "An election needs %s. A commit needs %s.", q.Election.Text, q.Commit.Text)
+		r.say(KindFault, None, "The rule for an election is “%s”, and for a commit “%s”.", q.Election.Text,
+			q.Commit.Text)
 	}
 	r.lists[i] = raftList{list, n.Rules}
 	s.Seat = seatIn(r.lists[i], i)

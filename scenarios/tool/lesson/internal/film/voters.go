@@ -68,13 +68,13 @@ func (l raftList) rule(have checker.ServerSet) string {
 	case d == nil || d.ArePlain():
 		return ""
 	case l.Elects(have) && l.Quorum(have):
-		return "to elect and to commit"
+		return "enough to elect and to commit"
 	case l.Elects(have):
-		return "only to elect"
+		return "enough only to elect"
 	case l.Quorum(have):
-		return "only to commit"
+		return "enough only to commit"
 	}
-	return "none by the rules"
+	return "not met"
 }
 
 func (l raftList) isSized() bool { return l.list.Voters.Declared != nil }
