@@ -218,7 +218,7 @@ func TestFarmKeepsTheCasesAndFewTablesOfItsSweeps(t *testing.T) {
 	serve.equalsHunt("correct buggy --seeds 1-40")
 
 	again, _ := s.serve("correct buggy --seeds 1-40")
-	again.exits(1, "80 of 80 seeds (100 %)", "correct: 39 further seeds swept, 39 with only valid runs")
+	again.exits(1, "80 of 80 seeds (100 %)", "correct: 37 further seeds swept, 37 with only valid runs")
 }
 
 func TestFarmSweepsTheSeedsThatHuntWould(t *testing.T) {

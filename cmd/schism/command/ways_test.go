@@ -201,6 +201,16 @@ func TestRunReportsTheFailedTrialOfASweep(t *testing.T) {
 	}
 }
 
+func TestHuntPrintsTheTablesOfItsFirstSeeds(t *testing.T) {
+	for seeds, want := range map[string]int{"1-2": 2, "1-5": 3} {
+		_, out, _ := Execute(t.Context(), scenarios.All, "hunt", "raft/kv/calm", "--seeds", seeds, "--faults",
+			"2s call put x 1 at leader; 2s..2.001s isolate leader for 2s")
+		if got := strings.Count(out, "the fate of"); got != want {
+			t.Errorf("the seeds %s have %d tables, want %d:\n%s", seeds, got, want, out)
+		}
+	}
+}
+
 // TestCallerMayEndHuntAll covers the one further difference: the commands have no verdict after an interrupt.
 func TestCallerMayEndHuntAll(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())

@@ -34,7 +34,7 @@ func TestFilmsOfScripts(t *testing.T) {
 	}
 
 	t.Logf("%+v", seen)
-	if *scriptRuns >= usualScripts && min(seen.BesideFrozen, seen.Probes, seen.Invalid) == 0 {
+	if *scriptRuns >= usualScripts && min(seen.BesideFrozen, seen.Probes, seen.Invalid, seen.RaftWaits, seen.ZABWaits) == 0 {
 		t.Error("the sample lacks a kind of film")
 	}
 }
@@ -57,6 +57,8 @@ type filmCoverage struct {
 	Films, Invalid, Probes int
 	// Of the Commits, BesideFrozen were made while another side was frozen. UnderWay arrived on a frozen side.
 	Commits, BesideFrozen, UnderWay int
+	// RaftWaits and ZABWaits count the instants at which a client waits for a server in a partition.
+	RaftWaits, ZABWaits int
 }
 
 // checkFilm returns an error if the film of s, which is the experiment's scenario with its script, is wrong.
@@ -66,7 +68,8 @@ func (x experiment) checkFilm(s *scenarios.Scenario, seen *filmCoverage) error {
 		return err
 	}
 
-	critic := &filmCritic{Watched: w, replica: s.System.Protocol.Deployment.Forced.Replica, callAt: map[uint64]int{}}
+	critic := &filmCritic{Watched: w, replica: s.System.Protocol.Deployment.Forced.Replica, callAt: map[uint64]int{},
+		visits: map[sim.NodeID]sim.NodeID{}, seen: seen}
 	o := x.options()
 	o.Watch = critic
 	r := s.Run(x.seed, o)
@@ -91,6 +94,9 @@ type filmCritic struct {
 	replica func(sim.Machine) memberlist.Replica
 	// callAt holds the number of the line "call" on which a client works in an event, by the number of that event.
 	callAt map[uint64]int
+	// visits holds the server to which each client has last sent anything.
+	visits map[sim.NodeID]sim.NodeID
+	seen   *filmCoverage
 	// A film shows the end of each instant. So a difference at the time `at` is pending until a later event comes.
 	at           sim.Time
 	pending, err error
@@ -102,13 +108,48 @@ func (c *filmCritic) Observe(v sim.View, s *sim.StepInfo) error {
 		c.callAt[s.Seq] = desk.CallNumber()
 	}
 
+	c.noteVisit(s)
+
 	if s.At > c.at && c.err == nil {
 		c.err = c.pending
 	}
 	c.at = s.At
 	c.pending = nil
 	if s.At <= c.Film.End {
-		c.pending = c.compare(v)
+		c.pending = errors.Join(c.compare(v), c.compareClients(v))
+	}
+	return nil
+}
+
+// noteVisit records the server to which a client sends a request of etcd, or from which it wants a session.
+func (c *filmCritic) noteVisit(s *sim.StepInfo) {
+	for _, f := range s.Effects {
+		switch {
+		case !s.Node.IsClient():
+		case f.Kind == sim.EffectSend, f.Kind == sim.EffectDial && c.Film.Name == "ZAB":
+			c.visits[s.Node] = f.To
+		case f.Kind == sim.EffectInvoke && c.Film.Name == "Raft":
+			delete(c.visits, s.Node)
+		}
+	}
+}
+
+// compareClients returns an error if a client waits for a server that it reaches, and is drawn on another side.
+func (c *filmCritic) compareClients(v sim.View) error {
+	n := c.Film.Network.At(c.at)
+	for _, op := range c.Film.Ops {
+		client := sim.Client(op.Client + 1)
+		server := c.visits[client]
+		isWaiting := op.Call <= c.at && c.at < op.Return && server != 0 && !server.IsClient()
+		if !isWaiting || v.LosesAll(client, server) || v.LosesAll(server, client) || len(n.Sides) == 1 {
+			continue
+		}
+
+		c.seen.RaftWaits += int(sim.Bit(c.Film.Name == "Raft"))
+		c.seen.ZABWaits += int(sim.Bit(c.Film.Name == "ZAB"))
+		if n.Homes[op.Client] != n.SideOf(server.Number()-1) {
+			return fmt.Errorf("at %v, %s waits for %s, but stands on side %d", c.at, client, server, n.Homes[op.Client])
+		}
 	}
 	return nil
 }

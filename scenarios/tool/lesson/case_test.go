@@ -214,7 +214,7 @@ func TestPagePromisesNoMoreThanItsCommandFinds(t *testing.T) {
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			r, verdict := runOfLink(t, tt.link)
-			isPromised := strings.Contains(verdict.Title, "No guarantee is violated")
+			isPromised := strings.HasPrefix(verdict.Title, "✓")
 			if verdict.Broken || isPromised != tt.isValid || (r.ID() == scenarios.Clean) != tt.isValid {
 				t.Errorf("the page says %q, and the command has the result %s", verdict.Title, r.ID())
 			}

@@ -132,10 +132,10 @@ var claims = map[string]func(v view) bool{
 	`c(\d) could (.*) without the old leader`: func(v view) bool { return v.succeeded(1, view.hasStranded) },
 
 	// The misses.
-	`No delete is committed`: func(v view) bool { return v.committed("delete color") == film.Never },
-	`n1 and n5 have rejoined the others`: func(v view) bool {
-		return v.parts() == 1 || v.net().SideOf(4) > 0 || v.side(4).Status != film.CanCommit
-	},
+	`No delete is committed`:                                     func(v view) bool { return v.committed("delete color") == film.Never },
+	`n1 and n5 have the delete, but the cut is healed`:           func(v view) bool { return v.parts() == 1 },
+	`n1 and n5 have the delete, but n5 is no longer on the left`: func(v view) bool { return v.net().SideOf(4) > 0 },
+	`n1 and n5 have the delete, but the left side cannot`:        func(v view) bool { return v.net().Sides[0].Status != film.CanCommit },
 	`The cluster froze, but a cut or a pause helped`: func(v view) bool {
 		return v.allFrozen() && v.count(func(i int) bool { return v.is(i).Up() }) >= 3
 	},
@@ -313,6 +313,7 @@ var claims = map[string]func(v view) bool{
 	`Now let the old leader's client`: func(v view) bool { return v.parts() == 2 && v.count(v.live) == 4 },
 	`n(\d) does not run`:              func(v view) bool { return v.stopped(v.node(1)) },
 	`The side of n(\d) has no quorum`: func(v view) bool { return !v.live(v.node(1)) },
+	`n1 and n5 are apart`:             func(v view) bool { return v.net().SideOf(0) != v.net().SideOf(4) },
 	`A fault of the links keeps`:      func(v view) bool { return len(v.net().Links) > 0 },
 	`This task needs only crashes`: func(v view) bool {
 		return len(v.net().Links) > 0 || v.some(func(i int) bool { return v.is(i).Paused })

@@ -3,6 +3,7 @@ package lesson
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"schism/scenarios/tool/lesson/internal/film"
 )
@@ -19,6 +20,30 @@ func TestAClientAsksTheServerThatTheReaderHasChosen(t *testing.T) {
 			}
 			if r, err := x.Run(); err != nil || r.Digest != f.Digest {
 				t.Errorf("the harness does not repeat the run of the page: %v", err)
+			}
+		})
+	}
+}
+
+func TestFilmSaysWhenAClientLeavesTheChosenServer(t *testing.T) {
+	for _, tt := range []struct {
+		name, protocol, want string
+		chosen               int
+		moves                []move
+	}{
+		{"it stays", "zab", "!is now connected", 2, nil},
+		{"its server crashes", "zab", "c1 has left n3, and is now connected to n4.", film.None,
+			[]move{crash(2000, "n3")}},
+		{"the server is beyond a cut", "zab", "c1 could not connect to n3, and is now connected to n", film.None,
+			[]move{fault(1400, "split n3 | rest")}},
+		{"a second choice", "zab", "!is now connected", 1, []move{ask(2000, 1, "connect n2")}},
+		{"etcd's client returns", "raft", "!is now connected", 2, []move{crash(2000, "n3")}},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			f := filmOf(t, blue(tt.protocol, 5).with(ask(1500, 1, "connect n3")).with(tt.moves...))
+			WantTexts(t, Picture(f, 5*time.Second), []string{tt.want})
+			if got := f.Choices[0].At(f.End); got != tt.chosen {
+				t.Errorf("the choice at the end is %d, want %d", got, tt.chosen)
 			}
 		})
 	}

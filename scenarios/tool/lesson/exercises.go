@@ -73,17 +73,24 @@ func quorumMoved(f *film.Film) *result {
 		return missed(0, "No delete is committed in this run, so it cannot show whether the record comes back.")
 	}
 	s, ok := earliest(f, func(s situation) bool { return min(s.server(n1).Commit, s.server(n5).Commit) >= e.Index })
+	const advice = " Try again, and only drag n3."
 	switch {
 	case !ok:
 		return nil
-	case !s.isDivided() || s.SideOf(n5) != 0 || s.Sides[0].Status != film.CanCommit:
-		return missed(s.at, "n1 and n5 have rejoined the others, and copied the delete without a quorum of the left "+
-			"side. Keep the cut, and move n3 to the left.")
+	case !s.isDivided():
+		return missed(s.at, "n1 and n5 have the delete, but the cut is healed."+advice)
+	case s.SideOf(n5) != 0:
+		return missed(s.at, "n1 and n5 have the delete, but n5 is no longer on the left side."+advice)
+	case s.Sides[0].Status != film.CanCommit:
+		return missed(s.at, "n1 and n5 have the delete, but the left side cannot commit."+advice)
 	}
 	return solved(s.at, "%s leads the left side, and n1 and n5 have copied the delete.", film.Names(s.Sides[0].Leader))
 }
 
 func hintAtDelete(s situation) string {
+	if s.SideOf(n1) != s.SideOf(n5) {
+		return "n1 and n5 are apart, and only one side can have a quorum. Try again, and only drag n3."
+	}
 	for _, i := range []int{n5, n1} {
 		switch {
 		case s.server(i).Commit >= entryOf(s.film, "").Index:

@@ -48,8 +48,11 @@ func TestOtherAttemptsAtExercises(t *testing.T) {
 		moves      []move
 	}{
 		{"split-brain", "solved: n2 leads the left side", []move{split(3600, 1, 2, 5)}},
-		{"split-brain", "hint: The side of n5 has no quorum", []move{split(3600, 5)}},
-		{"split-brain", "missed: n1 and n5 have rejoined", []move{heal(3600)}},
+		{"split-brain", "hint: The side of n5 has no quorum", nil},
+		{"split-brain", "hint: n1 and n5 are apart", []move{split(3600, 1)}},
+		{"split-brain", "missed: n1 and n5 have the delete, but n5 is no longer on the left",
+			[]move{split(3600, 1), split(5000, 1, 2, 3)}},
+		{"split-brain", "missed: n1 and n5 have the delete, but the cut is healed", []move{heal(3600)}},
 		{"quorum", "solved: n2, n4 and n5 have", []move{crash(2000, "n5"), crash(3000, "n2"), crash(4000, "n4")}},
 		{"quorum", "missed: The cluster froze, but", []move{fault(2000, "crash {n1 n2}", "pause n3")}},
 		{"quorum", "hint: This task needs only crashes", []move{drag(2000, 1), crash(2000, "n2")}},

@@ -33,7 +33,7 @@ func TestHintDescribesTheAttempt(t *testing.T) {
 		{"sync", "2000 LAG; 2000 4", "c1's side has no quorum"},
 		{"lose-saved", "4000 heal; 6000 1; 6000 1 3; 6000 1 3 5", "No server lacks the write"},
 		{"split-brain", "3001 1 4 5", "No delete is committed"},
-		{"split-brain", "3001 1 3 5; 3028 c2 delete color; 3600 heal", "n1 and n5 have rejoined"},
+		{"split-brain", "3001 1 3 5; 3028 c2 delete color; 3600 heal", "the cut is healed"},
 		{"lock", "2000 1; 5000 heal; 6000 c1 lock; 7000 c2 lock", "c1 keeps its session alive"},
 		{"comes-back", "2000 5; 4000 heal; 4000 5", "A leader without a quorum"},
 		{"two-leaders", "2000 pause n5", "It must keep running"},

@@ -105,8 +105,9 @@ func (o *oracle) aboutElections(c claim) bool {
 		})
 		return !invented && (c.has("epoch") || len(n[2:]) >= o.quorum) &&
 			o.is(n[0], func(s state) bool { return s.Leads && int(s.Reign) == n[1] })
-	case c.has("still believe"):
-		return !slices.ContainsFunc(n, func(old int) bool { return !o.is(old, func(s state) bool { return s.Leads }) })
+	case c.has("still believe"), c.has(" still paused"):
+		isDeposed := func(s state) bool { return s.Leads && s.Paused == c.has(" still paused") }
+		return !slices.ContainsFunc(n, func(old int) bool { return !o.is(old, isDeposed) })
 	case c.has("steps down"):
 		return in("leader") && o.is(n[0], func(s state) bool {
 			return !s.Leads && (len(n) == 1 || int(s.Reign) == n[1])

@@ -291,7 +291,9 @@ func (o *oracle) badge(op *film.Op, b film.Badge) bool {
 	case b.State == "… waits" && last.Return >= 0 && last.Return <= o.now,
 		b.State == "✓ committed" && !instant && last.Outcome != "ok",
 		b.State == "✕ refused" && !instant && !refusal.MatchString(last.Answer),
-		b.State == "? unknown" && last.Outcome != "unknown":
+		strings.HasPrefix(b.State, "? unknown") && last.Outcome != "unknown",
+		strings.HasSuffix(b.State, "(kept)") && !strings.HasPrefix(b.Reason, "committed"),
+		strings.HasSuffix(b.State, "(gone)") && b.Reason != "in no log":
 		return false
 	case strings.HasPrefix(b.State, "→"):
 		value, _, _ := strings.Cut(strings.TrimPrefix(b.State, "→ "), ",")

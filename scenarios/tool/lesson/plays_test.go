@@ -61,6 +61,9 @@ func checkPlay(t *testing.T, name string, x Experiment) (*film.Film, int) {
 		t.Errorf("play %s: the harness has another run: %v", name, r.Found)
 		return f, 0
 	}
+	if title := f.Verdict.At(f.End).Title; strings.HasPrefix(title, "✓") && len(r.Found) > 0 {
+		t.Errorf("play %s: the page says %q, and the harness finds %v", name, title, r.Found)
+	}
 	stays := slices.Contains(x.Switches, "no-check-quorum") || slices.Contains(x.Switches, halfIsEnough)
 	o := oracle{Recording: r, film: f, correct: !x.breaks(), leadersStepDown: x.Protocol == "zab" || !stays}
 	c, _ := x.cluster() // the film has been made from it
@@ -115,6 +118,7 @@ func TestRareSituationsAreDescribedTruly(t *testing.T) {
 		{"another write has just created the znode", 4000, blue("zab", 5).with(race...)},
 		{"c1 is connected to n1, which it cannot reach.", 2100,
 			blue("zab", 5).with(fault(2000, "split n5 c1 | rest"), ask(2010, 1, "put color red"))},
+		{"n5 was the leader, and is still paused.", 4000, blue("raft", 5).with(fault(2000, "pause n5"))},
 		{"leaders [3 4]", 5000, blue("zab", 5).on(halfIsEnough).with(split(2000, 1, 5), heal(4000))},
 	} {
 		f, _ := checkPlay(t, play.want, play.x)

@@ -108,6 +108,37 @@ func TestFilmTellsAScript(t *testing.T) {
 	}
 }
 
+func TestClientStandsAtTheServerThatItAsks(t *testing.T) {
+	const script = "1s call put x a; 2s split {n1 n2} | rest for 6s; 4s call put x b at n1; 4.2s call put x c at n4"
+	for _, system := range []string{"raft/kv", "zab/zk"} {
+		f := watch(t, scenarios.Must(system+"/calm").WithFaults(script)).Film
+		lesson.WantTexts(t, lesson.Picture(f, 5*time.Second), []string{"x = b. It turns to n1, whose side is frozen."})
+		for i, isFrozen := range []bool{true, false} {
+			op := f.Ops[i+1]
+			for _, at := range []sim.Time{op.Call, op.Return} {
+				if f.Network.At(at).IsFrozenAt(op.Client) != isFrozen {
+					t.Errorf("%s: at %v, the client that asks to %s is on the wrong side", system, at, op.Text)
+				}
+			}
+		}
+	}
+}
+
+func TestWriteWithoutAnAnswerShowsItsFate(t *testing.T) {
+	for _, system := range []string{"raft/kv", "zab/zk"} {
+		for fault, want := range map[string]string{
+			"2s cut leader -> c1 for 30s": "? unknown (kept)",
+			"2s isolate leader for 8s":    "? unknown (gone)",
+		} {
+			script := "1s call put x a at leader; 2s call put x b at leader by c1; " + fault
+			f := watch(t, scenarios.Must(system+"/calm").WithFaults(script)).Film
+			if got := f.Ops[1].Badge.At(f.End); got.State != want {
+				t.Errorf("%s, %s: the badge is %v, want %q", system, fault, got, want)
+			}
+		}
+	}
+}
+
 func TestPlayStopsAtFaultsLeadersAndWrittenCalls(t *testing.T) {
 	for _, tt := range []struct{ script, want string }{
 		{"2s crash leader for 1s", "fault lead fault lead fault fault"},

@@ -18,8 +18,8 @@ var scripts = []string{
 	"terms.js", "player.js", "focus.js", "layout.js", "ground.js", "links.js", "conflict.js", "verdicts.js",
 	"clients.js", "requests.js", "servers.js", "wires.js", "stage.js", "captions.js", "timeline.js", "splits.js",
 	"panels.js", "notes.js", "questions.js", "card.js", "hand.js", "fragment.js", "solved.js", "chapter.js",
-	"exercise.js", "challenge.js", "telling.js", "settings.js", "teacher.js", "result.js", "address.js",
-	"commands.js", "main.js",
+	"exercise.js", "challenge.js", "telling.js", "settings.js", "teacher.js", "result.js", "link.js",
+	"address.js", "marks.js", "commands.js", "main.js",
 }
 
 // Page is the teaching page.

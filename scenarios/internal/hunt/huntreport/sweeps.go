@@ -11,6 +11,9 @@ import (
 	"schism/sim/printable"
 )
 
+// shownSweeps is the number of seeds whose tables a result shows even if they have no violation.
+const shownSweeps = 3
+
 // foldedSweeps counts swept seeds, and those of them whose runs were all valid.
 type foldedSweeps struct {
 	Seeds int `json:"seeds"`
@@ -29,7 +32,7 @@ func FoldSweeps(s *HuntSummary) {
 			hasViolation = true
 		case n.Violations == 0 && !n.IsComplete && !isIncomplete:
 			isIncomplete = true
-		case i > 0:
+		case i >= shownSweeps:
 			s.Folded.Seeds++
 			s.Folded.Valid += int(sim.Bit(n.IsComplete))
 			continue
@@ -40,7 +43,7 @@ func FoldSweeps(s *HuntSummary) {
 }
 
 // addSweeps adds the sweeps of the scenario with an index to the result, and to its check c the first one that is
-// incomplete. It shows the table of the first seed, and that of the first with a violation.
+// incomplete. It shows the tables of the first seeds, and that of the first with a violation.
 func (r *HuntReport) addSweeps(res *result.Result, c *result.Check, index int, o *ResultOptions) {
 	s := r.Tallies[index].Scenario
 	hasViolation, isIncomplete := false, false
@@ -55,7 +58,7 @@ func (r *HuntReport) addSweeps(res *result.Result, c *result.Check, index int, o
 		if len(r.Tallies) > 1 {
 			sweep.Scenario = c.Scenario
 		}
-		if i == 0 || n.Violations > 0 && !hasViolation {
+		if i < shownSweeps || n.Violations > 0 && !hasViolation {
 			sweep.Commands = commandsOf(s, &table, o)
 		}
 		res.Sweeps = append(res.Sweeps, sweep)

@@ -64,9 +64,10 @@ func (r *Result) Page(dir string) string {
 	body += section("Notices", listElement(r.Notices))
 	body += section("Figures", listElement(slices.Concat(r.plan(), r.Figures))+preElement(r.Again))
 	body += section("Not tested", listElement(r.notTested()))
-	hash := sha256.Sum256([]byte(pageStyle))
+	style := pageStyle + r.sweepsStyle()
+	hash := sha256.Sum256([]byte(style))
 	allowed := markup(base64.StdEncoding.EncodeToString(hash[:]))
-	return string(r.pageStart() + htmlf(pageFrame, allowed, r.Title, verdict, markup(pageStyle), body))
+	return string(r.pageStart() + htmlf(pageFrame, allowed, r.Title, verdict, markup(style), body))
 }
 
 // pageStart returns the first lines of the page, by which a later hunt with the same title recognizes it. Each

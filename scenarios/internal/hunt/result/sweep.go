@@ -1,6 +1,7 @@
 package result
 
 import (
+	"fmt"
 	"strings"
 
 	"schism/scenarios/internal/faults/ranges"
@@ -53,6 +54,21 @@ func (s *Sweep) worstCommand() string {
 	return s.Commands[s.Table.Worst().Line]
 }
 
+// runID names the command of a run of a sweep on the page. It is also a class of the cells of that run.
+func runID(sweep, number int) string { return fmt.Sprintf("run-%d-%d", sweep, number) }
+
+// sweepsStyle returns the rules that mark the cells of the chosen run. The page has no script, and no selector of CSS
+// leads from a target to the links that name it. So each run needs a rule.
+func (r *Result) sweepsStyle() string {
+	var style strings.Builder
+	for i := range r.Sweeps {
+		for number := range len(r.Sweeps[i].Commands) {
+			fmt.Fprintf(&style, ":has(>#%s:target) .%[1]s{--chosen:solid}\n", runID(i, number+1))
+		}
+	}
+	return style.String()
+}
+
 // element returns the claim and the table of the sweep with the given index. A cell links to the command of its run,
 // which the page shows only while it is the target.
 func (s *Sweep) element(index int) markup {
@@ -68,7 +84,7 @@ func (s *Sweep) element(index int) markup {
 		columns += htmlf("<li>%v</li>\n", title)
 	}
 	var rows, commands strings.Builder
-	ids := map[*ranges.Cell]int{}
+	ids := map[*ranges.Cell]string{}
 	for _, row := range g.Rows {
 		rows.WriteString(string(htmlf(`<tr><th scope="row"><span>%v</span></th>`, row.Title)))
 		for _, c := range row.Cells {
@@ -76,13 +92,14 @@ func (s *Sweep) element(index int) markup {
 				rows.WriteString("<td></td>")
 				continue
 			}
-			if ids[c] == 0 {
-				ids[c] = len(ids) + 1
-				commands.WriteString(string(htmlf("<pre class=\"run\" id=\"run-%v-%v\">%v</pre>\n", index, ids[c],
-					s.Commands[c.Line])))
+			id, isKnown := ids[c]
+			if !isKnown {
+				id = runID(index, len(ids)+1)
+				ids[c] = id
+				commands.WriteString(string(htmlf("<pre class=\"run\" id=\"%v\">%v</pre>\n", id, s.Commands[c.Line])))
 			}
-			rows.WriteString(string(htmlf(`<td><a class="%v" href="#run-%v-%v" title="%v">%v</a></td>`,
-				strings.ReplaceAll(string(c.Outcome), " ", "-"), index, ids[c], c.Line, c.Sign())))
+			rows.WriteString(string(htmlf(`<td><a class="%v %v" href="#%v" title="%v">%v</a></td>`,
+				strings.ReplaceAll(string(c.Outcome), " ", "-"), id, id, c.Line, c.Sign())))
 		}
 		rows.WriteString("</tr>\n")
 	}

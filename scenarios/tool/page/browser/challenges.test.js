@@ -73,7 +73,7 @@ onPage('the recipe against "unknown means failed" works', async (page) => {
   await press(page, 'Lose an uncommitted write');
   await trouble(page, 'n5', 'never arrive');
   await choose(page, 'c1', 'Write color = green');
-  await until(page, /\? unknowncommitted/, '[data-client="0"]');
+  await until(page, /\? unknown \(kept\)committed/, '[data-client="0"]');
 });
 
 onPage("the teacher's sheet prints in full", async (page) => {

@@ -58,9 +58,9 @@ async function dropRequests(page, ...receivers) {
 const EXERCISES = {
   async 'split-brain'(page) {
     await drag(page, 'n1', 'right');
-    await hints(page, /The side of n5 has no quorum/);
+    await hints(page, /n1 and n5 are apart/);
     await press(page, 'heal');
-    await fails(page, /without a quorum of the left side/);
+    await fails(page, /the cut is healed/);
     await drag(page, 'n3', 'left');
     await until(page, /n3 leads/);
     await shows(page, '.verdict b', /^3 of 5: can commit \| 2 of 5: frozen$/);

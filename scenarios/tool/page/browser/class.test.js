@@ -1,6 +1,7 @@
 // A teacher runs a class: the sheet, the worksheet, the table of splits, and the links that students hand in.
 
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { after } from 'node:test';
 import { stop } from './browser.js';
 import { catalog, choose, drag, onPage, press, sharedLink, shows, text, until, visit } from './reader.js';
@@ -83,6 +84,84 @@ onPage('each link of the sheet opens the step or the challenge that it names', a
   await page.waitForSelector('[data-mode=challenge]:not(:has(dialog[open])) .server:last-child:nth-child(4)');
 });
 
+async function copiedList(page) {
+  await press(page, 'Copy the list of solved tasks');
+  const list = await page.locator('#list').inputValue();
+  await press(page, 'Close');
+  return list;
+}
+
+async function solveFirstExercise(page, server) {
+  await visit(page, '#v=2&chapter=split-brain&step=8');
+  await drag(page, server, 'left');
+  await until(page, /✓ Solved/, '#when');
+}
+
+onPage('a new solution replaces the link of the old one, and the next student can clear all', async (page) => {
+  await solveFirstExercise(page, 'n3');
+  const first = await copiedList(page);
+  await solveFirstExercise(page, 'n2');
+  await reload(page);
+  assert.notEqual(await copiedList(page), first);
+
+  await press(page, 'Copy the list of solved tasks');
+  page.once('dialog', (question) => question.dismiss());
+  await press(page, 'Clear the solved tasks');
+  assert.ok((await ticks(page)) > 0);
+  page.once('dialog', (question) => question.accept());
+  await press(page, 'Clear the solved tasks');
+  assert.equal(await ticks(page), 0);
+  assert.equal(await page.evaluate(() => localStorage.length), 0);
+});
+
+onPage('a teacher checks a whole list from a local file, which opens at its top', async (page) => {
+  await solveFirstExercise(page, 'n3');
+  await press(page, 'Two leaders at once');
+  await drag(page, 'n1', 'left');
+  const wrong = await sharedLink(page);
+  await press(page, 'Restart');
+  await drag(page, 'n5', 'left');
+  await until(page, /✓ Solved/, '#when');
+  await press(page, SHEET);
+  await page.locator('#answers button').nth(2).click();
+  const answer = await sharedLink(page);
+
+  await press(page, 'Copy the list of solved tasks');
+  assert.ok(await page.getByText('These addresses exist only on your computer').isVisible());
+  assert.deepEqual(await page.locator('#list').evaluate((e) => [e.scrollHeight > e.clientHeight, e.scrollTop]), [
+    true,
+    0,
+  ]);
+  await press(page, 'Close');
+  const list = (await copiedList(page)).replaceAll(/file:[^#]*/g, 'file:///elsewhere/quorum.html');
+
+  await press(page, "check a student's list");
+  await page.locator('#handed-in').fill([list, `Challenge 9 ${wrong}.`, answer, wrong.slice(0, 120)].join('\r\n'));
+  await press(page, 'Check');
+  assert.equal(await text(page, '#marked'), 'Solved: 2 of 23 tasks');
+  const marks = await page.locator('#marks li').allTextContents();
+  const wanted = [
+    /^Exercise 1.*✓/,
+    /^Challenge 2.*✓/,
+    /^Challenge 2.*not meet/,
+    /^Challenge 3.*the answer/,
+    /cut short/,
+  ];
+  assert.equal(marks.length, wanted.length);
+  for (const [i, pattern] of wanted.entries()) assert.match(marks[i], pattern);
+  await page.locator('#marks a').first().click();
+  await page.locator('#when').getByText('A shared run, which meets the goal').waitFor();
+
+  await press(page, 'Free play');
+  await press(page, 'Share');
+  await page.locator('#link').fill(list.replaceAll('\n', ' '));
+  await press(page, 'Open a pasted link');
+  assert.equal(await text(page, '#marked:visible'), 'Solved: 2 of 23 tasks');
+  await page.locator('#handed-in').fill(`${wrong}\n`.repeat(101));
+  await press(page, 'Check');
+  await shows(page, '#marked', /at most 100 links/);
+});
+
 onPage('the worksheet has every task, and no answer', async (page) => {
   const printed = async (label) => {
     await page.evaluate(() => (window.print = () => {}));
@@ -103,12 +182,27 @@ onPage('the worksheet has every task, and no answer', async (page) => {
   assert.doesNotMatch(worksheet, /misconceptions|Minutes/);
 });
 
+// Only a printout shows whether a browser cuts the dialog off after its first page.
+if (process.env.FIREFOX) {
+  onPage('the printed worksheet has every task, and no answer', async (page) => {
+    await page.evaluate(() => (window.print = () => {}));
+    await press(page, SHEET);
+    await press(page, 'Print a worksheet without answers');
+    const letters = (words) => words.normalize('NFKC').replaceAll(/[^a-z]/gi, '');
+    const printed = letters(execFileSync('pdftotext', ['-', '-'], { input: await page.pdf(), encoding: 'utf8' }));
+    for (const { title, task = title, why, outcome, moves } of [...catalog.challenges, ...catalog.chapters]) {
+      assert.ok(printed.includes(letters(task)), task);
+      for (const secret of [why ?? outcome, moves[0]]) assert.ok(!printed.includes(letters(secret)), secret);
+    }
+  });
+}
+
 onPage('a cell of the table of splits plays a run with its fate', async (page) => {
   await visit(page, '#v=2&chapter=quorum&step=splits');
   await page.getByLabel('A split that leaves n5 a quorum').selectOption('n2 n3 | rest');
   for (const [cell, sides, result, copies] of [
-    [/^n5 \| rest.*and gone/, /n5 \|| \| n5\./, /unknownin no log/, 0],
-    [/^n1 n5 \| rest.*but kept/, /n1 and n5/, /unknowncommitted/, 5],
+    [/^n5 \| rest.*and gone/, /n5 \|| \| n5\./, /unknown \(gone\)in no log/, 0],
+    [/^n1 n5 \| rest.*but kept/, /n1 and n5/, /unknown \(kept\)committed/, 5],
     [/^n2 n3 \| rest.*confirmed/, /n2 and n3/, /✓ committed/, 5],
   ]) {
     await page.getByRole('button', { name: cell }).first().click();

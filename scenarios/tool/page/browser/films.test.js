@@ -78,6 +78,17 @@ function onFilm(name, args, check) {
   });
 }
 
+onFilm(
+  'a crashed client looks crashed, and is connected to no server',
+  ['zab/zk/calm', '--faults', '1s call put x 1 by c1; 2s crash c1 for 3s'],
+  async (page) => {
+    await seek(page, 1.9);
+    assert.equal(await page.locator('.client.down').count(), 0);
+    await seek(page, 3);
+    await shows(page, '.client.down', /✕ crashed$/);
+  },
+);
+
 const OBSERVERS = 'members=n1,n2,n3,n4:observer,n5:observer';
 
 onFilm(

@@ -119,6 +119,10 @@ test('the long title of a sweep leaves room for its cells on a phone', async () 
   await page.setViewportSize(SCREENS.phone);
   await page.locator('.sweep a').last().click();
   assert.match(await page.locator('.run:target').innerText(), /run raft\/kv\/calm --seed 1/);
+  const marked = await page
+    .locator('.sweep a')
+    .evaluateAll((cells) => cells.filter((a) => getComputedStyle(a).outlineStyle === 'solid').map((a) => a.hash));
+  assert.deepEqual(marked, [new URL(page.url()).hash]);
 });
 
 test('a finding links to its report after the artifacts have moved', async () => {

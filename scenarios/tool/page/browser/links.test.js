@@ -41,7 +41,7 @@ onPage('a link shows the same run in a fresh profile', async (page) => {
 
 onPage("a link to another computer's file can be pasted", async (page) => {
   await press(page, 'Share');
-  assert.ok(await page.locator('#local').isVisible());
+  assert.ok(await page.locator('#link-local').isVisible());
   await page.locator('#link').fill('file:///elsewhere/quorum.html#v=2&chapter=etcd&step=3');
   await press(page, 'Open a pasted link');
   assert.match(await sharedLink(page), /#v=2&chapter=etcd&step=3$/);
@@ -81,7 +81,7 @@ onPage('a link to a step keeps the ticks for logs and messages', async (page) =>
 
 test('a recipient finds the dialog by the buttons that it names', async () => {
   const page = await open();
-  for (const [, label] of (await text(page, '#local')).matchAll(/“(.*?)”/g)) {
+  for (const [, label] of (await text(page, '#link-local')).matchAll(/“(.*?)”/g)) {
     assert.ok(await page.getByRole('button', { name: label }).first().isVisible(), label);
     await press(page, label);
   }
@@ -95,7 +95,7 @@ test('the film in the page is the one that its engine records', async () => {
   await seek(page, 1.2);
   const link = await sharedLink(page);
   await visit(page, link.replace('seed=1', 'seed=2'));
-  await shows(page, '#notice', /the link was edited, or is from another version/);
+  await shows(page, '#notice', /the link was cut short or edited, or is from another version/);
   await visit(page, link);
   assert.equal(await text(page, '#notice'), '');
 });
@@ -108,11 +108,15 @@ for (const [what, hash] of Object.entries({
   'to an unknown step': 'v=2&chapter=etcd&step=99',
   'to a step with a broken run': 'v=2&chapter=etcd&step=1&protocol=raft',
 })) {
-  onPage(`a link ${what} is reported, and changes nothing`, async (page) => {
+  onPage(`a link ${what} is reported, and Back returns to the reader's run`, async (page) => {
     await drag(page, 'n2', 'left');
     const own = await sharedLink(page);
-    await visit(page, `#${hash}`);
-    await shows(page, '#notice', /This link cannot be opened/);
+    await page.waitForURL(own);
+    await page.evaluate((fragment) => (location.hash = fragment), hash);
+    await page.locator('#notice').getByText('This link cannot be opened').waitFor();
+    assert.equal(await page.locator('[data-mode=opening]').count(), 1);
+    await page.goBack();
+    await page.locator('[data-mode=free]').waitFor();
     assert.equal(await sharedLink(page), own);
   });
 }

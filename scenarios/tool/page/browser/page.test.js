@@ -379,6 +379,19 @@ onPage('a client asks the chosen server, and gets no automatic write meanwhile',
   await shows(page, '#say', /n4 answers c1: color = blue.*That is stale/);
 });
 
+onPage('the stage and the card name the chosen server, until the client leaves it', async (page) => {
+  await page.locator('#both').check();
+  await seek(page, 1.8);
+  await choose(page, 'c1', 'n4');
+  await shows(page, '[data-client="0"]', /blueetcd.*ZooKeeper [^|]*(?<!etcd )asks n4 first/);
+  await openCard(page, 'c1');
+  assert.equal(await text(page, '#card [aria-current=true]'), 'n4');
+  await page.keyboard.press('Escape');
+  await choose(page, 'n4', 'Crash');
+  await until(page, /c1 has left n4, and is now connected to n/);
+  await shows(page, '[data-client="0"]', /etcd asks n4 first/);
+});
+
 onPage('no automatic write hides the write that has survived a partition', async (page) => {
   await seek(page, 4.5);
   await choose(page, 'c2', 'Write color = red');

@@ -105,3 +105,19 @@ onPage('a short phone keeps the list of chapters, and the names of two timelines
   await visit(page, '#v=2&chapter=comparison&step=1');
   await shows(page, '#ribbon', /Raft.*ZAB/);
 });
+
+onPage('the arrow of a request passes above a client on a narrow side', async (page) => {
+  for (const width of [320, 360, 390]) {
+    await page.setViewportSize({ width, height: 740 });
+    await visit(page, '#v=2&chapter=quorum&step=splits');
+    await page.getByRole('button', { name: /^n5 \| rest.*and gone/ }).first().click();
+    await page.locator('#scrubber').fill('2.6');
+    const depth = await page.evaluate(() => {
+      const [wire, square] = ['#requests path', '[data-client="0"] button'].map((part) =>
+        document.querySelector(part).getBoundingClientRect(),
+      );
+      return wire.bottom - square.top;
+    });
+    assert.ok(depth < 2, `${depth} pixels at a width of ${width}`);
+  }
+});

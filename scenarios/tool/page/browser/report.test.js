@@ -100,6 +100,19 @@ test('clients that have no part in the explanation get no lane', async () => {
   assert.ok(omitted.length > 0 && omitted.every((name) => name.startsWith('c')), `${relevant} of ${all}`);
 });
 
+test('no server follows itself during an election of ZAB', async () => {
+  const page = await report(['zab/zk/calm', '--faults', '1s call put x 1', '--light']);
+  const roles = await page.evaluate(() =>
+    Array.from({ length: 400 }, (_, i) => {
+      history.replaceState(null, '', `#e${i + 1}`);
+      dispatchEvent(new HashChangeEvent('hashchange'));
+      return [...document.querySelectorAll('#servers tr')].map((row) => row.textContent).join('\n');
+    }).join('\n'),
+  );
+  assert.match(roles, /^n\dfollows n\d/m);
+  assert.doesNotMatch(roles, /^(n\d)follows \1/m);
+});
+
 test('logs are aligned by position', async () => {
   const page = await report([...CANARY, '--light']);
   await page.getByLabel('all log positions').check();

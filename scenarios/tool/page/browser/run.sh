@@ -2,7 +2,7 @@
 # Runs a script of package.json, and installs its packages into this folder if they are missing or out of date.
 #
 #   run.sh test      test the pages in a browser; NIGHTLY=1 adds all sizes, fonts and tasks, and measures more speeds
-#   run.sh firefox   test the opening screen and one challenge in Firefox
+#   run.sh firefox   test the opening screen, one challenge and the printed worksheet in Firefox; needs pdftotext
 #   run.sh pictures  make the pictures of the docs in a browser
 #   run.sh lint      check the format of all JavaScript, lint it, and check the types of the pages
 #   run.sh format    format all JavaScript
@@ -67,6 +67,7 @@ firefox)
 	test_one glance.test.js 'the page opens on the cut, with one button to the lesson'
 	test_one glance.test.js 'controls appear when they are needed'
 	test_one challenges.test.js 'Lose an uncommitted write'
+	test_one class.test.js 'the printed worksheet has every task, and no answer'
 	exit
 	;;
 esac

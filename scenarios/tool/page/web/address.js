@@ -1,16 +1,13 @@
-// The address of the page, and the links that the reader opens. lesson/link.go reads links for the command, and must
-// agree with openLink.
+// The address of the page, and the places that the reader opens.
 
-import { challengeNamed } from './challenge.js';
-import { openLinkedStep } from './chapter.js';
+import { openChapter } from './chapter.js';
 import { dialog, field } from './controls.js';
 import { part } from './dom.js';
-import { isSameRun } from './experiment.js';
 import { fragment, identity, linkWith } from './fragment.js';
+import { CUT_SHORT, DIFFERS, readLink } from './link.js';
 import { halt } from './player.js';
 import { summary } from './solved.js';
-import { branch, changed, openFirstScreen, startOver, view } from './state.js';
-import { SECOND } from './words.js';
+import { branch, changed, openFirstScreen, panelWith, startOver, view } from './state.js';
 
 let writing = 0;
 
@@ -44,12 +41,24 @@ export function writeAddress() {
   writing = setTimeout(() => hash === location.hash && history.replaceState(visit.progress, '', visit.hash), 400);
 }
 
+/**
+ * Opens a place: a step, a challenge or the view of a link. It brings the stage into view, with the focus just before
+ * the buttons of a prediction.
+ * @param {() => void} change changes the view
+ */
+export function openPlace(change) {
+  halt();
+  for (const sheet of document.querySelectorAll('dialog')) sheet.close();
+  change();
+  scrollTo(0, 0);
+  part('say').focus({ preventScroll: true });
+}
+
 let following = false;
 
 /** Shows the view of the address, with the prediction and the moves that the reader had made there. */
 export function followAddress() {
   following = true;
-  for (const sheet of document.querySelectorAll('dialog')) sheet.close(); // it would hide the change
   openLink(location.hash);
   const { origin, ...progress } = history.state ?? {};
   Object.assign(view, progress);
@@ -71,7 +80,6 @@ export function share() {
   field('link').value = link;
   field('command').value = `schism run ${shellWord(link)}`;
   field('command').onfocus = () => field('command').select();
-  part('local').hidden = !/^(|localhost|127\.0\.0\.1|\[::1\])$/.test(location.hostname);
   offerCopy('share', 'link');
 }
 
@@ -85,8 +93,10 @@ export function shareSummary() {
 function offerCopy(id, name) {
   const status = part(`${name}-copied`);
   status.textContent = `Copy this ${name}.`;
+  part(`${name}-local`).hidden = !/^(|localhost|127\.0\.0\.1|\[::1\])$/.test(location.hostname);
   dialog(id).showModal();
-  field(name).select();
+  field(name).setSelectionRange(0, field(name).value.length, 'backward');
+  field(name).scrollTo(0, 0);
   navigator.clipboard?.writeText(field(name).value).then(
     () => (status.textContent = `The ${name} is copied.`),
     () => {}, // the reader copies the selected text
@@ -94,78 +104,35 @@ function offerCopy(id, name) {
 }
 
 /**
- * Opens the link in a pasted text. The page writes no link that ends in punctuation, so that belongs to the sentence or
- * the command around it.
+ * Shows the view of a link. A broken link gets the first screen with a notice, since the view before it would pass for
+ * that of the link.
  * @param {string} text
  */
-export function openPasted(text) {
-  if (text.trim()) openLink(text.trim().replace(/[.,;:!?)\]>'"`]+$/, ''));
-}
-
-/** Shows the view of a link. A broken link changes nothing, and gets a notice. @param {string} link */
-function openLink(link) {
-  halt();
-  const kept = { ...view };
-  const fields = link.slice(link.indexOf('#') + 1).trim();
-  if (!fields) return openFirstScreen();
-  try {
-    openFields(new URLSearchParams(fields));
-  } catch (error) {
-    halt();
-    Object.assign(view, kept, { notice: `This link cannot be opened: ${/** @type {Error} */ (error).message}.` });
+export function openLink(text) {
+  openPlace(() => {
+    try {
+      showLink(text);
+    } catch (error) {
+      halt();
+      openFirstScreen();
+      view.notice = `This link cannot be opened: ${/** @type {Error} */ (error).message}. ${CUT_SHORT}`;
+    }
     changed();
-  }
+  });
 }
 
-/** The fields that any version of the page has written. */
-const FIELD_NAMES = 'v protocol servers seed at seconds schedule run chapter step challenge panel messages switch work';
-
-/** @param {URLSearchParams} fields */
-function openFields(fields) {
-  const {
-    v,
-    chapter,
-    step = '1',
-    protocol,
-    servers,
-    seed = '1',
-    at,
-    schedule = '',
-    ...rest
-  } = Object.fromEntries(fields);
-  if (v !== '1' && v !== '2') throw new Error('it is not from this version of the page');
-  // Without a field such as "set" or a misspelled "schedule", the page would show another experiment.
-  const unknown = [...fields.keys()].find((name) => !FIELD_NAMES.split(' ').includes(name));
-  if (unknown !== undefined) throw new Error(`it has the unknown field “${unknown}”`);
-  if (chapter) openLinkedStep(chapter, step);
-  if (chapter && !protocol) {
-    view.panel = rest.panel ?? view.panel;
-    view.messages = 'messages' in rest ? rest.messages !== 'off' : view.messages;
-    return changed();
-  }
-  if (!(Number(at) >= 0) || !/^\d+$/.test(seed)) throw new Error('a part of it is missing');
-  /** @type {import('./experiment.js').Experiment} */
-  const experiment = {
-    protocol,
-    servers: Number(servers),
-    seed,
-    schedule,
-    seconds: Number(rest.seconds),
-    work: fields.getAll('work').map((text) => text.split('\n').filter(Boolean)),
-    switches: fields.getAll('switch'),
-    challenge: rest.challenge,
-    classroom: v === '2',
-  };
-  const start = chapter ? view.experiment : challengeNamed(rest.challenge ?? '')?.start;
-  if (start && !isSameRun(experiment, start)) experiment.isShared = true;
-  const layers = { panel: rest.panel ?? '', messages: 'messages' in rest };
-  if (chapter) {
+/** @param {string} text */
+function showLink(text) {
+  const link = readLink(text);
+  if (!link) return openFirstScreen();
+  const { chapter, step, experiment, at, run, panel, messages } = link;
+  if (chapter) openChapter(chapter.name, step);
+  if (experiment) {
     halt();
-    Object.assign(view, layers);
-    branch(experiment, Number(at) * SECOND);
-  } else startOver(experiment, Number(at) * SECOND, layers);
-  if (!rest.run || rest.run === identity()) return;
-  view.notice =
-    'This run differs from the one that was shared: the link was edited, or is from another version of schism.';
-  changed();
+    if (chapter) branch(experiment, at);
+    else startOver(experiment, at);
+  }
+  view.panel = panelWith(panel ?? view.panel);
+  view.messages = messages ?? view.messages;
+  if (run && run !== identity(view.films)) view.notice = DIFFERS;
 }

@@ -15,12 +15,6 @@ import { isTaught } from './terms.js';
 /** The instant from which the lesson starts: just before the first write, so that the reader sees it travel. */
 const LESSON_START = 0.9e9;
 
-/** Opens the step that a link names. @param {string} name @param {string} link */
-export function openLinkedStep(name, link) {
-  const chapter = catalog.chapters.find((c) => c.name === name);
-  openChapter(name, chapter?.steps.findIndex((step) => step.link === link) ?? -1);
-}
-
 /** Opens a step of a chapter. @param {string} name @param {number} step counts from 0 */
 export function openChapter(name, step) {
   const chapter = catalog.chapters.find((c) => c.name === name);

@@ -73,6 +73,7 @@ export function drawClients(layout) {
       );
       Object.assign(box.style, { left: `${edges[k] + (place % columns) * width}px`, width: `${width}px` });
       if (isRecording) stackClient(box, layout, Math.floor(place / columns), Math.ceil(here.length / columns));
+      box.classList.toggle('down', current(view.films[0].crashes[c]));
       box.classList.toggle('slim', width < 17 * rem());
       box.classList.toggle(isRecording ? 'cramped' : 'tight', width < 7.5 * rem());
       return box;
@@ -97,6 +98,14 @@ function stackClient(box, layout, row, rows) {
   box.classList.toggle('crowded', height < wanted - 1);
 }
 
+/** Returns the reader's choice of a client's server, as long as the client keeps to it. @param {number} c */
+function choiceOf(c) {
+  const keeping = view.films.filter((film) => current(film.choices[c]) >= 0);
+  if (!keeping.length) return '';
+  const who = keeping.length < view.films.length ? `${systemName(keeping[0])} ` : '';
+  return `${who}asks ${serverName(current(keeping[0].choices[c]))} first`;
+}
+
 /**
  * Returns the lines beside a client. With one protocol there are three: its request, the result, and a detail.
  * @param {number} c
@@ -106,28 +115,30 @@ function stackClient(box, layout, row, rows) {
 function clientLines(c, cutOff, frozen) {
   const ops = view.films.map((film) => opsOf(film, c, view.t).at(-1));
   const server = current(view.films[0].connections[c]);
-  const connection = cutOff ? '✕ cut off from all servers' : server < 0 ? '' : `connected to ${serverName(server)}`;
+  const contact = server < 0 ? choiceOf(c) : `connected to ${serverName(server)}`;
+  const trouble = current(view.films[0].crashes[c]) ? '✕ crashed' : cutOff ? '✕ cut off from all servers' : '';
+  const connection = trouble || contact;
   const latest = ops.filter((op) => op !== undefined).sort((a, b) => b.line - a.line)[0];
   if (!latest) return [make('span', {}, 'a client'), make('small', {}, connection)];
   // An old result fades. On a frozen side it also needs a word, since "committed" seems to contradict the heading.
   const earlier = frozen && ops.every((op) => !op || view.t >= op.old);
   const request = make('span', {}, earlier ? 'earlier: ' : '', unbroken(latest.text));
-  const holding = holdingOf(c, cutOff ? -1 : server);
+  const holding = holdingOf(c, trouble ? -1 : server);
   if (ops.length > 1) {
     const results = view.films.map((film, row) => resultOf(ops[row], latest.line, `${systemName(film)} `));
-    return [request, ...results, ...holding, ...(cutOff ? [make('small', {}, connection)] : [])];
+    return [request, ...results, ...holding, ...(connection ? [make('small', {}, connection)] : [])];
   }
   const result = resultOf(latest, latest.line, '');
   const reason = plain(current(latest.badge).reason);
   // Once a result is old, the server that gets the next request matters more than the reason of that result.
-  const hasReason = reason !== '' && !cutOff && (connection === '' || view.t < latest.old);
+  const hasReason = reason !== '' && !trouble && (connection === '' || view.t < latest.old);
   if (!holding.length) {
     return [request, result, make('small', { class: hasReason && 'reason' }, hasReason ? reason : connection)];
   }
-  const isolation = cutOff ? [make('small', {}, connection)] : [];
+  const isolation = trouble ? [make('small', {}, connection)] : [];
   // A lock takes one of the three lines. The storage's answer is about the token, so that replaces the request.
   if (reason.startsWith('token')) return [...isolation, result, make('small', {}, reason), ...holding];
-  return [...(cutOff ? isolation : [request]), result, ...holding];
+  return [...(trouble ? isolation : [request]), result, ...holding];
 }
 
 /**

@@ -1,22 +1,25 @@
 // The commands of buttons and keys.
 
-import { openPasted, share, shareSummary } from './address.js';
+import { openLink, openPlace, share, shareSummary } from './address.js';
 import { closeCard, openCard } from './card.js';
 import { catalog, isRecording } from './catalog.js';
 import { openChallenge, restartChallenge, tryQuorum } from './challenge.js';
 import { openChapter, turnStep } from './chapter.js';
 import { dialog, field, targetOf } from './controls.js';
-import { keyed, part } from './dom.js';
+import { keyed } from './dom.js';
 import { showAnswer } from './exercise.js';
 import { firstExperiment, halves, withFaults } from './experiment.js';
 import { opsOf } from './film.js';
 import { regroupTo } from './hand.js';
+import { linksIn, withoutPunctuation } from './link.js';
 import { chosenLinkFaults } from './links.js';
+import { markList } from './marks.js';
 import { goTo, halt, jump, nextEvent, playOn, player, previousEvent, toggle } from './player.js';
+import { clearSolved } from './solved.js';
 import { playSplit } from './splits.js';
 import { isCut } from './stage.js';
 import { FIRST_TIME, isGuided, view } from './state.js';
-import { act, ask, branch, changed, seek, show, startOver, travel } from './state.js';
+import { act, ask, branch, changed, openFirstScreen, seek, show, startOver, travel } from './state.js';
 import { printSheet } from './teacher.js';
 import { serverName } from './words.js';
 
@@ -57,8 +60,7 @@ const COMMANDS = {
     if (!view.card) return;
     const { kind, from, to, sent } = view.films[view.card.row].messages[view.card.index];
     const rule = `rule drop ${kind} from ${serverName(from)} to ${serverName(to)} count 1`;
-    branch(withFaults(view.experiment, sent - 1, [rule]), view.t);
-    focusText();
+    openPlace(() => branch(withFaults(view.experiment, sent - 1, [rule]), view.t));
   },
   ask(argument) {
     const client = parseInt(argument);
@@ -73,8 +75,7 @@ const COMMANDS = {
 
   chapter(argument) {
     const [name, step] = argument.split(' ');
-    openChapter(name, Number(step));
-    focusText();
+    openPlace(() => openChapter(name, Number(step)));
   },
   forward() {
     if (view.opening) COMMANDS.chapter(view.place);
@@ -93,30 +94,17 @@ const COMMANDS = {
     if (!keyed(`guess${answer}`)) return;
     view.guess = Number(answer);
     view.guessed = view.step;
-    if (view.chapter) turnStep(1);
-    else changed();
-    focusText();
+    openPlace(() => (view.chapter ? turnStep(1) : changed()));
   },
-  challenge(name) {
-    openChallenge(name, 'start');
-    focusText();
-  },
-  solution(name) {
-    dialog('teacher').close();
-    openChallenge(name, 'solution');
-    focusText();
-  },
-  answer() {
-    showAnswer();
-    focusText();
-  },
+  challenge: (name) => openPlace(() => openChallenge(name, 'start')),
+  solution: (name) => openPlace(() => openChallenge(name, 'solution')),
+  answer: () => openPlace(showAnswer),
   three: tryQuorum,
   split: playSplit,
   again() {
     if (view.chapter) COMMANDS.learn('');
-    else if (view.experiment.challenge) restartChallenge();
-    else branch(firstExperiment(view.experiment, view.experiment.servers), FIRST_TIME);
-    focusText();
+    else if (view.experiment.challenge) openPlace(restartChallenge);
+    else openPlace(() => branch(firstExperiment(view.experiment, view.experiment.servers), FIRST_TIME));
   },
   leave() {
     halt();
@@ -129,8 +117,18 @@ const COMMANDS = {
   open: (id) => dialog(id).showModal(),
   print: printSheet,
   summary: shareSummary,
+  forget() {
+    if (!confirm('Clear all solved tasks and their links from this browser?')) return;
+    clearSolved();
+    openPlace(openFirstScreen);
+  },
+  mark: () => markList(field('handed-in').value),
   share,
-  follow: () => openPasted(field('link').value),
+  follow() {
+    const text = field('link').value;
+    if (linksIn(text).length > 1) markList(text);
+    else if (text.trim()) openLink(withoutPunctuation(text));
+  },
 };
 
 /**
@@ -167,12 +165,6 @@ const SHORTCUTS = {
 /** The keys that a recording lacks: it has no engine and no chapters, and does not tell of single entries. */
 const LIVE_KEYS = ['m', 't', 'z', 'y', 's', 'd'];
 
-/** Brings the stage into view, with the focus just before the buttons of a prediction. */
-function focusText() {
-  scrollTo(0, 0);
-  part('say').focus({ preventScroll: true });
-}
-
 /** @param {string[]} faults */
 function strike(faults) {
   closeCard();
@@ -184,7 +176,9 @@ function strike(faults) {
 function isTaken(event) {
   if (event.defaultPrevented || event.ctrlKey || event.metaKey || event.altKey) return true;
   if (document.querySelector('dialog[open]') || targetOf(event, '#seed')) return true;
-  if (event.key === ' ') return targetOf(event, 'button, summary, select, [type=checkbox]') !== null;
+  // The cell of the run that is playing pauses it, like the stage.
+  if (event.key === ' ')
+    return targetOf(event, 'button:not(.fate[aria-current=true]), summary, select, [type=checkbox]') !== null;
   if (event.key.startsWith('Arrow')) return targetOf(event, 'select, [type=radio], [type=range], pre') !== null;
   return event.key.startsWith('Page') && !isGuided() && !view.opening && !isRecording;
 }
@@ -197,6 +191,9 @@ export function useCommands() {
     COMMANDS[name](argument);
   });
   document.addEventListener('click', (event) => {
+    // A link to the current address causes no change of it.
+    const { target } = event;
+    if (target instanceof HTMLAnchorElement && target.hash && target.href === location.href) openLink(target.hash);
     const data = targetOf(event, '[data-do]')?.dataset;
     if (data?.do) COMMANDS[data.do](data.with ?? '');
   });

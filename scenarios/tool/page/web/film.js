@@ -38,6 +38,8 @@
  * @property {Track<Store>[]} stores
  * @property {Track<{start: number, end: number}>[]} timers
  * @property {Track<number>[]} connections
+ * @property {Track<number>[]} choices
+ * @property {Track<boolean>[]} crashes
  * @property {Track<Network>} network
  * @property {Track<{broken: boolean, title: string, text: string}>} verdict
  * @property {Track<Version[]>} conflict

@@ -3,12 +3,13 @@
 
 /** @import {Chapter, Step} from './catalog.js' */
 /** @import {Experiment} from './experiment.js' */
+/** @import {Film} from './film.js' */
 import { isOnStep } from './focus.js';
 import { isUntouched, view } from './state.js';
 import { SECOND } from './words.js';
 
-/** Returns the beginnings of the digests of the runs. */
-export const identity = () => view.films.map((film) => film.digest.slice(0, 8)).join('-');
+/** Returns the beginnings of the digests of the runs. @param {Film[]} films */
+export const identity = (films) => films.map((film) => film.digest.slice(0, 8)).join('-');
 
 /** @param {Chapter} chapter @param {Step} step */
 export const fragmentOfStep = (chapter, step) => `#v=2&chapter=${chapter.name}&step=${step.link}`;
@@ -48,7 +49,7 @@ export function fragment() {
     ].join('');
   }
   return fragmentOfRun(experiment, view.t, {
-    run: identity(),
+    run: identity(view.films),
     chapter: chapter?.name,
     step: step?.link,
     challenge: experiment.challenge,

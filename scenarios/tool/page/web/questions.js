@@ -41,7 +41,11 @@ function choicesOf({ key, name, stores }) {
 function serverChoices(client) {
   if (isGuided() || view.opening) return [];
   const { servers, protocol } = view.experiment;
-  const buttons = range(servers).map((i) => button('link', serverName(i), 'ask', `${client} connect ${serverName(i)}`));
+  const buttons = range(servers).map((i) => {
+    const choice = button('link', serverName(i), 'ask', `${client} connect ${serverName(i)}`);
+    choice.setAttribute('aria-current', String(view.films.some((film) => current(film.choices[client]) === i)));
+    return choice;
+  });
   const read = protocol === 'raft' ? 'A serializable read' : 'In ZooKeeper, a read';
   const advice =
     `${read} gets the copy of that server. For a stale one, begin with a healthy cluster, and cut off that server ` +

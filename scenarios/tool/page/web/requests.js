@@ -51,7 +51,8 @@ function routeOf(layout, { client, server }, row) {
   // With two systems, a client has a wire to each. Both need their own lane and their own end, or they would merge.
   const both = view.films.length > 1;
   const lane = both ? 0.3 + 0.25 * (2 * (client % 2) + row) : 0.55 + 0.3 * (client % 2);
-  const y = foot + lane * unit;
+  // On a narrow side, the text of a client has many lines, and lifts its square above the lane.
+  const y = Math.min(foot + lane * unit, port[1] - 0.2 * unit);
   const startX = port[0] + (both ? (0.5 - row) * (layout.wide ? 1.2 : 0.8) * unit : 0);
   const trunk = [
     [startX, port[1]],
@@ -60,7 +61,7 @@ function routeOf(layout, { client, server }, row) {
   if (server < 0) return [...trunk, [layout.width, y]];
   const [x, top] = layout.spot(server, row);
   const shift = (client % 2 ? 0.4 : -0.4) * unit;
-  if (foot - top < layout.line) return [...trunk, [x + shift, y], [x + shift, foot - 0.1 * unit]];
+  if (foot - top < layout.line) return [...trunk, [x + shift, y], [x + shift, Math.min(foot, y - 0.2 * unit) - 0.1 * unit]];
   const beside = x + Math.sign(shift) * (layout.wide ? 4.2 : 2.3) * unit;
   return [...trunk, [beside, y], [beside, top], [x + (Math.sign(shift) * layout.disc) / 2, top]];
 }

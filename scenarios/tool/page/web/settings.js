@@ -8,7 +8,8 @@ import { firstExperiment, halves, thirds } from './experiment.js';
 import { isOnStep } from './focus.js';
 import { regroupTo } from './hand.js';
 import { goTo, halt, player } from './player.js';
-import { FIRST_TIME, branch, changed, isExercise, isGuided, isUntouched, sideOfEach, view } from './state.js';
+import { FIRST_TIME, LAYERS, isExercise, isGuided, isUntouched, sideOfEach, view } from './state.js';
+import { branch, changed, panelWith } from './state.js';
 import { isTaught } from './terms.js';
 import { COUNT, SECOND, range } from './words.js';
 
@@ -82,7 +83,7 @@ function revealControls() {
 
 export function drawSettings() {
   field('messages').checked = view.messages;
-  for (const panel of ['logs', 'data']) field(panel).checked = view.panel === panel;
+  for (const panel of LAYERS) field(panel).checked = view.panel === panel;
   if (isRecording) return;
 
   const { servers, protocol, seed, switches } = view.experiment;
@@ -146,7 +147,7 @@ export function useSettings() {
   }
   onChoice('probes', ({ checked }) => (view.probes = checked));
   onChoice('messages', ({ checked }) => (view.messages = checked));
-  for (const panel of ['logs', 'data']) onChoice(panel, ({ checked }) => (view.panel = checked ? panel : ''));
+  for (const panel of LAYERS) onChoice(panel, ({ checked }) => (view.panel = panelWith(checked ? panel : '')));
   // After a click, the arrow keys would move time by a millisecond instead of turning the step.
   part('scrubber').addEventListener('click', () => part('scrubber').blur());
   part('panel').addEventListener('change', () => {

@@ -8,11 +8,13 @@ import { view } from './state.js';
 
 const PLACE = 'schism: solved challenges';
 
-/** Returns the key under which the link to the reader's first solution of a task is kept. @param {string} name */
+/** Returns the key under which the link to the reader's latest solution of a task is kept. @param {string} name */
 const placeOf = (name) => `schism: solution of ${name}`;
 
 /** The solved tasks, each with the fragment of its link. That is '' if the browser has only the tick. */
 const known = /** @type {Map<string, string>} */ (new Map());
+
+addEventListener('storage', () => known.clear()); // another tab may have cleared the tasks
 
 /** Returns the solved tasks. It reads the storage each time, since another tab may have added to it. */
 function solved() {
@@ -29,15 +31,30 @@ function solved() {
 /** Reports whether a task was solved. @param {string} name */
 export const isSolved = (name) => solved().has(name);
 
-/** Notes that the current view solves a task. @param {string} name */
+/** The latest solution. It is noted once, or two tabs would replace each other's link for ever. @type {?Experiment} */
+let noted = null;
+
+/** Notes that the current view solves a task. Its link replaces that of an earlier solution. @param {string} name */
 export function noteSolved(name) {
-  if (solved().get(name)) return;
-  known.set(name, fragment());
+  if (noted === view.experiment) return;
+  noted = view.experiment;
+  solved().set(name, fragment());
   try {
     localStorage.setItem(placeOf(name), fragment());
     localStorage.setItem(PLACE, JSON.stringify([...known.keys()]));
   } catch {
     // Then it is known until the page is closed.
+  }
+}
+
+/** Forgets all solved tasks. */
+export function clearSolved() {
+  const names = [...solved().keys()];
+  known.clear();
+  try {
+    for (const place of [PLACE, ...names.map(placeOf)]) localStorage.removeItem(place);
+  } catch {
+    // Then nothing was kept.
   }
 }
 
@@ -52,17 +69,24 @@ export function foreignTitle(start, solution) {
   return `A shared run, which ${view.grade?.solved ? 'meets' : 'does not meet'} the goal`;
 }
 
+/** Returns the exercises and the challenges, each with its run before the first move and the solution that is shown. */
+export const tasks = () => [
+  ...catalog.chapters.map(({ name, title, steps, solution }, i) => ({
+    name: `chapter ${name}`,
+    title: `Exercise ${i + 1}, ${title}`,
+    start: steps[steps.length - 1].run,
+    solution,
+  })),
+  ...catalog.challenges.map((c, i) => ({ ...c, title: `Challenge ${i + 1}, ${c.title}` })),
+];
+
 /** Returns a text that lists the solved tasks, each with the link of its solution. */
 export function summary() {
-  const tasks = [
-    ...catalog.chapters.map(({ name, title }, i) => [`chapter ${name}`, `Exercise ${i + 1}, ${title}`]),
-    ...catalog.challenges.map(({ name, title }, i) => [name, `Challenge ${i + 1}, ${title}`]),
-  ];
-  const lines = tasks
-    .filter(([name]) => isSolved(name))
-    .map(([name, title]) => {
+  const lines = tasks()
+    .filter(({ name }) => isSolved(name))
+    .map(({ name, title }) => {
       const hash = known.get(name);
       return `${title}\n${hash ? linkWith(hash) : 'No link was kept. Solve it again to get one.'}`;
     });
-  return [`Solved: ${lines.length} of ${tasks.length} tasks`, ...lines].join('\n\n');
+  return [`Solved: ${lines.length} of ${tasks().length} tasks`, ...lines].join('\n\n');
 }

@@ -30,6 +30,17 @@ function titleOfSplit({ sides }) {
   return `${smaller.map((n) => `n${n}`).join(' ')} | rest`;
 }
 
+/** The experiment that the table has been drawn for last. */
+let drawnFor = view.experiment;
+
+/** Chooses the row of a new experiment in the menu, if it is one of these. @param {SplitRow[]} majorities */
+function followExperiment(majorities) {
+  if (drawnFor === view.experiment) return;
+  drawnFor = view.experiment;
+  const own = majorities.findIndex(({ cells }) => cells.some(({ line }) => scheduleWith(line) === drawnFor.schedule));
+  if (own >= 0) view.majority = own;
+}
+
 /** Returns the table. The splits that leave the leader a quorum have equal fates, so they share one row with a menu. */
 export function splitsTable() {
   const { columns, rows } = catalog.splits;
@@ -44,6 +55,7 @@ export function splitsTable() {
     });
 
   const majorities = rows.filter((row) => row.keepsLeader);
+  followExperiment(majorities);
   const options = majorities.map((row, i) =>
     make('option', { value: i, selected: i === view.majority }, titleOfSplit(row)),
   );

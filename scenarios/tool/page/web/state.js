@@ -92,6 +92,15 @@ export const isUntouched = () => !isRecording && view.experiment === catalog.ope
 /** Reports whether a chapter or a challenge is open. */
 export const isGuided = () => Boolean(view.chapter ?? view.experiment.challenge);
 
+/** The panels that the reader can tick. */
+export const LAYERS = ['logs', 'data'];
+
+/** Returns the panel to show: the ticked one, or else that of the open step or challenge. @param {string} ticked */
+export function panelWith(ticked) {
+  const task = view.chapter?.steps[view.step] ?? catalog.challenges.find((c) => c.name === view.experiment.challenge);
+  return ticked || (task && !LAYERS.includes(task.panel) ? task.panel : '');
+}
+
 /** Reports whether the last step of a chapter is open, which sets its exercise. */
 export const isExercise = () => view.step + 1 === view.chapter?.steps.length;
 
@@ -137,6 +146,15 @@ export function sentenceNow() {
   return { at, text, beats };
 }
 
+/** Runs an experiment, and returns its films and its grade. @param {Experiment} experiment */
+export function outcomeOf(experiment) {
+  const protocols = experiment.protocol === 'both' ? ['raft', 'zab'] : [experiment.protocol];
+  const answers = protocols.map((protocol) => hooks.run({ ...experiment, protocol }));
+  // With both protocols, a task is solved once each has solved it.
+  const grades = answers.flatMap((answer) => answer.grade ?? []).sort((a, b) => b.at - a.at);
+  return { films: answers.map(({ film }) => film), grade: grades.find(({ solved }) => !solved) ?? grades[0] ?? null };
+}
+
 /**
  * Runs an experiment and shows it at time t. It throws an error, and changes nothing, if the experiment cannot be run.
  * @param {Experiment} experiment
@@ -144,14 +162,7 @@ export function sentenceNow() {
  * @param {Partial<typeof view>} [more] further changes of the view
  */
 export function show(experiment, t, more = {}) {
-  if (JSON.stringify(experiment) !== JSON.stringify(view.experiment)) {
-    const protocols = experiment.protocol === 'both' ? ['raft', 'zab'] : [experiment.protocol];
-    const answers = protocols.map((protocol) => hooks.run({ ...experiment, protocol }));
-    view.films = answers.map((answer) => answer.film);
-    // With both protocols, a task is solved once each has solved it.
-    const grades = answers.flatMap((answer) => answer.grade ?? []).sort((a, b) => b.at - a.at);
-    view.grade = grades.find((grade) => !grade.solved) ?? grades[0] ?? null;
-  }
+  if (JSON.stringify(experiment) !== JSON.stringify(view.experiment)) Object.assign(view, outcomeOf(experiment));
   Object.assign(view, { experiment, held: null, card: null, notice: '' }, more);
   seek(t);
 }

@@ -2,7 +2,7 @@
 
 /** @import {Challenge, Chapter} from './catalog.js' */
 import { catalog } from './catalog.js';
-import { button, dialog, prose } from './controls.js';
+import { button, prose } from './controls.js';
 import { make, part, refill } from './dom.js';
 import { fragmentOfRun, fragmentOfStep } from './fragment.js';
 
@@ -63,10 +63,6 @@ export function writeSheet() {
       ? fragmentOfChallenge(catalog.challenges[Number(challenge) - 1])
       : fragmentOfStep(named, named.steps[Number(step) - 1]);
   }
-  // A link to the view that lies behind the sheet changes no address.
-  part('teacher').addEventListener('click', ({ target }) => {
-    if (target instanceof HTMLAnchorElement && target.hash === location.hash) dialog('teacher').close();
-  });
   addEventListener('afterprint', () => part('teacher').classList.remove('worksheet'));
 }
 

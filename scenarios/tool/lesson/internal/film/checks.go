@@ -132,7 +132,8 @@ func (r *recorder) verdict() Verdict {
 	v := Verdict{Title: "✓ No guarantee is violated.", Text: agreed}
 	if r.isUnsafe {
 		// The harness also checks the rules of the protocol, and rejects a commit without a quorum before any harm.
-		v.Title = "✓ No harm so far, but a safety rule is off."
+		// So this title has no tick.
+		v.Title = "! No harm so far, but a safety rule is off."
 	}
 	for _, op := range r.Ops {
 		switch {

@@ -1,15 +1,56 @@
 package film
 
-import "schism/sim"
+import (
+	"cmp"
+	"slices"
 
-// narrateChoices describes the lines with which the reader has chosen the server of a client.
+	"schism/scenarios/tool/lesson/internal/cluster"
+	"schism/sim"
+)
+
+// narrateChoices describes the lines with which the reader has chosen the server of a client, and sets Film.Choices.
 func (r *recorder) narrateChoices() {
 	for c, lines := range r.cluster.Work {
-		for _, l := range lines {
-			if l.Server != 0 && l.At <= r.End {
-				r.now = l.At
-				r.say(KindNote, c, "%s now asks %s first.", sim.Client(c+1), l.Server)
+		choices := slices.DeleteFunc(slices.Clone(lines), func(l cluster.Line) bool {
+			return l.Server == 0 || l.At > r.End
+		})
+		slices.SortStableFunc(choices, func(a, b cluster.Line) int { return cmp.Compare(a.At, b.At) })
+
+		for i, l := range choices {
+			r.now = l.At
+			r.say(KindNote, c, "%s now asks %s first.", sim.Client(c+1), l.Server)
+			r.Choices[c].set(r.now, index(l.Server))
+
+			until := Never
+			if i+1 < len(choices) {
+				until = choices[i+1].At
 			}
+			r.narrateDeparture(c, index(l.Server), until)
 		}
+	}
+}
+
+// narrateDeparture describes the first connection of client c to another server than the one that is chosen now, if it
+// comes before a time. A session of ZooKeeper does not return by itself, while a client of etcd begins each request
+// with the chosen server.
+func (r *recorder) narrateDeparture(c, chosen int, until sim.Time) {
+	format := "%s could not connect to %s, and is now connected to %s."
+	for at, connections := r.now, r.Connections[c]; at < until; {
+		switch server := connections.At(at); server {
+		case None:
+		case chosen:
+			format = "%s has left %s, and is now connected to %s."
+		default:
+			r.now = at
+			r.say(KindNote, c, format, sim.Client(c+1), Names(chosen), Names(server))
+			r.Choices[c].set(at, None)
+			return
+		}
+
+		later := connections.after(at)
+		if len(later) == 0 {
+			return
+		}
+		at = later[0].At
 	}
 }

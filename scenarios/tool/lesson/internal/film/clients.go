@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"schism/raft/kvapi"
+	"schism/scenarios/internal/observe/sides"
 	"schism/scenarios/tool/lesson/internal/cluster"
 	"schism/sim"
 	"schism/sim/recipe"
@@ -20,9 +21,11 @@ func (r *recorder) client(t *sim.Record) {
 		return
 	}
 
+	r.Crashes[c].set(r.now, t.Event.Kind == sim.Crashed)
 	zk := r.zooKeeperOf(t.Machine)
 	if zk != nil {
 		r.Connections[c].set(r.now, index(zk.Server()))
+		r.moveClient(c, index(zk.Server()))
 		r.sessions[zk.Session()] = t.Node.String()
 	}
 	switch _, hasReconnected := t.Event.Msg.(*zkapi.ConnectResponse); {
@@ -36,6 +39,7 @@ func (r *recorder) client(t *sim.Record) {
 	}
 	r.notification(t)
 	if t.Event.Kind == sim.Crashed {
+		r.Connections[c].set(r.now, None)
 		r.end(c, sim.Unknown, nil)
 	}
 
@@ -48,8 +52,22 @@ func (r *recorder) client(t *sim.Record) {
 				op.noteLastReply(t.Event.Msg)
 			}
 			r.end(c, f.Outcome, f.Value)
+		case r.isApproach(t.Node, &f) && sides.Connected(r.view, t.Node, f.To):
+			r.moveClient(c, index(f.To))
 		}
 	}
+}
+
+// isApproach reports whether a client turns to a server with an effect. The client stands there from then on, even if
+// the server refuses it. All requests of ZooKeeper use the client's one connection. A client of etcd has one only for
+// its watches, which it may dial again while it waits for a write elsewhere.
+func (r *recorder) isApproach(client sim.NodeID, f *sim.Effect) bool {
+	op := r.openOf(client)
+	if f.Kind == sim.EffectDial {
+		return r.cluster.ZAB || op != nil && isWatch(op.input)
+	}
+	_, isRequest := f.Msg.(*kvapi.Request)
+	return op != nil && f.Kind == sim.EffectSend && isRequest
 }
 
 // zooKeeperOf returns the client of ZooKeeper that m is or wraps, or nil.

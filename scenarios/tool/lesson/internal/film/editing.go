@@ -20,6 +20,8 @@ func (f *Film) dropIdleClients() {
 
 	f.Clients = f.Clients[:count]
 	f.Connections = f.Connections[:count]
+	f.Choices = f.Choices[:count]
+	f.Crashes = f.Crashes[:count]
 	f.Exchanges = slices.DeleteFunc(f.Exchanges, func(e Exchange) bool { return e.Client >= count })
 	for i := range f.Network {
 		f.Network[i].Is.Homes = f.Network[i].Is.Homes[:count]

@@ -39,10 +39,6 @@ func (r *recorder) exchange(m Message, body sim.Message) {
 	}
 
 	r.Exchanges = append(r.Exchanges, e)
-	// A late copy of a request must not carry the client, with its result, to another side.
-	if op := r.open[e.Client]; e.Kind == "request" && !e.Lost && op != nil && op.Return == Never {
-		r.moveClient(e.Client, e.Server)
-	}
 }
 
 // hold records the lock or the lease that an operation has got, or the token that it has left at the storage.

@@ -36,8 +36,11 @@ type Film struct {
 	Servers []Track[Server] `json:"servers"`
 	Stores  []Track[Store]  `json:"stores"`
 	Timers  []Track[Timer]  `json:"timers"`
-	// Connections holds the server of each ZooKeeper client.
+	// Connections holds the server of each ZooKeeper client. Choices holds the server that the reader has chosen for
+	// each client, as long as the client keeps to it, and Crashes whether the client is down.
 	Connections []Track[int]   `json:"connections"`
+	Choices     []Track[int]   `json:"choices"`
+	Crashes     []Track[bool]  `json:"crashes"`
 	Network     Track[Network] `json:"network"`
 	Verdict     Track[Verdict] `json:"verdict"`
 	// Conflict lists the versions of the record that contradict each other. It is empty unless a rule is broken.

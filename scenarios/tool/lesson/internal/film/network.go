@@ -24,8 +24,9 @@ type Network struct {
 	// Links lists the impaired links between servers.
 	Links []Link `json:"links"`
 
-	// roaming lists the clients that reach several sides.
-	roaming []int
+	// roaming maps each client that reaches several sides to the server that it has asked last, or to None if it does
+	// not reach that one.
+	roaming map[int]int
 }
 
 // Side is a connected group of servers.
@@ -130,7 +131,7 @@ func (r *recorder) standings() []sides.Server {
 // recordNetwork records the current state of the network.
 func (r *recorder) recordNetwork() {
 	standings := r.standings()
-	n := Network{Links: []Link{}, Leaders: []int{}, Homes: []int{}}
+	n := Network{Links: []Link{}, Leaders: []int{}, Homes: []int{}, roaming: map[int]int{}}
 	servers := r.view.Servers()
 	for i, from := range servers {
 		n.Reach = append(n.Reach, standings[i].Reach.Len())
@@ -163,16 +164,17 @@ func (r *recorder) recordNetwork() {
 // placeClient adds the home of client c to n.
 func (r *recorder) placeClient(n *Network, c int) {
 	near := r.where(func(i int) bool { return sides.Connected(r.view, sim.Client(c+1), sim.Server(i+1)) })
-	home := None
+	home, asked := None, None
 	if slices.Contains(near, r.asked[c]) {
-		home = n.SideOf(r.asked[c])
+		asked = r.asked[c]
+		home = n.SideOf(asked)
 	} else if near != nil {
 		home = n.SideOf(near[0])
 	}
 
 	n.Homes = append(n.Homes, home)
 	if slices.ContainsFunc(near, func(i int) bool { return n.SideOf(i) != home }) {
-		n.roaming = append(n.roaming, c)
+		n.roaming[c] = asked
 	}
 }
 

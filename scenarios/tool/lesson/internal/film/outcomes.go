@@ -45,8 +45,14 @@ func (r *recorder) narrateResult(op *Op) {
 func (r *recorder) describeShortfall(op *Op) string {
 	n := r.Network.At(op.Call)
 	home := n.Homes[op.Client]
-	if home == None || n.Sides[home].Live || slices.Contains(n.roaming, op.Client) {
+	if home == None || n.Sides[home].Live {
 		return ""
+	}
+	if server, isRoaming := n.roaming[op.Client]; isRoaming { // it may still try another side
+		if server == None {
+			return ""
+		}
+		return fmt.Sprintf(" It turns to %s, whose side is frozen.", Names(server))
 	}
 
 	side := n.Sides[home]
@@ -78,18 +84,37 @@ func (r *recorder) setBadge(op *Op, b Badge, from, to sim.Time) {
 		op.Badge.set(from, b)
 		return
 	}
-	op.Badge.set(from, Badge{b.State, r.copies(op, from)})
 
 	var changes []sim.Time
 	for _, e := range op.entries {
 		changes = append(append(changes, e.moves...), e.Committed)
 	}
 	slices.Sort(changes)
-	for _, at := range changes {
-		if from < at && at < to {
-			op.Badge.set(at, Badge{b.State, r.copies(op, at)})
+	changes = slices.DeleteFunc(changes, func(at sim.Time) bool { return at <= from || at >= to })
+
+	for _, at := range slices.Insert(changes, 0, from) {
+		state := b.State
+		if state == unknown {
+			state += r.fateOf(op, at)
 		}
+		op.Badge.set(at, Badge{state, r.copies(op, at)})
 	}
+}
+
+// unknown is the state of a write that has ended without a result.
+const unknown = "? unknown"
+
+// fateOf returns what the viewer knows of a write at a time, although its client does not, or "" while that is open.
+func (r *recorder) fateOf(op *Op, at sim.Time) string {
+	isCommitted := func(e *Entry) bool { return e.Committed <= at && r.Holders(e, at) != nil }
+	mayLast := func(e *Entry) bool { return r.Holders(e, at) != nil || slices.Max(e.moves) > at }
+	switch {
+	case slices.ContainsFunc(op.entries, isCommitted):
+		return " (kept)"
+	case slices.ContainsFunc(op.entries, mayLast):
+		return ""
+	}
+	return " (gone)"
 }
 
 // copies describes the logs that have a write. Of several entries, a committed one counts, or else the latest.
@@ -205,7 +230,7 @@ func (o *Op) withoutResult(writes bool) (state, predicate string) {
 	case o.Outcome == sim.Failed:
 		return "✕ failed", "fails: no server has accepted it."
 	}
-	return "? unknown", "ends without a result. It may or may not take effect."
+	return unknown, "ends without a result. It may or may not take effect."
 }
 
 // recent is the longest time for which a result is shown as new.

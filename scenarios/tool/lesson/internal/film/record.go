@@ -51,7 +51,7 @@ type recorder struct {
 	histories []history
 	// lists holds the latest member list of each server.
 	lists []memberList
-	// asked holds the server with which each client has dealt last.
+	// asked holds the server to which each client has turned last, or from which it has got its last answer.
 	asked []int
 	// hasRules is set once the film has stated the declared rules of the quorums.
 	hasRules bool
@@ -68,7 +68,7 @@ type recorder struct {
 func newRecorder(c *cluster.Cluster, key string) *recorder {
 	r := &recorder{Film: blank(c, key), cluster: c, times: []sim.Time{0}, ops: map[*fates.Write]*Op{},
 		committed: map[int]*Entry{}, sessions: map[zkapi.SessionID]string{}, writes: map[string][]*Entry{},
-		leaders: map[sim.Reign]int{}, open: make([]*Op, len(c.Work)), asked: make([]int, len(c.Work)),
+		leaders: map[sim.Reign]int{}, open: make([]*Op, len(c.Work)), asked: slices.Repeat([]int{None}, len(c.Work)),
 		applied: make([]int, c.Servers), harms: make([]harm, c.Servers), histories: make([]history, c.Servers),
 		lists: slices.Repeat([]memberList{raftList{}}, c.Servers)}
 	r.tracker = fates.Tracker{LogOf: logOf, Found: r.addEntry}
@@ -143,6 +143,8 @@ func blank(c *cluster.Cluster, key string) *Film {
 	for i := range c.Work {
 		f.Clients = append(f.Clients, sim.Client(i+1).String())
 		f.Connections = append(f.Connections, Track[int]{{Is: None}})
+		f.Choices = append(f.Choices, Track[int]{{Is: None}})
+		f.Crashes = append(f.Crashes, Track[bool]{{}})
 	}
 	return f
 }

@@ -103,6 +103,12 @@ func isOfKind(input any, kind zkapi.OpKind) bool {
 	return ok && op.Kind == kind
 }
 
+// isWatch reports whether an input opens a watch of etcd.
+func isWatch(input any) bool {
+	op, ok := input.(*kvapi.Op)
+	return ok && op.Kind == kvapi.Watch
+}
+
 func isWrite(input any) bool {
 	op, ok := input.(interface{ Writes() bool })
 	return ok && op.Writes()

@@ -124,12 +124,14 @@ func (r *recorder) describeRestart(i int) string {
 
 // describeRivals returns sentences on the other servers that claim to lead, when server i begins to.
 func (r *recorder) describeRivals(i int) (text string) {
-	var deposed, rivals []int
+	var deposed, paused, rivals []int
 	for j, other := range r.standings() {
 		switch {
 		case j == i || other.Leads == 0:
 		case other.List.Members() != r.lists[i].Members() && r.canCommit(other):
 			rivals = append(rivals, j)
+		case r.Servers[j].At(r.now).Paused:
+			paused = append(paused, j)
 		default:
 			deposed = append(deposed, j)
 		}
@@ -137,6 +139,9 @@ func (r *recorder) describeRivals(i int) (text string) {
 
 	if deposed != nil {
 		text += " " + subject(deposed, "still believes that it leads.", "still believe that they lead.")
+	}
+	if paused != nil {
+		text += " " + subject(paused, "was the leader, and is still paused.", "were leaders, and are still paused.")
 	}
 	if rivals != nil {
 		text += " " + subject(rivals, "leads", "lead") + " too, with a quorum of another member list."

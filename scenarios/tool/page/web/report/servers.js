@@ -28,7 +28,7 @@ export function drawServers() {
   refill(part('positions'), ...['Server', 'State', ...titles].map((title) => make('th', { scope: 'col' }, title)));
   const rows = servers.map((server, i) => [
     make('th', { scope: 'row' }, run.recording.nodes[i + 1]),
-    make('td', {}, roleOf(server)),
+    make('td', {}, roleOf(server, i + 1)),
     ...positions.map((position) => entryCell(server, position, conflicts(position))),
   ]);
   refill(part('servers'), ...rows.map((cells) => make('tr', {}, ...cells)));
@@ -50,12 +50,12 @@ function entryCell(server, position, conflict) {
   return make('td', attributes, make('b', {}, name || `${reign || 'reign'} ${entries[index].reign}`), ` ${text}`);
 }
 
-/** @param {Server} server */
-function roleOf({ up, paused, unread, leads, follows, reign, committed, applied }) {
+/** @param {Server} server @param {number} node its number. A server of ZAB that has won an election follows itself. */
+function roleOf({ up, paused, unread, leads, follows, reign, committed, applied }, node) {
   const { recording } = view.run;
   if (unread) return 'down; only a restart shows which of these entries are left';
   if (!up || paused) return up ? 'paused' : 'down';
-  const role = leads ? 'leads' : follows ? `follows ${recording.nodes[follows]} in` : 'is in';
+  const role = leads ? 'leads' : follows && follows !== node ? `follows ${recording.nodes[follows]} in` : 'is in';
   const progress = recording.entries.length ? `; committed ${committed}, applied ${applied}` : '';
   return (reign || leads ? `${role} ${recording.reign || 'reign'} ${reign}` : 'runs') + progress;
 }
