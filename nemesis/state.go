@@ -1,7 +1,7 @@
 package nemesis
 
 import (
-	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -56,25 +56,32 @@ func (s State) String() string { return "state " + s.Target.String() + " " + s.T
 // Takes implements [Fault].
 func (State) Takes() Takes { return 0 }
 
-// endOfState matches the last part of a state: a word with its value, or an entry with its count and its write.
-var endOfState = regexp.MustCompile(`(?i) (?:(?:term|vote|epoch|accepted|commit|snapshot) \S+|` +
-	`(\d+)(?:x(\d+))?(:\S+)?)$`)
+// stateWords are the words of a state that take one value.
+var stateWords = []string{"term", "vote", "epoch", "accepted", "commit", "snapshot"}
 
-// Plainer implements [Fault]. It shortens the end of the line. The result may be illegal, and no run starts from it
-// then.
+// Plainer implements [Fault]. It shortens the end of the line, which is a word with its value, or an entry with its
+// count and its write. The result may be illegal, and no run starts from it then.
+//
+// A regular expression would add 100 KB to the teaching page.
 func (s State) Plainer() (simpler []Fault) {
-	end := endOfState.FindStringSubmatch(s.Text)
-	if end == nil {
+	head, last, isSplit := strings.CutLast(s.Text, " ")
+	if before, word, ok := strings.CutLast(head, " "); ok && slices.Contains(stateWords, strings.ToLower(word)) {
+		return []Fault{State{s.Target, before}}
+	}
+
+	entry, _, hasWrite := strings.Cut(last, ":")
+	term, countText, _ := strings.Cut(strings.ToLower(entry), "x")
+	if _, err := strconv.Atoi(term); err != nil || !isSplit {
 		return nil
 	}
 
-	head, term, write := strings.TrimSuffix(s.Text, end[0]), end[1], end[3]
 	simpler = append(simpler, State{s.Target, head})
-	if count, _ := strconv.Atoi(end[2]); count > 1 {
+	if count, _ := strconv.Atoi(countText); count > 1 {
+		write := strings.TrimPrefix(last, entry)
 		simpler = append(simpler, State{s.Target, head + " " + term + "x" + strconv.Itoa(count/2) + write})
 	}
-	if write != "" {
-		simpler = append(simpler, State{s.Target, strings.TrimSuffix(s.Text, write)})
+	if hasWrite {
+		simpler = append(simpler, State{s.Target, head + " " + entry})
 	}
 	return simpler
 }

@@ -110,7 +110,10 @@ onPage('the arrow of a request passes above a client on a narrow side', async (p
   for (const width of [320, 360, 390]) {
     await page.setViewportSize({ width, height: 740 });
     await visit(page, '#v=2&chapter=quorum&step=splits');
-    await page.getByRole('button', { name: /^n5 \| rest.*and gone/ }).first().click();
+    await page
+      .getByRole('button', { name: /^n5 \| rest.*and gone/ })
+      .first()
+      .click();
     await page.locator('#scrubber').fill('2.6');
     const depth = await page.evaluate(() => {
       const [wire, square] = ['#requests path', '[data-client="0"] button'].map((part) =>

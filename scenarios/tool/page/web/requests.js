@@ -61,7 +61,8 @@ function routeOf(layout, { client, server }, row) {
   if (server < 0) return [...trunk, [layout.width, y]];
   const [x, top] = layout.spot(server, row);
   const shift = (client % 2 ? 0.4 : -0.4) * unit;
-  if (foot - top < layout.line) return [...trunk, [x + shift, y], [x + shift, Math.min(foot, y - 0.2 * unit) - 0.1 * unit]];
+  if (foot - top < layout.line)
+    return [...trunk, [x + shift, y], [x + shift, Math.min(foot, y - 0.2 * unit) - 0.1 * unit]];
   const beside = x + Math.sign(shift) * (layout.wide ? 4.2 : 2.3) * unit;
   return [...trunk, [beside, y], [beside, top], [x + (Math.sign(shift) * layout.disc) / 2, top]];
 }
