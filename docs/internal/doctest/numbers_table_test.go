@@ -95,7 +95,7 @@ func statementsOfGuides(r sourceReader) []statement {
 		states("reference/steps.md", "gives up after {} s",
 			r.constant("scenarios/internal/cases/experiment/wait.go", "Patience")),
 		states("reference/steps.md", "no effect in {} or more steps", enoughIdle),
-		states("guides/upgrading.md", "misses {} times without a hit", enoughIdle),
+		states("guides/upgrading.md", "had no effect {} times", enoughIdle),
 		states("reference/steps.md", "may take {} minutes",
 			r.constant(internalDir+"cases/experiment/script.go", "MaxLength")),
 		states("guides/reports.md", "with up to {} servers", r.constant("scenarios/tool/lesson/lesson.go",
