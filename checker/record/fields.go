@@ -66,6 +66,13 @@ var (
 // false need a meaning, as in version.0=missing: none, missing, exists or, for the first three, token. In a reply, they
 // count only as tokens.
 //
+// The lab's versions count up from 0, which means a missing key. ErrVersion and ErrNoKey are refusals, and a put with
+// ErrMaybe has either succeeded or found another version before it returned. A file is not taken for the lab's if it
+// has other operations or errors, or if its puts return a version.
+//
+// An unread field in the input of a write needs an item. In a line without a separate input, that applies to fields
+// that look like a version, and to those that only writes have, apart from names such as latency or node.
+//
 // A write needs a missing key if its operation is create, or if its field if-missing is neither empty, 0 nor false.
 // The item omitted.create.output=false says that a write with any condition was refused if its output is empty or 0.
 //

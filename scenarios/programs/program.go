@@ -70,6 +70,9 @@ type Program struct {
 	// 2 s, the delay doubles from the ninth exit on, up to 16 s. By default, an exit is a violation unless
 	// it follows SIGTERM, a disk fault, or a line of Log.Exits.
 	//
+	// A sync that a fault has slowed excuses an exit during or just after it, if a timer causes that exit. An exit at a
+	// request is excused once the sync has lasted for 500 ms, unless the sync began before the first request.
+	//
 	// After the last fault, the exits must still come to an end, since the check of recovery needs a write after the
 	// last restart. Otherwise a run may have no verdict, or end with liveness-down while the server restarts.
 	MayExit bool

@@ -59,6 +59,9 @@ func (c *Cluster) Delete(key string) error {
 //
 // The plain forms "put x 1", "get x" and "delete x" are Put, Get and Delete, so only the second returns a text. A watch
 // returns with its server's answer, and then sees every later write; [Cluster.OnMessage] shows its events.
+//
+// Do and "call" refuse set-watches, open-session and lease-checkpoint, which clients and servers send by themselves.
+// They also refuse a transaction that puts a key and deletes an open-ended range with it: no check can judge that.
 func (c *Cluster) Do(operation string) (string, error) {
 	c.run.t.Helper()
 	return c.call(operation)
@@ -84,7 +87,8 @@ func Call[O any](c *Cluster, operation string) (O, error) {
 }
 
 // At returns the same cluster, but its operations go to the given server and to no other. A refusal or a redirect to
-// another server ends the operation, and the error quotes that reply if it has a text.
+// another server ends the operation, and the error quotes that reply if it has a text. A watch can still move to
+// another server, for example with its session in ZAB; the run then has a notice.
 //
 // By default, a client asks the leader first, and moves on to other servers as it does in a hunt. If no server shows
 // that it leads, a client that has had a timeout begins its next operation at another server.

@@ -47,11 +47,8 @@ func statementsOfTutorials(r sourceReader) []statement {
 		states("tour/1-first-split.md", "Go {}.", releases...),
 		states(experimentsPage, "recover {} s after the last fault",
 			r.constant(internalDir+"cases/experiment/script.go", "RecoverAfter")),
-		states("reference/experiments.md", "at least {} round trips for a server, and {} times that",
-			r.constant(harnessDir+"sites.go", "attemptTrips"), r.constant(harnessDir+"sites.go", "operationAttempts")),
 		states("reference/experiments.md", "waiting for {} ms",
 			r.constant(internalDir+"clients/calls/steady.go", "callPatience")),
-		states("reference/programs.md", "the sync has lasted for {} ms", r.constant(nodeDir+"syncs.go", "longSync")),
 
 		states(goTests, "each test runs with {} seeds",
 			r.literal(gotestDir+"flags.go", "default:\n\t\to.seeds = harness.Seeds{First: 1, Last: …}")),
