@@ -101,6 +101,8 @@ type System struct {
 	// Availability is how fast the system serves while a quorum of its servers works, whatever happens to the others.
 	// The zero value is for systems that may stop during faults. [checker.Timing.Availability] computes one for a
 	// system that elects a leader. See docs/guides/availability.md.
+	//
+	// A copy of a built-in or hosted system keeps its Baseline as long as it keeps one of its deadlines, such as Lag.
 	Availability checker.Availability
 	// SafetyOnly leaves out the checks that the system comes back after the last fault. A run ends once its clients are
 	// done.

@@ -3,6 +3,9 @@
 // The shrinker keeps the subkind, and a known finding may require one. So there are few of them, and each stands for
 // another class of bugs. A stale read and a reordered write, for example, are often two views of one bug, and share
 // the subkind Order. Users' known findings hold these words, which must never change.
+//
+// [Lost] and [Diverged] occur only if the workload has transactions, or if its level is weaker than linearizable. A
+// replicated state machine also has the subkind "retry", for a request that was applied twice.
 package subkind
 
 const (

@@ -21,8 +21,9 @@ const (
 		"voter is left" + seeDefaults
 	noticeForcedEmpty = "a server without data has forced a new cluster; real etcd then ignores the flag"
 	noticeOldData     = "a removed member has returned with its old data; real etcd makes it exit" + seeDefaults
-	noticeEmptyStart  = "a member has started with an empty disk; with unchanged flags, real etcd refuses to " +
-		"start if it reaches a peer that knows the member, and panics when a leader counts on its lost entries"
+	noticeEmptyStart  = "a member has started with an empty disk; under --initial-cluster-state=new, real etcd " +
+		"refuses to start if it reaches a peer that knows the member; under =existing it can rejoin, but panics " +
+		"when a leader counts on its lost entries"
 	noticeSameIdentity = "a replacement has started while its predecessor is still a member; real etcd gives it " +
 		"that member's identity and vote at once, which can lose writes" + seeDefaults
 	noticeSameProgress = "a replacement has started under a leader that counts on its predecessor's log; real etcd " +
