@@ -134,14 +134,18 @@ func (c *filmCritic) noteVisit(s *sim.StepInfo) {
 	}
 }
 
-// compareClients returns an error if a client waits for a server that it reaches, and is drawn on another side.
+// compareClients returns an error if a client waits for a server whose side it reaches, and is drawn on
+// another side.
 func (c *filmCritic) compareClients(v sim.View) error {
 	n := c.Film.Network.At(c.at)
 	for _, op := range c.Film.Ops {
 		client := sim.Client(op.Client + 1)
 		server := c.visits[client]
 		isWaiting := op.Call <= c.at && c.at < op.Return && server != 0 && !server.IsClient()
-		if !isWaiting || v.LosesAll(client, server) || v.LosesAll(server, client) || len(n.Sides) == 1 {
+		isNear := func(i int) bool {
+			return !v.LosesAll(client, sim.Server(i+1)) && !v.LosesAll(sim.Server(i+1), client)
+		}
+		if !isWaiting || len(n.Sides) == 1 || !slices.ContainsFunc(n.Sides[n.SideOf(server.Number()-1)].Members, isNear) {
 			continue
 		}
 

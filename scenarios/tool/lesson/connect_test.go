@@ -36,6 +36,8 @@ func TestFilmSaysWhenAClientLeavesTheChosenServer(t *testing.T) {
 			[]move{crash(2000, "n3")}},
 		{"the server is beyond a cut", "zab", "c1 could not connect to n3, and is now connected to n", film.None,
 			[]move{fault(1400, "split n3 | rest")}},
+		{"its own side is frozen", "zab", "c1 tries n3 first, but cannot reach it.", film.None,
+			[]move{split(1400, 1, 2)}},
 		{"a second choice", "zab", "!is now connected", 1, []move{ask(2000, 1, "connect n2")}},
 		{"etcd's client returns", "raft", "!is now connected", 2, []move{crash(2000, "n3")}},
 	} {

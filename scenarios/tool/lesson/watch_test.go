@@ -85,6 +85,8 @@ func TestFilmTellsAScript(t *testing.T) {
 		{"all keys", "raft/kv", `1s call get "\x00" on`,
 			[]string{"“read all keys”: not found (the store is at revision 1)."}},
 		{"children", "zab/zk", "1s call children /", []string{"cversion -1 (zxid 1:4)."}},
+		{"a server out of reach", "raft/kv", "1s call put x a at n1 by c1; 2s split {n1 n2} | rest for 6s; " +
+			"2.1s cut c1 <-> n4; 3s call put x b at n4 by c1", []string{"write x = b", "!It turns to"}},
 		{"a crash for ever", "raft/kv", "1s call get x; 2s crash n1 forever", []string{"n1 stays down", "!injected"}},
 		{"a client's link", "raft/kv", "1s call get x; 2s cut c1 <-> n5 for 1s",
 			[]string{"injected: cut c1 <-> n5", "ends: cut c1 <-> n5"}},
@@ -125,16 +127,18 @@ func TestClientStandsAtTheServerThatItAsks(t *testing.T) {
 }
 
 func TestWriteWithoutAnAnswerShowsItsFate(t *testing.T) {
-	for _, system := range []string{"raft/kv", "zab/zk"} {
-		for fault, want := range map[string]string{
-			"2s cut leader -> c1 for 30s": "? unknown (kept)",
-			"2s isolate leader for 8s":    "? unknown (gone)",
-		} {
-			script := "1s call put x a at leader; 2s call put x b at leader by c1; " + fault
-			f := watch(t, scenarios.Must(system+"/calm").WithFaults(script)).Film
-			if got := f.Ops[1].Badge.At(f.End); got.State != want {
-				t.Errorf("%s, %s: the badge is %v, want %q", system, fault, got, want)
-			}
+	const unheard, isolated = "cut leader -> c1 for 30s", "isolate leader for 8s"
+	for _, tt := range []struct{ system, write, fault, want string }{
+		{"raft/kv", "put x b", unheard, "? unknown (kept)"},
+		{"zab/zk", "put x b", unheard, "? unknown (kept)"},
+		{"raft/kv", "put x b", isolated, "? unknown (gone)"},
+		{"zab/zk", "put x b", isolated, "? unknown (gone)"},
+		{"raft/kv", "put x b lease 77", unheard, "? unknown"}, // it is committed, and then refused
+	} {
+		script := fmt.Sprintf("1s call put x a at leader; 2s call %s at leader by c1; 2s %s", tt.write, tt.fault)
+		f := watch(t, scenarios.Must(tt.system+"/calm").WithFaults(script)).Film
+		if got := f.Ops[1].Badge.At(f.End); got.State != tt.want {
+			t.Errorf("%s, %s: the badge is %v, want %q", tt.system, script, got, tt.want)
 		}
 	}
 }

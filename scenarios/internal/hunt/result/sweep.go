@@ -63,7 +63,7 @@ func (r *Result) sweepsStyle() string {
 	var style strings.Builder
 	for i := range r.Sweeps {
 		for number := range len(r.Sweeps[i].Commands) {
-			fmt.Fprintf(&style, ":has(>#%s:target) .%[1]s{--chosen:solid}\n", runID(i, number+1))
+			fmt.Fprintf(&style, ":has(>#%s:target) .%[1]s{--chosen:solid}\n", runID(i+1, number+1))
 		}
 	}
 	return style.String()

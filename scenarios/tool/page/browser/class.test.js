@@ -101,6 +101,7 @@ onPage('a new solution replaces the link of the old one, and the next student ca
   await solveFirstExercise(page, 'n3');
   const first = await copiedList(page);
   await solveFirstExercise(page, 'n2');
+  await page.waitForURL(/schedule=/);
   await reload(page);
   assert.notEqual(await copiedList(page), first);
 
@@ -111,7 +112,10 @@ onPage('a new solution replaces the link of the old one, and the next student ca
   page.once('dialog', (question) => question.accept());
   await press(page, 'Clear the solved tasks');
   assert.equal(await ticks(page), 0);
-  assert.equal(await page.evaluate(() => localStorage.length), 0);
+  assert.deepEqual(await page.evaluate(() => Object.keys(localStorage)), ['schism: cleared']);
+  await page.goBack();
+  await page.locator('#when').getByText('A shared run, which meets the goal').waitFor();
+  assert.equal(await ticks(page), 0);
 });
 
 onPage('a teacher checks a whole list from a local file, which opens at its top', async (page) => {
@@ -136,7 +140,17 @@ onPage('a teacher checks a whole list from a local file, which opens at its top'
   const list = (await copiedList(page)).replaceAll(/file:[^#]*/g, 'file:///elsewhere/quorum.html');
 
   await press(page, "check a student's list");
-  await page.locator('#handed-in').fill([list, `Challenge 9 ${wrong}.`, answer, wrong.slice(0, 120)].join('\r\n'));
+  await page
+    .locator('#handed-in')
+    .fill(
+      [
+        list,
+        `Challenge 9 ${wrong}.`,
+        `“${answer}<${answer}>”`,
+        wrong.slice(0, 120),
+        `${list.match(/#\S*two-leaders\S*/)}&amp;chapter=quorum&step=6`,
+      ].join('\r\n'),
+    );
   await press(page, 'Check');
   assert.equal(await text(page, '#marked'), 'Solved: 2 of 23 tasks');
   const marks = await page.locator('#marks li').allTextContents();
@@ -146,6 +160,7 @@ onPage('a teacher checks a whole list from a local file, which opens at its top'
     /^Challenge 2.*not meet/,
     /^Challenge 3.*the answer/,
     /cut short/,
+    /^Exercise 2.*not meet/,
   ];
   assert.equal(marks.length, wanted.length);
   for (const [i, pattern] of wanted.entries()) assert.match(marks[i], pattern);
@@ -157,7 +172,8 @@ onPage('a teacher checks a whole list from a local file, which opens at its top'
   await page.locator('#link').fill(list.replaceAll('\n', ' '));
   await press(page, 'Open a pasted link');
   assert.equal(await text(page, '#marked:visible'), 'Solved: 2 of 23 tasks');
-  await page.locator('#handed-in').fill(`${wrong}\n`.repeat(101));
+  await page.locator('#handed-in').fill(Array.from({ length: 101 }, (_, i) => `${wrong}${i}`).join('\n'));
+  assert.equal(await text(page, '#marked'), '');
   await press(page, 'Check');
   await shows(page, '#marked', /at most 100 links/);
 });

@@ -6,7 +6,7 @@ import { part } from './dom.js';
 import { fragment, identity, linkWith } from './fragment.js';
 import { CUT_SHORT, DIFFERS, readLink } from './link.js';
 import { halt } from './player.js';
-import { summary } from './solved.js';
+import { summary, timesCleared } from './solved.js';
 import { branch, changed, openFirstScreen, panelWith, startOver, view } from './state.js';
 
 let writing = 0;
@@ -26,7 +26,7 @@ export function writeAddress() {
   visit = {
     place,
     hash: fragment(),
-    progress: { guess, guessed, before, after, opening, origin: { isShared, automatic } },
+    progress: { guess, guessed, before, after, opening, origin: { isShared, automatic }, cleared: timesCleared() },
   };
   clearTimeout(writing);
   if (last.place && last.place !== place && !following) {
@@ -60,10 +60,12 @@ let following = false;
 export function followAddress() {
   following = true;
   openLink(location.hash);
-  const { origin, ...progress } = history.state ?? {};
-  Object.assign(view, progress);
-  // After a reload or Back, the reader's moves are still their own. The runs of the catalog must stay as they are.
-  if (location.hash.includes('&schedule=')) Object.assign(view.experiment, origin);
+  const { origin, cleared, ...progress } = history.state ?? {};
+  if (cleared === timesCleared()) {
+    Object.assign(view, progress);
+    // After a reload or Back, the reader's moves are still their own. The runs of the catalog must stay as they are.
+    if (location.hash.includes('&schedule=')) Object.assign(view.experiment, origin);
+  }
   changed();
   following = false;
 }

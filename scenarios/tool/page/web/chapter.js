@@ -18,7 +18,7 @@ const LESSON_START = 0.9e9;
 /** Opens a step of a chapter. @param {string} name @param {number} step counts from 0 */
 export function openChapter(name, step) {
   const chapter = catalog.chapters.find((c) => c.name === name);
-  if (!chapter?.steps[step]) throw new Error('there is no such chapter or step');
+  if (!chapter) return;
   const { run, at, panel, messages } = chapter.steps[step];
   const continues = JSON.stringify(run) === JSON.stringify(view.experiment);
   const begins = view.opening && chapter === catalog.chapters[0] && step === 0;

@@ -28,13 +28,16 @@ export const DIFFERS =
 const FIELD_NAMES = 'v protocol servers seed at seconds schedule run chapter step challenge panel messages switch work';
 
 /**
- * Returns the fragments of the links in a pasted text. The page writes no link that ends in punctuation, so that belongs
- * to the sentence or the command around it.
+ * Returns the fragments of the links in a pasted text. One ends at the first character that the page never writes.
  * @param {string} text
  */
-export const linksIn = (text) => (text.match(/#v=\S*/g) ?? []).map(withoutPunctuation);
+export const linksIn = (text) =>
+  (text.replaceAll('&amp;', '&').match(/#v=[\w%+*.=&-]*/g) ?? []).map(withoutPunctuation);
 
-/** @param {string} text */
+/**
+ * The page writes no link that ends in punctuation, so that belongs to the sentence or the command around it.
+ * @param {string} text
+ */
 export const withoutPunctuation = (text) => text.trim().replace(/[.,;:!?)\]>'"`]+$/, '');
 
 /**
@@ -69,7 +72,7 @@ export function readLink(text) {
     seconds: Number(rest.seconds),
     work: fields.getAll('work').map((lines) => lines.split('\n').filter(Boolean)),
     switches: fields.getAll('switch'),
-    challenge: rest.challenge,
+    challenge: chapter ? undefined : rest.challenge,
     classroom: v === '2',
   };
   const start = chapter?.steps[index].run ?? catalog.challenges.find(({ name }) => name === rest.challenge)?.start;

@@ -1,6 +1,6 @@
 // The teaching page: shows the opening, starts the engine, and draws each change. With a recording, it only plays that.
 
-import { followAddress, writeAddress } from './address.js';
+import { followAddress, openPlace, writeAddress } from './address.js';
 import { drawCard } from './card.js';
 import { catalog, isRecording } from './catalog.js';
 import { drawChallenges } from './challenge.js';
@@ -13,8 +13,9 @@ import { useHand } from './hand.js';
 import { drawPanel } from './panels.js';
 import { writeResult } from './result.js';
 import { drawSettings, useSettings } from './settings.js';
+import { CLEARED } from './solved.js';
 import { drawStage } from './stage.js';
-import { hooks, view } from './state.js';
+import { hooks, openFirstScreen, view } from './state.js';
 import { writeSheet } from './teacher.js';
 import { drawText } from './telling.js';
 import { drawTimeline } from './timeline.js';
@@ -49,7 +50,7 @@ async function goLive() {
   }
   useHand();
   addEventListener('hashchange', followAddress);
-  addEventListener('storage', draw);
+  addEventListener('storage', ({ key }) => (key === CLEARED ? openPlace(openFirstScreen) : draw()));
 }
 
 hooks.draw = draw;

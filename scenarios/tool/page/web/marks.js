@@ -18,7 +18,7 @@ function gradeLink(hash) {
   const { chapter, step, experiment, run } = readLink(hash) ?? {};
   const exercise = chapter && step === chapter.steps.length - 1 ? chapter.name : undefined;
   const task = tasks().find(({ name }) => name === (exercise ? `chapter ${exercise}` : experiment?.challenge));
-  if (!experiment || !task) return { title: 'A link', text: '✕ It has no run of an exercise or a challenge.' };
+  if (!experiment || !task) return { title: 'A link', text: `✕ It has no run of a task. ${CUT_SHORT}` };
 
   const { title, start, solution } = task;
   const { films, grade } = outcomeOf({ ...experiment, exercise });
@@ -40,10 +40,11 @@ function markLink(hash) {
 /** Shows which runs of a pasted list meet their goals. @param {string} text */
 export function markList(text) {
   field('handed-in').value = text;
-  for (const sheet of document.querySelectorAll('dialog')) if (sheet.id !== 'marking') sheet.close();
+  field('handed-in').oninput = () => ['marks', 'marked'].forEach((id) => refill(part(id))); // they are of another list
+  dialog('share').close();
   dialog('marking').showModal();
 
-  const links = linksIn(text);
+  const links = [...new Set(linksIn(text))]; // a mail program may repeat each link
   const marks = links.length > MOST_LINKS ? [] : links.map(markLink);
   const items = marks.map((mark, i) =>
     make('li', {}, make('b', {}, make('a', { href: links[i] }, mark.title)), mark.text),

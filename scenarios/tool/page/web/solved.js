@@ -47,11 +47,28 @@ export function noteSolved(name) {
   }
 }
 
+/** The key of the number of times that the tasks were cleared. */
+export const CLEARED = 'schism: cleared';
+
+let clearings = 0;
+
+/** Returns the number of times that the tasks were cleared. Moves from before the last time are another student's. */
+export function timesCleared() {
+  try {
+    clearings = Math.max(clearings, Number(localStorage.getItem(CLEARED)) || 0);
+  } catch {
+    // There is no storage.
+  }
+  return clearings;
+}
+
 /** Forgets all solved tasks. */
 export function clearSolved() {
   const names = [...solved().keys()];
   known.clear();
+  clearings = timesCleared() + 1;
   try {
+    localStorage.setItem(CLEARED, String(clearings));
     for (const place of [PLACE, ...names.map(placeOf)]) localStorage.removeItem(place);
   } catch {
     // Then nothing was kept.

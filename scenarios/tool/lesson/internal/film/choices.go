@@ -18,8 +18,7 @@ func (r *recorder) narrateChoices() {
 
 		for i, l := range choices {
 			r.now = l.At
-			r.say(KindNote, c, "%s now asks %s first.", sim.Client(c+1), l.Server)
-			r.Choices[c].set(r.now, index(l.Server))
+			r.narrateChoice(c, index(l.Server))
 
 			until := Never
 			if i+1 < len(choices) {
@@ -28,6 +27,20 @@ func (r *recorder) narrateChoices() {
 			r.narrateDeparture(c, index(l.Server), until)
 		}
 	}
+}
+
+// narrateChoice describes the choice of a server for client c.
+func (r *recorder) narrateChoice(c, server int) {
+	n := r.Network.At(r.now)
+	if _, isRoaming := n.roaming[c]; isRoaming || n.Homes[c] == n.SideOf(server) {
+		r.say(KindNote, c, "%s now asks %s first.", sim.Client(c+1), Names(server))
+	} else {
+		r.say(KindNote, c, "%s tries %s first, but cannot reach it.", sim.Client(c+1), Names(server))
+		if r.cluster.ZAB {
+			server = None // the client goes on to the other servers, and does not return by itself
+		}
+	}
+	r.Choices[c].set(r.now, server)
 }
 
 // narrateDeparture describes the first connection of client c to another server than the one that is chosen now, if it

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"schism/raft/kvapi"
-	"schism/scenarios/internal/observe/sides"
 	"schism/scenarios/tool/lesson/internal/cluster"
 	"schism/sim"
 	"schism/sim/recipe"
@@ -52,14 +51,14 @@ func (r *recorder) client(t *sim.Record) {
 				op.noteLastReply(t.Event.Msg)
 			}
 			r.end(c, f.Outcome, f.Value)
-		case r.isApproach(t.Node, &f) && sides.Connected(r.view, t.Node, f.To):
+		case r.isApproach(t.Node, &f):
 			r.moveClient(c, index(f.To))
 		}
 	}
 }
 
 // isApproach reports whether a client turns to a server with an effect. The client stands there from then on, even if
-// the server refuses it. All requests of ZooKeeper use the client's one connection. A client of etcd has one only for
+// the server refuses it or never hears it. All requests of ZooKeeper use the client's one connection. A client of etcd has one only for
 // its watches, which it may dial again while it waits for a write elsewhere.
 func (r *recorder) isApproach(client sim.NodeID, f *sim.Effect) bool {
 	op := r.openOf(client)

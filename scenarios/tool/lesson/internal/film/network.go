@@ -24,8 +24,8 @@ type Network struct {
 	// Links lists the impaired links between servers.
 	Links []Link `json:"links"`
 
-	// roaming maps each client that reaches several sides to the server that it has asked last, or to None if it does
-	// not reach that one.
+	// roaming maps each client that reaches several sides to the server that it has asked last, or to None if it
+	// reaches no server on the side of that one.
 	roaming map[int]int
 }
 
@@ -165,7 +165,7 @@ func (r *recorder) recordNetwork() {
 func (r *recorder) placeClient(n *Network, c int) {
 	near := r.where(func(i int) bool { return sides.Connected(r.view, sim.Client(c+1), sim.Server(i+1)) })
 	home, asked := None, None
-	if slices.Contains(near, r.asked[c]) {
+	if slices.ContainsFunc(near, func(i int) bool { return n.SideOf(i) == n.SideOf(r.asked[c]) }) {
 		asked = r.asked[c]
 		home = n.SideOf(asked)
 	} else if near != nil {

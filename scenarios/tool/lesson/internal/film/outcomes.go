@@ -104,12 +104,15 @@ func (r *recorder) setBadge(op *Op, b Badge, from, to sim.Time) {
 // unknown is the state of a write that has ended without a result.
 const unknown = "? unknown"
 
-// fateOf returns what the viewer knows of a write at a time, although its client does not, or "" while that is open.
+// fateOf returns what the viewer knows of a write at a time, although its client does not, or "".
 func (r *recorder) fateOf(op *Op, at sim.Time) string {
 	isCommitted := func(e *Entry) bool { return e.Committed <= at && r.Holders(e, at) != nil }
 	mayLast := func(e *Entry) bool { return r.Holders(e, at) != nil || slices.Max(e.moves) > at }
 	switch {
 	case slices.ContainsFunc(op.entries, isCommitted):
+		if verb := op.Work.Verb; op.isOther() || verb == cluster.Swap || verb == cluster.Compact {
+			return "" // the store may refuse it, although its entry is committed
+		}
 		return " (kept)"
 	case slices.ContainsFunc(op.entries, mayLast):
 		return ""
