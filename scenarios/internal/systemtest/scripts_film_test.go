@@ -34,7 +34,8 @@ func TestFilmsOfScripts(t *testing.T) {
 	}
 
 	t.Logf("%+v", seen)
-	if *scriptRuns >= usualScripts && min(seen.BesideFrozen, seen.Probes, seen.Invalid, seen.RaftWaits, seen.ZABWaits) == 0 {
+	rarest := min(seen.BesideFrozen, seen.Probes, seen.Invalid, seen.RaftWaits, seen.ZABWaits)
+	if *scriptRuns >= usualScripts && rarest == 0 {
 		t.Error("the sample lacks a kind of film")
 	}
 }
@@ -145,13 +146,14 @@ func (c *filmCritic) compareClients(v sim.View) error {
 		isNear := func(i int) bool {
 			return !v.LosesAll(client, sim.Server(i+1)) && !v.LosesAll(sim.Server(i+1), client)
 		}
-		if !isWaiting || len(n.Sides) == 1 || !slices.ContainsFunc(n.Sides[n.SideOf(server.Number()-1)].Members, isNear) {
+		side := n.SideOf(server.Number() - 1)
+		if !isWaiting || len(n.Sides) == 1 || !slices.ContainsFunc(n.Sides[side].Members, isNear) {
 			continue
 		}
 
 		c.seen.RaftWaits += int(sim.Bit(c.Film.Name == "Raft"))
 		c.seen.ZABWaits += int(sim.Bit(c.Film.Name == "ZAB"))
-		if n.Homes[op.Client] != n.SideOf(server.Number()-1) {
+		if n.Homes[op.Client] != side {
 			return fmt.Errorf("at %v, %s waits for %s, but stands on side %d", c.at, client, server, n.Homes[op.Client])
 		}
 	}

@@ -135,7 +135,9 @@ var claims = map[string]func(v view) bool{
 	`No delete is committed`:                                     func(v view) bool { return v.committed("delete color") == film.Never },
 	`n1 and n5 have the delete, but the cut is healed`:           func(v view) bool { return v.parts() == 1 },
 	`n1 and n5 have the delete, but n5 is no longer on the left`: func(v view) bool { return v.net().SideOf(4) > 0 },
-	`n1 and n5 have the delete, but the left side cannot`:        func(v view) bool { return v.net().Sides[0].Status != film.CanCommit },
+	`n1 and n5 have the delete, but the left side cannot`: func(v view) bool {
+		return v.net().Sides[0].Status != film.CanCommit
+	},
 	`The cluster froze, but a cut or a pause helped`: func(v view) bool {
 		return v.allFrozen() && v.count(func(i int) bool { return v.is(i).Up() }) >= 3
 	},

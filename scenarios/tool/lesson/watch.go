@@ -13,6 +13,7 @@ import (
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/cases/brief"
 	"schism/scenarios/internal/clients/calls"
+	"schism/scenarios/internal/faults/classify"
 	"schism/scenarios/tool/lesson/internal/film"
 	"schism/sim"
 	"schism/sim/printable"
@@ -52,7 +53,8 @@ func Watch(c *harness.Case, o harness.Options) (*Watched, error) {
 	}
 
 	camera := film.NewCamera(film.Run{IsZAB: protocol.Reign == "epoch", Servers: c.Servers, Result: report.Result,
-		Verdict: report.Verdict, Violations: report.Violations, Unwrap: behindDesk, State: harness.StateOf(report)})
+		Verdict: report.Verdict, Violations: report.Violations, Unwrap: behindDesk, State: harness.StateOf(report),
+		HasCalls: classify.HasCalls(report.Schedule)})
 	o.Trace = camera
 	o.Watch = camera
 	o.Story = false

@@ -126,6 +126,13 @@ func TestClientStandsAtTheServerThatItAsks(t *testing.T) {
 	}
 }
 
+func TestFilmOfAScriptWithoutCallsHasTheReadsOfItsWorkload(t *testing.T) {
+	f := watch(t, scenarios.Must("raft/kv/calm").WithFaults("1s crash n1 for 1s")).Film
+	if !slices.ContainsFunc(f.Ops, (*film.Op).Reads) {
+		t.Errorf("none of the %d operations is a read", len(f.Ops))
+	}
+}
+
 func TestWriteWithoutAnAnswerShowsItsFate(t *testing.T) {
 	const unheard, isolated = "cut leader -> c1 for 30s", "isolate leader for 8s"
 	for _, tt := range []struct{ system, write, fault, want string }{

@@ -18,6 +18,8 @@ import (
 type Run struct {
 	IsZAB   bool
 	Servers int
+	// HasCalls is set if the script of the run has a line "call".
+	HasCalls bool
 	// State holds the sentences on a declared state.
 	State  []string
 	Result *sim.Result
@@ -47,7 +49,7 @@ func (w *watchedRun) newOp(c int, m sim.Machine, input any) *Op {
 	w.begun[c]++
 
 	// The harness reads the keys of a script after its end. These reads only matter as the evidence of a violation.
-	isFinalRead := client != m && !isWrite(input) && w.Verdict != checker.Invalid
+	isFinalRead := w.HasCalls && client != m && !isWrite(input) && w.Verdict != checker.Invalid
 	w.probing[c] = call == 0 && (isFinalRead || w.begun[c] > w.own[c])
 	if w.probing[c] {
 		w.hasProbes = true

@@ -58,8 +58,8 @@ func (r *recorder) client(t *sim.Record) {
 }
 
 // isApproach reports whether a client turns to a server with an effect. The client stands there from then on, even if
-// the server refuses it or never hears it. All requests of ZooKeeper use the client's one connection. A client of etcd has one only for
-// its watches, which it may dial again while it waits for a write elsewhere.
+// the server refuses it or never hears it. All requests of ZooKeeper use the client's one connection. A client of etcd
+// has one only for its watches, which it may dial again while it waits for a write elsewhere.
 func (r *recorder) isApproach(client sim.NodeID, f *sim.Effect) bool {
 	op := r.openOf(client)
 	if f.Kind == sim.EffectDial {
