@@ -132,7 +132,9 @@ var claims = map[string]func(v view) bool{
 	`c(\d) could (.*) without the old leader`: func(v view) bool { return v.succeeded(1, view.hasStranded) },
 
 	// The misses.
-	`No delete is committed`:                                     func(v view) bool { return v.committed("delete color") == film.Never },
+	`No delete is committed`: func(v view) bool {
+		return v.committed("delete color") == film.Never
+	},
 	`n1 and n5 have the delete, but the cut is healed`:           func(v view) bool { return v.parts() == 1 },
 	`n1 and n5 have the delete, but n5 is no longer on the left`: func(v view) bool { return v.net().SideOf(4) > 0 },
 	`n1 and n5 have the delete, but the left side cannot`: func(v view) bool {
