@@ -174,6 +174,10 @@ func (o *oracle) aboutClients(c claim) bool {
 		return slices.ContainsFunc(o.Ops, func(p op) bool { return p.Client == o.Servers+n[0] && p.Call == o.now })
 	case c.has("which it cannot reach"):
 		return o.connection(o.Servers+n[0]) == n[1] && o.cut(o.Servers+n[0], n[1])
+	case c.has("whose side is frozen"): // the sides themselves are checked at each instant
+		network := o.film.Network.At(o.now)
+		server := o.connection(o.Servers + c.subject)
+		return !network.Sides[network.SideOf(n[0]-1)].Live && (server <= 0 || server == n[0])
 	case c.has("in contact with only"):
 		return o.reach(n[2]) == n[3] && n[3] < n[0]
 	case c.has("no server on its side"):

@@ -28,7 +28,7 @@ var neverDrawn = []exception{
 	{`zkserver.Config Zab.Ensemble.Version`, "the first ensemble has the version 0"},
 	{`kvserver.Config Raft.Learners`, "learners join by MemberAdd; the tests of package raft start with some"},
 	{`kvserver.Config Raft.SavedTerm`, "it is state that etcd/defaults restores with SavedCommit, and no setting"},
-	{`kvserver.Config Raft.(Election|Commit)Quorum`, "users declare them; see TestExactlyTheSafeQuorumsPass"},
+	{`kvserver.Config Raft.WasIdle`, "only a declared state sets it, and package systemtest draws those"},
 }
 
 // enums are the types whose named values must all occur.

@@ -38,7 +38,7 @@ var slips = []slip{
 		{"raft/quorum/quorum.go", "func (j Joint) VoteResult(yes, no Members) Result",
 			"return j.Incoming.VoteResult(yes, no)"},
 		{"raft/quorum/quorum.go", "func CommittedIndex[I ~uint64](j Joint, acked []I) I",
-			"return quorumIndex(j.Incoming, 0, acked)"},
+			"return quorumIndex(j.Incoming, acked)"},
 		{"raft/quorum/quorum.go", "func (j Joint) CanCommit(have Members) bool",
 			"return j.Incoming.VoteResult(have, 0) == Won"},
 	}},
