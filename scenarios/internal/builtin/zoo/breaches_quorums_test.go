@@ -11,7 +11,8 @@ const (
 )
 
 // swapped is the membership of a node in which the two quorums have changed places.
-const swapped = "quorum.Joint{Incoming: n.members.Incoming, Election: n.members.Commit, Commit: n.members.Election}"
+const swapped = "func() quorum.Joint { j := n.members; if j.Declared != nil { q := *j.Declared; " +
+	"q.Election, q.Commit = q.Commit, q.Election; j.Declared = &q }; return j }()"
 
 // The edits that give one rule the wrong quorum.
 var (
