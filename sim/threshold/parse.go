@@ -121,7 +121,8 @@ func (p *parser) list(depth int) (parts []Part, err error) {
 	if depth > MaxDepth {
 		return nil, fmt.Errorf("column %d: lists are nested beyond the limit of %d", p.start+1, MaxDepth)
 	}
-	if p.next(); p.word != "(" {
+	p.next()
+	if p.word != "(" {
 		return nil, p.want(`"("`)
 	}
 
