@@ -21,9 +21,9 @@ func BenchmarkCheck(b *testing.B) {
 		operations int
 		timeouts   int // in percent
 	}{
-		{"register", 100_000, 0}, {"set", 100_000, 1}, {"queue", 100_000, 1}, {"counter", 100_000, 0},
-		{"counter", 100_000, 1}, {"bank", 100_000, 1}, {"etcd", 10_000, 8}, {"register", 1_000_000, 0},
-		{"list-append", 1_000_000, 0},
+		{"register", 1_000, 0}, {"register", 10_000, 0}, {"register", 100_000, 0}, {"register", 1_000_000, 0},
+		{"set", 100_000, 1}, {"queue", 100_000, 1}, {"counter", 100_000, 0}, {"counter", 100_000, 1},
+		{"bank", 100_000, 1}, {"etcd", 10_000, 8}, {"list-append", 1_000_000, 0},
 	} {
 		b.Run(fmt.Sprintf("%s/ops=%d/timeouts=%d", bench.model, bench.operations, bench.timeouts), func(b *testing.B) {
 			dir := b.TempDir()

@@ -42,7 +42,7 @@ const scaleModule = "module scale\n\ngo 1.27\n"
 func compareSeeds(b *testing.B, seeds int, source, data string) {
 	enterModule(b, map[string]string{"go.mod": scaleModule, "a_test.go": source, "testdata/data": data})
 	runCommand(b, "go test -c -vet=off -o plain")
-	buildOnly := func() { run(b, checker.Valid, "-p 1 -run ^$") }
+	buildOnly := func() { run(b, checker.Unknown, "-p 1 -run ^$") } // without a test, there is no verdict
 	buildOnly()
 	plainRuns := 2 + seeds/20
 	var ours, plain time.Duration
