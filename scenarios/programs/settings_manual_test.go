@@ -17,11 +17,13 @@ var settingTexts = map[string]string{
 		"the file is enough.",
 	raceSetting:        "With `on`, the servers run under [the race detector](programs.md#data-races).",
 	"go.scheduler":     "`uniform`: the next goroutine is picked at random.",
-	"disk.names":       "`any-sync`: every sync makes new file names durable.",
 	"disk.failed-sync": "`dropped`: a restarted process cannot read the data of a failed fsync.",
 	"disk.lost-append": "`short`: a power loss cuts off an unsynced append.",
-	repliesSetting: "`learned`: a reply is an answer only if a run without faults has proven it, and a client " +
-		"moves on after any other.",
+	"disk.names": "A power loss can undo the creation or renaming of a file, until a sync has saved the new name. " +
+		"`any-sync`: every kind of sync saves names.",
+	repliesSetting: "`learned`: schism [learns what replies mean](programs.md#replies) from a run without faults. " +
+		"After an unfamiliar reply, a client tries the next server.",
+	"go.layout":     "`hidden`: a run stays the same if you move code, or add a global variable that is never used.",
 	"clock.offsets": "`distinct`: the wall clocks of the servers differ by nanoseconds.",
 	"clock.date":    "This is the date at the start. `commit` means the day after your last Git commit.",
 	"clock.time":    "This is the time at the start. With `any`, a minute or a day is often about to end.",

@@ -104,8 +104,10 @@ var hostSettings = []setting{
 		},
 		set: func(r *runSettings, i int) { r.Disk.POSIX = i > 0 }},
 	{name: recorded.Layout, draw: stated, values: []string{recorded.LayoutHidden, recorded.LayoutVisible},
-		meanings: []string{"line numbers, the addresses in the binary and idle initializers can change the run"},
-		set:      func(r *runSettings, i int) { r.HidesLayout = i == 0 }},
+		meanings: []string{
+			"line numbers, the addresses in the binary and the initializers of unused variables can change the run",
+		},
+		set: func(r *runSettings, i int) { r.HidesLayout = i == 0 }},
 	{name: offsetsSetting, draw: stated, values: []string{"distinct", "spread", "seconds"},
 		meanings: []string{
 			"the wall clock of each server is 1.1 ms ahead of the previous one's",
