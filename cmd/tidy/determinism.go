@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"go/ast"
 	"go/token"
 	"go/types"
@@ -146,11 +147,7 @@ func (c *checker) checkFloat(f *file, n ast.Node) {
 		}
 	case *ast.CallExpr:
 		if isFloat(f.typeOf(n)) {
-			what := f.callee(n)
-			if what == "" {
-				what = "float64"
-			}
-			c.at(f, n.Pos(), ruleFloat, what)
+			c.at(f, n.Pos(), ruleFloat, cmp.Or(f.callee(n), "float64"))
 		}
 	}
 }
@@ -178,16 +175,13 @@ func hasUnderlying[K types.Type](t types.Type) bool {
 	if !ok {
 		return false
 	}
-	for i := range constraint.NumEmbeddeds() {
-		switch e := constraint.EmbeddedType(i).(type) {
-		case *types.Union:
-			for j := range e.Len() {
-				if _, is := e.Term(j).Type().Underlying().(K); is {
-					return true
-				}
-			}
-		default:
-			if _, is := e.Underlying().(K); is {
+	for embedded := range constraint.EmbeddedTypes() {
+		terms := []*types.Term{types.NewTerm(false, embedded)}
+		if union, isUnion := embedded.(*types.Union); isUnion {
+			terms = slices.Collect(union.Terms())
+		}
+		for _, term := range terms {
+			if _, is := term.Type().Underlying().(K); is {
 				return true
 			}
 		}

@@ -66,21 +66,10 @@ func (c *checker) checkComment(f *file, name *ast.Ident, doc *ast.CommentGroup) 
 
 // receiver returns the name of the type that the method d belongs to.
 func receiver(d *ast.FuncDecl) string {
-	t := d.Recv.List[0].Type
-	for {
-		switch u := t.(type) {
-		case *ast.StarExpr:
-			t = u.X
-		case *ast.ParenExpr:
-			t = u.X
-		case *ast.IndexExpr:
-			t = u.X
-		case *ast.IndexListExpr:
-			t = u.X
-		case *ast.Ident:
-			return u.Name
-		default:
-			return ""
+	for n := range ast.Preorder(d.Recv.List[0].Type) {
+		if name, ok := n.(*ast.Ident); ok { // type parameters come later
+			return name.Name
 		}
 	}
+	return ""
 }

@@ -149,15 +149,12 @@ func (c *checker) checkEngine(f *file) {
 	if f.test || !within(f.dir, "raft", "zab") {
 		return
 	}
-	ast.Inspect(f.syntax, func(n ast.Node) bool {
-		s, ok := n.(*ast.SelectorExpr)
-		if !ok {
-			return true
+	for n := range ast.Preorder(f.syntax) {
+		if s, ok := n.(*ast.SelectorExpr); ok {
+			name, isOfSim := strings.CutPrefix(f.nameOf(s), c.module.path+"/sim.")
+			if isOfSim && slices.Contains(engine, name) {
+				c.at(f, s.Pos(), ruleEngine, "sim."+name)
+			}
 		}
-		name, ok := strings.CutPrefix(f.nameOf(s), c.module.path+"/sim.")
-		if ok && slices.Contains(engine, name) {
-			c.at(f, s.Pos(), ruleEngine, "sim."+name)
-		}
-		return true
-	})
+	}
 }

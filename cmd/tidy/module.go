@@ -165,13 +165,11 @@ func (m *module) readFile(name string) error {
 	f.test = strings.HasSuffix(name, "_test.go")
 	f.imports = map[string]string{}
 	for _, spec := range f.syntax.Imports {
-		p, local := importPath(spec), ""
+		local := defaultName(importPath(spec))
 		if spec.Name != nil {
 			local = spec.Name.Name
-		} else {
-			local = defaultName(p)
 		}
-		f.imports[local] = p
+		f.imports[local] = importPath(spec)
 	}
 	return nil
 }

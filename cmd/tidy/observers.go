@@ -83,11 +83,8 @@ func (c *checker) checkObservers(f *file) {
 
 // judgedBy calls each for every use of a function that o judges in f, which is one of its files.
 func (m *module) judgedBy(o *observer, f *file, each func(at token.Pos, name string)) {
-	ast.Inspect(f.syntax, func(n ast.Node) bool {
-		id, ok := n.(*ast.Ident)
-		if !ok {
-			return true
-		}
+	for n := range ast.Preorder(f.syntax) {
+		id, _ := n.(*ast.Ident)
 		if called, ok := f.info.Uses[id].(*types.Func); ok && called.Pkg() != nil {
 			dir, _ := m.inModule(called.Pkg().Path())
 			mine := o.has(m.fset.Position(called.Pos()).Filename)
@@ -95,8 +92,7 @@ func (m *module) judgedBy(o *observer, f *file, each func(at token.Pos, name str
 				each(id.Pos(), strings.ReplaceAll(called.FullName(), m.path+"/", ""))
 			}
 		}
-		return true
-	})
+	}
 }
 
 // has reports whether the file with the given name belongs to the observer.

@@ -117,8 +117,7 @@ func (s *sourceImporter) check(u *unit) *types.Package {
 	defer delete(s.busy, u.dir)
 	info := &types.Info{Types: map[ast.Expr]types.TypeAndValue{}, Uses: map[*ast.Ident]types.Object{}}
 	config := types.Config{Importer: s, GoVersion: s.m.goes, FakeImportC: true, Error: func(err error) {
-		var e types.Error
-		if s.known && errors.As(err, &e) {
+		if e, ok := errors.AsType[types.Error](err); ok && s.known {
 			at := s.m.fset.Position(e.Pos)
 			s.m.typeErrors = append(s.m.typeErrors, finding{at.Filename, at.Line, ruleTypes, e.Msg})
 		}
