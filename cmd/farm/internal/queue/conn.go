@@ -83,11 +83,14 @@ func (c *Conn) bucket() string               { return "schism_" + c.Name }
 func (c *Conn) queueStream() string          { return c.bucket() + "_queue" }
 func (c *Conn) stateStream() string          { return c.bucket() + "_state" }
 
-// publish stores a message.
-func (c *Conn) publish(ctx context.Context, suffix string, v any) error {
+// publish stores a message. If the stream does not meet an expectation in the options, it does nothing.
+func (c *Conn) publish(ctx context.Context, suffix string, v any, options ...jetstream.PublishOpt) error {
 	data := encode(v)
 	return c.retry(ctx, "storing "+suffix, func(ctx context.Context) error {
-		_, err := c.js.Publish(ctx, c.subject(suffix), data)
+		_, err := c.js.Publish(ctx, c.subject(suffix), data, options...)
+		if len(options) > 0 && isConflict(err) {
+			return nil
+		}
 		return err
 	})
 }

@@ -18,13 +18,7 @@ func (c *Conn) PutTask(ctx context.Context, t ledger.Task, force bool) error {
 	if force {
 		return c.publish(ctx, suffix, t)
 	}
-	return c.retry(ctx, "storing "+suffix, func(ctx context.Context) error {
-		_, err := c.js.Publish(ctx, c.subject(suffix), encode(t), jetstream.WithExpectLastSequencePerSubject(0))
-		if isConflict(err) {
-			return nil
-		}
-		return err
-	})
+	return c.publish(ctx, suffix, t, jetstream.WithExpectLastSequencePerSubject(0))
 }
 
 // PutResult queues a result.
