@@ -6,6 +6,7 @@ import (
 	"crypto/sha256"
 	"embed"
 	"encoding/base64"
+	"encoding/json"
 	"fmt"
 	"html"
 	"io"
@@ -35,17 +36,18 @@ type document struct {
 	scripts      []string
 	engine       *Engine
 	engineURL    string
-	// data is JSON for the scripts, in which < is escaped.
-	data string
+	// data is the value that the scripts get as JSON.
+	data any
 }
 
 // write writes the document as HTML.
 func (d *document) write(w io.Writer) error {
+	data, dataErr := json.Marshal(d.data) // which escapes < and >, so that no text ends the element
 	frame, frameErr := web.ReadFile("web/" + d.frame)
 	base, baseErr := web.ReadFile("web/base.css")
 	style, styleErr := web.ReadFile("web/" + d.style)
 	script, err := bundle(d.scripts)
-	if err := cmp.Or(frameErr, baseErr, styleErr, err); err != nil {
+	if err := cmp.Or(dataErr, frameErr, baseErr, styleErr, err); err != nil {
 		return err
 	}
 	style = slices.Concat(base, style)
@@ -63,7 +65,7 @@ func (d *document) write(w io.Writer) error {
 		"{{support}}", support,
 		"{{engine}}", html.EscapeString(d.engineURL),
 		"{{program}}", program,
-		"{{data}}", d.data,
+		"{{data}}", string(data),
 		"{{script}}", script,
 	).WriteString(w, string(frame))
 	return err

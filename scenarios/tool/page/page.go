@@ -5,7 +5,6 @@
 package page
 
 import (
-	"encoding/json"
 	"io"
 
 	"schism/scenarios/tool/lesson"
@@ -41,11 +40,7 @@ func (p *Page) Write(w io.Writer) (err error) {
 			return err
 		}
 	}
-	data, err := json.Marshal(catalog) // which escapes <, so that no text ends the element
-	if err != nil {
-		return err
-	}
 	d := document{title: p.Title, frame: "index.html", style: "style.css", scripts: scripts,
-		engine: p.Engine, engineURL: p.EngineURL, data: string(data)}
+		engine: p.Engine, engineURL: p.EngineURL, data: catalog}
 	return d.write(w)
 }

@@ -1,7 +1,6 @@
 package page
 
 import (
-	"encoding/json"
 	"io"
 
 	"schism/scenarios/tool/recording"
@@ -23,11 +22,7 @@ type Report struct {
 
 // Write writes the report as one HTML file.
 func (r *Report) Write(w io.Writer) error {
-	data, err := json.Marshal(r.Recording) // which escapes < and >, so that no text ends the element
-	if err != nil {
-		return err
-	}
 	d := document{title: r.Recording.Name, frame: "report/index.html",
-		style: "report/style.css", scripts: reportScripts, engine: r.Engine, data: string(data)}
+		style: "report/style.css", scripts: reportScripts, engine: r.Engine, data: r.Recording}
 	return d.write(w)
 }
