@@ -1,6 +1,7 @@
 package film
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"sort"
@@ -208,10 +209,8 @@ func (r *recorder) outcome(op *Op, writes bool) (Badge, string) {
 	case writes:
 		return Badge{State: "✓ committed"}, fmt.Sprintf("%s confirms %s (%s).", server, request, op.Version)
 	}
-	value, source := op.Value, fmt.Sprintf("from %s, %s", server, op.Version)
-	if value == "" {
-		value = "not found"
-	}
+	value := cmp.Or(op.Value, "not found")
+	source := fmt.Sprintf("from %s, %s", server, op.Version)
 	text := fmt.Sprintf("%s answers %s: %s (%s).", server, client, op.Result(), op.Version)
 	if op.Missed != nil {
 		value += ", stale"

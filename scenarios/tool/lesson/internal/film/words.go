@@ -10,16 +10,11 @@ import (
 
 // Names lists servers as in a sentence: "n1, n2 and n3".
 func Names(servers ...int) string {
-	var b strings.Builder
+	names := make([]string, len(servers))
 	for k, i := range servers {
-		if k > 0 && k == len(servers)-1 {
-			b.WriteString(" and ")
-		} else if k > 0 {
-			b.WriteString(", ")
-		}
-		b.WriteString(sim.Server(i + 1).String())
+		names[k] = sim.Server(i + 1).String()
 	}
-	return b.String()
+	return printable.List(names)
 }
 
 // subject returns the names of servers, followed by the form of a verb that fits their number.
