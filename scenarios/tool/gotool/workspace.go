@@ -16,11 +16,11 @@ import (
 //  2. The workspace adds nothing to the module, but would make the go command ignore the result of go mod vendor.
 func WorkspaceEnv(ctx context.Context, dir string) []string {
 	var env struct{ GOWORK string }
-	if !readJSON(ctx, dir, &env, "env", "-json", "GOWORK") || !filepath.IsAbs(env.GOWORK) {
+	if Decode(Go(ctx, dir, nil, "env", "-json", "GOWORK"), &env) != nil || !filepath.IsAbs(env.GOWORK) {
 		return nil
 	}
 	var w workspace
-	if !readJSON(ctx, dir, &w, "work", "edit", "-json") {
+	if Decode(Go(ctx, dir, nil, "work", "edit", "-json"), &w) != nil {
 		return nil // the build reports the error
 	}
 
@@ -85,9 +85,4 @@ func ReadModule(dir string) (*modfile.File, error) {
 func isVendored(module string) bool {
 	list, err := os.ReadFile(filepath.Join(module, "vendor", "modules.txt"))
 	return err == nil && !bytes.HasPrefix(list, []byte("## workspace"))
-}
-
-// readJSON decodes the output of the go command into result, and reports whether that has worked.
-func readJSON(ctx context.Context, dir string, result any, args ...string) bool {
-	return Decode(Go(ctx, dir, nil, args...), result) == nil
 }

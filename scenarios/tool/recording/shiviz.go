@@ -27,11 +27,7 @@ func (r *Recording) WriteShiViz(w io.Writer) error {
 		if _, sends := sent[event]; sends {
 			sent[event] = slices.Clone(clock)
 		}
-		text, err := r.clock(clock)
-		if err != nil {
-			return err
-		}
-		b.WriteString(r.told(event) + "\n" + r.host(node) + " " + text + "\n")
+		b.WriteString(r.told(event) + "\n" + r.host(node) + " " + r.clock(clock) + "\n")
 	}
 	return b.Flush()
 }
@@ -48,13 +44,13 @@ func (r *Recording) clocksSent() map[uint64][]uint64 {
 }
 
 // clock returns a vector clock as JSON, without the nodes of which nothing is known.
-func (r *Recording) clock(clock []uint64) (string, error) {
+func (r *Recording) clock(clock []uint64) string {
 	known := map[string]uint64{}
 	for node, count := range clock {
 		if count > 0 {
 			known[r.host(node)] = count
 		}
 	}
-	text, err := json.Marshal(known)
-	return string(text), err
+	text, _ := json.Marshal(known) // a map of numbers has no error
+	return string(text)
 }
