@@ -2,8 +2,6 @@ package build
 
 import (
 	"cmp"
-	"encoding/json"
-	"fmt"
 	"maps"
 	"os"
 	"path/filepath"
@@ -53,20 +51,13 @@ func (t *toolchain) selectFiles(s Source, packages []listed, env ...string) (map
 	}
 	cmd := t.listCommand(s, args...)
 	cmd.Env = append(cmd.Env, env...)
-	out, err := gotool.Output(cmd)
-	if err != nil {
-		return nil, err
-	}
+	selected, err := readList[selectedFiles](cmd)
 
 	all := map[string]selectedFiles{}
-	for d := json.NewDecoder(strings.NewReader(out)); d.More(); {
-		var p selectedFiles
-		if err := d.Decode(&p); err != nil {
-			return nil, fmt.Errorf("go list: %w", err)
-		}
+	for _, p := range selected {
 		all[p.ImportPath] = p
 	}
-	return all, nil
+	return all, err
 }
 
 // hideCgo extends o so that a build with cgo has the files that the packages have without it.

@@ -1,16 +1,12 @@
 package build
 
 import (
-	"encoding/json"
 	"errors"
-	"fmt"
 	"os"
 	"path"
 	"path/filepath"
 	"runtime"
 	"strings"
-
-	"schism/scenarios/tool/gotool"
 )
 
 // Package is a package that may have tests.
@@ -34,23 +30,14 @@ func Packages(patterns []string, s Source) ([]Package, error) {
 		return nil, err
 	}
 	t.env = append(t.env, withCgo)
-	out, err := gotool.Output(t.listCommand(s, append([]string{"-e", "-find",
+	all, err := readList[Package](t.listCommand(s, append([]string{"-e", "-find",
 		"-json=ImportPath,Dir,TestGoFiles,XTestGoFiles,Module,Error", "--"}, patterns...)...))
-	if err != nil {
-		return nil, err
-	}
-	var all []Package
-	for d := json.NewDecoder(strings.NewReader(out)); d.More(); {
-		var p Package
-		if err := d.Decode(&p); err != nil {
-			return nil, fmt.Errorf("go list: %w", err)
-		}
+	for _, p := range all {
 		if p.Dir == "" && p.Error != nil {
 			return nil, errors.New(p.Error.Err)
 		}
-		all = append(all, p)
 	}
-	return all, nil
+	return all, err
 }
 
 // CgoUsers returns the packages outside the standard library that s needs, and that have C code if cgo is on.
