@@ -77,10 +77,6 @@ func NewTest(set *flag.FlagSet) *Test {
 	return t
 }
 
-// Source returns the folder or the Go file with the node's main package. bin is the value of Maelstrom's flag --bin,
-// which may also name the node's binary, whether that exists or not.
-func Source(bin string) (string, error) { return findSource(bin) }
-
 // Build checks the flags, and builds the node from the result of [Source]. It returns the arguments for
 // scenarios.Hosting. The cases of the scenario keep args; see [ArgumentsOf]. The progress of a long build, and the logs
 // that the flags ask for, go to stderr. Once ctx is cancelled, each run is aborted unless it ends soon.

@@ -16,12 +16,13 @@ import (
 	"schism/scenarios/tool/gotool"
 )
 
-// findSource implements [Source].
+// Source returns the folder or the Go file with the node's main package. bin is the value of Maelstrom's flag --bin,
+// which may also name the node's binary, whether that exists or not.
 //
 // Maelstrom runs a binary, but schism must compile the node itself. So a binary only says which main package is meant.
 // If it exists, its line table has the folder, and its build information has the import path. Otherwise there is only
 // its name, which "go build" and "go install" take from the package.
-func findSource(bin string) (string, error) {
+func Source(bin string) (string, error) {
 	info, err := os.Stat(bin)
 	switch {
 	case err == nil && (info.IsDir() || filepath.Ext(bin) == ".go"):
@@ -203,7 +204,7 @@ func isMain(dir string) bool {
 	return p.IsCommand()
 }
 
-// sourceAt describes the build of the result of findSource.
+// sourceAt describes the build of the result of [Source].
 func sourceAt(source string) (build.Source, error) {
 	abs, err := filepath.Abs(source)
 	if filepath.Ext(source) == ".go" {
