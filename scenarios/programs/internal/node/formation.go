@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -225,10 +226,7 @@ func (o *operator) conclude(r *result, out *sim.Effects) {
 	b.out = out
 	a := o.current
 	o.current = attempt{}
-	problem := readable(r.problem)
-	if r.reply != "" {
-		problem = readable(r.reply)
-	}
+	problem := readable(cmp.Or(r.reply, r.problem))
 	if r.outcome == sim.OK || match(o.Accept, r.reply+r.problem) != nil {
 		o.next++
 		o.turn = 0
