@@ -57,7 +57,7 @@ func (b *blueprint) listChecksOff(r *harness.Run) {
 // declareChecks records the optional checks that the cluster has turned on.
 func (b *blueprint) declareChecks(r *harness.Run) {
 	log := harness.ChecklistOf(r)
-	hasOwnBound := slices.ContainsFunc(b.all, func(p *compiled) bool { return p != b.client && p.StopsWithin > 0 })
+	hasOwnBound := slices.ContainsFunc(b.serverPrograms(), func(p *compiled) bool { return p.StopsWithin > 0 })
 	switch bound := b.longestStop(); {
 	case hasOwnBound:
 		log.Declare(checklist.StopsWithin, bound)

@@ -117,10 +117,8 @@ func (d Dependency) check(before int, sample scope) (_ *dependency, err error) {
 	for i := range d.Instances {
 		checked.nodes = append(checked.nodes, sim.Dependency(before+i+1))
 	}
-	if d.Ready != "" {
-		if checked.ready, err = regexp.Compile(d.Ready); err != nil {
-			return nil, fmt.Errorf("in Ready: %w", err)
-		}
+	if checked.ready, err = compilePattern(d.Ready); err != nil {
+		return nil, fmt.Errorf("in Ready: %w", err)
 	}
 	if d.module != nil {
 		if d.Program.Dir, err = build.WriteModule(d.module); err != nil {

@@ -136,10 +136,8 @@ func (p *planner) fail(field string, err error) {
 // pattern returns the regular expression in a field, or nil if it is empty.
 func (p *planner) pattern(field, template string) *regexp.Regexp {
 	text, err := p.expand(template)
-	if p.fail(field, err); text == "" {
-		return nil
-	}
-	re, err := regexp.Compile(text)
+	p.fail(field, err)
+	re, err := compilePattern(text)
 	p.fail(field, err)
 	return re
 }

@@ -32,10 +32,7 @@ func (b *blueprint) prepareInstruments(r *harness.Run, race bool) {
 // buildInstruments builds the servers for the given values of raceSetting.
 func (b *blueprint) buildInstruments(race []string, cover bool) error {
 	for _, value := range race {
-		for _, p := range b.all {
-			if p == b.client {
-				continue
-			}
+		for _, p := range b.serverPrograms() {
 			if _, err := p.buildWith(instruments{value == raceOn, cover}); err != nil {
 				return fmt.Errorf("programs: building %s: %w", p.Package, err)
 			}

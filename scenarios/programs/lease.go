@@ -101,11 +101,8 @@ func (l *Lease) check(all dependencies, hasClients bool) (*lease.Rules, error) {
 	}
 	var errs []error
 	pattern := func(field, text, group string) *regexp.Regexp {
-		if text == "" {
-			return nil
-		}
-		re, err := regexp.Compile(text)
-		if err == nil && group != "" && re.SubexpIndex(group) < 0 {
+		re, err := compilePattern(text)
+		if re != nil && group != "" && re.SubexpIndex(group) < 0 {
 			err = fmt.Errorf("want a group (?P<%s>...) in `%s`", group, text)
 		}
 		if err != nil {

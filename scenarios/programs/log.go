@@ -57,6 +57,14 @@ type Log struct {
 
 const defaultShow = `(?i)\b(panic|fatal|corrupt)|\berror\b([^"=]|",|$)`
 
+// compilePattern compiles the pattern of an optional field. It returns nil for "".
+func compilePattern(text string) (*regexp.Regexp, error) {
+	if text == "" {
+		return nil, nil
+	}
+	return regexp.Compile(text)
+}
+
 // compile checks the patterns, and returns them in compiled form.
 func (l Log) compile() (node.Patterns, error) {
 	var errs []error
@@ -67,11 +75,8 @@ func (l Log) compile() (node.Patterns, error) {
 		errs = append(errs, errors.New("want Log.Applied with Log.State, Log.NoOp or Log.Restored"))
 	}
 	pattern := func(field, text string, groups int) *regexp.Regexp {
-		if text == "" {
-			return nil
-		}
-		re, err := regexp.Compile(text)
-		if err == nil && re.NumSubexp() < groups {
+		re, err := compilePattern(text)
+		if re != nil && re.NumSubexp() < groups {
 			err = fmt.Errorf("`%s` has %d groups, want %d", text, re.NumSubexp(), groups)
 		}
 		if err != nil {
@@ -112,8 +117,8 @@ func (b *blueprint) checkLeaderOverlap(bound time.Duration) error {
 
 // readLogs adds to y the views that the log patterns of the programs allow.
 func (b *blueprint) readLogs(y *harness.System) {
-	partial := slices.ContainsFunc(b.all, func(p *compiled) bool {
-		return p != b.client && p.patterns.NoOp == nil && p.patterns.Restored == nil
+	partial := slices.ContainsFunc(b.serverPrograms(), func(p *compiled) bool {
+		return p.patterns.NoOp == nil && p.patterns.Restored == nil
 	})
 	for _, p := range b.all {
 		if leads := p.patterns.Leads; leads != nil && leads.NumSubexp() == 0 {

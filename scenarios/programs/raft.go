@@ -112,8 +112,8 @@ func (b *blueprint) raftReader(r *harness.Run) *raftwire.Reader {
 		transcript.Lose(raftrules.AllVote, "servers may join the cluster, so the voters are unknown")
 	}
 	reader := raftwire.NewReader(b.raft, transcript)
-	reader.IgnoresContent = slices.ContainsFunc(b.all, func(p *compiled) bool {
-		return p != b.client && p.binary.Hash != b.server.binary.Hash
+	reader.IgnoresContent = slices.ContainsFunc(b.serverPrograms(), func(p *compiled) bool {
+		return p.binary.Hash != b.server.binary.Hash
 	})
 	return reader
 }
@@ -125,7 +125,7 @@ func (b *blueprint) hasJoins() bool {
 	if f := b.formation; f != nil && (f.Join != "" || mentionsJoin(fmt.Sprint(f.Ready, f.Setup))) {
 		return true
 	}
-	return slices.ContainsFunc(b.all, func(p *compiled) bool {
-		return p != b.client && (len(p.JoinArgs) > 0 || mentionsJoin(fmt.Sprint(p.Args, p.Env)))
+	return slices.ContainsFunc(b.serverPrograms(), func(p *compiled) bool {
+		return len(p.JoinArgs) > 0 || mentionsJoin(fmt.Sprint(p.Args, p.Env))
 	})
 }

@@ -21,10 +21,8 @@ func (c *compiled) stopBound() time.Duration {
 
 // longestStop returns the greatest stopBound of the servers.
 func (b *blueprint) longestStop() (longest time.Duration) {
-	for _, p := range b.all {
-		if p != b.client {
-			longest = max(longest, p.stopBound())
-		}
+	for _, p := range b.serverPrograms() {
+		longest = max(longest, p.stopBound())
 	}
 	return longest
 }

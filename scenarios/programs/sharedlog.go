@@ -1,6 +1,7 @@
 package programs
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"os"
@@ -44,10 +45,7 @@ func (l *runLog) Write(line []byte) (int, error) {
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	to := l.to
-	if to == nil {
-		to = os.Stderr
-	}
+	to := cmp.Or[io.Writer](l.to, os.Stderr)
 	if l.number == 0 {
 		l.runs++
 		l.number = l.runs
