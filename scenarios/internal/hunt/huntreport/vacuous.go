@@ -142,9 +142,7 @@ func ConcludeSystems(r *HuntReport) (sentences []string) {
 		}
 		sentences = append(sentences, s.name+" has no verdict: "+reason)
 		for _, t := range s.tallies {
-			if t.NoVerdict == "" {
-				t.NoVerdict = reason
-			}
+			t.NoVerdict = cmp.Or(t.NoVerdict, reason)
 		}
 	}
 	r.ChecksOff = remark.Texts(checksOff(systems))

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"schism/scenarios/internal/faults/classify"
+	"schism/sim"
 	"schism/sim/printable"
 )
 
@@ -124,15 +125,7 @@ func AreOneFinding(a, b *Failure) bool {
 }
 
 // trueFirst compares two conditions.
-func trueFirst(a, b bool) int {
-	switch {
-	case a == b:
-		return 0
-	case a:
-		return -1
-	}
-	return 1
-}
+func trueFirst(a, b bool) int { return cmp.Compare(sim.Bit(b), sim.Bit(a)) }
 
 func runsOf(failures []Located) (runs int) {
 	for _, l := range failures {
