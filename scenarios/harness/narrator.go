@@ -40,31 +40,16 @@ type TimelineEvent struct {
 	Op   int
 }
 
-// reply is the result of a write, as a server reports it to a client.
-type reply uint8
-
-// The results of a write.
-const (
-	replyNone    reply = iota // the message is no answer to a write
-	replyAcked                // the server has done the write
-	replyRefused              // the server has not done the write
-)
-
-// replyTo returns the result of a write that m, a message from a server to a client, reports.
-func (p *Protocol) replyTo(m sim.Message) reply {
-	outcome := sim.Unknown
+// replyTo returns the result of a write that m, a message from a server to a client, reports: OK if the server has done
+// the write, and Failed if it has not. With any other outcome, the message is no answer to a write.
+func (p *Protocol) replyTo(m sim.Message) sim.Outcome {
 	if r, ready := m.(*Reply); ready {
-		outcome = r.outcome()
-	} else if p.WriteOutcome != nil {
-		outcome = p.WriteOutcome(m)
+		return r.outcome()
 	}
-	switch outcome {
-	case sim.OK:
-		return replyAcked
-	case sim.Failed:
-		return replyRefused
+	if p.WriteOutcome == nil {
+		return sim.Unknown
 	}
-	return replyNone
+	return p.WriteOutcome(m)
 }
 
 // Side is a side of a partition. It is the index of Report.CutAcked and Report.CutRefused.
@@ -93,7 +78,7 @@ type narrator struct {
 
 	// replyOf returns the result of a write that a message reports. marks has the text for each mark that belongs into
 	// the story. reign is the protocol's name for a reign.
-	replyOf func(m sim.Message) reply
+	replyOf func(m sim.Message) sim.Outcome
 	marks   map[string]string
 	reign   string
 	// wordMark is the function of a markWorder, or nil.
@@ -328,22 +313,22 @@ func (c *narrator) watchReplies(v sim.View, s *sim.StepInfo) {
 			continue
 		}
 		said := c.replyOf(f.Msg)
-		if said == replyNone {
+		if said != sim.OK && said != sim.Failed {
 			c.watchUndecided(v, s, f)
 			continue
 		}
 		on := sideWith(c.countsAsQuorum(uncutFrom(v, s.Node)))
 		verb, kind := "acknowledges", MomentSave
-		if said == replyAcked {
+		if said == sim.OK {
 			c.acked[on]++
 		} else {
 			verb, kind = "refuses", MomentRefuse
 			c.refused[on]++
 		}
 		switch {
-		case said == replyAcked && on == Majority:
+		case said == sim.OK && on == Majority:
 			c.mark(s, MarkMajorityAcked)
-		case said == replyRefused && on == Minority:
+		case said == sim.Failed && on == Minority:
 			c.mark(s, MarkMinorityRefused)
 		}
 		if !c.telling {
@@ -353,22 +338,22 @@ func (c *narrator) watchReplies(v sim.View, s *sim.StepInfo) {
 		side := c.peersOf(v, s.Node)
 		on = sideWith(c.isQuorum(side))
 		client := copies.Receiver(v, s.Node, f)
-		if said == replyAcked {
+		if said == sim.OK {
 			c.phases.Hear(client, s.Node)
 		}
 		result := c.result(f.Msg)
-		if said == replyAcked && on == Minority && !strings.HasPrefix(result, errorResult) {
+		if said == sim.OK && on == Minority && !strings.HasPrefix(result, errorResult) {
 			c.noteMinorityAck(v, s, c.openOf(client), side)
 		}
 		who := fmt.Sprintf("%s, which reaches %s,", s.Node, c.shareOf(side))
-		if said == replyRefused && on == Majority { // the partition is not the reason
+		if said == sim.Failed && on == Majority { // the partition is not the reason
 			who = s.Node.String()
 		}
 		text := fmt.Sprintf("%s %s a write of %s: %s", who, verb, client, result)
-		if said == replyAcked && c.isRepetition(s, client, text) || !c.admits(on, said, client, result) {
+		if said == sim.OK && c.isRepetition(s, client, text) || !c.admits(on, said, client, result) {
 			continue
 		}
-		if said == replyRefused {
+		if said == sim.Failed {
 			c.turn, c.turnAt = s.Seq, len(c.moments)
 		}
 		c.noteOp(s, c.tell(client), kind, text)

@@ -51,7 +51,7 @@ type placeholder struct {
 }
 
 // admits reports whether the timeline shows an answer to a write of the client, which must then be the next moment.
-func (c *narrator) admits(on Side, said reply, client sim.NodeID, result string) bool {
+func (c *narrator) admits(on Side, said sim.Outcome, client sim.NodeID, result string) bool {
 	if c.ops.every {
 		return true
 	}
@@ -59,7 +59,7 @@ func (c *narrator) admits(on Side, said reply, client sim.NodeID, result string)
 	p := &c.placeholders[on]
 	o := c.openOf(client)
 	switch {
-	case said != replyAcked:
+	case said != sim.OK:
 	case strings.HasPrefix(result, errorResult) && o != nil && !c.ops.told[o.number]:
 		if p.isSet || c.told[on][said] > 0 {
 			return false

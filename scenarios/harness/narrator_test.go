@@ -150,7 +150,7 @@ func TestOnlyAMessageThatMayGoToAClientIsAnAnswer(t *testing.T) {
 		{"no message", sim.Effect{Kind: sim.EffectDial, To: sim.Client(1)}, 0},
 	} {
 		c := newNarrator(false)
-		c.replyOf = func(sim.Message) reply { return replyAcked }
+		c.replyOf = func(sim.Message) sim.Outcome { return sim.OK }
 		c.watchReplies(v, &sim.StepInfo{Node: sim.Server(1), Effects: []sim.Effect{tt.effect}})
 		rigWant(t, tt.name, c.acked[Majority], tt.want)
 	}
