@@ -71,10 +71,7 @@ func (h *host) chooseSteady() {
 		return
 	}
 	addOffer(r, writegap.Setting, time.Duration(0), nil)
-	if o, isListed := r.offers[writegap.Setting]; isListed {
-		o.example = writegap.UsualPause.String()
-		r.offers[writegap.Setting] = o
-	}
+	RequestsOf(r).AllowText(writegap.Setting, writegap.UsualPause.String())
 
 	s := &calls.Steady{From: h.firstSteadyWrite(), Until: h.healed.Add(steadyTail)}
 	setting := Setting{Name: writegap.Setting, usual: "0s"}
@@ -108,12 +105,8 @@ func (h *host) chooseSteady() {
 func (h *host) firstSteadyWrite() sim.Time {
 	first := sim.Never
 	for _, e := range h.schedule {
-		switch {
-		case e.Do.Takes() == 0 && !classify.IsCall(e):
-		case e.When.Waits():
-			first = min(first, sim.Time(e.When.Since))
-		default:
-			first = min(first, sim.Time(e.When.After))
+		if e.Do.Takes() != 0 || classify.IsCall(e) {
+			first = min(first, sim.Time(startOf(e)))
 		}
 	}
 
