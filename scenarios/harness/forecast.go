@@ -8,6 +8,7 @@ import (
 	"schism/nemesis"
 	"schism/scenarios/internal/clients/calls"
 	"schism/scenarios/internal/faults/classify"
+	"schism/scenarios/internal/observe/sides"
 	"schism/sim"
 )
 
@@ -47,7 +48,7 @@ func (r *Runner) forecast(schedule nemesis.Schedule) runConditions {
 	f.needs = r.Scenario.System.Protocol.Deployment.needsOfCalls(schedule)
 	for _, e := range schedule {
 		if c, ok := e.Do.(nemesis.Core); ok {
-			f.core, f.healed = coreOf(c.Target), max(f.healed, LastInstant(schedule))
+			f.core, f.healed = sides.SetOf(c.Target.Nodes), max(f.healed, LastInstant(schedule))
 		}
 		do, _ := classify.Fault(e.Do)
 		f.aims.add(e.When, do)
@@ -64,15 +65,6 @@ func (r *Runner) forecast(schedule nemesis.Schedule) runConditions {
 		}
 	}
 	return f
-}
-
-// coreOf returns the target of a core as a set of servers.
-func coreOf(t nemesis.Target) checker.ServerSet {
-	var core checker.ServerSet
-	for _, n := range t.Nodes {
-		core |= 1 << (n.Number() - 1)
-	}
-	return core
 }
 
 // outside returns the greatest number of servers that do not come back, if the others are a quorum; servers is the

@@ -38,10 +38,7 @@ func (t *causalTrace) countFor(leader sim.NodeID, servers []sim.NodeID) string {
 
 // countBy returns servers with their share of the votes in a list. If that is nil, each server has one vote.
 func (t *causalTrace) countBy(list checker.Membership, servers []sim.NodeID) string {
-	var set checker.ServerSet
-	for _, n := range servers {
-		set |= 1 << (n.Number() - 1)
-	}
+	set := sides.SetOf(servers)
 	return fmt.Sprintf("%s, %s", harness.Names(union(servers, nil)), sides.Count(list, set, len(t.states)))
 }
 

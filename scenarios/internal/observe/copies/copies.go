@@ -16,6 +16,7 @@ import (
 
 	"schism/checker"
 	"schism/scenarios/internal/observe/programio"
+	"schism/scenarios/internal/observe/sides"
 	"schism/sim"
 )
 
@@ -371,7 +372,7 @@ func (t *Tracker) Minority(v sim.View) []sim.NodeID {
 		return t.lastMinority // one fault may ask several times
 	}
 	lacking := t.Behind()
-	sparesLeader := t.IsVisible() && lacking&^setOf(t.lastMinority) != 0
+	sparesLeader := t.IsVisible() && lacking&^sides.SetOf(t.lastMinority) != 0
 	if t.latest != nil && t.latest.isSuspect {
 		lacking = ^t.latest.safe
 		sparesLeader = false
@@ -398,10 +399,3 @@ func prefer(a, b sim.NodeID, has func(sim.NodeID) bool) int {
 }
 
 func only(n sim.NodeID) checker.ServerSet { return 1 << (n.Number() - 1) }
-
-func setOf(servers []sim.NodeID) (set checker.ServerSet) {
-	for _, n := range servers {
-		set |= only(n)
-	}
-	return set
-}

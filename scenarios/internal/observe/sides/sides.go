@@ -45,6 +45,14 @@ func Nodes(set checker.ServerSet) (servers []sim.NodeID) {
 	return servers
 }
 
+// SetOf returns the set of the servers. It is the inverse of Nodes.
+func SetOf(servers []sim.NodeID) (set checker.ServerSet) {
+	for _, n := range servers {
+		set |= 1 << (n.Number() - 1)
+	}
+	return set
+}
+
 // Groups divides servers into the groups within which links lead from each to each, directly or through others. Each
 // group is sorted, and they have the order in which their first members are given.
 func Groups(servers []sim.NodeID, isLinked func(a, b sim.NodeID) bool) (groups [][]sim.NodeID) {

@@ -74,3 +74,11 @@ func TestSpeakerHasTheListThatDecides(t *testing.T) {
 		})
 	}
 }
+
+func TestSetOfIsTheInverseOfNodes(t *testing.T) {
+	for _, set := range []checker.ServerSet{0, 0b1, 0b10110, checker.AllServers} {
+		if got := SetOf(Nodes(set)); got != set {
+			t.Errorf("SetOf(%v) = {%v}, want {%v}", Nodes(set), got, set)
+		}
+	}
+}
