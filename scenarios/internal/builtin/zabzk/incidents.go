@@ -69,30 +69,24 @@ const interruptedSlot = 3 * time.Second
 // repetitions.
 func interrupted(times int) nemesis.Plan {
 	kinds := []string{"LeaderInfo", "AckEpoch", "NewLeader", "Ack", "UpToDate"}
-	return func(c sim.Chooser, servers, _ []sim.NodeID) nemesis.Schedule {
-		var s nemesis.Schedule
-		key := sim.Key{Decision: sim.DecidePlan}
+	return faultplan.PlanOf(func(p *faultplan.PlanBuilder, servers, _ []sim.NodeID) {
 		for i := range times {
-			begin := time.Duration(i)*interruptedSlot + c.Span(key, interruptedSlot/6, interruptedSlot/3)
-			add := func(d time.Duration, f nemesis.Fault) {
-				s = append(s, nemesis.Entry{When: sim.Trigger{After: begin + d}, Do: f})
-			}
-			add(0, nemesis.AddRule{
-				Action: sim.RuleDrop, MessageKind: kinds[c.Index(key, len(kinds))], Share: 50 * sim.Percent,
-				From: nemesis.Everyone, To: nemesis.Nodes(servers[c.Index(key, len(servers)):]...),
+			begin := time.Duration(i)*interruptedSlot + p.Within(interruptedSlot/6, interruptedSlot/3)
+			p.At(begin, nemesis.AddRule{
+				Action: sim.RuleDrop, MessageKind: kinds[p.Pick(len(kinds))], Share: 50 * sim.Percent,
+				From: nemesis.Everyone, To: nemesis.Nodes(servers[p.Pick(len(servers)):]...),
 			})
 			var f nemesis.Fault = nemesis.IsolateLeader
-			switch c.Index(key, 3) {
+			switch p.Pick(3) {
 			case 1:
 				f = nemesis.Crash{Target: nemesis.Leader, Loss: sim.PowerLoss{Drop: 50 * sim.Percent}}
 			case 2:
 				f = nemesis.SplitLeader{With: 1}
 			}
-			add(time.Millisecond, f)
-			add(c.Span(key, interruptedSlot/3, interruptedSlot*2/3), nemesis.Recover{})
+			p.At(begin+time.Millisecond, f)
+			p.At(begin+p.Within(interruptedSlot/3, interruptedSlot*2/3), nemesis.Recover{})
 		}
-		return s
-	}
+	})
 }
 
 // movings returns a plan in which clients often lose their connections and move to another server, while some requests
@@ -136,30 +130,23 @@ func fuzzy(until time.Duration) nemesis.Plan {
 // the followers write the entries that they receive, or after some operations. One server, a random one each time,
 // restarts later than the others.
 func blackouts(until time.Duration) nemesis.Plan {
-	return func(c sim.Chooser, servers, _ []sim.NodeID) nemesis.Schedule {
-		key := sim.Key{Decision: sim.DecidePlan}
+	const elected = "leader-elected"
+	return faultplan.PlanOf(func(p *faultplan.PlanBuilder, servers, _ []sim.NodeID) {
 		last := until - 5*time.Second
-		s := nemesis.Schedule{
-			{When: sim.Trigger{After: time.Millisecond}, Do: nemesis.SetDisk{Target: nemesis.All,
-				Disk: sim.DiskProfile{SyncMin: 10 * time.Millisecond, SyncMax: 50 * time.Millisecond}}},
-			{When: sim.Trigger{After: until}, Do: nemesis.Recover{}},
-		}
+		p.At(time.Millisecond, nemesis.SetDisk{Target: nemesis.All,
+			Disk: sim.DiskProfile{SyncMin: 10 * time.Millisecond, SyncMax: 50 * time.Millisecond}})
+		p.At(until, nemesis.Recover{})
 		for nth := 1; nth <= 20; nth++ {
-			after := c.Span(key, 0, 100*time.Millisecond)
-			if c.Index(key, 2) == 1 {
-				after = c.Span(key, 100*time.Millisecond, 2*time.Second)
+			after := p.Within(0, 100*time.Millisecond)
+			if p.Pick(2) == 1 {
+				after = p.Within(100*time.Millisecond, 2*time.Second)
 			}
-			add := func(d time.Duration, f nemesis.Fault) {
-				when := sim.Trigger{Mark: "leader-elected", Nth: nth, After: after + d}
-				s = append(s, nemesis.Entry{When: when, Do: f})
-			}
-			late := c.Index(key, len(servers))
+			late := p.Pick(len(servers))
 			early := slices.Delete(slices.Clone(servers), late, late+1)
 			crash := nemesis.Crash{Target: nemesis.All, Loss: sim.PowerLoss{Drop: sim.Always}}
-			add(0, nemesis.Before{At: last, Do: crash})
-			add(100*time.Millisecond, nemesis.Restart{Target: nemesis.Nodes(early...)})
-			add(c.Span(key, time.Second, 4*time.Second), nemesis.Restart{Target: nemesis.All})
+			p.Upon(elected, nth, after, nemesis.Before{At: last, Do: crash})
+			p.Upon(elected, nth, after+100*time.Millisecond, nemesis.Restart{Target: nemesis.Nodes(early...)})
+			p.Upon(elected, nth, after+p.Within(time.Second, 4*time.Second), nemesis.Restart{Target: nemesis.All})
 		}
-		return s
-	}
+	})
 }

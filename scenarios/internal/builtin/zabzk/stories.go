@@ -160,27 +160,21 @@ func SequentialQueue(change func(*zkserver.QueueWork)) ZabSetup {
 // comings returns a plan in which the last server, an observer, and one of the others repeatedly crash and restart, in
 // turn after a short time and after a long one, in which they miss many transactions.
 func comings(times int) nemesis.Plan {
-	return func(c sim.Chooser, servers, _ []sim.NodeID) nemesis.Schedule {
-		var s nemesis.Schedule
-		key := sim.Key{Decision: sim.DecidePlan}
+	return faultplan.PlanOf(func(p *faultplan.PlanBuilder, servers, _ []sim.NodeID) {
 		observer := nemesis.Nodes(servers[len(servers)-1])
 		for i := range times {
-			other := nemesis.Nodes(servers[c.Index(key, len(servers)-1)])
-			begin := time.Duration(i)*faultplan.EpisodeSlot + c.Span(key, faultplan.CalmMin, faultplan.CalmMax)
-			at := func(d time.Duration, f nemesis.Fault) {
-				s = append(s, nemesis.Entry{When: sim.Trigger{After: begin + d}, Do: f})
-			}
-			at(0, nemesis.Crash{Target: observer})
-			at(0, nemesis.Crash{Target: other, Loss: sim.PowerLoss{Drop: 50 * sim.Percent}})
+			other := nemesis.Nodes(servers[p.Pick(len(servers)-1)])
+			begin := time.Duration(i)*faultplan.EpisodeSlot + p.Within(faultplan.CalmMin, faultplan.CalmMax)
+			p.At(begin, nemesis.Crash{Target: observer})
+			p.At(begin, nemesis.Crash{Target: other, Loss: sim.PowerLoss{Drop: 50 * sim.Percent}})
 			lo, hi := faultplan.EpisodeMin, faultplan.EpisodeMax
 			if i%2 == 0 {
 				lo, hi = faultplan.EpisodeMin/10, faultplan.EpisodeMin/3
 			}
-			at(c.Span(key, lo, hi), nemesis.Restart{Target: observer})
-			at(c.Span(key, lo, hi), nemesis.Restart{Target: other})
+			p.At(begin+p.Within(lo, hi), nemesis.Restart{Target: observer})
+			p.At(begin+p.Within(lo, hi), nemesis.Restart{Target: other})
 		}
-		return s
-	}
+	})
 }
 
 // observerSyncs is a [sim.Observer] that marks how a server without a vote catches up with its leader: "observer-Snap",
@@ -204,22 +198,17 @@ func (j *observerSyncs) Observe(_ sim.View, s *sim.StepInfo) error {
 // lonelyClients returns a plan in which each client in turn is cut off from all servers: the first, third and so on for
 // at least the duration expiry, the others for one to two thirds of it.
 func lonelyClients(expiry time.Duration) nemesis.Plan {
-	return func(c sim.Chooser, servers, clients []sim.NodeID) nemesis.Schedule {
-		var s nemesis.Schedule
-		key := sim.Key{Decision: sim.DecidePlan}
+	return faultplan.PlanOf(func(p *faultplan.PlanBuilder, servers, clients []sim.NodeID) {
 		for i, client := range clients {
-			begin := time.Duration(i)*faultplan.EpisodeSlot + c.Span(key, faultplan.CalmMin, faultplan.CalmMax)
+			begin := time.Duration(i)*faultplan.EpisodeSlot + p.Within(faultplan.CalmMin, faultplan.CalmMax)
 			lo, hi := expiry, faultplan.EpisodeMax
 			if i%2 == 1 {
 				lo, hi = expiry/3, 2*expiry/3
 			}
-			s = append(s,
-				nemesis.Entry{When: sim.Trigger{After: begin},
-					Do: nemesis.Split{Groups: [][]sim.NodeID{{client}, servers}}},
-				nemesis.Entry{When: sim.Trigger{After: begin + c.Span(key, lo, hi)}, Do: nemesis.Recover{}})
+			p.At(begin, nemesis.Split{Groups: [][]sim.NodeID{{client}, servers}})
+			p.At(begin+p.Within(lo, hi), nemesis.Recover{})
 		}
-		return s
-	}
+	})
 }
 
 // syncReaders is the number of clients of zab/zk/sync-read that only read.

@@ -45,8 +45,8 @@ type Aim struct {
 // from the others, or loses power, or nothing happens. The parameter times is the number of occurrences of each such
 // mark that this applies to. Some time later everything recovers. There are no faults after the time heal.
 func FaultsOnServerMark(plan nemesis.Plan, heal time.Duration, times int, aims ...Aim) nemesis.Plan {
-	return func(c sim.Chooser, servers, clients []sim.NodeID) nemesis.Schedule {
-		p := &PlanBuilder{Chooser: c, key: sim.Key{Decision: sim.DecidePlan}, schedule: plan(c, servers, clients)}
+	return PlanOf(func(p *PlanBuilder, servers, clients []sim.NodeID) {
+		p.schedule = plan(p.Chooser, servers, clients)
 		for _, a := range aims {
 			for _, n := range servers {
 				for nth := 1; nth <= times; nth++ {
@@ -62,8 +62,7 @@ func FaultsOnServerMark(plan nemesis.Plan, heal time.Duration, times int, aims .
 				}
 			}
 		}
-		return p.schedule
-	}
+	})
 }
 
 // isolate returns the fault that cuts a server off from the others.

@@ -19,14 +19,14 @@ type PlanBuilder struct {
 
 // Plotted returns the plan whose schedule draw builds. At the time until, everything recovers.
 func Plotted(until time.Duration, draw func(p *PlanBuilder, servers, clients []sim.NodeID)) nemesis.Plan {
-	return planOf(func(p *PlanBuilder, servers, clients []sim.NodeID) {
+	return PlanOf(func(p *PlanBuilder, servers, clients []sim.NodeID) {
 		draw(p, servers, clients)
 		p.At(until, nemesis.Recover{})
 	})
 }
 
-// planOf returns the plan whose faults draw adds.
-func planOf(draw func(p *PlanBuilder, servers, clients []sim.NodeID)) nemesis.Plan {
+// PlanOf returns the plan whose faults draw adds.
+func PlanOf(draw func(p *PlanBuilder, servers, clients []sim.NodeID)) nemesis.Plan {
 	return func(c sim.Chooser, servers, clients []sim.NodeID) nemesis.Schedule {
 		p := &PlanBuilder{Chooser: c, key: sim.Key{Decision: sim.DecidePlan}}
 		draw(p, servers, clients)

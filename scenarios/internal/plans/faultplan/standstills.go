@@ -10,7 +10,7 @@ import (
 // Sleepers returns a plan in which each of the first four clients in turn is paused, or cut off from all servers, for
 // longer than its session lasts. times is the number of rounds.
 func Sleepers(times int) nemesis.Plan {
-	return planOf(func(p *PlanBuilder, servers, clients []sim.NodeID) {
+	return PlanOf(func(p *PlanBuilder, servers, clients []sim.NodeID) {
 		for i := range 4 * times {
 			client := clients[i%4]
 			begin := time.Duration(i)*EpisodeSlot + p.Within(CalmMin, CalmMax)
@@ -28,7 +28,7 @@ func Sleepers(times int) nemesis.Plan {
 // servers and from most clients. It does not notice that, and goes on serving the last clients, readers in number,
 // while the other servers elect a new leader. times is the number of repetitions.
 func Standstills(times, readers int) nemesis.Plan {
-	return planOf(func(p *PlanBuilder, _, clients []sim.NodeID) {
+	return PlanOf(func(p *PlanBuilder, _, clients []sim.NodeID) {
 		writers := nemesis.Nodes(clients[:max(0, len(clients)-readers)]...)
 		for i := range times {
 			p.episode(i,

@@ -27,7 +27,7 @@ const (
 // Episodes returns a plan in which the faults happen one after the other, each healed before the next. The beginning
 // and the duration of each episode are random. The last one has ended by len(faults)·EpisodeSlot.
 func Episodes(faults ...nemesis.Fault) nemesis.Plan {
-	return planOf(func(p *PlanBuilder, _, _ []sim.NodeID) {
+	return PlanOf(func(p *PlanBuilder, _, _ []sim.NodeID) {
 		for i, f := range faults {
 			p.episode(i, f)
 		}
