@@ -37,7 +37,7 @@ var (
 	// SplitThreeWays leaves no group with a quorum.
 	SplitThreeWays = partitions("split-2-2-1",
 		"Partition 2|2|1: no group has a quorum, so no write may commit until the network heals",
-		nemesis.Split{Groups: groups([]int{1, 2}, []int{3, 4}, []int{5})})
+		nemesis.Split{Groups: [][]sim.NodeID{{1, 2}, {3, 4}, {5}}})
 	// IsolateLeader cuts off each leader, three times.
 	IsolateLeader = partitions("isolate-leader",
 		"The leader is isolated, three times: the others elect a new one, and the old one steps down",
@@ -49,11 +49,11 @@ var (
 	// Bridge leaves one server with links to both sides.
 	Bridge = partitions("bridge",
 		"Bridge partition: two pairs of servers are cut off from each other, the fifth server sees both",
-		nemesis.Bridge{Over: nemesis.All}, nemesis.Bridge{Over: servers(3, 1, 5, 2, 4)})
+		nemesis.Bridge{Over: nemesis.All}, nemesis.Bridge{Over: nemesis.Nodes(3, 1, 5, 2, 4)})
 	// Ring leaves each server with links to a different majority.
 	Ring = partitions("ring",
 		"Majorities ring: each server sees a majority, and no two see the same one",
-		nemesis.Ring{Of: nemesis.All}, nemesis.Ring{Of: servers(3, 1, 5, 2, 4)})
+		nemesis.Ring{Of: nemesis.All}, nemesis.Ring{Of: nemesis.Nodes(3, 1, 5, 2, 4)})
 	// CrashStorm crashes servers all the time.
 	CrashStorm = Template{
 		Name: "crash-storm", Servers: 5, Clients: 4,
@@ -133,17 +133,3 @@ const half = 50 * sim.Percent
 
 // standardLink is the network of StandardWorkload.
 var standardLink = sim.Link{Min: 500 * time.Microsecond, Max: 10 * time.Millisecond, Loss: sim.Percent}
-
-// servers returns the target that consists of the servers with these numbers, in this order.
-func servers(numbers ...int) nemesis.Target { return nemesis.Nodes(groups(numbers)[0]...) }
-
-// groups returns the IDs of the servers with these numbers, by group.
-func groups(numbers ...[]int) [][]sim.NodeID {
-	all := make([][]sim.NodeID, len(numbers))
-	for i, g := range numbers {
-		for _, n := range g {
-			all[i] = append(all[i], sim.Server(n))
-		}
-	}
-	return all
-}
