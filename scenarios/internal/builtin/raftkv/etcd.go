@@ -39,15 +39,11 @@ var EtcdScenarios = []*harness.Scenario{
 			"lease-expired"},
 		System: NewRaftKV(watchingRevisions()),
 	},
-	{
-		Name: "etcd/lease-checkpoint", Servers: 5, Clients: 4,
-		Doc:    "Lease checkpoints: a new leader goes on with the remaining TTL, while leaders are isolated",
-		Plan:   faultplan.Episodes(nemesis.IsolateLeader, nemesis.IsolateLeader, nemesis.IsolateLeader),
-		Budget: faultplan.Partitions,
-		HealAt: 3 * faultplan.EpisodeSlot, Settle: time.Minute, Network: faultplan.LAN, Disk: faultplan.SSD,
-		Want:   []string{harness.MarkTwoLeaders, harness.MarkMajorityAcked, "lease-checkpoint", "lease-expired"},
-		System: NewRaftKV(checkpointing()),
-	},
+	faultplan.IsolateLeader.
+		Named("lease-checkpoint",
+			"Lease checkpoints: a new leader goes on with the remaining TTL, while leaders are isolated").
+		On("etcd", NewRaftKV(checkpointing()), harness.MarkTwoLeaders, harness.MarkMajorityAcked, "lease-checkpoint",
+			"lease-expired"),
 }
 
 // watchingAnything is the workload of etcd/swarm: all that clients can ask of the store, watches included.
