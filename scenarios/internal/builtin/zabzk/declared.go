@@ -71,8 +71,12 @@ func (r withPast) TxnAt(p checker.Position) (zkapi.Zxid, []byte, bool) {
 func (k *ZabZK) logOf(m sim.Machine) zkspec.Log { return k.proposerOf(m) }
 
 func (k *ZabZK) proposerOf(m sim.Machine) zkspec.Proposer {
-	if s := zabServerOf(m); s != nil && k.past != nil {
+	s := zabServerOf(m)
+	switch {
+	case s == nil:
+		return nil
+	case k.past != nil:
 		return withPast{zabReplica{s}, k}
 	}
-	return zabProposerOf(m)
+	return zabReplica{s}
 }

@@ -107,7 +107,7 @@ func (k *ZabZK) commonLog(v sim.View) zkspec.Log {
 			return nil
 		}
 		if first == nil {
-			first, log = s.Zab(), zabLogOf(s)
+			first, log = s.Zab(), zabReplica{s}
 		}
 		last := first.History().LastIndex()
 		if s.Zab().History().LastIndex() != last || s.Zab().CommittedIndex() != last {

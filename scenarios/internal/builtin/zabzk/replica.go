@@ -2,7 +2,6 @@ package zabzk
 
 import (
 	"schism/checker"
-	"schism/checker/zkspec"
 	"schism/sim"
 	"schism/zab"
 	"schism/zab/zkapi"
@@ -31,22 +30,6 @@ type zabReplica struct{ *zkserver.Server }
 
 // zabReplicaOf is a [checker.Adapter].
 func zabReplicaOf(m sim.Machine) checker.Replica {
-	if s := zabServerOf(m); s != nil {
-		return zabReplica{s}
-	}
-	return nil
-}
-
-// zabLogOf is a [zkspec.LogOf].
-func zabLogOf(m sim.Machine) zkspec.Log {
-	if s := zabServerOf(m); s != nil {
-		return zabReplica{s}
-	}
-	return nil
-}
-
-// zabProposerOf returns a server as [zkspec.Expiry] needs it.
-func zabProposerOf(m sim.Machine) zkspec.Proposer {
 	if s := zabServerOf(m); s != nil {
 		return zabReplica{s}
 	}
