@@ -68,10 +68,7 @@ func WritesToResource(in any) bool {
 
 // OfService returns the history without the writes to resources.
 func OfService(history []sim.Op) []sim.Op {
-	other := func(op sim.Op) bool {
-		_, ok := op.Input.(*recipe.Write)
-		return ok
-	}
+	other := func(op sim.Op) bool { return WritesToResource(op.Input) }
 	if !slices.ContainsFunc(history, other) {
 		return history
 	}

@@ -51,9 +51,7 @@ func Answer(op *sim.Op) (text string, server sim.NodeID) {
 		text = op.Input.(*zkapi.Op).Answer(out)
 		server = out.Server
 	}
-	if origin := strings.LastIndex(text, " ("); origin >= 0 {
-		text = text[:origin]
-	}
+	text, _, _ = strings.CutLast(text, " (") // the rest is the origin
 	return text, server
 }
 

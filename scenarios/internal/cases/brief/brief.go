@@ -61,9 +61,7 @@ func Violation(id, detail string, step uint64, at fmt.Stringer) string {
 
 // Message returns the first line of such an element, without its time.
 func Message(violation string) string {
-	if at := strings.LastIndex(violation, timeLabel); at >= 0 {
-		violation = violation[:at]
-	}
+	violation, _, _ = strings.CutLast(violation, timeLabel)
 	message, _, _ := strings.Cut(violation, "\n")
 	return message
 }

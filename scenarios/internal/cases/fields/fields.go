@@ -41,8 +41,7 @@ func pathsIn(t reflect.Type, path string, outer []reflect.Type) (paths []string)
 		return append(pathsIn(t.Key(), path, outer), pathsIn(t.Elem(), path, outer)...)
 	case reflect.Struct:
 		paths = []string{path}
-		for i := range t.NumField() {
-			field := t.Field(i)
+		for field := range t.Fields() {
 			inner := path + "." + field.Name
 			paths = append(append(paths, inner), pathsIn(field.Type, inner, outer)...)
 		}

@@ -64,9 +64,8 @@ func Offer(check, remedy string) Remark {
 
 // Plain returns the check without a kind whose [Remark.String] is text.
 func Plain(text string) Remark {
-	const colon = ": "
-	if i := strings.LastIndex(text, colon); i >= 0 && i+len(colon) < len(text) {
-		return Remark{Subject: text[:i], Remedy: text[i+len(colon):]}
+	if subject, remedy, _ := strings.CutLast(text, ": "); remedy != "" {
+		return Remark{Subject: subject, Remedy: remedy}
 	}
 	return Remark{Subject: text}
 }
