@@ -178,14 +178,7 @@ func puts(op *kvapi.Op, kv *kvapi.KeyValue) bool {
 	if op.Kind == kvapi.Put {
 		return op.Span.Key == kv.Key && (op.Value == kv.Value || op.Flags&kvapi.FlagIgnoreValue != 0)
 	}
-	for _, branch := range [...][]kvapi.Op{op.Then, op.Else} {
-		for i := range branch {
-			if puts(&branch[i], kv) {
-				return true
-			}
-		}
-	}
-	return false
+	return inBranches(op, func(part *kvapi.Op) bool { return puts(part, kv) })
 }
 
 // fit reports whether a store has, of its revision, what replies show.

@@ -43,12 +43,8 @@ func (s *store) shows(x *reply, compacts []*reply) bool {
 
 // compacted reports whether a server can have forgotten what an operation asks for, when it gave the reply x.
 func (x *reply) compacted(in *kvapi.Op, compacts []*reply) bool {
-	for _, branch := range [...][]kvapi.Op{in.Then, in.Else} {
-		for i := range branch {
-			if x.compacted(&branch[i], compacts) {
-				return true
-			}
-		}
+	if inBranches(in, func(part *kvapi.Op) bool { return x.compacted(part, compacts) }) {
+		return true
 	}
 	told := x.out.Compacted
 	negative := in != x.in && in.Revision < 0 // inside a Txn

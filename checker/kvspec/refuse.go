@@ -68,14 +68,7 @@ func twice(branch []kvapi.Op) bool {
 func clash(a, b *kvapi.Op) bool {
 	switch {
 	case a.Kind == kvapi.Txn:
-		for _, branch := range [...][]kvapi.Op{a.Then, a.Else} {
-			for i := range branch {
-				if clash(&branch[i], b) {
-					return true
-				}
-			}
-		}
-		return false
+		return inBranches(a, func(part *kvapi.Op) bool { return clash(part, b) })
 	case b.Kind == kvapi.Txn:
 		return clash(b, a)
 	case a.Span.End == "\x00" || b.Span.End == "\x00":

@@ -77,14 +77,7 @@ func onKeys(op *kvapi.Op) bool {
 	case kvapi.Put:
 		return op.Lease == 0
 	case kvapi.Txn:
-		for _, branch := range [...][]kvapi.Op{op.Then, op.Else} {
-			for i := range branch {
-				if !onKeys(&branch[i]) {
-					return false
-				}
-			}
-		}
-		return true
+		return !inBranches(op, func(part *kvapi.Op) bool { return !onKeys(part) })
 	}
 	return op.Kind <= kvapi.Txn || op.Kind > kvapi.Leases || op.Kind == kvapi.HashKV
 }

@@ -66,14 +66,7 @@ func serializable(in *kvapi.Op) bool {
 	if in.Kind == kvapi.Range {
 		return in.Flags&kvapi.FlagSerializable != 0
 	}
-	for _, branch := range [...][]kvapi.Op{in.Then, in.Else} {
-		for i := range branch {
-			if branch[i].Kind != kvapi.Range || !serializable(&branch[i]) {
-				return false
-			}
-		}
-	}
-	return true
+	return !inBranches(in, func(part *kvapi.Op) bool { return part.Kind != kvapi.Range || !serializable(part) })
 }
 
 // changes reports whether an operation on keys with the result r has changed some.

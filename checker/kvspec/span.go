@@ -45,16 +45,21 @@ func writes(op *kvapi.Op) bool {
 		kvapi.CancelWatch, kvapi.ProgressRequest, kvapi.MemberList, kvapi.MoveLeader:
 		return false
 	case kvapi.Txn:
-		for _, branch := range [...][]kvapi.Op{op.Then, op.Else} {
-			for i := range branch {
-				if writes(&branch[i]) {
-					return true
-				}
-			}
-		}
-		return false
+		return inBranches(op, writes)
 	}
 	return true
+}
+
+// inBranches reports whether f is true of an operation in either branch of op.
+func inBranches(op *kvapi.Op, f func(part *kvapi.Op) bool) bool {
+	for _, branch := range [...][]kvapi.Op{op.Then, op.Else} {
+		for i := range branch {
+			if f(&branch[i]) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // branchOf returns the operations that a transaction executes.
