@@ -224,13 +224,8 @@ func (c call) Apply(f sim.Faults) {
 }
 
 // namedServers returns the servers that the operation names. The follower is none of them.
-func (c call) namedServers() (named []sim.NodeID) {
-	for name := range strings.FieldsFuncSeq(c.operation, isSeparator) {
-		if n, ok := sim.ParseNodeID(name); ok {
-			named = append(named, n)
-		}
-	}
-	return named
+func (c call) namedServers() []sim.NodeID {
+	return nodesIn(strings.FieldsFunc(c.operation, isSeparator))
 }
 
 // String returns "call put x 1 at n3 by c2", or "end".

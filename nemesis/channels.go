@@ -116,6 +116,4 @@ func (w Firewall) String() string { return "firewall " + arrow(w.From, w.To) }
 func (Firewall) Takes() Takes { return TakesStreams }
 
 // Plainer implements [Fault].
-func (w Firewall) Plainer() []Fault {
-	return fewerLinks(w.From, w.To, func(from, to Target) Fault { return Firewall{from, to} })
-}
+func (w Firewall) Plainer() []Fault { return onFewerLinks(w) }

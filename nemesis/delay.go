@@ -78,9 +78,7 @@ func (h Hold) String() string { return "hold " + arrow(h.From, h.To) }
 func (Hold) Takes() Takes { return TakesLatency }
 
 // Plainer implements [Fault].
-func (h Hold) Plainer() []Fault {
-	return fewerLinks(h.From, h.To, func(from, to Target) Fault { return Hold{from, to} })
-}
+func (h Hold) Plainer() []Fault { return onFewerLinks(h) }
 
 // Release ends Hold and delivers the held messages in one burst.
 type Release struct{ From, To Target }
@@ -98,6 +96,4 @@ func (r Release) String() string { return "release " + arrow(r.From, r.To) }
 func (Release) Takes() Takes { return 0 }
 
 // Plainer implements [Fault].
-func (r Release) Plainer() []Fault {
-	return fewerLinks(r.From, r.To, func(from, to Target) Fault { return Release{from, to} })
-}
+func (r Release) Plainer() []Fault { return onFewerLinks(r) }

@@ -180,9 +180,7 @@ func (r ResetLinks) String() string { return "reset links " + arrow(r.From, r.To
 func (ResetLinks) Takes() Takes { return 0 }
 
 // Plainer implements [Fault].
-func (r ResetLinks) Plainer() []Fault {
-	return fewerLinks(r.From, r.To, func(from, to Target) Fault { return ResetLinks{from, to} })
-}
+func (r ResetLinks) Plainer() []Fault { return onFewerLinks(r) }
 
 // setLinks reads a SetLinks.
 func (p *parser) setLinks() Fault {

@@ -322,9 +322,7 @@ func (c Cut) String() string { return "cut " + arrow(c.From, c.To) }
 func (Cut) Takes() Takes { return TakesDelivery }
 
 // Plainer implements [Fault].
-func (c Cut) Plainer() []Fault {
-	return fewerLinks(c.From, c.To, func(from, to Target) Fault { return Cut{from, to} })
-}
+func (c Cut) Plainer() []Fault { return onFewerLinks(c) }
 
 // Mend undoes cuts on the links from one target to the other, whichever fault has made them.
 type Mend struct{ From, To Target }
@@ -342,6 +340,4 @@ func (m Mend) String() string { return "mend " + arrow(m.From, m.To) }
 func (Mend) Takes() Takes { return 0 }
 
 // Plainer implements [Fault].
-func (m Mend) Plainer() []Fault {
-	return fewerLinks(m.From, m.To, func(from, to Target) Fault { return Mend{from, to} })
-}
+func (m Mend) Plainer() []Fault { return onFewerLinks(m) }

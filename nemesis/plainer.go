@@ -120,6 +120,18 @@ func fewerLinks(from, to Target, with func(from, to Target) Fault) []Fault {
 	return append(list, fewer(to, func(t Target) Fault { return with(from, t) })...)
 }
 
+// linkFault is a fault that consists of the two ends of its links.
+type linkFault interface {
+	~struct{ From, To Target }
+	Fault
+}
+
+// onFewerLinks returns f with each of the smaller ends of fewerLinks.
+func onFewerLinks[F linkFault](f F) []Fault {
+	ends := struct{ From, To Target }(f)
+	return fewerLinks(ends.From, ends.To, func(from, to Target) Fault { return F{from, to} })
+}
+
 // milder leaves the power on, or loses all that can be lost instead of some.
 func milder(loss sim.PowerLoss, with func(sim.PowerLoss) Fault) []Fault {
 	all := sim.PowerLoss{Drop: sim.Always}

@@ -38,10 +38,7 @@ func (p *parser) rangeEnd(e *Entry, earlier Schedule) {
 func IsInstant(e Entry) bool { return e.Until == e.When.After+1 }
 
 func isSplitAny(f Fault) bool {
-	if t, isTimed := f.(timed); isTimed {
-		f = t.Do
-	}
-	_, is := f.(splitAny)
+	_, is := untimed(f).(splitAny)
 	return is
 }
 
@@ -56,10 +53,7 @@ func (p *parser) sweepInstant(e *Entry, earlier Schedule) {
 
 // checkRange fails if the fault of e needs a range that it lacks, or cannot have the one that it has.
 func (p *parser) checkRange(e Entry) {
-	do := e.Do
-	if t, isTimed := do.(timed); isTimed {
-		do = t.Do
-	}
+	do := untimed(e.Do)
 	if b, isLimited := do.(Before); isLimited && e.Until == 0 {
 		p.checkRange(Entry{When: sim.Trigger{After: b.At}, Do: b.Do})
 	}
@@ -107,9 +101,7 @@ type Variant struct {
 // as in "split 2|3" and "crash 1 server". A fault with a role such as "leader" has one variant. The sequence can be
 // very long. VariantsOf is exported for schism's own packages only.
 func VariantsOf(f Fault, servers, clients []sim.NodeID) iter.Seq[Variant] {
-	if t, isTimed := f.(timed); isTimed {
-		f = t.Do
-	}
+	f = untimed(f)
 	return func(yield func(Variant) bool) {
 		if slices.ContainsFunc(wordsIn(f.String()), isRoleWord) {
 			yield(Variant{Do: f, IsCut: isCut(f), HasRole: true})
@@ -248,9 +240,7 @@ func isWholeSide(before, after string) bool {
 // HasMoreVariants reports whether f certainly has more variants than limit, without making them. It is exported for
 // schism's own packages only.
 func HasMoreVariants(f Fault, servers []sim.NodeID, limit int) bool {
-	if t, isTimed := f.(timed); isTimed {
-		f = t.Do
-	}
+	f = untimed(f)
 	if slices.ContainsFunc(wordsIn(f.String()), isRoleWord) {
 		return limit < 1
 	}

@@ -83,6 +83,11 @@ func plainFault(f Fault) Fault {
 	if b, ok := f.(Before); ok {
 		f = b.Do
 	}
+	return untimed(f)
+}
+
+// untimed returns f without a duration. It keeps a time limit, and all that is inside the limit.
+func untimed(f Fault) Fault {
 	if t, ok := f.(timed); ok {
 		return t.Do
 	}
