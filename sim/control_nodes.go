@@ -170,15 +170,20 @@ func (c Control) InFile(file string) Control {
 	return c
 }
 
-// damaged returns the files of n that Rot, BreakSectors and Misdirect hit.
-func (c Control) damaged(n *process) Volume {
+// damage calls hit on those files of the node id that Rot, BreakSectors and Misdirect hit.
+func (c Control) damage(id NodeID, hit func(files Volume, count int), count int) {
+	n := c.node(id)
+	if n == nil {
+		return
+	}
 	c.change(propertyDamage, n.id, 0)
 	n.isDamaged = true
 	files := c.w.files(n)
 	if v, ok := files.(interface{ InFile(string) Volume }); ok && c.file != "" {
-		return v.InFile(c.file)
+		files = v.InFile(c.file)
 	}
-	return files
+	hit(files, count)
+	c.noteFile(id, files, c.file)
 }
 
 // noteFile records the file that the latest act has hit on the node id, or that it had no effect for lack of one. file
@@ -195,31 +200,13 @@ func (c Control) noteFile(id NodeID, files Volume, file string) {
 }
 
 // Rot implements [Faults].
-func (c Control) Rot(id NodeID, count int) {
-	if n := c.node(id); n != nil {
-		files := c.damaged(n)
-		files.Rot(count)
-		c.noteFile(id, files, c.file)
-	}
-}
+func (c Control) Rot(id NodeID, count int) { c.damage(id, Volume.Rot, count) }
 
 // BreakSectors implements [Faults].
-func (c Control) BreakSectors(id NodeID, count int) {
-	if n := c.node(id); n != nil {
-		files := c.damaged(n)
-		files.BreakSectors(count)
-		c.noteFile(id, files, c.file)
-	}
-}
+func (c Control) BreakSectors(id NodeID, count int) { c.damage(id, Volume.BreakSectors, count) }
 
 // Misdirect implements [Faults].
-func (c Control) Misdirect(id NodeID, count int) {
-	if n := c.node(id); n != nil {
-		files := c.damaged(n)
-		files.Misdirect(count)
-		c.noteFile(id, files, c.file)
-	}
-}
+func (c Control) Misdirect(id NodeID, count int) { c.damage(id, Volume.Misdirect, count) }
 
 // Repair implements [Faults].
 func (c Control) Repair(id NodeID) {

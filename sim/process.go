@@ -359,10 +359,7 @@ func (w *World) timerDue(p *pending) bool {
 
 // runTask queues the task of n.
 func (w *World) runTask(n *process, id TaskID) {
-	delay := n.taskMin
-	if n.taskMin < n.taskMax {
-		delay = w.chooser.Span(Key{DecideTask, n.id, NodeID(id)}, n.taskMin, n.taskMax)
-	}
+	delay := w.span(DecideTask, n.id, NodeID(id), n.taskMin, n.taskMax)
 	w.noteWork(n, delay, max(w.cfg.TaskMin, w.cfg.TaskMax))
 	w.schedule(w.now.Add(delay), &pending{kind: pendTask, dest: uint16(w.at(n.id)), life: n.life, id: uint8(id)})
 }
