@@ -111,9 +111,5 @@ func distance(a, b []rune) (whole, beginning int) {
 		}
 	}
 	last := errors[len(a)]
-	beginning = last[0]
-	for _, n := range last {
-		beginning = min(beginning, n)
-	}
-	return last[len(b)], beginning
+	return last[len(b)], slices.Min(last)
 }

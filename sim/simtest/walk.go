@@ -98,8 +98,7 @@ func open(f reflect.Value) reflect.Value {
 
 // below returns the spot of a part of what is at s.
 func (s spot) below(suffix string, places ...string) spot {
-	within := append(s.within[:len(s.within):len(s.within)], s.places...)
-	return spot{s.path + suffix, places, within, s.shared}
+	return spot{s.path + suffix, places, s.around(), s.shared}
 }
 
 // element returns the spot of an element of what is at s.
@@ -209,11 +208,10 @@ func (w *walker) mapping(v, c reflect.Value, at spot) {
 	keys := v.MapKeys() // order: sorted below
 	slices.SortFunc(keys, func(a, b reflect.Value) int { return cmp.Compare(fmt.Sprint(a), fmt.Sprint(b)) })
 	if len(keys) == 0 {
-		old := v
 		w.change(v, at, "an entry is added", func() {
 			fresh := reflect.MakeMap(t)
 			fresh.SetMapIndex(reflect.Zero(t.Key()), reflect.Zero(t.Elem()))
-			old.Set(fresh)
+			v.Set(fresh)
 		})
 		return
 	}

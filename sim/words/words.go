@@ -148,10 +148,8 @@ func (p *Parser) Word(what string) string {
 // OneOf reads one of names, and returns which.
 func (p *Parser) OneOf(names []string, what string) int {
 	w := p.Word(what)
-	for i, name := range names {
-		if name == w && w != "" {
-			return i
-		}
+	if i := slices.Index(names, w); i >= 0 && w != "" {
+		return i
 	}
 
 	choices := ""
