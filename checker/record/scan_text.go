@@ -51,16 +51,14 @@ func (s *scanner) escape(text []byte) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	if utf16.IsSurrogate(r) {
-		if string(s.peek(2)) == `\u` {
-			s.read()
-			s.read()
-			second, err := s.unit()
-			if err != nil {
-				return nil, err
-			}
-			r = utf16.DecodeRune(r, second)
+	if utf16.IsSurrogate(r) && string(s.peek(2)) == `\u` {
+		s.read()
+		s.read()
+		second, err := s.unit()
+		if err != nil {
+			return nil, err
 		}
+		r = utf16.DecodeRune(r, second)
 	}
 	return utf8.AppendRune(text, r), nil
 }

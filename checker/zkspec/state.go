@@ -67,13 +67,7 @@ type node struct {
 
 // seal computes the hash of n, and returns n.
 func (n *node) seal() *node {
-	flags := uint64(n.lifetime) << 1
-	if n.guarded {
-		flags |= 1
-	}
-	if n.untold {
-		flags |= 1 << 7
-	}
+	flags := sim.Bit(n.untold)<<7 | uint64(n.lifetime)<<1 | sim.Bit(n.guarded)
 	d := sim.Digest(0).MixString(n.name).MixString(n.data)
 	d = d.Mix(uint64(n.stat.Czxid)).Mix(uint64(n.stat.Mzxid)).Mix(uint64(n.stat.Pzxid)).
 		Mix(uint64(uint32(n.stat.Version))<<32 | uint64(uint32(n.stat.Aversion))).Mix(uint64(n.stat.EphemeralOwner))
