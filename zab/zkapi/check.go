@@ -3,6 +3,7 @@ package zkapi
 import (
 	"errors"
 	"fmt"
+	"strings"
 
 	"schism/sim/printable"
 )
@@ -126,11 +127,8 @@ func checkACL(acl []ACL) error {
 			return fmt.Errorf("identity of %d bytes, at most %d are allowed", len(a.ID), MaxACLText)
 		case a.Perms > PermAll:
 			return fmt.Errorf("permissions %d", a.Perms)
-		}
-		for _, c := range []byte(a.Scheme) {
-			if c == ':' {
-				return fmt.Errorf("unknown scheme %s", printable.Excerpt(a.Scheme))
-			}
+		case strings.Contains(a.Scheme, ":"):
+			return fmt.Errorf("unknown scheme %s", printable.Excerpt(a.Scheme))
 		}
 	}
 	return nil

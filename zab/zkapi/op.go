@@ -161,9 +161,7 @@ func (op *Op) ReadsData() bool { return op.Kind >= Exists && op.Kind <= GetChild
 // Fold mixes every field into d.
 func (op *Op) Fold(d sim.Digest) sim.Digest {
 	flags := uint64(op.Kind)<<24 | uint64(op.Mode)<<16 | uint64(op.WatchMode)<<8 | uint64(op.Watcher)<<1
-	if op.Watch {
-		flags |= 1
-	}
+	flags |= sim.Bit(op.Watch)
 	d = d.Mix(flags<<32 | uint64(uint32(op.Version))).MixString(op.Path).MixString(op.Data)
 	d = foldACL(d.Mix(uint64(op.TTL)).Mix(uint64(op.Timeout)), op.ACL).Mix(uint64(len(op.Ops)))
 	for i := range op.Ops {

@@ -28,15 +28,10 @@ func CheckPath(path string) error {
 	case path[len(path)-1] == '/':
 		return fmt.Errorf("%w: a / at the end of %s", ErrPath, printable.Excerpt(path))
 	}
-	for rest := path[1:]; ; {
-		name, more, found := strings.Cut(rest, "/")
+	for name := range strings.SplitSeq(path[1:], "/") {
 		if name == "" || name == "." || name == ".." {
 			return fmt.Errorf("%w: the name %q in %s", ErrPath, name, printable.Excerpt(path))
 		}
-		if !found {
-			break
-		}
-		rest = more
 	}
 	for i, r := range path {
 		if r < ' ' || r >= 0x7f && !allowed(r) {
