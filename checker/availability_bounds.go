@@ -29,6 +29,9 @@ type Availability struct {
 	// Disrupts reports whether an operation is an action of an operator, such as a transfer of the leadership or a
 	// change of the membership. Nil means that none is. No deadline of Availability holds until the operation returns,
 	// but for at most the longest of them. After the recovery, each action allows one reign more than Bounds.Reigns.
+	//
+	// A provocation of a machine is an action too, which ends at once. A server that a fault cuts off during an action
+	// may still depose the leader when it returns.
 	Disrupts func(input any) bool
 	// Lingers is Misled for leaders only. It is set if a leader without a quorum does not step down, as in Raft without
 	// CheckQuorum.

@@ -26,7 +26,13 @@ var settingTexts = map[string]string{
 	"go.layout":     "`hidden`: a run stays the same if you move code, or add a global variable that is never used.",
 	"clock.offsets": "`distinct`: the wall clocks of the servers differ by nanoseconds.",
 	"clock.date":    "This is the date at the start. `commit` means the day after your last Git commit.",
-	"clock.time":    "This is the time at the start. With `any`, a minute or a day is often about to end.",
+	"clock.time": "This is the time at the start. With `any`, each run draws one, often just before the end of a " +
+		"minute or a day, such as 23:59:50.",
+	"disk.listing":    "`sorted`: a directory lists its names in sorted order.",
+	"net.reads":       "`separate`: each write arrives on its own.",
+	"disk.power-loss": "`journal`: the changes of file sizes and names reach the disk in order.",
+	"go.points":       "`usual`: goroutines switch only at the [scheduling points](#scheduling).",
+	"disk.name-order": "`kept`: the changes of names reach the disk in order.",
 }
 
 func TestManualListsTheSettings(t *testing.T) {
