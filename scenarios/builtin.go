@@ -134,8 +134,11 @@ func mustFind(s *harness.Scenario, ids ...string) *harness.Scenario {
 var damageScenarios = []*harness.Scenario{
 	badSectors.On("raft/kv", raftkv.Usual(40), "start-refused", harness.MarkMajorityAcked),
 	mustFind(wiped.On("raft/kv", raftkv.Usual(40)), raft.TermSanity),
+	// The leader believes that a replaced server still has its log, and so never sends it. That server then lags for
+	// ever. It also has no vote, so a side of a partition that needs its vote elects no leader.
 	mustFind(rebuilt.On("raft/kv", raftkv.Usual(40)), raft.TermSanity, raft.Durability, raft.ElectionSafety,
-		"committed-truncated", "vote-forgotten", "liveness-converge", "service-answer", "service-lag"),
+		"committed-truncated", "vote-forgotten", "liveness-converge", "service-answer", "service-lag",
+		"service-leader"),
 	mustFind(lyingDisk.On("raft/kv", raftkv.Usual(40)), raft.MatchSanity, raft.CommitQuorum, raft.SnapshotPrefix),
 	mustFind(rottenDisk.On("raft/kv", raftkv.Usual(40)), raft.TermSanity, raft.Durability, "committed-truncated"),
 	badSectors.On("zab/zk", zabzk.UsualZK(40), "start-refused", harness.MarkMajorityAcked),

@@ -53,3 +53,27 @@ func testMutant(t *testing.T, s *scenarios.Scenario) {
 	}
 	t.Errorf("%d seeds do not find any of %v", within, s.Finds)
 }
+
+// TestRareEffectsOfPlantedBugsAreExpected repeats runs whose violation is too rare for the other samples. ci draws new
+// seeds for each commit, so it meets these violations too, and fails unless Finds lists them.
+func TestRareEffectsOfPlantedBugsAreExpected(t *testing.T) {
+	for _, test := range []struct {
+		scenario string
+		seed     uint64
+		id       string
+	}{
+		{"raft/kv/rebuilt", 5000187, "service-leader"},
+		{"zab/zk/canary", 5000837, "panic:zab.(*Peer).handleSync"},
+	} {
+		t.Run(test.scenario, func(t *testing.T) {
+			s := scenarios.Must(test.scenario)
+			r := scenarios.NewRunner(s).Run(test.seed, scenarios.Options{})
+			if r.ID() != test.id {
+				t.Fatalf("got %q, want %s; if the runs have changed, record another seed", r.ID(), test.id)
+			}
+			if !s.Found(r) {
+				t.Errorf("%s is not in %v", test.id, s.Finds)
+			}
+		})
+	}
+}

@@ -143,8 +143,9 @@ var ZabZKScenarios = []*harness.Scenario{
 		Plan:   faultplan.Episodes(nemesis.SplitLeader{With: 2}),
 		Budget: faultplan.Partitions,
 		HealAt: faultplan.EpisodeSlot, Settle: time.Minute, Network: faultplan.LAN, Disk: faultplan.SSD,
+		// A server that changes sides panics if the new leader tells it to truncate what is in its snapshot.
 		Finds: []string{zab.OneLeaderPerEpoch, zab.LeaderCompleteness, zab.CommitQuorum, zab.TotalOrder,
-			"liveness-converge", "service-lag"},
+			"liveness-converge", "service-lag", "panic:zab.(*Peer).handleSync"},
 		System: NewZabZK(ZabSetup{Workload: znodes(20), SnapshotEvery: 50, Mutate: HalfQuorum}),
 	},
 }
